@@ -8,7 +8,7 @@ import type { Problem } from './errors.ts'
  * dangerous content: keys such as `__proto__`, deep nesting, cycles, class instances and very long lists.
  */
 
-const MAX_DEPTH = 64
+export const MAX_DEPTH = 64
 const MAX_VALUES = 50_000
 /** Keys that could modify object prototypes. No valid document contains them. */
 export const FORBIDDEN_KEYS: ReadonlySet<string> = new Set(['__proto__', 'constructor', 'prototype'])

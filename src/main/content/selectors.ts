@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module'
 import { AppError, inputError, problem, type Problem } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/expressions.ts'
-import { isStackOverflow, tooDeep } from '../../shared/plain-input.ts'
+import { isStackOverflow, MAX_DEPTH, tooDeep } from '../../shared/plain-input.ts'
 import type { Check } from '../../shared/task/expressions/check.ts'
 import type { Syntax } from '../../shared/task/expressions/expression-text.ts'
 import type { Extraction } from '../../shared/task/expressions/extraction.ts'
@@ -68,7 +68,17 @@ function queryOf(selector: Selector, path: string): MarkupQuery {
   return validated(() => xpathQuery(query, selector.namespaces), query, path, SELECTOR_EXAMPLES.xpath)
 }
 
+/** How deeply brackets are nested outside of quotes. */
+function depthOf(query: string): number {
+  let [depth, most] = [0, 0]
+  for (const [token] of query.matchAll(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[()[\]]/g))
+    if (token.length === 1) most = Math.max(most, (depth += '(['.includes(token) ? 1 : -1))
+  return most
+}
+
 function validated<T>(compile: () => T, query: string, path: string, example: string): T {
+  // Whether the stack overflows depends on how far V8 has compiled the parser, so it could happen only during the run.
+  if (depthOf(query) > MAX_DEPTH) throw inputError([tooDeep(path)])
   try {
     return compile()
   } catch (cause) {

@@ -39,6 +39,9 @@ const SEARCHED_CHARACTERS = 16_384
 
 const USED_VALUE = /\bstep\.([\w.-]+)|\{\{\s*pm\s+(?:"([^"]+)"|([^\s"}]+))/g
 
+/** Its constant text is only its name, which warnings must be able to show. */
+const OF_POSTMAN = /^\{\{\s*pm\s[^{}]*\}\}$/
+
 /** S3 answers a wrong signature with the signed headers in hex, the session token among them. */
 const ECHO_IN_HEX = /(<CanonicalRequestBytes>)[^<]+/
 /** Not inside of a hash, which also covers values that are no secret. */
@@ -142,7 +145,7 @@ function secretsOf({
   setupValues,
   code,
 }: Sources): string[] {
-  const constant = (text: string): string => constantText(text, { env, vars }) ?? ''
+  const constant = (text: string): string => (OF_POSTMAN.test(text) ? '' : (constantText(text, { env, vars }) ?? ''))
   const named = [
     ...Object.entries(vars)
       .filter(([name, value]) => maskNamed(name, value) === MASK)

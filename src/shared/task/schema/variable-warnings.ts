@@ -27,10 +27,13 @@ const LABEL = /^(?:name|description|steps\[\d+\]\.name|flow.*|thresholds.*)$/
 
 /** Warns of braces that are taken as text, and of secrets that would get their value from the shell. */
 export function variableWarnings(spec: TaskSpec): Problem[] {
-  // In a task with steps, `request` repeats the first one. The default name repeats the URL.
+  // In a task with steps, `request` repeats the first one. The default name repeats a URL, perhaps of another scenario.
   const fields = {
     ...spec,
-    name: [spec.request, mainRequest(spec)].some(({ url }) => hasVariables(url)) ? '' : spec.name,
+    name:
+      /\/\S*\{\{/.test(spec.name) || [spec.request, mainRequest(spec)].some(({ url }) => hasVariables(url))
+        ? ''
+        : spec.name,
     ...(spec.steps && { request: undefined }),
     // Postman replaces variables in the values of variables.
     ...(spec.steps?.some(({ postman }) => postman !== undefined) && { vars: undefined }),

@@ -100,3 +100,9 @@ test('an access token that is renewed after the first use is masked', () => {
   tokens.unshift('second-token')
   expect(clean('first-token second-token')).toBe('••• •••')
 })
+
+test('the name of a variable of Postman is no secret', () => {
+  expect(scrub('{{token}} is empty', false, { auth: { type: 'bearer', token: '{{pm token}}' } })).toBe(
+    '{{token}} is empty',
+  )
+})

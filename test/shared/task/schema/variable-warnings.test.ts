@@ -108,3 +108,8 @@ it('says that variables in a large body file are not replaced', () => {
       { message: expect.stringContaining('not replaced') },
     ])
 })
+
+it('the default name gets no warning for the variables in the URL of the first scenario', () => {
+  const sending = (path: string) => ({ load: common.load, steps: [{ request: { url: url + path } }] })
+  expect(parseTaskSpec({ scenarios: { a: sending('/{{seq}}'), b: sending('') } }).warnings).toEqual([])
+})
