@@ -18,6 +18,7 @@ const key = `-----BEGIN PRIVATE KEY-----\n${SECRET}\n-----END PRIVATE KEY-----\n
 const cert = '-----BEGIN CERTIFICATE-----\nx\n-----END CERTIFICATE-----\n'
 const url = 'https://127.0.0.1:9/'
 const [load, request] = [{ rate: 1, duration: '1s' }, { url }]
+const aws = { type: 'aws', accessKeyId: 'ada', secretAccessKey: 'other', region: 'eu-west-1', service: 's3' }
 
 /** A valid group for each field of the table. A field without one fails. */
 const EXAMPLES: Record<string, Record<string, string>> = {
@@ -25,6 +26,8 @@ const EXAMPLES: Record<string, Record<string, string>> = {
   'auth.token': { type: 'bearer', token: SECRET },
   'auth.value': { type: 'api-key', name: 'X-Id', value: SECRET },
   'auth.clientSecret': { type: 'oauth2', tokenUrl: url, clientId: 'me', clientSecret: SECRET },
+  'auth.secretAccessKey': { ...aws, secretAccessKey: SECRET },
+  'auth.sessionToken': { ...aws, sessionToken: SECRET },
   'transport.key': { cert, key },
   'transport.cert': { cert: cert + key },
   'transport.pfx': { pfx: SECRET },
