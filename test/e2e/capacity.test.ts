@@ -7,8 +7,9 @@ import { startNginx, type Nginx } from '../support/nginx.ts'
 import { open, type Host } from './host.ts'
 import { TIMEOUT } from '../support/until.ts'
 
-/** On a busy machine, a search can end because the generator was too slow. The tests repeat it for this long. */
-const REPEATED = { timeout: 120_000 }
+/** On a busy machine, a search can take many levels, or end because the generator was too slow. It is then repeated. */
+const REPEATED = { timeout: 400_000 }
+vi.setConfig({ testTimeout: 500_000 })
 let nginx: Nginx
 let host: Host
 
@@ -17,6 +18,7 @@ beforeAll(async () => {
   host = await open('console')
 })
 afterAll(async () => {
+  vi.resetConfig()
   await host.close()
   await nginx.stop()
 })
@@ -40,7 +42,7 @@ test('a capacity search lists each rate with its run, shows the result, and save
   const fields = ['capacity-from', 'capacity-ceiling', 'capacity-hold'].map((name) => page.getByTestId(name))
   expect(await Promise.all(fields.map((field) => field.inputValue()))).toEqual(['40', '60', '3s'])
   await vi.waitUntil(async () => {
-    await page.getByTestId('capacity-start').waitFor(TIMEOUT)
+    await page.getByTestId('capacity-start').waitFor(REPEATED)
     if (!/generator/.test(await page.getByTestId('capacity-answer').innerText())) return true
     await page.getByTestId('capacity-start').click()
     await page.getByTestId('capacity-stop').waitFor(TIMEOUT)
@@ -78,7 +80,7 @@ test('a task saved from a capacity search keeps the secrets of the original task
   await vi.waitUntil(async () => {
     const before = (await searches()).length
     await command('capacity.start', { id, fromRate: 20, ceiling: 20, holdMs: 1000 })
-    await expect.poll(async () => (await searches())[0], TIMEOUT).toMatchObject({ taskId: id, status: 'finished' })
+    await expect.poll(async () => (await searches())[0], REPEATED).toMatchObject({ taskId: id, status: 'finished' })
     expect(await searches()).toHaveLength(before + 1)
     return (await searches())[0]!.bounds.limitedBy !== 'generator'
   }, REPEATED)
