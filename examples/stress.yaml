@@ -1,5 +1,5 @@
 # Stress test: raise the rate beyond what the checkout can handle, about 100 per second.
-# This run is meant to fail. The result says up to which rate the goals held, and the monitor shows why.
+# This run is meant to fail. The result says up to which rate the thresholds held, and the monitor shows why.
 schema: stampede.task/1
 name: stress
 load: { stages: ['45s:140'] }

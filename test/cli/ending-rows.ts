@@ -73,7 +73,7 @@ export const BY_CAUSE: Record<Cause, Row> = {
     label: 'Finished',
     verdict: 'no-thresholds',
     junit: [],
-    says: /No thresholds|no goals/,
+    says: /No thresholds|no thresholds/,
   },
   'threshold-failed': {
     ...failed,

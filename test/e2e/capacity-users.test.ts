@@ -82,7 +82,7 @@ test('a script is searched from the load in its options, and saved', { retry: 1 
   )
   await expect.poll(() => page.getByTestId('capacity-from').inputValue()).toBe('15')
   expect(await search(page, '15')).toMatch(/at least 15 users/)
-  expect(await page.getByTestId('capacity-note').last().innerText()).toContain('no goal for response times')
+  expect(await page.getByTestId('capacity-note').last().innerText()).toContain('no threshold for response times')
   expect(await savedPlan(page)).toMatch(/browse: 8 .*5m.*write: 4 /)
 })
 

@@ -52,7 +52,9 @@ test('a capacity search lists each rate with its run, shows the result, and save
   const rows = page.getByTestId('capacity-holds').locator('tbody tr').filter({ hasNotText: 'Limit of the test' })
   expect(await rows.first().innerText()).toMatch(/Passed\s+40 req\/s/)
   await rows.first().getByRole('link', { name: 'Open' }).click()
-  await expect.poll(() => page.getByTestId('verdict').first().innerText(), TIMEOUT).toMatch(/goals? (was|were) met/)
+  await expect
+    .poll(() => page.getByTestId('verdict').first().innerText(), TIMEOUT)
+    .toMatch(/thresholds? (was|were) met/)
   await page.keyboard.press('ControlOrMeta+4')
   await page.getByTestId('capacity-save').click()
   await expect.poll(() => page.getByTestId('url-input').inputValue(), TIMEOUT).toBe(nginx.url)

@@ -1,7 +1,7 @@
 /** Texts of the result of a capacity search, for screens, reports and the terminal. */
 export const searchText = {
   'capacity.of': { en: 'Capacity of {name}', 'zh-CN': '{name} 的容量' },
-  'capacity.judgedBy': { en: 'Goals: {thresholds}', 'zh-CN': '目标：{thresholds}' },
+  'capacity.judgedBy': { en: 'Thresholds: {thresholds}', 'zh-CN': '通过标准：{thresholds}' },
   'capacity.holds': { en: 'Tested loads', 'zh-CN': '各档结果' },
   'capacity.load': { en: 'Load', 'zh-CN': '负载' },
   'capacity.byUsers': { en: 'Users', 'zh-CN': '用户数' },
@@ -19,7 +19,7 @@ export const searchText = {
   'capacity.throughputOf': { en: 'Successful "{name}"', 'zh-CN': '成功的“{name}”' },
   'capacity.errors': { en: 'Errors', 'zh-CN': '错误率' },
   'capacity.failedVisits': { en: 'Failed visits', 'zh-CN': '失败的访问' },
-  'capacity.goalLine': { en: 'goal: {limit}', 'zh-CN': '目标：{limit}' },
+  'capacity.goalLine': { en: 'threshold: {limit}', 'zh-CN': '通过标准：{limit}' },
   'capacity.planned': { en: 'planned', 'zh-CN': '计划' },
   'capacity.left': { en: 'About {time} left.', 'zh-CN': '大约还需 {time}。' },
   'capacity.leftAtLeast': { en: 'At least {time} left.', 'zh-CN': '至少还需 {time}。' },

@@ -58,7 +58,7 @@ export const chartText = {
   'chart.median': { en: 'Median', 'zh-CN': '中位数' },
   'chart.percentile': { en: 'p{stat} ({stat}% are faster)', 'zh-CN': 'p{stat}（{stat}% 的请求更快）' },
   'chart.slowest': { en: 'Slowest', 'zh-CN': '最慢' },
-  'chart.goal': { en: 'Goal: {stat} under {limit}', 'zh-CN': '目标：{stat} 低于 {limit}' },
+  'chart.goal': { en: 'Threshold: {stat} under {limit}', 'zh-CN': '通过标准：{stat} 低于 {limit}' },
   'chart.ofRequests': { en: '% of requests', 'zh-CN': '占请求的百分比' },
   'chart.noErrors': { en: 'none', 'zh-CN': '无' },
   'chart.stall': { en: 'No responses', 'zh-CN': '没有响应' },

@@ -13,8 +13,8 @@ export const targetText = {
   'curve.successful': { en: 'successful per second', 'zh-CN': '每秒成功数' },
   'curve.requests': { en: 'successful requests per second', 'zh-CN': '每秒成功请求数' },
   'curve.user': { en: 'user', 'zh-CN': '用户' },
-  'held.upTo': { en: 'The goals held up to {load}.', 'zh-CN': '负载不超过 {load} 时达到目标。' },
-  'held.atLeast': { en: 'The goals held up to at least {load}.', 'zh-CN': '负载至少到 {load} 仍达到目标。' },
+  'held.upTo': { en: 'The thresholds held up to {load}.', 'zh-CN': '负载不超过 {load} 时达标。' },
+  'held.atLeast': { en: 'The thresholds held up to at least {load}.', 'zh-CN': '负载至少到 {load} 仍达标。' },
   'held.missed': { en: 'From {load}, “{goal}” was missed.', 'zh-CN': '从 {load} 起未满足“{goal}”。' },
   'held.never': {
     en: '“{goal}” was already missed at {load}, the lowest load with results.',

@@ -12,11 +12,11 @@ async function textOf(view: CapacityView, language: 'en' | 'zh-CN' = 'en'): Prom
 
 test('curve and table of a search show the same figures of the missed goal, and the throughput per hour', async () => {
   const text = await textOf(searchOfUsers())
-  expect(text).toMatch(/The goals hold up to 140 users.*All scenarios run.*goal: 1 s/)
+  expect(text).toMatch(/The thresholds hold up to 140 users.*All scenarios run.*threshold: 1 s/)
   expect(text).toMatch(/146 users · 1.31 s · Failed.*146 users · 4,200\/h · Failed/)
   expect(text).toContain('Successful "Save" writing: Save: p95 Failed visits')
   expect(text).toMatch(/140 users ✓ Passed 4,200\/h 880 ms 0.04% 146 users ✕ Failed 4,200\/h 1.31 s/)
-  expect(await textOf(searchOfUsers(), 'zh-CN')).toMatch(/满足目标的最高负载.*146 个用户 ✕ 未通过/)
+  expect(await textOf(searchOfUsers(), 'zh-CN')).toMatch(/满足通过标准的最高负载.*146 个用户 ✕ 未通过/)
 })
 
 test('if errors are the limit, the curve shows them, and the table still has a time', async () => {
@@ -29,12 +29,14 @@ test('if errors are the limit, the curve shows them, and the table still has a t
       ok: outcome === 'held',
       failingSinceMs: null,
     }
-  expect(await textOf(view)).toMatch(/goal: 1%.*146 users · 7.0%.*Failed visits p99 Reason/)
+  expect(await textOf(view)).toMatch(/threshold: 1%.*146 users · 7.0%.*Failed visits p99 Reason/)
 })
 
 test('searches of released versions, and those without a level, have a report', async () => {
   const [stored] = searchViews(0)
-  expect(await textOf(stored!)).toMatch(/9,890 req\/s meets.*goal: 100 ms.*9,890 req\/s ✓ Passed 9,880 req\/s 93.1 ms/)
+  expect(await textOf(stored!)).toMatch(
+    /9,890 req\/s meets.*threshold: 100 ms.*9,890 req\/s ✓ Passed 9,880 req\/s 93.1 ms/,
+  )
   expect(await textOf({ ...stored!, holds: [] })).not.toContain('Tested loads')
 })
 

@@ -113,7 +113,7 @@ test('spreads users over a visit of 50 s, and answers in their terms', async () 
   expect(holds[0].rate).toBe(20)
   expect(holds.length).toBeLessThanOrEqual(8)
   expect(text).toMatch(
-    /^The goals hold up to 2\d\d users \(1[78],000 visits per hour\), 1[23] times the planned load. At 2\d\d users, p95 < 1s is missed/,
+    /^The thresholds hold up to 2\d\d users \(1[78],000 visits per hour\), 1[23] times the planned load. At 2\d\d users, p95 < 1s is missed/,
   )
   expect(views[0].progress).toEqual({ phase: 'starting', levelLeftMs: 150_000, leftMs: 450_000, isMinimum: true })
 })

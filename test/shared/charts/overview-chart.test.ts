@@ -70,7 +70,7 @@ test('the line follows the percentile of the goal, and a missed goal comes first
     { expression: 'p99<300ms', ok: false },
   ]
   const { goal, lines, scale } = chartOf({ thresholds }).lanes[1]!
-  expect(goal).toEqual({ value: 300, label: 'Goal: p99 under 300 ms' })
+  expect(goal).toEqual({ value: 300, label: 'Threshold: p99 under 300 ms' })
   expect(lines.map(({ name }) => name)).toEqual(['Median', 'p99 (99% are faster)'])
   expect(scale.log).toBe(false)
   const p75 = chartOf({ thresholds: [{ expression: 'p75<1s', ok: true }] }).lanes[1]!

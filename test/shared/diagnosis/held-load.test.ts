@@ -58,12 +58,12 @@ const withSave = ({ steps: [step] }: Summary) => ({
   ],
 })
 
-describe('the load up to which the goals held', () => {
+describe('the load up to which the thresholds held', () => {
   it('is where they stay missed, not the knee or a passing peak', () => {
     const summary = ramp([goal('p95<800ms'), goal('checks>99%', true)], (users) =>
       responses(5, users === 22 || users >= 36 ? 850 : users >= 13 ? 770 : 100),
     )
-    const text = 'The goals held up to 35 users. From 36 users'
+    const text = 'The thresholds held up to 35 users. From 36 users'
     expect(parseSummary(JSON.stringify(summary), 'result.json').diagnosis).toMatchObject({
       curve: { knee: { load: 13 } },
       held: { load: 35, missed: { load: 36, expression: 'p95<800ms' }, notJudged: [{ expression: 'checks>99%' }] },

@@ -67,22 +67,25 @@ const ramp = {
 
 describe('the verdict', () => {
   test.each([
-    [[], '150 req/s for 20 s, without errors; no goals were set.'],
-    [['p95<1s', 'errors<1%'], 'The goals were met at 150 req/s.'],
-    [['buy: p95<100ms'], 'A goal was missed at 150 req/s: “buy” took 400 ms (p95), the goal is under 100 ms.'],
+    [[], '150 req/s for 20 s, without errors; no thresholds were set.'],
+    [['p95<1s', 'errors<1%'], 'The thresholds were met at 150 req/s.'],
+    [
+      ['buy: p95<100ms'],
+      'A threshold was missed at 150 req/s: “buy” took 400 ms (p95), the threshold is under 100 ms.',
+    ],
   ])('of a rate with the goals %j names the load', (thresholds, sentence) => {
     expect(overview(twoRates(400, thresholds).end()).verdict).toBe(sentence)
   })
 
-  test('of a ramp says up to how many users the goals held', () => {
+  test('of a ramp says up to how many users the thresholds held', () => {
     expect(overview({ ...shop, diagnosis: ramp }).verdict).toBe(
-      'The goals held up to 35 of 70 users; over the whole run, the response time (p95) was 5.81 s, the goal is under 1 s.',
+      'The thresholds held up to 35 of 70 users; over the whole run, the response time (p95) was 5.81 s, the threshold is under 1 s.',
     )
     expect(overview({ ...shop, diagnosis: ramp }, null, 'zh-CN').verdict).toBe(
       '负载不超过 35（峰值 70 个用户）时达标；整个运行中，响应时间（p95）为 5.81 s，要求低于 1 s。',
     )
     expect(overview({ ...shop, ...ending('passed', 'thresholds-met'), diagnosis: ramp }).verdict).toBe(
-      'The goals were met overall, but held only up to 35 of 70 users.',
+      'The thresholds were met overall, but held only up to 35 of 70 users.',
     )
   })
 
@@ -105,7 +108,7 @@ describe('the verdict', () => {
     const live = { ...ended, run: run.run, elapsedMs: 5000 }
     expect(overviewOf(factsOfView(live), null, wording('en'))).toMatchObject({
       outcome: null,
-      verdict: 'The goals are met so far, now at 150 req/s.',
+      verdict: 'The thresholds are met so far, now at 150 req/s.',
     })
   })
 })

@@ -31,7 +31,7 @@ const WORDS = {
   servers: { en: 'servers', 'zh-CN': '服务器' },
   received: { en: 'received', 'zh-CN': '已接收' },
   result: { en: 'result', 'zh-CN': '结果' },
-  goals: { en: 'goals', 'zh-CN': '通过标准' },
+  goals: { en: 'thresholds', 'zh-CN': '通过标准' },
   slowestParts: { en: 'slowest', 'zh-CN': '最慢' },
   findings: { en: 'findings', 'zh-CN': '诊断结论' },
   checks: { en: 'checks', 'zh-CN': '检查' },

@@ -59,7 +59,7 @@ export const monitorFormText = {
   },
   'monitorForm.sampled': { en: 'Marked as sampled', 'zh-CN': '采样比例' },
   'monitorForm.link': { en: 'Link to a trace', 'zh-CN': '追踪链接' },
-  'monitorForm.addThreshold': { en: 'Add threshold on a monitored series', 'zh-CN': '为监控序列添加阈值' },
+  'monitorForm.addThreshold': { en: 'Add threshold on a monitored series', 'zh-CN': '为监控序列添加通过标准' },
   'monitorForm.one': { en: 'Monitor', 'zh-CN': '监控' },
   'monitorForm.all': { en: 'all', 'zh-CN': '全部' },
   'monitorForm.subject': { en: 'Pool, instance or container', 'zh-CN': '连接池、实例或容器' },

@@ -21,7 +21,7 @@ export const flow: Record<keyof typeof english, string> = {
   'disabled.allScenarios': '所有场景均已禁用。',
   'disabled.allSteps': '迭代中没有启用的步骤。',
   'disabled.enableOne': '请至少启用一个。',
-  'disabled.thresholds': '以下阈值的测量对象已禁用，因此不作检查：{thresholds}。',
+  'disabled.thresholds': '以下通过标准的测量对象已禁用，因此不作检查：{thresholds}。',
   'disabled.scenario': '场景“{name}”已禁用。',
   'disabled.invalid': '{value}既不是 true 也不是 false。',
   'flow.tryStopped': '已在{count}个步骤后停止。正式运行会继续执行流程的其余部分。',
@@ -71,7 +71,7 @@ export const flow: Record<keyof typeof english, string> = {
   'pacing.useSteps': '请把请求写成步骤，或改用目标速率。',
   'pacing.withRate': '目标速率已经决定了迭代何时开始。',
   'pacing.useUsers': '请删除 pacing，或使用不带速率的虚拟用户。',
-  'iterations.empty': '{completed}次迭代中有{n}次未发送请求。其余迭代中有{errors}失败；阈值按此比例判定。',
+  'iterations.empty': '{completed}次迭代中有{n}次未发送请求。其余迭代中有{errors}失败；通过标准按此比例判定。',
   'pacing.missed': '{completed}次迭代中有{n}次超过了迭代间隔，因此用户发出的负载低于计划。',
   'users.loadRaised':
     '失败抬高了负载：{completed}次迭代中有{n}次在 sleep() 之前结束，其用户随即重新开始。要保持节奏，请设置 minIterationDuration 选项。',

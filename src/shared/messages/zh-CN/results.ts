@@ -17,7 +17,7 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.done.steps': '已完成：p99 {p99}，错误率 {errors}。未设置通过标准。',
   'verdict.aborted': '已在 {at} 停止：p99 {p99}，错误 {errors}。未设置通过标准。',
   'verdict.aborted.steps': '已在 {at} 停止：p99 {p99}，错误率 {errors}。未设置通过标准。',
-  'verdict.threshold-stop': '已在 {at} 停止，因为阈值 {expression} 未通过。计入最后的响应后它才重新满足。',
+  'verdict.threshold-stop': '已在 {at} 停止，因为通过标准 {expression} 未通过。计入最后的响应后它才重新满足。',
   'verdict.error-limit': '已在 {at} 停止：最近五秒的请求中有 {errors} 失败，超过上限 {limit}。',
   'verdict.error-limit.steps': '已在 {at} 停止：最近五秒的迭代中有 {errors} 失败，超过上限 {limit}。',
   'verdict.script-ended': '脚本结束了运行：{reason}',
@@ -96,7 +96,7 @@ export const results: Record<keyof typeof english, string> = {
   'warning.cancelled':
     '{started} 次迭代中有 {n} 次在结束时仍在进行，已被取消。其中未得到响应的请求既不计为错误，也不计入响应时间。',
   'warning.redirects-followed':
-    '阈值 {expression} 只统计请求的最终状态码，而有 {n} 个请求跟随了重定向。如需统计重定向，请不要跟随。',
+    '通过标准 {expression} 只统计请求的最终状态码，而有 {n} 个请求跟随了重定向。如需统计重定向，请不要跟随。',
   'warning.redirects':
     '所有响应都是重定向（{statuses}），其后的页面未被测量。请检查登录、跟随重定向，或为该状态码添加检查。',
   'warning.script-sent-nothing': '脚本未发送任何请求。其日志可能会说明原因。',
@@ -193,14 +193,14 @@ export const results: Record<keyof typeof english, string> = {
   'monitored.gaps': '在 {seconds} 秒中有 {missed} 秒未能及时读取监控 {name}，因此其序列有缺口。',
   'monitored.tooMany': '一次运行最多保存 {most} 个序列，因此监控 {name} 的 {n} 个序列被略去。请用 labels 缩小范围。',
   'monitored.notWatched': '此次运行的主节点不支持监控，因此没有监控数据。请更新可能成为主节点的节点。',
-  'monitored.thresholdInvalid': '{threshold} 不是有效的监控序列阈值。',
+  'monitored.thresholdInvalid': '{threshold} 不是有效的监控序列通过标准。',
   'monitored.thresholdExample':
     '请依次写出序列、统计量（min、mean、max、last 或百分位）和限值：monitor.host.cpu.mean<80%。',
   'monitored.seriesUnknown': '没有监控包含名为 {name} 的序列。',
   'monitored.monitorUnknown': '任务中没有名为 {name} 的监控。',
   'monitored.limitInvalid': '{value} 不是 {series} 的有效限值。',
   'monitored.limitExample': '请写成 {example} 这样的形式。',
-  'monitored.needsMonitor': '阈值 {threshold} 需要监控。',
+  'monitored.needsMonitor': '通过标准 {threshold} 需要监控。',
   'monitored.addMonitor': '请在任务或其环境中添加 monitors，或使用 --monitor URL。',
   'monitored.wholeTaskOnly': '监控针对整次运行，因此 {threshold} 不能属于某个场景。',
   'monitored.moveThreshold': '请将它移到任务的 thresholds 中。',

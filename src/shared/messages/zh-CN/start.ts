@@ -14,7 +14,7 @@ export const start: Record<keyof typeof english, string> = {
   'variant.needsProfile': '这是测试类型的时长，但没有选择测试类型。',
   'variant.refused': '{name}：任务无法以此负载运行。',
   'variant.tooShort': '一次访问的时间比此测试保持某一负载的时间还长。时长请至少设为 {duration}。',
-  'variant.thresholds': '以下阈值统计的是计划负载的发送量，因此被略去：{thresholds}。',
+  'variant.thresholds': '以下通过标准统计的是计划负载的发送量，因此被略去：{thresholds}。',
   'variant.otherBaseline': '--baseline：那次运行是“{its}”，而本次是“{own}”。',
   'variant.ownBaseline': '请为每种测试类型和倍数分别保留基线。',
   'plan.title': '{title}（{duration}）',
@@ -62,8 +62,8 @@ export const start: Record<keyof typeof english, string> = {
   'start.newUsers': '按速率运行时，每次迭代都是新用户，没有 Cookie 和缓存文件。',
   'start.newLogins': '按速率运行时，每次迭代都是新用户，没有 Cookie 和缓存文件，并且会执行带有“once: user”的步骤。',
   'start.usePool': '要让用户保持登录，请用 --users 设置用户数。',
-  'start.thresholdOfAll': '此阈值统计的是所有场景的总和，因此被略去。',
-  'start.thresholdOfRate': '虚拟用户没有目标速率，因此此阈值被略去。',
+  'start.thresholdOfAll': '此通过标准统计的是所有场景的总和，因此被略去。',
+  'start.thresholdOfRate': '虚拟用户没有目标速率，因此此通过标准被略去。',
   'start.staysHere':
     '仅由本机发送负载，因为 {names} 无法通过 {hosts} 访问本机。如需使用工作节点，请用 --target 或环境指定它们能访问的地址。',
   'start.loopbackTarget':
@@ -79,7 +79,7 @@ export const start: Record<keyof typeof english, string> = {
   'start.furtherUsers':
     '这里 __VU 最大为 {users}，而在 k6 中约为 {inK6}，因为 k6 会在重叠的场景之间转移用户。活跃用户数相同。',
   'start.thresholdOfLogin': '用户在爬升期间登录，而爬升不计入结果，因此 {expression} 被略去。',
-  'start.thresholdOfOther': '此阈值所属的场景不运行，因此被略去。',
+  'start.thresholdOfOther': '此通过标准所属的场景不运行，因此被略去。',
   'start.k6Feature': 'k6 的这项实验功能在此无效。',
 
   'flags.without': '没有 {other} 时不起作用。',

@@ -189,7 +189,7 @@ test('a quiet run prints what the script logs, and why it has failed', async () 
   )
   expect([code, stdout]).toEqual([99, 'avg|p(99)'])
   expect(stderr).toMatch(
-    /^in setup\n.*in iteration set\nin teardown\n ✕ FAILED +A goal was missed with 1 user: the result for “iterations > 5” was 1/,
+    /^in setup\n.*in iteration set\nin teardown\n ✕ FAILED +A threshold was missed with 1 user: the result for “iterations > 5” was 1/,
   )
   expect(existsSync(path('export.json'))).toBe(true)
 })

@@ -20,7 +20,7 @@ test('a run whose scenario fails a threshold has exit code 99', () => {
 test('the summary in the terminal has a row for each scenario, and names it at its thresholds', () => {
   const text = renderSummary(summary, 'en', false)
   expect(text).toContain(
-    '✕ FAILED   A goal was missed at 110 req/s: “buy” took 500 ms (p95), the goal is under 100 ms.',
+    '✕ FAILED   A threshold was missed at 110 req/s: “buy” took 500 ms (p95), the threshold is under 100 ms.',
   )
   expect(text).toMatch(/ shop {2}2 scenarios {2}00:10/)
   expect(text).toMatch(/✓ browse +100 req\/s +100 req\/s +1,000 +0%( +10\.0 ms){3}\n/)

@@ -19,5 +19,5 @@ test.each([
 })
 
 test('the notes of a search follow its answer', () => {
-  expect(capacityText(searchOfUsers(), 'en', false)).toMatch(/^The goals hold .*\n ▲ All scenarios .*\n$/)
+  expect(capacityText(searchOfUsers(), 'en', false)).toMatch(/^The thresholds hold .*\n ▲ All scenarios .*\n$/)
 })

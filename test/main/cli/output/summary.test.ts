@@ -198,7 +198,7 @@ test('the summary leads with goals and the slowest transactions, and indents ste
     step('Save', 750, { transaction: true }),
   ]
   const text = rowsOf({ steps }).join('\n')
-  expect(text).toMatch(/\n {3}goals [^]*\n {3}slowest +Save +p95 750 ms\n +Search +p95 30.0 ms\n\n {3}requests /)
+  expect(text).toMatch(/\n {3}thresholds [^]*\n {3}slowest +Save +p95 750 ms\n +Search +p95 30.0 ms\n\n {3}requests /)
   expect(text).toMatch(/\n {15}Search +10 .*\n {15}Save +10 .*\n {17}form +10 .*\n {17}post +10 /)
   expect(text).not.toContain('query')
 })
