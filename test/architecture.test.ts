@@ -183,6 +183,7 @@ const LAYERS: Record<string, string[]> = {
     'secrets',
     'commands',
     'schema',
+    'upkeep',
   ],
   'shared/results/': ['', 'counting', 'views', 'verdict', 'scenarios'],
   'shared/diagnosis/': ['evidence', 'rules', 'goals', ''],
