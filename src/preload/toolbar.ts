@@ -9,13 +9,14 @@ const field = (): HTMLInputElement => document.querySelector('input')!
 
 let shownAddress = ''
 
-function show({ address, canGoBack, canGoForward, isLoading, failure }: ToolbarState): void {
+function show({ address, canGoBack, canGoForward, isLoading, steps, failure }: ToolbarState): void {
   const isTyping = document.hasFocus() && document.activeElement === field() && field().value !== shownAddress
   if (!isTyping) field().value = address
   shownAddress = address
   element('back').toggleAttribute('disabled', !canGoBack)
   element('forward').toggleAttribute('disabled', !canGoForward)
   element('toolbar').classList.toggle('loading', isLoading)
+  element('steps').textContent = steps
   element('failure').hidden = failure === null
   element('message').textContent = failure?.message ?? ''
   element('hint').textContent = failure?.hint ?? ''

@@ -5,6 +5,10 @@ import { Recorder } from './browser/recorder.ts'
 export interface RecordedBrowser extends DevTools {
   /** Resolves when the user has closed it. */
   readonly closed: Promise<void>
+  /** Resolves when the user has pressed Stop in its toolbar. */
+  readonly stopped?: Promise<void>
+  /** Shows in its toolbar how many steps have been recorded. */
+  showSteps?(count: number): void
   close(): Promise<void>
 }
 
@@ -31,7 +35,7 @@ export async function recordSite<B extends RecordedBrowser>({
   const browser = await open()
   try {
     const recorder = new Recorder(browser)
-    const ended = Promise.race([until, browser.closed, recorder.full])
+    const ended = Promise.race([until, browser.closed, browser.stopped ?? browser.closed, recorder.full])
     await Promise.race([ended, recorder.start()])
     opened(browser, recorder)
     await Promise.race([ended, recorder.open(url)])

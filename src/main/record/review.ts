@@ -66,6 +66,7 @@ export function reviewOf(
       name: value.place.where === 'path' && isId(value.place) ? placeName(value.place) : value.place.name,
       value: value.origin === 'password' ? MASK : shortened(value.place.value),
       origin: value.origin,
+      ...(isUnique(value) ? { example: shortened(value.live) } : {}),
       ...(login >= 0 && places[0]!.step > login + 1 && isFixedId(value) && places.some(({ step }) => isUnsure(step))
         ? { canBelongToUser: true }
         : {}),
@@ -89,6 +90,11 @@ function isReviewed({ origin, place }: PlaceValue): boolean {
     origin !== 'fixed' ||
     (place.value !== '' && !/^(?:header|key)$/.test(place.where) && (place.where !== 'path' || isId(place)))
   )
+}
+
+function isUnique({ origin, pieces = [] }: PlaceValue): boolean {
+  const isDrawn = pieces.some((piece) => typeof piece !== 'string' && piece.variable.startsWith('draw.'))
+  return origin === 'random' || (origin === 'typed' && isDrawn)
 }
 
 /** Whether a value is an id that the task sends as recorded. */

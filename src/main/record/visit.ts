@@ -66,8 +66,8 @@ export class Visit {
       url: this.#view.url,
       open,
       until: this.#stop.promise,
-      opened: (_, recorder) => {
-        timer = setInterval(() => this.#showRequests(recorder), LOOK_EVERY_MS)
+      opened: (browser, recorder) => {
+        timer = setInterval(() => this.#showRequests(browser, recorder), LOOK_EVERY_MS)
         opened.resolve()
       },
     })
@@ -91,9 +91,10 @@ export class Visit {
     await this.#recorded
   }
 
-  #showRequests(recorder: Recorder): void {
+  #showRequests(browser: RecordedBrowser, recorder: Recorder): void {
     const entries = sentEntries(recordedEntries(recorder.document()))
     if (entries.length === this.#view.requests.length) return
+    browser.showSteps?.(Math.min(entries.length, MAX_SENT))
     this.#update({
       requests: entries
         .slice(0, MAX_SENT)

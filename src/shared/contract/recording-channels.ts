@@ -13,13 +13,15 @@ export type ToolbarChannel = 'stampede:toolbar'
 export type PromptChannel = 'stampede:prompt'
 export type PromptKind = 'alert' | 'confirm' | 'prompt'
 
-export type ToolbarCommand = 'back' | 'forward' | 'reload' | { address: string }
+export type ToolbarCommand = 'back' | 'forward' | 'reload' | 'stop' | { address: string }
 
 export interface ToolbarState {
   address: string
   canGoBack: boolean
   canGoForward: boolean
   isLoading: boolean
+  /** How many steps have been recorded, as a text. */
+  steps: string
   /** Shown in place of the site. */
   failure: { message: string; hint: string } | null
 }

@@ -129,6 +129,8 @@ export interface ReviewItem {
    * as another user, or that user got a response with different text.
    */
   canBelongToUser?: true
+  /** Set if the value is unique in each iteration, unless another choice is made: what the replay sent. */
+  example?: string
   /** For an extracted value, the number of the step that it comes from and the expression that extracts it. */
   from?: { step: number; expression: string }
   /** Where the value is sent. `step` counts from 1; `place` names request and field, such as `POST /login: token`. */

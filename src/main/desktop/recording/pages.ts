@@ -35,8 +35,12 @@ footer { display: flex; justify-content: end; gap: 8px; margin-top: auto }
 #toolbar button:disabled { opacity: 0.35 }
 #toolbar svg { display: block; fill: none; stroke: currentColor; stroke-width: 1.5; stroke-linecap: round; stroke-linejoin: round }
 #toolbar input { flex: 1; min-width: 0; margin-left: 4px }
-#toolbar span { margin-left: 10px; color: var(--bad); white-space: nowrap }
-@media (width < 600px) { #toolbar span { display: none } }
+#toolbar span { margin-left: 10px; color: var(--text-2); white-space: nowrap }
+#toolbar #state { color: var(--bad) }
+#toolbar #stop { width: auto; margin-left: 10px; padding: 0 14px; background: var(--accent); color: var(--on-accent);
+  font-weight: 600 }
+@media (width < 700px) { #state { display: none } }
+@media (width < 500px) { #steps { display: none } }
 #failure { max-width: 560px; margin: 15vh auto 0; padding: 0 20px }
 #failure p { margin: 8px 0 16px; color: var(--text-2) }`
 
@@ -82,7 +86,8 @@ export function toolbarPage(text: Words): string {
       ${button('back', 'M14 8H2M7 3 2 8l5 5')}
       ${button('forward', 'M2 8h12M9 3l5 5-5 5')}
       ${button('reload', 'M13.3 9.5A5.5 5.5 0 1 1 13.1 6M13.5 2v4h-4')}
-      <input aria-label="${text.address}"><span>● ${text.recording}</span>
+      <input aria-label="${text.address}"><span id="state">● ${text.recording}</span><span id="steps"></span>
+      <button type="button" id="stop" value="stop">${text.stopRecording}</button>
     </form>
     <main id="failure" role="alert" hidden>
       <h1 id="message"></h1><p id="hint"></p><button value="reload">${text.tryAgain}</button>

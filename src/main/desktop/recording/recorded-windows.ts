@@ -13,7 +13,7 @@ import {
 } from 'electron'
 import type { BasicLoginEvent } from '../../record/browser/basic-logins.ts'
 import type { RecordedBrowser } from '../../record/record-site.ts'
-import { mainWindow } from '../window.ts'
+import { mainWindow, showMainWindow } from '../window.ts'
 import type { Words } from '../words.ts'
 import { sandboxed, TOOLBAR_HEIGHT } from './pages.ts'
 import { askForLogins, askForPrompts } from './site-dialogs.ts'
@@ -50,7 +50,9 @@ class RecordedWindows implements RecordedBrowser {
   /** The debugger of each session, by id. Electron gives a page's session no id, so we assign one. */
   readonly #debuggers = new Map<string, { debugger: Debugger; isPage: boolean }>()
   readonly #closed = Promise.withResolvers<void>()
+  readonly #stopped = Promise.withResolvers<void>()
   readonly #text: Words
+  #steps = 0
   #isWatching = false
 
   constructor(view: WebContentsView, text: Words) {
@@ -61,6 +63,15 @@ class RecordedWindows implements RecordedBrowser {
 
   get closed(): Promise<void> {
     return this.#closed.promise
+  }
+
+  get stopped(): Promise<void> {
+    return this.#stopped.promise
+  }
+
+  showSteps(count: number): void {
+    this.#steps = count
+    for (const window of this.#windows) window.showSteps(count)
   }
 
   readonly on = (event: string, listener: Listener): void => void this.#listeners.set(event, listener)
@@ -87,7 +98,12 @@ class RecordedWindows implements RecordedBrowser {
 
   #add(view: WebContentsView, asked: Partial<Rectangle>, opener: BrowserWindow | null): void {
     const beside = opener?.getBounds() ?? screen.getPrimaryDisplay().workArea
-    const added = new SiteWindow(view, boundsOf(asked, beside, screen.getDisplayMatching(beside).workArea), this.#text)
+    const bounds = boundsOf(asked, beside, screen.getDisplayMatching(beside).workArea)
+    const added = new SiteWindow(view, bounds, this.#text, () => {
+      this.#stopped.resolve()
+      void this.closed.then(showMainWindow)
+    })
+    added.showSteps(this.#steps)
     this.#windows.add(added)
     added.window.once('closed', () => {
       this.#windows.delete(added)

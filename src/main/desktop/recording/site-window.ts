@@ -9,7 +9,7 @@ import { commandOfKey, type KeyCommand } from './browser-conventions.ts'
 import { loadPage, sandboxed, TOOLBAR_HEIGHT, toolbarPage } from './pages.ts'
 
 const CHANNEL: ToolbarChannel = 'stampede:toolbar'
-const commandSchema = z.union([z.enum(['back', 'forward', 'reload']), z.object({ address: z.string() })])
+const commandSchema = z.union([z.enum(['back', 'forward', 'reload', 'stop']), z.object({ address: z.string() })])
 /** Not a failure: the page has navigated to another one, or started a download. */
 const ERR_ABORTED = -3
 
@@ -24,11 +24,17 @@ export class SiteWindow {
   readonly #view: WebContentsView
   readonly #text: Words
   readonly #closing = new AbortController()
+  readonly #stop: () => void
+  #steps = 0
   #address = ''
   #failure: ToolbarState['failure'] = null
 
-  /** @param bounds of the window's content, with the toolbar. */
-  constructor(view: WebContentsView, bounds: Rectangle, text: Words) {
+  /**
+   * @param bounds of the window's content, with the toolbar.
+   * @param stop ends the whole recording.
+   */
+  constructor(view: WebContentsView, bounds: Rectangle, text: Words, stop: () => void) {
+    this.#stop = stop
     this.#view = view
     this.site = view.webContents
     this.#text = text
@@ -38,6 +44,11 @@ export class SiteWindow {
     this.#embedSite()
     this.#followSite()
     this.#takeCommands()
+  }
+
+  showSteps(count: number): void {
+    this.#steps = count
+    this.#update()
   }
 
   /** Closes its dialogs first. A modal window that outlives its parent crashes the main process. */
@@ -95,6 +106,7 @@ export class SiteWindow {
       })
     loadPage(toolbar, toolbarPage(this.#text), CHANNEL, (sent) => {
       const command = commandSchema.safeParse(sent).data
+      if (command === 'stop') return this.#stop()
       if (typeof command === 'string') this.#execute(command)
       else if (command !== undefined) this.#open(command.address.trim())
       this.#focus()
@@ -173,6 +185,7 @@ export class SiteWindow {
       canGoBack: this.#canGoBack(),
       canGoForward: site.navigationHistory.canGoForward(),
       isLoading: site.isLoading(),
+      steps: this.#text.recordedSteps(this.#steps),
       failure: this.#failure,
     } satisfies ToolbarState)
   }

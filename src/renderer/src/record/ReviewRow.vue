@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import type { ReviewItem, ValueChoice } from '../../../shared/contract/recording.ts'
 import ChoiceSelect from '../components/ChoiceSelect.vue'
 import { useText } from '../locales/use-text.ts'
+import FoldedExpression from './FoldedExpression.vue'
 
 /** A recorded value: where it is sent, where it comes from, and what the load test sends instead. */
 const props = defineProps<{ item: ReviewItem }>()
@@ -23,13 +24,21 @@ const steps = computed(() => {
 })
 const places = computed(() => props.item.places.map(({ step, place }) => `${step} ${place}`).join('\n'))
 const source = computed(() => `review.from.${props.item.canBelongToUser ? 'own' : props.item.origin}` as const)
-/** Where the task stores values that the user entered: logins go into its data, typed texts into its variables. */
-const FOUND_IN = { user: 'data', password: 'data', typed: 'variables' } as const
+const FOUND_AS = { user: 'account', password: 'account', typed: 'same', time: 'time' } as const
 function labelOf(as: ValueChoice): string {
-  const { origin } = props.item
-  return t(`review.as.${as === 'found' && origin in FOUND_IN ? FOUND_IN[origin as keyof typeof FOUND_IN] : as}`)
+  const { origin, example } = props.item
+  if (as !== 'found') return t(`review.as.${as}`)
+  if (example !== undefined) return t('review.as.unique')
+  return t(`review.as.${origin in FOUND_AS ? FOUND_AS[origin as keyof typeof FOUND_AS] : as}`)
 }
-const options = computed(() => props.item.choices.map((value) => ({ value, label: labelOf(value) })))
+const options = computed(() => {
+  const { choices, origin, example, as } = props.item
+  // A text that is the same each time is sent as recorded anyway.
+  const isSame = origin === 'typed' && example === undefined && as !== 'fixed'
+  return choices.filter((one) => !isSame || one !== 'fixed').map((value) => ({ value, label: labelOf(value) }))
+})
+/** The end is kept, because that is where the texts differ. */
+const shortExample = computed(() => props.item.example?.replace(/^(.{24}).{2,}(.{14})$/su, '$1…$2') ?? '')
 const chosen = computed({ get: () => props.item.as, set: (as) => emit('choose', as) })
 </script>
 
@@ -44,8 +53,12 @@ const chosen = computed({ get: () => props.item.as, set: (as) => emit('choose', 
       <code class="truncate">{{ request }}</code>
     </td>
     <td>
-      <span class="truncate">{{ t(source, { step: item.from?.step ?? '' }) }}</span>
-      <code v-if="item.from" class="truncate" :title="item.from.expression">{{ item.from.expression }}</code>
+      <FoldedExpression
+        v-if="item.from"
+        :words="t(source, { step: item.from.step })"
+        :expression="item.from.expression"
+      />
+      <span v-else class="truncate" :title="t(source)">{{ t(source) }}</span>
     </td>
     <td>
       <ChoiceSelect
@@ -56,6 +69,9 @@ const chosen = computed({ get: () => props.item.as, set: (as) => emit('choose', 
         data-testid="review-choice"
       />
       <span v-else class="only">{{ labelOf(item.as) }}</span>
+      <span v-if="item.example && item.as === 'found'" class="example" data-testid="review-example">
+        {{ t('review.example', { value: shortExample }) }}
+      </span>
     </td>
   </tr>
 </template>
@@ -63,6 +79,7 @@ const chosen = computed({ get: () => props.item.as, set: (as) => emit('choose', 
 <style scoped>
 td {
   height: 46px;
+  padding-block: 5px;
 }
 td > :is(b, span, code) {
   display: block;
@@ -77,6 +94,14 @@ code {
 }
 td :deep(.trigger) {
   width: 100%;
+}
+.example {
+  margin-top: 2px;
+  font-size: 12px;
+  line-height: 16px;
+  color: var(--text-2);
+  white-space: normal;
+  overflow-wrap: anywhere;
 }
 .only {
   padding-left: 11px;

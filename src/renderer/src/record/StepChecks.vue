@@ -4,6 +4,7 @@ import type { ProposedCheck, ReviewStep } from '../../../shared/contract/recordi
 import CardBox from '../components/CardBox.vue'
 import { useText } from '../locales/use-text.ts'
 import { useRecording } from '../stores/recording.ts'
+import FoldedExpression from './FoldedExpression.vue'
 import { useRecordingCommands } from './use-recording-commands.ts'
 
 /** The recorded steps by transaction, with the proposed checks. Each check can be switched off. */
@@ -16,6 +17,12 @@ const transactions = computed(() => {
   const numbered = props.outline.map((step, i) => ({ ...step, number: i + 1 }))
   return Map.groupBy(numbered, ({ transaction }) => transaction)
 })
+
+const hasPattern = ({ check }: ProposedCheck): boolean => /^[^"]* matches "/.test(check)
+
+function wordsFor({ kind }: ProposedCheck): string {
+  return t(kind === 'noError' || kind === 'loggedIn' ? `review.pattern.${kind}` : 'review.pattern.other')
+}
 
 function toggle({ id }: ProposedCheck, event: Event): Promise<void> {
   return attempt(() => recording.switchCheck(id, (event.target as HTMLInputElement).checked))
@@ -42,14 +49,22 @@ function toggle({ id }: ProposedCheck, event: Event): Promise<void> {
             <div class="line"><span class="position">{{ number }}</span><span class="mono">{{ name }}</span></div>
           </td>
           <td>
-            <label v-for="check in checks" :key="check.id" class="line">
-              <input type="checkbox" :checked="check.isOn" data-testid="record-check" @change="toggle(check, $event)" />
-              <span class="kind">{{ t(`review.check.${check.kind}`) }}</span>
-              <span>
-                <code>{{ check.check }}</code>
+            <div v-for="check in checks" :key="check.id" class="line">
+              <label class="kind">
+                <input
+                  type="checkbox"
+                  :checked="check.isOn"
+                  data-testid="record-check"
+                  @change="toggle(check, $event)"
+                />
+                {{ t(`review.check.${check.kind}`) }}
+              </label>
+              <div class="how">
+                <FoldedExpression v-if="hasPattern(check)" :words="wordsFor(check)" :expression="check.check" />
+                <code v-else>{{ check.check }}</code>
                 <span v-if="check.failedInReplay" class="failed">{{ t('review.failedInReplay') }}</span>
-              </span>
-            </label>
+              </div>
+            </div>
             <span v-if="checks.length === 0" class="line none">{{ t('review.statusOnly') }}</span>
           </td>
         </tr>
@@ -64,6 +79,7 @@ p {
 }
 p,
 code,
+.how,
 .none,
 .position {
   color: var(--text-2);
@@ -75,7 +91,7 @@ code,
   width: 17%;
 }
 .step {
-  width: 37%;
+  width: 31%;
 }
 .list-table tbody :is(th, td) {
   padding-block: 3px;
@@ -105,7 +121,10 @@ input {
   flex: 0 0 24px;
 }
 .kind {
-  flex: 0 0 96px;
+  display: flex;
+  flex: 0 0 118px;
+  align-items: flex-start;
+  gap: 8px;
 }
 .failed {
   display: block;
