@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import { applyProposal, proposalsFor } from '../../../src/renderer/src/editor/hourly-goal.ts'
 import { pauseFactor, scalePauses } from '../../../src/renderer/src/editor/steps/pauses.ts'
-import { logInOnce, repeatedLogin } from '../../../src/renderer/src/editor/tree/login-once.ts'
 import { editedTree, load, step } from './tree/edited-tree.ts'
 
 const login = { method: 'POST', url: 'http://localhost/in', form: { p: '{{vars.password}}', t: '{{step.token}}' } }
@@ -23,31 +22,6 @@ const recorded = {
     { transaction: 'Buy', do: ['buy'] },
   ],
 }
-
-test('one action makes a recorded login run once per user, at the same rate', () => {
-  const { form, opened, outline, saved } = editedTree(recorded)
-  logInOnce(form, repeatedLogin(form)!, opened)
-  expect(outline()).toBe('user(form post home) iterations(news transaction(buy))')
-  expect(saved()).toMatchObject({ load: { rate: 1, userPool: 15 }, thresholds: [expect.stringContaining('Buy')] })
-  expect(repeatedLogin(form)).toBeNull()
-})
-
-test('a recorded logout moves too, or it would end the session after the first visit', () => {
-  const { form, opened, outline, saved } = editedTree({
-    ...recorded,
-    steps: [...recorded.steps, step('logout')],
-    flow: [...recorded.flow, 'logout'],
-  })
-  logInOnce(form, repeatedLogin(form)!, opened)
-  expect(outline()).toMatch(/transaction\(buy\)\) leave\(logout\)$/)
-  expect(saved().steps!.at(-1)!.once).toBe('leave')
-})
-
-test('nothing is offered if the login is the whole visit', () => {
-  expect(
-    repeatedLogin(editedTree({ ...recorded, thresholds: [], flow: undefined, steps: recorded.steps.slice(1, 3) }).form),
-  ).toBeNull()
-})
 
 test('transactions can be dropped and pasted into the steps that run once per user', () => {
   const { at, row, outline, saved } = editedTree({ ...recorded, load })

@@ -11,7 +11,7 @@ import type { TreeState } from './tree/tree-state.ts'
 import type { TriedRow } from './tree/tried-path.ts'
 import { namesOfCode } from './step-code/code-names.ts'
 import type { FlowNode } from './steps/flow-form.ts'
-import { logInOnce, repeatedLogin } from './tree/login-once.ts'
+import LoginOffer from './LoginOffer.vue'
 
 /**
  * The tree beside the form of its selected row. The slot is the form of a step; a single request has no tree. The `jump`
@@ -25,11 +25,10 @@ const props = defineProps<{
   emptyQueue?: string | undefined
 }>()
 const emit = defineEmits<{ jump: [path: string] }>()
-const { t, sentenceText } = useText()
+const { sentenceText } = useText()
 const root = useTemplateRef<HTMLElement>('root')
 const list = useTemplateRef<{ focus: () => void }>('list')
 const row = props.tree.current
-const login = computed(() => repeatedLogin(props.draft.workload))
 const variables = computed(() => {
   const { form, scenario } = props.draft
   const named = (['vars', 'draw'] as const).flatMap((kind) =>
@@ -71,17 +70,7 @@ function backToTree(event: KeyboardEvent): void {
       <p v-if="emptyQueue" class="stopped warn" role="status">
         {{ sentenceText(msg('queue.tryEmpty', { queue: emptyQueue })) }}
       </p>
-      <p v-if="login && draft.visit" class="offer">
-        <span class="dim">{{ t('login.repeated') }}</span>
-        <button
-          type="button"
-          class="link"
-          data-testid="login-once"
-          @click="logInOnce(draft.workload, login, draft.visit)"
-        >
-          {{ t('login.once') }}
-        </button>
-      </p>
+      <LoginOffer :draft="draft" />
       <PauseSum :draft="draft" />
     </TaskTree>
     <RowForm
@@ -114,14 +103,6 @@ function backToTree(event: KeyboardEvent): void {
   flex: 1;
   min-width: 0;
 }
-.offer {
-  display: flex;
-  flex-wrap: wrap;
-  gap: 0 8px;
-  justify-content: space-between;
-  border-top: 1px solid var(--border);
-}
-.offer,
 .stopped {
   padding: 6px 14px;
   font-size: 12px;

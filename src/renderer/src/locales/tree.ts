@@ -172,6 +172,10 @@ export const treeText = {
   'pauses.example': { en: '30s or 50%', 'zh-CN': '30s 或 50%' },
   'login.repeated': { en: 'Every visit logs in again.', 'zh-CN': '每次访问都会重新登录。' },
   'login.once': { en: 'Log in once per user', 'zh-CN': '每个用户只登录一次' },
+  'login.moved': {
+    en: 'The thresholds of “{transaction}” now apply to each of its steps: {steps}.',
+    'zh-CN': '“{transaction}”的阈值现在适用于其中的每个步骤：{steps}。',
+  },
   'tree.makeOnce': { en: 'Run once per user', 'zh-CN': '每个用户只执行一次' },
   'tree.useAgain': { en: 'Use the same step again', 'zh-CN': '再次使用同一步骤' },
   'tree.cut': { en: 'Cut', 'zh-CN': '剪切' },

@@ -18,6 +18,7 @@ import { variableWarnings } from './variable-warnings.ts'
 import { msg as expressionMsg } from '../../messages/en/expressions.ts'
 import { loopRowWarnings } from '../workload/loop-row-problems.ts'
 import { drawWarnings } from '../workload/drawn-uses.ts'
+import { logoutWarnings } from '../workload/logout.ts'
 import { itemWarnings } from '../workload/item-problems.ts'
 
 /** Warnings about settings that are allowed but probably not intended. */
@@ -37,6 +38,7 @@ export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Prob
     ...loopRowWarnings(spec),
     ...itemWarnings(spec),
     ...drawWarnings(spec),
+    ...logoutWarnings(spec),
     ...repeatedOnceWarnings(spec),
     ...movedOnceWarnings(spec),
     ...broadcastWarnings(spec),
