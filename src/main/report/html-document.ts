@@ -17,13 +17,15 @@ interface DocumentParts {
   /** Embedded as JSON, for the script. */
   data: unknown
   script: string
+  /** Rules that only this kind of document needs. */
+  style?: string
 }
 
 /**
  * A single HTML file that needs no network and works in any browser. The content policy allows only this script, so
  * text from a target cannot run as code, even if its escaping failed.
  */
-export function htmlDocument({ language, title, version, body, data, script }: DocumentParts): string {
+export function htmlDocument({ language, title, version, body, data, script, style = '' }: DocumentParts): string {
   const policy = `default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hashOf(script)}'; base-uri 'none'; form-action 'none'`
   return `<!doctype html>\n${
     html`<html lang="${language}">
@@ -34,7 +36,7 @@ export function htmlDocument({ language, title, version, body, data, script }: D
 <meta name="color-scheme" content="light dark">
 <meta name="generator" content="Stampede ${version}">
 <title>${title}</title>
-<style>${new Markup(STYLE)}</style>
+<style>${new Markup(STYLE + style.replace(/\s*\n\s*/g, ' '))}</style>
 </head>
 <body>
 ${body}

@@ -5,6 +5,7 @@ import type { Language } from '../../../shared/messages/message.ts'
 import { chartText } from '../../../shared/locales/charts.ts'
 import { runText } from '../../../shared/locales/run.ts'
 import { overviewText } from '../../../shared/locales/overview.ts'
+import { differenceText } from '../../../shared/locales/difference.ts'
 import { editorText } from './editor.ts'
 import { environmentText } from './environments.ts'
 import { listText } from './lists.ts'
@@ -37,6 +38,7 @@ export const dictionary = {
   ...taskFieldText,
   ...runText,
   ...overviewText,
+  ...differenceText,
   ...runScreenText,
   ...chartText,
   ...targetText,
