@@ -108,7 +108,8 @@ class Playing {
     const start = Date.now()
     await this.#send(step)
     const { method, isPage, durationMs } = step.request
-    step.isLeftOut = method === 'GET' && !isPage && Date.now() - start > durationMs + LONG_POLL_MS
+    step.liveMs = Date.now() - start
+    step.isLeftOut = method === 'GET' && !isPage && step.liveMs > durationMs + LONG_POLL_MS
     if (step.isLeftOut) return
     const passwords = step.values.filter(({ origin }) => origin === 'password')
     this.entered.isLoggedIn ||= passwords.length > 0

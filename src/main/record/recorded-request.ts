@@ -20,6 +20,7 @@ import { Recent } from './response-cache.ts'
 
 /** A request of a recording, with the response that it got. */
 export interface RecordedRequest {
+  entry: HarEntry
   method: string
   url: URL
   /** ms since the epoch. */
@@ -29,6 +30,8 @@ export interface RecordedRequest {
   body: RecordedBody | null
   /** Whether it loaded a page. */
   isPage: boolean
+  /** Whether the page requested the same path again as soon as it had the response, or had just done so. */
+  isRenewed: boolean
   /** Id of its page in a HAR file. */
   page?: string | undefined
   response: Answer
@@ -154,7 +157,19 @@ function isFile({ method, path, resourceType }: HarEntry, response: RecordedEntr
 
 export function recordedRequests(entries: readonly RecordedEntry[]): RecordedRequest[] {
   const set = new Set(entries.flatMap(cookiesSet))
-  return sentEntries(entries).map((one) => requestOf(one, set))
+  const alike = Map.groupBy(entries, ({ entry }) => entry.name)
+  return sentEntries(entries).map((one) => ({
+    ...requestOf(one, set),
+    isRenewed: alike.get(one.entry.name)!.some(({ entry }) => renews(entry, one.entry) || renews(one.entry, entry)),
+  }))
+}
+
+/** A page renews a long poll within this time, ms. */
+const RENEWED_WITHIN_MS = 500
+
+function renews({ startMs }: HarEntry, earlier: HarEntry): boolean {
+  if (startMs === null || earlier.startMs === null || startMs <= earlier.startMs) return false
+  return Math.abs(startMs - earlier.startMs - earlier.durationMs) < RENEWED_WITHIN_MS
 }
 
 /**
@@ -173,7 +188,7 @@ function cookiesSet({ entry: { url, startMs, durationMs, setsCookies }, response
 }
 
 /** @param set names of the cookies that the site sets. */
-function requestOf({ entry, response }: RecordedEntry, set: ReadonlySet<string>): RecordedRequest {
+function requestOf({ entry, response }: RecordedEntry, set: ReadonlySet<string>): Omit<RecordedRequest, 'isRenewed'> {
   const content = record(response['content'])
   const written = text(content['text']) ?? ''
   const isEncoded = text(content['encoding']) === 'base64'
@@ -181,6 +196,7 @@ function requestOf({ entry, response }: RecordedEntry, set: ReadonlySet<string>)
   const status = entry.status === 304 ? 200 : entry.status
   const { url, login } = withoutLogin(entry.url)
   return {
+    entry,
     method: entry.method,
     url,
     at: entry.startMs ?? 0,

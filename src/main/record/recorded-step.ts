@@ -15,6 +15,8 @@ export interface Step {
   /** Expressions by name, for later steps. */
   extract: Map<string, string>
   live: Answer | null
+  /** How long the response took in the replay. */
+  liveMs?: number
   /** Whether the site accepts the request only with the headers `Origin` and `Referer`. */
   namesPage: boolean
   /** The request is a long poll, or needs a value that the site did not return in the replay. */

@@ -23,7 +23,8 @@ import { correlate } from './correlate.ts'
 import type { DrawnValues } from './drawn-values.ts'
 import { enteredHider, type HideEntered } from './entered-texts.ts'
 import { isGone, MAX_SENT, mostNeeded, withoutRows } from './fewer-steps.ts'
-import { pausesOf, sendsWholeDocument } from './shared-documents.ts'
+import { onlyWaits, stepPauses, stepRounds } from './rounds.ts'
+import { sendsWholeDocument } from './shared-documents.ts'
 import type { Play } from './player.ts'
 import { proposedChecks, type Proposal } from './proposed-checks.ts'
 import {
@@ -109,7 +110,10 @@ export interface CorrelateOptions {
 /** A recording whose dynamic values are known. */
 export interface Correlated {
   recording: Recording
+  /** In the order of the task. */
   steps: Step[]
+  /** The same steps, in groups that are sent at once. */
+  rounds: Step[][]
   /** The checks of success for each step. */
   proposals: Proposal[][]
   lost: Step[]
@@ -125,18 +129,22 @@ export async function correlateRecording(
   recording: Recording,
   { credentials = null, play, onStep }: CorrelateOptions,
 ): Promise<Correlated> {
-  const { requests, typed } = recording
+  const { requests, typed, triggers } = recording
   const found = await correlate(requests, typed, credentials, play, onStep)
-  const useful = withoutRows(found.steps.filter((step) => !isGone(step)))
-  const steps = mostNeeded(useful, MAX_STEPS, ({ extract }) => extract.size > 0)
+  const useless = found.steps.filter((step) => isGone(step) || onlyWaits(step, triggers))
+  const useful = withoutRows(found.steps.filter((step) => !useless.includes(step)))
+  const needed = mostNeeded(useful, MAX_STEPS, ({ extract }) => extract.size > 0)
+  const rounds = stepRounds(needed, triggers)
+  const steps = rounds.flat()
   const late = useful.flatMap((step) => (steps.includes(step) ? [] : [step.request]))
   const own = { name: typed.user?.value ?? '', password: typed.password?.value ?? '' }
   return {
     recording,
     ...found,
     steps,
+    rounds,
     proposals: proposedChecks(steps, typed.user?.value, recording.hide),
-    lost: [...found.lost, ...found.steps.filter(isGone)],
+    lost: [...found.lost, ...useless],
     late: [...late, ...recording.late],
     users: typed.password === null ? [] : credentials === null ? [own] : [own, credentials],
   }
@@ -189,6 +197,7 @@ export function taskOf(
   const leftOut = writesFirst([...lost.map(lostRequest), ...tooMany, ...foreign])
   const data = dataOf(users, reviewed.columns)
   const used = usedVariables(steps, reviewed)
+  const pauses = thinkTime ? stepPauses(correlated.rounds, recording.triggers) : []
   const vars = [...texts].filter(([name]) => used.has(`vars.${name}`))
   const draw = [...drawn.templates].filter(([name]) => used.has(`draw.${name}`))
   return {
@@ -209,7 +218,7 @@ export function taskOf(
       ...(hasBasic(steps)
         ? { auth: { type: 'basic', username: '{{users.name}}', password: '{{users.password}}' } }
         : {}),
-      steps: stepsOf(steps, { used, reviewed, thinkTime, outline, drawn }),
+      steps: stepsOf(steps, { used, reviewed, pauses, outline, drawn }),
       flow,
     }),
     users,
@@ -230,14 +239,15 @@ export function taskOf(
 
 /** The names, transactions and checks of the steps. */
 function outlineOf(
-  { steps, proposals, recording }: Correlated,
+  { steps, rounds, proposals, recording }: Correlated,
   labels: readonly string[],
   checksOff: ReadonlySet<string>,
 ): { outline: ReviewStep[]; flow: FlowPart[] } {
   const unique = new StepNames()
   const names = labels.map((label) => unique.of(label))
   const triggers = steps.map(({ request }) => recording.triggers.get(request))
-  const flow = transactionFlow(names, triggers)
+  const numbers = rounds.flatMap((round, n) => round.map(() => n))
+  const flow = transactionFlow(names, triggers, numbers)
   const transactions = flow.flatMap((part) => stepsIn([part]).map(() => transactionsIn([part])[0] ?? ''))
   const outline = names.map((name, i) => ({
     name,
@@ -284,18 +294,18 @@ function stepsOf(
   {
     used,
     reviewed,
-    thinkTime,
+    pauses,
     outline,
     drawn,
   }: {
     used: ReadonlySet<string>
     reviewed: Reviewed
-    thinkTime: boolean
+    /** After each step, ms. */
+    pauses: readonly number[]
     outline: readonly ReviewStep[]
     drawn: DrawnValues
   },
 ): StepSpec[] {
-  const pauses = pausesOf(steps)
   return steps.map((step, i) => {
     const { request, live } = step
     // If the user chose to send a text as recorded, it has no variable, so insert the text itself.
@@ -306,7 +316,7 @@ function stepsOf(
     const extract = [...step.extract].flatMap(([name, expression]) =>
       used.has(`step.${name}`) ? [[name, written(expression)] as const] : [],
     )
-    const pause = thinkTime ? pauseOf(pauses[i]!) : null
+    const pause = pauseOf(pauses[i] ?? 0)
     const status = live !== null && isAsRecorded(step) ? live.status : request.response.status
     return {
       name: outline[i]!.name,

@@ -1,5 +1,6 @@
 import { escaped } from '../imports/common/extractions.ts'
 import { literally } from '../imports/common/foreign.ts'
+import { beganDuring } from '../imports/formats/har-overlaps.ts'
 import { assignedName, ownSources } from './own-objects.ts'
 import type { EnteredValues } from './entered-values.ts'
 import type { Answer } from './recorded-request.ts'
@@ -277,8 +278,16 @@ export class ResponseValues {
       entered: this.#entered.drawn.texts,
       isEntered: (one: string) => this.#entered.has(one),
     }
+    const holders = this.#searchedFor(place, step, isToken)
+    // The page cannot have read a response that was still on its way. Such a source would only make the step wait.
+    const open = holders.filter(({ request }) => !request.isPage && beganDuring(step.request.entry, request.entry))
+    for (const some of [holders.filter((from) => !open.includes(from)), open])
+      yield* this.#candidatesAmong(some, place, step, searched)
+  }
+
+  *#candidatesAmong(holders: readonly Step[], place: Place, step: Step, searched: Searched): Generator<Candidate> {
     const others: Candidate[] = []
-    for (const from of this.#searchedFor(place, step, isToken).toReversed()) {
+    for (const from of holders.toReversed()) {
       const candidates = this.#candidatesIn(from, place, step, searched).toSorted(byCertainty)
       // No earlier response can have a better source than these, so the search usually ends here.
       yield* candidates.filter(({ rank }) => rank < SAVED)

@@ -8,27 +8,26 @@ import type { Step } from './recorded-step.ts'
 const VERSION = /^(?:_?rev(?:ision)?|_?version|lock_?version|e_?tag|if-match)$/i
 
 /**
- * Returns the pause after each request, in ms. Pauses between reading a versioned document and saving it are moved to
- * before the read. Otherwise other users would change the document meanwhile, and most saves would be refused.
+ * Moves the pauses between reading a versioned document and saving it to before the read. Otherwise other users would
+ * change the document meanwhile, and most saves would be refused.
+ * @param recorded the pause after each round of steps, ms.
  */
-export function pausesOf(steps: readonly Step[]): number[] {
-  const pauses = steps.map(({ request: { at, durationMs } }, i) => {
-    const next = steps[i + 1]?.request
-    return next === undefined ? 0 : Math.max(0, next.at - at - durationMs)
-  })
-  for (const [save, step] of steps.entries()) {
-    const read = versionReadIn(step, steps)
-    if (read < 1) continue
-    pauses[read - 1]! += pauses.slice(read, save).reduce((sum, pause) => sum + pause, 0)
-    pauses.fill(0, read, save)
-  }
+export function withPausesBeforeReads(rounds: readonly (readonly Step[])[], recorded: readonly number[]): number[] {
+  const pauses = [...recorded]
+  for (const [save, round] of rounds.entries())
+    for (const reader of round.flatMap(versionReadBy)) {
+      const read = rounds.findIndex((steps) => steps.includes(reader))
+      if (read < 1) continue
+      pauses[read - 1]! += pauses.slice(read, save).reduce((sum, pause) => sum + pause, 0)
+      pauses.fill(0, read, save)
+    }
   return pauses
 }
 
-/** The index of the step that read the version which this step sends; -1 if it sends none. */
-function versionReadIn({ request, values }: Step, steps: readonly Step[]): number {
+/** The step that read the version which this step sends, if it sends one. */
+function versionReadBy({ request, values }: Step): Step[] {
   const version = values.find(({ place, from }) => from !== undefined && VERSION.test(place.name))
-  return request.method === 'GET' || version === undefined ? -1 : steps.indexOf(version.from!.step)
+  return request.method === 'GET' || version === undefined ? [] : [version.from!.step]
 }
 
 /** A body with fewer values counts as a form, not as a whole document. */

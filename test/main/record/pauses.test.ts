@@ -25,6 +25,14 @@ test('there is no pause between reading the version of a document and saving the
   await visitor.send('PUT', `${site}/api/plan`, { json: { rev: version, name: visitor.type('name', 'Spring beds') } })
 
   const { spec } = await playAsBob(visitor)
-  // In the recording, there is 1 s between requests, and 1 s more for each text that was typed.
-  expect(spec.steps!.map(({ thinkTime }) => thinkTime)).toEqual(['3s', '1s', '4s', undefined, undefined, undefined])
+  // In the recording, there is 1 s between requests, and 1 s more for each text that was typed. The visit ends with
+  // the mean of its pauses between clicks, or 1 s.
+  expect(spec.steps!.map(({ thinkTime }) => thinkTime)).toEqual([
+    '1.5s-4.5s',
+    '500ms-1.5s',
+    '2s-6s',
+    undefined,
+    undefined,
+    '500ms-1.5s',
+  ])
 })

@@ -246,7 +246,9 @@ function printReview(recorded: RecordedTask): void {
 function printNextSteps({ spec }: RecordedTask, users: string | null, output?: string): void {
   const { pausesMs } = visitLength(spec)!
   if (pausesMs > 0)
-    print(`A visit pauses for about ${aboutTime(pausesMs)}, at most ${aboutTime(MAX_PAUSE_MS)} at a time.`)
+    print(
+      `A visit pauses for about ${aboutTime(pausesMs)}. Each pause varies around the recorded one, cut to ${aboutTime(MAX_PAUSE_MS)}.`,
+    )
   print('The task starts one visit per second. For users who stay logged in, see: stampede docs record-and-import')
   if (users !== null) print(`Add more users to ${users}, which contains the passwords.`)
   if (output !== undefined) print(`Wrote ${output}. Run it: stampede run ${quoteForAnyShell(output)}`)

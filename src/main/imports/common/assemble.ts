@@ -28,6 +28,8 @@ export interface FoundRequest
   weight?: number
   /** The page whose transaction contains this step. */
   trigger?: Trigger | undefined
+  /** Consecutive steps of a transaction with the same number are sent at once. */
+  round?: number
 }
 
 /** Settings of the task as a whole. */
@@ -49,17 +51,18 @@ export function assemble(found: readonly FoundRequest[], around: Around, notes: 
     return requireTaskSpec({ load: defaultTaskSpec('').load, ...rest, request, checks, auth })
   }
   const weighted = stepOrder === 'weighted'
-  const steps = [first, ...more].map(({ weight, trigger: _, ...step }) =>
+  const steps = [first, ...more].map(({ weight, trigger: _, round: __, ...step }) =>
     weight === undefined || !weighted ? step : { ...step, weight },
   )
   const triggers = [first, ...more].map(({ trigger }) => trigger)
+  const rounds = [first, ...more].map(({ round }) => round)
   const names = steps.map(({ name }) => name)
   return requireTaskSpec({
     load: more.length === 0 ? defaultTaskSpec('').load : FLOW_LOAD,
     ...rest,
     ...(code && { code }),
     steps,
-    ...(triggers.some(Boolean) ? { flow: transactionFlow(names, triggers) } : {}),
+    ...(triggers.some(Boolean) ? { flow: transactionFlow(names, triggers, rounds) } : {}),
     ...(weighted ? { stepOrder } : {}),
     ...(cookies === undefined ? {} : { cookies }),
   })

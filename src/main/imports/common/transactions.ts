@@ -10,20 +10,32 @@ export interface Trigger {
 /**
  * Puts consecutive steps with the same trigger into a transaction. Steps without one, and those beyond the limit of
  * transactions, stay outside.
+ * @param rounds consecutive steps with the same trigger and the same number here are sent at once.
  */
-export function transactionFlow(steps: readonly string[], triggers: readonly (Trigger | undefined)[]): FlowPart[] {
+export function transactionFlow(
+  steps: readonly string[],
+  triggers: readonly (Trigger | undefined)[],
+  rounds: readonly (number | undefined)[] = [],
+): FlowPart[] {
   const names = new StepNames()
   for (const step of steps) names.of(step)
-  const flow: FlowPart[] = []
-  let parts = flow
   let count = 0
-  for (const [i, step] of steps.entries()) {
-    const trigger = triggers[i]
-    if (trigger !== triggers[i - 1]) {
-      parts = trigger === undefined || count++ >= MAX_TRANSACTIONS ? flow : []
-      if (parts !== flow) flow.push({ transaction: names.of(trigger!.name), do: parts })
-    }
-    parts.push(step)
+  return consecutive([...steps.keys()], (i) => triggers[i]).flatMap((run): FlowPart[] => {
+    const trigger = triggers[run[0]!]
+    const parts = consecutive(run, (i) => rounds[i] ?? -1 - i).map((round) =>
+      round.length === 1 ? steps[round[0]!]! : { parallel: round.map((i) => steps[i]!) },
+    )
+    if (trigger === undefined || count++ >= MAX_TRANSACTIONS) return parts
+    return [{ transaction: names.of(trigger.name), do: parts }]
+  })
+}
+
+/** Splits a list wherever the key changes. */
+export function consecutive<T>(items: readonly T[], keyOf: (item: T) => unknown): T[][] {
+  const runs: T[][] = []
+  for (const [i, item] of items.entries()) {
+    if (i === 0 || keyOf(item) !== keyOf(items[i - 1]!)) runs.push([])
+    runs.at(-1)!.push(item)
   }
-  return flow
+  return runs
 }

@@ -1,4 +1,5 @@
-import { formatDuration } from '../../../shared/duration.ts'
+import { findHeader } from '../../../shared/task/request/header-name.ts'
+import { formatThinkTime } from '../../../shared/task/workload/steps.ts'
 import { list, number, record, text, type Foreign } from '../common/foreign.ts'
 import type { PlainReason } from '../common/notes.ts'
 
@@ -30,6 +31,10 @@ export interface HarEntry {
   bodySize: number
   /** Names of the cookies that the response set. */
   setsCookies: string[]
+  /** The same cookies as `name=value`. */
+  newCookies: string[]
+  /** The URL to which the response redirects, without the fragment. */
+  location: string | undefined
 }
 
 /** Null if the entry has no request with a valid URL. */
@@ -41,6 +46,8 @@ export function readHarEntry(value: unknown): HarEntry | null {
   if (url === null) return null
   const method = (text(request['method']) ?? 'GET').toUpperCase()
   const started = Date.parse(text(entry['startedDateTime']) ?? '')
+  const newCookies = cookiesSet(response)
+  const location = findHeader(pairs(response['headers']), 'location')?.replace(/#.*$/s, '')
   return {
     method,
     url,
@@ -57,7 +64,9 @@ export function readHarEntry(value: unknown): HarEntry | null {
     headers: withCookies(pairs(request['headers']), pairs(request['cookies'])),
     post: request['postData'] === undefined || request['postData'] === null ? null : record(request['postData']),
     bodySize: number(request['bodySize']) ?? 0,
-    setsCookies: cookiesSet(response),
+    setsCookies: newCookies.map((cookie) => cookie.replace(/=.*$/s, '').trim()),
+    newCookies,
+    location: location === undefined ? undefined : URL.parse(location, url.href)?.href,
   }
 }
 
@@ -88,8 +97,8 @@ function cookiesSet(response: Foreign): string[] {
   const fromHeaders = pairs(response['headers'])
     .filter(([name]) => name.toLowerCase() === 'set-cookie')
     .flatMap(([, value]) => value.split('\n'))
-    .map((line) => line.slice(0, line.indexOf('=')).trim())
-  return [...pairs(response['cookies']).map(([name]) => name), ...fromHeaders]
+    .map((line) => line.replace(/;.*$/s, '').trim())
+  return [...pairs(response['cookies']).map((pair) => pair.join('=')), ...fromHeaders]
 }
 
 const STATIC_RESOURCES = new Set([
@@ -166,12 +175,15 @@ export function siteOf({ hostname }: URL): string {
   return labels.slice(top.length === 2 && SHARED_SECOND_LEVEL.test(second) ? -3 : -2).join('.')
 }
 
-/** Longest pause, so that an iteration ends in reasonable time. */
+/** Longest mean of a pause, so that an iteration ends in reasonable time. */
 export const MAX_PAUSE_MS = 10_000
 const MIN_PAUSE_MS = 100
 
-/** The time between two recorded requests as a think time; null if it is too short. */
+/**
+ * The time between two recorded requests as a think time; null if it is too short. It is a range with that time as its
+ * mean, because users with equal pauses would act in step.
+ */
 export function pauseOf(ms: number): string | null {
   const pause = Math.round(Math.min(ms, MAX_PAUSE_MS) / MIN_PAUSE_MS) * MIN_PAUSE_MS
-  return pause < MIN_PAUSE_MS ? null : formatDuration(pause)
+  return pause < MIN_PAUSE_MS ? null : formatThinkTime({ minMs: pause / 2, maxMs: pause * 1.5 })
 }

@@ -21,7 +21,8 @@ import {
   unsendable,
   type HarEntry,
 } from './har-entries.ts'
-import { pageTriggers } from './har-pages.ts'
+import { gapsBetween } from './har-overlaps.ts'
+import { pageRounds, pageTriggers } from './har-pages.ts'
 
 /**
  * Converts a recording of a browser or a proxy (HAR 1.2) to requests in the order in which they were sent, with the
@@ -42,17 +43,21 @@ export function parseHar(document: unknown, options: ImportOptions): Found {
   // Fiddler and Safari do not write the entries in order. If one has no time, the order of the file is kept.
   if (read.every(({ startMs }) => startMs !== null))
     read.sort((one, other) => (one.startMs ?? 0) - (other.startMs ?? 0))
-  const kept = choose(read, options, notes)
-  const pages = pageTriggers(document, kept)
+  const chosen = choose(read, options, notes)
+  const pages = pageTriggers(document, chosen)
+  const rounds = pageRounds(chosen, pages)
+  const kept = rounds.flat()
+  const numbers = rounds.flatMap((round, n) => round.map(() => n))
   const labels = requestLabels(kept)
   const requests = kept.map((entry, i): FoundRequest => ({
     name: labels[i]!,
     trigger: pages[i],
+    round: numbers[i]!,
     request: requestOf(entry, kept, options, notes),
     // The visit went on after this refusal, such as a 401 before the login.
     ...(entry.status >= 400 && entry.status < 500 ? { checks: [`status in 200-399,${entry.status}`] } : {}),
   }))
-  if (options.thinkTime !== false) addPauses(requests, kept, notes)
+  if (options.thinkTime !== false) addPauses(requests, rounds, notes)
   const [page] = list(member(record(document)['log'], 'pages'))
   const title = text(record(page)['title'])
   const name = title === undefined || /^https?:/.test(title) ? kept[0]?.url.host : title
@@ -60,7 +65,7 @@ export function parseHar(document: unknown, options: ImportOptions): Found {
     spec: assemble(requests, nameFrom(name), notes),
     notes,
     requests: read.map(labelIn(read)),
-    chosen: kept.map(labelIn(read)),
+    chosen: chosen.map(labelIn(read)),
   }
 }
 
@@ -251,21 +256,13 @@ function jsonIn(fields: readonly (readonly [name: string, value: string])[]): st
   return [written, decoded(written)].find((one) => one !== null && isJson(one)) ?? null
 }
 
-/**
- * Adds the time from the end of the previous requests to the start of the next one. Parallel requests have no pause.
- */
-function addPauses(requests: FoundRequest[], kept: readonly HarEntry[], notes: ImportNotes): void {
-  let end = -Infinity
-  let paused = false
-  kept.forEach(({ startMs, durationMs }, index) => {
-    if (startMs === null) return
-    const pause = pauseOf(startMs - end)
-    const before = requests[index - 1]
-    if (before !== undefined && pause !== null) {
-      before.thinkTime = pause
-      paused = true
-    }
-    end = Math.max(end, startMs + durationMs)
-  })
-  if (paused) notes.take('pauses', { most: formatDuration(MAX_PAUSE_MS) })
+/** Adds the time from the end of the previous requests to the start of the next one. */
+function addPauses(requests: FoundRequest[], rounds: readonly (readonly HarEntry[])[], notes: ImportNotes): void {
+  const pauses = gapsBetween(rounds).map(pauseOf)
+  let last = -1
+  for (const [i, pause] of pauses.entries()) {
+    last += rounds[i]!.length
+    if (pause !== null) requests[last]!.thinkTime = pause
+  }
+  if (pauses.some(Boolean)) notes.take('pauses', { most: formatDuration(MAX_PAUSE_MS) })
 }

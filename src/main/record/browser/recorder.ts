@@ -35,6 +35,8 @@ interface Entry {
   type: string
   startedAt: number
   endedAt: number
+  /** The start by the browser's own clock, s. */
+  timestamp: number
   request: SentRequest
   /** Number of the redirect that led to this request. */
   hop: number
@@ -49,6 +51,7 @@ interface Sent {
   redirectResponse?: Response
   type?: string
   wallTime: number
+  timestamp: number
 }
 
 interface ExtraInfo {
@@ -150,8 +153,8 @@ export class Recorder {
           this.#wait(this.#readPost(entry, requestId, session))
       },
     )
-    on('Network.loadingFinished', ({ requestId }: { requestId: string }, session: string) =>
-      this.#ended(requestId, session),
+    on('Network.loadingFinished', (event: Pick<Sent, 'requestId' | 'timestamp'>, session: string) =>
+      this.#ended(event, session),
     )
     on('Network.webSocketCreated', (event: { requestId: string; url: string }, session: string) =>
       this.#webSockets.opened(event, session),
@@ -216,7 +219,7 @@ export class Recorder {
     if (type === 'page') void Promise.all(replies).then(() => this.#page.resolve(sessionId))
   }
 
-  #sent({ requestId, request, redirectResponse, type = '', wallTime }: Sent, session: string): void {
+  #sent({ requestId, request, redirectResponse, type = '', wallTime, timestamp }: Sent, session: string): void {
     const before = this.#current.get(requestId)
     // Some frames are reported in two sessions. Ignore a repeated request id, unless it is a redirect.
     if (before !== undefined && (redirectResponse === undefined || before.session !== session)) return
@@ -233,6 +236,7 @@ export class Recorder {
       type: type.toLowerCase(),
       startedAt,
       endedAt: startedAt,
+      timestamp,
       request,
       hop,
     }
@@ -260,10 +264,11 @@ export class Recorder {
     entry.post = { text: String(postData), ...(base64Encoded === true ? { encoding: 'base64' } : {}) }
   }
 
-  #ended(requestId: string, session: string): void {
+  #ended({ requestId, timestamp }: Pick<Sent, 'requestId' | 'timestamp'>, session: string): void {
     const entry = this.#current.get(requestId)
     if (entry === undefined) return
-    entry.endedAt = Math.max(entry.endedAt, Date.now())
+    // On a busy machine this event arrives late, and requests that followed each other would seem to overlap.
+    entry.endedAt = Math.max(entry.endedAt, entry.startedAt + (timestamp - entry.timestamp) * 1000)
     if (WITH_BODY.test(entry.type)) this.#wait(this.#readBody(entry, requestId, session))
     const { type, request, response } = entry
     const url = URL.parse(request.url)

@@ -25,7 +25,7 @@ export const imports = {
   'imports.taken.script': 'the script {name}',
   'imports.taken.requests': '{n} requests',
   'imports.taken.body.bytes': 'binary body',
-  'imports.taken.pauses': 'pauses, each at most {most}',
+  'imports.taken.pauses': 'pauses that vary, each at most {most} on average',
   'imports.taken.variable': '{n} variable',
   'imports.taken.variables': '{n} variables',
   'imports.taken.swagger': 'Swagger {version} as OpenAPI 3',

@@ -23,7 +23,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.taken.script': '脚本{name}',
   'imports.taken.requests': '{n} 个请求',
   'imports.taken.body.bytes': '二进制请求体',
-  'imports.taken.pauses': '停顿（每次最多 {most}）',
+  'imports.taken.pauses': '长短随机的停顿（每处平均最多 {most}）',
   'imports.taken.variable': '{n} 个变量',
   'imports.taken.variables': '{n} 个变量',
   'imports.taken.swagger': 'Swagger {version}（按 OpenAPI 3 读取）',

@@ -52,9 +52,9 @@ describe('a HAR file', () => {
     expect(result.format).toBe('har')
     expect(result.spec.name).toBe('shop.example.com')
     expect(result.spec.steps?.map(({ name, thinkTime }) => [name, thinkTime])).toEqual([
-      ['GET /', '1.8s'],
+      ['GET /', '900ms-2.7s'],
       ['POST /v2/login?trace={}', undefined],
-      ['GET /v2/orders/{id}?page={}&size={}', '10s'],
+      ['GET /v2/orders/{id}?page={}&size={}', '5s-15s'],
       ['PUT /v2/orders/{id}', undefined],
     ])
     expect(requestsOf(result)['POST /v2/login?trace={}']).toEqual({
@@ -170,7 +170,7 @@ describe('a HAR file', () => {
     ).toHaveLength(isKept ? 2 : 1)
   })
 
-  it('has no pauses between parallel requests, and limits long ones to 10 s', async () => {
+  it('has no pauses between parallel requests, and limits the mean of long ones to 10 s', async () => {
     const har = recording(
       { url: 'http://a/1', at: 0, time: 5000 },
       { url: 'http://a/2', at: 100, time: 100 },
@@ -180,9 +180,9 @@ describe('a HAR file', () => {
     )
     expect((await imported(har)).spec.steps?.map(({ thinkTime }) => thinkTime)).toEqual([
       undefined,
-      '300ms',
+      '150ms-450ms',
       undefined,
-      '10s',
+      '5s-15s',
       undefined,
     ])
     expect(
@@ -190,11 +190,27 @@ describe('a HAR file', () => {
     ).toBe(false)
   })
 
+  it('sends the overlapping requests of a page at once, so that its transaction takes as long as in the browser', async () => {
+    const { log } = recording(
+      { url: 'http://a/', type: 'document', at: 0, time: 200 },
+      { url: 'http://a/tags', at: 100, time: 300 },
+      { url: 'http://a/news', at: 101, time: 300 },
+      { url: 'http://a/next', type: 'document', at: 2400, time: 10 },
+    ) as { log: { entries: object[] } }
+    const entries = log.entries.map((entry, i) => ({ ...entry, pageref: i < 3 ? 'one' : 'two' }))
+    const { spec } = await imported(JSON.stringify({ log: { ...log, entries } }))
+    expect(spec.flow).toEqual([
+      { transaction: '/', do: ['GET /', { parallel: ['GET /tags', 'GET /news'] }] },
+      { transaction: '/next', do: ['GET /next'] },
+    ])
+    expect(spec.steps!.map(({ thinkTime }) => thinkTime)).toEqual([undefined, undefined, '1s-3s', undefined])
+  })
+
   it('keeps a long pause between many requests', async () => {
     const har = recording(
       ...Array.from({ length: 60 }, (_, i) => ({ url: `http://a/${i}`, at: i < 30 ? i : 9000 + i })),
     )
-    expect((await imported(har)).spec.steps?.flatMap(({ thinkTime }) => thinkTime ?? [])).toEqual(['9s'])
+    expect((await imported(har)).spec.steps?.flatMap(({ thinkTime }) => thinkTime ?? [])).toEqual(['4.5s-13.5s'])
   })
 
   it.each<[string, { name: string; value: string }[], string]>([

@@ -199,7 +199,11 @@ function withoutTransactions(nodes: readonly FlowNode[]): FlowNode[] {
 export function canBeOnce(form: StepsForm, nodes: readonly FlowNode[]): boolean {
   const steps = new Set(stepsOf(nodes))
   const places = allNodes(form.flow).filter(({ step }) => steps.has(step))
-  return form.stepwise && isSequence(nodes) && steps.size > 0 && places.length === steps.size
+  // A recorded login often has parallel steps. They then follow each other.
+  const isPlain = nodesIn(nodes).every(
+    ({ kind, disabled }) => kind === 'step' || ((kind === 'transaction' || kind === 'parallel') && !disabled),
+  )
+  return form.stepwise && isPlain && steps.size > 0 && places.length === steps.size
 }
 
 /** Moves children of a node to a section that runs once. It cannot hold transactions, so it gets their steps. */
