@@ -1,9 +1,11 @@
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
 import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
+import { command } from './command.ts'
 import { HOSTS, open } from './host.ts'
 
 async function urlOf(server: Server): Promise<string> {
@@ -70,4 +72,68 @@ test.each(HOSTS)('%s: a refused form is shown as its text, and as a page that lo
   await tryOnce()
   await frame.getByText('Select a valid choice.').waitFor(TIMEOUT)
   expect({ requests, connections }).toEqual({ requests: 2, connections: 0 })
+})
+
+/** Shows the title of a multipart form far down in a long page. */
+function savingSite(): Server {
+  return createServer(async (request, response) => {
+    const title = /name="title"\r\n\r\n(.*)/.exec(await text(request))?.[1]
+    const lines = Array.from({ length: 200 }, (_, i) => `<p>Line ${i}</p>`).join('\n')
+    response.writeHead(200, { 'content-type': 'text/html' }).end(`<html>\n${lines}\n<h2>${title}</h2>\n</html>`)
+  })
+}
+
+test('on a small screen, a saved text is found and checked, in panes that remember their size', async () => {
+  const url = await urlOf(savingSite())
+  const host = await open('console', { locale: 'en' })
+  onTestFinished(() => host.close())
+  const { page } = host
+  await page.setViewportSize({ width: 1366, height: 718 })
+  const multipart = ['title', 'a', 'b', 'c', 'd'].map((name) => ({ name, value: '{{draw.title}}' }))
+  const steps = [{ name: 'save', request: { method: 'POST', url, multipart } }]
+  const spec = { load: { users: 1, duration: '1s' }, draw: { title: 'Lamp {{digits 10}}' }, steps }
+  const { id } = await command(page, 'task.create', { spec })
+  const tryOnce = async (): Promise<void> => {
+    await page.getByRole('button', { name: 'Try once' }).click()
+    await page.getByTestId('find-in-body').waitFor(TIMEOUT)
+  }
+  const body = page.getByRole('region', { name: 'Body', exact: true })
+  const heightOfBody = async () => (await body.boundingBox())!.height
+  await page.evaluate((id) => (location.hash = `#/tasks/${id}`), id)
+  await page.getByTestId('step-row').click()
+  await page.getByRole('region', { name: 'Request' }).getByRole('tab', { name: /^Body/ }).click()
+  await tryOnce()
+  expect(await page.getByPlaceholder('File name').count()).toBe(0)
+  const first = await heightOfBody()
+  expect(first).toBeGreaterThan(10 * 18)
+
+  const title = /Lamp \d+/.exec(await body.innerText())![0]
+  await page.getByTestId('find-in-body').fill(title)
+  await page.getByTestId('find-in-body').press('Enter')
+  expect(await body.evaluate((box) => box.scrollTop + box.clientHeight)).toBeGreaterThan(202 * 18)
+  await page.getByTestId('check-value').click()
+  await page
+    .getByRole('region', { name: 'Request' })
+    .getByRole('tab', { name: /^Checks/ })
+    .click()
+  const value = page.getByTestId('check-row').getByPlaceholder('Value')
+  expect(await value.inputValue()).toBe('{{draw.title}}')
+  await value.fill('{{dr')
+  await page.getByRole('option', { name: /draw\.title/ }).waitFor(TIMEOUT)
+  await value.press('Enter')
+  await tryOnce()
+  await page.getByTestId('response-pane').getByRole('tab', { name: /2\/2/ }).waitFor(TIMEOUT)
+
+  const divider = (await page.getByTestId('divider-request-height').boundingBox())!
+  await page.mouse.move(divider.x + 50, divider.y + 4)
+  await page.mouse.down()
+  await page.mouse.move(divider.x + 50, divider.y - 60)
+  await page.mouse.up()
+  await page.reload()
+  await page.getByTestId('step-row').click()
+  await tryOnce()
+  expect(Math.abs((await heightOfBody()) - first - 60)).toBeLessThan(5)
+  await page.getByTestId('enlarge-response').click()
+  expect(await heightOfBody()).toBeGreaterThan(18 * 18)
+  expect(await violations(page)).toEqual([])
 })

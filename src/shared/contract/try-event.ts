@@ -52,6 +52,8 @@ export interface TryResult {
   error: ({ kind: string; message: string } & Translatable) | null
   /** The last request, after redirects. Missing if none was sent over HTTP, and in responses of older versions. */
   sent?: SentRequest
+  /** The drawn values, data and values of earlier steps that the response shows, by variable, such as `draw.title`. */
+  values?: Record<string, string>
   /** For a task with steps: all executed steps, without their pauses. The other fields describe the last of them. */
   steps?: TryStep[]
   /** For a task with a script. Of the other fields, only `ok` and the total time are filled in then. */

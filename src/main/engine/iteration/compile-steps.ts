@@ -69,6 +69,8 @@ export interface CompiledSteps {
   program?: FlowProgram
   /** To be called before the checks and extractions of a response. */
   enter?: IterationValues['enter']
+  /** The data files and the drawn values. */
+  rows: IterationValues['data']
   /** Only in a task with code. */
   values?: IterationValues | undefined
   pacing?: Pacing | undefined
@@ -172,6 +174,7 @@ export function compileSteps(
     steps,
     names,
     enter: sources.enter,
+    rows: values.data,
     values: hasCode ? { ...sources, ...values } : undefined,
     cookies,
     cachesFiles: steps.some(({ embedded }) => embedded?.cache !== undefined),

@@ -250,6 +250,7 @@ function singleStep(request: CompiledRequest, maxBodyBytes: number): CompiledSte
   return {
     steps: [step],
     names: [],
+    rows: new Map(),
     cookies: true,
     cachesFiles: false,
     kept: { cookies: false, files: false, values: [] },

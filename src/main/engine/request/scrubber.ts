@@ -245,11 +245,10 @@ export function stepWithoutSecrets(step: TryStep, scrub: Scrub): TryStep {
   }
 }
 
-function withoutSecretsIn<T extends Pick<TryResult, 'head' | 'body' | 'longBody' | 'checks' | 'error' | 'sent'>>(
-  result: T,
-  scrub: Scrub,
-): T {
-  const { head, body, longBody, checks, error, sent } = result
+type Response = Pick<TryResult, 'head' | 'body' | 'longBody' | 'checks' | 'error' | 'sent' | 'values'>
+
+function withoutSecretsIn<T extends Response>(result: T, scrub: Scrub): T {
+  const { head, body, longBody, checks, error, sent, values } = result
   return {
     ...result,
     head: scrub(head, true),
@@ -262,6 +261,7 @@ function withoutSecretsIn<T extends Pick<TryResult, 'head' | 'body' | 'longBody'
     error:
       error === null ? null : { ...error, ...texts({ message: mapText(messageOfField(error, 'message'), scrub) }) },
     ...(sent === undefined ? {} : { sent: sentWithoutSecrets(sent, scrub) }),
+    ...(values && { values: Object.fromEntries(Object.entries(values).filter(([, text]) => scrub(text) === text)) }),
   }
 }
 

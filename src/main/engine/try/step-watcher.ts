@@ -8,6 +8,7 @@ import { ContentDecoder } from '../measure/content-decoder.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { withSentTrace } from '../transport/common/traceparent.ts'
 import { sentUrl, watchRequests } from './sent-request.ts'
+import { valuesOfRows, type NamedValue } from './shown-values.ts'
 import type { CodeOfStep, CodeWatcher } from './tried-code.ts'
 import { added, isPage, PAGE_BYTES, SHOWN_BODY_BYTES } from './try-report.ts'
 
@@ -18,6 +19,8 @@ const NO_PHASES: Phases = { dnsMs: null, connectMs: null, tlsMs: null }
 export interface Seen {
   /** The checks of the step, with the values that they had. Empty if the response was not checked. */
   filled: (Check | null)[]
+  /** The values that the checks could use. */
+  values: NamedValue[]
   step: number
   place: string | undefined
   exchange: Exchange | null
@@ -39,6 +42,7 @@ interface Underway {
   built?: Partial<CompiledRequest>
   sent?: CompiledRequest
   filled?: Seen['filled']
+  values?: Seen['values']
   phases?: Phases
 }
 
@@ -74,9 +78,11 @@ export class StepWatcher implements IterationSink {
     underway.sent = request?.message == null ? { ...target, ...underway.built } : request
   }
 
-  judge({ slot, step, n }: Iteration, exchange: Exchange): CheckFailure | null {
+  judge(iteration: Iteration, exchange: Exchange): CheckFailure | null {
+    const { slot, step, n } = iteration
     const { checks } = this.#compiled.steps[step]!
-    Object.assign((this.#underway[slot] ??= {}), { filled: checks.filled(n), phases: this.#phases })
+    const values = valuesKnownTo(this.#compiled, iteration)
+    Object.assign((this.#underway[slot] ??= {}), { filled: checks.filled(n), values, phases: this.#phases })
     return checks.judge(exchange, new Float64Array(checks.count), new Float64Array(checks.count))
   }
 
@@ -123,10 +129,11 @@ export class StepWatcher implements IterationSink {
 
   #see(iteration: Iteration, exchange: Exchange | null, now: number): void {
     const { slot, step, failure, stepSentAt, stepHeadAt, stepDueAt } = iteration
-    const { sent, filled = [], phases = this.#phases } = this.#underway[slot] ?? {}
+    const { sent, filled = [], values = [], phases = this.#phases } = this.#underway[slot] ?? {}
     const extracted = isRefusal(this.#compiled, iteration, exchange) ? {} : extractedBy(this.#compiled, iteration)
     this.seen.push({
       filled,
+      values,
       step,
       // A new login interrupts the flow, and is not part of it.
       place: this.#specs[step]!.once === undefined ? this.trace?.place : undefined,
@@ -160,6 +167,13 @@ function withConnection(phases: Phases, dnsMs: number, connectMs: number, tlsMs:
 function targetOf(compiled: CompiledSteps, { step, request, own, path }: Iteration): { method: string; url: string } {
   const target = request ?? own ?? compiled.steps[step]!.request
   return { method: target.method, url: sentUrl(target, path === '' ? target.path : path) }
+}
+
+function valuesKnownTo({ names, rows }: CompiledSteps, { n, values }: Iteration): NamedValue[] {
+  const extracted = names.flatMap((name, at): NamedValue[] =>
+    values[at] != null && /^[A-Za-z_][\w-]*$/.test(name) ? [[`step.${name}`, values[at]]] : [],
+  )
+  return [...valuesOfRows(rows, n), ...extracted]
 }
 
 function extractedBy(compiled: CompiledSteps, { step, values }: Iteration): Record<string, string> {

@@ -25,6 +25,7 @@ import type { SingleOutcome } from '../transport/exchange-once.ts'
 import type { ExecutedOnce } from './once-messages.ts'
 import type { CodeOfStage } from './tried-code.ts'
 import { describeSent, withReports } from './sent-request.ts'
+import { shownValues, valuesOfRows } from './shown-values.ts'
 import { added, judgeChecks, shownResponseBody, PAGE_BYTES } from './try-report.ts'
 import type { IterationOptions } from '../iteration/iteration-lane.ts'
 import type { LogTarget } from '../measure/log/request-log.ts'
@@ -171,6 +172,7 @@ async function attempt(
     status: exchange === null || exchange.status === 0 ? null : exchange.status,
     head: exchange?.head?.toString('latin1') ?? '',
     ...shownResponseBody(exchange),
+    ...shownValues(valuesOfRows(values.data, FIRST), exchange),
     timings: { ...phases, firstByteMs, totalMs },
     checks: judged,
     error,

@@ -38,7 +38,7 @@ export const NO_RESPONSE: Omit<TryResult, 'lane' | 'ok'> = {
 export function lastResponse(steps: readonly TryStep[]): typeof NO_RESPONSE {
   const last = steps.at(-1)
   if (last === undefined) return NO_RESPONSE
-  const { status, head, body, bodyBytes, truncated, timings, checks, error, sent, page } = last
+  const { status, head, body, bodyBytes, truncated, timings, checks, error, sent, page, values } = last
   return {
     status,
     head,
@@ -50,6 +50,7 @@ export function lastResponse(steps: readonly TryStep[]): typeof NO_RESPONSE {
     error,
     ...(sent && { sent }),
     ...(page && { page }),
+    ...(values && { values }),
   }
 }
 

@@ -17,6 +17,7 @@ import { CodeWatcher, type CodeOfStage } from './tried-code.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import type { ExecutedOnce } from './once-messages.ts'
 import { describeSent } from './sent-request.ts'
+import { shownValues } from './shown-values.ts'
 import { PAGE_BYTES, judgeChecks, shownResponseBody, lastResponse } from './try-report.ts'
 import { StepWatcher, type End, type Seen } from './step-watcher.ts'
 import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
@@ -159,7 +160,7 @@ function atOnce(compiled: CompiledSteps, spec: TaskSpec & { steps: StepSpec[] })
 
 function stepResultOf(
   spec: TaskSpec & { steps: StepSpec[] },
-  { step, place, filled, exchange, failure, method, url, extracted, cookieNames, timings, ofCode }: Seen,
+  { step, place, filled, values, exchange, failure, method, url, extracted, cookieNames, timings, ofCode }: Seen,
 ): TryStep {
   const checks = exchange === null ? [] : judgeChecks(checksOf(stepTasks(spec)[step]!), exchange, filled)
   checks.push(...(ofCode?.tests ?? []))
@@ -172,6 +173,7 @@ function stepResultOf(
     status: exchange?.status ?? null,
     head: exchange?.head?.toString('latin1') ?? '',
     ...shownResponseBody(exchange),
+    ...shownValues(values, exchange),
     timings,
     checks,
     extracted: valuesOf(spec, [...(ofCode?.variables ?? []), ...Object.entries(extracted)]),

@@ -1,7 +1,9 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, ref, watch } from 'vue'
 import type { CodeError } from '../labels/code-error.ts'
 import { useText } from '../locales/use-text.ts'
+import { remember, remembered } from '../stores/remembered.ts'
+import PaneDivider from './fields/PaneDivider.vue'
 import type { Draft } from './draft.ts'
 import { addStep } from './steps/step-order.ts'
 import ResponsePane from './try/ResponsePane.vue'
@@ -20,6 +22,17 @@ const { t } = useText()
 const canAddStep = computed(
   () => !props.draft.scenario && !props.draft.workload.stepwise && props.draft.protocol === 'http',
 )
+
+/** The request's share of the height or the width, in percent. */
+const [height, width] = [ref<number | null>(null), ref<number | null>(null)]
+const sizes = computed(() => ({
+  '--height': height.value === null ? undefined : `${String(height.value)}%`,
+  '--width': width.value === null ? undefined : `${String(width.value)}%`,
+}))
+/** A large response leaves only the tabs of the request, until the request gets the focus. */
+const LARGE = 'stampede.pane.large-response'
+const isLarge = ref(remembered(LARGE) === 'true')
+watch(isLarge, (now) => remember(LARGE, String(now)))
 
 /** Selects the next step, which can use a value extracted by this one. */
 function goOn(): void {
@@ -45,9 +58,12 @@ function add(): void {
       <span class="dim">{{ t('stepCode.server', { server: draft.step.postman.server }) }}</span>
       <button type="button" class="link" @click="delete draft.step.postman.server">{{ t('stepCode.noServer') }}</button>
     </p>
-    <div class="panes">
-      <RequestTabs :draft="draft" />
+    <div class="panes" :class="{ large: isLarge && attempt !== null }" :style="sizes">
+      <RequestTabs :draft="draft" @focusin="isLarge &&= attempt === null" />
+      <PaneDivider v-model="height" class="above" name="request-height" />
+      <PaneDivider v-model="width" class="next-to" name="request-width" beside />
       <ResponsePane
+        v-model:large="isLarge"
         v-model:selected="draft.selected"
         :form="draft.workload"
         :protocol="draft.protocol"
@@ -97,28 +113,48 @@ function add(): void {
 .panes {
   display: grid;
   flex: 1;
-  grid-template-rows: minmax(0, 1fr) auto;
-  gap: var(--gap);
+  grid-template-columns: minmax(0, 1fr);
+  grid-template-rows: minmax(0, 1fr) auto auto;
   min-height: 0;
 }
+.panes > .above {
+  display: var(--above, grid);
+}
+.panes > .next-to {
+  display: var(--next-to, none);
+}
+.request:not(.tried) .above,
+.large > .above {
+  visibility: hidden;
+}
 .tried .panes {
-  grid-template-rows: minmax(0, 5fr) minmax(0, 6fr);
+  grid-template-rows: var(--height, 39%) auto minmax(0, 1fr);
 }
 /* Two editors need more room. */
 :where(.coding).tried .panes {
-  grid-template-rows: minmax(0, 3fr) minmax(0, 2fr);
+  grid-template-rows: var(--height, 58%) auto minmax(0, 1fr);
+}
+.tried .panes.large {
+  grid-template-rows: 39px auto minmax(0, 1fr);
+}
+.large > :first-child {
+  overflow: clip;
 }
 /* Request and response go side by side if both have room for all their tabs. Tasks with steps need more width. */
 @container (min-width: 900px) {
-  .request:first-child .panes {
-    grid-template-columns: minmax(0, 1fr) minmax(0, 1fr);
+  .request:first-child .panes:not(.large) {
+    grid-template-columns: var(--width, minmax(0, 1fr)) auto minmax(0, 1fr);
     grid-template-rows: minmax(0, 1fr);
+    --above: none;
+    --next-to: grid;
   }
 }
 @container (min-width: 1220px) {
-  .request .panes {
-    grid-template-columns: minmax(0, 1fr) minmax(0, 1fr);
+  .request .panes:not(.large) {
+    grid-template-columns: var(--width, minmax(0, 1fr)) auto minmax(0, 1fr);
     grid-template-rows: minmax(0, 1fr);
+    --above: none;
+    --next-to: grid;
   }
 }
 </style>

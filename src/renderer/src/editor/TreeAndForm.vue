@@ -1,8 +1,9 @@
 <script setup lang="ts">
-import { computed, nextTick, useTemplateRef } from 'vue'
+import { computed, nextTick, ref, useTemplateRef } from 'vue'
 import { msg } from '../../../shared/messages/en/flow.ts'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
+import PaneDivider from './fields/PaneDivider.vue'
 import PauseSum from './PauseSum.vue'
 import UserSettings from './UserSettings.vue'
 import RowForm from './tree/RowForm.vue'
@@ -29,6 +30,8 @@ const { sentenceText } = useText()
 const root = useTemplateRef<HTMLElement>('root')
 const list = useTemplateRef<{ focus: () => void }>('list')
 const row = props.tree.current
+/** The tree's share of the width, in percent. */
+const width = ref<number | null>(null)
 const variables = computed(() => {
   const { form, scenario } = props.draft
   const named = (['vars', 'draw'] as const).flatMap((kind) =>
@@ -60,6 +63,7 @@ function backToTree(event: KeyboardEvent): void {
       v-if="row && (draft.scenario || draft.workload.stepwise)"
       ref="list"
       class="tree"
+      :style="{ '--width': width === null ? undefined : `${width}%` }"
       :tree="tree"
       :tried="tried"
       @open="open"
@@ -73,6 +77,13 @@ function backToTree(event: KeyboardEvent): void {
       <LoginOffer :draft="draft" />
       <PauseSum :draft="draft" />
     </TaskTree>
+    <PaneDivider
+      v-if="row && (draft.scenario || draft.workload.stepwise)"
+      v-model="width"
+      class="gap"
+      name="tree"
+      beside
+    />
     <RowForm
       v-if="row && row.kind !== 'step' && (draft.scenario || draft.workload.stepwise)"
       :key="row.key"
@@ -92,12 +103,13 @@ function backToTree(event: KeyboardEvent): void {
 .tree-and-form {
   display: flex;
   flex: 1 1 0px;
-  gap: var(--gap);
   min-height: 520px;
 }
 .tree {
   flex: none;
-  width: clamp(240px, 32%, 420px);
+  width: var(--width, clamp(240px, 32%, 420px));
+  min-width: 200px;
+  max-width: calc(100% - 440px);
 }
 .form {
   flex: 1;
@@ -112,16 +124,24 @@ function backToTree(event: KeyboardEvent): void {
   flex-direction: column;
   min-height: 0;
 }
+.stacked .gap {
+  visibility: hidden;
+}
 .stacked .tree {
   width: auto;
+  max-width: none;
   max-height: 260px;
 }
 @media (max-width: 900px) {
   .tree-and-form {
     flex-direction: column;
   }
+  .gap {
+    visibility: hidden;
+  }
   .tree {
     width: auto;
+    max-width: none;
     max-height: 220px;
   }
 }

@@ -87,6 +87,7 @@ export const taskFieldText = {
   },
   'socket.on': { en: 'Event to wait for', 'zh-CN': '等待的事件' },
   'socket.ack': { en: 'Wait for the acknowledgement', 'zh-CN': '等待确认' },
+  'body.details': { en: 'Set a file name or content type', 'zh-CN': '设置文件名或内容类型' },
   'body.filename': { en: 'File name', 'zh-CN': '文件名' },
   'check.css': { en: 'CSS selector', 'zh-CN': 'CSS 选择器' },
   'check.xpath': { en: 'XPath', 'zh-CN': 'XPath' },

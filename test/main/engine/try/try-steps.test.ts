@@ -14,6 +14,18 @@ async function tried(steps: (url: string) => object[], more: object = {}) {
 }
 
 describe('tryOnce with several steps', () => {
+  it('names the variables whose values a response shows, but no secret', async () => {
+    const login = { method: 'POST', body: '{"user":"{{draw.who}} {{env.API_KEY}}"}' }
+    const { result } = await tried(
+      (url) => [
+        { name: 'login', request: { ...login, url: `${url}/login` }, extract: { token: '$.token' } },
+        { name: 'list', request: { url: `${url}/orders`, headers: { authorization: 'Bearer {{step.token}}' } } },
+      ],
+      { draw: { who: 'u{{digits 9}}', other: '{{uuid}}', copy: '{{env.API_KEY}}' }, env: { API_KEY: 'k-123456789' } },
+    )
+    expect(result.steps[1].values).toEqual({ 'draw.who': expect.stringMatching(/^u\d{9}$/) })
+  })
+
   it('returns the exchange and the extracted values of each step, without think time', async () => {
     const { shop, result } = await tried((url) => [
       {

@@ -51,3 +51,9 @@ test('keeps thresholds unchanged in their fields', () => {
   expect(thresholdText(newThreshold('rate'))).toBe('rate>=95%')
   expect(thresholdText(newThreshold('requests'))).toBe('requests>=50/s')
 })
+
+test('a check with variables has fields like any other, and keeps its text', () => {
+  const texts = ['body contains "{{draw.title}}"', '$.id == {{step.id}}', '$.a == "{{draw.a}} b"']
+  expect(texts.map((text) => checkRow(text).subject)).toEqual(['body', 'json', 'json'])
+  expect(texts.map((text) => checkText(checkRow(text)))).toEqual(texts)
+})

@@ -94,6 +94,7 @@ const offers = computed(() =>
         hide-label
         :path="`${path}[${i}]`"
         :mono="isCode(row)"
+        :variables="isCode(row)"
         :label="t('editor.value')"
         :placeholder="t('editor.value')"
       />

@@ -99,11 +99,13 @@ export function newCheck(subject: CheckSubject): CheckRow {
 export function checkRow(expression: string): CheckRow {
   const parsed = parseCheck(expression)
   // A text with a line break stays an escaped expression, because a single-line field would drop the break.
-  return parsed.ok &&
-    !hasVariables(expression) &&
-    !('text' in parsed.check && /[\u0000-\u001f]/.test(parsed.check.text))
-    ? rowOf(parsed.check)
-    : { subject: 'text', name: '', operator: '', value: expression }
+  const asText: CheckRow = { subject: 'text', name: '', operator: '', value: expression }
+  if (!parsed.ok || ('text' in parsed.check && /[\u0000-\u001f]/.test(parsed.check.text))) return asText
+  const row = rowOf(parsed.check)
+  if (!hasVariables(expression)) return row
+  // Variables have quotes of their own, so the fields must give the very same text.
+  const bare = { ...row, value: row.value.replace(/^"(.*)"$/, '$1') }
+  return [row, bare].find((one) => checkText(one) === expression) ?? asText
 }
 
 /** Returns a check that the JSON value at `path` equals `value`. */

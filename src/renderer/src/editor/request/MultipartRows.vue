@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { shallowRef, useTemplateRef, watch } from 'vue'
+import { reactive, shallowRef, useTemplateRef, watch } from 'vue'
 import { bytes } from '../../../../shared/format.ts'
 import { MAX_BODY_BYTES } from '../../../../shared/task/schema/body-schema.ts'
 import type { UploadSpec } from '../../../../shared/task/task.ts'
@@ -22,6 +22,13 @@ watch(
   () => props.parts,
   () => (large.value = []),
 )
+
+/** Text fields whose file name and content type are shown although they are empty. */
+const detailed = reactive(new Set<PartRow>())
+
+function isFile({ base64, file, upload, filename, contentType }: PartRow): boolean {
+  return base64 !== null || file !== undefined || upload !== undefined || filename !== '' || contentType !== ''
+}
 
 function addText(): void {
   const name = `field${String(props.parts.length + 1)}`
@@ -68,23 +75,37 @@ async function addFiles(files: File[]): Promise<void> {
       <span v-else class="bytes truncate dim" :title="part.upload?.path">{{
         bytes(part.upload?.bytes ?? bytesIn(part.base64 ?? ''))
       }}</span>
-      <TextField
-        v-model="part.filename"
-        hide-label
-        mono
-        variables
-        :path="`request.multipart[${i}].filename`"
-        :label="t('body.filename')"
-        :placeholder="t('body.filename')"
-      />
-      <TextField
-        v-model="part.contentType"
-        hide-label
-        mono
-        :path="`request.multipart[${i}].contentType`"
-        :label="t('body.type')"
-        :placeholder="t('body.type')"
-      />
+      <template v-if="isFile(part) || detailed.has(part)">
+        <TextField
+          v-model="part.filename"
+          hide-label
+          mono
+          variables
+          :path="`request.multipart[${i}].filename`"
+          :label="t('body.filename')"
+          :placeholder="t('body.filename')"
+          @focusin="detailed.add(part)"
+        />
+        <TextField
+          v-model="part.contentType"
+          hide-label
+          mono
+          :path="`request.multipart[${i}].contentType`"
+          :label="t('body.type')"
+          :placeholder="t('body.type')"
+          @focusin="detailed.add(part)"
+        />
+      </template>
+      <button
+        v-else
+        type="button"
+        class="link more"
+        :title="t('body.details')"
+        :aria-label="t('body.details')"
+        @click="detailed.add(part)"
+      >
+        …
+      </button>
       <IconButton class="remove" icon="close" :label="t('editor.remove')" @click="parts.splice(i, 1)" />
     </div>
     <LargeFile v-for="file in large" :key="file.name" :name="file.name" @found="addUpload(file, $event)" />
@@ -102,13 +123,12 @@ async function addFiles(files: File[]): Promise<void> {
   position: relative;
   display: flex;
   flex-direction: column;
-  gap: 8px;
+  gap: 6px;
 }
 .part {
   display: grid;
-  grid-template-columns: minmax(0, 2fr) minmax(0, 3fr) 28px;
-  padding-bottom: 8px;
-  gap: 8px;
+  grid-template-columns: minmax(0, 2fr) minmax(0, 3fr) 24px 28px;
+  gap: 6px 8px;
   align-items: start;
 }
 .bytes {
@@ -122,7 +142,14 @@ async function addFiles(files: File[]): Promise<void> {
 .add .link {
   font-weight: 550;
 }
-.remove {
+.part > :nth-child(3) {
+  grid-column: 1;
+}
+.part > .link.more {
   grid-area: 1 / 3;
+  height: 28px;
+}
+.remove {
+  grid-area: 1 / 4;
 }
 </style>

@@ -21,6 +21,8 @@ const props = defineProps<{
 /** Extracted values can be whole pages. */
 const VALUE_CHARACTERS = 200
 const label = computed(() => rowText(props.row, props.text.t))
+/** A long path breaks after a slash. */
+const nameParts = computed(() => label.value.name.split(/(?<=[^/\s][/?&])/))
 const step = computed(() => props.row.form.steps[props.row.node.step])
 const pauseMs = computed(() => (step.value?.once === 'leave' ? 0 : meanMs(step.value?.thinkTime.trim())))
 const tooltip = computed(() =>
@@ -46,7 +48,9 @@ const tooltip = computed(() =>
     <span class="label">
       <AppIcon v-if="row.kind === 'transaction'" name="history" :size="13" />
       <span v-if="label.kind" class="kind">{{ `${label.kind} ` }}</span>
-      <span class="name">{{ label.name }}</span>
+      <span class="name"
+        ><template v-for="(part, i) in nameParts" :key="i"><wbr v-if="i > 0" />{{ part }}</template></span
+      >
     </span>
     <span class="notes">
       <span v-if="hasCode" class="code" role="img" :aria-label="text.t('stepCode.has')" :title="text.t('stepCode.has')"

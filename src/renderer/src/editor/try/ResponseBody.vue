@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, useTemplateRef, watch } from 'vue'
+import { computed, nextTick, useTemplateRef, watch } from 'vue'
 import type { TryResult } from '../../../../shared/contract/try-event.ts'
 import SegmentedControl from '../../components/SegmentedControl.vue'
 import { useCopy } from '../../composables/export-text.ts'
@@ -37,7 +37,12 @@ const text = computed(() => {
   if (!isSource.value) return page.value?.text ?? ''
   return kind.value === 'markup' && view.value === 'pretty' ? formatMarkup(body.value) : body.value
 })
-const { text: wanted, matches, index, current, go } = useFind(box, () => [text.value, isJson.value])
+const note = computed(() => {
+  const isCut = isSource.value ? props.response.truncated : page.value?.truncated
+  if (isCut) return t(isSource.value ? 'try.cut' : 'try.pageCut')
+  return view.value === 'page' ? t('try.inert') : isJson.value ? t('try.click') : ''
+})
+const { text: wanted, matches, index, current, go, show } = useFind(box, () => [text.value, isJson.value])
 watch([body, view], () => (chosen.value = null))
 
 /** Sets `chosen` to the text that the user has highlighted with the mouse or the keyboard. */
@@ -55,6 +60,8 @@ function find(by: 1 | -1): void {
   if (current.value === undefined) return
   if (isJson.value) current.value.startContainer.parentElement?.closest('button')?.click()
   else select(current.value)
+  // The bar for the selected value takes some of the room.
+  void nextTick(show)
 }
 
 function select(range: Range): void {
@@ -75,8 +82,8 @@ function select(range: Range): void {
 <template>
   <div class="tools">
     <SegmentedControl v-if="kind !== 'text'" v-model="view" :options="views" :label="t('try.view')" />
-    <span v-if="view === 'page'" class="dim truncate inert">{{ t('try.inert') }}</span>
-    <label v-else class="text-box">
+    <span class="dim truncate note" :title="note">{{ note }}</span>
+    <label v-if="view !== 'page'" class="text-box">
       <input
         v-model="wanted"
         type="text"
@@ -124,10 +131,6 @@ function select(range: Range): void {
       <pre data-testid="page-text">{{ text || t('try.noText') }}</pre>
     </template>
   </div>
-  <p v-if="isSource ? response.truncated : page?.truncated" class="dim cut">
-    {{ t(isSource ? 'try.cut' : 'try.pageCut') }}
-  </p>
-  <p v-else-if="isJson && chosen === null" class="dim cut">{{ t('try.click') }}</p>
 </template>
 
 <style scoped>
@@ -141,11 +144,10 @@ function select(range: Range): void {
 }
 .text-box {
   display: flex;
-  flex: 0 1 200px;
+  flex: 0 1 160px;
   align-items: center;
   gap: 6px;
   height: 26px;
-  margin-left: auto;
 }
 input {
   flex: 1;
@@ -158,7 +160,8 @@ input {
 .body {
   flex: 1;
   min-height: 0;
-  padding: 10px 14px;
+  margin-top: 4px;
+  padding: 4px 14px 8px;
   overflow: auto;
   outline-offset: -3px;
   line-height: 18px;
@@ -170,8 +173,8 @@ pre {
   white-space: pre-wrap;
   overflow-wrap: anywhere;
 }
-.inert {
-  margin-left: auto;
+.note {
+  flex: 1 1 0;
   line-height: 26px;
 }
 iframe {
@@ -196,12 +199,6 @@ dd {
   margin: 0;
   font-weight: 600;
   color: var(--text);
-}
-.cut {
-  flex: none;
-  padding: 6px 14px;
-  border-top: 1px solid var(--border);
-  font-size: 12px;
 }
 </style>
 

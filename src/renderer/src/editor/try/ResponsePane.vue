@@ -4,6 +4,7 @@ import { bytes, latency } from '../../../../shared/format.ts'
 import type { Protocol } from '../../../../shared/task/protocol.ts'
 import AppButton from '../../components/AppButton.vue'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
+import IconButton from '../../components/IconButton.vue'
 import { useNow } from '../../composables/use-now.ts'
 import { codeErrorOf, type CodeError } from '../../labels/code-error.ts'
 import { ago } from '../../labels/time-text.ts'
@@ -29,6 +30,7 @@ import ValueBar from './ValueBar.vue'
 const props = defineProps<{ form: StepsForm; protocol: Protocol; attempt: Attempt | null; trying: boolean }>()
 /** Index of the selected step. */
 const selected = defineModel<number>('selected', { required: true })
+const isLarge = defineModel<boolean>('large', { default: false })
 const emit = defineEmits<{ next: []; showCode: [error: CodeError] }>()
 const { t, fieldText, messageText, language } = useText()
 const now = useNow(10_000)
@@ -140,7 +142,15 @@ const shownValue = computed(() =>
       </template>
       <ChoiceSelect v-if="turns.length > 1" v-model="turn" plain :options="turns" :label="t('try.turns')" />
       <span v-if="attempt" class="dim">{{ trying ? t('editor.trying') : ago(attempt.at, now, language) }}</span>
-      <span v-if="phases" class="dim">{{ phases }}</span>
+      <span class="dim truncate phases" :title="phases">{{ phases }}</span>
+      <IconButton
+        v-if="response || isLarge"
+        class="enlarge"
+        data-testid="enlarge-response"
+        :icon="isLarge ? 'shrink' : 'enlarge'"
+        :label="t(isLarge ? 'try.shrink' : 'try.enlarge')"
+        @click="isLarge = !isLarge"
+      />
     </header>
 
     <p v-if="attempt === null" class="hint">
@@ -209,6 +219,7 @@ const shownValue = computed(() =>
         :value="shownValue"
         :form="form"
         :step="selected"
+        :values="response.values"
         @close="chosen = null"
         @next="emit('next')"
       />
@@ -230,10 +241,13 @@ header {
   align-items: center;
   gap: 2px 12px;
   flex: none;
-  min-height: 37px;
-  padding: 7px 14px 4px;
+  min-height: 34px;
+  padding: 5px 8px 1px 14px;
   font-size: 12px;
   white-space: nowrap;
+}
+.phases {
+  flex: 1 1 0;
 }
 h2 {
   font-size: 13px;
@@ -270,6 +284,7 @@ h2 {
   text-decoration: underline;
 }
 .url {
+  padding-bottom: 0;
   color: var(--text-3);
 }
 .results li {

@@ -4,14 +4,19 @@ import IconButton from '../../components/IconButton.vue'
 import { useText } from '../../locales/use-text.ts'
 import type { CheckRow } from '../checks/check-form.ts'
 import { nameFor, type StepsForm } from '../steps/step-form.ts'
-import type { ResponseValue } from './response-value.ts'
+import { withVariables, type ResponseValue } from './response-value.ts'
 import { addStep } from '../steps/step-order.ts'
 
 /**
  * Turns a selected value of a response into a check, or into a variable for later steps. `step` is the index of the
- * step that got the response. The `next` event asks to open the next step.
+ * step that got the response, and `values` are the variables that it shows. The `next` event asks to open the next step.
  */
-const props = defineProps<{ value: ResponseValue; form: StepsForm; step: number }>()
+const props = defineProps<{
+  value: ResponseValue
+  form: StepsForm
+  step: number
+  values: Record<string, string> | undefined
+}>()
 defineEmits<{ close: []; next: [] }>()
 const { t } = useText()
 const SHOWN = 60
@@ -30,8 +35,9 @@ watch(
 
 function check(row: CheckRow): void {
   const checks = props.form.stepwise ? props.form.steps[props.step]?.checks : props.form.checks
-  checks?.push({ ...row })
-  status.value = t('try.checked')
+  const added = row === props.value.same ? withVariables(row, props.values) : row
+  checks?.push({ ...added })
+  status.value = added.value === row.value ? t('try.checked') : t('try.checkedWith', { value: added.value })
 }
 
 /** Adds an extraction to the step. A single-request task gets a second step, which can then use the value. */

@@ -66,6 +66,31 @@ export function markedText(body: string, before: string, marked: string): Respon
   }
 }
 
+/**
+ * Puts variables into a check in place of the values that they had in one iteration.
+ * @param values by variable, such as `draw.title`.
+ */
+export function withVariables(check: CheckRow, values: Readonly<Record<string, string>> = {}): CheckRow {
+  // One character, true and false are too often equal by chance.
+  const known = Object.entries(values)
+    .filter(([, value]) => value.length > 1 && !/^(?:true|false|null)$/.test(value))
+    .sort(([, a], [, b]) => b.length - a.length)
+  if (known.length === 0) return check
+  const variableOf = (value: string): string => `{{${known.find(([, one]) => one === value)![0]}}}`
+  const anyValue = new RegExp(known.map(([, value]) => asWholeWords(value)).join('|'), 'g')
+  const replaced = (text: string): string => text.replace(anyValue, variableOf)
+  if (check.subject === 'json' && check.value.startsWith('"'))
+    return { ...check, value: JSON.stringify(replaced(JSON.parse(check.value) as string)) }
+  // A part of a drawn text may hold its random digits.
+  const whole = known.find(([name, value]) => name.startsWith('draw.') && value.includes(check.value))
+  const isPart = whole !== undefined && check.subject === 'body' && /\d/.test(check.value) && check.value.length > 3
+  return { ...check, value: isPart ? variableOf(whole[1]) : replaced(check.value) }
+}
+
+function asWholeWords(text: string): string {
+  return `${/^\w/.test(text) ? '(?<!\\w|\\d\\.)' : ''}${escaped(text)}${/\w$/.test(text) ? '(?!\\w|\\.\\d)' : ''}`
+}
+
 function isMasked(text: string): boolean {
   return text.includes(MASK)
 }

@@ -36,14 +36,21 @@ export function useFind(box: Readonly<Ref<HTMLElement | null>>, content: () => u
   }
 
   function show(): void {
-    current.value?.startContainer.parentElement?.scrollIntoView({ block: 'nearest' })
+    if (current.value !== undefined && box.value !== null) scrollTo(current.value, box.value)
     // Older browsers have no highlights, but still scroll to the match.
     if (!('highlights' in CSS)) return
     CSS.highlights.set('found', new Highlight(...matches.value))
     CSS.highlights.set('found-current', new Highlight(...(current.value === undefined ? [] : [current.value])))
   }
 
-  return { text, matches, index, current, go }
+  return { text, matches, index, current, go, show }
+}
+
+/** Brings a range to the middle of a scrolling element, unless it is in view. One text node can fill many pages. */
+function scrollTo(range: Range, box: HTMLElement): void {
+  const [place, view] = [range.getBoundingClientRect(), box.getBoundingClientRect()]
+  if (place.top < view.top || place.bottom > view.bottom) box.scrollTop += place.top - view.top - view.height / 3
+  if (place.left < view.left || place.right > view.right) box.scrollLeft += place.left - view.left - view.width / 3
 }
 
 /** Returns a range for each occurrence of the text in the element, ignoring case. */
