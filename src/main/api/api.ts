@@ -41,14 +41,13 @@ export function createApi(parts: ApiParts): { api: Api; runner: Runner } {
     ...environmentCommands(parts.environmentStore),
     ...monitorCommands(parts, admit),
     ...importCommands(parts),
-    ...recordCommands(parts, admit),
+    ...recordCommands(parts, admit, (): Api => all),
     ...WITHOUT_PROJECT,
     'proto.read': ({ files }) => parts.readProto(files),
     'demo.target': () => parts.demoTarget(),
   }
-  const guarded = Object.entries({ ...commands, ...parts.projectCommands?.(commands, runner) }).map(
-    ([name, command]) => [name, withValidInput(name as CommandName, command)],
-  )
+  const all = { ...commands, ...parts.projectCommands?.(commands, runner) }
+  const guarded = Object.entries(all).map(([name, command]) => [name, withValidInput(name as CommandName, command)])
   return { api: Object.fromEntries(guarded) as Api, runner }
 }
 

@@ -2,7 +2,10 @@ import type { Api } from '../../shared/contract/contract.ts'
 import type { RecordingView } from '../../shared/contract/recording.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
-import { masked } from '../../shared/task/secrets/mask-spec.ts'
+import { masked, maskSpec } from '../../shared/task/secrets/mask-spec.ts'
+import { objectOf } from '../../shared/task/secrets/masked-values.ts'
+import { unmaskColumns } from '../../shared/task/secrets/secret-columns.ts'
+import { ofEach } from '../../shared/records.ts'
 import { readTargetUrl } from '../../shared/task/request/target-url.ts'
 import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
@@ -16,10 +19,12 @@ const EVENT_EVERY_MS = 250
 /**
  * Commands that turn a recorded visit to a site into a task. A node has one recording at a time.
  * @param admit throws unless the user may send requests to the hosts of a task.
+ * @param api the commands for tasks, including those that are files of a project.
  */
 export function recordCommands(
   { recordings, tasks, recording }: Pick<ApiParts, 'recordings' | 'tasks' | 'recording'>,
   admit: (spec: TaskSpec) => Promise<void>,
+  api: () => Pick<Api, 'task.get' | 'task.create' | 'task.update' | 'project.save'>,
 ): Pick<Api, RecordCommand> {
   const { begin, discard, existing, changed, view } = recording
   const edit = (change: (visit: Visit) => void): RecordingView => {
@@ -56,11 +61,35 @@ export function recordCommands(
       await discard()
       return masked(task)
     },
+    'record.task': async () => maskSpec(existing().task()),
+    'record.saveAs': async ({ spec: given, id, version }) => {
+      const stored = id === undefined ? null : await api()['task.get']({ id })
+      const spec = withPasswords(given, existing().task(), stored?.spec)
+      const task = await (id === undefined
+        ? api()['task.create']({ spec })
+        : version === undefined
+          ? api()['task.update']({ id, spec })
+          : api()['project.save']({ id, version, spec }))
+      await discard()
+      return task
+    },
     'record.close': async () => {
       await discard()
       return {}
     },
   }
+}
+
+/** Replaces the masks in the data that comes from the recording. Those of the stored task are replaced when it is saved. */
+function withPasswords(spec: unknown, recorded: TaskSpec, stored?: TaskSpec): unknown {
+  const data = objectOf(objectOf(spec)?.['data'])
+  if (data === null) return spec
+  const unmasked = (value: unknown, name: string): unknown => {
+    const given = objectOf(value)
+    const isRecorded = typeof given?.['content'] === 'string' && !Object.hasOwn(stored?.data ?? {}, name)
+    return isRecorded ? unmaskColumns(given, Object.values(recorded.data ?? {})) : value
+  }
+  return { ...objectOf(spec), data: ofEach(data, unmasked) }
 }
 
 /** Holds the current recording, and notifies the screens when it changes. */

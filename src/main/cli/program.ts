@@ -337,6 +337,16 @@ function addReplayFlags(command: Command): Command {
     .option('--password-env <variable>', "variable with this user's password (default: STAMPEDE_RECORD_PASSWORD)")
     .option('--password-file <file|->', "file with this user's password")
     .option('-k, --insecure', 'accept any certificate')
+    .option('--name <name>', 'name of the recorded task')
+    .option('--users <n>', 'give the recorded task this many virtual users, who log in once')
+    .option('--ramp <time>', 'time in which they start (default: 30s)')
+    .option('-d, --duration <time>', 'length of its runs (default with --users: three visits, at least 2m)')
+    .option(
+      '-l, --threshold <expression>',
+      'a threshold for it, e.g. "each transaction: p95 < 1s"; repeatable',
+      collect,
+    )
+    .option('--login-each-time', 'the users log in at each visit')
 }
 
 function addServe(program: Command, entries: Entries, done: (code: number) => void): void {

@@ -12,6 +12,7 @@ import { createPlayer } from './player.ts'
 import { recordSite, type RecordedBrowser } from './record-site.ts'
 import { recordedEntries, sentEntries } from './recorded-request.ts'
 import { correlateRecording, readRecording, taskOf, USERS, type Correlated, type Recording } from './recorded-task.ts'
+import { siteName } from './site-name.ts'
 
 /** How often the view shows new requests, ms. */
 const LOOK_EVERY_MS = 250
@@ -30,6 +31,7 @@ export class Visit {
   #view: RecordingView
   #recording: Recording | null = null
   #correlated: Correlated | null = null
+  #siteName: string | undefined
   #thinkTime = true
   readonly #choices = new Map<string, ValueChoice>()
   readonly #checksOff = new Set<string>()
@@ -109,6 +111,7 @@ export class Visit {
       const recording = readRecording(document)
       const { requests, typed } = recording
       this.#recording = recording
+      this.#siteName = siteName(requests, recording.hide)
       this.#update({
         state: 'recorded',
         url: this.#view.url === '' ? requests[0]!.url.href : this.#view.url,
@@ -212,7 +215,13 @@ export class Visit {
     this.#update({
       state: 'ready',
       sent: this.#view.requests.length,
-      result: { ...result, steps: spec.steps?.length ?? 0, users: users.map(({ name }) => name) },
+      result: {
+        ...result,
+        steps: spec.steps?.length ?? 0,
+        users: users.map(({ name }) => name),
+        ...(this.#accounts.length > 0 && { hasOwnAccounts: true }),
+        ...(this.#siteName !== undefined && { siteName: this.#siteName }),
+      },
     })
   }
 

@@ -1,4 +1,5 @@
 import type { Translatable } from '../messages/message.ts'
+import type { Task, TaskSpec } from '../task/task.ts'
 
 /** A recorded visit to a site, which becomes a task. Passwords are masked. */
 export interface RecordingView {
@@ -54,6 +55,10 @@ export interface RecordingResult {
   socketMessages?: string[]
   /** Names of the users in the data of the task. */
   users: string[]
+  /** `users` are those of `record.accounts`. */
+  hasOwnAccounts?: boolean
+  /** What the site calls itself in the titles of its pages. */
+  siteName?: string
   /** The steps of the task, in order. */
   outline?: ReviewStep[]
 }
@@ -84,6 +89,13 @@ export interface ReviewApi {
   'record.check'(input: { id: string; isOn: boolean }): Promise<RecordingView>
   /** Sets the users of the task from CSV with names and passwords. An empty text restores the recorded users. */
   'record.accounts'(input: { text: string }): Promise<RecordingView>
+  /** The task that `record.save` would store, with masked passwords. */
+  'record.task'(input: Record<string, never>): Promise<TaskSpec>
+  /**
+   * Like `record.save`, but stores `spec`, as a new task or as the task `id`. Masks in data that the task did not have
+   * stand for the passwords of the recording. `version` is as in `project.save`.
+   */
+  'record.saveAs'(input: { spec: unknown; id?: string; version?: string }): Promise<Task>
 }
 
 export interface LeftOutRequest {

@@ -10,11 +10,14 @@ import { quoteForAnyShell } from '../../../shared/shell-command.ts'
 import { MAX_STEPS } from '../../../shared/task/workload/steps.ts'
 import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import { aboutTime } from '../../../shared/task/scenarios/load-amount.ts'
+import { plannedTask } from '../../../shared/task/upkeep/test-plan.ts'
+import { writtenUsers } from '../../../shared/task/load/load.ts'
 import { visitLength } from '../../../shared/task/workload/visit-length.ts'
 import { MAX_PAUSE_MS } from '../../imports/formats/har-entries.ts'
 import type { Credentials } from '../../record/credentials.ts'
 import type { RecordedTask } from '../../record/recorded-task.ts'
 import { readSecretFile, unreadableFileReason } from '../../task-files/sources/named-files.ts'
+import { planOfFlags, type PlanFlags } from '../input/plan-flags.ts'
 import { fit, pad } from '../output/terminal.ts'
 import { firstSignal } from './signals.ts'
 import { writeTaskFile } from './task-files.ts'
@@ -22,7 +25,7 @@ import { taskYaml } from '../../../shared/task-text/task-yaml.ts'
 
 /** Commands that turn a recorded visit to a site into a task, including its dynamic values. */
 
-export interface ReplayFlags {
+export interface ReplayFlags extends PlanFlags {
   output?: string
   /** Name of another user, as whom the requests are sent again. */
   user?: string
@@ -51,6 +54,7 @@ export async function record(given: string, flags: RecordFlags): Promise<number>
   const target = readTargetUrl(given)
   if (!target.ok) throw new AppError('bad-input', target.message, { hint: target.hint })
   for (const file of [flags.output, ...(flags.har === undefined ? [] : [flags.har])]) requireFree(file)
+  planOfFlags(flags)
   const credentials = await otherUser(flags)
   const [{ findBrowser }, { openBrowser }, { MAX_REQUESTS }, { recordSite }] = await Promise.all([
     import('../../record/browser/find-browser.ts'),
@@ -89,6 +93,7 @@ export async function importRecording(source: string, flags: ReplayFlags): Promi
       },
     )
   if (flags.output !== undefined) requireFree(flags.output)
+  planOfFlags(flags)
   const credentials = await otherUser(flags)
   collectGarbageEarly()
   const file = await openAsBlob(source)
@@ -118,7 +123,8 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
   print(`Sending the requests once more${as}, to find the values that change. This changes data, as the visit did.`)
   const insecure = flags.insecure === true
   const correlated = await correlateRecording(read, { credentials, play: createPlayer({ insecure }) })
-  const recorded = taskOf(correlated, { thinkTime: flags.thinkTime, insecure })
+  const asRecorded = taskOf(correlated, { thinkTime: flags.thinkTime, insecure })
+  const recorded = { ...asRecorded, spec: plannedTask(asRecorded.spec, planOfFlags(flags)) }
   const users = await writeUsers(recorded.data, flags.output === undefined ? '.' : dirname(flags.output))
   const task = taskYaml(withUsers(recorded.spec, users))
   if (flags.output === undefined) process.stdout.write(task)
@@ -243,13 +249,16 @@ function printReview(recorded: RecordedTask): void {
   )
 }
 
-function printNextSteps({ spec }: RecordedTask, users: string | null, output?: string): void {
+function printNextSteps({ spec, users: accounts }: RecordedTask, users: string | null, output?: string): void {
   const { pausesMs } = visitLength(spec)!
   if (pausesMs > 0)
     print(
       `A visit pauses for about ${aboutTime(pausesMs)}. Each pause varies around the recorded one, cut to ${aboutTime(MAX_PAUSE_MS)}.`,
     )
-  print('The task starts one visit per second. For users who stay logged in, see: stampede docs record-and-import')
+  const count = writtenUsers(spec.load)
+  if (count === undefined) print('The task starts one visit per second. For users who stay logged in, use --users.')
+  else if (accounts.length > 0 && accounts.length < count)
+    print(`WARNING: ${count} users share ${accounts.length === 1 ? 'one account' : `${accounts.length} accounts`}.`)
   if (users !== null) print(`Add more users to ${users}, which contains the passwords.`)
   if (output !== undefined) print(`Wrote ${output}. Run it: stampede run ${quoteForAnyShell(output)}`)
 }

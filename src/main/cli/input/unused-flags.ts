@@ -109,6 +109,12 @@ export const UNUSED_FLAGS: readonly UnusedFlags[] = [
   { commands: ['history', 'trend'], flags: ['--lang'], ...beside('--json') },
   { commands: ['import'], flags: ['--env', '--csv', '--config', '--lang'], ...beside('--correlate') },
   { commands: ['import'], flags: ['--user', '--insecure', ...OF_PASSWORD], ...without('--correlate') },
+  {
+    commands: ['import'],
+    flags: ['--name', '--users', '--ramp', '--duration', '--threshold'],
+    ...without('--correlate'),
+  },
+  { commands: ['import', 'record'], flags: ['--login-each-time'], ...without('--users') },
   { commands: ['import', 'record'], flags: OF_PASSWORD, ...without('--user') },
   { commands: ['import', 'record'], flags: ['--password-env'], ...beside('--password-file') },
   { commands: ['doctor'], flags: ['--data-dir', '--redis', ...OF_REDIS], ...beside('--self-test') },
