@@ -86,7 +86,7 @@ function titleIn({ path, value }: Leaf, json: JsonValues, at: number): [key: str
  * Whether the JSON field matches the place in the request: by having the same name, or by being the id of that kind of
  * object. `postId`, `/posts/5` and `POST:5` all match the `id` of a post.
  */
-function isNamedLike({ path }: Leaf, json: JsonValues, place: Place, url: string): boolean {
+export function isNamedLike({ path }: Leaf, json: JsonValues, place: Place, url: string): boolean {
   const key = leafFieldName({ path })
   if (place.where !== 'path' && place.within === undefined && key === place.name && key !== '') return true
   if (!(OWN_ID.test(key) || OTHERS_ID.test(key)) || NO_ID.test(key)) return false

@@ -9,7 +9,7 @@ import { acceptedChecks } from './refusals.ts'
 
 /** Proposes checks of success beyond the status, because many sites report a failure with status 200. */
 
-export type Proposal = Pick<ProposedCheck, 'check' | 'kind' | 'failedInReplay'>
+export type Proposal = Pick<ProposedCheck, 'check' | 'kind' | 'failedInReplay' | 'canFailUnderLoad'>
 
 /** Checks of one kind, the best first. At most one of them is proposed. */
 type Candidates = [kind: Proposal['kind'], checks: string[]]
@@ -93,7 +93,7 @@ function isHtml(answer: Answer): boolean {
 }
 
 /** Evaluates a check with the code that does so in a run, which reads only the beginning of a very long response. */
-function holds(expression: string, { exchange }: Answer): boolean {
+export function holds(expression: string, { exchange }: Answer): boolean {
   const parsed = parseCheck(expression)
   if (!parsed.ok) return false
   const checks = new Checks([parsed.check])

@@ -36,7 +36,10 @@ import {
 } from './recorded-request.ts'
 import { isAsRecorded, isOtherWay, placeName, recordedRequest, refusalOf, type Step } from './recorded-step.ts'
 import { OF_USERS, reviewOf, shortened, type Reviewed } from './review.ts'
-import { written } from './text.ts'
+import { listedItems, withAnyAddress, type ListedItem } from './listed-items.ts'
+import { savedChecks, withMarks, type Saved } from './saved-texts.ts'
+import { chosenChecks, type CheckChoices } from './step-checks.ts'
+import { OwnObjects, requireSavedValues } from './writes.ts'
 import { socketMessages } from './socket-messages.ts'
 import { triggersOf } from './triggers.ts'
 import { typedValues, type TypedValues } from './typed-values.ts'
@@ -116,6 +119,8 @@ export interface Correlated {
   rounds: Step[][]
   /** The checks of success for each step. */
   proposals: Proposal[][]
+  saved: Saved
+  listed: ListedItem[]
   lost: Step[]
   /** Requests beyond the number of steps that a task can have. */
   late: RecordedRequest[]
@@ -138,12 +143,17 @@ export async function correlateRecording(
   const steps = rounds.flat()
   const late = useful.flatMap((step) => (steps.includes(step) ? [] : [step.request]))
   const own = { name: typed.user?.value ?? '', password: typed.password?.value ?? '' }
+  const objects = new OwnObjects(steps)
+  requireSavedValues(steps, objects)
+  const replay = { steps, own: objects, user: (credentials ?? own).name, isOtherUser: credentials !== null }
   return {
     recording,
     ...found,
     steps,
     rounds,
     proposals: proposedChecks(steps, typed.user?.value, recording.hide),
+    saved: savedChecks(replay, found.drawn, found.texts.keys()),
+    listed: listedItems(steps, objects),
     lost: [...found.lost, ...useless],
     late: [...late, ...recording.late],
     users: typed.password === null ? [] : credentials === null ? [own] : [own, credentials],
@@ -155,6 +165,8 @@ export interface TaskOptions {
   choices?: ReadonlyMap<string, ValueChoice>
   /** Ids of the proposed checks that are switched off. */
   checksOff?: ReadonlySet<string>
+  /** Ids of checks that are off by default, and switched on. */
+  checksOn?: ReadonlySet<string>
   /** The users of the load test. If there are none, those of the recording and the replay are used. */
   accounts?: readonly Credentials[]
   /** False leaves out the pauses of the user. */
@@ -183,23 +195,20 @@ export const USERS = 'users.csv'
 const OWN_ACCOUNTS = { mode: 'user', reuse: true } as const
 
 /** Builds a task that repeats the visit with many users. */
-export function taskOf(
-  correlated: Correlated,
-  { choices = new Map(), checksOff = new Set(), accounts = [], thinkTime = true, insecure = false }: TaskOptions = {},
-): RecordedTask {
-  const { recording, steps, lost, late, texts, drawn } = correlated
+export function taskOf(correlated: Correlated, options: TaskOptions = {}): RecordedTask {
+  const { choices = new Map(), accounts = [], thinkTime = true, insecure = false } = options
+  const { checksOff = new Set<string>(), checksOn = new Set<string>() } = options
+  const { recording, steps, lost, late, drawn } = correlated
   const { requests, foreign, hide } = recording
   const labels = stepLabels(steps, hide)
-  const { outline, flow } = outlineOf(correlated, labels, checksOff)
-  const reviewed = reviewOf(steps, labels, choices, correlated.users)
+  const reviewed = reviewOf(steps, labels, choices, correlated.users, correlated.listed)
   const users = accounts.length === 0 ? correlated.users : accounts
   const tooMany = late.map((request) => ({ request: labelOf(request), reason: 'limit' as const }))
   const leftOut = writesFirst([...lost.map(lostRequest), ...tooMany, ...foreign])
   const data = dataOf(users, reviewed.columns)
   const used = usedVariables(steps, reviewed)
+  const { outline, flow } = outlineOf(correlated, labels, { checksOff, checksOn, used, anyItems: reviewed.anyItems })
   const pauses = thinkTime ? stepPauses(correlated.rounds, recording.triggers) : []
-  const vars = [...texts].filter(([name]) => used.has(`vars.${name}`))
-  const draw = [...drawn.templates].filter(([name]) => used.has(`draw.${name}`))
   return {
     spec: requireTaskSpec({
       name: requests[0]!.url.host,
@@ -212,8 +221,7 @@ export function taskOf(
               users: { csv: USERS, ...OWN_ACCOUNTS, ...(data.secret.length === 0 ? {} : { secret: data.secret }) },
             },
           }),
-      ...(vars.length === 0 ? {} : { vars: Object.fromEntries(vars) }),
-      ...(draw.length === 0 ? {} : { draw: Object.fromEntries(draw.map(([name, pieces]) => [name, written(pieces)])) }),
+      ...variablesOf(correlated, used, outline),
       ...(insecure ? { transport: { insecure } } : {}),
       ...(hasBasic(steps)
         ? { auth: { type: 'basic', username: '{{users.name}}', password: '{{users.password}}' } }
@@ -237,23 +245,36 @@ export function taskOf(
   }
 }
 
+function variablesOf(
+  { texts, drawn, saved }: Correlated,
+  used: ReadonlySet<string>,
+  outline: readonly ReviewStep[],
+): Pick<TaskSpec, 'vars' | 'draw'> {
+  const checks = outline.flatMap((step) => step.checks.flatMap(({ check, isOn }) => (isOn ? [check] : [])))
+  const templates = [...drawn.templates].filter(([name]) => used.has(`draw.${name}`))
+  const { draw, vars: marks } = withMarks(templates, saved, checks)
+  const vars = [...[...texts].filter(([name]) => used.has(`vars.${name}`)), ...marks]
+  return {
+    ...(vars.length === 0 ? {} : { vars: Object.fromEntries(vars) }),
+    ...(draw.length === 0 ? {} : { draw: Object.fromEntries(draw) }),
+  }
+}
+
 /** The names, transactions and checks of the steps. */
 function outlineOf(
-  { steps, rounds, proposals, recording }: Correlated,
+  correlated: Correlated,
   labels: readonly string[],
-  checksOff: ReadonlySet<string>,
+  choices: CheckChoices,
 ): { outline: ReviewStep[]; flow: FlowPart[] } {
+  const { steps, rounds, recording } = correlated
   const unique = new StepNames()
   const names = labels.map((label) => unique.of(label))
   const triggers = steps.map(({ request }) => recording.triggers.get(request))
   const numbers = rounds.flatMap((round, n) => round.map(() => n))
   const flow = transactionFlow(names, triggers, numbers)
   const transactions = flow.flatMap((part) => stepsIn([part]).map(() => transactionsIn([part])[0] ?? ''))
-  const outline = names.map((name, i) => ({
-    name,
-    transaction: transactions[i]!,
-    checks: proposals[i]!.map((proposal, n) => ({ ...proposal, id: `${i}-${n}`, isOn: !checksOff.has(`${i}-${n}`) })),
-  }))
+  const checks = chosenChecks(correlated, choices)
+  const outline = names.map((name, i) => ({ name, transaction: transactions[i]!, ...checks[i]! }))
   return { outline, flow }
 }
 
@@ -313,9 +334,13 @@ function stepsOf(
       expression.replace(/\{\{draw\.([\w-]+)\}\}/g, (variable, name: string) =>
         used.has(`draw.${name}`) ? variable : JSON.stringify(literally(drawn.recorded(name))).slice(1, -1),
       )
-    const extract = [...step.extract].flatMap(([name, expression]) =>
-      used.has(`step.${name}`) ? [[name, written(expression)] as const] : [],
-    )
+    const clicked = reviewed.anyItems.filter((item) => steps.indexOf(item.step) <= i)
+    const extract = [
+      ...[...step.extract].flatMap(([name, expression]) =>
+        used.has(`step.${name}`) ? [[name, withAnyAddress(written(expression), clicked)] as const] : [],
+      ),
+      ...reviewed.anyItems.flatMap((item) => (item.list === step ? item.extract : [])),
+    ]
     const pause = pauseOf(pauses[i] ?? 0)
     const status = live !== null && isAsRecorded(step) ? live.status : request.response.status
     return {

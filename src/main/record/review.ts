@@ -1,6 +1,7 @@
 import type { ReviewItem, ValueChoice } from '../../shared/contract/recording.ts'
 import { MASK } from '../../shared/task/secrets/mask-spec.ts'
 import type { Credentials } from './credentials.ts'
+import type { ListedItem } from './listed-items.ts'
 import type { Answer } from './recorded-request.ts'
 import { isAsRecorded, placeName, type PlaceValue, type Step } from './recorded-step.ts'
 import type { Place } from './request-places.ts'
@@ -16,6 +17,8 @@ export interface Reviewed {
   piecesOf: (value: PlaceValue) => readonly Piece[] | undefined
   /** Values that the user chose to take from the data file: the column and the recorded value. */
   columns: [name: string, value: string][]
+  /** The lists of which the user chose to take any item. */
+  anyItems: ListedItem[]
 }
 
 /** Columns of every user. */
@@ -32,14 +35,78 @@ export function reviewOf(
   labels: readonly string[],
   choices: ReadonlyMap<string, ValueChoice>,
   users: readonly Credentials[],
+  listed: readonly ListedItem[],
 ): Reviewed {
   const login = steps.findIndex(({ values }) => values.some(({ origin }) => origin === 'password'))
   /** Whether it is unconfirmed that a step returns the same object for every user. */
   const isUnsure = (step: number): boolean =>
     users.length === 1 || (users.length > 1 && !showsSameThing(steps, step - 1, users[0]!.name))
+  const groups = groupsOf(steps, labels, listed)
+  const clickedIn = (places: readonly Use[]): ListedItem | undefined =>
+    listed.find(({ clicked }) => places.some(({ value }) => value === clicked))
+  const anyItems = groups.flatMap((places, i) => (choices.get(String(i)) === 'any' ? (clickedIn(places) ?? []) : []))
+  const pieces = new Map<PlaceValue, readonly Piece[] | undefined>()
+  const columns = new Map<string, string>()
+  const items = groups.map((places, i): ReviewItem => {
+    const { value } = places[0]!
+    const clicked = clickedIn(places)
+    // The other values of an item follow its id.
+    const followed = anyItems.find((item) => item !== clicked && item.variables.has(value))
+    const list = (followed ?? clicked)?.list
+    const choicesOfItem: ValueChoice[] = followed
+      ? ['any']
+      : [...choicesOf(value), ...(clicked ? ['any' as const] : [])]
+    const as = (followed ? undefined : choices.get(String(i))) ?? choicesOfItem[0]!
+    if (as === 'data') {
+      const column = freeName(placeName(value.place), [...OF_USERS, ...columns.keys()])
+      columns.set(column, value.place.value)
+      for (const one of places) pieces.set(one.value, [{ variable: `users.${column}` }])
+    } else if (as === 'fixed') for (const one of places) pieces.set(one.value, undefined)
+    return {
+      id: String(i),
+      name: value.place.where === 'path' && (isId(value.place) || list) ? placeName(value.place) : value.place.name,
+      value: value.origin === 'password' ? MASK : shortened(value.place.value),
+      origin: value.origin,
+      ...(isUnique(value) ? { example: shortened(value.live) } : {}),
+      ...(login >= 0 && places[0]!.step > login + 1 && isFixedId(value) && places.some(({ step }) => isUnsure(step))
+        ? { canBelongToUser: true }
+        : {}),
+      ...(value.from === undefined
+        ? {}
+        : { from: { step: steps.indexOf(value.from.step) + 1, expression: value.from.expression } }),
+      ...(list && { listStep: steps.indexOf(list) + 1 }),
+      places: places.map(({ value: { place }, step, label }) => ({
+        step,
+        place: `${label}${place.name === '' ? '' : `: ${place.name}`}`,
+      })),
+      as,
+      choices: choicesOfItem,
+    }
+  })
+  for (const [value, variable] of anyItems.flatMap(({ variables }) => [...variables])) pieces.set(value, [{ variable }])
+  return {
+    items,
+    anyItems,
+    piecesOf: (value) => (pieces.has(value) ? pieces.get(value) : value.pieces),
+    columns: [...columns],
+  }
+}
+
+interface Use {
+  value: PlaceValue
+  /** Counted from 1. */
+  step: number
+  label: string
+}
+
+/** The uses of each value that the review lists. */
+function groupsOf(steps: readonly Step[], labels: readonly string[], listed: readonly ListedItem[]): Use[][] {
+  const isListed = (value: PlaceValue): boolean => listed.some(({ variables }) => variables.has(value))
   const groups = Map.groupBy(
     steps.flatMap((step, i) =>
-      step.values.filter(isReviewed).map((value) => ({ value, step: i + 1, label: labels[i]! })),
+      step.values
+        .filter((value) => isReviewed(value) || isListed(value))
+        .map((value) => ({ value, step: i + 1, label: labels[i]! })),
     ),
     ({ value: { place, origin, from } }) =>
       JSON.stringify([
@@ -50,38 +117,7 @@ export function reviewOf(
         from === undefined ? null : [steps.indexOf(from.step), from.expression],
       ]),
   )
-  const pieces = new Map<PlaceValue, readonly Piece[] | undefined>()
-  const columns = new Map<string, string>()
-  const items = [...groups.values()].slice(0, MAX_ITEMS).map((places, i): ReviewItem => {
-    const { value } = places[0]!
-    const choicesOfItem = choicesOf(value)
-    const as = choices.get(String(i)) ?? choicesOfItem[0]!
-    if (as === 'data') {
-      const column = freeName(placeName(value.place), [...OF_USERS, ...columns.keys()])
-      columns.set(column, value.place.value)
-      for (const one of places) pieces.set(one.value, [{ variable: `users.${column}` }])
-    } else if (as === 'fixed') for (const one of places) pieces.set(one.value, undefined)
-    return {
-      id: String(i),
-      name: value.place.where === 'path' && isId(value.place) ? placeName(value.place) : value.place.name,
-      value: value.origin === 'password' ? MASK : shortened(value.place.value),
-      origin: value.origin,
-      ...(isUnique(value) ? { example: shortened(value.live) } : {}),
-      ...(login >= 0 && places[0]!.step > login + 1 && isFixedId(value) && places.some(({ step }) => isUnsure(step))
-        ? { canBelongToUser: true }
-        : {}),
-      ...(value.from === undefined
-        ? {}
-        : { from: { step: steps.indexOf(value.from.step) + 1, expression: value.from.expression } }),
-      places: places.map(({ value: { place }, step, label }) => ({
-        step,
-        place: `${label}${place.name === '' ? '' : `: ${place.name}`}`,
-      })),
-      as,
-      choices: choicesOfItem,
-    }
-  })
-  return { items, piecesOf: (value) => (pieces.has(value) ? pieces.get(value) : value.pieces), columns: [...columns] }
+  return [...groups.values()].slice(0, MAX_ITEMS)
 }
 
 /** Headers, names of fields and words of a path rarely differ for each user. */

@@ -35,6 +35,7 @@ export class Visit {
   #thinkTime = true
   readonly #choices = new Map<string, ValueChoice>()
   readonly #checksOff = new Set<string>()
+  readonly #checksOn = new Set<string>()
   #accounts: Credentials[] = []
   readonly #closing = new AbortController()
   readonly #stop = Promise.withResolvers<void>()
@@ -134,6 +135,7 @@ export class Visit {
     this.#changed()
     this.#thinkTime = thinkTime
     this.#checksOff.clear()
+    this.#checksOn.clear()
     this.#choices.clear()
     this.#correlating = this.#send(recording, user ?? null)
   }
@@ -171,8 +173,9 @@ export class Visit {
   switchCheck(id: string, isOn: boolean): void {
     if (this.#view.result?.outline?.some(({ checks }) => checks.some((check) => check.id === id)) !== true)
       throw new AppError('not-found', msg('record.checkUnknown', { id }))
-    if (isOn) this.#checksOff.delete(id)
-    else this.#checksOff.add(id)
+    const [from, to] = isOn ? [this.#checksOff, this.#checksOn] : [this.#checksOn, this.#checksOff]
+    from.delete(id)
+    to.add(id)
     this.#showResult()
   }
 
@@ -204,6 +207,7 @@ export class Visit {
     return taskOf(this.#correlated, {
       choices: this.#choices,
       checksOff: this.#checksOff,
+      checksOn: this.#checksOn,
       accounts: this.#accounts,
       thinkTime: this.#thinkTime,
       insecure: this.#insecure,

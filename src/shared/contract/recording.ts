@@ -69,18 +69,31 @@ export interface ReviewStep {
   transaction: string
   /** Besides the check of the status, which every step has. */
   checks: ProposedCheck[]
+  /** Set if the step saves something, and the run would pass although the site lost it. */
+  unproven?: Unproven
 }
+
+/**
+ * - `noText`: the step sends no unique text by which its data could be recognized.
+ * - `notShown`: no later response shows its text.
+ * - `notInReplay`: a later response showed its text in the recording, but not in the replay.
+ * - `checkOff`: the checks that would find its text are off.
+ */
+export type Unproven = 'noText' | 'notShown' | 'notInReplay' | 'checkOff'
 
 /** A check of success that follows from the recorded response. */
 export interface ProposedCheck {
   id: string
   /** The expression, such as `$.success == true`. */
   check: string
-  kind: 'success' | 'noError' | 'loggedIn' | 'redirect'
+  /** `saved` finds the text of its own iteration. `savedInRun` finds any of this run, where users share an object or a list. */
+  kind: 'success' | 'noError' | 'loggedIn' | 'redirect' | 'saved' | 'savedInRun'
   /** Whether the task has it. */
   isOn: boolean
   /** The site refused to save in the replay, and this check detects that. All other checks held in the replay. */
   failedInReplay?: true
+  /** It looks at a list that grows, so new texts may soon stand on a later page. Such a check is off by default. */
+  canFailUnderLoad?: true
 }
 
 /** Commands that change the task of a recording during its review. They send nothing to the site. */
@@ -145,6 +158,8 @@ export interface ReviewItem {
   example?: string
   /** For an extracted value, the number of the step that it comes from and the expression that extracts it. */
   from?: { step: number; expression: string }
+  /** If the value can come from any item of a list: the number of the step whose response has that list. */
+  listStep?: number
   /** Where the value is sent. `step` counts from 1; `place` names request and field, such as `POST /login: token`. */
   places: { step: number; place: string }[]
   /** How it is written in the task. */
@@ -153,6 +168,9 @@ export interface ReviewItem {
   choices: ValueChoice[]
 }
 
-/** How the task gets a value: as its `origin` says (`found`), as recorded (`fixed`), or from a data column (`data`). */
-export const VALUE_CHOICES = ['found', 'fixed', 'data'] as const
+/**
+ * How the task gets a value: as its `origin` says (`found`), as recorded (`fixed`), from a data column (`data`), or from a
+ * random item of the list in which it was clicked (`any`).
+ */
+export const VALUE_CHOICES = ['found', 'fixed', 'data', 'any'] as const
 export type ValueChoice = (typeof VALUE_CHOICES)[number]

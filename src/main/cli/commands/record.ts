@@ -2,7 +2,7 @@ import { existsSync, openAsBlob } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { setFlagsFromString } from 'node:v8'
-import { canSave, type LeftOutRequest, type ReviewItem } from '../../../shared/contract/recording.ts'
+import { canSave, type LeftOutRequest, type ReviewItem, type Unproven } from '../../../shared/contract/recording.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
@@ -265,15 +265,27 @@ function printNextSteps({ spec, users: accounts }: RecordedTask, users: string |
 
 function printOutline({ outline }: RecordedTask): void {
   printList('Transactions:', [...new Set(outline.map(({ transaction }) => transaction))].filter(Boolean))
-  printList(
-    'Checks of success; delete those that do not fit from the task:',
-    outline.flatMap(({ name, checks }, i) =>
-      checks.map(
-        ({ check, failedInReplay }) =>
-          `${pad(fit(`${i + 1} ${name}`, WIDTH - 2), WIDTH - 2)}  ${check}${failedInReplay ? ' (failed in the replay)' : ''}`,
-      ),
-    ),
+  const lines = outline.map(({ name }, i) => pad(fit(`${i + 1} ${name}`, WIDTH - 2), WIDTH - 2))
+  const listed = outline.flatMap(({ checks }, i) =>
+    checks
+      .filter(({ isOn }) => isOn)
+      .map(({ check, kind, failedInReplay }) => {
+        const note = failedInReplay ? ' (failed in the replay)' : kind === 'savedInRun' ? ' (any text of this run)' : ''
+        return `${lines[i]}  ${check}${note}`
+      }),
   )
+  printList('Checks of success; delete those that do not fit from the task:', listed)
+  printList(
+    'A run would not notice if the site lost what these requests save:',
+    outline.flatMap(({ unproven }, i) => (unproven === undefined ? [] : [`${lines[i]}  ${UNPROVEN[unproven]}`])),
+  )
+}
+
+const UNPROVEN: Record<Unproven, string> = {
+  noText: 'it sends no text that could be found again',
+  notShown: 'no later response shows its text; open the saved item while you record',
+  notInReplay: 'its text was not shown in the replay; see whether the site has saved it',
+  checkOff: 'only a growing list shows its text; open the saved item while you record',
 }
 
 function printList(title: string, requests: readonly string[]): void {

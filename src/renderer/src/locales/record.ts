@@ -104,6 +104,8 @@ export const recordText = {
   'review.from.fixed': { en: 'Same in both visits', 'zh-CN': '两次访问相同' },
   'review.from.own': { en: 'As recorded; may differ for other users', 'zh-CN': '与录制时相同；其他用户可能不同' },
   'review.as.found': { en: 'From the response', 'zh-CN': '取自响应' },
+  'review.as.any': { en: 'Any item of that list', 'zh-CN': '该列表中的任意一项' },
+  'review.from.list': { en: 'List in step {step}', 'zh-CN': '步骤 {step} 中的列表' },
   'review.as.fixed': { en: 'As recorded', 'zh-CN': '与录制时相同' },
   'review.as.unique': { en: 'Unique each time', 'zh-CN': '每次都不同' },
   'review.as.same': { en: 'Same each time', 'zh-CN': '每次都相同' },
@@ -141,6 +143,33 @@ export const recordText = {
   'review.check.success': { en: 'Success', 'zh-CN': '操作成功' },
   'review.check.noError': { en: 'No error', 'zh-CN': '没有错误' },
   'review.check.loggedIn': { en: 'Still logged in', 'zh-CN': '仍处于登录状态' },
+  'review.check.saved': { en: 'Shows what was saved', 'zh-CN': '显示已保存的内容' },
+  'review.check.savedInRun': { en: 'Shows what was saved', 'zh-CN': '显示已保存的内容' },
+  'review.pattern.saved': { en: 'The response has the text that this user saved', 'zh-CN': '响应包含该用户保存的文本' },
+  'review.pattern.savedInRun': {
+    en: 'The response has a text that any user saved in this run',
+    'zh-CN': '响应包含本次运行中任一用户保存的文本',
+  },
+  'review.canFailUnderLoad': {
+    en: 'This list grows. Switch the check on only if the list has no further pages.',
+    'zh-CN': '该列表会不断变长。仅当列表不分页时才开启此检查。',
+  },
+  'review.unproven.noText': {
+    en: 'A lost save is not noticed: it has no text that could be found again.',
+    'zh-CN': '无法发现保存丢失：该请求没有可供查找的文本。',
+  },
+  'review.unproven.notShown': {
+    en: 'A lost save is not noticed: no later page shows the text. Open the saved item while you record.',
+    'zh-CN': '无法发现保存丢失：之后的页面都没有显示该文本。请在录制时打开已保存的条目。',
+  },
+  'review.unproven.notInReplay': {
+    en: 'The text was not shown when it was sent again. See whether the site has saved it; a run would not notice.',
+    'zh-CN': '再次发送后没有显示该文本。请确认网站是否已保存，压测无法发现这一点。',
+  },
+  'review.unproven.checkOff': {
+    en: 'A lost save is not noticed: the later check “Shows what was saved” is off.',
+    'zh-CN': '无法发现保存丢失：之后的“显示已保存的内容”检查已关闭。',
+  },
   'review.check.redirect': { en: 'Redirect', 'zh-CN': '重定向' },
   'review.pattern.noError': { en: 'The page shows no error message', 'zh-CN': '页面没有显示错误消息' },
   'review.pattern.loggedIn': { en: 'The page asks for no password', 'zh-CN': '页面没有要求输入密码' },

@@ -23,8 +23,8 @@ const showsFixed = ref(false)
 /** How many lines of a long list are shown as examples. */
 const MAX_EXAMPLES = 10
 
-const isConstant = ({ origin, as, canBelongToUser }: ReviewItem): boolean =>
-  origin === 'fixed' && as !== 'data' && canBelongToUser !== true
+const isConstant = ({ origin, as, canBelongToUser, listStep }: ReviewItem): boolean =>
+  origin === 'fixed' && as !== 'data' && canBelongToUser !== true && listStep === undefined
 const constant = computed(() => props.result.review.filter(isConstant).length)
 const shown = computed(() => props.result.review.filter((item) => showsFixed.value || !isConstant(item)))
 /** Equal lines are shown once, with a count. */

@@ -53,8 +53,11 @@ const chosen = computed({ get: () => props.item.as, set: (as) => emit('choose', 
       <code class="truncate">{{ request }}</code>
     </td>
     <td>
+      <span v-if="item.listStep && (item.as === 'any' || !item.from)" class="truncate">
+        {{ t('review.from.list', { step: item.listStep }) }}
+      </span>
       <FoldedExpression
-        v-if="item.from"
+        v-else-if="item.from"
         :words="t(source, { step: item.from.step })"
         :expression="item.from.expression"
       />

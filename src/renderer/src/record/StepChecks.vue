@@ -18,10 +18,10 @@ const transactions = computed(() => {
   return Map.groupBy(numbered, ({ transaction }) => transaction)
 })
 
-const hasPattern = ({ check }: ProposedCheck): boolean => /^[^"]* matches "/.test(check)
+const hasPattern = ({ check }: ProposedCheck): boolean => /^[^"]* matches "|\{\{/.test(check)
 
 function wordsFor({ kind }: ProposedCheck): string {
-  return t(kind === 'noError' || kind === 'loggedIn' ? `review.pattern.${kind}` : 'review.pattern.other')
+  return t(kind === 'success' || kind === 'redirect' ? 'review.pattern.other' : `review.pattern.${kind}`)
 }
 
 function toggle({ id }: ProposedCheck, event: Event): Promise<void> {
@@ -41,7 +41,7 @@ function toggle({ id }: ProposedCheck, event: Event): Promise<void> {
         </tr>
       </thead>
       <tbody v-for="[transaction, steps] in transactions" :key="transaction">
-        <tr v-for="({ name, number, checks }, i) in steps" :key="name">
+        <tr v-for="({ name, number, checks, unproven }, i) in steps" :key="name">
           <th v-if="i === 0" scope="rowgroup" :rowspan="steps.length" data-testid="record-transaction">
             {{ transaction || '–' }}
           </th>
@@ -63,9 +63,18 @@ function toggle({ id }: ProposedCheck, event: Event): Promise<void> {
                 <FoldedExpression v-if="hasPattern(check)" :words="wordsFor(check)" :expression="check.check" />
                 <code v-else>{{ check.check }}</code>
                 <span v-if="check.failedInReplay" class="failed">{{ t('review.failedInReplay') }}</span>
+                <span v-if="check.canFailUnderLoad" class="caution">{{ t('review.canFailUnderLoad') }}</span>
               </div>
             </div>
             <span v-if="checks.length === 0" class="line none">{{ t('review.statusOnly') }}</span>
+            <span
+              v-if="unproven"
+              :class="unproven === 'noText' ? 'none' : 'warn'"
+              class="line"
+              data-testid="record-unproven"
+            >
+              {{ t(`review.unproven.${unproven}`) }}
+            </span>
           </td>
         </tr>
       </tbody>
@@ -122,9 +131,12 @@ input {
 }
 .kind {
   display: flex;
-  flex: 0 0 118px;
+  flex: 0 0 168px;
   align-items: flex-start;
   gap: 8px;
+}
+.caution {
+  display: block;
 }
 .failed {
   display: block;

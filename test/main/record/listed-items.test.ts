@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest'
+import { executeOnce } from '../../../src/main/engine/try/try-once.ts'
+import { createPlayer } from '../../../src/main/record/player.ts'
+import { correlateRecording, readRecording, taskOf } from '../../../src/main/record/recorded-task.ts'
+import { startSite } from '../../support/site.ts'
+import { Visitor } from '../../support/visitor.ts'
+
+const item = (id: number, name: string) => ({ id, name, slug: name.toLowerCase().replace(' ', '-'), price: id * 100 })
+type Item = ReturnType<typeof item>
+type Reply = { html: string } | { json: unknown }
+const links = (link: (one: Item) => string) => (items: Item[]) => ({
+  html: `<a href="/items/new">New</a>${items.map((one) => `<a href="${link(one)}"><b>${one.name}</b></a>`).join('')}`,
+})
+
+/** Records a visit that opens the red lamp and buys it. Runs it with "any item" when the list has only the blue vase. */
+async function buyAny(list: (items: Item[]) => Reply, page: string, sent: object) {
+  let items = [item(2, 'Old chair'), item(3, 'Red lamp')]
+  const seen: string[] = []
+  const site = await startSite(({ asked, path, query, text }) => {
+    seen.push(`${path}${query.size === 0 ? '' : `?${query}`} ${text}`.trim())
+    if (path === '/') return list(items)
+    return { html: asked === 'POST /cart' ? `<p>${items.at(-1)!.name} was added</p>` : 'Item' }
+  })
+  const visitor = new Visitor()
+  await visitor.send('GET', site)
+  await visitor.send('GET', `${site}${page}`)
+  await visitor.send('POST', `${site}/cart`, { json: sent })
+  const correlated = await correlateRecording(readRecording(visitor.har), { play: createPlayer() })
+  const offered = taskOf(correlated).review.filter(({ choices }) => choices.includes('any'))
+  expect(offered).toMatchObject([{ listStep: 1, as: expect.not.stringMatching('any') }])
+  const { spec } = taskOf(correlated, { choices: new Map([[offered[0]!.id, 'any']]) })
+  expect(Object.values(spec.steps![0]!.extract!)[0]).toContain(' random')
+  items = [item(7, 'Blue vase')]
+  expect((await executeOnce(spec, [])).steps!.filter(({ ok }) => !ok)).toEqual([])
+  return seen.slice(-2).join(' ')
+}
+
+const ofId = { item_id: 3, count: 3, shop_id: 3 }
+const asOther = '/cart {"item_id":7,"count":3,"shop_id":3}'
+
+test.each([
+  [links(({ id }) => `/items/${id}`), '/items/3', ofId, `/items/7 ${asOther}`],
+  [
+    links(({ id }) => `show?do=item&amp;item_id=${id}`),
+    '/show?do=item&item_id=3',
+    ofId,
+    `/show?do=item&item_id=7 ${asOther}`,
+  ],
+  [links(({ id, slug }) => `/items/${slug}/${id}`), '/items/red-lamp/3', {}, '/items/blue-vase/7 /cart {}'],
+  [
+    links(({ slug }) => `/items/${slug}`),
+    '/items/red-lamp',
+    { item: 'red-lamp' },
+    '/items/blue-vase /cart {"item":"blue-vase"}',
+  ],
+  [
+    (items: Item[]) => ({ json: { items: [{ heading: 'All' }, ...items] } }),
+    '/api/items/3',
+    { item_id: 3, price: 300, count: 3 },
+    '/api/items/7 /cart {"item_id":7,"price":700,"count":3}',
+  ],
+])('any item of a list is used by all later steps, and passes their checks: %#', async (list, page, sent, expected) => {
+  expect(await buyAny(list, page, sent)).toBe(expected)
+})
+
+test('no other item is offered if the visit opens a part of the recorded one', async () => {
+  const site = await startSite(({ path }) =>
+    path === '/' ? links(({ id }) => `/items/${id}`)([item(2, 'a'), item(3, 'b')]) : { html: 'Item' },
+  )
+  const visitor = new Visitor()
+  for (const page of ['/', '/items/3', '/items/3/photos/81']) await visitor.send('GET', `${site}${page}`)
+  const { review } = taskOf(await correlateRecording(readRecording(visitor.har), { play: createPlayer() }))
+  expect(review.flatMap(({ choices }) => choices)).not.toContain('any')
+})
