@@ -60,11 +60,7 @@ export async function correlate(
     await playing.playStep(step)
   }
   const { texts, drawn } = playing.entered
-  // Some pages check that an id is unused before they use it, so earlier steps need the generated id too.
-  for (const step of playing.steps)
-    step.values = step.values.map((value) =>
-      value.origin === 'fixed' ? (playing.entered.madeId(value.place) ?? value) : value,
-    )
+  for (const step of playing.steps) playing.complete(step)
   return {
     steps: playing.steps.filter(({ isLeftOut }) => !isLeftOut),
     lost: playing.steps.filter(({ isLeftOut }) => isLeftOut),
@@ -130,6 +126,15 @@ class Playing {
     await this.#tryOthers(step)
   }
 
+  /** Applies what later steps have shown. Some pages check that an id is unused before they use it. */
+  complete(step: Step): void {
+    step.values = step.values.map((value) =>
+      value.origin === 'fixed'
+        ? (this.entered.madeId(value.place) ?? this.#responses.extractedElsewhere(value.place, step) ?? value)
+        : value,
+    )
+  }
+
   /** The value of a place as a whole, or else the values of its parts. */
   #valuesOf(place: Place, step: Step): PlaceValue[] {
     // Do not extract the whole value if it contains an id that the page generated: responses may just echo it.
@@ -161,6 +166,7 @@ class Playing {
         () => this.#responses.isRewritten(place.value, step),
       ) ??
       this.#responses.valueOf(place, step) ??
+      (place.within && this.#responses.extractedElsewhere(place, step)) ??
       timeOf(place, step.request.at)
     )
   }

@@ -39,6 +39,7 @@ const LONG_POLL_MS = 1000
 const SAVED = 2
 /** Matches any user name. The backslash is doubled, because the pattern is part of a quoted expression. */
 const ANY_NAME = '[\\\\w.@%-]+'
+const SERVER = /https?(?::\/\/|%3A%2F%2F)[\w.-]+(?:(?::|%3A)\d+)?/gi
 /** At most this many words of one value are searched for. */
 const MAX_WORDS = 100
 /** Minimum length of a text area's prefilled text for it to be matched within a longer value. */
@@ -176,7 +177,12 @@ export class ResponseValues {
     const tokens = [...place.value.matchAll(/[\w.~+/-]{8,}={0,2}/g)].filter(([word]) => this.#isToken(word))
     // Encoded characters such as `%60` are matched separately, so that their digits do not become part of an id.
     const ids = [...place.value.matchAll(/%[\da-f]{2}|[a-z\d]*\d[a-z\d]*/gi)]
+    // An environment replaces the address of a server as a whole.
+    const servers = [...place.value.matchAll(SERVER)]
     return [...tokens, ...ids]
+      .filter(
+        ({ index }) => !servers.some((server) => index >= server.index && index < server.index + server[0].length),
+      )
       .filter(([word]) => word !== place.value && !word.startsWith('%'))
       .slice(0, MAX_WORDS)
       .map(({ 0: word, index }) => partAt(place, index, word))
@@ -226,6 +232,13 @@ export class ResponseValues {
   known(place: Place): PlaceValue | null {
     const known = this.#known.get(place.value)
     return known === undefined || known.live === place.value ? null : this.#extracted(place, known)
+  }
+
+  /** A long id or token that another place extracts. It means the same thing here, whatever its field is called. */
+  extractedElsewhere(place: Place, step: Step): PlaceValue | null {
+    const known = isDistinct(place.value) ? this.#known.get(place.value) : undefined
+    const isEarlier = known !== undefined && this.#steps.indexOf(known.step) < this.#steps.indexOf(step)
+    return isEarlier && !known.step.isLeftOut ? this.#extracted(place, known) : null
   }
 
   /** Finds an id in earlier responses under any name, provided that it has changed in the replay. */

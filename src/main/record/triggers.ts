@@ -30,6 +30,8 @@ const FOLLOWS_WITHIN_MS = 900
 /** Browsers blur the clock of a page, so an action can seem later than its request, ms. */
 const CLOCK_ERROR_MS = 2
 const MAX_NAME = 60
+/** The title of a page until its scripts have run. */
+const PLACEHOLDER = /^(?:loading|please wait|加载中)(?:…|\.*)$/i
 
 export function triggersOf(
   document: unknown,
@@ -112,7 +114,7 @@ function nameOf({ label, requests }: Group, hide: HideEntered): string {
     const name = hide(written ?? '')
       .replace(/\s+/g, ' ')
       .replace(/^ | ?[:：]? ?$/g, '')
-    return /\p{L}/u.test(name) ? name : undefined
+    return /\p{L}/u.test(name) && !PLACEHOLDER.test(name) ? name : undefined
   }
   const name =
     usable(label) ??

@@ -37,3 +37,14 @@ test('an environment sends a recorded task to another server, although the pages
   await executeOnce(await executed(spec, { name: 'staging', target: staging.url }), [])
   expect(staging.seen).toEqual(['POST /n', 'GET /list', 'GET /n/701', 'GET /k7Qx701Zp9w'])
 })
+
+test('the port in an address that a request sends back is no dynamic value', async () => {
+  const url: string = await startSite(({ asked }) =>
+    asked === 'GET /' ? { to: `${url}/login?back=${encodeURIComponent(`${url}/issues`)}` } : { html: 'Log in' },
+  )
+  const visitor = new Visitor()
+  for (const path of ['/', `/login?back=${encodeURIComponent(`${url}/issues`)}`]) await visitor.send('GET', url + path)
+  const { spec } = taskOf(await correlateRecording(readRecording(visitor.har), { play: createPlayer() }))
+  const moved = await executed(spec, { name: 'staging', target: 'https://staging.example' })
+  expect(moved.steps[1].request.url).toBe('https://staging.example/login?back=https%3A%2F%2Fstaging.example%2Fissues')
+})

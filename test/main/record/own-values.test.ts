@@ -319,3 +319,19 @@ test('finds a chosen option by its text, even if a new object has the same id by
     [4, '2', '6'],
   ])
 })
+
+test('the id of the user is extracted for every field that sends it, whatever its name', async () => {
+  const ids = { ada: '7b7f7b1b-ac5b-4eed-b1b5-cc54abbe5caf', bob: '481bf960-74bf-45e6-8b92-0d1e2f3a4b5c' }
+  let name = ''
+  const url = await startSite(({ asked, form }) => {
+    if (asked === 'POST /login') name = form.get('user')
+    return { json: asked === 'GET /users/me' ? { data: { id: ids[name] } } : {} }
+  })
+  const visitor = new Visitor()
+  const form = { user: visitor.type('user', 'ada'), pass: visitor.type('pass', 'ada-secret', 'password') }
+  await visitor.send('POST', `${url}/login`, { form })
+  await visitor.send('GET', `${url}/users/me`)
+  for (const field of ['filter[recipient][_eq]', 'filter[user][_eq]', 'filter[_and][0][x][_eq]'])
+    await visitor.send('GET', `${url}/notes?${field}=${ids.ada}`)
+  expect(JSON.stringify((await playAsBob(visitor)).spec)).not.toContain(ids.ada)
+})

@@ -55,6 +55,14 @@ export const ACTION_SCRIPT: string = String.raw`(() => {
     element?.querySelector('textarea, select, [contenteditable]')
       ? [...element.childNodes].map((node) => (node.nodeType === 3 ? node.data : '')).join(' ')
       : element?.innerText
+  // A button without words is named after its icon: "check" or "fa-floppy-disk".
+  const iconOf = (element) => {
+    const icons = [element, ...element.querySelectorAll('i, svg, span')].slice(0, 8)
+    const name = icons
+      .map((one) => one.dataset.icon ?? /(?:^| )(?:fa|bi|mdi|pi|lucide|anticon|glyphicon|icon)-(?!(?:solid|regular|fw|lg|sm|only|button|wrapper)(?: |$))([a-z-]{3,})/.exec(one.getAttribute('class') ?? '')?.[1])
+      .find(Boolean)
+    return name?.replace(/[-_]/g, ' ').replace(/^./, (letter) => letter.toUpperCase())
+  }
   const labelOf = (element) => {
     const attribute = (name) => element.getAttribute(name)
     const icon = element.querySelector('img[alt], svg title')
@@ -62,9 +70,10 @@ export const ACTION_SCRIPT: string = String.raw`(() => {
       attribute('aria-label'),
       textOf(document.getElementById(attribute('aria-labelledby')?.split(' ')[0] ?? '')),
       isField(element) ? textOf(element.labels?.[0]) : element.matches(BUTTON) ? element.value : textOf(element),
-      ...['placeholder', 'title', 'alt'].map(attribute),
+      ...['placeholder', 'title', 'alt', 'data-tooltip', 'data-bs-original-title'].map(attribute),
       icon?.alt ?? icon?.textContent,
       attribute('name'),
+      iconOf(element),
     ]
       .map((text) => (text ?? '').trim().split('\n')[0])
       .find((text) => /\p{L}/u.test(text) && text.length <= ${MAX_LABEL}) ?? ''
