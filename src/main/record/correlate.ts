@@ -2,8 +2,9 @@ import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
 import { escaped } from '../imports/common/extractions.ts'
 import type { Credentials } from './credentials.ts'
-import { idsIn, type DrawnValues } from './drawn-values.ts'
+import type { DrawnValues } from './drawn-values.ts'
 import { EnteredValues, timeOf } from './entered-values.ts'
+import { namesNewObject } from './page-ids.ts'
 import type { Play } from './player.ts'
 import { answerOf, type Answer, type RecordedRequest } from './recorded-request.ts'
 import {
@@ -138,7 +139,7 @@ class Playing {
   /** The value of a place as a whole, or else the values of its parts. */
   #valuesOf(place: Place, step: Step): PlaceValue[] {
     // Do not extract the whole value if it contains an id that the page generated: responses may just echo it.
-    const hasOwnId = idsIn(place.value).some(({ id }) => id !== place.value && this.entered.drawn.get(id) !== undefined)
+    const hasOwnId = this.entered.drawn.idsWithin(place.value).some(({ id }) => id !== place.value)
     const kept = this.#responses.keptText(place, step)
     const whole = hasOwnId || kept !== null ? null : this.#valueOf(place, step)
     if (whole !== null) return [whole]
@@ -163,7 +164,7 @@ class Playing {
         place,
         step,
         (since) => this.#responses.has(place.value, step, since),
-        () => this.#responses.isRewritten(place.value, step),
+        () => namesNewObject(place, step, this.steps) || this.#responses.isRewritten(place.value, step),
       ) ??
       this.#responses.valueOf(place, step) ??
       (place.within && this.#responses.extractedElsewhere(place, step)) ??

@@ -1,5 +1,6 @@
 import { basicHeader, type Credentials } from './credentials.ts'
 import { DrawnValues, idsIn, isSlug, type Drawn } from './drawn-values.ts'
+import { namesSender } from './page-ids.ts'
 import { placeName, type PlaceValue, type Step } from './recorded-step.ts'
 import { partAt, type Place } from './request-places.ts'
 import { placesOfWord, variableName } from './text.ts'
@@ -81,7 +82,9 @@ export class EnteredValues {
       .flatMap((text) => placesOfWord(place.value, text).map((start) => partAt(place, start, text)))
     // The time in ms. Some pages append random digits to it.
     const times = [...place.value.matchAll(/(?<!\d)\d{13}/g)].map(({ 0: ms, index }) => partAt(place, index, ms))
-    const ids = idsIn(place.value).map(({ id, at: start }) => partAt(place, start, id))
+    const ids = [...idsIn(place.value), ...this.drawn.idsWithin(place.value)].map(({ id, at: start }) =>
+      partAt(place, start, id),
+    )
     return [...words, ...times.filter((time) => timeOf(time, at) !== null), ...ids]
   }
 
@@ -122,13 +125,13 @@ export class EnteredValues {
   /**
    * A value that the page generates anew each time: an id or a slug.
    * @param isAnswered whether a response since the given time contains the value.
-   * @param isRewritten whether the value is a random one from the site in another format.
+   * @param isMade whether its use shows that the page has made the value, however it looks.
    */
   madeByPage(
     place: Place,
     { request: { method, at } }: Step,
     isAnswered: (since: number) => boolean,
-    isRewritten: () => boolean,
+    isMade: () => boolean,
   ): PlaceValue | null {
     // A new value in a search or a filter would find nothing, without an error.
     if (method === 'GET' && place.where === 'query' && !OF_NEW.test(place.name) && !OF_VISIT.test(place.name))
@@ -137,7 +140,7 @@ export class EnteredValues {
     if (isAnswered(text?.at ?? 0)) return null
     const name = placeName(place)
     if (text !== undefined) return drawnValue(place, this.drawn.addSlug(place.value, name))
-    const isNew = method !== 'GET' && place.within === undefined && (isNewId(place) || isRewritten())
+    const isNew = namesSender(place) || (method !== 'GET' && place.within === undefined && (isNewId(place) || isMade()))
     const drawn = this.drawn.addId(place.value, name) ?? (isNew ? this.drawn.addRandom(place.value, name) : undefined)
     return drawn === undefined ? null : drawnValue(place, drawn)
   }

@@ -5,7 +5,6 @@ import { decoded } from '../imports/common/bodies.ts'
 import { list, member, record, text } from '../imports/common/foreign.ts'
 import {
   contentOf,
-  isStatic,
   mainSite,
   pairs,
   readHarEntry,
@@ -13,10 +12,10 @@ import {
   unsendable,
   type HarEntry,
 } from '../imports/formats/har-entries.ts'
-import { isComputedImage } from './browser/computed-image.ts'
 import { basicHeader } from './credentials.ts'
 import { JsonValues } from './json-leaves.ts'
 import { Recent } from './response-cache.ts'
+import { StaticFiles } from './static-files.ts'
 
 /** A request of a recording, with the response that it got. */
 export interface RecordedRequest {
@@ -109,24 +108,29 @@ export interface RecordedEntry {
   entry: HarEntry
   response: Readonly<Record<string, unknown>>
   messages: readonly unknown[]
+  /** Whether it is a static file. */
+  isFile: boolean
 }
 
 export function recordedEntries(document: unknown): RecordedEntry[] {
-  return list(member(record(document)['log'], 'entries')).flatMap((value) => {
+  const { log } = record(document)
+  const entries = list(member(log, 'entries')).flatMap((value) => {
     const entry = readHarEntry(value)
     const { response, _webSocketMessages } = record(value)
     return entry === null ? [] : [{ entry, response: record(response), messages: list(_webSocketMessages) }]
   })
+  const typed = list(member(log, '_typed')).map((one) => text(record(one)['value']) ?? '')
+  const files = new StaticFiles(entries, typed)
+  return entries.map((one) => ({ ...one, isFile: files.has(one) }))
 }
 
 /** The requests that a load test sends: those to the site itself, without static files. */
 export function sentEntries(entries: readonly RecordedEntry[]): RecordedEntry[] {
   const sent = entries.filter(
-    ({ entry, response }) =>
+    ({ entry, isFile }) =>
       unsendable(entry) === null &&
       entry.status > 0 &&
-      (!isStatic(entry) || isComputedImage(entry.resourceType, entry.url, entry.status, pairs(response['headers']))) &&
-      !isFile(entry, response) &&
+      !isFile &&
       !BROWSER_ONLY.test(entry.resourceType) &&
       !isSocket(entry),
   )
@@ -134,25 +138,6 @@ export function sentEntries(entries: readonly RecordedEntry[]): RecordedEntry[] 
   return sent
     .filter(({ entry }) => siteOf(entry.url) === site)
     .toSorted((one, other) => (one.entry.startMs ?? 0) - (other.entry.startMs ?? 0))
-}
-
-/** File extensions of server-side programs, whose responses are not static. */
-const PROGRAM = /\.(?:php\d?|phtml|asp|aspx|ashx|asmx|jsp|jspx|jsf|do|action|cgi|fcgi|pl|py|rb|cfm|dll|exe)$/i
-
-/** Whether a script has fetched a static file of the site, such as translations. */
-function isFile({ method, path, resourceType }: HarEntry, response: RecordedEntry['response']): boolean {
-  const headers = pairs(response['headers']).map(([name, value]) => [name.toLowerCase(), value] as const)
-  const has = (header: string, value = /^/): boolean =>
-    headers.some(([name, held]) => name === header && value.test(held))
-  return (
-    method === 'GET' &&
-    /^(?:xhr|fetch)$/.test(resourceType) &&
-    /\.[a-z]\w{1,9}$/i.test(path) &&
-    !PROGRAM.test(path) &&
-    has('last-modified') &&
-    !has('cache-control', /no-store/i) &&
-    !has('set-cookie')
-  )
 }
 
 export function recordedRequests(entries: readonly RecordedEntry[]): RecordedRequest[] {

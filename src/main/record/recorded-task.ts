@@ -1,5 +1,4 @@
 import {
-  canSave,
   type LeftOutRequest,
   type RecordingResult,
   type ReviewStep,
@@ -15,9 +14,9 @@ import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
 import type { FlowPart, StepSpec, TaskSpec } from '../../shared/task/task.ts'
 import { literally } from '../imports/common/foreign.ts'
 import { StepNames } from '../imports/common/names.ts'
-import { requestLabels, type LabeledRequest } from '../imports/common/request-labels.ts'
+import { requestLabels } from '../imports/common/request-labels.ts'
 import { transactionFlow, type Trigger } from '../imports/common/transactions.ts'
-import { isStatic, pauseOf, siteOf, unsendable } from '../imports/formats/har-entries.ts'
+import { pauseOf } from '../imports/formats/har-entries.ts'
 import { basicLogin, type Credentials } from './credentials.ts'
 import { correlate } from './correlate.ts'
 import type { DrawnValues } from './drawn-values.ts'
@@ -25,17 +24,12 @@ import { enteredHider, type HideEntered } from './entered-texts.ts'
 import { isGone, MAX_SENT, mostNeeded, withoutRows } from './fewer-steps.ts'
 import { onlyWaits, stepPauses, stepRounds } from './rounds.ts'
 import { sendsWholeDocument } from './shared-documents.ts'
+import { byImportance, leftOutAs, lostRequest, unsentRequests } from './left-out.ts'
 import type { Play } from './player.ts'
 import { proposedChecks, type Proposal } from './proposed-checks.ts'
-import {
-  isSocket,
-  recordedEntries,
-  recordedRequests,
-  type RecordedEntry,
-  type RecordedRequest,
-} from './recorded-request.ts'
-import { isAsRecorded, isOtherWay, placeName, recordedRequest, refusalOf, type Step } from './recorded-step.ts'
-import { OF_USERS, reviewOf, shortened, type Reviewed } from './review.ts'
+import { recordedEntries, recordedRequests, type RecordedRequest } from './recorded-request.ts'
+import { isAsRecorded, isOtherWay, recordedRequest, refusalOf, type Step } from './recorded-step.ts'
+import { OF_USERS, reviewOf, type Reviewed } from './review.ts'
 import { listedItems, withAnyAddress, type ListedItem } from './listed-items.ts'
 import { savedChecks, withMarks, type Saved } from './saved-texts.ts'
 import { chosenChecks, type CheckChoices } from './step-checks.ts'
@@ -53,9 +47,9 @@ export interface Recording {
   triggers: ReadonlyMap<RecordedRequest, Trigger>
   /** Requests that are left out because the replay is limited to `MAX_SENT`. */
   late: RecordedRequest[]
-  /** Requests that may change data, but go to another site or got no response. */
-  foreign: LeftOutRequest[]
-  /** The number of all other requests that are not sent: static files, polls, and reads from other sites. */
+  /** The other requests that are not replayed, if they may change data or a script has sent them. */
+  unsent: LeftOutRequest[]
+  /** The number of all other requests that are not sent: the files that the browser loads for a page. */
   ignored: number
   /** What the page has sent over WebSockets. */
   socketMessages: string[]
@@ -75,15 +69,16 @@ export function readRecording(document: unknown): Recording {
   ).map(({ request }) => request)
   const typed = typedValues(document, requests)
   const hide = enteredHider(document, typed)
-  const foreign = foreignRequests(entries, requests)
+  const polls = requests.filter((request) => !sent.includes(request)).map((request) => leftOutAs('repeated', request))
+  const unsent = [...unsentRequests(entries, requests), ...polls]
   return {
     requests: needed,
     hide,
     triggers: triggersOf(document, requests, hide),
     late: sent.filter((request) => !needed.includes(request)),
     typed,
-    foreign,
-    ignored: entries.length - sent.length - foreign.length,
+    unsent,
+    ignored: entries.length - sent.length - unsent.length,
     socketMessages: socketMessages(document, entries, requests, typed),
   }
 }
@@ -122,6 +117,8 @@ export interface Correlated {
   saved: Saved
   listed: ListedItem[]
   lost: Step[]
+  /** Requests for further elements of a list. */
+  rows: RecordedRequest[]
   /** Requests beyond the number of steps that a task can have. */
   late: RecordedRequest[]
   texts: ReadonlyMap<string, string>
@@ -137,7 +134,8 @@ export async function correlateRecording(
   const { requests, typed, triggers } = recording
   const found = await correlate(requests, typed, credentials, play, onStep)
   const useless = found.steps.filter((step) => isGone(step) || onlyWaits(step, triggers))
-  const useful = withoutRows(found.steps.filter((step) => !useless.includes(step)))
+  const working = found.steps.filter((step) => !useless.includes(step))
+  const useful = withoutRows(working)
   const needed = mostNeeded(useful, MAX_STEPS, ({ extract }) => extract.size > 0)
   const rounds = stepRounds(needed, triggers)
   const steps = rounds.flat()
@@ -155,6 +153,7 @@ export async function correlateRecording(
     saved: savedChecks(replay, found.drawn, found.texts.keys()),
     listed: listedItems(steps, objects),
     lost: [...found.lost, ...useless],
+    rows: working.flatMap((step) => (useful.includes(step) ? [] : [step.request])),
     late: [...late, ...recording.late],
     users: typed.password === null ? [] : credentials === null ? [own] : [own, credentials],
   }
@@ -198,13 +197,12 @@ const OWN_ACCOUNTS = { mode: 'user', reuse: true } as const
 export function taskOf(correlated: Correlated, options: TaskOptions = {}): RecordedTask {
   const { choices = new Map(), accounts = [], thinkTime = true, insecure = false } = options
   const { checksOff = new Set<string>(), checksOn = new Set<string>() } = options
-  const { recording, steps, lost, late, drawn } = correlated
-  const { requests, foreign, hide } = recording
+  const { recording, steps, drawn } = correlated
+  const { requests, hide } = recording
   const labels = stepLabels(steps, hide)
   const reviewed = reviewOf(steps, labels, choices, correlated.users, correlated.listed)
   const users = accounts.length === 0 ? correlated.users : accounts
-  const tooMany = late.map((request) => ({ request: labelOf(request), reason: 'limit' as const }))
-  const leftOut = writesFirst([...lost.map(lostRequest), ...tooMany, ...foreign])
+  const leftOut = leftOutOf(correlated)
   const data = dataOf(users, reviewed.columns)
   const used = usedVariables(steps, reviewed)
   const { outline, flow } = outlineOf(correlated, labels, { checksOff, checksOn, used, anyItems: reviewed.anyItems })
@@ -258,6 +256,15 @@ function variablesOf(
     ...(vars.length === 0 ? {} : { vars: Object.fromEntries(vars) }),
     ...(draw.length === 0 ? {} : { draw: Object.fromEntries(draw) }),
   }
+}
+
+function leftOutOf({ lost, late, rows, recording }: Correlated): LeftOutRequest[] {
+  return byImportance([
+    ...lost.map(lostRequest),
+    ...late.map((request) => leftOutAs('limit', request)),
+    ...rows.map((request) => leftOutAs('repeated', request)),
+    ...recording.unsent,
+  ])
 }
 
 /** The names, transactions and checks of the steps. */
@@ -354,47 +361,6 @@ function stepsOf(
       ...(pause === null ? {} : { thinkTime: pause }),
     }
   })
-}
-
-/** Says why a request of the recording does not become a step. */
-function lostRequest(step: Step): LeftOutRequest {
-  const { request, values } = step
-  if (isGone(step)) return { request: labelOf(request), reason: 'gone' }
-  const lost = values.find(({ origin }) => origin === 'lost')?.place
-  if (lost === undefined) return { request: labelOf(request), reason: 'waits' }
-  return {
-    request: labelOf(request),
-    reason: 'lost',
-    value: { name: placeName(lost), recorded: shortened(lost.value) },
-  }
-}
-
-/** Requests that may change data, but are left out because they go to another site or got no response. */
-function foreignRequests(entries: readonly RecordedEntry[], requests: readonly RecordedRequest[]): LeftOutRequest[] {
-  const sites = new Set(requests.map(({ url }) => siteOf(url)))
-  return entries.flatMap(({ entry }): LeftOutRequest[] => {
-    if (!canSave({ request: entry.name }) || isStatic(entry) || isSocket(entry)) return []
-    const reason = unsendable(entry)
-    if (reason !== null && reason !== 'unanswered') return []
-    const isOwn = sites.has(siteOf(entry.url))
-    if (isOwn && entry.status > 0) return []
-    return [
-      {
-        request: isOwn ? labelOf(entry) : `${entry.method} ${entry.url.origin}${entry.path}`,
-        reason: isOwn ? 'unanswered' : 'otherSite',
-      },
-    ]
-  })
-}
-
-/** Puts the requests that may change data first. */
-function writesFirst(requests: readonly LeftOutRequest[]): LeftOutRequest[] {
-  return [...requests.filter(canSave), ...requests.filter((one) => !canSave(one))]
-}
-
-/** The method and the address of a request, such as `GET /orders/{id}`. */
-function labelOf({ method, url }: Pick<LabeledRequest, 'method' | 'url'>): string {
-  return literally(requestLabels([{ method, url }])[0]!)
 }
 
 /** The labels of steps, without what was entered or differs each time. */

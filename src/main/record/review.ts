@@ -2,6 +2,7 @@ import type { ReviewItem, ValueChoice } from '../../shared/contract/recording.ts
 import { MASK } from '../../shared/task/secrets/mask-spec.ts'
 import type { Credentials } from './credentials.ts'
 import type { ListedItem } from './listed-items.ts'
+import { isHeaderId, mayBeMade } from './page-ids.ts'
 import type { Answer } from './recorded-request.ts'
 import { isAsRecorded, placeName, type PlaceValue, type Step } from './recorded-step.ts'
 import type { Place } from './request-places.ts'
@@ -37,10 +38,6 @@ export function reviewOf(
   users: readonly Credentials[],
   listed: readonly ListedItem[],
 ): Reviewed {
-  const login = steps.findIndex(({ values }) => values.some(({ origin }) => origin === 'password'))
-  /** Whether it is unconfirmed that a step returns the same object for every user. */
-  const isUnsure = (step: number): boolean =>
-    users.length === 1 || (users.length > 1 && !showsSameThing(steps, step - 1, users[0]!.name))
   const groups = groupsOf(steps, labels, listed)
   const clickedIn = (places: readonly Use[]): ListedItem | undefined =>
     listed.find(({ clicked }) => places.some(({ value }) => value === clicked))
@@ -68,9 +65,7 @@ export function reviewOf(
       value: value.origin === 'password' ? MASK : shortened(value.place.value),
       origin: value.origin,
       ...(isUnique(value) ? { example: shortened(value.live) } : {}),
-      ...(login >= 0 && places[0]!.step > login + 1 && isFixedId(value) && places.some(({ step }) => isUnsure(step))
-        ? { canBelongToUser: true }
-        : {}),
+      ...(mayDiffer(places, steps, users) ? { canBelongToUser: true } : {}),
       ...(value.from === undefined
         ? {}
         : { from: { step: steps.indexOf(value.from.step) + 1, expression: value.from.expression } }),
@@ -99,6 +94,18 @@ interface Use {
   label: string
 }
 
+/** Whether a value that is sent as recorded is an id, of which each user may need their own. */
+function mayDiffer(uses: readonly Use[], steps: readonly Step[], users: readonly Credentials[]): boolean {
+  const { value, step: first } = uses[0]!
+  if (value.origin === 'fixed' && mayBeMade(value.place, steps[first - 1]!, steps)) return true
+  if (!isFixedId(value)) return false
+  const login = steps.findIndex(({ values }) => values.some(({ origin }) => origin === 'password'))
+  /** Whether it is unconfirmed that a step returns the same object for every user. */
+  const isUnsure = ({ step }: Use): boolean =>
+    users.length === 1 || (users.length > 1 && !showsSameThing(steps, step - 1, users[0]!.name))
+  return login >= 0 && first > login + 1 && uses.some(isUnsure)
+}
+
 /** The uses of each value that the review lists. */
 function groupsOf(steps: readonly Step[], labels: readonly string[], listed: readonly ListedItem[]): Use[][] {
   const isListed = (value: PlaceValue): boolean => listed.some(({ variables }) => variables.has(value))
@@ -124,7 +131,8 @@ function groupsOf(steps: readonly Step[], labels: readonly string[], listed: rea
 function isReviewed({ origin, place }: PlaceValue): boolean {
   return (
     origin !== 'fixed' ||
-    (place.value !== '' && !/^(?:header|key)$/.test(place.where) && (place.where !== 'path' || isId(place)))
+    (place.value !== '' && !/^(?:header|key)$/.test(place.where) && (place.where !== 'path' || isId(place))) ||
+    isHeaderId(place)
   )
 }
 

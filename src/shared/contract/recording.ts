@@ -121,8 +121,10 @@ export interface LeftOutRequest {
    * - `limit`: the task has the maximum number of steps. Requests that write data are left out last.
    * - `unanswered`: there was no response in the recording.
    * - `otherSite`: it went to another site.
+   * - `repeated`: the task has the first requests of its kind: polls with the same response, or elements of a list.
+   * - `file`: a script has fetched it, but it is a static file.
    */
-  reason: 'lost' | 'gone' | 'waits' | 'limit' | 'unanswered' | 'otherSite'
+  reason: 'lost' | 'gone' | 'waits' | 'limit' | 'unanswered' | 'otherSite' | 'repeated' | 'file'
   /** For `lost`: the name of the field whose value no response contained, and the recorded value. */
   value?: { name: string; recorded: string }
 }
@@ -130,6 +132,11 @@ export interface LeftOutRequest {
 /** Whether a request may write data, judging by the method at the start of `request`. */
 export function canSave({ request }: Pick<LeftOutRequest, 'request'>): boolean {
   return !/^(?:GET|HEAD|OPTIONS|PROPFIND|REPORT) /.test(request)
+}
+
+/** Whether a request is of a kind that most recordings leave out, so that it needs no warning. */
+export function isRoutine(leftOut: LeftOutRequest): boolean {
+  return !canSave(leftOut) && /^(?:file|repeated|otherSite|unanswered)$/.test(leftOut.reason)
 }
 
 /** A value of the recorded requests, and where it comes from in the load test. */
@@ -151,7 +158,7 @@ export interface ReviewItem {
   origin: 'extracted' | 'user' | 'password' | 'typed' | 'time' | 'random' | 'lost' | 'fixed'
   /**
    * Set for an id that is sent as recorded but may belong to the recorded user: either the requests were not replayed
-   * as another user, or that user got a response with different text.
+   * as another user, or that user got a response with different text. Also set if the page may have made it.
    */
   canBelongToUser?: true
   /** Set if the value is unique in each iteration, unless another choice is made: what the replay sent. */

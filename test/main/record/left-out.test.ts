@@ -34,7 +34,7 @@ test('names the requests that are not part of the task, first those that can cha
     await correlateRecording(readRecording(visitor.har), { play: createPlayer() }),
   )
   expect(spec.steps).toHaveLength(2)
-  expect(leftOut).toBe(4)
+  expect(leftOut).toBe(5)
   expect(leftOutRequests).toEqual([
     { request: 'POST /api/orders', reason: 'lost', value: { name: 'coupon', recorded: coupon } },
     { request: 'POST http://payments.test/charge', reason: 'otherSite' },
@@ -44,6 +44,7 @@ test('names the requests that are not part of the task, first those that can cha
       reason: 'lost',
       value: { name: 'coupon_id', recorded: coupon },
     },
+    { request: 'GET http://fonts.test/list', reason: 'otherSite' },
   ])
 })
 
@@ -90,7 +91,10 @@ test('leaves out files that scripts load, and reads that no later request needs 
   expect(different).toEqual([])
   expect(spec.steps!.map(({ name }) => name)).toEqual(expect.arrayContaining(['GET /', 'GET /api/token', 'POST /save']))
   expect(spec.steps).toHaveLength(500)
-  expect(leftOutRequests).toEqual(Array(13).fill({ request: 'GET /api/list-{id}', reason: 'limit' }))
+  expect(leftOutRequests).toEqual([
+    ...Array(13).fill({ request: 'GET /api/list-{id}', reason: 'limit' }),
+    { request: 'GET /en.json?for={}', reason: 'file' },
+  ])
 })
 
 test('requests only the first items of a list, and none that no longer exist', async () => {
@@ -111,7 +115,10 @@ test('requests only the first items of a list, and none that no longer exist', a
   expect(spec.steps!.map(({ name }) => name)).toEqual(
     ['', 'api/all', 'api/mill', 'api/town', 'api/hill'].map((path) => `GET /${path}`),
   )
-  expect(leftOutRequests).toEqual([{ request: 'GET /api/pond', reason: 'gone' }])
+  expect(leftOutRequests).toEqual([
+    { request: 'GET /api/pond', reason: 'gone' },
+    { request: 'GET /api/wood', reason: 'repeated' },
+  ])
 })
 
 test('keeps the images that the application computes for each request, and counts the others', async () => {

@@ -130,7 +130,7 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
   if (flags.output === undefined) process.stdout.write(task)
   else await writeTaskFile(flags.output, task, 'Choose another name, e.g. -o other.yaml')
   printReview(recorded)
-  if (read.ignored > 0) print(`Static files, polls and reads from other sites that are left out: ${read.ignored}.`)
+  if (read.ignored > 0) print(`Images, scripts and other files of the pages that are left out: ${read.ignored}.`)
   printNextSteps(recorded, users, flags.output)
   return 0
 }
@@ -224,7 +224,7 @@ function printReview(recorded: RecordedTask): void {
     print(
       other === undefined
         ? 'Ids that are sent as recorded. If they differ by user, send the requests as another user (--user NAME):'
-        : `Ids that are sent as recorded, though the responses to ${other.name} had different text. Each user may need their own:`,
+        : `Ids that are sent as recorded, also for ${other.name}. Each user may need their own:`,
     )
   for (const item of unsure.slice(0, MAX_UNSURE)) print(`${pad(placesOf(item), WIDTH)}  ${item.value}`)
   if (unsure.length > MAX_UNSURE) print(`  and ${unsure.length - MAX_UNSURE} more`)
@@ -321,6 +321,10 @@ function reasonFor({ reason, value }: LeftOutRequest): string {
       return 'there was no response in the recording'
     case 'otherSite':
       return 'it goes to another site'
+    case 'repeated':
+      return 'the task has the first requests of this kind'
+    case 'file':
+      return 'it is a static file'
   }
 }
 

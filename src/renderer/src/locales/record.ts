@@ -204,6 +204,11 @@ export const recordText = {
   },
   'review.leftOut.limit': { en: 'a task has at most {most} steps', 'zh-CN': '一个任务最多有 {most} 个步骤' },
   'review.leftOut.unanswered': { en: 'there was no response in the recording', 'zh-CN': '录制中没有响应' },
+  'review.leftOut.repeated': {
+    en: 'the task has the first requests of this kind',
+    'zh-CN': '任务中已有最先的几个同类请求',
+  },
+  'review.leftOut.file': { en: 'it is a static file', 'zh-CN': '这是静态文件' },
   'review.leftOut.otherSite': { en: 'it goes to another site', 'zh-CN': '发往其他网站' },
   'record.importRemoved': {
     en: 'The task that was imported without dynamic values was deleted.',
