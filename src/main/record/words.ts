@@ -14,7 +14,7 @@ export function isMadeOfWords(value: string): boolean {
   return value.split(/[-_]/).every((part) => {
     const letters = part.replace(/\d{1,4}$/, '')
     // Such as `s3bucket`.
-    const [, before = '', after] = /^(\D+)\d{1,3}(\D{5,})$/.exec(letters) ?? []
+    const [, before = '', after] = /^(\D+)\d(\D{6,})$/.exec(letters) ?? []
     if (after !== undefined) return isMadeOfWords(`${before}-${after}`)
     if (/\d/.test(letters)) return false
     if (letters.length <= MAX_ABBREVIATION) return true

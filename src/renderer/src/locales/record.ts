@@ -204,6 +204,10 @@ export const recordText = {
   },
   'review.leftOut.limit': { en: 'a task has at most {most} steps', 'zh-CN': '一个任务最多有 {most} 个步骤' },
   'review.leftOut.unanswered': { en: 'there was no response in the recording', 'zh-CN': '录制中没有响应' },
+  'review.routine': {
+    en: '{n} background request is left out | {n} background requests are left out',
+    'zh-CN': '已略去 {n} 个后台请求',
+  },
   'review.leftOut.repeated': {
     en: 'the task has the first requests of this kind',
     'zh-CN': '任务中已有最先的几个同类请求',

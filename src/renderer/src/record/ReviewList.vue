@@ -1,12 +1,17 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
-import type { RecordingResult, ReviewItem, ValueChoice } from '../../../shared/contract/recording.ts'
+import {
+  isRoutine,
+  type RecordingResult,
+  type ReviewItem,
+  type ValueChoice,
+} from '../../../shared/contract/recording.ts'
 import AppIcon from '../components/AppIcon.vue'
 import CardBox from '../components/CardBox.vue'
-import { MAX_STEPS } from '../../../shared/task/workload/steps.ts'
 import { useText } from '../locales/use-text.ts'
 import { useRecording } from '../stores/recording.ts'
 import AccountsCard from './AccountsCard.vue'
+import LeftOutLines from './LeftOutLines.vue'
 import ReviewRow from './ReviewRow.vue'
 import StepChecks from './StepChecks.vue'
 import { useRecordingCommands } from './use-recording-commands.ts'
@@ -27,15 +32,8 @@ const isConstant = ({ origin, as, canBelongToUser, listStep }: ReviewItem): bool
   origin === 'fixed' && as !== 'data' && canBelongToUser !== true && listStep === undefined
 const constant = computed(() => props.result.review.filter(isConstant).length)
 const shown = computed(() => props.result.review.filter((item) => showsFixed.value || !isConstant(item)))
-/** Equal lines are shown once, with a count. */
-const leftOut = computed(() => {
-  const lines = props.result.leftOutRequests.map(({ request, reason, value }) => ({
-    request,
-    why: t(`review.leftOut.${reason}`, { name: value?.name ?? '', value: value?.recorded ?? '', most: MAX_STEPS }),
-  }))
-  const equal = Map.groupBy(lines, ({ request, why }) => `${request} ${why}`)
-  return Array.from(equal.values(), (group) => ({ ...group[0]!, times: group.length }))
-})
+const leftOut = computed(() => props.result.leftOutRequests.filter((one) => !isRoutine(one)))
+const routine = computed(() => props.result.leftOutRequests.filter(isRoutine))
 const warnings = computed(() => {
   const { socketMessages = [], replacing = [], different, shortened = [] } = props.result
   return [
@@ -60,15 +58,11 @@ const choose = (id: string, as: ValueChoice): Promise<void> => attempt(() => rec
         </ul>
       </div>
     </section>
-    <section v-if="result.leftOutRequests.length > 0" class="different" data-testid="record-left-out">
+    <section v-if="leftOut.length > 0" class="different" data-testid="record-left-out">
       <AppIcon name="warn" :size="18" />
       <div>
         <p>{{ t('review.leftOut') }}</p>
-        <ul>
-          <li v-for="{ request, why, times } in leftOut" :key="`${request} ${why}`">
-            <span class="mono">{{ request }}</span> {{ why }}<template v-if="times > 1"> × {{ times }}</template>
-          </li>
-        </ul>
+        <LeftOutLines :requests="leftOut" />
       </div>
     </section>
     <AccountsCard v-if="result.users.length > 0" :users="result.users" />
@@ -96,6 +90,10 @@ const choose = (id: string, as: ValueChoice): Promise<void> => attempt(() => rec
         </label>
       </footer>
     </CardBox>
+    <details v-if="routine.length > 0" data-testid="record-routine">
+      <summary>{{ t('review.routine', { n: routine.length }) }}</summary>
+      <LeftOutLines :requests="routine" />
+    </details>
   </div>
 </template>
 
@@ -126,6 +124,12 @@ th:last-child {
 .card > p {
   padding: 4px 14px 8px;
   color: var(--text-2);
+}
+summary {
+  width: fit-content;
+  line-height: 24px;
+  color: var(--text-2);
+  cursor: pointer;
 }
 footer {
   padding: 10px 12px 12px;
