@@ -115,6 +115,10 @@ async function openProduct(dialogs: Dialogs, text: () => Words): Promise<App> {
     priority: PRIORITY,
     windowCpuMs: windowCpuClock(),
     chosenFiles: opening.chosen,
+    saveDialogs: {
+      chooseParent: () => dialogs.chooseFolder(text().handOverTitle),
+      choosePath: (name) => dialogs.choosePath(name),
+    },
     openRecordedWindow: async (options) =>
       (await import('./desktop/recording/recorded-windows.ts')).openRecordedWindow(options, text()),
     ...(cipher === null ? {} : { cipher }),

@@ -43,6 +43,10 @@ export function createApi(parts: ApiParts): { api: Api; runner: Runner } {
     ...importCommands(parts),
     ...recordCommands(parts, admit, (): Api => all),
     ...WITHOUT_PROJECT,
+    'handover.plan': async (input) => (await parts.handOver())['handover.plan'](input),
+    'handover.files': async (input) => (await parts.handOver())['handover.files'](input),
+    'handover.write': async (input) => (await parts.handOver())['handover.write'](input),
+    'handover.saveSecretFile': async (input) => (await parts.handOver())['handover.saveSecretFile'](input),
     'proto.read': ({ files }) => parts.readProto(files),
     'demo.target': () => parts.demoTarget(),
   }

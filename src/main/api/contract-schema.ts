@@ -76,6 +76,7 @@ const variant = z.strictObject({
   duration: z.string().max(MAX_NAME).meta({ description: 'Length of the profile, such as 30m.' }).optional(),
 })
 const variantOfRuns = variant.meta({ description: "Empty: runs with the task's own load." }).optional()
+const handOver = z.strictObject({ id: idText, environment, language: z.enum(['en', 'zh-CN']).optional() })
 
 export const inputSchemas = {
   'app.capabilities': empty,
@@ -257,7 +258,7 @@ export const inputSchemas = {
   'record.close': empty,
   'project.get': empty,
   'project.preview': empty,
-  'project.open': empty,
+  'project.open': z.strictObject({ recent: z.string().max(4096).optional() }),
   'project.close': empty,
   'project.save': z.strictObject({ id: idText, version: z.string().max(MAX_NAME), spec }),
   'project.describeUpload': z.strictObject({ path: z.string().min(1).max(4096) }),
@@ -267,8 +268,12 @@ export const inputSchemas = {
     text: z.string().max(MAX_IMPORT),
   }),
   'project.resolve': z.strictObject({ id: idText, spec, keep: z.enum(['file', 'edit']) }),
-  'project.move': byId,
+  'project.move': z.strictObject({ id: idText, environment }),
   'project.link': z.strictObject({ from: z.string(), to: z.string(), isSame: z.boolean() }),
+  'handover.plan': handOver,
+  'handover.files': handOver,
+  'handover.write': handOver,
+  'handover.saveSecretFile': z.strictObject({ id: idText, path: z.string().max(4096) }),
   'settings.get': empty,
   'settings.set': settingsChange,
   'settings.testRedis': redisTest,

@@ -1,4 +1,5 @@
 import type { EnvironmentApi, EnvironmentChange, EnvironmentList } from '../../shared/contract/environments.ts'
+import type { CopiedEnvironments } from '../../shared/contract/project.ts'
 import type { ResolvedEnvironment } from '../../shared/environments/environment.ts'
 
 export interface EnvironmentStore {
@@ -6,6 +7,8 @@ export interface EnvironmentStore {
   resolve(name: string): Promise<ResolvedEnvironment>
   save(change: EnvironmentChange): Promise<void>
   delete(name: string): Promise<void>
+  /** Adds the environments of this machine to the open project, with the values of their secrets. */
+  copyToFolder(): Promise<CopiedEnvironments>
   /** Resolves with the name of the environment. */
   importPostman(text: string): Promise<string>
 }

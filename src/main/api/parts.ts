@@ -13,6 +13,7 @@ import type {
   ExportFormat,
   RecordCorrelateInput,
 } from '../../shared/contract/contract.ts'
+import type { HandOverApi } from '../../shared/contract/hand-over.ts'
 import type { RecordingView, ValueChoice } from '../../shared/contract/recording.ts'
 import type { Run, RunView } from '../../shared/results/run.ts'
 import type { Summary } from '../../shared/results/summary.ts'
@@ -51,6 +52,8 @@ export interface ApiParts {
   secrets: SecretStore
   /** Returns the commands of the project folder, which replace some of the given ones. */
   projectCommands?: (commands: Api, runner: Runner) => Partial<Api> | undefined
+  /** Loads the commands that hand a task over. */
+  handOver: () => Promise<HandOverApi>
   environmentStore: EnvironmentStore
   /** The environments; none if they cannot be read. */
   knownEnvironments: () => Promise<Environment[]>

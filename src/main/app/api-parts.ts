@@ -43,7 +43,7 @@ export function apiParts(
     cluster,
     live,
     viewOfOtherProcess: (runId) => others?.view(runId) ?? null,
-    ...environmentParts({ options, hub, backend, secrets }),
+    ...environmentParts({ options, hub, backend, secrets, tasks }),
     settings: local,
     thisNode: { id: nodeId, mode, address, namespace, secured, hasJoinCode: redis?.fromJoinCode === true },
     capabilities: capabilitiesOf(options.host ?? 'console', secrets),
@@ -76,7 +76,6 @@ export function apiParts(
     keepRun: (run, summary) => local.keepRun(run, summary),
     ...(backend.combined === null ? {} : { keepCopy: backend.combined.keepCopy, clusterTasks: backend.tasks }),
     newId: ulid,
-    projectCommands: (commands, runner) => options.project?.commands(commands, runner, tasks, hub),
     ...EXPORTS,
     startProblems,
     gathersLog: options.requestLog !== undefined && backend.logs !== null,
@@ -108,9 +107,10 @@ function environmentParts({
   hub,
   backend,
   secrets,
-}: Pick<Context, 'options' | 'hub' | 'backend' | 'secrets'>): Pick<
+  tasks,
+}: Pick<Context, 'options' | 'hub' | 'backend' | 'secrets' | 'tasks'>): Pick<
   ApiParts,
-  'environmentStore' | 'knownEnvironments' | 'prepare'
+  'environmentStore' | 'knownEnvironments' | 'prepare' | 'projectCommands' | 'handOver'
 > {
   const environmentStore = new Environments({
     settings: backend.local,
@@ -122,6 +122,10 @@ function environmentParts({
   })
   return {
     environmentStore,
+    projectCommands: (commands, runner) =>
+      options.project?.commands(commands, runner, { tasks, environmentStore }, hub),
+    handOver: async () =>
+      (await import('./hand-overs.ts')).handOverCommands(options, tasks, () => environmentStore.all()),
     knownEnvironments: () => environmentStore.all().catch(() => []),
     prepare: async (task, name, variant) => {
       const environment = name === undefined ? null : await environmentStore.resolve(name)

@@ -57,6 +57,8 @@ export interface AppOptions extends OwnNodeOptions {
   recording?: CurrentRecording
   /** The paths of the files that the user has chosen in the desktop app. Their imports may read from the disk. */
   chosenFiles?: ReadonlySet<string>
+  /** Only in the desktop app. */
+  saveDialogs?: SaveDialogs
   /** Extra permissions for the runs that this process starts: public hosts to load, and whether scripts may run. */
   allowForOwnRuns?: { hosts: readonly string[]; scripts: boolean }
   /** In a cluster, the runs that this process starts are stopped above this error rate, whichever node is master. */
@@ -185,4 +187,12 @@ function combinationOf({ stays, cluster }: AppOptions): Pick<BackendOptions, 'co
 function newEvents(): { hub: EventHub; board: NoticeSender } {
   const hub = new EventHub()
   return { hub, board: new NoticeSender(hub) }
+}
+
+/** Dialogs of the system. They resolve with null after Cancel. */
+export interface SaveDialogs {
+  /** Asks in which folder a new one is created. */
+  chooseParent: () => Promise<string | null>
+  /** Asks where a file is saved, and whether it may replace another. */
+  choosePath: (name: string) => Promise<string | null>
 }

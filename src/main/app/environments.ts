@@ -1,5 +1,6 @@
 import type { Notice } from '../../shared/contract/contract.ts'
 import type { EnvironmentChange, EnvironmentList } from '../../shared/contract/environments.ts'
+import type { CopiedEnvironments } from '../../shared/contract/project.ts'
 import { documentOf, parseEnvironments } from '../../shared/environments/environment-schema.ts'
 import { ENVIRONMENTS_FILE, type Environment, type ResolvedEnvironment } from '../../shared/environments/environment.ts'
 import { AppError } from '../../shared/errors.ts'
@@ -93,6 +94,22 @@ export class Environments implements EnvironmentStore {
     const change = importEnvironment(text, await this.all())
     await this.save(change)
     return change.environment.name
+  }
+
+  /** The machine keeps its own, because other stored tasks may use them. */
+  async copyToFolder(): Promise<CopiedEnvironments> {
+    const { withoutPlainSecrets } = await import('../project/plain-secrets.ts')
+    const machine = new Environments({ ...this.#parts, folder: () => null })
+    const result: CopiedEnvironments = { copiedEnvironments: [], keptEnvironments: [] }
+    for (const own of await machine.all()) {
+      const { environment, secretValues } = withoutPlainSecrets(own)
+      const former = (await this.all()).find(({ name }) => name === own.name)
+      if (former === undefined) {
+        await this.save({ environment, secretValues: { ...(await machine.#stored(own.name)), ...secretValues } })
+        result.copiedEnvironments.push(own.name)
+      } else if (!isSame(former, environment)) result.keptEnvironments.push(own.name)
+    }
+    return result
   }
 
   async #change(change: (source: EnvironmentSource) => Promise<void>): Promise<void> {

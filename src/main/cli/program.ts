@@ -14,6 +14,7 @@ import type { CompareFlags, ReportFlags } from './commands/results.ts'
 import type { ServeFlags } from './commands/serve.ts'
 import type { RecordFlags, ReplayFlags } from './commands/record.ts'
 import type { ImportFlags } from './commands/task-files.ts'
+import type { HandOverFlags } from './commands/hand-over.ts'
 import type * as Tasks from './commands/tasks.ts'
 import type { TrendFlags } from './commands/trend.ts'
 import { addClusterFlags, addNodeFlags, addStoreFlags, collect, refuseJoinCode } from './input/cluster-flags.ts'
@@ -419,7 +420,7 @@ const ONE_SCENARIO = 'change only this scenario; otherwise all change in proport
 type StoreCommand = (
   tasks: typeof Tasks,
   words: string[],
-  flags: StoreFlags & { all?: boolean; scenario?: string; monitor?: string[] },
+  flags: HandOverFlags & { all?: boolean; scenario?: string; monitor?: string[] },
 ) => Promise<number>
 
 function addTasks(program: Command, entries: Entries, done: (code: number) => void): void {
@@ -440,7 +441,14 @@ function addTasks(program: Command, entries: Entries, done: (code: number) => vo
     )
   }
   add(task, 'list', 'list all tasks', (tasks, _words, flags) => tasks.list(flags))
-  add(task, 'show <task>', 'print a task as a file', (tasks, [id = ''], flags) => tasks.show(id, flags))
+  add(task, 'show <task>', 'print a task as a file', async (tasks, [id = ''], flags) =>
+    (flags.handOver ?? flags.secretFiles) === undefined
+      ? tasks.show(id, flags)
+      : (await import('./commands/hand-over.ts')).handOver(id, flags, entries),
+  )
+    .option('--hand-over <folder>', 'write a folder that runs on another machine instead; it has no secrets')
+    .option('--secret-files <folder>', 'write the files with secrets that this folder lacks, such as accounts')
+    .option('--environment <name>', 'with --hand-over: the environment for the command in its README')
   add(task, 'create <task.yaml>', 'store a task file', (tasks, [file = ''], flags) =>
     tasks.create(file, flags, entries),
   ).option('--monitor <[name=]url>', 'read the Prometheus metrics of the target during runs; repeatable', collect)

@@ -1,11 +1,16 @@
 import type { Text } from '../../shared/messages/message.ts'
 import { msg } from '../../shared/messages/en/data.ts'
-import { isAbsolute } from 'node:path'
+import { existsSync } from 'node:fs'
+import { isAbsolute, join } from 'node:path'
 import type { z } from 'zod'
 import type { CsvOptions } from '../../shared/csv.ts'
 import { AppError, type Problem, problem } from '../../shared/errors.ts'
+import { defined } from '../../shared/records.ts'
 import { dataObject, MAX_CONTENT_CHARACTERS } from '../../shared/task/schema/data-schema.ts'
 import { dataPath } from '../../shared/task/data/data-text.ts'
+import { hasMaskedRows, maskColumns } from '../../shared/task/secrets/secret-columns.ts'
+import type { DataSpec } from '../../shared/task/task.ts'
+import { baseNameOf } from '../../shared/task/workload/row-files.ts'
 import { keepScanned, scanFile } from './scan-file.ts'
 import { resolveWritten } from './written-path.ts'
 
@@ -15,7 +20,7 @@ type RawData = Record<string, unknown>
 /**
  * Reads the data files that a task names, on the machine where the task is created. The content of small files becomes
  * part of the task; for large files the task stores path, size and hash. Entries that already contain rows stay as they
- * are.
+ * are, unless these are masked and their file is there.
  * @param folder base of relative paths.
  * @param notes receives a note if a file was read in a way that its author may not expect.
  */
@@ -28,11 +33,38 @@ export async function readData(
   let room = MAX_CONTENT_CHARACTERS
   const read: Record<string, unknown> = {}
   for (const [name, entry] of Object.entries(data)) {
-    read[name] = isUnread(entry) ? await readEntry(name, entry, folder, room, problems, notes) : entry
+    const wanted = withFileForMasks(entry, folder)
+    read[name] = isUnread(wanted) ? await readEntry(name, wanted, folder, room, problems, notes) : entry
+    if (wanted !== entry) notes.push(...otherRows(name, entry as DataSpec, read[name] as DataSpec))
     const content = (read[name] as RawData | null)?.['content']
     if (typeof content === 'string') room -= content.length
   }
   return read
+}
+
+/** The name of the file that can stand in for the masked rows of an exported task. It lies beside the task file. */
+export function fileForMasks(entry: unknown): string | undefined {
+  const { csv, jsonl = csv } = hasMaskedRows(entry) ? (entry as RawData) : {}
+  return typeof jsonl === 'string' ? baseNameOf(jsonl) : undefined
+}
+
+function withFileForMasks(entry: unknown, folder: string): unknown {
+  const file = fileForMasks(entry)
+  if (file === undefined || !existsSync(join(folder, file))) return entry
+  const { mode, reuse, secret, files, jsonl } = entry as RawData
+  return defined({ [jsonl === undefined ? 'csv' : 'jsonl']: file, mode, reuse, secret, files })
+}
+
+function otherRows(name: string, masked: DataSpec, read: DataSpec): Problem[] {
+  if (read.rows === undefined || maskColumns(read).content === masked.content) return []
+  return [problem(dataPath(name), msg('data.otherRows', { path: fileForMasks(masked)! }))]
+}
+
+/** For a data file with secret columns that is not there; null for other entries. @param path where it should be. */
+export function missingSecretFile(name: string, { csv, jsonl = csv, secret }: RawData, path: string): Problem | null {
+  if (!Array.isArray(secret) || secret.length === 0 || existsSync(path)) return null
+  const message = msg('data.secretFileMissing', { path: String(jsonl), columns: secret.join(', ') })
+  return problem(dataPath(name), message, msg('data.supplyFile', { path, name }))
 }
 
 function isUnread(entry: unknown): entry is RawData {
@@ -84,14 +116,15 @@ async function readEntry(
     if (error instanceof AppError) problems.push(...error.problems)
     else
       problems.push(
-        problem(
-          dataPath(name),
-          msg('file.unreadable', {
-            path: isAbsolute(written[format] ?? '') ? path : (written[format] ?? path),
-            reason: reasonOf(error),
-          }),
-          msg('data.relativePath', { path }),
-        ),
+        missingSecretFile(name, raw, path) ??
+          problem(
+            dataPath(name),
+            msg('file.unreadable', {
+              path: isAbsolute(written[format] ?? '') ? path : (written[format] ?? path),
+              reason: reasonOf(error),
+            }),
+            msg('data.relativePath', { path }),
+          ),
       )
     return raw
   }

@@ -65,8 +65,7 @@ export class Dialogs {
     return this.#open({ title: this.#words().importFolderTitle, properties: ['openDirectory'] })
   }
 
-  async chooseFolder(): Promise<string | null> {
-    const title = this.#words().openFolderTitle
+  async chooseFolder(title: string = this.#words().openFolderTitle): Promise<string | null> {
     return (await this.#open({ title, properties: ['openDirectory', 'createDirectory'] }))[0] ?? null
   }
 

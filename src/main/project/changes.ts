@@ -1,6 +1,16 @@
-import { rmSync } from 'node:fs'
-import { posix } from 'node:path'
-import { inside, isFree, isPrivate, numberedPath, readInside, writeAtomically, writePrivately } from './folder-files.ts'
+import { constants, rmSync } from 'node:fs'
+import { chmod, copyFile, mkdir } from 'node:fs/promises'
+import { dirname, posix } from 'node:path'
+import {
+  ignoreInGit,
+  inside,
+  isFree,
+  isPrivate,
+  numberedPath,
+  readInside,
+  writeAtomically,
+  writePrivately,
+} from './folder-files.ts'
 import { decodeText } from '../../shared/task/data/encoding.ts'
 
 /** The files that one save writes. New files are written at once and can be taken back; others change at the end. */
@@ -20,6 +30,16 @@ export class Changes {
     ;(isSecret ? writePrivately : writeAtomically)(this.root, path, content)
     this.#added.push(path)
     return path
+  }
+
+  /** Adds a copy of a file of any size. The path must be free. */
+  async copy(path: string, from: string, isSecret = false): Promise<void> {
+    const target = inside(this.root, path)
+    if (isSecret) ignoreInGit(this.root, path)
+    await mkdir(dirname(target), { recursive: true })
+    await copyFile(from, target, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE)
+    this.#added.push(path)
+    if (isSecret) await chmod(target, 0o600)
   }
 
   /** Whether the path is free or has this content. */

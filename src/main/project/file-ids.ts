@@ -15,6 +15,8 @@ export interface KnownProjects {
   open: string | null
   /** The folders that have been opened as projects. */
   folders: string[]
+  /** The folders that the desktop app offers, the latest first. */
+  recent: string[]
   /** Paths by task id, for tasks whose id does not follow from their path. */
   paths: Record<string, string>
 }
@@ -41,13 +43,14 @@ function idBeforeMove(dataDir: string, root: string, realPath: string): string |
 }
 
 export function readKnownProjects(dataDir: string): KnownProjects {
-  const { open, folders, paths } = readJson(join(dataDir, PROJECTS_FILE))
+  const { open, folders, recent, paths } = readJson(join(dataDir, PROJECTS_FILE))
   const isText = (value: unknown): value is string => typeof value === 'string'
   const entries = Object.entries(isRecord(paths) ? paths : {})
   return {
     open: isText(open) ? open : null,
     // Earlier versions remembered only the last folder.
     folders: [folders ?? open].flat().filter(isText),
+    recent: [recent].flat().filter(isText),
     paths: Object.fromEntries(entries.filter((entry): entry is [string, string] => isText(entry[1]))),
   }
 }

@@ -53,11 +53,15 @@ export function writeAtomically(root: string, path: string, content: string | Ui
 
 /** Writes a file with secrets: only this user can read it, and git ignores it. */
 export function writePrivately(root: string, path: string, content: string | Uint8Array): void {
+  ignoreInGit(root, path)
+  writeAtomically(root, path, content, 0o600)
+}
+
+export function ignoreInGit(root: string, path: string): void {
   const { list, line, text } = ignoreRule(root, path)
   const end = text.includes('\r\n') ? '\r\n' : '\n'
   if (!isPrivate(root, path))
     writeAtomically(root, list, `${text}${text === '' || text.endsWith('\n') ? '' : end}${line}${end}`)
-  writeAtomically(root, path, content, 0o600)
 }
 
 export function isPrivate(root: string, path: string): boolean {

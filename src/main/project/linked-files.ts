@@ -4,7 +4,7 @@ import { isSame } from '../../shared/plain-input.ts'
 import { ofEach } from '../../shared/records.ts'
 import { mapScripts, scriptsIn, textOfCode, unreadFileOf } from '../../shared/task/code-parts.ts'
 import { decodeText } from '../../shared/task/data/encoding.ts'
-import { withNamedSecrets } from '../../shared/task/secrets/secret-columns.ts'
+import { hasMaskedRows, hasSecretColumns } from '../../shared/task/secrets/secret-columns.ts'
 import type { DataSpec, TaskSpec } from '../../shared/task/task.ts'
 import { isReallyWithin } from '../script/load/project-folder.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'
@@ -157,7 +157,12 @@ export class LinkedFiles {
     const format = data.jsonl === undefined ? 'csv' : 'jsonl'
     const former = this.#file?.path === this.#path ? this.#file.spec.data?.[name] : undefined
     const written = without(objectFields(objectFields(this.#file?.written['data'])[name]), ...USAGE)
-    if (former !== undefined && canReplace(former, data)) {
+    // The masks of an exported task are never replaced by the secrets.
+    if (
+      former !== undefined &&
+      canReplace(former, data) &&
+      !hasMaskedRows(objectFields(this.#file?.written['data'])[name])
+    ) {
       if ('content' in written) return { [format]: written[format], content, ...only(written, 'delimiter') }
       const path = pathFrom(changes.root, this.#path, String(written[format]))
       // Other tasks may read the file with the same `columns` or `encoding`, which the new content would not fit.
@@ -167,7 +172,7 @@ export class LinkedFiles {
       }
     }
     const wanted = changes.freePath(posix.join(posix.dirname(this.#path), `${stemOf(data)}.${format}`))
-    const path = changes.add(wanted, Buffer.from(content), hasSecrets(data))
+    const path = changes.add(wanted, Buffer.from(content), hasSecretColumns(data))
     return { [format]: posix.basename(path), ...only(data, 'delimiter') }
   }
 }
@@ -176,13 +181,9 @@ export class LinkedFiles {
 function canReplace(former: DataSpec, data: DataSpec): boolean {
   // The editor does not know the number that its file got.
   const isSameFile = [stemOf(former), stemOf(former).replace(/-\d+$/, '')].includes(stemOf(data))
-  return isSameFile && former.delimiter === data.delimiter && (hasSecrets(former) || !hasSecrets(data))
+  return isSameFile && former.delimiter === data.delimiter && (hasSecretColumns(former) || !hasSecretColumns(data))
 }
 
 function stemOf({ csv, jsonl }: DataSpec): string {
   return fileNameOf(posix.parse((csv ?? jsonl ?? '').replaceAll('\\', '/')).name)
-}
-
-function hasSecrets(data: DataSpec): boolean {
-  return (withNamedSecrets(data).secret ?? []).length > 0
 }

@@ -1,3 +1,4 @@
+import type { Environment } from '../../shared/environments/environment.ts'
 import { objectFields, mapParts, mapStrings } from '../../shared/environments/task-urls.ts'
 import { isSecretField } from '../../shared/task/secret-names.ts'
 import { scriptsIn, textOfCode } from '../../shared/task/code-parts.ts'
@@ -23,6 +24,28 @@ export function isPlainSecret(name: string, value: string): boolean {
   return value !== '' && !NO_SECRET.test(value) && (name === 'Bearer' || isSecretField(name, value))
 }
 
+/** The names of the values in a text that look like secrets. */
+export function secretNamesIn(text: string): string[] {
+  return PAIRS.flatMap((pattern) =>
+    [...text.matchAll(pattern)].flatMap(([, name = '', value = '']) => (isPlainSecret(name, value) ? name : [])),
+  )
+}
+
+/** Turns the variables of an environment that look like secrets into secrets. */
+export function withoutPlainSecrets(given: Environment): {
+  environment: Environment
+  secretValues: Record<string, string>
+} {
+  const { variables = {}, secrets = [] } = given
+  const secretValues = Object.fromEntries(
+    Object.entries(variables).filter(([name, value]) => isPlainSecret(name, value)),
+  )
+  const names = Object.keys(secretValues)
+  if (names.length === 0) return { environment: given, secretValues }
+  const others = Object.fromEntries(Object.entries(variables).filter(([name]) => !names.includes(name)))
+  return { environment: { ...given, variables: others, secrets: [...secrets, ...names] }, secretValues }
+}
+
 /**
  * The names of values that look like secrets, in a task as it is saved. These are in places where a reference could
  * change what is sent: `vars`, scripts, code, body files, and values with escapes.
@@ -33,7 +56,7 @@ export function plainSecretsIn(spec: TaskSpec): string[] {
     if (isPlainSecret(name, value)) names.add(name)
   }
   const search = (text: string): string => {
-    for (const pattern of PAIRS) for (const [, name, value] of text.matchAll(pattern)) check(name, value)
+    for (const name of secretNamesIn(text)) names.add(name)
     return text
   }
   mapStrings(spec.script?.modules, search)

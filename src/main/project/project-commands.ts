@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path'
 import { ulid } from 'ulid'
 import type { Api, Input, TaskRow } from '../../shared/contract/contract.ts'
-import type { ResolvedConflict } from '../../shared/contract/project.ts'
+import type { MovedTask, ResolvedConflict } from '../../shared/contract/project.ts'
 import { AppError } from '../../shared/errors.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { isLive } from '../../shared/task/running/transition.ts'
@@ -13,12 +13,12 @@ import { idleTask, type TaskStore } from '../backend/task-store.ts'
 import type { Entry } from './folder-index.ts'
 import type { ProjectMemory } from './project-memory.ts'
 import type { FileTask, TaskFolder } from './task-folder.ts'
-import { without } from './task-parts.ts'
-import { objectFields, mapParts } from '../../shared/environments/task-urls.ts'
+import { objectFields } from '../../shared/environments/task-urls.ts'
 import { msg } from '../../shared/messages/en/project.ts'
 import { nextName } from '../../shared/task/next-name.ts'
 import { previewOf, type PreparedTask, type WrittenTask } from '../../shared/task/running/prepared-task.ts'
-import type { Runner } from '../api/parts.ts'
+import type { EnvironmentStore } from '../api/environment-commands.ts'
+import type { ApiParts, Runner } from '../api/parts.ts'
 import { storeCopy } from './stored-copy.ts'
 import { requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
 import { MAX_BODY_BYTES } from '../../shared/task/schema/body-schema.ts'
@@ -37,14 +37,18 @@ export interface Folders {
   use<T>(work: (folder: TaskFolder) => Promise<T>): Promise<T>
 }
 
+export type ProjectParts = Pick<ApiParts, 'tasks' | 'environmentStore'>
+
 /** The task commands for files. */
 export class ProjectCommands {
   readonly #project: Folders
   readonly #stored: Api
   readonly #runner: Runner
   readonly #tasks: TaskStore
+  readonly #environments: EnvironmentStore
 
-  constructor(project: Folders, stored: Api, runner: Runner, tasks: TaskStore) {
+  constructor(project: Folders, stored: Api, runner: Runner, { tasks, environmentStore }: ProjectParts) {
+    this.#environments = environmentStore
     this.#project = project
     this.#stored = stored
     this.#runner = runner
@@ -92,7 +96,7 @@ export class ProjectCommands {
       'project.saveText': ({ id, version, ...edit }) => this.#task((folder) => folder.save(id, edit, version)),
       'project.describeUpload': ({ path }) => uploadInside(project.root, path),
       'project.resolve': (input) => this.#resolve(input),
-      'project.move': ({ id }) => this.#move(id),
+      'project.move': (input) => this.#moveWithEnvironments(input),
     }
   }
 
@@ -141,9 +145,21 @@ export class ProjectCommands {
     return this.#task(async (folder) => {
       if (this.#project.memory.isOfFile(id)) return folder.open(id)
       const { spec } = idleTask(await existing(this.#tasks, id), 'changed')
-      // What the setup of the last run has extracted is often a token.
-      return folder.create(folder.parsed(mapParts(spec, (part) => without(part, 'values'))), id)
+      return folder.adopt(spec, id)
     })
+  }
+
+  /** The environments come first, because a task can be valid only with their variables. */
+  async #moveWithEnvironments({ id, environment }: Input<'project.move'>): Promise<MovedTask> {
+    const { memory, root } = this.#project
+    if (root === null) throw new AppError('not-found', msg('project.notOpen'))
+    if (!memory.isOfFile(id)) idleTask(await existing(this.#tasks, id), 'changed')
+    const ofMachine = await this.#environments.copyToFolder()
+    const task = await this.#move(id)
+    const { needsOf } = await import('./task-needs.ts')
+    const { file } = await this.#project.use((folder) => folder.current(id))
+    const { environments } = await this.#environments.list()
+    return { ...task, ...ofMachine, needs: needsOf(root, file, memory.secretsOf(id), environments, environment) }
   }
 
   async #resolve({ id, spec, keep }: Input<'project.resolve'>): Promise<ResolvedConflict> {

@@ -17,13 +17,15 @@ const secretsById = z.record(
   }),
 )
 
+const MAX_RECENT = 6
+
 type FileId = Pick<SeenFile, 'id' | 'path'>
 
 /** What this machine knows about project folders. It is in the data folder, so nothing of it gets into git. */
 export class ProjectMemory {
   readonly #dataDir: string
   readonly #store: SecretStore
-  #known: KnownProjects = { open: null, folders: [], paths: {} }
+  #known: KnownProjects = { open: null, folders: [], recent: [], paths: {} }
   #idOf = fileIds({})
   #secrets: Record<string, TaskSecrets> = {}
   #root = ''
@@ -39,7 +41,16 @@ export class ProjectMemory {
   }
 
   set lastFolder(folder: string | null) {
-    this.#change(() => (this.#known.open = folder))
+    this.#change(() => {
+      const { open, recent } = this.#known
+      const all = [folder, open, ...recent].filter((path) => path !== null)
+      Object.assign(this.#known, { open: folder, recent: [...new Set(all)].slice(0, MAX_RECENT) })
+    })
+  }
+
+  /** The folders that the user has chosen in the desktop app, the latest first. */
+  get recentFolders(): readonly string[] {
+    return this.#known.recent
   }
 
   /** The folders that have been opened. */

@@ -8,9 +8,8 @@ import { msg } from '../../shared/messages/en/project.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { SerialQueue } from '../../shared/serial-queue.ts'
 import type { Runner, SecretStore } from '../api/parts.ts'
-import type { TaskStore } from '../backend/task-store.ts'
 import { statOf } from './folder-files.ts'
-import { ProjectCommands, type Folders } from './project-commands.ts'
+import { ProjectCommands, type Folders, type ProjectParts } from './project-commands.ts'
 import { ProjectMemory } from './project-memory.ts'
 import type { TaskFolder } from './task-folder.ts'
 import type { EventHub } from '../api/events.ts'
@@ -56,11 +55,11 @@ export class Project implements Folders {
   }
 
   /** Returns the commands that replace those of the stored tasks. */
-  commands(commands: Api, runner: Runner, tasks: TaskStore, hub: EventHub): Partial<Api> {
+  commands(commands: Api, runner: Runner, parts: ProjectParts, hub: EventHub): Partial<Api> {
     this.#commands = commands
     this.#hub = hub
     void this.scanned()
-    return { ...new ProjectCommands(this, commands, runner, tasks).all(), ...this.#folderCommands() }
+    return { ...new ProjectCommands(this, commands, runner, parts).all(), ...this.#folderCommands() }
   }
 
   /** Throws AppError `bad-input` unless the path is a folder. */
@@ -129,6 +128,10 @@ export class Project implements Folders {
     this.#timer = setTimeout(() => void this.#scan(), pauseMs).unref()
   }
 
+  #recentFolders(): string[] {
+    return this.memory.recentFolders.filter((path) => path !== this.root && statOf(path)?.isDirectory() === true)
+  }
+
   #folderCommands(): Partial<Api> {
     const { choose } = this.#options
     const view = async (): Promise<ProjectView> => {
@@ -137,7 +140,14 @@ export class Project implements Folders {
         listed instanceof AppError ? [{ id, path, error: listed.toJSON() }] : [],
       )
       const moves = this.#folder?.index.moves.offers ?? []
-      return { folder: this.root, canChoose: choose !== undefined, broken, ...(moves.length > 0 && { moves }) }
+      const recent = choose === undefined ? [] : this.#recentFolders()
+      return {
+        folder: this.root,
+        canChoose: choose !== undefined,
+        broken,
+        ...(moves.length > 0 && { moves }),
+        ...(recent.length > 0 && { recent }),
+      }
     }
     const announce = (): Promise<ProjectView> => {
       this.#hub?.emit('task:changed', { id: 'project' })
@@ -156,7 +166,13 @@ export class Project implements Folders {
     if (choose === undefined) return always
     return {
       ...always,
-      'project.open': () => choose().then((path) => (path === null ? view() : change(path))),
+      'project.open': async ({ recent }) => {
+        // A screen cannot name a folder that the user has never chosen.
+        if (recent !== undefined && !this.memory.recentFolders.includes(recent))
+          throw new AppError('not-found', msg('project.notRecent', { path: recent }))
+        const path = recent ?? (await choose())
+        return path === null ? view() : change(path)
+      },
       'project.close': () => change(null),
     }
   }

@@ -5,7 +5,7 @@ import { msg } from '../../shared/messages/en/project.ts'
 import { isRecord } from '../../shared/records.ts'
 import { decodeText } from '../../shared/task/data/encoding.ts'
 import type { ParseResult, TaskSpec } from '../../shared/task/task.ts'
-import { readData } from '../data/read-data.ts'
+import { fileForMasks, missingSecretFile, readData } from '../data/read-data.ts'
 import { resolveWritten } from '../data/written-path.ts'
 import { readProto } from '../proto/read-proto.ts'
 import { isReallyWithin } from '../script/load/project-folder.ts'
@@ -81,7 +81,7 @@ export function requireInside(root: string, path: string, task: Fields): string[
       ]),
     ]),
   ].filter((name) => typeof name === 'string')
-  const problems = names
+  const problems = [...names, ...data.flatMap((one) => fileForMasks(one) ?? [])]
     .filter((name) => !isReallyWithin(resolveWritten(dirname(join(root, path)), name), root))
     .map((name) => problem('', msg('project.outside', { path: name }), msg('project.copyInside')))
   if (problems.length > 0) throw invalid(path, problems)
@@ -166,13 +166,16 @@ export async function withRequestFiles(
   return task
 }
 
-function requireFiles(root: string, { path, uses }: Source): void {
+function requireFiles(root: string, { path, uses, written }: Source): void {
   const missing = uses.filter((one) => statOf(join(root, one))?.isFile() !== true)
-  if (missing.length > 0)
-    throw invalid(
-      path,
-      missing.map((one) => problem('', msg('project.notFile', { path: one }))),
-    )
+  if (missing.length === 0) return
+  const data = Object.entries(objectFields(written['data'])).map(([name, one]) => [name, objectFields(one)] as const)
+  const problemOf = (file: string): Problem => {
+    const entry = data.find(([, { csv, jsonl = csv }]) => pathFrom(root, path, String(jsonl)) === file)
+    const ofSecrets = entry && missingSecretFile(...entry, join(root, file))
+    return ofSecrets ?? problem('', msg('project.notFile', { path: file }))
+  }
+  throw invalid(path, missing.map(problemOf))
 }
 
 /** A secret without a value is empty, so that the task opens and the user can enter it. */

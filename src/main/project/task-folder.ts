@@ -21,6 +21,7 @@ import { MAX_FILE_BYTES, type ScriptSpec } from '../../shared/task/script.ts'
 import { invalidTask } from '../api/task-commands.ts'
 import { filesNamedBy } from './find-files.ts'
 import { defaultTaskSpec } from '../../shared/task/schema/task-schema.ts'
+import { portableTask } from './portable-task.ts'
 import { plainSecretsIn } from './plain-secrets.ts'
 import type { Message } from '../../shared/messages/message.ts'
 import { mainRequest } from '../../shared/task/workload/main-request.ts'
@@ -93,10 +94,24 @@ export class TaskFolder {
   }
 
   create(spec: TaskSpec, id: string): Promise<FileTask> {
+    this.#noteUnnamed(spec, id)
+    return this.#write(id, spec, (writing) => writeNew(writing, spec))
+  }
+
+  /** Writes a stored task, with all files that it needs. */
+  adopt(stored: TaskSpec, id: string): Promise<FileTask> {
+    if (hasScript(stored)) return this.create(this.parsed(stored), id)
+    this.#noteUnnamed(stored, id)
+    return this.#write(id, stored, async (writing) => {
+      const path = writing.changes.freePath(fileOf(stored))
+      return writeNewTask(writing, path, this.parsed(await portableTask(writing.changes, path, stored)))
+    })
+  }
+
+  #noteUnnamed(spec: TaskSpec, id: string): void {
     const { url } = mainRequest(spec)
     // A recording is named after its host.
     if (spec.name === defaultTaskSpec(url).name || spec.name === URL.parse(url)?.host) this.unnamed.add(id)
-    return this.#write(id, spec, (writing) => writeNew(writing, spec))
   }
 
   /** Writes a changed copy beside the file of a task, with its comments. */

@@ -31,8 +31,14 @@ export function formatOf(path: string): 'yaml' | 'json' {
   return /\.json$/i.test(path) ? 'json' : 'yaml'
 }
 
-export async function writeNewTask(writing: Writing, path: string, spec: TaskSpec): Promise<Written> {
-  const { task, secrets } = splitSecrets((await LinkedFiles.of(writing.changes, path, null)).withPaths(spec))
+/** @param origin a task of this folder whose bodies and .proto files the new one names too. */
+export async function writeNewTask(
+  writing: Writing,
+  path: string,
+  spec: TaskSpec,
+  origin: OpenedFile | null = null,
+): Promise<Written> {
+  const { task, secrets } = splitSecrets((await LinkedFiles.of(writing.changes, path, origin)).withPaths(spec))
   const text = taskYaml(task as unknown as TaskSpec)
   await readAgain(writing, path, text, secrets)
   return write(writing, path, text, secrets)

@@ -1,8 +1,14 @@
 import { valuesOf, type Environment } from '../../shared/environments/environment.ts'
-import { undefinedVariables, withVariables } from '../../shared/environments/variables.ts'
+import {
+  secretProblems,
+  undefinedVariables,
+  usedVariables,
+  withVariables,
+} from '../../shared/environments/variables.ts'
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
 import { AppError, changingResult, type Problem } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/project.ts'
+import { containsMessage } from '../../shared/messages/message.ts'
 import { isRecord } from '../../shared/records.ts'
 import { maskProblems } from '../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
@@ -103,11 +109,25 @@ async function withScript(
   return readScriptTask(raw, { ...files, process, dataDir: dataDir ?? flags.dataDir, flags, environment }, warnings)
 }
 
-function refusal(raw: RawTask, { flags, environment }: Reading, problems: Problem[]): AppError {
+/** Also names the missing secrets, so that the receiver of a task learns at once all that it lacks. */
+function refusal(raw: RawTask, { flags, environment }: Reading, found: Problem[]): AppError {
+  const { secrets = [], secretValues = {} } = environment ?? {}
+  const missing = secrets.filter((name) => !Object.hasOwn(secretValues, name) && usedVariables(raw).includes(name))
+  const problems = [
+    ...withoutRepeatedVariables(found),
+    ...(environment == null ? [] : secretProblems(missing, environment)),
+  ]
   const lacksValues = (): boolean => undefinedVariables(raw).length > 0
   const message =
     flags === undefined && environment != null
       ? msg('environment.taskInvalid', { source: environmentLabel(environment) })
       : msg(flags === undefined && lacksValues() ? 'environment.needed' : 'environment.taskHasProblems')
   return new AppError('bad-input', message, { problems })
+}
+
+/** A variable without a value is named once, however many steps use it. */
+function withoutRepeatedVariables(problems: readonly Problem[]): Problem[] {
+  const isOfVariable = ({ messages }: Problem): boolean =>
+    messages?.['message'] !== undefined && containsMessage(messages['message'], 'variable.envMissing')
+  return problems.filter((one) => !isOfVariable(one) || problems.find(({ hint }) => hint === one.hint) === one)
 }

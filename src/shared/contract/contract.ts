@@ -16,6 +16,7 @@ import type { RecordingView, ReviewApi, ValueChoice } from './recording.ts'
 import type { Outcome } from '../results/ending.ts'
 import type { EnvironmentApi } from './environments.ts'
 import type { MonitorApi } from './monitors.ts'
+import type { HandOverApi } from './hand-over.ts'
 import type { ProjectApi } from './project.ts'
 import type { SentRequest, TryResult, TryStep } from './try-event.ts'
 import type { Preview } from '../task/preparation.ts'
@@ -30,7 +31,7 @@ import type { SearchBy } from '../task/running/search-plan.ts'
  * Every command takes one JSON object and returns one JSON value. Errors are AppErrors. The input is validated by the
  * schemas in `contract-schema.ts`, from which the OpenAPI document is generated.
  */
-export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi, MonitorApi {
+export interface Api extends ReviewApi, ProjectApi<TaskRow>, HandOverApi, EnvironmentApi, MonitorApi {
   /** The version, the data folder, and what this installation can do. */
   'app.capabilities'(input: Empty): Promise<Capabilities>
 

@@ -1,4 +1,5 @@
 import type { WireError } from '../errors.ts'
+import type { TaskNeeds } from './hand-over.ts'
 import type { Task, UploadSpec } from '../task/task.ts'
 
 type Empty = Record<string, never>
@@ -9,8 +10,8 @@ export interface ProjectApi<Row> {
   'project.get'(input: Empty): Promise<ProjectView>
   /** The tasks that are known so far. `task.list` waits until a large folder has been read completely. */
   'project.preview'(input: Empty): Promise<Row[]>
-  /** Lets the user choose a folder in a dialog of the system. Throws `conflict` in the console, whose folder is fixed. */
-  'project.open'(input: Empty): Promise<ProjectView>
+  /** Opens a `recent` folder of the view, or lets the user choose one. Throws `conflict` in the console, whose folder is fixed. */
+  'project.open'(input: { recent?: string }): Promise<ProjectView>
   /** Closes the folder. */
   'project.close'(input: Empty): Promise<ProjectView>
   /** Like `task.update`, but throws `conflict` unless the files of the task still have this `version`. */
@@ -21,8 +22,8 @@ export interface ProjectApi<Row> {
   'project.resolve'(input: { id: string; spec: unknown; keep: 'file' | 'edit' }): Promise<ResolvedConflict>
   /** Describes a file over 4 MiB as the `upload` of a request. `path` is relative to the folder, and cannot leave it. */
   'project.describeUpload'(input: { path: string }): Promise<UploadSpec>
-  /** Moves a stored task to the folder. It keeps its id, and so its runs. */
-  'project.move'(input: { id: string }): Promise<Task>
+  /** Moves a stored task to the folder, and copies the environments of this machine. It keeps its id, and so its runs. */
+  'project.move'(input: { id: string; environment?: string }): Promise<MovedTask>
   /** Answers one of the `moves` of the view. With `isSame`, the runs and secrets of `from` go to `to`. */
   'project.link'(input: PossibleMove & { isSame: boolean }): Promise<ProjectView>
 }
@@ -42,6 +43,20 @@ export interface ProjectView {
   broken: { id: string; path: string; error: WireError }[]
   /** Moves that are not certain enough to be followed without asking. */
   moves?: PossibleMove[]
+  /** Other folders that the user has opened, the latest first. */
+  recent?: string[]
+}
+
+/** The names of this machine's environments, after they were copied to a folder. */
+export interface CopiedEnvironments {
+  copiedEnvironments: string[]
+  /** The folder has other environments with these names, which stay. */
+  keptEnvironments: string[]
+}
+
+export interface MovedTask extends Task, CopiedEnvironments {
+  /** What a clone of the folder lacks to run it. */
+  needs: TaskNeeds
 }
 
 export interface ResolvedConflict {

@@ -93,8 +93,12 @@ function refusePath(url: string, moves: Moves, { hasTargetFlag }: RunEnvironment
 
 const ADDRESS = /https?:\/\/[\w.-]+(?::\d+)?/gi
 const ENCODED_ADDRESS = /https?%3A%2F%2F[\w.-]+(?:%3A\d+)?/gi
+const OF_REDIRECT = /^\s*header\s+location\s/i
 
-/** Recorded requests often repeat their server in a query or body, such as the page to return to after a login. */
+/**
+ * Recorded requests often repeat their server in a query or body, such as the page to return to after a login. A check
+ * of a redirect names it too.
+ */
 function movedContent(task: Fields, moves: Moves): Fields {
   const encoded = (written: string): string => {
     const address = decodeURIComponent(written)
@@ -103,7 +107,9 @@ function movedContent(task: Fields, moves: Moves): Fields {
   }
   const inText = (text: string): string =>
     text.replace(ADDRESS, (address) => movedUrl(address, moves)).replace(ENCODED_ADDRESS, encoded)
-  return mapParts(task, (part) => {
+  const inCheck = (check: string): string => (OF_REDIRECT.test(check) ? inText(check) : check)
+  return mapParts(task, (given) => {
+    const part = 'checks' in given ? { ...given, checks: mapStrings(given['checks'], inCheck) } : given
     const { request } = part
     if (!isRecord(request)) return part
     const content = Object.entries(request).filter(([name]) => ['body', 'form', 'multipart'].includes(name))

@@ -1,4 +1,5 @@
-import { AppError } from '../errors.ts'
+import { AppError, inputError, problem, type Problem } from '../errors.ts'
+import { messageOfField } from '../messages/message.ts'
 import { msg } from '../messages/en/project.ts'
 import { isRecord } from '../records.ts'
 import { EXPRESSIONS } from '../task/masking.ts'
@@ -74,15 +75,25 @@ export function withValues(task: Fields, values: Partial<Record<VariableKind, Fi
  * belongs to another system.
  */
 export function requireSecrets(task: WithCode & { script?: ScriptSpec }, environment: ResolvedEnvironment): void {
-  const { name, secrets = [], secretValues = {} } = environment
+  const [first, ...others] = secretProblems(missingSecrets(task, environment), environment)
+  if (first === undefined) return
+  if (others.length > 0) throw inputError([first, ...others])
+  throw new AppError('bad-input', messageOfField(first, 'message'), { hint: messageOfField(first, 'hint')! })
+}
+
+export function secretProblems(secrets: readonly string[], { name }: ResolvedEnvironment): Problem[] {
+  return secrets.map((secret) =>
+    problem('', msg('environment.secretMissing', { name, secret }), msg('environment.setSecret', { secret })),
+  )
+}
+
+/** The secrets of an environment that a task uses, and that have no value. */
+export function missingSecrets(task: WithCode & { script?: ScriptSpec }, environment: ResolvedEnvironment): string[] {
+  const { secrets = [], secretValues = {} } = environment
   const ofCode = mentionsOf(task).names
   const isUsed = (one: string): boolean =>
     (task.script !== undefined && mentions(task.script, one)) || usedVariables(task).includes(one) || ofCode.has(one)
-  const secret = secrets.find((one) => !Object.hasOwn(secretValues, one) && isUsed(one))
-  if (secret !== undefined)
-    throw new AppError('bad-input', msg('environment.secretMissing', { name, secret }), {
-      hint: msg('environment.setSecret', { secret }),
-    })
+  return secrets.filter((one) => !Object.hasOwn(secretValues, one) && isUsed(one))
 }
 
 /** The entries for `env` of a script. Secrets are also listed as a secret source, so any name is masked. */

@@ -1,9 +1,12 @@
 import { useRouter } from 'vue-router'
-import type { Shell } from '../../../shared/shell-command.ts'
+import { fileNameOf } from '../../../shared/file-name.ts'
+import { quoteForAnyShell, shellCommand, type Shell } from '../../../shared/shell-command.ts'
 import { MASK } from '../../../shared/task/secrets/mask-spec.ts'
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
 import { taskCommand } from '../../../shared/task/commands/task-command.ts'
 import { toCurl } from '../../../shared/task/commands/to-curl.ts'
+import { useEnvironments } from '../stores/environments.ts'
+import { useHandOver } from '../stores/hand-over.ts'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { useCopy, useSave } from './export-text.ts'
@@ -13,6 +16,7 @@ import { exportedTask, type TaskFormat } from './exported-task.ts'
 /** Actions of the task menu. Deleting needs no confirmation, because it can be undone. */
 export function useTaskActions() {
   const [tasks, notices, router] = [useTasks(), useNotices(), useRouter()]
+  const [environments, dialogs] = [useEnvironments(), useHandOver()]
   const copy = useCopy()
   const save = useSave()
   const { t } = useText()
@@ -57,7 +61,7 @@ export function useTaskActions() {
       const { name, mediaType, content, entry } = await exportedTask(spec, format)
       if (!(await save(content, mediaType, name))) return
       if (entry !== undefined) notices.show({ level: 'info', text: t('export.scriptOnly', { file: entry }) }, UNDO_MS)
-      if (JSON.stringify(spec).includes(MASK)) notices.show({ level: 'info', text: t('tasks.exportedMasked') }, UNDO_MS)
+      if (JSON.stringify(spec).includes(MASK)) offerHandOver(id, t('tasks.exportedMasked'))
     } catch (error) {
       notices.showError(error)
     }
@@ -68,10 +72,24 @@ export function useTaskActions() {
     return copy(toCurl(spec))
   }
 
-  /** Copies the whole task as a `stampede` command, if flags can express it. Secrets are masked. */
-  function copyCommand(spec: TaskSpec, shell: Shell): Promise<void> {
-    return copy(taskCommand(spec, shell) ?? '')
+  /** Copies the whole task as a `stampede` command, with its secrets masked. If flags cannot express it, the command runs its file. */
+  async function copyCommand({ id, spec, file }: Task, shell: Shell): Promise<void> {
+    const ofFlags = taskCommand(spec, shell)
+    if (ofFlags !== null) return copy(ofFlags)
+    const path = file?.path ?? `${fileNameOf(spec.name)}.yaml`
+    const { environment } = environments.choice
+    const words = ['stampede', 'run', path, ...(environment === undefined ? [] : ['--environment', environment])]
+    await copy(shellCommand([words], shell) ?? words.map(quoteForAnyShell).join(' '))
+    if (file === undefined) offerHandOver(id, t('tasks.commandOfFile', { file: path }))
   }
 
-  return { clone, remove, exportFile, copyCurl, copyCommand }
+  function handOver(id: string): void {
+    dialogs.taskId = id
+  }
+
+  function offerHandOver(id: string, text: string): void {
+    notices.show({ level: 'info', text, action: { label: t('handOver.open'), run: () => handOver(id) } }, UNDO_MS)
+  }
+
+  return { handOver, clone, remove, exportFile, copyCurl, copyCommand }
 }

@@ -15,7 +15,7 @@ import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 
 /** The folder and the name of the task, whether it is saved, and the buttons that try and run it. */
 const props = defineProps<{ draft: Draft; trying: boolean; starting: boolean }>()
-defineEmits<{ try: []; run: []; runAs: []; stop: [] }>()
+defineEmits<{ try: []; run: []; runAs: []; handOver: []; stop: [] }>()
 const { t, fieldText } = useText()
 const { names: folders } = useFolders()
 const tagged = computed(() => ({
@@ -79,6 +79,15 @@ const saved = computed(() => {
     </span>
     <div class="grow" />
     <slot />
+    <button
+      type="button"
+      class="link hand-over"
+      aria-haspopup="dialog"
+      data-testid="hand-over-button"
+      @click="$emit('handOver')"
+    >
+      {{ t('handOver.open') }}
+    </button>
     <EnvironmentSelect />
     <AppButton :keys="keys('Enter', true)" :aria-disabled="trying" data-testid="try-button" @click="$emit('try')">
       {{ t(trying ? 'editor.trying' : 'editor.tryOnce') }}
@@ -134,6 +143,10 @@ header {
 }
 .folder:hover {
   color: var(--text);
+}
+.hand-over {
+  flex: none;
+  margin: 0 4px;
 }
 .saved {
   color: var(--text-3);

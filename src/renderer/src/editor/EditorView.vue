@@ -8,6 +8,7 @@ import { useShortcuts } from '../composables/use-keys.ts'
 import { useReadRecording } from '../composables/use-read-recording.ts'
 import { useStart } from '../composables/use-start.ts'
 import { codeErrorInQuery, type CodeError } from '../labels/code-error.ts'
+import { useTaskActions } from '../composables/use-task-actions.ts'
 import { useText } from '../locales/use-text.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
@@ -70,6 +71,7 @@ const tried = shallowRef<ScenarioForm>()
 const shownAttempt = computed(() => (tried.value?.name === draft.scenario?.name ? attempt.value : null))
 const { tree, triedRows, expectPath, revealRow } = useTree(draft, attempt)
 const readRecording = useReadRecording()
+const { handOver } = useTaskActions()
 const starting = ref(false)
 const environments = useEnvironments()
 const isChoosingLoad = ref(false)
@@ -275,6 +277,7 @@ async function drop(event: DragEvent): Promise<void> {
       @try="sendOnce"
       @run="run()"
       @run-as="whenSaved(() => (isChoosingLoad = true))"
+      @hand-over="whenSaved(handOver)"
       @stop="stopStarting"
       ><UndoButtons :draft="draft" :tree="tree"
     /></EditorHeader>

@@ -1,6 +1,6 @@
 import { computed, reactive } from 'vue'
 import type { Imported } from '../../../shared/contract/contract.ts'
-import { problem } from '../../../shared/errors.ts'
+import { problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/task.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
 import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
@@ -43,7 +43,9 @@ export function createDraft() {
     const [task, name] = [spec.value && enabledSpec(spec.value), selection.scenario.value?.name.trim()]
     return name === undefined ? task : (task?.scenarios?.[name] ?? null)
   })
-  const fields = createFieldProblems(problems, warnings, selection.taskPath)
+  /** Only the store knows whether it has the values behind a mask. */
+  const refused = computed((): readonly Problem[] => autosave.saveError.value?.problems ?? [])
+  const fields = createFieldProblems(problems, warnings, selection.taskPath, refused)
   const autosave = createAutosave(form, spec, (isSame) => {
     if (isSame) selection.showAgain()
     else selection.showFirst()

@@ -8,6 +8,7 @@ import { overviewText } from '../../../shared/locales/overview.ts'
 import { differenceText } from '../../../shared/locales/difference.ts'
 import { editorText } from './editor.ts'
 import { environmentText } from './environments.ts'
+import { handOverText } from './hand-over.ts'
 import { listText } from './lists.ts'
 import { monitorFormText } from './monitor-form.ts'
 import { nodeText } from './nodes.ts'
@@ -26,6 +27,7 @@ import { tracingText } from '../../../shared/locales/tracing.ts'
 export const dictionary = {
   ...shellText,
   ...listText,
+  ...handOverText,
   ...environmentText,
   ...monitorFormText,
   ...nodeText,

@@ -47,6 +47,7 @@ export const stepText = {
     en: '{name} is larger than 4 MiB, so it must be sent from a project folder.',
     'zh-CN': '{name} 超过 4 MiB，只能从项目文件夹发送。',
   },
+  'data.noValues': { en: 'The values are missing', 'zh-CN': '缺少值' },
   'body.putInFolder': { en: 'Put it into {folder} or a subfolder.', 'zh-CN': '请将它放入 {folder} 或其子文件夹。' },
   'body.openFolder': {
     en: 'Open a folder that contains it with File → Open Folder…, and choose it again.',

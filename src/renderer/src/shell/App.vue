@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, onBeforeUnmount, onMounted, ref, watchEffect } from 'vue'
+import { computed, defineAsyncComponent, onBeforeUnmount, onMounted, ref, watchEffect } from 'vue'
 import { useRouter } from 'vue-router'
 import BannerLine from '../components/BannerLine.vue'
 import { useShortcuts } from '../composables/use-keys.ts'
@@ -10,6 +10,7 @@ import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
 import { useCluster } from '../stores/cluster.ts'
 import { useConnection } from '../stores/connection.ts'
+import { useHandOver } from '../stores/hand-over.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useRuns } from '../stores/runs.ts'
 import { useSettings } from '../stores/settings.ts'
@@ -32,6 +33,9 @@ import { shortAchieved } from '../../../shared/results/views/rate-units.ts'
 const [settings, tasks, runs, cluster, notices] = [useSettings(), useTasks(), useRuns(), useCluster(), useNotices()]
 const connection = useConnection()
 const environments = useEnvironments()
+const handOver = useHandOver()
+const HandOverDialog = defineAsyncComponent(() => import('../project/HandOverDialog.vue'))
+const MovedDialog = defineAsyncComponent(() => import('../project/MovedDialog.vue'))
 const router = useRouter()
 const bridge = useBridge()
 const { fromClipboard } = usePaste()
@@ -144,6 +148,13 @@ useShortcuts({
     <OpeningDialog />
     <CollectionsDialog />
     <ReimportDialog />
+    <HandOverDialog
+      v-if="handOver.taskId"
+      :id="handOver.taskId"
+      :key="handOver.taskId"
+      @close="handOver.taskId = null"
+    />
+    <MovedDialog v-if="handOver.moved.length > 0" :tasks="handOver.moved" @close="handOver.moved = []" />
     <!-- A closed palette gets no entries, because building them is slow with thousands of tasks. -->
     <CommandPalette v-model:open="isPaletteOpen" :entries="isPaletteOpen ? entries : []" />
     <ShortcutSheet v-model:open="isSheetOpen" />

@@ -4,6 +4,7 @@ import { useRouter } from 'vue-router'
 import { count } from '../../../shared/format.ts'
 import { manualUrl } from '../../../shared/results/manual-links.ts'
 import { demoSpec } from '../../../shared/task/demo-task.ts'
+import { baseNameOf } from '../../../shared/task/workload/row-files.ts'
 import { useBridge } from '../stores/bridge.ts'
 import AppButton from '../components/AppButton.vue'
 import ChoiceSelect from '../components/ChoiceSelect.vue'
@@ -89,6 +90,18 @@ useShortcuts({ 'mod+Enter': () => void run() })
 
 <template>
   <div class="first">
+    <section v-if="tasks.project.recent" class="examples" :aria-label="t('folder.recent')" data-testid="recent-folders">
+      <header>
+        <h2>{{ t('folder.recent') }}</h2>
+      </header>
+      <ul>
+        <li v-for="path in tasks.project.recent" :key="path">
+          <button type="button" class="link folder truncate" :title="path" @click="project.openRecent(path)">
+            {{ baseNameOf(path) || path }} <span class="dim">{{ path }}</span>
+          </button>
+        </li>
+      </ul>
+    </section>
     <section :aria-label="t('first.title')">
       <header>
         <h1>{{ t('first.title') }}</h1>
@@ -174,7 +187,7 @@ useShortcuts({ 'mod+Enter': () => void run() })
   flex-direction: column;
   gap: 16px;
   align-items: center;
-  justify-content: center;
+  justify-content: safe center;
   padding: 24px 0 6vh;
 }
 section {
@@ -258,6 +271,9 @@ ul {
 li button {
   min-height: 26px;
   text-align: left;
+}
+.folder {
+  max-width: 100%;
 }
 .appearance {
   display: flex;

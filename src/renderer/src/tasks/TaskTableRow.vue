@@ -5,7 +5,6 @@ import { latency } from '../../../shared/format.ts'
 import type { TaskRow } from '../../../shared/contract/contract.ts'
 import { shellsOf } from '../../../shared/shell-command.ts'
 import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
-import { taskCommand } from '../../../shared/task/commands/task-command.ts'
 import { isForCurl } from '../../../shared/task/commands/to-curl.ts'
 import AppButton from '../components/AppButton.vue'
 import NameCell from '../components/NameCell.vue'
@@ -65,6 +64,7 @@ const menu = computed<MenuItem[]>(() => [
   { label: t('folders.moveTo'), focuses: true, run: () => emit('move') },
   ...(canMove.value ? [{ label: t('folder.moveAll'), run: () => void project.move([task.value]) }] : []),
   { label: t('tasks.clone'), run: () => void actions.clone(task.value) },
+  { label: t('handOver.open'), focuses: true, run: () => actions.handOver(task.value.id) },
   {
     label: t('tasks.copyCurl'),
     disabled: !isForCurl(task.value.spec),
@@ -72,8 +72,7 @@ const menu = computed<MenuItem[]>(() => [
   },
   ...shellsOf(navigator.platform).map((shell) => ({
     label: t(`tasks.copyCommand.${shell}`),
-    disabled: taskCommand(task.value.spec, shell) === null,
-    run: () => void actions.copyCommand(task.value.spec, shell),
+    run: () => void actions.copyCommand(task.value, shell),
   })),
   ...formatsOf(task.value.spec).map((format) => ({
     label: t(`export.${format}`),

@@ -45,6 +45,10 @@ const imports = (): MenuItem[] => [
   { label: t('tasks.importFile'), run: () => picker.value?.open() },
   { label: t('tasks.importFolder'), run: () => picker.value?.openFolder() },
 ]
+const folderItems = (): MenuItem[] => [
+  ...(tasks.project.recent ?? []).map((path) => ({ label: path, run: () => project.openRecent(path) })),
+  { label: t('folder.other'), run: project.open },
+]
 const search = useTemplateRef<{ focus: () => void }>('search')
 
 const shown = computed(() => {
@@ -113,7 +117,10 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
       <template v-else>
         <SearchField ref="search" v-model="filter" :label="t('tasks.filter')" :keys="keys('F')" />
         <div><ActionMenu opener="text" :label="t('first.examples')" :items="() => examples" /></div>
-        <AppButton v-if="tasks.project.canChoose" data-testid="open-folder" @click="project.open">{{
+        <div v-if="tasks.project.recent" data-testid="recent-folders">
+          <ActionMenu opener="text" :label="t('folder.open')" :items="folderItems" />
+        </div>
+        <AppButton v-else-if="tasks.project.canChoose" data-testid="open-folder" @click="project.open">{{
           t('folder.open')
         }}</AppButton>
         <div data-testid="import-menu"><ActionMenu opener="text" :label="t('tasks.import')" :items="imports" /></div>

@@ -41,6 +41,9 @@ export const task = {
   'load.endless': 'The load never ends.',
   'load.giveEnd': 'Set a duration or a number of iterations.',
   'mask.unknown': '••• stands for a hidden value, but no value is stored here.',
+  'mask.columns': 'The values of {columns} in {file} are secret, so the exported task has only ••• for them.',
+  'mask.supplyFile':
+    'Put {file} beside the task file, or pass --csv {name}=FILE. In the app, attach {file} on the Data tab.',
   'mask.writeValue': 'Write the value itself.',
   'values.notObject': '{name} must be an object of names and values, not {value}.',
   'values.example': 'For example, write {name}: { region: eu }.',

@@ -39,6 +39,8 @@ export const task: Record<keyof typeof english, string> = {
   'load.endless': '负载永不结束。',
   'load.giveEnd': '请设置时长或迭代次数。',
   'mask.unknown': '••• 代表未显示的值，而此处并未保存该值。',
+  'mask.columns': '{file}中{columns}的值是密钥，因此导出的任务中只有 •••。',
+  'mask.supplyFile': '请把{file}放在任务文件旁，或使用 --csv {name}=FILE。在应用中，请在“数据”标签页添加{file}。',
   'mask.writeValue': '请填写实际的值。',
   'values.notObject': '{name}应为由名称和值组成的对象，而不是{value}。',
   'values.example': '例如：{name}: { region: eu }。',

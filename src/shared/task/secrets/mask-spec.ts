@@ -12,8 +12,9 @@ import { maskScript, masksOfScript, unmaskedScript } from './mask-script.ts'
 import { ofEach } from '../../records.ts'
 import { maskAllValues, masksIn, objectOf, unmaskedValues, type Plain } from './masked-values.ts'
 import { MASK, maskBody, maskHeader, maskNamed, maskUrl, type IsVisible } from '../masking.ts'
-import { hasMasks, maskColumns, unmaskColumns, withNamedSecrets } from './secret-columns.ts'
+import { maskColumns, maskedColumns, unmaskColumns, withNamedSecrets } from './secret-columns.ts'
 import { mapSocketIoTexts } from '../socket-io.ts'
+import { baseNameOf } from '../workload/row-files.ts'
 import { savedTask } from '../running/saved-task.ts'
 
 /**
@@ -146,18 +147,22 @@ export function maskProblems({ env = {}, scenarios = {}, data = {}, ...task }: T
   const ofScenarios = Object.entries(scenarios).flatMap(([name, scenario]) =>
     masksOf(scenario).map((path) => `${joinPath('scenarios', name)}.${path}`),
   )
-  const ofData = Object.entries(data).flatMap(([name, one]) => (hasMasks(one) ? [dataPath(name)] : []))
+  const ofData = Object.entries(data).flatMap(([name, one]) => {
+    const [columns, file] = [maskedColumns(one).join(', '), baseNameOf(one.jsonl ?? one.csv ?? '')]
+    const hint = msg('mask.supplyFile', { file, name })
+    return columns === '' ? [] : [problem(dataPath(name), msg('mask.columns', { columns, file }), hint, columns)]
+  })
   const ofMonitors = (task.monitors ?? []).flatMap((one, i) =>
     [...masksOf(one), ...maskedFields('monitor', one)].map((path) => `monitors[${i}].${path}`),
   )
-  return [
+  const paths = [
     ...masksIn(env, 'env'),
-    ...ofData,
     ...ofMonitors,
     ...masksOf(task),
     ...ofScenarios,
     ...masksOfCode({ ...task, scenarios }),
-  ].map((path) => problem(path, NOT_HERE, msg('mask.writeValue')))
+  ]
+  return [...ofData, ...paths.map((path) => problem(path, NOT_HERE, msg('mask.writeValue')))]
 }
 
 /** Paths of the masks in a task, scenario or step. */

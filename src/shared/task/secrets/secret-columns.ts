@@ -1,4 +1,5 @@
 import { parseCsv, writeCsv } from '../../csv.ts'
+import { isRecord } from '../../records.ts'
 import { objectOf } from '../data/data-text.ts'
 import { MASK } from '../masking.ts'
 import type { DataSpec } from '../task.ts'
@@ -13,6 +14,17 @@ export function withNamedSecrets(data: DataSpec): DataSpec {
   const { secret = [], columns = [] } = data
   const named = columns.filter((name) => isSecretName(name) && !secret.includes(name))
   return named.length === 0 ? data : { ...data, secret: [...secret, ...named] }
+}
+
+export function hasSecretColumns(data: DataSpec): boolean {
+  return (withNamedSecrets(data).secret ?? []).length > 0
+}
+
+/** Whether an entry of `data`, which need not be valid yet, has the rows of an export. */
+export function hasMaskedRows(entry: unknown): boolean {
+  if (!isRecord(entry)) return false
+  const { content, secret } = entry
+  return typeof content === 'string' && Array.isArray(secret) && content.includes(MASK)
 }
 
 export function maskColumns(data: DataSpec): DataSpec {
@@ -51,9 +63,11 @@ function withStoredValues(rows: readonly Row[], data: DataSpec): Row[] | null {
   return restored
 }
 
-/** Whether a secret column contains masks instead of its values. */
-export function hasMasks(data: DataSpec): boolean {
-  return secretValues(data).includes(MASK)
+/** The secret columns that contain masks instead of their values. */
+export function maskedColumns(data: Partial<DataSpec>): string[] {
+  if (!hasMaskedRows(data)) return []
+  const cells = rowsOf(data).flat()
+  return data.secret!.filter((column) => cells.some(([name, value]) => name === column && value === MASK))
 }
 
 export function secretValues(data: DataSpec): string[] {

@@ -94,6 +94,12 @@ function toggleEditing(): void {
   problem.value = ''
 }
 
+/** The secret columns for which the task has only masks. */
+const lacking = computed(() => {
+  const found = problemAt(path.value)
+  return found?.messages?.message?.key === 'mask.columns' ? (found.value ?? '').split(', ') : []
+})
+
 const preview = computed(() => previewRows(props.row, PREVIEW_ROWS))
 /** The opening braces of a variable, for the hint on how to use a column. */
 const BRACES = '{{'
@@ -164,14 +170,23 @@ const BRACES = '{{'
       <table class="table mono">
         <thead>
           <tr>
-            <th v-for="column in row.columns" :key="column" scope="col">
+            <th v-for="column in row.columns" :key="column" scope="col" :class="{ lacking: lacking.includes(column) }">
+              <span v-if="lacking.includes(column)" class="bad" role="img" :aria-label="t('data.noValues')">✕ </span>
               <VariableName :name="`${row.name}.${column}`" />
             </th>
           </tr>
         </thead>
         <tbody>
           <tr v-for="(cells, i) in preview" :key="i">
-            <td v-for="(cell, j) in cells" :key="j" class="truncate" :title="cell">{{ cell }}</td>
+            <td
+              v-for="(cell, j) in cells"
+              :key="j"
+              class="truncate"
+              :class="{ lacking: lacking.includes(row.columns[j]!) }"
+              :title="cell"
+            >
+              {{ cell }}
+            </td>
           </tr>
         </tbody>
       </table>
@@ -261,5 +276,8 @@ footer .link {
 .table td {
   max-width: 240px;
   color: var(--text-2);
+}
+.table .lacking {
+  background: color-mix(in srgb, var(--bad) 12%, var(--surface));
 }
 </style>

@@ -29,11 +29,13 @@ export function useFieldProblems(): FieldProblems {
  * Decides which problems the fields show. A field shows its problems once the user has left it. After the first attempt
  * to run the task (`showAll`), all fields show theirs.
  * @param taskPath converts the path of a field in the selected request to its path in the task.
+ * @param refused why the task could not be saved. These are always shown.
  */
 export function createFieldProblems(
   problems: Readonly<Ref<readonly Problem[]>>,
   warnings: Readonly<Ref<readonly Problem[]>>,
   taskPath: (path: string) => string,
+  refused: Readonly<Ref<readonly Problem[]>> = ref([]),
 ): FieldProblems & { showAll: Ref<boolean>; reset: () => void } {
   const touched = reactive(new Set<string>())
   const showAll = ref(false)
@@ -41,8 +43,8 @@ export function createFieldProblems(
 
   function problemsAt(path: string): Problem[] {
     const place = taskPath(path)
-    if (!showAll.value && !touched.has(place)) return []
-    return problems.value.filter(
+    const shown = showAll.value || touched.has(place) ? problems.value : []
+    return [...shown, ...refused.value].filter(
       (problem) =>
         (problem.path === place || problem.path.startsWith(`${place}.`) || problem.path.startsWith(`${place}[`)) &&
         !(isChoosing.value && problem.messages?.message?.key === 'variable.bracesOpen'),

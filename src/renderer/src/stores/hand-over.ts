@@ -1,0 +1,11 @@
+import { defineStore } from 'pinia'
+import { shallowRef } from 'vue'
+import type { MovedTask } from '../../../shared/contract/project.ts'
+
+/** The dialogs that say what a task needs on another machine. They outlive the row that has opened them. */
+export const useHandOver = defineStore('handOver', () => ({
+  /** The id of the task that is being handed over. */
+  taskId: shallowRef<string | null>(null),
+  /** The tasks that have just been moved to the project folder. */
+  moved: shallowRef<readonly MovedTask[]>([]),
+}))
