@@ -153,7 +153,12 @@ request: { url: 'grpc://127.0.0.1:1/Shop/Get', proto: api/shop.proto, message: '
   expect(call.paths).toEqual(['README.md', 'api/shop.proto', 'api/types.proto', 'call.yaml'])
   expect((await call.prepare('call.yaml')).spec.request.descriptor).toBeDefined()
   const script = (await project.list()).find(({ file }) => file?.path === 'script.js')!
-  expect((await project.api['handover.plan']({ id: script.id })).files).toEqual(['README.md', 'lib/a.js', 'script.js', 'script.yaml'])
+  expect((await project.api['handover.plan']({ id: script.id })).files).toEqual([
+    'README.md',
+    'lib/a.js',
+    'script.js',
+    'script.yaml',
+  ])
 })
 
 test('a move to the project takes the environments along, and says what a clone lacks', async () => {

@@ -16,9 +16,6 @@ import { exportedTask, type TaskFormat } from './exported-task.ts'
 /** Actions of the task menu. Deleting needs no confirmation, because it can be undone. */
 export function useTaskActions() {
   const [tasks, notices, router] = [useTasks(), useNotices(), useRouter()]
-  const [environments, dialogs] = [useEnvironments(), useHandOver()]
-  const copy = useCopy()
-  const save = useSave()
   const { t } = useText()
 
   async function clone(task: Task): Promise<void> {
@@ -54,6 +51,14 @@ export function useTaskActions() {
     }
   }
 
+  return { clone, remove, ...useExports() }
+}
+
+/** The ways in which a task leaves the app. */
+function useExports() {
+  const [tasks, notices, environments, dialogs] = [useTasks(), useNotices(), useEnvironments(), useHandOver()]
+  const [copy, save, { t }] = [useCopy(), useSave(), useText()]
+
   /** Exports a task as a file for `stampede run` or for another machine, with its secrets masked. */
   async function exportFile({ id }: Task, format: TaskFormat): Promise<void> {
     try {
@@ -72,7 +77,7 @@ export function useTaskActions() {
     return copy(toCurl(spec))
   }
 
-  /** Copies the whole task as a `stampede` command, with its secrets masked. If flags cannot express it, the command runs its file. */
+  /** Copies a `stampede` command: with the whole task and masked secrets if flags can express it, otherwise with its file. */
   async function copyCommand({ id, spec, file }: Task, shell: Shell): Promise<void> {
     const ofFlags = taskCommand(spec, shell)
     if (ofFlags !== null) return copy(ofFlags)
@@ -91,5 +96,5 @@ export function useTaskActions() {
     notices.show({ level: 'info', text, action: { label: t('handOver.open'), run: () => handOver(id) } }, UNDO_MS)
   }
 
-  return { handOver, clone, remove, exportFile, copyCurl, copyCommand }
+  return { handOver, exportFile, copyCurl, copyCommand }
 }

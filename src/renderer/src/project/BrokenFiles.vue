@@ -6,13 +6,16 @@ import { useText } from '../locales/use-text.ts'
 defineProps<{ files: ProjectView['broken'] }>()
 const { t, fieldText } = useText()
 const placeOf = (path: string): string => path.replace(/^line (\d+)$/, (_, line: string) => t('folder.line', { line }))
+/** Such a file has no mistake to correct. */
+const onlyLacksSecrets = ({ error }: ProjectView['broken'][number]): boolean =>
+  error.problems?.every(({ messages }) => messages?.message?.key === 'data.secretFileMissing') === true
 </script>
 
 <template>
   <section v-if="files.length > 0" class="card" tabindex="0" :aria-label="t('folder.broken', { n: files.length })">
     <p>
       <b class="bad">{{ t('folder.broken', { n: files.length }) }}</b>
-      <span class="dim">{{ t('folder.brokenHint', { n: files.length }) }}</span>
+      <span v-if="!files.every(onlyLacksSecrets)" class="dim">{{ t('folder.brokenHint', { n: files.length }) }}</span>
     </p>
     <div v-for="{ path, error } in files" :key="path" class="file" data-testid="broken-file">
       <span class="mono">{{ path }}</span>
