@@ -83,7 +83,11 @@ export function requireSecrets(task: WithCode & { script?: ScriptSpec }, environ
 
 export function secretProblems(secrets: readonly string[], { name }: ResolvedEnvironment): Problem[] {
   return secrets.map((secret) =>
-    problem(`env.${secret}`, msg('environment.secretMissing', { name, secret }), msg('environment.setSecret', { secret })),
+    problem(
+      `env.${secret}`,
+      msg('environment.secretMissing', { name, secret }),
+      msg('environment.setSecret', { secret }),
+    ),
   )
 }
 
