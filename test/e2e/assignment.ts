@@ -153,7 +153,7 @@ export async function runAgain({ host: { page }, onScreen }: Assignment): Promis
 
 export async function compare({ host: { page }, onScreen }: Assignment): Promise<void> {
   await page.getByTestId('compare-button').click()
-  await page.getByTestId('comparison').first().waitFor()
+  await page.getByTestId('comparison-verdict').waitFor()
   await onScreen?.('comparison')
 }
 

@@ -39,7 +39,10 @@ test('runs can be found, annotated, set as baseline, compared, reported, deleted
 
     for (const row of (await rows.all()).slice(0, 2)) await row.getByRole('checkbox').press('Space')
     await page.getByTestId('compare-selected').press('Enter')
-    await page.getByTestId('comparison').waitFor(TIMEOUT)
+    await page.getByTestId('comparison-verdict').waitFor(TIMEOUT)
+    expect(await page.getByTestId('changes').innerText()).toMatch(/Response time\s+p\d+\s+[\d.]+ (ms|µs) → /)
+    expect(await page.getByRole('table').count()).toBe(0)
+    for (const name of ['All figures', 'Charts']) await page.getByRole('button', { name }).press('Enter')
     expect(await page.locator('[data-metric="p99"]').innerText()).toMatch(/p99\s+[\d.]+ ms\s+[\d.]+ ms/)
     expect.soft(await violations(page), 'compare').toEqual([])
     await page.getByTestId('cdf-table').press('Enter')
@@ -62,8 +65,8 @@ test('runs can be found, annotated, set as baseline, compared, reported, deleted
     await change.waitFor(TIMEOUT)
     expect(await change.getByRole('link').getAttribute('href')).toContain(`compare/${baseline.split('/').at(-1)}`)
     await page.getByTestId('compare-button').click()
-    await page.getByTestId('comparison').waitFor(TIMEOUT)
-    expect(await page.getByTestId('comparison').getByRole('link').first().getAttribute('href')).toBe(baseline)
+    await page.getByTestId('comparison-verdict').waitFor(TIMEOUT)
+    expect(await page.getByTestId('compared-runs').getByRole('link').first().getAttribute('href')).toBe(baseline)
 
     await page
       .getByRole('navigation')

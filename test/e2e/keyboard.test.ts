@@ -190,7 +190,7 @@ describe('with only the keyboard', () => {
     expect((await saved).suggestedFilename()).toMatch(/\.html$/)
     await tabTo(page, '[data-testid="compare-button"]')
     await page.keyboard.press('Enter')
-    await page.getByTestId('comparison').first().waitFor(TIMEOUT)
+    await page.getByTestId('comparison-verdict').waitFor(TIMEOUT)
 
     await page.keyboard.press('ControlOrMeta+4')
     await page.getByTestId('capacity-hold').waitFor(TIMEOUT)

@@ -78,7 +78,7 @@ test('a result and a comparison are shared by a link that shows only them, until
     await page.goto(`${new URL(page.url()).origin}/#/compare/${ids.join(',')}`)
     await page.getByTestId('share-button').click()
     const both = await openAsColleague(await linkOf(page))
-    expect(await both.page.locator('.runs').innerText()).toMatch(/Run A.*release=1\.4\.1[^]*Run B.*release=1\.4\.2/)
+    expect(await both.page.locator('.runs').innerText()).toMatch(/run A.*release=1\.4\.1[^]*run B.*release=1\.4\.2/)
     expect(await both.page.content()).not.toContain('hunter2')
     for (const colorScheme of ['light', 'dark'] as const) {
       await both.page.emulateMedia({ colorScheme })

@@ -100,6 +100,7 @@ test("shows the target's metrics live, with findings and in a comparison, and ma
   expect(await violations(page)).toEqual([])
 
   await go(`compare/${runId},copy`)
+  await page.getByRole('button', { name: /^Charts/ }).click()
   const row = page.getByTestId('compared-series').filter({ hasText: 'Waiting' })
   await textOf(row).toContain(`${POOL} 0 max 0 17.6 max 85`)
   await row.getByRole('button').click()

@@ -62,7 +62,7 @@ test('several tasks can be run together, compared, deleted and restored, and one
 
     await selectBoth()
     await page.getByTestId('compare-tasks').press('Enter')
-    await page.getByTestId('comparison').waitFor(TIMEOUT)
+    await page.getByTestId('comparison-verdict').waitFor(TIMEOUT)
     await page
       .getByRole('navigation')
       .getByRole('link', { name: /^Tasks/ })

@@ -1,4 +1,6 @@
-import { compareRuns } from '../../src/shared/compare/compare.ts'
+import { compareRuns, type ComparableRun } from '../../src/shared/compare/compare.ts'
+import { withResults } from '../../src/shared/overview/difference/results.ts'
+import type { FullComparison } from '../../src/shared/compare/comparison.ts'
 import type { Trend, TrendRun } from '../../src/shared/compare/trend.ts'
 import type { Run } from '../../src/shared/results/run.ts'
 import { toBase64 } from '../../src/shared/base64.ts'
@@ -16,7 +18,7 @@ export function compareScenes(now: number, withTasks: () => Script, done: () => 
     compare: () => {
       const script = withTasks()
       const results = [resultOf('r8', 100), resultOf('r9', 192)]
-      script.comparison = compareRuns(results.map((summary) => ({ summary, spec: SPEC })))
+      script.comparison = compared(results.map((summary) => ({ summary, spec: SPEC })))
       script.summaries = new Map(results.map((summary) => [summary.run.id, summary]))
       return { path: '/compare/r8,r9', script }
     },
@@ -38,12 +40,14 @@ export function compareScenes(now: number, withTasks: () => Script, done: () => 
     'baseline-done': () => {
       const { path, script } = done()
       withBaseline(script, now)
-      script.comparison = compareRuns(
-        ['r8', 'r1'].map((id, i) => ({ summary: resultOf(id, 100 + 92 * i), spec: SPEC })),
-      )
+      script.comparison = compared(['r8', 'r1'].map((id, i) => ({ summary: resultOf(id, 100 + 92 * i), spec: SPEC })))
       return { path, script }
     },
   }
+}
+
+function compared(runs: ComparableRun[]): FullComparison {
+  return withResults(compareRuns(runs), runs)
 }
 
 /** Thirty runs. From the twentieth on they are slower, with a new release; three in between had another load. */

@@ -2,6 +2,7 @@ import { msg } from '../../shared/messages/en/api.ts'
 import { compareWithBaseline } from '../../shared/compare/baseline.ts'
 import { compareRuns, type ComparableRun } from '../../shared/compare/compare.ts'
 import type { Api, ExportFormat, RunReport } from '../../shared/contract/contract.ts'
+import { withResults } from '../../shared/overview/difference/results.ts'
 import type { Run } from '../../shared/results/run.ts'
 import { AppError } from '../../shared/errors.ts'
 import { masked } from '../../shared/task/secrets/mask-spec.ts'
@@ -39,7 +40,8 @@ export function resultCommands(parts: Parts): Pick<Api, ResultCommand> {
     'run.report': ({ id, format = 'html', language = 'en' }) => report(parts, id, format, language),
     'run.compare': async ({ ids, baseline }) => {
       const runs = await resultsOf(parts, ids)
-      return baseline === true && runs.length === 2 ? compareWithBaseline(runs[0]!, runs[1]!) : compareRuns(runs)
+      const isBaseline = baseline === true && runs.length === 2
+      return withResults(isBaseline ? compareWithBaseline(runs[0]!, runs[1]!) : compareRuns(runs), runs)
     },
     'run.trend': (wanted) => readTrend(parts.tasks, wanted),
     'run.compareReport': async ({ ids, language = 'en' }) => {

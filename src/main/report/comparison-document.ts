@@ -2,7 +2,9 @@ import '../../shared/locales/load-chinese.ts'
 import type { ComparableRun } from '../../shared/compare/compare.ts'
 import { textsFor } from '../../shared/locales/translate.ts'
 import type { Language } from '../../shared/messages/message.ts'
+import { messagesInResults } from '../../shared/overview/difference/results.ts'
 import script from './client/comparison.ts?script'
+import style from './difference.css?raw'
 import { htmlDocument } from './html-document.ts'
 import { distributionOf, lineOf, type ComparisonData } from './page/comparison-data.ts'
 import { comparisonBody, titleOf } from './page/comparison.ts'
@@ -25,7 +27,7 @@ export function renderComparison(
     lines: summaries.map(({ points }) => lineOf(points)),
     monitored: packComparedSeries(comparison.series ?? [], summaries),
     distribution: distributionOf(summaries),
-    texts: textsFor(comparison.warnings),
+    texts: textsFor([...comparison.warnings, ...messagesInResults(comparison.results)]),
     language,
     madeAt,
     zone,
@@ -37,5 +39,6 @@ export function renderComparison(
     body: comparisonBody(data),
     data,
     script,
+    style,
   })
 }

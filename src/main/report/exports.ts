@@ -72,6 +72,15 @@ export async function exportComparison(
   return (await import('./comparison-document.ts')).renderComparison(runs, { language, madeAt: now, zone })
 }
 
+/** Exports the same comparison as Markdown. */
+export async function exportComparisonMarkdown(
+  runs: readonly ComparableRun[],
+  { language, zone = ownZone() }: ExportOptions,
+): Promise<string> {
+  const { shareableComparison } = await import('./shareable-comparison.ts')
+  return (await import('./comparison-markdown.ts')).comparisonMarkdown(shareableComparison(runs), language, zone)
+}
+
 /** Exports a capacity search as an HTML file. */
 export async function exportSearch(
   view: CapacityView,

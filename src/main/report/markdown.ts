@@ -1,7 +1,7 @@
 import '../../shared/locales/load-chinese.ts'
 import { translate, translateField } from '../../shared/locales/translate.ts'
-import { changeText, comparisonText, metricValue } from '../../shared/compare/change-text.ts'
-import { comparedParts, shownVerdict } from '../../shared/compare/cannot-tell.ts'
+import { changeText, metricValue } from '../../shared/compare/change-text.ts'
+import { comparedParts } from '../../shared/compare/cannot-tell.ts'
 import { metricRows, partRows } from '../../shared/compare/part-rows.ts'
 import type { Comparison } from '../../shared/compare/compare.ts'
 import { bytes, count, elapsed, latency, percent, rate } from '../../shared/format.ts'
@@ -20,10 +20,10 @@ import { foldLines, openLines } from '../../shared/compare/step-folds.ts'
 import { factsOfSummary } from '../../shared/overview/run-facts.ts'
 import { loadOfSummary } from '../../shared/overview/reached-load.ts'
 import { overviewOf, type Overview } from '../../shared/overview/overview.ts'
+import { code, EMOJI, markdownTable, paragraphs, plain } from './markdown-text.ts'
 import { testedText } from './page/tested.ts'
 import { endedRequestsOf, failedShare, failureRate } from '../../shared/results/failed-requests.ts'
 
-const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜', pending: '⬜' } as const
 const MAX_FINDING_CHARS = 4000
 
 /** The run as a comment for a pull request: what the HTML report shows first, and then the details, folded. */
@@ -76,13 +76,9 @@ export function markdownOf(
   ])}\n`
 }
 
-function paragraphs(parts: readonly string[]): string {
-  return parts.filter((part) => part !== '').join('\n\n')
-}
-
 function goalRows({ goals }: Overview, words: ReportWords): string {
   if (goals.length === 0) return ''
-  return table(
+  return markdownTable(
     [words('result.goals'), words('report.measured')],
     goals.map(({ tone, label, value, doubt }) => [
       `${EMOJI[tone]} ${plain(label)}`,
@@ -95,7 +91,7 @@ function slowestRows({ slowest: { title, rows, more } }: Overview, words: Report
   if (rows.length === 0) return ''
   const heads = [title, 'p95', words('stepTable.errors'), words('stepTable.count')]
   return paragraphs([
-    table(
+    markdownTable(
       heads,
       rows.map((row) => [plain(row.name), row.p95, row.errors, row.count]),
     ),
@@ -126,11 +122,10 @@ function comparedFigures(baseline: Comparison, words: ReportWords, language: Lan
     ]
   })
   const warnings = baseline.warnings.map((warning) => `⚠️ ${plain(translate(language, warning))}`)
-  const verdict = shownVerdict(baseline)
   return [
     ...warnings,
-    `${verdict === 'worse' ? '❌ ' : verdict === 'cannot-tell' ? '⚠️ ' : ''}${words('report.compared')}: ${plain(comparisonText(baseline, words))}`,
-    table(
+    `**${words('report.compared')}**`,
+    markdownTable(
       [
         words('report.metric'),
         words('report.baseline', { run: baseline.runs[0]?.id.slice(-8) ?? '' }),
@@ -150,7 +145,7 @@ function figures(summary: Summary, words: ReportWords): string {
     responseTime: time,
   } = summary
   const unit = unitOfSummary(summary)
-  return table(
+  return markdownTable(
     [words('report.metric'), ''],
     [
       [
@@ -182,7 +177,7 @@ function stepRows(summary: Summary, baseline: Comparison | null, words: ReportWo
   const heads = stepHeads(lines, words).map(({ column, label }) =>
     column === 'name' ? words('stepTable.title') : label,
   )
-  const shown = table(
+  const shown = markdownTable(
     heads,
     lines
       .slice(0, MAX_ROWS)
@@ -203,7 +198,7 @@ function resultTable({ title, sub, heads, rows, note = '', leftOut = 0 }: Table,
   const cells = rows.map((row) => row.map(cellText))
   return paragraphs([
     sub === undefined ? '' : `${title}: ${plain(sub)}`,
-    rows.length === 0 ? '' : table(heads, cells),
+    rows.length === 0 ? '' : markdownTable(heads, cells),
     leftOut === 0 ? '' : words('stepTable.leftOut', { count: leftOut }),
     plain(note),
   ])
@@ -216,22 +211,4 @@ function cellText({ text, mark, href }: Cell): string {
 
 function percentEncoded(char: string): string {
   return `%${char.charCodeAt(0).toString(16)}`
-}
-
-function table(heads: readonly string[], rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`
-  return [line(heads), line(heads.map((_, i) => (i === 0 ? '---' : '---:'))), ...rows.map(line)].join('\n')
-}
-
-/** Escapes text from outside, so that it cannot contain markup, mention users, or break a table. */
-function plain(text: string, maxChars = 500): string {
-  return text
-    .replace(/\p{Cc}+/gu, ' ')
-    .replace(/[\\`*_{}[\]<>#|~&]/g, '\\$&')
-    .replace(/@/g, '@\u200b')
-    .slice(0, maxChars)
-}
-
-function code(text: string): string {
-  return `\`${text.replace(/[`|\r\n]/g, ' ')}\``
 }

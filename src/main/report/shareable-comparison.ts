@@ -1,11 +1,14 @@
 import { compareWithBaseline } from '../../shared/compare/baseline.ts'
 import { compareRuns, type ComparableRun, type Comparison } from '../../shared/compare/compare.ts'
+import { withResults } from '../../shared/overview/difference/results.ts'
+import type { FullComparison } from '../../shared/compare/comparison.ts'
 import { shareableSpec } from '../../shared/task/secrets/mask-spec.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 
 /** Compares runs for a document. Secrets are masked first, because warnings and differences quote URLs and headers. */
-export function shareableComparison(runs: readonly ComparableRun[]): Comparison {
-  return compareRuns(runs.map(shareable))
+export function shareableComparison(runs: readonly ComparableRun[]): FullComparison {
+  const masked = runs.map(shareable)
+  return withResults(compareRuns(masked), masked)
 }
 
 /** Like {@link shareableComparison}, for a run and its baseline. */

@@ -39,11 +39,12 @@ export function isInDoubt(
   return share <= (part.step === undefined ? 0.99 : 0.95) && (change > 1 || change < -0.5)
 }
 
+export function mayHaveChanged(part: ComparedPart): boolean {
+  return part.metrics.some(({ metric, figures }) => figures.some((figure) => isInDoubt(part, metric, figure)))
+}
+
 export function isUndecided(part: ComparedPart): boolean {
-  return (
-    !hasJudgedTime(part) ||
-    part.metrics.some(({ metric, figures }) => figures.some((figure) => isInDoubt(part, metric, figure)))
-  )
+  return !hasJudgedTime(part) || mayHaveChanged(part)
 }
 
 /** See `cannotTell` in {@link Comparison}. */

@@ -4,22 +4,12 @@ import type { Words } from '../locales/words.ts'
 import type { ComparedFigure, ComparedMetric, ComparedRun, Comparison } from './compare.ts'
 import type { MessageData } from '../messages/message.ts'
 import { timingOf, type RowMetric, type Timing } from './metrics.ts'
-import {
-  cannotTellOf,
-  hasJudgedTime,
-  isInDoubt,
-  comparedParts,
-  type ComparedPart,
-  type ComparedParts,
-} from './cannot-tell.ts'
-import { isWholeRun, type PartName } from './part-name.ts'
+import type { PartName } from './part-name.ts'
 import { RUN_LETTERS } from './run-colours.ts'
 
 type ComparisonWords = Words<ComparisonTextKey>
 
 const NEVER_JUDGED: ReadonlySet<RowMetric> = new Set(['min', 'mean', 'max'])
-/** Limit for the steps and scenarios that one sentence names. */
-const MAX_NAMED = 5
 
 /** For example `p99`, `Achieved rate` or `First text p95`. */
 export function metricName(metric: RowMetric, words: ComparisonWords): string {
@@ -94,49 +84,6 @@ export function partName({ scenario, step, transaction, includesPauses }: PartNa
   const name = [scenario, step].filter((one) => one !== undefined).join(' › ')
   if (includesPauses) return words('compare.withPauses', { name })
   return transaction === true ? words('compare.transaction', { name }) : name
-}
-
-/** The overall result of a comparison: what has changed, and what could not be judged. */
-export function comparisonText(
-  comparison: ComparedParts & Pick<Comparison, 'verdict'>,
-  words: ComparisonWords,
-): string {
-  const { verdict } = comparison
-  if (verdict === 'not-comparable') return words('comparison.not-comparable')
-  const parts = comparedParts(comparison)
-  const changed = listOf(
-    parts.flatMap((part) => figuresText(part, (figure) => figure.verdict === verdict, words)),
-    words,
-  )
-  if (verdict === 'worse') return words('comparison.worse', { metrics: changed })
-  const better = verdict === 'better' ? `${words('comparison.better', { metrics: changed })} ` : ''
-  const { cannotTell } = cannotTellOf(comparison)
-  if (cannotTell === undefined) return better.trimEnd() || words('comparison.within-noise')
-  if (cannotTell === 'all') return `${better}${words('comparison.too-few')}`
-  const open = parts.flatMap((part) => {
-    if (hasJudgedTime(part)) return figuresText(part, (figure, metric) => isInDoubt(part, metric, figure), words)
-    return isWholeRun(part) ? words('compare.wholeRun') : partName(part, words)
-  })
-  return `${better}${words('comparison.undecided', { metrics: listOf(open, words) })}`
-}
-
-/** For example `login: p50, p95`. Empty if no figure of the part passes the test. */
-function figuresText(
-  part: ComparedPart,
-  has: (figure: ComparedFigure, metric: RowMetric) => boolean,
-  words: ComparisonWords,
-): string[] {
-  const names = part.metrics
-    .filter(({ metric, figures }) => figures.some((figure) => has(figure, metric)))
-    .map(({ metric }) => metricName(metric, words))
-    .join(', ')
-  if (names === '') return []
-  return [isWholeRun(part) ? names : `${partName(part, words)}: ${names}`]
-}
-
-function listOf(items: readonly string[], words: ComparisonWords): string {
-  const more = items.length > MAX_NAMED ? [words('compare.more', { count: items.length - MAX_NAMED })] : []
-  return [...items.slice(0, MAX_NAMED), ...more].join('; ')
 }
 
 /** The warnings of a comparison. They name runs by letter, as the tables do, instead of by id. */

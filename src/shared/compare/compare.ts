@@ -49,13 +49,12 @@ interface Rules {
 
 /** @param runs two to four runs; the others are compared with the first. */
 export function compareRuns(runs: readonly ComparableRun[]): Comparison {
-  const { whole, scenarios: groups, remarks } = groupsOf(runs.map(({ summary }) => summary))
+  const { whole, scenarios: groups } = groupsOf(runs.map(({ summary }) => summary))
   const steps = compareSteps([whole, ...groups])
   const stepResults = runs.map(({ summary }) => stepRowsOf(summary))
   const series = compareSeries(runs.map(({ summary }) => summary))
   const comparisons = 1 + groups.length
   const [timings = [], ...ofScenarios] = compareTimings([whole, ...groups], runs)
-  const course = whole.obstacles.length > 0 ? [] : runs.slice(1).flatMap((run) => otherCourse(runs[0]!, run) ?? [])
   const scenarios = groups.map(({ name, ...group }, i) => ({
     name,
     ...compareGroup(
@@ -68,7 +67,7 @@ export function compareRuns(runs: readonly ComparableRun[]): Comparison {
   return {
     schema: 'stampede.comparison/1',
     runs: runs.map(comparedRun),
-    warnings: [...whole.obstacles, ...course.slice(0, 1), ...remarks],
+    warnings: warningsOf(runs),
     differences: specDifferences(runs.map(({ spec }) => spec)),
     ...compareGroup(whole, comparisons, timings, steps, scenarios),
     ...(scenarios.length === 0 ? {} : { scenarios }),
@@ -76,6 +75,13 @@ export function compareRuns(runs: readonly ComparableRun[]): Comparison {
     ...(stepResults.some((rows) => rows.length > 1) ? { stepResults } : {}),
     ...(series.length === 0 ? {} : { series }),
   }
+}
+
+/** Why the runs cannot be compared, and other remarks. */
+export function warningsOf(runs: readonly ComparableRun[]): Message[] {
+  const { whole, remarks } = groupsOf(runs.map(({ summary }) => summary))
+  const course = whole.obstacles.length > 0 ? [] : runs.slice(1).flatMap((run) => otherCourse(runs[0]!, run) ?? [])
+  return [...whole.obstacles, ...course.slice(0, 1), ...remarks]
 }
 
 /** Why no change between these runs can be judged. Empty if they are comparable. */

@@ -1,5 +1,7 @@
+import type { ShownUnit } from '../format.ts'
 import type { MessageData } from '../messages/message.ts'
-import type { Summary } from '../results/summary.ts'
+import type { Outcome, Remark } from '../results/ending.ts'
+import type { ErrorGroup, Summary, ThresholdResult } from '../results/summary.ts'
 import type { RowMetric } from './metrics.ts'
 import type { PartName } from './part-name.ts'
 import type { SpecDifference } from './spec-differences.ts'
@@ -76,6 +78,33 @@ export interface Comparison {
    * `some`: a step, a scenario or a figure that may have changed a lot could not be judged.
    */
   cannotTell?: 'all' | 'some'
+}
+
+/** How one of the compared runs ended, and at what load. */
+export interface ComparedResult {
+  outcome: Outcome
+  /** The highest number of users and the highest target rate that it has reached. */
+  load: Record<'users' | 'rate', { amount: number; varies: boolean } | null>
+  /** Of the rate in `load`. */
+  unit: ShownUnit
+  /** Per second. Set only if the run fell short of its target rate. */
+  shortRate?: { achieved: number; target: number }
+  /** Set if the whole run was stopped before its planned end. */
+  stoppedAtMs?: number
+  environment?: string
+  thresholds: (ThresholdResult & { scenario?: string })[]
+  /** The most frequent first. */
+  errors: Omit<ErrorGroup, 'samples' | 'firstAtMs'>[]
+  /** Why the run ended as it did, unless its thresholds explain that; then its warnings. */
+  cautions: Remark[]
+  /** Among more than two runs: what holds for this run and the first one alone. */
+  withFirst?: Pick<Comparison, 'comparable' | 'warnings'>
+}
+
+/** A comparison as users get it. The report of a run leaves `results` out of the comparison with its baseline. */
+export interface FullComparison extends Comparison {
+  /** One for each of `runs`. */
+  results: ComparedResult[]
 }
 
 export type ComparedScenario = Pick<Comparison, 'comparable' | 'metrics' | 'verdict' | 'cannotTell'> & { name: string }

@@ -1,5 +1,5 @@
 import type { NodeInfo } from '../cluster/cluster.ts'
-import type { Comparison } from '../compare/compare.ts'
+import type { FullComparison } from '../compare/comparison.ts'
 import type { Trend } from '../compare/trend.ts'
 import type { WireError } from '../errors.ts'
 import type { GivenFile } from '../imports/collection-formats.ts'
@@ -108,7 +108,7 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, HandOverApi, Enviro
    * Compares two to four runs with the first of them. With `baseline`, two runs are compared as a report compares a run
    * with its baseline: for another load, the result has no changes, only the reason.
    */
-  'run.compare'(input: { ids: string[]; baseline?: boolean }): Promise<Comparison>
+  'run.compare'(input: { ids: string[]; baseline?: boolean }): Promise<FullComparison>
   /**
    * Returns the figures of a task's last finished runs (default: 50), and the runs at which the figures became worse or
    * better. `taskName` selects the runs of all tasks with that name, because `stampede run` creates a task each time.

@@ -51,13 +51,6 @@ export const comparisonText = {
   'change.few': { en: '{change}, too little data to judge', 'zh-CN': '{change}，数据太少，无法判断' },
   'change.points': { en: '{points} points', 'zh-CN': '{points} 个百分点' },
 
-  'comparison.better': { en: 'Better, beyond noise: {metrics}.', 'zh-CN': '变好，超出噪声范围：{metrics}。' },
-  'comparison.worse': { en: 'Worse, beyond noise: {metrics}.', 'zh-CN': '变差，超出噪声范围：{metrics}。' },
-  'comparison.within-noise': { en: 'No difference beyond noise.', 'zh-CN': '没有超出噪声范围的差异。' },
-  'comparison.undecided': {
-    en: 'Cannot tell for {metrics} (too little data, or too unsteady). Nothing that could be judged is worse.',
-    'zh-CN': '无法判断：{metrics}（数据太少或波动太大）。能够判断的指标均未变差。',
-  },
   'comparison.too-few': {
     en: 'The response times cannot be judged, because a run is too short, too unsteady or has too few responses.',
     'zh-CN': '无法判断响应时间，因为有一次运行太短、波动太大或响应太少。',

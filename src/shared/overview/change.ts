@@ -1,4 +1,10 @@
-import { isUndecided, comparedParts, shownVerdict, type ComparedPart } from '../compare/cannot-tell.ts'
+import {
+  isUndecided,
+  comparedParts,
+  shownVerdict,
+  type ComparedPart,
+  type ComparedParts,
+} from '../compare/cannot-tell.ts'
 import { metricName, metricValue } from '../compare/change-text.ts'
 import type { ComparedMetric, Comparison } from '../compare/comparison.ts'
 import { timingOf } from '../compare/metrics.ts'
@@ -30,7 +36,7 @@ export interface FigureChange {
   text: string
 }
 
-interface Changed {
+export interface Changed {
   part: ComparedPart
   metric: ComparedMetric
   verdict: 'worse' | 'better'
@@ -50,18 +56,23 @@ function figureChanges(baseline: Comparison, steps: readonly StepRow[], wording:
     const [reason] = baseline.warnings
     return { tone: 'plain', changes: [], note: reason ? wording.sentence(reason) : words('comparison.not-comparable') }
   }
-  const parts = comparedParts(baseline)
-  const all = (['worse', 'better'] as const).flatMap((direction) => {
-    const changed = parts.flatMap((part) => changedIn(part, direction))
-    return changed.filter((one) => !changed.some((other) => explains(other, one, steps))).sort(largestFirst)
-  })
-  const nameOf = shortNames(parts)
+  const all = mainChanges(baseline, steps)
+  const nameOf = shortNames(comparedParts(baseline))
   if (all.length === 0) return { tone: 'plain', changes: [], note: unchangedText(baseline, nameOf, words) }
   return {
     tone: verdict === 'worse' ? 'bad' : 'ok',
     changes: all.slice(0, MAX_CHANGES).map((one) => figureChange(one, nameOf(one.part), words)),
     note: all.length > MAX_CHANGES ? words('compare.more', { count: all.length - MAX_CHANGES }) : '',
   }
+}
+
+/** What has changed in the second run and no other change stands for. The worse ones come first, then the largest. */
+export function mainChanges(compared: ComparedParts, steps: readonly StepRow[]): Changed[] {
+  const parts = comparedParts(compared)
+  return (['worse', 'better'] as const).flatMap((direction) => {
+    const changed = parts.flatMap((part) => changedIn(part, direction))
+    return changed.filter((one) => !changed.some((other) => explains(other, one, steps))).sort(largestFirst)
+  })
 }
 
 /** What could not be judged must not pass for unchanged. */
@@ -86,28 +97,33 @@ function changedIn(part: ComparedPart, verdict: Changed['verdict']): Changed[] {
   const changed = part.metrics
     .filter(({ figures }) => figures[1]?.verdict === verdict)
     .sort((a, b) => rank(a) - rank(b))
-  return [...Map.groupBy(changed, kindOf).values()].map(([metric]) => ({ part, metric: metric!, verdict }))
+  return [...Map.groupBy(changed, kindOfMetric).values()].map(([metric]) => ({ part, metric: metric!, verdict }))
 }
 
-function kindOf({ metric }: ComparedMetric): string {
+/** `time` for all percentiles of the response time. */
+export function kindOfMetric({ metric }: ComparedMetric): string {
   return timingOf(metric)?.timing ?? (/^p\d/.test(metric) ? 'time' : metric)
 }
 
 /** A transaction stands for its steps, and both stand for their scenario and the whole run. */
 function explains(one: Changed, other: Changed, steps: readonly StepRow[]): boolean {
   // Users who wait longer complete fewer iterations, which says nothing new.
-  if (other.metric.metric === 'rate' && one.part.transaction === true && kindOf(one.metric) === 'time') return true
-  if (one === other || kindOf(one.metric) !== kindOf(other.metric)) return false
+  if (other.metric.metric === 'rate' && one.part.transaction === true && kindOfMetric(one.metric) === 'time')
+    return true
+  if (one === other || kindOfMetric(one.metric) !== kindOfMetric(other.metric)) return false
   const [part, rest] = [one.part, other.part]
   if (rest.step === undefined)
     return rest.scenario === undefined || (rest.scenario === part.scenario && part.step !== undefined)
   if (part.transaction !== true || rest.transaction === true || part.scenario !== rest.scenario) return false
+  // Older results do not say which transaction a step is in. It may be any that is at least as slow.
+  if (steps.every(({ within }) => within === undefined))
+    return one.metric.figures[1]!.value! >= other.metric.figures[1]!.value!
   return steps.some((row) => row.within === part.step && partKey(row) === partKey(rest))
 }
 
 function largestFirst(one: Changed, other: Changed): number {
   // Longer visits and a lower rate mostly follow from slower responses.
-  const follows = (metric: ComparedMetric): boolean => metric.unit !== 'ms' || kindOf(metric) === 'iteration'
+  const follows = (metric: ComparedMetric): boolean => metric.unit !== 'ms' || kindOfMetric(metric) === 'iteration'
   const rank = ({ part, metric }: Changed): number =>
     metric.unit === 'share' ? 0 : follows(metric) ? 3 : part.transaction ? 1 : 2
   const size = ({ metric: { figures } }: Changed): number =>
@@ -118,7 +134,7 @@ function largestFirst(one: Changed, other: Changed): number {
 function figureChange({ part, metric, verdict }: Changed, of: string, words: OverviewWords): FigureChange {
   const [before, now] = [0, 1].map((run) => metricValue(metric, metric.figures[run]?.value ?? null)) as [string, string]
   const figure = metric.metric === 'p50' ? words('result.median') : metricName(metric.metric, words)
-  const subject = of === '' && kindOf(metric) === 'time' ? words('run.latency') : of
+  const subject = of === '' && kindOfMetric(metric) === 'time' ? words('run.latency') : of
   const name =
     subject === '' ? figure : metric.metric === 'p95' ? subject : words('result.figureOf', { name: subject, figure })
   const text = words('result.change', { name, before, now })

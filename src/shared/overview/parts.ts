@@ -73,7 +73,7 @@ export function shortNames(parts: readonly PartName[]): (part: PartName) => stri
   const byName = Map.groupBy(parts, ({ step }) => step)
   return ({ scenario, step }) => {
     const isShared = byName.get(step)?.some((other) => other.scenario !== scenario) === true
-    return step === undefined ? (scenario ?? '') : isShared ? `${scenario} › ${step}` : step
+    return step === undefined ? (scenario ?? '') : isShared && scenario !== undefined ? `${scenario} › ${step}` : step
   }
 }
 

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { capacityText } from '../../../src/main/cli/output/search-text.ts'
 import { compareView } from '../../../src/main/cli/output/comparison.ts'
 import { renderSummary } from '../../../src/main/cli/output/summary.ts'
+import { shareableComparison } from '../../../src/main/report/shareable-comparison.ts'
 import { renderComparison } from '../../../src/main/report/comparison-document.ts'
 import { renderReport } from '../../../src/main/report/document.ts'
 import { exportRun } from '../../../src/main/report/exports.ts'
@@ -18,6 +19,8 @@ import { reportInput, syntheticSummary } from './report-run.ts'
 const RUN = diagnosedRun()
 const runsOf = (...summaries: Summary[]) => summaries.map((summary) => ({ summary, spec: null }))
 const bodyIn = (file: string): string => file.slice(file.indexOf('<body>'), file.indexOf('</main>'))
+const terminalView = (...summaries: Summary[]): string =>
+  compareView(shareableComparison(runsOf(...summaries)), 'en', { color: false, details: true })
 const comparisonFile = (...summaries: Summary[]): string =>
   renderComparison(runsOf(...summaries), { language: 'en', madeAt: 0, zone: 'UTC' })
 const chartIn = (body: string, id: string): string => body.split(`data-chart="${id}"`)[1]!.split('</svg>')[0]!
@@ -98,7 +101,7 @@ test('a comparison matches series by name, leaves out the warm-up, and does not 
     ],
     [null, { index: 0, mean: 10, max: 10 }],
   ])
-  expect(compareView(comparison, 'en', false)).toMatch(/1 \/ 1 +500 \/ 500\n Pool size \(shop\) +– +10 \/ 10\n/)
+  expect(terminalView(before, after)).toMatch(/1 \/ 1 +500 \/ 500\n Pool size \(shop\) +– +10 \/ 10\n/)
   const body = bodyIn(comparisonFile(before, after))
   expect(body).toContain('<td>1 / 1</td><td>500 / 500</td>')
   expect(chartIn(body, 'series-0')).toMatch(/run-a" d="M.*run-b" d="M/)
@@ -107,11 +110,7 @@ test('a comparison matches series by name, leaves out the warm-up, and does not 
 test('markup and control characters in a label stay text in every output', () => {
   const run = diagnosedRun('<img src=x>\u001b[2J\u009b\r\n# ",|[a](b)</script>')
   const [markdown, csv] = [markdownOf(run, null, 'en'), csvOf(run)]
-  const terminal = [
-    renderSummary(run, 'en', false),
-    capacityText(run, 'en', false),
-    compareView(compareRuns(runsOf(run, run)), 'en', false),
-  ]
+  const terminal = [renderSummary(run, 'en', false), capacityText(run, 'en', false), terminalView(run, run)]
   for (const text of [...terminal, markdown, csv]) {
     expect(text).not.toMatch(/(?!\n)\p{Cc}|\n# /u)
     expect(text).toContain('/script')

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { changeText, comparisonText as sentenceOf, warningsByLetter } from '../../../src/shared/compare/change-text.ts'
+import { cannotTellOf } from '../../../src/shared/compare/cannot-tell.ts'
+import { changeText, warningsByLetter } from '../../../src/shared/compare/change-text.ts'
 import { comparisonText } from '../../../src/shared/locales/comparison.ts'
 import { wordsIn } from '../../../src/shared/locales/words.ts'
 
@@ -24,15 +25,15 @@ test('a percentile of too few responses says why it has no verdict', () => {
 test('runs whose response times were not judged are not called equal', () => {
   const figures = [BASE, { value: 60, change: 4, noise: null, verdict: 'not-judged' as const }]
   const metrics = [{ metric: 'p50' as const, unit: 'ms' as const, figures }]
-  expect(sentenceOf({ verdict: 'within-noise', metrics }, words)).toMatch(/^The response times cannot be judged/)
+  expect(cannotTellOf({ metrics })).toEqual({ cannotTell: 'all' })
 })
 
 test('runs that are too unsteady to judge are not called equal', () => {
   const steady = { value: 14, change: 0.2, noise: 0.3, verdict: 'within-noise' } as const
   const p50 = { metric: 'p50' as const, unit: 'ms' as const, figures: [BASE, steady] }
   const p95 = { ...p50, metric: 'p95' as const, figures: [BASE, UNSTEADY] }
-  expect(sentenceOf({ verdict: 'within-noise', metrics: [p50] }, words)).toBe('No difference beyond noise.')
-  expect(sentenceOf({ verdict: 'within-noise', metrics: [p50, p95] }, words)).toMatch(/^Cannot tell for p95 /)
+  expect(cannotTellOf({ metrics: [p50] })).toEqual({})
+  expect(cannotTellOf({ metrics: [p50, p95] })).toEqual({ cannotTell: 'some' })
 })
 
 test('warnings name a run by its letter in the tables', () => {

@@ -1,11 +1,9 @@
 import { expect, test } from 'vitest'
 import { compareRuns } from '../../../src/shared/compare/compare.ts'
-import { comparisonText } from '../../../src/shared/compare/change-text.ts'
-import { comparisonText as texts } from '../../../src/shared/locales/comparison.ts'
-import { wordsIn } from '../../../src/shared/locales/words.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
 import { times } from '../../shared/samples.ts'
 import { ScenarioRun } from '../../shared/scenario-run.ts'
+import { worseFigures } from './worse-figures.ts'
 
 /** Response times that vary a little from second to second. */
 const around = (n: number, ms: number) => (second: number) => ({
@@ -30,7 +28,7 @@ test('a scenario that has become slower makes the comparison worse, although the
   ])
   const p50 = comparison.scenarios![1]!.metrics.find(({ metric }) => metric === 'p50')
   expect(p50!.figures[1]).toMatchObject({ value: 15, verdict: 'worse' })
-  expect(comparisonText(comparison, wordsIn('en', texts))).toContain('buy: p50')
+  expect(worseFigures(comparison)).toContain('buy p50')
 })
 
 test('equal runs have no difference beyond noise', () => {

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import { shownVerdict } from '../../../src/shared/compare/cannot-tell.ts'
-import { comparisonText } from '../../../src/shared/compare/change-text.ts'
 import { compareRuns, type Comparison } from '../../../src/shared/compare/compare.ts'
 import { gateResultOf } from '../../../src/main/cli/commands/baseline-gate.ts'
 import { partRows } from '../../../src/shared/compare/part-rows.ts'
@@ -11,6 +10,7 @@ import { trendText } from '../../../src/shared/locales/trend.ts'
 import { wordsIn } from '../../../src/shared/locales/words.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
 import { asReleased, runOfSteps, stepsOf, type StepBehaviour } from './simulated-steps.ts'
+import { worseFigures } from './worse-figures.ts'
 
 const words = wordsIn('en', trendText)
 const compared = (...runs: Summary[]): Comparison => compareRuns(runs.map((summary) => ({ summary, spec: null })))
@@ -45,7 +45,7 @@ test.each([5, 30, 1000])(
     for (const comparison of [compared(base, slow), compared(asReleased(base), asReleased(slow))]) {
       expect(gateResultOf(comparison)).toBe('worse')
       expect(worseSteps(comparison)).toMatchObject([{ step: `s${count}` }])
-      expect(comparisonText(comparison, words)).toContain(`s${count}: p50, p95`)
+      expect(worseFigures(comparison)).toEqual(expect.arrayContaining([`s${count} p50`, `s${count} p95`]))
       const { rows, note } = partRows(comparison.steps ?? [], words)
       expect([rows[0]?.label, note.includes('950 more')]).toEqual([`s${count}: p50`, count === 1000])
     }
@@ -61,12 +61,12 @@ test('a transaction is not confused with a step of the same name, and the order 
 test('a step of a scenario is judged in comparisons and trends', () => {
   const runs = [shop(5, 1), shop(5, 2, { medianMs: 100 })].map(inScenario)
   expect(compared(...runs).scenarios).toMatchObject([{ verdict: 'worse' }])
-  expect(comparisonText(compared(...runs), words)).toBe('Worse, beyond noise: buy › s5: p50, p95, p99.')
+  expect(worseFigures(compared(...runs))).toEqual(['buy s5 p50', 'buy s5 p95', 'buy s5 p99'])
   expect(distinctPartChanges(trendOf(runs), 'p95')).toMatchObject([{ scenario: 'buy', step: 's5', verdict: 'worse' }])
 })
 
 test('a step that begins to fail is worse', () => {
-  expect(comparisonText(compared(shop(30, 1), shop(30, 2, { errors: 0.6 })), words)).toContain('s30: Errors')
+  expect(worseFigures(compared(shop(30, 1), shop(30, 2, { errors: 0.6 })))).toContain('s30 errors')
 })
 
 test('a step is not worse if the delay of the generator explains the change', () => {
@@ -87,9 +87,8 @@ test('three responses are too few, and the gate says so', () => {
 test('a step that is rare, or missing in one run, is not called unchanged', () => {
   const rare = compared(shop(5, 1, { perSecond: 0.1 }), shop(5, 2, { perSecond: 0.1, medianMs: 200 }))
   expect([rare.cannotTell, rare.steps?.[4]?.verdict, gateResultOf(rare)]).toEqual(['some', 'not-judged', 'not-worse'])
-  expect(comparisonText(rare, words)).toMatch(/^Cannot tell for s5 \(/)
-  expect(comparisonText(compared(shop(5, 1), shop(5, 2, { name: 'new' })), words)).toMatch(/^Cannot tell for s5; new /)
-  expect(comparisonText(compared(shop(5, 1), shop(5, 2)), words)).toBe('No difference beyond noise.')
+  expect(shownVerdict(compared(shop(5, 1), shop(5, 2, { name: 'new' })))).toBe('cannot-tell')
+  expect(shownVerdict(compared(shop(5, 1), shop(5, 2)))).toBe('within-noise')
 })
 
 test.each([1, 5, 25])('with %i steps, a step differs in at most 2 of 100 pairs of equal runs', (count) => {

@@ -1,16 +1,13 @@
 import { expect, test } from 'vitest'
 import { toBase64 } from '../../../src/shared/base64.ts'
-import { comparisonText } from '../../../src/shared/compare/change-text.ts'
 import { compareRuns, type Comparison } from '../../../src/shared/compare/compare.ts'
-import { comparisonText as texts } from '../../../src/shared/locales/comparison.ts'
-import { wordsIn } from '../../../src/shared/locales/words.ts'
 import type { Distribution, MetricResult, Summary } from '../../../src/shared/results/summary.ts'
 import { ValueHistogram } from '../../../src/shared/results/value-histogram.ts'
 import { random } from '../../renderer/synthetic-run.ts'
 import { runOfSteps, stepsOf } from './simulated-steps.ts'
+import { worseFigures } from './worse-figures.ts'
 
 const RUN = runOfSteps(stepsOf(1), 1, 60)
-const words = wordsIn('en', texts)
 
 /** 60 s of values. `valueOf` gets a factor that drifts from second to second. */
 function trend(
@@ -69,7 +66,7 @@ const figureOf = ({ metrics }: Pick<Comparison, 'metrics'>, name: string) =>
 
 test('a later first text is worse, though the answers take as long as before', () => {
   const comparison = compare(chat(55), chat(959))
-  expect(comparisonText(comparison, words)).toBe('Worse, beyond noise: First text p50, First text p95.')
+  expect(worseFigures(comparison)).toEqual(['firstText.p50', 'firstText.p95'])
   expect(compare(chat(959), chat(55)).verdict).toBe('better')
   const { answers: _, ...older } = chat(55).stream!
   expect(compare({ ...RUN, stream: older, requests: { ...RUN.requests, succeeded: 300 } }, chat(959)).verdict).toBe(
@@ -110,9 +107,7 @@ test('each scenario is judged by itself', () => {
       { ...chat(firstMs), name: 'ask' },
     ],
   })
-  expect(comparisonText(compare(whole(55), whole(959)), words)).toBe(
-    'Worse, beyond noise: ask: First text p50, First text p95.',
-  )
+  expect(worseFigures(compare(whole(55), whole(959)))).toEqual(['ask firstText.p50', 'ask firstText.p95'])
 })
 
 test('equal runs cause no alarms, also with few visits that are mostly random pauses', () => {

@@ -1,13 +1,14 @@
-import { comparisonText, metricValue } from '../../../shared/compare/change-text.ts'
+import { metricValue } from '../../../shared/compare/change-text.ts'
 import type { ComparableRun, Comparison } from '../../../shared/compare/compare.ts'
 import { AppError } from '../../../shared/errors.ts'
-import { comparisonText as comparisonWords } from '../../../shared/locales/comparison.ts'
 import { translate } from '../../../shared/locales/translate.ts'
-import { wordsIn } from '../../../shared/locales/words.ts'
+import { changeOf } from '../../../shared/overview/change.ts'
+import { differenceWords } from '../../../shared/overview/difference/wording.ts'
 import { wasStopped } from '../../../shared/results/run-length.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { terminalLanguage } from '../../config/language.ts'
 import { msg } from '../../../shared/messages/en/results.ts'
+import type { Language, MessageData } from '../../../shared/messages/message.ts'
 import type { BaselineResult } from '../../../shared/results/verdict/decide-ending.ts'
 import { outcomeOf } from '../../../shared/results/outcome.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
@@ -39,7 +40,6 @@ export function openGate(
   if (wanted === undefined)
     throw new AppError('bad-input', '--fail-on needs a run to compare with.', { hint: 'Add --baseline FILE.' })
   const language = terminalLanguage(lang)
-  const words = wordsIn(language, comparisonWords)
   const print = (text: string): void => void process.stderr.write(`${text}\n`)
   let runs = 0
   let last: Comparison | null = null
@@ -60,11 +60,17 @@ export function openGate(
     },
     explain() {
       if (last === null) return
-      print(`Compared with the baseline: ${comparisonText(last, words)}`)
-      for (const warning of last.warnings)
-        if (!last.comparable || warning.key === 'compare.servers') print(translate(language, warning))
+      print(`Compared with the baseline: ${changeLine(last, language)}`)
     },
   }
+}
+
+function changeLine(comparison: Comparison, language: Language): string {
+  const words = differenceWords(language)
+  const sentence = (message: MessageData): string => translate(language, message)
+  const { changes, note } = changeOf(comparison, comparison.stepResults?.[1] ?? [], { words, sentence })
+  const figures = changes.map(({ tone, text }) => `${tone === 'bad' ? '✕' : '✓'} ${text}`).join('; ')
+  return `${comparison.comparable ? figures : words('comparison.not-comparable')} ${note}`.trim()
 }
 
 function resultOf(comparison: Comparison): BaselineResult {

@@ -1,16 +1,16 @@
-import { comparisonText } from '../../../shared/compare/change-text.ts'
 import { compareRuns, type Comparison } from '../../../shared/compare/compare.ts'
 import { EXPORT_FORMATS, type ExportFormat } from '../../../shared/contract/contract.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { latency, percent, rate, unitPer } from '../../../shared/format.ts'
-import { comparisonText as comparisonWords } from '../../../shared/locales/comparison.ts'
+import { comparisonText } from '../../../shared/locales/comparison.ts'
 import { wordsIn } from '../../../shared/locales/words.ts'
+import { withResults } from '../../../shared/overview/difference/results.ts'
 import { outcomeOf } from '../../../shared/results/outcome.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import { extensionOf } from '../../../shared/task/request/file-type.ts'
 import { masked } from '../../../shared/task/secrets/mask-spec.ts'
 import { rateUnit } from '../../../shared/task/workload/steps.ts'
-import { exportComparison, exportFormat, exportRun } from '../../report/exports.ts'
+import { exportComparison, exportComparisonMarkdown, exportFormat, exportRun } from '../../report/exports.ts'
 import { findRun, readRuns, shortId, withStore, type StoreFlags } from '../input/stored.ts'
 import { flagWarning } from '../input/unused-flags.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
@@ -138,8 +138,9 @@ async function writeReport(path: string, text: string): Promise<void> {
 }
 
 export interface CompareFlags extends StoreFlags {
-  /** An HTML or JSON file. */
+  /** An HTML, Markdown or JSON file. */
   out?: string
+  details?: boolean
   failOn?: string
   lang?: string
   color?: boolean
@@ -154,24 +155,27 @@ export async function compare(wanted: readonly string[], flags: CompareFlags): P
   requireFailOn(flags.failOn)
   const format = flags.out === undefined ? null : formatOfComparison(flags.out)
   const runs = await readRuns(wanted, flags)
-  const comparison = compareRuns(runs)
+  const comparison = withResults(compareRuns(runs), runs)
   const language = terminalLanguage(flags.lang)
+  const exportAs = format === 'md' ? exportComparisonMarkdown : exportComparison
   if (flags.out !== undefined)
     await writeReport(
       flags.out,
-      format === 'json' ? `${JSON.stringify(comparison)}\n` : await exportComparison(runs, { language }),
+      format === 'json' ? `${JSON.stringify(comparison)}\n` : await exportAs(runs, { language }),
     )
   process.stdout.write(
-    flags.json === true ? `${JSON.stringify(comparison)}\n` : compareView(comparison, language, flags.color !== false),
+    flags.json === true
+      ? `${JSON.stringify(comparison)}\n`
+      : compareView(comparison, language, { color: flags.color !== false, details: flags.details === true }),
   )
   return flags.failOn === undefined ? EXIT.passed : exitCodeOfComparison(comparison)
 }
 
-function formatOfComparison(path: string): 'html' | 'json' {
+function formatOfComparison(path: string): 'html' | 'md' | 'json' {
   const format = formatOfFile(path)
-  if (format === 'html' || format === 'json') return format
-  throw new AppError('bad-input', `A comparison can be written as HTML or JSON, not as ${path}.`, {
-    hint: 'Write a file name that ends with .html or .json.',
+  if (format === 'html' || format === 'md' || format === 'json') return format
+  throw new AppError('bad-input', `A comparison can be written as HTML, Markdown or JSON, not as ${path}.`, {
+    hint: 'Write a file name that ends with .html, .md or .json.',
   })
 }
 
@@ -179,6 +183,6 @@ function formatOfComparison(path: string): 'html' | 'json' {
 function exitCodeOfComparison(comparison: Comparison): number {
   if (comparison.verdict !== 'not-comparable')
     return comparison.verdict === 'worse' ? EXIT.thresholdFailed : EXIT.passed
-  process.stderr.write(`${comparisonText(comparison, wordsIn('en', comparisonWords))}\n`)
+  process.stderr.write(`${wordsIn('en', comparisonText)('comparison.not-comparable')}\n`)
   return EXIT.badInput
 }

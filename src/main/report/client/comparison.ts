@@ -11,7 +11,9 @@ document.addEventListener('click', ({ target }) => {
   const language = target instanceof HTMLElement ? (target.dataset['language'] as Language | undefined) : undefined
   const main = document.querySelector('main')
   if (language === undefined || main === null) return
+  const open = [...main.querySelectorAll('.fold[open]')].map(({ id }) => id)
   main.outerHTML = comparisonBody(data, language).text
+  for (const id of open) document.getElementById(id)?.setAttribute('open', '')
   activateTables(language)
   document.documentElement.lang = language
   document.title = titleOf(data.comparison, reportWords(language))

@@ -1,4 +1,4 @@
-import { changeText, comparisonText, metricValue } from '../../../shared/compare/change-text.ts'
+import { changeText, metricValue } from '../../../shared/compare/change-text.ts'
 import { metricRows } from '../../../shared/compare/part-rows.ts'
 import { card, html, table, type Markup } from './markup.ts'
 import type { ReportView } from './view.ts'
@@ -23,9 +23,5 @@ export function baselineTable({ data: { baseline }, words, sentence, section }: 
     words('report.thisRun'),
     words('report.change'),
   ]
-  return card(
-    `${section}against`,
-    words('report.compared'),
-    html`<p class="note"><b>${comparisonText(baseline, words)}</b></p>${notes}${table(words('report.compared'), heads, rows)}`,
-  )
+  return card(`${section}against`, words('report.compared'), [notes, table(words('report.compared'), heads, rows)])
 }

@@ -2,7 +2,7 @@ import { fromBase64 } from '../../../shared/base64.ts'
 import { cdfOf, LISTED_SHARES, timeOfShare, type Cdf } from '../../../shared/charts/cdf.ts'
 import { latencySteps } from '../../../shared/charts/line-steps.ts'
 import { widePoints } from '../../../shared/charts/wide-points.ts'
-import type { Comparison } from '../../../shared/compare/compare.ts'
+import type { FullComparison } from '../../../shared/compare/comparison.ts'
 import type { Catalog, Language } from '../../../shared/messages/message.ts'
 import { Histogram } from '../../../shared/results/histogram.ts'
 import type { Point, Summary } from '../../../shared/results/summary.ts'
@@ -13,7 +13,7 @@ import type { PackedSeries } from './monitored-data.ts'
 export interface ComparisonData {
   schema: 'stampede.comparison-report/1'
   version: string
-  comparison: Comparison
+  comparison: FullComparison
   /** For each run, its percentiles over time. */
   lines: RunLine[]
   /** For each run, the series of the target that have a chart. */

@@ -52,7 +52,7 @@ export function comparedSeriesSection(
     [words('monitored.metric'), ...keys.map(({ name }) => name)],
     rows.map(({ index, label, unit }) => [label, ...series[index]!.runs.map((run) => meanAndMax(run, unit, language))]),
   )
-  return html`<h2>${words('monitored.title')}</h2>${charts}${card('series', words('monitored.series', { count: rows.length }), figures, words('monitored.meanAndMax'))}`
+  return html`${charts}${card('series', words('monitored.series', { count: rows.length }), figures, words('monitored.meanAndMax'))}`
 }
 
 function charted(rows: readonly SeriesRow[]): SeriesRow[] {

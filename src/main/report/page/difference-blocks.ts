@@ -26,8 +26,8 @@ export function barsBlock(bars: readonly BarPair[], words: DifferenceWords): Mar
   const items = bars.map(
     ({ name, figure, before, after, amount, tone, shares, limit, note }) => html`<li>
       <p class="text"><b class="name" title="${name}">${name}</b> <small>${figure}</small> <span class="values">${before} → <b class="${tone}">${after}</b>${amount !== '' && html`${words('diff.comma')}<b class="${tone === 'plain' ? 'unrated' : tone}">${amount}</b>`}</span></p>
-      <div class="tracks" aria-hidden="true"><small>${words('diff.before')}</small><i style="${width(shares[0])}"></i><small>${words('diff.after')}</small><i class="after ${tone}" style="${width(shares[1])}"></i>${limit !== undefined && html`<span style="${width(limit.share)}"></span>`}</div>
-      ${(limit !== undefined || note !== '') && html`<p class="foot">${limit !== undefined && html`<small class="line-key">${limit.text}</small> `}<small>${note}</small></p>`}
+      <div class="tracks" aria-hidden="true"><small>${words('diff.before')}</small><i style="${width(shares[0])}"></i><small>${words('diff.after')}</small><i class="after ${tone}" style="${width(shares[1])}"></i>${limit !== undefined && html`<span style="${width(limit.share)}"><small class="${limit.share < 0.5 ? 'beyond' : ''}">${limit.text}</small></span>`}</div>
+      ${note !== '' && html`<p class="foot"><small>${note}</small></p>`}
     </li>`,
   )
   return html`<ol class="bar-pairs">${items}</ol>`

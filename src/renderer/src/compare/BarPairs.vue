@@ -26,12 +26,11 @@ const width = (share: number): string => `${(100 * share).toFixed(1)}%`
         <span class="track"><i :style="{ width: width(bar.shares[0]) }" /></span>
         <small>{{ t('diff.after') }}</small>
         <span class="track"><i class="after" :class="bar.tone" :style="{ width: width(bar.shares[1]) }" /></span>
-        <span v-if="bar.limit" class="limit" :style="{ width: width(bar.limit.share) }" />
+        <span v-if="bar.limit" class="limit" :style="{ width: width(bar.limit.share) }"
+          ><small :class="{ beyond: bar.limit.share < 0.5 }">{{ bar.limit.text }}</small></span
+        >
       </div>
-      <p v-if="bar.note || bar.limit" class="foot">
-        <small v-if="bar.limit"><i aria-hidden="true" />{{ bar.limit.text }}</small>
-        <small v-if="bar.note">{{ bar.note }}</small>
-      </p>
+      <small v-if="bar.note" class="foot">{{ bar.note }}</small>
     </li>
   </ol>
 </template>
@@ -76,7 +75,8 @@ small {
 }
 .bars {
   display: grid;
-  grid-template-columns: 46px minmax(0, 1fr);
+  grid-template-columns: 50px minmax(0, 1fr);
+  grid-template-rows: 16px 16px auto;
   align-items: center;
 }
 .bars small {
@@ -109,21 +109,22 @@ small {
   background: var(--ok);
 }
 .limit {
-  grid-area: 1 / 2 / 3;
-  align-self: stretch;
+  position: relative;
+  grid-area: 1 / 2 / 4;
+  box-sizing: border-box;
+  height: 48px;
   border-right: 2px dotted var(--text);
+}
+.limit small {
+  position: absolute;
+  inset: auto 6px 0 auto;
+  white-space: nowrap;
+}
+.limit .beyond {
+  inset: auto auto 0 calc(100% + 8px);
 }
 .foot {
-  display: flex;
-  flex-wrap: wrap;
-  gap: 0 16px;
-  padding-left: 46px;
-}
-.foot i {
-  display: inline-block;
-  height: 11px;
-  margin-right: 6px;
-  border-right: 2px dotted var(--text);
-  vertical-align: -1px;
+  display: block;
+  padding-left: 50px;
 }
 </style>

@@ -35,7 +35,7 @@ afterAll(() => folder.remove())
 test('compare reports changes beyond noise; --fail-on worse exits with 99 for these and with 2 when runs cannot be compared', async () => {
   const compared = (other: string, ...flags: string[]) =>
     runCommand(['compare', file('base.json'), file(other), '--lang', 'en', ...flags], { dataDir })
-  const worse = await compared('worse.json', '--fail-on', 'worse')
+  const worse = await compared('worse.json', '--fail-on', 'worse', '--details')
   expect(worse.code).toBe(99)
   expect(worse.stdout).toMatch(/p99\s+112 ms\s+168 ms\s+\+50%\s+±[\d.]+%\s+✕ worse/)
   expect(worse.stdout).not.toContain('\u001b')
@@ -69,13 +69,19 @@ test('report reads a result that Windows PowerShell has saved as UTF-16, and ref
 test('compare writes the comparison to a file', async () => {
   const compared = (name: string) =>
     runCommand(['compare', file('base.json'), file('worse.json'), '--lang', 'en', '-o', file(name)], { dataDir })
-  expect(await compared('comparison.html')).toMatchObject({ code: 0, stdout: expect.stringContaining('✕ worse') })
-  expect(readFileSync(file('comparison.html'), 'utf8')).toMatch(/^<!doctype html>[^]*Worse, beyond noise/)
+  expect(await compared('comparison.html')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('The responses got slower'),
+  })
+  expect(readFileSync(file('comparison.html'), 'utf8')).toMatch(/^<!doctype html>[^]*The responses got slower/)
   expect((await compared('comparison.json')).code).toBe(0)
-  expect(JSON.parse(readFileSync(file('comparison.json'), 'utf8'))).toMatchObject({ verdict: 'worse' })
+  expect(JSON.parse(readFileSync(file('comparison.json'), 'utf8'))).toMatchObject({
+    verdict: 'worse',
+    results: { length: 2 },
+  })
   expect(await compared('comparison.csv')).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('Write a file name that ends with .html or .json.'),
+    stderr: expect.stringContaining('Write a file name that ends with .html, .md or .json.'),
   })
 })
 

@@ -13,8 +13,8 @@ const command = (...args: string[]) => runCommand([...args, '--lang', 'en'], { d
 afterAll(() => folder.remove())
 
 test.each([
-  { perSecond: 5, code: 99, sentence: 'Worse, beyond noise: login: p50, p95' },
-  { perSecond: 0.1, code: 0, sentence: 'Cannot tell for login' },
+  { perSecond: 5, code: 99, sentence: '“login” got slower' },
+  { perSecond: 0.1, code: 0, sentence: 'cannot tell for “login”' },
 ])('every format says "$sentence"', async ({ perSecond, code, sentence }) => {
   const runs = [20, 100].map((medianMs) =>
     runOfSteps(stepsOf(5, { medianMs: 300 }, { name: 'login', perSecond, medianMs }), medianMs),
@@ -24,13 +24,15 @@ test.each([
   writeFileSync(slow, JSON.stringify(runs[1]))
   const compared = await command('compare', base, slow, '--fail-on', 'worse', '-o', file('compare.html'))
   expect(compared.code).toBe(code)
+  expect(compared.stdout).not.toContain('login: p95')
+  const detailed = await command('compare', base, slow, '--details', '-o', file('compare.md'))
   await command('report', slow, '--baseline', base, '-o', file('report.html'))
   await command('report', slow, '--baseline', base, '-o', file('report.md'))
-  const documents = ['compare.html', 'report.html', 'report.md'].map((name) => readFileSync(file(name), 'utf8'))
-  for (const text of [compared.stdout, ...documents]) {
-    expect(text).toContain(sentence)
+  const read = (name: string): string => readFileSync(file(name), 'utf8')
+  const comparisons = [detailed.stdout, read('compare.html'), read('compare.md')]
+  for (const text of [compared.stdout, ...comparisons]) expect(text).toContain(sentence)
+  for (const text of [...comparisons, read('report.html'), read('report.md')])
     expect(text).toMatch(/login: p95|login[ <].*p95 \+\d{3}%/)
-  }
   const baseline = compareRuns(runs.map((summary) => ({ summary, spec: null })))
   expect(renderSummary(runs[1]!, 'en', false, baseline)).toMatch(
     code === 0 ? /baseline +Cannot tell for login/ : /baseline +✕ login: [\d.]+ ms → [\d.]+ ms/,

@@ -1,9 +1,14 @@
-<script setup lang="ts">
+<script setup lang="ts" generic="Name extends string">
 import AppIcon from '../../components/AppIcon.vue'
-import type { FoldName, Folds } from './folds.ts'
 
-/** A section of the details of a run. While it is closed, its content does not exist, and `summary` stands for it. */
-defineProps<{ folds: Folds; name: FoldName; title: string; summary?: string | undefined; tone?: string | undefined }>()
+/** A section of the details of a run or a comparison. While it is closed, its content does not exist, and `summary` stands for it. */
+defineProps<{
+  folds: { isOpen: (name: Name) => boolean; toggle: (name: Name) => void }
+  name: Name
+  title: string
+  summary?: string | undefined
+  tone?: string | undefined
+}>()
 </script>
 
 <template>
