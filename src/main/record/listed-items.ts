@@ -29,7 +29,9 @@ const MAX_VALUES = 100
 /** These links lead to other views of the same list. */
 const OF_VIEW = /page|offset|start|limit|size|sort|order$|lang|token|^(?:_|v)$/i
 
-export function listedItems(steps: readonly Step[], own: OwnObjects): ListedItem[] {
+/** @param rounds the steps, in groups that are sent at once. */
+export function listedItems(rounds: readonly (readonly Step[])[], own: OwnObjects): ListedItem[] {
+  const steps = rounds.flat()
   const items: ListedItem[] = []
   const searched = new Set<string>()
   const names = new Set(steps.flatMap(({ extract }) => [...extract.keys()]))
@@ -39,7 +41,13 @@ export function listedItems(steps: readonly Step[], own: OwnObjects): ListedItem
       if (searched.has(key) || searched.size >= MAX_VALUES || items.some(({ variables }) => variables.has(clicked)))
         continue
       searched.add(key)
-      const found = latestList(steps.slice(Math.max(0, i - MAX_STEPS_BACK), i), clicked, step)
+      const earlier = rounds
+        .slice(
+          0,
+          rounds.findIndex((round) => round.includes(step)),
+        )
+        .flat()
+      const found = latestList(earlier.slice(-MAX_STEPS_BACK), clicked, step)
       if (found === null) continue
       let name = `any_${placeName(clicked.place).replace(/_?id$/i, '') || 'item'}`
       while (names.has(name)) name += '_'
@@ -66,11 +74,9 @@ function canBeClicked({ origin, place }: PlaceValue): boolean {
 function latestList(earlier: readonly Step[], value: PlaceValue, step: Step): (ItemList & { list: Step }) | null {
   let length = 0
   for (const list of earlier.toReversed()) {
-    const { at, durationMs, response } = list.request
     if (length > MAX_SEARCHED) break
-    length += response.body.length
-    const hasArrived = list.request.isPage || at + durationMs <= step.request.at
-    const found = hasArrived && isAsRecorded(list) ? itemListIn(list, value, step) : null
+    length += list.request.response.body.length
+    const found = isAsRecorded(list) ? itemListIn(list, value, step) : null
     if (found !== null) return { ...found, list }
   }
   return null

@@ -143,7 +143,7 @@ export async function correlateRecording(
   const own = { name: typed.user?.value ?? '', password: typed.password?.value ?? '' }
   const objects = new OwnObjects(steps)
   requireSavedValues(steps, objects)
-  const replay = { steps, own: objects, user: (credentials ?? own).name, isOtherUser: credentials !== null }
+  const replay = { steps, rounds, own: objects, user: (credentials ?? own).name, isOtherUser: credentials !== null }
   return {
     recording,
     ...found,
@@ -151,7 +151,7 @@ export async function correlateRecording(
     rounds,
     proposals: proposedChecks(steps, typed.user?.value, recording.hide),
     saved: savedChecks(replay, found.drawn, found.texts.keys()),
-    listed: listedItems(steps, objects),
+    listed: listedItems(rounds, objects),
     lost: [...found.lost, ...useless],
     rows: working.flatMap((step) => (useful.includes(step) ? [] : [step.request])),
     late: [...late, ...recording.late],

@@ -44,6 +44,8 @@ export interface Saved {
 
 interface Replay {
   steps: readonly Step[]
+  /** The same steps, in groups that are sent at once. */
+  rounds: readonly (readonly Step[])[]
   own: OwnObjects
   /** The name of the user in the replay. */
   user: string
@@ -53,8 +55,6 @@ interface Replay {
 /** A form can have many texts. A few of them show that it was saved. */
 const MAX_OF_WRITE = 3
 const MARK_DIGITS = 6
-/** Timestamps of a recording are rounded, ms. */
-const CLOCK_MS = 5
 
 /** @param taken the names in `vars`. */
 export function savedChecks(replay: Replay, drawn: DrawnValues, taken: Iterable<string>): Saved {
@@ -159,14 +159,14 @@ function checksOfText(text: SavedText, hasName: boolean, replay: Replay): { step
 }
 
 function showings(text: SavedText, replay: Replay): Showing[] {
-  const { steps, user } = replay
+  const { steps, rounds, user } = replay
   let { write } = text
   return steps.slice(steps.indexOf(write)).flatMap((step): Showing[] => {
     const { request, live } = step
     const isSent = sends(step, text.name)
     if (isSent && isWrite(step)) write = step
-    const isDuringWrite = step !== write && request.at + CLOCK_MS < write.request.at + write.request.durationMs
-    if (live === null || live.status >= 300 || !isAsRecorded(step) || (isDuringWrite && !request.isPage)) return []
+    const isDuringWrite = step !== write && rounds.some((round) => round.includes(write) && round.includes(step))
+    if (live === null || live.status >= 300 || !isAsRecorded(step) || isDuringWrite) return []
     const isSearched = isSent && step !== write
     const shown = shownText(live, text, isSearched, user)
     if (shown === null || placesOfRecorded(request.response.body, text).length === 0) return []

@@ -12,6 +12,7 @@ import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import { aboutTime } from '../../../shared/task/scenarios/load-amount.ts'
 import { plannedTask } from '../../../shared/task/upkeep/test-plan.ts'
 import { writtenUsers } from '../../../shared/task/load/load.ts'
+import { sendsPassword } from '../../../shared/task/workload/logout.ts'
 import { visitLength } from '../../../shared/task/workload/visit-length.ts'
 import { MAX_PAUSE_MS } from '../../imports/formats/har-entries.ts'
 import type { Credentials } from '../../record/credentials.ts'
@@ -259,6 +260,8 @@ function printNextSteps({ spec, users: accounts }: RecordedTask, users: string |
   if (count === undefined) print('The task starts one visit per second. For users who stay logged in, use --users.')
   else if (accounts.length > 0 && accounts.length < count)
     print(`WARNING: ${count} users share ${accounts.length === 1 ? 'one account' : `${accounts.length} accounts`}.`)
+  if (count !== undefined && spec.steps?.some((step) => step.once === undefined && sendsPassword(step)) === true)
+    print('Each visit sends the password again.')
   if (users !== null) print(`Add more users to ${users}, which contains the passwords.`)
   if (output !== undefined) print(`Wrote ${output}. Run it: stampede run ${quoteForAnyShell(output)}`)
 }

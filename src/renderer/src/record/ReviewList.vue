@@ -119,7 +119,7 @@ const choose = (id: string, as: ValueChoice): Promise<void> => attempt(() => rec
   table-layout: fixed;
 }
 th:last-child {
-  width: 190px;
+  width: 210px;
 }
 .card > p {
   padding: 4px 14px 8px;

@@ -131,7 +131,7 @@ input {
 }
 .kind {
   display: flex;
-  flex: 0 0 168px;
+  flex: 0 0 176px;
   align-items: flex-start;
   gap: 8px;
 }

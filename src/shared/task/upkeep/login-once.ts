@@ -41,8 +41,12 @@ export function logInOnce(task: TaskSpec, scenario?: string): LoggedInOnce | nul
   const found = visit === undefined ? null : repeatedLogin(visit)
   if (visit === undefined || found === null) return null
   const moved = [...found.login, ...found.logout]
-  const flow = visit.flow?.filter((part) => !moved.includes(part))
-  const steps = withOnce(visit.steps!, found)
+  const lists = listsOfLogin(visit.steps!, stepsIn(found.login))
+  const flow = visit.flow?.flatMap((part) =>
+    moved.includes(part) ? stepsIn([part]).filter((name) => lists.includes(name)) : [part],
+  )
+  const first = stepsIn(found.login).filter((name) => !lists.includes(name))
+  const steps = withOnce(visit.steps!, first, stepsIn(found.logout))
   const { thresholds, movedThresholds } = thresholdsAfter(visit, moved, flow ?? [])
   const changes = {
     steps,
@@ -121,9 +125,17 @@ function canRunOnce(parts: readonly FlowPart[], flow: readonly FlowPart[]): bool
   )
 }
 
+/** The pages after the login from which a random item is taken. They stay in the iteration, or a user would keep its item. */
+function listsOfLogin(steps: readonly StepSpec[], login: readonly string[]): string[] {
+  const own = login.map((name) => steps.find((step) => step.name === name)!)
+  const after = own.slice(own.findLastIndex(sendsPassword) + 1)
+  const picks = ({ request, extract = {} }: StepSpec): boolean =>
+    request.method === 'GET' && Object.values(extract).some((one) => / random(?: decoded)?$/.test(one))
+  return after.flatMap((step, i) => (picks(step) && !needs(after.slice(i + 1), [step]) ? [step.name] : []))
+}
+
 /** Steps with `once` are executed in the order in which they are written. */
-function withOnce(steps: readonly StepSpec[], { login, logout }: Login): StepSpec[] {
-  const [first, last] = [stepsIn(login), stepsIn(logout)]
+function withOnce(steps: readonly StepSpec[], first: readonly string[], last: readonly string[]): StepSpec[] {
   const named = (name: string): StepSpec => steps.find((step) => step.name === name)!
   const others = steps.filter(({ name }) => !first.includes(name) && !last.includes(name))
   return [

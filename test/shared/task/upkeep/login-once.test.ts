@@ -62,6 +62,11 @@ test('the thresholds of the login stay, on its steps', () => {
   expect(movedThresholds).toEqual([{ transaction: 'Sign In', steps: ['post', 'home', 'tags'] }])
 })
 
+test('a list after the login stays in the iteration if a random item is taken from it', () => {
+  const steps = visit.steps.with(3, step('home', { extract: { item: '$.ids[*] random' } }))
+  expect(changed({ ...visit, steps }).task.flow).toEqual(['news', 'home', visit.flow[3]])
+})
+
 test('other scenarios stay as they are', () => {
   const { task } = changed({ scenarios: { one: visit, other: visit } }, 'one')
   expect(task.draw).toEqual(values.draw)
