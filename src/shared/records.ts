@@ -16,3 +16,11 @@ export function otherField(object: object, known: ReadonlySet<string>): string |
 export function ofEach<T, U>(values: Record<string, T>, change: (value: T, name: string) => U): Record<string, U> {
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, change(value, name)]))
 }
+
+/** Applies a change to all texts in a value. `name` is that of the field that holds the text. */
+export function mapStrings<T>(value: T, change: (text: string, name: string) => string, name = ''): T {
+  if (typeof value === 'string') return change(value, name) as T
+  if (Array.isArray(value)) return value.map((item: unknown) => mapStrings(item, change, name)) as T
+  if (!isRecord(value)) return value
+  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, mapStrings(part, change, key)])) as T
+}

@@ -1,5 +1,6 @@
 import type { Environment } from '../../shared/environments/environment.ts'
-import { objectFields, mapParts, mapStrings } from '../../shared/environments/task-urls.ts'
+import { objectFields, mapParts } from '../../shared/environments/task-urls.ts'
+import { mapStrings } from '../../shared/records.ts'
 import { isSecretField } from '../../shared/task/secret-names.ts'
 import { scriptsIn, textOfCode } from '../../shared/task/code-parts.ts'
 import { secretLiterals } from '../../shared/task/secrets/code-secrets.ts'

@@ -12,12 +12,12 @@ import {
   type Moves,
   type Place,
 } from './servers.ts'
-import { mapParts, mapStrings, requestUrls, type Fields } from './task-urls.ts'
+import { mapParts, requestUrls, type Fields } from './task-urls.ts'
 import { scriptVariables } from './variables.ts'
 import { AppError, inputError, problem } from '../errors.ts'
 import { msg } from '../messages/en/project.ts'
 import type { Text } from '../messages/message.ts'
-import { isRecord } from '../records.ts'
+import { isRecord, mapStrings } from '../records.ts'
 import { protocolOf } from '../task/protocol.ts'
 import { parseTaskSpec } from '../task/schema/task-schema.ts'
 import { mentions, type ScriptSpec } from '../task/script.ts'

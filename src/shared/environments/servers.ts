@@ -1,7 +1,7 @@
-import { isRecord } from '../records.ts'
+import { isRecord, mapStrings } from '../records.ts'
 import { protocolOf, SCHEMES } from '../task/protocol.ts'
 import { isStage } from '../task/workload/steps.ts'
-import { mapBases, mapParts, mapStrings, mapUrls, requestUrls, type Fields } from './task-urls.ts'
+import { mapBases, mapParts, mapUrls, requestUrls, type Fields } from './task-urls.ts'
 
 /** Replaces the servers of a task, for environments and for `--target`. */
 

@@ -63,14 +63,6 @@ export function mapBases(task: Fields, change: (url: string) => string): Fields 
   })
 }
 
-/** Applies a change to all texts in a value. `name` is that of the field that holds the text. */
-export function mapStrings<T>(value: T, change: (text: string, name: string) => string, name = ''): T {
-  if (typeof value === 'string') return change(value, name) as T
-  if (Array.isArray(value)) return value.map((item: unknown) => mapStrings(item, change, name)) as T
-  if (!isRecord(value)) return value
-  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, mapStrings(part, change, key)])) as T
-}
-
 export function objectFields(value: unknown): Fields {
   return isRecord(value) ? value : {}
 }

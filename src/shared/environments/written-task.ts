@@ -1,11 +1,11 @@
 import { plainInput } from '../plain-input.ts'
-import { defined, isRecord } from '../records.ts'
+import { defined, isRecord, mapStrings } from '../records.ts'
 import { MASK } from '../task/masking.ts'
 import { parseTaskSpec } from '../task/schema/task-schema.ts'
 import type { ParseResult, ScenarioSpec, StepSpec, TaskSpec } from '../task/task.ts'
 import { valuesOf, type Environment } from './environment.ts'
 import { fillHosts, hasHostVariable, withSharedRequests } from './host-variables.ts'
-import { objectFields, mapStrings, type Fields } from './task-urls.ts'
+import { objectFields, type Fields } from './task-urls.ts'
 import { undefinedVariables, withValues, type VariableKind } from './variables.ts'
 
 /** Stands for a secret while a task is checked. It is valid as a host too. */

@@ -1,4 +1,4 @@
-import { urlPattern } from '../../../shared/task/request/url-pattern.ts'
+import { ROUTE_FIELD, urlPattern } from '../../../shared/task/request/url-pattern.ts'
 import { isSecretParameter } from '../../../shared/task/secret-names.ts'
 
 /** Names requests by their method and the parts of their address that tell them apart. */
@@ -14,8 +14,6 @@ export interface LabeledRequest {
   isHidden?: (value: string) => boolean
 }
 
-/** Fields that select what the server does. */
-const ROUTE = /^_?(?:(?:rest_)?route|action|do|op|operation(?:Name)?|cmd|controller|module|method|task|view|call)$/i
 const WORDS = /^[\p{L}/][\p{L}\d/_.:-]{0,59}$/u
 /** Leaves room for the number that makes the name of a step unique. */
 const MAX_LABEL = 90
@@ -25,7 +23,7 @@ const KEPT_START = 30
 export function requestLabels(requests: readonly LabeledRequest[]): string[] {
   const all = requests.map((request) => {
     const query = readable([...new URLSearchParams(request.url.search)], request)
-    return { request, query, shown: [...query].filter(([name]) => ROUTE.test(name)) }
+    return { request, query, shown: [...query].filter(([name]) => ROUTE_FIELD.test(name)) }
   })
   const label = ({ request, shown }: (typeof all)[number]): string => labelWith(request, shown)
   for (const alike of Map.groupBy(all, label).values()) {
@@ -47,7 +45,7 @@ function readable(fields: readonly Field[], { isHidden }: LabeledRequest): Map<s
     fields.flatMap(([name, value]): Field[] => {
       if (!WORDS.test(value) || isSecretParameter(name) || isHidden?.(value) === true) return []
       const pattern = urlPattern(value)
-      return ROUTE.test(name) || !/[\d{]/.test(pattern) ? [[name, pattern]] : []
+      return ROUTE_FIELD.test(name) || !/[\d{]/.test(pattern) ? [[name, pattern]] : []
     }),
   )
 }
@@ -60,7 +58,7 @@ function labelWith(request: LabeledRequest, shown: readonly Field[]): string {
       : `${urlPattern(url.pathname)}?${shown.map((field) => field.join('=')).join('&')}`
   const routes = fields
     .map(ofButton)
-    .filter((field) => ROUTE.test(field[0]) && !shown.some((other) => other.join() === field.join()))
+    .filter((field) => ROUTE_FIELD.test(field[0]) && !shown.some((other) => other.join() === field.join()))
   const [operation] = readable(routes, request).values()
   return `${method} ${address}${operation === undefined ? '' : ` (${operation})`}`
 }

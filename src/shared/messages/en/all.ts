@@ -20,6 +20,7 @@ import { start } from './start.ts'
 import { store } from './store.ts'
 import { task } from './task.ts'
 import { thresholdMetrics } from './threshold-metrics.ts'
+import { upkeep } from './upkeep.ts'
 
 /** All messages in English. Code that creates messages imports the function `msg` of its area in `en/` instead. */
 export const english = {
@@ -45,6 +46,7 @@ export const english = {
   ...store,
   ...task,
   ...thresholdMetrics,
+  ...upkeep,
 } as const
 
 export type MessageKey = keyof typeof english

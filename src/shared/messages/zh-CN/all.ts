@@ -21,6 +21,7 @@ import { start } from './start.ts'
 import { store } from './store.ts'
 import { task } from './task.ts'
 import { thresholdMetrics } from './threshold-metrics.ts'
+import { upkeep } from './upkeep.ts'
 
 /** All messages in Chinese. Only code that shows Chinese imports it. */
 export const chinese: Record<MessageKey, string> = {
@@ -46,4 +47,5 @@ export const chinese: Record<MessageKey, string> = {
   ...store,
   ...task,
   ...thresholdMetrics,
+  ...upkeep,
 }

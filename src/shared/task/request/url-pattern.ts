@@ -27,6 +27,10 @@ const VERSION = /^v\d{1,3}(\.\d{1,3}){0,3}$/i
 const MIN_HEX = 8
 const MIN_TOKEN = 20
 
+/** Fields that select what the server does. */
+export const ROUTE_FIELD =
+  /^_?(?:(?:rest_)?route|action|do|op|operation(?:Name)?|cmd|controller|module|method|task|view|call)$/i
+
 /** Accepts a whole URL, or a path with its query. Credentials and the fragment are removed. */
 export function urlPattern(url: string): string {
   const [, origin = '', rest = ''] = /^([a-z][a-z0-9+.-]*:\/\/[^/?#]*)?([^#]*)/i.exec(url) ?? []
