@@ -1,5 +1,5 @@
-import { count, latency, percent, rate, shortTick, timeTick, periodOf, type ShownUnit } from '../format.ts'
-import { addHeat, BINS, quantileOfHeat } from '../results/heat.ts'
+import { count, percent, rate, shortTick, timeTick, periodOf, type ShownUnit } from '../format.ts'
+import { quantileIn, timingText, type Percentile, type Timing } from '../results/views/merged-times.ts'
 import type { ThresholdResult } from '../results/summary.ts'
 import type { CountedPoint } from '../results/counting/second-counts.ts'
 import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
@@ -214,8 +214,9 @@ function timeLane({ wide, widthMs, thresholds, words }: Scene): Built {
   ] as const
   const steps = latencySteps(wide, widthMs)
   const lines = stats.map(({ stat, colour }): OverviewLine => {
-    return { name: name(stat), colour, style: 'line', ...lineOf(steps, (point) => timeIn(point, stat)) }
+    return { name: name(stat), colour, style: 'line', ...lineOf(steps, (point) => timeIn(point, stat).ms) }
   })
+  const isEstimated = wide.some((point) => stats.some(({ stat }) => timeIn(point, stat).isEstimate))
   const scale = timeScale(lines, goal?.limit)
   const label =
     goal &&
@@ -224,14 +225,14 @@ function timeLane({ wide, widthMs, thresholds, words }: Scene): Built {
     {
       key: 'time',
       title: words('chart.responseTime'),
-      sub: scale.log ? words('chart.logScale') : '',
+      sub: [scale.log && words('chart.logScale'), isEstimated && words('chart.estimated')].filter(Boolean).join(' · '),
       weight: 4,
       scale,
       tickLabel: (ms) => (ms === 0 ? '0' : timeTick(ms)),
       lines,
       goal: goal && { value: goal.limit, label: label! },
     },
-    (point) => stats.map(({ stat, colour }) => ({ name: name(stat), value: latency(timeIn(point, stat)), colour })),
+    (point) => stats.map(({ stat, colour }) => ({ name: name(stat), value: timingText(timeIn(point, stat)), colour })),
   ]
 }
 
@@ -247,7 +248,7 @@ function goalOf(thresholds: OverviewInput['thresholds']): { stat: number; limit:
   return goals.find(({ ok }) => !ok) ?? goals.find(({ stat }) => stat === 95) ?? goals[0] ?? null
 }
 
-const STORED: Partial<Record<number, 'p50' | 'p90' | 'p95' | 'p99' | 'p999' | 'max'>> = {
+const STORED: Partial<Record<number, Percentile | 'max'>> = {
   50: 'p50',
   90: 'p90',
   95: 'p95',
@@ -256,13 +257,15 @@ const STORED: Partial<Record<number, 'p50' | 'p90' | 'p95' | 'p99' | 'p999' | 'm
   100: 'max',
 }
 
-function timeIn(point: WidePoint, stat: number): number | null {
-  const stored = STORED[stat]
-  if (stored !== undefined || point.max === null) return point[stored ?? 'max']
-  const cells = new Float64Array(BINS)
-  addHeat(point.heat, cells)
-  const estimate = quantileOfHeat(cells, stat / 100)
-  return estimate && Math.min(Math.max(estimate, stat > 50 ? (point.p50 ?? 0) : 0), point.max)
+function timeIn(point: WidePoint, stat: number): Timing {
+  const stored = STORED[stat] ?? (point.max === null ? 'max' : undefined)
+  if (stored !== undefined)
+    return { ms: point[stored], isEstimate: point.estimates?.some((name) => name === stored) === true }
+  const { ms, isEstimate } = quantileIn([point], stat / 100)
+  return {
+    ms: ms && Math.min(Math.max(ms, stat > 50 ? (point.p50 ?? 0) : 0), point.max!),
+    isEstimate: isEstimate || (point.estimates ?? []).length > 0,
+  }
 }
 
 function timeScale(lines: readonly OverviewLine[], limit?: number): LatencyScale {

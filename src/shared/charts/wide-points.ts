@@ -1,5 +1,5 @@
 import { handledIn, responsesIn, type CountedPoint, type MeanCounts } from '../results/counting/second-counts.ts'
-import { mergedTimes } from '../results/views/stretch.ts'
+import { mergedTimes, STORED_PERCENTILES, type Percentile } from '../results/views/merged-times.ts'
 import type { Band } from './bands.ts'
 import { pointsWithin } from './plot-box.ts'
 import { endedIn, lowerMedian, stallParts, type StallPart } from './stalls.ts'
@@ -16,6 +16,8 @@ import { endedIn, lowerMedian, stallParts, type StallPart } from './stalls.ts'
 export type WidePoint = CountedPoint & {
   /** Its length. Next to a stall and at the ends, it differs from the usual one. */
   spanMs?: number
+  /** The percentiles that are not measured ones. */
+  estimates?: readonly Percentile[]
 }
 
 export interface WidePoints {
@@ -50,11 +52,18 @@ export function widePoints(all: readonly CountedPoint[], options: WidthOptions):
   // Whole points, so that those at the edges do not change while the view moves.
   const [fromMs, toMs] = [Math.floor(range.fromMs / widthMs) * widthMs, Math.ceil(range.toMs / widthMs) * widthMs]
   const seen = pointsWithin(all, fromMs, toMs, spanMs)
-  if (widthMs === spanMs) return { spanMs, points: seen }
+  // A long report has kept only the extremes of neighbouring seconds.
+  const marked = (points: readonly WidePoint[]): readonly WidePoint[] =>
+    spanMs === 1000 ? points : points.map((point) => ({ ...point, estimates: STORED_PERCENTILES }))
+  if (widthMs === spanMs) return { spanMs, points: marked(seen) }
   const groups = stretchesOf(seen, stallParts(seen, spanMs, widthMs), spanMs).flatMap((one) =>
     cut(one, spanMs, widthMs),
   )
-  return { spanMs: widthMs, points: groups.map((group) => joined(group, spanMs)) }
+  return { spanMs: widthMs, points: marked(groups.map((group) => joined(group, spanMs))) }
+}
+
+export function hasEstimates(points: readonly WidePoint[]): boolean {
+  return points.some(({ estimates = [] }) => estimates.length > 0)
 }
 
 /** The usual length of the points of {@link widePoints}, ms. */

@@ -1,4 +1,4 @@
-import { count, elapsed, latency, percent, rate, significant, unitPer } from '../format.ts'
+import { count, elapsed, latencyAbout, percent, rate, significant, unitPer } from '../format.ts'
 import { msg } from '../messages/en/findings.ts'
 import type { Message } from '../messages/message.ts'
 import { periodOf } from './evidence/episodes.ts'
@@ -41,7 +41,12 @@ function kneeText({ symptom, at, before, after, isFirst }: Slowdown, units: Unit
   const later = (recovery?.seconds ?? []).map(symptom.valueOf)
   const peak = highest([median(worst), ...later.map((_, i) => median(later.slice(Math.max(0, i - 2), i + 1)))])
   const usual = median(before.map(symptom.valueOf))
-  return msg('finding.knee.slow', { load, percentile: symptom.kind, before: latency(usual), after: latency(peak) })
+  return msg('finding.knee.slow', {
+    load,
+    percentile: symptom.kind,
+    before: latencyAbout(usual),
+    after: latencyAbout(peak),
+  })
 }
 
 /** The throughput that the target reached, which the load that was offered does not tell. The step has just been named. */
@@ -89,7 +94,7 @@ function constantText({ symptom, after }: Slowdown, units: Units): Message {
   const figure = throughputText(successesIn(after, step), units)
   return msg('finding.constant', {
     rate: step === undefined ? figure : msg('finding.ofStep', { figure, step }),
-    time: latency(median(after.map(symptom.valueOf))),
+    time: latencyAbout(median(after.map(symptom.valueOf))),
   })
 }
 
@@ -102,7 +107,7 @@ function episodesText(slowdown: Slowdown, timeline: Timeline): Message {
   if (!(tail > 2 * usual)) return msg('finding.episodes.silence', { when })
   const responses =
     symptom.step === undefined ? msg('finding.responses') : msg('finding.responsesOf', { step: symptom.step })
-  const slow = msg('finding.episodes.slow', { when, responses, after: latency(tail), before: latency(usual) })
+  const slow = msg('finding.episodes.slow', { when, responses, after: latencyAbout(tail), before: latencyAbout(usual) })
   if (episodes.length > 1) return slow
   // A spike that was too short for a knee.
   const peak = highest(around(after, timeline.seconds).map(({ load }) => load))

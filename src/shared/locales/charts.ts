@@ -55,6 +55,7 @@ export const chartText = {
   'chart.per.iter/h': { en: 'iterations per hour', 'zh-CN': '每小时迭代数' },
   'chart.responseTime': { en: 'Response time', 'zh-CN': '响应时间' },
   'chart.logScale': { en: 'logarithmic scale', 'zh-CN': '对数刻度' },
+  'chart.estimated': { en: 'partly estimated', 'zh-CN': '部分为估计值' },
   'chart.median': { en: 'Median', 'zh-CN': '中位数' },
   'chart.percentile': { en: 'p{stat} ({stat}% are faster)', 'zh-CN': 'p{stat}（{stat}% 的请求更快）' },
   'chart.slowest': { en: 'Slowest', 'zh-CN': '最慢' },

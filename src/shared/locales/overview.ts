@@ -102,7 +102,10 @@ export const overviewText = {
     'zh-CN': '无法判断：{names}（数据太少或波动太大）。其余没有变化。',
   },
 
-  'result.withoutDelay': { en: '{value} without the generator’s own delay', 'zh-CN': '不计发压端自身的延迟为 {value}' },
+  'result.withoutDelay': {
+    en: 'uncertain: the generator was late, so the true figure is anywhere from {low} to {high}',
+    'zh-CN': '不确定：发压端有延迟，真实值可能是 {low} 至 {high} 之间的任何值',
+  },
   'result.waiting': {
     en: 'Requests waited to be sent: p99 is {response} with that wait, and {service} without it.',
     'zh-CN': '请求在发送前有等待：计入等待时 p99 为 {response}，不计时为 {service}。',

@@ -53,7 +53,7 @@ export interface Goal {
   stateText: string
   /** Since when it has not been met; otherwise empty. */
   since: string
-  /** The value without the delay of the generators, if that would change the state. Otherwise empty. */
+  /** The range of the true value, if the delay of the generators may have changed the state. Otherwise empty. */
   doubt: string
 }
 
@@ -104,7 +104,7 @@ function outcomeIn(state: RunFacts['state'], words: OverviewWords): Pick<Overvie
 }
 
 export function goalOf(result: JudgedThreshold, isLive: boolean, words: OverviewWords): Goal {
-  const { scenario = '', expression, failingSinceMs, withoutDelay } = result
+  const { scenario = '', expression, failingSinceMs } = result
   const state = stateOf(result, isLive)
   return {
     key: `${scenario} ${expression}`,
@@ -118,11 +118,17 @@ export function goalOf(result: JudgedThreshold, isLive: boolean, words: Overview
     ...GOAL_MARKS[state],
     stateText: words(`threshold.${state}`),
     since: failingSinceMs === null ? '' : words('run.failingSince', { time: elapsed(failingSinceMs) }),
-    doubt:
-      withoutDelay === undefined
-        ? ''
-        : words('result.withoutDelay', { value: shownResult({ ...result, value: withoutDelay }) }),
+    doubt: doubtOf(result, words),
   }
+}
+
+/** `withoutDelay` is only the far end of what is possible. Shown alone, it would seem to clear the target. */
+function doubtOf(result: JudgedThreshold, words: OverviewWords): string {
+  if (result.withoutDelay == null || result.value === null) return ''
+  const [low = '', high = ''] = [result.withoutDelay, result.value]
+    .sort((a, b) => a - b)
+    .map((value) => shownResult({ ...result, value }))
+  return words('result.withoutDelay', { low, high })
 }
 
 function stateOf({ value, ok, pending, missedBy }: JudgedThreshold, isLive: boolean): Goal['state'] {

@@ -48,17 +48,7 @@ function clampBin(bin: number): number {
   return Math.min(BINS - 1, Math.max(0, bin))
 }
 
-/**
- * Estimates a quantile (0–1) of the response times in ms. Within a bin, values are assumed to be spread evenly on a
- * logarithmic scale. `cells` holds the number of responses per bin. Null if there are none.
- */
-export function quantileOfHeat(cells: Float64Array, quantile: number): number | null {
-  const total = cells.reduce((sum, count) => sum + count, 0)
-  let below = 0
-  for (const [bin, count] of cells.entries()) {
-    if (count > 0 && below + count >= quantile * total)
-      return binLowMs(bin + Math.max(quantile * total - below, 0) / count)
-    below += count
-  }
-  return null
+/** The place of a quantile (0–1) among so many sorted values, from 1, as a {@link Histogram} counts it. */
+export function rankOf(quantile: number, count: number): number {
+  return Math.max(1, Math.ceil(quantile * count * (1 - 1e-12)))
 }

@@ -211,7 +211,10 @@ export interface ThresholdResult {
   ok: boolean
   /** Since when it has been failing, in ms since the start of the run; null if it is met. */
   failingSinceMs: number | null
-  /** The value without the delay that the generators caused. Set only if that value would change `ok`. */
+  /**
+   * A bound, not a measurement: without the delay that the generators caused, the value lies between this and `value`.
+   * Set only if the bound would change `ok`.
+   */
   withoutDelay?: number | null
   /** Set during the run if the threshold demands a minimum that is not reached yet. */
   pending?: true

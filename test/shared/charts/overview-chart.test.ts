@@ -111,3 +111,23 @@ test('a failure among the last few responses after the end is no peak of errors'
   const { lanes } = chartOf({ points, range: { fromMs: 0, toMs: 21_000 }, endMs: 20_040 })
   expect(lanes.at(-1)?.scale.max).toBe(0.02)
 })
+
+/** Two users whose requests take either about 50 ms or 3.1 s. */
+function twoSpeeds(slowIn: (second: number) => number): Parameters<typeof chartOf>[0] {
+  const points = Array.from({ length: 180 }, (_, i) =>
+    secondWith(i + 1, [...Array.from({ length: 5 }, (_, k) => 50 + k + (i % 3)), ...Array(slowIn(i)).fill(3100)]),
+  )
+  return { points, users: RAMP }
+}
+
+test('a point of several seconds shows the measured percentile, if its seconds have kept it', () => {
+  const { lanes, readingAt } = chartOf(twoSpeeds((second) => Number(second % 2 === 0)))
+  expect(new Set(lanes[1]!.lines[1]!.values)).toEqual(new Set([3100]))
+  expect(readingAt(75_000)!.rows[2]!.value).toBe('3.10 s')
+})
+
+test('any other percentile is marked as an estimate, and stays among the measured times', () => {
+  const { lanes, readingAt } = chartOf(twoSpeeds((second) => (second % 5 === 0 ? 3 : 0)))
+  expect(new Set(lanes[1]!.lines[1]!.values)).toEqual(new Set([3100]))
+  expect([lanes[1]!.sub, readingAt(75_000)!.rows[2]!.value]).toEqual(['partly estimated', '≈ 3.1 s'])
+})

@@ -76,7 +76,7 @@ describe('the knee', () => {
   it('is not found if the target carried the highest load for minutes', () => {
     const { curve, findings } = diagnose(ramp((i) => ({ load: Math.min(i + 1, 20), p50: i > 190 ? 900 : 50 }), {}, 200))
     expect(curve?.knee).toBeNull()
-    expect(findings[0]?.text).toContain('From 03:11 to 03:20, responses took up to 900 ms instead of 50.0 ms.')
+    expect(findings[0]?.text).toContain('From 03:11 to 03:20, responses took up to ≈ 900 ms instead of ≈ 50 ms.')
   })
 
   it.each<Row>([
@@ -102,7 +102,7 @@ describe('the knee', () => {
     const text = (later: number): string | undefined =>
       diagnose(ramp((i) => ({ steps: { home: step(i < KNEE + later ? 5 : 900), pay: step(i < KNEE ? 50 : 900) } })))
         .findings[0]?.text
-    expect(text(5)).toContain('from 150 req/s, first in "pay" (p50 from 50.0 ms to 900 ms)')
+    expect(text(5)).toContain('from 150 req/s, first in "pay" (p50 from ≈ 50 ms to ≈ 900 ms)')
     expect(text(0)).toContain('in "home" among other steps')
   })
 

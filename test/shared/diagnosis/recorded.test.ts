@@ -75,7 +75,7 @@ const WITH_ALL_SERIES: [name: string, rule: string, sentences: string[], ifUnkno
   [
     'otel-pool-spike',
     'pool',
-    ['to 5.62 s', 'handled 19.8 req/s', 'recovered 9 s after the load had fallen', '(4) were in use'],
+    ['to ≈ 5.6 s', 'handled 19.8 req/s', 'recovered 9 s after the load had fallen', '(4) were in use'],
     'db_client_connection_pending_requests{',
   ],
   [

@@ -48,7 +48,7 @@ describe('the rules', () => {
     const [finding] = diagnose(ramp(queueing, { ...POOL, 'db.query_time': 12 })).findings
     expect(finding).toMatchObject({ series: [0, 1, 2, 3], fromMs: 14_000, toMs: 30_000 })
     expect(finding?.text).toBe(
-      'Response times rise from 140 req/s (p50 from 50.0 ms to 1.50 s). The target handled 140 req/s. All connections of the pool "shop" (10) were in use and up to 85 requests waited, while queries stayed at 12.0 ms.',
+      'Response times rise from 140 req/s (p50 from ≈ 50 ms to ≈ 1.5 s). The target handled 140 req/s. All connections of the pool "shop" (10) were in use and up to 85 requests waited, while queries stayed at 12.0 ms.',
     )
     expect(write(chinese, finding!.sentence)).toContain('连接池“shop”的 10 个连接全部被占用，最多有 85 个请求在等待')
   })

@@ -10,7 +10,7 @@ import { wordsIn } from '../../../src/shared/locales/words.ts'
 import { factsOfSummary } from '../../../src/shared/overview/run-facts.ts'
 import { factsOfView } from '../../../src/shared/overview/facts.ts'
 import { loadOfSummary, reachedLoad } from '../../../src/shared/overview/reached-load.ts'
-import { overviewOf } from '../../../src/shared/overview/overview.ts'
+import { goalOf, overviewOf } from '../../../src/shared/overview/overview.ts'
 import { viewOfEnded } from '../../../src/shared/results/views/run-view.ts'
 import { syntheticSummary } from '../../main/report/report-run.ts'
 import { spec } from '../samples.ts'
@@ -218,3 +218,16 @@ describe('details', () => {
     expect(overview({ ...shop, serviceTime: { ...shop.serviceTime, p99: 20 } }).matters.serviceTime).toBe(true)
   })
 })
+
+test.each([
+  ['Save: p95<2s', 2840, 478, 'ms', '478 ms to 2.84 s'],
+  ['rate>=95%', 90, 99, '%', '90% to 99.0%'],
+])(
+  'the bound of %s without the delay of the generator is one end of a range',
+  (expression, value, bound, unit, range) => {
+    const result = { expression, value, withoutDelay: bound, unit, ok: false, failingSinceMs: null }
+    expect(goalOf(result, false, wording('en').words).doubt).toBe(
+      `uncertain: the generator was late, so the true figure is anywhere from ${range}`,
+    )
+  },
+)

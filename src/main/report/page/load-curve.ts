@@ -1,6 +1,6 @@
 import { TIME_INSET } from '../../../shared/charts/plot-box.ts'
 import { linearTicks } from '../../../shared/ticks.ts'
-import { latency, percent, PERIOD_SECONDS, shortTick } from '../../../shared/format.ts'
+import { latencyAbout, percent, PERIOD_SECONDS, shortTick } from '../../../shared/format.ts'
 import type { LoadCurve } from '../../../shared/results/diagnosis.ts'
 import { kneeText, loadLabel, curveLoadText, throughputText } from '../../../shared/results/views/knee-text.ts'
 import { seriesTick } from '../../../shared/results/views/series-text.ts'
@@ -24,7 +24,7 @@ export function loadCurveCard({ data, words }: ReportView): Markup | null {
   const rows = curve.levels.map(({ load, throughput, p50, p95, errors }) => [
     { shown: curveLoadText(load, curve, words), by: load },
     { shown: throughputText(throughput, curve), by: throughput },
-    ...[p50, p95].map((by) => ({ shown: latency(by), by })),
+    ...[p50, p95].map((by) => ({ shown: latencyAbout(by), by })),
     { shown: percent(errors), by: errors },
   ])
   return html`<section class="card chart" aria-labelledby="chart-curve"><h3 id="chart-curve">${words('curve.title')} <small>${kneeText(curve, words)}</small>${keys}</h3><div class="plot">${curveChart(curve, words)}</div>

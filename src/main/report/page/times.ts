@@ -7,7 +7,8 @@ import { card, html, type Markup } from './markup.ts'
 import { chartCard, hatchingLegend } from './plot.ts'
 import { errorChart, rateChart, requestChart } from './rate-charts.ts'
 import { tableCards } from './results.ts'
-import { sceneOf, type ReportView } from './view.ts'
+import { hasEstimates } from '../../../shared/charts/wide-points.ts'
+import { sceneOf, widened, type ReportView } from './view.ts'
 import { monitoredSection } from './monitored.ts'
 import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 
@@ -23,11 +24,12 @@ export function overTime(view: ReportView, window?: Band): Markup {
   const unit = unitOfSummary(data.summary)
   const joined =
     scene.spanMs > 1000 && html`<p class="note">${words('report.joined', { seconds: count(scene.spanMs / 1000) })}</p>`
+  const estimated = hasEstimates(widened(scene, 'requests').seconds) ? ` · ${words('chart.estimated')}` : ''
   const events = html`<span class="flags">${scene.flags.slice(0, EVENTS_IN_TITLE).map(({ number, event, ...flag }) => html`<span><b>${number}</b> ${elapsed(event.atMs)} ${flagText(flag, eventText(event, words, nameIn(view), data.summary.rate.shownPer), words)}</span>`)}</span>`
   return html`${joined}${hatchingLegend(scene.bands, scene.window, overview.generator.text || words('report.lateGenerator'))}
     ${chartCard('rate', words(unit.startsWith('req') ? 'run.rate' : 'run.iterationRate'), data.meanRates === undefined ? unit : words('chart.movingMean', { unit }), events, rateChart(scene, 'rate', data.summary.rate.shownPer, data.meanRates), words(unit.startsWith('req') ? 'report.rateAlt' : 'report.iterationRateAlt'))}
     ${unit.startsWith('iter') && chartCard('requests', words('run.rate'), words('chart.requestsSub'), null, requestChart(scene), words('report.rateAlt'))}
-    ${chartCard('latency', words('run.latency'), words('report.logScale'), null, latencyChart(scene), words('report.latencyAlt'))}
+    ${chartCard('latency', words('run.latency'), `${words('report.logScale')}${estimated}`, null, latencyChart(scene), words('report.latencyAlt'))}
     ${chartCard('heat', words('run.heat'), words('run.heatSub'), null, heatChart(scene), words('report.heatAlt'))}
     ${data.summary.errors.length > 0 && chartCard('errors', words('run.errors'), words('run.errorsSub'), null, errorChart(scene), words('report.errorsAlt'))}
     <details class="card table-of" data-seconds=""><summary>${words('report.asTable')}</summary></details>`

@@ -2,7 +2,7 @@ import { latencyColumns, monitoredColumns, type Column } from '../../../shared/c
 import { pointAt } from '../../../shared/charts/plot-box.ts'
 import { widePoints } from '../../../shared/charts/wide-points.ts'
 import type { ComparedSeries } from '../../../shared/compare/series.ts'
-import { latency } from '../../../shared/format.ts'
+import { timingText } from '../../../shared/results/views/merged-times.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import type { Point } from '../../../shared/results/summary.ts'
 import { seriesValue } from '../../../shared/results/views/series-text.ts'
@@ -26,7 +26,8 @@ export function latencyOverlay(runs: Runs, stat: 'p50' | 'p99'): Overlay {
     const { x, columns } = latencyColumns(points, spanMs, MAX_COLUMNS)
     const textAt = (atMs: number): string => {
       const second = secondAt(seconds, atMs)
-      return latency((second && points.find((point) => point.atMs >= second.atMs))?.[stat] ?? null)
+      const point = second && points.find((one) => one.atMs >= second.atMs)
+      return timingText({ ms: point?.[stat] ?? null, isEstimate: point?.estimates?.includes(stat) === true })
     }
     return { x, values: columns[stat], textAt }
   })

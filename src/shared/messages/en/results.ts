@@ -90,9 +90,10 @@ export const results = {
     'Not trustworthy: delays of the load generator may have changed the result of {expression}; the measured value was {value}.',
   'verdict.doubt.others':
     'Not trustworthy: delays of the load generator may have changed the result of {expression}; the measured value was {value}. Other programs used the CPU of {node}: end them, or send from another machine.',
-  'verdict.doubt.figure': 'Not trustworthy: {name} was {value}, of which {delay} may be the generator’s own delay.',
+  'verdict.doubt.figure':
+    'Not trustworthy: {name} was {value}, of which up to {delay} may be the generator’s own delay.',
   'verdict.doubt.figure.others':
-    'Not trustworthy: {name} was {value}, of which {delay} may be the generator’s own delay. Other programs used the CPU of {node}: end them, or send from another machine.',
+    'Not trustworthy: {name} was {value}, of which up to {delay} may be the generator’s own delay. Other programs used the CPU of {node}: end them, or send from another machine.',
   'verdict.code':
     '{sentence} Code kept the generator busy, most of all that of the step "{step}". Make it cheaper, or add threads or workers.',
   'verdict.scenario': '{name}: {sentence}',
@@ -141,7 +142,7 @@ export const results = {
     'Only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.users with a pool).',
   'warning.node-limit':
     'Only {achieved} of {target} were reached, because a node allows only {iterations} iterations in progress. If the target can handle more at once, raise its --node-max-in-flight.',
-  'remark.small-delay': '{name} was {value}, of which {delay} may be the generator’s own delay.',
+  'remark.small-delay': '{name} was {value}, of which up to {delay} may be the generator’s own delay.',
   'live.connections':
     'The target handles only {achieved} of {target}, because all {connections} connections are waiting for it. If it can handle more at once, allow more with --connections (load.connections).',
   'live.iterations':
@@ -184,7 +185,7 @@ export const results = {
   'compare.iterations':
     'The response times of run {run} contain the pauses of its iterations, because an older version measured them. Run it again to compare.',
   'compare.nothing': 'Run {run} has no responses, so there is nothing to compare.',
-  'compare.delayed': 'In run {run}, {delay} of {name} may be the generator’s own delay.',
+  'compare.delayed': 'In run {run}, up to {delay} of {name} may be the generator’s own delay.',
   'compare.profiles': 'The runs are different kinds of test: {one} and {other}.',
   'compare.environments': 'The runs are from different environments: {one} and {other}.',
   'compare.servers': 'The runs went to different servers: {one} and {other}.',

@@ -72,9 +72,9 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.doubt': '结果不可信：发压端自身的延迟可能影响了 {expression} 的判定；实测值为 {value}。',
   'verdict.doubt.others':
     '结果不可信：发压端自身的延迟可能影响了 {expression} 的判定；实测值为 {value}。其他程序占用了 {node} 的 CPU：请结束它们，或改用其他机器发压。',
-  'verdict.doubt.figure': '结果不可信：{name} 为 {value}，其中 {delay} 可能是发压端自身的延迟。',
+  'verdict.doubt.figure': '结果不可信：{name} 为 {value}，其中最多 {delay} 可能是发压端自身的延迟。',
   'verdict.doubt.figure.others':
-    '结果不可信：{name} 为 {value}，其中 {delay} 可能是发压端自身的延迟。其他程序占用了 {node} 的 CPU：请结束它们，或改用其他机器发压。',
+    '结果不可信：{name} 为 {value}，其中最多 {delay} 可能是发压端自身的延迟。其他程序占用了 {node} 的 CPU：请结束它们，或改用其他机器发压。',
   'verdict.code': '{sentence}代码占用了发压端，其中步骤“{step}”的代码耗时最多。请降低其开销，或增加线程或工作节点。',
   'verdict.scenario': '{name}：{sentence}',
   'verdict.died': '运行在 {at} 中止，因为其进程已退出或其节点不再响应。',
@@ -119,7 +119,7 @@ export const results: Record<keyof typeof english, string> = {
     '仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs；使用用户池时为 load.users）提高上限。',
   'warning.node-limit':
     '仅达到 {achieved}（目标 {target}），有节点最多只允许 {iterations} 次迭代同时进行。若被测服务能同时处理更多请求，请提高该节点的 --node-max-in-flight。',
-  'remark.small-delay': '{name} 为 {value}，其中 {delay} 可能是发压端自身的延迟。',
+  'remark.small-delay': '{name} 为 {value}，其中最多 {delay} 可能是发压端自身的延迟。',
   'live.connections':
     '仅处理了 {achieved}（目标 {target}），全部 {connections} 个连接都在等待被测服务。若被测服务能同时处理更多请求，可用 --connections（load.connections）增加连接数。',
   'live.iterations':
@@ -155,7 +155,7 @@ export const results: Record<keyof typeof english, string> = {
   'compare.pacing': '用户的迭代节奏不同：{one} 与 {other}。',
   'compare.iterations': '运行 {run} 由旧版本测量，其响应时间包含迭代中的停顿，无法比较。请重新运行。',
   'compare.nothing': '运行 {run} 没有任何响应，无法比较。',
-  'compare.delayed': '运行 {run} 的 {name} 中有 {delay} 可能是发压端自身的延迟。',
+  'compare.delayed': '运行 {run} 的 {name} 中最多有 {delay} 可能是发压端自身的延迟。',
   'compare.profiles': '这些运行的测试类型不同：{one} 和 {other}。',
   'compare.environments': '这些运行来自不同的环境：{one} 和 {other}。',
   'compare.servers': '两次运行的服务器不同：{one} 和 {other}。',

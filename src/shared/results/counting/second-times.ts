@@ -1,4 +1,4 @@
-import { binHighMs, binLowMs } from '../heat.ts'
+import { binHighMs, binLowMs, rankOf } from '../heat.ts'
 import type { Point, StepPoint } from '../summary.ts'
 import { sum } from '../../sum.ts'
 
@@ -29,6 +29,27 @@ export function timesIn(point: StepPoint): { ms: number; count: number }[] {
     ms: known.find((ms) => ms >= binLowMs(bin) && ms < binHighMs(bin)) ?? binLowMs(bin + 0.5),
     count,
   }))
+}
+
+/** The measured times in a bin: those of the responses that are one of the second's percentiles, each once. */
+export function measuredTimes(point: Pick<StepPoint, 'heat' | (typeof PERCENTILES)[number][0]>, bin: number): number[] {
+  const { heat } = point
+  let [all, below, within] = [0, 0, 0]
+  for (let i = 0; i + 1 < heat.length; i += 2) {
+    all += heat[i + 1]!
+    if (heat[i]! < bin) below += heat[i + 1]!
+    else if (heat[i] === bin) within = heat[i + 1]!
+  }
+  const times: number[] = []
+  let last = below
+  for (const [name, share] of within === 0 ? [] : PERCENTILES) {
+    const [rank, ms] = [rankOf(share, all), point[name] ?? 0]
+    // A long report joins seconds, and their percentiles then belong to other bins. Stored times are rounded.
+    if (rank <= last || rank > below + within || ms < 0.99 * binLowMs(bin) || ms > 1.01 * binHighMs(bin)) continue
+    times.push(ms)
+    last = rank
+  }
+  return times
 }
 
 /** NaN without responses. */

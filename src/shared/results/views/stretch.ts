@@ -1,17 +1,13 @@
 import { roundedRate, type RatePeriod } from '../../format.ts'
 import { answeredInAll } from '../counting/answers.ts'
 import { ErrorGroups } from '../counting/error-groups.ts'
-import { addHeat, BINS, quantileOfHeat } from '../heat.ts'
 import type { ChartPoint, ErrorGroup } from '../summary.ts'
 import { failureRate } from '../failed-requests.ts'
+import { mergedTimes } from './merged-times.ts'
 
 const SECOND_MS = 1000
 
-/**
- * Results of a selected part of a run, computed from the points of the charts. Counts are exact. The histograms of
- * single seconds are not stored, so percentiles are estimated from the heat map. Each estimate is clamped between the
- * lowest and highest value of that percentile in any single second.
- */
+/** Results of a selected part of a run, from the points of the charts. Counts are exact, percentiles may be estimates. */
 export interface Stretch {
   /** Start of the first and end of the last second, in ms since the start of the run. */
   fromMs: number
@@ -69,57 +65,9 @@ export function stretchOf(points: readonly ChartPoint[], period?: RatePeriod): S
     max,
     maxServiceP99: serviceP99,
     maxLagP99: lagP99,
-    maxInFlight: highest(points, 'inFlight') ?? 0,
+    maxInFlight: points.reduce((most, { inFlight }) => Math.max(most, inFlight), 0),
     errors: failuresOf(points),
   }
-}
-
-type Time = 'p50' | 'p90' | 'p95' | 'p99' | 'p999' | 'max' | 'serviceP99' | 'lagP99' | 'inFlight'
-
-/** The times of several seconds together. Those of service and lag are the highest of any second. */
-export function mergedTimes(points: readonly ChartPoint[]): Pick<ChartPoint, Exclude<Time, 'inFlight'> | 'heat'> {
-  const cells = cellsOf(points)
-  const heat: number[] = []
-  cells.forEach((count, bin) => count > 0 && heat.push(bin, count))
-  return {
-    p50: estimate(points, cells, 0.5, 'p50'),
-    p90: estimate(points, cells, 0.9, 'p90'),
-    p95: estimate(points, cells, 0.95, 'p95'),
-    p99: estimate(points, cells, 0.99, 'p99'),
-    p999: estimate(points, cells, 0.999, 'p999'),
-    max: highest(points, 'max'),
-    serviceP99: highest(points, 'serviceP99'),
-    lagP99: highest(points, 'lagP99'),
-    heat,
-  }
-}
-
-/** The percentile of the whole cannot lie outside the range of the percentiles of its parts. */
-function estimate(points: readonly ChartPoint[], cells: Float64Array, quantile: number, name: Time): number | null {
-  const [low, high] = [lowest(points, name), highest(points, name)]
-  if (low === null || high === null) return null
-  return Math.min(Math.max(quantileOfHeat(cells, quantile) ?? low, low), high)
-}
-
-/** Number of responses in each bin of the heat map. */
-function cellsOf(points: readonly ChartPoint[]): Float64Array {
-  const cells = new Float64Array(BINS)
-  for (const { heat } of points) addHeat(heat, cells)
-  return cells
-}
-
-function highest(points: readonly ChartPoint[], name: Time): number | null {
-  return points.reduce<number | null>(
-    (max, { [name]: value }) => (value === null || (max !== null && max >= value) ? max : value),
-    null,
-  )
-}
-
-function lowest(points: readonly ChartPoint[], name: Time): number | null {
-  return points.reduce<number | null>(
-    (min, { [name]: value }) => (value === null || (min !== null && min <= value) ? min : value),
-    null,
-  )
 }
 
 function failuresOf(points: readonly ChartPoint[]): ErrorGroup[] {

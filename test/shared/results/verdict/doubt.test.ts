@@ -102,7 +102,7 @@ describe('delay of the generator', () => {
     expect(delayedBy(4000).ending).toMatchObject({
       outcome: 'no-thresholds',
       warnings: [],
-      remarks: [{ text: 'p50 was 4.50 ms, of which 4.00 ms may be the generator’s own delay.' }],
+      remarks: [{ text: 'p50 was 4.50 ms, of which up to 4.00 ms may be the generator’s own delay.' }],
     })
     expect(delayedBy(5000).ending.cause).toBe('delayed-figures')
   })
@@ -110,7 +110,7 @@ describe('delay of the generator', () => {
   test('makes a run without thresholds not trustworthy only if it lasts and is a relevant part of a percentile', () => {
     expect(summaryOf([], counts, { problems: [late] })).toMatchObject({
       verdict: 'not-trustworthy',
-      reason: 'Not trustworthy: p90 was 60.0 ms, of which 40.0 ms may be the generator’s own delay.',
+      reason: 'Not trustworthy: p90 was 60.0 ms, of which up to 40.0 ms may be the generator’s own delay.',
     })
     expect(
       summaryOf([], { response: times(100, 600_000), late: times(100, 40_000) }, { problems: [late] }).verdict,

@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { latencyScale, type LatencyScale } from '../../../../shared/charts/latency-scale.ts'
 import { latencyThresholds } from '../../../../shared/results/views/labels.ts'
+import { hasEstimates } from '../../../../shared/charts/wide-points.ts'
 import HeatMap from '../../charts/HeatMap.vue'
 import LatencyChart from '../../charts/LatencyChart.vue'
 import { useRunCharts } from '../../charts/run-charts.ts'
@@ -23,6 +24,9 @@ const scale = computed<LatencyScale>((before) => {
   const limits = thresholds.value.map(({ ms }) => ms)
   return reuseEqual(before, latencyScale(charts.points.value, charts.scale.value, limits))
 })
+const sub = computed(() =>
+  [t('run.latencySub'), ...(hasEstimates(charts.wide.requests.value.points) ? [t('chart.estimated')] : [])].join(' · '),
+)
 const scales = computed(() => [
   { value: 'log' as const, label: t('run.log') },
   { value: 'linear' as const, label: t('run.linear') },
@@ -30,7 +34,7 @@ const scales = computed(() => [
 </script>
 
 <template>
-  <ChartCard class="latency" :title="t('run.latency')" :sub="t('run.latencySub')">
+  <ChartCard class="latency" :title="t('run.latency')" :sub="sub">
     <template #right>
       <SegmentedControl v-model="charts.scale.value" :options="scales" :label="t('run.scale')" />
     </template>

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, ref, shallowRef } from 'vue'
-import { latency, percent, rateNumber } from '../../../../shared/format.ts'
+import { latencyAbout, percent, rateNumber } from '../../../../shared/format.ts'
 import type { LoadCurve } from '../../../../shared/results/diagnosis.ts'
 import { kneeText, loadLabel, curveLoadText, throughputText } from '../../../../shared/results/views/knee-text.ts'
 import { latencyAxis, seriesAxis } from '../../charts/value-axis.ts'
@@ -57,8 +57,8 @@ const times = computed(() =>
         <tr v-for="(level, i) in curve.levels" :key="i">
           <td>{{ rateNumber(level.load, curve.shownPer) }}</td>
           <td>{{ throughputText(level.throughput, curve) }}</td>
-          <td>{{ latency(level.p50) }}</td>
-          <td>{{ latency(level.p95) }}</td>
+          <td>{{ latencyAbout(level.p50) }}</td>
+          <td>{{ latencyAbout(level.p95) }}</td>
           <td>{{ percent(level.errors) }}</td>
         </tr>
       </tbody>
@@ -74,7 +74,7 @@ const times = computed(() =>
       <p>
         {{ t('run.latency') }}
         <span v-for="stat in ['p50', 'p95'] as const" :key="stat">
-          <i :style="{ color: `var(--${stat})` }" /> {{ stat }} <b v-if="pointed">{{ latency(pointed[stat]) }}</b>
+          <i :style="{ color: `var(--${stat})` }" /> {{ stat }} <b v-if="pointed">{{ latencyAbout(pointed[stat]) }}</b>
         </span>
       </p>
       <CurvePlot v-model="pointed" :curve="curve" :figures="['p50', 'p95']" :axis="times" />
