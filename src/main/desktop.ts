@@ -69,7 +69,7 @@ async function start(): Promise<void> {
     setMenu(text(), system)
   })
   const runs = new LiveRunList(product.on, (runId) => product.mayTakePartIn(runId))
-  const tray = new RunTray({ runs, api, words: text, open: show })
+  const tray = new RunTray({ runs, api, words: text, language: () => menuLanguage(settings), open: show })
   const close = (): Promise<void> => product.close()
   const closing = new Closing({ runs, api, on: product.on, dialogs, close, onHidden: () => tray.hint(), words: text })
 

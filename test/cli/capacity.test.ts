@@ -63,6 +63,21 @@ describe('stampede capacity', () => {
     expect(ended.code).toBe(0)
     const history = JSON.parse((await runCommand(['history', '--json'], options)).stdout) as { id: string }[]
     expect(history.map(({ id }) => id).sort()).toEqual(view.holds.map(({ runId }) => runId).sort())
+
+    const [id, file] = [view.id.slice(-8), join(folder.path, 'search.json')]
+    const printed = async (...args: string[]): Promise<string> => (await runCommand(args, options)).stdout
+    expect(await printed('history')).toMatch(new RegExp(`^↗ ${id} .* at least 150 req/s  capacity, 2 levels .*\n$`))
+    expect(await printed('history', id)).toMatch(
+      /^The thresholds hold[^]* 100 req\/s  p95 .*\n.* 150 req\/s  p95 .*\n$/,
+    )
+    expect(await printed('report', id, '--format', 'md', '-o', '-', '-o', `json=${file}`)).toContain(
+      '| 150 req/s | ✅ Passed |',
+    )
+    const lower = { ...view, bounds: { holds: 50, failsAt: 52, limitedBy: 'target' } }
+    writeFileSync(`${file}.json`, JSON.stringify(lower))
+    const worse = await runCommand(['compare', file, `${file}.json`, '--fail-on', 'worse'], options)
+    expect([worse.code, worse.stdout]).toEqual([99, expect.stringContaining('at least 150 req/s → 50 req/s')])
+    expect((await runCommand(['compare', id, history[0]!.id], options)).code).toBe(2)
   })
 
   test("writes the log of a script where k6's flags say", async () => {
@@ -130,7 +145,7 @@ describe('stampede capacity', () => {
     ]
     writeFileSync(file, JSON.stringify({ name: 'slow', load: { users: 600, duration: '1h' }, steps }))
     const search = startCli(['capacity', file, '--by', 'users', '-o', html], newOptions())
-    await search.waitForOutput(/Letting 600 users settle. At least .* left/)
+    await search.waitForOutput(/whole search takes about .*\n.*Letting 600 users settle. About .* left for this level/)
     search.child.kill('SIGINT')
     expect([(await search.ended).code, server.seen.at(-1)]).toEqual([130, '/clean'])
     expect(readFileSync(html, 'utf8')).toContain('Stopped before')

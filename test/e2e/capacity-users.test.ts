@@ -3,6 +3,8 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { serve } from '../support/answering-server.ts'
 import { temporaryFolder } from '../support/folder.ts'
+import { TIMEOUT } from '../support/until.ts'
+import { violations } from './axe.ts'
 import { command } from './command.ts'
 import { open, type Host } from './host.ts'
 
@@ -21,8 +23,13 @@ async function openSearch(name: string, text: string): Promise<Host['page']> {
 async function search(page: Host['page'], ceiling: string): Promise<string> {
   await page.getByTestId('capacity-ceiling').fill(ceiling)
   await page.getByTestId('capacity-hold').fill('1s')
+  const estimate = await page.getByTestId('capacity-estimate').innerText()
   await page.getByTestId('capacity-start').click()
-  await page.getByTestId('capacity-progress').getByText(/left/).waitFor()
+  await page
+    .getByTestId('capacity-progress')
+    .getByText(/left for this level/)
+    .waitFor()
+  expect(await page.getByTestId('capacity-estimate').allInnerTexts()).toEqual([estimate])
   await page.getByTestId('capacity-share').waitFor({ timeout: 60_000 })
   return page.getByTestId('capacity-answer').innerText()
 }
@@ -68,6 +75,30 @@ test('scenarios of users who log in are searched in an environment, shared and s
   expect(await report.locator('#verdict').innerText()).toContain('至少为 20 个用户')
   await report.close()
   expect(await savedPlan(page)).toMatch(/browse: 11 .*write: 5 /)
+})
+
+test('the history has one row for a search, and compares two', async () => {
+  const page = await openSearch('shop.json', task(visitors((await serve()).url, 4, '100ms')))
+  await page.getByTestId('capacity-ceiling').fill('4')
+  await page.getByTestId('capacity-hold').fill('3s')
+  for (let i = 0; i < 2; i++) {
+    await page.getByTestId('capacity-start').click()
+    await expect.poll(() => page.title(), TIMEOUT).toBe('● 4 users · shop · capacity')
+    await page.getByRole('navigation').getByText('4 users').waitFor()
+    await page.getByTestId('capacity-start').waitFor({ timeout: 60_000 })
+  }
+  await page.keyboard.press('ControlOrMeta+3')
+  const rows = page.getByTestId('search-row')
+  await expect.poll(() => rows.count(), TIMEOUT).toBe(2)
+  await rows.first().getByRole('button', { name: /level/ }).click()
+  expect(await page.getByTestId('level-row').first().innerText()).toMatch(/4 users\s+p95 [\d.]+ /)
+  expect(await violations(page)).toEqual([])
+  for (const row of await rows.all()) await row.getByRole('checkbox').check()
+  await page.getByTestId('compare-selected').click()
+  expect(await page.getByTestId('comparison-verdict').innerText()).toContain('not known whether the limit has changed')
+  expect(await violations(page)).toEqual([])
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByTestId('share-button').click()])
+  expect(readFileSync(await download.path(), 'utf8')).toContain('What limited each search')
 })
 
 // Second attempt: on a busy machine, the generator can be the limit.

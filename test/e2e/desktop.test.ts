@@ -37,7 +37,7 @@ test('during a run, the machine stays awake, closing only hides the window, and 
   const { app } = host
   const { taskId } = await startRun(host)
   await expect.poll(() => mainWindow(app, 'getTitle')).toMatch(/^● .*long one$/)
-  const toolTip = expect.stringMatching(/^long one {2}\d+(\.\d+)? \/ 20\/s$/)
+  const toolTip = expect.stringMatching(/^\d+(\.\d+)? req\/s · long one$/)
   const items = expect.arrayContaining(['Stop long one', 'Open Stampede'])
   await expect.poll(() => nativeOf(app)).toMatchObject({ blockers: 1, trays: [{ toolTip, items }] })
   await mainWindow(app, 'close')

@@ -14,6 +14,7 @@ import { rateUnit } from '../../shared/task/workload/steps.ts'
 import { userRowProblems } from '../../shared/task/workload/user-row-problems.ts'
 import { notesOnPlan, visitTexts } from '../../shared/capacity/answer.ts'
 import { CapacitySearch, type SearchParts } from '../../shared/capacity/capacity-search.ts'
+import { SEARCHES_SETTING, storedSearches } from '../../shared/capacity/stored-searches.ts'
 import { countedIn } from '../../shared/capacity/level-result.ts'
 import { preparationOf, type PreparedTask } from '../../shared/task/running/prepared-task.ts'
 import type { ApiParts, Runner } from './parts.ts'
@@ -26,7 +27,6 @@ import { momentsIn } from '../../shared/task/workload/with-others.ts'
 
 type CapacityCommand = Extract<keyof Api, `capacity.${string}`>
 
-const KEY = 'capacity'
 const KEPT = 20
 const DEFAULT_HOLD_MS = 20_000
 /** The run of a search waits at least this long for its first level, ms. */
@@ -39,12 +39,16 @@ export function capacityCommands(
 ): Pick<Api, CapacityCommand> & Pick<Runner, 'search'> {
   let current: { search: CapacitySearch; load: SearchRun } | null = null
 
-  const stored = async (): Promise<CapacityView[]> =>
-    JSON.parse((await parts.settings.setting(KEY)) ?? '[]') as CapacityView[]
+  const stored = (): Promise<CapacityView[]> => storedSearches(parts.settings)
+  const ended = async (id: string): Promise<CapacityView> => {
+    const view = [current?.search.view, ...(await stored())].find((one) => one?.id === id && one.status !== 'running')
+    if (view === undefined) throw new AppError('not-found', msg('capacity.unknown', { id }))
+    return view
+  }
   const save = (view: CapacityView): Promise<void> =>
     stored()
       .then((all) => [view, ...all.filter(({ id }) => id !== view.id)].slice(0, KEPT))
-      .then((kept) => parts.settings.setSetting(KEY, JSON.stringify(kept)))
+      .then((kept) => parts.settings.setSetting(SEARCHES_SETTING, JSON.stringify(kept)))
       .catch((error: unknown) => process.emitWarning(error as Error))
 
   const start: Runner['search'] = async (input, given) => {
@@ -81,11 +85,10 @@ export function capacityCommands(
       await current.load.stop()
       return {}
     },
-    'capacity.report': async ({ id, language = 'en' }) => {
-      const view = [current?.search.view, ...(await stored())].find((one) => one?.id === id && one.status !== 'running')
-      if (view === undefined) throw new AppError('not-found', msg('capacity.unknown', { id }))
-      const fileName = `${fileNameOf(view.taskName)}-capacity-${id.slice(-8)}.html`
-      return { text: await parts.exportSearch(view, language), mediaType: 'text/html', fileName }
+    'capacity.report': async ({ id, baseline, language = 'en' }) => {
+      const [view, before] = [await ended(id), baseline === undefined ? undefined : await ended(baseline)]
+      const fileName = `${fileNameOf(view.taskName)}-capacity-${before ? 'comparison-' : ''}${id.slice(-8)}.html`
+      return { text: await parts.exportSearch(view, language, before), mediaType: 'text/html', fileName }
     },
     'capacity.list': async () => {
       const running = current?.search.view

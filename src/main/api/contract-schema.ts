@@ -240,7 +240,11 @@ export const inputSchemas = {
   }),
   'capacity.stop': byId,
   'capacity.list': empty,
-  'capacity.report': z.strictObject({ id: idText, language: z.enum(['en', 'zh-CN']).optional() }),
+  'capacity.report': z.strictObject({
+    id: idText,
+    baseline: idText.optional(),
+    language: z.enum(['en', 'zh-CN']).optional(),
+  }),
   'record.start': z.strictObject({ url: z.string().max(MAX_URL), insecure: z.boolean().optional() }),
   'record.read': z.strictObject({ text: z.string().max(MAX_RECORDING), insecure: z.boolean().optional() }),
   'record.get': empty,

@@ -93,7 +93,7 @@ export interface ApiParts {
   /** Exports a finished run as text. */
   exportRun: (format: ExportFormat, source: ReportSource, language: 'en' | 'zh-CN') => Promise<string>
   /** The comparison of finished runs as an HTML document. */
-  exportSearch: (search: CapacityView, language: 'en' | 'zh-CN') => Promise<string>
+  exportSearch: (search: CapacityView, language: 'en' | 'zh-CN', baseline?: CapacityView) => Promise<string>
   exportComparison: (runs: readonly ComparableRun[], language: 'en' | 'zh-CN') => Promise<string>
   /** Called before a run starts. Finds the mistakes in a task that its schema cannot. */
   startProblems: (spec: TaskSpec) => Promise<Problem[]>

@@ -172,6 +172,7 @@ async function rowOf(tasks: ApiParts['tasks'], task: Task): Promise<TaskRow> {
     verdict: run.verdict,
     outcome: run.endedAt === null ? null : outcomeOf(run),
     p99: run.headline?.p99 ?? null,
+    ...(run.headline?.time !== undefined && { time: run.headline.time }),
     ...(run.environment === undefined ? {} : { environment: run.environment }),
     ...(isOwnLoad(variantOf(run.spec)) ? {} : { variant: variantOf(run.spec) }),
     ...(run.verdict === 'no-thresholds' && endedWithoutResponse(run) ? { noResponse: true as const } : {}),

@@ -20,8 +20,8 @@ import { redisOf, type AppOptions, type Context } from './app-context.ts'
 const EXPORTS: Pick<ApiParts, 'exportRun' | 'exportSearch' | 'exportComparison'> = {
   exportRun: async (format, source, language) =>
     (await import('../report/exports.ts')).exportRun(format, source, { language }),
-  exportSearch: async (search, language) =>
-    (await import('../report/exports.ts')).exportSearch(search, VERSION, { language }),
+  exportSearch: async (search, language, baseline) =>
+    (await import('../report/exports.ts')).exportSearch(search, VERSION, { language, baseline }),
   exportComparison: async (runs, language) =>
     (await import('../report/exports.ts')).exportComparison(runs, { language }),
 }

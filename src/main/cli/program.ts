@@ -484,14 +484,14 @@ function addTasks(program: Command, entries: Entries, done: (code: number) => vo
 
 function addHistory(program: Command, _entries: Entries, done: (code: number) => void): void {
   const history = addStoreFlags(program.command('history'))
-    .description('list stored runs, or show one')
+    .description('list stored runs and capacity searches, or show one')
     .option('--data-dir <folder>', DATA_DIR)
     .option('--json', 'print JSON')
     .option('--limit <n>', 'number of runs, newest first', '20')
     .option('--environment <name>', 'only the runs in this environment')
     .option('--lang <language>', 'en or zh-CN')
   history
-    .argument('[run]', 'show one run')
+    .argument('[run]', 'show one run, or the levels of a search')
     .action(async (id: string | undefined, flags: StoreFlags & { limit: string; lang?: string }) =>
       done(await (await import('./commands/results.ts')).history(id, flags)),
     )
@@ -507,14 +507,14 @@ function addResults(program: Command, _entries: Entries, done: (code: number) =>
         .option('--data-dir <folder>', DATA_DIR)
         .option('--lang <language>', 'en or zh-CN'),
     )
-  add('report <run>', 'export a stored run or a results file')
+  add('report <run>', 'export a stored run, a capacity search or a results file')
     .option('-o, --out <file>', 'output file, or FORMAT=FILE (default: stdout); repeatable', collect)
     .option('--format <form>', 'html, md, junit, csv, json, k6, hgrm or stampede (default: by extension)')
     .option('--baseline <run>', 'compare with a run or a results file')
     .action(async (wanted: string, flags: ReportFlags) =>
       done(await (await import('./commands/results.ts')).report(wanted, flags)),
     )
-  add('compare <runs...>', 'compare runs or results files with the first one')
+  add('compare <runs...>', 'compare runs or results files with the first one, or two capacity searches')
     .option('-o, --out <file>', 'also write the comparison to an HTML, Markdown or JSON file')
     .option('--details', 'also print all figures, and the settings that differ')
     .option('--json', 'print JSON')

@@ -5,14 +5,15 @@ import { join } from 'node:path'
 import type { BrowserWindow } from 'electron'
 import { app, Menu, nativeImage, Notification, powerSaveBlocker, Tray, type MenuItemConstructorOptions } from 'electron'
 import type { Api, Settings } from '../../shared/contract/contract.ts'
-import { rateShort } from '../../shared/format.ts'
+import { overviewText } from '../../shared/locales/overview.ts'
+import { wordsIn } from '../../shared/locales/words.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import type { On } from '../api/events.ts'
 import { menuLanguage } from './settings.ts'
 import { OUT } from './files.ts'
 import { mainWindow, showMainWindow } from './window.ts'
 import type { Words } from './words.ts'
-import { shortAchieved } from '../../shared/results/views/rate-units.ts'
+import { liveLoadText } from '../../shared/overview/listed-load.ts'
 import { SEARCH_TAG } from '../../shared/task/workload/task-load.ts'
 import { msg } from '../../shared/messages/en/capacity.ts'
 
@@ -63,18 +64,18 @@ export function showRunsInSystem(runs: LiveRunList, settings: () => Settings): v
       blocker = null
     }
     const window = mainWindow()
-    if (window !== null) showProgress(window, live)
+    if (window !== null) showProgress(window, live, menuLanguage(settings()))
     if (changed.run.endedAt !== null && settings().notifications) notify(changed, menuLanguage(settings()))
   })
 }
 
-function showProgress(window: BrowserWindow, live: readonly RunView[]): void {
+function showProgress(window: BrowserWindow, live: readonly RunView[], language: Language): void {
   const [first] = live
-  window.setTitle(first === undefined ? 'Stampede' : `● ${shortAchieved(first.recent)} ${first.run.taskName}`)
+  window.setTitle(first === undefined ? 'Stampede' : `● ${lineOf(first, language)}`)
+  // The run of a search is extended level by level, so its planned end means nothing.
+  const plannedMs = first === undefined || SEARCH_TAG in first.run.tags ? null : first.plannedMs
   // −1 removes the bar, and 2 shows an indeterminate bar.
-  window.setProgressBar(
-    first === undefined ? -1 : first.plannedMs === null ? 2 : Math.min(1, first.elapsedMs / first.plannedMs),
-  )
+  window.setProgressBar(first === undefined ? -1 : plannedMs === null ? 2 : Math.min(1, first.elapsedMs / plannedMs))
 }
 
 function notify({ run, sentence, elapsedMs }: RunView, language: Language): void {
@@ -104,6 +105,7 @@ interface TrayParts {
   runs: LiveRunList
   api: Pick<Api, 'task.stop'>
   words: () => Words
+  language: () => Language
   /** Brings the window to the front. */
   open: () => void
 }
@@ -134,7 +136,7 @@ export class RunTray {
 
   #show(live: readonly RunView[]): void {
     this.#tray ??= this.#create()
-    this.#tray.setToolTip(live.map(lineOf).join('\n'))
+    this.#tray.setToolTip(live.map((view) => lineOf(view, this.#parts.language())).join('\n'))
     this.#tray.setContextMenu(Menu.buildFromTemplate(this.#items(live)))
   }
 
@@ -148,7 +150,7 @@ export class RunTray {
     const { open, stopRun, quit } = this.#parts.words()
     const stop = (taskId: string): void => void this.#parts.api['task.stop']({ id: taskId }).catch(() => undefined) // the run has just ended
     return [
-      ...live.map((view) => ({ label: lineOf(view), enabled: false })),
+      ...live.map((view) => ({ label: lineOf(view, this.#parts.language()), enabled: false })),
       ...live.map(({ run }) => ({
         id: `stop:${run.taskId}`,
         label: stopRun(run.taskName),
@@ -166,8 +168,7 @@ export class RunTray {
   }
 }
 
-/** `checkout-api  11.9k / 12.0k/s` */
-function lineOf({ run, recent }: RunView): string {
-  const target = recent.targetRate === null ? '' : ` / ${rateShort(recent.targetRate, recent.shownPer)}`
-  return `${run.taskName}  ${rateShort(recent.achievedRate, recent.shownPer)}${target}/${recent.shownPer ?? 's'}`
+/** `20 users · checkout` */
+function lineOf(view: RunView, language: Language): string {
+  return `${liveLoadText(view, wordsIn(language, overviewText))} · ${view.run.taskName}`
 }

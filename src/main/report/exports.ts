@@ -81,13 +81,15 @@ export async function exportComparisonMarkdown(
   return (await import('./comparison-markdown.ts')).comparisonMarkdown(shareableComparison(runs), language, zone)
 }
 
-/** Exports a capacity search as an HTML file. */
+/** Exports a capacity search, or its comparison with the search `baseline`, as HTML or Markdown. */
 export async function exportSearch(
   view: CapacityView,
   version: string,
-  { language, now = Date.now(), zone = ownZone() }: ExportOptions,
+  options: ExportOptions & { format?: 'html' | 'md'; baseline?: CapacityView | undefined },
 ): Promise<string> {
-  return (await import('./capacity-document.ts')).renderSearch(view, language, { version, madeAt: now, zone })
+  const { language, now = Date.now(), zone = ownZone(), format, baseline } = options
+  if (format === 'md') return (await import('./capacity-markdown.ts')).searchMarkdown(view, language, zone, baseline)
+  return (await import('./capacity-document.ts')).renderSearch(view, language, { version, madeAt: now, zone }, baseline)
 }
 
 function ownZone(): string {

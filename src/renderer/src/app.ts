@@ -7,6 +7,7 @@ import App from './shell/App.vue'
 import { BRIDGE, type ScreenBridge } from './stores/bridge.ts'
 import { createTexts } from './locales/use-text.ts'
 import CapacityView from './capacity/CapacityView.vue'
+import SearchComparison from './capacity/SearchComparison.vue'
 import CompareView from './compare/CompareView.vue'
 import EditorView from './editor/EditorView.vue'
 import EnvironmentsView from './environments/EnvironmentsView.vue'
@@ -50,6 +51,10 @@ function followSettings(setLocale: (language: 'en' | 'zh-CN') => void): void {
   })
 }
 
+function textIn(query: unknown): string | null {
+  return typeof query === 'string' ? query : null
+}
+
 /** Uses hash history, which works from a file and behind any path, and survives a reload. */
 function createConsoleRouter(): Router {
   return createRouter({
@@ -74,8 +79,9 @@ function createConsoleRouter(): Router {
         path: '/capacity',
         name: 'capacity',
         component: CapacityView,
-        props: (route) => ({ task: typeof route.query['task'] === 'string' ? route.query['task'] : null }),
+        props: (route) => ({ task: textIn(route.query['task']), search: textIn(route.query['search']) }),
       },
+      { path: '/capacity/:before/:after', name: 'compare-searches', component: SearchComparison, props: true },
       { path: '/settings', name: 'settings', component: SettingsView },
       { path: '/:rest(.*)*', redirect: { name: 'tasks' } },
     ],

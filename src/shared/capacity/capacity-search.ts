@@ -17,6 +17,7 @@ import { LevelLoads } from './level-loads.ts'
 import { estimatedLimit, figuresOf, hasHitErrorLimit, reachedLimit, sentenceOf } from './level-result.ts'
 import { LevelSearch, type LevelRange } from './level-search.ts'
 import { LevelTest, SearchEnded, type SearchLoad } from './level-test.ts'
+import { searchLengthText } from './search-length.ts'
 
 export interface SearchParts {
   plan: SearchPlan
@@ -39,6 +40,7 @@ export class CapacitySearch {
   readonly #range: LevelRange
   readonly #levels: LevelSearch
   readonly #test: LevelTest
+  readonly #estimate: Message
   /** The latest result of each level. */
   readonly #summaries = new Map<number, Summary>()
   readonly #timelines: TestedRate[] = []
@@ -57,6 +59,7 @@ export class CapacitySearch {
     this.#range = this.#loads.range(from, ceiling, about.shownPer)
     this.#levels = new LevelSearch(this.#range, (held, failed) => estimatedLimit(measured(held), measured(failed)))
     this.#test = new LevelTest(load, this.#loads, about.holdMs, (phase, ms) => this.#showProgress(phase, ms))
+    this.#estimate = searchLengthText(plan, { holdMs: about.holdMs, fromRate: from, ceiling })
     this.#data = this.#loads.missingAccounts(this.#range.highest + 1)?.name ?? ''
     const { next: rate, bounds } = this.#levels
     this.#view = { ...about, status: 'running', holds: [], rate, bounds, sentence: msg('capacity.starting') }
@@ -171,7 +174,13 @@ export class CapacitySearch {
     const rate = this.#levels.next!
     this.#update({
       rate,
-      progress: { phase, levelLeftMs: Math.round(ms), leftMs: Math.round(ms + count * this.#test.levelMs), isMinimum },
+      progress: {
+        phase,
+        levelLeftMs: Math.round(ms),
+        leftMs: Math.round(ms + count * this.#test.levelMs),
+        isMinimum,
+        estimate: this.#estimate,
+      },
       sentence: msg(`capacity.${phase}`, { load: levelText(this.#view, rate) }),
     })
   }

@@ -21,7 +21,7 @@ import { failureRate } from '../results/failed-requests.ts'
 /** What the measurement of a level says. */
 
 /** With fewer responses, in all or for the step of a threshold, a single one decides a percentile. */
-const ENOUGH = { inAll: 100, ofStep: 20 }
+export const ENOUGH = { inAll: 100, ofStep: 20 }
 /** From this share of a script's `rps` on, its users wait for their turn. */
 const NEAR_RPS = 0.95
 /** If an overload lowers the throughput to this share, it does not tell where the limit is. */

@@ -37,13 +37,24 @@ export class SearchEnded extends Error {
 /** Even short visits get this long to settle, for new connections and compilers, ms. At most half the measurement. */
 const SETTLE_MS = 3000
 /** For lack of responses, a measurement takes up to this many times as long. */
-const PATIENCE = 3
+export const PATIENCE = 3
 /** With fewer responses, it goes on anyway. */
 const FEWEST_RESPONSES = 5
 /** How long to wait for those, or for the end of a first visit, ms. */
 const LONGEST_WAIT_MS = 3_600_000
 /** A target gets this long to recover, or this many measurements' time if that is more. */
 const RECOVERY = { ms: 120_000, measurements: 5 }
+
+/** How long the load of a level settles after its ramp, and how long it is measured if there are enough responses. */
+export function phasesOfLevel(
+  { loginMs, visitMs }: Pick<LevelLoads, 'loginMs' | 'visitMs'>,
+  holdMs: number,
+): { settleMs: number; measureMs: number } {
+  return {
+    settleMs: Math.max(Math.min(SETTLE_MS, holdMs / 2), loginMs + visitMs),
+    measureMs: Math.max(holdMs, visitMs),
+  }
+}
 
 /** The course of the levels of a search: let the load settle, measure it, and let an overloaded target recover. */
 export class LevelTest {
@@ -70,11 +81,11 @@ export class LevelTest {
   }
 
   get #settleMs(): number {
-    return Math.max(Math.min(SETTLE_MS, this.#holdMs / 2), this.#loads.loginMs + this.#loads.visitMs)
+    return phasesOfLevel(this.#loads, this.#holdMs).settleMs
   }
 
   get #measureMs(): number {
-    return Math.max(this.#holdMs, this.#loads.visitMs)
+    return phasesOfLevel(this.#loads, this.#holdMs).measureMs
   }
 
   /** Finds out with a few users how long a visit takes, so that the others can be spread over that time. */

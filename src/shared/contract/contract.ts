@@ -8,7 +8,7 @@ import type { MessageData, Translatable } from '../messages/message.ts'
 import type { CapacityView } from '../results/capacity.ts'
 import type { RunBundle } from '../results/run-bundle.ts'
 import type { RunFilter } from '../results/views/run-filter.ts'
-import type { Run, RunNotes, RunView } from '../results/run.ts'
+import type { ListedTime, Run, RunNotes, RunView } from '../results/run.ts'
 import type { Point, RunEvent, Summary, Verdict } from '../results/summary.ts'
 import type { ScriptSpec } from '../task/script.ts'
 import type { Task, TaskSpec } from '../task/task.ts'
@@ -185,8 +185,8 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, HandOverApi, Enviro
   'capacity.stop'(input: { id: string }): Promise<Empty>
   /** The latest searches of this node, newest first. */
   'capacity.list'(input: Empty): Promise<CapacityView[]>
-  /** A search that has ended, as a single HTML file. */
-  'capacity.report'(input: { id: string; language?: 'en' | 'zh-CN' }): Promise<RunReport>
+  /** A search that has ended, or its comparison with the search `baseline`, as a single HTML file. */
+  'capacity.report'(input: { id: string; baseline?: string; language?: 'en' | 'zh-CN' }): Promise<RunReport>
 
   /**
    * Opens a browser window and records what its pages send, until the window is closed. With `insecure`, the browser
@@ -313,6 +313,8 @@ export interface TaskRow {
     /** Null while the run continues. */
     outcome: Outcome | null
     p99: number | null
+    /** Missing while the run continues, and for runs of older versions. */
+    time?: ListedTime
     /** Set if the run had no thresholds, and none of its requests got a response. */
     noResponse?: true
     environment?: string

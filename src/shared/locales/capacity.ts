@@ -21,6 +21,58 @@ export const searchText = {
   'capacity.failedVisits': { en: 'Failed visits', 'zh-CN': '失败的访问' },
   'capacity.goalLine': { en: 'threshold: {limit}', 'zh-CN': '通过标准：{limit}' },
   'capacity.planned': { en: 'planned', 'zh-CN': '计划' },
-  'capacity.left': { en: 'About {time} left.', 'zh-CN': '大约还需 {time}。' },
-  'capacity.leftAtLeast': { en: 'At least {time} left.', 'zh-CN': '至少还需 {time}。' },
+  'capacity.left': { en: 'About {time} left for this level.', 'zh-CN': '这一档大约还需 {time}。' },
+  'capacity.search': { en: 'Capacity', 'zh-CN': '容量' },
+  'capacity.atLeastLoad': { en: 'at least {load}', 'zh-CN': '至少 {load}' },
+  'capacity.noLoad': { en: 'no load', 'zh-CN': '无' },
+  'capacity.unknownLoad': { en: 'not known', 'zh-CN': '未知' },
+
+  'searches.title': { en: 'Comparison of capacity', 'zh-CN': '容量对比' },
+  'searches.before': { en: 'Before', 'zh-CN': '之前' },
+  'searches.after': { en: 'After', 'zh-CN': '之后' },
+  'searches.worse': {
+    en: 'Worse: the target bears less load than before.',
+    'zh-CN': '变差：被测服务能承受的负载比之前低。',
+  },
+  'searches.better': {
+    en: 'Better: the target bears more load than before.',
+    'zh-CN': '变好：被测服务能承受的负载比之前高。',
+  },
+  'searches.within-noise': { en: 'No clear change.', 'zh-CN': '没有明显变化。' },
+  'searches.cannot-tell': { en: 'It is not known whether the limit has changed.', 'zh-CN': '无法判断上限是否有变化。' },
+  'searches.not-comparable': { en: 'These answers cannot be compared.', 'zh-CN': '这两个结论无法比较。' },
+  'searches.less': { en: '{percent}% less', 'zh-CN': '降低 {percent}%' },
+  'searches.more': { en: '{percent}% more', 'zh-CN': '提高 {percent}%' },
+  'searches.held': { en: 'Highest load that passed', 'zh-CN': '已通过的最高负载' },
+  'searches.failed': {
+    en: 'Lowest load that failed: {before} → {after}',
+    'zh-CN': '未通过的最低负载：{before} → {after}',
+  },
+  'searches.noFailure': { en: 'none', 'zh-CN': '无' },
+  'searches.limits': { en: 'What limited each search', 'zh-CN': '两次查找各自的限制' },
+  'searches.overlap': {
+    en: 'The ranges in which the two limits lie overlap, so the limit may be the same.',
+    'zh-CN': '两次上限所在的范围有重叠，因此上限可能相同。',
+  },
+  'searches.close': {
+    en: 'The answers are at most 10% apart. Two searches of the same target can differ that much.',
+    'zh-CN': '两次结论相差不超过 10%。对同一服务的两次查找也可能有这么大的差别。',
+  },
+  'searches.open': {
+    en: 'Not both searches have narrowed down the limit of the target, so it may be the same.',
+    'zh-CN': '并非两次查找都确定了被测服务的上限，因此上限可能相同。',
+  },
+  'searches.terms': { en: 'The searches count their load in different units.', 'zh-CN': '两次查找的负载单位不同。' },
+  'searches.thresholds': {
+    en: 'The thresholds differ, so the answers do too. Only before: {before}. Only after: {after}.',
+    'zh-CN': '通过标准不同，结论也会不同。仅之前有：{before}。仅之后有：{after}。',
+  },
+  'searches.visits': {
+    en: 'The steps or pauses of a user have changed, so a user no longer causes the same load.',
+    'zh-CN': '用户的步骤或停顿已改变，因此每个用户带来的负载不再相同。',
+  },
+  'searches.places': {
+    en: 'The searches tested different tasks or servers.',
+    'zh-CN': '两次查找测试的任务或服务器不同。',
+  },
 } as const

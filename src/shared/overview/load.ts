@@ -2,19 +2,13 @@ import { count, rate, significant, type ShownUnit } from '../format.ts'
 import type { OverviewWords } from '../locales/overview.ts'
 import type { Words } from '../locales/words.ts'
 import type { Summary } from '../results/summary.ts'
+import type { Level } from '../results/views/reached-level.ts'
 
 /** The load that a run has reached. A run with scenarios can have both kinds. */
 export interface ReachedLoad {
   users: Level | null
   /** The target rate, per second. */
   rate: Level | null
-}
-
-export interface Level {
-  /** The highest so far; while the run is live, the current one. */
-  amount: number
-  /** It was lower for some time. */
-  varies: boolean
 }
 
 /** Without the task, as for a result file, the load is read from the results. */

@@ -65,6 +65,8 @@ export interface CapacityProgress {
   leftMs: number
   /** No limit is known yet, so `leftMs` is a minimum. */
   isMinimum: boolean
+  /** How long the whole search was expected to take before its start. It never changes. */
+  estimate?: MessageData
 }
 
 /** A capacity search as shown by screens and the command line. Searches of older versions lack the optional fields. */

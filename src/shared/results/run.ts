@@ -30,6 +30,9 @@ export interface Run {
     targetRate: number | null
     achievedRate: number
     shownPer?: 'm' | 'h'
+    /** The highest number of virtual users, if it had any. This and `time` are missing in runs of older versions. */
+    users?: number
+    time?: ListedTime
     p99: number | null
     errorRate: number
     durationMs: number
@@ -55,6 +58,12 @@ export interface Run {
   baseline?: boolean
   /** Only for the run of a single scenario: the run of the whole task, and the name of the scenario. */
   scenarioOf?: { runId: string; name: string }
+}
+
+/** The response time of a whole run, at the percentile that its thresholds use. */
+export interface ListedTime {
+  percentile: number
+  ms: number | null
 }
 
 /** The fields that users can change after a run. */

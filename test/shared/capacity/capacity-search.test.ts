@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { CapacitySearch } from '../../../src/shared/capacity/capacity-search.ts'
+import { searchLength } from '../../../src/shared/capacity/search-length.ts'
 import { RunGauges } from '../../../src/shared/results/counting/run-gauges.ts'
 import { Checks } from '../../../src/main/engine/measure/checks.ts'
 import { Recorder } from '../../../src/main/engine/measure/recorder.ts'
@@ -61,6 +62,7 @@ function simulatedLoad(spec, server) {
   return {
     runId: 'search',
     measure,
+    now: () => now,
     start: async () => {},
     keep: async ({ summary }) => summary,
     end: async () => null,
@@ -83,7 +85,7 @@ async function search(task, by, server, ceiling = 1000) {
     save: async () => {},
     onChange: (one) => views.push(one),
   }).run()
-  return { ...view, views, text: translate('en', view.sentence) }
+  return { ...view, views, tookMs: load.now(), text: translate('en', view.sentence) }
 }
 
 function oneSlot(serviceMs) {
@@ -108,14 +110,17 @@ test('measures a rate only when the steps of its long visits overlap', async () 
 
 test('spreads users over a visit of 50 s, and answers in their terms', async () => {
   // Five requests per second, each 51 s after the user's last one.
-  const { bounds, holds, text, views } = await search(users('50s'), 'users', oneSlot(200))
+  const { bounds, holds, text, views, tookMs } = await search(users('50s'), 'users', oneSlot(200))
   expect(Math.abs(bounds.holds / 255 - 1)).toBeLessThan(0.05)
   expect(holds[0].rate).toBe(20)
   expect(holds.length).toBeLessThanOrEqual(8)
   expect(text).toMatch(
     /^The thresholds hold up to 2\d\d users \(1[78],000 visits per hour\), 1[23] times the planned load. At 2\d\d users, p95 < 1s is missed/,
   )
-  expect(views[0].progress).toEqual({ phase: 'starting', levelLeftMs: 150_000, leftMs: 450_000, isMinimum: true })
+  expect(views[0].progress).toMatchObject({ phase: 'starting', levelLeftMs: 150_000, leftMs: 450_000, isMinimum: true })
+  expect(new Set(views.map(({ progress }) => progress.estimate)).size).toBe(1)
+  const [least, most] = searchLength(searchPlan(requireTaskSpec(users('50s')), 'users'), { holdMs: 20_000 }).ms
+  expect([least < tookMs, tookMs < most]).toEqual([true, true])
 })
 
 test('lets new users finish the pauses of their login before it measures', async () => {

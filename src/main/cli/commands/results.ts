@@ -1,17 +1,14 @@
 import { compareRuns, type Comparison } from '../../../shared/compare/compare.ts'
 import { EXPORT_FORMATS, type ExportFormat } from '../../../shared/contract/contract.ts'
 import { AppError } from '../../../shared/errors.ts'
-import { latency, percent, rate, unitPer } from '../../../shared/format.ts'
 import { comparisonText } from '../../../shared/locales/comparison.ts'
 import { wordsIn } from '../../../shared/locales/words.ts'
 import { withResults } from '../../../shared/overview/difference/results.ts'
-import { outcomeOf } from '../../../shared/results/outcome.ts'
-import type { Run } from '../../../shared/results/run.ts'
+import type { CapacityView } from '../../../shared/results/capacity.ts'
 import { extensionOf } from '../../../shared/task/request/file-type.ts'
 import { masked } from '../../../shared/task/secrets/mask-spec.ts'
-import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import { exportComparison, exportComparisonMarkdown, exportFormat, exportRun } from '../../report/exports.ts'
-import { findRun, readRuns, shortId, withStore, type StoreFlags } from '../input/stored.ts'
+import { END_OF_ID, findRun, readRuns, withStore, type StoreFlags } from '../input/stored.ts'
 import { flagWarning } from '../input/unused-flags.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
@@ -20,20 +17,19 @@ import { EXIT } from '../output/exit-codes.ts'
 import { formatOfFile } from '../output/file-format.ts'
 import { ResultFile, unwritable } from '../output/result-file.ts'
 import { renderSummary } from '../output/summary.ts'
-import { localTime } from '../output/terminal.ts'
 import { terminalLanguage } from '../../config/language.ts'
 import { requireFailOn } from './baseline-gate.ts'
-import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { withoutLog } from '../../../shared/results/run-log.ts'
-import { isOwnLoad, tagsWith, variantName, variantOf } from '../../../shared/task/load/load-variant.ts'
-import { headlineFailureRate } from '../../../shared/results/failed-requests.ts'
+import { historyEntries, searchIdOf } from '../../../shared/results/views/history-entries.ts'
+import { readSearches, searchesOfMachine } from '../input/stored-searches.ts'
+import { runLine, searchLine } from '../output/history-lines.ts'
 
-/** `stampede history`: lists the stored runs, newest first, or prints the summary of one run. */
+/** `stampede history`: lists the stored runs, newest first, or prints the summary of one run or search. */
 export async function history(
   id: string | undefined,
   flags: StoreFlags & { limit: string; lang?: string },
 ): Promise<number> {
-  return id === undefined ? listRuns(flags) : showRun(id, flags)
+  return id === undefined ? listRuns(flags) : showRun(id, flags).catch((error: unknown) => showSearch(id, flags, error))
 }
 
 async function listRuns(flags: StoreFlags & { limit: string }): Promise<number> {
@@ -42,33 +38,46 @@ async function listRuns(flags: StoreFlags & { limit: string }): Promise<number> 
     throw new AppError('bad-input', `--limit: "${flags.limit}" is not a valid number of runs.`, {
       hint: 'Write a whole number above 0, e.g. --limit 50.',
     })
-  const filter = { limit, ...(flags.environment === undefined ? {} : { environment: flags.environment }) }
-  const runs = (await withStore(flags, (store) => store.runs(filter))).map(masked)
-  if (flags.json === true) process.stdout.write(`${JSON.stringify(runs)}\n`)
-  else if (runs.length === 0) process.stdout.write('No runs yet. Try: stampede demo\n')
-  else for (const run of runs) process.stdout.write(`${runLine(run)}\n`)
+  const filter = flags.environment === undefined ? {} : { environment: flags.environment }
+  if (flags.json === true) {
+    const runs = await withStore(flags, (store) => store.runs({ ...filter, limit }))
+    process.stdout.write(`${JSON.stringify(runs.map(masked))}\n`)
+    return 0
+  }
+  const entries = await withStore(flags, async (store) => {
+    // A search is one line for several runs.
+    for (let wanted = limit + 1; ; wanted *= 2) {
+      const runs = await store.runs({ ...filter, limit: wanted })
+      const found = historyEntries(runs.map(masked))
+      if (found.length > limit || runs.length < wanted) return found.slice(0, limit)
+    }
+  })
+  const searches = entries.some((entry) => 'levels' in entry) ? await searchesOfMachine(flags) : []
+  if (entries.length === 0) process.stdout.write('No runs yet. Try: stampede demo\n')
+  for (const entry of entries) {
+    const view = searches.find(({ id }) => id === entry.id)
+    process.stdout.write(`${'run' in entry ? runLine(entry.run) : searchLine(entry, view)}\n`)
+  }
   return 0
 }
 
-function runLine(run: Run): string {
-  const mark = run.endedAt === null ? '●' : OUTCOME_MARKS[outcomeOf(run)].mark
-  const figures =
-    run.headline === null
-      ? run.status
-      : `${rate(run.headline.achievedRate, unitPer(rateUnit(run.spec), run.headline.shownPer)).padStart(14)}  p99 ${latency(run.headline.p99).padStart(8)}  err ${percent(headlineFailureRate(run.headline)).padStart(6)}`
-  return `${mark} ${shortId(run.id)}  ${localTime(run.startedAt)}  ${figures}  ${run.taskName}${run.environment === undefined ? '' : ` [${run.environment}]`}${notesOf(run)}`
-}
-
-/** Formats the profile and factor, and what users can add afterwards: the baseline mark, the pin, tags and a note. */
-function notesOf({ baseline, pinned, note = '', tags, spec }: Run): string {
-  const marks = [
-    isOwnLoad(variantOf(spec)) ? '' : `[${variantName(variantOf(spec)).text}]`,
-    baseline === true ? '★' : '',
-    pinned === true ? '⚑' : '',
-    ...Object.entries(tagsWith(tags, {})).map(([name, value]) => `${name}=${value}`),
-    note,
-  ].filter((part) => part !== '')
-  return marks.length === 0 ? '' : `  ${marks.join(' ').replace(/\p{Cc}/gu, ' ')}`
+/** Prints the answer of a search if it is still kept, and the runs of its levels. Throws `error` if there is neither. */
+async function showSearch(id: string, flags: StoreFlags & { lang?: string }, error: unknown): Promise<number> {
+  if (!(error instanceof AppError && error.code === 'not-found' && END_OF_ID.test(id))) throw error
+  const [view] = (await readSearches([id], flags)) ?? []
+  const runs = await withStore(flags, (store) => store.runs({ text: id }))
+  const levels = runs
+    .filter((run) => searchIdOf(run)?.endsWith(id.toUpperCase()))
+    .map(masked)
+    .reverse()
+  if (view === undefined && levels.length === 0) throw error
+  if (flags.json === true) process.stdout.write(`${JSON.stringify(view ?? levels)}\n`)
+  else {
+    const { capacityText } = await import('../output/search-text.ts')
+    if (view !== undefined) process.stdout.write(capacityText(view, terminalLanguage(flags.lang), true))
+    for (const run of levels) process.stdout.write(`${runLine(run)}\n`)
+  }
+  return 0
 }
 
 async function showRun(id: string, flags: StoreFlags & { lang?: string }): Promise<number> {
@@ -101,6 +110,8 @@ export async function report(wanted: string, flags: ReportFlags): Promise<number
     flagWarning(unused, msg('flags.format')).forEach(warningPrinter(flags))
   }
   const names = flags.baseline === undefined ? [wanted] : [wanted, flags.baseline]
+  const [search, earlier] = (await readSearches(names, flags)) ?? []
+  if (search !== undefined) return writeSearch(outputs, flags, search, earlier).then(() => 0)
   const [source, baseline = null] = await readRuns(names, flags)
   if (source === undefined) return 0
   for (const { format, path } of outputs) {
@@ -109,6 +120,28 @@ export async function report(wanted: string, flags: ReportFlags): Promise<number
     else await writeReport(path, text)
   }
   return 0
+}
+
+async function writeSearch(
+  outputs: readonly { format: ExportFormat; path: string }[],
+  flags: { lang?: string },
+  view: CapacityView,
+  baseline: CapacityView | undefined,
+): Promise<void> {
+  const { searchDocument } = await import('./search-results.ts')
+  for (const { format, path } of outputs) {
+    const text = await searchDocument(format, terminalLanguage(flags.lang), view, baseline)
+    if (path === '-') process.stdout.write(text)
+    else await writeReport(path, text)
+  }
+}
+
+/** Null if the arguments are not searches. */
+async function compareIfSearches(wanted: readonly string[], flags: CompareFlags): Promise<number | null> {
+  const [before, after] = (await readSearches(wanted, flags)) ?? []
+  if (before === undefined || after === undefined) return null
+  if (flags.out !== undefined) await writeSearch([outputOf(flags.out, undefined)], flags, after, before)
+  return (await import('./search-results.ts')).printSearchComparison(before, after, flags)
 }
 
 function outputOf(out: string, chosen: string | undefined): { format: ExportFormat; path: string } {
@@ -153,6 +186,8 @@ export async function compare(wanted: readonly string[], flags: CompareFlags): P
       hint: 'For each run, write its id, the name of its task (for its newest run), or a results file.',
     })
   requireFailOn(flags.failOn)
+  const ofSearches = await compareIfSearches(wanted, flags)
+  if (ofSearches !== null) return ofSearches
   const format = flags.out === undefined ? null : formatOfComparison(flags.out)
   const runs = await readRuns(wanted, flags)
   const comparison = withResults(compareRuns(runs), runs)

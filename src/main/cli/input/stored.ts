@@ -160,7 +160,7 @@ const RUN = { kind: 'run', list: 'stampede history' }
 /** Page size when searching the runs for a task name. */
 const PAGE = 50
 /** The end of a ULID, as `history` prints it. */
-const END_OF_ID = /^[0-9A-HJKMNP-TV-Z]{8,26}$/i
+export const END_OF_ID = /^[0-9A-HJKMNP-TV-Z]{8,26}$/i
 
 /**
  * Finds a run by its id or the end of its id, or the newest run of the task with this name. An id needs only one
@@ -245,7 +245,7 @@ async function readRun(wanted: string, store: RunFinder & Pick<TaskStore, 'summa
   return { run, summary, spec: run.spec, tags: run.tags }
 }
 
-function isFile(wanted: string): boolean {
+export function isFile(wanted: string): boolean {
   return /\.(?:json|stampede)$/i.test(wanted) || (/[./\\]/.test(wanted) && existsSync(wanted))
 }
 

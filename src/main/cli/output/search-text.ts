@@ -20,9 +20,13 @@ import { ratePeriod } from '../../../shared/task/workload/shown-unit.ts'
 import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import { limitText, notesOnPlan } from '../../../shared/capacity/answer.ts'
 import { LevelLoads } from '../../../shared/capacity/level-loads.ts'
+import { searchLengthText } from '../../../shared/capacity/search-length.ts'
+import type { SearchChange } from '../../../shared/overview/difference/search-change.ts'
+import { differenceWords } from '../../../shared/overview/difference/wording.ts'
+import { barRows, headlineRows } from './difference-rows.ts'
 import { LiveArea } from './live-area.ts'
 import { diagnosisRows } from './target-rows.ts'
-import { pad, painter, visible } from './terminal.ts'
+import { localTime, pad, painter, visible } from './terminal.ts'
 
 /** A capacity search in the terminal. */
 
@@ -42,6 +46,7 @@ export function searchPlanText(
     msg(`capacity.plan.${plan.by}`, { load: load(Math.min(first, highest)) }),
     ...(hasEnd ? [msg('capacity.plan.end', { load: load(highest), why })] : []),
     msg('capacity.plan.level', { time: formatDuration(input.holdMs), goals: goalsOf(plan).join(', ') }),
+    searchLengthText(plan, input),
     ...notesOnPlan(spec, plan),
   ]
   return lines.map((line) => `${translate(language, line)}\n`).join('')
@@ -62,6 +67,22 @@ export function capacityText(
   return `${lines.join('\n')}\n`
 }
 
+/** The headline, the bars, and the answer of each search. */
+export function searchChangeText({ headline, bars, sides }: SearchChange, language: Language, color: boolean): string {
+  const paint = painter(process.stdout, color)
+  const lines = [
+    ...headlineRows(headline, paint),
+    '',
+    ...barRows(bars, differenceWords(language), paint),
+    ...sides.flatMap(({ name, about, answer, startedAt }) => [
+      '',
+      `   ${pad(name, 7)}${visible(answer)}`,
+      `          ${paint('dim', `${localTime(startedAt)} · ${visible(about)}`)}`,
+    ]),
+  ]
+  return `${lines.join('\n')}\n`
+}
+
 const COLORS = { held: 'green', failed: 'red', untrusted: 'yellow' } as const
 
 /** Prints a line for each judged level. A terminal shows the progress below them; a log gets it once per level and recovery. */
@@ -72,6 +93,7 @@ export class SearchProgress {
   readonly #area: LiveArea | null
   #judged = 0
   #announced = ''
+  #hasEstimated = false
 
   constructor(out: NodeJS.WriteStream, language: Language, color: boolean) {
     this.#out = out
@@ -87,6 +109,9 @@ export class SearchProgress {
     for (const hold of judged.slice(this.#judged)) this.#out.write(`${this.#levelLine(view, hold)}\n`)
     this.#judged = judged.length
     if (progress === undefined) return
+    if (!this.#hasEstimated && progress.estimate !== undefined)
+      this.#out.write(`   ${translate(this.#language, progress.estimate)}\n`)
+    this.#hasEstimated = true
     const line = `   ${translate(this.#language, sentence)} ${timeLeft(progress, wordsIn(this.#language, searchText))}`
     if (this.#area !== null) return this.#area.draw([line])
     const stage = `${progress.phase} ${holds.length}`

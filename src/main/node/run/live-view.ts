@@ -1,6 +1,6 @@
 import type { RunState } from '../../../shared/results/verdict/run-state.ts'
 import type { RunNode, RunView } from '../../../shared/results/run.ts'
-import { planOf } from '../../../shared/results/views/run-view.ts'
+import { planOf } from '../../../shared/results/views/shown-plan.ts'
 import { judgeLive, resultsSoFar } from '../../../shared/results/verdict/summarize.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
 import {

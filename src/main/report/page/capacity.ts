@@ -1,5 +1,7 @@
+import { searchChange, type SearchComparison } from '../../../shared/overview/difference/search-change.ts'
 import { capacityCurve, type CurvePanel } from '../../../shared/charts/capacity-curve.ts'
 import { searchText } from '../../../shared/locales/capacity.ts'
+import { differenceWords } from '../../../shared/overview/difference/wording.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import { wordsIn } from '../../../shared/locales/words.ts'
 import type { Language } from '../../../shared/messages/message.ts'
@@ -14,6 +16,7 @@ import {
   sortedLevels,
 } from '../../../shared/results/views/capacity-levels.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
+import { barsBlock, headlineBlock } from './difference-blocks.ts'
 import { languages } from './languages.ts'
 import { card, html, table, type Markup } from './markup.ts'
 import { moment, reportWords } from './view.ts'
@@ -25,18 +28,14 @@ export interface Origin {
 }
 
 /** Renders a search as the screen shows it: the answer, then curve, findings and levels. */
-export function capacityPage(
-  view: CapacityView,
-  language: Language,
-  { version, madeAt, zone }: Origin,
-): { title: string; body: string } {
+export function capacityPage(view: CapacityView, language: Language, origin: Origin): { title: string; body: string } {
   const [words, common] = [wordsIn(language, searchText), reportWords(language)]
   const title = words('capacity.of', { name: view.taskName })
   const { servers = [] } = view.preparation ?? {}
   const facts = [
     view.environment ?? [],
     servers.length > 0 ? servers : maskUrl(view.target),
-    moment(view.startedAt, zone),
+    moment(view.startedAt, origin.zone),
   ]
   const notes = answerNotes(view, language).map(
     (note) => html`<li><span class="warn" aria-hidden="true">▲</span> ${note}</li>`,
@@ -54,9 +53,40 @@ export function capacityPage(
     <div class="pair">${capacityCurve(view, words).map((panel, i) => card(`curve-${i}`, panel.name, plot(panel)))}</div>
     ${findings.length > 0 && card('findings', common('findings.title'), html`<ol class="findings">${findings}</ol>`)}
     ${view.holds.length > 0 && levels(view, language)}
-    <p class="note">Stampede ${version}, ${common('report.made', { time: moment(madeAt, zone) })}. ${common('report.zone', { zone })}</p>
+    ${madeBy(origin, language)}
   </main>`
   return { title, body: body.text }
+}
+
+/** How the limit has changed, then the levels of both searches. */
+export function searchComparisonPage(
+  comparison: SearchComparison,
+  language: Language,
+  origin: Origin,
+): { title: string; body: string } {
+  const words = wordsIn(language, searchText)
+  const common = differenceWords(language)
+  const { headline, bars, sides } = searchChange(comparison, language)
+  const title = words('searches.title')
+  const limits = sides.map(
+    ({ name, answer, about, startedAt }) =>
+      html`<dt>${name}</dt><dd>${answer}<br><small>${moment(startedAt, origin.zone)} · ${about}</small></dd>`,
+  )
+  const body = html`<main lang="${language}">
+    ${languages(language, reportWords(language))}
+    <header><h1>${title}</h1><p class="meta"><span>${comparison.after.taskName}</span></p></header>
+    ${headlineBlock(headline, common)}
+    ${bars.length > 0 && card('held', words('capacity.search'), barsBlock(bars, common))}
+    <div class="also">${card('limits', words('searches.limits'), html`<dl>${limits}</dl>`)}</div>
+    ${(['before', 'after'] as const).map((side) => levels(comparison[side], language, side))}
+    ${madeBy(origin, language)}
+  </main>`
+  return { title, body: body.text }
+}
+
+function madeBy({ version, madeAt, zone }: Origin, language: Language): Markup {
+  const common = reportWords(language)
+  return html`<p class="note">Stampede ${version}, ${common('report.made', { time: moment(madeAt, zone) })}. ${common('report.zone', { zone })}</p>`
 }
 
 function plot({ name, viewBox, paths, labels, marks }: CurvePanel): Markup {
@@ -66,7 +96,7 @@ function plot({ name, viewBox, paths, labels, marks }: CurvePanel): Markup {
     ${marks.map(({ tone, d, title }) => html`<path class="level ${tone}" d="${d}"><title>${title}</title></path>`)}</svg>`
 }
 
-function levels(view: CapacityView, language: Language): Markup {
+function levels(view: CapacityView, language: Language, side?: 'before' | 'after'): Markup {
   const words = wordsIn(language, searchText)
   const figures = levelFigures(view, words)
   const heads = [
@@ -84,5 +114,6 @@ function levels(view: CapacityView, language: Language): Markup {
       levelReason(hold, language),
     ]
   })
-  return card('levels', words('capacity.holds'), table(words('capacity.holds'), heads, rows))
+  const title = [...(side === undefined ? [] : [words(`searches.${side}`)]), words('capacity.holds')].join(' · ')
+  return card(side ?? 'levels', title, table(title, heads, rows))
 }

@@ -4,6 +4,8 @@ import { parseDuration } from '../../../shared/duration.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { PERIOD_SECONDS, periodOf, plainNumber } from '../../../shared/format.ts'
 import type { Preview } from '../../../shared/task/preparation.ts'
+import { searchLengthText } from '../../../shared/capacity/search-length.ts'
+import { searchPlan } from '../../../shared/task/running/search-plan.ts'
 import { searchPreview } from '../../../shared/task/running/search-preview.ts'
 import { readLevel } from '../../../shared/task/schema/search-level.ts'
 import AppButton from '../components/AppButton.vue'
@@ -27,7 +29,7 @@ const props = defineProps<{ task: string | null }>()
 const emit = defineEmits<{ started: [] }>()
 const [capacity, tasks, notices] = [useCapacity(), useTasks(), useNotices()]
 const [bridge, environments] = [useBridge(), useEnvironments()]
-const { t } = useText()
+const { t, sentenceText } = useText()
 
 /** Without the task that a running search has made for itself. */
 const options = computed(() =>
@@ -85,6 +87,19 @@ function levelOf(text: string, field: string): number | undefined {
   if (text.trim() === '') return undefined
   return readLevel(text.trim(), by.value === 'users' ? 'users' : periodOf(rateUnit.value), field)
 }
+
+/** Empty while a field is incomplete. */
+const estimate = computed(() => {
+  const holdMs = parseDuration(form.hold)
+  if (spec.value === undefined || holdMs === null || capacity.running !== null) return ''
+  try {
+    const range = { fromRate: levelOf(from.value, ''), ceiling: levelOf(form.ceiling, '') }
+    return sentenceText(searchLengthText(searchPlan(enabledSpec(spec.value), by.value), { holdMs, ...range }))
+  } catch (error) {
+    if (error instanceof AppError) return ''
+    throw error
+  }
+})
 
 async function start(): Promise<void> {
   try {
@@ -153,6 +168,7 @@ async function start(): Promise<void> {
       <AppButton v-else type="submit" kind="go" data-testid="capacity-start">{{ t('capacity.start') }}</AppButton>
     </form>
     <p>
+      <b v-if="estimate" data-testid="capacity-estimate">{{ estimate }}</b>
       {{ t('capacity.how') }}
       <span v-if="thresholds">{{ t('capacity.judgedBy', { thresholds }) }}</span>
     </p>
@@ -184,6 +200,12 @@ async function start(): Promise<void> {
 }
 .servers {
   margin: -8px 14px 10px;
+}
+p b {
+  display: block;
+  margin-bottom: 4px;
+  font-weight: 500;
+  color: var(--text);
 }
 p {
   padding: 10px 14px 12px;

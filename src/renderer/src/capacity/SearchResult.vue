@@ -6,21 +6,21 @@ import type { CapacityView } from '../../../shared/results/capacity.ts'
 import { answerNotes, answerTone, levelName, timeLeft } from '../../../shared/results/views/capacity-levels.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
-import { useSave } from '../composables/export-text.ts'
 import { useShortcuts } from '../composables/use-keys.ts'
 import { evidenceQuery, type Evidence } from '../run/findings/evidence.ts'
 import FindingsCard from '../run/findings/FindingsCard.vue'
 import { useText } from '../locales/use-text.ts'
-import { useBridge } from '../stores/bridge.ts'
+import { useCapacity } from '../stores/capacity.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import HoldPlot from './HoldPlot.vue'
 import HoldTable from './HoldTable.vue'
 import { savedLevel, taskAtLevel } from './task-at-level.ts'
+import { useSearchReport } from '../composables/use-searches.ts'
 
 /** The result in one sentence, then the measurements behind it. */
 const props = defineProps<{ search: CapacityView }>()
-const [bridge, tasks, notices, router, saveFile] = [useBridge(), useTasks(), useNotices(), useRouter(), useSave()]
+const [tasks, notices, router, saveReport] = [useTasks(), useNotices(), useRouter(), useSearchReport()]
 const { t, sentenceText, language } = useText()
 
 const panels = computed(() => capacityCurve(props.search, t))
@@ -32,6 +32,16 @@ const about = computed(() => {
   const { taskName, environment = [], thresholds } = props.search
   return [taskName, environment, t('capacity.judgedBy', { thresholds: thresholds.join(', ') })].flat().join(' · ')
 })
+const capacity = useCapacity()
+/** With the search of the same task before it, or else with the nearest other one. The earlier of the two comes first. */
+const pair = computed(() => {
+  const { id, taskName, startedAt } = props.search
+  const others = capacity.ended.filter((one) => one.id !== id && one.holds.length > 0)
+  const same = others.filter((one) => one.taskName === taskName)
+  const other = same.find((one) => one.startedAt < startedAt) ?? same.at(-1) ?? others[0]
+  if (other === undefined || !hasResult.value) return null
+  return other.startedAt < startedAt ? { before: other.id, after: id } : { before: id, after: other.id }
+})
 const curve = useTemplateRef<HTMLElement>('curve')
 
 /** The series of a finding belong to the run that overloaded the target. */
@@ -42,11 +52,7 @@ function showEvidence(finding: Evidence): void {
 }
 
 function share(): void {
-  if (!hasResult.value) return
-  bridge
-    .invoke('capacity.report', { id: props.search.id, language: language.value })
-    .then(({ text, mediaType, fileName }) => saveFile(text, mediaType, fileName))
-    .catch(notices.showError)
+  if (hasResult.value) saveReport(props.search.id)
 }
 useShortcuts({ 'mod+e': share })
 
@@ -70,6 +76,7 @@ async function save(level: number): Promise<void> {
     </p>
     <p v-for="(visit, i) in search.visits" :key="i">{{ sentenceText(visit) }}</p>
     <p v-if="search.progress" data-testid="capacity-progress">{{ timeLeft(search.progress, t) }}</p>
+    <p v-if="search.progress?.estimate" data-testid="capacity-estimate">{{ sentenceText(search.progress.estimate) }}</p>
     <p v-for="note in answerNotes(search, language)" :key="note" data-testid="capacity-note">
       <span class="warn" aria-hidden="true">▲</span> {{ note }}
     </p>
@@ -77,6 +84,14 @@ async function save(level: number): Promise<void> {
       <small>{{ about }}</small>
       <AppButton v-if="saved !== null" small data-testid="capacity-save" @click="save(saved).catch(notices.showError)">
         {{ t('capacity.save', { load: levelName(search, saved, t) }) }}
+      </AppButton>
+      <AppButton
+        v-if="pair"
+        small
+        data-testid="capacity-compare"
+        @click="router.push({ name: 'compare-searches', params: pair })"
+      >
+        {{ t('run.compare') }}
       </AppButton>
       <AppButton v-if="hasResult" small :title="t('run.report')" data-testid="capacity-share" @click="share">{{
         t('share.share')

@@ -1,8 +1,11 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useRouter } from 'vue-router'
-import { elapsed, latency, percent, rateWithPeriod } from '../../../shared/format.ts'
+import { elapsed, latency, percent } from '../../../shared/format.ts'
 import type { Run } from '../../../shared/results/run.ts'
+import { listedLoadText } from '../../../shared/overview/listed-load.ts'
+import { searchIdOf } from '../../../shared/results/views/history-entries.ts'
+import { timeInList } from '../../../shared/results/views/listed-time.ts'
 import NameCell from '../components/NameCell.vue'
 import PickCell from '../components/PickCell.vue'
 import ActionMenu, { type MenuItem } from '../components/ActionMenu.vue'
@@ -28,9 +31,13 @@ const noting = ref(false)
 const ended = computed(() => props.run.endedAt !== null)
 const open = (): unknown => router.push({ name: 'run', params: { id: props.run.id } })
 const reportErrors = (change: Promise<void>): void => void change.catch(notices.showError)
+const SEARCH_TAGS = /^capacity(?:_search)?=/
+const isLevel = computed(() => searchIdOf(props.run) !== undefined)
+const load = computed(() => listedLoadText(props.run, t))
+const time = computed(() => props.run.headline && timeInList(props.run.headline))
 const tags = computed(() => {
   const variant = variantOf(props.run.spec)
-  const own = tagTexts({ tags: tagsWith(props.run.tags, {}) })
+  const own = tagTexts({ tags: tagsWith(props.run.tags, {}) }).filter((tag) => !isLevel.value || !SEARCH_TAGS.test(tag))
   return isOwnLoad(variant) ? own : [sentenceText(variantName(variant)), ...own]
 })
 const menu = computed<MenuItem[]>(() => [
@@ -52,7 +59,12 @@ const menu = computed<MenuItem[]>(() => [
 </script>
 
 <template>
-  <tr data-testid="history-row" :title="run.sentence ? sentenceText(run.sentence) : undefined" @click="open">
+  <tr
+    :data-testid="isLevel ? 'level-row' : 'history-row'"
+    :class="{ level: isLevel }"
+    :title="run.sentence ? sentenceText(run.sentence) : undefined"
+    @click="open"
+  >
     <PickCell
       :selected="selected"
       :label="t('history.select', { time: moment(run.startedAt, language) })"
@@ -62,7 +74,12 @@ const menu = computed<MenuItem[]>(() => [
       <StateMark :shape="state.shape" :tone="state.tone" :label="t(state.key)" />{{ ' ' }}
       <span :class="state.tone">{{ t(state.key) }}</span>
     </td>
-    <NameCell class="name" :name="run.taskName" :to="{ name: 'run', params: { id: run.id } }" :spec="run.spec">
+    <NameCell
+      class="name"
+      :name="isLevel && load ? load : run.taskName"
+      :to="{ name: 'run', params: { id: run.id } }"
+      :spec="run.spec"
+    >
       <span v-if="run.baseline || run.environment || run.pinned || run.note || tags.length > 0" class="truncate marks"
         ><b v-if="run.baseline">★ {{ t('history.baseline') }}</b><b v-if="run.pinned">⚑ {{ t('history.pinned') }}</b
         ><i v-if="run.environment">{{ t('environments.named', { name: run.environment }) }}</i
@@ -71,16 +88,11 @@ const menu = computed<MenuItem[]>(() => [
     </NameCell>
     <td>{{ moment(run.startedAt, language) }}</td>
     <td class="number">{{ elapsed(run.headline?.durationMs ?? null) }}</td>
+    <td class="number" :title="load.includes(' / ') ? t('history.achieved') : undefined">{{ load || '–' }}</td>
     <td class="number">
-      <template v-if="run.headline"
-        >{{ rateWithPeriod(run.headline.achievedRate, run.headline.shownPer)
-        }}<span v-if="run.headline.targetRate !== null" class="dim">
-          / {{ rateWithPeriod(run.headline.targetRate, run.headline.shownPer) }}</span
-        ></template
-      >
-      <template v-else>–</template>
+      <span v-if="time && time.ms !== null" class="dim">{{ `p${time.percentile} ` }}</span
+      >{{ latency(time?.ms ?? null) }}
     </td>
-    <td class="number">{{ latency(run.headline?.p99 ?? null) }}</td>
     <td class="number">{{ percent(run.headline && headlineFailureRate(run.headline)) }}</td>
     <td class="menu"><ActionMenu :label="t('history.more')" :items="() => menu" /></td>
   </tr>
@@ -99,6 +111,12 @@ td {
 }
 .name {
   width: 34%;
+}
+.level {
+  background: color-mix(in srgb, var(--raised) 40%, transparent);
+}
+.level .name {
+  padding-left: 32px;
 }
 .menu {
   width: 1%;

@@ -1,6 +1,9 @@
 <script setup lang="ts">
-import { onMounted, shallowRef, useTemplateRef, watch } from 'vue'
+import { computed, onMounted, shallowReactive, shallowRef, useTemplateRef, watch } from 'vue'
 import { useRouter } from 'vue-router'
+import type { Run } from '../../../shared/results/run.ts'
+import { historyEntries } from '../../../shared/results/views/history-entries.ts'
+import { useSearches } from '../composables/use-searches.ts'
 import AppButton from '../components/AppButton.vue'
 import ChoiceSelect from '../components/ChoiceSelect.vue'
 import EmptyState from '../components/EmptyState.vue'
@@ -15,6 +18,7 @@ import ShareDialog from '../run/ShareDialog.vue'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useRuns } from '../stores/runs.ts'
 import HistoryRow from './HistoryRow.vue'
+import SearchRow from './SearchRow.vue'
 import TrendCard from './TrendCard.vue'
 import { useHistoryFilter } from './use-history-filter.ts'
 import { reloadOnce } from '../stores/reload-once.ts'
@@ -33,7 +37,18 @@ const {
   () => runs.list,
   ({ id }) => id,
 )
-const { seen, more } = useRowsAsSeen(() => runs.list)
+const capacity = useSearches()
+const entries = computed(() => historyEntries(runs.list))
+const { seen, more } = useRowsAsSeen(() => entries.value)
+/** The searches that show their levels. */
+const opened = shallowReactive(new Set<string>())
+const chosenSearches = computed(() => entries.value.flatMap((one) => ('runs' in one && isSelected(one.id) ? one : [])))
+const count = computed(() => chosen.value.length + chosenSearches.value.length)
+const canCompare = computed(() =>
+  chosenSearches.value.length > 0
+    ? chosenSearches.value.length === 2 && count.value === 2
+    : count.value >= 2 && count.value <= 4,
+)
 
 /** The run to share, while the dialog is open. */
 const shared = shallowRef<string[]>([])
@@ -47,12 +62,16 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
 
 /** Compares the selected runs against the baseline if it is among them, or else against the oldest. */
 function compare(): void {
+  const [after, before] = chosenSearches.value
+  if (after !== undefined && before !== undefined)
+    return void router.push({ name: 'compare-searches', params: { before: before.id, after: after.id } })
   const ids = chosen.value
     .toSorted((a, b) => Number(b.baseline === true) - Number(a.baseline === true) || a.startedAt - b.startedAt)
     .map(({ id }) => id)
   void router.push({ name: 'compare', params: { ids: ids.join(',') } })
 }
-function remove(ids: readonly string[]): void {
+function remove(removed: readonly Run[]): void {
+  const ids = [...new Set(removed.filter(({ endedAt }) => endedAt !== null).map(({ id }) => id))]
   const undo = runs.remove(ids, notices.showError)
   for (const id of ids) select(id, false)
   notices.show(
@@ -64,21 +83,18 @@ function remove(ids: readonly string[]): void {
 
 <template>
   <PageHeader :title="t('history.title')">
-    <template v-if="chosen.length > 0">
-      <span v-if="chosen.length < 2 || chosen.length > 4" class="dim">{{ t('history.compareHint') }}</span>
+    <template v-if="count > 0">
+      <span v-if="!canCompare" class="dim">{{
+        t(chosenSearches.length > 0 ? 'history.compareSearches' : 'history.compareHint')
+      }}</span>
       <AppButton
         data-testid="delete-selected"
-        @click="remove(chosen.filter((run) => run.endedAt !== null).map((run) => run.id))"
+        @click="remove([...chosen, ...chosenSearches.flatMap((one) => one.runs)])"
       >
-        {{ t('history.deleteSelected', { count: chosen.length }) }}
+        {{ t('history.deleteSelected', { count }) }}
       </AppButton>
-      <AppButton
-        kind="go"
-        :disabled="chosen.length < 2 || chosen.length > 4"
-        data-testid="compare-selected"
-        @click="compare"
-      >
-        {{ t('history.compare', { count: chosen.length }) }}
+      <AppButton kind="go" :disabled="!canCompare" data-testid="compare-selected" @click="compare">
+        {{ t('history.compare', { count }) }}
       </AppButton>
     </template>
     <SearchField v-else ref="search" v-model="text" :label="t('history.search')" :keys="keys('F')" />
@@ -128,8 +144,8 @@ function remove(ids: readonly string[]): void {
         <th scope="col">{{ t('history.task') }}</th>
         <th scope="col">{{ t('history.started') }}</th>
         <th scope="col" class="number">{{ t('history.duration') }}</th>
-        <th scope="col" class="number">{{ t('history.rate') }}</th>
-        <th scope="col" class="number">p99</th>
+        <th scope="col" class="number">{{ t('history.load') }}</th>
+        <th scope="col" class="number">{{ t('history.responseTime') }}</th>
         <th scope="col" class="number">{{ t('history.errors') }}</th>
         <th scope="col">
           <span class="sr-only">{{ t('history.more') }}</span>
@@ -137,15 +153,27 @@ function remove(ids: readonly string[]): void {
       </tr>
     </thead>
     <tbody>
-      <HistoryRow
-        v-for="run in seen"
-        :key="run.id"
-        :run="run"
-        :selected="isSelected(run.id)"
-        @select="(on) => select(run.id, on)"
-        @remove="remove([run.id])"
-        @share="shared = [run.id]"
-      />
+      <template v-for="entry in seen" :key="entry.id">
+        <SearchRow
+          v-if="'runs' in entry"
+          :entry="entry"
+          :view="capacity.searches.find(({ id }) => id === entry.id)"
+          :selected="isSelected(entry.id)"
+          :open="opened.has(entry.id)"
+          @select="(on) => select(entry.id, on)"
+          @toggle="opened.delete(entry.id) || opened.add(entry.id)"
+          @remove="remove(entry.runs)"
+        />
+        <HistoryRow
+          v-for="run in 'run' in entry ? [entry.run] : opened.has(entry.id) ? entry.runs : []"
+          :key="run.id"
+          :run="run"
+          :selected="isSelected(run.id)"
+          @select="(on) => select(run.id, on)"
+          @remove="remove([run])"
+          @share="shared = [run.id]"
+        />
+      </template>
     </tbody>
   </table>
   <div v-if="more" ref="rest" />

@@ -1,6 +1,7 @@
 import { computed, ref, shallowReactive, watchEffect } from 'vue'
 import type { TaskRow } from '../../../shared/contract/contract.ts'
 import type { RunFilter } from '../../../shared/results/views/run-filter.ts'
+import { searchIdOf } from '../../../shared/results/views/history-entries.ts'
 import { tagTexts } from '../labels/task-text.ts'
 import { useText } from '../locales/use-text.ts'
 import { useRuns } from '../stores/runs.ts'
@@ -94,7 +95,11 @@ function useFilterOptions(selectedTask: () => string, selectedTag: () => string,
   const [tasks, runs] = [useTasks(), useRuns()]
   const { t } = useText()
   return computed(() => {
-    const tags = [...new Set([selectedTag(), ...runs.list.flatMap(tagTexts)])].filter((tag) => tag !== 'all').sort()
+    const tags = [
+      ...new Set([selectedTag(), ...runs.list.filter((run) => searchIdOf(run) === undefined).flatMap(tagTexts)]),
+    ]
+      .filter((tag) => tag !== 'all')
+      .sort()
     const newest = [...new Set([...tasks.rows.map(({ task }) => task.spec.name), ...removed])].slice(0, MAX_TASKS)
     const selected = selectedTask() === 'all' ? [] : [selectedTask().slice(1)]
     const names = [...new Set([...newest, ...selected])]

@@ -61,7 +61,7 @@ export const runScreenText = {
   'capacity.from': { en: 'Start at', 'zh-CN': '起始负载' },
   'capacity.ceiling': { en: 'Maximum', 'zh-CN': '最高负载' },
   'capacity.noCeiling': { en: 'until it fails', 'zh-CN': '直到未通过' },
-  'capacity.hold': { en: 'Time per level', 'zh-CN': '每档时长' },
+  'capacity.hold': { en: 'Measure for', 'zh-CN': '每档测量' },
   'capacity.start': { en: 'Find capacity', 'zh-CN': '开始查找' },
   'capacity.stop': { en: 'Stop', 'zh-CN': '停止' },
   'capacity.how': {
@@ -77,6 +77,10 @@ export const runScreenText = {
   'capacity.openRun': { en: 'Open', 'zh-CN': '打开' },
   'capacity.save': { en: 'Save as task at 80 % ({load})', 'zh-CN': '以 80% 负载（{load}）存为任务' },
   'capacity.savedName': { en: '{name} at 80 %', 'zh-CN': '{name}（80%）' },
+  'capacity.compareHint': {
+    en: 'Both searches must have ended, and be among the last 20 of this machine.',
+    'zh-CN': '两次查找都必须已经结束，并且属于本机最近的 20 次查找。',
+  },
   'capacity.former': { en: 'Previous searches', 'zh-CN': '以往的查找' },
   'capacity.wrongHold': { en: 'Enter at least 1s, e.g. 20s.', 'zh-CN': '请至少输入 1s，例如 20s。' },
   'tile.last': { en: 'last {time}', 'zh-CN': '最近 {time}' },

@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { elapsed } from '../../../shared/format.ts'
 import type { RunView } from '../../../shared/results/run.ts'
+import { SEARCH_TAG } from '../../../shared/task/workload/task-load.ts'
 import { useText } from '../locales/use-text.ts'
 import { useNow } from '../composables/use-now.ts'
 
@@ -15,29 +16,29 @@ const now = useNow(
   () => props.view.run.endedAt === null,
   () => props.view,
 )
+/** The run of a search is extended level by level, so its planned end means nothing. */
+const plannedMs = computed(() => (SEARCH_TAG in props.view.run.tags ? null : props.view.plannedMs))
 const elapsedMs = computed(() => {
-  const { run, elapsedMs: known, plannedMs } = props.view
+  const { run, elapsedMs: known } = props.view
   if (run.status === 'starting') return 0
   const ms = Math.min(Math.max(now.value - run.startedAt, known), known + 5000)
-  return plannedMs === null ? ms : Math.min(ms, Math.max(plannedMs, known))
+  return plannedMs.value === null ? ms : Math.min(ms, Math.max(plannedMs.value, known))
 })
 /** Rounded to whole pixels of the bar, so that smaller changes cause no redraw. */
 const part = computed(() =>
-  props.view.plannedMs === null ? 0 : Math.round(BAR_PX * Math.min(elapsedMs.value / props.view.plannedMs, 1)) / BAR_PX,
+  plannedMs.value === null ? 0 : Math.round(BAR_PX * Math.min(elapsedMs.value / plannedMs.value, 1)) / BAR_PX,
 )
 const passed = computed(() => elapsed(elapsedMs.value))
-const left = computed(() =>
-  props.view.plannedMs === null ? '' : elapsed(Math.max(props.view.plannedMs - elapsedMs.value, 0)),
-)
+const left = computed(() => (plannedMs.value === null ? '' : elapsed(Math.max(plannedMs.value - elapsedMs.value, 0))))
 </script>
 
 <template>
   <div class="progress">
     <span>
       <b>{{ passed }}</b>
-      <template v-if="view.plannedMs !== null">{{ ` ${t('run.of')} ${elapsed(view.plannedMs)}` }}</template>
+      <template v-if="plannedMs !== null">{{ ` ${t('run.of')} ${elapsed(plannedMs)}` }}</template>
     </span>
-    <span v-if="view.plannedMs !== null" class="left">{{ t('run.left', { time: left }) }}</span>
+    <span v-if="plannedMs !== null" class="left">{{ t('run.left', { time: left }) }}</span>
     <div
       class="bar"
       role="progressbar"

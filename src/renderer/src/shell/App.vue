@@ -27,7 +27,7 @@ import { useOpenCollection } from '../composables/use-open-collection.ts'
 import CollectionsDialog from './CollectionsDialog.vue'
 import ReimportDialog from './ReimportDialog.vue'
 import { useEnvironments } from '../stores/environments.ts'
-import { shortAchieved } from '../../../shared/results/views/rate-units.ts'
+import { liveLoadText } from '../../../shared/overview/listed-load.ts'
 
 /** The application shell. It loads the shared data once and listens for changes. */
 const [settings, tasks, runs, cluster, notices] = [useSettings(), useTasks(), useRuns(), useCluster(), useNotices()]
@@ -92,12 +92,12 @@ function openPalette(): void {
   if (router.currentRoute.value.name !== 'history') void runs.loadList({}).catch(notices.showError)
 }
 
-// Shows the running task in the window title: `● 12.0k/s checkout-api`.
+// Shows the running task in the window title: `● 20 users · checkout`.
 watchEffect(() => {
   const task = tasks.running[0]?.task
   const view = task?.runId == null ? undefined : runs.views.get(task.runId)
-  const rate = shortAchieved(view?.recent)
-  document.title = task === undefined ? 'Stampede' : `● ${rate} ${task.spec.name}`
+  const load = view === undefined ? '' : `${liveLoadText(view, t)} · `
+  document.title = task === undefined ? 'Stampede' : `● ${load}${task.spec.name}`
 })
 useDesktop()
 useShortcuts({

@@ -11,7 +11,7 @@ import AppIcon from '../components/AppIcon.vue'
 import ClusterChip from './ClusterChip.vue'
 import SidebarRun from './SidebarRun.vue'
 import { manualUrl } from '../../../shared/results/manual-links.ts'
-import { shortAchieved } from '../../../shared/results/views/rate-units.ts'
+import { liveLoadText } from '../../../shared/overview/listed-load.ts'
 
 defineEmits<{ shortcuts: [] }>()
 const [tasks, runs, cluster] = [useTasks(), useRuns(), useCluster()]
@@ -35,7 +35,10 @@ const running = computed(() =>
 const recent = computed(() => tasks.resting.filter((row) => row.recent.length > 0).slice(0, RECENT))
 watch(running, (rows) => rows.forEach(({ runId }) => void runs.peek(runId).catch(() => undefined)), { immediate: true })
 
-const rateOf = (runId: string): string => shortAchieved(runs.views.get(runId)?.recent)
+function loadOf(runId: string): string {
+  const view = runs.views.get(runId)
+  return view === undefined ? '' : liveLoadText(view, t)
+}
 </script>
 
 <template>
@@ -62,7 +65,7 @@ const rateOf = (runId: string): string => shortAchieved(runs.views.get(runId)?.r
         :name="task.spec.name"
         :target="taskText(task.spec, t)"
       >
-        {{ rateOf(runId) }}
+        {{ loadOf(runId) }}
       </SidebarRun>
     </template>
     <template v-if="recent.length > 0">

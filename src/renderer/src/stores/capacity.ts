@@ -24,6 +24,7 @@ export const useCapacity = defineStore('capacity', () => {
   /** The form input of the last search, restored when the screen is opened again. */
   const entered = shallowRef<CapacityForm | null>(null)
   const running = computed(() => searches.value.find(({ status }) => status === 'running') ?? null)
+  const ended = computed(() => searches.value.filter(({ status }) => status !== 'running'))
   const reads = createReads()
 
   async function load(): Promise<void> {
@@ -54,6 +55,7 @@ export const useCapacity = defineStore('capacity', () => {
     loaded,
     entered,
     running,
+    ended,
     load,
     start,
     stop: (id: string) => bridge.invoke('capacity.stop', { id }),

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useRouter } from 'vue-router'
-import { latency } from '../../../shared/format.ts'
+import { listedTimeText, timeInList } from '../../../shared/results/views/listed-time.ts'
 import type { TaskRow } from '../../../shared/contract/contract.ts'
 import { shellsOf } from '../../../shared/shell-command.ts'
 import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
@@ -39,13 +39,17 @@ const task = computed(() => props.row.task)
 const canMove = computed(() => tasks.project.folder !== null && task.value.file === undefined)
 const last = computed(() => props.row.recent[0])
 const state = computed(() => taskState(task.value.status, last.value))
+/** Of the newest run that has one. */
+const time = computed(() => props.row.recent.map(timeInList).find(({ ms }) => ms !== null))
 const trend = computed(() =>
   props.row.recent
     .filter(
       (run, _, [newest]) =>
         run.environment === newest!.environment && isSameVariant(run.variant ?? {}, newest!.variant ?? {}),
     )
-    .map(({ p99 }) => p99)
+    .map(timeInList)
+    .filter(({ percentile }) => percentile === time.value?.percentile)
+    .map(({ ms }) => ms)
     .reverse(),
 )
 const open = (): unknown => router.push({ name: 'task', params: { id: task.value.id } })
@@ -107,14 +111,16 @@ const load = computed(() => {
     <td class="result truncate" :title="task.reason === null ? undefined : fieldText(task, 'reason')">
       <template v-if="last">
         <span :class="state.tone">{{ t(state.key) }}</span>
-        <span v-if="last.p99 !== null" class="dim"> · p99 {{ latency(last.p99) }}</span>
+        <span v-if="last.p99 !== null" class="dim"> · {{ listedTimeText(timeInList(last)) }}</span>
       </template>
       <span v-else class="dim">{{ t('tasks.notRun') }}</span>
     </td>
     <td class="dim" :title="last ? moment(last.startedAt, language) : undefined">
       {{ last ? ago(last.startedAt, now, language) : '' }}
     </td>
-    <td><TrendLine v-if="trend.length > 1" :values="trend" :label="t('tasks.trend')" /></td>
+    <td>
+      <TrendLine v-if="time && trend.length > 1" :values="trend" :label="t('tasks.trend', { stat: time.percentile })" />
+    </td>
     <td class="actions">
       <AppButton small @click.stop="start(task.id, task.spec.request.url)">{{ t('tasks.run') }}</AppButton>
       <ActionMenu :label="t('tasks.more', { name: task.spec.name })" :items="() => menu" />

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { latency } from '../../../shared/format.ts'
 
-/** The p99 of the last runs as small bars, oldest first. */
+/** The response times of the last runs as small bars, oldest first. */
 const props = defineProps<{ values: readonly (number | null)[]; label: string }>()
 const HEIGHT = 16
 const bars = computed(() => {

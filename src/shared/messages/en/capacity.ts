@@ -15,6 +15,14 @@ export const capacity = {
   'capacity.plan.end': 'It goes up to {load} at most. {why}',
   'capacity.plan.level':
     'Each level settles, and is then measured for at least {time} and one visit. Thresholds: {goals}',
+  'capacity.length':
+    'The whole search takes about {least} to {most}, or less if it finds no limit: {few} to {many} levels, each of which starts, settles and is measured.',
+  'capacity.length.script':
+    'The whole search takes about {least} to {most} for {few} to {many} levels, plus about three iterations of the script for each level.',
+  'capacity.noFile': '{path} is not the result of a capacity search.',
+  'capacity.twoSearches': 'A capacity search can only be compared with one other search.',
+  'capacity.nameSearches': 'Name two searches by their ids, which stampede history lists, or by their JSON files.',
+  'capacity.formats': 'A capacity search cannot be written as {format}. Write html, md or json.',
   'capacity.none': 'No rate meets the thresholds, down to {rate}.',
   'capacity.stopped': 'Stopped. {holds} met the thresholds so far.',
   'capacity.stopped.none': 'Stopped before any load met the thresholds.',

@@ -12,6 +12,14 @@ export const capacity: Record<keyof typeof english, string> = {
   'capacity.plan.rate': '搜索从 {load} 开始提高速率，直到未满足某项通过标准。',
   'capacity.plan.end': '最高测试到 {load}。{why}',
   'capacity.plan.level': '每档负载稳定后至少测量 {time}，且不短于一次访问。通过标准：{goals}',
+  'capacity.length':
+    '整个查找大约需要 {least} 至 {most}，未找到上限时会更短：共 {few} 至 {many} 档，每档都要加压、稳定再测量。',
+  'capacity.length.script':
+    '整个查找共 {few} 至 {many} 档，大约需要 {least} 至 {most}，每档还要加上脚本约三次迭代的时间。',
+  'capacity.noFile': '{path} 不是容量查找的结果。',
+  'capacity.twoSearches': '容量查找只能与另一次查找比较。',
+  'capacity.nameSearches': '请用 ID（可由 stampede history 列出）或 JSON 文件指定两次查找。',
+  'capacity.formats': '容量查找无法写成 {format}。请使用 html、md 或 json。',
   'capacity.none': '降至 {rate} 仍未满足通过标准。',
   'capacity.stopped': '已停止。目前可保持 {holds}。',
   'capacity.stopped.none': '已停止，此前没有任何负载满足通过标准。',

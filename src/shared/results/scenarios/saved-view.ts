@@ -1,6 +1,7 @@
 import { RunAggregate } from '../counting/aggregate.ts'
 import type { RunState } from '../verdict/run-state.ts'
-import { planOf, viewOfEnded, viewWithoutResults } from '../views/run-view.ts'
+import { viewOfEnded, viewWithoutResults } from '../views/run-view.ts'
+import { planOf } from '../views/shown-plan.ts'
 import type { Run, RunView } from '../run.ts'
 import { judgeLive, resultsSoFar } from '../verdict/summarize.ts'
 import { ScenarioResults } from './scenario-results.ts'

@@ -1,6 +1,6 @@
 import type { LoadPlan } from '../../task/load/load.ts'
 import type { AssignmentPhase, Run, RunNode, RunView, ScenarioView } from '../run.ts'
-import { planOf } from '../views/run-view.ts'
+import { planOf } from '../views/shown-plan.ts'
 import { judgeLive, resultsSoFar } from '../verdict/summarize.ts'
 import type { RunEvent } from '../summary.ts'
 import type { ScenarioResults } from './scenario-results.ts'

@@ -54,10 +54,24 @@ export function answerNotes({ notes = [], preparation }: CapacityView, language:
   ]
 }
 
-export function timeLeft({ leftMs, isMinimum }: CapacityProgress, words: SearchWords): string {
-  const stepMs = leftMs > 120_000 ? 60_000 : 5000
-  const time = formatDuration(Math.max(1, Math.round(leftMs / stepMs)) * stepMs)
-  return words(isMinimum ? 'capacity.leftAtLeast' : 'capacity.left', { time })
+/** Only for the present level. How many levels follow is not known. */
+export function timeLeft({ levelLeftMs }: CapacityProgress, words: SearchWords): string {
+  const stepMs = levelLeftMs > 120_000 ? 60_000 : 5000
+  return words('capacity.left', { time: formatDuration(Math.max(1, Math.round(levelLeftMs / stepMs)) * stepMs) })
+}
+
+/** The load that has passed: `52 users`, or `at least 52 users` if no limit of the target was found above it. */
+export function heldLoadText(view: CapacityView, words: SearchWords): string {
+  const { holds, limitedBy } = view.bounds
+  if (holds === null) return words(limitedBy === 'target' ? 'capacity.noLoad' : 'capacity.unknownLoad')
+  const load = levelName(view, holds, words)
+  return isNarrowedDown(view) ? load : words('capacity.atLeastLoad', { load })
+}
+
+/** Otherwise the load that has passed is only a lower bound of the capacity. */
+export function isNarrowedDown({ status, bounds, notes = [] }: CapacityView): boolean {
+  const isCutShort = notes.some(({ key }) => key === 'capacity.note.notRecovered')
+  return status === 'finished' && bounds.limitedBy === 'target' && !isCutShort
 }
 
 export function levelName(

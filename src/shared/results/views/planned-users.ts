@@ -4,7 +4,7 @@ import { hasScenarios, scenarioTasks } from '../../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { loadAfterEvents } from '../../task/workload/changed-load.ts'
 import type { RunEvent } from '../summary.ts'
-import { planOf } from './run-view.ts'
+import { planOf } from './shown-plan.ts'
 
 /**
  * The corners of the planned number of virtual users, `[[ms, users], …]`, of a task or of one of its scenarios. The

@@ -1,4 +1,4 @@
-import { unitPer, type ShownUnit, rateShort } from '../../format.ts'
+import { unitPer, type ShownUnit } from '../../format.ts'
 import { rateUnit } from '../../task/workload/steps.ts'
 import type { RunTotals, RunView } from '../run.ts'
 
@@ -10,9 +10,4 @@ export function unitOfView({ run, totals }: Pick<RunView, 'run' | 'totals'>): Sh
 
 export function unitOfTotals({ requestRate, shownPer }: Pick<RunTotals, 'requestRate' | 'shownPer'>): ShownUnit {
   return unitPer(requestRate === undefined ? 'req/s' : 'iter/s', shownPer)
-}
-
-/** For titles and menus: `12.0k/s`, `600/h`. */
-export function shortAchieved(recent: RunTotals | undefined): string {
-  return `${rateShort(recent?.achievedRate ?? null, recent?.shownPer)}/${recent?.shownPer ?? 's'}`
 }

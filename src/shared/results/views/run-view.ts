@@ -1,5 +1,5 @@
 import { msg } from '../../messages/en/results.ts'
-import { planBorders, profileDuration, type LoadPlan } from '../../task/load/load.ts'
+import type { LoadPlan } from '../../task/load/load.ts'
 import { hasScenarios, scenarioTasks } from '../../task/scenarios/scenarios.ts'
 import { isSingleRequest, rateUnit } from '../../task/workload/steps.ts'
 import type { Task, TaskSpec } from '../../task/task.ts'
@@ -9,6 +9,9 @@ import type { ScenarioSummary, Summary, SummaryWithoutPoints } from '../summary.
 import { OUTCOME_MARKS } from '../ending.ts'
 import { rareCounts } from '../rare-counts.ts'
 import { endingOf } from '../outcome.ts'
+import { progressOf, reachedUsers } from './reached-level.ts'
+import { listedTime } from './listed-time.ts'
+import { planOf } from './shown-plan.ts'
 import { stepsWithRates } from './step-rows.ts'
 import { loadAfterEvents } from '../../task/workload/changed-load.ts'
 import { ratePeriod } from '../../task/workload/shown-unit.ts'
@@ -59,7 +62,7 @@ export function endedRun({ stoppedBy: _, preparation: __, ...run }: Run, summary
     ...storedEnding(summary),
     startedAt: Date.parse(summary.run.startedAt),
     endedAt: Date.parse(summary.run.endedAt),
-    headline: headlineOf(summary),
+    headline: headlineOf(run.spec, summary),
     onlyNodeId: summary.nodes.length === 1 ? summary.nodes[0]!.id : null,
   }
 }
@@ -68,8 +71,12 @@ function storedEnding({ ending }: Pick<Summary, 'ending'>): Pick<Run, 'ending'> 
   return ending === undefined ? {} : { ending }
 }
 
-function headlineOf({ ledger, rate, responseTime, run }: SummaryWithoutPoints): NonNullable<Run['headline']> {
+function headlineOf(spec: TaskSpec, summary: SummaryWithoutPoints): NonNullable<Run['headline']> {
+  const { ledger, rate, responseTime, run } = summary
+  const users = reachedUsers(spec, progressOf(summary))
   return {
+    ...(users !== null && { users: users.amount }),
+    time: listedTime(summary),
     targetRate: rate.target,
     achievedRate: rate.achieved,
     ...(rate.shownPer && { shownPer: rate.shownPer }),
@@ -210,11 +217,4 @@ function loadOf(spec: TaskSpec, summary?: Pick<Summary, 'run' | 'events' | 'scen
       ),
     )
   return loadAfterEvents(spec, summary?.events ?? [], summary?.run.durationMs ?? 0)
-}
-
-/** What a view shows of the planned load. */
-export function planOf(load: LoadPlan): Pick<RunView, 'plan' | 'plannedMs' | 'users'> {
-  if (load.model === 'open') return { plan: planBorders(load.profile), plannedMs: profileDuration(load.profile) }
-  const users = load.users === undefined ? {} : { users: planBorders(load.users) }
-  return { plan: [], plannedMs: load.durationMs, ...users }
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { planOf } from '../../../../src/shared/results/views/run-view.ts'
+import { planOf } from '../../../../src/shared/results/views/shown-plan.ts'
 import { viewOfScenarios } from '../../../../src/shared/results/scenarios/scenario-view.ts'
 import { judgeLive, metricsOf } from '../../../../src/shared/results/verdict/summarize.ts'
 import { ScenarioRun, steady } from '../../scenario-run.ts'

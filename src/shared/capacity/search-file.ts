@@ -1,0 +1,68 @@
+import { z } from 'zod'
+import { AppError } from '../errors.ts'
+import { msg } from '../messages/en/capacity.ts'
+import type { CapacityView } from '../results/capacity.ts'
+
+const text = z.string().max(65_536)
+const figure = z.number().nullable()
+const message = z.looseObject({
+  key: text,
+  params: z.record(z.string(), z.union([text, z.number()])),
+  get messages() {
+    return z.record(z.string(), message).optional()
+  },
+})
+const messages = z.record(z.string(), message).optional()
+const limit = z.enum(['generator', 'pool', 'connections', 'max-rate', 'accounts', 'rows', 'script'])
+
+const level = z.looseObject({
+  rate: z.number(),
+  outcome: z.enum(['held', 'failed', 'untrusted']).nullable(),
+  sentence: message.nullable(),
+  achievedRate: figure,
+  throughput: z.number().optional(),
+  p95: figure.optional(),
+  p99: figure,
+  errorRate: figure,
+  thresholds: z
+    .array(z.looseObject({ expression: text, scenario: text.optional(), value: figure, unit: text, ok: z.boolean() }))
+    .optional(),
+})
+
+/** The fields that reports and comparisons read. */
+const search = z.looseObject({
+  id: text,
+  taskName: text,
+  environment: text.optional(),
+  target: text,
+  preparation: z
+    .looseObject({ servers: z.array(text), warnings: z.array(z.looseObject({ text, messages })) })
+    .optional(),
+  by: z.enum(['users', 'rate']).optional(),
+  planned: z.number().optional(),
+  unit: z.enum(['req/s', 'iter/s']),
+  shownPer: z.enum(['s', 'm', 'h']).optional(),
+  counted: text.optional(),
+  thresholds: z.array(text),
+  status: z.enum(['finished', 'stopped', 'failed']),
+  startedAt: z.number().min(0).max(8e15),
+  holds: z.array(level).max(1000),
+  bounds: z.looseObject({
+    holds: z.number().min(0).nullable(),
+    failsAt: z.number().min(0).nullable(),
+    limitedBy: z.union([z.enum(['target', 'ceiling']), limit]).nullable(),
+  }),
+  sentence: message,
+  visits: z.array(message).optional(),
+  notes: z.array(message).optional(),
+  diagnosis: z.looseObject({ findings: z.array(z.looseObject({ text, sentence: message })) }).optional(),
+})
+
+/** Parses what `stampede capacity --json` has written. Throws AppError `bad-input`. */
+export function parseSearch(written: string, path: string): CapacityView {
+  try {
+    return search.parse(JSON.parse(written)) as unknown as CapacityView
+  } catch {
+    throw new AppError('bad-input', msg('capacity.noFile', { path }))
+  }
+}

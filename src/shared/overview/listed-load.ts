@@ -1,0 +1,30 @@
+import { rate, rateNumber, rateShort, unitPer } from '../format.ts'
+import type { Words } from '../locales/words.ts'
+import type { Run, RunView } from '../results/run.ts'
+import { unitOfView } from '../results/views/rate-units.ts'
+import { reachedUsers } from '../results/views/reached-level.ts'
+import { rateUnit } from '../task/workload/steps.ts'
+import { usersText } from './load.ts'
+
+/** The load of a run in a few characters: its users if it has any, otherwise its rate and what that counts. */
+
+type UserWords = Words<'result.user' | 'result.users'>
+
+/** For titles and menus: `20 users`, `12.0k req/s`. */
+export function liveLoadText(view: RunView, words: UserWords): string {
+  const users = reachedUsers(view.run.spec, view, true)
+  if (users !== null) return usersText(users.amount, words)
+  return `${rateShort(view.recent.achievedRate, view.totals.shownPer)} ${unitOfView(view)}`
+}
+
+/** For the history: `20 users`, or achieved and target rate as in `498 / 500 req/s`. Empty until the run has ended. */
+export function listedLoadText({ spec, headline }: Run, words: UserWords): string {
+  if (headline === null) return ''
+  const { achievedRate, targetRate, shownPer, durationMs } = headline
+  // Older versions have not stored the users, so changes during the run are not known.
+  const users = headline.users ?? reachedUsers(spec, { events: [], elapsedMs: durationMs })?.amount
+  if (users !== undefined) return usersText(users, words)
+  const unit = unitPer(rateUnit(spec), shownPer)
+  if (targetRate === null) return rate(achievedRate, unit)
+  return `${rateNumber(achievedRate, shownPer)} / ${rateNumber(targetRate, shownPer)} ${unit}`
+}

@@ -1,0 +1,50 @@
+import { significant } from '../../format.ts'
+import type { TaskSpec } from '../../task/task.ts'
+import type { RunEvent, Summary } from '../summary.ts'
+import { plannedUsers } from './planned-users.ts'
+
+export interface Level {
+  /** The highest so far; while the run is live, the current one. */
+  amount: number
+  /** It was lower for some time. */
+  varies: boolean
+}
+
+export interface Progress {
+  events: readonly RunEvent[]
+  elapsedMs: number
+  scenarios?: readonly { name: string; elapsedMs: number }[] | undefined
+}
+
+export function progressOf({ run, events, scenarios }: Pick<Summary, 'run' | 'events' | 'scenarios'>): Progress {
+  const ended = scenarios?.map(({ name, run: own }) => ({ name, elapsedMs: own.durationMs }))
+  return { events, elapsedMs: run.durationMs, scenarios: ended }
+}
+
+export function reachedUsers(spec: TaskSpec, progress: Progress, isLive = false): Level | null {
+  const users = reachedLevel(
+    plannedUsers(spec, undefined, isLive ? [] : progress.scenarios, progress),
+    progress,
+    isLive,
+  )
+  return users && { ...users, amount: Math.round(users.amount) }
+}
+
+/** Follows a plan, but only as far as the run has come. */
+export function reachedLevel(
+  corners: readonly [number, number][],
+  { events, elapsedMs }: Progress,
+  isLive: boolean,
+): Level | null {
+  if (corners.length === 0) return null
+  const stop = events.find(({ kind, detail }) => kind === 'stop-requested' && detail['scenario'] === undefined)
+  const endMs = Math.min(stop?.atMs ?? elapsedMs, corners.at(-1)![0])
+  const passed = corners.filter(([ms]) => ms < endMs)
+  const [toMs, to] = corners[passed.length]!
+  const [fromMs, from] = passed.at(-1) ?? [toMs - 1, to]
+  const last = from + ((to - from) * (endMs - fromMs)) / (toMs - fromMs)
+  if (isLive) return { amount: significant(last), varies: false }
+  const amounts = [...passed.map(([, amount]) => amount), last]
+  const amount = Math.max(...amounts)
+  return { amount, varies: amounts.some((one) => one < amount) }
+}
