@@ -78,9 +78,13 @@ function savedTexts(steps: readonly Step[], drawn: DrawnValues, taken: Set<strin
   const free = (base: string): string => (taken.has(base) ? free(`${base}_`) : (taken.add(base), base))
   return drawn.texts.flatMap((recorded): SavedText[] => {
     const { name, live } = drawn.get(recorded)!
-    const write = steps.find((step) => sends(step, name) && isWrite(step))
     const digits = digitsIn(live, drawn.templates.get(name)!)
-    if (write === undefined || digits === undefined) return []
+    if (digits === undefined) return []
+    const senders = steps.filter((step) => step.request.method !== 'GET' && sends(step, name))
+    // A request with a name such as `list` or `check-in` has saved the text if another response shows it.
+    const isShown = steps.some((step) => !sends(step, name) && step.live?.body.includes(digits) === true)
+    const write = senders.find(isWrite) ?? (isShown ? senders[0] : undefined)
+    if (write === undefined) return []
     const { place } = write.values.find((value) => drawnNames(value).includes(name))!
     const field = `${write.request.url.pathname} ${place.name}`
     if (!marks.has(field)) marks.set(field, free(`${name}_mark`))

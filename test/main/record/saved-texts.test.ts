@@ -105,6 +105,15 @@ test('an object that all users overwrite has to show a text of this run', async 
   expect(await passes(recorded.spec)).toBe(false)
 })
 
+test('a write is proven even if its address sounds like a read', async () => {
+  let guest = ''
+  const site = await startSite(({ form }) => ({ html: (guest = form.get('guest') ?? guest) }))
+  const visitor = new Visitor()
+  await visitor.send('POST', `${site}/check-in`, { form: { guest: visitor.type('guest', 'Miller') } })
+  await visitor.send('GET', site)
+  expect(proofsOf(taskOf(await replay(visitor)))[1]).toBe('body contains "{{vars.guest_mark}}"')
+})
+
 test('JSON is checked in the response to the write and in the next read, and no default hides a lost value', async () => {
   const notes: object[] = []
   const site = await startSite(({ asked, path, text }) => {
