@@ -12,6 +12,7 @@ test.each([
   ['docs/reference/steps.md#log-out', 'steps/log-out'],
   ['redis/access-to-redis', 'redis/access-to-redis'],
   ['csrf', 'logins-and-data/a-csrf-token'],
+  ['follow a link', 'variables/follow-a-link'],
   ['ulimit', 'troubleshooting/too-many-open-files'],
   ['ports-exhausted', 'troubleshooting/ports-exhausted'],
   ['rate-not-reached', 'warnings/rate-not-reached'],

@@ -4,6 +4,7 @@ import { translateField } from '../../../shared/locales/translate.ts'
 import { texts, type Language } from '../../../shared/messages/message.ts'
 import { maskBody, maskHead, maskHeader, maskResponseBody } from '../../../shared/task/masking.ts'
 import { visible, type painter } from './terminal.ts'
+import { encodedLinkIn } from '../../../shared/task/workload/followed-links.ts'
 
 /** Writes requests and responses for people, with `>` before what is sent and `<` before what is received. */
 
@@ -81,6 +82,9 @@ function stepLines(step: TryStep, style: TryStyle): string[] {
       const found = check.isTest ? `: ${actual}` : ` (${WORDS.found[language]}: ${actual})`
       return marked(check.ok, check.expression + (check.ok ? '' : found), style)
     }),
+    ...encodedLinkIn(step)
+      .flatMap((one) => [translateField(language, one, 'message'), translateField(language, one, 'hint')])
+      .map(visible),
     ...(error === null ? [] : [marked(false, translateField(language, error, 'message'), style)]),
   ]
   // Its code has skipped it, or has failed before it was sent.

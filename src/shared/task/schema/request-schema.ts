@@ -14,6 +14,7 @@ import type { RequestSpec } from '../task.ts'
 import { defined, isRecord } from '../../records.ts'
 import { jsonTemplate } from './json-template.ts'
 import { socketShape } from './socket-schema.ts'
+import { linkInHost } from '../workload/followed-links.ts'
 
 /**
  * Reads the request of a task: method, URL, headers and body. The checks prevent injection: no value can end its header
@@ -150,6 +151,8 @@ function readMethod(value: unknown, refuse: Refuse): string | undefined {
 function readUrl(value: unknown, refuse: Refuse): string | undefined {
   if (value === undefined) return refuse(msg('url.missing'), msg('url.fieldExample'))
   if (typeof value !== 'string') return refuse(msg('url.notText', { value: show(value) }), msg('url.fieldExample'))
+  const link = linkInHost(value)
+  if (link !== null) return refuse(link.message, link.hint)
   const masked = maskVariables(value)
   const read = readTaskUrl(masked.text)
   if (!read.ok && hasVariables(masked.text)) {

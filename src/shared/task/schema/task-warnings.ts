@@ -20,6 +20,7 @@ import { loopRowWarnings } from '../workload/loop-row-problems.ts'
 import { drawWarnings } from '../workload/drawn-uses.ts'
 import { logoutWarnings } from '../workload/logout.ts'
 import { itemWarnings } from '../workload/item-problems.ts'
+import { linkWarnings } from '../workload/followed-links.ts'
 
 /** Warnings about settings that are allowed but probably not intended. */
 export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Problem[] {
@@ -37,6 +38,7 @@ export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Prob
     ...(rows === false ? [] : [rows]),
     ...loopRowWarnings(spec),
     ...itemWarnings(spec),
+    ...linkWarnings(spec),
     ...drawWarnings(spec),
     ...logoutWarnings(spec),
     ...repeatedOnceWarnings(spec),
