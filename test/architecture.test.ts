@@ -220,6 +220,7 @@ const LAYERS: Record<string, string[]> = {
     'request',
     'steps',
     'scenarios',
+    'removals',
     'step-code',
     'script',
     'try',

@@ -9,10 +9,11 @@ withDefaults(
     hideLabel?: boolean
     unit?: string | undefined
     problem?: string
+    warning?: string
     problemId?: string | undefined
     bare?: boolean
   }>(),
-  { unit: undefined, problem: '', problemId: undefined },
+  { unit: undefined, problem: '', warning: '', problemId: undefined },
 )
 </script>
 
@@ -21,6 +22,7 @@ withDefaults(
     <span :class="{ 'sr-only': hideLabel }">{{ label }}</span>
     <span class="text-box" :class="{ wrong: problem }"><slot /><em v-if="unit">{{ unit }}</em></span>
     <span v-if="problem && !bare" :id="problemId" class="problem" role="alert">{{ problem }}</span>
+    <span v-else-if="warning && !bare" :id="problemId" class="problem warning" role="status">▲ {{ warning }}</span>
   </label>
 </template>
 
@@ -67,5 +69,8 @@ em {
   font-size: 12px;
   line-height: 16px;
   color: var(--bad);
+}
+.warning {
+  color: var(--warn);
 }
 </style>

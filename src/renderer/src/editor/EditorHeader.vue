@@ -43,7 +43,7 @@ const obstacle = computed(() => {
 })
 const saved = computed(() => {
   const { saveError, problems, state } = props.draft
-  if (saveError !== null) return t('editor.notSaved')
+  if (saveError !== null || props.draft.removals.undecided.length > 0) return t('editor.notSaved')
   return t(problems.length > 0 && state === 'edited' ? 'editor.draft' : `editor.${state}`)
 })
 </script>

@@ -45,6 +45,10 @@ import LoadedServers from '../components/LoadedServers.vue'
 import type { LoadVariant } from '../../../shared/task/load/load-variant.ts'
 import RunOptions from './RunOptions.vue'
 import { useEnvironments } from '../stores/environments.ts'
+import type { Preview } from '../../../shared/task/preparation.ts'
+import RemovalStrip from './RemovalStrip.vue'
+import { useUndo } from './use-undo.ts'
+import WarningStrip from './WarningStrip.vue'
 
 /** The task editor: a script, or steps and the settings that they share. Changes are saved automatically. */
 const props = defineProps<{ id: string | null }>()
@@ -70,6 +74,9 @@ const { attempt, trying, tryOnce, forgetAttempt } = useAttempt()
 const tried = shallowRef<ScenarioForm>()
 const shownAttempt = computed(() => (tried.value?.name === draft.scenario?.name ? attempt.value : null))
 const { tree, triedRows, expectPath, revealRow } = useTree(draft, attempt)
+const history = useUndo(draft, tree)
+const notes = useTemplateRef<{ focus: () => void }>('notes')
+const preview = shallowRef<Preview | null>(null)
 const readRecording = useReadRecording()
 const { handOver } = useTaskActions()
 const starting = ref(false)
@@ -179,6 +186,7 @@ function run(variant: LoadVariant = {}): Promise<void> {
 
 async function whenSaved(action: (id: string) => unknown): Promise<void> {
   if (!(await applyText(draft)) || starting.value || !isComplete()) return
+  if (draft.removals.undecided.length > 0) return notes.value?.focus()
   starting.value = true
   await script.settled()
   if (script.problems.length > 0) {
@@ -279,9 +287,9 @@ async function drop(event: DragEvent): Promise<void> {
       @run-as="whenSaved(() => (isChoosingLoad = true))"
       @hand-over="whenSaved(handOver)"
       @stop="stopStarting"
-      ><UndoButtons :draft="draft" :tree="tree"
+      ><UndoButtons :history="history"
     /></EditorHeader>
-    <LoadedServers :id="script.problems.length > 0 ? null : draft.id" class="servers" />
+    <LoadedServers :id="script.problems.length > 0 ? null : draft.id" class="servers" @read="preview = $event" />
     <RunOptions v-if="isChoosingLoad && draft.id" :id="draft.id" @run="run" @close="isChoosingLoad = false" />
     <SuccessorBanner />
     <FileConflict :draft="draft" />
@@ -340,6 +348,10 @@ async function drop(event: DragEvent): Promise<void> {
         "
       />
     </template>
+    <div class="notes">
+      <RemovalStrip ref="notes" :draft="draft" :history="history" />
+      <WarningStrip :draft="draft" :preview="preview" :tried="shownAttempt?.result" @jump="jumpTo" />
+    </div>
   </div>
 </template>
 
@@ -353,6 +365,18 @@ async function drop(event: DragEvent): Promise<void> {
 /* In the free space at the bottom of the header. */
 .servers {
   margin: -18px 0 10px;
+}
+/* Below the fields, so that these do not move when a note comes or goes. */
+.notes {
+  position: sticky;
+  bottom: 0;
+  z-index: 1;
+  flex: none;
+  background: var(--bg);
+}
+.notes:has(section) {
+  margin-bottom: -6px;
+  padding-bottom: 6px;
 }
 .columns {
   flex: 1;

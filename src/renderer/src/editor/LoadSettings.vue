@@ -8,6 +8,7 @@ import HourlyGoal from './HourlyGoal.vue'
 import LoadAmount from './load/LoadAmount.vue'
 import LoadCard from './load/LoadCard.vue'
 import { isSingleRequest } from '../../../shared/task/workload/steps.ts'
+import { focusAdded } from './fields/focus-added.ts'
 
 /** The load of the task, or the load and start time of the selected scenario. */
 const props = defineProps<{ draft: Draft }>()
@@ -48,7 +49,7 @@ function separate(): void {
       <MoreFields :title="t('goal.title')"><HourlyGoal :key="draft.place" :draft="draft" /></MoreFields>
     </template>
     <template v-if="draft.scenario === undefined" #below>
-      <button type="button" class="link" data-testid="add-scenario" @click="separate">
+      <button type="button" class="link" data-testid="add-scenario" @click="focusAdded(separate)">
         {{ t('scenarios.addFirst') }}
       </button>
     </template>

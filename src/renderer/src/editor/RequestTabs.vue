@@ -35,9 +35,8 @@ const tabs = computed(() =>
     name,
     label: labelOf(name),
     note: noteOf(name),
-    hasProblem: pathsOfTab(name, props.draft.workload.stepwise ? props.draft.selected : null).some(
-      (path) => props.draft.problemAt(path) !== undefined,
-    ),
+    hasProblem: pathsOf(name).some((path) => props.draft.problemAt(path) !== undefined),
+    hasWarning: pathsOf(name).some((path) => props.draft.warningsAt(path).length > 0),
   })),
 )
 watch([names, () => props.draft.protocol], (_, [, former]) => {
@@ -45,6 +44,10 @@ watch([names, () => props.draft.protocol], (_, [, former]) => {
   const isOther = protocol !== former && protocol !== 'http'
   if (isOther || !names.value.includes(tab)) props.draft.tab = firstTab(protocol, request.body !== '')
 })
+
+function pathsOf(tab: TabName): string[] {
+  return pathsOfTab(tab, props.draft.workload.stepwise ? props.draft.selected : null)
+}
 
 function labelOf(tab: TabName): string {
   if (tab === 'call') return t('editor.message')

@@ -17,7 +17,7 @@ import CardBox from '../components/CardBox.vue'
 import ScenarioSelect from './scenarios/ScenarioSelect.vue'
 import UserSettings from './UserSettings.vue'
 import TabBar from './fields/TabBar.vue'
-import { pagesOf, pathsOfPage, type PageName } from './tabs.ts'
+import { pageOf, pagesOf, pathsOfPage, type PageName } from './tabs.ts'
 import { prefixOf } from './tree/tree-rows.ts'
 import ScenarioValues from './ScenarioValues.vue'
 
@@ -37,8 +37,16 @@ const tabs = computed(() =>
     note: noteOf(name),
     isWarning: name === 'transport',
     hasProblem: pathsOf(name).some((path) => props.draft.problemAt(path) !== undefined),
+    hasWarning: warnedPages.value.includes(name),
   })),
 )
+/** Of all scenarios. */
+const warnedPages = computed(() => {
+  const prefixes = props.draft.form.scenarios.map((scenario) => prefixOf({ scenario }))
+  return props.draft.warnings.map(({ path }) =>
+    pageOf(path.slice(prefixes.find((one) => path.startsWith(one))?.length)),
+  )
+})
 /** The open page. Falls back to the request page if the protocol lacks the selected page, as TCP lacks Auth. */
 const page = computed({
   get: () => (names.value.includes(props.draft.page) ? props.draft.page : 'request'),

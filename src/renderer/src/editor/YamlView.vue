@@ -65,6 +65,7 @@ async function write(text: string): Promise<readonly Problem[]> {
     const parsed = parseWrittenTask(input, useEnvironments().all)
     if (!parsed.ok) return parsed.problems
     Object.assign(draft.form, taskForm(parsed.value))
+    draft.removals.notice(true)
     draft.selectScenario(draft.place)
     return []
   } catch (error) {

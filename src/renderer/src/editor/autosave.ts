@@ -55,7 +55,7 @@ export function createAutosave(
     known.value = JSON.stringify(task?.spec ?? null)
     saveError.value = null
     isOpening = true
-    Object.assign(form, draft ?? (task === null ? emptyForm() : taskForm(task.spec)))
+    Object.assign(form, { removed: [] }, draft ?? (task === null ? emptyForm() : taskForm(task.spec)))
     onOpen(isSame)
     void nextTick(() => (isOpening = false))
     state.value = draft !== null ? 'edited' : task === null ? 'new' : 'saved'

@@ -15,21 +15,20 @@ import { parseWrittenTask } from '../../../shared/environments/written-task.ts'
 import { useEnvironments } from '../stores/environments.ts'
 import { snapshotOf } from './form-history.ts'
 import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
+import { watchRemovals } from './removals/removals.ts'
 
 export type Draft = ReturnType<typeof createDraft>
 
 /** Creates the editor's state: the form, the parsed task, its problems, and the selected step and tab. */
 export function createDraft() {
-  const form = reactive<TaskForm>(emptyForm())
+  const form = reactive<TaskForm>({ ...emptyForm(), removed: [] })
+  const removals = watchRemovals(form, () => snapshotOf(form))
   const parsed = computed(() => parseForm(snapshotOf(form)))
   /** Null while the form is incomplete. */
   const spec = computed<TaskSpec | null>(() => (parsed.value.ok ? parsed.value.value : null))
-  const problems = computed(() =>
-    parsed.value.ok
-      ? []
-      : parsed.value.problems.map((problem) => ({ ...problem, path: shownPath(problem.path, form) })),
-  )
-  const warnings = computed(() => parsed.value.warnings)
+  const atField = (found: Problem): Problem => ({ ...found, path: shownPath(found.path, form) })
+  const problems = computed(() => (parsed.value.ok ? [] : parsed.value.problems.map(atField)))
+  const warnings = computed(() => parsed.value.warnings.map(atField))
   const selection = createSelection(form)
   /** The load of the selected scenario or of the task. */
   const load = computed<LoadSpec | null>(() => {
@@ -46,7 +45,9 @@ export function createDraft() {
   /** Only the store knows whether it has the values behind a mask. */
   const refused = computed((): readonly Problem[] => autosave.saveError.value?.problems ?? [])
   const fields = createFieldProblems(problems, warnings, selection.taskPath, refused)
-  const autosave = createAutosave(form, spec, (isSame) => {
+  const decided = computed(() => (removals.undecided.value.length === 0 ? spec.value : null))
+  const autosave = createAutosave(form, decided, (isSame) => {
+    removals.skip()
     if (isSame) selection.showAgain()
     else selection.showFirst()
     fields.reset()
@@ -56,17 +57,20 @@ export function createDraft() {
   function fill(imported: Imported, isNew: boolean): () => void {
     const before = JSON.parse(JSON.stringify(form)) as TaskForm
     importInto(form, imported, isNew, selection.scenario.value)
+    // The thresholds of a new task are only proposals.
+    removals.notice(isNew)
     const { place, page, selectScenario } = selection
     page.value = 'request'
     selectScenario(place.value)
     autosave.keepDraft()
     return () => {
       Object.assign(form, before)
+      removals.skip()
       selectScenario(place.value)
     }
   }
 
-  return reactive({ ...selection, ...fields, ...autosave, form, spec, load, visit, problems, fill })
+  return reactive({ ...selection, ...fields, ...autosave, form, spec, load, visit, problems, warnings, removals, fill })
 }
 
 /**

@@ -66,12 +66,18 @@ export function createEditHistory<Form extends object>(form: Form, fieldOf: () =
     state = snapshotOf(form)
   }
 
+  /** How many edits must be undone to reach a state; 0 if there is none. */
+  function distanceTo(isWanted: (earlier: Form) => boolean): number {
+    return past.toReversed().findIndex((entry) => isWanted(entry.state)) + 1
+  }
+
   watch(() => snapshotOf(form), record)
   return {
     canUndo: computed(() => past.length > 0),
     canRedo: computed(() => future.length > 0),
     undo: () => restore(past, future),
     redo: () => restore(future, past),
+    distanceTo,
     clear,
   }
 }

@@ -27,23 +27,19 @@ import {
   type TracingForm,
 } from './monitors/monitor-form.ts'
 import { requestInput, headersInput } from './request/request-form.ts'
-import {
-  makeStepsForCode,
-  type ScenarioForm,
-  type ScenariosForm,
-  type WorkloadForm,
-} from './scenarios/scenario-form.ts'
+import { makeStepsForCode, type ScenarioForm, type WorkloadForm } from './scenarios/scenario-form.ts'
 import { flowForm, flowInput } from './steps/flow-form.ts'
 import { cookiesForm, cookiesInput, soleStep, stepForm, stepInput, type StepsForm } from './steps/step-form.ts'
 import { reloginForm, reloginInput } from './steps/relogin-form.ts'
 import { requestsOf } from './steps/requests-of.ts'
 import { protocolOfForm } from './request/request-protocol.ts'
+import type { JudgedForm } from './removals/criteria.ts'
 
 /**
  * The task as the editor holds it: all fields as typed, so that incomplete input is neither lost nor changed. Only
  * `parseTaskSpec` interprets it, through {@link specInput}.
  */
-export interface TaskForm extends ScenariosForm {
+export interface TaskForm extends JudgedForm {
   name: string
   /** The k6 script, which replaces all request settings. Null if the task defines its requests itself. */
   script: ScriptSpec | null

@@ -54,17 +54,18 @@ export function surroundingsOf(
 
 /**
  * Finds what some parts need in a new place, and adapts them to it.
- * @param parts `steps`, and any other fields with variables, such as `flow`, `checks` or `headers`.
+ * @param parts `steps`, and any other fields with variables, such as `flow`, `checks` or `headers`. A whole scenario
+ * also has its `code`.
  * @param keeps whether the parts shall use a value of the new place that has the same name, even if it differs.
  */
-export function carryValues<Parts extends Pick<WithCode, 'steps'>>(
+export function carryValues<Parts extends Pick<WithCode, 'steps' | 'code'>>(
   parts: Parts,
   from: Surroundings,
   to: Surroundings,
   keeps: (group: ValueGroup, name: string) => boolean = () => false,
 ): Carried<Parts> {
   const ofCode = codeToCarry(parts.steps ?? [], from.code ?? {}, to.code ?? {})
-  const readByCode = namesInCode({ steps: parts.steps, code: ofCode.used }, from)
+  const readByCode = namesInCode({ steps: parts.steps, code: parts.code ?? ofCode.used }, from)
   const carrier = new Carrier(from, to, (group, name) => keeps(group, name) || readByCode.has(`${group}.${name}`))
   for (const [group, name] of readByCode.values()) carrier.carry(group, name)
   const adapted = carrier.adapt({ ...parts, ...(parts.steps && { steps: ofCode.steps }) })

@@ -144,6 +144,23 @@ describe('the tree of a task', () => {
     expect(outline()).toBe('iterations(a transaction(order pay) b c)')
   })
 
+  test('selects across sections, and pastes each part into its section', () => {
+    const from = editedTree(BUY)
+    const selected = (): string[] => from.tree.selection.value.map(nameOf)
+    from.at('login', 'order')
+    expect(selected()).toEqual(['login', 'transaction'])
+    navigate(from.tree, 'mod+a')
+    expect(selected()).toEqual(['seed', 'login', 'transaction', 'if', 'clean'])
+    new TreeEdits(from.tree).copy()!()
+    const to = editedTree(PLAIN)
+    to.at('a').paste()!()
+    expect(to.outline()).toBe(
+      'setup(seed) user(login) iterations(a transaction(order pay) if(audit else(pay)) b c) teardown(clean)',
+    )
+    from.at('user', 'if').remove()!()
+    expect(from.outline()).toBe('setup(seed) iterations teardown(clean)')
+  })
+
   test('keeps a step in all its places while its name is typed', () => {
     const { at, form, saved } = editedTree(PLAIN)
     at('a').useAgain()!()

@@ -21,6 +21,7 @@ import { isSelector } from './selector-form.ts'
 import { QUERY_EXAMPLES } from './selector-syntax.ts'
 import SelectorDetail from './SelectorDetail.vue'
 import SelectorProblem from './SelectorProblem.vue'
+import { focusAdded } from '../fields/focus-added.ts'
 
 /** Conditions that a response must meet, one per row. `path`: the place of the list in the task. */
 const props = defineProps<{ rows: CheckRow[]; path: string; protocol: Protocol }>()
@@ -38,7 +39,11 @@ const offers = computed(() =>
       if (value === 'grpc-status') return props.protocol === 'grpc'
       return props.protocol !== 'tcp' || (value !== 'status' && value !== 'header')
     })
-    .map(({ value, label }) => ({ label, run: () => props.rows.push(newCheck(value)) })),
+    .map(({ value, label }) => ({
+      label,
+      focuses: true,
+      run: () => void focusAdded(() => props.rows.push(newCheck(value))),
+    })),
 )
 </script>
 

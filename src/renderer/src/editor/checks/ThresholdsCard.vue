@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, nextTick, onMounted, ref, useTemplateRef } from 'vue'
+import { computed, onMounted, ref, useTemplateRef } from 'vue'
 import { useRoute } from 'vue-router'
 import CardBox from '../../components/CardBox.vue'
 import IconButton from '../../components/IconButton.vue'
@@ -13,6 +13,7 @@ import { signalChoices } from '../monitors/signal-choices.ts'
 import type { MonitorChoice, SeriesParts } from './series-row.ts'
 import SeriesThresholdFields from './SeriesThresholdFields.vue'
 import ThresholdFields from './ThresholdFields.vue'
+import { focusAdded } from '../fields/focus-added.ts'
 
 /**
  * Conditions that the run must meet to pass. Each is a single field, such as `p99 latency below 200 ms`.
@@ -28,7 +29,7 @@ const props = defineProps<{
   path: string
 }>()
 const abortOnFail = defineModel<boolean>('abortOnFail', { required: true })
-const { problemAt, touch } = useFieldProblems()
+const { problemAt, warningAt, touch } = useFieldProblems()
 const { t, messageText, language } = useText()
 const route = useRoute()
 const card = useTemplateRef<{ $el: HTMLElement }>('card')
@@ -45,6 +46,7 @@ const rows = computed(() =>
         metric: row.monitored ? seriesLabel(row.monitored) : metricLabel(row.metric, t) + status,
       }),
       unit: `${thresholdUnit(row)}${row.metric === 'rate' ? ` ${t('metric.ofTarget')}` : ''}`,
+      warning: messageText(warningAt(path)),
       problem: problem === undefined ? '' : messageText(problem),
     }
   }),
@@ -54,11 +56,9 @@ onMounted(() => {
     card.value?.$el.querySelector<HTMLElement>('.add')?.focus()
 })
 
-async function add(row: ThresholdRow): Promise<void> {
+function add(row: ThresholdRow): Promise<void> {
   opened.value = row
-  props.thresholds.push(opened.value)
-  await nextTick()
-  card.value?.$el.querySelector<HTMLElement>('.fields :is(button, input)')?.focus()
+  return focusAdded(() => props.thresholds.push(opened.value!))
 }
 
 function seriesLabel({ monitor, series, stat, subject }: SeriesParts): string {
@@ -73,7 +73,7 @@ function seriesLabel({ monitor, series, stat, subject }: SeriesParts): string {
 <template>
   <CardBox ref="card" :title="title" :sub="sub">
     <div class="rows">
-      <div v-for="({ path, label, unit, problem }, i) in rows" :key="path">
+      <div v-for="({ path, label, unit, problem, warning }, i) in rows" :key="path">
         <div class="line">
           <label class="text-box" :class="{ wrong: problem }">
             <span>{{ label }}</span>
@@ -96,6 +96,7 @@ function seriesLabel({ monitor, series, stat, subject }: SeriesParts): string {
           <IconButton icon="close" :label="t('editor.remove')" @click="thresholds.splice(i, 1)" />
         </div>
         <p v-if="problem" class="bad" role="alert">{{ problem }}</p>
+        <p v-else-if="warning" class="warn" role="status">▲ {{ warning }}</p>
         <SeriesThresholdFields
           v-if="opened?.monitored && opened === thresholds[i]"
           class="fields"

@@ -152,8 +152,8 @@ const BRACES = '{{'
     <p v-for="note in row.notes" :key="note.message" class="warn" role="status">
       {{ messageText(note) }}
     </p>
-    <FieldProblem :path="path" warnings />
-    <FieldProblem v-if="!problemAt(path)" :path="`${path}.mode`" warnings />
+    <FieldProblem :path="path" />
+    <FieldProblem v-if="!problemAt(path)" :path="`${path}.mode`" />
     <textarea
       v-if="edited !== null"
       class="text-box mono"

@@ -6,6 +6,7 @@ import { attachFiles, type Refusal } from './attached-files.ts'
 import type { DataRow } from './data-form.ts'
 import DataFile from './DataFile.vue'
 import NewAccounts from './NewAccounts.vue'
+import { focusAdded } from '../fields/focus-added.ts'
 
 /** The task's data files, added by file dialog or drag and drop. */
 const props = defineProps<{ data: DataRow[] }>()
@@ -50,7 +51,7 @@ function drop(event: DragEvent): void {
       accept=".csv,.tsv,.txt,.jsonl,.ndjson"
       :aria-label="t('data.attach')"
       data-testid="data-file"
-      @choose="attach"
+      @choose="focusAdded(() => attach($event))"
     />
   </div>
 </template>

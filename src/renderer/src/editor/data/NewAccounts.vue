@@ -7,6 +7,7 @@ import { useFieldProblems } from '../fields/field-problems.ts'
 import SectionTitle from '../fields/SectionTitle.vue'
 import type { DataRow } from './data-form.ts'
 import { addAccounts } from './typed-rows.ts'
+import { focusAdded } from '../fields/focus-added.ts'
 
 /** Creates a data file of accounts from typed or pasted lines. */
 const props = defineProps<{ data: DataRow[] }>()
@@ -52,7 +53,7 @@ function add(): void {
     />
     <p v-if="problem" class="bad" role="alert">{{ problem }}</p>
     <div class="line">
-      <AppButton kind="go" data-testid="add-accounts" @click="add">{{ t('accounts.add') }}</AppButton>
+      <AppButton kind="go" data-testid="add-accounts" @click="focusAdded(add)">{{ t('accounts.add') }}</AppButton>
       <AppButton @click="text = null">{{ t('accounts.cancel') }}</AppButton>
     </div>
   </section>

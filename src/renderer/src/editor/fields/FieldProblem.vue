@@ -3,12 +3,12 @@ import { computed } from 'vue'
 import { useText } from '../../locales/use-text.ts'
 import { useFieldProblems } from './field-problems.ts'
 
-/** Shows a field's problem and how to fix it. With `warnings`, shows its warning if it has no problem. */
-const props = defineProps<{ path: string; warnings?: boolean }>()
+/** Shows a field's problem and how to fix it, or else its warning. */
+const props = defineProps<{ path: string }>()
 const { problemAt, warningAt } = useFieldProblems()
 const { messageText } = useText()
 const problem = computed(() => problemAt(props.path))
-const warning = computed(() => (props.warnings === true ? warningAt(props.path) : undefined))
+const warning = computed(() => warningAt(props.path))
 const shown = computed(() => problem.value ?? warning.value)
 </script>
 

@@ -14,10 +14,11 @@ import type { Pair } from './pairs.ts'
  */
 const props = defineProps<{ path: string; nameLabel: string; plain?: boolean; headers?: boolean }>()
 const rows = defineModel<Pair[]>({ required: true })
-const { problemsAt, touch } = useFieldProblems()
+const { problemsAt, warningAt, warningsAt, touch } = useFieldProblems()
 const { t, messageText } = useText()
 const shown = computed(() => [...rows.value, { name: '', value: '' }])
 const problems = computed(() => problemsAt(props.path))
+const warnings = computed(() => warningsAt(props.path))
 
 function change(index: number, part: Partial<Pair>): void {
   const next = shown.value.map((row, i) => (i === index ? { ...row, ...part } : row))
@@ -27,8 +28,8 @@ function remove(index: number): void {
   rows.value = rows.value.filter((_, i) => i !== index)
 }
 /** The parser reports a header as `request.headers["x y"]` or `request.headers.accept`. */
-function problemOf(name: string): Problem | undefined {
-  return problems.value.find(({ path }) => path.includes(JSON.stringify(name)) || path.endsWith(`.${name}`))
+function problemOf(name: string, among = problems.value): Problem | undefined {
+  return among.find(({ path }) => path.includes(JSON.stringify(name)) || path.endsWith(`.${name}`))
 }
 const text = (event: Event): string => (event.target as HTMLInputElement).value
 </script>
@@ -70,7 +71,11 @@ const text = (event: Event): string => (event.target as HTMLInputElement).value
       <p v-if="row.name !== '' && problemOf(row.name)" class="bad" role="alert">
         {{ messageText(problemOf(row.name)) }}
       </p>
+      <p v-else-if="row.name !== '' && problemOf(row.name, warnings)" class="warn" role="status">
+        ▲ {{ messageText(problemOf(row.name, warnings)) }}
+      </p>
     </div>
+    <p v-if="warningAt(path)" class="warn" role="status">▲ {{ messageText(warningAt(path)) }}</p>
   </div>
 </template>
 

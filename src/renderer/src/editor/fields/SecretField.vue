@@ -12,7 +12,7 @@ import { useFieldProblems } from './field-problems.ts'
  */
 const props = defineProps<{ label: string; path: string; hideLabel?: boolean; removable?: boolean }>()
 const value = defineModel<string>({ required: true })
-const { problemAt, touch } = useFieldProblems()
+const { problemAt, warningAt, touch } = useFieldProblems()
 const { t, messageText } = useText()
 const problem = computed(() => messageText(problemAt(props.path)))
 const typing = ref(false)
@@ -30,7 +30,7 @@ function leave(): void {
 </script>
 
 <template>
-  <FieldFrame :label="label" :hide-label="hideLabel" :problem="problem">
+  <FieldFrame :label="label" :hide-label="hideLabel" :problem="problem" :warning="messageText(warningAt(path))">
     <input
       :value="typing || isReference ? value : ''"
       :type="isReference || value.startsWith('{{') ? 'text' : 'password'"

@@ -6,6 +6,7 @@ export interface Tab<Name extends string> {
   note?: string
   isWarning?: boolean
   hasProblem?: boolean
+  hasWarning?: boolean
 }
 </script>
 
@@ -13,7 +14,7 @@ export interface Tab<Name extends string> {
 import { TabsList, TabsTrigger } from 'reka-ui'
 import { useText } from '../../locales/use-text.ts'
 
-/** A row of tabs. Each can have a short note on its content, and a dot if it has a problem. */
+/** A row of tabs. Each can have a short note on its content, and a mark if it has a problem or a warning. */
 defineProps<{ tabs: readonly Tab<Name>[]; label: string }>()
 const { t } = useText()
 </script>
@@ -22,7 +23,8 @@ const { t } = useText()
   <TabsList class="list" :aria-label="label">
     <TabsTrigger v-for="tab in tabs" :key="tab.name" class="tab" :value="tab.name" :data-tab="tab.name"
       >{{ tab.label }}<b v-if="tab.note" :class="{ bad: tab.isWarning }">{{ tab.note }}</b
-      ><i v-if="tab.hasProblem" class="bad" role="img" :aria-label="t('editor.hasProblem')">●</i></TabsTrigger
+      ><i v-if="tab.hasProblem" class="bad" role="img" :aria-label="t('editor.hasProblem')">●</i
+      ><i v-else-if="tab.hasWarning" class="warn" role="img" :aria-label="t('warnings.has')">▲</i></TabsTrigger
     >
   </TabsList>
 </template>

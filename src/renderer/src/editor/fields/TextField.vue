@@ -23,7 +23,7 @@ const props = defineProps<{
   bare?: boolean
 }>()
 const text = defineModel<string>({ required: true })
-const { problemAt, touch } = useFieldProblems()
+const { problemAt, warningAt, touch } = useFieldProblems()
 const { messageText } = useText()
 const problem = computed(() => messageText(problemAt(props.path)))
 </script>
@@ -34,6 +34,7 @@ const problem = computed(() => messageText(problemAt(props.path)))
     :hide-label="hideLabel"
     :unit="unit !== undefined && periodIn(text) === undefined ? unit : undefined"
     :problem="problem"
+    :warning="messageText(warningAt(path))"
     :problem-id="`${path}-problem`"
     :bare="bare"
   >

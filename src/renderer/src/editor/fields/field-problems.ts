@@ -6,7 +6,10 @@ export interface FieldProblems {
   /** The problems to show at a path and at all paths below it. */
   problemsAt: (path: string) => Problem[]
   problemAt: (path: string) => Problem | undefined
+  /** The warning of this very field. Unlike a problem, it is shown at once. */
   warningAt: (path: string) => Problem | undefined
+  /** The warnings at a path and at all paths below it. */
+  warningsAt: (path: string) => Problem[]
   /** Call this when the user leaves a field. From then on it shows its problems. */
   touch: (path: string) => void
   /** Call this when the menu of variables opens and closes. While it is open, unclosed braces are not reported. */
@@ -46,8 +49,7 @@ export function createFieldProblems(
     const shown = showAll.value || touched.has(place) ? problems.value : []
     return [...shown, ...refused.value].filter(
       (problem) =>
-        (problem.path === place || problem.path.startsWith(`${place}.`) || problem.path.startsWith(`${place}[`)) &&
-        !(isChoosing.value && problem.messages?.message?.key === 'variable.bracesOpen'),
+        isAt(problem, place) && !(isChoosing.value && problem.messages?.message?.key === 'variable.bracesOpen'),
     )
   }
 
@@ -56,6 +58,7 @@ export function createFieldProblems(
     problemsAt,
     problemAt: (path) => problemsAt(path)[0],
     warningAt: (path) => warnings.value.find((warning) => warning.path === taskPath(path)),
+    warningsAt: (path) => warnings.value.filter((warning) => isAt(warning, taskPath(path))),
     touch: (path) => {
       const place = taskPath(path)
       afterClick(() => touched.add(place))
@@ -66,6 +69,10 @@ export function createFieldProblems(
       showAll.value = false
     },
   }
+}
+
+function isAt({ path }: Problem, place: string): boolean {
+  return path === place || path.startsWith(`${place}.`) || path.startsWith(`${place}[`)
 }
 
 /** Null while no mouse button is down. */

@@ -2,6 +2,7 @@
 import IconButton from '../../components/IconButton.vue'
 import { useText } from '../../locales/use-text.ts'
 import TextField from '../fields/TextField.vue'
+import { focusAdded } from '../fields/focus-added.ts'
 
 /**
  * The stages or steps of a load, one per row, with a button that appends a copy of the last row.
@@ -34,7 +35,7 @@ function add(): void {
       />
       <IconButton v-if="stages.length > 1" icon="close" :label="t('editor.remove')" @click="stages.splice(i, 1)" />
     </div>
-    <button type="button" class="link" @click="add">{{ addLabel }}</button>
+    <button type="button" class="link" @click="focusAdded(add)">{{ addLabel }}</button>
   </div>
 </template>
 

@@ -7,6 +7,7 @@ import SelectField from '../fields/SelectField.vue'
 import TextField from '../fields/TextField.vue'
 import type { SeriesRow } from './monitor-form.ts'
 import { signalChoices } from './signal-choices.ts'
+import { focusAdded } from '../fields/focus-added.ts'
 
 /** The user's own series of a monitor. `isServer`: it is a Prometheus server, which takes any PromQL. */
 defineProps<{ rows: SeriesRow[]; path: string; isServer: boolean }>()
@@ -58,7 +59,7 @@ const units = computed(() =>
       v-if="rows.length < MAX_CUSTOM_SERIES"
       type="button"
       class="link"
-      @click="rows.push({ name: '', query: '', role: '', unit: '' })"
+      @click="focusAdded(() => rows.push({ name: '', query: '', role: '', unit: '' }))"
     >
       {{ t('monitorForm.addSeries') }}
     </button>

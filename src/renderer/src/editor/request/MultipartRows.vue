@@ -11,6 +11,7 @@ import { base64Of, bytesIn } from '../fields/file-base64.ts'
 import LargeFile from './LargeFile.vue'
 import type { PartRow } from './request-form.ts'
 import RowPath from './RowPath.vue'
+import { focusAdded } from '../fields/focus-added.ts'
 
 /** The parts of a multipart form: texts and files. */
 const props = defineProps<{ parts: PartRow[] }>()
@@ -110,11 +111,19 @@ async function addFiles(files: File[]): Promise<void> {
     </div>
     <LargeFile v-for="file in large" :key="file.name" :name="file.name" @found="addUpload(file, $event)" />
     <div class="add">
-      <button type="button" class="link" data-path="request.multipart" @click="addText">{{ t('body.addText') }}</button>
+      <button type="button" class="link" data-path="request.multipart" @click="focusAdded(addText)">
+        {{ t('body.addText') }}
+      </button>
       <button type="button" class="link" @click="picker?.open()">{{ t('body.addFile') }}</button>
-      <button type="button" class="link" @click="addRowFile">{{ t('body.addRowFile') }}</button>
+      <button type="button" class="link" @click="focusAdded(addRowFile)">{{ t('body.addRowFile') }}</button>
     </div>
-    <FilePicker ref="picker" multiple :aria-label="t('body.addFile')" data-testid="part-file" @choose="addFiles" />
+    <FilePicker
+      ref="picker"
+      multiple
+      :aria-label="t('body.addFile')"
+      data-testid="part-file"
+      @choose="focusAdded(() => addFiles($event))"
+    />
   </div>
 </template>
 

@@ -106,8 +106,8 @@ function enter(event: KeyboardEvent): void {
       @keydown.enter.exact="enter"
     />
   </div>
-  <FieldProblem path="request.url" warnings />
-  <FieldProblem path="request.method" warnings />
+  <FieldProblem path="request.url" />
+  <FieldProblem path="request.method" />
 </template>
 
 <style scoped>

@@ -9,6 +9,7 @@ import { addGroup, ownerOf, setInGroup } from './code-edits.ts'
 import type { CodeContext } from './code-names.ts'
 import type { CodePart } from './code-selection.ts'
 import ScriptEditor from './ScriptEditor.vue'
+import { focusAdded } from '../fields/focus-added.ts'
 
 /** The scripts of the selected step, and links to the other code that applies to it. */
 const props = defineProps<{ context: CodeContext }>()
@@ -33,7 +34,7 @@ function groups(): MenuItem[] {
   }
   return [
     ...others.map((name) => ({ label: name, run: () => setInGroup(step, name, true) })),
-    { label: t('stepCode.newGroup'), run: create },
+    { label: t('stepCode.newGroup'), focuses: true, run: () => void focusAdded(create) },
   ]
 }
 </script>

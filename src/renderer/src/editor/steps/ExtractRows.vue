@@ -15,6 +15,7 @@ import ExtractOptionFields from './ExtractOptionFields.vue'
 import SelectorDetail from '../checks/SelectorDetail.vue'
 import SelectorProblem from '../checks/SelectorProblem.vue'
 import { isField } from '../../../../shared/task/expressions/field-names.ts'
+import { focusAdded } from '../fields/focus-added.ts'
 
 /** Values that the selected step extracts from its response for later steps. */
 const props = defineProps<{ steps: StepForm[]; selected: number }>()
@@ -37,6 +38,13 @@ const rows = computed(() => props.steps[props.selected]?.extract ?? [])
 const sources = computed(() => EXTRACT_SOURCES.map((value) => ({ value, label: t(`extract.${value}`) })))
 const pathOf = (name: string): string => joinPath(`steps[${String(props.selected)}].extract`, name)
 
+/** A field is added between other rows, which must keep their elements. */
+const keys = new WeakMap<object, symbol>()
+function keyOf(row: object): symbol {
+  if (!keys.has(row)) keys.set(row, Symbol())
+  return keys.get(row)!
+}
+
 function add(): void {
   rows.value.push({ name: nameFor('$.token', props.steps), source: 'json', where: '', pattern: '' })
 }
@@ -45,7 +53,13 @@ function add(): void {
 <template>
   <section>
     <SectionTitle :title="title" :note="t('extract.note')" />
-    <div v-for="(row, i) in rows" :key="i" class="row" :class="{ member: isField(row.name) }" data-testid="extract-row">
+    <div
+      v-for="(row, i) in rows"
+      :key="keyOf(row)"
+      class="row"
+      :class="{ member: isField(row.name) }"
+      data-testid="extract-row"
+    >
       <TextField
         v-model="row.name"
         hide-label
@@ -98,14 +112,16 @@ function add(): void {
         :row="row"
         :path="pathOf(row.name)"
       />
-      <button v-if="fieldSource(row)" type="button" class="link more" @click="addField(rows, row)">
+      <button v-if="fieldSource(row)" type="button" class="link more" @click="focusAdded(() => addField(rows, row))">
         {{ t('extract.addField') }}
       </button>
       <small v-else-if="row.source === 'json' && row.options?.which === 'random'" class="dim more"
         >{{ t('extract.jsonField') }} <VariableName :name="`step.${row.name}.id`"
       /></small>
     </div>
-    <button type="button" class="link" data-testid="add-extract" @click="add">{{ t('extract.add') }}</button>
+    <button type="button" class="link" data-testid="add-extract" @click="focusAdded(add)">
+      {{ t('extract.add') }}
+    </button>
   </section>
 </template>
 

@@ -14,6 +14,7 @@ import { TreeEdits } from './tree-edits.ts'
 import { switchOf, type TreeRow } from './tree-rows.ts'
 import type { TreeState } from './tree-state.ts'
 import { lackText } from './row-text.ts'
+import { focusAdded } from '../fields/focus-added.ts'
 
 /** The form of a scenario, a section or a block. The slot holds the settings of virtual users. */
 const props = defineProps<{
@@ -75,7 +76,10 @@ function chooseNextRow(file: string, isOn: boolean): void {
       <p v-for="(problem, i) in tree.problems.value.get(row.key)" :key="i" class="bad" role="alert">
         {{ lackText(problem, t) ?? messageText(problem) }}
       </p>
-      <AppButton v-if="addBranch" small class="own" @click="addBranch">{{
+      <p v-for="(warning, i) in tree.warnings.value.get(row.key)" :key="`warning ${i}`" class="warn" role="status">
+        ▲ {{ messageText(warning) }}
+      </p>
+      <AppButton v-if="addBranch" small class="own" @click="focusAdded(addBranch)">{{
         t(kind === 'if' ? 'tree.addElse' : 'tree.addChoice')
       }}</AppButton>
       <SwitchField v-if="switchOf(row)" v-model="isEnabled" class="own" :label="t('tree.enabled')" />

@@ -6,13 +6,15 @@ import { useText } from '../../locales/use-text.ts'
 import { navigate, useTreeDrag } from './tree-input.ts'
 import { ADD_SCENARIO, ADD_STEP, commandFor, MENU_KEYS, type MenuName, type TreeCommand } from './tree-commands.ts'
 import { TreeEdits } from './tree-edits.ts'
-import type { TreeRow } from './tree-rows.ts'
+import { withParents, type TreeRow } from './tree-rows.ts'
 import type { TreeState } from './tree-state.ts'
 import TreeItem from './TreeItem.vue'
 import TreeMenu from './TreeMenu.vue'
 import type { TriedRow } from './tried-path.ts'
 import { hasOwnCode } from '../step-code/code-edits.ts'
 import type { FlowNode } from '../steps/flow-form.ts'
+import { UNDO_MS, useNotices } from '../../stores/notices.ts'
+import { arrivalText } from './arrival-text.ts'
 
 /**
  * The scenarios, blocks and steps of a task, in the order of execution. `tried` is what "Try once" did.
@@ -23,7 +25,8 @@ const emit = defineEmits<{ open: [what: 'form' | 'name'] }>()
 defineExpose({ focus })
 const text = useText()
 const { t } = text
-const { draft, visible, current, selection, collapsed, problems, anchor, select } = props.tree
+const { draft, visible, current, selection, collapsed, problems, warnings, arrivals, anchor, select } = props.tree
+const notices = useNotices()
 const edits = new TreeEdits(props.tree)
 const drag = useTreeDrag(props.tree, edits)
 const list = useTemplateRef<HTMLElement>('list')
@@ -48,6 +51,12 @@ watch(
   },
   { immediate: true },
 )
+
+watch(arrivals, (all) => {
+  if (all.length === 0) return
+  const isComplete = all.every(({ outcome }) => outcome === 'added' || outcome === 'renamed')
+  notices.show({ level: isComplete ? 'info' : 'warn', text: arrivalText(all, text) }, isComplete ? UNDO_MS : undefined)
+})
 
 function focus(): void {
   currentElement()?.focus()
@@ -101,9 +110,13 @@ function openMenu(row: TreeRow, event: MouseEvent): void {
 }
 
 /** A collapsed row also shows a problem of the rows that it hides. */
-function problemOf(row: TreeRow, isHiding = collapsed.has(row.key)): Problem | undefined {
-  const own = problems.value.get(row.key)?.[0]
-  return own ?? (isHiding ? row.children.map((child) => problemOf(child, true)).find(Boolean) : undefined)
+function problemOf(
+  row: TreeRow,
+  byRow: Map<string, Problem[]>,
+  isHiding = collapsed.has(row.key),
+): Problem | undefined {
+  const own = byRow.get(row.key)?.[0]
+  return own ?? (isHiding ? row.children.map((child) => problemOf(child, byRow, true)).find(Boolean) : undefined)
 }
 </script>
 
@@ -142,7 +155,9 @@ function problemOf(row: TreeRow, isHiding = collapsed.has(row.key)): Problem | u
         :key="row.key"
         :row="row"
         :text="text"
-        :problem="problemOf(row)"
+        :problem="problemOf(row, problems)"
+        :warning="problemOf(row, warnings)"
+        :class="{ within: selection.length > 1 && withParents(row.parent).some((one) => selection.includes(one)) }"
         :has-code="row.kind === 'step' && hasOwnCode(draft.form, row.scenario, row.form.steps[row.node.step]!)"
         :tried="tried?.get(row.node)"
         :tabindex="row === current ? 0 : -1"

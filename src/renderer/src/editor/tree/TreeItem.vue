@@ -15,6 +15,7 @@ const props = defineProps<{
   row: TreeRow
   text: Text
   problem: Problem | undefined
+  warning: Problem | undefined
   hasCode: boolean
   tried: TriedRow | undefined
 }>()
@@ -53,6 +54,14 @@ const tooltip = computed(() =>
       >
     </span>
     <span class="notes">
+      <span
+        v-if="warning"
+        class="warn"
+        role="img"
+        :aria-label="text.t('warnings.has')"
+        :title="text.messageText(warning)"
+        >▲</span
+      >
       <span v-if="hasCode" class="code" role="img" :aria-label="text.t('stepCode.has')" :title="text.t('stepCode.has')"
         ><AppIcon name="code" :size="13"
       /></span>
@@ -99,6 +108,7 @@ const tooltip = computed(() =>
 .row:hover {
   background: color-mix(in srgb, var(--raised) 55%, transparent);
 }
+.row.within,
 .row[aria-selected='true'] {
   background: var(--raised);
   box-shadow: inset 2px 0 var(--accent);

@@ -8,6 +8,7 @@ import {
   flowForm,
   flowNode,
   isBlock,
+  isSection,
   nodesIn,
   stepsOf,
   type BlockKind,
@@ -105,16 +106,21 @@ export function unwrap({ form, parent, index, nodes }: NodeRange): FlowNode[] {
   return content
 }
 
-export function copy({ form, nodes }: NodeRange): CopiedNodes {
+/** @param ranges several are parts of different sections. The copy then has a node for each section. */
+export function copy(...ranges: NodeRange[]): CopiedNodes {
+  const [{ form, nodes: only }] = ranges as [NodeRange]
+  const nodes = ranges.length === 1 ? only : ranges.map((one) => flowNode(one.parent.kind, { children: one.nodes }))
   const steps = new Map(stepsOf(nodes).map((index) => [index, deepCopy(form.steps[index]!)]))
   return { nodes: deepCopy(nodes), steps, thresholds: [] }
 }
 
 /** Removes nodes, and the thresholds of the steps and transactions that go with them. */
-export function cut(range: NodeRange): CopiedNodes {
-  const { form, parent, index, nodes } = range
-  const [copied, first] = [copy(range), form.steps[0]]
-  const thresholds = withoutLostThresholds(form, () => parent.children.splice(index, nodes.length))
+export function cut(...ranges: NodeRange[]): CopiedNodes {
+  const { form } = ranges[0]!
+  const [copied, first] = [copy(...ranges), form.steps[0]]
+  const thresholds = withoutLostThresholds(form, () => {
+    for (const { parent, index, nodes } of ranges) parent.children.splice(index, nodes.length)
+  })
   if (form.steps.length === 0) {
     const steps = [stepBeside(first)]
     Object.assign(form, { steps, flow: flowForm(steps), stepwise: false, stepOrder: 'sequence' })
@@ -139,7 +145,10 @@ function isAboutOneOf(names: readonly string[], { metric }: ThresholdRow): boole
   return names.some((name) => name !== '' && name === named)
 }
 
-/** Inserts copies. Steps and transactions keep their names if these are free. */
+/**
+ * Inserts copies. Steps and transactions keep their names if these are free. Of several sections, only the iterations go
+ * to the position, and the others to the end of the same section.
+ */
 export function paste(to: Position, copied: CopiedNodes): FlowNode[] {
   const { form } = to
   makeStepwise(form)
@@ -159,7 +168,16 @@ export function paste(to: Position, copied: CopiedNodes): FlowNode[] {
     if (node.kind === 'transaction') node.value = renamed(node.value)
   }
   form.thresholds.push(...thresholds)
-  return insert(to, nodes)
+  for (const { kind, children } of nodes)
+    if (isSection(kind) && kind !== 'iterations') form.flow[kind].children.push(...children)
+  const placed = insert(to, placedNodes(nodes))
+  // Only neighbours, because a selection would include the former rows between them.
+  return placed.length > 0 ? placed : nodes.at(-1)!.children
+}
+
+/** Those of some copied nodes that go to the position at which they are pasted. */
+export function placedNodes(nodes: readonly FlowNode[]): FlowNode[] {
+  return nodes.flatMap((node) => (node.kind === 'iterations' ? node.children : isSection(node.kind) ? [] : node))
 }
 
 export function canMove(range: NodeRange, to: Position): boolean {
@@ -174,8 +192,8 @@ export function canMove(range: NodeRange, to: Position): boolean {
   return range.nodes.every(({ step }) => allNodes(to.form.flow).filter((node) => node.step === step).length === 1)
 }
 
+/** Within one scenario. */
 export function move(range: NodeRange, to: Position): FlowNode[] {
-  if (range.form !== to.form) return paste(to, cut(range))
   const nodes = range.parent.children.splice(range.index, range.nodes.length)
   const isBehind = to.parent === range.parent && to.index > range.index
   return insert({ ...to, index: isBehind ? Math.max(to.index - nodes.length, range.index) : to.index }, nodes)

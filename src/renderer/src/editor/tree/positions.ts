@@ -7,11 +7,16 @@ import { withParents, type TreeRow } from './tree-rows.ts'
 export type Side = 'before' | 'inside' | 'after'
 export type Direction = 'up' | 'down' | 'in' | 'out'
 
-/** The nodes of neighbouring rows. Null for scenarios and sections. */
+/** The nodes of neighbouring rows. Null for scenarios and sections, and for rows of several sections. */
 export function rangeOf(rows: readonly TreeRow[]): NodeRange | null {
   const [first] = rows
-  if (first?.parent == null || isSection(first.kind)) return null
+  if (first?.parent == null || isSection(first.kind) || rows.at(-1)!.parent !== first.parent) return null
   return { form: first.form, parent: first.parent.node, index: first.index, nodes: rows.map(({ node }) => node) }
+}
+
+/** A range for each section that the rows are in. */
+export function rangesOf(rows: readonly TreeRow[]): NodeRange[] {
+  return [...Map.groupBy(rows, ({ parent }) => parent).values()].flatMap((some) => rangeOf(some) ?? [])
 }
 
 export function positionAt(row: TreeRow, side: Side): Position | null {

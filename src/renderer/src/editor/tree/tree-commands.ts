@@ -34,7 +34,7 @@ export const MENUS: Record<MenuName, TreeCommand[]> = {
       opens: 'form',
     })),
     { label: 'tree.else', edit: (edits) => edits.addBranch('else') },
-    { label: 'tree.choice', edit: (edits) => edits.addBranch('choice') },
+    { label: 'tree.choice', edit: (edits) => edits.addBranch('choice'), opens: 'form' },
     ADD_SCENARIO,
   ],
   wrap: BLOCKS.map((kind) => ({ label: `tree.${kind}`, edit: (edits) => edits.wrap(kind), opens: 'form' })),
@@ -74,7 +74,7 @@ export const TREE_SHORTCUTS: [keys: string, label: TextKey][] = [
   [keys('Z'), 'tree.undo'],
   [keys('Z', true), 'tree.redo'],
   ['↑ ↓ ← →', 'tree.keys.arrows'],
-  ['Shift+↑ ↓', 'tree.keys.several'],
+  [`Shift+↑ ↓, ${keys('A')}`, 'tree.keys.several'],
   ['Enter, Esc', 'tree.keys.form'],
   ['A, W, M', 'tree.keys.menus'],
   ...[ADD_STEP, ...MENUS.more]

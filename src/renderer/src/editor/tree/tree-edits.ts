@@ -1,26 +1,9 @@
 import { shallowRef } from 'vue'
-import { codeFor, type CodeForm } from '../code/code-form.ts'
-import { deepCopy } from '../fields/deep-copy.ts'
-import {
-  addScenario,
-  insertScenario,
-  makeStepsForCode,
-  needsStepsForCode,
-  removeScenario,
-  type ScenarioForm,
-} from '../scenarios/scenario-form.ts'
-import { carryCode, carryScenarioCode } from '../step-code/carried-code.ts'
-import {
-  isActionKind,
-  flowNode,
-  isBlock,
-  type BlockKind,
-  type FlowNode,
-  isSection,
-  stepsOf,
-} from '../steps/flow-form.ts'
+import { addScenario, makeStepsForCode, needsStepsForCode, removeScenario } from '../scenarios/scenario-form.ts'
+import { isActionKind, flowNode, isBlock, type BlockKind, type FlowNode, isSection } from '../steps/flow-form.ts'
 import { toSingleRequest, type StepsForm } from '../steps/step-form.ts'
 import { addStep, canHaveSteps, makeStepwise } from '../steps/step-order.ts'
+import { carryNodes, carryScenario, copyOfPlace, type Place } from './carried-parts.ts'
 import {
   canMove,
   canWrap,
@@ -31,6 +14,7 @@ import {
   kindsOf,
   move,
   paste,
+  placedNodes,
   unwrap,
   wrap,
   type CopiedNodes,
@@ -42,17 +26,24 @@ import {
   onlySteps,
   type Position,
 } from './node-edits.ts'
-import { positionAt, positionFor, positionTowards, rangeOf, type Direction, type Side } from './positions.ts'
+import { positionAt, positionFor, positionTowards, rangeOf, rangesOf, type Direction, type Side } from './positions.ts'
 import { treeRowKey, switchOf, withParents, type TreeRow } from './tree-rows.ts'
 import type { TreeState } from './tree-state.ts'
 
 /** An edit that is ready to be carried out, or null if it is not possible for the selected rows. */
 export type Edit = (() => void) | null
 
-/** With the code that applied to the copied steps. */
-type Copied = (CopiedNodes | { scenario: ScenarioForm; isScript: boolean }) & { code: CodeForm }
+/** Without `nodes`, the whole scenario of the place. */
+interface Copied {
+  from: Place
+  isScript: boolean
+  nodes?: CopiedNodes
+}
 
-/** Lasts while the app is open, so that parts can be copied from one task to another. */
+/**
+ * Lasts while the app is open, so that parts can be copied from one task to another. They can contain secrets, so they
+ * never get onto the clipboard of the system.
+ */
 const clipboard = shallowRef<Copied | null>(null)
 
 /** What the user can do with the selected rows. Each edit selects its result. */
@@ -126,45 +117,47 @@ export class TreeEdits {
 
   duplicate(): Edit {
     const [range, row] = [this.#movable, this.#last]
-    if (row.kind === 'scenario') return () => this.#insertScenario(row.scenario!, {})
+    if (row.kind === 'scenario') return () => this.#insertScenario(this.#place(row.form))
     return range && (() => this.#select(paste(positionAt(row, 'after')!, copy(range))))
   }
 
   copy(): Edit {
-    const [range, { kind, scenario }] = [this.#movable, this.#last]
-    if (kind === 'scenario')
-      return () => (clipboard.value = { scenario: deepCopy(scenario!), isScript: this.#isScript, code: this.#code })
-    return range && (() => (clipboard.value = { ...copy(range), code: this.#code }))
+    const ranges = this.#copyable
+    if (this.#last.kind === 'scenario') return () => (clipboard.value = this.#origin())
+    return ranges && (() => (clipboard.value = { ...this.#origin(), nodes: copy(...ranges) }))
   }
 
   cut(): Edit {
-    const range = this.#movable
-    if (range !== null) return () => (clipboard.value = { code: this.#code, ...this.#take(range) })
+    const ranges = this.#copyable
+    if (ranges !== null) return () => (clipboard.value = { ...this.#origin(), nodes: this.#take(ranges) })
     const [keep, remove] = [this.copy(), this.remove()]
     return keep && remove && (() => [keep, remove].forEach((edit) => edit()))
   }
 
   paste(): Edit {
-    const copied = clipboard.value
-    if (copied === null) return null
-    if ('scenario' in copied)
-      return copied.isScript === this.#isScript ? () => this.#insertScenario(copied.scenario, copied.code) : null
-    const pasted = this.#last.path === '' && isSequence(copied.nodes) ? onlySteps(copied) : copied
-    const to = this.#isScript ? null : positionFor(this.#last, kindsOf(pasted))
-    return to && (() => this.#select(this.#arrive(copied.code, to, paste(to, pasted))))
+    if (clipboard.value === null) return null
+    const [{ from, isScript, nodes: copied }, row] = [clipboard.value, this.#last]
+    if (copied === undefined) return isScript === this.#isScript ? () => this.#insertScenario(from) : null
+    if (this.#isScript) return null
+    const pasted = row.path === '' && isSequence(copied.nodes) ? onlySteps(copied) : copied
+    const to =
+      row.path === '' && isSection(pasted.nodes[0]?.kind ?? '')
+        ? endOf(row.form, row.form.flow.iterations)
+        : positionFor(row, kindsOf({ nodes: placedNodes(pasted.nodes) }))
+    return to && (() => this.#select(this.#arrive(pasted, from, to)))
   }
 
   remove(): Edit {
-    const [range, { kind, place }, { form }] = [this.#range, this.#last, this.#tree.draft]
+    const [ranges, { kind, place }, { form }] = [rangesOf(this.#tree.selection.value), this.#last, this.#tree.draft]
     if (kind === 'scenario' && form.scenarios.length > 1)
       return () => {
         removeScenario(form, place)
         this.#selectScenario(Math.max(place - 1, 0))
       }
-    if (range?.form.stepwise !== true) return null
+    if (ranges[0]?.form.stepwise !== true) return null
     return () => {
-      this.#take(range)
-      if (form.scenarios.length === 0 && !needsStepsForCode(form)) toSingleRequest(form)
+      const { thresholds } = this.#take(ranges)
+      if (thresholds.length === 0 && form.scenarios.length === 0 && !needsStepsForCode(form)) toSingleRequest(form)
     }
   }
 
@@ -188,26 +181,24 @@ export class TreeEdits {
   }
 
   #move(range: NodeRange, to: Position): FlowNode[] {
-    return range.form === to.form ? move(range, to) : this.#arrive(this.#code, to, move(range, to))
+    return range.form === to.form ? move(range, to) : this.#arrive(cut(range), this.#place(range.form), to)
   }
 
-  /** Returns the nodes, which have come from a place with this code. */
-  #arrive(code: CodeForm, to: Position, nodes: FlowNode[]): FlowNode[] {
-    const { form } = this.#tree.draft
-    const steps = stepsOf(nodes).map((index) => to.form.steps[index]!)
-    carryCode(
-      code,
-      steps,
-      form,
-      form.scenarios.find((scenario) => scenario === to.form),
-    )
-    makeStepsForCode(form)
-    return nodes
+  #arrive(copied: CopiedNodes, from: Place, to: Position): FlowNode[] {
+    const { nodes, arrivals } = carryNodes(copied, from, this.#place(to.form))
+    const pasted = paste(to, nodes)
+    makeStepsForCode(this.#tree.draft.form)
+    this.#tree.arrivals.value = arrivals
+    return pasted
   }
 
-  /** A copy of the code that applies to the selected rows. */
-  get #code(): CodeForm {
-    return deepCopy(codeFor(this.#tree.draft.form, this.#last.scenario))
+  #place(workload: StepsForm): Place {
+    const { id, form } = this.#tree.draft
+    return { task: id ?? form.flow, form, scenario: form.scenarios.find((scenario) => scenario === workload) }
+  }
+
+  #origin(): Copied {
+    return { from: copyOfPlace(this.#place(this.#last.form)), isScript: this.#isScript }
   }
 
   #toSection(to: Position): Edit {
@@ -230,15 +221,24 @@ export class TreeEdits {
     return range !== null && fits(range, kindsOf(range)) ? range : null
   }
 
+  /** Like `#movable`, but they can be in several sections. */
+  get #copyable(): NodeRange[] | null {
+    const ranges = rangesOf(this.#tree.selection.value)
+    return ranges.length > 0 && ranges.every((range) => fits(range, kindsOf(range))) ? ranges : null
+  }
+
   get #isScript(): boolean {
     return this.#tree.draft.form.script !== null
   }
 
   /** Removes nodes, and selects their neighbour. */
-  #take(range: NodeRange): CopiedNodes {
+  #take(ranges: NodeRange[]): CopiedNodes {
+    const range = ranges.at(-1)!
     const { children } = range.parent
     const neighbour = children[range.index + range.nodes.length] ?? children[range.index - 1] ?? range.parent
-    const taken = cut(range)
+    const taken = cut(...ranges)
+    // The tree stays, so that a successor can be pasted into it.
+    if (taken.thresholds.length > 0) makeStepwise(range.form)
     makeStepsForCode(this.#tree.draft.form)
     this.#select([neighbour])
     return taken
@@ -253,10 +253,10 @@ export class TreeEdits {
     }
   }
 
-  #insertScenario(scenario: ScenarioForm, code: CodeForm): void {
-    const { form, place } = this.#tree.draft
-    this.#selectScenario(insertScenario(form, place + 1, scenario))
-    carryScenarioCode(code, form, form.scenarios[place + 1]!)
+  #insertScenario(from: Place): void {
+    const { place } = this.#tree.draft
+    this.#tree.arrivals.value = carryScenario(from, this.#place(this.#last.form), place + 1)
+    this.#selectScenario(place + 1)
   }
 
   #selectScenario(place: number): void {

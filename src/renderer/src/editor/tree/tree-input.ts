@@ -2,22 +2,26 @@ import { shallowRef } from 'vue'
 import type { Side } from './positions.ts'
 import type { TreeEdits } from './tree-edits.ts'
 import type { TreeRow } from './tree-rows.ts'
-import type { TreeState } from './tree-state.ts'
+import { outermostRows, type TreeState } from './tree-state.ts'
 
 const PAGE_ROWS = 15
 
 /** Handles the keys that move through a tree and collapse its rows. Returns false for other keys. */
 export function navigate(
-  { current, visible, collapsed, anchor, select }: TreeState,
+  { rows: all, current, visible, collapsed, anchor, select }: TreeState,
   key: string,
   extend = false,
 ): boolean {
   const row = current.value!
+  const outermost = outermostRows(all.value, row.place)
   const by = { ArrowUp: -1, ArrowDown: 1, PageUp: -PAGE_ROWS, PageDown: PAGE_ROWS, Home: -Infinity, End: Infinity }[key]
   if (by !== undefined) {
-    const rows = extend ? (row.parent?.children ?? [row]) : visible.value
+    const neighbours = outermost.includes(row) ? outermost : (row.parent?.children ?? [row])
+    const rows = extend ? neighbours : visible.value
     const next = rows[Math.min(Math.max(rows.indexOf(row) + by, 0), rows.length - 1)]!
     select(next.key, extend ? (anchor.value ?? row.key) : null)
+  } else if (key === 'mod+a') {
+    if (outermost.length > 0) select(outermost.at(-1)!.key, outermost[0]!.key)
   } else if (key === 'ArrowRight') {
     if (!collapsed.delete(row.key)) select((row.children[0] ?? row).key)
   } else if (key === 'ArrowLeft') {

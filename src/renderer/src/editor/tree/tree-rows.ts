@@ -1,12 +1,13 @@
 import type { Problem } from '../../../../shared/errors.ts'
 import { joinPath } from '../../../../shared/plain-input.ts'
-import type { ScenarioForm, ScenariosForm } from '../scenarios/scenario-form.ts'
+import type { ScenarioForm } from '../scenarios/scenario-form.ts'
 import { isBlock, SECTIONS, type FlowNode, type NodeKind } from '../steps/flow-form.ts'
 import type { StepsForm } from '../steps/step-form.ts'
+import type { ValuesForm } from './carried-parts.ts'
 
 /** The scenarios, blocks and steps of a task as rows, in the order of execution. */
 
-export type TreeForm = ScenariosForm & { script: object | null }
+export type TreeForm = ValuesForm & { script: object | null }
 
 export interface TreeRow {
   key: string

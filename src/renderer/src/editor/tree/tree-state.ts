@@ -1,11 +1,16 @@
 import { computed, reactive, ref, shallowRef, watch, type ComputedRef, type Ref } from 'vue'
 import type { Problem } from '../../../../shared/errors.ts'
 import { problemsByRow, treeRows, withParents, type TreeForm, type TreeRow } from './tree-rows.ts'
+import { isSection } from '../steps/flow-form.ts'
+import type { Arrival } from './carried-parts.ts'
 
 /** What the tree needs of the editor's state. */
 export interface TreeDraft {
+  /** Of the task, once it is saved. */
+  id?: string | null
   form: TreeForm
   problems: readonly Problem[]
+  warnings?: readonly Problem[]
   /** Indexes of the selected scenario and step. */
   place: number
   selected: number
@@ -19,9 +24,12 @@ export interface TreeState {
   visible: ComputedRef<TreeRow[]>
   /** The row whose form is shown. Undefined for a script without scenarios. */
   current: ComputedRef<TreeRow | undefined>
-  /** The current row, and the neighbours that are selected with it. */
+  /** The current row, or all rows from the anchor to it. */
   selection: ComputedRef<TreeRow[]>
   problems: ComputedRef<Map<string, Problem[]>>
+  warnings: ComputedRef<Map<string, Problem[]>>
+  /** What came along with the parts that were last pasted or moved. */
+  arrivals: Ref<Arrival[]>
   collapsed: Set<string>
   /** Key of the row at which a selection of several rows began. */
   anchor: Ref<string | null>
@@ -47,7 +55,7 @@ export function createTreeState(draft: TreeDraft): TreeState {
       rows.value.at(-1)
     )
   })
-  const selection = computed(() => between(current.value, anchor.value))
+  const selection = computed(() => between(rows.value, current.value, anchor.value))
 
   function select(key: string, from: string | null = null): void {
     const row = rows.value.find((one) => one.key === key)
@@ -76,13 +84,31 @@ export function createTreeState(draft: TreeDraft): TreeState {
     select,
     visible: computed(() => rows.value.filter((row) => !withParents(row.parent).some(({ key }) => collapsed.has(key)))),
     problems: computed(() => problemsByRow(rows.value, draft.problems)),
+    warnings: computed(() => problemsByRow(rows.value, draft.warnings ?? [])),
+    arrivals: shallowRef([]),
     showStep: () => void (chosen.value = null),
   }
 }
 
-function between(row: TreeRow | undefined, anchor: string | null): TreeRow[] {
-  if (row === undefined) return []
-  const neighbours = row.parent?.children ?? []
-  const { index } = neighbours.find(({ key }) => key === anchor) ?? row
-  return index === row.index ? [row] : neighbours.slice(Math.min(index, row.index), Math.max(index, row.index) + 1)
+/** The outermost rows from one row to another of the same scenario. These can be in several sections. */
+function between(rows: readonly TreeRow[], row: TreeRow | undefined, anchor: string | null): TreeRow[] {
+  const other = rows.find(({ key, place }) => key === anchor && place === row?.place)
+  if (row === undefined || other === undefined || other === row) return row === undefined ? [] : [row]
+  const [around, aroundOther] = [withParents(row), withParents(other)]
+  const block = withParents(row.parent).find((one) => !isHeading(one) && one !== other && aroundOther.includes(one))
+  const level = block?.children ?? outermostRows(rows, row.place)
+  // A heading stands for its content.
+  const ends = level.filter((one) =>
+    [around, aroundOther].some((chain) => chain.includes(one) || withParents(one).includes(chain[0]!)),
+  )
+  return ends.length === 0 ? [row] : level.slice(level.indexOf(ends[0]!), level.indexOf(ends.at(-1)!) + 1)
+}
+
+/** The blocks and steps of a scenario that are in no block. */
+export function outermostRows(rows: readonly TreeRow[], place: number): TreeRow[] {
+  return rows.filter((row) => row.place === place && !isHeading(row) && isHeading(row.parent!))
+}
+
+function isHeading({ kind }: TreeRow): boolean {
+  return kind === 'scenario' || isSection(kind)
 }
