@@ -1,7 +1,7 @@
 import { fromBase64 } from '../../../shared/base64.ts'
 import { cdfOf, LISTED_SHARES, timeOfShare, type Cdf } from '../../../shared/charts/cdf.ts'
 import { latencySteps } from '../../../shared/charts/line-steps.ts'
-import { widePoints } from '../../../shared/charts/wide-points.ts'
+import { hasEstimates, widePoints } from '../../../shared/charts/wide-points.ts'
 import type { FullComparison } from '../../../shared/compare/comparison.ts'
 import type { Catalog, Language } from '../../../shared/messages/message.ts'
 import { Histogram } from '../../../shared/results/histogram.ts'
@@ -32,6 +32,7 @@ export interface ComparisonData {
 export interface RunLine extends Record<LineStat, (number | null)[]> {
   /** The corners of the line, in ms since the start of the run. A value of null interrupts it. */
   atMs: number[]
+  isEstimated: boolean
 }
 
 /** The percentiles that are drawn over time. */
@@ -42,9 +43,10 @@ export function lineOf(points: readonly Point[]): RunLine {
   const { spanMs, joined } = joinSeconds(points)
   const wide = widePoints(points, { range: { fromMs: 0, toMs: points.at(-1)?.atMs ?? 0 } })
   const steps = wide.spanMs > spanMs ? latencySteps(wide.points, wide.spanMs) : latencySteps(joined, spanMs)
+  const isEstimated = wide.spanMs > spanMs && hasEstimates(wide.points)
   const column = (stat: LineStat): (number | null)[] =>
     steps.map(({ point }) => (point?.[stat] == null ? null : Number(point[stat].toPrecision(4))))
-  return { atMs: steps.map(({ x }) => x), p50: column('p50'), p99: column('p99') }
+  return { atMs: steps.map(({ x }) => x), p50: column('p50'), p99: column('p99'), isEstimated }
 }
 
 export function distributionOf(summaries: readonly Pick<Summary, 'histogram'>[]): ComparisonData['distribution'] {

@@ -39,7 +39,7 @@ export function comparisonBody(data: ComparisonData, language: Language = data.l
         `over-time-${stat}`,
         stat,
         html`<div class="plot">${overlayChart(lines, stat, words('compare.overlay', { stat }))}</div>`,
-        words('compare.overlay', { stat }),
+        `${words('compare.overlay', { stat })}${lines.some((line) => line.isEstimated) ? ` · ${words('chart.estimated')}` : ''}`,
       ),
     ),
   ]

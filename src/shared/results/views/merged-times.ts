@@ -13,6 +13,9 @@ export type Percentile = keyof typeof QUANTILES
 export const STORED_PERCENTILES = Object.keys(QUANTILES) as Percentile[]
 type Time = Percentile | 'max' | 'serviceP99' | 'lagP99'
 
+/** Of more seconds, only a sample is searched for measured times, because a live chart does this every second. */
+const MOST_SEARCHED = 15
+
 export interface Timing {
   ms: number | null
   isEstimate: boolean
@@ -60,7 +63,10 @@ export function quantileIn(points: readonly ChartPoint[], quantile: number, cell
   const rank = rankOf(quantile, total)
   let [bin, below] = [0, 0]
   while (bin < BINS - 1 && below + cells[bin]! < rank) below += cells[bin++]!
-  const measured = points.flatMap((point) => measuredTimes(point, bin)).sort((a, b) => a - b)
+  const measured: number[] = []
+  const stride = Math.ceil(points.length / MOST_SEARCHED)
+  for (let i = 0; i < points.length; i += stride) measured.push(...measuredTimes(points[i]!, bin))
+  measured.sort((a, b) => a - b)
   if (measured.length === cells[bin]) return { ms: measured[rank - below - 1]!, isEstimate: false }
   // Times are assumed to be spread evenly over the bin. But beside an empty bin, they may end anywhere.
   const even = binLowMs(bin + Math.max(quantile * total - below, 0) / cells[bin]!)
