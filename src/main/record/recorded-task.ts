@@ -19,7 +19,7 @@ import { transactionFlow, type Trigger } from '../imports/common/transactions.ts
 import { pauseOf } from '../imports/formats/har-entries.ts'
 import { basicLogin, type Credentials } from './credentials.ts'
 import { correlate } from './correlate.ts'
-import type { DrawnValues } from './drawn-values.ts'
+import { idsIn, type DrawnValues } from './drawn-values.ts'
 import { enteredHider, type HideEntered } from './entered-texts.ts'
 import { isGone, MAX_SENT, mostNeeded, withoutRows } from './fewer-steps.ts'
 import { onlyWaits, stepPauses, stepRounds } from './rounds.ts'
@@ -380,7 +380,11 @@ function stepLabels(steps: readonly Step[], hide: HideEntered): string[] {
 
 function pathOf({ request: { url }, values }: Step): string {
   const inPath = values.filter(({ place }) => place.where === 'path' && place.within === undefined)
-  return url.pathname.replace(/[^/]+/g, (segment) => {
+  // The page makes other ids in the next recording, whose steps must have the same names. A UUID has its own pattern.
+  const path = values
+    .filter(({ origin, place }) => origin === 'random' && place.where === 'path' && idsIn(place.value).length === 0)
+    .reduce((rest, { place }) => rest.replace(place.raw, '{id}'), url.pathname)
+  return path.replace(/[^/]+/g, (segment) => {
     const { origin, isAssigned } = inPath.find(({ place }) => place.raw === segment) ?? {}
     if (origin === 'user' || origin === 'password') return `{${origin}}`
     return origin === 'typed' ? '{text}' : isAssigned === true ? '{name}' : segment

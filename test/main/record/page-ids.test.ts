@@ -50,7 +50,7 @@ test.each<[string, ...Row[]]>([
 ])('draws an id that the page has made: %s', async (_, ...rows) => {
   const { spec } = await taskFrom(...rows)
   expect(Object.values(spec.draw!)).toEqual(['{{string 10 a-z}}'])
-  expect(JSON.stringify(spec.steps!.map(({ request }) => request))).not.toContain(ID)
+  expect(JSON.stringify(spec.steps)).not.toContain(ID)
 })
 
 test.each<[string, ...Row[]]>([
