@@ -326,9 +326,10 @@ function addRecord(program: Command, _entries: Entries, done: (code: number) => 
     .option('--headless', 'open no window; another program controls the browser')
     .option('--no-think-time', 'leave out the pauses of the visit')
     .option('--har <file>', 'also save the recording, which contains passwords')
-  addReplayFlags(command).action(async (url: string, flags: RecordFlags) =>
-    done(await (await import('./commands/record.ts')).record(url, flags)),
-  )
+  addReplayFlags(command).action(async (url: string, flags: RecordFlags) => {
+    if (flags.into !== undefined && command.getOptionValueSource('output') === 'default') delete flags.output
+    done(await (await import('./commands/record.ts')).record(url, flags))
+  })
 }
 
 /** Flags for sending recorded requests once more. */
@@ -348,6 +349,11 @@ function addReplayFlags(command: Command): Command {
       collect,
     )
     .option('--login-each-time', 'the users log in at each visit')
+    .option('--into <task.yaml>', 'compare the recording with this task, and update it; with -o, write a copy instead')
+    .option('--scenario <name>', 'the scenario of that task; with --add-scenario, a name for the steps that it has')
+    .option('--choose <transaction=choice>', 'new, recorded (new with its values), old or remove; repeatable', collect)
+    .option('--after <transaction|start|end>', 'add the recorded steps at this place instead')
+    .option('--add-scenario <name>', 'add the recording as a further scenario instead')
 }
 
 function addServe(program: Command, entries: Entries, done: (code: number) => void): void {

@@ -102,8 +102,16 @@ export async function listedSpec(reading: Reading, source: Source, secrets: Task
 
 /** The whole task. Executes the init code of its script, in a restricted process. */
 export async function openFile(reading: Reading, source: Source, secrets: TaskSecrets): Promise<OpenedFile> {
+  if (source.script === null) return openTaskFile(reading, source, secrets)
   requireFiles(reading.root, source)
-  if (source.script !== null) return openScript(reading, source, secrets)
+  return openScript(reading, source, secrets)
+}
+
+type Parsing = Pick<Reading, 'root' | 'variables' | 'parse'>
+
+/** For a task without a script. */
+export async function openTaskFile(reading: Parsing, source: Source, secrets: TaskSecrets): Promise<OpenedFile> {
+  requireFiles(reading.root, source)
   const task = await withRequestFiles(reading.root, source)
   const problems: Problem[] = []
   if (isRecord(task['data']))
@@ -179,7 +187,7 @@ function requireFiles(root: string, { path, uses, written }: Source): void {
 }
 
 /** A secret without a value is empty, so that the task opens and the user can enter it. */
-function parsed({ parse, variables }: Reading, { path, script }: Source, task: Fields, secrets: TaskSecrets): TaskSpec {
+function parsed({ parse, variables }: Parsing, { path, script }: Source, task: Fields, secrets: TaskSecrets): TaskSpec {
   const named = usedEnvNames(task).map((name): [string, string] => [name, environmentValue(name, variables) ?? ''])
   // The other values of a script are its `__ENV`.
   const stored = script === null ? secrets.env : only(secrets.env, ...usedEnvNames(task))

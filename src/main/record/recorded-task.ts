@@ -12,6 +12,7 @@ import { stepsIn, transactionsIn } from '../../shared/task/workload/flow.ts'
 import { MAX_STEPS } from '../../shared/task/workload/steps.ts'
 import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
 import type { FlowPart, StepSpec, TaskSpec } from '../../shared/task/task.ts'
+import type { RecordedResponses } from '../../shared/task/upkeep/merge-types.ts'
 import { literally } from '../imports/common/foreign.ts'
 import { StepNames } from '../imports/common/names.ts'
 import { requestLabels } from '../imports/common/request-labels.ts'
@@ -28,6 +29,7 @@ import { byImportance, leftOutAs, lostRequest, unsentRequests } from './left-out
 import type { Play } from './player.ts'
 import { proposedChecks, type Proposal } from './proposed-checks.ts'
 import { recordedEntries, recordedRequests, type RecordedRequest } from './recorded-request.ts'
+import { recordedResponses } from './recorded-responses.ts'
 import { isAsRecorded, isOtherWay, recordedRequest, refusalOf, type Step } from './recorded-step.ts'
 import { OF_USERS, reviewOf, type Reviewed } from './review.ts'
 import { listedItems, withAnyAddress, type ListedItem } from './listed-items.ts'
@@ -185,6 +187,7 @@ export interface RecordedTask extends Pick<
   outline: ReviewStep[]
   /** The content of `users.csv`, with the passwords. */
   data: string | null
+  responses: RecordedResponses
 }
 
 /** The data file with the per-user values. */
@@ -231,6 +234,10 @@ export function taskOf(correlated: Correlated, options: TaskOptions = {}): Recor
     data: data?.text ?? null,
     review: reviewed.items,
     outline,
+    responses: recordedResponses(
+      correlated,
+      outline.map(({ name }) => name),
+    ),
     different: steps.flatMap((step, i) => {
       if (isAsRecorded(step) || isOtherWay(steps, i)) return []
       return [`${labels[i]}: ${refusalOf(step) ?? step.live?.status ?? '–'} / ${step.request.response.status}`]

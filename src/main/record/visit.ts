@@ -5,6 +5,7 @@ import { withDataFiles } from '../../shared/imports/data-files.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
 import { MAX_STEPS } from '../../shared/task/workload/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
+import type { RecordedResponses } from '../../shared/task/upkeep/merge-types.ts'
 import { readAccounts, type Credentials } from './credentials.ts'
 import type { Recorder } from './browser/recorder.ts'
 import { MAX_SENT } from './fewer-steps.ts'
@@ -194,6 +195,10 @@ export class Visit {
     return data === null ? spec : withDataFiles(spec, [{ name: USERS, text: data }])
   }
 
+  responses(): RecordedResponses {
+    return this.#task().responses
+  }
+
   /** Closes the browser, and sends nothing more. */
   async close(): Promise<void> {
     this.#closing.abort()
@@ -215,7 +220,7 @@ export class Visit {
   }
 
   #showResult(): void {
-    const { spec, users, data: _, ...result } = this.#task()
+    const { spec, users, data: _, responses: __, ...result } = this.#task()
     this.#update({
       state: 'ready',
       sent: this.#view.requests.length,

@@ -20,13 +20,14 @@ import type { RecordedTask } from '../../record/recorded-task.ts'
 import { readSecretFile, unreadableFileReason } from '../../task-files/sources/named-files.ts'
 import { planOfFlags, type PlanFlags } from '../input/plan-flags.ts'
 import { fit, pad } from '../output/terminal.ts'
+import type { IntoFlags } from './record-into.ts'
 import { firstSignal } from './signals.ts'
 import { writeTaskFile } from './task-files.ts'
 import { taskYaml } from '../../../shared/task-text/task-yaml.ts'
 
 /** Commands that turn a recorded visit to a site into a task, including its dynamic values. */
 
-export interface ReplayFlags extends PlanFlags {
+export interface ReplayFlags extends PlanFlags, IntoFlags {
   output?: string
   /** Name of another user, as whom the requests are sent again. */
   user?: string
@@ -38,7 +39,6 @@ export interface ReplayFlags extends PlanFlags {
 }
 
 export interface RecordFlags extends ReplayFlags {
-  output: string
   browser?: string
   headless?: boolean
   /** Also write the recording. */
@@ -54,8 +54,8 @@ const MAX_OF_RECORDING = 2 ** 28
 export async function record(given: string, flags: RecordFlags): Promise<number> {
   const target = readTargetUrl(given)
   if (!target.ok) throw new AppError('bad-input', target.message, { hint: target.hint })
-  for (const file of [flags.output, ...(flags.har === undefined ? [] : [flags.har])]) requireFree(file)
-  planOfFlags(flags)
+  if (flags.har !== undefined) requireFree(flags.har)
+  await requireUsable(flags)
   const credentials = await otherUser(flags)
   const [{ findBrowser }, { openBrowser }, { MAX_REQUESTS }, { recordSite }] = await Promise.all([
     import('../../record/browser/find-browser.ts'),
@@ -93,13 +93,20 @@ export async function importRecording(source: string, flags: ReplayFlags): Promi
         hint: 'Record the test system, or import without --correlate. "run --target URL" sends a task to another server.',
       },
     )
-  if (flags.output !== undefined) requireFree(flags.output)
-  planOfFlags(flags)
+  await requireUsable(flags)
   const credentials = await otherUser(flags)
   collectGarbageEarly()
   const file = await openAsBlob(source)
   const recording: unknown = JSON.parse(await textOfFile(file, basename(source), MAX_OF_RECORDING, { responses: true }))
   return writeRecorded(recording, credentials, flags)
+}
+
+/** Finds mistakes in the flags before anything is recorded or sent. */
+async function requireUsable(flags: ReplayFlags): Promise<void> {
+  const { output, into } = flags
+  if (output !== undefined) requireFree(output)
+  planOfFlags(flags)
+  if (into !== undefined) await (await import('./record-into.ts')).requireDestination({ ...flags, into })
 }
 
 /**
@@ -125,7 +132,14 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
   const insecure = flags.insecure === true
   const correlated = await correlateRecording(read, { credentials, play: createPlayer({ insecure }) })
   const asRecorded = taskOf(correlated, { thinkTime: flags.thinkTime, insecure })
-  const recorded = { ...asRecorded, spec: plannedTask(asRecorded.spec, planOfFlags(flags)) }
+  const { into } = flags
+  const hasOwnLoad = into === undefined || flags.addScenario !== undefined
+  const recorded = hasOwnLoad ? { ...asRecorded, spec: plannedTask(asRecorded.spec, planOfFlags(flags)) } : asRecorded
+  if (into !== undefined) {
+    printReview(recorded)
+    await (await import('./record-into.ts')).recordInto(recorded, { ...flags, into }, writeUsers)
+    return 0
+  }
   const users = await writeUsers(recorded.data, flags.output === undefined ? '.' : dirname(flags.output))
   const task = taskYaml(withUsers(recorded.spec, users))
   if (flags.output === undefined) process.stdout.write(task)

@@ -19,6 +19,7 @@ interface UnusedFlags {
 
 const RUNS = ['run', 'demo', 'capacity']
 const CHANGES = ['stop', 'rate', 'users', 'scale', 'task stop', 'task rate', 'task delete']
+const RECORDS = ['import', 'record']
 const TASKS = ['task list', 'task show', 'task create', 'task start']
 const RESULTS = ['history', 'report', 'compare', 'trend']
 
@@ -111,12 +112,22 @@ export const UNUSED_FLAGS: readonly UnusedFlags[] = [
   { commands: ['import'], flags: ['--user', '--insecure', ...OF_PASSWORD], ...without('--correlate') },
   {
     commands: ['import'],
-    flags: ['--name', '--users', '--ramp', '--duration', '--threshold'],
+    flags: ['--name', '--users', '--ramp', '--duration', '--threshold', '--into'],
     ...without('--correlate'),
   },
-  { commands: ['import', 'record'], flags: ['--login-each-time'], ...without('--users') },
-  { commands: ['import', 'record'], flags: OF_PASSWORD, ...without('--user') },
-  { commands: ['import', 'record'], flags: ['--password-env'], ...beside('--password-file') },
+  { commands: RECORDS, flags: ['--scenario', '--choose', '--after', '--add-scenario'], ...without('--into') },
+  { commands: RECORDS, flags: ['--choose', '--after'], ...beside('--add-scenario') },
+  { commands: RECORDS, flags: ['--choose'], ...beside('--after') },
+  { commands: RECORDS, flags: ['--name'], ...beside('--into') },
+  {
+    commands: RECORDS,
+    flags: ['--users', '--ramp', '--duration', '--threshold'],
+    why: msg('flags.without', { other: '--add-scenario' }),
+    when: (values) => values['into'] !== undefined && values['addScenario'] === undefined,
+  },
+  { commands: RECORDS, flags: ['--login-each-time'], ...without('--users') },
+  { commands: RECORDS, flags: OF_PASSWORD, ...without('--user') },
+  { commands: RECORDS, flags: ['--password-env'], ...beside('--password-file') },
   { commands: ['doctor'], flags: ['--data-dir', '--redis', ...OF_REDIS], ...beside('--self-test') },
   { commands: ['doctor'], flags: OF_REDIS, ...withoutCluster() },
 ]

@@ -40,6 +40,7 @@ export const upkeep = {
   'merge.valueStillNeeded': 'The task still needs {name} from {step}, although the recorded response does not have it.',
   'merge.repeated': '{step} is sent once more before {user}, which needs its value {name}.',
   'merge.asRecorded': '{step} no longer gets {name}, and sends what the recording has in its place.',
+  'merge.unreadable': 'Cannot read {name}: {reason}.',
   'merge.script': 'A recording cannot go into a k6 script.',
   'merge.noSteps': 'A recording can only be added to requests over HTTP.',
   'merge.onlyLogin': 'The recording has only a login, which the task has already.',

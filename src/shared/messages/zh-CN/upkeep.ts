@@ -39,6 +39,7 @@ export const upkeep: Record<keyof typeof english, string> = {
   'merge.valueStillNeeded': '任务仍需要来自 {step} 的 {name}，但录制到的响应中没有它。',
   'merge.repeated': '{step} 会在 {user} 之前再发送一次，因为后者需要它的值 {name}。',
   'merge.asRecorded': '{step} 不再获得 {name}，改为发送录制中该位置的内容。',
+  'merge.unreadable': '无法读取 {name}：{reason}。',
   'merge.script': '录制不能放入 k6 脚本。',
   'merge.noSteps': '录制只能添加到 HTTP 请求中。',
   'merge.onlyLogin': '录制中只有登录，而任务已有登录。',

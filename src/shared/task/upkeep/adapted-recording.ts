@@ -4,14 +4,22 @@ import { hasVariables } from '../expressions/template-text.ts'
 import { replaceVariables } from '../masking.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
 import { extractedNames } from '../workload/expression-variables.ts'
-import { carryValues, surroundingsOf, type Surroundings } from './carried-values.ts'
+import { carryValues, surroundingsOf, withCarried, type Surroundings } from './carried-values.ts'
 import type { MergeNote, RecordedResponses } from './merge-types.ts'
 import { matchSteps, type Link, type Matching } from './match-steps.ts'
 import { placedSteps, sourceOf, visitOf, type PlacedStep, type Visit } from './placed-steps.ts'
 import { withServersOf } from './recorded-servers.ts'
 import { mapFields, plainValue, type Field } from './request-fields.ts'
 import { loginValues } from './task-accounts.ts'
-import { extractedBy, extractionsOf, valueNamesIn, withExtractions, withValueNames } from './value-names.ts'
+import {
+  extractedBy,
+  extractionsOf,
+  groupOf,
+  valueNamesIn,
+  withExtractions,
+  withoutLikeValues,
+  withValueNames,
+} from './value-names.ts'
 import { fieldPairs } from './field-pairs.ts'
 
 /** Writes a recording in the terms of a task: with its servers, its accounts, and its names for the same values. */
@@ -25,6 +33,8 @@ export interface Adapted extends Matching {
   recordedFlow: Visit['flow']
   /** The variables, drawn values and data of the recording, under names that the task does not have. */
   values: Surroundings
+  /** These and the task's. */
+  allValues: Surroundings
   /** The name in the recording of a value of the task. */
   recordedNames: Map<string, string>
   /** Extractions of the task that no longer find their value, with those that replace them, if any. */
@@ -45,7 +55,7 @@ export function adaptRecording(workload: TaskSpec, recorded: TaskSpec, options: 
   const visit = visitOf(workload)
   const own = surroundingsOf(workload)
   const { steps, notes } = withServersOf(visit.steps, withAuth(recorded, workload), own, 1)
-  const carried = carryValues(visitOf({ ...recorded, steps }), recorded, own)
+  const carried = carryValues(visitOf({ ...recorded, steps }), recorded, withoutLikeValues(own, 'draw'))
   const [olds, news] = [placedSteps(visit), placedSteps(carried.parts)]
   giveOwnNames(news, extractedNames(workload))
   const adapted: Adapted = {
@@ -56,6 +66,7 @@ export function adaptRecording(workload: TaskSpec, recorded: TaskSpec, options: 
     news,
     recordedFlow: carried.parts.flow,
     values: carried.added,
+    allValues: own,
     recordedNames: new Map(),
     outdated: new Map(),
     retaken: new Map(),
@@ -63,6 +74,7 @@ export function adaptRecording(workload: TaskSpec, recorded: TaskSpec, options: 
     notes,
   }
   const names = translate(adapted)
+  adapted.allValues = surroundingsOf(withCarried(workload, adapted.values))
   const before = new Map(carried.values.map(({ group, name, as = name }) => [`${group}.${as}`, `${group}.${name}`]))
   for (const [name, ofTask] of names) adapted.recordedNames.set(ofTask, before.get(name) ?? name)
   return adapted
@@ -116,6 +128,12 @@ function translate(adapted: Adapted): Map<string, string> {
       else if (/^\{\{(?:draw|vars)\.[\w-]+\}\}$/.test(recorded)) redefine(adapted.values, after[0]!, text)
       else if (isId(now) && /^(?:[\w-]+|\{\{[\w.-]+\}\})$/.test(text) && !ids.has(idKey(now))) ids.set(idKey(now), text)
     }
+  for (const [name, ofTask] of names) {
+    // The parts of a drawn text, which its checks look for.
+    const [parts, others] = [partsOf(name, adapted.values), partsOf(ofTask, workload)]
+    if (parts.map(groupOf).join() === others.map(groupOf).join())
+      for (const [i, part] of parts.entries()) if (!names.has(part)) names.set(part, others[i]!)
+  }
   const [own, recorded] = [loginValues(workload.steps ?? [], workload.auth), loginOfRecording(news)]
   if (own !== null && recorded !== null)
     for (const part of ['name', 'password'] as const)
@@ -130,6 +148,10 @@ function translate(adapted: Adapted): Map<string, string> {
   for (const [placed, found] of adapted.outdated)
     adapted.outdated.set(placed, new Map(withValueNames([...found], (name) => names.get(name))))
   return names
+}
+
+function partsOf(name: string, { draw = {} }: Surroundings): string[] {
+  return groupOf(name) === 'draw' ? valueNamesIn(draw[name.slice('draw.'.length)]) : []
 }
 
 function loginOfRecording(news: readonly PlacedStep[]): ReturnType<typeof loginValues> {

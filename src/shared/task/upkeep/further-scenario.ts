@@ -8,7 +8,7 @@ import { carryValues, surroundingsOf, withCarried } from './carried-values.ts'
 import { noteOf, type MergeNote, type Merged } from './merge-types.ts'
 import { withServersOf } from './recorded-servers.ts'
 import { accountsOfScenario, withFreeFileNames } from './task-accounts.ts'
-import { withValueNames } from './value-names.ts'
+import { withoutLikeValues, withValueNames } from './value-names.ts'
 
 /** Two sites can both have a start page. */
 const COMMON_PATHS = 2
@@ -41,7 +41,7 @@ export function withFurtherScenario(task: TaskSpec, recorded: TaskSpec, name: st
   if (transport.insecure && !whole.transport.insecure) scenario.transport = { ...whole.transport, insecure: true }
   // The first round only finds free names. The second takes along what is still used with the task's accounts.
   const there = surroundingsOf(whole)
-  const named = carryValues(scenario, { ...recorded, data: accounts.data }, there)
+  const named = carryValues(scenario, { ...recorded, data: accounts.data }, withoutLikeValues(there))
   const renamed = new Map(
     named.values.flatMap(({ group, name: former, as }) => (group === 'data' && as ? [[as, former]] : [])),
   )

@@ -3,15 +3,13 @@ import { msg } from '../../messages/en/upkeep.ts'
 import { didYouMean } from '../../suggest.ts'
 import type { FlowPart, TaskSpec } from '../task.ts'
 import { listsIn } from '../workload/flow.ts'
+import { logsOut, namesLogout, sendsPassword } from '../workload/logout.ts'
 import { noteOf } from './merge-types.ts'
 import { adaptRecording, type Adapted } from './adapted-recording.ts'
 import { emptyPlan, END, type MergePlan } from './assemble-steps.ts'
 import { placedSteps, visitOf, type PlacedStep } from './placed-steps.ts'
-import { sendsPasswordValue } from './task-accounts.ts'
 
 /** Adds all steps of a recording at one place, except a login and a logout that the task has already. */
-
-const LOGOUT = /(?:log|sign)[-_ ]?(?:out|off)\b/i
 
 /** Transactions, and steps outside of them. */
 export function partsToFollow(parts: readonly FlowPart[]): string[] {
@@ -37,12 +35,12 @@ export function furtherStepsPlan(
     ({ step, transaction }) => place === END || place === step.name || place === transaction?.transaction,
   )
   const logsIn = olds.some(
-    ({ step }, i) => sendsPasswordValue(step) && step.disabled !== true && (i <= at || step.once !== undefined),
+    ({ step }, i) => sendsPassword(step) && step.disabled !== true && (i <= at || step.once !== undefined),
   )
   const adapted = adaptRecording(workload, recorded, { among: (news) => (logsIn ? loginOf(news) : []) })
   const login = logsIn ? loginOf(adapted.news) : []
   const isKnown = (now: PlacedStep): boolean => adapted.links.some((link) => link.now === now)
-  const ofPassword = login.findLast(({ step }) => sendsPasswordValue(step))
+  const ofPassword = login.findLast(({ step }) => sendsPassword(step))
   // What the tester has clicked before logging in stays, unless the task has it too.
   const known = login.filter((now) => unitOf(now, login).some((one) => isKnown(one) || one === ofPassword))
   const dropped = [...known, ...(login.length > 0 ? logoutOf(adapted.news) : [])]
@@ -72,18 +70,17 @@ function unitOf(placed: PlacedStep, all: readonly PlacedStep[]): PlacedStep[] {
 
 /** All steps up to the end of the click that sends the password. */
 function loginOf(news: readonly PlacedStep[]): PlacedStep[] {
-  const password = news.find(({ step }) => sendsPasswordValue(step))
+  const password = news.find(({ step }) => sendsPassword(step))
   return password === undefined ? [] : news.slice(0, news.indexOf(unitOf(password, news).at(-1)!) + 1)
 }
 
 /** What follows a logout was recorded without a session. */
 function logoutOf(all: readonly PlacedStep[]): PlacedStep[] {
-  const login = all.findIndex(({ step }) => sendsPasswordValue(step))
+  const login = all.findIndex(({ step }) => sendsPassword(step))
   const found = all
     .slice(login + 1)
     .find(
-      ({ step, transaction }) =>
-        step.once === 'leave' || LOGOUT.test(`${step.request.url} ${transaction?.transaction ?? ''}`),
+      ({ step, transaction }) => step.once === 'leave' || logsOut(step) || namesLogout(transaction?.transaction ?? ''),
     )
   return found === undefined ? [] : all.slice(all.indexOf(unitOf(found, all)[0]!))
 }

@@ -1,4 +1,5 @@
 import { msg } from '../../messages/en/upkeep.ts'
+import { hasVariables } from '../expressions/template-text.ts'
 import type { StepSpec } from '../task.ts'
 import { partNamedBy } from '../thresholds/group-duration.ts'
 import { thresholdOf } from '../thresholds/threshold-parser.ts'
@@ -6,9 +7,11 @@ import { EACH_TRANSACTION } from '../thresholds/threshold.ts'
 import { transactionsIn } from '../workload/flow.ts'
 import { codePart } from '../workload/steps.ts'
 import { noteOf, warningNote, type MergeNote } from './merge-types.ts'
+import type { Adapted } from './adapted-recording.ts'
+import type { Surroundings } from './carried-values.ts'
 import type { Visit } from './placed-steps.ts'
 import { isProposedCheck } from './step-changes.ts'
-import { valueNamesIn } from './value-names.ts'
+import { namesBehind, valueNamesIn } from './value-names.ts'
 
 /** What goes with removed steps and fields. Each loss has a note. */
 
@@ -27,7 +30,7 @@ export function lostNames(before: Visit, after: Visit): string[] {
   return namesOf(before).filter((name) => !left.has(name))
 }
 
-/** Says which checks and code the steps of the task have lost. Proposed checks of a removed step go without saying. */
+/** Says which checks and code the steps of the task have lost. */
 export function lossNotes(before: Visit, after: Visit): MergeNote[] {
   const left = new Map(after.steps.map((step) => [step.name, step]))
   return before.steps.flatMap((old) => {
@@ -37,7 +40,7 @@ export function lossNotes(before: Visit, after: Visit): MergeNote[] {
       ...lost.flatMap((check) => {
         const message = msg('merge.checkRemoved', { step, check })
         if (!isProposedCheck(check)) return [warningNote(message)]
-        return now === undefined || check.startsWith('status ') ? [] : [noteOf(message)]
+        return check.startsWith('status ') ? [] : [noteOf(message)]
       }),
       ...(now === undefined && (old.before ?? old.after) !== undefined
         ? [warningNote(msg('merge.codeRemoved', { step }))]
@@ -46,14 +49,30 @@ export function lossNotes(before: Visit, after: Visit): MergeNote[] {
   })
 }
 
-export function drawnAndSent(steps: readonly StepSpec[]): Set<string> {
-  return new Set(valueNamesIn(steps.map(({ request }) => request)).filter((name) => name.startsWith('draw.')))
+/** The drawn values that steps send, and the marks of the run in them. Checks look for both to prove a write. */
+export function uniqueAndSent(steps: readonly StepSpec[], values: Surroundings): Set<string> {
+  const names = namesBehind(
+    steps.map(({ request }) => request),
+    values.draw,
+  )
+  return new Set([...names].filter((name) => isUniqueValue(name, values)))
 }
 
-/** A page cannot show a drawn text that no step sends any more. @param former the steps that could send it. */
-export function withoutUnsentChecks(steps: readonly StepSpec[], former: readonly StepSpec[]): StepSpec[] {
-  const [before, after] = [drawnAndSent(former), drawnAndSent(steps)]
-  const isUnsent = (check: string): boolean => valueNamesIn(check).some((name) => before.has(name) && !after.has(name))
+function isUniqueValue(name: string, { vars = {} }: Surroundings): boolean {
+  return name.startsWith('draw.') || (name.startsWith('vars.') && hasVariables(vars[name.slice('vars.'.length)] ?? ''))
+}
+
+/** A page cannot show a unique text that no step sends any more. */
+export function withoutUnsentChecks(steps: readonly StepSpec[], { visit, workload, allValues }: Adapted): StepSpec[] {
+  const [before, after] = [uniqueAndSent(visit.steps, allValues), uniqueAndSent(steps, allValues)]
+  const own = new Set(
+    (['draw', 'vars'] as const).flatMap((group) =>
+      Object.keys(workload[group] ?? {}).map((name) => `${group}.${name}`),
+    ),
+  )
+  const isLost = (name: string): boolean =>
+    !after.has(name) && (own.has(name) ? before.has(name) : isUniqueValue(name, allValues))
+  const isUnsent = (check: string): boolean => valueNamesIn(check).some(isLost)
   return steps.map((step) =>
     step.checks?.some(isUnsent) === true ? { ...step, checks: step.checks.filter((check) => !isUnsent(check)) } : step,
   )

@@ -137,11 +137,10 @@ function asSteps(part: ScenarioSpec): ScenarioSpec {
 
 function withPlan({ task, scenario, workload }: Target, adapted: Adapted, plan: MergePlan): Merged {
   const { visit: whole, notes } = withNeededValues(adapted, plan)
-  const senders = [...adapted.olds, ...adapted.news].map(({ step }) => step)
   const logsIn = whole.steps.some(({ once }) => once === 'user')
   const hadLogin = adapted.visit.steps.some(({ once }) => once === 'user')
   const steps = whole.steps.filter(({ once }) => logsIn || !hadLogin || once !== 'refresh')
-  const visit = { ...whole, steps: withoutUnsentChecks(steps, senders) }
+  const visit = { ...whole, steps: withoutUnsentChecks(steps, adapted) }
   const part = partOf(task, scenario)
   const lost = thresholdsAbout(part.thresholds ?? [], lostNames(adapted.visit, visit))
   const changed = defined<ScenarioSpec>({
@@ -150,7 +149,7 @@ function withPlan({ task, scenario, workload }: Target, adapted: Adapted, plan: 
     relogin: logsIn ? part.relogin : undefined,
     thresholds: part.thresholds?.filter((threshold) => !lost.includes(threshold)),
   })
-  const added = newValues({ ...workload, ...visit }, adapted.values, task)
+  const added = newValues({ ...workload, ...visit }, adapted.allValues, task)
   const merged = withCarried(withPart(task, scenario, changed), added, scenario)
   const isLast = mayHaveTransactions(task) && !mayHaveTransactions(merged)
   const ofEachTransaction = isLast ? thresholdsAbout(merged.thresholds, lostNames(adapted.visit, visit).slice(-1)) : []
@@ -180,12 +179,11 @@ function orderOf(
 }
 
 /** The values of the recording that the steps use. One that the login sends must last as long as the login. */
-function newValues(workload: TaskSpec, recorded: Surroundings, task: TaskSpec): Surroundings {
+function newValues(workload: TaskSpec, all: Surroundings, task: TaskSpec): Surroundings {
   const own = surroundingsOf(workload)
-  const all = surroundingsOf(withCarried(workload, recorded))
   const { steps = [], flow } = workload
   const { added } = carryValues({ steps: steps.map(({ before: _, after: __, ...step }) => step), flow }, all, own)
-  const { shared } = drawnAtLogin({ ...workload, draw: all.draw })
+  const { shared } = drawnAtLogin({ ...workload, draw: { ...all.draw } })
   return defined<Surroundings>({
     vars: added.vars,
     draw:

@@ -11,7 +11,7 @@ import { fieldPairs, type FieldPairs } from './field-pairs.ts'
 import type { Link } from './match-steps.ts'
 import { urlParts, mapFields, plainValue, urlOfParts, withNewFields, type Field } from './request-fields.ts'
 import { expectedStatus } from './step-likeness.ts'
-import { stepValueNames, withExtractions } from './value-names.ts'
+import { namesBehind, stepValueNames, withExtractions } from './value-names.ts'
 
 /**
  * What the site has changed in one step. A task does not know what the tester has edited, so the names of fields are
@@ -31,7 +31,7 @@ const GRAPHQL = /^\s*(?:query|mutation|subscription|fragment)\b[^]*\{/
 const MAX_SHOWN = 40
 /** The forms of the checks that a recording proposes. */
 const PROPOSED =
-  /^(?:header location contains |body not matches |\$\S*\.errors?(?:\[0\])? |\$\S* == (?:true|false|0|200|"(?:ok|success)")$)|^body contains ".*(?:success|saved|sent|created|added|updated|stored|(?:log|sign)[-_ ]?o(?:ut|ff)|退出|注销|登出)|\{\{draw\./i
+  /^(?:header location contains |body not matches |\$\S*\.errors?(?:\[0\])? |\$\S* == (?:true|false|0|200|"(?:ok|success)")$)|^body contains ".*(?:success|saved|sent|created|added|updated|stored|(?:log|sign)[-_ ]?o(?:ut|ff)|退出|注销|登出)|\{\{(?:draw\.|vars\.[\w-]+_mark)/i
 
 export function isProposedCheck(check: string): boolean {
   return /^status (?:== \d+|< 400)$/.test(check) || PROPOSED.test(check)
@@ -196,10 +196,15 @@ function checkChanges(adapted: Adapted, link: Link): Change<string[] | undefined
   }
 }
 
-function stillHolds({ responses, recordedNames }: Adapted, { now: { step } }: Link, check: string): boolean {
+function stillHolds({ responses, recordedNames, workload }: Adapted, { now: { step } }: Link, check: string): boolean {
   if (step.checks?.includes(check) === true) return true
   const filled = check.replace(EXPRESSIONS, (whole, inner: string) => {
-    const text = recordedNames.has(inner) ? responses?.textOf(recordedNames.get(inner)!) : null
+    // The digits of a drawn text are missing if the text is.
+    const names = [...recordedNames].filter(([name]) => namesBehind(`{{${name}}}`, workload.draw).has(inner))
+    const texts = names.flatMap(([name, recorded]) =>
+      name === inner || / contains /.test(check) ? (responses?.textOf(recorded) ?? []) : [],
+    )
+    const text = texts.length === 1 ? texts[0] : null
     // A page may escape other characters.
     return text != null && /^[\p{L}\d .-]+$/u.test(text) ? text : whole
   })

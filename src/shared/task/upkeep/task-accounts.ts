@@ -3,7 +3,7 @@ import { msg } from '../../messages/en/upkeep.ts'
 import { isPasswordName } from '../secret-names.ts'
 import type { DataSpec, StepSpec, TaskSpec } from '../task.ts'
 import { noteOf, type MergeNote } from './merge-types.ts'
-import { valueNamesIn } from './value-names.ts'
+import { groupOf, valueNamesIn } from './value-names.ts'
 
 /** The variables with which steps log in, such as `users.name` and `users.password`. */
 export interface LoginValues {
@@ -13,10 +13,6 @@ export interface LoginValues {
 
 /** The review adds at most the user of the replay to the recorded one. More accounts were given on purpose. */
 const RECORDED_ACCOUNTS = 2
-
-export function sendsPasswordValue({ request }: StepSpec): boolean {
-  return valueNamesIn({ ...request, headers: {} }).some(isPasswordValue)
-}
 
 function isPasswordValue(name: string): boolean {
   return !/^(?:step|draw)\./.test(name) && isPasswordName(name.slice(name.indexOf('.') + 1))
@@ -30,10 +26,6 @@ export function loginValues(steps: readonly StepSpec[], auth?: StepSpec['auth'])
     if (password !== undefined && name !== undefined) return { name, password }
   }
   return null
-}
-
-function groupOf(name: string): string {
-  return name.split('.', 1)[0]!
 }
 
 export interface ScenarioAccounts {

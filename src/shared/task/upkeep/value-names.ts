@@ -1,7 +1,10 @@
-import { mapStrings } from '../../records.ts'
+import { mapStrings, ofEach } from '../../records.ts'
+import type { DrawSpec } from '../draw.ts'
 import { fieldOwner } from '../expressions/field-names.ts'
+import { hasVariables } from '../expressions/template-text.ts'
 import { EXPRESSIONS } from '../masking.ts'
 import type { StepSpec } from '../task.ts'
+import type { Surroundings } from './carried-values.ts'
 
 /** Finds and changes the names in variables, such as `step.token` and `users.name`, in any part of a task. */
 
@@ -24,6 +27,29 @@ export function valueNamesIn(value: unknown): string[] {
   const names: string[] = []
   withValueNames(value, (name) => void names.push(name))
   return names
+}
+
+/** The names in a value, with those from which its drawn values are made. */
+export function namesBehind(value: unknown, draw: DrawSpec = {}): Set<string> {
+  const names = new Set(valueNamesIn(value))
+  for (const name of names)
+    if (name.startsWith('draw.')) for (const inner of valueNamesIn(draw[name.slice('draw.'.length)])) names.add(inner)
+  return names
+}
+
+/** `users` for `users.name`. */
+export function groupOf(name: string): string {
+  return name.split('.', 1)[0]!
+}
+
+/**
+ * Hides the templates of unique values, so that a recorded one with the same name and template gets a name of its own.
+ * Otherwise two objects would get the same id, or one write would prove another.
+ * @param also drawn values too. Those of different scenarios are drawn separately anyway.
+ */
+export function withoutLikeValues(values: Required<Surroundings>, also?: 'draw'): Surroundings {
+  const vars = ofEach(values.vars, (text) => (hasVariables(text) ? '' : text))
+  return { ...values, vars, draw: also === undefined ? values.draw : ofEach(values.draw, () => '') }
 }
 
 /** Without `step.` in front. */

@@ -4,7 +4,7 @@ import { blocksIn } from '../workload/flow.ts'
 import type { TransactionChoice, TransactionChoices } from './merge-types.ts'
 import type { Adapted } from './adapted-recording.ts'
 import { emptyPlan, type MergePlan } from './assemble-steps.ts'
-import { drawnAndSent } from './lost-parts.ts'
+import { uniqueAndSent } from './lost-parts.ts'
 import type { PlacedStep } from './placed-steps.ts'
 import { stepGroups, type StepGroup } from './step-groups.ts'
 import { valueNamesIn } from './value-names.ts'
@@ -70,9 +70,9 @@ function setPause({ changed }: MergePlan, placed: PlacedStep, thinkTime: string 
 }
 
 /** The text of a new field is proven by a later page, which may not have changed itself. */
-function addChecksOfNewTexts({ links, visit }: Adapted, { changed, added }: MergePlan): void {
-  const known = drawnAndSent(visit.steps)
-  const sent = drawnAndSent([...changed.values(), ...[...added.keys()].map(({ step }) => step)])
+function addChecksOfNewTexts({ links, visit, allValues }: Adapted, { changed, added }: MergePlan): void {
+  const known = uniqueAndSent(visit.steps, allValues)
+  const sent = uniqueAndSent([...changed.values(), ...[...added.keys()].map(({ step }) => step)], allValues)
   const provesNew = (check: string): boolean => valueNamesIn(check).some((name) => sent.has(name) && !known.has(name))
   for (const { old, now } of links) {
     const [step, checks] = [changed.get(old) ?? old.step, now.step.checks?.filter(provesNew) ?? []]

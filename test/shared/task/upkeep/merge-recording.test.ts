@@ -186,7 +186,10 @@ describe('the new version of a task', () => {
     const task = { ...JSON.parse(JSON.stringify(recording(VISIT)).replaceAll(SITE, '{{vars.base}}')), vars: { base } }
     const now = recording({ ...SEVERITY, Help: [{ line: 'GET /help' }] }, {}, base === SITE ? SITE : `${SITE}/app`)
     const merged = mergeRecording(task, now, { as: 'version' }, { parse: parseWrittenTask })
-    expect(merged.task.steps!.map(({ request }) => request.url).slice(-2)).toEqual(['{{vars.base}}/login', '{{vars.base}}/help'])
+    expect(merged.task.steps!.map(({ request }) => request.url).slice(-2)).toEqual([
+      '{{vars.base}}/login',
+      '{{vars.base}}/help',
+    ])
     expect(merged.task.steps).toHaveLength(9)
   })
 
