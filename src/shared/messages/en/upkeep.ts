@@ -26,6 +26,7 @@ export const upkeep = {
   'merge.ownCheckFails': 'The recorded response to {step} fails the check {check}',
   'merge.otherValue': '{step} sends {value} as {name}. The recording has {recorded}',
   'merge.otherId': '{step} has {value} in its address. The recording has {recorded}',
+  'merge.varying': 'a value that varies',
   'merge.otherText': '{step} sends another text than the recording',
   'merge.hasThreshold': 'It has the threshold {threshold}',
   'merge.hasCheck': '{step} has the check {check}',

@@ -25,6 +25,7 @@ export const upkeep: Record<keyof typeof english, string> = {
   'merge.ownCheckFails': '录制到的 {step} 的响应未通过检查 {check}',
   'merge.otherValue': '{step} 发送的 {name} 为 {value}，录制中为 {recorded}',
   'merge.otherId': '{step} 的地址中为 {value}，录制中为 {recorded}',
+  'merge.varying': '一个会变化的值',
   'merge.otherText': '{step} 发送的文本与录制中的不同',
   'merge.hasThreshold': '它有阈值 {threshold}',
   'merge.hasCheck': '{step} 有检查 {check}',

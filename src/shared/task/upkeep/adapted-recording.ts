@@ -1,7 +1,7 @@
 import { defined } from '../../records.ts'
 import { parseExtraction } from '../expressions/extraction.ts'
 import { hasVariables } from '../expressions/template-text.ts'
-import { replaceVariables } from '../masking.ts'
+import { MASK, replaceVariables } from '../masking.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
 import { extractedNames } from '../workload/expression-variables.ts'
 import { carryValues, surroundingsOf, withCarried, type Surroundings } from './carried-values.ts'
@@ -115,6 +115,9 @@ function translate(adapted: Adapted): Map<string, string> {
   const { links, news, workload } = adapted
   const names = new Map<string, string>()
   const ids = new Map<string, string>()
+  const ownTexts = new Map<string, string>()
+  /** Fields with a fixed value in the task. They keep the recorded variable, which the tester can choose instead. */
+  const offered = new Map(news.map((placed) => [placed, new Map<string, string>()]))
   for (const link of links) findOutdated(adapted, link)
   for (const link of links)
     for (const [old, now] of fieldPairs(link).pairs) {
@@ -125,8 +128,11 @@ function translate(adapted: Adapted): Map<string, string> {
         for (const [i, name] of after.entries()) {
           if (isSameValue(adapted, link, old, [before[i]!, name]) && !names.has(name)) names.set(name, before[i]!)
         }
-      else if (/^\{\{(?:draw|vars)\.[\w-]+\}\}$/.test(recorded)) redefine(adapted.values, after[0]!, text)
-      else if (isId(now) && /^(?:[\w-]+|\{\{[\w.-]+\}\})$/.test(text) && !ids.has(idKey(now))) ids.set(idKey(now), text)
+      else if (/^\{\{(?:draw|vars)\.[\w-]+\}\}$/.test(recorded)) {
+        if (!ownTexts.has(after[0]!)) ownTexts.set(after[0]!, addOwnText(adapted, after[0]!, text))
+        if (!hasVariables(text)) offered.get(link.now)!.set(now.key, now.value)
+      } else if (isId(now) && /^(?:[\w-]+|\{\{[\w.-]+\}\})$/.test(text) && !ids.has(idKey(now)))
+        ids.set(idKey(now), text)
     }
   for (const [name, ofTask] of names) {
     // The parts of a drawn text, which its checks look for.
@@ -142,7 +148,9 @@ function translate(adapted: Adapted): Map<string, string> {
   for (const placed of news) {
     // A further request about an item must be about the one that the task has opened.
     const request = linked.has(placed) ? placed.step.request : mapFields(placed.step.request, (one) => withId(one, ids))
-    placed.step = withValueNames({ ...placed.step, request }, (name) => names.get(name))
+    const step = withValueNames({ ...placed.step, request }, (name) => names.get(name) ?? ownTexts.get(name))
+    const own = withValueNames(Object.fromEntries(offered.get(placed)!), (name) => names.get(name))
+    placed.step = { ...step, request: mapFields(step.request, ({ key, value }) => own[key] ?? value) }
   }
   adapted.values = withValueNames(adapted.values, (name) => names.get(name))
   for (const [placed, found] of adapted.outdated)
@@ -172,11 +180,14 @@ function withId(field: Field, ids: ReadonlyMap<string, string>): string {
   return id === undefined ? field.value : field.value.replace(plainValue(field), () => id)
 }
 
-/** The task has a text of its own where the recording has a variable. */
-function redefine(values: Surroundings, variable: string, text: string): void {
+/** The task has a text of its own where the recording has a variable. Returns the variable with which new steps send it. */
+function addOwnText({ values, workload }: Adapted, variable: string, text: string): string {
   const [group, name] = variable.split('.') as ['draw' | 'vars', string]
   const isPossible = group === 'vars' ? !hasVariables(text) : !/\b(?:step|pm)\b/.test(text)
-  if (isPossible && values[group]?.[name] !== undefined) values[group][name] = text
+  const own = `${name.slice(0, 55)}_own`
+  if (!isPossible || text.includes(MASK) || workload[group]?.[own] !== undefined) return variable
+  Object.assign((values[group] ??= {}), { [own]: text })
+  return `${group}.${own}`
 }
 
 function findOutdated({ outdated, responses }: Adapted, { old, now }: Link): void {

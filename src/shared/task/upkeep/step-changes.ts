@@ -11,7 +11,8 @@ import { fieldPairs, type FieldPairs } from './field-pairs.ts'
 import type { Link } from './match-steps.ts'
 import { urlParts, mapFields, plainValue, urlOfParts, withNewFields, type Field } from './request-fields.ts'
 import { expectedStatus } from './step-likeness.ts'
-import { namesBehind, stepValueNames, withExtractions } from './value-names.ts'
+import { isPasswordValue } from './task-accounts.ts'
+import { namesBehind, stepValueNames, valueNamesIn, withExtractions } from './value-names.ts'
 
 /**
  * What the site has changed in one step. A task does not know what the tester has edited, so the names of fields are
@@ -163,11 +164,14 @@ function isRewritten([old, now]: [Field, Field]): boolean {
 
 function valueNote(step: string, [old, now]: [Field, Field]): MergeNote {
   const shown = (field: Field): string => {
-    const text = field.kind === 'header' && isSecretHeader(field.name) ? MASK : maskNamed(field.name, plainValue(field))
+    const isSecret =
+      (field.kind === 'header' && isSecretHeader(field.name)) || valueNamesIn(now.value).some(isPasswordValue)
+    const text = isSecret ? MASK : maskNamed(field.name, plainValue(field))
     return `"${text.length > MAX_SHOWN ? `${text.slice(0, MAX_SHOWN).toWellFormed()}…` : text}"`
   }
   if (old.kind === 'body') return noteOf(msg('merge.otherText', { step }))
-  const values = { step, name: old.name, value: shown(old), recorded: shown(now) }
+  const recorded = hasVariables(now.value) ? msg('merge.varying') : shown(now)
+  const values = { step, name: old.name, value: shown(old), recorded }
   return noteOf(old.kind === 'path' ? msg('merge.otherId', values) : msg('merge.otherValue', values))
 }
 

@@ -52,11 +52,20 @@ function asFound({ matched, gone, added }: Omit<StepGroup, 'change'>): Judged {
     ...gone.map(({ step }) => noteOf(msg('merge.requestGone', { step: step.name }))),
     ...gone.flatMap(ownWork),
   ]
-  const otherValues = [...matched.values()].flatMap((change) => change.otherValues)
+  const otherValues = withoutRepeats([...matched.values()].flatMap((change) => change.otherValues))
   const withValues = otherValues.length === 0 ? [] : (['recorded'] as const)
   return details.length === 0
     ? { state: 'same', details, otherValues, choices: ['old', ...withValues, 'remove'], choice: 'old' }
     : { state: 'changed', details, otherValues, choices: ['new', ...withValues, 'old', 'remove'], choice: 'new' }
+}
+
+/** A header or an id is often the same in all steps of a click. */
+function withoutRepeats(notes: readonly MergeNote[]): MergeNote[] {
+  const keyOf = ({ text, messages }: MergeNote): string => {
+    const { name, value, recorded } = messages?.['text']?.params ?? {}
+    return value === undefined ? text : String([name, value, recorded])
+  }
+  return [...Map.groupBy(notes, keyOf).values()].map(([first]) => first!)
 }
 
 /** The tester may just not have clicked it this time. So it stays by default if any of their work would go with it. */

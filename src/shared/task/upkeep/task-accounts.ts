@@ -14,7 +14,7 @@ export interface LoginValues {
 /** The review adds at most the user of the replay to the recorded one. More accounts were given on purpose. */
 const RECORDED_ACCOUNTS = 2
 
-function isPasswordValue(name: string): boolean {
+export function isPasswordValue(name: string): boolean {
   return !/^(?:step|draw)\./.test(name) && isPasswordName(name.slice(name.indexOf('.') + 1))
 }
 

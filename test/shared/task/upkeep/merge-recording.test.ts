@@ -279,6 +279,23 @@ describe('the new version of a task', () => {
     expect(again(task, now, { Save: 'recorded' }, responses).task).toEqual(now)
   })
 
+  it('sends a fixed text of the task in new steps too, and the drawn one if the recorded values are chosen', () => {
+    const task = edited(recording(VISIT), ['"title":"{{draw.title}}"', '"title":"Fixed"'], ['{{draw.title}}', 'Fixed'])
+    const now = recording({ ...LOGIN, ...newIssue(), Find: [{ line: 'GET /find?q={{draw.title}}' }], ...LOGOUT })
+    expect(transactionChanges(task, now)[3]!.otherValues).toMatchObject([
+      { text: 'POST /issues sends "Fixed" as title. The recording has a value that varies' },
+    ])
+    const filled = (choices: object, step: string): string => {
+      const merged = again(task, now, choices).task
+      return JSON.stringify(stepNamed(merged, step).request).replace(
+        /\{\{draw\.(\w+)\}\}/,
+        (_, name) => `${merged.draw![name]}`,
+      )
+    }
+    expect(filled({}, 'GET /find')).toContain('q=Fixed')
+    expect(filled({ Save: 'recorded' }, 'POST /issues')).toContain('A title {{digits 10}}')
+  })
+
   it('shows no secret among the values that differ', () => {
     const visit = (key: string): TaskSpec =>
       recording({ A: [{ line: 'POST /a', sends: { form: { api_key: key }, headers: { Authorization: key } } }] })
