@@ -143,8 +143,8 @@ export const recordText = {
     'zh-CN': '阈值、您的检查和代码、停顿、账号以及负载保持不变。',
   },
   'again.nothing': {
-    en: 'The site behaves as the task expects. Nothing needs to change.',
-    'zh-CN': '站点的行为与任务一致，无需更改。',
+    en: 'The recording has the same transactions as the task.',
+    'zh-CN': '录制中的事务与任务中的相同。',
   },
   'again.state': { en: 'State', 'zh-CN': '状态' },
   'again.details': { en: 'Differences', 'zh-CN': '差异' },

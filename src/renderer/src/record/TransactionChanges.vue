@@ -102,7 +102,7 @@ details {
   width: 112px;
 }
 .choice {
-  width: 150px;
+  width: 230px;
 }
 .list-table tbody :is(th, td) {
   padding-block: 5px;
