@@ -8,22 +8,20 @@ import { violations } from './axe.ts'
 import { open } from './host.ts'
 
 test('the editor shows warnings at their fields, focuses what is added, and loses no threshold in silence', async () => {
-  const server = createServer(
-    ({ url }, response) => void setTimeout(() => response.end('ok'), url === '/save' ? 80 : 0),
-  )
+  const server = createServer(({ url }, response) => void response.writeHead(url === '/save' ? 500 : 200).end('ok'))
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void server.close())
   const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const task = {
     schema: 'stampede.task/1',
-    load: { users: 2, duration: '1s' },
+    load: { users: 1, iterations: 2 },
     vars: { colour: '{{pick a b}}' },
     steps: [
       { name: 'look', request: { url: `${origin}/{{vars.colour}}` }, checks: ['body not contains "{{title}}"'] },
       { name: 'store', request: { url: `${origin}/save` } },
     ],
     flow: ['look', { transaction: 'Save', do: ['store'] }],
-    thresholds: ['Save: p95 < 20ms', 'errors < 1%'],
+    thresholds: ['Save: errors < 1%'],
   }
   const host = await open('console', { locale: 'en' })
   onTestFinished(() => host.close())
@@ -58,7 +56,7 @@ test('the editor shows warnings at their fields, focuses what is added, and lose
   await removals.waitFor({ ...TIMEOUT, state: 'detached' })
   await row('Save').click()
   await page.keyboard.press('Delete')
-  await removals.getByText('Save: p95').waitFor(TIMEOUT)
+  await removals.getByText('Threshold removed').waitFor(TIMEOUT)
   expect(await violations(page)).toEqual([])
 
   await page.reload()
@@ -72,5 +70,5 @@ test('the editor shows warnings at their fields, focuses what is added, and lose
   await row('look').click()
   await page.locator('[data-path="request.url"]').fill(`${origin}/save`)
   await page.getByTestId('run-button').click()
-  await page.getByRole('main').getByText('Failed', { exact: true }).first().waitFor(TIMEOUT)
+  await page.getByTestId('verdict').filter({ hasText: 'threshold was missed' }).waitFor(TIMEOUT)
 })
