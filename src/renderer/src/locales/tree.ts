@@ -197,7 +197,7 @@ export const treeText = {
     en: 'Secrets stay in their task. Enter or add them again under Variables or Data: {names}.',
     'zh-CN': '机密值保留在原任务中。请在“变量”或“数据”中重新输入或添加：{names}。',
   },
-  'carried.sharedCode': { en: 'shared code', 'zh-CN': '共享代码' },
+  'carried.sharedCode': { en: 'shared code', 'zh-CN': '公共代码' },
   'removed.title': { en: 'Removed from the task', 'zh-CN': '已从任务中移除' },
   'removed.threshold': { en: 'Threshold removed', 'zh-CN': '已移除阈值' },
   'removed.check': { en: 'Check removed', 'zh-CN': '已移除检查' },
