@@ -1,19 +1,22 @@
 import { renameSync, rmSync } from 'node:fs'
-import { posix } from 'node:path'
+import { join, posix } from 'node:path'
 import type { PossibleMove } from '../../shared/contract/project.ts'
+import { objectFields, type Fields } from '../../shared/environments/task-urls.ts'
 import { AppError } from '../../shared/errors.ts'
 import { fileNameOf } from '../../shared/file-name.ts'
 import { isScriptName } from '../../shared/imports/k6-script.ts'
 import { msg } from '../../shared/messages/en/project.ts'
+import { mapScripts } from '../../shared/task/code-parts.ts'
 import { maskProblems, unmasked } from '../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { hasScript } from '../../shared/task/workload/steps.ts'
+import { isReallyWithin } from '../script/load/project-folder.ts'
 import { Changes, conflictPath } from './changes.ts'
 import { EarlierTexts } from './earlier-texts.ts'
-import { inside, isFree, numberedPath, readInside, statOf } from './folder-files.ts'
+import { inside, isFree, isPrivate, numberedPath, readInside, statOf } from './folder-files.ts'
 import { FolderIndex, type Entry } from './folder-index.ts'
 import type { ProjectMemory } from './project-memory.ts'
-import { openFile, requireInside, type OpenedFile, type Reading } from './read-file.ts'
+import { openFile, pathFrom, requireInside, type OpenedFile, type Reading } from './read-file.ts'
 import { writeEditedScript, writeNewScript } from './write-script.ts'
 import { shownText, writeEditedTask, writeNewTask, writeText, type Writing, type Written } from './write-task.ts'
 import { decodeText } from '../../shared/task/data/encoding.ts'
@@ -277,7 +280,12 @@ export class TaskFolder {
   }
 
   #warnOfNewSecrets({ path, spec }: OpenedFile, before?: OpenedFile): void {
-    const found = plainSecretsIn(spec)
+    const { root } = this.reading
+    const isIgnored = ({ file }: Fields): boolean =>
+      typeof file === 'string' &&
+      isReallyWithin(join(root, pathFrom(root, path, file)), root) &&
+      isPrivate(root, pathFrom(root, path, file))
+    const found = plainSecretsIn(mapScripts(spec, (code) => (isIgnored(objectFields(code)) ? '' : code)))
     if (found.length === 0) return
     const known = new Set(before && plainSecretsIn(before.spec))
     const names = found.filter((name) => !known.has(name))

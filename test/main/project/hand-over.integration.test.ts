@@ -162,7 +162,7 @@ request: { url: 'grpc://127.0.0.1:1/Shop/Get', proto: api/shop.proto, message: '
 })
 
 test('a move to the project takes the environments along, and says what a clone lacks', async () => {
-  const { api, id, files, read, root, dataDir } = await withStoredTask(SHOP)
+  const { api, id, files, read, root, dataDir, notices } = await withStoredTask(SHOP)
   await api['environment.save']({ environment: { name: 'live', target: 'http://127.0.0.1:1' } })
   await api['project.open']({})
   await api['environment.save']({ environment: { name: 'live', target: 'http://127.0.0.1:2' } })
@@ -177,6 +177,7 @@ test('a move to the project takes the environments along, and says what a clone 
   expect((await api['environment.list']({})).setSecrets).toEqual({ live: [], staging: ['SHOP_KEY', 'adminToken'] })
   expect(files().filter((path) => read(path).includes('hunter2'))).toEqual(['secret-code.js', 'users.csv'])
   expect(read('.gitignore')).toBe('/secret-code.js\n/users.csv\n')
+  expect(notices).toEqual([])
   await api['task.prepare']({ id, environment: 'staging' })
 
   const tracked = files().filter((path) => path !== 'users.csv')

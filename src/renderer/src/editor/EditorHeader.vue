@@ -152,7 +152,7 @@ header {
   color: var(--text-3);
 }
 .obstacle {
-  flex: 0 1 auto;
+  flex: 0 20 auto;
   min-width: 0;
   overflow: hidden;
   color: var(--bad);

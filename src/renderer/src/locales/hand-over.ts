@@ -15,7 +15,7 @@ export const handOverText = {
   },
   'handOver.text': { en: 'It contains a secret.', 'zh-CN': '其中含有密钥。' },
   'handOver.key': { en: 'The client certificate with its key.', 'zh-CN': '客户端证书及其私钥。' },
-  'handOver.putIn': { en: 'It goes into the folder.', 'zh-CN': '须放入该文件夹。' },
+  'handOver.putIn': { en: 'Whoever runs the task puts it into the folder.', 'zh-CN': '由运行任务的人放入该文件夹。' },
   'handOver.ignored': {
     en: 'It is in .gitignore, so a clone lacks it.',
     'zh-CN': '它已列入 .gitignore，因此克隆中没有该文件。',

@@ -7,7 +7,7 @@ import { useText } from '../locales/use-text.ts'
 /** What a task needs on another machine, and its command. The slot `file` holds the action for a file. */
 const props = defineProps<{ needs: TaskNeeds; title: string; fileNote: string }>()
 defineSlots<{ file?: (props: { file: NeededFile }) => unknown; default?: () => unknown }>()
-const { t } = useText()
+const { t, sentences } = useText()
 
 const variables = computed(() => {
   const { variables: always, environments } = props.needs
@@ -20,7 +20,7 @@ const variables = computed(() => {
 
 function textOf({ kind, columns = [], rows = 0 }: NeededFile): string {
   const what = kind === 'data' ? t('handOver.data', { n: rows, columns: columns.join(', ') }) : t(`handOver.${kind}`)
-  return `${what} ${kind === 'key' ? t('handOver.putIn') : props.fileNote}`
+  return sentences([what, kind === 'key' ? t('handOver.putIn') : props.fileNote])
 }
 </script>
 

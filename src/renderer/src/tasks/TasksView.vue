@@ -188,7 +188,11 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
       <EmptyState v-if="shown.length === 0 && filter !== ''" :title="t('tasks.none', { text: filter })">
         <AppButton @click="filter = ''">{{ t('tasks.clearFilter') }}</AppButton>
       </EmptyState>
-      <EmptyState v-else-if="tasks.rows.length === 0" :title="t('folder.empty')" :text="t('folder.emptyText')" />
+      <EmptyState
+        v-else-if="tasks.rows.length + tasks.project.broken.length === 0"
+        :title="t('folder.empty')"
+        :text="t('folder.emptyText')"
+      />
     </div>
     <FolderDialog
       v-model:open="isMoving"

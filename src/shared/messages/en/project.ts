@@ -60,7 +60,8 @@ export const project = {
   'environment.named': 'the environment "{name}"',
   'environment.noPath': '{url} cannot be moved below the path {path}.',
   'environment.taskHasProblems': 'Nothing was sent. The task has problems:',
-  'environment.needed': 'The task uses variables that have no value. Choose an environment that has them.',
+  'environment.needed':
+    'The task uses variables that have no value. Enter them on its Variables tab, or choose an environment that has them.',
   'environment.unknown': 'There is no environment "{name}".',
   'environment.useOneOf': 'Use one of these: {names}',
   'environment.create': 'Create it under Environments in the app, or in {file}.',

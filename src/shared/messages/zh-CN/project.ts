@@ -53,7 +53,7 @@ export const project: Record<keyof typeof english, string> = {
   'environment.named': '环境“{name}”',
   'environment.noPath': '无法将 {url} 移到路径 {path} 之下。',
   'environment.taskHasProblems': '未发送任何请求。任务存在以下问题：',
-  'environment.needed': '任务使用了没有值的变量。请选择包含这些变量的环境。',
+  'environment.needed': '任务使用了没有值的变量。请在任务的“变量”标签页输入，或选择包含这些变量的环境。',
   'environment.unknown': '不存在环境“{name}”。',
   'environment.useOneOf': '请使用以下之一：{names}',
   'environment.create': '请在应用的“环境”页面或 {file} 中创建。',
