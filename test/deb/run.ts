@@ -92,12 +92,13 @@ async function record(page, url: string): Promise<void> {
   await page.getByTestId('record-stop').click()
   await page.getByTestId('record-send').click()
   await page.getByTestId('record-accounts').fill(USERS.map((name) => `${name},secret-${name}`).join('\n'))
-  await page.getByTestId('record-use-accounts').click()
+  await page.getByTestId('record-plan-users').fill(String(USERS.length))
+  await page.getByTestId('record-plan-ramp').fill('0')
+  await page.getByTestId('record-plan-duration').fill('20s')
+  await page.getByTestId('record-plan-limit').fill('')
+  await page.getByRole('switch', { name: 'Log in once per user' }).click()
   await page.getByTestId('record-open').click()
-  await page.locator('[data-tab="load"]').click()
-  await page.getByRole('radio', { name: /users/i }).click()
-  await page.locator('[data-path="load.connections"]').fill(String(USERS.length))
-  await page.locator('[data-path="load.duration"]').fill('20s')
+  await page.getByTestId('task-tree').waitFor()
 }
 
 async function run(page) {

@@ -51,7 +51,10 @@ export async function record({ host, url, browserFolder, visit, onScreen }: Assi
 
 export async function addAccounts({ host: { page }, onScreen }: Assignment): Promise<void> {
   await page.getByTestId('record-accounts').fill(ACCOUNTS.map((name) => `${name},secret-${name}`).join('\n'))
-  await page.getByTestId('record-use-accounts').click()
+  // All runs shall send the same requests.
+  await page.getByRole('switch', { name: 'Log in once per user' }).click()
+  await page.getByTestId('record-plan-ramp').fill('0')
+  await page.getByTestId('record-plan-limit').fill('')
   await onScreen?.('review')
   await page.getByTestId('record-open').click()
   await page.getByTestId('task-tree').waitFor()

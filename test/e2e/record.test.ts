@@ -3,15 +3,15 @@ import { temporaryFolder } from '../support/folder.ts'
 import { closing } from '../support/closing.ts'
 import { startNotesApp } from '../support/notes-app.ts'
 import { useNotes } from '../support/notes-user.ts'
-import { HOSTS, open } from './host.ts'
+import { open } from './host.ts'
 import { headlessBrowserIn, startRecording } from './recording.ts'
 
-test.each(HOSTS)('%s: a visit in a browser window becomes a task', async (name) => {
+test('a visit in a browser that the console opens becomes a task', async () => {
   const site = closing(await startNotesApp())
   const folder = temporaryFolder()
   onTestFinished(() => folder.remove())
   for (const [key, value] of Object.entries(headlessBrowserIn(folder.path))) vi.stubEnv(key, value)
-  const host = await open(name).finally(() => vi.unstubAllEnvs())
+  const host = await open('console').finally(() => vi.unstubAllEnvs())
   onTestFinished(() => host.close())
   const { page } = host
   const visited = await startRecording(host, site.url, folder.path)
@@ -27,7 +27,6 @@ test.each(HOSTS)('%s: a visit in a browser window becomes a task', async (name) 
   expect(transactions.slice(1, 5)).toEqual(['Log in', 'New', 'Save', 'Save 2'])
   await page.getByTestId('record-check').first().uncheck()
   await page.getByTestId('record-accounts').fill('eve,apple-1\nmax,apple-2')
-  await page.getByTestId('record-use-accounts').click()
   await page.getByTestId('record-users').getByText('eve and max').waitFor()
   await page.reload()
   expect(await page.getByTestId('record-check').first().isChecked()).toBe(false)

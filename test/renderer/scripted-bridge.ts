@@ -301,11 +301,7 @@ function scriptedRecording(script: Script, send: ScriptedBridge['send']): Pick<A
     },
     'record.check': async () => current(),
     'record.accounts': async () => current(),
-    'record.task': async () => script.tasks[0]?.task.spec ?? missing('task'),
-    'record.saveAs': async () => {
-      end()
-      return script.tasks[0]?.task ?? missing('task')
-    },
+    'record.preview': async () => ({ notes: [] }),
     'record.save': async () => {
       end()
       return script.tasks[0]?.task ?? missing('task')

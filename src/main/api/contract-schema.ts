@@ -10,6 +10,7 @@ import { taskSchema } from '../../shared/task/schema/task-schema.ts'
 import { MAX_GIVEN_FILES } from '../../shared/imports/collection-formats.ts'
 import { EXPORT_FORMATS, IMPORT_FORMATS } from '../../shared/contract/contract.ts'
 import type { CommandName, Input } from '../../shared/contract/contract.ts'
+import { TRANSACTION_CHOICES } from '../../shared/task/upkeep/merge-types.ts'
 import { VALUE_CHOICES } from '../../shared/contract/recording.ts'
 import { OUTCOMES } from '../../shared/results/ending.ts'
 import { environmentName, environmentSchema } from '../../shared/environments/environment-schema.ts'
@@ -74,6 +75,35 @@ const variant = z.strictObject({
   profile: z.enum(PROFILES).meta({ description: "The kind of test to derive from the task's load." }).optional(),
   scale: z.number().min(MIN_SCALE).max(MAX_SCALE).meta({ description: 'Factor for all users and rates.' }).optional(),
   duration: z.string().max(MAX_NAME).meta({ description: 'Length of the profile, such as 30m.' }).optional(),
+})
+const shortText = z.string().max(MAX_NAME)
+const recordingInput = z.strictObject({
+  plan: z
+    .strictObject({
+      name: z.string().max(MAX_TASK_NAME),
+      users: z.number(),
+      ramp: shortText,
+      duration: shortText,
+      thresholds: z.array(shortText).max(MAX_LISTED),
+      loginOnce: z.boolean(),
+    })
+    .partial()
+    .optional(),
+  into: z
+    .strictObject({
+      id: idText,
+      version: shortText.optional(),
+      destination: z.discriminatedUnion('as', [
+        z.strictObject({ as: z.literal('scenario'), name: shortText, firstName: shortText.optional() }),
+        z.strictObject({ as: z.literal('steps'), scenario: shortText.optional(), after: z.string().nullish() }),
+        z.strictObject({
+          as: z.literal('version'),
+          scenario: shortText.optional(),
+          choices: z.record(z.string(), z.enum(TRANSACTION_CHOICES)).optional(),
+        }),
+      ]),
+    })
+    .optional(),
 })
 const variantOfRuns = variant.meta({ description: "Empty: runs with the task's own load." }).optional()
 const handOver = z.strictObject({ id: idText, environment, language: z.enum(['en', 'zh-CN']).optional() })
@@ -256,9 +286,8 @@ export const inputSchemas = {
   'record.choose': z.strictObject({ id: idText, as: z.enum(VALUE_CHOICES) }),
   'record.check': z.strictObject({ id: idText, isOn: z.boolean() }),
   'record.accounts': z.strictObject({ text: z.string().max(2 ** 20) }),
-  'record.task': empty,
-  'record.save': empty,
-  'record.saveAs': z.strictObject({ spec, id: idText.optional(), version: z.string().max(MAX_NAME).optional() }),
+  'record.preview': recordingInput,
+  'record.save': recordingInput,
   'record.close': empty,
   'project.get': empty,
   'project.preview': empty,

@@ -23,6 +23,7 @@ import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { ProbeOptions } from '../backend/redis/probe.ts'
+import type { RecordedResponses } from '../../shared/task/upkeep/merge-types.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import type { Reading } from '../monitor/readings.ts'
 import type { ThisNode } from './cluster-watch.ts'
@@ -170,6 +171,8 @@ export interface Visit {
   setAccounts(text: string): void
   /** The task with its data. Throws `conflict` before it is ready. */
   task(): TaskSpec
+  /** What the site has answered. Throws `conflict` before the task is ready. */
+  responses(): RecordedResponses
   /** Closes the browser, and sends nothing more. */
   close(): Promise<void>
 }

@@ -1,17 +1,15 @@
 import type { Api } from '../../shared/contract/contract.ts'
-import type { RecordingView } from '../../shared/contract/recording.ts'
+import type { RecordingInput, RecordingView } from '../../shared/contract/recording.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
-import { masked, maskSpec } from '../../shared/task/secrets/mask-spec.ts'
-import { objectOf } from '../../shared/task/secrets/masked-values.ts'
-import { unmaskColumns } from '../../shared/task/secrets/secret-columns.ts'
-import { ofEach } from '../../shared/records.ts'
+import { masked } from '../../shared/task/secrets/mask-spec.ts'
 import { readTargetUrl } from '../../shared/task/request/target-url.ts'
 import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
-import type { TaskSpec } from '../../shared/task/task.ts'
+import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import type { ApiParts, CurrentRecording, Visit } from './parts.ts'
 
 type RecordCommand = Extract<keyof Api, `record.${string}`>
+type Parts = Pick<ApiParts, 'recordings' | 'tasks' | 'recording'> & Partial<Pick<ApiParts, 'knownEnvironments'>>
 
 /** Minimum time between two events, ms. */
 const EVENT_EVERY_MS = 250
@@ -22,14 +20,21 @@ const EVENT_EVERY_MS = 250
  * @param api the commands for tasks, including those that are files of a project.
  */
 export function recordCommands(
-  { recordings, tasks, recording }: Pick<ApiParts, 'recordings' | 'tasks' | 'recording'>,
+  { recordings, tasks, recording, knownEnvironments }: Parts,
   admit: (spec: TaskSpec) => Promise<void>,
-  api: () => Pick<Api, 'task.get' | 'task.create' | 'task.update' | 'project.save'>,
+  api: () => Pick<Api, 'task.get' | 'task.update' | 'project.save'>,
 ): Pick<Api, RecordCommand> {
   const { begin, discard, existing, changed, view } = recording
   const edit = (change: (visit: Visit) => void): RecordingView => {
     change(existing())
     return existing().view
+  }
+  const targetOf = async ({ into }: RecordingInput): Promise<TaskSpec | null> =>
+    into === undefined ? null : (await api()['task.get']({ id: into.id })).spec
+  const save = async (spec: TaskSpec, { into }: RecordingInput): Promise<Task> => {
+    if (into === undefined) return masked(await tasks.create(spec))
+    const { id, version } = into
+    return version === undefined ? api()['task.update']({ id, spec }) : api()['project.save']({ id, version, spec })
   }
   return {
     'record.start': async ({ url, insecure = false }) => {
@@ -56,20 +61,13 @@ export function recordCommands(
     'record.choose': async ({ id, as }) => edit((visit) => visit.choose(id, as)),
     'record.check': async ({ id, isOn }) => edit((visit) => visit.switchCheck(id, isOn)),
     'record.accounts': async ({ text }) => edit((visit) => visit.setAccounts(text)),
-    'record.save': async () => {
-      const task = await tasks.create(existing().task())
-      await discard()
-      return masked(task)
+    'record.preview': async (input) => {
+      const [{ previewOfRecording }, stored] = await Promise.all([import('./recording-outcome.ts'), targetOf(input)])
+      return previewOfRecording(existing(), input, stored, await knownEnvironments?.())
     },
-    'record.task': async () => maskSpec(existing().task()),
-    'record.saveAs': async ({ spec: given, id, version }) => {
-      const stored = id === undefined ? null : await api()['task.get']({ id })
-      const spec = withPasswords(given, existing().task(), stored?.spec)
-      const task = await (id === undefined
-        ? api()['task.create']({ spec })
-        : version === undefined
-          ? api()['task.update']({ id, spec })
-          : api()['project.save']({ id, version, spec }))
+    'record.save': async (input) => {
+      const [{ outcomeOfRecording }, stored] = await Promise.all([import('./recording-outcome.ts'), targetOf(input)])
+      const task = await save(outcomeOfRecording(existing(), input, stored, await knownEnvironments?.()).task, input)
       await discard()
       return task
     },
@@ -78,18 +76,6 @@ export function recordCommands(
       return {}
     },
   }
-}
-
-/** Replaces the masks in the data that comes from the recording. Those of the stored task are replaced when it is saved. */
-function withPasswords(spec: unknown, recorded: TaskSpec, stored?: TaskSpec): unknown {
-  const data = objectOf(objectOf(spec)?.['data'])
-  if (data === null) return spec
-  const unmasked = (value: unknown, name: string): unknown => {
-    const given = objectOf(value)
-    const isRecorded = typeof given?.['content'] === 'string' && !Object.hasOwn(stored?.data ?? {}, name)
-    return isRecorded ? unmaskColumns(given, Object.values(recorded.data ?? {})) : value
-  }
-  return { ...objectOf(spec), data: ofEach(data, unmasked) }
 }
 
 /** Holds the current recording, and notifies the screens when it changes. */

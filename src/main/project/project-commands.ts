@@ -91,7 +91,10 @@ export class ProjectCommands {
       'task.tryOnce': (input) => this.#tryOnce(input),
       'monitor.test': (input) => this.#testMonitor(input),
       'import.script': (input) => this.#importScript(input),
-      'record.save': async (input) => this.#intoFolder(await stored['record.save'](input)),
+      'record.save': async (input) => {
+        const task = await stored['record.save'](input)
+        return input.into === undefined ? this.#intoFolder(task) : task
+      },
       'project.save': ({ id, version, ...edit }) => this.#task((folder) => folder.save(id, edit, version)),
       'project.saveText': ({ id, version, ...edit }) => this.#task((folder) => folder.save(id, edit, version)),
       'project.describeUpload': ({ path }) => uploadInside(project.root, path),

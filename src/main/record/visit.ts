@@ -6,6 +6,8 @@ import { msg } from '../../shared/messages/en/imports.ts'
 import { MAX_STEPS } from '../../shared/task/workload/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { RecordedResponses } from '../../shared/task/upkeep/merge-types.ts'
+import { repeatedLogin } from '../../shared/task/upkeep/login-once.ts'
+import { proposedTimes } from '../../shared/task/upkeep/test-plan.ts'
 import { readAccounts, type Credentials } from './credentials.ts'
 import type { Recorder } from './browser/recorder.ts'
 import { MAX_SENT } from './fewer-steps.ts'
@@ -228,6 +230,8 @@ export class Visit {
         ...result,
         steps: spec.steps?.length ?? 0,
         users: users.map(({ name }) => name),
+        canLogInOnce: repeatedLogin(spec) !== null,
+        proposedTimes: proposedTimes(spec),
         ...(this.#accounts.length > 0 && { hasOwnAccounts: true }),
         ...(this.#siteName !== undefined && { siteName: this.#siteName }),
       },

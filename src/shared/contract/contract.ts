@@ -12,7 +12,7 @@ import type { ListedTime, Run, RunNotes, RunView } from '../results/run.ts'
 import type { Point, RunEvent, Summary, Verdict } from '../results/summary.ts'
 import type { ScriptSpec } from '../task/script.ts'
 import type { Task, TaskSpec } from '../task/task.ts'
-import type { RecordingView, ReviewApi, ValueChoice } from './recording.ts'
+import type { RecordingInput, RecordingView, ReviewApi, ValueChoice } from './recording.ts'
 import type { Outcome } from '../results/ending.ts'
 import type { EnvironmentApi } from './environments.ts'
 import type { MonitorApi } from './monitors.ts'
@@ -208,8 +208,11 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, HandOverApi, Enviro
   'record.correlate'(input: RecordCorrelateInput): Promise<RecordingView>
   /** Sets how the task writes a value: `found` (dynamic), `fixed` (as recorded) or `data` (from the data file). */
   'record.choose'(input: { id: string; as: ValueChoice }): Promise<RecordingView>
-  /** Stores the task with its data, which include the passwords, and discards the recording. */
-  'record.save'(input: Empty): Promise<Task>
+  /**
+   * Stores the task with its data, which include the passwords, and discards the recording. `plan` gives it a name, users
+   * and thresholds. With `into`, it becomes part of another task.
+   */
+  'record.save'(input: RecordingInput): Promise<Task>
   /** Discards the recording and closes its window. */
   'record.close'(input: Empty): Promise<Empty>
 

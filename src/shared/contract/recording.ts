@@ -1,5 +1,7 @@
 import type { Translatable } from '../messages/message.ts'
-import type { Task, TaskSpec } from '../task/task.ts'
+import type { Destination, MergeNote, TransactionChange } from '../task/upkeep/merge-types.ts'
+import type { AccountUse } from '../task/upkeep/scenario-accounts.ts'
+import type { TestPlan } from '../task/upkeep/test-plan.ts'
 
 /** A recorded visit to a site, which becomes a task. Passwords are masked. */
 export interface RecordingView {
@@ -57,6 +59,10 @@ export interface RecordingResult {
   users: string[]
   /** `users` are those of `record.accounts`. */
   hasOwnAccounts?: boolean
+  /** The login can be told apart from the rest of the visit. */
+  canLogInOnce?: boolean
+  /** For a run with virtual users. */
+  proposedTimes?: { ramp: string; duration: string }
   /** What the site calls itself in the titles of its pages. */
   siteName?: string
   /** The steps of the task, in order. */
@@ -102,13 +108,22 @@ export interface ReviewApi {
   'record.check'(input: { id: string; isOn: boolean }): Promise<RecordingView>
   /** Sets the users of the task from CSV with names and passwords. An empty text restores the recorded users. */
   'record.accounts'(input: { text: string }): Promise<RecordingView>
-  /** The task that `record.save` would store, with masked passwords. */
-  'record.task'(input: Record<string, never>): Promise<TaskSpec>
-  /**
-   * Like `record.save`, but stores `spec`, as a new task or as the task `id`. Masks in data that the task did not have
-   * stand for the passwords of the recording. `version` is as in `project.save`.
-   */
-  'record.saveAs'(input: { spec: unknown; id?: string; version?: string }): Promise<Task>
+  /** What `record.save` would do with the same input. Throws what that would throw. */
+  'record.preview'(input: RecordingInput): Promise<RecordingPreview>
+}
+
+export interface RecordingInput {
+  plan?: TestPlan
+  /** The task that takes the recording, instead of a new one. `version` is as in `project.save`. */
+  into?: { id: string; version?: string; destination: Destination }
+}
+
+export interface RecordingPreview {
+  /** What happens to the task that takes the recording. */
+  notes: MergeNote[]
+  /** For a new version: how its transactions compare with those of the task. */
+  changes?: TransactionChange[]
+  accounts?: AccountUse
 }
 
 export interface LeftOutRequest {

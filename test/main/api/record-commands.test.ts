@@ -33,6 +33,7 @@ beforeEach(() => {
     correlate: vi.fn(),
     choose: vi.fn(),
     task: () => SPEC,
+    responses: vi.fn(),
     close: vi.fn(async () => undefined),
   }
 })

@@ -59,9 +59,10 @@ export function createEditHistory<Form extends object>(form: Form, fieldOf: () =
     entry.show()
   }
 
-  /** To be called when the form shows another task. */
-  function clear(): void {
+  /** To be called when the form shows another task. @param before its state before an edit that was made elsewhere. */
+  function clear(before?: Form): void {
     past.length = future.length = 0
+    if (before !== undefined) past.push({ state: before, show: () => undefined })
     typing = null
     state = snapshotOf(form)
   }

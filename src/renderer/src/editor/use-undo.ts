@@ -1,6 +1,7 @@
 import { watch } from 'vue'
 import type { Draft } from './draft.ts'
 import { createEditHistory } from './form-history.ts'
+import { formBeforeEdit } from './outside-edit.ts'
 import type { TreeState } from './tree/tree-state.ts'
 
 export type Undo = ReturnType<typeof useUndo>
@@ -19,6 +20,10 @@ export function useUndo(draft: Draft, tree: TreeState) {
       }
     },
   )
-  watch(() => draft.openings, history.clear, { flush: 'sync' })
+  watch(
+    () => draft.openings,
+    () => history.clear(formBeforeEdit(draft.id, draft.form)),
+    { flush: 'sync' },
+  )
   return history
 }

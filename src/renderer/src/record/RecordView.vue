@@ -1,9 +1,9 @@
 <script setup lang="ts">
-import { computed, onBeforeUnmount, onMounted, ref } from 'vue'
+import { computed, defineAsyncComponent, onBeforeUnmount, onMounted, watch } from 'vue'
+import { useRoute } from 'vue-router'
 import AppButton from '../components/AppButton.vue'
 import EmptyState from '../components/EmptyState.vue'
 import PageHeader from '../components/PageHeader.vue'
-import { keys, useShortcuts } from '../composables/use-keys.ts'
 import { useReadRecording } from '../composables/use-read-recording.ts'
 import { useText } from '../locales/use-text.ts'
 import { useNotices } from '../stores/notices.ts'
@@ -11,8 +11,8 @@ import { useRecording } from '../stores/recording.ts'
 import { useSettings } from '../stores/settings.ts'
 import DiscardButton from './DiscardButton.vue'
 import FindCard from './FindCard.vue'
+import { targetInQuery } from '../stores/record-target.ts'
 import RequestList from './RequestList.vue'
-import ReviewList from './ReviewList.vue'
 import StartCard from './StartCard.vue'
 import { useRecordingCommands } from './use-recording-commands.ts'
 import VisitCard from './VisitCard.vue'
@@ -22,11 +22,22 @@ import VisitCard from './VisitCard.vue'
  * and reviews them.
  */
 const [recording, settings, notices] = [useRecording(), useSettings(), useNotices()]
-const { attempt, openInEditor } = useRecordingCommands()
+const { attempt } = useRecordingCommands()
 const { t, messageText } = useText()
 const readRecording = useReadRecording()
-const saving = ref(false)
+const route = useRoute()
+const ReviewPage = defineAsyncComponent(() => import('./ReviewPage.vue'))
 const view = computed(() => recording.view)
+
+// Coming back to an open recording keeps its target.
+watch(
+  () => route.query,
+  (query) => {
+    if (route.name === 'record' && (query.task !== undefined || view.value === null))
+      recording.aimAt(targetInQuery(query))
+  },
+  { immediate: true },
+)
 
 let stopListening: (() => void) | undefined
 onMounted(() => {
@@ -46,42 +57,22 @@ function drop(event: DragEvent): void {
   event.preventDefault()
   void readRecording(file)
 }
-
-async function save(): Promise<void> {
-  if (saving.value || view.value?.state !== 'ready') return
-  saving.value = true
-  await attempt(openInEditor)
-  saving.value = false
-}
-useShortcuts({ 'mod+Enter': () => void save() })
 </script>
 
 <template>
-  <PageHeader :title="t('record.title')">
+  <ReviewPage v-if="view?.state === 'ready' && view.result" :result="view.result" />
+  <PageHeader v-else :title="t('record.title')">
     <template v-if="view" #beside>
       <span class="url mono truncate" :title="view.url">{{ view.url }}</span>
     </template>
-    <template v-if="view">
-      <DiscardButton v-if="view.state !== 'failed'" @discard="attempt(recording.close)" />
-      <AppButton
-        v-if="view.state === 'ready'"
-        kind="go"
-        :keys="keys('Enter')"
-        :disabled="saving"
-        data-testid="record-open"
-        @click="save"
-      >
-        {{ t('review.open') }}
-      </AppButton>
-    </template>
+    <DiscardButton v-if="view && view.state !== 'failed'" @discard="attempt(recording.close)" />
   </PageHeader>
   <template v-if="recording.loaded && settings.capabilities">
     <StartCard v-if="view === null" :can-open="settings.capabilities.recording" />
     <EmptyState v-else-if="view.state === 'failed'" :title="t('record.failed')" :text="messageText(view.problem)">
       <AppButton kind="go" @click="attempt(recording.close)">{{ t('record.again') }}</AppButton>
     </EmptyState>
-    <ReviewList v-else-if="view.state === 'ready' && view.result" :result="view.result" />
-    <div v-else class="columns">
+    <div v-else-if="view.state !== 'ready'" class="columns">
       <RequestList :view="view" />
       <VisitCard v-if="view.state === 'recording'" />
       <FindCard v-else :view="view" />

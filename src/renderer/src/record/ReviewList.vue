@@ -10,7 +10,6 @@ import AppIcon from '../components/AppIcon.vue'
 import CardBox from '../components/CardBox.vue'
 import { useText } from '../locales/use-text.ts'
 import { useRecording } from '../stores/recording.ts'
-import AccountsCard from './AccountsCard.vue'
 import LeftOutLines from './LeftOutLines.vue'
 import ReviewRow from './ReviewRow.vue'
 import StepChecks from './StepChecks.vue'
@@ -65,7 +64,6 @@ const choose = (id: string, as: ValueChoice): Promise<void> => attempt(() => rec
         <LeftOutLines :requests="leftOut" />
       </div>
     </section>
-    <AccountsCard v-if="result.users.length > 0" :users="result.users" />
     <StepChecks v-if="result.outline" :outline="result.outline" />
     <CardBox :title="t('review.values')">
       <template #right>{{ t('record.count', { n: result.steps }) }}</template>
@@ -102,7 +100,6 @@ const choose = (id: string, as: ValueChoice): Promise<void> => attempt(() => rec
   display: flex;
   flex-direction: column;
   gap: var(--gap);
-  padding-bottom: 16px;
 }
 .different {
   display: flex;

@@ -1,17 +1,23 @@
 <script setup lang="ts">
-import { computed, onMounted, ref, useTemplateRef } from 'vue'
+import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import AppButton from '../components/AppButton.vue'
+import BannerLine from '../components/BannerLine.vue'
 import CopyField from '../components/CopyField.vue'
 import FilePicker from '../components/FilePicker.vue'
 import SwitchField from '../components/SwitchField.vue'
 import { useReadRecording } from '../composables/use-read-recording.ts'
 import { useText } from '../locales/use-text.ts'
+import { useBridge } from '../stores/bridge.ts'
+import { useEnvironments } from '../stores/environments.ts'
 import { useRecording } from '../stores/recording.ts'
+import { startAddress } from './start-address.ts'
 import { useRecordingCommands } from './use-recording-commands.ts'
+import { useTargetTask } from './use-target-task.ts'
 
 /** Asks for the address of a site or for a HAR file. `canOpen` is true if this host can open a browser window. */
 const props = defineProps<{ canOpen: boolean }>()
-const recording = useRecording()
+const [recording, environments, bridge] = [useRecording(), useEnvironments(), useBridge()]
+const { task } = useTargetTask()
 const { attempt } = useRecordingCommands()
 const readRecording = useReadRecording()
 const { t } = useText()
@@ -21,6 +27,27 @@ const isComplete = computed(() => recording.address.trim() !== '')
 const input = useTemplateRef<HTMLInputElement>('input')
 const picker = useTemplateRef<{ open: () => void }>('picker')
 onMounted(() => input.value?.focus())
+
+const purpose = computed(() => {
+  const { as, scenario } = recording.target
+  if (task.value === null || as === 'task') return ''
+  const { name } = task.value.spec
+  return t(`record.for.${as}`, { name: scenario === '' || as === 'scenario' ? name : `${name}: ${scenario}` })
+})
+
+watch(
+  () => task.value?.id,
+  async (id) => {
+    if (id === undefined) return
+    const { spec } = task.value!
+    const before = recording.address
+    insecure.value = spec.transport.insecure
+    // A task that cannot be prepared still has the address that is written in it.
+    const prepared = await bridge.invoke('task.prepare', { id, ...environments.choice }).catch(() => null)
+    if (recording.address === before)
+      recording.address = startAddress(spec, recording.target.scenario, prepared?.servers ?? []) ?? before
+  },
+)
 
 async function open(): Promise<void> {
   if (opening.value || !isComplete.value) return
@@ -33,6 +60,14 @@ async function open(): Promise<void> {
 
 <template>
   <div class="page">
+    <BannerLine
+      v-if="purpose"
+      icon="info"
+      tone="pending"
+      :lead="purpose"
+      :rest="t('record.forHow')"
+      data-testid="record-purpose"
+    />
     <section v-if="props.canOpen" class="card" :aria-label="t('record.title')">
       <p>{{ t('record.what') }}</p>
       <form class="bar" @submit.prevent="open">

@@ -2,7 +2,11 @@ import { defineStore } from 'pinia'
 import { ref, shallowRef } from 'vue'
 import type { Input } from '../../../shared/contract/contract.ts'
 import type { RecordingView, ValueChoice } from '../../../shared/contract/recording.ts'
-import { useBridge } from './bridge.ts'
+import type { AppError } from '../../../shared/errors.ts'
+import type { Task } from '../../../shared/task/task.ts'
+import type { TransactionChoices } from '../../../shared/task/upkeep/merge-types.ts'
+import { targetInQuery, type PlanForm, type RecordTarget } from './record-target.ts'
+import { asAppError, useBridge } from './bridge.ts'
 import { createReads } from './reads.ts'
 
 /** The state of this node's site recording, from the visit in the browser until the task is saved. */
@@ -16,8 +20,8 @@ export const useRecording = defineStore('recording', () => {
   const address = ref('')
   /** A HAR file is being read, which can take seconds. */
   const reading = ref(false)
-  /** Accounts that were entered in the review, but not applied yet. */
-  const typedAccounts = ref('')
+  const { forgetAccounts, ...accounts } = createAccounts((text) => show(bridge.invoke('record.accounts', { text })))
+  const { forgetChoices, ...choices } = createChoices()
   const reads = createReads()
 
   function listen(): () => void {
@@ -41,15 +45,21 @@ export const useRecording = defineStore('recording', () => {
 
   async function close(): Promise<void> {
     await bridge.invoke('record.close', {})
+    forget()
+  }
+
+  async function save(input: Input<'record.save'>): Promise<Task> {
+    const task = await bridge.invoke('record.save', input)
+    forget()
+    return task
+  }
+
+  function forget(): void {
     reads.outdate()
     view.value = null
     replaced.value = null
-    typedAccounts.value = ''
-  }
-
-  async function setAccounts(text: string): Promise<void> {
-    await show(bridge.invoke('record.accounts', { text }))
-    typedAccounts.value = ''
+    forgetAccounts()
+    forgetChoices()
   }
 
   return {
@@ -58,8 +68,8 @@ export const useRecording = defineStore('recording', () => {
     replaced,
     address,
     reading,
-    typedAccounts,
-    setAccounts,
+    ...accounts,
+    ...choices,
     listen,
     read,
     close,
@@ -69,6 +79,57 @@ export const useRecording = defineStore('recording', () => {
     correlate: (input: Input<'record.correlate'>) => show(bridge.invoke('record.correlate', input)),
     choose: (id: string, as: ValueChoice) => show(bridge.invoke('record.choose', { id, as })),
     switchCheck: (id: string, isOn: boolean) => show(bridge.invoke('record.check', { id, isOn })),
-    save: () => bridge.invoke('record.save', {}),
+    save,
   }
 })
+
+/** What the user has chosen at the end of the review. */
+function createChoices() {
+  const target = shallowRef(targetInQuery({}))
+  /** The fields that the user has changed. The others show proposals. */
+  const plan = ref<Partial<PlanForm>>({})
+  const transactionChoices = shallowRef<TransactionChoices>({})
+
+  function aimAt(wanted: RecordTarget): void {
+    target.value = wanted
+    transactionChoices.value = {}
+  }
+
+  function forgetChoices(): void {
+    plan.value = {}
+    transactionChoices.value = {}
+  }
+
+  return { target, plan, transactionChoices, aimAt, forgetChoices }
+}
+
+function createAccounts(send: (text: string) => Promise<void>) {
+  const typedAccounts = ref('')
+  /** Why the typed accounts cannot be used. */
+  const accountsError = shallowRef<AppError | null>(null)
+  let applied = ''
+
+  async function applyAccounts(): Promise<void> {
+    const text = typedAccounts.value
+    try {
+      if (text !== applied) await send(text.trim() === '' ? '' : text)
+      applied = text
+      accountsError.value = null
+    } catch (error) {
+      accountsError.value = asAppError(error)
+    }
+  }
+
+  /** Sets the accounts of a file, which replace the typed ones. */
+  async function setAccounts(text: string): Promise<void> {
+    await send(text)
+    forgetAccounts()
+  }
+
+  function forgetAccounts(): void {
+    typedAccounts.value = applied = ''
+    accountsError.value = null
+  }
+
+  return { typedAccounts, accountsError, applyAccounts, setAccounts, forgetAccounts }
+}

@@ -22,6 +22,7 @@ import { useTaskActions } from '../composables/use-task-actions.ts'
 import { useText } from '../locales/use-text.ts'
 import { formatsOf } from '../composables/exported-task.ts'
 import { useProjectActions } from '../project/use-project.ts'
+import { recordRoute } from '../stores/record-target.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { isSameVariant } from '../../../shared/task/load/load-variant.ts'
 import { writtenIterations } from '../../../shared/task/load/load.ts'
@@ -34,6 +35,11 @@ const actions = useTaskActions()
 const [tasks, project] = [useTasks(), useProjectActions()]
 const now = useNow(30_000)
 const { t, fieldText, language } = useText()
+
+const RECORD_INTO = [
+  ['record.again', 'version'],
+  ['record.scenario', 'scenario'],
+] as const
 
 const task = computed(() => props.row.task)
 const canMove = computed(() => tasks.project.folder !== null && task.value.file === undefined)
@@ -65,6 +71,11 @@ const menu = computed<MenuItem[]>(() => [
     run: () => void router.push({ name: 'task', params: { id: task.value.id }, query: { try: '1' } }),
   },
   { label: t('tasks.capacity'), run: () => void router.push({ name: 'capacity', query: { task: task.value.id } }) },
+  ...RECORD_INTO.map(([label, as]) => ({
+    label: t(label),
+    disabled: task.value.spec.script !== undefined,
+    run: () => void router.push(recordRoute({ as, task: task.value.id })),
+  })),
   { label: t('folders.moveTo'), focuses: true, run: () => emit('move') },
   ...(canMove.value ? [{ label: t('folder.moveAll'), run: () => void project.move([task.value]) }] : []),
   { label: t('tasks.clone'), run: () => void actions.clone(task.value) },

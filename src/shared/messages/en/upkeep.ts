@@ -6,6 +6,7 @@ export const upkeep = {
   'merge.accountsShared': 'The new scenario uses the accounts in {file} too. Each user gets another row.',
   'merge.accountsTaken': 'Accounts that the new scenario leaves out, because {file} has them too: {count}.',
   'merge.accountsOwn': 'The scenario "{name}" has its own accounts or data, in {file}.',
+  'merge.otherAccounts': 'The users now log in with the accounts in {file}. The former ones stay on the tab Data.',
   'merge.dataAdded': 'The task gets the data file {file}.',
   'merge.firstScenario': 'The former steps are now the scenario "{name}", with their load, checks and thresholds.',
   'merge.loginLeftOut': 'Left out, because the task logs in already: {names}.',

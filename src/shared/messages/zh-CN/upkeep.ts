@@ -5,6 +5,7 @@ export const upkeep: Record<keyof typeof english, string> = {
   'merge.accountsShared': '新场景也使用 {file} 中的账号。每个用户使用不同的一行。',
   'merge.accountsTaken': '因 {file} 中也有而不用于新场景的账号数：{count}。',
   'merge.accountsOwn': '场景“{name}”有自己的账号或数据，位于 {file}。',
+  'merge.otherAccounts': '用户现在使用 {file} 中的账号登录。原有账号仍保留在“数据”页。',
   'merge.dataAdded': '任务新增了数据文件 {file}。',
   'merge.firstScenario': '原有步骤现在是场景“{name}”，其负载、检查和阈值保持不变。',
   'merge.loginLeftOut': '任务已有登录，因此略去：{names}。',

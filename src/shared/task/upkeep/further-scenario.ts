@@ -14,14 +14,20 @@ import { withoutLikeValues, withValueNames } from './value-names.ts'
 const COMMON_PATHS = 2
 
 /** The result is not validated. */
-export function withFurtherScenario(task: TaskSpec, recorded: TaskSpec, name: string, firstName: string): Merged {
+export function withFurtherScenario(
+  task: TaskSpec,
+  recorded: TaskSpec,
+  name: string,
+  firstName: string,
+  sharesAccounts = false,
+): Merged {
   const { task: whole, notes } = task.scenarios === undefined ? asScenario(task, firstName) : { task, notes: [] }
   const others = Object.entries(whole.scenarios!)
   if (others.some(([other]) => other.toLowerCase() === name.toLowerCase()))
     throw new AppError('bad-input', msg('merge.scenarioTaken', { name }), { hint: msg('merge.otherName') })
   const own = others.flatMap(([, { steps = [] }]) => steps)
   const servers = withServersOf(own, recorded.steps ?? [], surroundingsOf(whole), COMMON_PATHS)
-  const accounts = accountsOfScenario(whole, recorded)
+  const accounts = accountsOfScenario(whole, recorded, sharesAccounts)
   const { load, flow, cookies, pacing, relogin, auth, headers, checks, thresholds, transport } = recorded
   const steps = whole.transport.follow
     ? servers.steps.map((step) => ({ ...step, follow: false as const }))

@@ -79,7 +79,13 @@ export function mergeRecording(
     return validated(
       parse,
       task,
-      withFurtherScenario(task, recorded, destination.name, destination.firstName ?? FIRST_SCENARIO),
+      withFurtherScenario(
+        task,
+        recorded,
+        destination.name,
+        destination.firstName ?? FIRST_SCENARIO,
+        destination.sharesAccounts,
+      ),
     )
   const target = targetIn(task, destination.scenario)
   if (destination.as === 'steps') {

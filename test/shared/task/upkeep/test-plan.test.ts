@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
-import { plannedTask, responseThreshold, usersOfData } from '../../../../src/shared/task/upkeep/test-plan.ts'
+import { plannedTask, usersOfData } from '../../../../src/shared/task/upkeep/test-plan.ts'
 
 const url = 'http://shop.example/'
 const form = { user: '{{users.name}}', password: '{{users.password}}' }
@@ -25,12 +25,12 @@ test('an empty plan changes nothing', () => {
   expect(plannedTask(recorded, {})).toEqual(recorded)
 })
 
-test('users get a ramp, time for three visits, one login each, and a pause between their visits', () => {
-  const thresholds = [responseThreshold(recorded, '1s')]
+test('users get a ramp, time for three visits, and one login each', () => {
+  const thresholds = ['each transaction: p95<1s']
   const task = plannedTask(recorded, { name: 'Shop', users: 20, thresholds, loginOnce: true })
   expect([task.name, task.load]).toEqual(['Shop', { connections: 20, ramp: '30s', duration: '3m' }])
   expect(task.thresholds).toEqual(['each transaction: p95<1s', 'login: p95<1s', 'errors<1%'])
-  expect(task.steps!.map(({ once, thinkTime }) => once ?? thinkTime)).toEqual(['user', '40s', '5s', '5s'])
+  expect(task.steps!.map(({ once, thinkTime }) => once ?? thinkTime)).toEqual(['user', '40s', '5s', undefined])
 })
 
 test('the proposed ramp fits into a short run, and a wrong one names its field', () => {

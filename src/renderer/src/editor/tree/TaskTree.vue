@@ -132,6 +132,7 @@ function problemOf(
         :at="menuAt"
         @closed="run"
       />
+      <slot name="menus" />
     </header>
     <div
       ref="list"
@@ -190,8 +191,23 @@ section {
 header {
   display: flex;
   flex: none;
+  flex-wrap: wrap;
   padding: 5px 6px;
   border-bottom: 1px solid var(--border);
+}
+header :deep(.opener) {
+  display: flex;
+  align-items: center;
+  gap: 3px;
+  height: 26px;
+  padding: 0 8px;
+  border-radius: var(--radius-control);
+  color: var(--text-2);
+  white-space: nowrap;
+}
+header :deep(.opener:is(:hover, [data-state='open'])) {
+  background: var(--raised);
+  color: var(--text);
 }
 .rows {
   min-height: 0;

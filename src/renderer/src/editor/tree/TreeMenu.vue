@@ -66,20 +66,6 @@ function closed(event: Event): void {
 </template>
 
 <style scoped>
-.opener {
-  display: flex;
-  align-items: center;
-  gap: 3px;
-  height: 26px;
-  padding: 0 8px;
-  border-radius: var(--radius-control);
-  color: var(--text-2);
-  white-space: nowrap;
-}
-.opener:is(:hover, [data-state='open']) {
-  background: var(--raised);
-  color: var(--text);
-}
 .keys {
   margin-left: auto;
   padding-left: 20px;
