@@ -72,6 +72,7 @@ test.each(HOSTS)(
     await openSections(page, 'generators')
     await expect.poll(() => page.getByTestId('generator-row').count()).toBe(2)
     await tester.compare(job)
+    await page.getByText('Steps and transactions').first().click()
     await expect.poll(() => page.getByRole('main').innerText()).toContain('Recent Changes')
     const report = readFileSync(await tester.exportReport(job), 'utf8')
     for (const text of ['staging', 'authors', 'readers', 'Recent Changes']) expect(report).toContain(text)
