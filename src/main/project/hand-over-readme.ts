@@ -30,7 +30,7 @@ const TEXTS = {
   target: { en: 'Against another address:', 'zh-CN': '发往其他地址：' },
   pipeline: {
     en: 'In a pipeline, with reports. The exit code is 99 if a threshold is missed:',
-    'zh-CN': '在流水线中运行并生成报告。未达到阈值时退出码为 99：',
+    'zh-CN': '在流水线中运行并生成报告。未达到通过标准时退出码为 99：',
   },
   ofPipeline: {
     en: "Keep the secrets in the pipeline's secret variables and files, not in git.",

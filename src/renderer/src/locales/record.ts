@@ -115,18 +115,18 @@ export const recordText = {
   'finish.duration': { en: 'Duration', 'zh-CN': '时长' },
   'finish.unit.s': { en: 's', 'zh-CN': '秒' },
   'finish.unit.m': { en: 'min', 'zh-CN': '分钟' },
-  'finish.limit': { en: 'Threshold: p95 of each transaction below', 'zh-CN': '阈值：每个事务的 p95 低于' },
+  'finish.limit': { en: 'Threshold: p95 of each transaction below', 'zh-CN': '通过标准：每个事务的 p95 低于' },
   'finish.limitNote': {
     en: 'The run fails if a click takes longer in more than 5 of 100 cases, or if 1% fail.',
     'zh-CN': '如果某次点击在 100 次中有 5 次以上超过此时间，或错误率达到 1%，运行即为未通过。',
   },
   'finish.sharedThreshold': {
     en: 'The threshold of the task applies here too: {threshold}',
-    'zh-CN': '任务的阈值同样适用：{threshold}',
+    'zh-CN': '任务的通过标准同样适用：{threshold}',
   },
   'finish.planStays': {
     en: 'The users and the thresholds of the task stay. In the editor, Undo takes the recording back.',
-    'zh-CN': '任务的用户数和阈值保持不变。在编辑器中可以撤销这次录制。',
+    'zh-CN': '任务的用户数和通过标准保持不变。在编辑器中可以撤销这次录制。',
   },
   'finish.accountsOfTask': {
     en: 'The account of the task is used, unless you enter others. | The {n} accounts of the task are used, unless you enter others.',
@@ -200,7 +200,7 @@ export const recordText = {
   'again.title': { en: 'What has changed', 'zh-CN': '有哪些变化' },
   'again.how': {
     en: 'Thresholds, your checks and code, pauses, accounts and load stay as they are.',
-    'zh-CN': '阈值、您的检查和代码、停顿、账号以及负载保持不变。',
+    'zh-CN': '通过标准、您的检查和代码、停顿、账号以及负载保持不变。',
   },
   'again.nothing': {
     en: 'The recording has the same transactions as the task.',

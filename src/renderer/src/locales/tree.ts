@@ -174,7 +174,7 @@ export const treeText = {
   'login.once': { en: 'Log in once per user', 'zh-CN': '每个用户只登录一次' },
   'login.moved': {
     en: 'The thresholds of “{transaction}” now apply to each of its steps: {steps}.',
-    'zh-CN': '“{transaction}”的阈值现在适用于其中的每个步骤：{steps}。',
+    'zh-CN': '“{transaction}”的通过标准现在适用于其中的每个步骤：{steps}。',
   },
   'tree.makeOnce': { en: 'Run once per user', 'zh-CN': '每个用户只执行一次' },
   'tree.useAgain': { en: 'Use the same step again', 'zh-CN': '再次使用同一步骤' },
@@ -199,7 +199,7 @@ export const treeText = {
   },
   'carried.sharedCode': { en: 'shared code', 'zh-CN': '公共代码' },
   'removed.title': { en: 'Removed from the task', 'zh-CN': '已从任务中移除' },
-  'removed.threshold': { en: 'Threshold removed', 'zh-CN': '已移除阈值' },
+  'removed.threshold': { en: 'Threshold removed', 'zh-CN': '已移除通过标准' },
   'removed.check': { en: 'Check removed', 'zh-CN': '已移除检查' },
   'removed.monitor': { en: 'Monitor removed', 'zh-CN': '已移除监控' },
   'removed.ofSteps': {
@@ -215,7 +215,7 @@ export const treeText = {
   'removed.applyTo': { en: 'Apply to…', 'zh-CN': '应用于…' },
   'removed.accept': { en: 'Go on without', 'zh-CN': '确认移除' },
   'removed.undoEdits': { en: 'Undo | Undo {n} edits', 'zh-CN': '撤销 | 撤销 {n} 次编辑' },
-  'removed.isBack': { en: '“{name}” has its threshold again.', 'zh-CN': '“{name}”的阈值已恢复。' },
+  'removed.isBack': { en: '“{name}” has its threshold again.', 'zh-CN': '“{name}”的通过标准已恢复。' },
   'warnings.has': { en: 'has a warning', 'zh-CN': '有警告' },
   'warnings.title': { en: 'Warnings', 'zh-CN': '警告' },
   'warnings.show': { en: 'Go to the field', 'zh-CN': '转到该字段' },

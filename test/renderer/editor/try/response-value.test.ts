@@ -7,7 +7,7 @@ import {
   headerValue,
   jsonValue,
   markedText,
-  withVariables,
+  checkWithVariables,
 } from '../../../../src/renderer/src/editor/try/response-value.ts'
 import { parseCheck } from '../../../../src/shared/task/expressions/check.ts'
 import { parseExtraction } from '../../../../src/shared/task/expressions/extraction.ts'
@@ -76,12 +76,12 @@ test('lists the headers and cookies of a response', () => {
 
 test('a check names the variables whose values it would hold', () => {
   const values = { 'draw.title': 'A "lamp" 1705712036', 'step.id': '43', 'users.name': 'ada', 'step.page': '1' }
-  const inBody = (text) => withVariables(markedText(text, '', text).same, values).value
+  const inBody = (text) => checkWithVariables(markedText(text, '', text).same, values).value
   expect(inBody('Saved A "lamp" 1705712036 as #43')).toBe('Saved {{draw.title}} as #{{step.id}}')
   expect(inBody('1705712036')).toBe('{{draw.title}}')
   expect(inBody('lamp')).toBe('lamp')
   expect(inBody('Page 1: ada, adam, 143 and 9.43')).toBe('Page 1: {{users.name}}, adam, 143 and 9.43')
-  const inJson = (text) => checkText(withVariables(jsonValue('$.a', text).same, values))
+  const inJson = (text) => checkText(checkWithVariables(jsonValue('$.a', text).same, values))
   expect(inJson(JSON.stringify(values['draw.title']))).toBe('$.a == "{{draw.title}}"')
   expect(inJson('43')).toBe('$.a == {{step.id}}')
 })

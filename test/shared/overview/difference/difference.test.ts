@@ -95,7 +95,7 @@ test('says what got worse, by how much, and whether it still holds', () => {
   const [save] = differences([FAST, SLOW])[0]!.bars
   expect([...save!.shares, save!.limit!.share].map((share) => Math.round(share * 2640))).toEqual([570, 2640, 2000])
   expect(differences([FAST, SLOW], 'zh-CN')[0]!.headline.sentence).toBe(
-    '“Save”变慢了：570 ms → 2.64 s，耗时为原来的 4.6 倍（p95）。已超出 2 s 的阈值。',
+    '“Save”变慢了：570 ms → 2.64 s，耗时为原来的 4.6 倍（p95）。已超出 2 s 的通过标准。',
   )
 })
 

@@ -142,7 +142,7 @@ const shownValue = computed(() =>
       </template>
       <ChoiceSelect v-if="turns.length > 1" v-model="turn" plain :options="turns" :label="t('try.turns')" />
       <span v-if="attempt" class="dim">{{ trying ? t('editor.trying') : ago(attempt.at, now, language) }}</span>
-      <span class="dim truncate phases" :title="phases">{{ phases }}</span>
+      <span v-if="phases" class="dim">{{ phases }}</span>
       <IconButton
         v-if="response || isLarge"
         class="enlarge"
@@ -236,18 +236,21 @@ const shownValue = computed(() =>
   overflow: hidden;
 }
 header {
+  position: relative;
   display: flex;
   flex-wrap: wrap;
   align-items: center;
   gap: 2px 12px;
   flex: none;
   min-height: 34px;
-  padding: 5px 8px 1px 14px;
+  padding: 5px 40px 1px 14px;
   font-size: 12px;
   white-space: nowrap;
 }
-.phases {
-  flex: 1 1 0;
+.enlarge {
+  position: absolute;
+  top: 3px;
+  right: 8px;
 }
 h2 {
   font-size: 13px;

@@ -4,7 +4,7 @@ import IconButton from '../../components/IconButton.vue'
 import { useText } from '../../locales/use-text.ts'
 import type { CheckRow } from '../checks/check-form.ts'
 import { nameFor, type StepsForm } from '../steps/step-form.ts'
-import { withVariables, type ResponseValue } from './response-value.ts'
+import { checkWithVariables, type ResponseValue } from './response-value.ts'
 import { addStep } from '../steps/step-order.ts'
 
 /**
@@ -35,7 +35,7 @@ watch(
 
 function check(row: CheckRow): void {
   const checks = props.form.stepwise ? props.form.steps[props.step]?.checks : props.form.checks
-  const added = row === props.value.same ? withVariables(row, props.values) : row
+  const added = row === props.value.same ? checkWithVariables(row, props.values) : row
   checks?.push({ ...added })
   status.value = added.value === row.value ? t('try.checked') : t('try.checkedWith', { value: added.value })
 }

@@ -70,7 +70,7 @@ export function markedText(body: string, before: string, marked: string): Respon
  * Puts variables into a check in place of the values that they had in one iteration.
  * @param values by variable, such as `draw.title`.
  */
-export function withVariables(check: CheckRow, values: Readonly<Record<string, string>> = {}): CheckRow {
+export function checkWithVariables(check: CheckRow, values: Readonly<Record<string, string>> = {}): CheckRow {
   // One character, true and false are too often equal by chance.
   const known = Object.entries(values)
     .filter(([, value]) => value.length > 1 && !/^(?:true|false|null)$/.test(value))
