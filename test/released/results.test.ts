@@ -35,10 +35,10 @@ describe.each(RELEASES)('release $release', ({ release, summaries, sample, sampl
   test('an exported run can be imported with all its data', async () => {
     const app = await createApp({ entries, memoryStore: true })
     const { id } = await app.api['run.import']({ text: readFileSync(sample('flow.stampede'), 'utf8') })
-    const sample = sampleJson<RunBundle>('flow.stampede')
+    const bundle = sampleJson<RunBundle>('flow.stampede')
     // The figures for lists are computed anew, and there are more of them today.
-    const run = { ...sample.run, headline: expect.objectContaining(sample.run.headline) }
-    expect(await app.api['run.export']({ id })).toEqual({ ...sample, run })
+    const run = { ...bundle.run, headline: expect.objectContaining(bundle.run.headline) }
+    expect(await app.api['run.export']({ id })).toEqual({ ...bundle, run })
     await app.close()
   })
 
