@@ -521,7 +521,7 @@ function addResults(program: Command, _entries: Entries, done: (code: number) =>
       done(await (await import('./commands/results.ts')).report(wanted, flags)),
     )
   add('compare <runs...>', 'compare runs or results files with the first one, or two capacity searches')
-    .option('-o, --out <file>', 'also write the comparison to an HTML, Markdown or JSON file')
+    .option('-o, --out <file>', 'also write the comparison to an HTML, Markdown or JSON file; repeatable', collect)
     .option('--details', 'also print all figures, and the settings that differ')
     .option('--json', 'print JSON')
     .option('--fail-on <verdict>', 'worse: exit with code 99 if a run is clearly worse')

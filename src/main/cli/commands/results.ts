@@ -140,7 +140,8 @@ async function writeSearch(
 async function compareIfSearches(wanted: readonly string[], flags: CompareFlags): Promise<number | null> {
   const [before, after] = (await readSearches(wanted, flags)) ?? []
   if (before === undefined || after === undefined) return null
-  if (flags.out !== undefined) await writeSearch([outputOf(flags.out, undefined)], flags, after, before)
+  const outputs = (flags.out ?? []).map((out) => outputOf(out, undefined))
+  await writeSearch(outputs, flags, after, before)
   return (await import('./search-results.ts')).printSearchComparison(before, after, flags)
 }
 
@@ -171,8 +172,8 @@ async function writeReport(path: string, text: string): Promise<void> {
 }
 
 export interface CompareFlags extends StoreFlags {
-  /** An HTML, Markdown or JSON file. */
-  out?: string
+  /** HTML, Markdown or JSON files. */
+  out?: string[]
   details?: boolean
   failOn?: string
   lang?: string
@@ -188,16 +189,14 @@ export async function compare(wanted: readonly string[], flags: CompareFlags): P
   requireFailOn(flags.failOn)
   const ofSearches = await compareIfSearches(wanted, flags)
   if (ofSearches !== null) return ofSearches
-  const format = flags.out === undefined ? null : formatOfComparison(flags.out)
+  const outputs = (flags.out ?? []).map((path) => ({ path, format: formatOfComparison(path) }))
   const runs = await readRuns(wanted, flags)
   const comparison = withResults(compareRuns(runs), runs)
   const language = terminalLanguage(flags.lang)
-  const exportAs = format === 'md' ? exportComparisonMarkdown : exportComparison
-  if (flags.out !== undefined)
-    await writeReport(
-      flags.out,
-      format === 'json' ? `${JSON.stringify(comparison)}\n` : await exportAs(runs, { language }),
-    )
+  for (const { path, format } of outputs) {
+    const exportAs = format === 'md' ? exportComparisonMarkdown : exportComparison
+    await writeReport(path, format === 'json' ? `${JSON.stringify(comparison)}\n` : await exportAs(runs, { language }))
+  }
   process.stdout.write(
     flags.json === true
       ? `${JSON.stringify(comparison)}\n`

@@ -66,15 +66,24 @@ test('report reads a result that Windows PowerShell has saved as UTF-16, and ref
   expect(await report('folder.json')).toMatchObject({ code: 2, stderr: expect.stringContaining('folder') })
 })
 
-test('compare writes the comparison to a file', async () => {
-  const compared = (name: string) =>
-    runCommand(['compare', file('base.json'), file('worse.json'), '--lang', 'en', '-o', file(name)], { dataDir })
-  expect(await compared('comparison.html')).toMatchObject({
+test('compare writes the comparison to each file', async () => {
+  const compared = (...names: string[]) =>
+    runCommand(
+      [
+        'compare',
+        file('base.json'),
+        file('worse.json'),
+        '--lang',
+        'en',
+        ...names.flatMap((name) => ['-o', file(name)]),
+      ],
+      { dataDir },
+    )
+  expect(await compared('comparison.html', 'comparison.json')).toMatchObject({
     code: 0,
     stdout: expect.stringContaining('The responses got slower'),
   })
   expect(readFileSync(file('comparison.html'), 'utf8')).toMatch(/^<!doctype html>[^]*The responses got slower/)
-  expect((await compared('comparison.json')).code).toBe(0)
   expect(JSON.parse(readFileSync(file('comparison.json'), 'utf8'))).toMatchObject({
     verdict: 'worse',
     results: { length: 2 },
