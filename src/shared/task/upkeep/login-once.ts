@@ -100,7 +100,18 @@ function loginParts(parts: readonly (readonly StepSpec[])[]): number[] {
     const leadsThere = login[0] === i + 1 && redirects(steps.at(-1))
     if (i === at - 1 || leadsThere || needs(later, steps) || steps.some(expectsRefusal)) login.unshift(i)
   }
-  return login
+  const earlier = [...parts.keys()].filter((i) => i < at && !login.includes(i))
+  const [before, after] = [earlier.map((i) => parts[i]!), parts.slice(login.at(-1)! + 1).flat()]
+  return isEntrance(before, after) ? [...earlier, ...login].toSorted((one, other) => one - other) : login
+}
+
+/**
+ * Whether the user has only opened one page on the way to the login. With a session, such a page often redirects. Several
+ * pages are a part of the visit, as in a shop that asks for the login at the checkout.
+ */
+function isEntrance(parts: readonly (readonly StepSpec[])[], later: readonly StepSpec[]): boolean {
+  const isOnePage = parts.slice(0, -1).every((steps) => redirects(steps.at(-1)))
+  return isOnePage && parts[0]?.[0]?.request.method === 'GET' && !needs(later, parts.flat())
 }
 
 function redirects(step: StepSpec | undefined): boolean {

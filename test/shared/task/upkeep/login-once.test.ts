@@ -7,12 +7,12 @@ const sending = (name: string, form: object) => step(name, { request: { url: `ht
 const visit = {
   load: { rate: 1, duration: '30s' },
   steps: [
-    step('news'),
+    step('news', { extract: { offer: '$.offer' } }),
     step('form', { extract: { token: '$.t' } }),
     sending('post', { p: '{{vars.password}}', t: '{{step.token}}', d: '{{draw.device}}', n: '{{draw.nonce}}' }),
     step('home'),
     step('tags'),
-    { ...sending('buy', { d: '{{draw.device}}', id: '{{draw.id}}' }), thinkTime: '10s' },
+    { ...sending('buy', { d: '{{draw.device}}', id: '{{draw.id}}', o: '{{step.offer}}' }), thinkTime: '10s' },
     step('logout', { thinkTime: '1s' }),
     step('bye'),
   ],
@@ -72,6 +72,16 @@ test('other scenarios stay as they are', () => {
   expect(task.draw).toEqual(values.draw)
   expect(task.scenarios!['one']!.draw).toEqual({ device: { value: '{{uuid}}', once: 'user' } })
   expect(task.scenarios!['other']!.flow).toEqual(visit.flow)
+})
+
+test.each([
+  ['the start page runs once, without a session', [step('start')], 'start,form,post'],
+  ['so does a redirect to it', [step('root', { checks: ['status == 302'] }), step('start')], 'root,start,form,post'],
+  ['several pages are repeated', [step('start'), step('product')], 'form,post'],
+  ['a write is repeated', [sending('cart', { item: '1' })], 'form,post'],
+])('before the login form, %s', (_, before, expected) => {
+  const { task } = changed({ load: visit.load, steps: [...before, ...visit.steps.slice(1, 4)] })
+  expect(task.steps!.flatMap(({ name, once }) => (once === 'user' ? name : [])).join()).toBe(expected)
 })
 
 test('a request that expects a refusal before the login runs once too', () => {
