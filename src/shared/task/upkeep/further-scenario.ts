@@ -28,7 +28,9 @@ export function withFurtherScenario(
   const own = others.flatMap(([, { steps = [] }]) => steps)
   const servers = withServersOf(own, recorded.steps ?? [], surroundingsOf(whole), COMMON_PATHS)
   const accounts = accountsOfScenario(whole, recorded, sharesAccounts)
-  const { load, flow, cookies, pacing, relogin, auth, headers, checks, thresholds, transport } = recorded
+  const { load, flow, cookies, pacing, relogin, auth, headers, checks, transport } = recorded
+  // A copy would be missed twice, and would keep its limit when that of the task is changed.
+  const thresholds = recorded.thresholds.filter((one) => !(isOfTask(one) && whole.thresholds.includes(one)))
   const steps = whole.transport.follow
     ? servers.steps.map((step) => ({ ...step, follow: false as const }))
     : servers.steps
@@ -67,6 +69,12 @@ export function withFurtherScenario(
   }
 }
 
+/** Whether a threshold is as strict on the task as on each of its scenarios. */
+function isOfTask(expression: string): boolean {
+  const threshold = thresholdOf({ expression })
+  return threshold?.metric === 'monitor' || threshold?.step === EACH_TRANSACTION
+}
+
 /**
  * Makes a task the only scenario of a new one. Whatever describes its requests goes with it, also the thresholds that
  * have no name: otherwise the fast responses of another kind of user could hide its slow ones.
@@ -74,10 +82,6 @@ export function withFurtherScenario(
 function asScenario(task: TaskSpec, name: string): { task: TaskSpec; notes: MergeNote[] } {
   const { load, request, steps, stepOrder, flow, cookies, pacing, relogin, code, headers, auth, checks, ...shared } =
     task
-  const isOfTask = (expression: string): boolean => {
-    const threshold = thresholdOf({ expression })
-    return threshold?.metric === 'monitor' || threshold?.step === EACH_TRANSACTION
-  }
   const thresholds = task.thresholds.filter((expression) => !isOfTask(expression))
   const scenario = defined<ScenarioSpec>({
     ...{ load, request, steps, stepOrder, flow, cookies, pacing, relogin },

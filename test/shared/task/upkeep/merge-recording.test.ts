@@ -376,6 +376,12 @@ describe('a further scenario', () => {
     expect(draw).toEqual({ ...task.draw, title_2: 'x' })
   })
 
+  it('does not repeat a threshold that the task has for each transaction', () => {
+    const thresholds = ['each transaction: p95<3s', 'each transaction: max<9s', 'p95<1s']
+    const merged = mergeRecording(task, { ...task, thresholds }, { as: 'scenario', name: 'Readers' })
+    expect(merged.task.scenarios!.Readers!.thresholds).toEqual(thresholds.slice(1))
+  })
+
   it('shares the accounts of the task if it was recorded with one, and gets the rows after those of the others', () => {
     const spec = readers('c').task
     expect(spec.data).toEqual(task.data)
