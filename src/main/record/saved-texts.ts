@@ -5,7 +5,7 @@ import type { Proposal } from './proposed-checks.ts'
 import { isAsRecorded, type Step } from './recorded-step.ts'
 import { addedAt, placesOfRecorded, shownText, type ShownText, type UniqueText } from './shown-text.ts'
 import { written, type Piece } from './text.ts'
-import { drawnNames, isOfSession, isWrite, type OwnObjects } from './writes.ts'
+import { drawnNames, isDraft, isOfSession, isWrite, type OwnObjects } from './writes.ts'
 
 /**
  * Proves the writes of a recording by checks that find their unique texts in later responses.
@@ -83,7 +83,8 @@ function savedTexts(steps: readonly Step[], drawn: DrawnValues, taken: Set<strin
     const senders = steps.filter((step) => step.request.method !== 'GET' && sends(step, name))
     // A request with a name such as `list` or `check-in` has saved the text if another response shows it.
     const isShown = steps.some((step) => !sends(step, name) && step.live?.body.includes(digits) === true)
-    const write = senders.find(isWrite) ?? (isShown ? senders[0] : undefined)
+    const writes = senders.filter(isWrite)
+    const write = writes.find((step) => !isDraft(step)) ?? writes[0] ?? (isShown ? senders[0] : undefined)
     if (write === undefined) return []
     const { place } = write.values.find((value) => drawnNames(value).includes(name))!
     const field = `${write.request.url.pathname} ${place.name}`

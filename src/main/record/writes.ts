@@ -27,6 +27,12 @@ export function isWrite({ request: { method, url, response }, places: { places }
   return !READING.test(words[0]?.toLowerCase() ?? '') && !words.some((word) => /^search$/i.test(word))
 }
 
+/** Whether an editor only keeps what has been typed so far. */
+export function isDraft({ request: { url }, places: { places } }: Step): boolean {
+  const operation = places.find(({ name }) => OPERATION.test(name))?.value
+  return /draft|stash|auto[-_]?save/i.test(operation ?? url.pathname)
+}
+
 /** Whether a step begins, renews or ends the session. */
 export function isOfSession(step: Step): boolean {
   const { pathname, search } = step.request.url

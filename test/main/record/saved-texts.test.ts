@@ -47,6 +47,20 @@ test.each([
   expect(await passes(recorded.spec)).toBe(false)
 })
 
+test.each(['/drafts', '/api?action=stashedit'])('a text proves its save, not its draft at %s', async (draft) => {
+  const texts: string[] = []
+  const site = await startSite(({ asked, path, form }) => {
+    if (asked === 'POST /posts') return { to: `/posts/${texts.push(form.get('text')!)}` }
+    return { html: asked.startsWith('GET') ? post(texts, path) : 'ok' }
+  })
+  const visitor = new Visitor()
+  const text = visitor.type('text', 'Buy tulips')
+  await visitor.send('POST', site + draft, { form: { text } })
+  await visitor.send('POST', `${site}/posts`, { form: { text, reason: visitor.type('reason', 'Spring') } })
+  await visitor.send('GET', `${site}/posts/1`)
+  expect(proofsOf(taskOf(await replay(visitor)))).toEqual(['', '', 'body contains "{{draw.text}}"'])
+})
+
 test('a list that scrolls has to show a text of this run, not of this user', async () => {
   const { state, recorded } = await recordPost('Buy tulips', (texts) => rows(texts.toReversed().slice(0, 3)), '/')
   expect(proofsOf(recorded)).toEqual(['', 'body contains "{{vars.text_mark}}"'])
