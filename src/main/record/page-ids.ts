@@ -71,7 +71,8 @@ function isIdOf(value: string, place: Place): boolean {
 const OF_SENDER =
   /(?:^|[-_])(?:tab|window|browser|device|visitor|push|socket|connection|request|correlation)[-_]?(?:u?u?id|ref)$/i
 /** Headers of the protocol, and those that describe the program. */
-const DESCRIBES = /^(?:accept|content|if)-|version|build|release|commit|revision|hash|agent|time|date/i
+const DESCRIBES =
+  /^(?:accept|content|if)-|^x-requested-with$|version|build|release|commit|revision|hash|agent|time|date/i
 
 /** Whether a header has an id of the browser, the tab or the request. */
 export function namesSender(place: Place): boolean {

@@ -69,7 +69,7 @@ test.each<[string, ...Row[]]>([
 
 test('lists the ids in headers that it does not draw, but no secrets and no words', async () => {
   const sent = { 'x-workspace': ID, 'x-api-key': 'k3x9qa0z1b', 'x-theme': 'dark-blue', 'x-version': 'a3f9c1e' }
-  const { review } = await taskFrom(['GET /a', { sent }])
+  const { review } = await taskFrom(['GET /a', { sent: { ...sent, 'X-Requested-With': 'XMLHttpRequest' } }])
   expect(review).toMatchObject([{ name: 'x-workspace', origin: 'fixed', canBelongToUser: true }])
 })
 
