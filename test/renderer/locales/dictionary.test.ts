@@ -1,3 +1,4 @@
+import { globSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { createTexts } from '../../../src/renderer/src/locales/use-text.ts'
 import { dictionary } from '../../../src/renderer/src/locales/index.ts'
@@ -29,4 +30,11 @@ test('fills in every text in both languages', () => {
       if (texts[language] !== '') expect(spoken, key).not.toBe(key)
     }
   }
+})
+
+test('no screen asks for a text without its parameters', () => {
+  const sources = globSync('src/renderer/src/**/*.{ts,vue}').map((path) => readFileSync(path, 'utf8'))
+  const bare = new Set(sources.join('').match(/(?<=\bt\(')[\w.-]+(?='\))/g))
+  expect(bare.size).toBeGreaterThan(0)
+  expect(entries.filter(([key, { en }]) => bare.has(key) && placeholders(en).length > 0)).toEqual([])
 })

@@ -159,7 +159,7 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
             <th scope="col">{{ t('tasks.load') }}</th>
             <th scope="col">{{ t('tasks.result') }}</th>
             <th scope="col">{{ t('tasks.when') }}</th>
-            <th scope="col">{{ t('tasks.trend') }}</th>
+            <th scope="col">{{ t('history.trend') }}</th>
             <th scope="col">
               <span class="sr-only">{{ t('tasks.run') }}</span>
             </th>
