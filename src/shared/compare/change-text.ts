@@ -58,12 +58,13 @@ export function changeFigure(unit: ComparedMetric['unit'], change: number | null
  */
 export function changeText(
   { unit, metric }: Pick<ComparedMetric, 'unit'> & { metric?: RowMetric },
-  { change, noise, verdict, unsteady, moreErrors, unrated }: ComparedFigure,
+  { change, noise, verdict, unsteady, moreErrors, fewerErrors, unrated }: ComparedFigure,
   words: ComparisonWords,
 ): string {
   const figure = changeFigure(unit, change, words)
   if (unrated === true) return figure
   if (moreErrors === true) return words('change.moreErrors', { change: figure })
+  if (fewerErrors === true) return words('change.fewerErrors', { change: figure })
   if (unsteady === true) return words('change.unsteady', { change: figure })
   if (noise === null && change !== null && metric !== undefined && !NEVER_JUDGED.has(metric))
     return words('change.few', { change: figure })

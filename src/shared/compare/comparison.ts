@@ -27,6 +27,8 @@ export interface ComparedFigure {
   unsteady?: true
   /** Set if it is not judged because it only looks better: many more requests have failed. */
   moreErrors?: true
+  /** Set if it is not judged because it may only look worse: many more requests had failed before. */
+  fewerErrors?: true
   /** Set if it is not judged because a change says nothing about the target, as for the size of a basket. */
   unrated?: true
 }

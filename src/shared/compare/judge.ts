@@ -60,6 +60,13 @@ export function judgeChange(
   const figure = { value, change, noise, verdict: verdictOf(metric, change, noise) }
   if (figure.verdict === 'better' && metric !== 'errors' && hasManyMoreErrors(base, run, comparisons))
     return { ...figure, verdict: 'not-judged', moreErrors: true }
+  if (
+    figure.verdict === 'worse' &&
+    metric !== 'errors' &&
+    hasManyMoreErrors(run, base, comparisons) &&
+    mayFollowFromRepair(metric, base, value, noise)
+  )
+    return { ...figure, verdict: 'not-judged', fewerErrors: true }
   if (figure.verdict !== 'within-noise') return figure
   const isUseful = noise <= USEFUL_NOISE[unitOf(metric)]
   if (bySeconds !== null && metric !== 'errors')
@@ -71,6 +78,17 @@ export function judgeChange(
 function hasManyMoreErrors(base: Measurements, run: Measurements, comparisons: number): boolean {
   const { verdict, change } = judgeChange('errors', base, run, comparisons)
   return verdict === 'worse' && (change ?? 0) > MANY_ERRORS
+}
+
+/** Whether the earlier run may have had this value too, had none of its requests failed. */
+function mayFollowFromRepair(metric: Metric, base: Measurements, value: number, noise: number): boolean {
+  const failed = base.value('errors') ?? 0
+  if (metric === 'rate') return value >= (base.value(metric) ?? 0) * (1 - failed) * (1 - noise)
+  if (failed >= 0.5) return true
+  // At most, all failures were quicker than all successes.
+  const share = failed + (1 - failed) * (shareOf(metric) ?? 1)
+  const above = (['p90', 'p95', 'p99'] as const).find((one) => shareOf(one)! >= share) ?? 'max'
+  return value <= (base.value(above) ?? 0) * (1 + noise)
 }
 
 /** Relative change: 0.31 means 31 % more. For errors, the difference of the shares. Null if it cannot be computed. */

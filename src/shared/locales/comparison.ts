@@ -48,6 +48,7 @@ export const comparisonText = {
   'change.within': { en: '{change}, within noise (±{noise})', 'zh-CN': '{change}，在噪声范围内（±{noise}）' },
   'change.unsteady': { en: '{change}, too unsteady to judge', 'zh-CN': '{change}，波动太大，无法判断' },
   'change.moreErrors': { en: '{change}, but with more errors', 'zh-CN': '{change}，但错误更多' },
+  'change.fewerErrors': { en: '{change}, but with fewer errors', 'zh-CN': '{change}，但错误更少' },
   'change.few': { en: '{change}, too little data to judge', 'zh-CN': '{change}，数据太少，无法判断' },
   'change.points': { en: '{points} points', 'zh-CN': '{points} 个百分点' },
 

@@ -107,6 +107,8 @@ export const differenceText = {
 
   'diff.new': { en: 'New', 'zh-CN': '新增' },
   'diff.gone': { en: 'Gone', 'zh-CN': '不再执行' },
+  'diff.unreached': { en: 'No longer reached', 'zh-CN': '未再执行到' },
+  'diff.reached': { en: 'Now reached', 'zh-CN': '现已执行到' },
   'diff.newErrors': { en: 'New errors', 'zh-CN': '新的错误' },
   'diff.undecided': { en: 'Cannot tell', 'zh-CN': '无法判断' },
   'diff.tooLittle': { en: '{names} (too little data, or too unsteady)', 'zh-CN': '{names}（数据太少或波动太大）' },

@@ -149,6 +149,17 @@ test('a step that is quick because it fails is not better, and its repair is not
   ])
 })
 
+test.each([
+  [
+    { medianMs: 5, errors: 0.9 },
+    { verdict: 'not-judged', fewerErrors: true },
+  ],
+  [{ medianMs: 5, errors: 0.3 }, { verdict: 'worse' }],
+])('a repaired step is slower only if its former failures cannot explain that: %j', (before, expected) => {
+  const { metrics } = compared(shop(3, 1, before), shop(3, 2, { medianMs: 200 })).steps!.at(-1)!
+  expect(metrics.slice(0, 2).map(({ figures }) => figures[1])).toMatchObject([{ verdict: 'better' }, expected])
+})
+
 test('a transaction is not compared with a run that measured it without its pauses', () => {
   const withLast = (run: Summary, more: object): Summary => ({
     ...run,

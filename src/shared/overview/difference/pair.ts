@@ -12,6 +12,8 @@ export interface Pair extends Pick<Comparison, 'comparable' | 'metrics' | 'canno
   results: [before: ComparedResult, after: ComparedResult]
   /** The steps and transactions that each run has executed. */
   rows: [before: StepRow[], after: StepRow[]]
+  /** These, and those that its task has but no user has reached. */
+  planned: [before: StepRow[], after: StepRow[]]
   /** Empty for the whole run. */
   nameOf: (part: PartName) => string
 }
@@ -23,6 +25,7 @@ export function pairOf(comparison: FullComparison, run: number): Pair {
     ...part,
     metrics: part.metrics.map((metric) => ({ ...metric, figures: both((place) => metric.figures[place]!) })),
   })
+  const planned = both((place) => comparison.stepResults?.[place] ?? [])
   const rows = both((place) => (comparison.stepResults?.[place] ?? []).filter(({ count }) => count > 0))
   const parts = {
     metrics: narrowed(comparison).metrics,
@@ -37,6 +40,7 @@ export function pairOf(comparison: FullComparison, run: number): Pair {
     comparable: comparison.comparable,
     results: both((place) => comparison.results[place]!),
     rows,
+    planned,
     nameOf: shortNames([...parts.steps, ...rows.flat()]),
   }
 }

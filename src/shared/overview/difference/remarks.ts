@@ -15,7 +15,7 @@ import type { FullComparison } from '../../compare/comparison.ts'
 /** What a comparison names besides its figures. */
 
 export interface NamedList {
-  key: 'newErrors' | 'new' | 'gone' | 'undecided' | 'unchanged'
+  key: 'newErrors' | 'new' | 'gone' | 'unreached' | 'reached' | 'undecided' | 'unchanged'
   label: string
   text: string
 }
@@ -34,11 +34,14 @@ export function namedLists(pair: Pair, wording: DifferenceWording): NamedList[] 
       words,
     )
   const [before, after] = pair.rows
+  const [added, gone] = [onlyIn(after, pair.planned[0]), onlyIn(before, pair.planned[1])]
   const open = pair.cannotTell === 'all' ? '' : names(undecidedParts(pair))
   const texts: Record<NamedList['key'], string> = {
     newErrors: newErrors(pair, wording),
-    new: names(onlyIn(after, before)),
-    gone: names(onlyIn(before, after)),
+    new: names(added),
+    gone: names(gone),
+    unreached: names(onlyIn(before, after).filter((row) => !gone.includes(row))),
+    reached: names(onlyIn(after, before).filter((row) => !added.includes(row))),
     undecided: open && words('diff.tooLittle', { names: open }),
     unchanged: pair.comparable ? names(outerParts(pair, comparedParts(pair)).filter(isUnchanged)) : '',
   }
@@ -124,8 +127,11 @@ export function notesOfPair(comparison: FullComparison, run: number, pair: Pair,
   return [...new Set(notes)]
 }
 
-function haveOtherSteps({ differences, warnings, runs }: FullComparison, { rows: [before, after] }: Pair): boolean {
-  if (onlyIn(before, after).length + onlyIn(after, before).length > 0) return true
+function haveOtherSteps(
+  { differences, warnings, runs }: FullComparison,
+  { rows: [before, after], planned }: Pair,
+): boolean {
+  if (onlyIn(before, planned[1]).length + onlyIn(after, planned[0]).length > 0) return true
   // The steps hold the addresses of their environment. Among more runs, it is not known which one differs.
   const isElsewhere = warnings.some(({ key }) => key === 'compare.servers' || key === 'compare.environments')
   return runs.length === 2 && !isElsewhere && differences.some(({ path }) => OF_STEPS.test(path))

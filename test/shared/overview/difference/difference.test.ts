@@ -171,6 +171,13 @@ test('names new and gone transactions and new errors, also without thresholds', 
   })
 })
 
+test('a transaction that no user has reached is neither gone nor new', () => {
+  const whole = visit({ times: { Open: 100, Read: 200 } })
+  const cut = { ...whole, steps: whole.steps.map((one) => (one.name.endsWith('Read') ? { ...one, requests: 0 } : one)) }
+  expect(seen(whole, cut)).toMatchObject({ notes: [], lists: { 'No longer reached': 'Read' } })
+  expect(seen(cut, whole)).toMatchObject({ notes: [], lists: { 'Now reached': 'Read' } })
+})
+
 test('does not call unchanged what it cannot tell', () => {
   const rare = [570, 2640].map((Save) => visit({ times: { Save }, perSecond: 0.1 }))
   expect(seen(...rare)).toMatchObject({
