@@ -191,11 +191,7 @@ function parseName(word: string, known: KnownNames | undefined): ParsedVariable 
     return {
       ok: false,
       message: group === 'vars' ? msg('variable.varMissing', { name }) : msg('variable.envMissing', { name }),
-      hint: suggestion(
-        word,
-        known,
-        group === 'vars' ? msg('variable.addVar', { name }) : msg('variable.addEnv', { name }),
-      ),
+      hint: group === 'vars' ? suggestion(word, known, msg('variable.addVar', { name })) : envHint(name, known),
     }
   }
   if (group === 'step') return parseExtracted(name, known)
@@ -240,6 +236,13 @@ function suggestion(word: string, known: KnownNames | undefined, otherwise?: Tex
   const near = nearest(word, names)
   if (near !== null) return msg('hint.didYouMeanValue', { value: `{{${near}}}` })
   return otherwise ?? msg('variable.known', { names: names.slice(0, 12).join(', '), braces: LITERAL })
+}
+
+/** A variable that is not set is more likely than a typing error, also if another one has a similar name. */
+function envHint(name: string, known: KnownNames | undefined): Text {
+  const first = msg('variable.addEnv', { name })
+  const second = suggestion(`env.${name}`, known, first)
+  return second === first ? first : msg('text.sentences', { first, second })
 }
 
 function namesOf(known: KnownNames | undefined): string[] {
