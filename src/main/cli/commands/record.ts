@@ -10,7 +10,7 @@ import { quoteForAnyShell } from '../../../shared/shell-command.ts'
 import { MAX_STEPS } from '../../../shared/task/workload/steps.ts'
 import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import { aboutTime } from '../../../shared/task/scenarios/load-amount.ts'
-import { plannedTask } from '../../../shared/task/upkeep/test-plan.ts'
+import { plannedTask, withTimesOf } from '../../../shared/task/upkeep/test-plan.ts'
 import { writtenUsers } from '../../../shared/task/load/load.ts'
 import { sendsPassword } from '../../../shared/task/workload/logout.ts'
 import { visitLength } from '../../../shared/task/workload/visit-length.ts'
@@ -134,7 +134,10 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
   const asRecorded = taskOf(correlated, { thinkTime: flags.thinkTime, insecure })
   const { into } = flags
   const hasOwnLoad = into === undefined || flags.addScenario !== undefined
-  const recorded = hasOwnLoad ? { ...asRecorded, spec: plannedTask(asRecorded.spec, planOfFlags(flags)) } : asRecorded
+  const file =
+    into !== undefined && hasOwnLoad ? await (await import('../../project/single-file.ts')).openSingleFile(into) : null
+  const plan = withTimesOf(file?.spec.load ?? {}, planOfFlags(flags))
+  const recorded = hasOwnLoad ? { ...asRecorded, spec: plannedTask(asRecorded.spec, plan) } : asRecorded
   if (into !== undefined) {
     printReview(recorded)
     await (await import('./record-into.ts')).recordInto(recorded, { ...flags, into }, writeUsers)

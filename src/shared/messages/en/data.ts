@@ -13,6 +13,9 @@ export const data = {
   'data.mixesAccounts':
     'With mode: {mode}, a user logs in with one row of {name} and then sends the values of other rows.',
   'data.sameAccount': 'With mode: {mode}, several users can log in with the same row of {name}.',
+  'data.rateTakesRows':
+    'A scenario with a rate uses all rows of {name}, also those that the users of other scenarios have.',
+  'data.addScenarioPool': 'Set load.users in that scenario, so that it gets rows of its own.',
   'data.useUserMode': 'With mode: user, each virtual user keeps its own row.',
   'data.poolWithScript': 'A script keeps its virtual users by itself.',
   'data.limitScriptUsers': 'Limit their number with maxVUs or load.maxInFlight.',

@@ -10,6 +10,8 @@ export const data: Record<keyof typeof english, string> = {
   'data.addUserRows': '请添加数据行，使每个用户都有自己的一行。',
   'data.mixesAccounts': '使用 mode: {mode} 时，用户用 {name} 的一行登录，之后却发送其他行的值。',
   'data.sameAccount': '使用 mode: {mode} 时，多个用户可能用 {name} 的同一行登录。',
+  'data.rateTakesRows': '按速率施压的场景会使用 {name} 的所有行，包括其他场景的用户正在使用的行。',
+  'data.addScenarioPool': '请在该场景中设置 load.users，使其拥有自己的数据行。',
   'data.useUserMode': '使用 mode: user，每个虚拟用户将始终使用自己的一行。',
   'data.poolWithScript': '脚本会自行保留其虚拟用户。',
   'data.limitScriptUsers': '请用 maxVUs 或 load.maxInFlight 限制其数量。',

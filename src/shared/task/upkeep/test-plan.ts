@@ -3,7 +3,7 @@ import { durationInMs, isClosed, mostWrittenUsers } from '../load/load.ts'
 import { workloadsIn } from '../scenarios/scenarios.ts'
 import { requireTaskSpec } from '../schema/task-schema.ts'
 import { enabledSpec } from '../scenarios/enabled-spec.ts'
-import type { TaskSpec } from '../task.ts'
+import type { LoadSpec, TaskSpec } from '../task.ts'
 import { dataUsed } from '../workload/large-texts.ts'
 import { visitLength } from '../workload/visit-length.ts'
 import { logInOnce } from './login-once.ts'
@@ -37,6 +37,13 @@ export function plannedTask(recorded: TaskSpec, plan: TestPlan): TaskSpec {
     thresholds: [...new Set([...thresholds, ...recorded.thresholds])],
   })
   return (loginOnce ? logInOnce(task)?.task : undefined) ?? task
+}
+
+/** A further scenario runs as long as the task, unless the plan says otherwise. Else the mix would change during a run. */
+export function withTimesOf({ duration, ramp = '' }: Pick<LoadSpec, 'duration' | 'ramp'>, plan: TestPlan): TestPlan {
+  if (duration === undefined || plan.duration !== undefined || durationInMs(plan.ramp) >= durationInMs(duration))
+    return plan
+  return { ...plan, duration, ramp: plan.ramp ?? ramp }
 }
 
 function loadOf(recorded: TaskSpec, { users, ramp, duration }: TestPlan): object {

@@ -37,6 +37,9 @@ export function userRowWarnings({ data = {} }: TaskSpec, workloads: readonly Tas
       const message = mode === 'unique' ? shortage : msg('data.rowsShared', { shortage })
       return [problem(dataPath(name), message, msg('data.addUserRows'))]
     }
+    const isReadAtRate = workloads.some((spec) => !keepsUsers(spec.load) && dataUsed(spec).includes(name))
+    if (mode === 'user' && isReadAtRate && usersReading(workloads, name) > 0)
+      return [problem(dataPath(name), msg('data.rateTakesRows', { name }), msg('data.addScenarioPool'))]
     const mayCollide = mode === 'random' || (mode === 'sequential' && !logInTogether(withLogin))
     return mayCollide && usersReading(withLogin, name) > 1 ? ofMode(msg('data.sameAccount', { name, mode })) : []
   })

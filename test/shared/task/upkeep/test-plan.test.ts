@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
-import { plannedTask, usersOfData } from '../../../../src/shared/task/upkeep/test-plan.ts'
+import { plannedTask, usersOfData, withTimesOf } from '../../../../src/shared/task/upkeep/test-plan.ts'
 
 const url = 'http://shop.example/'
 const form = { user: '{{users.name}}', password: '{{users.password}}' }
@@ -50,4 +50,10 @@ test('counts the users of all enabled scenarios that need an account', () => {
     guests: { load: load(100), request: { url } },
   }
   expect(usersOfData(requireTaskSpec({ data, scenarios }), 'users')).toBe(20)
+})
+
+test('a further scenario runs as long as the task, unless it has a length of its own', () => {
+  const loadOf = (plan: object) => plannedTask(recorded, withTimesOf({ duration: '1h', ramp: '5m' }, plan)).load
+  expect(loadOf({ users: 2 })).toEqual({ connections: 2, duration: '1h', ramp: '5m' })
+  expect(loadOf({ users: 2, duration: '20s' })).toEqual({ connections: 2, duration: '20s', ramp: '5s' })
 })
