@@ -69,7 +69,8 @@ export async function recordInto(recording: RecordedTask, flags: Flags, writeDat
     destination = { ...destination, choices: await chosen(changes, flags) }
   }
   const { task, notes } = mergeRecording(file.spec, recorded, destination, { responses, parse: file.parse })
-  if (flags.output === undefined && isSame(task, file.spec)) return print(`${flags.into} stays as it is.`)
+  if (flags.output === undefined && isSame(task, file.spec))
+    return print([...notes.map(lineOf), `${flags.into} stays as it is.`].join('\n'))
   const names = await save(file, task, flags, writeData)
   for (const note of notes)
     print(lineOf({ ...note, text: note.text.replace(/[\w-]+\.csv/, (one) => names.get(one) ?? one) }))

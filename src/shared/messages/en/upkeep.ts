@@ -3,13 +3,17 @@ import { messagesOf } from '../message.ts'
 /** Messages about putting a recording into an existing task. */
 export const upkeep = {
   'merge.server': 'The recording was made at {recorded}. Its steps go to {server}, like those of the task.',
-  'merge.accountsShared': 'The new scenario uses the accounts in {file} too. Each user gets another row.',
+  'merge.accountsShared': 'The new scenario uses the accounts in {file} too.',
   'merge.accountsTaken': 'Accounts that the new scenario leaves out, because {file} has them too: {count}.',
   'merge.accountsOwn': 'The scenario "{name}" has its own accounts or data, in {file}.',
   'merge.otherAccounts': 'The users now log in with the accounts in {file}. The former ones stay on the tab Data.',
   'merge.dataAdded': 'The task gets the data file {file}.',
   'merge.firstScenario': 'The former steps are now the scenario "{name}", with their load, checks and thresholds.',
   'merge.loginLeftOut': 'Left out, because the task logs in already: {names}.',
+  'merge.otherLogin':
+    'The recording logs in with {step}, unlike the task. If the login has changed, record the whole visit again.',
+  'merge.otherOrder':
+    'The task keeps its order: {own}. The recording has another: {recorded}. If the site needs that one, move them in the task.',
   'merge.requests': 'Sends {requests}',
   'merge.newRequest': '{step} is new',
   'merge.requestGone': '{step} is no longer sent',

@@ -2,13 +2,15 @@ import type { upkeep as english } from '../en/upkeep.ts'
 
 export const upkeep: Record<keyof typeof english, string> = {
   'merge.server': '录制是在 {recorded} 进行的。其步骤将与任务的步骤一样发往 {server}。',
-  'merge.accountsShared': '新场景也使用 {file} 中的账号。每个用户使用不同的一行。',
+  'merge.accountsShared': '新场景也使用 {file} 中的账号。',
   'merge.accountsTaken': '因 {file} 中也有而不用于新场景的账号数：{count}。',
   'merge.accountsOwn': '场景“{name}”有自己的账号或数据，位于 {file}。',
   'merge.otherAccounts': '用户现在使用 {file} 中的账号登录。原有账号仍保留在“数据”页。',
   'merge.dataAdded': '任务新增了数据文件 {file}。',
   'merge.firstScenario': '原有步骤现在是场景“{name}”，其负载、检查和通过标准保持不变。',
   'merge.loginLeftOut': '任务已有登录，因此略去：{names}。',
+  'merge.otherLogin': '录制通过 {step} 登录，与任务不同。如果登录方式已改变，请重新录制整个访问。',
+  'merge.otherOrder': '任务保持原有顺序：{own}。录制中的顺序不同：{recorded}。如果网站要求该顺序，请在任务中调整。',
   'merge.requests': '发送 {requests}',
   'merge.newRequest': '{step} 是新增的',
   'merge.requestGone': '不再发送 {step}',

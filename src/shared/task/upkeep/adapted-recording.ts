@@ -47,7 +47,7 @@ export interface Adapted extends Matching {
 
 export interface AdaptOptions {
   responses?: RecordedResponses | undefined
-  /** Narrows the recorded steps that can stand for steps of the task. */
+  /** Narrows the recorded steps that can stand for steps of the task. These stay as they are, so a moved one cannot. */
   among?: (news: PlacedStep[]) => PlacedStep[]
 }
 
@@ -58,8 +58,10 @@ export function adaptRecording(workload: TaskSpec, recorded: TaskSpec, options: 
   const carried = carryValues(visitOf({ ...recorded, steps }), recorded, withoutLikeValues(own, 'draw'))
   const [olds, news] = [placedSteps(visit), placedSteps(carried.parts)]
   giveOwnNames(news, extractedNames(workload))
+  const { links, repeats } = matchSteps(olds, options.among?.(news) ?? news)
   const adapted: Adapted = {
-    ...matchSteps(olds, options.among?.(news) ?? news),
+    links: options.among === undefined ? links : links.filter(({ isMoved }) => !isMoved),
+    repeats,
     workload,
     visit,
     olds,
@@ -134,6 +136,7 @@ function translate(adapted: Adapted): Map<string, string> {
       } else if (isId(now) && /^(?:[\w-]+|\{\{[\w.-]+\}\})$/.test(text) && !ids.has(idKey(now)))
         ids.set(idKey(now), text)
     }
+  for (const [name, ofTask] of sameTokens(adapted)) if (!names.has(name)) names.set(name, ofTask)
   for (const [name, ofTask] of names) {
     // The parts of a drawn text, which its checks look for.
     const [parts, others] = [partsOf(name, adapted.values), partsOf(ofTask, workload)]
@@ -156,6 +159,30 @@ function translate(adapted: Adapted): Map<string, string> {
   for (const [placed, found] of adapted.outdated)
     adapted.outdated.set(placed, new Map(withValueNames([...found], (name) => names.get(name))))
   return names
+}
+
+/**
+ * Values that the recording and the task take from the same place, and send in the same header. New steps must use the
+ * task's name, because the task may renew the value.
+ */
+function sameTokens({ links, olds, news, workload }: Adapted): [recorded: string, ofTask: string][] {
+  const headersOf = ({ step }: PlacedStep): object => ({ authorization: step.auth, ...step.request.headers })
+  const own = [{ authorization: workload.auth, ...workload.headers }, ...olds.map(headersOf)]
+  const sending = (all: readonly object[], value: string): string[] =>
+    all
+      .flatMap((headers) => Object.entries(headers))
+      .flatMap(([header, text]) => (valueNamesIn(text).includes(`step.${value}`) ? [header.toLowerCase()] : []))
+  return links.flatMap(({ old, now }) =>
+    extractedBy(now.step).flatMap((name): [string, string][] => {
+      const same = extractedBy(old.step).find((one) => old.step.extract![one] === now.step.extract![name])
+      if (same === undefined || links.some((link) => link.old !== old && extractedBy(link.old.step).includes(same)))
+        return []
+      const headers = sending(own, same)
+      return sending(news.map(headersOf), name).some((one) => headers.includes(one))
+        ? [[`step.${name}`, `step.${same}`]]
+        : []
+    }),
+  )
 }
 
 function partsOf(name: string, { draw = {} }: Surroundings): string[] {

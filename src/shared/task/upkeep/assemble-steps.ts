@@ -1,10 +1,12 @@
 import { nextName } from '../next-name.ts'
 import type { FlowPart, StepSpec } from '../task.ts'
 import { blocksIn, stepsIn, transactionsIn } from '../workload/flow.ts'
+import { logsOut, sendsPassword } from '../workload/logout.ts'
 import { keepsUsers } from '../workload/user-rows.ts'
 import { defined } from '../../records.ts'
 import type { Adapted } from './adapted-recording.ts'
 import { blockAt, insertBeside, placesOfPart, withoutSteps, withPartNames } from './flow-places.ts'
+import { repeatedLogin } from './login-once.ts'
 import type { PlacedStep, Visit } from './placed-steps.ts'
 import { extractedBy, stepValueNames } from './value-names.ts'
 
@@ -148,8 +150,12 @@ class Assembly {
   }
 
   /** A page in the middle of a login belongs to the login. */
-  #sectionOf({ step: { once } }: PlacedStep, previous?: string, next?: string): StepSpec['once'] {
+  #sectionOf(placed: PlacedStep, previous?: string, next?: string): StepSpec['once'] {
     const { workload, links } = this.#adapted
+    const { once } = placed.step
+    const isPlacedByTester = this.#plan.place !== undefined && this.#plan.added.get(placed)!.isBare !== true
+    const ofSession = isPlacedByTester ? undefined : sessionSection(this.#adapted, placed)
+    if (ofSession !== undefined) return ofSession
     if (this.#plan.place === undefined) {
       const [before, after] = [previous, next].map((name) => (name === undefined ? name : this.#named(name).once))
       if (after === 'user' && (previous === undefined || before === 'user')) return 'user'
@@ -193,6 +199,16 @@ class Assembly {
   #named(name: string): StepSpec {
     return this.#steps[this.#indexOf(name)]!
   }
+}
+
+/** A new login or logout runs once if that of the task does. */
+function sessionSection({ workload, visit, news, recordedFlow }: Adapted, { step }: PlacedStep): StepSpec['once'] {
+  if (!visit.steps.some((own) => own.once === 'user' && sendsPassword(own))) return undefined
+  const found = repeatedLogin({ load: workload.load, steps: news.map((one) => one.step), flow: recordedFlow })
+  if (found === null) return undefined
+  if (stepsIn(found.login).includes(step.name)) return 'user'
+  const logsOutEachTime = visit.steps.some((own) => own.once === undefined && logsOut(own))
+  return !logsOutEachTime && stepsIn(found.logout).includes(step.name) ? 'leave' : undefined
 }
 
 function isAtStart({ once }: StepSpec): boolean {

@@ -4,7 +4,7 @@ import { didYouMean } from '../../suggest.ts'
 import type { FlowPart, TaskSpec } from '../task.ts'
 import { listsIn } from '../workload/flow.ts'
 import { logsOut, namesLogout, sendsPassword } from '../workload/logout.ts'
-import { noteOf } from './merge-types.ts'
+import { noteOf, warningNote } from './merge-types.ts'
 import { adaptRecording, type Adapted } from './adapted-recording.ts'
 import { emptyPlan, END, type MergePlan } from './assemble-steps.ts'
 import { placedSteps, visitOf, type PlacedStep } from './placed-steps.ts'
@@ -50,6 +50,8 @@ export function furtherStepsPlan(
     const names = new Set(dropped.map(({ step, transaction }) => transaction?.transaction ?? step.name))
     adapted.notes.push(noteOf(msg('merge.loginLeftOut', { names: [...names].join(', ') })))
   }
+  if (ofPassword !== undefined && !isKnown(ofPassword))
+    adapted.notes.push(warningNote(msg('merge.otherLogin', { step: ofPassword.step.name })))
   return { adapted, plan: { ...emptyPlan(), place, added: new Map(added.map((now) => [now, {}])) } }
 }
 

@@ -1,5 +1,7 @@
+import { logsOut, sendsPassword } from '../workload/logout.ts'
 import { withoutNumber, type PlacedStep } from './placed-steps.ts'
-import { likeness, mayBeMoved, pathLikeness, traitsOf, type Traits } from './step-likeness.ts'
+import { urlParts } from './request-fields.ts'
+import { isSameOperation, likeness, mayBeMoved, pathLikeness, traitsOf, type Traits } from './step-likeness.ts'
 
 /** Finds the steps of a task in a new recording. */
 
@@ -58,6 +60,11 @@ export function matchSteps(oldSteps: readonly PlacedStep[], recorded: readonly P
     2 * weightOf(unit.filter((one) => taken.has(one))) > weightOf(unit)
   // Two clicks that only lead to the same page are different transactions. Split or joined ones are found nearly whole.
   pairs = pairs.filter(([old, now]) => kinship(old, now) > 0.5 || (isMostlyFound(old) && isMostlyFound(now)))
+  // A login or logout that runs once has no transaction by whose name it could be found at another path.
+  for (const hasRole of [sendsPassword, logsOut]) {
+    const [own, other] = [olds, news].map((all) => all.find(({ placed }) => !placed.isOptional && hasRole(placed.step)))
+    add((old, now) => Number(old === own && now === other && isSameKindOfCall(old, now)))
+  }
   const linked = [...pairs]
   const belongTogether: Score = (old, now) =>
     Number(haveSameName(old, now) || linked.some(([one, other]) => one.unit === old.unit && other.unit === now.unit))
@@ -70,6 +77,11 @@ export function matchSteps(oldSteps: readonly PlacedStep[], recorded: readonly P
     isMoved: pathLikeness(old.traits.path, now.traits.path) === 0,
   }))
   return { links, repeats: repeatsOf([...olds, ...news], pairs, links) }
+}
+
+function isSameKindOfCall(old: Entry, now: Entry): boolean {
+  const serverOf = ({ placed }: Entry): string => urlParts(placed.step.request.url).base
+  return isSameOperation(old.traits, now.traits) && serverOf(old) === serverOf(now)
 }
 
 function entriesOf(steps: readonly PlacedStep[]): Entry[] {

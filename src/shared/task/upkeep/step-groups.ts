@@ -25,18 +25,30 @@ interface Members {
 const MAX_LISTED = 5
 
 export function stepGroups(adapted: Adapted): StepGroup[] {
-  const ids: string[] = []
+  const members = membersOf(adapted)
+  const ids = idsOf(members)
   const changes = new Map(adapted.links.map((link) => [link.old, stepChange(adapted, link)]))
-  return membersOf(adapted).flatMap(({ name, olds, added }): StepGroup[] => {
+  return members.flatMap((one): StepGroup[] => {
+    const { name, olds, added } = one
     const matched = new Map(olds.flatMap((old) => (changes.has(old) ? [[old, changes.get(old)!] as const] : [])))
     const isFound = matched.size + added.length > 0
     const gone = olds.filter((old) => !matched.has(old) && !adapted.repeats.has(old) && !old.isOptional)
     if (!isFound && gone.length === 0) return []
-    ids.push(ids.includes(name) ? nextName(name, ids) : name)
     const group = { olds, matched, gone, added }
     const judged = olds.length === 0 ? asNew(added) : isFound ? asFound(group) : asGone(adapted, name, olds)
-    return [{ ...group, change: { id: ids.at(-1)!, name, otherValues: [], ...judged } }]
+    return [{ ...group, change: { id: ids.get(one)!, name, otherValues: [], ...judged } }]
   })
+}
+
+/** The transactions of the task keep their names, as they do in the result. */
+function idsOf(members: readonly Members[]): Map<Members, string> {
+  const rank = ({ olds: [first] }: Members): number => (first === undefined ? 2 : Number(first.transaction === null))
+  const ids = new Map<Members, string>()
+  for (const one of members.toSorted((a, b) => rank(a) - rank(b))) {
+    const taken = [...ids.values()]
+    ids.set(one, taken.includes(one.name) ? nextName(one.name, taken) : one.name)
+  }
+  return ids
 }
 
 type Judged = Omit<TransactionChange, 'id' | 'name' | 'otherValues'> & { otherValues?: MergeNote[] }

@@ -64,7 +64,7 @@ export function mayBeMoved(one: Traits, other: Traits): boolean {
   return common > 0 && common >= Math.max(one.path.length, other.path.length) - 1
 }
 
-function isSameOperation(one: Traits, other: Traits): boolean {
+export function isSameOperation(one: Traits, other: Traits): boolean {
   if (one.method !== other.method) return false
   for (const [name, value] of one.routes) if ((other.routes.get(name) ?? value) !== value) return false
   return true

@@ -1,7 +1,8 @@
+import { msg } from '../../messages/en/upkeep.ts'
 import { defined } from '../../records.ts'
 import type { StepSpec } from '../task.ts'
 import { blocksIn } from '../workload/flow.ts'
-import type { TransactionChoice, TransactionChoices } from './merge-types.ts'
+import { warningNote, type MergeNote, type TransactionChoice, type TransactionChoices } from './merge-types.ts'
 import type { Adapted } from './adapted-recording.ts'
 import { emptyPlan, type MergePlan } from './assemble-steps.ts'
 import { uniqueAndSent } from './lost-parts.ts'
@@ -20,7 +21,19 @@ export function versionPlan(adapted: Adapted, choices: TransactionChoices): Merg
   }
   addChecksOfNewTexts(adapted, plan)
   keepLastPause(adapted, plan)
+  adapted.notes.push(...orderNotes(adapted, plan))
   return plan
+}
+
+/** The order of the task stays, because the tester may have chosen it. But the site may also demand the new one. */
+function orderNotes({ olds, news, links }: Adapted, { removed }: MergePlan): MergeNote[] {
+  const kept = links.filter(({ old }) => old.step.once === undefined && !old.isOptional && !removed.has(old))
+  const namesIn = (order: readonly PlacedStep[]): string => {
+    const found = order.flatMap((one) => kept.find(({ old, now }) => one === old || one === now)?.old ?? [])
+    return [...new Set(found.map(({ step, transaction }) => transaction?.transaction ?? step.name))].join(', ')
+  }
+  const [own, recorded] = [namesIn(olds), namesIn(news)]
+  return own === recorded ? [] : [warningNote(msg('merge.otherOrder', { own, recorded }))]
 }
 
 function apply(adapted: Adapted, plan: MergePlan, group: StepGroup, choice: TransactionChoice): void {
