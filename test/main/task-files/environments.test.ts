@@ -47,7 +47,7 @@ describe('a variable as the server', () => {
     expect(() => saved(task)).toThrow('has no value')
     const spec = saved(task, staging)
     expect(spec.env).toBeUndefined()
-    await expect(executed(spec, null)).rejects.toThrow('Choose an environment')
+    await expect(executed(spec, null)).rejects.toThrow('choose an environment')
     expect(urlsOf(await executed(spec, staging))).toEqual([
       'https://staging.test/a',
       'http://cdn.test/',
