@@ -72,6 +72,11 @@ describe('the load up to which the thresholds held', () => {
     expect(markdownOf(summary, null, 'en')).toContain(text)
   })
 
+  it('is unknown if a missed threshold has no response at any load', () => {
+    const thresholds = [goal('p95<800ms', true), goal('Save: errors<1%')]
+    expect(heldIn(thresholds, slowFrom(Infinity), withSave)).toBeUndefined()
+  })
+
   it('is no higher than the rate that the target handled', () => {
     const backlog = (rate: number) => responses(Math.min(rate, 40), rate > 40 ? 100 * (rate - 38) : 100)
     expect(heldIn([goal('p95<10s', true)], backlog, undefined, 'target')).toMatchObject({ load: 40, missed: null })

@@ -32,14 +32,15 @@ export function heldLoad(summary: Summary, rising: readonly Second[], { curve, f
   const seconds = rising.filter(({ atMs }) => atMs <= (ownLimitMs ?? Infinity))
   const goals = allThresholds(summary).map((goal) => ({ goal, measures: measuresOf(goal, summary) }))
   const loads = new Map(seconds.map(({ atMs, load }) => [atMs, load]))
-  const judged = goals
-    .flatMap(({ measures }) => measures)
+  const all = goals.flatMap(({ measures }) => measures)
+  const judged = all
     .map((measure) => ({ ...measure, levels: levelsOf(measure, summary.points, loads) }))
     .filter(({ levels }) => levels.length > 0)
   const [first] = judged
     .flatMap((one) => crossingOf(one, one.levels) ?? [])
     .sort((a, b) => a.held - b.held || a.load - b.load)
-  const isUnexplained = first === undefined && ownLimitMs === undefined && judged.some(({ goal }) => !goal.ok)
+  // A goal has no levels if all its iterations ended after the load.
+  const isUnexplained = first === undefined && ownLimitMs === undefined && all.some(({ goal }) => !goal.ok)
   if (judged.length === 0 || isUnexplained) return null
   // A load that was not sent in full, or never answered, was not tested.
   const sent = seconds.slice(0, seconds.length - droppingSeconds(seconds).length)
