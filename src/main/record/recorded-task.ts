@@ -375,7 +375,7 @@ function stepLabels(steps: readonly Step[], hide: HideEntered): string[] {
   return requestLabels(
     steps.map((step) => ({
       method: step.request.method,
-      url: { pathname: pathOf(step), search: step.request.url.search },
+      url: { pathname: pathOf(step), search: step.request.url.search.replace(/%5[BD]/gi, decodeURIComponent) },
       fields: step.places.places
         .filter(({ where, path }) => where === 'form' || where === 'part' || (where === 'json' && path?.length === 1))
         .map(({ name, value }) => [name, value] as const),

@@ -1,6 +1,7 @@
 import type { HideEntered } from './entered-texts.ts'
 import type { RecordedRequest } from './recorded-request.ts'
 import { extracted } from './sources.ts'
+import { PLACEHOLDER } from './triggers.ts'
 
 const MAX_NAME = 60
 
@@ -15,6 +16,6 @@ export function siteName(requests: readonly RecordedRequest[], hide: HideEntered
   const parts = titles
     .flatMap((title) => title.split(/\s+[-–—|·•:»]+\s+|[|｜]/).toReversed())
     .map((part) => part.replace(/\s+/g, ' ').trim())
-    .filter((part) => /\p{L}/u.test(part) && part.length <= MAX_NAME && hide(part) === part)
+    .filter((part) => /\p{L}/u.test(part) && !PLACEHOLDER.test(part) && part.length <= MAX_NAME && hide(part) === part)
   return [...Map.groupBy(parts, (part) => part)].toSorted(([, one], [, other]) => other.length - one.length)[0]?.[0]
 }

@@ -31,7 +31,7 @@ const FOLLOWS_WITHIN_MS = 900
 const CLOCK_ERROR_MS = 2
 const MAX_NAME = 60
 /** The title of a page until its scripts have run. */
-const PLACEHOLDER = /^(?:loading|please wait|加载中)(?:…|\.*)$/i
+export const PLACEHOLDER: RegExp = /^(?:loading|please wait|加载中)(?:…|\.*)$/i
 
 export function triggersOf(
   document: unknown,

@@ -166,3 +166,14 @@ test('leaves out a long poll, but not a slow request that the user has not waite
   ])
   expect(leftOutRequests).toContainEqual({ request: 'GET /events', reason: 'waits' })
 })
+
+test('the name of a step has readable brackets, while its address stays encoded', async () => {
+  const { spec } = await taskFrom([
+    ['GET /a?filter%5Bid%5D=1', 0, 10],
+    ['GET /b', 20, 10],
+  ])
+  expect(spec.steps![0]).toMatchObject({
+    name: 'GET /a?filter[id]={}',
+    request: { url: 'http://app.test/a?filter%5Bid%5D=1' },
+  })
+})

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { transactionFlow } from '../../../src/main/imports/common/transactions.ts'
 import { parseHar } from '../../../src/main/imports/formats/har.ts'
 import { readRecording } from '../../../src/main/record/recorded-task.ts'
+import { siteName } from '../../../src/main/record/site-name.ts'
 import { RecordingFilter } from '../../../src/shared/imports/recording-filter.ts'
 import { stepsIn, transactionsIn } from '../../../src/shared/task/workload/flow.ts'
 
@@ -60,6 +61,14 @@ test('no transaction is named after something that was typed', () => {
   const _actions = [did(1, 'Continue as ada'), did(2, 'COPY NEW (SECRET)'), did(3, 'old-secret')]
   const entries = [entry(1, '/a'), entry(2, '/b'), entry(3, '/c', { title: 'old-secret' })]
   expect(transactionsIn(flowOf({ entries, _actions, _typed }))).toEqual(['Continue as …', 'COPY …', '/c'])
+})
+
+test('a site is not named after the title that its page has while it loads', () => {
+  const names = ['Loading&hellip;', 'Shop - Loading...'].map((title) => {
+    const { requests, hide } = readRecording({ log: { entries: [entry(0, '/', { title })] } })
+    return siteName(requests, hide)
+  })
+  expect(names).toEqual([undefined, 'Shop'])
 })
 
 test('the pages of a HAR file are its transactions', () => {

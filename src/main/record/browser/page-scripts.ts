@@ -63,6 +63,8 @@ export const ACTION_SCRIPT: string = String.raw`(() => {
       .find(Boolean)
     return name?.replace(/[-_]/g, ' ').replace(/^./, (letter) => letter.toUpperCase())
   }
+  // Some pages keep the text of a tooltip in an attribute, others its id.
+  const unlessId = (text) => (/^[\w-]+$/.test(text) && !/^(?:[A-Z]?[a-z-]+|[A-Z]+)$/.test(text) ? '' : text)
   const labelOf = (element) => {
     const attribute = (name) => element.getAttribute(name)
     const icon = element.querySelector('img[alt], svg title')
@@ -70,7 +72,8 @@ export const ACTION_SCRIPT: string = String.raw`(() => {
       attribute('aria-label'),
       textOf(document.getElementById(attribute('aria-labelledby')?.split(' ')[0] ?? '')),
       isField(element) ? textOf(element.labels?.[0]) : element.matches(BUTTON) ? element.value : textOf(element),
-      ...['placeholder', 'title', 'alt', 'data-tooltip', 'data-bs-original-title'].map(attribute),
+      ...['placeholder', 'title', 'alt', 'data-bs-original-title'].map(attribute),
+      unlessId(attribute('data-tooltip') ?? ''),
       icon?.alt ?? icon?.textContent,
       attribute('name'),
       iconOf(element),
