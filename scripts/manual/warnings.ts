@@ -106,7 +106,7 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     '[Send a unique value and expect it](websocket-steps.md#replies-and-broadcasts).',
   ],
   'slow-part': [
-    'A transaction or scenario misses a time that the whole run meets, and has no time threshold of its own.',
+    'A transaction or scenario misses a time that the whole run meets, and has no time threshold of its own. Or the steps of the login take longer together than a transaction may.',
     'Give it a [threshold](checks.md#thresholds), or use `each transaction: p95 < 1s`.',
   ],
   'failed-steps': [

@@ -75,7 +75,8 @@ export class ScenarioRun {
       if (stopAtMs !== undefined) aggregate.stop(stopAtMs)
       aggregate.end(endedAtMs)
       const ending = failure === undefined ? { status: 'finished' as const } : { status: 'failed' as const, failure }
-      return { name, summary: resultOf(state, aggregate, [], ending) }
+      const run = { ...state.run, scenarioOf: { runId: this.run.id, name } }
+      return { name, summary: resultOf({ ...state, run }, aggregate, [], ending) }
     })
     const { run, points, events } = this
     return summarizeScenarios(this.results, { version: '1.0.0', run, points, events }, ended)

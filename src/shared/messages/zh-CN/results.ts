@@ -87,6 +87,8 @@ export const results: Record<keyof typeof english, string> = {
   'warning.tests-grouped': '代码使用的测试名称过多，其余测试已合并计入 {names}。请避免在这些名称中使用变化的值。',
   'warning.threshold-incomplete':
     '有节点的 Stampede 版本较旧，未上报全部数据，因此无法判定通过标准 {expression}。请升级所有节点。',
+  'warning.slow-login':
+    '“{expression}”不包括登录。登录中没有通过标准的步骤依次执行，每个用户共耗时 {value}，最慢的是 {name}。要让这样的运行失败，请为这些步骤添加通过标准。',
   'warning.slow-part':
     '总体满足 {expression}，但 {name} 为 {value}，未达标。要让这样的运行失败，请添加通过标准“{threshold}”。',
   'warning.slow-parts':

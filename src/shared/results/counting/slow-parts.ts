@@ -49,7 +49,7 @@ export class SlowParts {
   }
 }
 
-function isTimeLimit(threshold: Threshold): boolean {
+export function isTimeLimit(threshold: Threshold): boolean {
   const metric = metricOfThreshold(threshold)
   return metric?.kind === 'time' && hasScope(metric, 'transaction') && threshold.operator.startsWith('<')
 }

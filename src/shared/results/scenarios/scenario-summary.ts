@@ -1,5 +1,6 @@
 import { msg } from '../../messages/en/results.ts'
 import { messageOfField, type Text } from '../../messages/message.ts'
+import type { TaskSpec } from '../../task/task.ts'
 import { summarize, type SummaryMeta } from '../verdict/summarize.ts'
 import type { ScenarioSummary, Summary } from '../summary.ts'
 import type { ScenarioResults } from './scenario-results.ts'
@@ -10,6 +11,7 @@ import { joinLanes } from '../lane-names.ts'
 import { withoutLog } from '../run-log.ts'
 import { tracingOfScenarios, withoutTracing } from '../counting/tracing-total.ts'
 import { slowPart } from '../verdict/name-warnings.ts'
+import { slowLogin } from '../verdict/slow-login.ts'
 import { shownThreshold } from '../counting/threshold-value.ts'
 
 /** The result of a scenario run. */
@@ -28,7 +30,7 @@ export function summarizeScenarios(
   meta: Pick<SummaryMeta, 'version' | 'run' | 'events' | 'points' | 'allowSaturated'>,
   scenarios: readonly EndedScenario[],
 ): Summary {
-  const summaries = scenarios.map(scenarioSummary)
+  const summaries = scenarios.map(scenarioSummary).map((one) => withSlowLogin(one, meta.run.spec, results.thresholds()))
   const judged = summaries.map(judgedScenario)
   const whole = summarize(results, {
     ...meta,
@@ -52,6 +54,16 @@ export function summarizeScenarios(
 function withSlowPart(scenario: ScenarioSummary, { thresholds }: Summary): ScenarioSummary {
   const failed = thresholds.find(({ ok, worst }) => !ok && worst?.scenario === scenario.name)
   const text = failed ? msg('verdict.failed', shownThreshold(failed)) : slowPart(thresholds, scenario.name)
+  return withWarning(scenario, text)
+}
+
+function withSlowLogin(scenario: ScenarioSummary, task: TaskSpec, ofRun: Summary['thresholds']): ScenarioSummary {
+  const { name, steps, thresholds } = scenario
+  const spec = task.scenarios?.[name] ?? {}
+  return withWarning(scenario, slowLogin(spec, steps, [...thresholds, ...ofRun]))
+}
+
+function withWarning(scenario: ScenarioSummary, text: Text | null): ScenarioSummary {
   if (text === null) return scenario
   const judged = judgedBy(scenario)
   return { ...scenario, ...decideEnding({ ...judged, warnings: [...judged.warnings, warning('slow-part', text)] }) }

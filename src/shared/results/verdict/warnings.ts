@@ -17,6 +17,7 @@ import type { MeasuredRun } from '../counting/measured-run.ts'
 import { groupedNames, incompleteThreshold, slowPart } from './name-warnings.ts'
 import { shownErrors, shownThreshold } from '../counting/threshold-value.ts'
 import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE, type LiveVerdict } from './verdict.ts'
+import { slowLogin } from './slow-login.ts'
 import { pauseWarning } from '../counting/paused.ts'
 import { failedShare } from '../failed-requests.ts'
 import {
@@ -51,6 +52,11 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['errors', manyErrors],
   ['empty-iterations', dilutedErrors],
   ['slow-part', ({ results }) => slowPart(results.thresholds)],
+  // A scenario does not know the thresholds of its run, which adds this warning.
+  [
+    'slow-part',
+    ({ spec, results, isScenario }) => (isScenario ? null : slowLogin(spec, results.steps, results.thresholds)),
+  ],
   ['cancelled', manyCancelled],
   ['only-redirects', onlyRedirects],
   ['rate-not-reached', rateNotReached],

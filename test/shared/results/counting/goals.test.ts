@@ -77,6 +77,27 @@ describe('goals per hour', () => {
   })
 })
 
+describe('a slow login, which is no transaction', () => {
+  function warningsOf(ofRun: string[], thresholds: string[] = []) {
+    const login = ['login', 'settings'].map((name) => ({ name, request, once: 'user' as const }))
+    const each = () => ({ ...second(), steps: [600, 700, 10, 10, 10, 10].map((ms) => step(ms, 0)) })
+    const writing = { load, ...visit, steps: [...login, ...visit.steps], thresholds, each }
+    const { ending } = new ScenarioRun({ writing }, ofRun).until(10).end()
+    return ending!.warnings.map(({ text }) => text)
+  }
+  const limit = ['each transaction: p95<1s']
+
+  it('is one warning, whether the run or the scenario limits each transaction', () => {
+    for (const warnings of [warningsOf(limit), warningsOf([], limit), warningsOf(limit, limit)])
+      expect(warnings).toEqual([expect.stringMatching(/writing.*took 1\.30 s per user.*slowest is settings/)])
+  })
+
+  it('is none within that limit, or with a limit of its own', () => {
+    expect(warningsOf(['each transaction: p95<2s'])).toEqual([])
+    expect(warningsOf(limit, ['settings: p95<5s'])).toEqual([])
+  })
+})
+
 describe('a slow transaction that the whole run hides', () => {
   it('is a warning, also for its scenario', () => {
     const { ending, scenarios } = shop(['p95<1s'])
