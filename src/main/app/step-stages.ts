@@ -174,7 +174,11 @@ export class StepStages {
     const { stepOrder: _, flow: __, ...task } = spec
     const types = Object.fromEntries(typeNamesUsed(spec).map((name) => [name, null]))
     const known = { setupValues: stage === 'setup' ? types : setupValues(spec) }
-    const { secrets, values, ...result } = await this.#send({ ...task, steps, ...known }, part, stage, readSummary)
+    const {
+      secrets,
+      passedOn: values,
+      ...result
+    } = await this.#send({ ...task, steps, ...known }, part, stage, readSummary)
     const results = (result.steps ?? []).map((step) => withThrownPath(step, { steps }, stepNamesOf(spec)))
     const scrub = scrubberFor(() => secrets)
     this.#options.listener?.({ stage, scenario, result: { ...result, steps: results }, scrub })

@@ -43,7 +43,7 @@ export interface ExecutedOnce extends TryResult {
   /** Only for a tried iteration with queues: what they hold afterwards. Contains secrets. */
   items?: TriedItems
   /** Only for a stage with code: what it passes on in the end, see `setup-variables.ts`. */
-  values?: Record<string, string>
+  passedOn?: Record<string, string>
 }
 
 export type OnceReport =

@@ -95,7 +95,7 @@ export async function trySteps(
     ...path,
     ...leftIn(queues),
   }
-  return { ...withLoopFailure(result, loopFailure), ...(stage && code && { values: valuesOf(spec, code.values) }) }
+  return { ...withLoopFailure(result, loopFailure), ...(stage && code && { passedOn: valuesOf(spec, code.values) }) }
 }
 
 /** Nothing is counted, and the caller finds the secrets in the values. */
