@@ -84,7 +84,7 @@ it('values of a page, and a random match', async () => {
 })
 
 it('links and paths', async () => {
-  const seen = await runExample('Links and paths', ({ url }, response) =>
+  const seen = await runExample('Follow a link', ({ url }, response) =>
     response.end(url === '/orders' ? '{"next":"https://shop.example/orders?page=2&size=5"}' : ''),
   )
   expect(new Set(seen.map(({ url }) => url))).toEqual(new Set(['/orders', '/orders?page=2&size=5']))

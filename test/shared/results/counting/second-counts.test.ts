@@ -33,5 +33,10 @@ test('requests without a response are not in the achieved rate, also where a rep
 })
 
 test('a comparison has a line for a run with a single response', () => {
-  expect(lineOf([{ ...EMPTY, p50: 7, p99: 7 }])).toEqual({ atMs: [0, 500, 1000], p50: [7, 7, 7], p99: [7, 7, 7] })
+  expect(lineOf([{ ...EMPTY, p50: 7, p99: 7 }])).toEqual({
+    isEstimated: false,
+    atMs: [0, 500, 1000],
+    p50: [7, 7, 7],
+    p99: [7, 7, 7],
+  })
 })
