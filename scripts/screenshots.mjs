@@ -59,6 +59,12 @@ async function take(page, name, theme, prepare = async () => {}) {
   await page.mouse.move(0, 0)
   await page.waitForTimeout(600) // transitions have ended, and fonts are loaded
   await page.screenshot({ path: join(images, `${name}.png`) })
+  shrink(name)
+}
+
+/** Every package contains the manual. With 256 colours, a picture has less than half its size. */
+function shrink(name) {
+  execFileSync('mogrify', ['-strip', '+dither', '-colors', '256', join(images, `${name}.png`)])
   say(`docs/images/${name}.png`)
 }
 
@@ -88,8 +94,8 @@ async function takeWindow() {
   await page.getByRole('button', { name: /^Run 30 s/ }).click()
   await raiseRate(page)
   const id = execFileSync('xdotool', ['getactivewindow'], { env, encoding: 'utf8' }).trim()
-  execFileSync('import', ['-frame', '-window', id, '-strip', join(images, 'live-dark.png')], { env })
-  say('docs/images/live-dark.png')
+  execFileSync('import', ['-frame', '-window', id, join(images, 'live-dark.png')], { env })
+  shrink('live-dark')
   process.kill(app.pid, 'SIGKILL')
 }
 
