@@ -11,6 +11,7 @@ import { openSections, section } from './sections.ts'
 
 const SIZE = { width: 1366, height: 768 }
 const NAME = 'Peak hour of the web shop, with orders'
+const LOGIN = 'POST /index.php/Special:UserLogin?returnto=Main_Page'
 const FINDING =
   'From 13 virtual users on, requests wait in haproxy_backend_current_queue{proxy="orders"} of the monitor "balancer": ' +
   'it held 41 of the 43 waiting requests. The target reached 12 requests per second, and "Save" slowed down from 204 ms ' +
@@ -27,8 +28,9 @@ function shopOf(url: string): object {
     scenarios: {
       browsing: {
         load,
-        steps: [step('login', { once: 'user' }), ...pages.map((name) => step(name))],
+        steps: [step('login', { name: LOGIN, once: 'user' }), ...pages.map((name) => step(name))],
         flow: pages.map(alone),
+        thresholds: [`"${LOGIN}": p95<30s`],
       },
       writing: {
         load,
@@ -99,6 +101,8 @@ test('the first screen of a ramp of users with two scenarios holds the whole ans
   await show((await command(page, 'task.start', { id })).runId)
   await page.getByTestId('scenario-row').nth(2).waitFor()
   await expectInSight(page, ['verdict', 'tile-users', 'chart-overview', 'slowest-parts', 'scenario-row'])
+  const scenario = page.getByTestId('scenario-row').getByRole('button', { name: 'browsing', exact: true })
+  expect(await scenario.evaluate((name) => name.scrollWidth - name.clientWidth)).toBe(0)
   await page.getByTestId('baseline-button').click()
   await page.getByRole('button', { name: '★ baseline' }).waitFor()
 
@@ -136,7 +140,7 @@ test('the first screen of a ramp of users with two scenarios holds the whole ans
   const rows = section(page, 'steps').locator('td.name')
   await page.getByRole('button', { name: 'Steps of writing › Save' }).click()
   expect((await rows.allInnerTexts()).map((text) => text.replace(/\s+/g, ' ').trim())).toEqual([
-    'browsing › login',
+    `browsing › ${LOGIN}`,
     ...['home', 'search', 'item', 'help'].map((name) => `browsing › ${name.toUpperCase()} ${name}`),
     'writing › login',
     'writing › Save',

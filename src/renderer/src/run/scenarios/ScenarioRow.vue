@@ -92,7 +92,7 @@ const goal = computed(() => goals.value.find((each) => each.state === 'fails') ?
     <td class="thresholds" :title="goals.map(({ mark, label, value }) => `${mark} ${label}: ${value}`).join('\n')">
       <span v-if="goal" :class="goal.state">
         <i :aria-label="goal.stateText" role="img">{{ goal.mark }}</i>
-        <span class="label">{{ goal.label }}</span> <b>{{ goal.value }}</b>
+        <span class="label truncate">{{ goal.label }}</span> <b class="truncate">{{ goal.value }}</b>
       </span>
       <small v-if="goals.length > 1"> +{{ goals.length - 1 }}</small>
     </td>
@@ -119,6 +119,7 @@ td {
 }
 .name {
   width: 17%;
+  min-width: 135px;
   max-width: 0;
 }
 .name > * {
@@ -154,6 +155,12 @@ small {
 .thresholds {
   width: 19%;
   color: var(--text-2);
+}
+/* The names of recorded steps are long, and would take the room of the other columns. */
+.thresholds .truncate {
+  display: inline-block;
+  max-width: 12vw;
+  vertical-align: bottom;
 }
 .thresholds i {
   margin-right: 5px;
