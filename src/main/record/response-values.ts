@@ -121,16 +121,30 @@ export class ResponseValues {
         return null
       const known = this.#isToken(text) ? this.#known.get(text) : undefined
       // The value may be missing for other users, so the recorded one is the default.
-      const written =
-        live === text && (source.isOnlyIn !== undefined || source.mayBeMissing === true || /^\$.*\[/.test(expression))
-          ? `${expression} or ${JSON.stringify(text)}`
-          : expression
+      const mayBeMissing =
+        live === text
+          ? source.isOnlyIn !== undefined || source.mayBeMissing === true || /^\$.*\[/.test(expression)
+          : this.#isRemembered(live, from)
+      const written = mayBeMissing ? `${expression} or ${JSON.stringify(text)}` : expression
       const value =
         known?.live === live ? known : { step: from, expression: written, live, ...sourceOfEcho(place, from, live) }
       this.#known.set(text, value)
       return this.#extracted(place, value)
     }
     return isFound && this.#isToken(text) ? { place, origin: 'lost', live: text } : null
+  }
+
+  /**
+   * Whether the replay has read a value that the recorded visit saved later on, such as the last page of its account.
+   * Other accounts have another history, or none.
+   */
+  #isRemembered(live: string, from: Step): boolean {
+    if (!isDistinct(live) || from.request.method !== 'GET') return false
+    const fields = from.live!.json.leaves.filter(({ value }) => String(value).includes(live))
+    return this.#steps
+      .slice(this.#steps.indexOf(from) + 1)
+      .flatMap(({ request, places }) => (request.method === 'GET' ? [] : places.places))
+      .some((sent) => fields.some(({ path, value }) => path.at(-1) === sent.name && value === sent.value))
   }
 
   /**

@@ -27,6 +27,7 @@ const WORD_BEFORE = /[\w-]*\W{1,4}$/
 const IN_RECORD = /^["'\\]*,[^()<>}\]]{0,40}$/
 /** A name such as `cid`, which is too short to say what it identifies. */
 const ONE_LETTER_ID = /^[a-z]id$/
+const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
 /** The engine searches only the first MiB of a body. */
 const SEARCHED = 2 ** 20
 
@@ -274,7 +275,9 @@ function hasSigns(text: string): boolean {
  */
 function describedBy(rank: number, body: string, { at, length: size, isEncoded }: Occurrence, min: number): Source[] {
   const end = body[at + size] ?? ''
-  const rest = /[\w\s]/.test(end) || end === '' ? '([\\w-]+)' : `([^${escaped(end)}<>\\s]*)`
+  const toEnd = /[\w\s]/.test(end) || end === '' ? '([\\w-]+)' : `([^${escaped(end)}<>\\s]*)`
+  // The same text can lead to something else, as in `/tickets/new`.
+  const rest = UUID.test(body.slice(at, at + size)) ? '([\\w-]{36})' : toEnd
   const sources: Source[] = []
   for (let length = Math.max(min, 6); length <= MAX_BEFORE; length *= 2) {
     let from = Math.max(0, at - length)
