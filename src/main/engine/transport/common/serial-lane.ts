@@ -224,7 +224,7 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
   protected nextConnection(user: LaneUser<LinkedConnection> | null, now: number): LinkedConnection | null {
     for (;;) {
       const connection = user === null ? this.pool.acquire() : this.acquireFor(user)
-      if (connection === null || connection.renewAt > now) return connection
+      if (connection === null || Math.min(connection.renewAt, connection.deadline) > now) return connection
       this.pool.discard(connection)
     }
   }

@@ -177,6 +177,13 @@ export class Http1Connection extends SerialSocket implements ParserHandler {
     this.delaysWriteErrors = true
   }
 
+  /** Expires up to a second before the server closes it: a POST that meets the closing fails, and is not resent. */
+  protected override rest(): void {
+    super.rest()
+    const { keptMs } = this.parser
+    this.deadline = Math.min(this.deadline, this.readAt + Math.max(keptMs - 1000, keptMs / 2))
+  }
+
   /** The kernel accepts a small request whole or not at all, so after a failed write it is always safe to resend. */
   protected override mayResend(refused: boolean): boolean {
     if (refused && this.length < LARGE_WIRE_BYTES) return true

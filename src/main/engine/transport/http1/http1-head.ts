@@ -33,6 +33,8 @@ export class Http1Head {
   /** -1: there is no such field. */
   contentLength = -1
   serverTiming = ''
+  /** How long the server keeps the connection idle, as its first `Keep-Alive` says. Not cleared between responses. */
+  keptMs: number | null = null
   private minor = 1
   private encoded = false
   private chunked = false
@@ -76,6 +78,8 @@ export class Http1Head {
     switch (colon - start) {
       case 10:
         if (sameText(bytes, start, colon, 'connection')) this.readConnection(bytes, colon + 1, end)
+        else if (this.keptMs === null && sameText(bytes, start, colon, 'keep-alive'))
+          this.keptMs = 1000 * Number(/\btimeout=(\d+)/i.exec(latin1Text(bytes, colon + 1, end))?.[1]) || Infinity
         return null
       case 13:
         this.readTiming(bytes, start, colon, end)

@@ -91,6 +91,11 @@ export class Http1Parser {
     this.headOnly = headOnly
   }
 
+  /** How long the server has announced to keep an idle connection. */
+  get keptMs(): number {
+    return this.head.keptMs ?? Infinity
+  }
+
   /** True while the status line or the fields are being read. */
   get inHead(): boolean {
     return this.state <= FIELD

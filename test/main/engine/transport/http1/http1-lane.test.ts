@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import http from 'node:http'
 import net from 'node:net'
 import type { AddressInfo } from 'node:net'
-import { afterEach, describe, it, expect } from 'vitest'
+import { afterEach, describe, it, expect, vi } from 'vitest'
 import type { LaneOptions } from '../../../../../src/main/engine/transport/common/lane.ts'
 import { LaneDriver, until } from '../../../../conformance/lane-driver.ts'
 import type { Target } from '../../../../conformance/lane-driver.ts'
@@ -47,6 +47,23 @@ describe('HTTP/1.1 lane', () => {
     for (let i = 0; i < 5; i++) expect(await driver.send()).toMatchObject({ result: 200, body: 'ok' })
     expect(seen).toEqual(Array(5).fill('POST b hällo'))
     expect(sockets.size).toBe(1)
+  })
+
+  it.each([
+    ['timeout=60', 30_000, 1],
+    ['timeout=60', 59_000, 2],
+    ['max=100, Timeout=1', 500, 2],
+    ['timeout=0', 59_000, 1],
+    ['max=5', 59_000, 1],
+  ])('with Keep-Alive: %s, requests that are %i ms apart use %i connections', async (value, idleMs, connections) => {
+    const { url } = await serve((_request, response) => response.setHeader('Keep-Alive', value).end())
+    const driver = drive({ url, request: { method: 'POST' } })
+    await driver.send()
+    const now = performance.now.bind(performance)
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + idleMs)
+    cleanUp.push(() => clock.mockRestore())
+    expect(await driver.send()).toMatchObject({ result: 200 })
+    expect(driver.connected).toHaveLength(connections)
   })
 
   it('does not wait for the body of a response to HEAD', async () => {
