@@ -49,10 +49,10 @@ export const differenceText = {
   },
 
   'diff.itBreaks': { en: 'It no longer meets its threshold of {limit}.', 'zh-CN': '已超出 {limit} 的通过标准。' },
-  'diff.broken.one': { en: 'A threshold is no longer met: {label}.', 'zh-CN': '1 项通过标准不再达标：{label}。' },
-  'diff.broken': { en: '{count} thresholds are no longer met.', 'zh-CN': '{count} 项通过标准不再达标。' },
-  'diff.missed.one': { en: 'A threshold is not met: {label}.', 'zh-CN': '1 项通过标准未达标：{label}。' },
-  'diff.missed': { en: '{count} thresholds are not met.', 'zh-CN': '{count} 项通过标准未达标。' },
+  'diff.broken.one': { en: 'A threshold is no longer met: {label}.', 'zh-CN': '有 1 项标准不再达标：{label}。' },
+  'diff.broken': { en: '{count} thresholds are no longer met.', 'zh-CN': '有 {count} 项标准不再达标。' },
+  'diff.missed.one': { en: 'A threshold is not met: {label}.', 'zh-CN': '有 1 项标准未达标：{label}。' },
+  'diff.missed': { en: '{count} thresholds are not met.', 'zh-CN': '有 {count} 项标准未达标。' },
   'diff.stillMet.one': { en: 'The threshold is still met.', 'zh-CN': '通过标准仍然达标。' },
   'diff.stillMet': { en: 'All thresholds are still met.', 'zh-CN': '所有通过标准仍然达标。' },
   'diff.nowMet.one': { en: 'The threshold is now met.', 'zh-CN': '通过标准现已达标。' },
@@ -62,21 +62,21 @@ export const differenceText = {
     'zh-CN': '通过标准总体达标，但并非每个事务都达标。',
   },
   'diff.noThresholds': { en: 'No thresholds were set.', 'zh-CN': '未设置通过标准。' },
-  'diff.removed.one': { en: 'A threshold was removed: {label}.', 'zh-CN': '1 项通过标准已被删除：{label}。' },
-  'diff.removed': { en: '{count} thresholds were removed.', 'zh-CN': '{count} 项通过标准已被删除。' },
+  'diff.removed.one': { en: 'A threshold was removed: {label}.', 'zh-CN': '有 1 项标准已被删除：{label}。' },
+  'diff.removed': { en: '{count} thresholds were removed.', 'zh-CN': '有 {count} 项标准已被删除。' },
   'diff.loosened.one': {
     en: 'A threshold is met only because it was loosened: {label}.',
-    'zh-CN': '1 项通过标准因放宽才达标：{label}。',
+    'zh-CN': '有 1 项标准因放宽才达标：{label}。',
   },
   'diff.loosened': {
     en: '{count} thresholds are met only because they were loosened.',
-    'zh-CN': '{count} 项通过标准因放宽才达标。',
+    'zh-CN': '有 {count} 项标准因放宽才达标。',
   },
   'diff.unmeasured.one': {
     en: 'A threshold had nothing to measure: {label}.',
-    'zh-CN': '1 项通过标准没有数据：{label}。',
+    'zh-CN': '有 1 项标准没有数据：{label}。',
   },
-  'diff.unmeasured': { en: '{count} thresholds had nothing to measure.', 'zh-CN': '{count} 项通过标准没有数据。' },
+  'diff.unmeasured': { en: '{count} thresholds had nothing to measure.', 'zh-CN': '有 {count} 项标准没有数据。' },
 
   'diff.state.broken': { en: 'no longer met', 'zh-CN': '不再达标' },
   'diff.state.stillMissed': { en: 'still not met', 'zh-CN': '仍未达标' },
@@ -111,9 +111,16 @@ export const differenceText = {
   'diff.reached': { en: 'Now reached', 'zh-CN': '现已执行到' },
   'diff.newErrors': { en: 'New errors', 'zh-CN': '新的错误' },
   'diff.undecided': { en: 'Cannot tell', 'zh-CN': '无法判断' },
-  'diff.tooLittle': { en: '{names} (too little data, or too unsteady)', 'zh-CN': '{names}（数据太少或波动太大）' },
+  'diff.tooLittle': {
+    en: 'Too little data to show a change, or too unsteady: {names}',
+    'zh-CN': '数据太少或波动太大，看不出是否有变化：{names}',
+  },
   'diff.unchanged': { en: 'Unchanged', 'zh-CN': '没有变化' },
 
+  'diff.stepsEdited': {
+    en: 'Steps were edited between the runs. See “Different settings”.',
+    'zh-CN': '两次运行之间编辑过步骤，见“设置差异”。',
+  },
   'diff.stepsDiffer': { en: 'The runs do not have the same steps.', 'zh-CN': '这些运行的步骤不完全相同。' },
   'diff.byAnother': {
     en: 'Another of the runs is the reason. Compare these two alone to have their changes rated.',

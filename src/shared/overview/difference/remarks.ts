@@ -35,7 +35,7 @@ export function namedLists(pair: Pair, wording: DifferenceWording): NamedList[] 
     )
   const [before, after] = pair.rows
   const [added, gone] = [onlyIn(after, pair.planned[0]), onlyIn(before, pair.planned[1])]
-  const open = pair.cannotTell === 'all' ? '' : names(undecidedParts(pair))
+  const open = pair.cannotTell === 'all' ? '' : names(undecidedParts(pair).toSorted(transactionsFirst))
   const texts: Record<NamedList['key'], string> = {
     newErrors: newErrors(pair, wording),
     new: names(added),
@@ -87,7 +87,11 @@ export function onlyIn(rows: readonly StepRow[], others: readonly StepRow[]): St
   const keys = new Set(own.map(partKey))
   return own
     .filter((row) => row.within === undefined || !keys.has(partKey({ ...row, step: row.within, transaction: true })))
-    .sort((a, b) => Number(b.transaction ?? false) - Number(a.transaction ?? false))
+    .sort(transactionsFirst)
+}
+
+function transactionsFirst(a: { transaction?: boolean }, b: { transaction?: boolean }): number {
+  return Number(b.transaction ?? false) - Number(a.transaction ?? false)
 }
 
 function newErrors({ results: [before, after] }: Pair, { words, sentence }: DifferenceWording): string {
@@ -120,19 +124,21 @@ export function notesOfPair(comparison: FullComparison, run: number, pair: Pair,
   const notes = [
     ...(comparable && !comparison.comparable ? [words('diff.byAnother')] : []),
     ...warningsByLetter({ runs: comparison.runs, warnings }).map((warning) => sentence(warning)),
-    ...(haveOtherSteps(comparison, pair) ? [words('diff.stepsDiffer')] : []),
+    ...notesOnSteps(comparison, pair, words),
     ...(isOlder ? [words('diff.older', { letter: letters[1]! })] : []),
     ...ofRuns.toReversed().flat(),
   ]
   return [...new Set(notes)]
 }
 
-function haveOtherSteps(
+function notesOnSteps(
   { differences, warnings, runs }: FullComparison,
   { rows: [before, after], planned }: Pair,
-): boolean {
-  if (onlyIn(before, planned[1]).length + onlyIn(after, planned[0]).length > 0) return true
+  words: DifferenceWords,
+): string[] {
+  if (onlyIn(before, planned[1]).length + onlyIn(after, planned[0]).length > 0) return [words('diff.stepsDiffer')]
   // The steps hold the addresses of their environment. Among more runs, it is not known which one differs.
   const isElsewhere = warnings.some(({ key }) => key === 'compare.servers' || key === 'compare.environments')
-  return runs.length === 2 && !isElsewhere && differences.some(({ path }) => OF_STEPS.test(path))
+  const areEdited = runs.length === 2 && !isElsewhere && differences.some(({ path }) => OF_STEPS.test(path))
+  return areEdited ? [words('diff.stepsEdited')] : []
 }

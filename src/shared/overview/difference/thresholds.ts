@@ -1,6 +1,7 @@
 import { latency } from '../../format.ts'
 import type { DifferenceWords } from '../../locales/difference.ts'
 import type { JudgedThreshold } from '../../results/counting/evidence.ts'
+import { partName } from '../../results/counting/threshold-value.ts'
 import type { Distribution } from '../../results/summary.ts'
 import { judgedLabel, thresholdLimitText } from '../../results/views/labels.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
@@ -81,11 +82,15 @@ function subjectOf(result: JudgedThreshold): string {
 
 function changeOfThreshold([before, after]: Match, pair: Pair, words: DifferenceWords): ThresholdChange {
   const either = (after ?? before)!
-  const [was, is] = [before && goalOf(before, false, words), after && goalOf(after, false, words)]
+  // If the same transaction decides a threshold in both runs, it is named once, and not after each value.
+  const [first, second] = [before, after].map((one) => one?.worst && partName(one.worst))
+  const worst = first === second ? first : undefined
+  const [was, is] = [before, after].map((one) => one && goalOf(worst ? withoutWorst(one) : one, false, words))
   const state = stateOf(before, after)
   const old = before && parsedOf(before)
   const unchecked = after === undefined ? timeIn(pair, 1, either) : null
   const notes = [
+    worst && `(${worst})`,
     old && after && before.expression !== after.expression && words('diff.limitWas', { limit: limitOf(before, old) }),
     old && unchecked !== null && !holds(unchecked, old.operator, old.limit) && words('diff.wouldMiss'),
     state === 'removed' && unchecked === null && !either.ok && words('diff.wasMissed'),
@@ -101,6 +106,10 @@ function changeOfThreshold([before, after]: Match, pair: Pair, words: Difference
     stateText: words(`diff.state.${state}`),
     note: notes.filter(Boolean).join(' '),
   }
+}
+
+function withoutWorst({ worst: _, ...result }: JudgedThreshold): JudgedThreshold {
+  return result
 }
 
 /** A metric of a script that is no time has a limit without a unit. */

@@ -250,3 +250,23 @@ test('reads the results of all releases, also against each other', () => {
   for (const [i, summary] of all.entries())
     expect(JSON.stringify(differences([all.at(i - 1)!, summary, all.at(i - 1)!]))).not.toMatch(/undefined|NaN|\{\w+\}/)
 })
+
+test('names the slowest transaction of a threshold once, unless it is another one now', () => {
+  const slowestIn = (step: string, value: number) => ({
+    ...visit({ times: { [step]: value } }),
+    thresholds: [
+      {
+        expression: 'each transaction: p95<2s',
+        value,
+        unit: 'ms',
+        ok: true,
+        failingSinceMs: null,
+        worst: { transaction: step },
+      },
+    ],
+  })
+  expect(seen(slowestIn('Save', 500), slowestIn('Save', 900)).thresholds).toEqual([
+    '✓ each transaction: p95 < 2 s: 500 ms → 900 ms, still met (Save)',
+  ])
+  expect(seen(slowestIn('Open', 500), slowestIn('Save', 900)).thresholds[0]).toContain('500 ms (Open) → 900 ms (Save)')
+})
