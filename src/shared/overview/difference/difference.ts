@@ -46,6 +46,10 @@ function differenceTo(run: number, comparison: FullComparison, wording: Differen
   const joined = (texts: readonly string[]): string =>
     texts.reduce((one, other) => (one === '' ? other : words('diff.then', { one, other })), '')
   const stat = shown.find((figure) => /^p(?!50$)[\d.]+$/.test(figure.stat))?.stat
+  const change = changeSentence(changed[0], bars[0], pair, words)
+  const ofThresholds = thresholdSentences(thresholds, changed[0], words)
+  // A run that misses its thresholds does not open with good news.
+  const wouldMislead = changed[0]?.verdict === 'better' && thresholds.some(({ tone }) => tone === 'bad')
   return {
     headline: {
       tone: toneOf(pair, changed, thresholds),
@@ -53,10 +57,7 @@ function differenceTo(run: number, comparison: FullComparison, wording: Differen
       before: sideOf(pair.results[0], words),
       after: sideOf(pair.results[1], words),
       context: loadText(pair, words),
-      sentence: joined([
-        changeSentence(changed[0], bars[0], pair, words),
-        ...thresholdSentences(thresholds, changed[0], words),
-      ]),
+      sentence: joined(wouldMislead ? [...ofThresholds, change] : [change, ...ofThresholds]),
       detail: joined([
         ...detailSentences(changed, pair, words),
         ...(changed.length > 0 && pair.comparable && pair.cannotTell === 'all' ? [words('diff.cannotTell')] : []),

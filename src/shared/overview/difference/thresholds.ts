@@ -94,6 +94,7 @@ function changeOfThreshold([before, after]: Match, pair: Pair, words: Difference
     old && after && before.expression !== after.expression && words('diff.limitWas', { limit: limitOf(before, old) }),
     old && unchecked !== null && !holds(unchecked, old.operator, old.limit) && words('diff.wouldMiss'),
     state === 'removed' && unchecked === null && !either.ok && words('diff.wasMissed'),
+    after?.value === null && !after.ok && `(${words('diff.state.unmeasured')})`,
     is?.doubt,
   ]
   return {

@@ -270,3 +270,12 @@ test('names the slowest transaction of a threshold once, unless it is another on
   ])
   expect(seen(slowestIn('Open', 500), slowestIn('Save', 900)).thresholds[0]).toContain('500 ms (Open) → 900 ms (Save)')
 })
+
+test('opens with a missed threshold if the only change is for the better', () => {
+  const [before, after] = [900, 100].map((Search) =>
+    visit({ times: { Search, Save: 3000 }, limits: { 'Save: p95': 2000 } }),
+  )
+  expect(seen(before!, after!).sentence).toMatch(/^A threshold is not met: Save: p95 < 2 s\. “Search” got faster/)
+  after!.thresholds[0]!.value = null
+  expect(seen(before!, after!).thresholds[0]).toMatch(/→ –, still not met \(not measured\)$/)
+})
