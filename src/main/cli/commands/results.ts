@@ -8,7 +8,7 @@ import type { CapacityView } from '../../../shared/results/capacity.ts'
 import { extensionOf } from '../../../shared/task/request/file-type.ts'
 import { masked } from '../../../shared/task/secrets/mask-spec.ts'
 import { exportComparison, exportComparisonMarkdown, exportFormat, exportRun } from '../../report/exports.ts'
-import { END_OF_ID, findRun, readRuns, withStore, type StoreFlags } from '../input/stored.ts'
+import { END_OF_ID, findRun, readRuns, resultTexts, withStore, type StoreFlags, type TextOf } from '../input/stored.ts'
 import { flagWarning } from '../input/unused-flags.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
@@ -110,9 +110,10 @@ export async function report(wanted: string, flags: ReportFlags): Promise<number
     flagWarning(unused, msg('flags.format')).forEach(warningPrinter(flags))
   }
   const names = flags.baseline === undefined ? [wanted] : [wanted, flags.baseline]
-  const [search, earlier] = (await readSearches(names, flags)) ?? []
+  const textOf = resultTexts()
+  const [search, earlier] = (await readSearches(names, flags, textOf)) ?? []
   if (search !== undefined) return writeSearch(outputs, flags, search, earlier).then(() => 0)
-  const [source, baseline = null] = await readRuns(names, flags)
+  const [source, baseline = null] = await readRuns(names, flags, textOf)
   if (source === undefined) return 0
   for (const { format, path } of outputs) {
     const text = await exportRun(format, { ...source, baseline }, { language: terminalLanguage(flags.lang) })
@@ -137,8 +138,12 @@ async function writeSearch(
 }
 
 /** Null if the arguments are not searches. */
-async function compareIfSearches(wanted: readonly string[], flags: CompareFlags): Promise<number | null> {
-  const [before, after] = (await readSearches(wanted, flags)) ?? []
+async function compareIfSearches(
+  wanted: readonly string[],
+  flags: CompareFlags,
+  textOf: TextOf,
+): Promise<number | null> {
+  const [before, after] = (await readSearches(wanted, flags, textOf)) ?? []
   if (before === undefined || after === undefined) return null
   const outputs = (flags.out ?? []).map((out) => outputOf(out, undefined))
   await writeSearch(outputs, flags, after, before)
@@ -187,10 +192,11 @@ export async function compare(wanted: readonly string[], flags: CompareFlags): P
       hint: 'For each run, write its id, the name of its task (for its newest run), or a results file.',
     })
   requireFailOn(flags.failOn)
-  const ofSearches = await compareIfSearches(wanted, flags)
+  const textOf = resultTexts()
+  const ofSearches = await compareIfSearches(wanted, flags, textOf)
   if (ofSearches !== null) return ofSearches
   const outputs = (flags.out ?? []).map((path) => ({ path, format: formatOfComparison(path) }))
-  const runs = await readRuns(wanted, flags)
+  const runs = await readRuns(wanted, flags, textOf)
   const comparison = withResults(compareRuns(runs), runs)
   const language = terminalLanguage(flags.lang)
   for (const { path, format } of outputs) {

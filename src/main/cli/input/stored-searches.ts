@@ -3,9 +3,7 @@ import { storedSearches } from '../../../shared/capacity/stored-searches.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/capacity.ts'
 import type { CapacityView } from '../../../shared/results/capacity.ts'
-import { decodeText } from '../../../shared/task/data/encoding.ts'
-import { readBytes } from '../../task-files/sources/named-files.ts'
-import { END_OF_ID, isFile, type StoreFlags } from './stored.ts'
+import { END_OF_ID, isFile, resultTexts, type StoreFlags, type TextOf } from './stored.ts'
 
 /** The last capacity searches of this machine. A cluster has only the runs of their levels. */
 export async function searchesOfMachine({ dataDir }: StoreFlags): Promise<CapacityView[]> {
@@ -17,10 +15,16 @@ export async function searchesOfMachine({ dataDir }: StoreFlags): Promise<Capaci
  * Reads each argument as the id of a search, the end of one, or a file that `stampede capacity` has written. Null if
  * none is a search. Throws AppError `bad-input` if only some are, or if there are more than two.
  */
-export async function readSearches(wanted: readonly string[], flags: StoreFlags): Promise<CapacityView[] | null> {
+export async function readSearches(
+  wanted: readonly string[],
+  flags: StoreFlags,
+  textOf = resultTexts(),
+): Promise<CapacityView[] | null> {
   const stored = wanted.some((one) => END_OF_ID.test(one)) ? await searchesOfMachine(flags) : []
   const read = async (one: string): Promise<CapacityView | undefined> =>
-    isFile(one) ? searchInFile(one) : stored.find(({ id }) => END_OF_ID.test(one) && id.endsWith(one.toUpperCase()))
+    isFile(one)
+      ? searchInFile(one, textOf)
+      : stored.find(({ id }) => END_OF_ID.test(one) && id.endsWith(one.toUpperCase()))
   const found = await Promise.all(wanted.map(read))
   const searches = found.filter((one) => one !== undefined)
   if (searches.length === 0) return null
@@ -31,9 +35,9 @@ export async function readSearches(wanted: readonly string[], flags: StoreFlags)
   throw new AppError('bad-input', msg('capacity.twoSearches'), { hint: msg('capacity.nameSearches') })
 }
 
-async function searchInFile(path: string): Promise<CapacityView | undefined> {
+async function searchInFile(path: string, textOf: TextOf): Promise<CapacityView | undefined> {
   if (!existsSync(path)) return undefined
-  const text = decodeText(await readBytes(path, 'result file'))
+  const text = await textOf(path)
   if (!text.includes('"bounds"') || /"schema":\s*"stampede\./.test(text)) return undefined
   return (await import('../../../shared/capacity/search-file.ts')).parseSearch(text, path)
 }

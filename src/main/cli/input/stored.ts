@@ -228,14 +228,18 @@ interface RunSource extends ComparableRun {
 /**
  * Reads each argument as a results file, a .stampede file or a stored run. Opens the store only for stored runs.
  */
-export async function readRuns(wanted: readonly string[], flags: StoreFlags): Promise<RunSource[]> {
-  if (wanted.every(isFile)) return Promise.all(wanted.map(runInFile))
-  return withStore(flags, (store) => Promise.all(wanted.map((one) => readRun(one, store))))
+export async function readRuns(wanted: readonly string[], flags: StoreFlags, textOf: TextOf): Promise<RunSource[]> {
+  if (wanted.every(isFile)) return Promise.all(wanted.map((one) => runInFile(one, textOf)))
+  return withStore(flags, (store) => Promise.all(wanted.map((one) => readRun(one, store, textOf))))
 }
 
 /** Throws AppError `not-found`, or `bad-input` for a file that holds no results. */
-async function readRun(wanted: string, store: RunFinder & Pick<TaskStore, 'summary'>): Promise<RunSource> {
-  if (isFile(wanted)) return runInFile(wanted)
+async function readRun(
+  wanted: string,
+  store: RunFinder & Pick<TaskStore, 'summary'>,
+  textOf = resultTexts(),
+): Promise<RunSource> {
+  if (isFile(wanted)) return runInFile(wanted, textOf)
   const run = await findRun(store, wanted)
   const summary = await store.summary(run.id).then((stored) => stored && withoutLog(stored))
   if (summary === null)
@@ -249,10 +253,21 @@ export function isFile(wanted: string): boolean {
   return /\.(?:json|stampede)$/i.test(wanted) || (/[./\\]/.test(wanted) && existsSync(wanted))
 }
 
-async function runInFile(path: string): Promise<RunSource> {
+export type TextOf = (path: string) => Promise<string>
+
+/** Reads each file of results once, because it may be a pipe. */
+export function resultTexts(): TextOf {
+  const texts = new Map<string, Promise<string>>()
+  return (path) => {
+    // Windows PowerShell writes `--json > result.json` as UTF-16.
+    if (!texts.has(path)) texts.set(path, readBytes(path, 'result file').then(decodeText))
+    return texts.get(path)!
+  }
+}
+
+async function runInFile(path: string, textOf: TextOf): Promise<RunSource> {
   if (!existsSync(path)) throw new AppError('not-found', `There is no file ${path}.`, { hint: 'Check the path.' })
-  // Windows PowerShell writes `--json > result.json` as UTF-16.
-  const text = decodeText(await readBytes(path, 'result file'))
+  const text = await textOf(path)
   if (!isStoredRunName(path)) return { run: null, spec: null, summary: parseSummary(text, path) }
   const { run, summary } = (await import('../../../shared/results/run-bundle.ts')).parseRunBundle(text)
   return { run, summary, spec: run.spec, tags: run.tags }
