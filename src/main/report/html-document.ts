@@ -36,7 +36,7 @@ export function htmlDocument({ language, title, version, body, data, script, sty
 <meta name="color-scheme" content="light dark">
 <meta name="generator" content="Stampede ${version}">
 <title>${title}</title>
-<style>${new Markup(STYLE + style.replace(/\s*\n\s*/g, ' '))}</style>
+<style>${new Markup(compact(STYLE + style))}</style>
 </head>
 <body>
 ${body}
@@ -59,11 +59,15 @@ const [fonts = '', dark = '', light = ''] = [
   /\[data-theme='light'\] \{([^}]*)\}/,
 ].map((block) => block.exec(tokens)?.[1])
 
-const STYLE =
-  `:root{${fonts}${light}}${shades(light)}@media screen and (prefers-color-scheme:dark){:root{${dark}}${shades(dark)}}${rules}${stepRules}${targetRules}${firstRules}`.replace(
-    /\s*\n\s*/g,
-    ' ',
-  )
+const STYLE = `:root{${fonts}${light}}${shades(light)}@media screen and (prefers-color-scheme:dark){:root{${dark}}${shades(dark)}}${rules}${stepRules}${targetRules}${firstRules}`
+
+/** Without comments and line breaks. */
+function compact(css: string): string {
+  return css
+    .replace(/\/\*.*?\*\//gs, '')
+    .replace(/([{;}])\s*\n\s*/g, '$1')
+    .replace(/\s*\n\s*/g, ' ')
+}
 
 /** The colours of the heat map as CSS classes for SVG. */
 function shades(theme: string): string {
