@@ -1,3 +1,4 @@
+import { isOptional } from '../task/import-record.ts'
 import { stringify, type ToStringOptions } from 'yaml'
 import { defined } from '../records.ts'
 import { defaultTaskSpec } from '../task/schema/task-schema.ts'
@@ -16,8 +17,7 @@ export function taskYaml(spec: TaskSpec): string {
 
 /** The fields that a task file needs: no default values, and no environment variables that have no value yet. */
 export function writtenTask({ schema, name, scenarios, ...task }: TaskSpec): Fields {
-  const isWritten = ([key, value]: [string, string]): boolean =>
-    value !== '' || task.imported?.empty?.includes(key) === true
+  const isWritten = ([key, value]: [string, string]): boolean => value !== '' || isOptional(key, task.imported)
   const env = Object.fromEntries(Object.entries(task.env ?? {}).filter(isWritten))
   // Empty objects are left out, but an empty `tracing` switches it on.
   const fields = { ...task, env, ...(task.tracing && Object.keys(task.tracing).length === 0 && { tracing: true }) }

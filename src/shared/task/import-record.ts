@@ -5,6 +5,8 @@ export interface ImportRecord {
   from: (typeof RECORDED_FORMATS)[number]
   /** Names in `env` that are empty in the file. They stay empty unless the environment has a value. */
   empty?: string[]
+  /** What the other tool sends for names in `env` that get no value. */
+  defaults?: Record<string, string>
   /** What the import has reported. Each run repeats it as warnings. */
   leftOut?: LeftOut[]
 }
@@ -27,6 +29,11 @@ export const RECORDED_FORMATS = [
   'bruno',
   'http',
 ] as const
+
+/** Whether a run can start although this name in `env` has no value. */
+export function isOptional(name: string, { empty = [], defaults = {} }: Partial<ImportRecord> = {}): boolean {
+  return empty.includes(name) || Object.hasOwn(defaults, name)
+}
 
 const REASON = 'imports.skipped.'
 

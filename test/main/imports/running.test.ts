@@ -1,10 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
-import { afterAll, describe, expect, test } from 'vitest'
+import { afterAll, describe, expect, test, vi } from 'vitest'
 import { closing, portOf } from '../../support/closing.ts'
 import { runCommand } from '../../support/command.ts'
 import { temporaryFolder } from '../../support/folder.ts'
+import { group, http, plan } from './jmeter/plan-text.ts'
 
 const folder = temporaryFolder()
 afterAll(() => folder.remove())
@@ -24,7 +25,12 @@ async function run(file: string | object, ...flags: string[]) {
     else response.writeHead(Number(url!.slice(1)) || 200).end('{"id":7}')
   })
   const base = `http://127.0.0.1:${await portOf(closing(server))}`
-  const path = saved('file.txt', (typeof file === 'string' ? file : JSON.stringify(file)).replaceAll('BASE', base))
+  const path = saved(
+    'file.txt',
+    (typeof file === 'string' ? file : JSON.stringify(file))
+      .replaceAll('BASE', base)
+      .replaceAll('PORT', new URL(base).port),
+  )
   const args = ['run', path, '-c', '1', '-n', '1', '--allow-saturated', ...flags]
   return { sent, ...(await runCommand(args, { dataDir: folder.path })) }
 }
@@ -99,6 +105,20 @@ test('run sends the requests of an .http file', async () => {
   const { code, sent } = await run('@host = BASE\n\nGET {{host}}/a\n', '-n', '1')
   expect([code, sent.length]).toEqual([0, 1])
 })
+
+test.each(['plan', 'saved import'])(
+  'a property without a value is sent as JMeter sends it, from a %s',
+  async (from) => {
+    const server = { 'HTTPSampler.domain': '127.0.0.1', 'HTTPSampler.port': '65001' }
+    let file = plan({}, group({}, http('a', 'GET /${__P(trace)}/${__property(tag)}', server)))
+    if (from !== 'plan') file = (await runCommand(['import', saved('a.jmx', file)], { dataDir: folder.path })).stdout
+    file = file.replace('65001', 'PORT')
+    expect(await run(file)).toMatchObject({ sent: ['/1/tag'], stderr: expect.stringContaining('1 is sent') })
+    vi.stubEnv('tag', 'b')
+    const given = await run(file, '-e', 'trace=a').finally(() => vi.unstubAllEnvs())
+    expect(given).toMatchObject({ sent: ['/a/b'], stderr: expect.not.stringContaining('is sent') })
+  },
+)
 
 test('a missing value points to the code that was left out', async () => {
   const { code, stderr } = await run(artillery({ url: 'BASE/{{ id }}', beforeRequest: 'setId' }))

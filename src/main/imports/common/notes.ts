@@ -56,6 +56,8 @@ export interface Found {
   notes: ImportNotes
   /** See `ImportRecord.empty`. */
   empty?: string[]
+  /** See `ImportRecord.defaults`. */
+  defaults?: Record<string, string>
   /** All requests that can be selected. */
   requests?: string[]
   /** The requests that were selected. */

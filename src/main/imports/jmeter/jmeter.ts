@@ -36,7 +36,7 @@ const MAX_TEXT = 1_048_576
 const USED = /\$\{([^${}()]+)\}|vars\.get\w*\(\s*(?:["']|&quot;|&apos;|&#3[49];)([^"'&]+)/g
 
 /** Throws AppError `bad-input`. */
-export function parseJMeter(written: string, options: ImportOptions): Found {
+export function parseJMeter(written: string, options: ImportOptions, isRequired = (_property: string) => false): Found {
   const own = readXml(written, msg('import.jmeter'))
   if (/ScriptWrapper$/.test(own.tag)) throw refusal(msg('jmeter.internal'), msg('jmeter.save'))
   const notes = new ImportNotes()
@@ -53,6 +53,7 @@ export function parseJMeter(written: string, options: ImportOptions): Found {
     isSet: settersIn(text),
     given: new Map(Object.entries(givenValues(options.environments))),
     property: (name) => properties.get(name),
+    isRequired,
     textOf: (path) => files.startOf(path, MAX_TEXT),
   })
   const unread = new UnreadParts()
@@ -89,7 +90,13 @@ export function parseJMeter(written: string, options: ImportOptions): Found {
     ...(read.length === 1 ? taskOf(read[0]!.task) : { scenarios: scenariosOf(read, isSerial, values, notes) }),
   })
   noteParts(read, values, notes)
-  return { spec, notes, requests: known.map(labelIn(known)), chosen: kept.map(labelIn(known)) }
+  return {
+    spec,
+    notes,
+    defaults: values.defaults,
+    requests: known.map(labelIn(known)),
+    chosen: kept.map(labelIn(known)),
+  }
 }
 
 /** The error for a plan without any usable request. It names the disabled requests. */

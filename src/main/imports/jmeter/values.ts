@@ -23,6 +23,8 @@ export interface PlanContext {
   given: ReadonlyMap<string, string>
   /** A property from a file beside the plan. */
   property: (name: string) => string | undefined
+  /** Whether a property must be given a value. */
+  isRequired: (name: string) => boolean
   /** The text of a file beside the plan; empty if it cannot be read. */
   textOf: (path: string) => string
 }
@@ -50,6 +52,8 @@ const NO_THREAD: ThreadValues = { changing: new Map(), constants: new Map() }
 export class PlanValues {
   readonly vars: Record<string, string> = {}
   readonly env: Record<string, string> = {}
+  /** See `ImportRecord.defaults`. */
+  readonly defaults: Record<string, string> = {}
   readonly draw: Record<string, string> = {}
   /** Name in the plan → text as written. */
   readonly #defined = new Map<string, string>()
@@ -278,7 +282,7 @@ export class PlanValues {
       if (this.#shared.has(given[0] ?? '')) this.#notes.skip(written, 'other-group')
       const otherwise = this.#propertyOf(piece)
       return otherwise === undefined || this.#context.given.has(given[0] ?? '')
-        ? [this.#fromUser(given[0] ?? '')]
+        ? [this.#fromUser(given[0] ?? '', call)]
         : this.parts(otherwise, place, level)
     }
     if (call === 'CSVRead') {
@@ -352,11 +356,17 @@ export class PlanValues {
     return parts
   }
 
-  /** A property that the user sets when starting JMeter. */
-  #fromUser(name: string): Part {
+  /** A property that the user sets when starting JMeter. Without a value, `__P` gives 1 and `__property` the name. */
+  #fromUser(name: string, call: 'P' | 'property'): Part {
     const ours = this.nameOf(isSecretVariable(name) ? secretVariableName(name) : name)
     const value = this.#context.given.get(name)
-    if (value === undefined) this.#notes.skip(`\${__P(${name})}`, 'no-property', { name: ours })
+    const what = `\${__${call}(${name})}`
+    if (value === undefined && (this.#shared.has(name) || this.#context.isRequired(name)))
+      this.#notes.skip(what, 'no-property', { name: ours })
+    else if (value === undefined) {
+      this.defaults[ours] ??= call === 'P' ? '1' : name
+      this.#notes.skip(what, 'default-property', { name: ours, value: this.defaults[ours] })
+    }
     this.env[ours] ??= value ?? ''
     return { variable: `env.${ours}` }
   }

@@ -56,7 +56,9 @@ export function parseTaurus(document: unknown, options: ImportOptions): Found {
     { 'TestPlan.serialize_threadgroups': isSerial },
     groups,
   )
-  const found = parseJMeter(withProperties(plan, propertiesOf(config)), options)
+  // Taurus reads `${NAME}` from the environment, and has no default for it.
+  const isRequired = (name: string): boolean => name === name.toUpperCase() && plan.includes(`\${${name}}`)
+  const found = parseJMeter(withProperties(plan, propertiesOf(config)), options, isRequired)
   const spec = withCriteria(found.spec, read, reportedCriteria(config['reporting']), notes)
   accountForOthers(config)
   noteUnread(config, NO_EFFECT, notes)

@@ -28,8 +28,8 @@ export function dropDefaultLoad(raw: RawTask, { users, connections, iterationsPe
 
 /** The names in `env` that need no value. */
 export function emptyNames(raw: RawTask): string[] {
-  const { empty } = objectFields(raw['imported'])
-  return Array.isArray(empty) ? empty.map(String) : []
+  const { empty, defaults } = objectFields(raw['imported'])
+  return [...(Array.isArray(empty) ? empty.map(String) : []), ...Object.keys(objectFields(defaults))]
 }
 
 /** The task without its record of the import, which becomes settings and warnings. */
@@ -45,10 +45,13 @@ export async function withoutImportRecord(
     if (key.endsWith('.endless')) return flags?.duration === undefined
     // Artillery would not have a value either, unless this machine has one.
     if (key.endsWith('.processor-variable')) return isKeptBack(String(params['name']), spec)
-    if (/\.(?:no-value|no-property|empty-secret)$/.test(key)) return !spec.env?.[String(params['name'])]
+    if (/\.(?:no-value|no-property|default-property|empty-secret)$/.test(key))
+      return !spec.env?.[String(params['name'])]
     return !/\.(?:no|unknown)-host$/.test(key) || urls.some((url) => url.startsWith(String(params['server'])))
   })
   if (open.length > 0) warnings.unshift(...(await import('../sources/left-out.ts')).importWarnings(open))
+  for (const [name, value] of Object.entries(imported.defaults ?? {}))
+    if (spec.env?.[name] === '') spec.env = { ...spec.env, [name]: value }
   if (!isCollection(imported.from) || spec.scenarios !== undefined) return spec
   // Their runners keep cookies from one iteration to the next. At a rate, each iteration is a new user.
   const keepsCookies = spec.steps !== undefined && spec.cookies === undefined && keepsUsers(spec.load)

@@ -8,7 +8,7 @@ import { fileNamed, MAX_OF_DATA_FILE, type FileBeside } from '../../../shared/im
 import { msg } from '../../../shared/messages/en/start.ts'
 import { quoteForAnyShell } from '../../../shared/shell-command.ts'
 import { decode } from '../../../shared/task/data/encoding.ts'
-import { withLeftOut } from '../../../shared/task/import-record.ts'
+import { isOptional, withLeftOut } from '../../../shared/task/import-record.ts'
 import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { DataSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -237,14 +237,13 @@ export async function readPlan(
   requireServer(imported)
   const spec = withDataPaths(imported.spec, flags.config ?? source, source === '-' ? '.' : baseOf(source))
   const env = Object.entries(spec.env ?? {})
-  const isNeeded = ([name, value]: [string, string]): boolean =>
-    value === '' && spec.imported?.empty?.includes(name) !== true
+  const isNeeded = ([name, value]: [string, string]): boolean => value === '' && !isOptional(name, spec.imported)
   const missing = env.filter(isNeeded).flatMap(([name]) => (environmentValue(name) === undefined ? [name] : []))
   if (missing.length > 0) throw valuesMissing(imported, missing)
   const isGiven = ({ sentence }: Imported['skipped'][number]): boolean =>
     sentence.key.endsWith('.endless')
       ? given.duration !== undefined
-      : /\.(?:no-value|no-property|empty-secret)$/.test(sentence.key) &&
+      : /\.(?:no-value|no-property|default-property|empty-secret)$/.test(sentence.key) &&
         environmentValue(String(sentence.params['name'])) !== undefined
   const isUnset = ({ sentence: { key, params } }: Imported['skipped'][number]): boolean =>
     key.endsWith('.processor-variable') && environmentValue(String(params['name'])) === undefined

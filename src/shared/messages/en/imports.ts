@@ -177,6 +177,8 @@ export const imports = {
   'imports.skipped.at-once': 'Several virtual users can execute it at the same time.',
   'imports.skipped.no-module': 'It refers to an element that is not in the plan.',
   'imports.skipped.not-http': 'Only HTTP requests can be imported.',
+  'imports.skipped.default-property':
+    'No value, so {value} is sent, as in JMeter. Give one with --env {name}=VALUE. In the console, open the Variables tab.',
   'imports.skipped.no-property':
     'No value yet. Give it with --env {name}=VALUE. In the console, open the Variables tab.',
   'imports.skipped.environment':

@@ -162,6 +162,8 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.at-once': '多个虚拟用户可以同时执行它。',
   'imports.skipped.no-module': '计划中没有它所引用的内容。',
   'imports.skipped.not-http': '只能导入 HTTP 请求。',
+  'imports.skipped.default-property':
+    '没有取值，因此与 JMeter 一样发送 {value}。请给出取值：--env {name}=VALUE。在控制台中，请打开“变量”选项卡。',
   'imports.skipped.no-property': '尚无取值。请给出取值：--env {name}=VALUE。在控制台中，请打开“变量”选项卡。',
   'imports.skipped.environment': '这些环境仅用于没有取值的变量。请选择其中一个：--env "{name}"。',
   'imports.skipped.stored-cookies': '不发送已存储的 Cookie；响应会重新设置它们。',

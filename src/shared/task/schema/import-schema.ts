@@ -17,6 +17,10 @@ export const importObject = z.strictObject({
     .array(z.string())
     .meta({ description: 'Names in env that are empty in the file. They stay empty unless they are given a value.' })
     .optional(),
+  defaults: z
+    .record(z.string(), z.string())
+    .meta({ description: 'What the tool sends for names in env that are given no value.' })
+    .optional(),
   leftOut: z
     .array(leftOutObject.transform((one) => defined<LeftOut>(one)))
     .meta({ description: 'What the import has left out. Each run warns of it; delete what you have dealt with.' })

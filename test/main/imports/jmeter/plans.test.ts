@@ -217,7 +217,7 @@ describe('a JMeter plan', () => {
     expect(skippedOf(await importPlan(text))).toEqual({
       '${__P(threads)}': 'no-number',
       '${__P(host)}': 'host-value',
-      '${__P(key)}': 'no-property',
+      '${__P(key)}': 'default-property',
     })
     const given = { threads: '20', loops: '5', host: 'api.test', port: '81', key: 'k1', page: 'start' }
     const values = Object.entries(given).map(([key, value]) => ({ key, value }))

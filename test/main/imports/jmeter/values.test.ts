@@ -117,7 +117,7 @@ describe('texts of a JMeter plan', () => {
   it('a property without a value comes from the environment', async () => {
     const result = await bodyOf('${__P(api.key)}')
     expect(result).toMatchObject({ body: '{{env.api_key}}', spec: { env: { api_key: '' } } })
-    expect(skippedOf(result)).toEqual({ '${__P(api.key)}': 'no-property' })
+    expect(skippedOf(result)).toEqual({ '${__P(api.key)}': 'default-property' })
   })
 
   it('a random date lies between two days', async () => {
@@ -479,7 +479,7 @@ describe('logins of a JMeter plan', () => {
       { Authorization: 'Bearer {{step.token}}' },
       {},
     ])
-    expect(skippedOf(result)).toEqual({ '${__P(id)}': 'no-property', '${__P(secret)}': 'no-property' })
+    expect(skippedOf(result)).toEqual({ '${__P(id)}': 'default-property', '${__P(secret)}': 'default-property' })
   })
 
   it.each([
