@@ -16,6 +16,7 @@ export interface CodeRun {
   /** The times are what a run would record. */
   steps: { name: string; user: number; failure: string | null; responseMs: number; serviceMs: number }[]
   tests: [name: string, problem: string | null][]
+  flowCode: [name: string, failure: string | null][]
   skipped: string[]
   log: string[]
   thrown: [path: string, line: number | null][]
@@ -31,7 +32,7 @@ export async function runCode(task: object, { users = 1, iterations = 1, summary
   const load = { users, iterationsPerUser: iterations }
   const spec = iterationSpec(withCommonHeaders(requireTaskSpec({ load, ...task })))
   const prepared = prepareSteps(spec, { seed: 1, data: cursorsOf(await openData(spec), 1) })
-  const run: CodeRun = { steps: [], tests: [], skipped: [], log: [], thrown: [], iterations: [] }
+  const run: CodeRun = { steps: [], tests: [], flowCode: [], skipped: [], log: [], thrown: [], iterations: [] }
   let ended = () => {}
   const sink: IterationSink = {
     wantsContent: () => false,
@@ -51,6 +52,8 @@ export async function runCode(task: object, { users = 1, iterations = 1, summary
         serviceMs: now - stepSentAt,
       })
     },
+    flowCodeEnded: ({ step, failure }) =>
+      void run.flowCode.push([prepared.compiled.steps[step].name, failure && english(failure.message)]),
     tested: (_, name, problem) => void run.tests.push([name, problem]),
     threw: (_, path, line) => void run.thrown.push([path, line]),
     skipped: ({ step }) => void run.skipped.push(spec.steps[step].name),

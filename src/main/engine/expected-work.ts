@@ -1,4 +1,4 @@
-import { codeOfStep, hasStepCode, sharedCode } from '../../shared/task/code.ts'
+import { codeOfStep, flowCode, hasStepCode, sharedCode } from '../../shared/task/code.ts'
 import { k6DurationMs } from '../../shared/task/k6-duration.ts'
 import { protocolOf } from '../../shared/task/protocol.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
@@ -64,7 +64,7 @@ function workOfTask(spec: TaskSpec): ExpectedWork {
   const computeMsOf = (step: StepSpec): number => PAGE_MS * pagesOf(step) + (code?.get(step)?.computeMs ?? 0)
   const work = {
     requests: steps === undefined ? 1 : sumOf(requestsOf),
-    computeMs: steps === undefined ? PAGE_MS * pagesOf({}) : sumOf(computeMsOf),
+    computeMs: steps === undefined ? PAGE_MS * pagesOf({}) : sumOf(computeMsOf) + computeMsOfFlow(spec),
     pauseMs: visitLength(spec)!.pausesMs,
   }
   const requests = (steps ?? [spec]).map(({ request }) => request)
@@ -75,6 +75,13 @@ function workOfTask(spec: TaskSpec): ExpectedWork {
   const requestMs = steps === undefined ? REQUEST_MS.single : REQUEST_MS.step
   const sendingMs = work.requests * requestMs + (usesTls ? handshakesMs(spec, work) : 0)
   return iterationOf(work, sendingMs, meanMs(spec.pacing), getsMessages ? BUSY_USERS : PAUSING_USERS)
+}
+
+function computeMsOfFlow(spec: TaskSpec): number {
+  return flowCode(spec).reduce(
+    (sum, { place }) => sum + CODE_MS.script + (SLOW_CODE.test(place.text) ? CODE_MS.slow : 0),
+    0,
+  )
 }
 
 /** What the scripts of a step add to it. Any of them may call the shared code. */

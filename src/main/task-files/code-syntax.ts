@@ -50,6 +50,7 @@ export function requireValidCode(task: TaskSpec, scenario?: string): Problem[] {
 }
 
 function isFromPostman({ steps = [] }: TaskSpec, { path }: CodePlace): boolean {
+  if (path.startsWith('flow')) return false
   const index = /^steps\[(\d+)\]/.exec(path)?.[1]
   return (index === undefined ? steps : [steps[Number(index)]!]).some(({ postman }) => postman !== undefined)
 }

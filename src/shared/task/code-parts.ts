@@ -1,6 +1,6 @@
 import { joinPath } from '../plain-input.ts'
 import { isRecord, ofEach } from '../records.ts'
-import { hasStepCode, type CodeSpec, type WithCode } from './code.ts'
+import { hasStepCode, mapFlowCode, type CodeSpec, type WithCode } from './code.ts'
 
 /** Finds and replaces the scripts and the variables of code in a task, which need not be valid yet. */
 
@@ -34,11 +34,12 @@ export function mapScripts<T extends object>(task: T, change: (code: unknown, pl
         : {}
       return sides({ ...code, ...groups, ...modules }, 'code', ['shared', 'before', 'after'])
     }
-    const { code, steps } = workload
+    const { code, steps, flow } = workload
     return {
       ...workload,
       ...(code !== undefined && { code: ofTask(code) }),
       ...(Array.isArray(steps) && { steps: steps.map((step, i) => sides(step, `steps[${i}]`)) }),
+      ...(flow !== undefined && { flow: mapFlowCode(flow, (action, path) => sides(action, path, ['code'])) }),
     }
   })
 }

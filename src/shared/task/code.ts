@@ -1,4 +1,5 @@
 import { joinPath } from '../plain-input.ts'
+import { isRecord, ofEach } from '../records.ts'
 
 /** JavaScript in a task with steps. Its API is Postman's `pm`. It is only ever executed in a restricted process. */
 
@@ -10,6 +11,17 @@ export interface StepCode {
   before?: Code
   after?: Code
 }
+
+/** A part of a flow that executes code without a request. */
+export interface CodeAction {
+  code: Code
+  /** For its tests and errors. Default: `code 1`, `code 2` … in the order of the flow. */
+  name?: string
+  /** As for a step. */
+  onFailure?: (typeof ON_FAILURE)[number]
+}
+
+export const ON_FAILURE = ['stop', 'continue', 'fail-at-end', 'stop-if-missing'] as const
 
 /** The code of a whole task or scenario. `before` and `after` apply to every step. */
 export interface CodeSpec extends StepCode {
@@ -75,14 +87,48 @@ export const BODILESS_IN_POSTMAN: ReadonlySet<string> = new Set(['GET', 'HEAD', 
 export interface WithCode {
   code?: CodeSpec | undefined
   steps?: readonly (StepCode & { name: string; groups?: string[]; postman?: PostmanOrigin })[] | undefined
+  flow?: readonly unknown[] | undefined
   scenarios?: Record<string, WithCode> | undefined
 }
 
-/** Whether the task or one of its scenarios has code in its steps. A k6 script does not count. */
+/** Whether the task or one of its scenarios has code in its steps or its flow. A k6 script does not count. */
 export function hasStepCode(spec: WithCode): boolean {
-  const has = ({ code, steps = [] }: WithCode): boolean =>
-    code !== undefined || steps.some(({ before, after, postman }) => (before ?? after ?? postman) !== undefined)
+  const has = ({ code, steps = [], flow }: WithCode): boolean =>
+    code !== undefined ||
+    steps.some(({ before, after, postman }) => postman !== undefined || isExecuted(before) || isExecuted(after)) ||
+    hasFlowCode(flow)
   return has(spec) || Object.values(spec.scenarios ?? {}).some(has)
+}
+
+/** Nothing but `//` lines needs no rights. An import leaves a script like that if it cannot translate it. */
+function isExecuted(code: Code | undefined): boolean {
+  return typeof code === 'string' ? !code.includes('//') || /^[ \t]*(?!\/\/|[ \t])./m.test(code) : code !== undefined
+}
+
+const FLOW_LISTS = ['do', 'else', 'choose']
+
+function hasFlowCode(parts: unknown): boolean {
+  return (
+    Array.isArray(parts) &&
+    parts.some(
+      (part) => isRecord(part) && (part['code'] !== undefined || FLOW_LISTS.some((key) => hasFlowCode(part[key]))),
+    )
+  )
+}
+
+/** Applies a change to each part of a flow that has code, in their order. The flow need not be valid yet. */
+export function mapFlowCode<Parts>(
+  parts: Parts,
+  change: (action: CodeAction, path: string) => unknown,
+  path = 'flow',
+): Parts {
+  if (!hasFlowCode(parts)) return parts
+  return (parts as unknown[]).map((part, i) => {
+    if (!isRecord(part)) return part
+    if (part['code'] !== undefined) return change(part as unknown as CodeAction, `${path}[${i}]`)
+    const lists = new Map(FLOW_LISTS.map((key) => [key, mapFlowCode(part[key], change, `${path}[${i}].${key}`)]))
+    return ofEach(part, (value, key) => lists.get(key) ?? value)
+  }) as Parts
 }
 
 /** Whether the task executes JavaScript of its author, and so needs a restricted process and `--allow-scripts`. */
@@ -92,7 +138,7 @@ export function hasCode(spec: WithCode & { script?: object | undefined }): boole
 
 /** Where a script is written. */
 export interface CodePlace {
-  /** Within its task or scenario: `code.shared`, `code.before`, `code.groups.NAME.after` or `steps[2].before`. */
+  /** Within its task or scenario: `code.shared`, `code.groups.NAME.after`, `steps[2].before` or `flow[1].do[0].code`. */
   path: string
   /** In messages and stack traces: the name of its file, or such as `Log in (before)` and `task (after)`. */
   label: string
@@ -123,8 +169,18 @@ export function codeOfStep({ code = {}, steps = [] }: WithCode, index: number, s
     ...(step.groups ?? []).flatMap((name) =>
       placed(code.groups?.[name]?.[side], `code.groups.${name}.${side}`, `${name} (group, ${side})`),
     ),
-    ...placed(step[side], `steps[${index}].${side}`, `${step.name} (${side})`),
+    ...placed(isExecuted(step[side]) ? step[side] : undefined, `steps[${index}].${side}`, `${step.name} (${side})`),
   ]
+}
+
+/** The parts of the flow that have code, in their order. */
+export function flowCode({ flow }: WithCode): (CodeAction & { name: string; place: CodePlace })[] {
+  const found: ReturnType<typeof flowCode> = []
+  mapFlowCode(flow, (action, path) => {
+    const { code, name = `code ${found.length + 1}` } = action
+    found.push({ ...action, name, place: placed(code, `${path}.code`, `${name} (flow)`)[0]! })
+  })
+  return found
 }
 
 /** All scripts that a task without scenarios can execute, each once. */
@@ -135,7 +191,9 @@ export function codePlaces(spec: WithCode): CodePlace[] {
   ])
   return [
     ...new Map(
-      [...sharedCode(spec), ...moduleCode(spec).values(), ...ofSteps].map((place) => [place.path, place]),
+      [...sharedCode(spec), ...moduleCode(spec).values(), ...ofSteps, ...flowCode(spec).map(({ place }) => place)].map(
+        (place) => [place.path, place],
+      ),
     ).values(),
   ]
 }

@@ -1,3 +1,5 @@
+import type { CodeAction } from './code.ts'
+
 /** A part of a flow that contains no steps. Its user keeps the value, `{{step.NAME}}`, for its later iterations. */
 export type FlowAction =
   /** Waits for `500ms`, or for a random time such as `1s-3s`. */
@@ -9,6 +11,7 @@ export type FlowAction =
   | { put: string; value: string }
   | Take
   | Moment
+  | CodeAction
 
 /** Takes the oldest value of a queue. If none comes within `wait`, the user gives up the rest of its iteration. */
 export interface Take {

@@ -87,8 +87,12 @@ function stepLines(step: TryStep, style: TryStyle): string[] {
       .map(visible),
     ...(error === null ? [] : [marked(false, translateField(language, error, 'message'), style)]),
   ]
-  // Its code has skipped it, or has failed before it was sent.
-  if ((step.code?.isSkipped ?? step.code?.thrownAt) !== undefined && sent === undefined && step.status === null)
+  // It has no request, or its code has skipped that or failed before it.
+  if (
+    (step.code?.isOfFlow ?? step.code?.isSkipped ?? step.code?.thrownAt) !== undefined &&
+    sent === undefined &&
+    step.status === null
+  )
     return [
       marked(ok, step.code?.isSkipped ? `${name}  ${WORDS.skipped[language]}` : name, style),
       ...results.map((line) => `  ${line}`),

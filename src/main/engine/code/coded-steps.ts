@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/messages/en/code.ts'
 import { english } from '../../../shared/messages/message.ts'
 import { show } from '../../../shared/suggest.ts'
-import { codeOfStep, codePlaces, moduleCode, sharedCode } from '../../../shared/task/code.ts'
+import { codeOfStep, codePlaces, flowCode, moduleCode, sharedCode } from '../../../shared/task/code.ts'
 import { DEFAULT_STATUS_CHECK, checksOf } from '../../../shared/task/expressions/check.ts'
 import { ARTILLERY_ADAPTER, BRUNO_ADAPTER, DOT_HTTP_ADAPTER } from '../../../shared/task/code-modules.ts'
 import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -61,7 +61,8 @@ interface CodedStep {
   spec: StepSpec
   before: readonly CompiledCode[]
   after: readonly CompiledCode[]
-  request(iteration: Iteration): StepRequest
+  /** Null for code of the flow. */
+  request(iteration: Iteration): StepRequest | null
   /** The default check of the status is left to the time when the scripts have ended. */
   checksStatus: boolean
   readPause: CompiledSteps['steps'][number]['readPause']
@@ -131,7 +132,7 @@ class CodedSteps implements CodeOfLane {
       route: routeOf(0),
     }
     this.#shared = sharedCode(spec).map((place) => code.compile(place, true))
-    this.#steps = stepTasks(spec).map((task, i): CodedStep => {
+    const ofTask = stepTasks(spec).map((task, i): CodedStep => {
       const step = spec.steps[i]!
       return {
         spec: step,
@@ -148,6 +149,7 @@ class CodedSteps implements CodeOfLane {
         checksStatus: checksOf(task).every(({ subject }) => subject !== 'status'),
       }
     })
+    this.#steps = [...ofTask, ...stepsOfFlowCode(spec, code)]
     watchRejections(code, log)
   }
 
@@ -156,6 +158,7 @@ class CodedSteps implements CodeOfLane {
     const user = this.#userOf(iteration)
     const progress = this.#progressOf(iteration)
     user.iterations++
+    user.variables.giveAgain(iteration, this.#compiled.kept.assigned)
     progress.run = null
     progress.jumps = 0
     if (user.isReady) return then()
@@ -179,6 +182,7 @@ class CodedSteps implements CodeOfLane {
     progress.respondedAt = null
     if (ofShared != null) run.failure = ofShared
     run.execute(ofShared == null ? step.before : [], 'prerequest', () => {
+      if (run.stepRequest === null) return this.#endFlowCode(iteration, run, since, () => then(false))
       const isSent = ofShared == null && !run.isSkipped && this.#finishRequest(iteration, run, step)
       iteration.stepDueAt += performance.now() - since
       if (isSent) return then(false)
@@ -236,6 +240,7 @@ class CodedSteps implements CodeOfLane {
   next(iteration: Iteration): number | undefined {
     const progress = this.#progressOf(iteration)
     const next = progress.run?.next ?? null
+    this.#users.get(iteration.user)?.variables.noteReplaced(iteration)
     // Otherwise each user would keep its last response while it pauses.
     if (progress.run?.user.isReady === true) progress.run = null
     if (next === null || !iteration.user.isPrepared) return undefined
@@ -265,6 +270,19 @@ class CodedSteps implements CodeOfLane {
       progress.run?.cancel()
       progress.run = null
     }
+  }
+
+  #endFlowCode(iteration: Iteration, run: StepRun, since: number, then: () => void): void {
+    this.#checkNext(iteration, run)
+    iteration.failure = run.failure && { ...run.failure, isFatal: run.isFatal }
+    // An iteration that has tested something counts for the error rate, even without a request.
+    iteration.isUnderway ||= run.tests > 0
+    // A loop of only code must not keep the thread from its other work.
+    setImmediate(() => {
+      if (this.#progressOf(iteration).run !== run) return
+      iteration.stepDueAt += performance.now() - since
+      then()
+    })
   }
 
   /** Returns whether the request can be sent. Postman sends it even after an exception. */
@@ -344,6 +362,17 @@ class CodedSteps implements CodeOfLane {
   #progressOf({ slot }: Iteration): Progress {
     return (this.#progress[slot] ??= { run: null, responded: null, respondedAt: null, resume: null, jumps: 0 })
   }
+}
+
+function stepsOfFlowCode(spec: TaskSpec, code: TaskCode): CodedStep[] {
+  return flowCode(spec).map(({ name, place }) => ({
+    spec: { name, request: spec.request },
+    before: [code.compile(place)],
+    after: [],
+    request: () => null,
+    readPause: undefined,
+    checksStatus: false,
+  }))
 }
 
 function maskedLog(sink: IterationSink, log: CodeLog): CodeSurroundings['log'] {

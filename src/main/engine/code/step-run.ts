@@ -34,7 +34,7 @@ const MAX_MESSAGE_CHARACTERS = 500
 /** The scripts of one execution of a step, or the shared code of a user, and what they have done. */
 export class StepRun implements ScriptContext, CallWatcher {
   readonly user: CodeUser
-  /** Null for shared code. */
+  /** Null for shared code, and for code of the flow. */
   readonly stepRequest: StepRequest | null
   response: CodeResponse | undefined
   /** The first failed test, exception or request. */
@@ -56,7 +56,7 @@ export class StepRun implements ScriptContext, CallWatcher {
     surroundings: RunSurroundings,
     user: CodeUser,
     iteration: Iteration,
-    step: { spec: StepSpec; request: StepRequest } | null,
+    step: { spec: StepSpec; request: StepRequest | null } | null,
   ) {
     this.#surroundings = surroundings
     this.user = user
@@ -168,7 +168,7 @@ export class StepRun implements ScriptContext, CallWatcher {
   }
 
   skip(): void {
-    if (this.#event !== 'prerequest' || this.#step === null)
+    if (this.#event !== 'prerequest' || this.stepRequest === null)
       throw new TypeError('pm.execution.skipRequest works only before a request')
     this.isSkipped = true
   }

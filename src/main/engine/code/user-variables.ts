@@ -132,6 +132,8 @@ export class UserVariables {
   readonly #row: InitialVariables
   /** The values of the steps when they last agreed with the variables, by their place. */
   readonly #agreed: (string | null | undefined)[] = []
+  /** The values of the steps that code was the last to set. */
+  readonly #ofCode = new Map<string, StepValue>()
   #isTaking = false
 
   constructor(task: TaskVariables, iteration: Iteration, sink: VariableSink) {
@@ -158,6 +160,17 @@ export class UserVariables {
     }
   }
 
+  /** Called after each step, which may have extracted a value that code had set. */
+  noteReplaced({ values }: Iteration): void {
+    for (const [name, { place }] of this.#ofCode) if (values[place] !== this.#agreed[place]) this.#ofCode.delete(name)
+  }
+
+  /** A new iteration forgets extracted values, but not what code has put in their place. @param kept by place. */
+  giveAgain(iteration: Iteration, kept: readonly boolean[] = []): void {
+    this.iteration = iteration
+    for (const [name, value] of this.#ofCode) if (kept[value.place] !== true) this.#give(name, value)
+  }
+
   /** Called before each script. What steps have extracted since the last one goes into `pm.environment`. */
   enter(iteration: Iteration): void {
     this.iteration = iteration
@@ -167,6 +180,7 @@ export class UserVariables {
       const text = values[place] ?? null
       if (text === (this.#agreed[place] ?? null)) continue
       this.#agreed[place] = text
+      this.#ofCode.delete(name)
       // It would hide the newer value.
       this.variables.unset(name)
       if (text === null) this.environment.unset(name)
@@ -207,6 +221,7 @@ export class UserVariables {
     const value = this.variables.get(name)
     const text = textOfVariable(value)
     this.#agreed[place] = values[place] = text
+    this.#ofCode.set(name, stepValue)
     if (typeAt >= 0) values[typeAt] = text === null ? null : isJsonValue(value) ? VALUE_TYPES.json : VALUE_TYPES.string
     writeFields?.(values)
   }

@@ -1,6 +1,6 @@
 import { AppError, type Problem } from '../../../shared/errors.ts'
 import { checksOf } from '../../../shared/task/expressions/check.ts'
-import { codeOfStep, hasStepCode } from '../../../shared/task/code.ts'
+import { codeOfStep, flowCode, hasStepCode } from '../../../shared/task/code.ts'
 import { codeValues } from '../../../shared/task/workload/code-values.ts'
 import { WHOLE_BODY_BYTES } from '../measure/unread-body.ts'
 import { valuesOfAuth } from '../../../shared/task/workload/auth-values.ts'
@@ -42,9 +42,11 @@ import { isField, fieldOwner } from '../../../shared/task/expressions/field-name
 import { fieldsUsed } from '../../../shared/task/workload/used-fields.ts'
 import { assignedValues } from '../../../shared/task/workload/flow.ts'
 import { keepsUsers } from '../../../shared/task/workload/user-rows.ts'
+import { hasJmeterVariables } from '../../../shared/task/workload/code-mentions.ts'
 
 /** The steps of a task, compiled once per thread. */
 export interface CompiledSteps {
+  /** Those of the task, then the parts of its flow that have code. */
   steps: CompiledStep[]
   /** Names of the extracted values, each once; iterations store the values by index. */
   names: string[]
@@ -81,6 +83,8 @@ export interface CompiledSteps {
 
 export interface CompiledStep {
   name: string
+  /** Code of the flow. Its request is never sent, and only gives its settings to those that the code sends. */
+  isCode?: true
   request: CompiledRequest
   /** The request as binary text, if it is always the same. */
   text: string
@@ -159,7 +163,7 @@ export function compileSteps(
   const placeOf = (name: string): number => names.indexOf(name)
   const values = iterationValues(spec, sources, names, present)
   const awaited = awaitedParts(spec)
-  const steps = compileEachStep(spec, sources, placeOf, values, awaited)
+  const steps = withFlowCode(compileEachStep(spec, sources, placeOf, values, awaited), spec)
   const cookies = spec.cookies !== false
   const stepsOf = (kind: StepSpec['once']): number[] => spec.steps.flatMap(({ once }, i) => (once === kind ? i : []))
   const [ofUser, ofRefresh, ofLeaving] = [stepsOf('user'), stepsOf('refresh'), stepsOf('leave')]
@@ -212,6 +216,7 @@ function keptValues(
   awaited: readonly string[],
 ): Pick<Kept, 'values' | 'assigned'> {
   const ofCode = hasStepCode(spec) ? [...codeValues(spec), ...Object.keys(spec.setupValues ?? {})] : []
+  if (hasJmeterVariables(spec)) ofCode.push(...names)
   const assigned = keepsUsers(spec.load) ? [...assignedValues(spec.flow), ...ofCode, ...awaited] : []
   const among = (list: readonly string[]): boolean[] =>
     names.map((name) => list.includes(fieldOwner(valueNameOf(name))))
@@ -304,8 +309,7 @@ function compileEachStep(
       needs: [...needed.map(placeOf), ...(withAuth[i] === 'always' ? authNeeds : [])],
       ...partsRead(checks, extractors, embedded, codeOfStep(spec, i, 'after').length > 0),
       embedded,
-      stopsIteration: step.onFailure === 'stop-if-missing' ? 'if-missing' : (step.onFailure ?? 'stop') === 'stop',
-      failsIteration: step.onFailure !== 'continue',
+      ...afterFailure(step),
       followsRedirects: task.transport.follow,
       url: maskUrl(step.request.url),
       secrets,
@@ -313,6 +317,27 @@ function compileEachStep(
       ...pauseOf(step, own ^ 0x7f4a7c15, { values, placeOf }),
     }
   })
+}
+
+function afterFailure({
+  onFailure = 'stop',
+}: Pick<StepSpec, 'onFailure'>): Pick<CompiledStep, 'stopsIteration' | 'failsIteration'> {
+  return {
+    stopsIteration: onFailure === 'stop-if-missing' ? 'if-missing' : onFailure === 'stop',
+    failsIteration: onFailure !== 'continue',
+  }
+}
+
+function withFlowCode(steps: readonly CompiledStep[], spec: TaskSpec): CompiledStep[] {
+  const like: CompiledStep = {
+    ...steps[0]!,
+    isCode: true,
+    extracts: [],
+    embedded: null,
+    hostHeader: undefined,
+    thinkMs: () => 0,
+  }
+  return [...steps, ...flowCode(spec).map((action) => ({ ...like, name: action.name, ...afterFailure(action) }))]
 }
 
 function partsRead(

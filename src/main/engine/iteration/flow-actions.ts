@@ -21,6 +21,7 @@ import type { Iteration } from './iteration.ts'
 import { fieldWriter } from './value-fields.ts'
 import { timesOfMoment, waitMsOf } from '../../../shared/task/workload/with-others.ts'
 import type { QueueItem } from '../queues/queue-messages.ts'
+import type { CodeAction } from '../../../shared/task/code.ts'
 
 /** Compiles the parts of a flow that contain no steps. */
 
@@ -36,7 +37,11 @@ export interface ActionContext extends ValueNames {
 }
 
 /** @param seed differs for each action. */
-export function compileAction(action: FlowAction, seed: number, context: ActionContext): Instruction {
+export function compileAction(
+  action: Exclude<FlowAction, CodeAction>,
+  seed: number,
+  context: ActionContext,
+): Instruction {
   if ('pause' in action) return { do: 'pause', ...compilePause(action.pause, seed, context), seed }
   if ('pauseUntil' in action) return { do: 'wait', for: { do: 'until', ...timesOfMoment(action) } }
   if ('take' in action) return { do: 'wait', for: compileTake(action, context) }

@@ -13,6 +13,7 @@ import { NO_VALUES } from '../request/expression-values.ts'
 import { chosen, Position, WAITING, type Instruction, type WaitInstruction } from './flow-instructions.ts'
 import { SkippedFlow } from './skipped-flow.ts'
 import { nextRowsOf } from '../../../shared/task/workload/loop-rows.ts'
+import { flowCode } from '../../../shared/task/code.ts'
 
 /** Nested loops whose steps are all skipped would otherwise block the thread. */
 const MAX_INSTRUCTIONS_PER_STEP = 1_000_000
@@ -24,7 +25,7 @@ const MAX_INSTRUCTIONS_PER_STEP = 1_000_000
 export class FlowProgram {
   /** Names of the transactions, in the order of their numbers. */
   readonly transactions: readonly string[]
-  /** Step indexes of each parallel group. Groups are numbered after the steps: group n is `steps.length + n`. */
+  /** Step indexes of each parallel group. The numbers of groups follow those of the steps and the parts with code. */
   readonly groups: readonly (readonly number[])[]
   /** Set before the first iteration; null if transactions are not recorded. */
   watcher: TransactionWatcher | null = null
@@ -45,10 +46,12 @@ export class FlowProgram {
   ) {
     const instructions: Instruction[] = []
     const groups: number[][] = []
+    const firstGroup = steps.length + flowCode({ flow }).length
+    let nextCode = steps.length
     this.transactions = transactionsIn(flow)
     compile(flow, instructions, {
       stepOf: (name) => steps.indexOf(name),
-      groupOf: (names) => steps.length + groups.push(names.map((name) => steps.indexOf(name))) - 1,
+      groupOf: (names) => firstGroup + groups.push(names.map((name) => steps.indexOf(name))) - 1,
       transactionOf: (name) => this.transactions.indexOf(name),
       placeOf,
       values: values.stepNames ?? [],
@@ -56,12 +59,14 @@ export class FlowProgram {
       conditionOf: (text) => compileCondition(text, placeOf, values),
       seed: seed ^ 0x51ed270b,
       actionOf: (action) =>
-        compileAction(action, seed ^ Math.imul(instructions.length + 1, 0x27d4eb2f), {
-          flow,
-          values,
-          placeOf,
-          counters: this.#counters,
-        }),
+        'code' in action
+          ? { do: 'step', step: nextCode++ }
+          : compileAction(action, seed ^ Math.imul(instructions.length + 1, 0x27d4eb2f), {
+              flow,
+              values,
+              placeOf,
+              counters: this.#counters,
+            }),
     })
     this.groups = groups
     this.#instructions = instructions

@@ -307,12 +307,22 @@ export class IterationLane implements Lane {
     code.before(iteration, (isSkipped) => {
       const now = performance.now()
       if (this.#mustStop(iteration, now)) this.#cancelOrDrop(iteration)
+      else if (this.#stepOf(iteration).isCode) this.#flowCodeOver(iteration, now)
       else if (isSkipped) {
         this.#parts.sink.skipped?.(iteration)
         this.#afterStep(iteration, 0, false, now)
       } else if (iteration.failure === null) this.#sendStep(iteration, now)
       else this.#stepOver(iteration, now)
     })
+  }
+
+  /** What follows is as late as the code was, so a delay of the thread stays part of the next response time. */
+  #flowCodeOver(iteration: Iteration, now: number): void {
+    const { failure, stepDueAt } = iteration
+    const { stopsIteration, failsIteration } = this.#stepOf(iteration)
+    this.#parts.sink.flowCodeEnded?.(iteration, now)
+    if (failure !== null && failsIteration) iteration.fail(failure, stepDueAt)
+    this.#continue(iteration, 0, failure !== null && endsIteration(failure, stopsIteration), now, stepDueAt)
   }
 
   /** Sends a request of the code of a step. It may go to any allowed host, like a redirect. */
@@ -467,7 +477,9 @@ export class IterationLane implements Lane {
     const { sink, pausesUsers, compiled } = this.#parts
     const endsEarly = pausesUsers && (isStopped || iteration.loopFailure !== null)
     const skippedMs = endsEarly ? (compiled.skippedPauses?.(iteration) ?? 0) : 0
-    const pauseMs = Math.max(thinkMs + skippedMs, compiled.pacing?.(iteration, now, thinkMs) ?? 0)
+    // Users who only execute code must not keep the thread busy.
+    const leastMs = this.#code !== null && iteration.sentAt === 0 ? 1 : 0
+    const pauseMs = Math.max(leastMs, thinkMs + skippedMs, compiled.pacing?.(iteration, now, thinkMs) ?? 0)
     sink.ended(iteration, now, isStopped)
     if (this.#parts.disconnects === true) iteration.user.connections.close()
     iteration.isActive = false

@@ -60,7 +60,7 @@ export async function createRecordedLane(
     ...(names && { names }),
     checks: new Checks([]),
     steps: [
-      ...steps.map(({ checks }) => checks.count),
+      ...measured(steps).map(({ checks }) => checks.count),
       ...transactions.map(() => 0),
       ...steps.flatMap(({ embedded }) => (embedded === null ? [] : [0])),
     ],
@@ -90,6 +90,11 @@ export async function createRecordedLane(
     waits,
   })
   return { lane, recorder, users: lane.users, waits }
+}
+
+/** Code of the flow has no row in the results. */
+function measured(steps: readonly CompiledStep[]): CompiledStep[] {
+  return steps.filter(({ isCode }) => !isCode)
 }
 
 /** Few tasks have queues or moments, so the code for them is loaded on demand. */
@@ -128,7 +133,8 @@ class IterationRecorder implements IterationSink {
     this.#steps = steps
     this.#log = log
     const loading = steps.flatMap(({ embedded }, step) => (embedded === null ? [] : [step]))
-    this.#filePlaces = steps.map((_, step) => steps.length + transactions + loading.indexOf(step))
+    const firstOfFiles = measured(steps).length + transactions
+    this.#filePlaces = steps.map((_, step) => firstOfFiles + loading.indexOf(step))
     this.#lastMessages = steps.map(({ name }) => ({ problem: '', message: `${name}: ` }))
   }
 
@@ -202,6 +208,13 @@ class IterationRecorder implements IterationSink {
     if (failure.isUntested === true && failure.lacksValue !== true) tally.untested++
     tally.errors.count(failure.kind, failure.status, this.#messageOf(iteration, failure))
     if (failure.hasNoResponse) this.#sample(iteration, failure, now, now - stepDueAt, null, null)
+  }
+
+  flowCodeEnded(iteration: Iteration, _now: number): void {
+    const { failure, stepDueAt } = iteration
+    if (failure === null) return
+    this.#carryOver(iteration)
+    this.#recorder.tallyFor(stepDueAt).errors.count(failure.kind, 0, this.#messageOf(iteration, failure))
   }
 
   fileSent(file: Iteration, sentAt: number, bytes: number): void {
@@ -380,6 +393,8 @@ interface OpenTransaction {
   /** One of its steps had no response, so its time is too short. It is recorded only after a timeout. */
   hasNoResponse: boolean
   hasTimeout: boolean
+  /** Otherwise it has only executed code, which has no response time. */
+  hasStep: boolean
 }
 
 /** Also records the transactions of a flow. Their tallies follow those of the steps. */
@@ -399,7 +414,7 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
   ) {
     super(recorder, steps, log, program.transactions.length)
     this.#recorder = recorder
-    this.#steps = steps.length
+    this.#steps = measured(steps).length
     this.#groupDurations = groupDurations
     program.watcher = this
   }
@@ -415,6 +430,7 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
       failed: false,
       hasNoResponse: false,
       hasTimeout: false,
+      hasStep: false,
     }
     ;(this.#open[slot] ??= []).push(begun)
   }
@@ -432,12 +448,23 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
     tally.requests++
     if (open.failed || loopFailure !== null) tally.failed++
     if (open.hasNoResponse && !hasTimeout) return
+    if (!open.hasStep && block.includePauses !== true) return
     tally.response.record(micros(block.includePauses === true ? endsAt - open.startsAt : open.responseMs))
-    if (serviceMs > 0 || !hasTimeout) tally.service.record(micros(serviceMs))
+    if (serviceMs > 0 || (open.hasStep && !hasTimeout)) tally.service.record(micros(serviceMs))
   }
 
   override stepEnded(iteration: Iteration, now: number): void {
     super.stepEnded(iteration, now)
+    this.#addOutcome(iteration, now)
+    if (iteration.whole === null) this.#addTimes(iteration, now)
+  }
+
+  override flowCodeEnded(iteration: Iteration, now: number): void {
+    super.flowCodeEnded(iteration, now)
+    this.#addOutcome(iteration, now)
+  }
+
+  #addOutcome(iteration: Iteration, now: number): void {
     const { slot, whole, failure } = iteration
     const main = whole ?? iteration
     const tally = this.#recorder.tallyFor(main.isCarriedOver ? now : main.dueAt)
@@ -448,7 +475,6 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
       open.hasTimeout ||= failure !== null && hasTimedOut(failure)
       open.hasNoResponse ||= failure?.hasNoResponse === true
     }
-    if (whole === null) this.#addTimes(iteration, now)
   }
 
   /** Parallel requests take as long as the slowest of them. */
@@ -458,6 +484,7 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
 
   #addTimes({ slot, stepDueAt, stepSentAt }: Iteration, now: number): void {
     for (const open of this.#open[slot] ?? []) {
+      open.hasStep = true
       open.responseMs += now - stepDueAt
       if (stepSentAt > 0) open.serviceMs += now - stepSentAt
     }

@@ -370,6 +370,8 @@ export interface IterationSink {
   threw?(iteration: Iteration, path: string, line: number | null): void
   /** Called instead of {@link stepEnded} if code has skipped the request of the step. */
   skipped?(iteration: Iteration): void
+  /** Called instead of {@link stepEnded} for code of the flow; `iteration.failure` is set if it failed. */
+  flowCodeEnded?(iteration: Iteration, now: number): void
   /** Code writes to its log. `write` must be called with the text, or with the text without its secrets. */
   logged?(iteration: Iteration, text: string, write: (text: string) => void): void
   /** Code has set a variable. */

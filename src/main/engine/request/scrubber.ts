@@ -27,7 +27,7 @@ export type Scrub = (text: string, isCut?: boolean) => string
 
 type Sources = Pick<
   TaskSpec,
-  'auth' | 'env' | 'vars' | 'transport' | 'request' | 'steps' | 'data' | 'script' | 'setupValues' | 'code'
+  'auth' | 'env' | 'vars' | 'transport' | 'request' | 'steps' | 'data' | 'script' | 'setupValues' | 'code' | 'flow'
 >
 
 /** Minimum length of values that count as secrets only because of their name, such as a cookie. */
@@ -144,6 +144,7 @@ function secretsOf({
   script,
   setupValues,
   code,
+  flow,
 }: Sources): string[] {
   const constant = (text: string): string => (OF_POSTMAN.test(text) ? '' : (constantText(text, { env, vars }) ?? ''))
   const named = [
@@ -152,7 +153,7 @@ function secretsOf({
       .map(([, value]) => value),
     ...[request, ...steps.map((step) => step.request)].flatMap(namedIn).map(constant),
     ...initialSecrets(code, auth, steps).map(constant),
-    ...scriptsIn({ code, steps }).flatMap((one) =>
+    ...scriptsIn({ code, steps, flow }).flatMap((one) =>
       secretLiterals(textOfCode(one.code) ?? '').map(({ value }) => value),
     ),
   ]

@@ -22,6 +22,7 @@ export interface Seen {
   /** The values that the checks could use. */
   values: NamedValue[]
   step: number
+  name: string
   place: string | undefined
   exchange: Exchange | null
   failure: StepFailure | null
@@ -109,6 +110,11 @@ export class StepWatcher implements IterationSink {
     this.#see(iteration, null, iteration.stepDueAt)
   }
 
+  flowCodeEnded(iteration: Iteration): void {
+    this.#see(iteration, null, iteration.stepDueAt)
+    this.seen.at(-1)!.ofCode!.code.isOfFlow = true
+  }
+
   ended({ failed, loopFailure }: Iteration): void {
     this.over.resolve({ failed, loopFailure })
   }
@@ -135,8 +141,9 @@ export class StepWatcher implements IterationSink {
       filled,
       values,
       step,
+      name: this.#compiled.steps[step]!.name,
       // A new login interrupts the flow, and is not part of it.
-      place: this.#specs[step]!.once === undefined ? this.trace?.place : undefined,
+      place: this.#specs[step]?.once === undefined ? this.trace?.place : undefined,
       exchange,
       failure,
       ...targetOf(this.#compiled, iteration),
@@ -165,6 +172,7 @@ function withConnection(phases: Phases, dnsMs: number, connectMs: number, tlsMs:
 }
 
 function targetOf(compiled: CompiledSteps, { step, request, own, path }: Iteration): { method: string; url: string } {
+  if (compiled.steps[step]!.isCode) return { method: '', url: '' }
   const target = request ?? own ?? compiled.steps[step]!.request
   return { method: target.method, url: sentUrl(target, path === '' ? target.path : path) }
 }

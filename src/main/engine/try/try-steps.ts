@@ -69,7 +69,7 @@ export async function trySteps(
   }
   const queues = items && worksWithOthers(spec) ? new TriedQueues(items) : undefined
   const lane = await createIterationLane(
-    { ...prepared, compiled: { ...compiled, next } },
+    { ...prepared, spec, compiled: { ...compiled, next } },
     {
       lanes: lanes.steps,
       options: { ...optionsOfSteps(spec), ...guards },
@@ -150,9 +150,9 @@ function withLoopFailure(result: TryResult & { steps: TryStep[] }, message: Iter
 function atOnce(compiled: CompiledSteps, spec: TaskSpec & { steps: StepSpec[] }): CompiledSteps {
   const each = spec.stepOrder === 'weighted'
   const waiting = new Set(stepsIn(blocksIn(spec.flow).filter((block) => 'until' in block || 'while' in block)))
-  const steps = compiled.steps.map((step, index) => ({
+  const steps = compiled.steps.map((step) => ({
     ...step,
-    thinkMs: (n: number) => (waiting.has(spec.steps[index]!.name) ? step.thinkMs(n) : 0),
+    thinkMs: (n: number) => (waiting.has(step.name) ? step.thinkMs(n) : 0),
     stopsIteration: !each && step.stopsIteration,
   }))
   return each ? { ...compiled, steps, ...inSequence(executionOrder(spec.steps)) } : { ...compiled, steps }
@@ -160,13 +160,13 @@ function atOnce(compiled: CompiledSteps, spec: TaskSpec & { steps: StepSpec[] })
 
 function stepResultOf(
   spec: TaskSpec & { steps: StepSpec[] },
-  { step, place, filled, values, exchange, failure, method, url, extracted, cookieNames, timings, ofCode }: Seen,
+  { step, name, place, filled, values, exchange, failure, method, url, extracted, cookieNames, timings, ofCode }: Seen,
 ): TryStep {
   const checks = exchange === null ? [] : judgeChecks(checksOf(stepTasks(spec)[step]!), exchange, filled)
   checks.push(...(ofCode?.tests ?? []))
   const isExplained = exchange !== null && ofCode?.code.thrownAt === undefined && checks.some(({ ok }) => !ok)
   return {
-    name: spec.steps[step]!.name,
+    name,
     method,
     url,
     ok: failure === null,

@@ -4,6 +4,7 @@ import { codePart } from '../../task/workload/steps.ts'
 import type { FoundStep } from '../sample.ts'
 import { namedInThresholds } from './found-names.ts'
 import type { MeasuredPart } from './measured-parts.ts'
+import { flowCode } from '../../task/code.ts'
 
 /** Places the requests and tests of code, which are found during the run, among the steps and checks of the task. */
 export class CodeResults {
@@ -17,7 +18,7 @@ export class CodeResults {
     const { steps = [], flow = [] } = spec
     const enclosing = enclosingTransactions(flow)
     this.#steps = new Map(steps.map(({ name }, index) => [name, index]))
-    for (const step of steps) {
+    for (const step of [...steps, ...flowCode(spec)]) {
       const [name, within] = [codePart(step.name), enclosing.get(step.name) ?? null]
       this.#parts.set(name, { name, ...(within === null ? {} : { within }), maxRequests: 1 })
     }

@@ -82,7 +82,7 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(1, 'repeat do if else choose transaction parallel'),
     ...since(2, 'disabled until while forEach as limit'),
     ...since(3, 'nextRow pause set value count from by to digits shared rowOf'),
-    ...since(4, 'includePauses put take wait pauseUntil every'),
+    ...since(4, 'includePauses put take wait pauseUntil every code name onFailure'),
   }),
   request: kind<Spec.RequestSpec>(requests, {
     ...since(0, 'method url headers body bodyBase64 form multipart'),

@@ -11,6 +11,7 @@ import { AppError } from '../../errors.ts'
 import { msg } from '../../messages/en/flow.ts'
 import type { Message } from '../../messages/message.ts'
 import { EACH_TRANSACTION } from '../thresholds/threshold.ts'
+import { flowCode } from '../code.ts'
 
 /**
  * The task as it is executed: without its disabled scenarios, blocks and steps, and without their thresholds. A task
@@ -79,7 +80,12 @@ function logsIn({ steps = [] }: ScenarioSpec): boolean {
 }
 
 function measuredNames({ steps = [], flow = [] }: ScenarioSpec): string[] {
-  return [...steps.flatMap(({ name }) => [name, codePart(name)]), ...transactionsIn(flow), ...fileParts(steps)]
+  return [
+    ...steps.flatMap(({ name }) => [name, codePart(name)]),
+    ...flowCode({ flow }).map(({ name }) => codePart(name)),
+    ...transactionsIn(flow),
+    ...fileParts(steps),
+  ]
 }
 
 function thresholdsWithout(gone: readonly string[], thresholds: readonly string[], paths: WrittenPaths): string[] {

@@ -7,10 +7,13 @@ import { MAX_THINK_MS } from '../workload/steps.ts'
 import { isVariableName } from './names-schema.ts'
 import { readThinkTime } from './step-schema.ts'
 import type { Refuse } from './task-fields.ts'
+import { ON_FAILURE, type CodeAction } from '../code.ts'
+import { CODE_SCHEMA, readCode } from './code-schema.ts'
 
 /** Reads the parts of a flow that contain no steps. */
 
 const MAX_DIGITS = 30
+const MAX_NAME_CHARACTERS = 100
 const DAY_MS = 86_400_000
 const EXAMPLES = {
   set: "{ set: id, value: '{{uuid}}' }",
@@ -18,6 +21,7 @@ const EXAMPLES = {
   put: "{ put: orders, value: '{{step.id}}' }",
   take: '{ take: orders, as: id, wait: 10s }',
   pauseUntil: '{ pauseUntil: 30s, every: 1m }',
+  code: '{ code: { file: total.js }, name: total, onFailure: continue }',
 }
 const QUEUE = { type: 'string', description: 'The name of the queue. Each machine has its own.' }
 const VALUE = { type: ['string', 'number', 'boolean'], description: 'A text with variables.' }
@@ -34,6 +38,18 @@ export const ACTION_FIELDS: Record<'pause' | keyof typeof EXAMPLES, Record<strin
     },
   },
   set: { set: NAME, value: VALUE },
+  code: {
+    code: { description: "JavaScript, with Postman's API pm.", ...CODE_SCHEMA },
+    name: {
+      type: 'string',
+      maxLength: MAX_NAME_CHARACTERS,
+      description: 'For its tests and errors. Default: code 1, code 2 …',
+    },
+    onFailure: {
+      enum: [...ON_FAILURE],
+      description: 'What follows a failed test or an exception, as for a step. Default: stop.',
+    },
+  },
   put: { put: QUEUE, value: VALUE },
   take: {
     take: QUEUE,
@@ -77,6 +93,10 @@ export function readAction(
     const hint = msg('hint.writePlain', { text: EXAMPLES[kind] })
     refuse(flowMsg('action.invalid', { field, value: show(block[field]) }), hint, [...path, field])
   }
+  if (kind === 'code') {
+    const code = readCode(block[kind], (message, hint) => refuse(message, hint, [...path, kind])) ?? ''
+    return { code, ...readCodeSettings(block, check) }
+  }
   const duration = (field: string, leastMs: number, mostMs: number): string => {
     const written = block[field]
     const ms = typeof written === 'string' || typeof written === 'number' ? parseDuration(written) : null
@@ -100,6 +120,18 @@ export function readAction(
   const isText = typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean'
   check('value', isText)
   return { ...(kind === 'put' ? { put: name } : { set: name }), value: isText ? String(value) : '' }
+}
+
+function readCodeSettings(
+  block: Record<string, unknown>,
+  check: (field: string, isValid: boolean) => void,
+): Omit<CodeAction, 'code'> {
+  const { name: written = '' } = block
+  const name = typeof written === 'string' || typeof written === 'number' ? String(written).trim() : null
+  const onFailure = ON_FAILURE.find((one) => one === block['onFailure'])
+  check('name', name !== null && name.length <= MAX_NAME_CHARACTERS && !/\p{Cc}/u.test(name))
+  check('onFailure', onFailure === block['onFailure'])
+  return { ...(name && { name }), ...(onFailure && { onFailure }) }
 }
 
 function readCounter(

@@ -28,12 +28,14 @@ const FILE_SCHEMA = {
   additionalProperties: false,
 }
 
+export const CODE_SCHEMA = { anyOf: [{ type: 'string' }, FILE_SCHEMA] }
+
 export function codeField(description: string) {
-  return field(readCode, { description, anyOf: [{ type: 'string' }, FILE_SCHEMA] }).optional()
+  return field(readCode, { description, ...CODE_SCHEMA }).optional()
 }
 
 /** The messages quote nothing of the code, which can contain secrets. */
-function readCode(value: unknown, refuse: Refuse): Code | undefined {
+export function readCode(value: unknown, refuse: Refuse): Code | undefined {
   const { file, text, ...others } = isRecord(value) ? value : { file: undefined, text: value }
   const isFile = typeof file === 'string' && file !== '' && Object.keys(others).length === 0
   if (isFile && text === undefined) return refuse(msg('code.fileUnread', { file }), msg('code.runFromFile'))

@@ -11,6 +11,7 @@ import type { FlowBlock, FlowChoice, FlowPart } from '../task.ts'
 import { isRecord } from '../../records.ts'
 import { fieldOwner } from '../expressions/field-names.ts'
 import { ACTION_FIELDS, readAction } from './action-schema.ts'
+import { mapFlowCode } from '../code.ts'
 
 /** Reads the flow of a task: step names and blocks. `flow-problems.ts` checks it against the steps. */
 
@@ -37,6 +38,7 @@ const BLOCKS = {
   put: Object.keys(ACTION_FIELDS.put),
   take: Object.keys(ACTION_FIELDS.take),
   pauseUntil: Object.keys(ACTION_FIELDS.pauseUntil),
+  code: Object.keys(ACTION_FIELDS.code),
 } as const
 const KINDS = Object.keys(BLOCKS) as (keyof typeof BLOCKS)[]
 
@@ -78,6 +80,7 @@ const ACTIONS: Parameters<typeof objectSchema>[] = [
   ['Sets a value to its next number.', ['count'], ACTION_FIELDS.count],
   ['Puts a value into a queue, for another user.', ['put', 'value'], ACTION_FIELDS.put],
   ['Takes the oldest value of a queue.', ['take', 'as'], ACTION_FIELDS.take],
+  ['Executes JavaScript without a request.', ['code'], ACTION_FIELDS.code],
 ]
 
 export const flowField = field(readFlow, {
@@ -167,6 +170,7 @@ function readBlock(block: Record<string, unknown>, path: Path, refuse: Refuse): 
     case 'count':
     case 'put':
     case 'take':
+    case 'code':
     case 'pauseUntil':
       return readAction(kind, block, path, refuse)
     case 'parallel':
@@ -217,7 +221,11 @@ function readNames(value: unknown, path: Path, refuse: Refuse): string[] | undef
   const block = parts.findIndex((part) => typeof part !== 'string')
   return block < 0
     ? (parts as string[])
-    : refuse(msg('flow.notStep', { value: show(parts[block]) }), msg('flow.parallelExample'), [...path, block])
+    : refuse(
+        msg('flow.notStep', { value: show(mapFlowCode(parts, () => ({ code: '…' }))[block]) }),
+        msg('flow.parallelExample'),
+        [...path, block],
+      )
 }
 
 function refuseUnknown(

@@ -20,6 +20,7 @@ import type { StepSpec, TaskSpec } from '../task.ts'
 import { defined, isRecord } from '../../records.ts'
 import { msg as socketMsg } from '../../messages/en/sockets.ts'
 import { fieldProblems } from '../workload/item-problems.ts'
+import { ON_FAILURE } from '../code.ts'
 
 /** Reads the steps of a task: several requests that make up one iteration. */
 
@@ -102,7 +103,7 @@ export const stepObject = z.strictObject({
     description: 'With stepOrder: weighted, how often this step is chosen compared with the others. Default: 1.',
   }).optional(),
   onFailure: z
-    .enum(['stop', 'continue', 'fail-at-end', 'stop-if-missing'])
+    .enum(ON_FAILURE)
     .meta({
       description:
         'What happens if the step fails. stop (the default): the iteration fails and ends. fail-at-end: it goes on, but counts as failed. stop-if-missing: the same, but it ends if the response or a value to extract is missing. continue: it goes on, and only the step counts as failed.',

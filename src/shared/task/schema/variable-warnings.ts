@@ -21,7 +21,7 @@ const REPLACED = [
 /** Values from outside the task. Their braces are content, and may be secret. */
 const CONTENT = /^(?:env|script|imported|scenarios|setupValues|steps\[\d+\]\.values|data\.[^.]+\.(?:content|files))\b/
 /** The braces of JavaScript and of Postman. */
-const CODE = /^(?:code\.(?!variables)|steps\[\d+\]\.(?:before|after|groups|postman)\b)/
+const CODE = /^(?:code\.(?!variables)|flow.*\.code$|steps\[\d+\]\.(?:before|after|groups|postman)\b)/
 /** Names that are only shown. Imported ones often contain the variables of another tool. */
 const LABEL = /^(?:name|description|steps\[\d+\]\.name|flow.*|thresholds.*)$/
 

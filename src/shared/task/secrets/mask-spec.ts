@@ -16,6 +16,7 @@ import { maskColumns, maskedColumns, unmaskColumns, withNamedSecrets } from './s
 import { mapSocketIoTexts } from '../socket-io.ts'
 import { baseNameOf } from '../workload/row-files.ts'
 import { savedTask } from '../running/saved-task.ts'
+import { scriptsIn } from '../code-parts.ts'
 
 /**
  * Masks the secrets of a task before it is displayed or exported: values from the environment, secrets of its auth, its
@@ -26,7 +27,7 @@ export { MASK, maskProxy }
 const NOT_HERE = msg('mask.unknown')
 
 export function maskSpec(task: TaskSpec): TaskSpec {
-  const spec = hasStepCode(task) ? maskCode(task) : task
+  const spec = hasStepCode(task) || scriptsIn(task).length > 0 ? maskCode(task) : task
   const { env, auth, transport, script, scenarios, data } = spec
   return {
     ...spec,

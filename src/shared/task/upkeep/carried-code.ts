@@ -1,7 +1,15 @@
 import { isSame } from '../../plain-input.ts'
 import { defined } from '../../records.ts'
 import { textOfCode } from '../code-parts.ts'
-import { textOfInitial, VARIABLE_SCOPES, type Code, type CodeSpec, type StepCode, type WithCode } from '../code.ts'
+import {
+  flowCode,
+  textOfInitial,
+  VARIABLE_SCOPES,
+  type Code,
+  type CodeSpec,
+  type StepCode,
+  type WithCode,
+} from '../code.ts'
 import { nextName } from '../next-name.ts'
 
 type Step = NonNullable<WithCode['steps']>[number]
@@ -21,8 +29,8 @@ interface CarriedCode {
  * What the code of some steps needs in a new place: their groups, the variables that they mention, and the shared
  * functions and modules. Code for every step stays behind, like common headers.
  */
-export function codeToCarry(steps: readonly Step[], from: CodeSpec, to: CodeSpec): CarriedCode {
-  const used = usedCode(steps, from)
+export function codeToCarry({ steps = [], flow }: WithCode, from: CodeSpec, to: CodeSpec): CarriedCode {
+  const used = usedCode({ steps, flow }, from)
   const values: CarriedCode['values'] = []
   /** Those that the new place lacks. Scripts name them, so they cannot get other names. */
   const lacking = <T>(wanted: Record<string, T> = {}, there: Record<string, T | undefined> = {}): Record<string, T> => {
@@ -58,9 +66,13 @@ export function codeToCarry(steps: readonly Step[], from: CodeSpec, to: CodeSpec
   }
 }
 
-function usedCode(steps: readonly Step[], from: CodeSpec): CodeSpec | undefined {
+function usedCode({ steps = [], flow }: WithCode, from: CodeSpec): CodeSpec | undefined {
   const groups = Object.entries(from.groups ?? {}).filter(([name]) => steps.some((step) => step.groups?.includes(name)))
-  const holders: StepCode[] = [...steps, ...groups.map(([, code]) => code)]
+  const holders: StepCode[] = [
+    ...steps,
+    ...groups.map(([, code]) => code),
+    ...flowCode({ flow }).map(({ code }) => ({ before: code })),
+  ]
   const isScripted = holders.some(({ before, after }) => isWritten(before) || isWritten(after))
   if (!isScripted && groups.length === 0 && steps.every(({ postman }) => postman === undefined)) return undefined
   return defined<CodeSpec>({

@@ -58,14 +58,14 @@ export function surroundingsOf(
  * also has its `code`.
  * @param keeps whether the parts shall use a value of the new place that has the same name, even if it differs.
  */
-export function carryValues<Parts extends Pick<WithCode, 'steps' | 'code'>>(
+export function carryValues<Parts extends Pick<WithCode, 'steps' | 'flow' | 'code'>>(
   parts: Parts,
   from: Surroundings,
   to: Surroundings,
   keeps: (group: ValueGroup, name: string) => boolean = () => false,
 ): Carried<Parts> {
-  const ofCode = codeToCarry(parts.steps ?? [], from.code ?? {}, to.code ?? {})
-  const readByCode = namesInCode({ steps: parts.steps, code: parts.code ?? ofCode.used }, from)
+  const ofCode = codeToCarry(parts, from.code ?? {}, to.code ?? {})
+  const readByCode = namesInCode({ steps: parts.steps, flow: parts.flow, code: parts.code ?? ofCode.used }, from)
   const carrier = new Carrier(from, to, (group, name) => keeps(group, name) || readByCode.has(`${group}.${name}`))
   for (const [group, name] of readByCode.values()) carrier.carry(group, name)
   const adapted = carrier.adapt({ ...parts, ...(parts.steps && { steps: ofCode.steps }) })
@@ -166,10 +166,7 @@ function hasSameRows(one: DataSpec, other: DataSpec): boolean {
 }
 
 /** Code finds values by their bare names, so these cannot be changed. */
-function namesInCode(
-  workload: { steps: WithCode['steps']; code: CodeSpec | undefined },
-  from: Surroundings,
-): Map<string, [ValueGroup, string]> {
+function namesInCode(workload: WithCode, from: Surroundings): Map<string, [ValueGroup, string]> {
   const { names, readsAnyColumn, readsAnyVariable } = mentionsOf(mapNames(workload, '', () => '_') as WithCode)
   const isRead = (group: ValueGroup, name: string): boolean =>
     group === 'data'

@@ -56,7 +56,7 @@ function readOutsideSteps({ auth, headers, checks, code }: TaskSpec, { steps, fl
     ...stepValueNames([flow, auth, headers, checks]),
     ...conditionsIn(flow, steps).map(({ condition }) => fieldOwner(condition.name)),
     ...loopsIn(flow).flatMap((loop) => ('forEach' in loop ? [fieldOwner(loopListName(loop))] : [])),
-    ...[...mentionsOf({ steps, ...(code && { code }) }).names].map((name) => name.replace(/^step\./, '')),
+    ...[...mentionsOf({ steps, flow, ...(code && { code }) }).names].map((name) => name.replace(/^step\./, '')),
   ]
 }
 

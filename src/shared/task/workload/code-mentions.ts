@@ -50,10 +50,16 @@ export function mentionsOf(task: WithCode): Mentions {
 /** Returns a test of whether code may give a value to `{{step.NAME}}`. */
 export function settableBy(workload: WithCode): (name: string) => boolean {
   const scripts = scriptTexts(workload)
-  if (scripts.some((text) => text === undefined || SETS_ANY.test(text))) return () => true
+  if (hasJmeterVariables(workload) || scripts.some((text) => text === undefined || SETS_ANY.test(text)))
+    return () => true
   const declared = Object.values(workload.code?.variables ?? {}).flatMap((scope) => Object.keys(scope))
   return (name) =>
     declared.includes(name) || scripts.some((text) => new RegExp(`(?<![\\w-])${name}(?!\\w)`).test(text!))
+}
+
+/** JMeter's `vars` can set a value of any name, and holds all values for as long as its user exists. */
+export function hasJmeterVariables(workload: WithCode): boolean {
+  return scriptTexts(workload).some((text = '') => text.includes('stampede/jmeter'))
 }
 
 /** The names in calls such as `pm.environment.set('token', …)`. */

@@ -1,9 +1,9 @@
 import { joinPath } from '../../plain-input.ts'
 import { isRecord } from '../../records.ts'
-import { hasStepCode } from '../code.ts'
+import { hasStepCode, mapFlowCode } from '../code.ts'
 import { EXPRESSIONS } from '../masking.ts'
 import type { TaskSpec } from '../task.ts'
-import { namesSetBy } from './code-mentions.ts'
+import { hasJmeterVariables, namesSetBy } from './code-mentions.ts'
 import { assignedValues, loopValues } from './flow.ts'
 
 type Workload = { [Field in 'steps' | 'flow' | 'code' | 'auth' | 'headers' | 'checks']?: TaskSpec[Field] | undefined }
@@ -24,7 +24,8 @@ export function codeValues(spec: Workload): string[] {
   const extracted = steps.flatMap(({ extract = {} }) => Object.keys(extract))
   const set = namesSetBy(spec)
   const names = new Set(stepValueUses(spec).map(({ name }) => name))
-  return [...names].filter((name) => !ofFlow.includes(name) && (!extracted.includes(name) || set.includes(name)))
+  if (hasJmeterVariables(spec)) return [...names]
+  return [...names].filter((name) => set.includes(name) || !(ofFlow.includes(name) || extracted.includes(name)))
 }
 
 /** Each use of `{{step.NAME}}` or of one of its fields. */
@@ -50,7 +51,7 @@ export function textsWithVariables({ steps = [], flow, auth, headers, checks }: 
     checks: ownChecks,
     thinkTime,
   }))
-  return placedTextsIn({ steps: ofSteps, flow, auth, headers, checks }, '')
+  return placedTextsIn({ steps: ofSteps, flow: mapFlowCode(flow, () => null), auth, headers, checks }, '')
 }
 
 interface PlacedText {

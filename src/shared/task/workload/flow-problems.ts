@@ -190,7 +190,7 @@ function lengthProblems(flow: readonly FlowPart[]): Problem[] {
     'min',
     () => 1,
     1,
-    (action) => Number('pause' in action),
+    (action) => Number('pause' in action || 'code' in action),
   ) === 0
     ? [problem('flow', msg('flow.maySendNothing'), msg('flow.alwaysSend'))]
     : []

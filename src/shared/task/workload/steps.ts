@@ -1,4 +1,4 @@
-import { codeOfStep, hasStepCode } from '../code.ts'
+import { codeOfStep, flowCode, hasStepCode } from '../code.ts'
 import { checksOf, formatCheck } from '../expressions/check.ts'
 import { parseDuration, formatDuration } from '../../duration.ts'
 import type { RateUnit } from '../../format.ts'
@@ -53,8 +53,8 @@ export function codePart(step: string): string {
 }
 
 /** All such names that a task without scenarios can have. Which code sends requests is only known while it runs. */
-export function codeParts(spec: Pick<Partial<TaskSpec>, 'code' | 'steps'>): string[] {
-  return hasStepCode(spec) ? (spec.steps ?? []).map(({ name }) => codePart(name)) : []
+export function codeParts(spec: Pick<Partial<TaskSpec>, 'code' | 'steps' | 'flow'>): string[] {
+  return hasStepCode(spec) ? [...(spec.steps ?? []), ...flowCode(spec)].map(({ name }) => codePart(name)) : []
 }
 
 /** The unit of rates of iterations: `iter/s` if an iteration can send several requests. */

@@ -242,3 +242,30 @@ test('no output has a token that code has set, sent or started with', async () =
   expect(checksOf(recorded.summary)).toContainEqual(['login: has •••', 5, 0])
   expect(recorded.summary.errors).toHaveLength(5)
 })
+
+describe('code in a flow', () => {
+  test('has tests, errors and requests under its name, fails its transaction, and has no row or time', async () => {
+    const { url } = await startServer()
+    const code = `await pm.sendRequest('${url}/200'); pm.test('t', () => {})\nif (pm.info.iteration === 1) throw Error('no')`
+    const { summary, requestLog } = await record(
+      {
+        steps: [{ name: 'a', request: { url } }],
+        flow: [{ transaction: 'all', do: [{ transaction: 'only', do: [{ name: 'sum', code }] }, 'a'] }],
+      },
+      2,
+    )
+    expect(summary.steps.map(({ name, requests, failed }) => [name, requests, failed]).sort()).toEqual([
+      ['a', 1, 0],
+      ['all', 2, 1],
+      ['only', 2, 1],
+      ['sum (code)', 2, 0],
+    ])
+    expect(summary.ledger).toMatchObject({ completed: 2, failed: 1 })
+    expect(summary.errors).toMatchObject([{ kind: 'script', message: 'sum: sum (flow):2: Error: no', count: 1 }])
+    expect(summary.checks).toContainEqual(expect.objectContaining({ expression: 'sum: t', passed: 2 }))
+    expect(requestLog.map(({ step }) => step)).toEqual(['sum (code)', 'a', 'sum (code)'])
+    const times = (name: string) => summary.steps.find((one) => one.name === name).responseTime
+    expect(times('all').max).toBeGreaterThan(0)
+    expect(times('all')).toEqual(times('a'))
+  })
+})
