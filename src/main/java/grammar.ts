@@ -181,10 +181,10 @@ String
   / Groovy '/' !'*' parts:(Interpolation / '\\' @'/' / Unicode / Inserted / [^/])+ '/' { return string('/', parts) }
 Character
   = Inserted / [^\\] / Unicode / '\\' @['"\\]
-  / '\\' letter:[btnfr] { return JSON.parse('"\\' + letter + '"') }
+  / !Jexl '\\' letter:[btnfr] { return JSON.parse('"\\' + letter + '"') }
   / Java '\\' digits:$([0-3] [0-7] [0-7] / [0-7] [0-7]?) { return String.fromCharCode(parseInt(digits, 8)) }
   / Groovy '\\' @('$' / '\n' { return '' })
-  / Jexl @'\\' !Inserted
+  / Jexl @'\\' !Inserted ![btnfr]
 Unicode = '\\u' digits:$[0-9a-f]i|4| { return String.fromCharCode(parseInt(digits, 16)) }
 Interpolation
   = Groovy '$' '{' _ @Expression _ '}'

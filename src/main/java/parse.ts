@@ -51,11 +51,15 @@ export function parseScript(source: Source, language: Language): Script | Refusa
     checkDepth(body, 0)
     return { ok: true, body, comments: [...comments].sort(([a], [b]) => a - b).map(([, comment]) => comment) }
   } catch (error) {
-    if (error instanceof Refused) return error.refusal
-    if (error instanceof RangeError) return { ok: false, line: 1, unknown: TOO_DEEP }
     if (error instanceof parser.SyntaxError) return marked.unreadable(error.location.start.offset)
-    throw error
+    return refusalOf(error)
   }
+}
+
+export function refusalOf(error: unknown): Refusal {
+  if (error instanceof Refused) return error.refusal
+  if (error instanceof RangeError) return { ok: false, line: 1, unknown: TOO_DEEP }
+  throw error
 }
 
 interface Range {

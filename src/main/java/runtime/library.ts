@@ -7,6 +7,7 @@ import { JAVA_CLASSES, javaClass, receivers, staticMethod, valueType } from './d
 import { EXCEPTIONS, JavaError } from './errors.ts'
 import { JEXL } from './jexl.ts'
 import { BEANSHELL, GROOVY } from './operators.ts'
+import { PASTED } from './pasted.ts'
 import { groovyText, javaText } from './text.ts'
 import type { AnyMap, Closure } from './values.ts'
 import { cachedByText, char, double, isA, isNull, javaTypeOf, simpleName, unsupportedFor } from './values.ts'
@@ -90,6 +91,11 @@ export const RUNTIME: Record<string, unknown> = {
     [...JAVA_CLASSES].map(([name, declared]) => [runtimeName(name), classObject(simpleName(name), declared)]),
   ),
   ...GROOVY,
+  ...PASTED,
+  ifTrue: (value: unknown): unknown => (groovyTruth(value) ? value : null),
+  ifTrueInJexl: (value: unknown): unknown => (!isNull(value) && JEXL.truth(value) ? value : null),
+  ifNotNull: (value: unknown, use: Closure): unknown => (isNull(value) ? null : use(value)),
+  stringOrNull: (value: string | number | null): string | null => (value === null ? null : String(value)),
   groovy: language(true, GROOVY),
   java: language(false, BEANSHELL),
   jexl: language(false, JEXL),
