@@ -184,8 +184,37 @@ function regexRule(text: (name: string) => string, which: number): Rule {
 function inResponse(place: string, expression: string, which: string): string | null {
   if (['', 'false', 'unescaped', 'as_document'].includes(place)) return `body ${JSON.stringify(expression)}${which}`
   if (place === 'code') return 'status'
-  if (place !== 'true') return null
-  const [, flags = '', name, rest = ''] = /^(\(\?s\))?\^?([\w-]+):(?:\\s[*+]?| |\s)*([^]*)$/.exec(expression) ?? []
-  if (name !== undefined) return `header ${name.toLowerCase()} ${JSON.stringify(`${flags}${rest}`)}${which}`
-  return `header * ${JSON.stringify(expression)}${which}`
+  return place === 'true' ? inHeaders(expression, which) : null
+}
+
+/** An escape, a class or a character of a pattern, with its quantifier. */
+const ATOM = /(\\[^]|\[(?:\\[^]|[^\]\\])*\]|[^])([*+?]\??)?/g
+const LINE_END = /^(?:\n|\\[nsWD]|\[(?!\^|.*\\[Sw]).*\\[nsW].*\])$/
+/** What only the status line or several lines can match. */
+const BEYOND_HEADER = /^(?:\(\?\w+\))?\^?HTTP\\?\/|.\\s[*+]?[A-Z][\w-]+:/
+/** Other names can be the end of a longer one, as `Token` is. */
+const WHOLE_NAME = /^(?:location|set-cookie|etag|(?:x|content)-.*)$/i
+
+/**
+ * JMeter searches all headers as one text, with a line feed after each. A task searches each by itself, so the end of a
+ * line becomes `$`. Null if the pattern needs more than one header.
+ */
+function inHeaders(written: string, which: string): string | null {
+  const anchored = written.replace(/^(\(\?\w+\))?(?:\\n|\n|\\s(?=[\w-]+:))(?![*+?])/, '$1^')
+  let spansLines = BEYOND_HEADER.test(anchored)
+  const expression = anchored.replace(ATOM, (whole, atom: string, times: string | undefined, at: number) => {
+    if (!LINE_END.test(atom) || /^[*?]/.test(times ?? '')) return whole
+    const isLast = /^(?:[)$]|(?:\\\w|\.)[*?])*(?:\||$)/.test(anchored.slice(at + whole.length))
+    spansLines ||= !isLast && /^(?:\n|\\n|\[(?:\\[rn])+\])$/.test(atom)
+    // `(\D+)` is a value, which must not be empty.
+    return isLast && (times === undefined || !/^\\[WD]|^\[.*\w-\w/.test(atom)) ? `(?:${whole}|$)` : whole
+  })
+  if (spansLines) return null
+  const [, flags = '', name = '', rest = ''] =
+    /^(\(\?s\))?\^?([\w-]+):(?:(?:\\s|\s)[*+?]?)*([^]*)$/.exec(expression) ?? []
+  // Over HTTP/2, names arrive in lower case.
+  const eitherCase = name.replace(/[A-Z]/g, (letter) => `[${letter}${letter.toLowerCase()}]`)
+  return WHOLE_NAME.test(name)
+    ? `header ${name.toLowerCase()} ${JSON.stringify(`${flags}${rest}`)}${which}`
+    : `header * ${JSON.stringify(expression.replace(name, eitherCase))}${which}`
 }

@@ -61,6 +61,12 @@ export function samplerUrl(source: RequestSource): string {
     const [, base = '', rest = ''] = /^([^/]*\/\/[^/?#]*)([^]*)$/.exec(known) ?? []
     return moveUrl(`${base}${literally(encodeUrlText(rest))}`, server)
   }
+  const [, head = '', tail = ''] = /^((?:[^/]*\/\/)?[^/?#]*)([^#]*)/.exec(path) ?? []
+  const origin = values.fixed(head) ?? ''
+  if (/^https?:\/\/[^/]/i.test(origin)) {
+    for (const one of settings) one.ignore('HTTPsampler.Arguments')
+    return moveUrl(`${origin}${inUrl(values.parts(tail, place))}`, server)
+  }
   const parts = values.parts(path.replace(/#.*$/s, ''), place)
   const isLink = setting(settings, 'HTTPSampler.domain') === '' && path.startsWith('${')
   const base = serverIn(parts[0], notes) ?? baseOf(settings, values) ?? (isLink ? source.hostBefore() : null)

@@ -414,3 +414,11 @@ describe('an HTTP sampler', () => {
     expect(spec.steps!.map(({ thinkTime }) => thinkTime)).toEqual(['1.5s-1.7s', '5s', undefined])
   })
 })
+
+it.each(['http://other.test/a/${__UUID()}', '${base}/a/${__UUID()}'])(
+  'the path %s replaces the default server',
+  async (path) => {
+    const { spec } = await importPlan(plan({ base: 'http://other.test' }, group({}, http('a', `GET ${path}`))))
+    expect(spec.request.url).toBe('http://other.test/a/{{uuid}}')
+  },
+)
