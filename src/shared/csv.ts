@@ -20,7 +20,7 @@ export interface ParsedCsv {
   hasEscapes: boolean
 }
 
-export function parseCsv(text: string, delimiter: Delimiter): ParsedCsv {
+export function parseCsv(text: string, delimiter: string): ParsedCsv {
   const parsed: ParsedCsv = { rows: [], starts: [], unclosed: -1, hasEscapes: false }
   let at = 0
   while (at < text.length) {
@@ -45,6 +45,26 @@ export function parseCsv(text: string, delimiter: Delimiter): ParsedCsv {
     parsed.starts.push(start)
   }
   return parsed
+}
+
+/** How to read a file that is not standard CSV. Its rows may differ in length. */
+export interface LooseCsv {
+  /** Any text; with `quotes`, one ASCII character. */
+  delimiter: string
+  /** False: each line is a row, and quotes and spaces are part of the values. */
+  quotes: boolean
+}
+
+export function canQuoteWith(delimiter: string): boolean {
+  return /^[^"\r\n\x80-\uffff]$/.test(delimiter)
+}
+
+/** With `columns`, missing values are empty and further ones are dropped. */
+export function looseRows(text: string, { delimiter, quotes }: LooseCsv, columns?: readonly string[]): string[][] {
+  const rows = quotes
+    ? parseCsv(text, delimiter).rows
+    : text.split(/[\r\n]+/).flatMap((line) => (/[^ \t]/.test(line) ? [line.split(delimiter)] : []))
+  return columns === undefined ? rows : rows.map((row) => columns.map((_, i) => row[i] ?? ''))
 }
 
 /** Writes rows so that {@link parseCsv} reads them back unchanged. */
@@ -79,7 +99,7 @@ interface Cell {
   end: number
 }
 
-function readCell(text: string, from: number, delimiter: Delimiter): Cell {
+function readCell(text: string, from: number, delimiter: string): Cell {
   const begin = skipSpaces(text, from, delimiter)
   if (text[begin] !== '"') {
     const end = endOfPlain(text, begin, delimiter)
@@ -108,7 +128,7 @@ function readCell(text: string, from: number, delimiter: Delimiter): Cell {
   }
 }
 
-function skipSpaces(text: string, from: number, delimiter: Delimiter): number {
+function skipSpaces(text: string, from: number, delimiter: string): number {
   let at = from
   while (text[at] !== delimiter && (text[at] === ' ' || text[at] === '\t')) at++
   return at
@@ -120,7 +140,7 @@ function trimEnd(text: string): string {
   return text.slice(0, end)
 }
 
-function endOfPlain(text: string, from: number, delimiter: Delimiter): number {
+function endOfPlain(text: string, from: number, delimiter: string): number {
   let at = from
   while (at < text.length && text[at] !== delimiter && !isBreak(text.charCodeAt(at))) at++
   return at
@@ -139,6 +159,8 @@ export interface CsvOptions {
   columns?: readonly string[] | undefined
   /** Only with `columns`: whether the file has a header row with other names, which is skipped. */
   header?: boolean | undefined
+  /** Only with `columns`. Nothing is detected then. */
+  loose?: LooseCsv | undefined
 }
 
 export interface CsvHeader {
@@ -186,7 +208,9 @@ export function detectDelimiter(text: string): Delimiter {
 }
 
 /** Finds the column names among the first rows. */
-export function readHeader(rows: readonly string[][], { columns, header }: CsvOptions): CsvHeader {
+export function readHeader(rows: readonly string[][], { columns, header, loose }: CsvOptions): CsvHeader {
+  if (loose !== undefined && columns !== undefined)
+    return { columns: [...columns], lead: header === true ? 1 : 0, left: [], header: header === true }
   const first = [SEPARATOR_ROW, TYPE_ROW].some((line) => line.test(rows[0]?.join('') ?? '')) ? 1 : 0
   if (columns !== undefined) {
     const named = header === undefined ? rows.slice(0, MAX_ABOVE).findIndex((row) => isSame(namesIn(row), columns)) : -1

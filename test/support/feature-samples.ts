@@ -312,6 +312,7 @@ export const SAMPLES: Sample[] = [
     'block.code': block({ code: '1' }),
     'block.name': block({ name: 'n', code: '1' }),
     'block.onFailure': block({ onFailure: 'continue', code: '1' }),
+    'data.loose': data({ loose: { delimiter: ':', quotes: false }, columns: ['id'] }),
     'block.put': block({ put: 'q', value: '1' }),
     'block.take': block({ take: 'q', as: 'n' }),
     'block.wait': block({ wait: '1s', take: 'q', as: 'n' }),

@@ -50,6 +50,7 @@ async function openOne(name: string, spec: DataSpec, onNote: (note: Problem) => 
     rowOffset,
     columns,
     rows,
+    ...(spec.loose && { loose: spec.loose }),
     delimiter: spec.jsonl === undefined ? (delimiter ?? ',') : null,
   }
   // Rows are counted again, because tasks of older versions also count rows without a value.
@@ -67,7 +68,7 @@ async function scanKnown(
   spec: DataSpec,
   onNote: (note: Problem) => void,
 ): Promise<ScannedFile> {
-  const { bytes, jsonl, delimiter, encoding, columns, header } = spec
+  const { bytes, jsonl, delimiter, encoding, columns, header, loose } = spec
   const { stat } = await import('node:fs/promises')
   const { size, mtimeMs } = await stat(path).catch((cause: unknown) => {
     throw missing(name, path, cause)
@@ -85,6 +86,7 @@ async function scanKnown(
     delimiter,
     encoding,
     ...(header === undefined ? {} : { columns, header }),
+    loose,
     maxContent: -1,
     at: dataPath(name),
   })

@@ -6,7 +6,7 @@ import type { z } from 'zod'
 import type { CsvOptions } from '../../shared/csv.ts'
 import { AppError, type Problem, problem } from '../../shared/errors.ts'
 import { defined } from '../../shared/records.ts'
-import { dataObject, MAX_CONTENT_CHARACTERS } from '../../shared/task/schema/data-schema.ts'
+import { dataObject, looseProblems, MAX_CONTENT_CHARACTERS } from '../../shared/task/schema/data-schema.ts'
 import { dataPath } from '../../shared/task/data/data-text.ts'
 import { hasMaskedRows, maskColumns } from '../../shared/task/secrets/secret-columns.ts'
 import type { DataSpec } from '../../shared/task/task.ts'
@@ -86,14 +86,15 @@ async function readEntry(
 ): Promise<RawData> {
   // Invalid entries stay as they are; the parser of the task reports them.
   const { success, data: written } = dataObject.safeParse(raw)
-  if (!success) return raw
+  if (!success || looseProblems(name, written).length > 0) return raw
   const format = written.jsonl === undefined ? 'csv' : 'jsonl'
   const path = resolveWritten(folder, written[format] ?? '')
   try {
-    const { header: _, ...rest } = written
+    const { header: _, loose, ...rest } = written
     const scanned = await scanFile(path, {
       ...rest,
       ...givenNames(written),
+      loose,
       format,
       maxContent: room,
       at: dataPath(name),
@@ -101,7 +102,7 @@ async function readEntry(
     const { hash, bytes, encoding, delimiter, columns, rows, header, content } = scanned
     notes.push(...scanned.notes)
     const layout = { ...(delimiter === null ? {} : { delimiter }), ...(header === undefined ? {} : { header }) }
-    if (content === null) keepScanned(path, { hash, encoding, ...layout }, scanned)
+    if (content === null) keepScanned(path, { hash, encoding, ...layout, ...(loose && { loose }) }, scanned)
     return {
       ...rest,
       hash,
@@ -110,7 +111,7 @@ async function readEntry(
       columns,
       rows,
       ...layout,
-      ...(content === null ? { [format]: path } : { content }),
+      ...(content === null ? { [format]: path, ...(loose && { loose }) } : { content }),
     }
   } catch (error) {
     if (error instanceof AppError) problems.push(...error.problems)

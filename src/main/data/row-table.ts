@@ -2,7 +2,7 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { basename } from 'node:path'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/data.ts'
-import { parseCsv, type Delimiter } from '../../shared/csv.ts'
+import { looseRows, parseCsv, type Delimiter, type LooseCsv } from '../../shared/csv.ts'
 import { objectOf, textOfValue } from '../../shared/task/data/data-text.ts'
 import { decode } from '../../shared/task/data/encoding.ts'
 import type { DataEncoding, DataSpec } from '../../shared/task/task.ts'
@@ -25,6 +25,7 @@ export interface SharedRows {
   rows: number
   /** Null: JSON lines. */
   delimiter: Delimiter | null
+  loose?: LooseCsv
   encoding: DataEncoding
   /** The byte offset of each block of rows, followed by the offset at which the data ends. */
   starts: Float64Array
@@ -77,7 +78,7 @@ export class RowTable {
   }
 
   #read(number: number): string[][] {
-    const { starts, encoding, delimiter, columns, jsonColumns = [] } = this.shared
+    const { starts, encoding, delimiter, loose, columns, jsonColumns = [] } = this.shared
     const from = starts[number] ?? 0
     const text = decode(this.#bytes(from, (starts[number + 1] ?? from) - from), encoding)
     if (delimiter === null)
@@ -85,7 +86,7 @@ export class RowTable {
         .split(/[\r\n]+/)
         .filter((line) => line.trim() !== '')
         .map((line) => cellsOfLine(line, columns, jsonColumns))
-    const { rows } = parseCsv(text, delimiter)
+    const rows = loose === undefined ? parseCsv(text, delimiter).rows : looseRows(text, loose, columns)
     return jsonColumns.length === 0 ? rows : rows.map((row) => withWholeRow(row, columns))
   }
 

@@ -176,7 +176,9 @@ class Scan {
         ? { columns: keysOf(head), lead: 0, left: [], header: undefined }
         : readHeader(parseCsv(head, this.#delimiter).rows, options)
     this.#keys = new Set(this.#header.columns)
-    this.#scanner = new RowScanner((row) => this.#row(row), { delimiter: this.#delimiter, from: this.#mark, encoding })
+    const { loose } = options
+    const delimiter = loose === undefined ? this.#delimiter : loose.quotes ? loose.delimiter : null
+    this.#scanner = new RowScanner((row) => this.#row(row), { delimiter, from: this.#mark, encoding })
     this.#decoder = new TextDecoder(encoding)
     if (this.#delimiter === null && head.trimStart().startsWith('['))
       this.#problems.push(problem(options.at, msg('data.listTooLarge'), msg('data.linesExample')))
@@ -241,6 +243,7 @@ class Scan {
   #row({ start, line, cells, filled }: FoundRow): void {
     if (this.#seen++ < this.#header.lead) return void this.#leadLines.push(line)
     this.#index.add(start)
+    if (this.#options.loose !== undefined) return
     if (this.#delimiter === null) this.#lineNumbers.push(line)
     else if (this.#ragged.length < MAX_NAMED && isRagged(cells, filled, this.#header.columns.length))
       this.#ragged.push({ line, cells })
@@ -309,8 +312,8 @@ export function scannedBefore(path: string, spec: DataSpec, seen: Seen): Scanned
 
 function keyOf(
   path: string,
-  { hash, delimiter, encoding, header }: Partial<DataSpec>,
+  { hash, delimiter, encoding, header, loose }: Partial<DataSpec>,
   { bytes, changedAt }: Seen,
 ): string {
-  return JSON.stringify([path, bytes, changedAt, hash, delimiter, encoding, header])
+  return JSON.stringify([path, bytes, changedAt, hash, delimiter, encoding, header, loose])
 }

@@ -286,6 +286,8 @@ export interface DataSpec {
   /** Set like `rowOffset`, if the loops of some scenario need several rows for each user. */
   rowsPerUser?: number
   delimiter?: ',' | ';' | '\t' | '|'
+  /** For a file that is not standard CSV, see `LooseCsv`. Rows in `content` are converted, and do not have it. */
+  loose?: { delimiter: string; quotes: boolean }
   encoding?: DataEncoding
   /**
    * Names of the columns. Set by the user for a CSV file without a header, otherwise filled in when the file is read.

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { parseCsv, writeCsv, type Delimiter } from '../../../shared/csv.ts'
+import { canQuoteWith, looseRows, parseCsv, writeCsv, type Delimiter, type LooseCsv } from '../../../shared/csv.ts'
 import { MAX_OF_DATA_FILE } from '../../../shared/imports/data-files.ts'
 import type { Counter } from '../../../shared/task/flow-action.ts'
 import type { DataSpec } from '../../../shared/task/task.ts'
@@ -14,6 +14,8 @@ import type { PlanValues } from './values.ts'
 
 /** Limit for the rows of generated numbers, such as one row for each virtual user. */
 const MAX_NUMBERS = 100_000
+/** The rows of a file are counted if it has fewer characters. */
+const MAX_COUNTED = 16 * 2 ** 20
 /** How much of a file is read to get example values. */
 const EXAMPLE_CHARACTERS = 10_000
 
@@ -64,19 +66,20 @@ export class PlanData {
     if (place >= this.#widthOf(element)) return null
     const variable = `${file}.${columnsOf(this.variablesOf(element))[place]}`
     if (!this.examples.has(variable)) {
-      const rows = this.#rowsIn(element, this.#textOf(element, EXAMPLE_CHARACTERS))
+      const rows = looseRows(this.#textOf(element, EXAMPLE_CHARACTERS), looseOf(element))
       if (rows.length > 0) this.examples.set(variable, rows.map((row) => row[place] ?? '').join('\n'))
     }
     return variable
   }
 
-  /** Infinity if the file is large or cannot be read. */
+  /** Infinity if the file is very large or cannot be read. */
   rowCount(element: PlanElement): number {
-    const text = this.#textOf(element, MAX_OF_DATA_FILE)
+    const text = this.#textOf(element, MAX_COUNTED)
     const hasHeader = this.#namesIn(element).length === 0 || element.properties.flag('ignoreFirstLine')
-    return text === '' || text.length >= MAX_OF_DATA_FILE - 1
+    // The console passes on only the beginning of a file.
+    return text === '' || isCut(text, MAX_OF_DATA_FILE) || isCut(text, MAX_COUNTED)
       ? Infinity
-      : this.#rowsIn(element, text).length - Number(hasHeader)
+      : looseRows(text, looseOf(element)).length - Number(hasHeader)
   }
 
   /** A column of a file, which `${__CSVRead(users.csv,0)}` reads without a data set. Null if the file cannot be read. */
@@ -151,18 +154,7 @@ export class PlanData {
     const columns = this.#namesIn(element)
     const path = this.#files.dataPath(this.writtenPath(element), element.place)
     const name = dataName(path, this.data)
-    const encoding = encodingOf(element)
-    const normalized = this.#normalizedRows(element, columns)
-    this.data[name] =
-      normalized === null
-        ? {
-            csv: path,
-            ...mode,
-            delimiter: this.#delimiterOf(element),
-            ...(encoding === undefined ? {} : { encoding }),
-            ...this.#columnsFor(element, columns),
-          }
-        : { csv: path, ...mode, content: writeCsv(normalized, ',') }
+    this.data[name] = { csv: path, ...mode, ...this.#layoutOf(element, columns) }
     return name
   }
 
@@ -179,37 +171,28 @@ export class PlanData {
 
   /**
    * JMeter reads CSV files with any delimiter and with rows of different lengths, and can take quotes as part of the
-   * values. A task cannot. For such a file, this returns a header and the rows as JMeter reads them. It returns null if
-   * the file needs no change or is too large.
+   * values. A small file for which this matters is converted, so that older workers can read it. Of a large file, only
+   * the beginning is known.
    */
-  #normalizedRows(element: PlanElement, given: readonly string[]): string[][] | null {
+  #layoutOf(element: PlanElement, given: readonly string[]): Partial<DataSpec> {
     const text = this.#textOf(element, MAX_OF_DATA_FILE)
-    const rows = this.#rowsIn(element, text)
-    const asTask = parseCsv(text, this.#delimiterOf(element)).rows
-    const skipped = given.length === 0 || element.properties.flag('ignoreFirstLine') ? 1 : 0
-    // The beginning of a large file is one character shorter if it had a byte order mark.
-    const isLarge = text.length >= MAX_OF_DATA_FILE - 1
-    const values = rows.slice(skipped, isLarge ? -1 : undefined)
-    const isAlike = values.every(
-      (row, i) => row.length === asTask[0]?.length && isDeepStrictEqual(row, asTask[skipped + i]),
+    const [loose, delimiter, encoding] = [looseOf(element), this.#delimiterOf(element), encodingOf(element)]
+    if (allowsQuotes(element) && !loose.quotes && text.includes('"'))
+      this.#notes.skip(`${element.place}: quotedData`, 'unsupported')
+    const header = given.length === 0 || element.properties.flag('ignoreFirstLine')
+    const columns = columnsOf(this.variablesOf(element))
+    if (isCut(text, MAX_OF_DATA_FILE)) return { loose, ...(encoding && { encoding }), columns, header }
+    const asTask = parseCsv(text, delimiter).rows
+    const isAlike = looseRows(text, loose).every(
+      (row, i) => (header && i === 0) || (row.length === asTask[0]?.length && isDeepStrictEqual(row, asTask[i])),
     )
-    if (isLarge && !isAlike) this.#notes.skip(element.place, 'large-data')
-    if (isLarge || isAlike) return null
-    const names = given.length > 0 ? given : this.#headerOf(element)
-    return [columnsOf(names), ...values.map((row) => names.map((_, i) => row[i] ?? ''))]
+    return isAlike
+      ? { delimiter, ...(encoding && { encoding }), ...this.#columnsFor(element, given) }
+      : { content: writeCsv([columns, ...looseRows(text, loose, columns).slice(Number(header))], ',') }
   }
 
   #textOf(element: PlanElement, max?: number): string {
     return this.#files.startOf(this.writtenPath(element), max, encodingOf(element))
-  }
-
-  /** Without *Allow quoted data*, JMeter splits the lines at each delimiter and keeps quotes and spaces. */
-  #rowsIn(element: PlanElement, text: string, hasQuotes = allowsQuotes(element)): string[][] {
-    const unusual = unusualDelimiter(element)
-    if (unusual === null && hasQuotes) return parseCsv(text, this.#delimiterOf(element)).rows
-    const delimiter = unusual ?? this.#delimiterOf(element)
-    const rows = text.split(/[\r\n]+/).map((line) => line.split(delimiter))
-    return rows.filter((row) => row.some((cell) => cell.trim() !== ''))
   }
 
   /** The delimiter for the task. If the plan's delimiter is unsupported, picks one that is not in the file. */
@@ -230,7 +213,7 @@ export class PlanData {
     if (known !== undefined) return known
     // JMeter removes the quotes around column names, even without *Allow quoted data*.
     const isHeader = this.#namesIn(element).length === 0
-    const [first = ['']] = this.#rowsIn(element, this.#textOf(element), isHeader || allowsQuotes(element))
+    const [first = ['']] = looseRows(this.#textOf(element), looseOf(element, isHeader || allowsQuotes(element)))
     const header = first.map((one) => one.trim())
     this.#headers.set(element, header)
     return header
@@ -264,8 +247,14 @@ function allowsQuotes({ type, properties }: PlanElement): boolean {
   return type !== 'CSVDataSet' || properties.flag('quotedData')
 }
 
-/** Returns the delimiter of a *CSV Data Set* if tasks do not support it, such as `:`. Otherwise returns null. */
-function unusualDelimiter({ properties }: PlanElement): string | null {
-  const delimiter = properties.text('delimiter') || ','
-  return Object.hasOwn(DELIMITERS, delimiter) ? null : delimiter
+/** Without *Allow quoted data*, JMeter splits the lines at each delimiter and keeps quotes and spaces. */
+function looseOf(element: PlanElement, hasQuotes = allowsQuotes(element)): LooseCsv {
+  const written = element.properties.text('delimiter') || ','
+  const delimiter = Object.hasOwn(DELIMITERS, written) ? DELIMITERS[written]! : written
+  return { delimiter, quotes: hasQuotes && canQuoteWith(delimiter) }
+}
+
+/** The beginning of a file is one character shorter if it had a byte order mark. */
+function isCut({ length }: string, max: number): boolean {
+  return length === max || length === max - 1
 }

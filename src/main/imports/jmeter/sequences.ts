@@ -55,8 +55,10 @@ export class Sequences {
       if (recycles || data.rowCount(element) >= size.users) return { data: data.fileOf(element, PER_USER) }
     }
     if (properties.flag('randomOrder')) return inOrder('random')
-    const { first, by } = groups === 1 ? { first: 0, by: 1 } : this.#share(key, total, groups)
-    const rows = data.rowCount(element)
+    const rows = recycles && groups === 1 ? Infinity : data.rowCount(element)
+    const round = recycles && rows > 0 ? rows : Infinity
+    const { first, by } = groups === 1 ? { first: 0, by: 1 } : this.#share(key, total, groups, round)
+    if (recycles && by > 1 && rows === Infinity) notes.skip(element.place, 'own-rows', { n: groups })
     const ends =
       !recycles && (rows === Infinity || first + by * (mode === 'thread' ? total / size.users : total) > rows)
     if (!isRegular && (!isPrivate || groups > 1)) notes.skip(element.place, 'skips-values')
@@ -137,8 +139,8 @@ export class Sequences {
     return { isRegular: reaches.every(({ min, max }) => min === max), most, total: most * iterations }
   }
 
-  #share(key: unknown, total: number, groups: number): { first: number; by: number } {
-    if (!this.#shares.has(key)) this.#shares.set(key, this.#context.shared.take(key, total, groups))
+  #share(key: unknown, total: number, groups: number, length?: number): { first: number; by: number } {
+    if (!this.#shares.has(key)) this.#shares.set(key, this.#context.shared.take(key, total, groups, length))
     return this.#shares.get(key)!
   }
 

@@ -25,11 +25,22 @@ export class SharedSequences {
     return Math.max(1, this.#groups.filter((group) => [...group.all()].some(reaches)).length)
   }
 
-  /** The group gets the items `first`, `first + by`, …, counted from 0. */
-  take(key: unknown, count: number, groups: number): { first: number; by: number } {
+  /**
+   * The group gets the items `first`, `first + by`, …, counted from 0.
+   * @param length the number of items, if they begin again after the last.
+   */
+  take(key: unknown, count: number, groups: number, length = Infinity): { first: number; by: number } {
     const { next, by: before, served } = this.#states.get(key) ?? { next: 0, by: 1, served: 0 }
     const by = before === 1 && count === Infinity ? Math.max(1, groups - served) : before
     this.#states.set(key, { next: next + (by === 1 && count < Infinity ? count : 1), by, served: served + 1 })
-    return { first: next, by }
+    if (length === Infinity || commonDivisor(by, length) === 1) return { first: next, by }
+    // In turns, a group would meet the same items in each round. So it reads all, and begins at its own part.
+    const turn = by - (groups - served)
+    const start = next - turn
+    return { first: start + Math.floor((turn * Math.max(by, length - (start % length))) / by), by: 1 }
   }
+}
+
+function commonDivisor(a: number, b: number): number {
+  return b === 0 ? a : commonDivisor(b, a % b)
 }

@@ -28,6 +28,7 @@ export const data = {
   'data.fileMissing': 'The file is missing.',
   'data.csvOrJsonl': 'csv and jsonl cannot be used together.',
   'data.example': 'For example, write users: { csv: users.csv, mode: unique }.',
+  'data.looseInvalid': 'loose needs csv and columns. With quotes, its delimiter must be one ASCII character.',
   'data.headerWithoutColumns': 'header is set, but columns is missing.',
   'data.headerOrColumns': 'Remove header, or name the columns: columns: [user, password].',
   'data.fileNotText': 'The file must be text, not {value}.',

@@ -24,6 +24,7 @@ export const data: Record<keyof typeof english, string> = {
   'data.fileMissing': '未说明使用哪个文件。',
   'data.csvOrJsonl': 'csv 与 jsonl 不能同时使用。',
   'data.example': '例如：users: { csv: users.csv, mode: unique }。',
+  'data.looseInvalid': 'loose 需要 csv 和 columns。启用 quotes 时，分隔符必须是一个 ASCII 字符。',
   'data.headerWithoutColumns': '说明了是否有标题行，但没有另行给出列名。',
   'data.headerOrColumns': '请删去，或给出列名：columns: [user, password]。',
   'data.fileNotText': '文件应为文本，而不是{value}。',

@@ -6,6 +6,7 @@ import { isWorkbookOrArchive } from '../../file-signatures.ts'
 import {
   filledWidth,
   lineAt,
+  looseRows,
   writeCsv,
   detectDelimiter,
   readHeader,
@@ -195,6 +196,11 @@ export function dataPath(name: string): string {
 }
 
 function readCsvText(text: string, path: string, options: CsvOptions): DataText {
+  const { loose, columns, header } = options
+  if (loose !== undefined && columns !== undefined) {
+    const rows = looseRows(text, loose, columns).slice(header === true ? 1 : 0)
+    return readTable(writeCsv(rows, ','), ',', path, { loose, columns })
+  }
   const delimiter = options.delimiter ?? detectDelimiter(text)
   const read = readTable(text, delimiter, path, options)
   const mayGuess = !read.ok && options.delimiter === undefined && options.columns === undefined

@@ -77,6 +77,7 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(1, 'header secret'),
     ...since(2, 'reuse rowOffset'),
     ...since(3, 'rowsPerUser files'),
+    ...since(4, 'loose'),
   }),
   block: kind<Spec.FlowBlock>(({ flow }) => blocksIn(flow), {
     ...since(1, 'repeat do if else choose transaction parallel'),

@@ -1,7 +1,7 @@
 import { msg } from '../../messages/en/data.ts'
 import { problem } from '../../errors.ts'
 import { z } from 'zod'
-import { DELIMITERS } from '../../csv.ts'
+import { canQuoteWith, DELIMITERS } from '../../csv.ts'
 import { dataPath, readDataText } from '../data/data-text.ts'
 import { ENCODINGS } from '../data/encoding.ts'
 import { isVariableName } from './names-schema.ts'
@@ -54,6 +54,21 @@ export const dataObject = z
       enum: [...DELIMITERS, ...Object.keys(DELIMITER_NAMES)],
       description: 'Character between the columns. Default: detected.',
     }).optional(),
+    loose: z
+      .strictObject({
+        delimiter: z
+          .string()
+          .min(1)
+          .max(100)
+          .meta({ description: 'Any text between the columns; with quotes, one ASCII character.' }),
+        quotes: z.boolean().meta({ description: 'False: quotes and spaces are part of the values.' }),
+      })
+      .meta({
+        description:
+          'Only with columns: reads a file that is not standard CSV. Missing values are empty, and further ones are ignored.',
+        examples: [{ delimiter: '::', quotes: false }],
+      })
+      .optional(),
     encoding: z.enum(ENCODINGS).meta({ description: 'Encoding of the file. Default: detected.' }).optional(),
     columns: z
       .array(z.string())
@@ -135,20 +150,21 @@ export function storedUploadBytes(data: readonly { files?: DataSpec['files'] | u
 }
 
 function complete(name: string, written: z.output<typeof dataObject>, problems: Problem[], notes: Problem[]): DataSpec {
-  const { mode = 'sequential', content, columns, rows, header } = written
+  const { mode = 'sequential', content, columns, rows, header, loose } = written
   const spec = defined<DataSpec>({ ...written, mode })
-  if (content === undefined || (columns !== undefined && rows !== undefined)) return spec
+  if (content === undefined || (columns !== undefined && rows !== undefined && loose === undefined)) return spec
   const read = readDataText(written.jsonl === undefined ? 'csv' : 'jsonl', content, dataPath(name), {
     delimiter: spec.delimiter,
     columns,
     header,
+    loose,
   })
   if (!read.ok) {
     problems.push(...read.problems)
     return spec
   }
   notes.push(...read.notes)
-  const { header: _, ...known } = spec
+  const { header: _, loose: __, ...known } = spec
   return {
     ...known,
     columns: read.columns,
@@ -158,7 +174,8 @@ function complete(name: string, written: z.output<typeof dataObject>, problems: 
   }
 }
 
-function nameProblems(name: string, { csv, jsonl, columns, header }: z.output<typeof dataObject>): Problem[] {
+function nameProblems(name: string, written: z.output<typeof dataObject>): Problem[] {
+  const { csv, jsonl, columns, header } = written
   const at = dataPath(name)
   if (!isVariableName(name) || RESERVED.has(name))
     return [problem(at, msg('data.nameInvalid', { name: show(name) }), msg('data.nameExample'))]
@@ -166,6 +183,15 @@ function nameProblems(name: string, { csv, jsonl, columns, header }: z.output<ty
     return [problem(at, csv === undefined ? msg('data.fileMissing') : msg('data.csvOrJsonl'), msg('data.example'))]
   if (header !== undefined && columns === undefined)
     return [problem(`${at}.header`, msg('data.headerWithoutColumns'), msg('data.headerOrColumns'))]
+  return looseProblems(name, written)
+}
+
+export function looseProblems(name: string, { csv, columns, loose }: z.output<typeof dataObject>): Problem[] {
+  if (
+    loose !== undefined &&
+    (csv === undefined || columns === undefined || (loose.quotes && !canQuoteWith(loose.delimiter)))
+  )
+    return [problem(`${dataPath(name)}.loose`, msg('data.looseInvalid'))]
   return []
 }
 

@@ -1,14 +1,22 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
+import { openData } from '../../../../src/main/data/open-data.ts'
+import { readData } from '../../../../src/main/data/read-data.ts'
+import { RowTable } from '../../../../src/main/data/row-table.ts'
+import { SharedSequences } from '../../../../src/main/imports/jmeter/shared-sequences.ts'
+import { elementWith } from '../../../../src/main/imports/jmeter/plan.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { importedFrom } from '../../../../src/main/task-files/sources/imported.ts'
 import { element, planText, type Settings } from '../../../../src/main/imports/taurus/elements.ts'
 import type { TaskSpec } from '../../../../src/shared/task/task.ts'
 
+let folder = ''
+
 /** Imports a plan that sends `${name}` from a CSV file beside it. */
 async function imported(file: string | Buffer, settings: Settings = {}, name = 'name'): Promise<TaskSpec> {
-  const folder = mkdtempSync(join(tmpdir(), 'stampede-plan-'))
+  folder = mkdtempSync(join(tmpdir(), 'stampede-plan-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   writeFileSync(join(folder, 'rows.csv'), file)
   const group = element('ThreadGroup', 'users', { 'ThreadGroup.num_threads': 1 }, [
@@ -53,4 +61,47 @@ it('does not copy a file that only has quotes in its header or inside values', a
 it('does not mistake the beginning of a large file for the whole file', async () => {
   const { data } = await imported(`${'名'.repeat(1000)},a\n`.repeat(400), { variableNames: 'id,name' })
   expect(data?.['rows']?.content).toBeUndefined()
+})
+
+const ODD_ROWS: [string, Settings, string, string[]][] = [
+  ['quotes and spaces', {}, '1,"a\n \n2, b \n,\n', ['"a', ' b ', '']],
+  ['uneven rows', { quotedData: true }, '1\n2,"b,c",d\n', ['', 'b,c']],
+  ['a long delimiter', { delimiter: '§§' }, '1§§a,b\r\n2§§c§d', ['a,b', 'c§d']],
+  ['quotes around an unusual delimiter', { delimiter: ':', quotedData: true }, '1:"a:\nb"\n2:c\n', ['a:\nb', 'c']],
+]
+
+it.each(ODD_ROWS.flatMap((one) => [0, 11, 42].map((filler) => [filler, ...one] as const)))(
+  'after %i rows of 100 kB, a saved import reads %s as JMeter does',
+  async (filler, _, settings, rows, names) => {
+    const start = `id,name\n${`0,${'a'.repeat(100_000)}\n`.repeat(filler)}`
+    const spec = await imported(
+      start.replaceAll(',', (settings['delimiter'] as string | undefined) ?? ',') + rows,
+      settings,
+    )
+    const task = requireTaskSpec({ ...spec, data: await readData(JSON.parse(JSON.stringify(spec.data)), folder, []) })
+    // Only a file that does not fit into the task needs new workers.
+    expect('loose' in task.data!['rows']!).toBe(filler === 42)
+    // A worker has its own copy of the file.
+    copyFileSync(join(folder, 'rows.csv'), (task.data!['rows']!.csv = join(folder, 'copy')))
+    const table = new RowTable((await openData(task))[0]!)
+    expect(table.shared.rows).toBe(filler + names.length)
+    expect(names.map((__, i) => table.row(filler + i)[1])).toEqual(names)
+    table.close()
+  },
+)
+
+it.each([
+  [6, 3],
+  [3, 3],
+  [10, 4],
+  [7, 3],
+  [2, 4],
+])('all %i rows of a shared file reach each of %i endless thread groups', (rows, groups) => {
+  const shared = new SharedSequences(elementWith('TestPlan', {}))
+  const read = Array.from({ length: groups }, () => shared.take('file', Infinity, groups, rows)).map(({ first, by }) =>
+    Array.from({ length: rows }, (_, i) => (first + by * i) % rows),
+  )
+  for (const one of read) expect(new Set(one).size).toBe(rows)
+  const firstRound = read.flatMap((one) => one.slice(0, Math.floor(rows / groups)))
+  expect(new Set(firstRound).size).toBe(firstRound.length)
 })

@@ -60,13 +60,15 @@ async function attachFile(
       reuse: former.reuse,
       secret: former.secret,
     })
-  attached.set(toRaw(former ?? read.row), bytes)
+  // Converted rows no longer fit the bytes of their file.
+  if (missing?.loose === undefined) attached.set(toRaw(former ?? read.row), bytes)
   return null
 }
 
 /** The parsing options that an imported task specifies for a file that is not attached yet. */
-function settingsOf({ columns, header, delimiter, encoding }: DataRow): Chosen {
+function settingsOf({ columns, header, delimiter, loose, encoding }: DataRow): Chosen {
   return {
+    loose,
     ...(columns.length === 0 ? {} : { columns, header: header ?? false }),
     ...(delimiter === null ? {} : { delimiter }),
     ...(encoding === null ? {} : { encoding }),

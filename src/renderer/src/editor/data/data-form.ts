@@ -15,6 +15,7 @@ export interface DataRow {
   mode: DataSpec['mode'] | 'auto'
   reuse?: boolean | undefined
   delimiter: Delimiter | null
+  loose?: DataSpec['loose']
   /** Null: detected automatically. */
   encoding: DataEncoding | null
   columns: string[]
@@ -48,6 +49,7 @@ export function dataRows(data: Record<string, DataSpec> | undefined): DataRow[] 
     mode: spec.mode,
     reuse: spec.reuse,
     delimiter: spec.delimiter ?? null,
+    loose: spec.loose,
     encoding: spec.encoding ?? null,
     columns: spec.columns ?? [],
     header: spec.header ?? null,
@@ -77,6 +79,7 @@ export function dataInput(rows: readonly DataRow[]): Record<string, unknown> | u
         mode,
         reuse,
         delimiter,
+        loose,
         encoding,
         columns,
         header,
@@ -93,6 +96,7 @@ export function dataInput(rows: readonly DataRow[]): Record<string, unknown> | u
           ...(mode === 'auto' ? {} : { mode }),
           ...(reuse === undefined ? {} : { reuse }),
           ...(delimiter === null ? {} : { delimiter }),
+          ...(loose && content === null && { loose }),
           ...(encoding === null ? {} : { encoding }),
           ...(columns.length === 0 ? {} : { columns }),
           ...(count === 0 ? {} : { rows: count }),
