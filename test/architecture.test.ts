@@ -128,6 +128,7 @@ const LAYERS: Record<string, string[]> = {
     'json',
     'schedule',
     'queues',
+    'shared-values',
     'transport',
     'request',
     'measure',

@@ -53,6 +53,10 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'Users found a [queue](flow.md#pass-values-between-users) empty, or its values were dropped, lost with a worker, or on a machine without takers.',
     'Balance the users who put and take, so that each machine has both. The table of queues has the counts.',
   ],
+  'shared-values': [
+    'Users may have missed a change of a [shared value](code.md#values-for-all-users), because it was made on another machine or in another process.',
+    'Set the value in a setup, or use one machine.',
+  ],
   'users-late': [
     'Users reached a [`pauseUntil`](flow.md#act-at-the-same-moment) after its moment.',
     'Choose a later moment or a longer `every`, so that the ramp, the login and the steps before it are over.',

@@ -10,6 +10,7 @@ import { hasStepCode } from '../../src/shared/task/code.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 import { withCommonHeaders } from '../../src/shared/task/workload/common-headers.ts'
 import { iterationSpec } from '../../src/shared/task/workload/steps.ts'
+import { SharedStore } from '../../src/main/engine/shared-values/shared-store.ts'
 
 /** What the engine has reported, in order. */
 export interface CodeRun {
@@ -78,6 +79,7 @@ export async function runCode(task: object, { users = 1, iterations = 1, summary
       : await prepareCode(spec, {
           log: (level, text) => void run.log.push(level === 'info' ? text : `${level}: ${text}`),
           summary,
+          store: new SharedStore(),
         }),
   })
   const timer = setInterval(() => lane.tick(performance.now()), 20)

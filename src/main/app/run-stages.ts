@@ -10,6 +10,7 @@ import type { LateResults } from './late-results.ts'
 import { AppError, errorReason } from '../../shared/errors.ts'
 import type { TeardownResult } from '../../shared/results/verdict/decide-ending.ts'
 import { msg } from '../../shared/messages/en/script.ts'
+import { texts } from '../../shared/messages/message.ts'
 
 export interface RunStagesParts {
   scripts: ScriptStages
@@ -78,12 +79,15 @@ export class RunStages {
       steps.tearDown(runId, () => results.beforeTeardown(runId, preparation)),
     ])
     const markedAsFailed = stages?.setup.failure ?? stages?.teardown.failure
-    const requestLog = await logs?.finish(runId, await results.summaryOf(runId))
+    const summary = await results.summaryOf(runId)
+    const unseen = steps.unseenValues(runId, summary?.nodes ?? [])
+    if (unseen !== null) this.warn(runId, { ...texts({ text: unseen }), changesResult: true })
+    const requestLog = await logs?.finish(runId, summary)
     await results.add(
       runId,
       { markedAsFailed, teardown: { failure: failureOf(error), failedSteps }, requestLog },
       stages ?? steps.resultsOf(runId),
-      preparation,
+      this.#preparations.get(runId),
     )
     this.#preparations.delete(runId)
     this.#done.push(runId)

@@ -19,6 +19,10 @@ import { NO_RESULTS, type Stages } from './stage-results.ts'
 import type { NodeLog } from './request-log/node-log.ts'
 import { typeNamesUsed } from '../../shared/task/workload/template-problems.ts'
 import { warningPrinter } from '../config/print-warning.ts'
+import { withSharedValues, type SharedEntries } from '../../shared/task/workload/shared-values.ts'
+import { RunValues } from '../engine/shared-values/run-values.ts'
+import { maybeAmong, namesText } from '../../shared/results/shared-uses.ts'
+import { msg as codeMsg } from '../../shared/messages/en/code.ts'
 
 type StepTask = TaskSpec & { steps: StepSpec[] }
 
@@ -43,6 +47,13 @@ export interface StepStagesOptions {
   requestLog?: NodeLog | undefined
   /** Receives what the code of a setup has logged. */
   onSetup?: (runId: string, log: WithLog) => void
+  /** For Try once, whose iterations change it too. A run has its own. */
+  shared?: PassedValues
+}
+
+/** The values of `pm.shared`, which each stage passes on to the next. */
+export interface PassedValues {
+  entries: SharedEntries
 }
 
 interface Part {
@@ -52,6 +63,10 @@ interface Part {
   seed: number
   /** Undefined for a task without scenarios. */
   scenario: string | undefined
+  /** The same object in all parts of a run. */
+  shared: PassedValues
+  /** The names of the shared values that the teardown has read. */
+  read?: string[] | undefined
   /** What the code has logged. */
   logs: Partial<Record<Stage, WithLog>>
 }
@@ -60,6 +75,8 @@ interface StartedRun {
   /** One part for the task, or one for each scenario. Contains only parts whose setup has succeeded. */
   parts: Part[]
   teardown: Promise<Text[]> | null
+  /** What the users of this process make of the shared values. Only for a run with code. */
+  kept?: { values: RunValues; release: () => void }
 }
 
 /**
@@ -91,23 +108,20 @@ export class StepStages {
   async setUp(spec: TaskSpec, runId: string): Promise<TaskSpec> {
     for (const [id, { teardown }] of this.#runs) if (teardown !== null) this.#runs.delete(id)
     const parts: Part[] = []
-    const ready = { ...spec }
+    const { shared = { entries: [] } } = this.#options
     try {
       for (const { name, spec: own } of [{ name: undefined, spec }, ...scenarioTasks(spec)]) {
         if (!hasSteps(own)) continue
-        const part = await this.#setUp({ spec: own, runId, seed: randomInt(2 ** 32), scenario: name, logs: {} })
-        const { steps } = part.spec
-        parts.push(part)
-        if (name === undefined) ready.steps = steps
-        else ready.scenarios = { ...ready.scenarios, [name]: { ...spec.scenarios![name]!, steps } }
+        parts.push(await this.#setUp({ spec: own, runId, seed: randomInt(2 ** 32), scenario: name, shared, logs: {} }))
       }
     } catch (error) {
       await this.#tearDown(parts)
       throw error
     }
-    this.#runs.set(runId, { parts, teardown: null })
+    const values = hasStepCode(spec) && this.#options.shared === undefined && RunValues.of(runId, shared.entries)
+    this.#runs.set(runId, { parts, teardown: null, ...(values && { kept: { values, release: values.keep() } }) })
     this.#options.onSetup?.(runId, logOf(parts, 'setup'))
-    return ready
+    return withValuesOf(parts, spec)
   }
 
   /**
@@ -116,7 +130,24 @@ export class StepStages {
    */
   async tearDown(runId: string, readSummary?: ReadSummary): Promise<Text[]> {
     const run = this.#runs.get(runId)
-    return run === undefined ? [] : (run.teardown ??= this.#tearDown(run.parts, readSummary))
+    if (run === undefined) return []
+    if (run.teardown === null && run.kept !== undefined) {
+      for (const { shared } of run.parts) shared.entries = run.kept.values.entries
+      run.kept.release()
+    }
+    return (run.teardown ??= this.#tearDown(run.parts, readSummary))
+  }
+
+  /** A warning if the teardown has read shared values that users of other nodes have set. */
+  unseenValues(runId: string, nodes: Summary['nodes']): Text | null {
+    const { parts = [], kept } = this.#runs.get(runId) ?? {}
+    const sets = (name: string, set: string[] | undefined): number => maybeAmong([name], set).length
+    const unseen = parts
+      .flatMap(({ read = [] }) => read)
+      .filter(
+        (name) => nodes.filter((node) => sets(name, node.sharedValues?.set)).length > sets(name, kept?.values.uses.set),
+      )
+    return unseen.length === 0 ? null : codeMsg('shared.teardown', { names: namesText(unseen) })
   }
 
   /** What the code of the setup and the teardown has logged, in the form of a script's results; null if nothing. */
@@ -177,8 +208,16 @@ export class StepStages {
     const {
       secrets,
       passedOn: values,
+      shared,
       ...result
-    } = await this.#send({ ...task, steps, ...known }, part, stage, readSummary)
+    } = await this.#send(
+      { ...task, steps: withSharedValues(steps, part.shared.entries), ...known },
+      part,
+      stage,
+      readSummary,
+    )
+    if (shared !== undefined) part.shared.entries = shared.entries
+    if (stage === 'teardown') part.read = shared?.read
     const results = (result.steps ?? []).map((step) => withThrownPath(step, { steps }, stepNamesOf(spec)))
     const scrub = scrubberFor(() => secrets)
     this.#options.listener?.({ stage, scenario, result: { ...result, steps: results }, scrub })
@@ -205,6 +244,16 @@ export class StepStages {
     const given = { seed, requestLog: log?.settings, summary: await readSummary?.(), printsLog: listener === undefined }
     return onceInProcess(entry, { spec, allowedHosts, stage: given }, { onRequests: log?.write })
   }
+}
+
+function withValuesOf(parts: readonly Part[], task: TaskSpec): TaskSpec {
+  const ready = { ...task }
+  for (const { spec, scenario: name, shared } of parts) {
+    const steps = hasStepCode(spec) ? withSharedValues(spec.steps, shared.entries) : spec.steps
+    if (name === undefined) ready.steps = steps
+    else ready.scenarios = { ...ready.scenarios, [name]: { ...task.scenarios![name]!, steps } }
+  }
+  return ready
 }
 
 /** The values of a setup were not known yet when its code logged them, so they are masked only now. */

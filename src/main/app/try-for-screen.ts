@@ -6,10 +6,9 @@ import { hasScript, hasSteps } from '../../shared/task/workload/steps.ts'
 import { LogBuffer } from '../engine/measure/log-buffer.ts'
 import { scrubberOfScript } from '../engine/request/scrubber.ts'
 import { lastResponse, NO_RESPONSE } from '../engine/try/try-report.ts'
-import { tryTask, type TriedStage } from './try-task.ts'
+import { tryTask, type LeftByTries, type TriedStage } from './try-task.ts'
 import type { PreparedTask } from '../../shared/task/running/prepared-task.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
-import type { TriedItems } from '../engine/try/tried-queues.ts'
 
 /** Each request can bring 128 KiB of bodies. */
 const MAX_EVENTS = 300
@@ -19,24 +18,24 @@ const ITERATION_LIMIT_MS = 120_000
 /**
  * *Try once*: executes a task without scenarios as `stampede try` does, and collects what happens in one result.
  * @param entry of the process that executes scripts.
- * @param givers are tried first without being shown, so that the task finds values in its queues.
+ * @param givers are tried first without being shown, so that the task finds values in its queues and in `pm.shared`.
  */
 export async function tryForScreen(
   task: PreparedTask,
   entry: URL,
   allowedHosts: readonly string[],
   [giver, ...others]: readonly TaskSpec[] = [],
-  items: TriedItems = [],
+  left: LeftByTries = { items: [], entries: [] },
 ): Promise<TryResult> {
   if (hasScript(task.spec)) return tryScript(task, entry, allowedHosts)
-  if (giver === undefined) return tryRequests(task, entry, allowedHosts, items)
+  if (giver === undefined) return tryRequests(task, entry, allowedHosts, left)
   let result!: TryResult
   // The teardown of a giver may remove what its values stand for.
   const beforeTeardown = async (): Promise<void> => {
-    result = await tryForScreen(task, entry, allowedHosts, others, items)
+    result = await tryForScreen(task, entry, allowedHosts, others, left)
   }
   const unseen = { showsTokens: false, listener: () => {}, warn: () => {} }
-  await tryTask({ ...task, spec: giver }, { entry, allowedHosts, items, beforeTeardown, ...unseen })
+  await tryTask({ ...task, spec: giver }, { entry, allowedHosts, left, beforeTeardown, ...unseen })
   return result
 }
 
@@ -45,7 +44,7 @@ async function tryRequests(
   task: PreparedTask,
   entry: URL,
   allowedHosts: readonly string[],
-  items: TriedItems,
+  left: LeftByTries,
 ): Promise<TryResult> {
   const steps: TryStep[] = []
   const stages: TriedStage[] = []
@@ -53,7 +52,7 @@ async function tryRequests(
   const ok = await tryTask(task, {
     entry,
     allowedHosts,
-    items,
+    left,
     showsTokens: true,
     listener: (event) => {
       if (event.type === 'request') steps.push(event.step)

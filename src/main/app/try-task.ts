@@ -20,16 +20,22 @@ import { inScriptProcess, type ScriptProcessOptions } from '../task-files/script
 import { ScriptStages } from './script-stages.ts'
 import { FAILED_REQUESTS } from '../../shared/task/thresholds/k6-metrics.ts'
 import type { StageResults } from '../engine/script/call-script.ts'
-import { StepStages } from './step-stages.ts'
+import { StepStages, type PassedValues } from './step-stages.ts'
 import { scrubbedEvent } from '../engine/try/scrubbed-event.ts'
 import { msg as flowMsg } from '../../shared/messages/en/flow.ts'
 import type { PreparedTask } from '../../shared/task/running/prepared-task.ts'
 import { giversFirst } from '../../shared/task/workload/with-others.ts'
 import type { TriedItems } from '../engine/try/tried-queues.ts'
+import { withSharedValues } from '../../shared/task/workload/shared-values.ts'
 
 /** What the events do not say about a setup, an iteration or a teardown. */
 export interface TriedStage extends Pick<TryResult, 'lane' | 'ok' | 'visits' | 'stoppedAfter' | 'emptyQueue'> {
   stage: 'setup' | 'iteration' | 'teardown'
+}
+
+/** What tried scenarios leave for the next ones: the shared values, and what the queues hold. It is changed in place. */
+export interface LeftByTries extends PassedValues {
+  items: TriedItems
 }
 
 export interface TryOptions {
@@ -45,8 +51,7 @@ export interface TryOptions {
   onLog?: ScriptProcessOptions['onLog']
   /** Time limit for an iteration of a script. */
   limitMs?: number
-  /** What the queues hold. It is changed in place. */
-  items?: TriedItems
+  left?: LeftByTries
   beforeTeardown?: () => Promise<void>
 }
 
@@ -63,7 +68,9 @@ export async function tryTask({ spec: task }: PreparedTask, options: TryOptions)
   const withPage = (await import('../engine/try/tried-page.ts')).pageReader(options.showsTokens)
   const listener = withoutSecrets(task, { ...options, listener: (event) => options.listener(withPage(event)) })
   const allowedHosts = async (): Promise<readonly string[]> => options.allowedHosts
+  const { left = { items: [], entries: [] } } = options
   const steps = new StepStages(allowedHosts, options.warn, {
+    shared: left,
     entry: options.entry,
     listener: ({ stage, scenario, result, scrub }) => {
       listener({ type: 'stage', stage, scenario })
@@ -77,11 +84,10 @@ export async function tryTask({ spec: task }: PreparedTask, options: TryOptions)
   const scripts = new ScriptStages({ entry: options.entry, allowedHosts, listener, onLog: options.onLog })
   const ready = await scripts.setUp(await steps.setUp(task, RUN_ID), RUN_ID)
   const passed: boolean[] = []
-  const { items = [] } = options
   try {
     for (const { name, spec } of giversFirst(workloadsOf(ready))) {
       listener({ type: 'stage', stage: 'iteration', scenario: name })
-      passed.push(await tryIteration(spec, { ...options, listener }, items))
+      passed.push(await tryIteration(spec, { ...options, listener }, left))
     }
     await options.beforeTeardown?.()
   } finally {
@@ -94,9 +100,9 @@ function workloadsOf(spec: TaskSpec): { name?: string; spec: TaskSpec }[] {
   return spec.scenarios === undefined ? [{ spec }] : scenarioTasks(spec)
 }
 
-async function tryIteration(spec: TaskSpec, options: TryOptions, items: TriedItems): Promise<boolean> {
+async function tryIteration(spec: TaskSpec, options: TryOptions, left: LeftByTries): Promise<boolean> {
   const { entry, allowedHosts, listener, onLog, limitMs = ITERATION_LIMIT_MS } = options
-  if (!hasScript(spec)) return tryRequests(spec, options, items)
+  if (!hasScript(spec)) return tryRequests(spec, options, left)
   // Stricter than a run, which leaves it to the script to judge a refused WebSocket.
   let requestsPassed = true
   const watch: TryListener = (event) => {
@@ -119,13 +125,15 @@ function hasFailures({ checks, requests }: StageResults): boolean {
   return checks.some(({ failed }) => failed > 0) || (requests?.counts[FAILED_REQUESTS] ?? 0) > 0
 }
 
-async function tryRequests(spec: TaskSpec, options: TryOptions, items: TriedItems): Promise<boolean> {
+async function tryRequests(task: TaskSpec, options: TryOptions, left: LeftByTries): Promise<boolean> {
   const { entry, allowedHosts, listener, onResult } = options
+  const spec = { ...task, ...(task.steps && { steps: withSharedValues(task.steps, left.entries) }) }
   const executed = iterationSpec(spec)
-  const { items: left, ...result } = hasStepCode(executed)
-    ? await (await import('../engine/once-process.ts')).onceInProcess(entry, { spec, allowedHosts, items })
-    : await tryOnce(spec, allowedHosts, items)
-  if (left !== undefined) items.splice(0, Infinity, ...left)
+  const { items, shared, ...result } = hasStepCode(executed)
+    ? await (await import('../engine/once-process.ts')).onceInProcess(entry, { spec, allowedHosts, items: left.items })
+    : await tryOnce(spec, allowedHosts, left.items)
+  left.items = items ?? left.items
+  left.entries = shared?.entries ?? left.entries
   const { method, url } = result.sent ?? spec.request
   const steps = result.steps ?? [{ ...result, name: '', method, url: maskUrl(url), extracted: {} }]
   showSteps(

@@ -28,6 +28,8 @@ import type { CompiledMessage } from './share-compiled.ts'
 import { pipedLog } from './script/piped-log.ts'
 import { httpDebugOf } from './try/http-debug.ts'
 import type { OnceCommand, OnceReport } from './try/once-messages.ts'
+import { ProcessValues } from './shared-values/process-values.ts'
+import { SharedStore } from './shared-values/shared-store.ts'
 
 /**
  * Entry point of the process for tasks with a script or code. The process executes either the scenarios of one run,
@@ -35,6 +37,7 @@ import type { OnceCommand, OnceReport } from './try/once-messages.ts'
  */
 
 const MEMORY_CHECK_MS = 250
+const SHARING_MS = 100
 /** An iteration's objects live until its last response; with a small young generation, V8 would promote them all. */
 const YOUNG_GENERATION_MB = 32
 /** Limits error messages, because a script can throw text of any length and the node sends it with each heartbeat. */
@@ -52,6 +55,7 @@ const commonParts = new CommonParts()
 let compiledByNode: CompiledScript | undefined
 let compiling: Promise<void> | undefined
 let engine: Engine | undefined
+let sharedValues: ProcessValues | undefined
 let memoryWatch: NodeJS.Timeout | undefined
 /** Difference between the monotonic clocks of this process and the node, ms. */
 let clockDifference = 0
@@ -76,7 +80,7 @@ async function executeRun(plan: EnginePlan, given: ProcessInput, index: OfRun['r
     const run = await engine.prepare(plan, (note) => send({ type: 'note', note }))
     runs.set(index, run)
     send({ type: 'ready', lane: run.lane, threads: run.threads })
-    for await (const sample of run.samples()) send({ type: 'sample', sample })
+    for await (const sample of run.samples()) send({ type: 'sample', sample: sharedValues?.complete(sample) ?? sample })
   } catch (error) {
     scrub = plan.spec.script === undefined ? scrubberOfTask(plan.spec) : scrubberOfScript(plan.spec.script)
     fail(error, index)
@@ -108,6 +112,12 @@ function engineOf(given: ProcessInput, first: EnginePlan): Engine {
     given.cores,
     () => siblingsPercent,
   )
+}
+
+function shareValues(): ProcessValues {
+  const values = new ProcessValues(SharedStore.ofProcess(), (changes) => node.send({ type: 'shared', changes }))
+  setInterval(() => values.sendChanges(), SHARING_MS).unref()
+  return values
 }
 
 function sendRequests(lines: string): void {
@@ -203,6 +213,8 @@ function execute(command: Exclude<ProcessCommand, { type: 'plan' }> & OfRun): vo
       return run?.stop(command.atMs, command.graceMs)
     case 'taken':
       return run?.answerTakers?.(command.thread, command.answers)
+    case 'shared':
+      return (sharedValues ??= shareValues()).receive(command.changes)
     case 'kill':
       return void run?.kill()
     case 'siblings':

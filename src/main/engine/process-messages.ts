@@ -13,8 +13,12 @@ import type { TryEvent } from '../../shared/contract/try-event.ts'
 import type { LogSettings } from './measure/log/request-log.ts'
 import type { InitialUsers } from '../../shared/results/run.ts'
 import type { QueueAnswer, QueueRequest } from './queues/queue-messages.ts'
+import type { SharedChanges } from './shared-values/shared-store.ts'
 
 /** Messages between a node and the process that executes a run for it: the calls of `EngineRun`, and their results. */
+
+/** Changes of `pm.shared`. A process for steps with code gets all values before its first plan. */
+type SharedMessage = { type: 'shared'; changes: SharedChanges }
 
 export type ProcessCommand =
   /** Sent first, once for each scenario. */
@@ -27,6 +31,7 @@ export type ProcessCommand =
   | { type: 'share'; share: Share; fromMs: number; progress: UserProgress[] }
   | { type: 'stop'; atMs: number; graceMs: number }
   | { type: 'taken'; thread: number; answers: QueueAnswer[] }
+  | SharedMessage
   | { type: 'kill' }
   /** CPU use of the node's other script processes, % of one core. */
   | { type: 'siblings'; cpuPercent: number }
@@ -60,6 +65,7 @@ export type ProcessReport =
   | ({ type: 'ready' } & Pick<EngineRun, 'lane' | 'threads'>)
   | { type: 'users'; users: InitialUsers }
   | { type: 'queue'; thread: number; requests: QueueRequest[] }
+  | SharedMessage
   | { type: 'sample'; sample: Sample }
   /** The plan was refused, or the run cannot go on. */
   | { type: 'failed'; error: WireError }

@@ -9,6 +9,11 @@ import { ProcessRun } from './process-run.ts'
 import { CommonParts } from './threads/common-parts.ts'
 import type { OfRun } from './threads/thread-messages.ts'
 import { shareCompiled, type CompiledMessage } from './share-compiled.ts'
+import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
+import { mergeSharedUses } from '../../shared/results/shared-uses.ts'
+import { RunValues } from './shared-values/run-values.ts'
+import type { SharedChanges } from './shared-values/shared-store.ts'
+import { sharedValuesIn } from '../../shared/task/workload/shared-values.ts'
 
 type Process = RestrictedProcess<(ProcessCommand & OfRun) | CompiledMessage, ProcessReport & OfRun>
 
@@ -22,6 +27,9 @@ export class RunProcess {
   readonly #listeners: ((report: ProcessReport) => void)[] = []
   #limit: WorkLimit | null = null
   #siblingsPercent = 0
+  /** Only for steps with code. */
+  #values: RunValues | undefined
+  readonly #sendValues = (changes: SharedChanges): void => this.#process.send({ type: 'shared', changes })
 
   /** @param limitMs how long the preparation may take without creating a virtual user. */
   constructor(process: Process, limitMs: number, onChange: () => void) {
@@ -59,6 +67,10 @@ export class RunProcess {
   add(plan: EnginePlan, given: ProcessInput, listener: (report: ProcessReport) => void): ProcessRun {
     const index = this.#runs.length
     if (index === 0 && plan.spec.script !== undefined) shareCompiled(this.#process, plan.spec.script)
+    if (this.#values === undefined && plan.spec.steps !== undefined) {
+      this.#values = RunValues.of(wholeOf(plan.runId)?.id ?? plan.runId, sharedValuesIn(plan.spec))
+      void this.#process.ended.then(this.#values.keep(this.#sendValues))
+    }
     const send = (command: ProcessCommand): void => this.#process.send({ ...command, run: index })
     const run = new ProcessRun({
       send,
@@ -74,6 +86,9 @@ export class RunProcess {
 
   #receive(report: ProcessReport & OfRun): void {
     if (report.type === 'users' || report.type === 'ready') this.#limit?.restart()
+    if (report.type === 'shared') return this.#values?.change(report.changes, this.#sendValues)
+    if (report.type === 'sample' && report.sample.sharedValues !== undefined && this.#values !== undefined)
+      this.#values.uses = mergeSharedUses(this.#values.uses, report.sample.sharedValues)
     if (typeof report.run === 'number') {
       this.#listeners[report.run]?.(report)
       this.#runs[report.run]?.receive(report)

@@ -86,6 +86,7 @@ export type WarningKind =
   | 'pacing-missed'
   | 'empty-iterations'
   | 'queue'
+  | 'shared-values'
   | 'users-late'
   | 'users-held-back'
   | 'users-idle'

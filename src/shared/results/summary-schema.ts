@@ -4,6 +4,7 @@ import { AppError, ERROR_KINDS } from '../errors.ts'
 import type { Summary } from './summary.ts'
 import { diagnosisSchema, serverTimingSchema, tracingResultSchema } from './evidence-schema.ts'
 import { PROFILES } from '../task/load/load-variant.ts'
+import { SHARED_USES } from './shared-uses.ts'
 
 /**
  * Validates result files, which may come from anywhere, so that reports and comparisons can rely on their structure.
@@ -329,6 +330,7 @@ const summary = z.looseObject({
       requests: count.optional(),
       warmupRequests: count.optional(),
       queues: queues.optional(),
+      sharedValues: z.partialRecord(z.enum(SHARED_USES), z.array(z.string())).optional(),
       cpuPercent: number,
       loopLagMsP99: number,
       lostAtMs: number.nullable(),

@@ -169,7 +169,7 @@ test('a task that is stopped while it waits for a master gets its teardown then,
   const stages = new RunStages({
     scripts: new ScriptStages({ entry: entries.process, allowedHosts: async () => [] }),
     steps: new StepStages(async () => [], expect.unreachable),
-    results: { add },
+    results: { summaryOf: async () => null, add },
     tasks,
     live: { view: () => null },
     watchTask: (_id, listener) => (listeners.add(listener), () => listeners.delete(listener)),

@@ -9,6 +9,7 @@ import { Pm, type RunningScript, type ScriptContext } from './pm.ts'
 import { ScriptCall, type CallWatcher } from './script-call.ts'
 import type { UserVariables } from './user-variables.ts'
 import type { FlowWaits } from '../iteration/flow-waits.ts'
+import type { Sharing } from './code-shared.ts'
 
 export type CodeLog = (level: 'debug' | 'info' | 'warn' | 'error', text: string) => void
 
@@ -19,6 +20,7 @@ export interface CodeSurroundings {
   modules: LoadedModules
   /** What `require` gives for the adapters that scripts name. */
   adapters: ReadonlyMap<string, (user: CodeUser) => unknown>
+  sharing: Sharing
   waits: FlowWaits | undefined
 }
 
@@ -75,7 +77,7 @@ export class CodeUser {
   constructor(surroundings: CodeSurroundings, variables: UserVariables) {
     this.surroundings = surroundings
     this.variables = variables
-    this.pm = new Pm(variables, () => this.running, surroundings.waits)
+    this.pm = new Pm(variables, () => this.running, surroundings.sharing, surroundings.waits)
     this.globals = new Proxy(this.#assigned, {
       has: (_, name) => name !== SHARE,
       get: (_, name) => (typeof name === 'string' ? this.#read(name) : undefined),

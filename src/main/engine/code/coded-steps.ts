@@ -26,9 +26,13 @@ import { LEFT, LONG_WAIT_MS, ScriptCall } from './script-call.ts'
 import { compileFilledRequest, type StepRequest } from './step-request.ts'
 import { describeThrown, StepRun, type RunSurroundings } from './step-run.ts'
 import { TaskVariables, UserVariables } from './user-variables.ts'
+import { scrubberOf } from '../request/scrubber.ts'
+import { SharedStore } from '../shared-values/shared-store.ts'
 
 export interface CodeSettings {
   log?: CodeLog | undefined
+  /** Holds `pm.shared`. Default: that of the process. */
+  store?: SharedStore | undefined
   /** Becomes `pm.summary`. */
   summary?: unknown
   /** Asked before code chooses the next step. True ends the iteration. */
@@ -122,6 +126,7 @@ class CodedSteps implements CodeOfLane {
       modules,
       adapters: new Map(adapters.map(([name, adapter]) => [name, adapter(modules, spec)])),
       waits,
+      sharing: sharingOf(parts),
       taskName,
       iterationCount,
       keepsUsers: keepsUsers(spec.load),
@@ -373,6 +378,10 @@ function stepsOfFlowCode(spec: TaskSpec, code: TaskCode): CodedStep[] {
     readPause: undefined,
     checksStatus: false,
   }))
+}
+
+function sharingOf({ store = SharedStore.ofProcess(), spec, sink }: CodedStepsParts): CodeSurroundings['sharing'] {
+  return { store, scrub: scrubberOf(spec), secretsOf: (iteration) => sink.heldSecrets?.(iteration) ?? [] }
 }
 
 function maskedLog(sink: IterationSink, log: CodeLog): CodeSurroundings['log'] {

@@ -9,6 +9,7 @@ import type { UserVariables } from './user-variables.ts'
 import type { VariableScope } from './variable-scopes.ts'
 import type { FlowWaits } from '../iteration/flow-waits.ts'
 import { codeQueues, type CodeQueues } from './code-queues.ts'
+import { CodeShared, type Sharing } from './code-shared.ts'
 
 /** Postman's `pm`. Each virtual user has one, which always refers to the script that the user is executing. */
 
@@ -59,13 +60,15 @@ export class Pm {
   readonly environment: VariableScope
   readonly iterationData: VariableScope
   readonly variables: VariableScope
+  readonly shared: CodeShared
   readonly #variables: UserVariables
   readonly #running: () => RunningScript
   readonly #waits: FlowWaits | undefined
   #test: ((name: unknown, check?: unknown) => Pm) | undefined
 
   /** @param running throws if the user executes no script. */
-  constructor(variables: UserVariables, running: () => RunningScript, waits?: FlowWaits) {
+  constructor(variables: UserVariables, running: () => RunningScript, sharing: Sharing, waits?: FlowWaits) {
+    this.shared = new CodeShared(sharing, () => ({ call: running().call, iteration: variables.iteration }))
     this.#waits = waits
     this.globals = variables.globals
     this.collectionVariables = variables.collectionVariables

@@ -1,13 +1,15 @@
 import { MASK, maskNamed, secretsInBody } from '../../../shared/task/masking.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { cached } from '../measure/log/log-masking.ts'
-import { secretsOfValues, secretStepValues } from '../request/scrubber.ts'
+import { secretsOfValues, secretStepValues, type Scrub } from '../request/scrubber.ts'
 
 /** A user can set any number of variables, but only the secrets of the latest ones are searched for. */
 const MAX_NAMES = 32
 /** Of a longer value, only the beginning is searched for. */
 const MAX_CHARACTERS = 4096
 const MAX_OF_JSON = 8
+/** Between the fields of a value, which its reader may use one by one. */
+const SEPARATORS = /[",&]/
 
 /** Returns what a sink does when code sets a variable: it keeps a secret with its user, where the masking finds it. */
 export function secretsKeeper(
@@ -20,7 +22,22 @@ export function secretsKeeper(
   }
 }
 
-/** The secrets that the code of one user has put into variables, and those in the values that it has taken from queues. */
+/** Another user cannot tell what is secret in a text, so that travels with it. @param held the secrets of its giver. */
+export function secretsPassedOn(text: string, held: readonly string[], scrub: Scrub): string[] {
+  const secrets = [...new Set(held)].filter((secret) => secret !== '' && text.includes(secret))
+  if (scrub(text) !== text) secrets.push(text, ...text.split(SEPARATORS).filter((part) => scrub(part) !== part))
+  return secrets
+}
+
+/** What is secret in a value because of its name, or of the names of its fields. */
+export function secretsOfNamed(name: string, text: string): string[] {
+  const ofFields = /^[[{]/.test(text) ? secretsOfValues(secretsInBody(text)) : []
+  if (maskNamed(name, '') !== MASK) return ofFields
+  const items = text.startsWith('["') ? secretsOfValues(text.split(SEPARATORS)) : []
+  return [...secretsIn(text.slice(0, MAX_CHARACTERS)), ...ofFields, ...items]
+}
+
+/** The secrets that the code of one user has put into variables, and those in the values that it has from others. */
 export class CodeSecrets {
   /** By the name of the variable, the one that was changed last at the end. A response may still have the former value. */
   readonly #variables = new Map<string, { value: string; present: string[]; former: string[] }>()

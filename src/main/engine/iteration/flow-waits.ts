@@ -3,15 +3,12 @@ import { endsByTime, queueUses } from '../../../shared/task/workload/with-others
 import type { QueueItem, Queues } from '../queues/queue-messages.ts'
 import type { Scrub } from '../request/scrubber.ts'
 import type { RunTime } from '../schedule/run-time.ts'
-import { CodeSecrets } from './code-secrets.ts'
+import { CodeSecrets, secretsPassedOn } from './code-secrets.ts'
 import { WAITING } from './flow-instructions.ts'
 import type { FlowProgram } from './flow-program.ts'
 import type { Iteration } from './iteration.ts'
 import { Moments, type MomentParts } from './moments.ts'
 import type { VirtualUser } from './virtual-user.ts'
-
-/** Between the fields of a value, which its taker may use one by one. */
-const SEPARATORS = /[",&]/
 
 /** What waiting iterations need of their lane. */
 export interface WaitingLane {
@@ -69,12 +66,9 @@ export class FlowWaits {
     return this.#names.has(queue)
   }
 
-  /** The taker cannot tell what is secret in a value, so that travels with it. */
   put(iteration: Iteration, queue: string, item: QueueItem): void {
     const { queues, scrub, secretsOf } = this.#parts
-    const { text } = item
-    const secrets = [...new Set(secretsOf(iteration))].filter((secret) => secret !== '' && text.includes(secret))
-    if (scrub(text) !== text) secrets.push(text, ...text.split(SEPARATORS).filter((part) => scrub(part) !== part))
+    const secrets = secretsPassedOn(item.text, secretsOf(iteration), scrub)
     queues.put(queue, secrets.length === 0 ? item : { ...item, secrets })
   }
 

@@ -288,7 +288,7 @@ class IterationRecorder implements IterationSink {
     return [...this.#recorder.rowSecrets(n), ...secretsOfValues(extracted), ...ofCode]
   }
 
-  /** The secrets that the iteration holds between its steps. All steps have the same secret values. */
+  /** All steps have the same secret values. */
   heldSecrets({ n, values, user }: Iteration): string[] {
     const extracted = secretsOfValues(this.#steps[0]!.secrets.map((place) => values[place]))
     return [...this.#recorder.rowSecrets(n), ...extracted, ...(user.codeSecrets?.all ?? [])]

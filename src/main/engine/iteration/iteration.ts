@@ -374,6 +374,8 @@ export interface IterationSink {
   flowCodeEnded?(iteration: Iteration, now: number): void
   /** Code writes to its log. `write` must be called with the text, or with the text without its secrets. */
   logged?(iteration: Iteration, text: string, write: (text: string) => void): void
+  /** The secrets that the iteration holds between its steps. */
+  heldSecrets?(iteration: Iteration): string[]
   /** Code has set a variable. */
   variableSet?(iteration: Iteration, name: string, value: string): void
   /** Like {@link variableSet}, with all that a setup passes on. */

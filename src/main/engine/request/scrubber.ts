@@ -18,6 +18,7 @@ import { constantText, type ValueSources } from './variables.ts'
 import { socketIoTexts } from '../../../shared/task/socket-io.ts'
 import { fieldsUsed } from '../../../shared/task/workload/used-fields.ts'
 import { assignedValues } from '../../../shared/task/workload/flow.ts'
+import { secretsOfShared, SHARED_VALUES, sharedValuesIn } from '../../../shared/task/workload/shared-values.ts'
 
 /**
  * Removes the secrets of a task from a text, including secrets that a target sent back. `isCut`: the text was truncated
@@ -157,9 +158,13 @@ function secretsOf({
       secretLiterals(textOfCode(one.code) ?? '').map(({ value }) => value),
     ),
   ]
-  const found = [secretsOfScript(script ?? {}), secretsOfSetup([setupValues, ...steps.map(({ values }) => values)])]
+  const found = [
+    secretsOfScript(script ?? {}),
+    secretsOfSetup([setupValues, ...steps.map(({ values }) => ({ ...values, [SHARED_VALUES]: null }))]),
+  ]
   return [
     ...Object.values(env),
+    ...secretsOfShared(sharedValuesIn({ steps })).slice(0, MAX_OF_DATA),
     ...found.flatMap(({ certain, possible }) => [...certain, ...possible]),
     ...Object.values(data).map(withNamedSecrets).flatMap(secretValues).slice(0, MAX_OF_DATA),
     ...echoesOf('transport', transport, constant),

@@ -4,6 +4,7 @@ import type { Summary } from '../../../shared/results/summary.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { LogSettings } from '../measure/log/request-log.ts'
 import type { TriedItems } from './tried-queues.ts'
+import type { SharedEntries } from '../../../shared/task/workload/shared-values.ts'
 
 /** Steps with code are executed outside of a run by a thread of a restricted process. These are its messages. */
 
@@ -42,6 +43,8 @@ export interface ExecutedOnce extends TryResult {
   secrets: string[]
   /** Only for a tried iteration with queues: what they hold afterwards. Contains secrets. */
   items?: TriedItems
+  /** Only with code: the values of `pm.shared` in the end, with their secrets, and the names that were read. */
+  shared?: { entries: SharedEntries; read: string[] }
   /** Only for a stage with code: what it passes on in the end, see `setup-variables.ts`. */
   passedOn?: Record<string, string>
 }

@@ -11,6 +11,7 @@ import { sentUrl, watchRequests } from './sent-request.ts'
 import { valuesOfRows, type NamedValue } from './shown-values.ts'
 import type { CodeOfStep, CodeWatcher } from './tried-code.ts'
 import { added, isPage, PAGE_BYTES, SHOWN_BODY_BYTES } from './try-report.ts'
+import { secretsOfValues } from '../request/scrubber.ts'
 
 type Phases = Pick<TryResult['timings'], 'dnsMs' | 'connectMs' | 'tlsMs'>
 const NO_PHASES: Phases = { dnsMs: null, connectMs: null, tlsMs: null }
@@ -125,6 +126,11 @@ export class StepWatcher implements IterationSink {
 
   dropped(): void {
     this.cancelled()
+  }
+
+  heldSecrets({ values, user }: Iteration): string[] {
+    const extracted = secretsOfValues(this.#compiled.steps[0]!.secrets.map((place) => values[place]))
+    return [...extracted, ...(user.codeSecrets?.all ?? [])]
   }
 
   idle(): void {}

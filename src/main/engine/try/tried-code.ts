@@ -10,6 +10,8 @@ import type { CodeLog } from '../code/code-user.ts'
 import type { Iteration, IterationSink, VariableChange } from '../iteration/iteration.ts'
 import { scrubberFor } from '../request/scrubber.ts'
 import { sentUrl } from './sent-request.ts'
+import { SharedStore } from '../shared-values/shared-store.ts'
+import { secretsOfShared, sharedValuesIn } from '../../../shared/task/workload/shared-values.ts'
 
 /** What the code of a setup or teardown gets. */
 export interface CodeOfStage {
@@ -33,6 +35,7 @@ const MAX_LINE_CHARACTERS = 16_384
 export class CodeWatcher {
   /** The values that a setup passes on, see `setup-variables.ts`. */
   readonly values = new Map<string, string>()
+  readonly store: SharedStore
   readonly log: CodeLog
   readonly sink: Partial<IterationSink>
   /** Of the steps that have not ended, by the slot of their iteration. */
@@ -47,6 +50,7 @@ export class CodeWatcher {
 
   /** @param stage its log receives the whole log, without the tokens that the steps have set so far. */
   constructor(spec: TaskSpec, stage?: CodeOfStage) {
+    this.store = new SharedStore(sharedValuesIn(spec))
     const print = (this.#print = stage?.log)
     this.#passesValues = stage !== undefined && stage.summary === undefined
     this.log = (level, text) => {
@@ -88,7 +92,10 @@ export class CodeWatcher {
   }
 
   #printLines(): void {
-    const scrub = scrubberFor(() => secretsOfSetup(Object.fromEntries(this.values)).certain)
+    const scrub = scrubberFor(() => [
+      ...secretsOfSetup(Object.fromEntries(this.values)).certain,
+      ...secretsOfShared(this.store.values.entries()),
+    ])
     for (const { level, text } of this.#unprinted.splice(0)) this.#print!(level, scrub(text))
   }
 

@@ -33,6 +33,7 @@ import { tracerOf } from '../transport/common/traceparent.ts'
 import { rowsPerIteration } from '../../../shared/task/workload/loop-rows.ts'
 import { countersIn, MAX_LOOP_LIMIT } from '../../../shared/task/workload/flow.ts'
 import type { TriedItems } from './tried-queues.ts'
+import { secretsOfShared } from '../../../shared/task/workload/shared-values.ts'
 
 type Timings = TryResult['timings']
 
@@ -72,6 +73,7 @@ export async function tryOnce(
   const data = cursorsOf(await openData(spec), 0)
   const result = await attempt(iterationSpec(spec), { token, data, items }, allowedHosts)
   const secrets = [token, ...secretsOfAllRounds(spec, data), ...items.flatMap(([, item]) => item.secrets ?? [])]
+  secrets.push(...secretsOfShared(result.shared?.entries))
   const left = result.items?.map(([queue, item]): TriedItems[number] => [
     queue,
     { ...item, secrets: secrets.filter((secret) => secret !== '' && item.text.includes(secret)) },
@@ -97,7 +99,10 @@ export async function executeOnce(
   const tokens = [token]
   const log = logTo && (await import('../threads/thread-log.ts')).openThreadLog(logTo, spec, data, () => tokens)
   const result = await attempt(spec, { token, data }, allowedHosts, log?.steps, code).finally(() => log?.close())
-  return { ...result, secrets: [token, ...secretsOfRows(spec, data, FIRST)] }
+  return {
+    ...result,
+    secrets: [token, ...secretsOfRows(spec, data, FIRST), ...secretsOfShared(result.shared?.entries)],
+  }
 }
 
 function secretsOfAllRounds(spec: TaskSpec, rows: ValueSources['data']): string[] {

@@ -68,6 +68,7 @@ export async function trySteps(
     return step >= 0 && isStopped() ? -1 : step
   }
   const queues = items && worksWithOthers(spec) ? new TriedQueues(items) : undefined
+  const settings = code && { log: code.log, store: code.store, summary: stage?.summary, isStopped }
   const lane = await createIterationLane(
     { ...prepared, spec, compiled: { ...compiled, next } },
     {
@@ -77,14 +78,11 @@ export async function trySteps(
       pausesUsers: true,
       sink,
       waits: queues && triedWaits(spec, compiled, queues),
-      code: code && (await (await loadCodeRuntime())(spec, { log: code.log, summary: stage?.summary, isStopped })),
+      code: settings && (await (await loadCodeRuntime())(spec, settings)),
     },
   )
   await iterateOnce(lane, over.promise)
-  const steps = seen.map((one) => {
-    const sent = one.sent && describeSent(one.sent, lanes.steps[one.step]!)
-    return { ...stepResultOf(spec, one), ...(sent === undefined ? {} : { sent }) }
-  })
+  const steps = seen.map((one) => stepResultOf(spec, one, one.sent && describeSent(one.sent, lanes.steps[one.step]!)))
   const { failed, loopFailure } = await over.promise
   const hasLeft = prepared.iterations.every((one) => !one.isLeaving || !one.failed)
   const result = {
@@ -93,7 +91,7 @@ export async function trySteps(
     ok: !failed && hasLeft,
     steps,
     ...path,
-    ...leftIn(queues),
+    ...leftIn(queues, code),
   }
   return { ...withLoopFailure(result, loopFailure), ...(stage && code && { passedOn: valuesOf(spec, code.values) }) }
 }
@@ -104,8 +102,15 @@ function triedWaits(spec: TaskSpec, { program }: CompiledSteps, queues: TriedQue
   return new FlowWaits({ spec, program, queues, timers: SYSTEM_TIMERS, ...unused })
 }
 
-function leftIn(queues: TriedQueues | undefined): Pick<ExecutedOnce, 'items' | 'emptyQueue'> {
-  return { ...(queues && { items: queues.items }), ...(queues?.empty !== undefined && { emptyQueue: queues.empty }) }
+function leftIn(
+  queues: TriedQueues | undefined,
+  code: CodeWatcher | undefined,
+): Pick<ExecutedOnce, 'items' | 'emptyQueue' | 'shared'> {
+  return {
+    ...(code && { shared: { entries: code.store.values.entries(), read: code.store.uses.read ?? [] } }),
+    ...(queues && { items: queues.items }),
+    ...(queues?.empty !== undefined && { emptyQueue: queues.empty }),
+  }
 }
 
 function optionsOfSteps(spec: TaskSpec): IterationOptions {
@@ -161,6 +166,7 @@ function atOnce(compiled: CompiledSteps, spec: TaskSpec & { steps: StepSpec[] })
 function stepResultOf(
   spec: TaskSpec & { steps: StepSpec[] },
   { step, name, place, filled, values, exchange, failure, method, url, extracted, cookieNames, timings, ofCode }: Seen,
+  sent: TryStep['sent'],
 ): TryStep {
   const checks = exchange === null ? [] : judgeChecks(checksOf(stepTasks(spec)[step]!), exchange, filled)
   checks.push(...(ofCode?.tests ?? []))
@@ -177,6 +183,7 @@ function stepResultOf(
     timings,
     checks,
     extracted: valuesOf(spec, [...(ofCode?.variables ?? []), ...Object.entries(extracted)]),
+    ...(sent && { sent }),
     ...(ofCode && { code: ofCode.code }),
     ...(place === undefined ? {} : { place }),
     ...(cookieNames.length === 0 ? {} : { cookieNames }),

@@ -4,6 +4,7 @@ import type { Sample } from '../sample.ts'
 import type { Ledger } from '../summary.ts'
 import { addCounts, noCounts, type Counts } from './tally-total.ts'
 import { mergeQueues, type QueueCounts } from '../queue-counts.ts'
+import { mergeSharedUses, type SharedUses } from '../shared-uses.ts'
 
 /** Results of one node in a run. Plain data. */
 export interface NodeTotal {
@@ -11,6 +12,7 @@ export interface NodeTotal {
   /** Missing without a warm-up. */
   warmupRequests?: number
   queues?: QueueCounts[]
+  sharedValues?: SharedUses
   /** Number of seconds for which samples have arrived. */
   seconds: number
   /** Sum of the CPU usage of its busiest thread over these seconds, in % of a core. */
@@ -29,10 +31,11 @@ export function newNodeTotal(): NodeTotal {
   return { counts: noCounts(), seconds: 0, cpuSum: 0, loopLagMs: 0, gap: false, ended: false, lostAtMs: null }
 }
 
-export function addSample(node: NodeTotal, { tally, warmup, vitals, last }: Sample): void {
+export function addSample(node: NodeTotal, { tally, warmup, vitals, last, sharedValues }: Sample): void {
   addCounts(node.counts, tally)
   if (warmup !== null) node.warmupRequests = (node.warmupRequests ?? 0) + warmup.requests
   if (tally.queues !== undefined) node.queues = mergeQueues(node.queues, tally.queues)
+  if (sharedValues !== undefined) node.sharedValues = mergeSharedUses(node.sharedValues, sharedValues)
   const { carriedOver } = tally
   if (carriedOver !== undefined) addCounts(node.counts, { ...noCounts(), ...carriedOver, planned: carriedOver.started })
   node.seconds++

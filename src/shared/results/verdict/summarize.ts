@@ -33,6 +33,7 @@ import { mainRequest } from '../../task/workload/main-request.ts'
 import { rareCounts, type RareCounts } from '../rare-counts.ts'
 import { withLeft } from '../queue-counts.ts'
 import { queueWarnings } from './queue-warnings.ts'
+import { sharedWarnings } from './shared-warnings.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6
@@ -263,7 +264,7 @@ function judge(
     warnings: [
       ...warningsOn({ spec: run.spec, cause, evidence, results, stoppedAtMs, isScenario }),
       ...absent.warnings,
-      ...(isScenario || status === 'failed' ? [] : queueWarnings(results)),
+      ...(isScenario || status === 'failed' ? [] : [...queueWarnings(results), ...sharedWarnings(results)]),
       ...ofMonitors.map((problem) => warning('monitor', problem)),
     ],
     remarks: [...(delay === null ? [] : [texts({ text: delay })]), ...absent.remarks],
@@ -392,6 +393,7 @@ function nodesOf(aggregate: MeasuredRun, { nodes }: SummaryMeta): Summary['nodes
       requests,
       ...(node?.warmupRequests ? { warmupRequests: node.warmupRequests } : {}),
       ...(node?.queues && { queues: node.queues }),
+      ...(node?.sharedValues && { sharedValues: node.sharedValues }),
       cpuPercent: node === undefined || node.seconds === 0 ? 0 : significant(node.cpuSum / node.seconds),
       loopLagMsP99: significant(node?.loopLagMs ?? 0),
       lostAtMs: node?.lostAtMs ?? null,

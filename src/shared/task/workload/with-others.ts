@@ -9,6 +9,11 @@ import { blocksIn, sumOfFlow } from './flow.ts'
 
 export const DEFAULT_WAIT = '10s'
 const IN_CODE = /\bpm\s*\.\s*queues\s*\.\s*(put|take)\(\s*(['"`])([A-Za-z_][\w-]{0,63})\2/g
+/** A guess at the use of `pm.shared`, also as JMeter's properties. It only decides what Try once executes first. */
+const SHARED = {
+  use: /\bshared\b|\bprops\b|[pP]roperty\(|\b__P\b/,
+  set: /\b(?:shared|props)\)?\s*\.\s*(?:set|update|put)|setProperty\b|putAt\(props\b/,
+}
 
 export interface QueueUse {
   queue: string
@@ -61,7 +66,7 @@ export function longestWaitsMs(flow: TaskSpec['flow'] = []): number {
   return latest + repeated
 }
 
-/** Moves each scenario behind those that fill its queues, so that a single iteration of it finds a value. */
+/** Moves each scenario behind those that fill its queues or set shared values, so that a single iteration of it finds a value. */
 export function giversFirst<T extends { spec: TaskSpec }>(workloads: readonly T[]): T[] {
   const [left, ordered] = [[...workloads], [] as T[]]
   while (left.length > 0) {
@@ -79,7 +84,12 @@ export function giversOf(scenarios: readonly { name: string; spec: TaskSpec }[],
 }
 
 function fills(giver: { spec: TaskSpec }, taker: { spec: TaskSpec }): boolean {
+  if (giver !== taker && hasInCode(giver.spec, SHARED.set) && hasInCode(taker.spec, SHARED.use)) return true
   const taken = queueUses(taker.spec).flatMap(({ queue, does }) => (does === 'take' ? queue : []))
   if (giver === taker || taken.length === 0) return false
   return queueUses(giver.spec).some(({ queue, does }) => does === 'put' && taken.includes(queue))
+}
+
+function hasInCode(spec: TaskSpec, pattern: RegExp): boolean {
+  return hasStepCode(spec) && scriptsIn(spec).some(({ code }) => pattern.test(textOfCode(code) ?? ''))
 }

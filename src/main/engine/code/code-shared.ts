@@ -1,0 +1,125 @@
+import type { SharedUse } from '../../../shared/results/shared-uses.ts'
+import type { SharedValue } from '../../../shared/task/workload/shared-values.ts'
+import { CodeSecrets, secretsOfNamed, secretsPassedOn } from '../iteration/code-secrets.ts'
+import type { Iteration } from '../iteration/iteration.ts'
+import { maskTokens } from '../measure/mask-log.ts'
+import { scrubberOfValues, type Scrub } from '../request/scrubber.ts'
+import { MAX_SHARED_MIB, type SharedStore } from '../shared-values/shared-store.ts'
+import type { ScriptCall } from './script-call.ts'
+import { refusePromise } from './variable-scopes.ts'
+
+/** Of one value. */
+const MAX_SECRETS = 100
+const MAX_SECRET_CHARACTERS = 4096
+const MAX_ATTEMPTS = 10_000
+
+export interface Sharing {
+  store: SharedStore
+  /** Removes the secrets of the task. `secretsOf` returns those of an iteration. */
+  scrub: Scrub
+  secretsOf: (iteration: Iteration) => readonly string[]
+}
+
+type Running = () => { call: ScriptCall; iteration: Iteration }
+
+/** `pm.shared` of one user: JSON values for all users of a run on this machine. Postman does not have it. */
+export class CodeShared {
+  readonly #sharing: Sharing
+  readonly #running: Running
+
+  constructor(sharing: Sharing, running: Running) {
+    this.#sharing = sharing
+    this.#running = running
+  }
+
+  /** Returns a copy. */
+  get(name: unknown): unknown {
+    return parsed(this.#read(String(name)))
+  }
+
+  has(name: unknown): boolean {
+    return this.#read(String(name)) !== undefined
+  }
+
+  keys(): string[] {
+    return this.#sharing.store.values.entries().map(([name]) => name)
+  }
+
+  set(name: unknown, value: unknown): void {
+    this.#write(String(name), this.#stored(String(name), value))
+  }
+
+  unset(name: unknown): void {
+    this.#write(String(name), null)
+  }
+
+  /** Loses no change of another thread: if there is one in between, `change` is called again. Returns the new value. */
+  update(key: unknown, change: (present: unknown) => unknown): unknown {
+    const name = String(key)
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      const before = this.#read(name)
+      const after = this.#stored(name, change(parsed(before)))
+      if (this.#write(name, after, (present) => present?.json === before?.json)) return parsed(after)
+    }
+    throw new Error(`pm.shared.update: ${name} keeps changing; its function must not set it`)
+  }
+
+  #read(name: string): SharedValue | undefined {
+    const { call } = this.#running()
+    this.#note('read', name)
+    const value = this.#sharing.store.values.get(name)
+    if (value === undefined) return undefined
+    ;(call.sharedReads ??= new Map()).set(name, value.json)
+    this.#learn(name, value)
+    return value
+  }
+
+  #write(name: string, value: SharedValue | null, accepts?: (present: SharedValue | undefined) => boolean): boolean {
+    const read = this.#running().call.sharedReads?.get(name)
+    if (value !== null) this.#learn(name, value)
+    const outcome = this.#sharing.store.values.set(name, value, accepts)
+    if (outcome === 'full') throw new RangeError(`pm.shared is full: it holds at most ${MAX_SHARED_MIB} MiB`)
+    this.#note('set', name)
+    if (accepts !== undefined || (read !== undefined && read !== value?.json)) this.#note('changed', name)
+    return outcome === 'done'
+  }
+
+  #stored(name: string, value: unknown): SharedValue {
+    const json = jsonOf(name, value)
+    const { store, scrub, secretsOf } = this.#sharing
+    const present = store.values.get(name)
+    if (present?.json === json) return present
+    const text = typeof value === 'string' ? value : json
+    const found = [...secretsOfNamed(name, text), ...secretsPassedOn(text, secretsOf(this.#running().iteration), scrub)]
+    const secrets = [...new Set(found)].filter(({ length }) => length <= MAX_SECRET_CHARACTERS).slice(0, MAX_SECRETS)
+    return secrets.length === 0 ? { json } : { json, secrets }
+  }
+
+  #learn(name: string, { json, secrets }: SharedValue): void {
+    if (secrets !== undefined)
+      (this.#running().iteration.user.codeSecrets ??= new CodeSecrets()).set(`shared ${name}`, json, secrets)
+  }
+
+  #note(use: SharedUse, name: string): void {
+    const { store, scrub, secretsOf } = this.#sharing
+    store.note(use, name, (text) =>
+      maskTokens(scrubberOfValues([...secretsOf(this.#running().iteration)])(scrub(text))),
+    )
+  }
+}
+
+function parsed(value: SharedValue | undefined): unknown {
+  return value && JSON.parse(value.json)
+}
+
+/** Refuses what JSON would turn into `{}`, null or nothing. */
+function jsonOf(name: string, value: unknown): string {
+  return JSON.stringify(value, (_, part: unknown) => {
+    refusePromise(part, `the shared value ${name}`)
+    const isLost =
+      typeof part === 'number' ? !Number.isFinite(part) : ['function', 'symbol', 'bigint'].includes(typeof part)
+    if (isLost || value === undefined || part instanceof Map || part instanceof Set)
+      throw new TypeError(`the shared value ${name} must be JSON: a text, number, boolean, null, list or plain object`)
+    return part
+  })
+}
