@@ -1,5 +1,5 @@
 import { parse, type AnyNode, type CallExpression, type Identifier, type Literal, type Program } from 'acorn'
-import { analyze } from 'eslint-scope'
+import { analyze, type Reference } from 'eslint-scope'
 import MagicString from 'magic-string'
 import { isOnlyEvaluated } from './insertions.ts'
 import { GLOBAL_TYPES, isJMeterType, jmeterMethod } from './jmeter-names.ts'
@@ -38,8 +38,10 @@ class Adaptation {
   private readonly marked: MarkedText
   private readonly text: MagicString
   /** The names that the script uses without declaring them. */
-  private readonly free = new Set<unknown>()
+  private readonly free = new Map<unknown, Reference>()
   private readonly loose = new Set<string>()
+  /** The loose names that certainly have a value by now. */
+  private readonly certain = new Set<string>()
   private readonly results = new Set<AnyNode>()
 
   constructor(setting: Setting, source: Source) {
@@ -60,9 +62,17 @@ class Adaptation {
       const value = this.text.slice(only.start, only.end).replace(/;$/, '')
       return [...opening, `return ${only.expression.type === 'SequenceExpression' ? `(${value})` : value}`]
     }
-    for (const { start } of this.results) this.text.prependRight(start, 'return ')
-    const code = this.text.toString().trim()
-    return [...opening, only && /[-+([/'"]/.test(this.marked.text.charAt(only.start)) ? `;${code}` : code]
+    const code = this.withResult(program).trim()
+    return [...opening, /^[-+([/]/.test(this.marked.text.slice(only?.start)) ? `;${code}` : code]
+  }
+
+  private withResult({ body }: Program): string {
+    const last = body.at(-1)
+    if (!last || this.results.size === 0) return this.text.toString()
+    if (this.results.has(last)) return this.text.prependRight(last.start, 'return ').toString()
+    const result = this.setting.names.like('result')
+    for (const { start } of this.results) this.text.prependRight(start, `${result} = `)
+    return `var ${result} = null;\n${this.text.toString()}\nreturn ${result}`
   }
 
   private parse(): Program {
@@ -88,7 +98,7 @@ class Adaptation {
     const { globalScope, scopes } = analyze(program as unknown as Parameters<typeof analyze>[0], options)
     for (const reference of globalScope?.through ?? []) {
       const { name, start } = reference.identifier as unknown as Identifier
-      this.free.add(reference.identifier)
+      this.free.set(reference.identifier, reference)
       if (!reference.isWrite()) continue
       if (globals.has(name) || needs.reserved.has(name) || name.includes(MARK)) this.refuse(start, `${name} =`)
       if (!reference.isRead()) this.loose.add(name)
@@ -102,14 +112,10 @@ class Adaptation {
   }
 
   /** The value of a script is that of the last expression that it has executed. */
-  private findResults(node: AnyNode | null | undefined): void {
-    if (!node || node.type === 'ThrowStatement') return
-    if (node.type === 'ExpressionStatement') this.results.add(node)
-    else if (node.type === 'IfStatement') for (const side of [node.consequent, node.alternate]) this.findResults(side)
-    else if (node.type === 'TryStatement') for (const side of [node.block, node.handler?.body]) this.findResults(side)
-    else if (node.type === 'Program' || node.type === 'BlockStatement') {
-      this.findResults(node.body.findLast(({ type }) => type !== 'EmptyStatement' && type !== 'FunctionDeclaration'))
-    }
+  private findResults(node: AnyNode): void {
+    const last = node.type === 'Program' ? node.body.at(-1) : node
+    if (last?.type === 'ExpressionStatement') this.results.add(last)
+    else if (!node.type.includes('Function')) for (const [, child] of childrenOf(node)) this.findResults(child)
   }
 
   /** Returns the type of the node, if it is one of JMeter's. */
@@ -120,18 +126,15 @@ class Adaptation {
     if (/^(?:Template|With)/.test(node.type) || (node.type === 'Property' && node.shorthand))
       this.refuse(node.start, node.type)
     if (node.type === 'ThisExpression' && !isOptional) this.refuse(node.start, 'this')
-    for (const [key, value] of Object.entries(node)) {
-      for (const child of [value].flat() as (AnyNode | null)[]) {
-        if (!child?.type) continue
-        const type = this.visit(
-          child,
-          node,
-          isOptional || (BRANCHES.test(node.type) && key !== 'left' && key !== 'test'),
-        )
-        if (node.type === 'MemberExpression' && isJMeterType(type)) this.refuse(node.start, this.marked.written(node))
-        this.setting.needs.passedOn(type)
-      }
+    for (const [key, child] of childrenOf(node)) {
+      // A string can get parentheses, which would continue the line above.
+      const isListed = node.type === 'Program' || node.type === 'BlockStatement'
+      if (isListed && /['"]/.test(this.marked.text.charAt(child.start))) this.text.appendLeft(child.start, ';')
+      const type = this.visit(child, node, isOptional || (BRANCHES.test(node.type) && key !== 'left' && key !== 'test'))
+      if (node.type === 'MemberExpression' && isJMeterType(type)) this.refuse(node.start, this.marked.written(node))
+      this.setting.needs.passedOn(type)
     }
+    if (node.type === 'AssignmentExpression' && !isOptional) this.certain.add(this.marked.written(node.left))
     return undefined
   }
 
@@ -139,6 +142,10 @@ class Adaptation {
     const { name, start, end } = node
     const { needs, globals } = this.setting
     if (name.includes(MARK)) return void this.pasted(node, parent, isOptional)
+    const needsValue = this.free.get(node)?.isReadOnly() && !/^(?:Unary|New)/.test(parent.type)
+    if (needsValue && this.loose.has(name) && !this.certain.has(name)) {
+      this.text.update(start, end, `${needs.use('inJavaScript.defined')}(${name}, '${name}')`)
+    }
     if (!this.free.has(node) || GLOBALS.has(name) || this.loose.has(name)) return undefined
     const code = globals.get(name) ?? (name === 'print' ? 'OUT.println' : this.refuse(start, name))
     this.text.update(start, end, needs.use(code))
@@ -225,6 +232,11 @@ class Adaptation {
   private refuse(offset: number, what: string): never {
     return this.marked.refuseAt(offset, what.replaceAll(MARK, '${…}'))
   }
+}
+
+function childrenOf(node: AnyNode): [string, AnyNode][] {
+  return Object.entries(node).flatMap(([key, value]) =>
+    ([value].flat() as (AnyNode | null)[]).flatMap((child): [string, AnyNode][] => (child?.type ? [[key, child]] : [])))
 }
 
 function isText(node: AnyNode): boolean {

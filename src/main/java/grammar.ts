@@ -80,7 +80,7 @@ Catch = 'catch' _ '(' _ Modifier* (Untyped _)? types:(@Type|1.., _ '|' _| _ &Nam
 
 Declaration = head:Declared variables:Declarator|1.., Comma|
   { return statement('declare', { variables: variables.map((one) => ({ ...one, type: head.type && head.type + one.type })) }) }
-Declarator = name:Name type:Dimensions value:(_ '=' ![=~] _ @(Bsh @Items / Expression))? { return { name, type, value } }
+Declarator = name:Name (Bsh '[' Space ']' { refuseAt(offset(), 'BeanShell: name[]') })? type:Dimensions value:(_ '=' ![=~] _ @(Bsh @Items / Expression))? { return { name, type, value } }
 Declared
   = Java Modifier* (Untyped _)? type:Type Near &Name { return { type } }
   / (Modifier* Untyped _ / Modifier+) &Name { return { type: null } }
@@ -92,7 +92,8 @@ Parameter = head:Declared? one:Declarator { return { ...one, type: head?.type ? 
 Type = name:TypeName dimensions:Dimensions { return name + dimensions }
 TypeName = Primitive / @$(([a-z] Letter* '.')* ([A-Z] Letter*)|1.., '.'|) (Space Generics)?
 Primitive = $(('int' / 'long' / 'double' / 'float' / 'boolean' / 'char' / 'byte' / 'short' / 'void') W)
-Generics = '<' _ (Type / '?' (_ ('extends' / 'super') _ Type)?)|.., Comma| _ '>'
+// BeanShell has no generics, so JMeter fails there.
+Generics = '<' _ (Type / '?' (_ ('extends' / 'super') _ Type)?)|.., Comma| _ '>' (Bsh { refuseAt(offset(), 'BeanShell: Type<…>') })?
 Dimensions = pairs:(Space '[' Space ']')* { return '[]'.repeat(pairs.length) }
 
 // Expressions

@@ -7,6 +7,8 @@ export interface Local extends Js {
   declared?: string | undefined
   /** It is assigned without a declaration, so it may not exist yet. */
   isLoose?: boolean
+  /** An assignment to it stands above the place that is being written. */
+  isAssigned?: boolean
   isOfLoop?: boolean
 }
 

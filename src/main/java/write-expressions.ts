@@ -33,7 +33,7 @@ const WRITERS: { [Kind in Expression['kind']]: (writer: Writer, node: NodeOf<Kin
 }
 
 export function writeExpression(writer: Writer, node: Expression): Js {
-  return WRITERS[node.kind](writer, node as never)
+  return (WRITERS[node.kind] as (writer: Writer, node: Expression) => Js)(writer, node)
 }
 
 /** For an expression whose value is not used. */
@@ -52,7 +52,7 @@ function variableAt(writer: Writer, { name }: NodeOf<'name'>): Local | undefined
   if (writer.scopes.timesAssigned(name) === 0) return undefined
   // The second pass declares it.
   writer.loose.add(name)
-  return { code: name, isLoose: true }
+  return { code: name, isLoose: true, isAssigned: true }
 }
 
 function writeName(writer: Writer, node: NodeOf<'name'>): Js {
@@ -63,6 +63,8 @@ function writeName(writer: Writer, node: NodeOf<'name'>): Js {
   }
   const { code, type, origin, arity } = variable
   if (!variable.isLoose || writer.scopes.certain.has(variable)) return { code, type, origin, arity }
+  // It counts on the value of an earlier execution.
+  if (writer.language === 'beanshell' && writer.routine.canWait && !variable.isAssigned) refuse(node, node.name)
   return helper(writer, `${writer.insertions.reader()}.defined`, [variable, node.name], type)
 }
 
@@ -103,6 +105,7 @@ function stored(writer: Writer, target: Expression, value: Js): Js {
   }
   const { code, type, origin, arity } = convertedTo(writer, value, variable.declared)
   if (variable.isLoose) {
+    variable.isAssigned = true
     writer.scopes.certain.add(variable)
     if (writer.scopes.timesAssigned(target.name) === 1) Object.assign(variable, { type, origin, arity })
   }

@@ -132,9 +132,7 @@ function staticCall(writer: Writer, at: Member, owner: JavaClass, args: Js[]): J
 function methodCall(writer: Writer, at: Member, target: Js, args: Js[]): Js {
   const { name } = at
   const type = withoutNull(target.type)
-  if (name === 'call' && target.arity === (args.length || target.arity) && (args.length > 0 || target.arity! < 2)) {
-    return { code: `${operand(target, '.')}(${args.length < target.arity! ? 'null' : listed(args)})` }
-  }
+  if (name === 'call' && target.arity === args.length) return { code: `${operand(target, '.')}(${listed(args)})` }
   checkGString(at, target, args)
   writer.needs.called(type, name, args[0])
   const ofJMeter = fitting(writer, jmeterMethod(type, name), args)
@@ -192,9 +190,9 @@ function propertyOf(writer: Writer, node: NodeOf<'property'>, target: Js): Js {
   const { name } = node
   const type = withoutNull(target.type) ?? ''
   if (name === 'length' && target.type?.endsWith('[]')) return { code: `${operand(target, '.')}.length`, type: 'int' }
-  if (isJMeterType(type) || type === 'String') {
+  if (isJMeterType(type) || type === 'String' || (DIRECT_TYPES.has(type) && !methodInfo(type, 'get'))) {
     const getters = [accessor('get', name), accessor('is', name)]
-    const getter = getters.find((one) => (type === 'String' ? methodInfo : jmeterMethod)(type, one)?.takes(0))
+    const getter = getters.find((one) => (isJMeterType(type) ? jmeterMethod : methodInfo)(type, one)?.takes(0))
     if (getter) return methodCall(writer, { ...node, name: getter }, target, [])
     if (!jmeterMethod(type, 'get')) refuse(node, `${type}.${name}`)
     return methodCall(writer, { ...node, name: 'get' }, target, [stringJs(name)])

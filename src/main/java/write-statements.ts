@@ -42,9 +42,9 @@ const NULL: Js = { code: 'null', type: 'null' }
 
 export function writeStatement(writer: Writer, node: Statement, isResult: boolean): string[] {
   // In BeanShell, `if` and the like have no value.
-  const hasValue = writer.language !== 'beanshell' || /^(?:expression|block|try)$/.test(node.kind)
+  const hasValue = writer.language !== 'beanshell' || /^(?:expression|block)$/.test(node.kind)
   if (isResult && writer.language === 'jexl' && /^(?:while|do|for|each)$/.test(node.kind)) refuse(node, 'for, while')
-  return WRITERS[node.kind](writer, node as never, isResult && hasValue)
+  return (WRITERS[node.kind] as StatementWriter<Statement>)(writer, node, isResult && hasValue)
 }
 
 /** Keeps the comments and the empty lines between statements. */
@@ -225,9 +225,7 @@ function writeSwitch(writer: Writer, node: NodeOf<'switch'>, isResult: boolean):
   }
   const cases = node.cases.flatMap(({ test, body }, at) => {
     const breaks = isResult && body.at(-1)?.kind === 'break'
-    const givesResult = breaks || (isResult && !test)
-    // Groovy's versions differ in the value of a last case without `break`.
-    if (isResult && !givesResult && at === tests.length - 1 && body.at(-1)?.kind !== 'return') refuse(node, 'case: … }')
+    const givesResult = breaks || (isResult && at === tests.length - 1)
     const lines = scopes.branch(() => writeStatements(writer, breaks ? body.slice(0, -1) : body, givesResult))
     const all = breaks ? withResult(writer, lines) : lines
     return [tests[at] ? `case ${label(tests[at])}:` : 'default:', ...(all.length > 0 ? [indented(all)] : [])]
@@ -242,7 +240,6 @@ function writeTry(writer: Writer, node: NodeOf<'try'>, isResult: boolean): strin
   if (last) refuseJump(writer, node, ['return', 'break', 'continue'])
   // It would hide a failure that scripts must not catch.
   if (last && hasJump(last, ['return', 'break', 'continue'])) refuse(last, 'finally { return }')
-  if (isResult && last && writer.language === 'beanshell') refuse(last, 'finally')
   let code = `try ${optional(writer, node.body, isResult)}`
   const [first] = catches
   if (first) {
