@@ -236,7 +236,8 @@ class Adaptation {
 
 function childrenOf(node: AnyNode): [string, AnyNode][] {
   return Object.entries(node).flatMap(([key, value]) =>
-    ([value].flat() as (AnyNode | null)[]).flatMap((child): [string, AnyNode][] => (child?.type ? [[key, child]] : [])))
+    ([value].flat() as (AnyNode | null)[]).flatMap((child): [string, AnyNode][] => (child?.type ? [[key, child]] : [])),
+  )
 }
 
 function isText(node: AnyNode): boolean {

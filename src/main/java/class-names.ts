@@ -17,7 +17,7 @@ export interface JavaClass {
   fields: ReadonlyMap<string, string>
 }
 
-/** Only `Thread.sleep` is known, which becomes `await`. */
+/** The writer itself knows `Thread.sleep` and the name of the current thread. */
 const THREAD: JavaClass = { name: 'sleep', type: 'Thread', constructible: false, fields: new Map() }
 const KNOWN = new Map<string, JavaClass>([...CLASSES, ...JMETER_CLASSES, ['java.lang.Thread', THREAD]])
 

@@ -53,6 +53,7 @@ export class Needs {
 
 /** Gives out names that occur nowhere in a script. */
 export class FreshNames {
+  private readonly counts = new Map<string, number>()
   private readonly taken: Set<string>
 
   constructor(text: string, needs: Needs) {
@@ -61,7 +62,9 @@ export class FreshNames {
 
   like(wish: string): string {
     let name = wish
-    for (let count = 2; this.taken.has(name); count++) name = `${wish}${count}`
+    let count = this.counts.get(wish) ?? 1
+    while (this.taken.has(name)) name = `${wish}${++count}`
+    this.counts.set(wish, count)
     this.taken.add(name)
     return name
   }

@@ -51,10 +51,16 @@ export function writeCall(writer: Writer, node: Call): Js {
   const args = (): Js[] =>
     node.args.map((arg) => (arg.kind === 'closure' ? writer.closure(arg, node.name) : writer.value(arg)))
   if (!node.target) return functionCall(writer, node, args())
+  if (isThreadName(writer, node)) return helper(writer, 'ctx.getThread().getThreadName', [], 'String')
   const owner = classAt(writer, node.target)
   if (owner) return staticCall(writer, node, owner, args())
   const target = writer.receiver(node.target)
   return throughDot(writer, node, target, (value) => methodCall(writer, node, value, args()))
+}
+
+function isThreadName(writer: Writer, { name, target }: Call): boolean {
+  const owner = name === 'getName' && target?.kind === 'call' && target.name === 'currentThread' && target.target
+  return !!owner && classAt(writer, owner)?.type === 'Thread'
 }
 
 /** `?.` and `*.` apply a function to the value, or to its items. */

@@ -9,8 +9,11 @@ import { cases, VALUES, VARIABLES } from './script-cases.ts'
 const globals = { vars: 'vars', props: 'props', prev: 'prev', log: 'log', Failure: 'script.Failure' }
 
 function translated(language: Language, text: string, as: TranslateOptions['as'] = 'statements') {
-  const source = text.split(/\$\{(.*?)\}/).map((part, at) =>
-    at % 2 === 0 ? part : { written: `\${${part}}`, code: part.startsWith('__') ? part : `variable('${part}')` })
+  const source = text
+    .split(/\$\{(.*?)\}/)
+    .map((part, at) =>
+      at % 2 === 0 ? part : { written: `\${${part}}`, code: part.startsWith('__') ? part : `variable('${part}')` },
+    )
   return translate(source, { language, as, globals })
 }
 
@@ -83,7 +86,9 @@ describe.each(Object.keys(VALUES) as Language[])('%s', (language) => {
 })
 
 test('reads the syntax of Groovy 3', () => {
-  expect(valueOf('groovy', 'var a = [1, 2].collect(x -> x * 2).inject(0, (s, x) -> { s + x }); a !in [6]')).toBe('false')
+  expect(valueOf('groovy', 'var a = [1, 2].collect(x -> x * 2).inject(0, (s, x) -> { s + x }); a !in [6]')).toBe(
+    'false',
+  )
 })
 
 test('fails where BeanShell could give another value', () => {
@@ -121,7 +126,17 @@ describe('the JavaScript', () => {
       if (prev.responseCode == '200' && books) {
         vars.put('book', "no. \${books[0].id}") // the first
       } else sleep 100`
-    expect(accepted('groovy', script).code).toMatchInlineSnapshot()
+    expect(accepted('groovy', script).code).toMatchInlineSnapshot(`
+      "// Books in stock
+      const json = new JsonSlurper().parseText(prev.getResponseDataAsString())
+      const books = groovy(property(json, 'data', 'books')).findAll((it) => greater(property(it, 'stock'), 0))
+
+      if (prev.getResponseCode() === '200' && truth(books)) {
+        vars.put('book', \`no. \${text(property(getAt(books, 0), 'id'))}\`) // the first
+      } else {
+        await sleep(100)
+      }"
+    `)
   })
 
   test('has native operators where the types are known', () => {
@@ -130,11 +145,26 @@ describe('the JavaScript', () => {
         String id = vars.get("id_" + i);
         if (id == null || "none".equals(id)) Failure = true;
       }`
-    expect(accepted('beanshell', script).code).toMatchInlineSnapshot()
+    expect(accepted('beanshell', script).code).toMatchInlineSnapshot(`
+      "const count = Integer.parseInt(vars.get('count'))
+      for (let i = 1; i <= count; i++) {
+        const id = vars.get('id_' + i)
+        if (id == null || 'none' === id) {
+          script.Failure = true
+        }
+      }"
+    `)
   })
 
   test('evaluates functions first, also those in comments and branches', () => {
     const script = 'log.info("${__a()}");\n// ${__b()}\nif (false) { ${__c()}; }'
-    expect(accepted('beanshell', script).code).toMatchInlineSnapshot()
+    expect(accepted('beanshell', script).code).toMatchInlineSnapshot(`
+      "const aText = __a()
+      __b()
+      __c()
+      log.info(inJava.string(aText))
+      // \${__b()}
+      if (false) {}"
+    `)
   })
 })

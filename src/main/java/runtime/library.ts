@@ -24,7 +24,10 @@ const objects = valueType<unknown>('Object')
 objects.groovy({ 'toString(): String': groovyText, 'asBoolean(): boolean': groovyTruth })
 objects.java({ 'toString(): String': javaText, 'equals(Object?): boolean': javaEquals, 'hashCode(): int': hashCode })
 valueType<Closure>('Closure').groovy({
-  'call(Object?=, Object?=, Object?=, Object?=)': (closure, ...args) => closure(...args),
+  'call(Object?=, Object?=, Object?=, Object?=)': (closure, ...args) => {
+    if (closure.length === 1 && args.length === 0) return closure(null)
+    return closure.length === args.length ? closure(...args) : unsupportedFor('call', ...args)
+  },
 })
 javaClass(['java.lang.Object', 'groovy.lang.Closure'])
 javaClass('java.util.Objects', {
