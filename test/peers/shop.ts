@@ -1,13 +1,14 @@
-// The site that collections and Artillery scripts visit. Each login gets its own token, cookie and ids.
+// The site that plans, collections and Artillery scripts visit. Each login gets its own token, cookie and ids.
 import { usualAnswer, type Answer, type Recorded } from './recording-server.ts'
+
+const json = (body: object, headers = {}): Answer => ({
+  headers: { 'content-type': 'application/json', ...headers },
+  body: JSON.stringify(body),
+})
 
 export function shop(): (request: Recorded) => Answer {
   let logins = 0
   return (request) => {
-    const json = (body: object, headers = {}): Answer => ({
-      headers: { 'content-type': 'application/json', ...headers },
-      body: JSON.stringify(body),
-    })
     switch (request.url) {
       case '/login':
         logins++
@@ -18,6 +19,36 @@ export function shop(): (request: Recorded) => Answer {
         return { body: '<meta name="csrf" content="abc123">' }
       default:
         return usualAnswer(request)
+    }
+  }
+}
+
+const BOOKS = [
+  { id: 1, title: 'Dunes', stock: 0 },
+  { id: 2, title: 'Tides', stock: 4 },
+  { id: 3, title: 'Peaks', stock: 9 },
+]
+
+/** The shop, with books, a token, a SOAP session and a job that is busy twice. */
+export function bookshop(): (request: Recorded) => Answer {
+  const others = shop()
+  let polls = 0
+  return (request) => {
+    switch (request.url.replace(/\?.*/, '')) {
+      case '/token':
+        return json({ access_token: 't1', expires_in: 600 }, { 'X-Session': 's1' })
+      case '/soap':
+        return { body: '<s:Envelope xmlns:s="urn:s"><s:Body><Session>x42</Session></s:Body></s:Envelope>' }
+      case '/jobs/7':
+        return json(++polls % 3 === 0 ? { busy: false, state: 'done' } : { busy: true, state: 'running' })
+      case '/books':
+        return json({ items: BOOKS })
+      case '/books/2':
+        return json(BOOKS[1])
+      case '/ping':
+        return { body: 'pong\n' }
+      default:
+        return others(request)
     }
   }
 }

@@ -1,9 +1,12 @@
 import com.thoughtworks.xstream.XStream;
 import java.io.File;
+import java.io.StringReader;
+import java.nio.file.Files;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import newer.Newer;
 import org.apache.jmeter.JMeter;
 import org.apache.jmeter.control.ReplaceableController;
 import org.apache.jmeter.engine.StandardJMeterEngine;
@@ -35,7 +38,8 @@ public class PlanRunner implements UnaryOperator<String> {
     // Debian's JMeter does not register its classes with Debian's newer XStream, so its own command opens no plan.
     var reader = SaveService.class.getDeclaredField("JMXSAVER");
     reader.setAccessible(true);
-    ((XStream) reader.get(null)).allowTypesByWildcard(new String[] {"org.apache.jmeter.**", "org.apache.jorphan.**"});
+    ((XStream) reader.get(null)).allowTypesByWildcard(new String[] {"org.apache.jmeter.**", "org.apache.jorphan.**", "newer.**"});
+    Newer.install();
   }
 
   @Override
@@ -45,7 +49,10 @@ public class PlanRunner implements UnaryOperator<String> {
     try {
       var file = new File(path);
       FileServer.getFileServer().setBaseForScript(file);
+      var own = file.toPath().resolveSibling("user.properties");
+      if (Files.exists(own)) properties.load(new StringReader(Files.readString(own)));
       var plan = SaveService.loadTree(file);
+      Newer.adapt(plan);
       resolveModules(plan);
       JMeter.convertSubTree(plan);
       var samples = new Samples();

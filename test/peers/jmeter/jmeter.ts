@@ -1,21 +1,34 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, openSync, readFileSync } from 'node:fs'
+import { existsSync, mkdirSync, openSync, readdirSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { haveTestTools } from '../../../scripts/test-tools.mjs'
 
-/** The real JMeter, as Debian packages it. */
+/** The real JMeter, as Debian packages it, with stand-ins for newer elements and functions in `newer/`. */
 
 const HOME = '/usr/share/jmeter'
-const JARS = [`${HOME}/lib/*`, `${HOME}/lib/ext/*`, `${HOME}/bin/ApacheJMeter.jar`].join(':')
+/** The libraries that `newer/` needs, and their packages. */
+const LIBRARIES = {
+  '/usr/share/java/groovy-all.jar': 'groovy',
+  '/usr/share/java/commons-jexl3.jar': 'libcommons-jexl3-java',
+  '/usr/share/java/json-path.jar': 'libjsonpath-java',
+  '/usr/share/java/json-smart.jar': 'libjson-smart-java',
+  '/usr/share/java/accessors-smart.jar': 'libjson-smart-java',
+  '/usr/share/java/slf4j-api.jar': 'libslf4j-java',
+  '/usr/share/java/javassist.jar': 'libjavassist-java',
+}
+const JARS = [`${HOME}/lib/*`, `${HOME}/lib/ext/*`, `${HOME}/bin/ApacheJMeter.jar`, ...Object.keys(LIBRARIES)].join(':')
 const PACKAGES = {
   javac: 'default-jdk-headless',
   [`${HOME}/bin/ApacheJMeter.jar`]: 'jmeter',
   [`${HOME}/lib/ext/ApacheJMeter_http.jar`]: 'jmeter-http',
+  ...LIBRARIES,
 }
-const SOURCES = ['RunPlans.java', 'PlanRunner.java'].map((name) => join(import.meta.dirname, name))
+const SOURCES = readdirSync(import.meta.dirname, { recursive: true, encoding: 'utf8' })
+  .filter((name) => name.endsWith('.java'))
+  .map((name) => join(import.meta.dirname, name))
 
 export interface Sample {
   label: string
@@ -39,10 +52,11 @@ export class JMeter {
   readonly #running = new Map<string, PromiseWithResolvers<Sample[]>>()
   #plans = 0
 
-  constructor() {
+  /** @param jars further libraries that the scripts of a plan need. */
+  constructor(jars: string[] = []) {
     const options = ['-Djava.awt.headless=true', `-Djmeter.home=${HOME}`, '-Dfile.encoding=UTF-8']
     const cheap = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:+DisableExplicitGC', '-XX:MetaspaceSize=512m']
-    this.#process = spawn('java', [...options, ...cheap, '-cp', `${compiled()}:${JARS}`, 'RunPlans'], {
+    this.#process = spawn('java', [...options, ...cheap, '-cp', [compiled(), JARS, ...jars].join(':'), 'RunPlans'], {
       stdio: ['pipe', 'pipe', openSync(this.log, 'w')],
     })
     createInterface(this.#process.stdout!).on('line', (line) => {
@@ -74,8 +88,9 @@ function compiled(): string {
   if (!haveTestTools(PACKAGES)) throw new Error('JMeter is missing.')
   const hash = createHash('sha256').update(SOURCES.map((file) => readFileSync(file)).join(''))
   const folder = join(import.meta.dirname, '../../../node_modules/.cache', `jmeter-${hash.digest('hex').slice(0, 12)}`)
-  if (existsSync(join(folder, 'PlanRunner.class'))) return folder
+  if (existsSync(join(folder, 'org'))) return folder
   mkdirSync(folder, { recursive: true })
   execFileSync('javac', ['-nowarn', '-proc:none', '-cp', JARS, '-d', folder, ...SOURCES], { stdio: 'inherit' })
+  execFileSync('java', ['-cp', `${JARS}:${folder}`, 'newer.Patches', folder], { stdio: 'inherit' })
   return folder
 }

@@ -1,41 +1,9 @@
 // Runs a collection with newman and with Stampede against the same site, and compares requests and verdicts.
 import assert from 'node:assert/strict'
 import { runIn, STAMPEDE, writeFiles, type Case } from '../programs.ts'
-import { record, type Answer, type Recorded } from '../recording-server.ts'
-import { describeFully, shop } from '../shop.ts'
+import { record, type Recorded } from '../recording-server.ts'
+import { bookshop, describeFully } from '../shop.ts'
 import { runNewman } from './newman.ts'
-
-const BOOKS = [
-  { id: 1, title: 'Dunes', stock: 0 },
-  { id: 2, title: 'Tides', stock: 4 },
-  { id: 3, title: 'Peaks', stock: 9 },
-]
-
-/** The shop, with books, a token, a SOAP session and a job that is busy twice. */
-function bookshop(): (request: Recorded) => Answer {
-  const others = shop()
-  let polls = 0
-  const json = (body: object): Answer => ({
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify(body),
-  })
-  return (request) => {
-    switch (request.url.replace(/\?.*/, '')) {
-      case '/token':
-        return json({ access_token: 't1', expires_in: 600 })
-      case '/soap':
-        return { body: '<s:Envelope xmlns:s="urn:s"><s:Body><Session>x42</Session></s:Body></s:Envelope>' }
-      case '/jobs/7':
-        return json({ busy: ++polls % 3 !== 0 })
-      case '/books':
-        return json({ items: BOOKS })
-      case '/ping':
-        return { body: 'pong\n' }
-      default:
-        return others(request)
-    }
-  }
-}
 
 /** Boundaries of multipart bodies are random. */
 function described(request: Recorded, base: string): string {
