@@ -8,9 +8,11 @@ import {
   decimalValue,
   double,
   doubleValue,
+  float,
   intValue,
   isNumber,
   JavaDouble,
+  JavaFloat,
   longValue,
   unsupportedFor,
 } from './values.ts'
@@ -110,6 +112,13 @@ export const ARITHMETIC = {
     (a, by) => a >>> by,
     (a, by) => BigInt.asUintN(64, a) >> by,
   ),
+}
+
+export const negated = (n: Numeric): JavaNumber => (n instanceof JavaFloat ? float(-n.value) : ARITHMETIC.times(n, -1))
+
+/** Whether Java computes with floats. Groovy always takes doubles. */
+export function areFloats(a: Numeric, b: Numeric): boolean {
+  return a instanceof JavaFloat ? b instanceof JavaFloat || isWhole(b) : b instanceof JavaFloat && isWhole(a)
 }
 
 const EXTRA_DIGITS = 10

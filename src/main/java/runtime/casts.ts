@@ -15,6 +15,7 @@ import {
   decimalValue,
   double,
   doubleValue,
+  float,
   intValue,
   isA,
   isNull,
@@ -31,6 +32,7 @@ const NUMBERS: Record<string, (n: Numeric) => unknown> = {
   Character: (n) => Char.of(intValue(n)),
   Integer: intValue,
   Long: longValue,
+  Float: (n) => float(doubleValue(n)),
   Double: (n) => double(doubleValue(n)),
   BigDecimal: decimalValue,
 }

@@ -1,3 +1,4 @@
+/// <reference lib="esnext.iterator" />
 // Maps and sets in Java's order, ranges, and how to loop over any of them.
 import { hasMethod, invoke } from './dispatch.ts'
 import { raise, unsupported } from './errors.ts'

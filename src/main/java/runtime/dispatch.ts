@@ -11,6 +11,7 @@ import {
   BOXES,
   double,
   doubleValue,
+  float,
   Instance,
   isA,
   isNull,
@@ -28,6 +29,7 @@ interface ParameterTypes {
   int: number
   long: bigint
   double: number
+  float: JavaNumber
   boolean: boolean
   char: Char
   Number: JavaNumber
@@ -122,6 +124,7 @@ function finished({ result }: Overload, value: unknown, self: unknown): unknown 
   if (result === undefined) return value ?? null
   if (result === 'this') return self
   if (result === 'void') return null
+  if (result === 'float') return float(value as number)
   if (result === 'double') return double(value as number)
   return OBJECT_TYPES.has(result) ? new Instance(result, value) : value
 }

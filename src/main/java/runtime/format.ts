@@ -12,6 +12,7 @@ javaEnum('java.util.Locale', ['US', 'ENGLISH', 'ROOT'])
 
 const withCommas = (number: string): string =>
   number.replace(/\d+/, (whole) => whole.replace(/\B(?=(?:\d{3})+$)/g, ','))
+const widened = (n: JavaNumber): JavaNumber => (n instanceof JavaDouble ? new JavaDouble(n.value) : n)
 const isEndless = (n: JavaNumber): boolean => n instanceof JavaDouble && !Number.isFinite(n.value)
 /** A negative number keeps its sign when it is rounded to zero. */
 const signOf = (n: JavaNumber): string => (n.toString().startsWith('-') ? '-' : '')
@@ -31,7 +32,7 @@ function converted(value: unknown, conversion: string, precision: number | undef
   if (conversion === 'f')
     return (
       signOf(value) +
-      decimalValue(value)
+      decimalValue(widened(value))
         .withScale(precision ?? 6, 'HALF_UP')
         .plain()
         .replace('-', '')
@@ -92,7 +93,7 @@ objectType<DecimalFormat>('DecimalFormat').java({
   'setRoundingMode(RoundingMode): void': (format, rounding: Rounding) => (format.rounding = rounding),
   'format(Number): String': ({ commas, minWhole, minPlaces, maxPlaces, rounding }, n) => {
     if (isEndless(n)) unsupported(`formatting ${n.toString()}`)
-    let value = decimalValue(n)
+    let value = decimalValue(widened(n))
     // The binary value decides what looks like a tie.
     if (n instanceof JavaDouble && value.scale > maxPlaces && rounding.startsWith('HALF'))
       value = Decimal.exactly(n.value)

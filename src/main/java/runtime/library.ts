@@ -6,6 +6,7 @@ import './numbers.ts'
 import './json.ts'
 import './encodings.ts'
 import './random.ts'
+import './dates.ts'
 import { newArray, typedArray } from './casts.ts'
 import { groovyTruth, javaEquals } from './comparison.ts'
 import { filled, hashCode, rangeOf } from './containers.ts'
@@ -18,7 +19,7 @@ import { BEANSHELL, GROOVY } from './operators.ts'
 import { PASTED } from './pasted.ts'
 import { groovyText, javaText } from './text.ts'
 import type { AnyMap, Closure } from './values.ts'
-import { cachedByText, char, double, isA, isNull, javaTypeOf, simpleName, unsupportedFor } from './values.ts'
+import { cachedByText, char, double, float, isA, isNull, javaTypeOf, simpleName, unsupportedFor } from './values.ts'
 
 const objects = valueType<unknown>('Object')
 objects.groovy({ 'toString(): String': groovyText, 'asBoolean(): boolean': groovyTruth })
@@ -91,9 +92,7 @@ const instanceOf = (value: unknown, type: string): boolean =>
   javaTypeOf(value) === 'Object' && type !== 'Object' ? unsupportedFor(`instanceof ${type}`, value) : isA(value, type)
 
 function language<T extends object>(isGroovy: boolean, operators: T): ((value: unknown) => Receiver) & T {
-  const wrap = receivers(isGroovy)
-  const safe = (value: unknown): Receiver | null => (isNull(value) ? null : wrap(value))
-  return Object.assign(wrap, operators, { safe, instanceOf })
+  return Object.assign(receivers(isGroovy), operators, { instanceOf })
 }
 
 /** All names that translated code can use. */
@@ -111,6 +110,7 @@ export const RUNTIME: Record<string, unknown> = {
   java: language(false, BEANSHELL),
   jexl: language(false, JEXL),
   double,
+  float,
   char,
   decimal: cachedByText((text) => Decimal.parse(text)),
   arrayOf: typedArray,

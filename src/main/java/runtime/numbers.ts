@@ -1,13 +1,23 @@
 // The classes of numbers, Boolean and Math.
-import { ARITHMETIC, groovyPower, isWhole, parseDouble, parseInteger, parseWhole, totalOrder } from './arithmetic.ts'
+import {
+  areFloats,
+  ARITHMETIC,
+  negated,
+  groovyPower,
+  isWhole,
+  parseDouble,
+  parseInteger,
+  parseWhole,
+  totalOrder,
+} from './arithmetic.ts'
 import type { Rounding } from './decimal.ts'
 import { Decimal, ROUNDINGS } from './decimal.ts'
 import { javaClass, javaEnum, stateOf, valueType } from './dispatch.ts'
 import { raise } from './errors.ts'
 import type { JavaDouble, JavaNumber } from './values.ts'
-import { decimalValue, double, doubleValue, intValue, longValue, unsupportedFor } from './values.ts'
+import { decimalValue, double, doubleValue, float, intValue, longValue, unsupportedFor } from './values.ts'
 
-const absolute = (n: JavaNumber): JavaNumber => (totalOrder(n, 0) < 0 ? ARITHMETIC.times(n, -1) : n)
+const absolute = (n: JavaNumber): JavaNumber => (totalOrder(n, 0) < 0 ? negated(n) : n)
 const rounded = (n: number): bigint => longValue(double(Math.round(n)))
 const inRadix = (n: number | bigint, radix = 10): string => n.toString(radix >= 2 && radix <= 36 ? radix : 10)
 
@@ -16,12 +26,14 @@ const numbers = valueType<JavaNumber>('Number')
 numbers.java({
   'intValue(): int': intValue,
   'longValue(): long': longValue,
+  'floatValue(): float': doubleValue,
   'doubleValue(): double': doubleValue,
   'compareTo(Number): int': totalOrder,
 })
 numbers.groovy({
   'toInteger(): int': intValue,
   'toLong(): long': longValue,
+  'toFloat(): float': doubleValue,
   'toDouble(): double': doubleValue,
   'toBigDecimal(): BigDecimal': decimalValue,
   'abs()': absolute,
@@ -68,6 +80,11 @@ javaClass(
   },
   { MAX_VALUE: double(Number.MAX_VALUE) },
 )
+javaClass('java.lang.Float', {
+  'parseFloat|valueOf|new(String?): float': parseDouble,
+  'valueOf|new(double): float': (n) => n,
+  'toString(float): String': String,
+})
 valueType<JavaDouble>('Double').groovy({
   'round(): long': ({ value }) => rounded(value),
   'round(int): double': ({ value }, places) => Math.floor(value * 10 ** places + 0.5) / 10 ** places,
@@ -138,15 +155,17 @@ javaClass(
   {
     'abs(int): int': absolute,
     'abs(long): long': absolute,
+    'abs(float): float': (n) => Math.abs(doubleValue(n)),
     'abs(double): double': Math.abs,
     'max(int, int): int': Math.max,
     'max(long, long): long': (a, b) => (a > b ? a : b),
-    'max(double, double): double': Math.max,
+    'max(Number, Number)': (a, b) => (areFloats(a, b) ? float : double)(Math.max(doubleValue(a), doubleValue(b))),
     'min(int, int): int': Math.min,
     'min(long, long): long': (a, b) => (a < b ? a : b),
-    'min(double, double): double': Math.min,
+    'min(Number, Number)': (a, b) => (areFloats(a, b) ? float : double)(Math.min(doubleValue(a), doubleValue(b))),
     // A whole number goes to the method for floats.
     'round(long): int': (n) => intValue(double(Math.fround(Number(n)))),
+    'round(float): int': (n) => intValue(double(Math.round(doubleValue(n)))),
     'round(double): long': rounded,
     'floorMod(int, int): int': (a, b) => ((intValue(ARITHMETIC.mod(a, b)) + b) % b) | 0,
     'floor(double): double': Math.floor,

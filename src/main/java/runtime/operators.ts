@@ -11,7 +11,7 @@ import {
   setJavaProperty,
 } from './access.ts'
 import type { Numeric, Operation } from './arithmetic.ts'
-import { ARITHMETIC, groovyPower, groovyQuotient, isNumeric, numericOrder } from './arithmetic.ts'
+import { areFloats, ARITHMETIC, negated, groovyPower, groovyQuotient, isNumeric, numericOrder } from './arithmetic.ts'
 import { asType, groovyCast, javaAssign, javaCast } from './casts.ts'
 import { groovyEquals, groovyOrder, groovyTruth, javaEquals, relations } from './comparison.ts'
 import { itemsOf, looped } from './containers.ts'
@@ -21,7 +21,19 @@ import { unsupported } from './errors.ts'
 import { matcherOf } from './patterns.ts'
 import { groovyText, javaText } from './text.ts'
 import type { Closure } from './values.ts'
-import { char, Char, Instance, isA, isNull, isNumber, javaTypeOf, unsupportedFor } from './values.ts'
+import {
+  char,
+  Char,
+  doubleValue,
+  float,
+  Instance,
+  JavaDouble,
+  isA,
+  isNull,
+  isNumber,
+  javaTypeOf,
+  unsupportedFor,
+} from './values.ts'
 
 type Binary = (a: unknown, b: unknown) => unknown
 
@@ -69,7 +81,7 @@ export const GROOVY = {
   shiftLeft: orMethod('leftShift', ARITHMETIC.shiftLeft),
   shiftRight: orMethod('rightShift', ARITHMETIC.shiftRight),
   shiftRightUnsigned: orMethod('rightShiftUnsigned', ARITHMETIC.shiftRightUnsigned),
-  negate: (a: unknown): unknown => (isNumber(a) ? ARITHMETIC.times(a, -1) : invoke(a, 'negative', [])),
+  negate: (a: unknown): unknown => (isNumber(a) ? negated(a) : invoke(a, 'negative', [])),
   bitNot: (a: unknown): unknown => (isNumber(a) ? ARITHMETIC.bitXor(a, -1) : invoke(a, 'bitwiseNegate', [])),
   increment: (a: unknown): unknown => groovyStep(a, 1),
   decrement: (a: unknown): unknown => groovyStep(a, -1),
@@ -97,12 +109,19 @@ export const GROOVY = {
 const isPrimitive = (value: unknown): value is Numeric => isNumeric(value) && !(value instanceof Decimal)
 
 function onPrimitives<T>(name: string, numbers: (a: Numeric, b: Numeric) => T): (a: unknown, b: unknown) => T {
-  return (a, b) => (isPrimitive(a) && isPrimitive(b) ? numbers(a, b) : unsupportedFor(name, a, b))
+  return (a, b) => {
+    if (!isPrimitive(a) || !isPrimitive(b)) return unsupportedFor(name, a, b)
+    if (!areFloats(a, b)) return numbers(a, b)
+    const result = numbers(float(doubleValue(a)), float(doubleValue(b)))
+    return result instanceof JavaDouble ? (float(result.value) as T) : result
+  }
 }
 
 const PRIMITIVES = Object.fromEntries(
   Object.entries(ARITHMETIC).map(([name, numbers]): [string, Binary] => [name, onPrimitives(name, numbers)]),
 ) as Record<keyof typeof ARITHMETIC, Binary>
+
+const primitiveOrder = onPrimitives('compare', numericOrder)
 
 const orBooleans =
   (bits: Binary): Binary =>
@@ -118,7 +137,7 @@ const widened =
 /** Java's `==`. Whether two equal texts are one object depends on where they came from. */
 export function identical(a: unknown, b: unknown): boolean {
   if (isNull(a) || isNull(b)) return isNull(a) && isNull(b)
-  if (isPrimitive(a) && isPrimitive(b)) return numericOrder(a, b) === 0
+  if (isPrimitive(a) && isPrimitive(b)) return primitiveOrder(a, b) === 0
   if (isPrimitive(a) || isPrimitive(b) || (typeof a === 'boolean') !== (typeof b === 'boolean'))
     return unsupportedFor('==', a, b)
   if (a instanceof Instance && hasMethod(a, 'name')) return javaEquals(a, b)
@@ -142,7 +161,7 @@ export const BEANSHELL = {
   increment: (a: unknown): unknown => javaCast(PRIMITIVES.plus(a, 1), javaTypeOf(a)),
   decrement: (a: unknown): unknown => javaCast(PRIMITIVES.minus(a, 1), javaTypeOf(a)),
   equals: identical,
-  ...relations(onPrimitives('compare', numericOrder)),
+  ...relations(primitiveOrder),
   truth: (value: unknown): boolean => (typeof value === 'boolean' ? value : unsupportedFor('condition', value)),
   text: javaText,
   getAt: arrayItem,

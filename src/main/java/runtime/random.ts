@@ -58,6 +58,7 @@ objectType<Bits>('Random').java({
   'nextLong(): long': nextLong,
   'nextLong(long): long': (bits, to) => longBetween(bits, 0n, to),
   'nextLong(long, long): long': longBetween,
+  'nextFloat(): float': (bits) => bits(24) / 2 ** 24,
   'nextDouble(): double': nextDouble,
   'nextDouble(double): double': (bits, to) => doubleBetween(bits, 0, to),
   'nextDouble(double, double): double': doubleBetween,

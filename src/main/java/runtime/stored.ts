@@ -2,12 +2,24 @@
 import { filled, HashMap, itemsOf, KeySet, TreeMap } from './containers.ts'
 import { Decimal } from './decimal.ts'
 import type { AnyMap } from './values.ts'
-import { char, double, Instance, JavaByte, javaTypeOf, marked, toBuffer, toBytes, unsupportedFor } from './values.ts'
+import {
+  char,
+  double,
+  float,
+  Instance,
+  JavaByte,
+  javaTypeOf,
+  marked,
+  toBuffer,
+  toBytes,
+  unsupportedFor,
+} from './values.ts'
 
 export type Stored = string | number | boolean | null | Stored[]
 
 const FROM_TEXT: Record<string, (text: string) => unknown> = {
   Long: BigInt,
+  Float: (text) => float(Number(text)),
   Double: (text) => double(Number(text)),
   BigDecimal: (text) => Decimal.parse(text),
   Character: char,

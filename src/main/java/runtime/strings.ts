@@ -118,6 +118,7 @@ strings.java({
 strings.groovy({
   'toInteger(): int': (s) => parseInteger(javaTrim(s)),
   'toLong(): long': (s) => parseWhole(javaTrim(s), 64),
+  'toFloat(): float': parseDouble,
   'toDouble(): double': parseDouble,
   'toBigDecimal(): BigDecimal': (s) => Decimal.parse(javaTrim(s)),
   'toBoolean(): boolean': (s) => /^(?:true|y|1)$/i.test(javaTrim(s)),

@@ -20,6 +20,20 @@ export class JavaDouble {
   }
 }
 
+export class JavaFloat extends JavaDouble {
+  constructor(value: number) {
+    super(Math.fround(value))
+  }
+
+  override toString(): string {
+    for (let digits = 1; this.value && digits <= 9; digits++) {
+      const short = Number(this.value.toPrecision(digits))
+      if (Math.fround(short) === this.value) return new JavaDouble(short).toString()
+    }
+    return super.toString()
+  }
+}
+
 /** Counts as an int in arithmetic, but `%x` prints only two digits of it. */
 export class JavaByte {
   readonly value: number
@@ -80,6 +94,7 @@ export function marked<T extends object>(type: string, value: T): T {
 }
 
 export const double = (value: number): JavaDouble => new JavaDouble(value)
+export const float = (value: number): JavaFloat => new JavaFloat(value)
 export const char = (text: string): Char => Char.of(text.charCodeAt(0))
 export const arrayOf = <T>(element: string, items: T[]): T[] => marked(`${element}[]`, items)
 export const toBytes = (buffer: Uint8Array): Int8Array => new Int8Array(buffer)
@@ -107,7 +122,7 @@ export function javaTypeOf(value: unknown): string {
   if (Array.isArray(value)) return (value as Marked)[TYPE] ?? 'ArrayList'
   if (value instanceof Map) return (value as Marked)[TYPE] ?? 'LinkedHashMap'
   if (value instanceof Set) return (value as Marked)[TYPE] ?? 'LinkedHashSet'
-  if (value instanceof JavaDouble) return 'Double'
+  if (value instanceof JavaDouble) return value instanceof JavaFloat ? 'Float' : 'Double'
   if (value instanceof Decimal) return 'BigDecimal'
   if (value instanceof Char) return 'Character'
   if (value instanceof JavaByte) return 'Byte'
@@ -118,6 +133,7 @@ export function javaTypeOf(value: unknown): string {
 export const BOXES: Record<string, string> = {
   int: 'Integer',
   long: 'Long',
+  float: 'Float',
   double: 'Double',
   boolean: 'Boolean',
   char: 'Character',
@@ -126,7 +142,7 @@ export const BOXES: Record<string, string> = {
 
 /** `Sequence` is all that Groovy can loop over, `Items` a collection or an array, and `Indexed` a list or an array. */
 const SUBTYPES: Record<string, string[]> = {
-  Number: ['Integer', 'Long', 'Double', 'BigDecimal', 'Byte'],
+  Number: ['Integer', 'Long', 'Float', 'Double', 'BigDecimal', 'Byte'],
   CharSequence: ['String', 'StringBuilder', 'StringBuffer'],
   List: ['ArrayList', 'LinkedList', 'FixedList', 'Range'],
   Indexed: ['List', 'Array'],

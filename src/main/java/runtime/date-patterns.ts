@@ -1,0 +1,118 @@
+// The patterns of SimpleDateFormat (`old`) and DateTimeFormatter, in English.
+import { unsupported } from './errors.ts'
+import type { Fields, Moment } from './moments.ts'
+import { DAY, dayOfYear, fieldsAt, fixedOffset, offsetText, weekday } from './moments.ts'
+import { cachedByText } from './values.ts'
+
+const MONTHS = 'January February March April May June July August September October November December'.split(' ')
+const WEEKDAYS = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturday'.split(' ')
+/** The letters of `Fields`. */
+const LETTERS = 'yMdHmsS'
+
+/** Literal text, or a letter that is written `count` times. */
+type Token = string | { letter: string; count: number }
+
+const tokenizer = (known: RegExp, old: boolean): ((pattern: string) => Token[]) =>
+  cachedByText((pattern) =>
+    Array.from(pattern.matchAll(/''|'((?:[^']|'')+)'|([a-zA-Z])\2*|./gs), ([all, quoted, letter]): Token => {
+      if (quoted || all === "''") return (quoted ?? all).replaceAll("''", "'")
+      if (!known.test(all)) unsupported(`${all} in a date pattern`)
+      return letter ? { letter: letter === 'u' && !old ? 'y' : letter, count: all.length } : all
+    }),
+  )
+
+const oldTokens = tokenizer(/^(?:[yYMdDEuaHhkKmsSZ]+|[Xz]{1,3}|[^a-zA-Z'])$/, true)
+const newTokens = tokenizer(/^(?:[yYuME]{1,4}|[dHhkKms]{1,2}|a|S{1,9}|[DXxZz]{1,3}|[^a-zA-Z'[\]{}#])$/, false)
+
+export const patternLetters = (pattern: string): string =>
+  newTokens(pattern)
+    .map((token) => (typeof token === 'string' ? '' : token.letter))
+    .join('')
+
+const NUMBERS: Record<string, (fields: Fields, wall: number) => number> = {
+  // The year of the week, which begins on Sunday.
+  Y: (_, wall) => fieldsAt(wall + (6 - weekday(wall)) * DAY)[0],
+  D: (_, wall) => dayOfYear(wall),
+  u: (_, wall) => weekday(wall) || 7,
+  h: (fields) => fields[3] % 12 || 12,
+  k: (fields) => fields[3] || 24,
+  K: (fields) => fields[3] % 12,
+}
+
+function zoneText({ zone, offset }: Moment, letter: string, count: number, old: boolean): string {
+  if (letter === 'z')
+    return /^(?:Z|UTC|GMT)$/.test(zone) ? zone : unsupported(`the short name of the time zone ${zone}`)
+  if (letter === 'X' && offset === 0) return 'Z'
+  const text = offsetText(offset)
+  if (letter === 'Z' || count === 2) return text.replace(':', '')
+  return count === 3 ? text : text.replace(old ? /:.*/ : /:(?:00)?/, '')
+}
+
+export function formatMoment(pattern: string, moment: Moment, old = false): string {
+  const fields = fieldsAt(moment.wall)
+  const textOf = (token: Token): string => {
+    if (typeof token === 'string') return token
+    const { letter, count } = token
+    const name = letter === 'E' ? WEEKDAYS[weekday(moment.wall)] : letter === 'M' && count > 2 && MONTHS[fields[1] - 1]
+    if (name) return count > 3 ? name : name.slice(0, 3)
+    if (letter === 'a') return fields[3] < 12 ? 'AM' : 'PM'
+    if ('XxZz'.includes(letter)) return zoneText(moment, letter, count, old)
+    const digits = String(NUMBERS[letter]?.(fields, moment.wall) ?? fields[LETTERS.indexOf(letter)])
+    if (letter === 'S' && !old) return digits.padStart(3, '0').padEnd(count, '0').slice(0, count)
+    return 'yY'.includes(letter) && count === 2 ? digits.slice(2) : digits.padStart(count, '0')
+  }
+  return (old ? oldTokens : newTokens)(pattern).map(textOf).join('')
+}
+
+export interface ParsedDate {
+  /** Not checked for their ranges. Those that the pattern lacks are from 1970-01-01T00:00. */
+  fields: Fields
+  offset?: number | undefined
+}
+
+export function fractionMillis(digits: string): number {
+  return Number(digits.slice(3))
+    ? unsupported('a time finer than milliseconds')
+    : Number(digits.padEnd(3, '0').slice(0, 3))
+}
+
+function formOf(token: Token, next: Token | undefined, old: boolean): string {
+  if (typeof token === 'string') return token.replace(/\W/g, '\\$&')
+  const { letter, count } = token
+  const names = letter === 'E' && old ? WEEKDAYS : letter === 'M' && count > 2 && MONTHS
+  if (names) return names.map((name) => (count > 3 ? name : name.slice(0, 3))).join('|')
+  if (letter === 'a') return '[AP]M'
+  if (letter === 'Z') return '[+-]\\d{4}'
+  if (letter === 'z' && old) return '(?:UTC|GMT)(?![+-])'
+  if (letter === 'X') return `Z|[+-]\\d\\d${[old ? '' : '(?:\\d\\d)?', '\\d\\d', ':\\d\\d'][count - 1]}`
+  if (!`${LETTERS}h`.includes(letter) || (old && letter === 'y' && count < 3))
+    unsupported(`reading ${letter.repeat(count)} in a date`)
+  return (old ? typeof next === 'object' : count > 1 || letter === 'S') ? `\\d{${count}}` : '\\d+'
+}
+
+const readers = [false, true].map((old) =>
+  cachedByText((pattern) => {
+    const tokens = (old ? oldTokens : newTokens)(pattern)
+    const forms = tokens.map((token, at) => `(${formOf(token, tokens[at + 1], old)})`)
+    return { tokens, regex: new RegExp(`^${forms.join('')}${old ? '' : '$'}`) }
+  }),
+)
+
+/** Undefined if the text does not fit the pattern. */
+export function parseMoment(pattern: string, text: string, old = false): ParsedDate | undefined {
+  const { tokens, regex } = readers[Number(old)]!(pattern)
+  const found = regex.exec(text)
+  if (!found) return undefined
+  const parts = Object.fromEntries(
+    tokens.map((token, at) => [typeof token === 'string' ? '' : token.letter, found[at + 1]]),
+  )
+  const fields = fieldsAt(0).map((otherwise, at) => Number(parts[LETTERS[at]!] ?? otherwise)) as Fields
+  const { y, M, d, E, h, a, S, X, Z, z } = parts
+  if ((a && !h) || (E && !d) || (!old && Number(h) > 12)) unsupported(`reading this date as ${pattern}`)
+  if (y?.length === 2 && !old) fields[0] += 2000
+  if (Number.isNaN(fields[1])) fields[1] = MONTHS.findIndex((name) => name.startsWith(M!)) + 1
+  if (h) fields[3] = (h === '12' ? 0 : Number(h)) + (a === 'PM' ? 12 : 0)
+  if (S && !old) fields[6] = fractionMillis(S)
+  const zone = X ?? Z ?? z
+  return { fields, offset: zone ? (fixedOffset(zone) ?? unsupported(`the offset ${zone}`)) : undefined }
+}
