@@ -35,6 +35,7 @@ export const JMETER_TYPES = {
     'getProperty(String): String?',
     'getProperty(String, String?): String?',
     'setProperty(String, String?): String?',
+    'getenv(String): String?',
     'clearProperty(String): String?',
   ],
   Logger: [
@@ -230,7 +231,7 @@ export const GLOBAL_TYPES: Readonly<Record<string, string | undefined>> = {
   ...Object.fromEntries(Object.entries(SCRIPT_TYPES).map(([name, type]) => [`script.${name}`, type])),
 }
 
-export type ScriptKind = 'pre' | 'post' | 'assertion' | 'sampler' | 'timer'
+export type ScriptKind = 'pre' | 'post' | 'assertion' | 'sampler' | 'timer' | 'listener'
 type Globals = Record<string, string>
 
 /** The result of an earlier sampler. Unlike `prev`, it can be null. */
@@ -244,10 +245,12 @@ const COMMON = globals('vars', 'props', 'log', 'ctx')
 const OF_JSR223: Partial<Record<ScriptKind, Globals>> = {
   assertion: globals('SampleResult', 'AssertionResult'),
   sampler: globals('SampleResult'),
+  listener: { sampleResult: 'prev' },
 }
 const OF_BEANSHELL: Partial<Record<ScriptKind, Globals>> = {
   pre: globals('sampler'),
   post: globals('data'),
+  listener: { sampleResult: 'prev' },
   assertion: {
     ...globals('SampleResult', 'ResponseData', 'ResponseCode', 'ResponseMessage', 'ResponseHeaders', 'RequestHeaders'),
     ...globals('SampleLabel', 'Successful', 'Failure', 'FailureMessage'),
@@ -261,7 +264,7 @@ export function globalsOfElement(kind: ScriptKind, isBeanShell: boolean): Global
   return {
     ...COMMON,
     ...globals('Label', 'Parameters'),
-    prev: kind === 'post' || kind === 'assertion' ? 'prev' : EARLIER_RESULT,
+    prev: ['post', 'assertion', 'listener'].includes(kind) ? 'prev' : EARLIER_RESULT,
     ...(isBeanShell ? globals('bsh') : globals('args', 'OUT', 'sampler')),
     ...(isBeanShell ? OF_BEANSHELL : OF_JSR223)[kind],
   }
@@ -336,6 +339,7 @@ export const JMETER_FUNCTIONS = {
   __chooseRandom: [3, Infinity, -1],
   __isDefined: [1, 1],
   __iterationNum: [0, 0],
+  __env: [1, 3, 1],
   __if: [4, 5, 4],
 } as const satisfies Record<string, FunctionShape>
 

@@ -17,10 +17,11 @@ export interface Reference {
 const FUNCTION_NAME = /^__[A-Za-z][A-Za-z\d]*$/
 const MAX_LEVELS = 20
 
-export function textParts(text: string): TextPart[] {
+/** @param isEvaluated it is the argument of `__eval`. */
+export function textParts(text: string, isEvaluated = false): TextPart[] {
   const parts = partsOf(text, 0)
-  // Only a text with variables loses its backslashes.
-  return parts.some((part) => typeof part !== 'string') ? parts : [text]
+  // Otherwise only a text with variables loses its backslashes.
+  return isEvaluated || parts.some((part) => typeof part !== 'string') ? parts : [text]
 }
 
 function partsOf(text: string, level: number): TextPart[] {

@@ -28,8 +28,10 @@ export const ARTILLERY_ADAPTER = 'stampede/artillery'
 export const BRUNO_ADAPTER = 'stampede/bruno'
 /** Executes the scripts of an imported .http file. */
 export const DOT_HTTP_ADAPTER = 'stampede/http-file'
+/** Executes the code of an imported JMeter plan. */
+export const JMETER_ADAPTER = 'stampede/jmeter'
 /** What scripts can `require` to run the code of another tool. Modules cannot. */
-export const CODE_ADAPTERS: readonly string[] = [ARTILLERY_ADAPTER, BRUNO_ADAPTER, DOT_HTTP_ADAPTER]
+export const CODE_ADAPTERS: readonly string[] = [ARTILLERY_ADAPTER, BRUNO_ADAPTER, DOT_HTTP_ADAPTER, JMETER_ADAPTER]
 
 /** Whether `require` knows a name that is no path. Of `process`, code gets little more than `env`. */
 export function isCodeLibrary(specifier: string): boolean {

@@ -35,6 +35,10 @@ export class CodeResponse {
     return response.#readsStatus
   }
 
+  static exchangeOf(response: CodeResponse): Exchange {
+    return response.#exchange
+  }
+
   get code(): number {
     this.#readsStatus = true
     return this.#exchange.status

@@ -3,7 +3,12 @@ import { english } from '../../../shared/messages/message.ts'
 import { show } from '../../../shared/suggest.ts'
 import { codeOfStep, codePlaces, flowCode, moduleCode, sharedCode } from '../../../shared/task/code.ts'
 import { DEFAULT_STATUS_CHECK, checksOf } from '../../../shared/task/expressions/check.ts'
-import { ARTILLERY_ADAPTER, BRUNO_ADAPTER, DOT_HTTP_ADAPTER } from '../../../shared/task/code-modules.ts'
+import {
+  ARTILLERY_ADAPTER,
+  BRUNO_ADAPTER,
+  DOT_HTTP_ADAPTER,
+  JMETER_ADAPTER,
+} from '../../../shared/task/code-modules.ts'
 import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { codeValues } from '../../../shared/task/workload/code-values.ts'
 import { stepTasks } from '../../../shared/task/workload/steps.ts'
@@ -12,7 +17,7 @@ import type { Exchange } from '../measure/checks.ts'
 import { splitRequest } from '../transport/common/compiled-request.ts'
 import { statusText } from '../transport/common/response-head.ts'
 import type { CompiledSteps } from '../iteration/compile-steps.ts'
-import type { Iteration, IterationSink } from '../iteration/iteration.ts'
+import type { Iteration, IterationSink, StepFailure } from '../iteration/iteration.ts'
 import type { CodeOfLane, CreateCode, LaneOfCode } from '../iteration/step-code.ts'
 import type { VirtualUser } from '../iteration/virtual-user.ts'
 import { CodeResponse, copiedExchange } from './code-response.ts'
@@ -46,6 +51,7 @@ const ADAPTERS: Readonly<Record<string, () => Promise<Adapter>>> = {
   [ARTILLERY_ADAPTER]: async () => (await import('./artillery.ts')).artilleryAdapter,
   [BRUNO_ADAPTER]: async () => (await import('./bruno.ts')).brunoAdapter,
   [DOT_HTTP_ADAPTER]: async () => (await import('./dot-http.ts')).dotHttpAdapter,
+  [JMETER_ADAPTER]: async () => (await import('./jmeter/adapter.ts')).jmeterAdapter,
 }
 
 interface CodedStepsParts extends CodeSettings, LaneOfCode {
@@ -225,8 +231,9 @@ class CodedSteps implements CodeOfLane {
     const { spec, after } = this.#steps[iteration.step]!
     const { respondedAt, run } = progress
     if (respondedAt === null) {
-      // Postman executes the scripts without a response too, and they may decide which request follows.
-      const isExecuted = spec.postman !== undefined && iteration.failure?.hasNoResponse === true
+      // Postman and JMeter execute the scripts without a response too, and they may decide which request follows.
+      const isOfTool = spec.postman !== undefined || this.#surroundings.adapters.has(JMETER_ADAPTER)
+      const isExecuted = isOfTool && iteration.failure?.hasNoResponse === true
       return run!.execute(isExecuted ? after : [], 'test', () => then(now))
     }
     const resume = (): void => {
@@ -314,11 +321,11 @@ class CodedSteps implements CodeOfLane {
     iteration.failure ??= run.failure
     // A test may expect any status. A cancelled script may not have reached its test yet.
     const isTested = run.response !== undefined && run.tests > 0 && CodeResponse.isStatusRead(run.response)
-    if (this.#steps[iteration.step]!.checksStatus && !isTested && !isCancelled) {
+    if (this.#steps[iteration.step]!.checksStatus && (run.checksStatus ?? !isTested) && !isCancelled) {
       const { status } = exchange
       const problem = status < 400 ? null : statusText(status)
       sink.tested?.(iteration, DEFAULT_STATUS_CHECK, problem)
-      const others = iteration.failure ?? { isUntested: true }
+      const { goesOn: _, ...others }: Partial<StepFailure> = iteration.failure ?? { isUntested: true }
       if (problem !== null)
         iteration.failure = { ...others, kind: 'check', status, message: problem, hasNoResponse: false }
     }

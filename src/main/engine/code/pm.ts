@@ -45,6 +45,13 @@ export interface ScriptContext {
   /** From now on, an exception ends the iteration whatever `onFailure` says, and no request is sent after it. */
   stopOnException(): void
   setNext(name: unknown): void
+  /** Whether the default check of the status applies. Null: unless a test may have checked it. */
+  checksStatus: boolean | null
+  fail(message: string): void
+  /** An exception that fails the step, but stops neither its scripts, nor its request, nor the iteration. */
+  caught(error: unknown): void
+  /** Calls back when the scripts on this side of the request have ended. */
+  atEnd(callback: () => void): void
 }
 
 export interface RunningScript {

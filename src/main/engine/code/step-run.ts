@@ -45,12 +45,14 @@ export class StepRun implements ScriptContext, CallWatcher {
   isSkipped = false
   /** The argument of `setNextRequest`, if it was called. */
   next: { name: unknown } | null = null
+  checksStatus: boolean | null = null
   readonly #surroundings: RunSurroundings
   readonly #iteration: Iteration
   readonly #step: StepSpec | null
   #event: ScriptInfo['eventName'] = 'prerequest'
   #stopsOnException = false
   #call: ScriptCall | null = null
+  #atEnd: (() => void)[] | null = null
 
   constructor(
     surroundings: RunSurroundings,
@@ -72,8 +74,10 @@ export class StepRun implements ScriptContext, CallWatcher {
     const from = (index: number): void => {
       const script = scripts[index]
       this.#call = null
-      if (script === undefined || this.isSkipped || (this.hasThrown && this.#step?.postman === undefined))
+      if (script === undefined || this.isSkipped || (this.hasThrown && this.#step?.postman === undefined)) {
+        if (this.#atEnd !== null) for (const callback of this.#atEnd.splice(0)) callback()
         return ended()
+      }
       const call = this.user.run(script, this.#iteration, this, () => {
         this.user.variables.endScript(this.#step?.postman !== undefined)
         from(index + 1)
@@ -91,6 +95,18 @@ export class StepRun implements ScriptContext, CallWatcher {
   fail(message: Text, kind: StepFailure['kind'] = 'check'): void {
     if (this.failure === null || this.failure.isUntested === true)
       this.failure = { kind, status: 0, message, hasNoResponse: false, isOfCode: true }
+    else delete this.failure.goesOn
+  }
+
+  atEnd(callback: () => void): void {
+    ;(this.#atEnd ??= []).push(callback)
+  }
+
+  caught(error: unknown): void {
+    if (this.failure !== null) return
+    const place = this.#noteThrown(this.user.running.call, error)
+    this.fail(msg('code.error', { place, problem: describeThrown(error, true) }), 'script')
+    this.failure!.goesOn = true
   }
 
   get isFatal(): boolean {
@@ -181,10 +197,15 @@ export class StepRun implements ScriptContext, CallWatcher {
     this.next = name === undefined && isOfCollection(this.#step) ? null : { name }
   }
 
-  threw({ code }: ScriptCall, error: unknown, isInCallback: boolean): void {
+  /** Returns the script and the line. */
+  #noteThrown({ code }: ScriptCall, error: unknown): string {
     const { place, line } = this.user.surroundings.code.lineOf(error, code) ?? { place: code, line: null }
     if (!this.hasThrown) this.#surroundings.sink.threw?.(this.#iteration, place.path, line)
-    const where = line === null ? place.label : `${place.label}:${line}`
+    return line === null ? place.label : `${place.label}:${line}`
+  }
+
+  threw(call: ScriptCall, error: unknown, isInCallback: boolean): void {
+    const where = this.#noteThrown(call, error)
     if (!isInCallback || !isOfCollection(this.#step)) return this.#stop(where, describeThrown(error, true))
     // newman ignores an exception in a callback. Here it is an error of the step, but none of its `failures`.
     if (this.failure !== null) return

@@ -25,6 +25,8 @@ export interface StepFailure {
   lacksValue?: boolean
   /** Code has demanded that the iteration ends. */
   isFatal?: boolean
+  /** Code has demanded that the iteration goes on. */
+  goesOn?: boolean
   /** No check or test has failed, except for the default check of the status. */
   isUntested?: boolean
   /** A test, an exception, or a request of the step's code. */
@@ -42,9 +44,10 @@ export function hasTime(failure: StepFailure | null): boolean {
 }
 
 export function endsIteration(
-  { hasNoResponse, lacksValue, isFatal }: StepFailure,
+  { hasNoResponse, lacksValue, isFatal, goesOn }: StepFailure,
   stops: boolean | 'if-missing',
 ): boolean {
+  if (goesOn === true) return false
   return isFatal === true || (stops === 'if-missing' ? hasNoResponse || lacksValue === true : stops)
 }
 

@@ -1,3 +1,4 @@
+import { JMETER_ADAPTER } from '../code-modules.ts'
 import { scriptsIn, textOfCode, variableTextsIn } from '../code-parts.ts'
 import { hasStepCode, type WithCode } from '../code.ts'
 
@@ -59,7 +60,7 @@ export function settableBy(workload: WithCode): (name: string) => boolean {
 
 /** JMeter's `vars` can set a value of any name, and holds all values for as long as its user exists. */
 export function hasJmeterVariables(workload: WithCode): boolean {
-  return scriptTexts(workload).some((text = '') => text.includes('stampede/jmeter'))
+  return scriptTexts(workload).some((text = '') => text.includes(JMETER_ADAPTER))
 }
 
 /** The names in calls such as `pm.environment.set('token', …)`. */

@@ -13,7 +13,7 @@ import {
   type WrittenCode,
 } from './written-code.ts'
 
-const KINDS = new Map<string | undefined, ScriptKind | 'listener'>([
+const KINDS = new Map<string | undefined, ScriptKind>([
   ['PreProcessor', 'pre'],
   ['PostProcessor', 'post'],
   ['Assertion', 'assertion'],
@@ -29,6 +29,7 @@ const WRAPPERS: Record<ScriptKind, string> = {
   assertion: 'assertion',
   sampler: 'scriptSampler',
   timer: 'timer',
+  listener: 'listener',
 }
 
 const LANGUAGES: [RegExp, Language][] = [
@@ -38,7 +39,7 @@ const LANGUAGES: [RegExp, Language][] = [
   [/^(?:javascript|js|ecmascript|nashorn|rhino)$/i, 'javascript'],
 ]
 
-export function scriptKindOf({ type }: PlanElement): ScriptKind | 'listener' | null {
+export function scriptKindOf({ type }: PlanElement): ScriptKind | null {
   return KINDS.get(/^(?:JSR223|BeanShell|BSF)(\w+)$/.exec(type)?.[1]) ?? null
 }
 
@@ -49,7 +50,7 @@ export function codeOfElement(element: PlanElement, options: CodeOptions = {}): 
   const writer = new CodeWriter({ key: keyOf(element), ...options })
   let { text } = settings
   try {
-    if (kind === null || kind === 'listener') throw new UnknownCode(element.type)
+    if (kind === null) throw new UnknownCode(element.type)
     const isFile = settings.file !== ''
     if (isFile) text = fileText(writer, settings.file, options)
     const language = LANGUAGES.find(([names]) => names.test(settings.language))?.[1]
@@ -116,8 +117,8 @@ function refuseInexact(element: PlanElement, code: string, text: string): void {
   }
   const kind = scriptKindOf(element)
   const isOfScript = [element, element.parent].some((one) => one !== null && scriptKindOf(one) === 'sampler')
-  // A request always counts, and its extractors have read the response already.
-  if (!isOfScript) refuse(kind === 'post' ? /\bset(?:Ignore|ResponseData)\b/ : /\bsetIgnore\b/)
+  // A request always counts.
+  if (!isOfScript) refuse(/\bsetIgnore\b/)
   if (kind !== 'pre' || !changesOneRequest(element, statements)) refuse(/\b(?:getH|h)eaderManager\b/)
 }
 

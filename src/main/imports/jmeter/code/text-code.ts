@@ -46,6 +46,8 @@ const PLACE_NAMES = new Map<string, 'group' | 'sampler' | 'plan'>([
 /** Their text is always the same for a user. */
 const CONSTANT = new Set(['__setProperty', '__logn', '__threadNum', '__threadGroupName', '__char'])
 
+const ENVIRONMENT_READ = /\b(System\.getenv|__env)\((?:['"](\w+)['"][,)])?/g
+
 type ScriptOptions = Parameters<typeof translate>[1]
 
 /** Writes the JavaScript for texts and scripts, and collects what it uses. Throws `UnknownCode`. */
@@ -71,7 +73,11 @@ export class CodeWriter {
     )
     const reads = this.#uses.reads?.filter((name) => name !== LAST_SAMPLE_OK) ?? null
     const [imports, frozen] = [[...this.#imports], [...this.#frozen]]
-    return { ok: true, code, imports, ...this.#uses, reads, needsPrevious, frozen }
+    const environment = [...code.matchAll(ENVIRONMENT_READ)].map(([, call, name]) => {
+      if (name === undefined) throw new UnknownCode(`${call}(…)`)
+      return name
+    })
+    return { ok: true, code, imports, ...this.#uses, reads, needsPrevious, frozen, environment }
   }
 
   /** A name of the adapter. */

@@ -25,6 +25,8 @@ export interface Code extends Uses {
   needsPrevious: boolean
   /** Each `${…}` that keeps its first value, because JMeter compiles the script once. Calls are without arguments. */
   frozen: string[]
+  /** The environment variables that it reads. It expects each as the variable `env.NAME`. */
+  environment: string[]
 }
 
 export interface NoCode {

@@ -1,0 +1,62 @@
+import { codePlaces } from '../../../../shared/task/code.ts'
+import { checksOf } from '../../../../shared/task/expressions/check.ts'
+import type { TaskSpec } from '../../../../shared/task/task.ts'
+import { stepTasks } from '../../../../shared/task/workload/steps.ts'
+import { EARLIER_RESULT, LOGICAL_ACTIONS, type ClassName, type ObjectName } from '../../../java/jmeter-names.ts'
+import { RUNTIME } from '../../../java/runtime/library.ts'
+import type { CodeUser } from '../code-user.ts'
+import { ELEMENTS, ownResult, scriptObject } from './elements.ts'
+import { FUNCTIONS } from './functions.ts'
+import { assertionObject, Header, latestSample, resultObject, samplerObject } from './sample-objects.ts'
+import * as objects from './thread-objects.ts'
+import { Thread, type GroupFacts } from './thread.ts'
+
+const OBJECTS: Record<ObjectName | ClassName | 'script' | 'System', (thread: Thread) => unknown> = {
+  vars: objects.varsObject,
+  props: objects.propsObject,
+  log: objects.logObject,
+  OUT: objects.outObject,
+  ctx: objects.contextObject,
+  sampler: samplerObject,
+  prev: (thread) => resultObject({ thread, sample: () => latestSample(thread) }),
+  SampleResult: ownResult,
+  AssertionResult: assertionObject,
+  script: scriptObject,
+  JMeterUtils: objects.utilsObject,
+  JMeterContextService: objects.serviceObject,
+  Header: () => Header,
+  TestLogicalAction: () => Object.fromEntries(LOGICAL_ACTIONS.map((name) => [name, name])),
+  System(thread) {
+    const out = objects.outObject(thread)
+    const { prototype: _, name: __, length: ___, ...ofJava } = Object.getOwnPropertyDescriptors(RUNTIME['System'])
+    return Object.assign(Object.defineProperties(objects.systemObject(thread), ofJava), { out, err: out })
+  },
+}
+
+/** Scripts call them without the first argument. */
+const CALLS: Record<string, (thread: Thread, ...given: never[]) => unknown> = { ...ELEMENTS, ...FUNCTIONS }
+
+/** `require('stampede/jmeter')`: Java's library, and JMeter's objects and functions. A user pays only for what it takes. */
+export function jmeterAdapter(_: unknown, spec: TaskSpec): (user: CodeUser) => object {
+  const facts = factsOf(spec)
+  const ofUsers = new WeakMap<CodeUser, object>()
+  return (user) => ofUsers.get(user) ?? ofUsers.set(user, namesOf(new Thread(user, facts))).get(user)!
+}
+
+function namesOf(thread: Thread): object {
+  const get = (_: object, name: string): unknown => {
+    if (Object.hasOwn(OBJECTS, name)) return OBJECTS[name as keyof typeof OBJECTS](thread)
+    return Object.hasOwn(CALLS, name) ? CALLS[name]!.bind(null, thread) : Reflect.get(RUNTIME, name)
+  }
+  return new Proxy({}, { get })
+}
+
+function factsOf(spec: TaskSpec): GroupFacts {
+  const has = (part: string): boolean => codePlaces(spec).some(({ text }) => text.includes(part))
+  return {
+    name: spec.name,
+    users: spec.load.connections,
+    keepsResults: has('keepResult(') && (has(EARLIER_RESULT) || has('reviousResult')),
+    checksStatus: stepTasks(spec).map((task) => checksOf(task).some(({ subject }) => subject === 'status')),
+  }
+}

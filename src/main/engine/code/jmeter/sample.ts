@@ -1,0 +1,164 @@
+import { english } from '../../../../shared/messages/message.ts'
+import { charsetNamed, charsetOfType } from '../../../../shared/task/request/charset.ts'
+import { Unsupported } from '../../../java/runtime/errors.ts'
+import { javaText } from '../../../java/runtime/text.ts'
+import { hasTimedOut, type Iteration, type StepFailure } from '../../iteration/iteration.ts'
+import { originText, type CompiledRequest } from '../../transport/common/compiled-request.ts'
+import { headerValues } from '../../transport/common/response-head.ts'
+import { CodeResponse } from '../code-response.ts'
+import type { ScriptContext } from '../pm.ts'
+
+const NO_BYTES = Buffer.alloc(0)
+
+/** The result of a script sampler, and what that of a request has in common with it. */
+export class Sample {
+  label: string
+  code = '200'
+  message: string | null = 'OK'
+  head = ''
+  /** Null: that of the Content-Type. */
+  encoding: string | null = null
+  startedAt = Date.now()
+  timeMs = 0
+  latencyMs = 0
+  /** What a script has said with `setSuccessful`. */
+  declared: boolean | null = null
+  hasFailedAssertion = false
+  isIgnored = false
+  /** Its step has ended, so changes no longer reach the results. */
+  isCounted = false
+  #result: unknown = ''
+  #body: Buffer | null = null
+  #text: string | null = null
+
+  constructor(label: string) {
+    this.label = label
+  }
+
+  get isSuccessful(): boolean {
+    return !this.hasFailedAssertion && (this.declared ?? this.isGood)
+  }
+
+  /** Whether it is successful without scripts and assertions. */
+  get isGood(): boolean {
+    return true
+  }
+
+  get body(): Buffer {
+    return this.#body ?? this.received()
+  }
+
+  set body(bytes: Buffer) {
+    this.#body = bytes
+    this.#text = null
+  }
+
+  get bytes(): number {
+    return this.body.length
+  }
+
+  get contentType(): string {
+    return headerValues(this.head, 'content-type').at(-1) ?? ''
+  }
+
+  get text(): string {
+    if (this.#text !== null) return this.#text
+    const charset = this.encoding === null ? charsetOfType(this.contentType) : charsetNamed(this.encoding)
+    const { label = '', encoding = 'utf-8' } = charset ?? {}
+    if (encoding === 'utf-8') return (this.#text = this.body.toString())
+    // Decoders for the web read it as Windows-1252.
+    return (this.#text =
+      label === 'iso-8859-1' ? this.body.toString('latin1') : new TextDecoder(encoding).decode(this.body))
+  }
+
+  setText(text: string, encoding: string | null = null): void {
+    if (!/^utf-?8$/i.test(encoding ?? 'utf8') && Buffer.byteLength(text) > text.length)
+      throw new Unsupported(`setResponseData in ${encoding}`)
+    this.body = Buffer.from(text)
+    this.encoding = 'utf-8'
+  }
+
+  /** What the script of a sampler has returned. It may have no text, which matters only if another script reads it. */
+  setResult(value: unknown): void {
+    this.#result = value
+    this.#body = this.#text = null
+  }
+
+  get url(): string {
+    return ''
+  }
+
+  get requestHeaders(): string {
+    return ''
+  }
+
+  /** Called when the post-processors have ended. */
+  applyChecks(): void {}
+
+  protected received(): Buffer {
+    return Buffer.from(javaText(this.#result))
+  }
+}
+
+export class RequestSample extends Sample {
+  readonly #context: ScriptContext
+  readonly #redirected: CompiledRequest | null
+  readonly #failure: StepFailure | null
+  readonly #checksStatus: boolean
+  readonly #bytes: number
+  #isGood = false
+
+  /** @param checksStatus the step has its own check of the status. */
+  constructor(label: string, context: ScriptContext, iteration: Iteration, checksStatus: boolean) {
+    super(label)
+    this.#context = context
+    this.#redirected = iteration.request
+    this.#failure = iteration.failure
+    this.#checksStatus = checksStatus
+    this.#bytes = iteration.received
+    const { response } = context
+    this.timeMs = response?.responseTime ?? Math.round(performance.now() - iteration.stepDueAt)
+    this.startedAt -= this.timeMs
+    if (response === undefined) {
+      this.code = `Non HTTP response code: java.net.Socket${hasTimedOut(iteration.failure!) ? 'Timeout' : ''}Exception`
+      this.message = `Non HTTP response message: ${english(iteration.failure!.message)}`
+      return
+    }
+    const { status, head } = CodeResponse.exchangeOf(response)
+    this.head = head?.toString('latin1') ?? ''
+    this.code = String(status)
+    this.message = /^\S+ \d+ ?(.*)/.exec(this.head)?.[1] ?? ''
+    this.latencyMs = Math.round(iteration.stepHeadAt - iteration.stepDueAt)
+    this.#isGood = status < 400
+  }
+
+  override get isGood(): boolean {
+    return this.#isGood
+  }
+
+  override get bytes(): number {
+    return this.#bytes
+  }
+
+  override get url(): string {
+    const last = this.#redirected
+    return last === null ? this.#context.request!.url.toString() : originText(last) + last.path
+  }
+
+  /** JMeter lists the cookies elsewhere. */
+  override get requestHeaders(): string {
+    const headers = this.#context.request!.headers.all() as { key: string; value: string }[]
+    return headers.map(({ key, value }) => (/^cookie$/i.test(key) ? '' : `${key}: ${value}\n`)).join('')
+  }
+
+  /** The checks of the step stand for assertions of the plan. */
+  override applyChecks(): void {
+    if (this.#context.response === undefined) return
+    this.hasFailedAssertion ||= this.#failure !== null
+    this.#isGood ||= this.#checksStatus
+  }
+
+  protected override received(): Buffer {
+    return this.#context.response?.stream ?? NO_BYTES
+  }
+}
