@@ -31,7 +31,7 @@ const DEFAULT_PACKAGES: Partial<Record<Language, string[]>> = {
 const FAMILIAR = /^(?:java\.(?!sql|awt)|javax\.|groovy\.|org\.json|org\.apache\.(?:jmeter|jorphan|commons)\.)/
 
 export function isPrimitive(type: string | undefined): boolean {
-  return /^(?:int|long|double|boolean|char|byte|void)$/.test(type ?? '')
+  return /^(?:int|long|float|double|boolean|char|byte|void)$/.test(type ?? '')
 }
 
 /** Finds classes by the imports of a script. An unknown import is harmless until it is used. */

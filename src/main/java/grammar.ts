@@ -37,7 +37,7 @@ Java = Groovy / Bsh
 Statements = &{ return breaks.push(language === 'groovy') } (_ ';')* @(_ @Statement (_ ';')*)* &{ breaks.pop(); return true }
 Block = '{' body:Statements _ '}' { return statement('block', { body }) }
 Body = Statement / ';' { return statement('block', { body: [] }) }
-End = Space ';' / Bsh _ ';' / &(_ ('}' / !.)) / !Bsh &(Space ('\n' / 'else' W))
+End = Space ';' / Bsh _ ';' / &(_ (!Bsh '}' / !.)) / !Bsh &(Space ('\n' / 'else' W))
 
 Statement
   = Block
@@ -71,7 +71,7 @@ Simple
   / Evaluation
 
 Evaluation = value:(Command / Expression) { return statement('expression', { value }) }
-Command = Groovy callee:Postfix &{ return callee.kind === 'name' || callee.kind === 'property' }
+Command = Groovy !('(' _ Type _ ')') callee:Postfix &{ return callee.kind === 'name' || callee.kind === 'property' }
   Space !Operator !TypeOperator ![-+[({/] args:Argument|1.., Comma|
   { return { target: null, dot: '.', ...callee, kind: 'call', args: namedFirst(args) } }
 Case = test:('case' W _ @Expression / 'default' { return null }) _ ':' body:Statements { return { test, body } }

@@ -10,7 +10,7 @@ export function insertedVariable({ written }: Insertion): string | undefined {
 /** JMeter leaves `${list.size()}` in the text, because no variable has such a name. It is Groovy's own. */
 export function withInterpolations(source: Source): Source {
   return source.map((part) =>
-    typeof part !== 'string' && /[([+*/%?'"=<>]| - /.test(insertedVariable(part) ?? '') ? part.written : part,
+    typeof part !== 'string' && /[([+*/%?'"=<>!]| - /.test(insertedVariable(part) ?? '') ? part.written : part,
   )
 }
 

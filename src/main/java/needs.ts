@@ -23,6 +23,12 @@ export class Needs {
   /** Names that the variables of the script must not hide. */
   readonly reserved = new Set(RESERVED)
   waits = false
+  /** A search for an equal String would not find it there. */
+  hasGStringInList = false
+
+  collected(items: readonly Js[]): void {
+    this.hasGStringInList ||= items.some(({ origin }) => origin === 'GString')
+  }
 
   /** @param path a name of `stampede/jmeter`, or a member of one */
   use(path: string): string {

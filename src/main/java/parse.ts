@@ -3,7 +3,7 @@ import { GRAMMAR } from './grammar.ts'
 import { childNodes, refuse, Refused } from './syntax.ts'
 import type { Comment, Expression, Inserted, Language, NodeOf, Refusal, Source, Statement } from './syntax.ts'
 
-export const MAX_LENGTH = 100_000
+const MAX_LENGTH = 50_000
 const MAX_DEPTH = 300
 const TOO_DEEP = `nesting > ${MAX_DEPTH}`
 const MARK = '\uFFFF'

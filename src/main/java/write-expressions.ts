@@ -1,5 +1,6 @@
+import { isPrimitive } from './class-names.ts'
 import { EARLIER_RESULT, GLOBAL_TYPES } from './jmeter-names.ts'
-import { listed, type Js } from './js-text.ts'
+import { listed, withoutNull, type Js } from './js-text.ts'
 import type { Local } from './scopes.ts'
 import { allNodes, refuse, type Expression, type NodeOf } from './syntax.ts'
 import { writeArray, writeNumber, writePasted, writeString } from './write-literals.ts'
@@ -13,9 +14,18 @@ const WRITERS: { [Kind in Expression['kind']]: (writer: Writer, node: NodeOf<Kin
   string: writeString,
   pasted: writePasted,
   name: writeName,
-  list: (writer, { items }) => ({ code: `[${listed(items.map((item) => writer.value(item)))}]`, type: 'List' }),
+  list: (writer, node) => {
+    const items = node.items.map((item) => writer.value(item))
+    writer.needs.collected(items)
+    return { code: `[${listed(items)}]`, type: 'List' }
+  },
   map: (writer, { entries }) => {
-    const pairs = entries.map((pair) => ({ code: `[${listed(pair.map((part) => writer.value(part)))}]` }))
+    const pairs = entries.map(([name, value]) => {
+      const key = writer.value(name)
+      return key.origin === 'GString'
+        ? refuse(name, '[GString: …]')
+        : { code: `[${listed([key, writer.value(value)])}]` }
+    })
     return helper(writer, 'mapOf', pairs, 'Map')
   },
   array: writeArray,
@@ -70,7 +80,11 @@ function writeName(writer: Writer, node: NodeOf<'name'>): Js {
 
 function writeAssignment(writer: Writer, node: NodeOf<'assign'>): Js {
   if (node.operator === '') return stored(writer, node.target, writer.value(node.value))
-  const before = readAgain(writer, node.target)
+  let before = readAgain(writer, node.target)
+  // In BeanShell, `null + "a"` works but `+=` does not.
+  if (writer.language === 'beanshell' && !isPrimitive(before.type)) {
+    before = helper(writer, 'notNull', [before], withoutNull(before.type))
+  }
   return stored(writer, node.target, combined(writer, node, before, node.operator, writer.value(node.value)))
 }
 
@@ -104,6 +118,7 @@ function stored(writer: Writer, target: Expression, value: Js): Js {
       : refuse(target, `${target.name} =`)
   }
   const { code, type, origin, arity } = convertedTo(writer, value, variable.declared)
+  if (origin === 'GString') variable.origin = origin
   if (variable.isLoose) {
     variable.isAssigned = true
     writer.scopes.certain.add(variable)

@@ -7,7 +7,7 @@ import { convertedTo, helper, printable, type Writer } from './writer.ts'
 
 export function writeNumber(writer: Writer, node: NodeOf<'number'>, sign = ''): Js {
   const { type, digits } = numberLiteral(sign + node.text, writer.language) ?? refuse(node, node.text)
-  if (type === 'double') return helper(writer, 'double', [{ code: digits }], type)
+  if (type === 'double' || type === 'float') return helper(writer, type, [{ code: digits }], type)
   if (type === 'BigDecimal') return helper(writer, 'decimal', [digits], type)
   return { code: type === 'long' ? `${digits}n` : digits, type, operator: '!' }
 }

@@ -139,7 +139,7 @@ function methodCall(writer: Writer, at: Member, target: Js, args: Js[]): Js {
   const { name } = at
   const type = withoutNull(target.type)
   if (name === 'call' && target.arity === args.length) return { code: `${operand(target, '.')}(${listed(args)})` }
-  checkGString(at, target, args)
+  checkGString(writer, at, target, args)
   writer.needs.called(type, name, args[0])
   const ofJMeter = fitting(writer, jmeterMethod(type, name), args)
   const ofType = type === undefined || isJMeterType(type) ? ofJMeter : fitting(writer, methodInfo(type, name), args)
@@ -165,10 +165,13 @@ function nativeCall(name: string, target: Js, args: Js[]): Js | undefined {
 }
 
 /** Refuses the calls in which a GString would differ from the string that stands for it. */
-function checkGString(at: Member, target: Js, [first]: Js[]): void {
+function checkGString({ needs }: Writer, at: Member, target: Js, [first]: Js[]): void {
   const isCollection = /(?:List|Map|Set)\??$/.test(target.type ?? '')
-  const compares = isCollection ? /^(?:contains\w*|indexOf|remove|get)$/ : /^(?:equals|containsKey)$/
+  const compares = isCollection ? /^(?:contains\w*|indexOf|remove|get|put)$/ : /^(?:equals|containsKey)$/
   if (first?.origin === 'GString' && compares.test(at.name)) refuse(at, `.${at.name}(GString)`)
+  if (first && at.name === 'add') needs.collected([first])
+  const searches = isCollection && /^(?:contains|indexOf)$/.test(at.name)
+  if (searches && needs.hasGStringInList) refuse(at, `[GString].${at.name}()`)
   if (target.origin === 'GString' && at.name === 'equals') refuse(at, 'GString.equals()')
 }
 

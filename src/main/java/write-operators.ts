@@ -1,3 +1,4 @@
+import { isPrimitive } from './class-names.ts'
 import { infix, negated, operand, withoutNull, type Js } from './js-text.ts'
 import { refuse, type Expression, type NodeOf } from './syntax.ts'
 import { writeNumber } from './write-literals.ts'
@@ -64,9 +65,10 @@ export function combined(writer: Writer, at: Expression, left: Js, operator: str
     const joined = infix(printable(writer, left), '+', printable(writer, right), 'String')
     return left.origin === 'GString' ? { ...joined, origin: 'GString' } : joined
   }
+  if (operator === '<<') writer.needs.collected([right])
   const arithmetic = ARITHMETIC[operator]
   if (arithmetic) return operation(writer, arithmetic, [left, right], numberType(writer, left, operator, right))
-  if (operator === 'in' && left.origin === 'GString') refuse(at, 'GString in …')
+  if (operator === 'in' && (left.origin === 'GString' || writer.needs.hasGStringInList)) refuse(at, 'GString in …')
   const [name, type] = OWN[`${writer.language} ${operator}`] ?? refuse(at, operator)
   return operation(writer, name, [left, right], type)
 }
@@ -117,6 +119,7 @@ export function writeTyped(writer: Writer, node: NodeOf<'typed'>): Js {
   if (node.operator === 'cast') return convertedTo(writer, value, type, 'cast')
   if (node.operator === 'as') return convertedTo(writer, value, type, 'asType')
   if (value.origin === 'GString') refuse(node, 'GString instanceof')
+  if (writer.language === 'beanshell' && isPrimitive(value.type)) refuse(node, `${value.type} instanceof`)
   const test = helper(writer, 'instanceOf', [value, type], 'boolean')
   return node.operator === 'instanceof' ? test : negated(test)
 }

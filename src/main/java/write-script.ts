@@ -84,6 +84,12 @@ function ownLooseNames(writer: Writer, node: NodeOf<'method'>, script: Statement
   const names = [...new Set(assignedNames(node))].filter(
     (name) => !declared.has(name) && !writer.scopes.find(name) && !writer.globals.has(name),
   )
+  // If the script has not assigned it yet, methods that call each other have one each.
+  const calls = allNodes(node).some((one) => one.kind === 'call' && !one.target && writer.methods.has(one.name))
+  for (const name of calls ? assignedNames(node) : []) {
+    const outer = writer.scopes.find(name)
+    if (!declared.has(name) && outer?.isLoose && !writer.scopes.certain.has(outer)) refuse(node, name)
+  }
   const later = declaredIn(script).find(({ name }) => names.includes(name))
   return later ? refuse(node, later.name) : names
 }
@@ -96,6 +102,8 @@ function writeClosure(writer: Writer, node: NodeOf<'closure'>, method = ''): Js 
   for (const inner of KEEPS_CLOSURE.test(method) ? allNodes(node) : []) {
     if (inner.kind === 'name' && scopes.find(inner.name)?.isOfLoop) refuse(inner, `for (…) { { ${inner.name} } }`)
   }
+  // Within these, a name can be a member of the object.
+  if (method === 'with' || method === 'tap') refuse(node, `.${method} {…}`)
   const result = IGNORES_RESULT.test(method) ? 'void' : undefined
   const { head, lines } = scopes.branch(() => scopes.block(() => writeFunction(writer, parameters, node.body, result)))
   const code = `${head} => ${onlyResult(lines) ?? braced(lines)}`
@@ -117,7 +125,7 @@ function writeFunction(
     const local = writer.scopes.declare(parameter.name, { declared, type: typeOfDeclared(declared) }, true)
     if (declared && declared !== 'Object' && !isJMeterType(declared)) {
       // Groovy passes arguments as strictly as Java, except for its decimal numbers.
-      const isLenient = writer.language === 'groovy' && /^(?:double|Double|BigDecimal|Long)$/.test(declared)
+      const isLenient = writer.language === 'groovy' && /^(?:float|Float|double|Double|BigDecimal|Long)$/.test(declared)
       checks.push(`${local.code} = ${helper(writer, isLenient ? 'assign' : 'java.assign', [local, declared]).code}`)
     }
     return parameter.value ? `${local.code} = ${writer.value(parameter.value).code}` : local.code

@@ -223,7 +223,7 @@ function writeSwitch(writer: Writer, node: NodeOf<'switch'>, isResult: boolean):
     if (test.type === 'String') return `${helper(writer, 'java', [subject]).code}.equals(${test.code})`
     return operation(writer, 'equals', [subject, test]).code
   }
-  const cases = node.cases.flatMap(({ test, body }, at) => {
+  const cases = node.cases.flatMap(({ body }, at) => {
     const breaks = isResult && body.at(-1)?.kind === 'break'
     const givesResult = breaks || (isResult && at === tests.length - 1)
     const lines = scopes.branch(() => writeStatements(writer, breaks ? body.slice(0, -1) : body, givesResult))

@@ -24,6 +24,7 @@ export const VALUES: Record<Language, [string, string][]> = {
     int x = 7; x /= 2; x → 3
     2147483647 + 1 → -2147483648
     0xFFFFFFFF + 010 + 1_000L → 4294968303
+    (int) 7.9 / 2 → 3.5
     -2 ** 2 → -4
     1 + 2 + 'a' + 1 + (2 + 3) → 3a15
     int x; String s; boolean b; "§x §s §b" → 0 null false
@@ -87,6 +88,8 @@ export const VALUES: Record<Language, [string, string][]> = {
     long x = 2147483647; x + 1 → 2147483648
     String x = "§{name}"; x == "Ann" → true
     vars.get("name") == "Bob" → false
+    String s = null; s += "a"; → fails
+    float f = 0.1f; f * 3 + " " + (double) f → 0.3 0.10000000149011612
     if (1) return 2; → fails
     if (true) { 5; } → null
     for (i = 0; i < 2; i++) { y = i; } i + y → 3

@@ -50,8 +50,11 @@ const REFUSALS: Record<Language, [string, string][]> = {
     new Random().nothing → 1 Random.nothing
     evaluate('1') → 1 evaluate()
     def a = 1⏎def f() { a } → 2 a
+    def a = 1; ["§a"].contains('1') → 1 [GString].contains()
+    def a = 1; ["§a": 2] → 1 [GString: …]
+    [:].with { a = 1 } → 1 .with {…}
     class A {} → 1 class
-    x = 1.5f → 1 1.5f
+    x = 15G → 1 15G
     [1].each { sleep 5 } → 1 { sleep() }
     def a = 1; '1'.equals("§a") → 1 .equals(GString)
     def a = []; for (i in 1..2) a << { i } → 1 for (…) { { i } }
@@ -97,7 +100,7 @@ test('fails where BeanShell could give another value', () => {
 })
 
 test.each([
-  ['length > 100000', 'x = 1\n'.repeat(20_000)],
+  ['length > 50000', 'x = 1\n'.repeat(20_000)],
   ['nesting > 300', '('.repeat(20_000)],
   ['nesting > 300', `1${' + 1'.repeat(400)}`],
 ])('refuses a script with %s', (unknown, text) => {

@@ -26,7 +26,7 @@ objects.groovy({ 'toString(): String': groovyText, 'asBoolean(): boolean': groov
 objects.java({ 'toString(): String': javaText, 'equals(Object?): boolean': javaEquals, 'hashCode(): int': hashCode })
 valueType<Closure>('Closure').groovy({
   'call(Object?=, Object?=, Object?=, Object?=)': (closure, ...args) => {
-    if (closure.length === 1 && args.length === 0) return closure(null)
+    if (closure.length === 1 && args[0] === undefined) return closure(null)
     return closure.length === args.length ? closure(...args) : unsupportedFor('call', ...args)
   },
 })
@@ -104,6 +104,7 @@ export const RUNTIME: Record<string, unknown> = {
   ...PASTED,
   ifTrue: (value: unknown): unknown => (groovyTruth(value) ? value : null),
   ifTrueInJexl: (value: unknown): unknown => (!isNull(value) && JEXL.truth(value) ? value : null),
+  notNull: (value: unknown): unknown => value ?? unsupportedFor('+=', value),
   ifNotNull: (value: unknown, use: Closure): unknown => (isNull(value) ? null : use(value)),
   stringOrNull: (value: string | number | null): string | null => (value === null ? null : String(value)),
   groovy: language(true, GROOVY),

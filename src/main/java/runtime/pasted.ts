@@ -2,10 +2,10 @@
 // Their errors leave out the value, which can be a secret.
 import { Decimal } from './decimal.ts'
 import { raise, unsupported } from './errors.ts'
-import { char, double } from './values.ts'
+import { char, double, float } from './values.ts'
 
 interface NumberLiteral {
-  type: 'int' | 'long' | 'double' | 'BigDecimal'
+  type: 'int' | 'long' | 'float' | 'double' | 'BigDecimal'
   digits: string
 }
 
@@ -20,10 +20,12 @@ export function numberLiteral(written: string, language: string): NumberLiteral 
     const isLong = BigInt.asIntN(64, value) === value && (suffix || language !== 'beanshell')
     return isLong ? { type: 'long', digits: String(value) } : undefined
   }
-  const [, digits, kind] = /^(-?(?:\d+(?:\.\d+)?|\.\d+)(?:e[-+]?\d{1,3})?)([dg]?)$/.exec(text) ?? []
-  if (digits === undefined || (kind !== 'd' && !/[.e]/.test(digits))) return undefined
-  if (isGroovy && kind !== 'd') return { type: 'BigDecimal', digits }
-  return kind === 'g' ? undefined : { type: 'double', digits: digits.replace(/^(-?)0+(?=\d)/, '$1') }
+  const [, digits, kind] = /^(-?(?:\d+(?:\.\d+)?|\.\d+)(?:e[-+]?\d{1,3})?)([dfg]?)$/.exec(text) ?? []
+  const isBinary = kind === 'd' || kind === 'f'
+  if (digits === undefined || (!isBinary && !/[.e]/.test(digits))) return undefined
+  if (isGroovy && !isBinary) return { type: 'BigDecimal', digits }
+  if (kind === 'g') return undefined
+  return { type: kind === 'f' ? 'float' : 'double', digits: digits.replace(/^(-?)0+(?=\d)/, '$1') }
 }
 
 const ESCAPES: Record<string, string> = { b: '\b', t: '\t', n: '\n', f: '\f', r: '\r', '"': '"', "'": "'", '\\': '\\' }
@@ -68,7 +70,7 @@ function asValue(language: string, given: string): unknown {
   const number = numberLiteral(text, language)
   if (number?.type === 'BigDecimal') return Decimal.parse(number.digits)
   if (number?.type === 'long') return BigInt(number.digits)
-  if (number) return number.type === 'int' ? Number(number.digits) : double(Number(number.digits))
+  if (number) return { int: Number, float, double }[number.type](Number(number.digits))
   const [, items] = language === 'groovy' ? (/^\[([^[]*)\]$/.exec(text) ?? []) : []
   if (items !== undefined) return items.trim() ? items.split(',').map((item) => asValue(language, item)) : []
   return unsupported('${…} outside of a string gives no number, boolean or quoted text')
