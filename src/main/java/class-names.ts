@@ -1,6 +1,6 @@
 import { JMETER_CLASSES } from './jmeter-names.ts'
 import { CLASSES } from './runtime/known.ts'
-import { refuse, type Language, type NodeOf, type TypeName } from './syntax.ts'
+import { refuseAt, type Language, type NodeOf, type TypeName } from './syntax.ts'
 
 export interface Method {
   groovyOnly?: boolean
@@ -80,6 +80,6 @@ export class ClassNames {
   /** The name that the runtime has for a type. */
   type(at: { line: number }, written: TypeName): string {
     if (written.endsWith('[]')) return `${this.type(at, written.slice(0, -2))}[]`
-    return isPrimitive(written) ? written : (this.find(written)?.type ?? refuse(at, this.fullName(written)))
+    return isPrimitive(written) ? written : (this.find(written)?.type ?? refuseAt(at, this.fullName(written)))
   }
 }

@@ -29,7 +29,7 @@ export function infix(left: Js, operator: string, right: Js, type?: string): Js 
   return { code: `${operand(left, operator)} ${operator} ${second}`, operator, type }
 }
 
-export function negated(value: Js): Js {
+export function logicalNot(value: Js): Js {
   return { code: `!${operand(value, '!')}`, operator: '!', type: 'boolean' }
 }
 

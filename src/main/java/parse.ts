@@ -1,6 +1,6 @@
 import peggy from 'peggy'
 import { GRAMMAR } from './grammar.ts'
-import { childNodes, refuse, Refused } from './syntax.ts'
+import { childNodes, refuseAt, Refused } from './syntax.ts'
 import type { Comment, Expression, Inserted, Language, NodeOf, Refusal, Source, Statement } from './syntax.ts'
 
 const MAX_LENGTH = 50_000
@@ -99,7 +99,7 @@ export class MarkedText {
   }
 
   refuseAt(offset: number, what: string): never {
-    return refuse({ line: this.lineAt(offset) }, what)
+    return refuseAt({ line: this.lineAt(offset) }, what)
   }
 
   /** Quotes the line around a syntax error. */
@@ -119,7 +119,7 @@ export class MarkedText {
 
 function checkDepth(parent: object, depth: number): void {
   for (const node of childNodes(parent)) {
-    if (depth > MAX_DEPTH && 'line' in node) refuse(node, TOO_DEEP)
+    if (depth > MAX_DEPTH && 'line' in node) refuseAt(node, TOO_DEEP)
     checkDepth(node, depth + 1)
   }
 }

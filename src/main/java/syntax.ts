@@ -117,7 +117,7 @@ export class Refused extends Error {
   }
 }
 
-export function refuse(at: { line: number }, unknown: string): never {
+export function refuseAt(at: { line: number }, unknown: string): never {
   throw new Refused(at.line, unknown)
 }
 

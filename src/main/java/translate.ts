@@ -4,7 +4,7 @@ import { Insertions, withInterpolations } from './insertions.ts'
 import { braced, onlyResult } from './js-text.ts'
 import { FreshNames, Needs, type Accesses } from './needs.ts'
 import { parseScript, refusalOf } from './parse.ts'
-import { refuse, type Language, type Refusal, type Source } from './syntax.ts'
+import { refuseAt, type Language, type Refusal, type Source } from './syntax.ts'
 import { writeScript } from './write-script.ts'
 
 export type { Insertion, Language } from './syntax.ts'
@@ -65,6 +65,6 @@ function checkSyntax(code: string): void {
   try {
     parse(`async () => {\n${code}\n}`, { ecmaVersion: 'latest' })
   } catch (error) {
-    refuse({ line: 1 }, (error as Error).message.replace(/ \(\d+:\d+\)$/, ''))
+    refuseAt({ line: 1 }, (error as Error).message.replace(/ \(\d+:\d+\)$/, ''))
   }
 }

@@ -2,7 +2,7 @@ import { isPrimitive } from './class-names.ts'
 import { EARLIER_RESULT, GLOBAL_TYPES } from './jmeter-names.ts'
 import { listed, withoutNull, type Js } from './js-text.ts'
 import type { Local } from './scopes.ts'
-import { allNodes, refuse, type Expression, type NodeOf } from './syntax.ts'
+import { allNodes, refuseAt, type Expression, type NodeOf } from './syntax.ts'
 import { writeArray, writeNumber, writePasted, writeString } from './write-literals.ts'
 import { assignMember, staticField, writeCall, writeIndex, writeNew, writeProperty } from './write-members.ts'
 import { combined, writeBinary, writeConditional, writeTyped, writeUnary } from './write-operators.ts'
@@ -23,7 +23,7 @@ const WRITERS: { [Kind in Expression['kind']]: (writer: Writer, node: NodeOf<Kin
     const pairs = entries.map(([name, value]) => {
       const key = writer.value(name)
       return key.origin === 'GString'
-        ? refuse(name, '[GString: …]')
+        ? refuseAt(name, '[GString: …]')
         : { code: `[${listed([key, writer.value(value)])}]` }
     })
     return helper(writer, 'mapOf', pairs, 'Map')
@@ -68,13 +68,13 @@ function variableAt(writer: Writer, { name }: NodeOf<'name'>): Local | undefined
 function writeName(writer: Writer, node: NodeOf<'name'>): Js {
   const variable = variableAt(writer, node)
   if (!variable) {
-    const [owner, name] = writer.classes.staticImport(node.name) ?? refuse(node, writer.classes.fullName(node.name))
+    const [owner, name] = writer.classes.staticImport(node.name) ?? refuseAt(node, writer.classes.fullName(node.name))
     return staticField(writer, { ...node, name }, owner)
   }
   const { code, type, origin, arity } = variable
   if (!variable.isLoose || writer.scopes.certain.has(variable)) return { code, type, origin, arity }
   // It counts on the value of an earlier execution.
-  if (writer.language === 'beanshell' && writer.routine.canWait && !variable.isAssigned) refuse(node, node.name)
+  if (writer.language === 'beanshell' && writer.routine.canWait && !variable.isAssigned) refuseAt(node, node.name)
   return helper(writer, `${writer.insertions.reader()}.defined`, [variable, node.name], type)
 }
 
@@ -89,7 +89,7 @@ function writeAssignment(writer: Writer, node: NodeOf<'assign'>): Js {
 }
 
 function writeUpdate(writer: Writer, node: NodeOf<'update'>): Js {
-  if (writer.language === 'jexl') refuse(node, node.operator)
+  if (writer.language === 'jexl') refuseAt(node, node.operator)
   const before = readAgain(writer, node.target)
   const type = /^(?:int|long|double|char)$/.test(before.type ?? '') ? before.type : undefined
   const next = operation(writer, node.operator === '++' ? 'increment' : 'decrement', [before], type)
@@ -101,21 +101,21 @@ function writeUpdate(writer: Writer, node: NodeOf<'update'>): Js {
 function readAgain(writer: Writer, target: Expression): Js {
   for (const node of allNodes(target)) {
     const isGetter = node.kind === 'call' && node.target && /^(?:get|getObject|size|length)$/.test(node.name)
-    if (/^(?:call|update|assign|new)$/.test(node.kind) && !isGetter) refuse(target, '…() += …')
+    if (/^(?:call|update|assign|new)$/.test(node.kind) && !isGetter) refuseAt(target, '…() += …')
   }
   return writer.value(target)
 }
 
 function stored(writer: Writer, target: Expression, value: Js): Js {
   if (target.kind === 'property' || target.kind === 'index') return assignMember(writer, target, value)
-  if (target.kind !== 'name') return refuse(target, target.kind === 'pasted' ? '${…} =' : '… =')
+  if (target.kind !== 'name') return refuseAt(target, target.kind === 'pasted' ? '${…} =' : '… =')
   const variable = variableAt(writer, target)!
   const isGlobal = !writer.scopes.find(target.name) && !variable.isLoose
   if (isGlobal && variable.type !== undefined) {
     // As in `vars = ctx.getVariables()`.
     return /^(?:vars|props|ctx)$/.test(variable.code) && value.type === variable.type
       ? value
-      : refuse(target, `${target.name} =`)
+      : refuseAt(target, `${target.name} =`)
   }
   const { code, type, origin, arity } = convertedTo(writer, value, variable.declared)
   if (origin === 'GString') variable.origin = origin

@@ -2,11 +2,11 @@ import { insertedVariable } from './insertions.ts'
 import { escapedFor, listed, operand, stringJs, type Js } from './js-text.ts'
 import { parseScript } from './parse.ts'
 import { numberLiteral } from './runtime/pasted.ts'
-import { refuse, type Expression, type Inserted, type NodeOf, type Quote } from './syntax.ts'
+import { refuseAt, type Expression, type Inserted, type NodeOf, type Quote } from './syntax.ts'
 import { convertedTo, helper, printable, type Writer } from './writer.ts'
 
 export function writeNumber(writer: Writer, node: NodeOf<'number'>, sign = ''): Js {
-  const { type, digits } = numberLiteral(sign + node.text, writer.language) ?? refuse(node, node.text)
+  const { type, digits } = numberLiteral(sign + node.text, writer.language) ?? refuseAt(node, node.text)
   if (type === 'double' || type === 'float') return helper(writer, type, [{ code: digits }], type)
   if (type === 'BigDecimal') return helper(writer, 'decimal', [digits], type)
   return { code: type === 'long' ? `${digits}n` : digits, type, operator: '!' }
@@ -16,7 +16,7 @@ export function writeString(writer: Writer, node: NodeOf<'string'>): Js {
   const [first = ''] = node.parts
   const isFixed = typeof first === 'string' && node.parts.length <= 1
   if (writer.language === 'beanshell' && node.quote === "'") {
-    return isFixed && first.length === 1 ? helper(writer, 'char', [first], 'char') : refuse(node, "'…'")
+    return isFixed && first.length === 1 ? helper(writer, 'char', [first], 'char') : refuseAt(node, "'…'")
   }
   if (isFixed) return stringJs(first)
   const parts = node.parts.map((part): string | Js => {
@@ -75,9 +75,9 @@ function ifSet(code: string): string {
 /** @param expected the declared type, which `{1, 2}` needs */
 export function writeArray(writer: Writer, node: NodeOf<'array'>, expected?: string): Js {
   const type = node.type === null ? expected : writer.classes.type(node, node.type)
-  if (!type?.endsWith('[]')) return refuse(node, '{…}')
+  if (!type?.endsWith('[]')) return refuseAt(node, '{…}')
   const element = type.slice(0, -2)
-  if (node.sizes.length > 1) refuse(node, `new ${type}`)
+  if (node.sizes.length > 1) refuseAt(node, `new ${type}`)
   if (!node.items) return helper(writer, 'newArray', [element, writer.value(node.sizes[0]!)], type)
   const items = node.items.map((item) => initialValue(writer, item, element))
   return helper(writer, 'arrayOf', [element, { code: `[${listed(items)}]` }], type)

@@ -2,7 +2,7 @@ import type { JavaClass, Method } from './class-names.ts'
 import { isJMeterType, jmeterMethod } from './jmeter-names.ts'
 import { infix, listed, operand, stringJs, withoutNull, type Js } from './js-text.ts'
 import { DIRECT_TYPES, methodInfo } from './runtime/known.ts'
-import { refuse, type Expression, type NodeOf } from './syntax.ts'
+import { refuseAt, type Expression, type NodeOf } from './syntax.ts'
 import { dialectName, helper, operation, typeOfDeclared, type Writer } from './writer.ts'
 
 type Call = NodeOf<'call'>
@@ -34,13 +34,13 @@ function classAt(writer: Writer, node: Expression): JavaClass | undefined {
   const path = pathOf(writer, node)
   if (path === undefined) return undefined
   const found = writer.classes.find(path)
-  return found ?? (/^(?:[a-z]\w*\.)*[A-Z]\w*$/.test(path) ? refuse(node, writer.classes.fullName(path)) : undefined)
+  return found ?? (/^(?:[a-z]\w*\.)*[A-Z]\w*$/.test(path) ? refuseAt(node, writer.classes.fullName(path)) : undefined)
 }
 
 export function writeNew(writer: Writer, node: NodeOf<'new'>): Js {
-  const found = writer.classes.find(node.type) ?? refuse(node, writer.classes.fullName(node.type))
+  const found = writer.classes.find(node.type) ?? refuseAt(node, writer.classes.fullName(node.type))
   const fits = found.statics?.get('new')?.takes(node.args.length) ?? found.constructible
-  if (!fits || !found.name) return refuse(node, `new ${found.type}()`)
+  if (!fits || !found.name) return refuseAt(node, `new ${found.type}()`)
   const args = node.args.map((arg) => writer.value(arg))
   // JavaScript's `new` cannot give a primitive value.
   if (/^(?:String|Integer|Long|Boolean)$/.test(found.type)) return helper(writer, found.name, args, found.type)
@@ -86,7 +86,7 @@ function functionCall(writer: Writer, node: Call, args: Js[]): Js {
     const { parameters, type, line } = own.node
     const fits = args.length <= parameters.length && parameters.slice(args.length).every(({ value }) => value)
     // BeanShell knows a method only from its declaration on.
-    if (!fits || (language === 'beanshell' && writer.routine.canWait && node.line < line)) refuse(node, `${name}()`)
+    if (!fits || (language === 'beanshell' && writer.routine.canWait && node.line < line)) refuseAt(node, `${name}()`)
     const result = type === null ? undefined : typeOfDeclared(writer.classes.type(own.node, type))
     return { code: `${own.code}(${listed(args)})`, type: result }
   }
@@ -109,12 +109,12 @@ function functionCall(writer: Writer, node: Call, args: Js[]): Js {
     case 'jexl size 1':
       return operation(writer, name, args, 'int')
     default:
-      return refuse(node, `${name}()`)
+      return refuseAt(node, `${name}()`)
   }
 }
 
 function sleepCall(writer: Writer, at: Member, args: Js[]): Js {
-  if (!writer.routine.canWait) refuse(at, '{ sleep() }')
+  if (!writer.routine.canWait) refuseAt(at, '{ sleep() }')
   writer.needs.waits = true
   return { code: `await ${helper(writer, 'sleep', args).code}`, operator: '!' }
 }
@@ -130,7 +130,7 @@ function resultOf({ result }: Method): string | undefined {
 function staticCall(writer: Writer, at: Member, owner: JavaClass, args: Js[]): Js {
   if (owner.type === 'Thread' && at.name === 'sleep' && args.length === 1) return sleepCall(writer, at, args)
   const method = fitting(writer, owner.statics?.get(at.name) ?? jmeterMethod(owner.type, at.name), args)
-  if (!method || !owner.name) return refuse(at, `${owner.type}.${at.name}()`)
+  if (!method || !owner.name) return refuseAt(at, `${owner.type}.${at.name}()`)
   writer.needs.called(owner.type, at.name, args[0])
   return helper(writer, `${owner.name}.${at.name}`, args, resultOf(method))
 }
@@ -146,7 +146,7 @@ function methodCall(writer: Writer, at: Member, target: Js, args: Js[]): Js {
   // A variable can hold a subclass of its declared type.
   const isExact = isJMeterType(type) || type === 'String' || DIRECT_TYPES.has(type ?? '')
   if (!ofType && (isExact || !fitting(writer, methodInfo(undefined, name), args))) {
-    refuse(at, `${type ?? ''}.${name}()`)
+    refuseAt(at, `${type ?? ''}.${name}()`)
   }
   const result = ofType && resultOf(ofType)
   const native = target.type === 'String' && nativeCall(name, target, args)
@@ -168,11 +168,11 @@ function nativeCall(name: string, target: Js, args: Js[]): Js | undefined {
 function checkGString({ needs }: Writer, at: Member, target: Js, [first]: Js[]): void {
   const isCollection = /(?:List|Map|Set)\??$/.test(target.type ?? '')
   const compares = isCollection ? /^(?:contains\w*|indexOf|remove|get|put)$/ : /^(?:equals|containsKey)$/
-  if (first?.origin === 'GString' && compares.test(at.name)) refuse(at, `.${at.name}(GString)`)
+  if (first?.origin === 'GString' && compares.test(at.name)) refuseAt(at, `.${at.name}(GString)`)
   if (first && at.name === 'add') needs.collected([first])
   const searches = isCollection && /^(?:contains|indexOf)$/.test(at.name)
-  if (searches && needs.hasGStringInList) refuse(at, `[GString].${at.name}()`)
-  if (target.origin === 'GString' && at.name === 'equals') refuse(at, 'GString.equals()')
+  if (searches && needs.hasGStringInList) refuseAt(at, `[GString].${at.name}()`)
+  if (target.origin === 'GString' && at.name === 'equals') refuseAt(at, 'GString.equals()')
 }
 
 function accessor(prefix: string, name: string): string {
@@ -185,11 +185,11 @@ export function staticField(writer: Writer, at: Member, owner: JavaClass): Js {
   if (type !== undefined && owner.name) return { code: writer.needs.use(`${owner.name}.${name}`), type }
   const getter = accessor('get', name)
   const hasGetter = writer.language === 'groovy' && (owner.statics?.has(getter) || jmeterMethod(owner.type, getter))
-  return hasGetter ? staticCall(writer, { ...at, name: getter }, owner, []) : refuse(at, `${owner.type}.${name}`)
+  return hasGetter ? staticCall(writer, { ...at, name: getter }, owner, []) : refuseAt(at, `${owner.type}.${name}`)
 }
 
 export function writeProperty(writer: Writer, node: NodeOf<'property'>): Js {
-  if (/^(?:class|metaClass)$/.test(node.name)) refuse(node, `.${node.name}`)
+  if (/^(?:class|metaClass)$/.test(node.name)) refuseAt(node, `.${node.name}`)
   const owner = classAt(writer, node.target)
   if (owner) return staticField(writer, node, owner)
   return throughDot(writer, node, writer.receiver(node.target), (target) => propertyOf(writer, node, target))
@@ -203,7 +203,7 @@ function propertyOf(writer: Writer, node: NodeOf<'property'>, target: Js): Js {
     const getters = [accessor('get', name), accessor('is', name)]
     const getter = getters.find((one) => (isJMeterType(type) ? jmeterMethod : methodInfo)(type, one)?.takes(0))
     if (getter) return methodCall(writer, { ...node, name: getter }, target, [])
-    if (!jmeterMethod(type, 'get')) refuse(node, `${type}.${name}`)
+    if (!jmeterMethod(type, 'get')) refuseAt(node, `${type}.${name}`)
     return methodCall(writer, { ...node, name: 'get' }, target, [stringJs(name)])
   }
   const continues = node.target.kind === 'property' && !target.type && /^(?:\w+\.)?property\(.*'\)$/.test(target.code)
@@ -224,7 +224,7 @@ export function assignMember(writer: Writer, node: NodeOf<'property' | 'index'>,
   const type = withoutNull(target.type)
   if (node.kind === 'property') {
     const canSet = !isJMeterType(type) || jmeterMethod(type, accessor('set', node.name)) || jmeterMethod(type, 'put')
-    if (node.dot !== '.' || !canSet) refuse(node, `${type ?? ''}${node.dot}${node.name} =`)
+    if (node.dot !== '.' || !canSet) refuseAt(node, `${type ?? ''}${node.dot}${node.name} =`)
   }
   writer.needs.called(type, 'put', key)
   return operation(writer, node.kind === 'index' ? 'putAt' : 'setProperty', [target, key, value])

@@ -1,6 +1,6 @@
 import { isPrimitive } from './class-names.ts'
-import { infix, negated, operand, withoutNull, type Js } from './js-text.ts'
-import { refuse, type Expression, type NodeOf } from './syntax.ts'
+import { infix, logicalNot, operand, withoutNull, type Js } from './js-text.ts'
+import { refuseAt, type Expression, type NodeOf } from './syntax.ts'
 import { writeNumber } from './write-literals.ts'
 import { convertedTo, helper, operation, printable, truthOf, type Writer } from './writer.ts'
 
@@ -54,7 +54,7 @@ export function writeBinary(writer: Writer, node: NodeOf<'binary'>): Js {
 /** Uses JavaScript's operator where the types show that it means the same. */
 export function combined(writer: Writer, at: Expression, left: Js, operator: string, right: Js): Js {
   const opposite = OPPOSITES[operator]
-  if (opposite) return negated(combined(writer, at, left, opposite, right))
+  if (opposite) return logicalNot(combined(writer, at, left, opposite, right))
   if (operator === '==' || operator === '!=') return equality(writer, at, left, operator, right)
   const order = ORDER[operator]
   if (order) {
@@ -68,8 +68,8 @@ export function combined(writer: Writer, at: Expression, left: Js, operator: str
   if (operator === '<<') writer.needs.collected([right])
   const arithmetic = ARITHMETIC[operator]
   if (arithmetic) return operation(writer, arithmetic, [left, right], numberType(writer, left, operator, right))
-  if (operator === 'in' && (left.origin === 'GString' || writer.needs.hasGStringInList)) refuse(at, 'GString in …')
-  const [name, type] = OWN[`${writer.language} ${operator}`] ?? refuse(at, operator)
+  if (operator === 'in' && (left.origin === 'GString' || writer.needs.hasGStringInList)) refuseAt(at, 'GString in …')
+  const [name, type] = OWN[`${writer.language} ${operator}`] ?? refuseAt(at, operator)
   return operation(writer, name, [left, right], type)
 }
 
@@ -91,22 +91,22 @@ function equality(writer: Writer, at: Expression, left: Js, operator: string, ri
   const both = (types: RegExp): boolean => types.test(left.type ?? '') && types.test(right.type ?? '')
   if (left.type === 'null' || right.type === 'null') return infix(left, operator, right, 'boolean')
   // BeanShell compares the identity of objects.
-  if (isJava && both(/^(?:Integer|Long|Double)\??$/)) refuse(at, `${withoutNull(left.type)} ${operator} …`)
+  if (isJava && both(/^(?:Integer|Long|Double)\??$/)) refuseAt(at, `${withoutNull(left.type)} ${operator} …`)
   const areTexts = isJava ? left.origin === 'literal' && right.origin === 'literal' : both(/^String\??$/)
   if (areTexts || (left.type === right.type && both(/^(?:int|long|boolean)$/))) {
     return infix(left, `${operator}=`, right, 'boolean')
   }
   const equal = operation(writer, 'equals', [left, right], 'boolean')
-  return operator === '==' ? equal : negated(equal)
+  return operator === '==' ? equal : logicalNot(equal)
 }
 
 export function writeUnary(writer: Writer, node: NodeOf<'unary'>): Js {
   const { operator, operand: inner } = node
-  if (operator === '!') return negated(truthOf(writer, inner))
+  if (operator === '!') return logicalNot(truthOf(writer, inner))
   if (inner.kind === 'number' && operator !== '~') return writeNumber(writer, inner, operator === '-' ? '-' : '')
   const value = writer.value(inner)
   const type = numberType(writer, value, operator, value)
-  if (operator === '+') return type ? value : refuse(node, '+…')
+  if (operator === '+') return type ? value : refuseAt(node, '+…')
   if (operator === '~' && writer.language === 'groovy' && value.type === 'String') {
     return helper(writer, 'Pattern.compile', [value], 'Pattern')
   }
@@ -118,10 +118,10 @@ export function writeTyped(writer: Writer, node: NodeOf<'typed'>): Js {
   const type = writer.classes.type(node, node.type)
   if (node.operator === 'cast') return convertedTo(writer, value, type, 'cast')
   if (node.operator === 'as') return convertedTo(writer, value, type, 'asType')
-  if (value.origin === 'GString') refuse(node, 'GString instanceof')
-  if (writer.language === 'beanshell' && isPrimitive(value.type)) refuse(node, `${value.type} instanceof`)
+  if (value.origin === 'GString') refuseAt(node, 'GString instanceof')
+  if (writer.language === 'beanshell' && isPrimitive(value.type)) refuseAt(node, `${value.type} instanceof`)
   const test = helper(writer, 'instanceOf', [value, type], 'boolean')
-  return node.operator === 'instanceof' ? test : negated(test)
+  return node.operator === 'instanceof' ? test : logicalNot(test)
 }
 
 export function writeConditional(writer: Writer, node: NodeOf<'conditional'>): Js {

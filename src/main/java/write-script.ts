@@ -3,7 +3,7 @@ import { braced, onlyResult, type Js } from './js-text.ts'
 import { isJMeterType } from './jmeter-names.ts'
 import type { Script } from './parse.ts'
 import { assignedNames, Scopes } from './scopes.ts'
-import { allNodes, refuse, type Block, type NodeOf, type Statement, type Variable } from './syntax.ts'
+import { allNodes, refuseAt, type Block, type NodeOf, type Statement, type Variable } from './syntax.ts'
 import { writeExpression } from './write-expressions.ts'
 import { blockLines, commentsBefore, declaredType, hasJump, withResult } from './write-statements.ts'
 import { writeStatement, writeStatements } from './write-statements.ts'
@@ -53,7 +53,7 @@ function looseDeclaration({ scopes }: Writer, names: string[]): string[] {
 function declareMethods(writer: Writer, body: Statement[]): void {
   for (const node of body) {
     if (node.kind !== 'method') continue
-    if (writer.methods.has(node.name)) refuse(node, `${node.name}(), ${node.name}()`)
+    if (writer.methods.has(node.name)) refuseAt(node, `${node.name}(), ${node.name}()`)
     const code = writer.needs.reserved.has(node.name) ? writer.names.like(node.name) : node.name
     writer.methods.set(node.name, { code, node })
     writer.scopes.methodNames.add(code)
@@ -64,7 +64,7 @@ function writeMethod(writer: Writer, node: NodeOf<'method'>, script: Statement[]
   const { scopes } = writer
   const isJava = writer.language === 'beanshell'
   const required = node.parameters.findLastIndex(({ value }) => !value)
-  if (node.parameters.some(({ value }, at) => value && at < required)) refuse(node, `${node.name}(… = …)`)
+  if (node.parameters.some(({ value }, at) => value && at < required)) refuseAt(node, `${node.name}(… = …)`)
   // Groovy's methods do not see the declared variables of the script, and can be called before it has assigned any.
   return scopes.branch(() =>
     scopes.block(() => {
@@ -88,22 +88,22 @@ function ownLooseNames(writer: Writer, node: NodeOf<'method'>, script: Statement
   const calls = allNodes(node).some((one) => one.kind === 'call' && !one.target && writer.methods.has(one.name))
   for (const name of calls ? assignedNames(node) : []) {
     const outer = writer.scopes.find(name)
-    if (!declared.has(name) && outer?.isLoose && !writer.scopes.certain.has(outer)) refuse(node, name)
+    if (!declared.has(name) && outer?.isLoose && !writer.scopes.certain.has(outer)) refuseAt(node, name)
   }
   const later = declaredIn(script).find(({ name }) => names.includes(name))
-  return later ? refuse(node, later.name) : names
+  return later ? refuseAt(node, later.name) : names
 }
 
 function writeClosure(writer: Writer, node: NodeOf<'closure'>, method = ''): Js {
   const { scopes } = writer
   const parameters = node.parameters ?? [{ name: 'it', type: null, value: null }]
-  if (parameters.some(({ value }) => value)) refuse(node, '{ … = … -> }')
+  if (parameters.some(({ value }) => value)) refuseAt(node, '{ … = … -> }')
   // Groovy has one variable for all rounds of a loop, which shows if the closure is called later.
   for (const inner of KEEPS_CLOSURE.test(method) ? allNodes(node) : []) {
-    if (inner.kind === 'name' && scopes.find(inner.name)?.isOfLoop) refuse(inner, `for (…) { { ${inner.name} } }`)
+    if (inner.kind === 'name' && scopes.find(inner.name)?.isOfLoop) refuseAt(inner, `for (…) { { ${inner.name} } }`)
   }
   // Within these, a name can be a member of the object.
-  if (method === 'with' || method === 'tap') refuse(node, `.${method} {…}`)
+  if (method === 'with' || method === 'tap') refuseAt(node, `.${method} {…}`)
   const result = IGNORES_RESULT.test(method) ? 'void' : undefined
   const { head, lines } = scopes.branch(() => scopes.block(() => writeFunction(writer, parameters, node.body, result)))
   const code = `${head} => ${onlyResult(lines) ?? braced(lines)}`

@@ -1,8 +1,8 @@
 import { isPrimitive } from './class-names.ts'
 import { isOnlyEvaluated } from './insertions.ts'
-import { asStatement, braced, indented, negated, stringJs, withoutNull, type Js } from './js-text.ts'
+import { asStatement, braced, indented, logicalNot, stringJs, withoutNull, type Js } from './js-text.ts'
 import type { Local } from './scopes.ts'
-import { childNodes, refuse, type Expression, type NodeOf, type Statement, type Variable } from './syntax.ts'
+import { childNodes, refuseAt, type Expression, type NodeOf, type Statement, type Variable } from './syntax.ts'
 import { writeEffect } from './write-expressions.ts'
 import { initialValue, writePasted } from './write-literals.ts'
 import { convertedTo, helper, operation, printable, truthOf, typeOfDeclared, type Writer } from './writer.ts'
@@ -12,7 +12,7 @@ type StatementWriter<Node> = (writer: Writer, node: Node, isResult: boolean) => 
 
 const WRITERS: { [Kind in Statement['kind']]: StatementWriter<NodeOf<Kind>> } = {
   import: () => [],
-  method: (_, node) => refuse(node, `{ ${node.name}() {…} }`),
+  method: (_, node) => refuseAt(node, `{ ${node.name}() {…} }`),
   block: (writer, node, isResult) => [nested(writer, node, isResult)],
   expression: writeEvaluation,
   declare: writeDeclaration,
@@ -30,7 +30,7 @@ const WRITERS: { [Kind in Statement['kind']]: StatementWriter<NodeOf<Kind>> } = 
   return: (writer, { value }) => [returned(writer, value ? writer.value(value) : NULL)],
   throw: (writer, { value }) => [`throw ${writer.value(value).code}`],
   assert: (writer, { test, message, text }) => {
-    const failed = negated(truthOf(writer, test))
+    const failed = logicalNot(truthOf(writer, test))
     const reason = message ? writer.scopes.branch(() => printable(writer, writer.value(message))) : stringJs(text)
     return [`if (${failed.code}) throw new ${helper(writer, 'AssertionError', [reason]).code}`]
   },
@@ -43,7 +43,7 @@ const NULL: Js = { code: 'null', type: 'null' }
 export function writeStatement(writer: Writer, node: Statement, isResult: boolean): string[] {
   // In BeanShell, `if` and the like have no value.
   const hasValue = writer.language !== 'beanshell' || /^(?:expression|block)$/.test(node.kind)
-  if (isResult && writer.language === 'jexl' && /^(?:while|do|for|each)$/.test(node.kind)) refuse(node, 'for, while')
+  if (isResult && writer.language === 'jexl' && /^(?:while|do|for|each)$/.test(node.kind)) refuseAt(node, 'for, while')
   return (WRITERS[node.kind] as StatementWriter<Statement>)(writer, node, isResult && hasValue)
 }
 
@@ -134,7 +134,7 @@ function writeDeclaration(writer: Writer, node: NodeOf<'declare'>, isResult: boo
     const earlier = writer.scopes.inThisBlock(name)
     // BeanShell allows a second declaration. It becomes another variable, which a method would not see.
     if (earlier && (writer.language === 'groovy' || earlier.declared !== type || writer.methods.size > 0)) {
-      refuse(node, `${variable.type ?? 'def'} ${name}`)
+      refuseAt(node, `${variable.type ?? 'def'} ${name}`)
     }
     // JMeter reads `boolean Failure = true` as it does `Failure = true`.
     const global = writer.language === 'beanshell' && writer.scopes.isOutermost() && writer.globals.get(name)
@@ -150,7 +150,7 @@ function defaultValue(writer: Writer, type: string | undefined): Js {
 }
 
 function writeUnpacking(writer: Writer, node: NodeOf<'unpack'>, isResult: boolean): string[] {
-  if (isResult) refuse(node, 'def (…) =')
+  if (isResult) refuseAt(node, 'def (…) =')
   const items = { code: writer.names.like('items') }
   const first = `const ${items.code} = ${writer.value(node.value).code}`
   const rest = node.variables.map((variable, at) => {
@@ -199,7 +199,7 @@ function writeEach(writer: Writer, node: NodeOf<'each'>): string[] {
   const items = operation(writer, 'iterate', [source]).code
   const declared = declaredType(writer, node, node.variable)
   // Without a type, BeanShell would use the outer variable.
-  if (writer.language !== 'groovy' && !declared && writer.scopes.find(name)) refuse(node, `for (${name} : …)`)
+  if (writer.language !== 'groovy' && !declared && writer.scopes.find(name)) refuseAt(node, `for (${name} : …)`)
   const { code } = writer.scopes.declare(name, { declared, type: typeOfDeclared(declared), isOfLoop: true })
   const item = convertedTo(writer, { code, type: /^(.*)\[\]\??$/.exec(source.type ?? '')?.[1] }, declared).code
   const conversion = item === code ? [] : [`${code} = ${item}`]
@@ -211,7 +211,7 @@ function writeSwitch(writer: Writer, node: NodeOf<'switch'>, isResult: boolean):
   const { scopes } = writer
   const isGroovy = writer.language === 'groovy'
   refuseJump(writer, node, ['continue'])
-  if (node.cases.slice(0, -1).some(({ test }) => !test)) refuse(node, 'default: … case')
+  if (node.cases.slice(0, -1).some(({ test }) => !test)) refuseAt(node, 'default: … case')
   const value = writer.value(node.value)
   const tests = node.cases.map(({ test }) => test && scopes.branch(() => writer.value(test)))
   const type = isGroovy ? withoutNull(value.type) : value.type
@@ -239,7 +239,7 @@ function writeTry(writer: Writer, node: NodeOf<'try'>, isResult: boolean): strin
   const { last, catches } = node
   if (last) refuseJump(writer, node, ['return', 'break', 'continue'])
   // It would hide a failure that scripts must not catch.
-  if (last && hasJump(last, ['return', 'break', 'continue'])) refuse(last, 'finally { return }')
+  if (last && hasJump(last, ['return', 'break', 'continue'])) refuseAt(last, 'finally { return }')
   let code = `try ${optional(writer, node.body, isResult)}`
   const [first] = catches
   if (first) {
@@ -266,7 +266,7 @@ function writeTry(writer: Writer, node: NodeOf<'try'>, isResult: boolean): strin
 /** BeanShell handles some jumps unlike Java, and not in all its versions. */
 function refuseJump(writer: Writer, node: Statement, kinds: string[]): void {
   const kind = writer.language === 'beanshell' && kinds.find((one) => hasJump(node, [one]))
-  if (kind) refuse(node, `${node.kind} { ${kind} }`)
+  if (kind) refuseAt(node, `${node.kind} { ${kind} }`)
 }
 
 /** Whether one of these statements leads out of a node. */
