@@ -1,8 +1,9 @@
 // Installs and runs the programs that the cases compare.
+import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { npmCi, quietChild, root, say } from '../../scripts/process.mjs'
+import { npmCi, quietChild, root, say, which } from '../../scripts/process.mjs'
 
 /** Gets an empty folder. Throws if the tools differ, and otherwise says in a few words what was compared. */
 export type Case = (folder: string) => Promise<string>
@@ -41,4 +42,15 @@ export function installPackages(source: string): string {
     if (!npmCi('--prefix', folder)) throw new Error(`The packages in ${source} could not be installed.`)
   }
   return join(folder, 'node_modules')
+}
+
+/** Installs packages of conda-forge once, and returns the path of one of their programs. */
+export function installProgram(program: string, packages: string[]): string {
+  const prefix = join(CACHE, program)
+  const path = join(prefix, 'bin', program)
+  if (existsSync(path)) return path
+  if (which('micromamba') === null) throw new Error(`These tests need micromamba to install ${program}.`)
+  say(`Installing ${packages.join(' and ')} …`)
+  execFileSync('micromamba', ['create', '-y', '-q', '-p', prefix, '-c', 'conda-forge', ...packages])
+  return path
 }

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { haveTestTools } from '../../../scripts/test-tools.mjs'
+import { installProgram } from '../programs.ts'
 
 /** The real Groovy, BeanShell and JEXL, as Debian packages them. */
 
@@ -31,13 +32,15 @@ export interface Outcome {
 
 /** Executes all scripts in one JVM. */
 export function runRealScripts(scripts: readonly Script[]): Outcome[] {
-  if (!haveTestTools({ javac: 'default-jdk-headless', ...JARS })) throw new Error('Groovy or BeanShell is missing.')
+  if (!haveTestTools(JARS)) throw new Error('Groovy or BeanShell is missing.')
+  // Debian's Java 17 prints some doubles with a digit too many (JDK-4511638).
+  const java = installProgram('java', ['openjdk=21'])
   const options = [
     ...['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Dfile.encoding=UTF-8', '-Duser.language=en'],
     ...OPENED.map((name) => `--add-opens=java.base/java.${name}=ALL-UNNAMED`),
     ...['-cp', [...Object.keys(JARS), '/usr/share/groovy/lib/*'].join(':')],
   ]
-  const output = execFileSync('java', [...options, join(import.meta.dirname, 'RunScripts.java')], {
+  const output = execFileSync(java, [...options, join(import.meta.dirname, 'RunScripts.java')], {
     input: JSON.stringify(scripts),
     encoding: 'utf8',
     stdio: 'pipe',

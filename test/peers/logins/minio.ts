@@ -1,13 +1,12 @@
 // The S3 server MinIO of conda-forge on loopback, with ten users. Each can reach only its own folder of the bucket.
 import { execFileSync, spawn } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { say, which } from '../../../scripts/process.mjs'
+import { dirname, join } from 'node:path'
 import { loopbackCertificate } from '../../../src/main/system/certificate.ts'
 import { endWithTests } from '../../support/end-with-tests.ts'
 import { freePort, untilListens } from '../../support/ports.ts'
-import { CACHE, writeFiles } from '../programs.ts'
+import { installProgram, writeFiles } from '../programs.ts'
 
 export const KEYS = Array.from({ length: 10 }, (_, i) => ({
   id: `LOADTESTUSER000${i}`,
@@ -29,33 +28,14 @@ export interface Minio {
   mc(...args: string[]): string
 }
 
-function installMinio(): string {
-  const prefix = join(CACHE, 'minio')
-  if (!existsSync(join(prefix, 'bin', 'mc'))) {
-    if (which('micromamba') === null) throw new Error('These tests need micromamba to install MinIO.')
-    say('Installing MinIO …')
-    execFileSync('micromamba', [
-      'create',
-      '-y',
-      '-q',
-      '-p',
-      prefix,
-      '-c',
-      'conda-forge',
-      'minio-server',
-      'minio-client',
-    ])
-  }
-  return join(prefix, 'bin')
-}
-
 let started: Promise<Minio> | undefined
 
 /** All cases share one server, which ends with this process. */
 export const minio = (): Promise<Minio> => (started ??= start())
 
 async function start(): Promise<Minio> {
-  const [bin, folder, port] = [installMinio(), mkdtempSync(join(tmpdir(), 'stampede-minio-')), await freePort()]
+  const bin = dirname(installProgram('minio', ['minio-server', 'minio-client']))
+  const [folder, port] = [mkdtempSync(join(tmpdir(), 'stampede-minio-')), await freePort()]
   const { cert, key } = loopbackCertificate()
   writeFiles(folder, { 'certs/public.crt': cert, 'certs/private.key': key, 'policy.json': JSON.stringify(OWN_FOLDER) })
   mkdirSync(join(folder, 'data'))
