@@ -2,7 +2,7 @@
 import type { Conversion } from './casts.ts'
 import { groovyCast, javaAssign } from './casts.ts'
 import type { Bounds } from './containers.ts'
-import { checkedKey, itemsOf, sizeOf } from './containers.ts'
+import { checkedKey, itemsOf, itemCount } from './containers.ts'
 import { hasMethod, invoke } from './dispatch.ts'
 import { raise, unsupported } from './errors.ts'
 import { isA, isNull, JavaByte, javaTypeOf, unsupportedFor } from './values.ts'
@@ -12,7 +12,7 @@ const isForeign = (value: unknown): boolean => javaTypeOf(value) === 'Object'
 
 export function javaProperty(owner: unknown, name: string, groovy = false): unknown {
   if (isNull(owner)) raise('NullPointerException', `Cannot get property '${name}' on null object`)
-  if (name === 'length' && isA(owner, 'Array')) return sizeOf(owner)
+  if (name === 'length' && isA(owner, 'Array')) return itemCount(owner)
   for (const prefix of ['get', 'is']) {
     const getter = accessor(prefix, name)
     if (hasMethod(owner, getter)) return invoke(owner, getter, [], groovy)
@@ -76,7 +76,7 @@ export function selection(range: unknown[], length: number): { start: number; en
 
 function arrayIndex(array: unknown, index: unknown): number {
   return isA(array, 'Array') && typeof index === 'number'
-    ? inBounds(index, sizeOf(array), 'Array')
+    ? inBounds(index, itemCount(array), 'Array')
     : unsupportedFor('getAt', array, index)
 }
 
@@ -102,7 +102,7 @@ export function groovyItem(owner: unknown, index: unknown): unknown {
 export function setGroovyItem(owner: unknown, index: unknown, value: unknown): unknown {
   if (typeof index === 'string') setGroovyProperty(owner, index, value)
   else if (typeof index === 'number' && isA(owner, 'Array'))
-    setArrayItem(owner, fromEnd(index, sizeOf(owner)), value, groovyCast)
+    setArrayItem(owner, fromEnd(index, itemCount(owner)), value, groovyCast)
   else invoke(owner, 'putAt', [index, value])
   return value
 }

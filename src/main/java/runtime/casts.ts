@@ -84,7 +84,7 @@ export function groovyCast(value: unknown, type: string): unknown {
   if (convert) {
     const number = typeof value === 'string' && value.length === 1 ? char(value) : value
     if (isNumeric(number)) return convert(number)
-    if (isNull(value) && type === 'char') return unchanged(value, type)
+    if (box === 'Character') return unchanged(value, type)
     raise('ClassCastException', `Cannot cast ${javaTypeOf(value)} to ${type}`)
   }
   if (type.endsWith('[]') && isA(value, 'Items')) return typedArray(type.slice(0, -2), itemsOf(value))

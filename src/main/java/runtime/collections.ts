@@ -2,7 +2,7 @@
 import { arrayItem, fromEnd, inBounds, selection } from './access.ts'
 import { javaAssign, typedArray } from './casts.ts'
 import { groovyEquals, javaEquals, naturalOrder } from './comparison.ts'
-import { checkedKey, HashMap, itemsOf, KeySet, linkedSet, sizeOf, TreeMap } from './containers.ts'
+import { checkedKey, HashMap, itemsOf, KeySet, linkedSet, itemCount, TreeMap } from './containers.ts'
 import { invoke, javaClass, objectType, valueType } from './dispatch.ts'
 import { raise, unsupported } from './errors.ts'
 import { groovyText, javaText } from './text.ts'
@@ -77,20 +77,20 @@ interface Cursor {
   at: number
 }
 
-const cursor = (source: unknown): Cursor => ({ source, items: itemsOf(source), size: sizeOf(source), at: 0 })
+const cursor = (source: unknown): Cursor => ({ source, items: itemsOf(source), size: itemCount(source), at: 0 })
 
 objectType<Cursor>('Iterator').java({
   'hasNext|asBoolean(): boolean': ({ at, items }) => at !== items.length,
   'next()': (it) => {
-    if (sizeOf(it.source) !== it.size) unsupported('changing a collection in a loop over it')
+    if (itemCount(it.source) !== it.size) unsupported('changing a collection in a loop over it')
     return it.at < it.size ? it.items[it.at++] : raise('NoSuchElementException')
   },
 })
 
 const collections = valueType<unknown>('Collection')
 collections.java({
-  'size(): int': sizeOf,
-  'isEmpty(): boolean': (all) => sizeOf(all) === 0,
+  'size(): int': itemCount,
+  'isEmpty(): boolean': (all) => itemCount(all) === 0,
   'contains(Object?): boolean': contains,
   'containsAll(Collection): boolean': (all, items) => itemsOf(items).every((item) => contains(all, item)),
   'add(Object?): boolean': add,
@@ -107,8 +107,8 @@ collections.java({
   'toArray(): Object[]': (all) => arrayOf('Object', [...itemsOf(all)]),
   'toArray(Array)': (all, array) => {
     const copy = typedArray(javaTypeOf(array).slice(0, -2), itemsOf(all), javaAssign)
-    if (sizeOf(array) < sizeOf(all)) return copy
-    return Object.assign(writable(array), copy).fill(null, sizeOf(all), sizeOf(all) + 1)
+    if (itemCount(array) < itemCount(all)) return copy
+    return Object.assign(writable(array), copy).fill(null, itemCount(all), itemCount(all) + 1)
   },
 })
 collections.groovy({ 'leftShift(Object?): this': add })
@@ -129,7 +129,7 @@ lists.groovy({
   'plus(Object?): List': (list, more) => [...list, ...operand(more)],
   'minus(Object?): List': (list, less) => list.filter((item) => !hasEqual(operand(less), item)),
   'multiply(int): List': (list, times) =>
-    times < 0 ? raise('IllegalArgumentException') : Array.from({ length: times }, () => list).flat(),
+    times * list.length < 0 ? raise('IllegalArgumentException') : Array.from({ length: times }, () => list).flat(),
   'collate(int): List': (list, size) =>
     size <= 0 || list.length === 0
       ? unsupported('collate without items')
@@ -147,13 +147,13 @@ lists.java({
 })
 
 valueType<unknown>('Array').groovy({
-  'getAt(int)': (array, at) => arrayItem(array, fromEnd(at, sizeOf(array))),
+  'getAt(int)': (array, at) => arrayItem(array, fromEnd(at, itemCount(array))),
   'contains(Object?): boolean': hasEqual,
   'iterator(): Iterator': cursor,
 })
 valueType<unknown>('Indexed').groovy({
   'getAt(Range): List': (all, range) => {
-    const { start, end, reversed } = selection(range, sizeOf(all))
+    const { start, end, reversed } = selection(range, itemCount(all))
     const items = part(itemsOf(all), start, end)
     return reversed ? items.reverse() : items
   },
@@ -161,7 +161,7 @@ valueType<unknown>('Indexed').groovy({
   'clone()': (all) => similar(all, [...itemsOf(all)]),
 })
 valueType<unknown>('Items').groovy({
-  'size(): int': sizeOf,
+  'size(): int': itemCount,
   'join(String=): String': (all, between = '') => itemsOf(all).map(groovyText).join(between),
   'first|head()': (all) => nonEmpty(all, 'first')[0],
   'last()': (all) => nonEmpty(all, 'last').at(-1),
@@ -171,7 +171,7 @@ valueType<unknown>('Items').groovy({
   'drop(int)': (all, count) => similar(all, itemsOf(all).slice(Math.max(count, 0))),
   'flatten()': (all) => (all instanceof Set ? similar(all, flattened(all)) : flattened(all)),
   'toList(): List': (all) => [...itemsOf(all)],
-  'toSet(): Set': (all) => new KeySet('HashSet', new HashMap(sizeOf(all)), itemsOf(all)),
+  'toSet(): Set': (all) => new KeySet('HashSet', new HashMap(itemCount(all)), itemsOf(all)),
 })
 
 const capacityOf = (n: number | undefined): number | undefined =>
@@ -195,7 +195,7 @@ javaClass('java.util.TreeSet', {
 javaClass('java.util.HashSet', {
   'new(int=): HashSet': (capacity) => new KeySet('HashSet', new HashMap(capacityOf(capacity))),
   'new(Collection): HashSet': (items) =>
-    new KeySet('HashSet', new HashMap(Math.max(sizeOf(items) / 0.75 + 1, 16)), itemsOf(items)),
+    new KeySet('HashSet', new HashMap(Math.max(itemCount(items) / 0.75 + 1, 16)), itemsOf(items)),
 })
 javaClass('java.util.Arrays', {
   // The list is a view: a change of one reaches the other.

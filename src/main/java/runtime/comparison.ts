@@ -1,7 +1,7 @@
 // Equality, order and truth.
 import type { Numeric } from './arithmetic.ts'
 import { isNumeric, totalOrder } from './arithmetic.ts'
-import { itemsOf, sizeOf } from './containers.ts'
+import { itemsOf, itemCount } from './containers.ts'
 import { hasMethod, invoke } from './dispatch.ts'
 import type { AnyMap } from './values.ts'
 import { char, doubleValue, Instance, isA, isNull, isNumber, javaTypeOf, unsupportedFor } from './values.ts'
@@ -15,7 +15,7 @@ function sameContent(a: unknown, b: unknown, lists: string, same: Equality): boo
     return a.size === b.size && itemsOf(a).every((item) => b.has(item) || itemsOf(b).some((other) => same(item, other)))
   if (isA(a, lists) && isA(b, lists)) {
     const others = itemsOf(b)
-    return sizeOf(a) === others.length && itemsOf(a).every((item, at) => same(item, others[at]))
+    return itemCount(a) === others.length && itemsOf(a).every((item, at) => same(item, others[at]))
   }
   if (!(a instanceof Instance && b instanceof Instance) || a.javaType !== b.javaType) return false
   return hasMethod(a, 'equals') ? invoke(a, 'equals', [b]) === true : unsupportedFor('equals', a, b)
@@ -56,7 +56,7 @@ export function groovyOrder(a: unknown, b: unknown): number {
 export function groovyTruth(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return Boolean(value)
   if (isNumeric(value)) return doubleValue(value) !== 0
-  if (value instanceof Map || isA(value, 'Items')) return sizeOf(value) > 0
+  if (value instanceof Map || isA(value, 'Items')) return itemCount(value) > 0
   return !hasMethod(value, 'asBoolean') || invoke(value, 'asBoolean', []) === true
 }
 

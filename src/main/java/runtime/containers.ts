@@ -183,7 +183,7 @@ export function itemsOf(value: unknown): unknown[] {
     : unsupportedFor('iterator', value)
 }
 
-export function sizeOf(value: unknown): number {
+export function itemCount(value: unknown): number {
   if (value instanceof Map || value instanceof Set) return value.size
   if (javaTypeOf(value) === 'MapView') return invoke(value, 'size', []) as number
   return typeof value === 'string' || value instanceof Int8Array ? value.length : itemsOf(value).length
@@ -196,6 +196,6 @@ export function* looped(value: unknown): Generator<unknown> {
   const canChange = !(value instanceof Instance) || value.javaType === 'MapView'
   for (const item of items) {
     yield item
-    if (canChange && sizeOf(value) !== length) unsupported('changing a collection in a loop over it')
+    if (canChange && itemCount(value) !== length) unsupported('changing a collection in a loop over it')
   }
 }

@@ -77,7 +77,12 @@ const CONVERSIONS: Record<string, (value: unknown) => unknown> = {
   String: (value) => (typeof value === 'string' ? value : MISFIT),
   CharSequence: (value) => (isA(value, 'CharSequence') ? String(value) : MISFIT),
   int: (value) => (Number.isInteger(value) ? value : value instanceof JavaByte ? value.value : MISFIT),
-  long: (value) => (typeof value === 'bigint' ? value : Number.isInteger(value) ? BigInt(value as number) : MISFIT),
+  long: (value) =>
+    typeof value === 'bigint'
+      ? value
+      : Number.isInteger(value) || value instanceof JavaByte
+        ? BigInt(Number(value))
+        : MISFIT,
   double: (value) => (isNumber(value) ? doubleValue(value) : MISFIT),
 }
 

@@ -3,9 +3,9 @@
 import { arrayItem, groovyProperty, propertyPath, setGroovyItem, setGroovyProperty } from './access.ts'
 import { ARITHMETIC, numericOrder, parseDouble, parseWhole } from './arithmetic.ts'
 import { javaEquals, naturalOrder, relations } from './comparison.ts'
-import { itemsOf, looped, sizeOf } from './containers.ts'
+import { itemsOf, looped, itemCount } from './containers.ts'
 import { invoke } from './dispatch.ts'
-import { raise } from './errors.ts'
+import { raise, unsupported } from './errors.ts'
 import { BEANSHELL } from './operators.ts'
 import { matcherOf } from './patterns.ts'
 import { javaText } from './text.ts'
@@ -25,6 +25,7 @@ function whole(value: unknown): bigint {
 
 function fraction(value: unknown): JavaDouble {
   if (value instanceof JavaDouble) return value
+  if (value === '') unsupported('an empty text as a fraction')
   return double(typeof value === 'string' ? parseDouble(value) : Number(whole(value)))
 }
 
@@ -82,8 +83,8 @@ export const JEXL = {
   setProperty: setGroovyProperty,
   iterate: (value: unknown): Iterable<unknown> =>
     isA(value, 'Items') ? looped(value) : unsupportedFor('iterator', value),
-  empty: (value: unknown): boolean => sizeOf(value) === 0,
-  size: sizeOf,
+  empty: (value: unknown): boolean => itemCount(value) === 0,
+  size: itemCount,
   matches(value: unknown, container: unknown): boolean {
     if (isNull(value) || isNull(container)) return equals(value, container)
     if (typeof container === 'string' || isA(container, 'Pattern'))

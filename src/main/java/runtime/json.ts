@@ -1,7 +1,7 @@
 // groovy.json. JSON.parse would round long numbers, drop the zero of 1.50 and move keys that are numbers to the front.
 import { itemsOf } from './containers.ts'
 import { Decimal } from './decimal.ts'
-import { javaClass, objectType, stateOf } from './dispatch.ts'
+import { javaClass, objectType, stateOf, valueType } from './dispatch.ts'
 import { decodeBytes } from './encodings.ts'
 import { raise, unsupported } from './errors.ts'
 import { javaText } from './text.ts'
@@ -21,8 +21,8 @@ function scalar(token: string): unknown {
   if (token > 'a') return token === 'null' ? null : token === 'true'
   if (/[.eE]/.test(token)) return Decimal.parse(token)
   if (token.length < 10) return Number(token) | 0
-  const whole = BigInt(token)
-  return BigInt.asIntN(64, whole) === whole ? narrowest(whole) : new Decimal(whole)
+  // JsonSlurper lets a longer number overflow.
+  return token.length > 18 ? BigInt.asIntN(64, BigInt(token)) : narrowest(BigInt(token))
 }
 
 class JsonReader {
@@ -114,6 +114,8 @@ function pretty(json: string): string {
   }).join('')
 }
 
+// Unlike Groovy's other maps, those of JsonSlurper keep Java's `{a=1}`.
+valueType<AnyMap>('LazyMap').java({ 'toString(): String': javaText })
 javaClass('groovy.json.JsonSlurper', { 'new(): JsonSlurper': () => null })
 objectType<null>('JsonSlurper').java({
   'parseText(String?)': (_, text) => parse(text),

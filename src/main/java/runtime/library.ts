@@ -25,7 +25,7 @@ const objects = valueType<unknown>('Object')
 objects.groovy({ 'toString(): String': groovyText, 'asBoolean(): boolean': groovyTruth })
 objects.java({ 'toString(): String': javaText, 'equals(Object?): boolean': javaEquals, 'hashCode(): int': hashCode })
 valueType<Closure>('Closure').groovy({
-  'call(Object?=, Object?=, Object?=, Object?=)': (closure, ...args) => {
+  'call(Object?=, Object?=, Object?=, Object?=)': (closure, ...args: unknown[]) => {
     if (closure.length === 1 && args[0] === undefined) return closure(null)
     return closure.length === args.length ? closure(...args) : unsupportedFor('call', ...args)
   },

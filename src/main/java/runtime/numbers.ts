@@ -34,7 +34,7 @@ numbers.groovy({
   'toInteger(): int': intValue,
   'toLong(): long': longValue,
   'toFloat(): float': doubleValue,
-  'toDouble(): double': doubleValue,
+  'toDouble(): double': (n) => Number(n.toString()),
   'toBigDecimal(): BigDecimal': decimalValue,
   'abs()': absolute,
   'plus(Number)': ARITHMETIC.plus,

@@ -39,11 +39,11 @@ type Binary = (a: unknown, b: unknown) => unknown
 
 /** On other values than numbers, an operator of Groovy calls a method. */
 const orMethod =
-  (method: string, numbers: Operation): Binary =>
+  (method: string, numbers: Operation, accepts: typeof isNumeric = isNumber): Binary =>
   (a, b) =>
-    isNumeric(a) && isNumeric(b) ? numbers(a, b) : invoke(a, method, [b])
+    accepts(a) && accepts(b) ? numbers(a, b) : invoke(a, method, [b])
 
-const groovyPlus = orMethod('plus', ARITHMETIC.plus)
+const groovyPlus = orMethod('plus', ARITHMETIC.plus, isNumeric)
 
 function groovyStep(value: unknown, by: number): unknown {
   if (value instanceof Char) return Char.of(value.code + by)
@@ -51,10 +51,10 @@ function groovyStep(value: unknown, by: number): unknown {
 }
 
 function isIn(value: unknown, container: unknown): boolean {
-  if (typeof container === 'string') return !isNull(value) && container === javaText(value)
+  if (isA(container, 'CharSequence')) return !isNull(value) && javaText(container) === javaText(value)
   if (isNumber(container) && isNumber(value)) return groovyEquals(value, container)
   if (container instanceof Map) return groovyTruth(groovyItem(container, value))
-  if (isA(container, 'Items')) return invoke(container, 'contains', [value]) === true
+  if (isA(container, 'Items')) return itemsOf(container).some((item) => javaEquals(value, item))
   if (isA(container, 'Pattern')) return regexMatch(value, container)
   if (typeof container === 'function') return groovyTruth((container as Closure)(value))
   if (hasMethod(container, 'containsKey')) return groovyTruth(groovyItem(container, value))
@@ -70,9 +70,9 @@ export const GROOVY = {
     const joins = typeof a === 'string' || (typeof b === 'string' && (isNull(a) || isNumber(a)))
     return joins ? groovyText(a) + groovyText(b) : groovyPlus(a, b)
   },
-  minus: orMethod('minus', ARITHMETIC.minus),
-  times: orMethod('multiply', ARITHMETIC.times),
-  divide: orMethod('div', groovyQuotient),
+  minus: orMethod('minus', ARITHMETIC.minus, isNumeric),
+  times: orMethod('multiply', ARITHMETIC.times, isNumeric),
+  divide: orMethod('div', groovyQuotient, isNumeric),
   mod: orMethod('mod', ARITHMETIC.mod),
   power: orMethod('power', groovyPower),
   bitAnd: orMethod('and', ARITHMETIC.bitAnd),
@@ -86,7 +86,7 @@ export const GROOVY = {
   increment: (a: unknown): unknown => groovyStep(a, 1),
   decrement: (a: unknown): unknown => groovyStep(a, -1),
   equals: groovyEquals,
-  compare: groovyOrder,
+  compare: (a: unknown, b: unknown): number => Math.sign(groovyOrder(a, b)),
   ...relations(groovyOrder),
   truth: groovyTruth,
   text: groovyText,

@@ -169,7 +169,7 @@ matchers.java({
   'replaceFirst(String): String': (m, by) => m.replace(by, 1),
 })
 matchers.groovy({
-  'asBoolean(): boolean': (m) => m.find(),
+  'asBoolean(): boolean': (m) => m.reset().find(),
   'getCount(): int': (m) => m.all(Boolean).length,
   'size(): long': (m) => BigInt(m.all(Boolean).length),
   'toList(): List': (m) => m.all(() => m.item()),

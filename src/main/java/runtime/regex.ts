@@ -4,6 +4,7 @@ import { unsupported } from './errors.ts'
 const BREAKS = String.raw`\n\r\x85\u2028\u2029`
 const NOT_IN_CRLF = String.raw`(?!(?<=\r)\n)`
 const LAST_LINE_END = String.raw`(?=(?:\r\n|[${BREAKS}])?$)${NOT_IN_CRLF}`
+const LINE_BREAK = String.raw`(?:\r\n|[\v\f${BREAKS}])`
 const WORD = String.raw`[\p{L}\p{Nd}_]`
 const BOUNDARY = `(?:(?<=${WORD})(?!${WORD})|(?<!${WORD})(?=${WORD}))`
 
@@ -42,7 +43,7 @@ const escaped = (code: number): string => `\\u{${code.toString(16)}}`
 export class RegexTranslation {
   readonly source: string
   readonly names: Map<string, number> = new Map()
-  /** Groups that keep their value from an earlier round of a repetition in Java, and lose it in JavaScript. */
+  /** Groups that keep their value from an earlier round or a failed lookahead in Java, and lose it in JavaScript. */
   readonly unsure: Set<number> = new Set()
   groups = 0
   #rest: string
@@ -92,7 +93,9 @@ export class RegexTranslation {
     const part = this.#atom(known)
     const [, count, mode = ''] = this.#take(/^([?*+]|\{\d+(?:,\d*)?\})([?+]?)/) ?? []
     if (!count) return part
-    let source = part.source + count + mode
+    if (!part.source) this.#refuse(count)
+    // Java never splits a repeated CRLF.
+    let source = (part.source === LINE_BREAK ? `(?:${LINE_BREAK}${NOT_IN_CRLF})` : part.source) + count + mode
     if (mode === '+') {
       if (!part.source.startsWith('[') || !'*+'.includes(count)) this.#refuse('a possessive quantifier')
       source = `${part.source}${count}(?!${part.source})`
@@ -114,7 +117,7 @@ export class RegexTranslation {
     if (this.#take(/^\./)) return oneOf(this.#flags.includes('s') ? '\\s\\S' : `^${BREAKS}`)
     if (this.#take(/^\^/)) return anchor(multiline ? `(?<=^|[${BREAKS}])${NOT_IN_CRLF}(?!$)` : '^')
     if (this.#take(/^\$/)) return anchor(multiline ? `(?=[${BREAKS}]|$)${NOT_IN_CRLF}` : LAST_LINE_END)
-    if (this.#take(/^\\R/)) return { source: `(?:\\r\\n|[\\v\\f${BREAKS}])`, canBeEmpty: false, sets: [] }
+    if (this.#take(/^\\R/)) return { source: LINE_BREAK, canBeEmpty: false, sets: [] }
     const [, letter, reference] = this.#take(/^\\(?:([AzZbB])|([1-9]\d*))/) ?? []
     if (letter) return anchor(ANCHORS[letter]!)
     if (reference) {
@@ -138,6 +141,7 @@ export class RegexTranslation {
     if (!this.#take(/^\)/)) this.#refuse('an unclosed group')
     if (look?.startsWith('<') && this.groups > before && /[\])][?*+{]|\|/.test(inner.source))
       this.#refuse('a group in a lookbehind')
+    if (look?.endsWith('!')) for (let group = before + 1; group <= this.groups; group++) this.unsure.add(group)
     this.#flags = outerFlags
     if (look) return anchor(`(?${look}${inner.source})`)
     return { ...inner, source: `(${end ? '?:' : ''}${inner.source})`, sets: [...own, ...inner.sets] }

@@ -252,8 +252,19 @@ objectType<string>('ChronoUnit').java({
   },
 })
 
+const DURATION =
+  /^([+-]?)P(?=.)(?:([+-]?\d+)D)?(?:T(?=.)(?:([+-]?\d+)H)?(?:([+-]?\d+)M)?(?:([+-]?\d+)(?:[.,](\d{0,9}))?S)?)?$/i
+
+function parseDuration(text: string): number {
+  const [, sign, d = 0, h = 0, m = 0, s = '0', fraction = ''] =
+    DURATION.exec(text) ?? raise('DateTimeParseException', 'Text cannot be parsed to a Duration')
+  const whole = ((Number(d) * 24 + Number(h)) * 60 + Number(m)) * 60 + Number(s)
+  return (sign === '-' ? -1 : 1) * (whole * 1000 + (s.startsWith('-') ? -1 : 1) * fractionMillis(fraction))
+}
+
 const durations = objectType<number>('Duration')
 const DURATIONS: Signatures = {
+  'parse(CharSequence)': parseDuration,
   'between(Temporal, Temporal)': (a: Temporal, b: Temporal) => distance(countingIn(a, 'MILLIS'), b),
 }
 for (const [unit, size] of Object.entries(MILLIS_IN).filter(([, size]) => size <= DAY)) {

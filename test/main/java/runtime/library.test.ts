@@ -1,0 +1,7 @@
+import { expect, test } from 'vitest'
+import { outcomeOf, ROWS } from './library-table.ts'
+
+// test/peers/java checks the same table with the real languages.
+test.each([...Map.groupBy(ROWS, ({ section }) => section)])('gives the values of Java in %s', (_, rows) => {
+  expect(rows.map((row) => [row.text, outcomeOf(row)])).toEqual(rows.map((row) => [row.text, row.expected]))
+})
