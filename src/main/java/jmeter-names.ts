@@ -56,6 +56,7 @@ export const JMETER_TYPES = {
     'getResponseMessage(): String',
     'getResponseHeaders(): String',
     'getRequestHeaders(): String',
+    'getRedirectLocation(): String?',
     'getContentType(): String',
     'getUrlAsString(): String',
     'getURL(): URL',
@@ -64,6 +65,7 @@ export const JMETER_TYPES = {
     'getTime(): long',
     'getLatency(): long',
     'getStartTime(): long',
+    'getTimeStamp(): long',
     'getEndTime(): long',
     'getBytesAsLong(): long',
     'getErrorCount(): int',
@@ -111,6 +113,7 @@ export const JMETER_TYPES = {
     'getUrl(): URL',
     'getDomain(): String',
     'getArguments(): Arguments',
+    'getCookieManager(): CookieManager',
     'getHeaderManager(): HeaderManager',
   ],
   URL: [
@@ -120,11 +123,14 @@ export const JMETER_TYPES = {
     'getHost(): String',
     'getPath(): String',
     'getQuery(): String?',
+    'getRef(): String?',
     'getFile(): String',
   ],
   Arguments: ['getArgument(int): Argument'],
   Argument: ['getValue(): String'],
   HeaderManager: ['add(Object): void', 'removeHeaderNamed(String): void'],
+  CookieManager: ['add(Object): void', 'clear(): void'],
+  Cookie: [],
   Header: ['getName(): String', 'getValue(): String'],
 } as const
 
@@ -162,7 +168,7 @@ export interface JMeterClass {
   fields: ReadonlyMap<string, string>
 }
 
-export type ClassName = 'JMeterUtils' | 'JMeterContextService' | 'Header' | 'TestLogicalAction'
+export type ClassName = 'JMeterUtils' | 'JMeterContextService' | 'Header' | 'Cookie' | 'TestLogicalAction'
 
 export const LOGICAL_ACTIONS = ['CONTINUE', 'START_NEXT_ITERATION_OF_THREAD'] as const
 
@@ -184,6 +190,8 @@ export const JMETER_CLASSES: ReadonlyMap<string, JMeterClass> = new Map([
   jmeterClass('config.Arguments', 'Arguments'),
   jmeterClass('config.Argument', 'Argument'),
   jmeterClass('protocol.http.sampler.HTTPSamplerProxy', 'Sampler'),
+  jmeterClass('protocol.http.control.CookieManager', 'CookieManager'),
+  jmeterClass('protocol.http.control.Cookie', 'Cookie', { name: 'Cookie', constructible: true }),
   jmeterClass('protocol.http.control.HeaderManager', 'HeaderManager'),
   jmeterClass('protocol.http.control.Header', 'Header', { name: 'Header', constructible: true }),
 ])

@@ -10,8 +10,13 @@ const NO_BYTES = Buffer.alloc(0)
 
 /** Head and body of an exchange are valid only while the lane reports it. */
 export function copiedExchange(exchange: Exchange): Exchange {
-  const { head, body } = exchange
-  return { ...exchange, head: head && Buffer.from(head), body: body && Buffer.from(body) }
+  const { head, body, unconverted = null } = exchange
+  return {
+    ...exchange,
+    head: head && Buffer.from(head),
+    body: body && Buffer.from(body),
+    unconverted: unconverted && Buffer.from(unconverted),
+  }
 }
 
 /**

@@ -32,6 +32,13 @@ export class CodeShared {
     this.#running = running
   }
 
+  /** For an adapter that returns the value which it replaces. That does not count as a use of the value. */
+  static peek(shared: CodeShared, name: string): unknown {
+    const value = shared.#sharing.store.values.get(name)
+    if (value !== undefined) shared.#learn(name, value)
+    return parsed(value)
+  }
+
   /** Returns a copy. */
   get(name: unknown): unknown {
     return parsed(this.#read(String(name)))

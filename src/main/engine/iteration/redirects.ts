@@ -51,6 +51,7 @@ export function redirectedRequest(from: CompiledRequest, status: number, locatio
   )
   const headers: CompiledRequest['headers'] = foreign ? [['Host', url.host], ...kept] : kept
   if (foreign && to.signer) to.signer = undefined
+  if (url.hash !== '' || to.fragment !== undefined) to.fragment = url.hash
   return { ...to, method, headers, body, wire: wireOf(method, to.path, headers, body) }
 }
 

@@ -81,7 +81,7 @@ export class StepResponses {
     exchange.status = status
     exchange.head = head
     exchange.body = body
-    exchange.encodedBytes = null
+    exchange.encodedBytes = exchange.unconverted = null
     exchange.bytesReceived = iteration.received
     exchange.responseTimeMs = now - iteration.stepDueAt
     if (iteration.file !== null) {

@@ -168,6 +168,8 @@ export interface Exchange {
   body: Buffer | null
   /** Collected size of a body with a Content-Encoding, before decoding, bytes. */
   encodedBytes?: number | null
+  /** The bytes of `body` before it was converted to UTF-8, if it was. */
+  unconverted?: Buffer | null
   /** Set by `ContentDecoder` if `body` is not the whole content. */
   unread?: Unread | null
   bytesReceived: number

@@ -68,7 +68,9 @@ export class ContentDecoder {
     const contentType = TYPE.exec(text)?.[1] ?? ''
     if (contentType !== this.#contentType) this.#toUtf8 = utf8Converter((this.#contentType = contentType))
     exchange.body = this.#toUtf8(body)
-    if (exchange.body !== body) exchange.encodedBytes ??= body.length
+    if (exchange.body === body) return null
+    exchange.encodedBytes ??= body.length
+    exchange.unconverted = body
     return null
   }
 

@@ -5,6 +5,7 @@ import { stepTasks } from '../../../../shared/task/workload/steps.ts'
 import { EARLIER_RESULT, LOGICAL_ACTIONS, type ClassName, type ObjectName } from '../../../java/jmeter-names.ts'
 import { RUNTIME } from '../../../java/runtime/library.ts'
 import type { CodeUser } from '../code-user.ts'
+import { Cookie } from './cookies.ts'
 import { ELEMENTS, ownResult, scriptObject } from './elements.ts'
 import { FUNCTIONS } from './functions.ts'
 import { assertionObject, Header, latestSample, resultObject, samplerObject } from './sample-objects.ts'
@@ -24,6 +25,7 @@ const OBJECTS: Record<ObjectName | ClassName | 'script' | 'System', (thread: Thr
   script: scriptObject,
   JMeterUtils: objects.utilsObject,
   JMeterContextService: objects.serviceObject,
+  Cookie: () => Cookie,
   Header: () => Header,
   TestLogicalAction: () => Object.fromEntries(LOGICAL_ACTIONS.map((name) => [name, name])),
   System(thread) {

@@ -1,5 +1,6 @@
 import { JavaError, Unsupported } from '../../../java/runtime/errors.ts'
 import { fromStored, toStored } from '../../../java/runtime/stored.ts'
+import { CodeShared } from '../code-shared.ts'
 import type { CodeUser } from '../code-user.ts'
 
 interface Held {
@@ -72,12 +73,11 @@ export class SharedProperties {
   }
 
   #replace(name: string, stored: unknown): unknown {
-    let before: unknown
+    const { shared } = this.#user.pm
+    const before = CodeShared.peek(shared, name)
     this.#held.delete(name)
-    this.#user.pm.shared.update(name, (old: unknown) => {
-      before = old
-      return stored
-    })
+    if (stored === undefined) shared.unset(name)
+    else shared.set(name, stored)
     return before === undefined ? this.#initial(name) : fromStored(before)
   }
 

@@ -1,6 +1,8 @@
 import type * as Sdk from 'postman-collection'
 import { JavaError, Unsupported } from '../../../java/runtime/errors.ts'
 import { toBuffer, toBytes } from '../../../java/runtime/values.ts'
+import { headerValues } from '../../transport/common/response-head.ts'
+import { cookieManagerOf } from './cookies.ts'
 import { jmeterClass, type JavaObject } from './java-object.ts'
 import { RequestSample, type Sample } from './sample.ts'
 import type { Thread } from './thread.ts'
@@ -23,6 +25,8 @@ export const resultObject = jmeterClass<'SampleResult', OfResult>('SampleResult'
       .head.replaceAll('\r', '')
       .replace(/(?<=.)\n*$/, '\n'),
   getRequestHeaders: ({ sample }) => sample().requestHeaders,
+  getRedirectLocation: ({ sample }) =>
+    sample().code.startsWith('30') ? headerValues(sample().head, 'location').at(-1) : null,
   getContentType: ({ sample }) => sample().contentType,
   getUrlAsString: ({ sample }) => sample().url,
   getURL: ({ sample }) => (sample().url === '' ? null : urlObject(sample().url)),
@@ -32,6 +36,7 @@ export const resultObject = jmeterClass<'SampleResult', OfResult>('SampleResult'
   getTime: ({ sample }) => BigInt(sample().timeMs),
   getLatency: ({ sample }) => BigInt(sample().latencyMs),
   getStartTime: ({ sample }) => BigInt(sample().startedAt),
+  getTimeStamp: ({ sample }) => BigInt(sample().startedAt),
   getEndTime: ({ sample }) => BigInt(sample().startedAt + sample().timeMs),
   getBytesAsLong: ({ sample }) => BigInt(sample().bytes),
   getErrorCount: ({ sample }) => Number(!sample().isSuccessful),
@@ -84,7 +89,7 @@ export const assertionObject = jmeterClass<'AssertionResult', Thread>('Assertion
     void Object.assign(element.assigned, { Failure: true, FailureMessage: message }),
 })
 
-const fileOf = (url: string): string => url.replace(/^\w+:\/\/[^/?]*/, '')
+const fileOf = (url: string): string => url.replace(/^\w+:\/\/[^/?]*|#.*/g, '')
 
 const urlObject = jmeterClass<'URL', string>('URL', {
   toString: (url: string) => url,
@@ -92,7 +97,8 @@ const urlObject = jmeterClass<'URL', string>('URL', {
   getProtocol: (url) => url.split(':')[0],
   getHost: (url) => new URL(url).hostname,
   getPath: (url) => fileOf(url).split('?')[0],
-  getQuery: (url) => /\?(.*)/.exec(url)?.[1],
+  getQuery: (url) => /\?(.*)/.exec(fileOf(url))?.[1],
+  getRef: (url) => /#(.*)/.exec(url)?.[1],
   getFile: fileOf,
 })
 
@@ -107,12 +113,13 @@ export const samplerObject = jmeterClass<'Sampler', Thread>('Sampler', {
   getUrl: (thread) => urlObject(requestOf(thread).url.toString()),
   getDomain: (thread) => requestOf(thread).url.getHost(),
   getArguments: (thread) => argumentsObject(requestOf(thread)),
+  getCookieManager: cookieManagerOf,
   getHeaderManager: (thread) => headersObject(requestOf(thread)),
 })
 
 const argumentsObject = jmeterClass<'Arguments', Sdk.Request>('Arguments', {
   getArgument({ body, headers }, index: number) {
-    const isForm = /x-www-form-urlencoded/i.test(headers.get('content-type') ?? '')
+    const isForm = /x-www-form-urlencoded/i.test(String(headers.get('content-type')))
     if (body?.mode !== 'raw' || isForm) throw new Unsupported('getArgument, except for Body Data')
     return index === 0 ? argumentObject(body.raw ?? '') : null
   },

@@ -112,7 +112,7 @@ export class RequestSample extends Sample {
   constructor(label: string, context: ScriptContext, iteration: Iteration, checksStatus: boolean) {
     super(label)
     this.#context = context
-    this.#redirected = iteration.request
+    this.#redirected = iteration.redirects > 0 ? iteration.request : null
     this.#failure = iteration.failure
     this.#checksStatus = checksStatus
     this.#bytes = iteration.received
@@ -142,7 +142,7 @@ export class RequestSample extends Sample {
 
   override get url(): string {
     const last = this.#redirected
-    return last === null ? this.#context.request!.url.toString() : originText(last) + last.path
+    return last === null ? this.#context.request!.url.toString() : originText(last) + last.path + (last.fragment ?? '')
   }
 
   /** JMeter lists the cookies elsewhere. */
@@ -159,6 +159,10 @@ export class RequestSample extends Sample {
   }
 
   protected override received(): Buffer {
-    return this.#context.response?.stream ?? NO_BYTES
+    const { response } = this.#context
+    if (response === undefined) return NO_BYTES
+    // It throws for a body that is too large.
+    const { stream } = response
+    return CodeResponse.exchangeOf(response).unconverted ?? stream
   }
 }

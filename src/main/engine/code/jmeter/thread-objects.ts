@@ -10,7 +10,10 @@ import type { Thread } from './thread.ts'
 
 export const varsObject = jmeterClass<'JMeterVariables', Thread>('JMeterVariables', {
   get: (thread, name: string) => thread.variable(name),
-  put: ({ vars }, name: string, value: string | null) => vars.put(name, value),
+  put(thread, name: string, value: string | null) {
+    if (name === LAST_SAMPLE_OK) thread.lastSampleOk = value !== 'false'
+    else thread.vars.put(name, value)
+  },
   getObject: (thread, name: string) => (name === LAST_SAMPLE_OK ? thread.variable(name) : thread.vars.getObject(name)),
   putObject({ vars, properties }, name: string, value: unknown) {
     properties.mayBeKept = true

@@ -84,6 +84,11 @@ export class Thread {
     return this.#wasOk || (wasRestarted && this.#sampledIn < this.user.iterations)
   }
 
+  set lastSampleOk(isOk: boolean) {
+    this.#wasOk = isOk
+    this.#sampledIn = this.user.iterations
+  }
+
   variable(name: string): string | null {
     return name === LAST_SAMPLE_OK ? String(this.lastSampleOk) : this.vars.get(name)
   }
@@ -138,8 +143,7 @@ export class Thread {
   #end(sample: Sample): void {
     sample.applyChecks()
     sample.isCounted = true
-    this.#wasOk = sample.isSuccessful
-    this.#sampledIn = this.user.iterations
+    this.lastSampleOk = sample.isSuccessful
     if (!this.facts.keepsResults) this.#previous = null
   }
 }

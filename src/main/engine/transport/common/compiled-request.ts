@@ -11,6 +11,8 @@ export interface CompiledRequest {
   method: string
   /** Path and query as sent. */
   path: string
+  /** The `#…` of the redirect that led here. It is not sent. */
+  fragment?: string
   /** Every header as sent, Host and Content-Length included, in order. */
   headers: [name: string, value: string][]
   body: Buffer | null

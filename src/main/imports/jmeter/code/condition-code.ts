@@ -11,7 +11,7 @@ export function codeOfCondition(element: PlanElement, options: CodeOptions = {})
   const { type, properties } = element
   const text = properties.text(`${type}.condition`).trim()
   const key = keyOf(element)
-  const writer = new CodeWriter({ key, ...options })
+  const writer = new CodeWriter({ ...options, key })
   try {
     if (type === 'WhileController') return whileCode(writer, text, key)
     if (properties.flag('IfController.useExpression'))

@@ -47,7 +47,7 @@ export function scriptKindOf({ type }: PlanElement): ScriptKind | null {
 export function codeOfElement(element: PlanElement, options: CodeOptions = {}): WrittenCode {
   const kind = scriptKindOf(element)
   const settings = settingsOf(element)
-  const writer = new CodeWriter({ key: keyOf(element), ...options })
+  const writer = new CodeWriter({ ...options, key: keyOf(element) })
   let { text } = settings
   try {
     if (kind === null) throw new UnknownCode(element.type)
