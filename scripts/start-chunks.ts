@@ -33,7 +33,7 @@ const FILES: Record<string, string[]> = {
     'engine/iteration/socket-lane.ts',
     'engine/threads/thread-log.ts',
     'engine/transport/grpc-lane.ts',
-    'engine/code/coded-steps.ts',
+    'engine/code/lane/coded-steps.ts',
     'engine/iteration/code-recorder.ts',
     'engine/iteration/flow-waits.ts',
     'engine/script/limited-log.ts',

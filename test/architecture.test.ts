@@ -327,8 +327,8 @@ describe('source code', () => {
   })
 
   test('executes the code of steps only after checking the rights of the thread', () => {
-    const importers = imports.filter(({ to, typeOnly }) => to.endsWith('code/coded-steps.ts') && !typeOnly)
-    expect(importers.map(({ from }) => from)).toEqual(['main/engine/code/load-runtime.ts'])
+    const importers = imports.filter(({ to, typeOnly }) => to.endsWith('code/lane/coded-steps.ts') && !typeOnly)
+    expect(importers.map(({ from }) => from)).toEqual(['main/engine/code/lane/load-runtime.ts'])
   })
 
   test('has no import cycles', () => {

@@ -1,5 +1,5 @@
 import { decideStepLanes } from '../../src/main/engine/iteration/choose-step-lanes.ts'
-import { prepareCode } from '../../src/main/engine/code/coded-steps.ts'
+import { prepareCode } from '../../src/main/engine/code/lane/coded-steps.ts'
 import { createIterationLane, prepareSteps } from '../../src/main/engine/iteration/create-iteration-lane.ts'
 import type { IterationSink } from '../../src/main/engine/iteration/iteration.ts'
 import { mayReachFor } from '../../src/main/engine/request/destination.ts'

@@ -46,7 +46,7 @@ import { numberInTask, OF_SCRIPT } from '../../shared/task/scenarios/user-number
 import type { UserNumbering } from '../../shared/task/load/user-numbering.ts'
 import { UserIterations } from './schedule/user-iterations.ts'
 import type { keptLog as KeptLog } from './script/limited-log.ts'
-import type { loadCodeRuntime as LoadCodeRuntime } from './code/load-runtime.ts'
+import type { loadCodeRuntime as LoadCodeRuntime } from './code/lane/load-runtime.ts'
 import type { ScenarioGroup } from './script/scenario-group.ts'
 import type { OnceThreadCommand } from './try/once-messages.ts'
 import { reuseOf } from './threads/user-threads.ts'
@@ -164,7 +164,7 @@ async function restrictForScript(): Promise<void> {
 /** The steps are loaded first for the same reason. */
 async function restrictForCode(): ReturnType<typeof LoadCodeRuntime> {
   const [{ loadCodeRuntime }] = await Promise.all([
-    import('./code/load-runtime.ts'),
+    import('./code/lane/load-runtime.ts'),
     import('./iteration/iteration-recorder.ts'),
   ])
   return loadCodeRuntime()

@@ -1,7 +1,7 @@
 import { AppError, errorReason } from '../../../shared/errors.ts'
 import { useLocalIps } from '../../system/local-ips.ts'
 import type { CodeLog } from '../code/code-user.ts'
-import { loadCodeRuntime } from '../code/load-runtime.ts'
+import { loadCodeRuntime } from '../code/lane/load-runtime.ts'
 import { scrubberOf } from '../request/scrubber.ts'
 import { pipedLog } from '../script/piped-log.ts'
 import { WATCH_MS } from '../threads/silence-watch.ts'

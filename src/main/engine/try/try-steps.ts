@@ -12,7 +12,7 @@ import { prepareSteps, createIterationLane } from '../iteration/create-iteration
 import type { IterationLane, IterationOptions } from '../iteration/iteration-lane.ts'
 import type { Iteration } from '../iteration/iteration.ts'
 import type { ValueSources } from '../request/variables.ts'
-import { loadCodeRuntime } from '../code/load-runtime.ts'
+import { loadCodeRuntime } from '../code/lane/load-runtime.ts'
 import { CodeWatcher, type CodeOfStage } from './tried-code.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import type { ExecutedOnce } from './once-messages.ts'

@@ -2,7 +2,7 @@ import { createHmac, pbkdf2Sync } from 'node:crypto'
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { loadCodeRuntime } from '../../../../src/main/engine/code/load-runtime.ts'
+import { loadCodeRuntime } from '../../../../src/main/engine/code/lane/load-runtime.ts'
 import { createIterationLane, prepareSteps } from '../../../../src/main/engine/iteration/create-iteration-lane.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { portOf } from '../../../support/closing.ts'
@@ -157,7 +157,7 @@ describe('order and scopes', () => {
   })
 
   test('does not send a request whose value code has not set', async () => {
-    const run = await runCode({ steps: [step('a', '/{{step.id}}', { before: '// id' })] })
+    const run = await runCode({ steps: [step('a', '/{{step.id}}', { before: 'let id' })] })
     expect([lines(), failures(run)]).toEqual([[], [expect.stringContaining('id')]])
   })
 })

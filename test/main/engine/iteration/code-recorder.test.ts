@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
 import { describe, expect, test } from 'vitest'
 import { decideStepLanes } from '../../../../src/main/engine/iteration/choose-step-lanes.ts'
-import { prepareCode } from '../../../../src/main/engine/code/coded-steps.ts'
+import { prepareCode } from '../../../../src/main/engine/code/lane/coded-steps.ts'
 import { createRecordedLane } from '../../../../src/main/engine/iteration/iteration-recorder.ts'
 import { CodeTime } from '../../../../src/main/engine/measure/code-time.ts'
 import { mayReachFor } from '../../../../src/main/engine/request/destination.ts'

@@ -1,38 +1,38 @@
-import { msg } from '../../../shared/messages/en/code.ts'
-import { english } from '../../../shared/messages/message.ts'
-import { show } from '../../../shared/suggest.ts'
-import { codeOfStep, codePlaces, flowCode, moduleCode, sharedCode } from '../../../shared/task/code.ts'
-import { DEFAULT_STATUS_CHECK, checksOf } from '../../../shared/task/expressions/check.ts'
+import { msg } from '../../../../shared/messages/en/code.ts'
+import { english } from '../../../../shared/messages/message.ts'
+import { show } from '../../../../shared/suggest.ts'
+import { codeOfStep, codePlaces, flowCode, moduleCode, sharedCode } from '../../../../shared/task/code.ts'
+import { DEFAULT_STATUS_CHECK, checksOf } from '../../../../shared/task/expressions/check.ts'
 import {
   ARTILLERY_ADAPTER,
   BRUNO_ADAPTER,
   DOT_HTTP_ADAPTER,
   JMETER_ADAPTER,
-} from '../../../shared/task/code-modules.ts'
-import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
-import { codeValues } from '../../../shared/task/workload/code-values.ts'
-import { stepTasks } from '../../../shared/task/workload/steps.ts'
-import { keepsUsers } from '../../../shared/task/workload/user-rows.ts'
-import type { Exchange } from '../measure/checks.ts'
-import { splitRequest } from '../transport/common/compiled-request.ts'
-import { statusText } from '../transport/common/response-head.ts'
-import type { CompiledSteps } from '../iteration/compile-steps.ts'
-import type { Iteration, IterationSink, StepFailure } from '../iteration/iteration.ts'
-import type { CodeOfLane, CreateCode, LaneOfCode } from '../iteration/step-code.ts'
-import type { VirtualUser } from '../iteration/virtual-user.ts'
-import { CodeResponse, copiedExchange } from './code-response.ts'
-import { codeConsole, CodeUser, type CodeLog, type CodeSurroundings } from './code-user.ts'
-import { TaskCode, type CompiledCode } from './compiled-code.ts'
-import { preloadLibraries, extendLikePostman } from './libraries.ts'
-import { LoadedModules } from './loaded-modules.ts'
-import { compilePostmanRequest } from './postman-request.ts'
-import type { Pair, RequestRoute } from './request-parts.ts'
-import { LEFT, LONG_WAIT_MS, ScriptCall } from './script-call.ts'
-import { compileFilledRequest, type StepRequest } from './step-request.ts'
-import { describeThrown, StepRun, type RunSurroundings } from './step-run.ts'
-import { TaskVariables, UserVariables } from './user-variables.ts'
-import { scrubberOf } from '../request/scrubber.ts'
-import { SharedStore } from '../shared-values/shared-store.ts'
+} from '../../../../shared/task/code-modules.ts'
+import type { StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
+import { codeValues } from '../../../../shared/task/workload/code-values.ts'
+import { stepTasks } from '../../../../shared/task/workload/steps.ts'
+import { keepsUsers } from '../../../../shared/task/workload/user-rows.ts'
+import type { Exchange } from '../../measure/checks.ts'
+import { splitRequest } from '../../transport/common/compiled-request.ts'
+import { statusText } from '../../transport/common/response-head.ts'
+import type { CompiledSteps } from '../../iteration/compile-steps.ts'
+import type { Iteration, IterationSink, StepFailure } from '../../iteration/iteration.ts'
+import type { CodeOfLane, CreateCode, LaneOfCode } from '../../iteration/step-code.ts'
+import type { VirtualUser } from '../../iteration/virtual-user.ts'
+import { CodeResponse, copiedExchange } from '../code-response.ts'
+import { codeConsole, CodeUser, type CodeLog, type CodeSurroundings } from '../code-user.ts'
+import { TaskCode, type CompiledCode } from '../compiled-code.ts'
+import { preloadLibraries, extendLikePostman } from '../libraries.ts'
+import { LoadedModules } from '../loaded-modules.ts'
+import { compilePostmanRequest } from '../postman-request.ts'
+import type { Pair, RequestRoute } from '../request-parts.ts'
+import { LEFT, LONG_WAIT_MS, ScriptCall } from '../script-call.ts'
+import { compileFilledRequest, type StepRequest } from '../step-request.ts'
+import { describeThrown, StepRun, type RunSurroundings } from '../step-run.ts'
+import { TaskVariables, UserVariables } from '../user-variables.ts'
+import { scrubberOf } from '../../request/scrubber.ts'
+import { SharedStore } from '../../shared-values/shared-store.ts'
 
 export interface CodeSettings {
   log?: CodeLog | undefined
@@ -48,10 +48,10 @@ type Adapter = (modules: LoadedModules, spec: TaskSpec) => (user: CodeUser) => u
 
 /** A loader for each of `CODE_ADAPTERS`. */
 const ADAPTERS: Readonly<Record<string, () => Promise<Adapter>>> = {
-  [ARTILLERY_ADAPTER]: async () => (await import('./artillery.ts')).artilleryAdapter,
-  [BRUNO_ADAPTER]: async () => (await import('./bruno.ts')).brunoAdapter,
-  [DOT_HTTP_ADAPTER]: async () => (await import('./dot-http.ts')).dotHttpAdapter,
-  [JMETER_ADAPTER]: async () => (await import('./jmeter/adapter.ts')).jmeterAdapter,
+  [ARTILLERY_ADAPTER]: async () => (await import('../artillery.ts')).artilleryAdapter,
+  [BRUNO_ADAPTER]: async () => (await import('../bruno.ts')).brunoAdapter,
+  [DOT_HTTP_ADAPTER]: async () => (await import('../dot-http.ts')).dotHttpAdapter,
+  [JMETER_ADAPTER]: async () => (await import('../jmeter/adapter.ts')).jmeterAdapter,
 }
 
 interface CodedStepsParts extends CodeSettings, LaneOfCode {

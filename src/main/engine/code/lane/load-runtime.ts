@@ -1,4 +1,4 @@
-import { prepareForForeignCode } from '../../system/foreign-code.ts'
+import { prepareForForeignCode } from '../../../system/foreign-code.ts'
 import type { prepareCode as PrepareCode } from './coded-steps.ts'
 
 /**
