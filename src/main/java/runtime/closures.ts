@@ -7,7 +7,7 @@ import { stateOf, valueType } from './dispatch.ts'
 import { raise } from './errors.ts'
 import { GROOVY } from './operators.ts'
 import type { AnyMap, Closure } from './values.ts'
-import { intValue, isA, isNumber, unsupportedFor } from './values.ts'
+import { intValue, isNumber, unsupportedFor } from './values.ts'
 
 /** A closure with several parameters gets the key and value of an entry, or the items of a list. */
 function pass(closure: Closure | undefined, item: unknown): unknown {
@@ -74,8 +74,6 @@ function pairsOf(value: unknown): [unknown, unknown][] {
 }
 
 const mapFrom = (entries: unknown[], map: AnyMap = new Map()): AnyMap => filled(map, entries.flatMap(pairsOf))
-const grouped = (all: unknown, closure: Closure): Map<unknown, unknown[]> =>
-  Map.groupBy(looped(all), (item) => checkedKey(pass(closure, item)))
 
 valueType<unknown>('Sequence').groovy({
   'each(Closure)': (all, closure) => {
@@ -95,8 +93,6 @@ valueType<unknown>('Sequence').groovy({
   'every(Closure=): boolean': (all, closure) => looped(all).every(testing(closure)),
   'inject(Object?, Closure)': (all, start, closure) =>
     looped(all).reduce((sum, item) => closure(sum, ...beside(closure, item)), start),
-  'inject(Closure)': (all, closure) =>
-    itemsOf(all).length > 0 ? looped(all).reduce((sum, item) => closure(sum, item)) : raise('NoSuchElementException'),
 })
 
 for (const type of ['Items', 'Map']) {
@@ -105,14 +101,7 @@ for (const type of ['Items', 'Map']) {
     'count(Closure): int': (all, closure) => selected(all, closure).length,
     'max(Closure=)': (all, closure) => extreme(all, closure, 1),
     'min(Closure=)': (all, closure) => extreme(all, closure, -1),
-    'findResults(Closure): List': (all, closure) => collected(all, closure).filter((item) => item !== null),
     'collectEntries(Closure=): Map': (all, closure) => mapFrom(collected(all, closure)),
-    'collectMany(Closure): List': (all, closure) =>
-      collected(all, closure).flatMap((items) =>
-        isA(items, 'Collection') ? itemsOf(items) : unsupportedFor('collectMany', items),
-      ),
-    'countBy(Closure): Map': (all, closure) =>
-      new Map(Array.from(grouped(all, closure), ([key, items]) => [key, items.length])),
   })
 }
 
@@ -120,7 +109,7 @@ valueType<unknown>('Items').groovy({
   'count(Object?): int': (all, value) => itemsOf(all).filter((item) => groovyEquals(item, value)).length,
   'sum(Closure=)': (all, closure) =>
     itemsOf(all).length > 0 ? collected(all, closure).reduce((a, b) => GROOVY.plus(a, b)) : null,
-  'groupBy(Closure): Map': grouped,
+  'groupBy(Closure): Map': (all, closure) => Map.groupBy(looped(all), (item) => checkedKey(pass(closure, item))),
   'sort(Closure=)': (all, closure) => writable(itemsOf(all)).sort(ordering(closure)),
 })
 valueType<unknown>('Collection').groovy({
@@ -137,15 +126,12 @@ valueType<AnyMap>('Map').groovy({
   'sort(Closure): Map': (map, closure) => mapFrom(itemsOf(map).sort(ordering(closure))),
 })
 
-function count(from: number, to: number, step: 1 | -1, closure: Closure): void {
-  if ((to - from) * step < 0) raise('RuntimeException', `Cannot count from ${from} to ${to}`)
-  for (let n = from; n !== to + step; n += step) closure(n)
+function count(from: number, to: number, closure: Closure): void {
+  if (to < from) raise('RuntimeException', `Cannot count from ${from} to ${to}`)
+  for (let n = from; n <= to; n++) closure(n)
 }
 
-valueType<number>('Integer').groovy({
-  'upto(int, Closure): void': (from, to, closure) => count(from, to, 1, closure),
-  'downto(int, Closure): void': (from, to, closure) => count(from, to, -1, closure),
-})
+valueType<number>('Integer').groovy({ 'upto(int, Closure): void': count })
 valueType<number>('Number').groovy({
-  'times(Closure): void': (n, closure) => intValue(n) > 0 && count(0, intValue(n) - 1, 1, closure),
+  'times(Closure): void': (n, closure) => intValue(n) > 0 && count(0, intValue(n) - 1, closure),
 })

@@ -2,7 +2,7 @@
 import { arrayItem, fromEnd, inBounds, selection } from './access.ts'
 import { javaAssign, typedArray } from './casts.ts'
 import { groovyEquals, javaEquals, naturalOrder } from './comparison.ts'
-import { checkedKey, HashMap, itemsOf, KeySet, linkedSet, itemCount, TreeMap } from './containers.ts'
+import { checkedKey, HashMap, itemsOf, KeySet, linkedSet, itemCount } from './containers.ts'
 import { invoke, javaClass, objectType, valueType } from './dispatch.ts'
 import { raise, unsupported } from './errors.ts'
 import { groovyText, javaText } from './text.ts'
@@ -34,7 +34,6 @@ export function removeWhere(collection: unknown, test: (item: unknown) => boolea
 
 /** A new collection of the same kind as `model`. */
 export function similar(model: unknown, items: unknown[]): unknown {
-  if (isA(model, 'TreeSet')) return new KeySet('TreeSet', new TreeMap(), items)
   if (model instanceof Set) return linkedSet(items)
   return isA(model, 'Array') ? typedArray(javaTypeOf(model).slice(0, -2), items) : items
 }
@@ -101,7 +100,6 @@ collections.java({
     return at >= 0 && resizable(all).splice(at, 1).length > 0
   },
   'removeAll(Collection): boolean': (all, items) => removeWhere(all, (item) => contains(items, item)),
-  'retainAll(Collection): boolean': (all, items) => removeWhere(all, (item) => !contains(items, item)),
   'clear(): void': (all) => removeWhere(all, () => true),
   'iterator(): Iterator': cursor,
   'toArray(): Object[]': (all) => arrayOf('Object', [...itemsOf(all)]),
@@ -128,12 +126,6 @@ lists.groovy({
   'shuffle(Object=): void': shuffle,
   'plus(Object?): List': (list, more) => [...list, ...operand(more)],
   'minus(Object?): List': (list, less) => list.filter((item) => !hasEqual(operand(less), item)),
-  'multiply(int): List': (list, times) =>
-    times * list.length < 0 ? raise('IllegalArgumentException') : Array.from({ length: times }, () => list).flat(),
-  'collate(int): List': (list, size) =>
-    size <= 0 || list.length === 0
-      ? unsupported('collate without items')
-      : Array.from({ length: Math.ceil(list.length / size) }, (_, at) => list.slice(at * size, (at + 1) * size)),
 })
 lists.java({
   'get(int)': (list, at) => list[inBounds(at, list.length)],
@@ -141,7 +133,6 @@ lists.java({
   'add(int, Object?): void': (list, at, item) => resizable(list).splice(inBounds(at, list.length + 1), 0, item),
   'remove(int)': removeAt,
   'indexOf(Object?): int': indexOf,
-  'lastIndexOf(Object?): int': (list, item) => list.findLastIndex((other) => javaEquals(item, other)),
   // In Java, a change of the part reaches the list.
   'subList(int, int): List': (list, start, end) => Object.freeze(part(list, start, end)),
 })
@@ -153,12 +144,12 @@ valueType<unknown>('Array').groovy({
 })
 valueType<unknown>('Indexed').groovy({
   'getAt(Range): List': (all, range) => {
+    if (isA(all, 'Range')) unsupported('a part of a range')
     const { start, end, reversed } = selection(range, itemCount(all))
     const items = part(itemsOf(all), start, end)
     return reversed ? items.reverse() : items
   },
   'reverse()': (all) => similar(all, itemsOf(all).toReversed()),
-  'clone()': (all) => similar(all, [...itemsOf(all)]),
 })
 valueType<unknown>('Items').groovy({
   'size(): int': itemCount,
@@ -166,7 +157,6 @@ valueType<unknown>('Items').groovy({
   'first|head()': (all) => nonEmpty(all, 'first')[0],
   'last()': (all) => nonEmpty(all, 'last').at(-1),
   'getAt(int)': (all, at) => itemsOf(all).at(at),
-  'tail()': (all) => similar(all, nonEmpty(all, 'tail').slice(1)),
   'take(int)': (all, count) => similar(all, itemsOf(all).slice(0, Math.max(count, 0))),
   'drop(int)': (all, count) => similar(all, itemsOf(all).slice(Math.max(count, 0))),
   'flatten()': (all) => (all instanceof Set ? similar(all, flattened(all)) : flattened(all)),
@@ -189,9 +179,6 @@ javaClass('java.util.LinkedList', {
   'new(Collection=): LinkedList': (items) => marked('LinkedList', [...itemsOf(items)]),
 })
 javaClass('java.util.LinkedHashSet', { 'new(Collection=): LinkedHashSet': (items) => linkedSet(itemsOf(items)) })
-javaClass('java.util.TreeSet', {
-  'new(Collection=): TreeSet': (items) => new KeySet('TreeSet', new TreeMap(), itemsOf(items)),
-})
 javaClass('java.util.HashSet', {
   'new(int=): HashSet': (capacity) => new KeySet('HashSet', new HashMap(capacityOf(capacity))),
   'new(Collection): HashSet': (items) =>
@@ -207,15 +194,10 @@ javaClass('java.util.Arrays', {
         }),
   'asList(Object...): List': (items) => marked('FixedList', items),
   'toString(Array?): String': (array) => javaText(array && [...itemsOf(array)]),
-  'equals(Array, Array): boolean': (a, b) => javaEquals([...itemsOf(a)], [...itemsOf(b)]),
   'sort(Array): void': (array) => writable(array).sort(naturalOrder),
 })
 javaClass('java.util.Collections', {
   'shuffle(List, Object=): void': shuffle,
   'sort(List): void': (list) => writable(list).sort(naturalOrder),
   'reverse(List): void': (list) => writable(list).reverse(),
-  'max(Collection)': (all) => nonEmpty(all, 'max').reduce((a, b) => (naturalOrder(b, a) > 0 ? b : a)),
-  'min(Collection)': (all) => nonEmpty(all, 'min').reduce((a, b) => (naturalOrder(b, a) < 0 ? b : a)),
-  'emptyList(): List': () => Object.freeze([]),
-  'singletonList(Object?): List': (item) => Object.freeze([item]),
 })

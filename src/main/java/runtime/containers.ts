@@ -142,7 +142,6 @@ export function filled(map: AnyMap, entries: Iterable<readonly [unknown, unknown
 }
 
 export interface Entry {
-  map: AnyMap
   key: unknown
   value: unknown
 }
@@ -176,7 +175,7 @@ export function itemsOf(value: unknown): unknown[] {
   if (value instanceof Int8Array) return Array.from(value, (byte) => new JavaByte(byte))
   if (value instanceof Map) {
     const map: AnyMap = value
-    return Array.from(map, ([key, value]) => new Instance<Entry>('Entry', { map, key, value }))
+    return Array.from(map, ([key, value]) => new Instance<Entry>('Entry', { key, value }))
   }
   return value instanceof Instance && hasMethod(value, 'toList')
     ? (invoke(value, 'toList', []) as unknown[])

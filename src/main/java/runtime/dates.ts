@@ -8,7 +8,6 @@ import {
   fieldsAt,
   momentAt,
   momentOf,
-  monthLength,
   shiftedBy,
   startOf,
   systemZone,
@@ -92,7 +91,6 @@ objectType<{ pattern: string; zone?: string }>('SimpleDateFormat').java({
   'format(long): String': ({ pattern, zone }, time) => format(pattern, Number(time), zone),
   'parse(String): Date': ({ pattern, zone }, text) => parse(pattern, text, zone),
   'setTimeZone(TimeZone): void': (self, zone: string) => (self.zone = zone),
-  'applyPattern(String): void': (self, pattern) => (self.pattern = pattern),
 })
 
 const FIELD = {
@@ -147,8 +145,6 @@ objectType<Calendar>('Calendar').java({
   'set(int, int): void': setField,
   'set(int, int, int, int=, int=, int=): void': (c, ...values) =>
     values.forEach((value, at) => setField(c, SETTABLE[at]!, value!)),
-  'getActualMaximum(int): int': (c, field) =>
-    field === FIELD.DATE ? monthLength(fieldsAt(wallIn({ ...c }))) : unknownField(field),
   'get(int): int': (c, field) => {
     const wall = wallIn(c)
     if (field === FIELD.DAY_OF_YEAR) return dayOfYear(wall)

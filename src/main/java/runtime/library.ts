@@ -31,12 +31,6 @@ valueType<Closure>('Closure').groovy({
   },
 })
 javaClass(['java.lang.Object', 'groovy.lang.Closure'])
-javaClass('java.util.Objects', {
-  'equals(Object?, Object?): boolean': javaEquals,
-  'isNull(Object?): boolean': isNull,
-  'nonNull(Object?): boolean': (value) => value !== null,
-  'toString(Object?): String': javaText,
-})
 
 function exceptionText({ javaClass, javaMessage }: JavaError): string {
   const name = Object.keys(EXCEPTIONS).find((fullName) => simpleName(fullName) === javaClass) ?? javaClass

@@ -43,12 +43,6 @@ maps.groovy({
   'equals(Map): boolean': groovyEquals,
   'plus(Map): Map': (map, more) => filled(copyOf(map), more),
   'leftShift(Map): this': filled,
-  'subMap(Items): Map': (map, keys) =>
-    new Map(
-      itemsOf(keys)
-        .filter((key) => map.has(key))
-        .map((key) => [key, map.get(key)]),
-    ),
 })
 
 objectType<{ map: AnyMap; entries: boolean }>('MapView').java({
@@ -58,7 +52,6 @@ objectType<{ map: AnyMap; entries: boolean }>('MapView').java({
 objectType<Entry>('Entry').java({
   'getKey()': ({ key }) => key,
   'getValue()': ({ value }) => value,
-  'setValue(Object?)': (entry, value) => put(entry.map, entry.key, (entry.value = value)),
   'toString(): String': ({ key, value }) => `${javaText(key)}=${javaText(value)}`,
 })
 

@@ -123,11 +123,6 @@ const PRIMITIVES = Object.fromEntries(
 
 const primitiveOrder = onPrimitives('compare', numericOrder)
 
-const orBooleans =
-  (bits: Binary): Binary =>
-  (a, b) =>
-    typeof a === 'boolean' && typeof b === 'boolean' ? bits(Number(a), Number(b)) === 1 : bits(a, b)
-
 /** Unlike Java, BeanShell widens both sides of a shift. */
 const widened =
   (shift: Binary): Binary =>
@@ -150,9 +145,6 @@ export const BEANSHELL = {
   ...PRIMITIVES,
   plus: (a: unknown, b: unknown): unknown =>
     typeof a === 'string' || typeof b === 'string' ? javaText(a) + javaText(b) : PRIMITIVES.plus(a, b),
-  bitAnd: orBooleans(PRIMITIVES.bitAnd),
-  bitOr: orBooleans(PRIMITIVES.bitOr),
-  bitXor: orBooleans(PRIMITIVES.bitXor),
   shiftLeft: widened(PRIMITIVES.shiftLeft),
   shiftRight: widened(PRIMITIVES.shiftRight),
   shiftRightUnsigned: widened(PRIMITIVES.shiftRightUnsigned),

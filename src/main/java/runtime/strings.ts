@@ -108,7 +108,6 @@ strings.java({
   'contentEquals(CharSequence): boolean': (s, other) => s === other,
   'equalsIgnoreCase(String?): boolean': (s, other) => s.length === other?.length && folded(s) === folded(other),
   'compareTo(String): int': difference,
-  'compareToIgnoreCase(String): int': (s, other) => difference(folded(s), folded(other)),
   'concat(String?): String': (s, more) => s + required(more),
   'repeat(int): String': repeat,
   'replace(CharSequence, CharSequence): String': (s, part, by) => s.replaceAll(part, () => by),
@@ -125,9 +124,7 @@ strings.groovy({
   'toCharacter(): char': (s) => char(substring(s, 0, 1)),
   'isInteger(): boolean': (s) => parses(() => parseInteger(javaTrim(s))),
   'isLong(): boolean': (s) => parses(() => parseWhole(javaTrim(s), 64)),
-  'isDouble(): boolean': (s) => parses(() => parseDouble(s)),
   'isNumber|isBigDecimal(): boolean': (s) => parses(() => Decimal.parse(javaTrim(s))),
-  'isAllWhitespace(): boolean': (s) => BLANK.test(s),
   'getAt(int): String': (s, at) => substring(s, fromEnd(at, s.length), fromEnd(at, s.length) + 1),
   'getAt(Range): String': (s, range) => {
     const part = selection(range, s.length)
@@ -182,8 +179,6 @@ for (const type of ['StringBuilder', 'StringBuffer']) {
     'replace(int, int, String): this': splice,
     'delete(int, int): this': splice,
     'deleteCharAt(int): this': (b, at) => splice(b, inBounds(at, b.text.length, 'String'), at + 1),
-    'setCharAt(int, char): void': (b, at, letter) =>
-      splice(b, inBounds(at, b.text.length, 'String'), at + 1, letter.toString()),
     'setLength(int): void': (b, length) => (b.text = substring(b.text.padEnd(length, '\0'), 0, length)),
     'reverse(): this': (b) => (b.text = reversed(b.text)),
   })

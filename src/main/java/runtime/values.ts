@@ -147,7 +147,7 @@ const SUBTYPES: Record<string, string[]> = {
   List: ['ArrayList', 'LinkedList', 'FixedList', 'Range'],
   Indexed: ['List', 'Array'],
   HashSet: ['LinkedHashSet'],
-  Set: ['HashSet', 'TreeSet'],
+  Set: ['HashSet'],
   Collection: ['List', 'Set', 'MapView'],
   Iterable: ['Collection'],
   Items: ['Iterable', 'Array'],
