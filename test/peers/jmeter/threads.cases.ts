@@ -20,6 +20,7 @@ import { runIn, STAMPEDE, writeFiles, type Cases } from '../programs.ts'
 import { record, type Answer, type Recorded } from '../recording-server.ts'
 import { assertSameLoad } from '../same-load.ts'
 import { planFor, warmJMeter } from './real-plans.ts'
+import { CODE_PLANS, STAGE_PLANS } from '../../main/imports/jmeter/code-plans.ts'
 
 const think = action(0, timer(1000, 100))
 
@@ -70,6 +71,16 @@ for (const [name, [groups, sent]] of Object.entries(THREAD_PLANS)) {
     return sent
   }
 }
+
+for (const [name, [groups, sent]] of Object.entries({ ...CODE_PLANS, ...STAGE_PLANS }))
+  cases[`code: ${name}`] = async (folder) => {
+    const both = await sentByBoth(folder, groups, ({ url }) => ({ body: url }))
+    assert.deepEqual(
+      both.map((requests) => requests.map(({ url }) => url.slice(1)).join(' ')),
+      [sent, sent],
+    )
+    return sent
+  }
 
 const find = get('/find/${n}', extractor('x', 'find/([24])'))
 const EXTRACTED: Record<string, string> = {

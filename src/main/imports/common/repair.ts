@@ -34,7 +34,7 @@ export function written({ steps, flow, ...task }: Draft): object {
   const [first, ...others] = steps
   const { name: _, request, checks, onFailure: __, ...more } = first ?? { name: '', request: undefined }
   const needsUsers = task.cookies === 'user' || task.pacing !== undefined || task.transport?.connectionScope === 'user'
-  const isAlone = others.length === 0 && Object.keys(more).length === 0 && !needsUsers
+  const isAlone = others.length === 0 && Object.keys(more).length === 0 && !needsUsers && task.code === undefined
   // Only a step can fail without ending its iteration.
   const limitsStops = task.thresholds?.some((one) => one.startsWith('stopped')) === true
   if (isAlone && !limitsStops && (flow === undefined || flow.every((part) => typeof part === 'string'))) {

@@ -4,7 +4,7 @@ import type { RequestSpec } from '../../../shared/task/task.ts'
 import { bodyOfBytes, decoded, formOf, multipartSpecs, type Form, type TextPart } from '../common/bodies.ts'
 import { literally } from '../common/foreign.ts'
 import type { ImportHeaders } from '../common/headers.ts'
-import { templateOf } from '../common/template-parts.ts'
+import { templateOf, type Part } from '../common/template-parts.ts'
 import {
   argumentsOf,
   charsetOf,
@@ -73,7 +73,9 @@ function rawBody(
   const defaultType = files[0]?.contentType || `text/plain; charset=${own?.encode == null ? 'UTF-8' : own.name}`
   const charset = charsetOf(source, headers.get('Content-Type') || defaultType)
   const body = texts
-    .map(({ parts, isPlain }) => (isPlain ? encodedParts(parts, source, charset) : templateOf(parts)))
+    .map(({ parts, isPlain }) =>
+      isPlain ? encodedParts(parts, source, charset) : templateOf(asWritten(parts, source)),
+    )
     .join('')
   if (body === '') return {}
   const parts = texts.flatMap((text) => text.parts)
@@ -90,6 +92,13 @@ function rawBody(
   return { body: /^\s*[{[]/.test(body) ? body.replaceAll('\r\n', '\n') : body }
 }
 
+/** Code can give a variable any text, such as a piece of JSON, so the task must not escape it. */
+function asWritten(parts: Part[], { values }: RequestSource): Part[] {
+  const isOfCode = (part: Part): part is Exclude<Part, string> =>
+    values.hasCode && typeof part === 'object' && part.variable.startsWith('step.')
+  return parts.map((part) => (isOfCode(part) ? { variable: `raw ${part.variable}` } : part))
+}
+
 function multipartBody(
   given: readonly Argument[],
   files: readonly SentFile[],
@@ -102,6 +111,7 @@ function multipartBody(
     charsetOf(source),
     given.flatMap(({ value }) => values.parts(value, place)),
   )
+  for (const { name } of given) if (values.fixed(name) === null) source.notes.skip(name, 'computed-setting')
   // In this mode, JMeter sends text parts without a content type, as browsers do.
   const isLikeBrowser = settings[0]?.flag('HTTPSampler.BROWSER_COMPATIBLE_MULTIPART') === true
   const parts = [
@@ -137,10 +147,11 @@ function formBody(given: readonly Argument[], source: RequestSource, headers: Im
   const fields = given
     .filter(({ name }) => name !== '')
     .map(({ name, value, isPlain }): [string, string] => {
+      const parts = values.parts(value, place)
       const encode = isPlain ? encodedParts : reencodedParts
       return [
-        encode([values.fixed(name) ?? name], source, charset),
-        encode(values.parts(value, place), source, charset),
+        encode(values.fixed(name) === null ? values.parts(name, place) : [values.fixed(name)!], source, charset),
+        encode(isPlain ? parts : asWritten(parts, source), source, charset),
       ]
     })
   if (fields.length === 0) return {}
@@ -159,7 +170,7 @@ function readableForm(fields: readonly [name: string, value: string][]): Form | 
   for (const [name, value] of fields) {
     const pieces = value.split(/(\{\{[^{}]*\}\})/).map((piece, i) => (i % 2 === 1 ? piece : literalOf(piece)))
     const key = decoded(name)
-    if (key === null || pieces.includes(null)) return null
+    if (key === null || name.includes('{{') || value.includes('{{raw ') || pieces.includes(null)) return null
     readable.push([key, pieces.join('')])
   }
   return formOf(readable)

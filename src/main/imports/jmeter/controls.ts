@@ -48,6 +48,7 @@ export function controlOf(node: Controller, values: PlanValues): Control {
       const isLoop = type === 'WhileController'
       // Only the text `false` ends a loop.
       const text = isLoop ? setting('condition').replace(/^\$\{[^{}()]+\}$/, '"$&" != "false"') : setting('condition')
+      if (values.hasCode) return codedControl(setting('condition'), isLoop, values)
       // Without a condition, the loop ends after an error.
       if (isLoop && /^(?:LAST)?$/i.test(text)) return { does: 'endless', note: 'after-error' }
       const holds = readControllerCondition(text, values, () => null)
@@ -55,7 +56,7 @@ export function controlOf(node: Controller, values: PlanValues): Control {
       return { does: isLoop ? 'while' : 'if', text }
     }
     case 'ForeachController':
-      return { does: 'forEach', list: listOfLoop(element, values)!, as: setting('returnVal') }
+      return { does: 'forEach', list: values.hasCode ? '' : listOfLoop(element, values)!, as: setting('returnVal') }
     case 'SwitchController':
       return switchControl(node, setting('value'), values)
     case 'RandomController':
@@ -98,10 +99,19 @@ export function runsOf(control: Control): Runs {
   }
 }
 
+/** Code evaluates each condition whose value is not known before the run. */
+function codedControl(text: string, isLoop: boolean, values: PlanValues): Control {
+  const fixed = isLoop ? values.fixed(text)?.trim().toLowerCase() : undefined
+  const holds = fixed === undefined ? readControllerCondition(text, values, () => null) : fixed !== 'false'
+  if (fixed === '' || fixed === 'last' || typeof holds !== 'boolean') return { does: isLoop ? 'while' : 'if', text }
+  return { does: !holds ? 'nothing' : isLoop ? 'endless' : 'all' }
+}
+
 function loopControl(text: string, values: PlanValues): Control {
   const range = values.range(text)
   if (range !== null && range.min >= 0 && range.max > 0) return { does: 'repeat', ...range }
-  if (values.namesIn(text).some((name) => values.isChanging(name))) return { does: 'times', text }
+  if (values.hasCode ? values.isComputed(text) : values.namesIn(text).some((name) => values.isChanging(name)))
+    return { does: 'times', text }
   const loops = Math.round(values.number(text, 1))
   return loops > 0 ? { does: 'repeat', min: loops, max: loops } : { does: loops === 0 ? 'nothing' : 'endless' }
 }

@@ -7,7 +7,7 @@ import { columnsOf, dataName, DELIMITERS, headerIn, type DataSets } from '../com
 import type { FilesBeside } from '../common/files-beside.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { encodingNamed } from './charset.ts'
-import { elementWith, type PlanElement } from './plan.ts'
+import { elementWith, type PlanElement } from './document/plan.ts'
 import type { PlanValues } from './values.ts'
 
 /** The data files of a plan, and the rows that are written in it. `sequences.ts` decides how they are read. */

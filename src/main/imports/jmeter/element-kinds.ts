@@ -1,4 +1,4 @@
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 import { isScript } from './scripts.ts'
 import { isSocketAction, isSocketRequest } from './socket-elements.ts'
 

@@ -2,7 +2,7 @@ import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { EmbeddedSpec, StepSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { Sampler } from './sampler.ts'
-import type { PlanElement, Properties } from './plan.ts'
+import type { PlanElement, Properties } from './document/plan.ts'
 import type { PlanValues } from './values.ts'
 import { setting } from './request-source.ts'
 

@@ -1,6 +1,6 @@
 import { escaped, jsonExtraction, jsonPathOf, onlyGroup } from '../common/extractions.ts'
 import { isHttp } from './element-kinds.ts'
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 import { plainScript } from './scripts.ts'
 import { jsoupSelector, planXPath } from './selectors.ts'
 import type { PlanValues } from './values.ts'
@@ -45,7 +45,7 @@ export function rulesOf(element: PlanElement, values: PlanValues): Rule[] {
   return isOther ? rules.map((rule) => ({ ...rule, write: () => null })) : rules
 }
 
-function mayRedirect({ parent }: PlanElement): boolean {
+export function mayRedirect({ parent }: PlanElement): boolean {
   return parent === null || !isHttp(parent) || parent.properties.flag('HTTPSampler.follow_redirects')
 }
 

@@ -3,7 +3,7 @@ import { isField } from '../../../shared/task/expressions/field-names.ts'
 import { withVariables } from '../common/check-variables.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { isValidExtraction } from '../common/selectors.ts'
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 import { rulesOf, type Rule } from './extractor-rules.ts'
 import type { PlanValues } from './values.ts'
 

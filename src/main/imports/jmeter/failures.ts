@@ -4,7 +4,7 @@ import type { ImportNotes } from '../common/notes.ts'
 import type { Draft } from '../common/repair.ts'
 import type { Sampler } from './sampler.ts'
 import type { GroupLoad } from './load.ts'
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 
 /** What happens after a failed request: the action of its thread group, or that of a *Result Status Action Handler*. */
 

@@ -9,6 +9,8 @@ import { counterOf, type Enclose } from './sequences.ts'
 import { allIn, contentOf, type Controller, type ThreadNode } from './thread-tree.ts'
 import { ThreadVariables } from './thread-variables.ts'
 import type { ThreadContext } from './thread-context.ts'
+import { isDecided, type ControlCode } from './control-code.ts'
+import { isComputedPause } from './pause-code.ts'
 
 /** Writes what a thread does as a flow. */
 
@@ -33,9 +35,11 @@ export class FlowWriter {
   readonly #around: string[] = []
   /** The values in which controllers keep their position. */
   readonly #positions = new Map<ThreadNode, string>()
+  readonly #code: ControlCode | undefined
   #hasSent = false
 
-  constructor(context: ThreadContext, hasTimers: boolean) {
+  constructor(context: ThreadContext, hasTimers: boolean, code?: ControlCode) {
+    this.#code = code
     this.#context = context
     this.#hasTimers = hasTimers
     this.variables = new ThreadVariables(context)
@@ -51,7 +55,8 @@ export class FlowWriter {
     return all.reduceRight((rest, enclose) => enclose(rest), last())
   }
 
-  #leaf(node: Extract<ThreadNode, { kind: 'request' | 'pause' }>): FlowPart[] {
+  #leaf(node: Extract<ThreadNode, { kind: 'request' | 'pause' | 'code' }>): FlowPart[] {
+    if (node.kind === 'code') return this.#code!.action(node.element, node.write(), node.isSampler)
     const { size, values, notes } = this.#context
     if (node.kind === 'request') {
       node.sampler.bindings = this.variables.bindings(node.calls)
@@ -65,11 +70,12 @@ export class FlowWriter {
     if (!this.#hasTimers)
       for (const { type, properties } of node.elements) if (type !== 'TestAction') properties.ignore()
     const elements = node.elements.filter(({ type }) => this.#hasTimers || type === 'TestAction')
-    const pause = thinkTimeOf(pauseIn(elements, values, notes, areTogether))
-    if (pause === undefined) return []
-    const part = { pause }
-    if (node.sampler !== undefined) this.pauses.set(part, node.sampler.name)
-    return [part]
+    const computed = elements.filter((one) => values.hasCode && isComputedPause(one, values))
+    const others = elements.filter((one) => !computed.includes(one))
+    const pause = thinkTimeOf(pauseIn(others, values, notes, areTogether))
+    const parts = [...(this.#code?.pause(computed) ?? []), ...(pause === undefined ? [] : [{ pause }])]
+    if (node.sampler !== undefined) for (const part of parts) this.pauses.set(part, node.sampler.name)
+    return parts
   }
 
   #controller(node: Controller): FlowPart[] {
@@ -94,7 +100,7 @@ export class FlowWriter {
         return [block]
       }
       case 'if':
-        return this.#if(node, control.text)
+        return this.#code === undefined ? this.#if(node, control.text) : this.#codedIf(node, this.#code)
       case 'percent':
       case 'total':
         return this.#throughput(node, control, inside())
@@ -105,7 +111,10 @@ export class FlowWriter {
       case 'shuffle':
         return this.write(node.start, () => this.#choice(node, control))
       default: {
-        const loop = this.#loop(node, control)
+        const loop =
+          this.#code === undefined || control.does === 'repeat'
+            ? this.#loop(node, control)
+            : this.#codedLoop(node, control, this.#code)
         // A Once Only controller is executed in the first round, each time that its loop is entered.
         const again = control.does === 'forEach' ? [] : this.#rewound(contentOf(node), /^OnceOnly/)
         return [...this.variables.restarts(node.start, 'loop'), ...again, ...loop]
@@ -144,6 +153,20 @@ export class FlowWriter {
     return [{ while: condition, limit, do: parts }]
   }
 
+  #codedLoop(node: Controller, control: Control, code: ControlCode): FlowPart[] {
+    const [position, parts] = [this.#position(node), this.write(contentOf(node))]
+    if (parts.length === 0) return []
+    if (control.does === 'forEach') return code.forEach(node.element, position, parts)
+    if (control.does !== 'times') return code.while(node.element, position, parts)
+    const [, loop] = this.#countDown(node, '', MAX_LOOP_LIMIT, parts)
+    return [...code.value(node.element, position, control.text), loop!]
+  }
+
+  #codedIf(node: Controller, code: ControlCode): FlowPart[] {
+    const [test, parts] = [code.test(node.element, this.#position(node)), this.write(contentOf(node))]
+    return test === null ? parts : [...test, ...this.#conditional(node, isDecided(this.#position(node)), parts)]
+  }
+
   #countDown(node: Controller, value: string, limit: number, parts: FlowPart[]): FlowPart[] {
     const count = this.#position(node)
     return [
@@ -159,14 +182,11 @@ export class FlowWriter {
       divisor === undefined ? this.#condition(text) : this.variables.remainder(name, Number(divisor), holds)
     const parts = this.write(contentOf(node))
     if (parts.length === 0) return []
-    if (condition === null && sign === '=') {
-      this.#context.notes.skip(node.element.place, 'every-nth', { n: Number(divisor) })
-      return chosen([
-        { weight: 1, do: parts },
-        { weight: Number(divisor) - 1, do: [] },
-      ])
-    }
     if (condition === null) return this.#noted(node, 'condition', parts)
+    return this.#conditional(node, condition, parts)
+  }
+
+  #conditional(node: Controller, condition: string, parts: FlowPart[]): FlowPart[] {
     // A false condition resets the controllers inside.
     const otherwise = this.#rewound(allIn(contentOf(node)), /^(?:OnceOnly|Interleave)/)
     return [{ if: condition, do: parts, ...(otherwise.length > 0 && { else: otherwise }) }]
@@ -211,14 +231,14 @@ export class FlowWriter {
 
   /** The value is read before the elements of the controller set theirs. */
   #switch(node: Controller, text: string): FlowPart[] {
-    const [value, set] = [this.#valueOf(text), this.#position(node)]
+    const [value, set] = [this.#code === undefined ? this.#valueOf(text) : text, this.#position(node)]
     const parts = this.write(node.start, () => {
       const branches = node.branches.map(({ name, nodes }) => ({ name, parts: this.write(nodes) }))
       return value === null
         ? this.#noted(node, 'at-random', chosen(branches.map((one) => ({ do: one.parts }))))
         : switched(set, branches)
     })
-    return value === null ? parts : [{ set, value }, ...parts]
+    return value === null ? parts : [...(this.#code?.value(node.element, set, text) ?? [{ set, value }]), ...parts]
   }
 
   #choice(node: Controller, control: Control): FlowPart[] {
@@ -255,7 +275,7 @@ export class FlowWriter {
     const pauses = parts.filter((part) => this.pauses.has(part))
     const areSingle =
       lists.every((list) => stepsIn(list).length <= 1) &&
-      parts.every((part) => typeof part === 'string' || this.pauses.has(part))
+      parts.every((part) => typeof part === 'string' || ('pause' in part && this.pauses.has(part)))
     if (!areSingle) return this.#noted(node, 'one-by-one', parts)
     return names.length > 1 ? [...pauses.slice(0, 1), { parallel: names }] : parts
   }

@@ -6,7 +6,7 @@ import { formatThinkTime, MAX_THINK_MS, parseThinkTime } from '../../../shared/t
 import { onlySteps } from '../common/flow-parts.ts'
 import { controlOf } from './controls.ts'
 import type { Sampler } from './sampler.ts'
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 import { allIn, contentOf, controllerOf, TreeReader, type ThreadNode, type TreeParts } from './thread-tree.ts'
 import { Usage } from './thread-usage.ts'
 import type { ThreadContext } from './thread-context.ts'
@@ -14,6 +14,11 @@ import { FlowWriter } from './flow-writer.ts'
 import type { ThreadValues } from './values.ts'
 import { isTcp } from './element-kinds.ts'
 import { sumOfPauses } from './pauses.ts'
+import { hasVariables } from '../../../shared/task/expressions/template-text.ts'
+import { ControlCode } from './control-code.ts'
+import type { GroupCode } from './group-code.ts'
+import { stageCode } from './stage-code.ts'
+import type { ThreadCode } from './thread-code.ts'
 
 /**
  * Translates the controllers, timers and variables of a thread group. `thread-tree.ts` puts them into the order in which
@@ -25,6 +30,8 @@ export interface WrittenFlow {
   parts: FlowPart[]
   once: Map<string, StepSpec['once']>
   thinkTimes: Map<string, string>
+  /** For a setup or a teardown with code. */
+  stage?: GroupCode['stages'][number]
 }
 
 export interface FlowSettings extends Pick<ThreadContext, 'size' | 'kept' | 'keptInUrls' | 'shared' | 'placeOf'> {
@@ -80,6 +87,7 @@ export class FlowReader {
   /** Returns a function that gives the flow for the selected steps. */
   write(settings: FlowSettings): (selected: ReadonlySet<string>) => WrittenFlow {
     const isStage = this.#stage !== undefined
+    const { code } = this.#parts
     const hasOnlyTcp = this.samplers.length === 1 && isTcp(this.samplers[0]!.element)
     const isOnce = isStage || settings.size.iterations === settings.size.users
     const nodes = this.#iteration.nodes.flatMap((node) =>
@@ -90,10 +98,12 @@ export class FlowReader {
       const writer = new FlowWriter(
         { ...this.#parts, ...settings, usage, isStage, isTcp: hasOnlyTcp },
         settings.hasTimers,
+        code && new ControlCode(code, this.#group),
       )
       const idle = (part: FlowPart): boolean =>
         [...writer.onceOnly.values()].some((one) => one.block === part && one.parts.length === 0)
       const written = writer.write(nodes).filter((part) => !idle(part))
+      if (code !== undefined) return this.#withCode(written, nodes, writer, code)
       const login = settings.hasUsers && !isStage ? loginIn(written, writer, usage) : undefined
       const { block, parts: once = [] } = isStage ? { parts: written } : (login && writer.onceOnly.get(login)) || {}
       const start = isStage
@@ -110,10 +120,31 @@ export class FlowReader {
     })
   }
 
+  #withCode(
+    written: FlowPart[],
+    nodes: readonly ThreadNode[],
+    writer: FlowWriter,
+    code: ThreadCode,
+  ): (selected: ReadonlySet<string>) => WrittenFlow {
+    const [once, group] = [this.#stage, this.#group]
+    const restarts = writer.variables.restarts(allIn(nodes), 'group')
+    if (once === undefined) return (selected) => selectedFlow([[], [...restarts, ...written]], selected, writer, once)
+    const stage = { ...stageCode(written, code.start(group), code.plan), group, once }
+    return (selected) => ({ ...selectedFlow([stepsIn(written), []], selected, writer, once), stage })
+  }
+
   /** A variable that always gets the same text before it is read is as good as a user defined one. */
   #findValues(nodes: readonly ThreadNode[]): void {
     const { changing, constants } = this.values
-    const { values, extractedIn } = this.#parts
+    const { values, extractedIn, code } = this.#parts
+    if (code !== undefined) {
+      for (const name of code.changing) changing.set(name, 'set')
+      for (const name of code.changing) {
+        const constant = code.constant(name)
+        if (constant !== null) constants.set(name, constant)
+      }
+      return
+    }
     for (const name of this.samplers.flatMap(({ scope }) => extractedIn(scope))) changing.set(name, 'extracted')
     for (const node of allIn(nodes)) {
       if (node.kind === 'set') for (const name of node.setter.names) changing.set(name, 'set')
@@ -220,7 +251,8 @@ function iterationOf(group: PlanElement, all: readonly ThreadNode[], parts: Tree
     if (control.does !== 'repeat' || control.min !== control.max || control.max === 1) continue
     const isOnly = at === nodes.length - 1 && before.every(({ kind }) => kind === 'set')
     const hasState = allIn(nodes).some((one) => (one.kind === 'set' && !isIdle(one)) || isOfType(one, /^OnceOnly/))
-    if (isOnly && (isOneLoop || !hasState)) return { nodes: rounds, loops: control.max, isEndless: false }
+    if (isOnly && (isOneLoop || !(hasState || values.hasCode)))
+      return { nodes: rounds, loops: control.max, isEndless: false }
   }
   return { nodes, loops: 1, isEndless: false }
 }
@@ -244,6 +276,7 @@ function tidyFlow(flow: readonly FlowPart[], thinkTimes: Map<string, string>, ha
   const addTo = (last: FlowPart | undefined, pause: string): boolean => {
     if (typeof last === 'object' && 'transaction' in last) return addTo(last.do.at(-1), pause)
     if (typeof last !== 'string' || steps.indexOf(last) !== steps.lastIndexOf(last)) return false
+    if (hasVariables(pause)) return false
     const sum = sumOfPauses([parseThinkTime(thinkTimes.get(last) ?? '0s')!, parseThinkTime(pause)!])
     if (sum.maxMs <= MAX_THINK_MS) thinkTimes.set(last, formatThinkTime(sum))
     return sum.maxMs <= MAX_THINK_MS

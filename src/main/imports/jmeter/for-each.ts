@@ -1,4 +1,4 @@
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 import type { PlanValues } from './values.ts'
 
 /** The variables that ForEach controllers go through: `id_1`, `id_2`, … */

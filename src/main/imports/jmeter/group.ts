@@ -13,7 +13,7 @@ import { FlowReader, type WrittenFlow } from './flow.ts'
 import type { PlanParts } from './thread-tree.ts'
 import type { Sampler } from './sampler.ts'
 import { noteRepeated, threadGroupLoad, type GroupLoad } from './load.ts'
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 import { noteSpacing, pacingOf, timedRate } from './rates.ts'
 import { onFailureOf, stopsOf } from './failures.ts'
 import { GroupSteps } from './steps.ts'
@@ -25,6 +25,9 @@ import { keepsUsers } from '../../../shared/task/workload/user-rows.ts'
 import { keptIfMissing } from './missing-values.ts'
 import { withRawBodies } from '../common/raw-bodies.ts'
 import { isHttp } from './element-kinds.ts'
+import { isOnlyCode, withGroupCode, type GroupCode } from './group-code.ts'
+import type { Survey } from './survey.ts'
+import type { ThreadCode } from './thread-code.ts'
 
 /** Converts a thread group to a task of its own. */
 
@@ -43,6 +46,9 @@ interface Context {
   used: UsedNames
   unread: UnreadParts
   parts: PlanParts
+  survey: Survey
+  /** The code for these thread groups, if the plan has code. */
+  codeFor: (groups: readonly PlanElement[]) => ThreadCode | undefined
 }
 
 /** A request that can be selected. */
@@ -83,11 +89,14 @@ export class GroupReader {
   }
 
   /** @param beside thread groups that are executed once before or after the run. */
-  open(group: PlanElement, beside: readonly PlanElement[]): OpenGroup {
+  open(group: PlanElement, beside: readonly PlanElement[], isFirst: boolean): OpenGroup {
     const { plan, values, used, parts, data, notes, options } = this.#context
+    const code = this.#context.codeFor([group, ...beside])
     const extractedIn = (elements: readonly PlanElement[]): string[] =>
-      extractedBy(elements, values, used).flatMap(({ name, expression }) => (expression === null ? [] : [name]))
-    const tree = { ...parts, data, names: new StepNames(), extractedIn }
+      extractedBy(code ? [] : elements, values, used).flatMap(({ name, expression }) =>
+        expression === null ? [] : [name],
+      )
+    const tree = { ...parts, data, names: new StepNames(), extractedIn, code }
     const reader = new FlowReader(group, plan, tree)
     const load = this.#loadOf(group, reader)
     const readers = [reader, ...beside.map((other) => new FlowReader(other, plan, tree, true))]
@@ -95,11 +104,11 @@ export class GroupReader {
     const samplers = readers.flatMap((one) => one.samplers)
     for (const sampler of samplers) this.#context.unread.addRequest(sampler, false)
     const placeOf = this.#places(group, load, samplers)
-    const kept = keptIfMissing(reader.samplers, values, used)
+    const kept = keptIfMissing(code ? [] : reader.samplers, values, used)
     const settings = { ...kept, size: load, shared: this.#shared, placeOf, hasTimers: options.thinkTime !== false }
     const flows = readers.map((one) => one.write({ ...settings, hasUsers: !load.isOnce && keepsUsers(load.load) }))
     const inGroup = <T>(translate: () => T): T => values.within(reader.values, translate)
-    const steps = inGroup(() => new GroupSteps({ ...this.#context, placeOf }, samplers))
+    const steps = inGroup(() => new GroupSteps({ ...this.#context, placeOf, code }, samplers))
     const requests = inGroup(() => steps.selectable()).map(({ name: step, method, url }): Selectable => {
       const { origin = '', pathname = '/' } = URL.parse(url.replace(/\{\{[^{}]*\}\}/g, '0')) ?? {}
       return { step, name: step, method, url, path: pathname, origin }
@@ -111,7 +120,18 @@ export class GroupReader {
         once: new Map(all.flatMap(({ once }) => [...once])),
         thinkTimes: new Map(all.flatMap(({ thinkTimes }) => [...thinkTimes])),
       }
-      return inGroup(() => this.#build(group, load, steps, samplers, flow))
+      const stages = all.flatMap(({ stage }) => stage ?? [])
+      const isOneLoop = reader.isEndless || reader.loops > 1
+      const coded = code && {
+        thread: code,
+        group,
+        stages,
+        names: tree.names,
+        isFirst,
+        isOneLoop,
+        server: options.server,
+      }
+      return inGroup(() => this.#build(group, load, steps, samplers, { ...flow, coded }))
     }
     return { requests, build }
   }
@@ -156,15 +176,15 @@ export class GroupReader {
     { load, pacing, delay, users, isOnce, isOneLoop }: GroupLoad,
     groupSteps: GroupSteps,
     samplers: readonly Sampler[],
-    written: WrittenFlow,
+    written: WrittenFlow & { coded: GroupCode | undefined },
   ): ReadGroup | null {
     const isRepeated = ({ name, once }: Sampler): boolean =>
       once !== 'setup' && once !== 'teardown' && stepsIn(written.parts).includes(name)
-    if (!samplers.some(isRepeated)) {
+    if (!samplers.some(isRepeated) && !(written.coded && isOnlyCode(written.coded))) {
       group.properties.ignore()
       return null
     }
-    const { values, notes, data } = this.#context
+    const { values, notes } = this.#context
     const hasUsers = !isOnce && (isClosed(load) || load.userPool !== undefined)
     const { steps, flow, auths } = groupSteps.build(written)
     const resolved = (text: string): string =>
@@ -195,6 +215,14 @@ export class GroupReader {
       ...cookiesOf(group, sent, { hasUsers, isOnce, isOneLoop }, notes),
       transport: { ...transport, ...connectionsOf(group, sent, { load, isOnce, isOneLoop }) },
     }
+    const task = this.#validated(written.coded === undefined ? draft : withGroupCode(draft, written.coded))
+    if (task === null) return null
+    const seconds = secondsOf(task.load!)
+    return { group, task, delay, seconds: seconds ?? estimatedSeconds(task, users), isEstimated: seconds === null }
+  }
+
+  #validated(draft: Draft): Draft | null {
+    const { values, notes, data } = this.#context
     const { vars, env, draw } = values
     const valuesOf = (variable: string): string | undefined =>
       data.examples.get(variable) ?? { ...vars, ...env }[variable.replace(/^(?:vars|env)\./, '')]
@@ -204,8 +232,7 @@ export class GroupReader {
     )
     if (task === null) return null
     const { vars: _, env: __, draw: ___, data: ____, ...own } = task
-    const seconds = secondsOf(own.load!)
-    return { group, task: own, delay, seconds: seconds ?? estimatedSeconds(own, users), isEstimated: seconds === null }
+    return own
   }
 }
 

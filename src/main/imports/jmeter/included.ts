@@ -1,8 +1,8 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import { Properties } from './plan.ts'
-import { readXml, type XmlNode } from './xml.ts'
+import { Properties } from './document/plan.ts'
+import { readXml, type XmlNode } from './document/xml.ts'
 
 /** Replaces each Include controller by the elements of the plan that it refers to. */
 

@@ -1,28 +1,30 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
-import type { LoadSpec } from '../../../shared/task/task.ts'
 import { nameFrom, noteTaken, nothingLeft } from '../common/assemble.ts'
 import { escaped } from '../common/extractions.ts'
 import { FilesBeside } from '../common/files-beside.ts'
 import { givenValues } from '../common/given-values.ts'
-import { uniqueName } from '../common/names.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/notes.ts'
 import { written as taskOf } from '../common/repair.ts'
 import { labelIn, Selection } from '../common/selection.ts'
 import { PlanData } from './data.ts'
 import { joinGroups, usedNames } from './extractors.ts'
-import { isRequest } from './element-kinds.ts'
+import { isRequest, isTcp } from './element-kinds.ts'
 import type { PlanParts } from './thread-tree.ts'
 import { usedByLoop } from './for-each.ts'
 import { GroupReader, type ReadGroup } from './group.ts'
 import { withIncluded } from './included.ts'
-import { inSeconds, isIdleGroup } from './load.ts'
-import { elementsOf, PlanElement } from './plan.ts'
+import { elementsOf, PlanElement } from './document/plan.ts'
 import { UnreadParts } from './unread.ts'
 import { PlanValues } from './values.ts'
-import { readXml } from './xml.ts'
-import { MAX_SCENARIOS } from '../../../shared/task/schema/scenario-schema.ts'
-import { plainScript } from './scripts.ts'
+import { readXml } from './document/xml.ts'
+import { START_VARIABLES } from './initial-values.ts'
+import { PlanCode } from './plan-code.ts'
+import { losesResults, Survey } from './survey.ts'
+import { phaseOf, ThreadCode } from './thread-code.ts'
+import { isLeftOut, isOfLeftOut, noteScript } from './untranslated.ts'
+import { isSharingPlain, sharePassed } from './sharing.ts'
+import { codedStages, groupsOf, plainStages, scenariosOf } from './thread-groups.ts'
 
 /**
  * Converts a test plan of JMeter (.jmx). Each thread group becomes a task, or a scenario if there are several. Elements
@@ -35,8 +37,48 @@ const MAX_TEXT = 1_048_576
 /** Matches the variables in texts and scripts, in the XML of the plan. */
 const USED = /\$\{([^${}()]+)\}|vars\.get\w*\(\s*(?:["']|&quot;|&apos;|&#3[49];)([^"'&]+)/g
 
-/** Throws AppError `bad-input`. */
+/** What a task without code reports, and code may be able to do. */
+const NEEDS_CODE =
+  /\.(?:script|dynamic|condition|at-random|once-per-iteration|number-unknown|last-value|other-group|setup-each|extraction|check|unsupported)$/
+
+/** The task has code only if that brings it closer to the plan. Throws AppError `bad-input`. */
 export function parseJMeter(written: string, options: ImportOptions, isRequired = (_property: string) => false): Found {
+  const open = openPlan(written, options, isRequired)
+  const { setup, ...plain } = converted(open, options, false)
+  // A task over TCP has no steps.
+  if (open.elements.some(isTcp)) return plain
+  const isWrong =
+    losesResults(open.elements, open.survey) ||
+    (/props\b|etPropert/.test(open.text) && !isSharingPlain([open.plan, ...open.elements], setup, open))
+  const gaps = plain.notes.skipped.filter(
+    ({ what, sentence }) => NEEDS_CODE.test(sentence.key) && !what.includes('(queue '),
+  )
+  if (!isWrong && gaps.length === 0) return plain
+  // Reading marks the elements, so the plan is opened again.
+  const { setup: _, ...coded } = converted(openPlan(written, options, isRequired), options, true)
+  const left = coded.notes.skipped.filter(({ sentence }) => !sentence.key.endsWith('.at-most'))
+  // `${id}` stays unknown if its extractor is reported as `place: id`.
+  const remains = ({ what }: { what: string }): boolean =>
+    left.some((one) => one.what === what || one.what.endsWith(`: ${what.slice(2, -1)}`))
+  return isWrong || !gaps.every(remains) ? coded : plain
+}
+
+interface OpenPlan {
+  /** The XML, with that of included files. */
+  text: string
+  plan: PlanElement
+  top: PlanElement[]
+  /** All that are executed. */
+  elements: PlanElement[]
+  values: PlanValues
+  notes: ImportNotes
+  files: FilesBeside
+  parts: PlanParts
+  unread: UnreadParts
+  survey: Survey
+}
+
+function openPlan(written: string, options: ImportOptions, isRequired: (property: string) => boolean): OpenPlan {
   const own = readXml(written, msg('import.jmeter'))
   if (/ScriptWrapper$/.test(own.tag)) throw refusal(msg('jmeter.internal'), msg('jmeter.save'))
   const notes = new ImportNotes()
@@ -52,7 +94,7 @@ export function parseJMeter(written: string, options: ImportOptions, isRequired 
   const values = new PlanValues(notes, {
     isSet: settersIn(text),
     given: new Map(Object.entries(givenValues(options.environments))),
-    property: (name) => properties.get(name),
+    properties,
     isRequired,
     textOf: (path) => files.startOf(path, MAX_TEXT),
   })
@@ -63,26 +105,52 @@ export function parseJMeter(written: string, options: ImportOptions, isRequired 
   const roots = threadGroups.some(({ isEnabled }) => isEnabled) ? [plan] : [plan, ...threadGroups]
   const elements = roots.flatMap((root) => withModules(root, parts.elementAt))
   defineVariables(plan, elements, values)
+  const survey = new Survey(values, { plan: plan.name, file: (path) => files.startOf(path, MAX_TEXT) || null })
+  const beside = top.includes(plan) ? top.filter((one) => one.isEnabled && phaseOf(one) >= 0) : []
+  elements.push(...beside.flatMap((group) => [group, ...withModules(group, parts.elementAt)]))
+  return { text, plan, top, elements, values, notes, files, parts, unread, survey }
+}
+
+/** `setup`: the thread groups that have become the setup. */
+function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Found & { setup: PlanElement[] } {
+  const { text, plan, top, elements, values, notes, files, parts, unread, survey } = open
+  const code = hasCode ? planCodeOf(open, options) : undefined
   const data = new PlanData(values, notes, files)
-  const passed = sharePassed([...new Set([...top.flatMap((one) => [one, ...one.all()]), ...elements])], values)
+  const passed = hasCode
+    ? []
+    : sharePassed([...new Set([...top.flatMap((one) => [one, ...one.all()]), ...elements])], values)
   const used = usedNames([
     ...passed,
     ...[...text.matchAll(USED)].map(([, braces, script]) => (braces ?? script)!.trim()),
     ...elements.flatMap((element) => usedByLoop(element, values)),
   ])
-  joinGroups(elements, values, used)
-  const reader = new GroupReader({ plan, values, data, files, notes, options, used, parts, unread })
-  const { groups: main, once } = groupsOf(plan, top, values, notes)
-  const groups = main.map((group, i) => reader.open(group, i === 0 || passed.length > 0 ? once : []))
+  if (!hasCode) joinGroups(elements, values, used)
+  const inside = (group: PlanElement): PlanElement[] => withModules(group, parts.elementAt)
+  const ofPlan = plan.children.filter((one) => one.isEnabled && phaseOf(one) < 0)
+  const codeFor = (groups: readonly PlanElement[]): ThreadCode | undefined =>
+    code && new ThreadCode(code, [...ofPlan, ...groups.flatMap(inside)], data)
+  const reader = new GroupReader({ ...open, data, options, used, codeFor })
+  const isSerial = plan.properties.flag('TestPlan.serialize_threadgroups')
+  const { groups: main, once } = groupsOf(open, (enabled) =>
+    code === undefined ? plainStages(enabled, values) : codedStages(enabled, inside, isSerial, code),
+  )
+  // The first scenario has the setup.
+  const first = main.find((group) => inside(group).some(isRequest)) ?? main[0]
+  const groups = main.map((group) =>
+    reader.open(group, group === first || passed.length > 0 ? once : [], group === first),
+  )
   if (main.length > 1 && passed.length > 0) for (const { name } of once) notes.skip(name, 'setup-each')
   const known = groups.flatMap((group) => group.requests)
   const kept = new Selection(options.select).keep(known, notes)
   const read = groups.flatMap(
     (group) => group.build(new Set(kept.filter((one) => group.requests.includes(one)).map(({ step }) => step))) ?? [],
   )
-  const isSerial = plan.properties.flag('TestPlan.serialize_threadgroups')
+  if (hasCode && !read.some(({ group }) => group === first)) for (const { name } of once) notes.skip(name, 'code')
   for (const element of [plan, ...main, ...once]) unread.include(element)
-  unread.report(notes)
+  unread.report(notes, (script) => {
+    if (code === undefined ? isLeftOut(script) : !code.handled.has(script) && isOfLeftOut(script))
+      noteScript(script, survey, notes)
+  })
   if (read.length === 0) throw nothingIn(plan, notes)
   const spec = requireTaskSpec({
     ...nameFrom(plan.name),
@@ -94,9 +162,18 @@ export function parseJMeter(written: string, options: ImportOptions, isRequired 
     spec,
     notes,
     defaults: values.defaults,
+    setup: once.filter((one) => phaseOf(one) < 2),
     requests: known.map(labelIn(known)),
     chosen: kept.map(labelIn(known)),
   }
+}
+
+function planCodeOf(open: OpenPlan, { thinkTime }: ImportOptions): PlanCode {
+  const { text, values, elements, plan } = open
+  for (const [name, value] of Object.entries(START_VARIABLES)) if (text.includes(name)) values.define(name, value)
+  const code = new PlanCode({ ...open, elements: [plan, ...elements], hasTimers: thinkTime !== false })
+  values.leaveToCode((call, isInThread) => code.isComputed(call, isInThread))
+  return code
 }
 
 /** The error for a plan without any usable request. It names the disabled requests. */
@@ -125,7 +202,7 @@ function settersIn(text: string): (name: string) => boolean {
 
 /** The properties in files beside the plan, if the plan uses any. JMeter gets these files with `-q`. */
 function propertiesBeside(text: string, files: FilesBeside): ReadonlyMap<string, string> {
-  if (!/\$\{__(?:P|property)\(|image_parser">true/.test(text)) return new Map()
+  if (!/\$\{__(?:P|property)\(|props\b|getProp|image_parser">true/.test(text)) return new Map()
   const lines = PROPERTY_FILES.flatMap((path) => files.startOf(path, MAX_TEXT).split(/\r?\n/))
   return new Map(
     lines.flatMap((line) => {
@@ -160,35 +237,6 @@ function defineVariables(plan: PlanElement, elements: readonly PlanElement[], va
     values.define(variable.text('Argument.name'), variable.text('Argument.value'))
 }
 
-/**
- * Separates the main thread groups from those that run once before or after them. A plan fragment without a thread
- * group counts as one group.
- */
-function groupsOf(
-  plan: PlanElement,
-  top: readonly PlanElement[],
-  values: PlanValues,
-  notes: ImportNotes,
-): { groups: PlanElement[]; once: PlanElement[] } {
-  // JMeter also executes thread groups beside the test plan.
-  const beside = top.includes(plan) ? top.filter((element) => element !== plan) : []
-  const groups = [...plan.children, ...beside].filter(({ type }) => /ThreadGroup$/.test(type))
-  // If all groups are disabled, all are imported: the plan was probably saved while they were tried one by one.
-  const areAllOff = groups.every(({ isEnabled }) => !isEnabled)
-  if (areAllOff && groups.length > 0) notes.skip(plan.name, 'all-disabled')
-  const idle = groups.filter((group) => group.isEnabled && isIdleGroup(group, values))
-  for (const { name } of idle) notes.skip(name, 'no-users')
-  const enabled = groups.filter((group) => (group.isEnabled || areAllOff) && !idle.includes(group))
-  const preparing = enabled.filter((group) => preparesOthers(group, values))
-  const isOnce = (group: PlanElement): boolean => /^(?:Setup|Post)ThreadGroup$/.test(group.type)
-  const areAllOnce = enabled.every((group) => isOnce(group) || preparing.includes(group))
-  const once = enabled.filter((group) => isOnce(group) || (!areAllOnce && preparing.includes(group)))
-  const main = enabled.filter((group) => !once.includes(group))
-  for (const { name } of main.slice(MAX_SCENARIOS)) notes.skip(name, 'too-many-groups', { most: MAX_SCENARIOS })
-  if (main.length > 0) return { groups: main.slice(0, MAX_SCENARIOS), once }
-  return { groups: groups.length > 0 ? once.slice(0, MAX_SCENARIOS) : [plan], once: [] }
-}
-
 function planParts(
   top: readonly PlanElement[],
   values: PlanValues,
@@ -221,29 +269,6 @@ function shared({ vars, env, draw }: PlanValues, { data }: PlanData): object {
   )
 }
 
-/** @param isSerial the thread groups run one after the other. */
-function scenariosOf(
-  read: readonly ReadGroup[],
-  isSerial: boolean,
-  values: PlanValues,
-  notes: ImportNotes,
-): Record<string, object> {
-  let startAfter = 0
-  const scenarios: Record<string, object> = {}
-  for (const [i, { group, task, delay, seconds, isEstimated }] of read.entries()) {
-    const begin = startAfter + delay
-    const load: LoadSpec = { ...task.load!, ...(begin > 0 ? { startAfter: inSeconds(begin) } : {}) }
-    scenarios[uniqueName(values.fixed(group.name) ?? group.name, Object.keys(scenarios), 'group')] = {
-      ...taskOf(task),
-      load,
-    }
-    if (!isSerial || i === read.length - 1) continue
-    if (isEstimated) notes.skip(group.name, 'serial', { length: inSeconds(seconds) })
-    startAfter = begin + seconds
-  }
-  return scenarios
-}
-
 function noteParts(read: readonly ReadGroup[], { vars, env }: PlanValues, notes: ImportNotes): void {
   if (read.length > 1) notes.take('scenarios', { n: read.length })
   else notes.takeLoad(read[0]!.task.load!)
@@ -251,54 +276,4 @@ function noteParts(read: readonly ReadGroup[], { vars, env }: PlanValues, notes:
   if (n > 0) notes.take(n === 1 ? 'variable' : 'variables', { n })
   const steps = read.flatMap(({ task }) => task.steps)
   noteTaken(steps[0]!.request, steps.length, notes)
-}
-
-/**
- * Thread groups pass values to each other through properties, which scripts and functions set, or through a plugin's
- * FIFO queues.
- */
-interface Passed {
-  property: string
-  variable: string
-}
-
-const SET_PROPERTY = /\$\{__setProperty\(\s*([^,(){}]+),\s*\$\{([^{}]+)\}/g
-const PUT_PROPERTY = /props\.put\(\s*["']([^"']+)["']\s*,\s*vars\.get\(\s*["']([^"']+)/g
-const ONLY_VARIABLE = /^\$\{([^{}]+)\}$/
-
-/** Registers the variables that any thread group passes to others, and returns their names. */
-function sharePassed(all: readonly PlanElement[], values: PlanValues): string[] {
-  const passed = all.flatMap(passedBy)
-  for (const { property, variable } of passed) values.share(property, variable)
-  for (const { type, properties } of all) {
-    const property = queueOf(properties.text('FifoName'))
-    if (type === 'FifoPopPreProcessor' && passed.some((one) => one.property === property))
-      values.define(properties.text('Variable'), `\${__P(${property})}`)
-  }
-  return passed.map(({ variable }) => variable)
-}
-
-/** Whether a thread group runs only once and passes a value to other groups. It is then executed before them. */
-function preparesOthers(group: PlanElement, values: PlanValues): boolean {
-  const { type, properties } = group
-  const loops = properties.inner('ThreadGroup.main_controller')?.text('LoopController.loops') ?? ''
-  const isOnce = [properties.text('ThreadGroup.num_threads'), loops].every((one) => values.fixed(one)?.trim() === '1')
-  return type === 'ThreadGroup' && isOnce && [...group.all()].some((element) => passedBy(element).length > 0)
-}
-
-function passedBy(element: PlanElement): Passed[] {
-  const { type, properties } = element
-  if (type === 'FifoPutPostProcessor') {
-    const [, variable] = ONLY_VARIABLE.exec(properties.text('Value').trim()) ?? []
-    return variable === undefined ? [] : [{ property: queueOf(properties.text('FifoName')), variable }]
-  }
-  const written = properties.allText()
-  const found = [SET_PROPERTY, PUT_PROPERTY].flatMap((pattern) =>
-    [...written.matchAll(pattern)].map(([, property, variable]) => ({ property: property!, variable: variable! })),
-  )
-  return [...(plainScript(element)?.shares ?? []), ...found]
-}
-
-function queueOf(name: string): string {
-  return `queue ${name.trim()}`
 }

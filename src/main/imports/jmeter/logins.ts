@@ -1,7 +1,7 @@
 import type { AuthSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { expressionPieces } from './expressions.ts'
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 import type { PlanValues, Place } from './values.ts'
 
 /** Reads logins from HTTP Authorization Managers, and from headers that compute Basic authentication. */
@@ -64,6 +64,7 @@ function isOfWindows(domain: string, url: string): boolean {
 
 /** User and password in `Basic ${__base64Encode(${user}:${password})}`. Null if the header has a fixed value. */
 export function loginInHeader(value: string, values: PlanValues): [username: string, password: string] | null {
+  if (values.hasCode) return null
   const [scheme, encoded, ...others] = expressionPieces(value.trim())
   if (scheme !== 'Basic ' || typeof encoded !== 'object' || !('call' in encoded) || others.length > 0) return null
   const [given = ''] = encoded.given

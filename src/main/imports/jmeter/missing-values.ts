@@ -2,7 +2,7 @@ import { parseExtraction } from '../../../shared/task/expressions/extraction.ts'
 import { argumentsOf } from './arguments.ts'
 import { extractedBy, type Extracted, type UsedNames } from './extractors.ts'
 import type { Sampler } from './sampler.ts'
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 import type { ThreadContext } from './thread-context.ts'
 import type { PlanValues } from './values.ts'
 

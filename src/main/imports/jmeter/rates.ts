@@ -1,6 +1,6 @@
 import type { Sampler } from './sampler.ts'
 import { inSeconds, type TimedRate } from './load.ts'
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 import { RATE_TIMERS } from './timers.ts'
 import { rateStagesOf } from './user-stages.ts'
 import type { PlanValues } from './values.ts'
@@ -28,10 +28,12 @@ export function timedRate(samplers: readonly Sampler[], plan: PlanElement, value
     return [(throughput / 60 / count) * users * shareOf(timer, group, plan, values)]
   })
   const isPause = ({ type }: PlanElement): boolean => type.endsWith('Timer') && !RATE_TIMERS.test(type)
-  const needsUsers = samplers.some(
-    ({ once, scope, element }) =>
-      once === 'user' || scope.some(isPause) || element.parent?.children.some(({ type }) => type === 'TestAction'),
-  )
+  const needsUsers =
+    values.hasCode ||
+    samplers.some(
+      ({ once, scope, element }) =>
+        once === 'user' || scope.some(isPause) || element.parent?.children.some(({ type }) => type === 'TestAction'),
+    )
   const shaped = rates.find((one) => typeof one === 'object')
   if (shaped !== undefined)
     return { rate: rateStagesOf(shaped.stages, values, 1, shaped.factor), isFirstFree: false, needsUsers }

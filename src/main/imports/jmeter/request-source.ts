@@ -1,5 +1,5 @@
 import type { ImportNotes } from '../common/notes.ts'
-import type { PlanElement, Properties } from './plan.ts'
+import type { PlanElement, Properties } from './document/plan.ts'
 import type { Place, PlanValues } from './values.ts'
 
 /** Everything that is needed to convert a sampler to a request. */

@@ -1,5 +1,6 @@
 import type { StepSpec } from '../../../shared/task/task.ts'
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
+import type { SamplerCode } from './sampler-code.ts'
 
 /** A request of the plan at the place where it is executed. */
 export interface Sampler {
@@ -14,4 +15,6 @@ export interface Sampler {
   perIteration: number
   /** Its variables, and its calls that store their result → variables of the task. Set when the flow is written. */
   bindings: ReadonlyMap<string, string>
+  /** Only in a plan with code. */
+  code?: SamplerCode
 }

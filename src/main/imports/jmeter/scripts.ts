@@ -1,4 +1,4 @@
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 import { RANDOM } from './random-numbers.ts'
 import { endOfQuote, textOfExpression, unquoted, type Locals } from './script-values.ts'
 

@@ -1,5 +1,5 @@
 import { expressionPieces } from './expressions.ts'
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 import { plainScript } from './scripts.ts'
 import type { PlanData } from './data.ts'
 

@@ -1,4 +1,4 @@
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 
 /**
  * Divides a data file or a counter among the thread groups that share it. A group with a fixed number of iterations gets

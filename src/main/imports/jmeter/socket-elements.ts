@@ -1,4 +1,4 @@
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 
 /** The samplers of the usual plugins for WebSockets. */
 

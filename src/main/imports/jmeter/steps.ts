@@ -12,12 +12,18 @@ import type { WrittenFlow } from './flow.ts'
 import type { Sampler } from './sampler.ts'
 import { loginOf } from './logins.ts'
 import { extractionsOf } from './missing-values.ts'
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 import { setting, type RequestSource } from './request-source.ts'
 import { baseOf, methodOf, noteNoHost, samplerRequest, samplerUrl, settingsOf } from './request.ts'
 import type { PlanValues, Place } from './values.ts'
 import { isSocketRequest } from './socket-elements.ts'
 import { socketRequestOf, socketUrlOf } from './websocket.ts'
+import type { StepCode } from '../../../shared/task/code.ts'
+import { RequestCode } from './request-code.ts'
+import type { Survey } from './survey.ts'
+import type { ThreadCode } from './thread-code.ts'
+import { commentsOf } from './untranslated.ts'
+import { isScript } from './scripts.ts'
 
 /** The requests of a thread group as steps of a task. */
 
@@ -29,6 +35,8 @@ export interface GroupContext {
   /** Names of the variables that the plan uses. */
   used: UsedNames
   placeOf: (variable: Place['variable'], sampler: string) => Place
+  survey: Survey
+  code: ThreadCode | undefined
 }
 
 const KEEPS = / or keep$/
@@ -38,21 +46,23 @@ const ORDER: readonly StepSpec['once'][] = ['setup', 'user', undefined, 'teardow
 
 interface Draft extends Sampler {
   extracted: Extracted[]
+  computed: RequestCode | undefined
 }
 
 export class GroupSteps {
   readonly #context: GroupContext
   readonly #drafts: Draft[]
+  readonly #commented = new Set<PlanElement>()
   readonly #extracted: ReadonlySet<string>
 
   constructor(context: GroupContext, samplers: readonly Sampler[]) {
-    const { values, notes, used } = context
+    const { values, notes, used, code } = context
     this.#context = context
-    const extractions = extractionsOf(samplers, values, used)
+    const extractions = extractionsOf(code === undefined ? samplers : [], values, used)
     this.#drafts = samplers.map((sampler) => {
-      const extracted = extractions.get(sampler)!
+      const extracted = extractions.get(sampler) ?? []
       noteMissing(extracted, notes)
-      return { ...sampler, extracted }
+      return { ...sampler, extracted, computed: code && new RequestCode(sampler, code) }
     })
     this.#extracted = new Set(this.#drafts.flatMap(({ extracted }) => extracted.map(({ name }) => name)))
   }
@@ -86,10 +96,13 @@ export class GroupSteps {
       onlySteps(flow, new Set(drafts.flatMap(({ name }) => (once.has(name) ? [] : [name])))),
       (i, isKnown, isCertain): RequestSpec => {
         certain[i] = isCertain
+        drafts[i]!.computed?.forget()
         return converterOf(drafts[i]!.element).request(this.#sourceOf(drafts[i]!, isKnown))
       },
     )
+    const auths = drafts.map((draft) => this.#authOf(draft))
     const steps = drafts.map((draft, i): StepSpec => {
+      const code = this.#codeOf(draft, [requests[i], auths[i]])
       const extract = this.#withVariables(skeleton[i]!.extract!, draft, certain[i]!)
       const asserted = this.#checksOf(draft, certain[i]!)
       const checks = isTcp(draft.element) ? tcpChecks(asserted, draft.element, notes) : asserted
@@ -97,6 +110,7 @@ export class GroupSteps {
       return {
         name: draft.name,
         request: requests[i]!,
+        ...code,
         ...(Object.keys(extract).length === 0 ? {} : { extract }),
         ...(checks.length === 0 ? {} : { checks }),
         ...(thinkTime === undefined ? {} : { thinkTime }),
@@ -104,7 +118,15 @@ export class GroupSteps {
         ...onceOf(once.get(draft.name)),
       }
     })
-    return { steps, flow: order, auths: drafts.map((draft) => this.#authOf(draft)) }
+    return { steps, flow: order, auths }
+  }
+
+  #codeOf(draft: Draft, sent: unknown): StepCode {
+    const { survey, notes } = this.#context
+    if (isTcp(draft.element)) return {}
+    if (draft.code === undefined) return commentsOf(draft, this.#commented, survey, notes)
+    const after = draft.code.after()
+    return { ...draft.computed!.before(sent), ...(after !== '' && { after }) }
   }
 
   #withVariables(
@@ -126,9 +148,13 @@ export class GroupSteps {
     const { values, notes } = this.#context
     const { place } = this.#sourceOf(draft, isKnown)
     // JMeter extracts before it asserts, whereas a step checks first.
-    const isOwn = (name: string): boolean => draft.extracted.some((one) => one.name === name)
+    const isOwn = (name: string): boolean =>
+      draft.code?.setsAfter(name) ?? draft.extracted.some((one) => one.name === name)
     const text = (written: string): string | null => values.asserted(written, place, isOwn)
-    return checksIn(draft.scope, { text, number: (...given) => values.number(...given) }, notes)
+    const scope = draft.scope.filter(
+      (one) => draft.code === undefined || !(isScript(one) || draft.code.asserted.has(one)),
+    )
+    return checksIn(scope, { text, number: (...given) => values.number(...given) }, notes)
   }
 
   /**
@@ -158,14 +184,16 @@ export class GroupSteps {
 
   /** @param isKnown whether an extracted value can be used in this request. */
   #sourceOf(draft: Draft, isKnown: (name: string) => boolean): RequestSource {
-    const { values, notes, options, files, placeOf } = this.#context
-    const { element, scope, bindings } = draft
+    const { values, notes, options, files, placeOf, code } = this.#context
+    const { element, scope, bindings, computed } = draft
     const variable = (name: string): string | null => {
+      if (code !== undefined) return code.variable(name)
       // The setup passes on what it has extracted.
       const bound = bindings.get(name) ?? (this.#extracted.has(name) ? `step.${values.nameOf(name)}` : null)
       return bound?.startsWith('step.') === true && !isKnown(bound.slice('step.'.length)) ? null : bound
     }
     const place = placeOf(variable, element.name)
+    if (computed !== undefined) place.computed = (piece, text) => computed.part(piece, text)
     return {
       element,
       scope,

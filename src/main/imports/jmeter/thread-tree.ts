@@ -5,10 +5,13 @@ import type { PlanData } from './data.ts'
 import { appliedIn, isApplied, isRequest, isSilent } from './element-kinds.ts'
 import type { Sampler } from './sampler.ts'
 import { firstOfLoop, listOfLoop } from './for-each.ts'
-import { elementWith, type PlanElement } from './plan.ts'
+import { elementWith, type PlanElement } from './document/plan.ts'
 import { isScript } from './scripts.ts'
 import { isSocketAction } from './socket-elements.ts'
 import { ITERATION, SetterReader, type Calls, type Setter } from './setters.ts'
+import { isPause } from './pause-code.ts'
+import { isPerIteration, parametersCode, SamplerCode } from './sampler-code.ts'
+import type { ThreadCode } from './thread-code.ts'
 
 /** What a thread of JMeter does, in JMeter's order, with modules and scopes resolved. */
 
@@ -17,6 +20,8 @@ export type ThreadNode =
   /** The timers and Flow Control Actions that pause before a sampler. */
   | { kind: 'pause'; elements: readonly PlanElement[]; sampler?: Sampler }
   | { kind: 'set'; setter: Setter }
+  /** Code without a request. It is written only if the node is executed, and may be empty. */
+  | { kind: 'code'; element: PlanElement; write: () => string; isSampler?: true }
   | Controller
 
 export interface Controller {
@@ -39,6 +44,8 @@ export interface PlanParts {
 export interface TreeParts extends PlanParts {
   data: PlanData
   names: StepNames
+  /** Only in a plan with code. */
+  code: ThreadCode | undefined
   /** The variables that these elements extract. */
   extractedIn: (elements: readonly PlanElement[]) => string[]
 }
@@ -95,35 +102,44 @@ export class TreeReader {
     const listeners = children.flatMap((child) => (isSampler(child) ? appliedIn(child) : [child])).reverse()
     const isLoop = /^(?:Loop|While|Foreach)Controller$/.test(element.type)
     const start = [
-      ...(isLoop ? [this.#setters.index(element, `__jm__${element.name}__idx`, 0, 'loop')] : []),
-      ...listeners.flatMap((one) => this.#setters.atStart(one)),
+      ...(isLoop ? [setNode(this.#setters.index(element, `__jm__${element.name}__idx`, 0, 'loop'))] : []),
+      ...listeners.flatMap((one) => this.#atStart(one)),
     ]
     const branches = children
       .filter(isExecuted)
       .map((child) => ({ name: child.name, nodes: this.#nodesOf(child, inner) }))
-    return { kind: 'controller', element, start: start.map(setNode), branches }
+    return { kind: 'controller', element, start, branches }
+  }
+
+  #atStart(element: PlanElement): ThreadNode[] {
+    const { code } = this.#parts
+    return code !== undefined && isPerIteration(element)
+      ? [{ kind: 'code', element, write: () => parametersCode(element, code) }]
+      : this.#setters.atStart(element).map(setNode)
   }
 
   #nodesOf(element: PlanElement, levels: readonly PlanElement[][]): ThreadNode[] {
     if (isSampler(element)) return this.#sampler(element, levels)
     if (element.type === 'ModuleController') return this.#module(element, levels)
-    return element.type === 'ForeachController' ? this.#forEach(element, levels) : [this.#controller(element, levels)]
+    return element.type === 'ForeachController' && this.#parts.code === undefined
+      ? this.#forEach(element, levels)
+      : [this.#controller(element, levels)]
   }
 
   /** Pre-processors, timers and post-processors also apply to samplers that send nothing. */
   #sampler(element: PlanElement, around: readonly PlanElement[][]): ThreadNode[] {
     const levels = [element.children.filter(({ isEnabled }) => isEnabled), ...around]
     const [scope, outerFirst] = [levels.flat(), levels.toReversed().flat()]
+    if (this.#parts.code !== undefined)
+      return this.#withCode(element, scope, new SamplerCode(element, outerFirst, this.#parts.code))
     const before = outerFirst.flatMap((one) => this.#setters.before(one)).map(setNode)
     const timers = scope.filter(({ type }) => type.endsWith('Timer'))
     if (element.type === 'TestAction') return [...before, { kind: 'pause', elements: [...timers, element] }]
     const scripts = [element, ...outerFirst.filter(({ type }) => /PostProcessor$|Assertion$|Timer$/.test(type))]
     const after = scripts.flatMap((one) => this.#setters.ofScript(one)).map(setNode)
     if (!isRequest(element)) return [...before, { kind: 'pause', elements: timers }, ...after]
-    const { names, values, extractedIn } = this.#parts
-    const name = names.of(values.fixed(element.name)?.trim() || element.name)
-    const sampler: Sampler = { name, element, scope, once: undefined, perIteration: 0, bindings: new Map() }
-    for (const extracted of extractedIn(scope)) this.#extracted.add(extracted)
+    const sampler = this.#request(element, scope)
+    for (const extracted of this.#parts.extractedIn(scope)) this.#extracted.add(extracted)
     const { setters, calls } = this.#setters.ofRequest([element, ...scope.filter(({ type }) => IN_REQUEST.test(type))])
     return [
       ...before,
@@ -132,6 +148,25 @@ export class TreeReader {
       { kind: 'request', sampler, calls },
       ...after,
     ]
+  }
+
+  #withCode(element: PlanElement, scope: readonly PlanElement[], code: SamplerCode): ThreadNode[] {
+    const early: ThreadNode = { kind: 'code', element, write: () => code.early() }
+    const timers = scope.filter((one) => one.type.endsWith('Timer') && !(code.usesRequest && isPause(one)))
+    if (!isRequest(element))
+      return [
+        early,
+        { kind: 'pause', elements: element.type === 'TestAction' ? [...timers, element] : timers },
+        { kind: 'code', element, write: () => code.withoutRequest(), isSampler: true },
+      ]
+    const sampler = { ...this.#request(element, scope), code }
+    return [early, { kind: 'pause', elements: timers, sampler }, { kind: 'request', sampler, calls: new Map() }]
+  }
+
+  #request(element: PlanElement, scope: readonly PlanElement[]): Sampler {
+    const { names, values } = this.#parts
+    const name = names.of(values.fixed(element.name)?.trim() || element.name)
+    return { name, element, scope, once: undefined, perIteration: 0, bindings: new Map() }
   }
 
   #module(element: PlanElement, levels: readonly PlanElement[][]): ThreadNode[] {

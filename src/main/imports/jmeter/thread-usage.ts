@@ -1,4 +1,4 @@
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 import { controlOf, runsOf, type Runs } from './controls.ts'
 import type { Calls, Setter } from './setters.ts'
 import { IN_REQUEST, type Controller, type ThreadNode, type TreeParts } from './thread-tree.ts'
@@ -54,6 +54,11 @@ export class Usage {
         if (setter.source === 'text')
           this.#read([...this.#parts.values.namesIn(setter.texts.join('\n')), ...neededOf(setter.calls)], reach, known)
         for (const name of setter.names) this.#write(name, reach, known).setters.push(setter)
+        // Code can read and set a variable anywhere.
+        for (const name of setter.names.filter((one) => this.#parts.code?.needs(one))) {
+          this.#read([name], reach, known)
+          this.of(name).isExtracted = true
+        }
       }
     }
   }

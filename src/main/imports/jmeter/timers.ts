@@ -2,7 +2,7 @@ import { formatThinkTime, MAX_THINK_MS } from '../../../shared/task/workload/ste
 import type { ImportNotes } from '../common/notes.ts'
 import type { Sampler } from './sampler.ts'
 import { gaussianPause, pauseWith, sumOfPauses, type Pause } from './pauses.ts'
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 import { isScript } from './scripts.ts'
 import type { PlanValues } from './values.ts'
 

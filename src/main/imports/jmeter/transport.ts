@@ -26,7 +26,7 @@ export function transportOf(
   if (others.length > 0) notes.skip('HTTPSampler.proxyHost', 'only-some')
   const isHttp1 = insecure && !samplers.some(({ element }) => element.type.startsWith('HTTP2'))
   const closing = samplers.filter((sampler) => !keepsAlive(sampler))
-  const keepAlive = closing.length < samplers.length
+  const keepAlive = closing.length === 0 || closing.length < samplers.length
   if (keepAlive) for (const { element } of closing) notes.skip(`Connection: close (${element.place})`, 'only-some')
   const resolve = fixedAddresses(samplers, steps)
   return {
@@ -42,6 +42,7 @@ export function transportOf(
 
 /** Where JMeter waits without a limit, a task waits as long as it can. Null for the default timeout. */
 function groupTimeout(samplers: readonly Sampler[], values: PlanValues, notes: ImportNotes): string | null {
+  if (samplers.length === 0) return null
   const unlimited = samplers.filter((sampler) => timeoutOf(sampler, values) === 0)
   if (unlimited.length === 0) return `${Math.max(...samplers.map((sampler) => timeoutOf(sampler, values)))}ms`
   const waiting = unlimited.filter(({ element }) => isHttp(element) || isTcp(element))

@@ -1,7 +1,7 @@
 import type { ImportNotes, PlainReason } from '../common/notes.ts'
 import { isApplied, isHttp, isKnown, isRequest, isSilent } from './element-kinds.ts'
-import type { PlanElement } from './plan.ts'
-import { isScript, plainScript } from './scripts.ts'
+import type { PlanElement } from './document/plan.ts'
+import { isScript } from './scripts.ts'
 
 /**
  * Reports what the import has not read of a plan. Reading a setting marks it (`Properties`), so a converter needs no
@@ -42,10 +42,13 @@ export class UnreadParts {
     }
   }
 
-  report(notes: ImportNotes): void {
+  /** @param noteScript reports a script if it is left out. */
+  report(notes: ImportNotes, noteScript: (element: PlanElement) => void): void {
     const visit = (element: PlanElement): void => {
       if (this.#unsent.has(element) && !this.#sent.has(element) && isRequest(element)) return
-      if (this.#hasEffect(element)) noteUnread(element, notes)
+      if (isScript(element)) {
+        if (this.#sent.has(element) || !this.#unsent.has(element)) noteScript(element)
+      } else if (this.#hasEffect(element)) noteUnread(element, notes)
       // Thread groups that are executed are roots.
       for (const child of element.children)
         if (child.isEnabled && !STORES.test(child.type) && !(element.parent === null && isGroup(child))) visit(child)
@@ -59,7 +62,7 @@ export class UnreadParts {
     if (this.#sent.has(element)) return true
     if (this.#unsent.has(element)) return false
     if (/Controller$/.test(type) && !/^(?:Module|Include)/.test(type)) return [...element.all()].some(isExecuted)
-    if (!isApplied(element) || parent === null || isApplied(parent) || isScript(element)) return true
+    if (!isApplied(element) || parent === null || isApplied(parent)) return true
     // Without a request, its headers, defaults and extractors do nothing.
     if (/Manager$|Extractor$|^(?:ConfigTestElement|JSONPostProcessor)$/.test(type)) return false
     return [parent, ...parent.all()].some(isExecuted)
@@ -69,12 +72,11 @@ export class UnreadParts {
 function noteUnread(element: PlanElement, notes: ImportNotes): void {
   const { type, properties, place } = element
   const unread = properties.unread().filter(([name, value]) => !isIdleSetting(name, value))
-  const isConverted = isScript(element)
-    ? plainScript(element) !== null
-    : properties.wasRead ||
-      isRequest(element) ||
-      WITHOUT_SETTINGS.test(type) ||
-      (isKnown(element) && !/Timer$|Assertion$/.test(type))
+  const isConverted =
+    properties.wasRead ||
+    isRequest(element) ||
+    WITHOUT_SETTINGS.test(type) ||
+    (isKnown(element) && !/Timer$|Assertion$/.test(type))
   if (!isConverted) notes.skip(place, reasonFor(element))
   // The name comes first, because a long note is cut. The value can be a secret.
   else for (const [name] of unread) notes.skip(`${name} (${place})`, 'unread-setting')
@@ -98,7 +100,6 @@ function isIdleParser({ type, parent }: PlanElement): boolean {
 }
 
 function reasonFor(element: PlanElement): PlainReason {
-  if (isScript(element)) return 'script'
   return /Sampler|Request$/.test(element.type) && !/HTTP|WebSocket/.test(element.type) ? 'not-http' : 'unsupported'
 }
 

@@ -1,7 +1,7 @@
 import type { LoadSpec, StageSpec, UserStage } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { rounded } from '../common/rounding.ts'
-import type { PlanElement } from './plan.ts'
+import type { PlanElement } from './document/plan.ts'
 import type { PlanValues } from './values.ts'
 
 /** Thread groups of plugins, whose number of users or rate changes over time. */

@@ -21,8 +21,8 @@ export interface PlanContext {
   isSet: (name: string) => boolean
   /** Properties and variables to which the user gives a value for this import. */
   given: ReadonlyMap<string, string>
-  /** A property from a file beside the plan. */
-  property: (name: string) => string | undefined
+  /** The properties in files beside the plan. */
+  properties: ReadonlyMap<string, string>
   /** Whether a property must be given a value. */
   isRequired: (name: string) => boolean
   /** The text of a file beside the plan; empty if it cannot be read. */
@@ -33,6 +33,8 @@ export interface PlanContext {
 export interface Place extends FunctionContext {
   /** Translates a JMeter variable, or a call that stores its result, to a task variable without braces. Null if it is not defined here. */
   variable: (name: string) => string | null
+  /** In a plan with code: the value that code gives to a piece of a text. Null if it needs none. */
+  computed?: (piece: Exclude<Piece, string>, text: string) => Part | null
   /** Whether a variable that is not defined here has no value in JMeter either. */
   isUnset?: (name: string) => boolean
   /** Some values of a variable that comes from a data file. */
@@ -62,6 +64,7 @@ export class PlanValues {
   /** User defined variables with functions, translated. */
   readonly #evaluated = new Map<string, Part[]>()
   #thread = NO_THREAD
+  #isCallComputed: ((call: string, isInThread: boolean) => boolean) | undefined
   /** The user defined variable that is being translated. */
   #defining: string | null = null
   readonly #names = new VariableNames()
@@ -82,6 +85,57 @@ export class PlanValues {
     if (before === undefined) return
     for (const [other, value] of defined) defined.set(other, value.split(`\${${name}}`).join(`\${${former}}`))
     defined.set(former, before)
+  }
+
+  /** From now on, these calls are left to code. */
+  leaveToCode(isComputed: (call: string, isInThread: boolean) => boolean): void {
+    this.#isCallComputed = isComputed
+  }
+
+  get hasCode(): boolean {
+    return this.#isCallComputed !== undefined
+  }
+
+  get definitions(): ReadonlyMap<string, string> {
+    return this.#defined
+  }
+
+  /** The value of a user defined variable when a thread begins; null if it is not fixed. */
+  initial(name: string): string | null {
+    return this.within(NO_THREAD, () => this.#fixedPiece({ variable: name }, 1))
+  }
+
+  propertyNames(): string[] {
+    return [...this.#context.given.keys(), ...this.#context.properties.keys()]
+  }
+
+  /** The variable of the task with the value that a property has when the run begins; null if it has none. */
+  initialProperty(name: string): string | null {
+    if (this.#context.given.has(name) || this.#context.isRequired(name)) return this.#fromUser(name, 'P').variable
+    const value = this.#context.properties.get(name)
+    return value === undefined ? null : this.constant(name, value)
+  }
+
+  /** The variable of the task for an environment variable, which may be missing. */
+  ofMachine(name: string): string {
+    this.env[name] ??= this.#context.given.get(name) ?? ''
+    this.defaults[name] ??= ''
+    return `env.${name}`
+  }
+
+  /** Makes a secret a user defined variable, so that it does not stand in code. Returns the text that gives it. */
+  withoutSecret(name: string, text: string): string {
+    if (!isSecretVariable(name) || text === '' || text.includes('${')) return text
+    const hidden = this.constant(`initial ${name}`, text).slice('vars.'.length)
+    this.#defined.set(hidden, text)
+    return `\${${hidden}}`
+  }
+
+  /** Whether only code knows a text. A property that nothing sets is asked of the user instead. */
+  isComputed(text: string): boolean {
+    return (
+      this.fixed(text) === null && (this.missingProperty(text) === null || this.#isCallComputed?.(text, true) === true)
+    )
   }
 
   within<T>(thread: ThreadValues, translate: () => T): T {
@@ -160,6 +214,7 @@ export class PlanValues {
   range(text: string): { min: number; max: number } | null {
     const [piece, ...others] = expressionPieces(text.trim())
     if (typeof piece !== 'object' || !('call' in piece) || piece.call !== 'Random' || others.length > 0) return null
+    if (this.#isCallComputed?.(piece.written, true)) return null
     const [min = NaN, max = NaN] = piece.given.map((one) => parseInt(this.fixed(one) ?? ''))
     return min <= max ? { min, max } : null
   }
@@ -180,6 +235,7 @@ export class PlanValues {
       if (constant !== undefined || written === undefined || this.isChanging(piece.variable)) return constant ?? null
       return this.within(NO_THREAD, () => this.fixed(written, level))
     }
+    if (this.#isCallComputed?.(piece.written, this.#thread !== NO_THREAD)) return null
     if (piece.call === 'P' || piece.call === 'property') {
       const written = this.#shared.has(piece.given[0] ?? '') ? undefined : this.#propertyOf(piece)
       return written === undefined ? null : this.fixed(written, level)
@@ -198,8 +254,8 @@ export class PlanValues {
   /** The text that a property stands for; undefined if it has no value. */
   #propertyOf({ call, given }: Extract<Piece, { call: string }>): string | undefined {
     const [name = ''] = given
-    const { given: fromUser, property } = this.#context
-    return fromUser.get(name) ?? property(name) ?? (call === 'P' ? given[1] : given[2])
+    const { given: fromUser, properties } = this.#context
+    return fromUser.get(name) ?? properties.get(name) ?? (call === 'P' ? given[1] : given[2])
   }
 
   /** Returns a property that the text uses and that is unset or empty; null if there is none. */
@@ -242,9 +298,10 @@ export class PlanValues {
 
   /** Translates a text for the place where it is used. */
   parts(text: string, place: Place, level = 0): Part[] {
-    return expressionPieces(text).flatMap((piece) =>
-      typeof piece === 'string' ? [piece] : this.#parts(piece, place, level + 1),
-    )
+    return expressionPieces(text).flatMap((piece) => {
+      if (typeof piece === 'string') return [piece]
+      return (this.#defining === null ? place.computed?.(piece, text) : null) ?? this.#parts(piece, place, level + 1)
+    })
   }
 
   /** Translates a text without any encoding, as in headers and bodies. */
@@ -357,7 +414,7 @@ export class PlanValues {
   }
 
   /** A property that the user sets when starting JMeter. Without a value, `__P` gives 1 and `__property` the name. */
-  #fromUser(name: string, call: 'P' | 'property'): Part {
+  #fromUser(name: string, call: 'P' | 'property'): { variable: string } {
     const ours = this.nameOf(isSecretVariable(name) ? secretVariableName(name) : name)
     const value = this.#context.given.get(name)
     const what = `\${__${call}(${name})}`

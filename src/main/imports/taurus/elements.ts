@@ -1,4 +1,4 @@
-import type { XmlNode } from '../jmeter/xml.ts'
+import type { XmlNode } from '../jmeter/document/xml.ts'
 
 /** Writes elements of a JMeter plan as text. */
 

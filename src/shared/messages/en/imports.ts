@@ -94,6 +94,10 @@ export const imports = {
   'imports.skipped.conditional': 'With it, the server would only answer 304 Not Modified.',
   'imports.skipped.jar': 'An earlier response sets this cookie again in each iteration.',
   'imports.skipped.script': 'Scripts are not executed; use extractions and checks in the steps instead.',
+  'imports.skipped.untranslated':
+    'Line {line} has no translation ({unknown}), so this code is not executed. Write it in JavaScript in the task.',
+  'imports.skipped.computed-setting':
+    'The plan computes this setting during the run, but a task needs it before. Set it in the task.',
   'imports.skipped.code': 'This code is not executed. If the requests need it, add what it does to the task.',
   'imports.skipped.saved-answers': 'Saved responses are not sent.',
   'imports.skipped.disabled-field': 'This field is switched off.',

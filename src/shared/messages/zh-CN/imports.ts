@@ -92,6 +92,9 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.conditional': '响应只会是“未修改”。',
   'imports.skipped.jar': '每次迭代中由之前的响应重新设置该 Cookie。',
   'imports.skipped.script': '不会执行脚本；请改用步骤中的提取与检查。',
+  'imports.skipped.untranslated':
+    '第 {line} 行无法转换（{unknown}），因此不会执行这段代码。请在任务中用 JavaScript 改写。',
+  'imports.skipped.computed-setting': '测试计划在运行期间才计算此设置，而任务在运行前就需要它。请在任务中设置。',
   'imports.skipped.code': '不会执行这段代码。如果请求需要它，请在任务中补上它的作用。',
   'imports.skipped.saved-answers': '已保存的响应不会发送。',
   'imports.skipped.disabled-field': '此字段已停用。',

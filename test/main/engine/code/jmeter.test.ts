@@ -4,7 +4,7 @@ import { afterAll, beforeEach, describe, expect, test } from 'vitest'
 import { codeOfCondition } from '../../../../src/main/imports/jmeter/code/condition-code.ts'
 import { codeOfElement } from '../../../../src/main/imports/jmeter/code/element-code.ts'
 import { codeOfText } from '../../../../src/main/imports/jmeter/code/text-code.ts'
-import { elementWith } from '../../../../src/main/imports/jmeter/plan.ts'
+import { elementWith } from '../../../../src/main/imports/jmeter/document/plan.ts'
 import { portOf } from '../../../support/closing.ts'
 import { runCode } from '../../../support/code-run.ts'
 

@@ -177,10 +177,10 @@ describe('a JMeter plan', () => {
       element('JDBCSampler', 'Query'),
       element('ResultCollector', 'Tree'),
     )
-    expect(Object.keys(requestsOf(result))).toEqual([`GET ${SHOP}/`])
+    expect(Object.keys(requestsOf(result))).toEqual(['Home'])
     expect(skippedOf(result)).toEqual({
       'Users / Foo': 'unsupported',
-      'Home / Sign': 'script',
+      'Home / Sign': 'untranslated',
       'Home / Bar': 'unsupported',
       'Users / Query': 'not-http',
     })

@@ -83,8 +83,8 @@ describe('an extractor of a JMeter plan', () => {
     expect(spec.steps![1]!.extract!['v']).toContain('body "{{step.id}}=(b)"')
   })
 
-  it('is reported if it searches a variable', async () => {
-    const result = await importGroup(first(regex('(a)', { 'Sample.scope': 'variable' })), send('${v}'))
+  it('is reported if it searches only redirects', async () => {
+    const result = await importGroup(first(regex('(a)', { 'Sample.scope': 'children' })), send('${v}'))
     expect(skippedOf(result)).toMatchObject({ 'A / R: v': 'extraction' })
   })
 

@@ -60,13 +60,11 @@ describe('a script in a JMeter plan', () => {
   it.each([
     'vars.put("x", sign(vars.get("key")))',
     'vars.put("x", "1")\nnew File("a.txt").text = "b"',
-    'if (vars.get("y") == null) { vars.put("x", "1") }',
-    'vars.put("x", vars.get("x") + "1")',
     'vars.put("x", "1',
-  ])('that does anything else is left out and reported: %s', async (code) => {
+  ])('that has no translation is left out and reported: %s', async (code) => {
     const result = await importGroup(http('Send', 'POST /', rawBody('${x}'), script('JSR223PreProcessor', code)))
     expect(Object.values(requestsOf(result))[0]!.body).toBe('${x}')
-    expect(skippedOf(result)).toEqual({ 'Send / Script': 'script', '${x}': 'dynamic' })
+    expect(skippedOf(result)).toEqual({ 'Send / Script': 'untranslated', '${x}': 'dynamic' })
   })
 
   it('that changes a variable applies to the requests in its scope', async () => {

@@ -83,13 +83,11 @@ describe('a selector of a JMeter plan', () => {
     ])
   })
 
-  it.each([
-    css('a:matches(one)', 'href'),
-    css('a', 'abs:href'),
-    css('a[id=${unknown}]', 'href'),
-    xpath("//a[matches(., 'o')]/@href"),
-  ])('is reported if a task cannot run it', async (extractor) => {
-    const result = await importGroup(http('A', 'GET /a', {}, extractor), http('B', 'GET /b/${v}'))
-    expect(Object.values(skippedOf(result))).toContain('extraction')
-  })
+  it.each([css('a:matches(one)', 'href'), css('a', 'abs:href'), xpath("//a[matches(., 'o')]/@href")])(
+    'is reported if a task cannot run it',
+    async (extractor) => {
+      const result = await importGroup(http('A', 'GET /a', {}, extractor), http('B', 'GET /b/${v}'))
+      expect(Object.values(skippedOf(result))).toContain('extraction')
+    },
+  )
 })

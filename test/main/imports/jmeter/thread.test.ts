@@ -176,11 +176,10 @@ it.each([
   ['prev.successful = false', 1],
   ['log.warn(vars.remove("n"))', 1],
   ['log.warn("${__setProperty(n,1)}")', 1],
-])('reports a script only if it does more than log: %s', async (statement, notes) => {
+])('keeps a script only if it does more than log: %s', async (statement, scripts) => {
   const script = `def n = vars.get("n")\nif (n.equals("0")) { ${statement} }`
-  expect((await imported(group({}, get('/a', element('JSR223PostProcessor', 'S', { script }))))).skipped).toHaveLength(
-    notes,
-  )
+  const { spec } = await imported(group({}, get('/a', element('JSR223PostProcessor', 'S', { script }))))
+  expect(spec.steps?.filter(({ after }) => after) ?? []).toHaveLength(scripts)
 })
 
 it('needs no expected value for a JSON assertion that does not compare', async () => {

@@ -11,6 +11,9 @@ import { FUNCTIONS } from './functions.ts'
 import { assertionObject, Header, latestSample, resultObject, samplerObject } from './sample-objects.ts'
 import * as objects from './thread-objects.ts'
 import { Thread, type GroupFacts } from './thread.ts'
+import { ASSERTIONS } from './assertions.ts'
+import { CONTROLLERS } from './controllers.ts'
+import { EXTRACTOR_CALLS } from './extractors.ts'
 
 const OBJECTS: Record<ObjectName | ClassName | 'script' | 'System', (thread: Thread) => unknown> = {
   vars: objects.varsObject,
@@ -36,7 +39,13 @@ const OBJECTS: Record<ObjectName | ClassName | 'script' | 'System', (thread: Thr
 }
 
 /** Scripts call them without the first argument. */
-const CALLS: Record<string, (thread: Thread, ...given: never[]) => unknown> = { ...ELEMENTS, ...FUNCTIONS }
+const CALLS: Record<string, (thread: Thread, ...given: never[]) => unknown> = {
+  ...ELEMENTS,
+  ...FUNCTIONS,
+  ...CONTROLLERS,
+  ...EXTRACTOR_CALLS,
+  ...ASSERTIONS,
+}
 
 /** `require('stampede/jmeter')`: Java's library, and JMeter's objects and functions. A user pays only for what it takes. */
 export function jmeterAdapter(_: unknown, spec: TaskSpec): (user: CodeUser) => object {

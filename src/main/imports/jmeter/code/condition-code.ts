@@ -1,5 +1,5 @@
 import { textParts } from '../../../java/jmeter-text.ts'
-import type { PlanElement } from '../plan.ts'
+import type { PlanElement } from '../document/plan.ts'
 import { CodeWriter } from './text-code.ts'
 import { keyOf, quoted, refusal, type CodeOptions, type WrittenCode } from './written-code.ts'
 

@@ -1,7 +1,7 @@
 import { globalsOfElement, type ScriptKind } from '../../../java/jmeter-names.ts'
 import { textParts } from '../../../java/jmeter-text.ts'
 import type { Language } from '../../../java/syntax.ts'
-import type { PlanElement } from '../plan.ts'
+import type { PlanElement } from '../document/plan.ts'
 import { CodeWriter } from './text-code.ts'
 import {
   arrowFunction,

@@ -1,4 +1,4 @@
-import type { PlanElement } from '../plan.ts'
+import type { PlanElement } from '../document/plan.ts'
 
 export interface CodeOptions {
   /** The text of one whole `${…}`, if it is fixed at the import and no secret. */

@@ -124,6 +124,13 @@ export class Properties {
       .join('\n')
   }
 
+  /** The texts that JMeter evaluates: all but the comment. They do not count as read. */
+  settingTexts(): string[] {
+    const textsIn = (node: XmlNode): string[] =>
+      /\.(?:comments|desc)$/.test(nameOf(node) ?? '') ? [] : [node.text, ...node.children.flatMap(textsIn)]
+    return textsIn(this.#node)
+  }
+
   /** Counts settings as read which have no effect in this place. Without names, all of them. */
   ignore(...names: string[]): void {
     if (names.length === 0) read.add(this.#node)

@@ -1,7 +1,7 @@
 import sax from 'sax'
-import { msg } from '../../../shared/messages/en/imports.ts'
-import type { Text } from '../../../shared/messages/message.ts'
-import { refusal } from '../common/notes.ts'
+import { msg } from '../../../../shared/messages/en/imports.ts'
+import type { Text } from '../../../../shared/messages/message.ts'
+import { refusal } from '../../common/notes.ts'
 
 /** An element of an XML document. */
 export interface XmlNode {

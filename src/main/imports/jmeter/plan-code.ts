@@ -1,0 +1,148 @@
+import { escaped } from '../common/extractions.ts'
+import { shorten, type ImportNotes } from '../common/notes.ts'
+import { keyOf, quoted, type Code, type NoCode, type WrittenCode } from './code/written-code.ts'
+import type { PlanElement } from './document/plan.ts'
+import type { PlanValues } from './values.ts'
+import { extractorNames, type Names, type Survey } from './survey.ts'
+
+/** What the thread groups of a plan with code have in common. It writes single scripts and texts, or reports them. */
+
+export interface CodeParts {
+  /** The XML of the plan. */
+  text: string
+  elements: readonly PlanElement[]
+  survey: Survey
+  values: PlanValues
+  notes: ImportNotes
+  hasTimers: boolean
+}
+
+/** The settings that a task needs before the run, with their texts or their beginnings. */
+const EARLY_SETTING =
+  /name="(?:[^"]*(?:\.domain|\.port|\.protocol|\.method|\.server|ncoding|filename|hroughput|File\.path|variableNames|mumValue|_timeout|Assertion\.duration)|(?:ThreadGroup|CounterConfig)\.[^"]*)">[^<]*|\.path">\$\{[^<}]*\}/g
+
+export class PlanCode {
+  readonly parts: CodeParts
+  readonly reads: Names
+  readonly propertyWrites: Names
+  /** The names of the adapter that any code uses. */
+  readonly imports = new Set<string>()
+  /** The elements that became code, or were reported. */
+  readonly handled = new Set<PlanElement>()
+  /** The variables that the code so far reads, and the properties as `props.NAME`. */
+  readonly readByCode = new Set<string>()
+  /** The variables of the machine that it reads. */
+  readonly environment = new Set<string>()
+  needsPrevious = false
+  readonly #extractors: ReadonlySet<string>
+  readonly #earlySettings: string
+
+  constructor(parts: CodeParts) {
+    this.parts = parts
+    this.reads = parts.survey.names(parts.elements, 'reads')
+    this.propertyWrites = parts.survey.names(parts.elements, 'propertyWrites')
+    this.#extractors = new Set([...this.reads.named].flatMap(extractorNames))
+    this.#earlySettings = (parts.text.match(EARLY_SETTING) ?? []).join('\n')
+  }
+
+  /** Whether anything may read a variable, or one that an extractor of this name sets. */
+  isRead(name: string): boolean {
+    if (this.#extractors.has(name)) return true
+    return (
+      this.reads.isOpen && (!name.startsWith('__') || (name.startsWith('__jm__') && this.parts.text.includes('__jm__')))
+    )
+  }
+
+  /** Whether a host, a load or the like names this variable or property. */
+  isNeededEarly(name: string): boolean {
+    return new RegExp(`[{(]${escaped(name)}[,)}]`).test(this.#earlySettings)
+  }
+
+  /** Whether a call sets something, or reads a property that code can have set by the time that a thread evaluates it. */
+  isComputed(call: string, isInThread: boolean): boolean {
+    const code = this.parts.survey.text(call)
+    if (!code.ok) return false
+    if (code.writes?.length !== 0 || code.propertyWrites?.length !== 0) return true
+    return isInThread && (code.propertyReads?.some((name) => this.mayChange(name)) ?? !call.startsWith('${__eval'))
+  }
+
+  /** Code that computes the names of properties is taken to leave hosts and loads alone, unless it has their names. */
+  mayChange(property: string): boolean {
+    const { named, isOpen } = this.propertyWrites
+    if (named.has(property) || !isOpen) return named.has(property)
+    const inQuotes = new RegExp(`(?:['"]|&quot;|&apos;)${escaped(property)}['"&]`)
+    return !this.isNeededEarly(property) || inQuotes.test(this.parts.text.replace(/<[^>]*>/g, ''))
+  }
+
+  /** A name of the adapter, or one of its members. */
+  name(name: string): string {
+    this.imports.add(name.split('.')[0]!)
+    return name
+  }
+
+  call(name: string, ...given: string[]): string {
+    return `${this.name(name)}(${given.join(', ')})`
+  }
+
+  use(written: Code): string {
+    for (const name of written.imports) this.imports.add(name)
+    for (const name of written.reads ?? []) this.readByCode.add(name)
+    for (const name of written.propertyReads ?? []) this.readByCode.add(`props.${name}`)
+    for (const name of written.environment) this.environment.add(name)
+    this.needsPrevious ||= written.needsPrevious
+    return written.code
+  }
+
+  /** Null if it is not translated, which is reported. */
+  translated(element: PlanElement, written: WrittenCode): string | null {
+    if (written.ok) return this.use(written)
+    noteUntranslated(element, written, this.parts.notes)
+    return null
+  }
+
+  /** An expression for a setting. What cannot be translated stays as it is written. */
+  text(element: PlanElement, text: string, field: string = ''): string {
+    if (!text.includes('${')) return quoted(text)
+    return this.translated(element, this.parts.survey.text(text, keyOf(element) + field)) ?? quoted(text)
+  }
+
+  /** An expression for the variable that a setting names. */
+  variable(element: PlanElement, setting: string): string {
+    const name = element.properties.text(setting).trim()
+    this.readByCode.add(name)
+    return this.call('vars.get', this.text(element, name))
+  }
+
+  /** The code of a script element, or the script as a comment. */
+  script(element: PlanElement): string {
+    const written = this.parts.survey.script(element)
+    this.handled.add(element)
+    return written.ok ? this.use(written) : noteUntranslated(element, written, this.parts.notes)
+  }
+}
+
+/** Returns the comment that stands for the script. */
+export function noteUntranslated({ place, name, parent }: PlanElement, refused: NoCode, notes: ImportNotes): string {
+  const { line, unknown, comment } = refused
+  // A long note is cut.
+  notes.skip(shorten(place) === place ? place : `${name} (${parent?.name})`, 'untranslated', {
+    line,
+    unknown: shorten(unknown),
+  })
+  return `// ${shorten(name)} is not executed. Line ${line} has no translation: ${shorten(unknown)}\n${comment}`
+}
+
+export function lines(...statements: readonly string[]): string {
+  return statements.filter((one) => one !== '').join('\n')
+}
+
+export function block(statements: string): string {
+  return `{\n${statements.replace(/^(?=.)/gm, '  ')}\n}`
+}
+
+/** The last argument of a call: an object of those settings that have code. None if there are none. */
+export function settingsCode(settings: Record<string, string | false | undefined>): string[] {
+  const entries = Object.entries(settings).flatMap(([name, code]) => (code ? `${name}: ${code}` : []))
+  const line = entries.join(', ')
+  return entries.length === 0 ? [] : [line.length > 100 ? block(entries.join(',\n')) : `{ ${line} }`]
+}

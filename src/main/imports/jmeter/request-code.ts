@@ -1,0 +1,97 @@
+import type { StepCode } from '../../../shared/task/code.ts'
+import type { Part } from '../common/template-parts.ts'
+import { keyOf, quoted } from './code/written-code.ts'
+import type { Piece } from './expressions.ts'
+import { setting } from './request-source.ts'
+import { settingsOf } from './request.ts'
+import type { Sampler } from './sampler.ts'
+import { lines } from './plan-code.ts'
+import type { ThreadCode } from './thread-code.ts'
+
+/** The functions in a request that code evaluates, after the pre-processors. Each result is a value of the step. */
+
+/** With fixed arguments, a task has these itself. */
+const OF_TASK = /^(?:Random|RandomString|UUID|P|property|env|CSVRead|samplerName|threadGroupName)$/
+const IN_REQUEST = /Manager$|^ConfigTestElement$/
+
+export class RequestCode {
+  readonly #sampler: Sampler
+  readonly #thread: ThreadCode
+  /** A function of the request sets these variables, so it matters where in the request they are read. */
+  readonly #stored: ReadonlySet<string>
+  readonly #computed = new Map<string, string>()
+
+  constructor(sampler: Sampler, thread: ThreadCode) {
+    const elements = [sampler.element, ...sampler.scope.filter(({ type }) => IN_REQUEST.test(type))]
+    this.#sampler = sampler
+    this.#thread = thread
+    this.#stored = thread.plan.parts.survey.names(elements, 'writes').named
+  }
+
+  /** Drops what was converted only to list the request. */
+  forget(): void {
+    this.#computed.clear()
+  }
+
+  /** Null if the piece needs no code. @param text the whole setting. */
+  part(piece: Exclude<Piece, string>, text: string): Part | null {
+    const { plan } = this.#thread
+    const { values, survey } = plan.parts
+    if ('variable' in piece && !this.#stored.has(piece.variable) && !piece.variable.startsWith('JMeterThread.')) {
+      const variable = this.#thread.variable(piece.variable)
+      return variable === null ? null : unescaped(variable)
+    }
+    const written = 'call' in piece ? piece.written : `\${${piece.variable}}`
+    if ('call' in piece && !plan.isComputed(written, true)) {
+      const areFixed = piece.given.every((one) => values.fixed(one) !== null)
+      if (areFixed && (OF_TASK.test(piece.call) || /^(?:eval|FileToString)$/.test(piece.call))) return null
+    }
+    const { element, scope } = this.#sampler
+    const owner = [element, ...scope].find(({ properties }) => properties.settingTexts().includes(text)) ?? element
+    const name = values.nameOf(`${'call' in piece ? piece.call : piece.variable} ${this.#computed.size + 1}`)
+    // The requests of a header manager share its counters.
+    const key = `${keyOf(owner)} ${owner === element ? name : owner.properties.settingTexts().indexOf(text)}`
+    const code = survey.text(written, written.includes('__counter') ? key : '')
+    if (!code.ok) {
+      if (/__(?:groovy|BeanShell|jexl\d?|javaScript)\(/.test(written) && values.fixed(written) === null)
+        plan.translated(owner, code)
+      return null
+    }
+    this.#computed.set(name, `pm.variables.set(${quoted(name)}, ${plan.use(code)})`)
+    return unescaped(`step.${name}`)
+  }
+
+  /** @param sent the request and its login. A text can be converted more than once, and only these have the result. */
+  before(sent: unknown): Pick<StepCode, 'before'> {
+    const { code } = this.#sampler
+    const used = new Set(JSON.stringify(sent).match(/(?<=step\.)[\w-]+/g))
+    const computed = [...this.#computed].flatMap(([name, statement]) => (used.has(name) ? statement : []))
+    const processors = code!.before()
+    const readsRequest =
+      code!.usesRequest && this.#sampler.scope.some(({ properties }) => READS_REQUEST.test(properties.allText()))
+    const before = lines(...(readsRequest ? computed : []), processors, ...computed)
+    this.#noteSettings()
+    return before === '' ? {} : { before }
+  }
+
+  /** Reports the parts of a request that a task cannot take from code. */
+  #noteSettings(): void {
+    const { values, notes } = this.#thread.plan.parts
+    const settings = settingsOf(this.#sampler)
+    const text = (name: string): string => setting(settings, `HTTPSampler.${name}`).trim()
+    const texts = [
+      text('method'),
+      text('contentEncoding'),
+      text('domain') === '' ? (/^\$\{[^/]*/.exec(text('path'))?.[0] ?? '') : '',
+    ]
+    for (const one of texts)
+      if (values.isComputed(one)) notes.skip(`${one} (${this.#sampler.name})`, 'computed-setting')
+  }
+}
+
+const READS_REQUEST = /sampler\W+(?:get)?(?:url|path|arguments|query)/i
+
+/** JMeter inserts any value as it is. With this example, so does a URL of the task. */
+function unescaped(variable: string): Part {
+  return { variable, examples: '/' }
+}

@@ -1,0 +1,125 @@
+import { textParts } from '../../java/jmeter-text.ts'
+import { isSecretVariable } from '../../../shared/task/secret-names.ts'
+import { codeOfCondition, type ConditionCode } from './code/condition-code.ts'
+import { codeOfElement } from './code/element-code.ts'
+import { codeOfText } from './code/text-code.ts'
+import type { CodeOptions, Uses, WrittenCode } from './code/written-code.ts'
+import { rulesOf } from './extractor-rules.ts'
+import type { PlanElement } from './document/plan.ts'
+import { isScript } from './scripts.ts'
+import type { PlanValues } from './values.ts'
+import { isRequest } from './element-kinds.ts'
+
+/** Translates the scripts and texts of a plan, and so finds out which variables and properties its elements use. */
+
+export interface Names {
+  named: Set<string>
+  /** Code also computes such names. */
+  isOpen: boolean
+}
+
+/** Settings that name a variable which their element sets, and which it reads. */
+const SETS = ['CounterConfig.name', 'variableName', 'ForeachController.returnVal']
+const READS = ['Scope.variable', 'VARIABLE', 'ForeachController.inputVal']
+
+export class Survey {
+  readonly #values: PlanValues
+  readonly #options: CodeOptions
+  readonly #known = new Map<PlanElement | string, WrittenCode>()
+  readonly #uses = new Map<PlanElement, Uses[]>()
+
+  constructor(values: PlanValues, options: CodeOptions) {
+    this.#values = values
+    this.#options = options
+  }
+
+  script(element: PlanElement): WrittenCode {
+    const sampler = element.parent?.type.includes('Sampler') === true && { sampler: element.parent.name }
+    return this.#translated(element, (options) => codeOfElement(element, { ...options, ...sampler }))
+  }
+
+  condition(element: PlanElement): ConditionCode {
+    return this.#translated(element, (options) => codeOfCondition(element, options))
+  }
+
+  /** @param key tells the counters of this text from others. */
+  text(text: string, key: string = ''): WrittenCode {
+    return this.#translated(`${key} ${text}`, (options) => codeOfText(text, { ...options, key }))
+  }
+
+  names(elements: readonly PlanElement[], kind: keyof Uses): Names {
+    const lists = elements.flatMap((element) => this.#usesOf(element)).map((uses) => uses[kind])
+    return { named: new Set(lists.flatMap((list) => list ?? [])), isOpen: lists.includes(null) }
+  }
+
+  /** Variables are read during the run, so that environments can change them. Only code that needs it gets their values. */
+  #translated(key: PlanElement | string, write: (options: CodeOptions) => WrittenCode): WrittenCode {
+    const first = this.#known.get(key) ?? write(this.#options)
+    this.#known.set(key, first)
+    if (first.ok) return first
+    const fixed = (text: string): string | null =>
+      text === String(key).trim() || isSecretVariable(text.slice(2, -1)) ? null : this.#values.fixed(text)
+    const second = write({ ...this.#options, fixed })
+    return second.ok ? second : first
+  }
+
+  #usesOf(element: PlanElement): Uses[] {
+    if (!this.#uses.has(element)) this.#uses.set(element, this.#findUses(element))
+    return this.#uses.get(element)!
+  }
+
+  #findUses(element: PlanElement): Uses[] {
+    const { type, name, properties } = element
+    const ofName = this.#inText(name)
+    if (isScript(element)) return [...ofName, ...[this.script(element)].filter((one) => one.ok)]
+    const settings = (names: string[]): string[] => names.flatMap((one) => properties.text(one).trim() || [])
+    const set = [
+      ...settings(SETS),
+      ...properties.texts('UserParameters.names').map((one) => one.trim()),
+      ...rulesOf(element, this.#values).map((rule) => rule.name),
+    ]
+    const known = (names: string[]): string[] | null => (names.some((one) => one.includes('${')) ? null : names)
+    return [
+      ...ofName,
+      ...properties.settingTexts().flatMap((text) => this.#inText(text)),
+      ...(type === 'IfController' ? [this.condition(element)].filter((one) => one.ok) : []),
+      { reads: known(settings(READS)), writes: known(set), propertyReads: [], propertyWrites: [] },
+    ]
+  }
+
+  #inText(text: string): Uses[] {
+    if (!text.includes('${')) return []
+    return textParts(text).flatMap((part): Uses[] => {
+      if (typeof part === 'string') return []
+      const code = this.text(part.written)
+      // A task can have a function that code lacks.
+      return code.ok ? [code] : this.#inText(part.written.slice(2))
+    })
+  }
+}
+
+/** `id_2_g1` → `id_2_g1`, `id_2`, `id`: the names of the extractors that can set a variable. */
+export function extractorNames(variable: string): string[] {
+  const [, base] = /^(.+)_(?:g\d*|\d+|matchNr|ALL|)$/s.exec(variable) ?? []
+  return base === undefined ? [variable] : [variable, ...extractorNames(base)]
+}
+
+/** What a listener needs to change a variable, a property, a result or the run. */
+const EFFECT =
+  /\b(?:vars|props)\b(?!\s*\.\s*get)|get(?:Variables|\w*Properties)|setProperty|\.set(?:Successful|Stop|Ignore|Response|Test|Start)|\.successful\s*=[^=]|\.stop|\.exit|sleep/
+
+/** Most listeners only write reports. */
+export function isIdleListener({ type, properties }: PlanElement): boolean {
+  return type.endsWith('Listener') && properties.text('filename') === '' && !EFFECT.test(properties.text('script'))
+}
+
+/** Whether a function stores its result in a variable that is read, in a place where only code can do so. */
+export function losesResults(elements: readonly PlanElement[], survey: Survey): boolean {
+  const stored = elements.flatMap((element) => {
+    const isFollowed = isRequest(element) || /Manager$|^(?:ConfigTestElement|UserParameters)$/.test(element.type)
+    const texts = element.properties.settingTexts().filter((text) => !isFollowed || /__(?:\w+Sum|jexl)/.test(text))
+    const calls = [element.name, ...texts].filter((text) => text.includes('${__')).map((text) => survey.text(text))
+    return calls.flatMap((code) => (code.ok ? (code.writes ?? []) : []))
+  })
+  return stored.some((name) => survey.names(elements, 'reads').named.has(name))
+}

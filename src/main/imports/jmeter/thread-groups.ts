@@ -1,0 +1,106 @@
+import { MAX_SCENARIOS } from '../../../shared/task/schema/scenario-schema.ts'
+import type { LoadSpec } from '../../../shared/task/task.ts'
+import { uniqueName } from '../common/names.ts'
+import type { ImportNotes } from '../common/notes.ts'
+import { written as taskOf } from '../common/repair.ts'
+import type { PlanCode } from './plan-code.ts'
+import { canBeStage } from './stage-code.ts'
+import { phaseOf } from './thread-code.ts'
+import { isRequest } from './element-kinds.ts'
+import type { ReadGroup } from './group.ts'
+import { inSeconds, isIdleGroup } from './load.ts'
+import type { PlanElement } from './document/plan.ts'
+import { preparesOthers } from './sharing.ts'
+import type { PlanValues } from './values.ts'
+
+/** Decides which thread groups become scenarios, and when these begin. The others become the setup and the teardown. */
+
+/**
+ * Separates the main thread groups from those that run once before or after them. A plan fragment without a thread
+ * group counts as one group.
+ */
+export function groupsOf(
+  {
+    plan,
+    top,
+    values,
+    notes,
+  }: { plan: PlanElement; top: readonly PlanElement[]; values: PlanValues; notes: ImportNotes },
+  stagesOf: (enabled: readonly PlanElement[]) => PlanElement[],
+): { groups: PlanElement[]; once: PlanElement[] } {
+  // JMeter also executes thread groups beside the test plan.
+  const beside = top.includes(plan) ? top.filter((element) => element !== plan) : []
+  const groups = [...plan.children, ...beside].filter(({ type }) => /ThreadGroup$/.test(type))
+  // If all groups are disabled, all are imported: the plan was probably saved while they were tried one by one.
+  const areAllOff = groups.every(({ isEnabled }) => !isEnabled)
+  if (areAllOff && groups.length > 0) notes.skip(plan.name, 'all-disabled')
+  const idle = groups.filter((group) => group.isEnabled && isIdleGroup(group, values))
+  for (const { name } of idle) notes.skip(name, 'no-users')
+  const enabled = groups.filter((group) => (group.isEnabled || areAllOff) && !idle.includes(group))
+  const once = stagesOf(enabled)
+  const main = enabled.filter((group) => !once.includes(group))
+  for (const { name } of main.slice(MAX_SCENARIOS)) notes.skip(name, 'too-many-groups', { most: MAX_SCENARIOS })
+  if (main.length > 0) return { groups: main.slice(0, MAX_SCENARIOS), once }
+  return { groups: groups.length > 0 ? once.slice(0, MAX_SCENARIOS) : [plan], once: [] }
+}
+
+export function plainStages(enabled: readonly PlanElement[], values: PlanValues): PlanElement[] {
+  const stages = enabled.filter((group) => phaseOf(group) !== 1 || preparesOthers(group, values))
+  return stages.length < enabled.length ? stages : stages.filter((group) => phaseOf(group) !== 1)
+}
+
+/**
+ * A setUp or tearDown group that needs users or a flow is a scenario. An ordinary group becomes a part of the setup if it
+ * sets properties before the others begin: in a plan that runs its groups one after the other, or with scripts alone.
+ */
+export function codedStages(
+  enabled: readonly PlanElement[],
+  inside: (group: PlanElement) => PlanElement[],
+  isSerial: boolean,
+  { parts: { values, survey } }: PlanCode,
+): PlanElement[] {
+  const sends = (group: PlanElement): boolean => inside(group).some(isRequest)
+  const prepares = (group: PlanElement): boolean => {
+    const { named, isOpen } = survey.names(inside(group), 'propertyWrites')
+    const waits =
+      values.number(group.properties.text('ThreadGroup.delay')) > 0 ||
+      inside(group).some(
+        ({ type, properties }) => /Timer$|^TestAction$/.test(type) || /\bsleep\b/.test(properties.allText()),
+      )
+    return (isOpen || named.size > 0) && (isSerial || !(sends(group) || waits))
+  }
+  const ordered = enabled.toSorted((one, other) => phaseOf(one) - phaseOf(other))
+  const follows = (one: PlanElement, other: PlanElement): boolean =>
+    isSerial ? ordered.indexOf(one) > ordered.indexOf(other) : phaseOf(one) > phaseOf(other)
+  const last = ordered.findLast((group) => phaseOf(group) === 1 && sends(group)) ?? ordered.find(sends)
+  const scenarios = ordered.filter(
+    (group) =>
+      group === last || !canBeStage(group, inside(group), values) || (phaseOf(group) === 1 && !prepares(group)),
+  )
+  return ordered.filter((group) =>
+    scenarios.every((one) => one !== group && !(phaseOf(group) === 2 ? follows(one, group) : follows(group, one))),
+  )
+}
+
+/** @param isSerial the thread groups run one after the other. */
+export function scenariosOf(
+  read: readonly ReadGroup[],
+  isSerial: boolean,
+  values: PlanValues,
+  notes: ImportNotes,
+): Record<string, object> {
+  const ends = new Map<ReadGroup, number>()
+  const scenarios: Record<string, object> = {}
+  for (const one of read.toSorted((a, b) => phaseOf(a.group) - phaseOf(b.group))) {
+    const { group, task, delay, seconds } = one
+    const earlier = [...ends].filter(([other]) => isSerial || phaseOf(other.group) < phaseOf(group))
+    for (const [other] of earlier)
+      if (other.isEstimated) notes.skip(other.group.name, 'serial', { length: inSeconds(other.seconds) })
+    const begin = Math.max(0, ...earlier.map(([, end]) => end)) + delay
+    const load: LoadSpec = { ...task.load!, ...(begin > 0 ? { startAfter: inSeconds(begin) } : {}) }
+    const name = uniqueName(values.fixed(group.name) ?? group.name, Object.keys(scenarios), 'group')
+    scenarios[name] = { ...taskOf(task), load }
+    ends.set(one, begin + seconds)
+  }
+  return scenarios
+}

@@ -1,0 +1,50 @@
+import type { StepCode } from '../../../shared/task/code.ts'
+import type { ImportNotes } from '../common/notes.ts'
+import { scriptKindOf } from './code/element-code.ts'
+import { isRequest } from './element-kinds.ts'
+import type { PlanElement } from './document/plan.ts'
+import type { Sampler } from './sampler.ts'
+import { isScript, plainScript } from './scripts.ts'
+import { lines, noteUntranslated } from './plan-code.ts'
+import { isIdleListener, type Survey } from './survey.ts'
+
+/** The scripts that a task without code leaves out. */
+
+export function isLeftOut(element: PlanElement): boolean {
+  return isScript(element) && (scriptKindOf(element) === 'listener' ? !isIdleListener(element) : !plainScript(element))
+}
+
+/** Whether a script belongs to a sampler that the task may lack. */
+export function isOfLeftOut({ parent, type }: PlanElement): boolean {
+  return parent !== null && parent.type.endsWith('Sampler') && !isRequest(parent) && !/Timer$|Listener$/.test(type)
+}
+
+/** Reports a script, and returns it as a comment if it has no translation. */
+export function noteScript(element: PlanElement, survey: Survey, notes: ImportNotes): string {
+  const written = survey.script(element)
+  if (!written.ok) return noteUntranslated(element, written, notes)
+  notes.skip(element.place, 'script')
+  return ''
+}
+
+/** @param shown the scripts that other steps have already. These are added. */
+export function commentsOf(
+  { element, scope }: Sampler,
+  shown: Set<PlanElement>,
+  survey: Survey,
+  notes: ImportNotes,
+): StepCode {
+  const siblings = element.parent?.children.filter(({ isEnabled }) => isEnabled) ?? []
+  const samplers = (elements: PlanElement[]): PlanElement[] => elements.filter((one) => scriptKindOf(one) === 'sampler')
+  const comments = (elements: readonly PlanElement[]): string => {
+    const scripts = elements.filter((one) => isLeftOut(one) && !shown.has(one))
+    for (const one of scripts) shown.add(one)
+    return lines(...scripts.map((one) => noteScript(one, survey, notes)))
+  }
+  const before = comments([
+    ...samplers(siblings.slice(0, siblings.indexOf(element))),
+    ...scope.filter(({ type }) => /PreProcessor$|Timer$/.test(type)),
+  ])
+  const after = comments([...scope, ...(siblings.findLast(isRequest) === element ? samplers(siblings) : [])])
+  return { ...(before !== '' && { before }), ...(after !== '' && { after }) }
+}

@@ -1,0 +1,158 @@
+import { createServer } from 'node:http'
+import { text } from 'node:stream/consumers'
+import { afterAll, expect, it } from 'vitest'
+import { ofEach } from '../../../../src/shared/records.ts'
+import { hasStepCode } from '../../../../src/shared/task/code.ts'
+import { totalIterations } from '../../../../src/shared/task/load/load.ts'
+import { portOf } from '../../../support/closing.ts'
+import { runCode } from '../../../support/code-run.ts'
+import { skippedOf } from '../imported.ts'
+import { CODE_PLANS, post, pre, sampler, stage, STAGE_PLANS } from './code-plans.ts'
+import { argumentsOf, element, group, http, importPlan, plan, rawBody, readerOf } from './plan-text.ts'
+import { defined, extractor, get, loop, parameter, timer } from './thread-elements.ts'
+import { FILES, THREAD_PLANS } from './thread-plans.ts'
+
+let sent: string[] = []
+const echo = createServer((request, response) => {
+  void text(request).then((body) => {
+    sent.push(body || request.url!.slice(1))
+    response.end(body || request.url)
+  })
+})
+const server = `http://127.0.0.1:${await portOf(echo)}`
+afterAll(() => void echo.close())
+
+const imported = (groups: string) =>
+  importPlan(plan({}, groups), { server }, readerOf({ ...FILES, 'user.properties': 'shelf=red' }))
+const send = (body: string, ...children: string[]): string => http('Send', 'POST /', rawBody(body), ...children)
+/** Makes any plan one with code. */
+const CODE = pre('if (vars.get("other") == null) vars.put("other", "1");')
+
+async function run(groups: string) {
+  const result = await imported(groups)
+  const { load, request: _, data = {}, ...task } = result.spec
+  expect(hasStepCode(task)).toBe(true)
+  sent = []
+  const files = ofEach(data, (file) => ({ content: FILES['codes.txt'], ...file }))
+  const { steps, iterations } = await runCode({ ...task, data: files }, { iterations: totalIterations(load) })
+  const notes = Object.values(skippedOf(result)).filter((why) => why !== 'at-most')
+  const failures = steps.flatMap(({ failure }) => failure ?? [])
+  return { sent: sent.join(' '), notes, failures, isPassed: iterations.every((one) => one === true) }
+}
+
+it.each(Object.entries(CODE_PLANS))('sends what JMeter sends for %s', async (_, [groups, paths]) => {
+  expect(await run(groups)).toEqual({ sent: paths, notes: [], failures: [], isPassed: true })
+})
+
+const OF_ONE_USER = Object.entries(THREAD_PLANS).filter(
+  ([, [xml]]) => String(xml.match(/(?<=num_threads">)\d/g)) === '1',
+)
+it.each(OF_ONE_USER)('sends the same with code as without for %s', async (_, [groups, paths]) => {
+  expect((await run(CODE + groups)).sent.split(' ').sort().join(' ')).toBe(paths)
+})
+
+it('adds no escaping, and sends an unset variable as it is written', async () => {
+  const form = (isPlain: boolean) =>
+    http('Form', 'POST /', { 'HTTPsampler.Arguments': argumentsOf({ 'k${n}': '${y}' }, isPlain) })
+  const script = sampler(
+    'vars.put("x", "a\\",\\"b"); vars.put("y", "%41"); vars.putObject("n", 1); if (false) vars.put("z", "");',
+  )
+  expect((await run(group({}, script, send('["${x}","${z}"]'), form(false), form(true)))).sent).toBe(
+    '["a","b","${z}"] k1=%41 k1=%2541',
+  )
+})
+
+it('extracts JSON, also from a variable, and asserts afterwards', async () => {
+  const json = (referenceNames: string, jsonPathExprs: string, more: object) =>
+    element('JSONPostProcessor', 'JSON', {
+      'JSONPostProcessor.referenceNames': referenceNames,
+      'JSONPostProcessor.jsonPathExprs': jsonPathExprs,
+      ...more,
+    })
+  const all = json('v', '$.a[*]', { 'JSONPostProcessor.match_numbers': '-1', 'JSONPostProcessor.compute_concat': true })
+  const inner = json('w', 'id', { 'Sample.scope': 'variable', 'Scope.variable': 'v_2' })
+  const has = (name: string, pattern: string) =>
+    element('ResponseAssertion', name, { 'Asserion.test_strings': [pattern], 'Assertion.test_type': 16 })
+  const first = send('{"a":["x",{"id":7}]}', has('Right', ':${w}'), has('Wrong', '${w}${w}'), all, inner)
+  expect(await run(group({}, first, send('${v_ALL};${v_matchNr};${w}')))).toMatchObject({
+    sent: expect.stringContaining(' x,{"id":7};2;7'),
+    failures: [expect.stringContaining('Wrong')],
+  })
+})
+
+it('gives code the properties of a file, the indexes of loops, and a listener its turn', async () => {
+  const listener = element('JSR223Listener', 'Note', { script: 'vars.put("y", sampleResult.getResponseCode())' })
+  const script = pre('vars.put("x", props.get("shelf") + vars.get("__jm__LoopController__idx") + vars.getIteration());')
+  expect((await run(group({}, listener, loop(2, send('${x}${y}', script))))).sent).toBe('red01${y} red11200')
+})
+
+const UNKNOWN = pre('int n = 1;\nvars.put("x", new com.example.Signer().sign());')
+
+it('keeps a script without a translation as a comment, which needs no rights', async () => {
+  const { spec, skipped } = await imported(group({}, get('/a', UNKNOWN)))
+  expect(spec.steps![0]!.before).toContain('// int n = 1;')
+  expect(hasStepCode(spec)).toBe(false)
+  expect(skipped).toMatchObject([
+    { what: '/a / Before', sentence: { params: { line: 2, unknown: 'com.example.Signer' } } },
+  ])
+})
+
+it('fails code that reads what such a script would have set', async () => {
+  const { failures } = await run(group({}, CODE, get('/a', UNKNOWN, post('vars.put("y", "" + vars.get("x"));'))))
+  expect(failures).toEqual([expect.stringContaining('the variable x')])
+})
+
+it('writes an outer script once, and computes a pause after it', async () => {
+  const { spec } = await imported(group({}, CODE, get('/a'), get('/b', timer('${other}'))))
+  expect(JSON.stringify(spec).match(/vars\.put/g)).toHaveLength(1)
+  expect(spec.flow).toMatchObject([
+    '/a',
+    { code: 'runBefore()' },
+    { name: 'Timer' },
+    { pause: '{{step.pause_ms}}ms' },
+    '/b',
+  ])
+})
+
+it('executes the setup once, and a larger one as an earlier scenario', async () => {
+  const [small, large] = await Promise.all(Object.values(STAGE_PLANS).map(([groups]) => imported(groups)))
+  const stages = Object.values(small.spec.scenarios!).map(({ steps }) => steps!.flatMap(({ once }) => once ?? []))
+  expect(stages).toEqual([['setup', 'setup', 'setup', 'teardown'], []])
+  expect(small.skipped).toEqual([])
+  expect(large.spec.scenarios!['Users']!.load.startAfter).toBe('1s')
+  expect(skippedOf(large)).toEqual({ Setup: 'serial' })
+})
+
+it.each([
+  ['is extracted before', [extractor('x', '(.)'), post('props.put("t", vars.get("x"));')], '', false],
+  ['is extracted afterwards', [post('props.put("t", vars.get("x"));'), extractor('x', '(.)')], '', true],
+  ['is extracted again', [extractor('x', '(.)'), post('props.put("t", vars.get("x"));')], extractor('x', '(..)'), true],
+  ['is a fixed text', [post('${__setProperty(t,1)};')], '', true],
+])('has code for a property only if it needs it: the value %s', async (_, ofLogin, ofUser, hasCode) => {
+  const { spec } = await imported(stage('Setup', 1, get('/in', ...ofLogin)) + group({}, get('/${__P(t,0)}', ofUser)))
+  expect(hasStepCode(spec)).toBe(hasCode)
+})
+
+it('reports a load, a method and a host that code computes', async () => {
+  const setup = stage('Setup', 1, sampler('props.put("n", "" + (1 + 1));'))
+  const on = (name: string) => http(name, 'GET /', { 'HTTPSampler.domain': `\${${name}}` })
+  const users = group(
+    { users: '${__P(n,1)}' },
+    defined({ other: 'a' }),
+    parameter('same', ['b']),
+    CODE,
+    on('other'),
+    on('same'),
+    http('M', '${other} /'),
+  )
+  expect(skippedOf(await importPlan(plan({}, setup, users)))).toEqual({
+    'n (Users)': 'computed-setting',
+    '${other} (M)': 'computed-setting',
+    '${other}': 'variable-host',
+  })
+})
+
+it('keeps its users under a throughput timer', async () => {
+  const rate = element('ConstantThroughputTimer', 'Rate', { throughput: '6000', calcMode: 2 })
+  expect((await imported(group({ users: 2, loops: 9 }, CODE, rate, get('/a')))).spec.load.userPool).toBe(2)
+})
