@@ -1,6 +1,6 @@
 import type { Js } from './js-text.ts'
 import type { FreshNames, Needs } from './needs.ts'
-import { allNodes, type Statement } from './syntax.ts'
+import { allNodes, type NodeOf, type Statement } from './syntax.ts'
 
 export interface Local extends Js {
   /** The type to which assigned values are converted. */
@@ -19,12 +19,25 @@ export function assignedNames(part: object): string[] {
   )
 }
 
+function capturedNames(closure: NodeOf<'closure'>): string[] {
+  const nodes = allNodes(closure)
+  const own = [
+    ...(closure.parameters ?? []),
+    ...nodes.flatMap((node) => (node.kind === 'declare' ? node.variables : [])),
+  ]
+  return nodes.flatMap((node) =>
+    node.kind === 'name' && !own.some(({ name }) => name === node.name) ? [node.name] : [],
+  )
+}
+
 /** The variables of a script at the place that is being written. */
 export class Scopes {
   /** The loose variables that certainly have a value here. */
   certain = new Set<Local>()
   /** Whether the script can end well without having executed this place. */
   isOptional = false
+  /** The names that closures use from outside. */
+  readonly captured: ReadonlySet<string>
   readonly methodNames = new Set<string>()
   /** The first has the loose variables of the script. */
   private frames = [new Map<string, Local>()]
@@ -34,6 +47,11 @@ export class Scopes {
 
   constructor(body: Statement[], needs: Needs, names: FreshNames) {
     this.assignments = Map.groupBy(assignedNames(body), (name) => name)
+    this.captured = new Set(
+      allNodes(body)
+        .filter((node) => node.kind === 'closure')
+        .flatMap(capturedNames),
+    )
     this.needs = needs
     this.names = names
   }

@@ -3,6 +3,7 @@ import { isOnlyEvaluated } from './insertions.ts'
 import { asStatement, braced, indented, logicalNot, stringJs, withoutNull, type Js } from './js-text.ts'
 import type { Local } from './scopes.ts'
 import { childNodes, refuseAt, type Expression, type NodeOf, type Statement, type Variable } from './syntax.ts'
+import { wholeDivision } from './whole-division.ts'
 import { writeEffect } from './write-expressions.ts'
 import { initialValue, writePasted } from './write-literals.ts'
 import { convertedTo, helper, operation, printable, truthOf, typeOfDeclared, type Writer } from './writer.ts'
@@ -130,7 +131,7 @@ function writeDeclaration(writer: Writer, node: NodeOf<'declare'>, isResult: boo
   const lines = node.variables.map((variable) => {
     const { name } = variable
     const type = declaredType(writer, node, variable)
-    const value = variable.value ? initialValue(writer, variable.value, type) : defaultValue(writer, type)
+    const value = firstValue(writer, variable, type)
     const earlier = writer.scopes.inThisBlock(name)
     // BeanShell allows a second declaration. It becomes another variable, which a method would not see.
     if (earlier && (writer.language === 'groovy' || earlier.declared !== type || writer.methods.size > 0)) {
@@ -144,7 +145,9 @@ function writeDeclaration(writer: Writer, node: NodeOf<'declare'>, isResult: boo
   return isResult ? [...lines, returned(writer, writer.scopes.find(node.variables.at(-1)!.name)!)] : lines
 }
 
-function defaultValue(writer: Writer, type: string | undefined): Js {
+function firstValue(writer: Writer, { name, value }: Variable, type: string | undefined): Js {
+  const quotient = value && !writer.scopes.captured.has(name) && wholeDivision(writer, type, value)
+  if (value) return quotient ? convertedTo(writer, quotient, type) : initialValue(writer, value, type)
   if (type === 'boolean') return { code: 'false', type }
   return isPrimitive(type) ? convertedTo(writer, { code: '0', type: 'int' }, type, 'cast') : NULL
 }

@@ -25,6 +25,9 @@ export const VALUES: Record<Language, [string, string][]> = {
     2147483647 + 1 → -2147483648
     0xFFFFFFFF + 010 + 1_000L → 4294968303
     (int) 7.9 / 2 → 3.5
+    int a = 7; double d = a / 2, e = a / 2.0, f = -a / 2; "§d §e §f" → 3.0 3.5 -3.5
+    double d; d = (§{n} + 2L) / 2; d → 4.0
+    int a = 7; double d = a / 2; def f = { a }; d → 3.5
     -2 ** 2 → -4
     1 + 2 + 'a' + 1 + (2 + 3) → 3a15
     int x; String s; boolean b; "§x §s §b" → 0 null false

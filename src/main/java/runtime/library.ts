@@ -99,6 +99,8 @@ export const RUNTIME: Record<string, unknown> = {
   ifTrue: (value: unknown): unknown => (groovyTruth(value) ? value : null),
   ifTrueInJexl: (value: unknown): unknown => (!isNull(value) && JEXL.truth(value) ? value : null),
   notNull: (value: unknown): unknown => value ?? unsupportedFor('+=', value),
+  dividePrimitives: (a: unknown, b: unknown): unknown =>
+    (a instanceof Decimal || b instanceof Decimal ? GROOVY : BEANSHELL).divide(a, b),
   ifNotNull: (value: unknown, use: Closure): unknown => (isNull(value) ? null : use(value)),
   stringOrNull: (value: string | number | null): string | null => (value === null ? null : String(value)),
   groovy: language(true, GROOVY),
