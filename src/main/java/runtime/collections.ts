@@ -182,7 +182,7 @@ javaClass('java.util.LinkedHashSet', { 'new(Collection=): LinkedHashSet': (items
 javaClass('java.util.HashSet', {
   'new(int=): HashSet': (capacity) => new KeySet('HashSet', new HashMap(capacityOf(capacity))),
   'new(Collection): HashSet': (items) =>
-    new KeySet('HashSet', new HashMap(Math.max(itemCount(items) / 0.75 + 1, 16)), itemsOf(items)),
+    new KeySet('HashSet', new HashMap(Math.max(itemCount(items) / 0.75, 16)), itemsOf(items)),
 })
 javaClass('java.util.Arrays', {
   // The list is a view: a change of one reaches the other.

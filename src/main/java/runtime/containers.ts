@@ -45,7 +45,7 @@ abstract class OrderedMap extends Map<unknown, unknown> {
 const LOAD_FACTOR = 0.75
 /** Java turns a fuller bucket into a tree, which has another order. */
 const MAX_BUCKET = 8
-const powerOfTwo = (least: number): number => 2 ** Math.ceil(Math.log2(Math.max(1, Math.floor(least))))
+const powerOfTwo = (least: number): number => 2 ** Math.ceil(Math.log2(Math.max(1, least)))
 
 export class HashMap extends OrderedMap {
   readonly [TYPE] = 'HashMap'
@@ -60,7 +60,7 @@ export class HashMap extends OrderedMap {
 
   /** `putAll` sizes a new map for what it copies. */
   expect(count: number): void {
-    if (count > 0 && !this.#used) this.buckets = Math.max(this.buckets, powerOfTwo(count / LOAD_FACTOR + 1))
+    if (count > 0 && !this.#used) this.buckets = Math.max(this.buckets, powerOfTwo(count / LOAD_FACTOR))
   }
 
   override set(key: unknown, value: unknown): this {

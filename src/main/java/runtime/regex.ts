@@ -5,10 +5,8 @@ const BREAKS = String.raw`\n\r\x85\u2028\u2029`
 const NOT_IN_CRLF = String.raw`(?!(?<=\r)\n)`
 const LAST_LINE_END = String.raw`(?=(?:\r\n|[${BREAKS}])?$)${NOT_IN_CRLF}`
 const LINE_BREAK = String.raw`(?:\r\n|[\v\f${BREAKS}])`
-const WORD = String.raw`[\p{L}\p{Nd}_]`
-const BOUNDARY = `(?:(?<=${WORD})(?!${WORD})|(?<!${WORD})(?=${WORD}))`
 
-const ANCHORS: Record<string, string> = { A: '^', z: '$', Z: LAST_LINE_END, b: BOUNDARY, B: `(?!${BOUNDARY})` }
+const ANCHORS: Record<string, string> = { A: '^', z: '$', Z: LAST_LINE_END, b: '\\b', B: '\\B' }
 const CONTROLS: Record<string, string> = { t: '\t', n: '\n', r: '\r', f: '\f', a: '\x07', e: '\x1b' }
 const SETS: Record<string, string> = {
   d: '\\d',
