@@ -157,3 +157,28 @@ desktopTest('a collection that signs its requests runs from the window, and an e
   await page.getByTestId('try-status').locator('.ok').waitFor()
   expect(signatures.wrong).toBe(0)
 })
+
+test('a flow gets a block with code, Try once shows what it did, and an error of a run leads to its line', async () => {
+  const { url } = await startLibrary()
+  const folder = temporaryFolder()
+  onTestFinished(() => folder.remove())
+  const file = join(folder.path, 'a.yaml')
+  writeFileSync(
+    file,
+    `load: { users: 1, iterations: 1 }\nsteps: [{ name: a, request: { url: '${url}' } }]\nflow: [{ pause: 1s, disabled: true }, a]\n`,
+  )
+  const { page } = closing(await open('console', { folder: folder.path, locale: 'en' }))
+  page.setDefaultTimeout(TIMEOUT.timeout)
+  await page.getByTestId('task-row').click()
+  await page.getByRole('button', { name: 'Add', exact: true }).click()
+  await page.getByRole('menuitem', { name: 'Code' }).click()
+  await editorOf(page, 'code').fill("pm.variables.set('sum', 1 + 2)\nmissing()")
+  await page.getByTestId('try-button').click()
+  await page.getByTestId('tried-code').getByText('code 1 (flow):2: ReferenceError').waitFor()
+  await page.screenshot({ path: '/tmp/engine-shot.png' })
+  expect(await page.getByTestId('tried-code').innerText()).toContain('= 3')
+  expect(await violations(page)).toEqual([])
+  await page.getByTestId('run-button').click()
+  //RUN
+  expect(readFileSync(file, 'utf8')).toContain('missing()')
+})

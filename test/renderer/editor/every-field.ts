@@ -57,6 +57,8 @@ const workload = {
     { transaction: 'visit', includePauses: true, do: ['page', { repeat: 2, nextRow: ['events'], do: ['large'] }] },
     { pauseUntil: '5s', every: '2s' },
     { put: 'orders', value: '{{step.token}}' },
+    { code: 'console.log(1)', name: 'note', onFailure: 'continue' },
+    { code: { file: 'sum.js', text: 'console.log(2)' } },
     { take: 'orders', as: 'order', wait: '3s' },
     'parts',
     'say',

@@ -250,7 +250,9 @@ async function jumpTo(taskPath: string): Promise<void> {
 }
 
 function showCode(error: CodeError): void {
-  if (!showCodeError(draft, error)) notices.show({ level: 'warn', text: t('stepCode.gone') })
+  if (!showCodeError(draft, error)) return void notices.show({ level: 'warn', text: t('stepCode.gone') })
+  const block = tree.rows.value.find(({ node }) => node === draft.markedLine?.holder)
+  if (block !== undefined) tree.select(block.key)
   else if (draft.page === 'request') tree.showStep()
 }
 

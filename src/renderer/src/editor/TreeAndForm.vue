@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, nextTick, ref, useTemplateRef } from 'vue'
+import { computed, defineAsyncComponent, nextTick, ref, useTemplateRef } from 'vue'
 import { msg } from '../../../shared/messages/en/flow.ts'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
@@ -27,6 +27,7 @@ const props = defineProps<{
   emptyQueue?: string | undefined
 }>()
 const emit = defineEmits<{ jump: [path: string] }>()
+const FlowCode = defineAsyncComponent(() => import('./step-code/FlowCode.vue'))
 const { sentenceText } = useText()
 const root = useTemplateRef<HTMLElement>('root')
 const list = useTemplateRef<{ focus: () => void }>('list')
@@ -98,6 +99,7 @@ function backToTree(event: KeyboardEvent): void {
       :data="draft.form.data"
     >
       <UserSettings :draft="draft" />
+      <template #code><FlowCode :context="draft" :row="row" :tried="tried?.get(row.node)?.response" /></template>
     </RowForm>
     <slot v-else />
   </div>

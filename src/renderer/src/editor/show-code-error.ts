@@ -3,7 +3,10 @@ import { scriptText, type ScriptField, type Scripts } from './code/code-form.ts'
 import type { Draft } from './draft.ts'
 import { ownerOf } from './step-code/code-edits.ts'
 import { codePartAt, nameInPart } from './step-code/code-selection.ts'
-import { stepName } from './steps/flow-form.ts'
+import { flowInput, stepName } from './steps/flow-form.ts'
+import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
+import { enabledSteps, writtenPath, type WrittenPaths } from '../../../shared/task/workload/enabled-steps.ts'
+import { treeRows } from './tree/tree-rows.ts'
 
 type Shown = Pick<Draft, 'form' | 'place' | 'scenario' | 'workload' | 'selected' | 'page' | 'tab' | 'selectScenario'> &
   Pick<Draft, 'codePart' | 'markedLine'>
@@ -14,7 +17,11 @@ export function showCodeError(draft: Shown, error: CodeError): boolean {
   if (place >= 0 && place !== draft.place) draft.selectScenario(place)
   const moduleName = nameInPart(codePartAt(error.path), 'modules')
   const field = moduleName ?? error.path.replace(/^.*\./s, '')
-  const holder = error.path.startsWith('steps') ? openStep(draft, error.step) : openPart(draft, error.path, field)
+  const holder = error.path.startsWith('steps')
+    ? openStep(draft, error.step)
+    : error.path.startsWith('flow')
+      ? openBlock(draft, error.path)
+      : openPart(draft, error.path, field)
   const code = (holder as Scripts<string> | undefined)?.[field]
   if (holder === undefined || typeof (typeof code === 'object' ? code.text : code) !== 'string') return false
   const { line, message } = error
@@ -27,6 +34,17 @@ function openStep(draft: Shown, name: string | undefined): object | undefined {
   const index = steps.findIndex((_, i) => stepName(steps, i) === name)
   if (index >= 0) Object.assign(draft, { selected: index, page: 'request', tab: 'code' })
   return steps[index]
+}
+
+/** @param path counts only the enabled parts. */
+function openBlock(draft: Shown, path: string): object | undefined {
+  const { steps, flow } = draft.workload
+  const named = steps.map(({ disabled }, i) => ({ name: stepName(steps, i), disabled }) as StepSpec)
+  const paths: WrittenPaths = new Map()
+  enabledSteps({ steps: named, flow: flowInput(flow, steps) as FlowPart[] }, paths)
+  const written = writtenPath(path, paths)
+  draft.page = 'request'
+  return treeRows(draft.form).find((row) => row.place === draft.place && `${row.path}.code` === written)?.node
 }
 
 function openPart(draft: Shown, path: string, field: string): object | undefined {

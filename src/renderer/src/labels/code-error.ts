@@ -18,8 +18,8 @@ export interface CodeError {
 export function codeErrorOf(spec: WithCode, message: string, preferred?: string): CodeError | null {
   const scenarios: [string | undefined, WithCode][] =
     spec.scenarios === undefined ? [[undefined, spec]] : Object.entries(spec.scenarios)
-  const found = scenarios.flatMap(([scenario, { code, steps = [] }]) =>
-    codePlaces({ code: { ...spec.code, ...code }, steps }).flatMap(({ path, label }) => {
+  const found = scenarios.flatMap(([scenario, { code, steps = [], flow }]) =>
+    codePlaces({ code: { ...spec.code, ...code }, steps, flow }).flatMap(({ path, label }) => {
       const at = `: ${message}`.indexOf(`: ${label}:`)
       const [, line, problem] =
         at < 0 ? [] : (/^(\d+)(?::\d+)?:?\s*(.*)/s.exec(message.slice(at + label.length + 1)) ?? [])

@@ -27,6 +27,7 @@ export const treeText = {
   'tree.pauseUntil': { en: 'Pause until', 'zh-CN': '暂停到' },
   'tree.put': { en: 'Put into queue', 'zh-CN': '放入队列' },
   'tree.take': { en: 'Take from queue', 'zh-CN': '从队列取值' },
+  'tree.code': { en: 'Code', 'zh-CN': '代码' },
   'tree.queue': { en: 'Queue', 'zh-CN': '队列' },
   'tree.takenAs': { en: 'Name of the value', 'zh-CN': '值的名称' },
   'tree.wait': { en: 'Give up after', 'zh-CN': '等待多久后放弃' },
@@ -63,6 +64,10 @@ export const treeText = {
   'tree.about.take': {
     en: 'Takes the oldest value; no other user gets it. A user who gives up skips the rest of its iteration.',
     'zh-CN': '取出最早的值，其他用户不会再得到它。放弃的用户会跳过本次迭代的其余部分。',
+  },
+  'tree.about.code': {
+    en: 'Executes JavaScript without a request. Later steps, conditions and pauses can use the values that it sets.',
+    'zh-CN': '执行 JavaScript，不发送请求。后续的步骤、条件和暂停可以使用它设置的值。',
   },
   'tree.about.scenario': {
     en: 'Scenarios run at the same time. Each has its own load and thresholds.',

@@ -13,6 +13,7 @@ import { deepCopy } from '../fields/deep-copy.ts'
 import { freeName } from '../fields/free-name.ts'
 import { makeStepsForCode, type ScenarioForm, type ScenariosForm } from '../scenarios/scenario-form.ts'
 import type { StepForm } from '../steps/step-form.ts'
+import { codeNodes } from '../steps/flow-form.ts'
 
 /** Edits of scripts and groups. An `owner` is the task, or a scenario with code of its own. */
 
@@ -21,9 +22,13 @@ export type CodeOwner = ScenariosForm | ScenarioForm
 const FIELDS = ['shared', ...SIDES] as const
 
 function allScripts(task: ScenariosForm): (Code | undefined)[] {
-  return [task, ...task.scenarios].flatMap(({ code, steps }) => {
+  return [task, ...task.scenarios].flatMap(({ code, steps, flow }) => {
     const holders: ScriptHolder[] = [code, ...Object.values(code.groups ?? {}), ...steps]
-    return [...holders.flatMap((holder) => FIELDS.map((field) => holder[field])), ...Object.values(code.modules ?? {})]
+    return [
+      ...holders.flatMap((holder) => FIELDS.map((field) => holder[field])),
+      ...Object.values(code.modules ?? {}),
+      ...codeNodes(flow).map((node) => node.code),
+    ]
   })
 }
 

@@ -7,6 +7,7 @@ import type { Pair } from '../fields/pairs.ts'
 import type { ScenarioForm, ScenariosForm } from '../scenarios/scenario-form.ts'
 import type { StepForm } from '../steps/step-form.ts'
 import type { MarkedLine } from './code-selection.ts'
+import { codeNodes } from '../steps/flow-form.ts'
 
 /** What the editors of code need of the editor's state. */
 export interface CodeContext {
@@ -24,9 +25,8 @@ export interface CodeContext {
 export function namesOfCode(task: ScenariosForm, scenario: ScenarioForm | undefined): string[] {
   const { variables = {}, ...code } = codeFor(task, scenario)
   const initial = Object.values(variables).flatMap((rows) => rows.map(({ name }) => name))
-  return [...new Set([...namesSetBy({ code, steps: (scenario ?? task).steps }), ...initial])].filter(
-    (name) => name !== '',
-  )
+  const { steps, flow } = scenario ?? task
+  return [...new Set([...namesSetBy({ code, steps, flow: codeNodes(flow) }), ...initial])].filter((name) => name !== '')
 }
 
 /** The names that a script may want to read or set. */

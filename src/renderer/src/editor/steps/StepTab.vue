@@ -6,18 +6,14 @@ import { useText } from '../../locales/use-text.ts'
 import TextField from '../fields/TextField.vue'
 import { renameStep, type StepsForm } from './step-form.ts'
 import { setOnce } from './step-order.ts'
+import { ON_FAILURE } from '../../../../shared/task/code.ts'
 
 /** Name of a step, and when it is executed. */
 const props = defineProps<{ form: StepsForm; index: number }>()
 const emit = defineEmits<{ renaming: [name: string] }>()
 const { t } = useText()
 const step = computed(() => props.form.steps[props.index]!)
-const failures = computed(() =>
-  (['stop', 'continue', 'fail-at-end', 'stop-if-missing'] as const).map((value) => ({
-    value,
-    label: t(`steps.failure.${value}`),
-  })),
-)
+const failures = computed(() => ON_FAILURE.map((value) => ({ value, label: t(`steps.failure.${value}`) })))
 const times = computed(() =>
   (['iterations', 'user', 'refresh', 'leave', 'setup', 'teardown'] as const).map((value) => ({
     value,

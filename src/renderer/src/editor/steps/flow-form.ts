@@ -2,13 +2,15 @@ import type { FlowBlock, FlowPart } from '../../../../shared/task/task.ts'
 import { isAction } from '../../../../shared/task/workload/flow.ts'
 import { filled } from '../fields/filled.ts'
 import { conditionForm, conditionText, type ConditionForm } from './condition-form.ts'
+import type { Code } from '../../../../shared/task/code.ts'
+import { deepCopy } from '../fields/deep-copy.ts'
 
 /** The order of execution as the editor holds it: a tree, also for tasks that need no `flow` in their file. */
 
 export const SECTIONS = ['setup', 'user', 'refresh', 'iterations', 'leave', 'teardown'] as const
 export const BLOCKS = ['transaction', 'repeat', 'if', 'until', 'while', 'forEach', 'choose', 'parallel'] as const
 /** Blocks without children. */
-export const ACTIONS = ['pause', 'pauseUntil', 'set', 'count', 'put', 'take'] as const
+export const ACTIONS = ['pause', 'pauseUntil', 'set', 'count', 'put', 'take', 'code'] as const
 export type Section = (typeof SECTIONS)[number]
 export type BlockKind = (typeof BLOCKS | typeof ACTIONS)[number]
 /** `else` is the last child of its `if`. The children of `choose` are of the kind `choice`. */
@@ -20,7 +22,7 @@ export interface FlowNode {
   kind: NodeKind
   /** Index of the step, which several nodes can have; -1 for other kinds. */
   step: number
-  /** As typed: the name of a transaction, the number of repetitions, the list of a loop, or the weight of a choice. */
+  /** As typed: the name of a transaction or of code, the number of repetitions, the list of a loop, or the weight of a choice. */
   value: string
   as: string
   limit: string
@@ -34,6 +36,7 @@ export interface FlowNode {
   children: FlowNode[]
   /** The other fields of a block without children, as typed. */
   settings?: Record<string, string>
+  code?: Code
 }
 
 export type FlowForm = Record<Section, FlowNode> & { lastId: number }
@@ -72,6 +75,11 @@ export function nodesIn(nodes: readonly FlowNode[]): FlowNode[] {
 
 export function allNodes(flow: FlowForm): FlowNode[] {
   return nodesIn(SECTIONS.map((section) => flow[section]))
+}
+
+/** They have `code` as a flow has, so the list can stand for the flow wherever only its scripts matter. */
+export function codeNodes(flow: FlowForm): FlowNode[] {
+  return allNodes(flow).filter(({ code }) => code !== undefined)
 }
 
 /** The indexes of the steps in and below some nodes, each once. */
@@ -115,6 +123,10 @@ function nodesOf(parts: readonly FlowPart[], indexes: ReadonlyMap<string, number
 
 function blockNode(block: FlowBlock, convert: (list: FlowPart[]) => FlowNode[]): FlowNode {
   if ('pause' in block) return flowNode('pause', { value: block.pause })
+  if ('code' in block) {
+    const { code, name = '', onFailure } = block
+    return flowNode('code', { value: name, code: deepCopy(code), settings: { ...(onFailure && { onFailure }) } })
+  }
   if (isAction(block)) {
     const kind = ACTIONS.find((one) => one in block)!
     const texts = Object.entries(block).map(([name, value]): [string, string] => [name, String(value)])
@@ -166,6 +178,7 @@ export function stepName(steps: readonly { name: string }[], index: number): str
 function blockInput(node: FlowNode, listOf: (node: FlowNode) => unknown[]): object {
   const { kind, value, condition, as, limit, children } = node
   const { shared, ...settings } = node.settings ?? {}
+  if (kind === 'code') return { code: node.code ?? '', ...filled({ name: value, ...settings }) }
   if (kind === 'set' || kind === 'put') return { [kind]: value, value: settings['value'] ?? '' }
   if (isActionKind(kind)) return { [kind]: value, ...filled(settings), ...(shared === 'true' && { shared: true }) }
   if (kind === 'parallel' || kind === 'choose') return { [kind]: listOf(node) }

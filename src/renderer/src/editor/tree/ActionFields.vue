@@ -15,6 +15,7 @@ const KINDS = {
   count: ['steps.name', ['from', 'by', 'to', 'digits', 'rowOf']],
   put: ['tree.queue', ['value']],
   take: ['tree.queue', ['as', 'wait']],
+  code: ['steps.name', []],
 } as const
 const PLACEHOLDERS: Record<string, string> = {
   pause: '1s-3s',
@@ -41,8 +42,8 @@ function change(field: string, text: string): void {
   <TextField
     v-model="node.value"
     bare
-    :mono="!row.kind.startsWith('pause')"
-    :path="`${row.path}.${row.kind}`"
+    :mono="!row.kind.startsWith('pause') && row.kind !== 'code'"
+    :path="`${row.path}.${row.kind === 'code' ? 'name' : row.kind}`"
     :label="t(form[0])"
     :placeholder="PLACEHOLDERS[row.kind] ?? ''"
   />

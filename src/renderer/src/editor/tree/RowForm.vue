@@ -16,7 +16,7 @@ import type { TreeState } from './tree-state.ts'
 import { lackText } from './row-text.ts'
 import { focusAdded } from '../fields/focus-added.ts'
 
-/** The form of a scenario, a section or a block. The slot holds the settings of virtual users. */
+/** The form of a scenario, a section or a block. The default slot holds the settings of virtual users. */
 const props = defineProps<{
   tree: TreeState
   row: TreeRow
@@ -66,6 +66,7 @@ function chooseNextRow(file: string, isOn: boolean): void {
         <input v-model="name" type="text" spellcheck="false" autocomplete="off" data-path="scenario.name" />
       </FieldFrame>
       <BlockFields :row="row" :variables="variables" />
+      <slot v-if="kind === 'code'" name="code" />
       <div v-for="file in loopData" :key="file">
         <SwitchField
           :model-value="nextRow.includes(file)"

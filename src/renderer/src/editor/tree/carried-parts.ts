@@ -21,6 +21,7 @@ import { insertScenario, makeStepsForCode, type ScenarioForm, type ScenariosForm
 import { ownerOf } from '../step-code/code-edits.ts'
 import type { StepForm } from '../steps/step-form.ts'
 import type { CopiedNodes } from './node-edits.ts'
+import { codeNodes, nodesIn } from '../steps/flow-form.ts'
 
 /** Gives pasted or moved parts the values and the code that they had in their former place. */
 
@@ -62,7 +63,7 @@ export function carryNodes(copied: CopiedNodes, from: Place, to: Place): { nodes
     // A drawn value of the task can be made from a value of the scenario.
     return group === 'draw' ? !haveOwnValues(own) : own.every((values) => !Object.hasOwn(values[group] ?? {}, name))
   }
-  const carried = carryValues({ steps, nodes: copied.nodes }, source!, target!, isShared)
+  const carried = carryValues({ steps, nodes: copied.nodes, flow: nodesIn(copied.nodes) }, source!, target!, isShared)
   const indexes = [...copied.steps.keys()]
   return {
     nodes: {
@@ -89,14 +90,15 @@ export function carryScenario(from: Place, to: Omit<Place, 'scenario'>, index: n
   const others = <T>(values: Record<string, T> = {}, hidden: object = {}): Record<string, T> =>
     Object.fromEntries(Object.entries(values).filter(([name]) => !Object.hasOwn(hidden, name)))
   const code = { ...shared.code, ...own.code }
+  const { steps, code: _, ...copy } = deepCopy(scenario)
   const carried = carryValues(
-    { ...deepCopy(scenario), code },
+    { copy, steps, flow: codeNodes(copy.flow), code },
     { ...shared, code, vars: others(shared.vars, own.vars), draw: others(shared.draw, own.draw) },
     { ...valuesOf(form), code },
   )
   const parts = Object.entries(codeForm(carried.parts.code))
   const differing = parts.filter(([field, part]) => !isSame(part, form.code[field as keyof CodeForm]))
-  Object.assign(scenario, carried.parts, { code: Object.fromEntries(differing) })
+  Object.assign(scenario, carried.parts.copy, { steps: carried.parts.steps, code: Object.fromEntries(differing) })
   return receive(carried, { ...to, scenario })
 }
 

@@ -69,7 +69,15 @@ export function canWrap(range: NodeRange, kind: BlockKind): boolean {
   return fits(range, [kind]) && range.nodes.every((node) => canHold(kind === 'choose' ? 'choice' : kind, node.kind))
 }
 
-const FIRST_VALUES = { pause: '1s', pauseUntil: '30s', set: 'value', count: 'number', put: 'items', take: 'items' }
+const FIRST_VALUES = {
+  pause: '1s',
+  pauseUntil: '30s',
+  set: 'value',
+  count: 'number',
+  put: 'items',
+  take: 'items',
+  code: '',
+}
 
 /** Puts nodes into a new block. Without nodes, adds an empty one. */
 export function wrap(range: NodeRange, kind: BlockKind): FlowNode[] {

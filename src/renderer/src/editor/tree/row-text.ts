@@ -6,6 +6,7 @@ import { weightOf } from '../steps/step-order.ts'
 import type { TreeRow } from './tree-rows.ts'
 import type { TriedRow } from './tried-path.ts'
 import type { Problem } from '../../../../shared/errors.ts'
+import { scriptText } from '../code/code-form.ts'
 
 /** The kind of a row, if its name does not tell it, and its name. */
 export function rowText(row: TreeRow, t: Text['t']): { kind: string; name: string } {
@@ -19,6 +20,8 @@ export function rowText(row: TreeRow, t: Text['t']): { kind: string; name: strin
     const [method = ''] = target.split(' ')
     return { kind: method, name: name.startsWith(`${method} `) ? name.slice(method.length + 1) : name }
   }
+  if (kind === 'code')
+    return { kind: t('tree.code'), name: node.value || /.{0,100}/.exec(scriptText(node.code).trim())![0] }
   if (isActionKind(kind)) return { kind: t(`tree.${kind}`), name: node.value }
   if (kind === 'repeat') return { kind: t('tree.repeat'), name: t('tree.times', { times: node.value }) }
   if (kind === 'forEach')

@@ -12,8 +12,8 @@ export interface TriedRow {
   passes: number
   /** A step in or below the row has failed. */
   hasFailed: boolean
-  /** For a step: its first failure here, or else its last response. */
-  response: Pick<TryStep, 'ok' | 'status' | 'extracted' | 'code'> | undefined
+  /** For a step or code: its first failure here, or else its last response. */
+  response: Pick<TryStep, 'ok' | 'status' | 'extracted' | 'code' | 'checks' | 'error'> | undefined
 }
 
 /**
@@ -29,12 +29,16 @@ export function pathReader(
   enabledSteps(sent, paths)
   const named = rows
     .filter(({ node }) => !isSection(node.kind))
-    .map((row) => ({ row, name: row.kind === 'step' ? stepName(row.form.steps, row.node.step) : '' }))
+    .map((row) => ({
+      row,
+      name: row.kind === 'step' ? stepName(row.form.steps, row.node.step) : row.kind === 'code' ? null : '',
+    }))
   return (result) => {
     const visits = new Map(
       Object.entries(result.visits ?? {}).map(([path, count]) => [writtenPath(path, paths), count]),
     )
-    const byName = Map.groupBy(result.steps ?? [], ({ name }) => name)
+    // Code needs no name, and is found by its place.
+    const byName = Map.groupBy(result.steps ?? [], ({ name, code }) => (code?.isOfFlow ? null : name))
     const tried = new Map<FlowNode, TriedRow>()
     for (const { row, name } of named) {
       const at = row.parent?.kind === 'parallel' ? row.parent.path : row.path

@@ -80,13 +80,14 @@ export type TriedResponse = Omit<TryResult, 'lane' | 'steps'> &
 export function resultsOf(result: TryResult, steps: readonly StepForm[], index: number): TriedResponse[] {
   if (result.steps === undefined) return index === 0 ? [result] : []
   const name = steps[index]?.name
-  const found = result.steps.filter((step) => step.name === name)
-  if (found.length > 0 || result.steps.length !== steps.length) return found
-  return result.steps.slice(index, index + 1).filter((former) => !steps.some((step) => step.name === former.name))
+  const tried = result.steps.filter(({ code }) => !code?.isOfFlow)
+  const found = tried.filter((step) => step.name === name)
+  if (found.length > 0 || tried.length !== steps.length) return found
+  return tried.slice(index, index + 1).filter((former) => !steps.some((step) => step.name === former.name))
 }
 
 /** Returns the index of the first step that failed; -1 if there is none. */
 export function failedStep(result: TryResult, steps: readonly StepForm[]): number {
-  const failed = result.steps?.find((step) => !step.ok)
+  const failed = result.steps?.find((step) => !step.ok && !step.code?.isOfFlow)
   return failed === undefined ? -1 : steps.findIndex((step) => step.name === failed.name)
 }

@@ -1,0 +1,66 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { ON_FAILURE } from '../../../../shared/task/code.ts'
+import ChoiceSelect from '../../components/ChoiceSelect.vue'
+import LabelledControl from '../../components/LabelledControl.vue'
+import { useText } from '../../locales/use-text.ts'
+import SectionTitle from '../fields/SectionTitle.vue'
+import VariableName from '../fields/VariableName.vue'
+import type { TreeRow } from '../tree/tree-rows.ts'
+import type { TriedRow } from '../tree/tried-path.ts'
+import CodeLog from '../try/CodeLog.vue'
+import type { CodeContext } from './code-names.ts'
+import ScriptEditor from './ScriptEditor.vue'
+
+/** The script of a block with code, and what it did in the last "Try once". */
+const props = defineProps<{ context: CodeContext; row: TreeRow; tried: TriedRow['response'] }>()
+const EXAMPLE = "pm.variables.set('wait', 1 + Math.random())"
+const { t, fieldText } = useText()
+const failures = computed(() => ON_FAILURE.map((value) => ({ value, label: t(`steps.failure.${value}`) })))
+const onFailure = computed({
+  get: () => props.row.node.settings?.['onFailure'] ?? 'stop',
+  set: (value) => (props.row.node.settings = value === 'stop' ? {} : { onFailure: value }),
+})
+</script>
+
+<template>
+  <ScriptEditor
+    class="editor"
+    field="code"
+    title="JavaScript"
+    :context="context"
+    :holder="row.node"
+    :path="`${row.path}.code`"
+    :placeholder="EXAMPLE"
+  />
+  <section v-if="tried?.code" class="tried" data-testid="tried-code">
+    <SectionTitle :title="t('editor.tryOnce')" />
+    <p v-if="tried.error" class="bad">{{ fieldText(tried.error, 'message') }}</p>
+    <p v-for="(check, i) in tried.checks" :key="i" class="mono">
+      <b :class="check.ok ? 'ok' : 'bad'">{{ check.ok ? '✓' : '✕' }}</b> {{ check.expression }}
+    </p>
+    <p v-for="(value, name) in tried.extracted" :key="name" class="mono">
+      <VariableName :name="`step.${name}`" /> = {{ value }}
+    </p>
+    <CodeLog :code="tried.code" />
+  </section>
+  <LabelledControl class="failure" :label="t('steps.onFailure')">
+    <ChoiceSelect v-model="onFailure" :options="failures" :label="t('steps.onFailure')" />
+  </LabelledControl>
+</template>
+
+<style scoped>
+.editor {
+  min-height: 240px;
+  border: 1px solid var(--border);
+  border-radius: 6px;
+}
+.tried {
+  display: grid;
+  gap: 4px;
+  overflow-wrap: anywhere;
+}
+.failure {
+  align-self: start;
+}
+</style>
