@@ -17,7 +17,7 @@ export interface CodeAction {
   code: Code
   /** For its tests and errors. Default: `code 1`, `code 2` … in the order of the flow. */
   name?: string
-  /** As for a step. */
+  /** A failure always fails the iteration. Only `stop`, the default, also ends it. */
   onFailure?: (typeof ON_FAILURE)[number]
 }
 

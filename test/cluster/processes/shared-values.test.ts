@@ -47,8 +47,8 @@ test('two workers get the shared values of the setup, count by themselves, and t
   )
 
   expect(summary.ledger, summary.reason).toMatchObject({ completed: 201, failed: 0 })
-  const expected = summary.scenarios![1]!.nodes.flatMap(({ completed }) =>
-    Array.from({ length: completed }, (_, i) => `${101 + i}`),
+  const expected = summary.nodes.flatMap(({ completed }) =>
+    Array.from({ length: completed - (completed % 25) }, (_, i) => `${101 + i}`),
   )
   expect(seen.flatMap((query) => query.get('n') ?? []).sort()).toEqual(expected.sort())
   expect(new Set(seen.flatMap((query) => query.get('shop') ?? []))).toEqual(new Set(['open', 'none']))

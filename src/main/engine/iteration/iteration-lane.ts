@@ -319,9 +319,10 @@ export class IterationLane implements Lane {
   /** What follows is as late as the code was, so a delay of the thread stays part of the next response time. */
   #flowCodeOver(iteration: Iteration, now: number): void {
     const { failure, stepDueAt } = iteration
-    const { stopsIteration, failsIteration } = this.#stepOf(iteration)
+    const { stopsIteration } = this.#stepOf(iteration)
     this.#parts.sink.flowCodeEnded?.(iteration, now)
-    if (failure !== null && failsIteration) iteration.fail(failure, stepDueAt)
+    // Also with `continue`, because code has no row that would show the failure.
+    if (failure !== null) iteration.fail(failure, stepDueAt)
     this.#continue(iteration, 0, failure !== null && endsIteration(failure, stopsIteration), now, stepDueAt)
   }
 

@@ -21,7 +21,7 @@ const EXAMPLES = {
   put: "{ put: orders, value: '{{step.id}}' }",
   take: '{ take: orders, as: id, wait: 10s }',
   pauseUntil: '{ pauseUntil: 30s, every: 1m }',
-  code: '{ code: { file: total.js }, name: total, onFailure: continue }',
+  code: '{ code: { file: total.js }, name: total, onFailure: fail-at-end }',
 }
 const QUEUE = { type: 'string', description: 'The name of the queue. Each machine has its own.' }
 const VALUE = { type: ['string', 'number', 'boolean'], description: 'A text with variables.' }
@@ -47,7 +47,7 @@ export const ACTION_FIELDS: Record<'pause' | keyof typeof EXAMPLES, Record<strin
     },
     onFailure: {
       enum: [...ON_FAILURE],
-      description: 'What follows a failed test or an exception, as for a step. Default: stop.',
+      description: 'A failed test or an exception fails the iteration. Only stop, the default, also ends it.',
     },
   },
   put: { put: QUEUE, value: VALUE },

@@ -70,10 +70,16 @@ export function longestWaitsMs(flow: TaskSpec['flow'] = []): number {
 export function giversFirst<T extends { spec: TaskSpec }>(workloads: readonly T[]): T[] {
   const [left, ordered] = [[...workloads], [] as T[]]
   while (left.length > 0) {
-    const ready = left.findIndex((one) => !left.some((other) => fills(other, one)))
-    ordered.push(...left.splice(Math.max(0, ready), 1))
+    const ready = left.find((one) => !left.some((other) => fills(other, one)))
+    ordered.push(...left.splice(left.indexOf(ready ?? earliestGiver(left)), 1))
   }
   return ordered
+}
+
+/** For scenarios that depend on each other. */
+function earliestGiver<T extends { spec: TaskSpec }>(all: readonly T[]): T {
+  const startMs = ({ spec }: T): number => parseDuration(spec.load.startAfter ?? '0s') ?? 0
+  return all.toSorted((a, b) => startMs(a) - startMs(b)).find((one) => all.some((other) => fills(one, other)))!
 }
 
 /** The scenarios on whose values the named one depends, also through others, in the order of {@link giversFirst}. */

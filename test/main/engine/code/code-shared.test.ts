@@ -7,6 +7,7 @@ import { RunValues } from '../../../../src/main/engine/shared-values/run-values.
 import { SharedStore } from '../../../../src/main/engine/shared-values/shared-store.ts'
 import { sharedWarnings } from '../../../../src/shared/results/verdict/shared-warnings.ts'
 import { runCode } from '../../../support/code-run.ts'
+import { giversFirst } from '../../../../src/shared/task/workload/with-others.ts'
 
 const run = (code: string, users = 1) =>
   runCode(
@@ -81,4 +82,10 @@ describe('pm.shared', () => {
   ])('with the uses %j on its machines, a run has %i warnings', (uses, count) => {
     expect(sharedWarnings({ nodes: uses.map((sharedValues) => ({ name: 'n', sharedValues })) })).toHaveLength(count)
   })
+})
+
+test('Try once begins with the earliest scenario that sets a shared value', () => {
+  const scenario = (code: string, startAfter?: string) => ({ spec: { load: { startAfter }, flow: [{ code }] } })
+  const all = [scenario('pm.shared.get(a)'), scenario('pm.shared.set(a, b)', '5s'), scenario('props.put(a, b)')]
+  expect(giversFirst(all)).toEqual(all.toReversed())
 })

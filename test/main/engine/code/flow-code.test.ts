@@ -68,7 +68,7 @@ describe('code in a flow', () => {
     ['stop', 0, false],
     ['fail-at-end', 1, false],
     ['stop-if-missing', 1, false],
-    ['continue', 1, true],
+    ['continue', 1, false],
   ])('follows onFailure: %s', async (onFailure, requests, passed) => {
     const { seen, iterations, flowCode, thrown } = await run([{ code: '\nthrow Error("no")', onFailure }, 'a'])
     expect([seen.length, iterations]).toEqual([requests, [passed]])

@@ -1,6 +1,5 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { ON_FAILURE } from '../../../../shared/task/code.ts'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import LabelledControl from '../../components/LabelledControl.vue'
 import { useText } from '../../locales/use-text.ts'
@@ -16,9 +15,11 @@ import ScriptEditor from './ScriptEditor.vue'
 const props = defineProps<{ context: CodeContext; row: TreeRow; tried: TriedRow['response'] }>()
 const EXAMPLE = "pm.variables.set('wait', 1 + Math.random())"
 const { t, fieldText } = useText()
-const failures = computed(() => ON_FAILURE.map((value) => ({ value, label: t(`steps.failure.${value}`) })))
+const failures = computed(() =>
+  (['stop', 'fail-at-end'] as const).map((value) => ({ value, label: t(`steps.failure.${value}`) })),
+)
 const onFailure = computed({
-  get: () => props.row.node.settings?.['onFailure'] ?? 'stop',
+  get: () => ((props.row.node.settings?.['onFailure'] ?? 'stop') === 'stop' ? 'stop' : 'fail-at-end'),
   set: (value) => (props.row.node.settings = value === 'stop' ? {} : { onFailure: value }),
 })
 </script>

@@ -62,7 +62,12 @@ const tooltip = computed(() =>
         :title="text.messageText(warning)"
         >▲</span
       >
-      <span v-if="hasCode" class="code" role="img" :aria-label="text.t('stepCode.has')" :title="text.t('stepCode.has')"
+      <span
+        v-if="hasCode"
+        class="has-code"
+        role="img"
+        :aria-label="text.t('stepCode.has')"
+        :title="text.t('stepCode.has')"
         ><AppIcon name="code" :size="13"
       /></span>
       <span v-if="shareText(row)">{{ shareText(row) }}</span>
@@ -175,7 +180,7 @@ const tooltip = computed(() =>
   font-size: 11px;
   white-space: nowrap;
 }
-.code {
+.has-code {
   display: grid;
   place-content: center;
   height: 18px;
