@@ -27,7 +27,7 @@ const props = defineProps<{
   emptyQueue?: string | undefined
 }>()
 const emit = defineEmits<{ jump: [path: string] }>()
-const FlowCode = defineAsyncComponent(() => import('./step-code/FlowCode.vue'))
+const FlowCode = defineAsyncComponent(() => import('./FlowCode.vue'))
 const { sentenceText } = useText()
 const root = useTemplateRef<HTMLElement>('root')
 const list = useTemplateRef<{ focus: () => void }>('list')

@@ -1,6 +1,6 @@
 import { isSame } from '../../plain-input.ts'
 import { isRecord, ofEach } from '../../records.ts'
-import type { CodeSpec, WithCode } from '../code.ts'
+import type { WithCode } from '../code.ts'
 import { EXPRESSIONS, MASK } from '../masking.ts'
 import type { DataSpec, ScenarioSpec, TaskSpec } from '../task.ts'
 import { mentionsOf } from '../workload/code-mentions.ts'

@@ -1,15 +1,15 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import ChoiceSelect from '../../components/ChoiceSelect.vue'
-import LabelledControl from '../../components/LabelledControl.vue'
-import { useText } from '../../locales/use-text.ts'
-import SectionTitle from '../fields/SectionTitle.vue'
-import VariableName from '../fields/VariableName.vue'
-import type { TreeRow } from '../tree/tree-rows.ts'
-import type { TriedRow } from '../tree/tried-path.ts'
-import CodeLog from '../try/CodeLog.vue'
-import type { CodeContext } from './code-names.ts'
-import ScriptEditor from './ScriptEditor.vue'
+import ChoiceSelect from '../components/ChoiceSelect.vue'
+import LabelledControl from '../components/LabelledControl.vue'
+import { useText } from '../locales/use-text.ts'
+import SectionTitle from './fields/SectionTitle.vue'
+import VariableName from './fields/VariableName.vue'
+import type { TreeRow } from './tree/tree-rows.ts'
+import type { TriedRow } from './tree/tried-path.ts'
+import CodeLog from './try/CodeLog.vue'
+import type { CodeContext } from './step-code/code-names.ts'
+import ScriptEditor from './step-code/ScriptEditor.vue'
 
 /** The script of a block with code, and what it did in the last "Try once". */
 const props = defineProps<{ context: CodeContext; row: TreeRow; tried: TriedRow['response'] }>()
