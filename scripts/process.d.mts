@@ -9,3 +9,4 @@ export function quietChild(
   args: readonly string[],
   options?: SpawnOptions,
 ): Promise<{ code: number; output: string }>
+export function which(name: string): string | null
