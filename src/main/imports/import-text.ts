@@ -47,7 +47,7 @@ export async function importText(
   { config, readData, place, ...around }: CommandLineOptions = {},
 ): Promise<Imported> {
   const content = withoutFence(withLines(text.replace(/^\ufeff/, '')))
-  const options = { ...given, ...around, readFile }
+  const options = { ...given, ...around, readFile, fileName: place?.path.replace(/^.*[\\/]/, '') }
   const collection = await collectionIn({ format, text: content, ...(files && { files }) }, place, async () => ({
     ...withBaseUrl(options),
     ...(readData && { dataFiles: [await readData()] }),

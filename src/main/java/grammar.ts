@@ -52,7 +52,7 @@ Statement
   / Java 'switch' _ value:Group _ '{' cases:(_ @Case)* _ '}' { return statement('switch', { value, cases }) }
   / Java 'try' _ body:Block catches:(_ @Catch)* last:(_ 'finally' _ @Block)? &{ return last || catches.length }
     { return statement('try', { body, catches, last }) }
-  / Java head:(Declared / Bsh { return { type: null } }) name:Name _ '(' _ parameters:Parameters _ ')' (_ 'throws' _ Type|1.., Comma|)? _ body:Block
+  / head:(Java @Declared / (Bsh / !Java !Jexl 'function' W _) { return { type: null } }) name:Name _ '(' _ parameters:Parameters _ ')' (_ 'throws' _ Type|1.., Comma|)? _ body:Block
     { return statement('method', { name, type: head.type, parameters, body }) }
   / @Simple End
   / value:Pasted &(Space ('\n' / Inserted)) { return statement('expression', { value }) }

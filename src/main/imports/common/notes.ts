@@ -38,6 +38,8 @@ export interface ImportOptions {
   readCode?: ReadCode | undefined
   /** Saves CSV that is too large for a task, and returns the path of the file. */
   saveRows?: ((csv: string) => string) | undefined
+  /** The name of the imported file, if it is on the disk. */
+  fileName?: string | undefined
   /** The URL that serves an OpenAPI document. Its servers may be relative to it. */
   location?: string | undefined
   /** For tests: the scripts of a collection are executed even if they could be translated. */

@@ -1,6 +1,7 @@
+import { textParts } from '../../java/jmeter-text.ts'
 import { MAX_LOOP_LIMIT } from '../../../shared/task/workload/flow.ts'
 import type { PlainReason } from '../common/notes.ts'
-import { readControllerCondition } from './conditions.ts'
+import { readControllerCondition } from './plain/conditions.ts'
 import { listOfLoop } from './for-each.ts'
 import type { PlanValues } from './values.ts'
 import type { Controller } from './thread-tree.ts'
@@ -8,8 +9,8 @@ import type { Controller } from './thread-tree.ts'
 /** How a controller executes its children, with everything decided that is known before the run. */
 export type Control =
   /** `note`: it does more in JMeter. */
-  | { does: 'all' | 'endless'; note?: PlainReason }
-  | { does: 'nothing' | 'transaction' | 'parallel' | 'once' | 'interleave' | 'shuffle' }
+  | { does: 'all' | 'endless' | 'nothing'; note?: PlainReason }
+  | { does: 'transaction' | 'parallel' | 'once' | 'interleave' | 'shuffle' }
   | { does: 'repeat'; min: number; max: number }
   /** `text` is evaluated during the run. For `times`, it is the number of rounds. */
   | { does: 'if' | 'while' | 'switch' | 'times'; text: string }
@@ -48,6 +49,10 @@ export function controlOf(node: Controller, values: PlanValues): Control {
       const isLoop = type === 'WhileController'
       // Only the text `false` ends a loop.
       const text = isLoop ? setting('condition').replace(/^\$\{[^{}()]+\}$/, '"$&" != "false"') : setting('condition')
+      // Outside of a function, a comparison is then only text, which is neither `true` nor `false`.
+      const isText = isLoop || properties.flag('IfController.useExpression')
+      if (isText && textParts(setting('condition')).some((part) => typeof part === 'string' && /[=<>"']/.test(part)))
+        return { does: isLoop ? 'endless' : 'nothing', note: 'text-condition' }
       if (values.hasCode) return codedControl(setting('condition'), isLoop, values)
       // Without a condition, the loop ends after an error.
       if (isLoop && /^(?:LAST)?$/i.test(text)) return { does: 'endless', note: 'after-error' }

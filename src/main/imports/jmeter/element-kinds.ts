@@ -1,5 +1,5 @@
 import type { PlanElement } from './document/plan.ts'
-import { isScript } from './scripts.ts'
+import { isScript } from './plain/scripts.ts'
 import { isSocketAction, isSocketRequest } from './socket-elements.ts'
 
 /** What the elements of a plan do, by their class. */

@@ -1,7 +1,7 @@
 import { escaped, jsonExtraction, jsonPathOf, onlyGroup } from '../common/extractions.ts'
 import { isHttp } from './element-kinds.ts'
 import type { PlanElement } from './document/plan.ts'
-import { plainScript } from './scripts.ts'
+import { plainScript } from './plain/scripts.ts'
 import { jsoupSelector, planXPath } from './selectors.ts'
 import type { PlanValues } from './values.ts'
 

@@ -1,7 +1,7 @@
 import type { FlowPart } from '../../../shared/task/task.ts'
 import { blocksIn, MAX_LOOP_LIMIT, stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import type { PlainReason } from '../common/notes.ts'
-import { readControllerCondition } from './conditions.ts'
+import { readControllerCondition, remainderIn } from './plain/conditions.ts'
 import { pauseIn, thinkTimeOf, waitForAll } from './timers.ts'
 import { chosen, inRandomOrder, inShareOfTurns, switched } from './choices.ts'
 import { controlOf, type Control } from './controls.ts'
@@ -19,7 +19,6 @@ const MAX_REPEATED = 1000
 /** Maximum number of elements that are executed in a random order. */
 const MAX_SHUFFLED = 10
 /** A condition such as `${count} % 10 == 0`, also within a function that evaluates it. */
-const REMAINDER = /^(?:\$\{__\w+\()?\s*\$\{([^{}]+)\}\s*%\s*([1-9]\d*)\s*([=!])==?\s*(\d+)\s*(?:,?\)\})?$/
 
 export class FlowWriter {
   readonly variables: ThreadVariables
@@ -84,6 +83,7 @@ export class FlowWriter {
     switch (control.does) {
       case 'nothing':
         for (const { properties } of elementsIn(node)) properties.ignore()
+        if (control.note !== undefined) this.#context.notes.skip(node.element.place, control.note)
         return []
       case 'all':
         return control.note === undefined ? inside() : this.#noted(node, control.note, inside())
@@ -176,10 +176,9 @@ export class FlowWriter {
   }
 
   #if(node: Controller, text: string): FlowPart[] {
-    const [, name = '', divisor, sign, remainder] = REMAINDER.exec(text) ?? []
-    const holds = (found: number): boolean => (found === Number(remainder)) === (sign === '=')
-    const condition =
-      divisor === undefined ? this.#condition(text) : this.variables.remainder(name, Number(divisor), holds)
+    const { name = '', divisor = 0, isEqual, remainder } = remainderIn(text) ?? {}
+    const holds = (found: number): boolean => (found === remainder) === isEqual
+    const condition = divisor === 0 ? this.#condition(text) : this.variables.remainder(name, divisor, holds)
     const parts = this.write(contentOf(node))
     if (parts.length === 0) return []
     if (condition === null) return this.#noted(node, 'condition', parts)
@@ -200,11 +199,14 @@ export class FlowWriter {
     if (condition === null || typeof condition === 'boolean' || !bindings.has(condition.name)) return null
     const { isReadEarly, setters } = usage.of(condition.name)
     const variable = bindings.get(condition.name)!
-    // Until it is set, such a variable holds `${name}`, as in JMeter.
+    // Until it is set, such a variable holds `${name}`, as in JMeter. An empty text is a value.
     const hasText =
-      variable.startsWith('step.') &&
-      (isReadEarly || setters.length > 0 || kept.includes(condition.name) || values.isDefined(condition.name))
-    return `${variable} ${hasText ? condition.comparison.replace(/exists$/, () => 'matches "^[^$]"') : condition.comparison}`
+      !variable.startsWith('step.') ||
+      isReadEarly ||
+      setters.length > 0 ||
+      kept.includes(condition.name) ||
+      values.isDefined(condition.name)
+    return `${variable} ${hasText ? condition.comparison.replace(/exists$/, () => 'matches "^(?:.?$|[^$]|.[^{])"') : condition.comparison}`
   }
 
   #throughput(

@@ -1,3 +1,4 @@
+import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import { nameFrom, noteTaken, nothingLeft } from '../common/assemble.ts'
@@ -16,6 +17,7 @@ import { GroupReader, type ReadGroup } from './group.ts'
 import { withIncluded } from './included.ts'
 import { elementsOf, PlanElement } from './document/plan.ts'
 import { UnreadParts } from './unread.ts'
+import { isScript } from './plain/scripts.ts'
 import { PlanValues } from './values.ts'
 import { readXml } from './document/xml.ts'
 import { START_VARIABLES } from './initial-values.ts'
@@ -44,7 +46,20 @@ const NEEDS_CODE =
 /** The task has code only if that brings it closer to the plan. Throws AppError `bad-input`. */
 export function parseJMeter(written: string, options: ImportOptions, isRequired = (_property: string) => false): Found {
   const open = openPlan(written, options, isRequired)
-  const { setup, ...plain } = converted(open, options, false)
+  const withCode = (): Found => {
+    // Reading marks the elements, so the plan is opened again.
+    const { setup: _, ...found } = converted(openPlan(written, options, isRequired), options, true)
+    return found
+  }
+  let withoutCode: ReturnType<typeof converted>
+  try {
+    withoutCode = converted(open, options, false)
+  } catch (error) {
+    // All requests may depend on a value that only a script changes.
+    if (error instanceof AppError && open.elements.some(isScript)) return withCode()
+    throw error
+  }
+  const { setup, ...plain } = withoutCode
   // A task over TCP has no steps.
   if (open.elements.some(isTcp)) return plain
   const isWrong =
@@ -54,8 +69,7 @@ export function parseJMeter(written: string, options: ImportOptions, isRequired 
     ({ what, sentence }) => NEEDS_CODE.test(sentence.key) && !what.includes('(queue '),
   )
   if (!isWrong && gaps.length === 0) return plain
-  // Reading marks the elements, so the plan is opened again.
-  const { setup: _, ...coded } = converted(openPlan(written, options, isRequired), options, true)
+  const coded = withCode()
   const left = coded.notes.skipped.filter(({ sentence }) => !sentence.key.endsWith('.at-most'))
   // `${id}` stays unknown if its extractor is reported as `place: id`.
   const remains = ({ what }: { what: string }): boolean =>
@@ -96,6 +110,7 @@ function openPlan(written: string, options: ImportOptions, isRequired: (property
     given: new Map(Object.entries(givenValues(options.environments))),
     properties,
     isRequired,
+    fileName: options.fileName,
     textOf: (path) => files.startOf(path, MAX_TEXT),
   })
   const unread = new UnreadParts()

@@ -1,5 +1,5 @@
 import type { PlanElement } from './document/plan.ts'
-import { isScript } from './scripts.ts'
+import { isScript } from './plain/scripts.ts'
 import type { PlanValues } from './values.ts'
 import type { ThreadCode } from './thread-code.ts'
 

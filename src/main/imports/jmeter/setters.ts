@@ -1,6 +1,6 @@
 import { expressionPieces } from './expressions.ts'
 import type { PlanElement } from './document/plan.ts'
-import { plainScript } from './scripts.ts'
+import { plainScript } from './plain/scripts.ts'
 import type { PlanData } from './data.ts'
 
 /** The elements and functions that give a value to a variable of a thread, except extractors. */
@@ -20,7 +20,7 @@ export type Setter = { element: PlanElement; names: readonly string[] } & (
 const RESULT_AT: Readonly<Record<string, number>> = {
   ...{ time: 1, counter: 1, MD5: 1, base64Encode: 1, env: 1, groovy: 1, javaScript: 1, BeanShell: 1, property: 1 },
   ...{ Random: 2, RandomString: 2, FileToString: 2, changeCase: 2, timeShift: 4, RandomDate: 4, digest: 4 },
-  ...{ samplerName: 0, chooseRandom: -1 },
+  ...{ samplerName: 0, chooseRandom: -1, jexl: 1, jexl2: 1, jexl3: 1 },
 }
 const GENERATES = /^(?:Random\w*|UUID|time\w*|chooseRandom)$/
 export const ITERATION = '__iterationNum'

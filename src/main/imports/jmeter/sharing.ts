@@ -2,7 +2,7 @@ import { textParts } from '../../java/jmeter-text.ts'
 import type { Survey } from './survey.ts'
 import { rulesOf } from './extractor-rules.ts'
 import type { PlanElement } from './document/plan.ts'
-import { isScript, plainScript } from './scripts.ts'
+import { isScript, plainScript } from './plain/scripts.ts'
 import type { PlanValues } from './values.ts'
 
 /**

@@ -23,7 +23,7 @@ import { RequestCode } from './request-code.ts'
 import type { Survey } from './survey.ts'
 import type { ThreadCode } from './thread-code.ts'
 import { commentsOf } from './untranslated.ts'
-import { isScript } from './scripts.ts'
+import { isScript } from './plain/scripts.ts'
 
 /** The requests of a thread group as steps of a task. */
 

@@ -6,7 +6,7 @@ import { codeOfText } from './code/text-code.ts'
 import type { CodeOptions, Uses, WrittenCode } from './code/written-code.ts'
 import { rulesOf } from './extractor-rules.ts'
 import type { PlanElement } from './document/plan.ts'
-import { isScript } from './scripts.ts'
+import { isScript } from './plain/scripts.ts'
 import type { PlanValues } from './values.ts'
 import { isRequest } from './element-kinds.ts'
 

@@ -3,7 +3,7 @@ import type { ImportNotes } from '../common/notes.ts'
 import type { Sampler } from './sampler.ts'
 import { gaussianPause, pauseWith, sumOfPauses, type Pause } from './pauses.ts'
 import type { PlanElement } from './document/plan.ts'
-import { isScript } from './scripts.ts'
+import { isScript } from './plain/scripts.ts'
 import type { PlanValues } from './values.ts'
 
 /** Converts timers. Each timer in scope pauses before every request, so their pauses add up. */

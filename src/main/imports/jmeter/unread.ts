@@ -1,7 +1,7 @@
 import type { ImportNotes, PlainReason } from '../common/notes.ts'
 import { isApplied, isHttp, isKnown, isRequest, isSilent } from './element-kinds.ts'
 import type { PlanElement } from './document/plan.ts'
-import { isScript } from './scripts.ts'
+import { isScript } from './plain/scripts.ts'
 
 /**
  * Reports what the import has not read of a plan. Reading a setting marks it (`Properties`), so a converter needs no

@@ -4,7 +4,7 @@ import { scriptKindOf } from './code/element-code.ts'
 import { isRequest } from './element-kinds.ts'
 import type { PlanElement } from './document/plan.ts'
 import type { Sampler } from './sampler.ts'
-import { isScript, plainScript } from './scripts.ts'
+import { isScript, plainScript } from './plain/scripts.ts'
 import { lines, noteUntranslated } from './plan-code.ts'
 import { isIdleListener, type Survey } from './survey.ts'
 

@@ -5,7 +5,8 @@ import { encoded, templateOf, type Part, hashed } from '../common/template-parts
 import { VariableNames } from '../common/names.ts'
 import { expressionPieces, type Piece } from './expressions.ts'
 import { functionValue, type FunctionContext, digestOf, randomShift } from './functions.ts'
-import { textOfExpression } from './script-values.ts'
+import { textOfExpression } from './plain/evaluator.ts'
+import { languageNamed, variablesReadBy } from './plain/source.ts'
 import { markedText } from '../common/check-variables.ts'
 
 /**
@@ -25,6 +26,7 @@ export interface PlanContext {
   properties: ReadonlyMap<string, string>
   /** Whether a property must be given a value. */
   isRequired: (name: string) => boolean
+  fileName?: string | undefined
   /** The text of a file beside the plan; empty if it cannot be read. */
   textOf: (path: string) => string
 }
@@ -193,7 +195,7 @@ export class PlanValues {
 
   /** The variables of a thread that a text reads, also through `__V` and `__eval`. */
   namesIn(text: string, level = 0): string[] {
-    const inScripts = [...text.matchAll(/vars\.get\(\s*["']([^"']+)/g)].map(([, name]) => name!)
+    const inScripts = variablesReadBy(text, 'javascript')
     const found = (level > MAX_LEVELS ? [] : expressionPieces(text)).flatMap((piece): string[] => {
       if (typeof piece === 'string') return []
       if ('variable' in piece) return [piece.variable]
@@ -243,7 +245,7 @@ export class PlanValues {
     if (piece.call === 'V') return this.#fixedPiece({ variable: this.fixed(piece.given[0] ?? '', level) ?? '' }, level)
     if (piece.call === 'eval') return this.fixed(this.fixed(piece.given[0] ?? '', level) ?? '', level)
     if (piece.call === 'FileToString') return this.#textOfFile(piece.given[0] ?? '', level)
-    const scripted = textOfScript(piece)
+    const scripted = this.#textOfScript(piece, level)
     if (scripted !== null) return this.fixed(scripted, level)
     if (/^(?:threadGroup|sampler)Name$/.test(piece.call) && this.#thread !== NO_THREAD) return null
     const given = piece.given.map((one) => this.fixed(one, level))
@@ -366,7 +368,7 @@ export class PlanValues {
     }
     const digest = digestOf(call, given, (text) => this.fixed(text))
     if (digest !== null) return [hashed(this.parts(digest.text, place, level), digest.name)]
-    const scripted = textOfScript(piece)
+    const scripted = this.#textOfScript(piece, level)
     if (scripted !== null) return this.parts(scripted, place, level)
     const fixed = given.map((one) => this.fixed(one))
     const found = functionValue(call, fixed, place) ?? (call === 'timeShift' ? randomShift(fixed, given[2]) : null)
@@ -381,6 +383,12 @@ export class PlanValues {
   #named(part: Part): Part {
     if (typeof part === 'string' || /^\w+\./.test(part.variable)) return part
     return { variable: this.drawn('random', `{{${part.variable}}}`) }
+  }
+
+  /** Translates a function with a script, such as `${__groovy(…)}`; null for other functions and complex scripts. */
+  #textOfScript({ call, given: [code = ''] }: Extract<Piece, { call: string }>, level: number): string | null {
+    const [language, { fileName }] = [languageNamed(call), this.#context]
+    return language ? textOfExpression(code, { language, fileName, fixed: (text) => this.fixed(text, level) }) : null
   }
 
   #textOfFile(path: string, level: number): string | null {
@@ -441,13 +449,6 @@ export class PlanValues {
   nameOf(name: string): string {
     return this.#names.of(name)
   }
-}
-
-/** Translates a function with a script, such as `${__groovy(…)}`; null for other functions and complex scripts. */
-function textOfScript({ call, given }: Extract<Piece, { call: string }>): string | null {
-  if (!/^(?:groovy|javaScript|BeanShell)$/.test(call)) return null
-  const [code = ''] = given
-  return textOfExpression((code.includes('${') ? code.replace(/\\([,\\$])/g, '$1') : code).replace(/;\s*$/, ''))
 }
 
 const NOWHERE: FunctionContext = { plan: '', group: '', sampler: '', userNumber: () => 'seq' }

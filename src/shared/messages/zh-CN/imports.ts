@@ -180,6 +180,8 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.check': '无法检查此条件，或只能检查一部分。',
   'imports.skipped.expect-ignored': 'Artillery 只在场景中检查它，且需要在 config.plugins 中启用 expect。',
   'imports.skipped.charset': '这些请求中的变量和部分文本改用 UTF-8 发送。',
+  'imports.skipped.text-condition':
+    '与 JMeter 一样，不会对此条件求值：If 永不成立，While 永不结束。请将其放入 __jexl3 函数。',
   'imports.skipped.own-rows': '行数未知，因此共享此文件的 {n} 个线程组可能各自只使用其中一部分行。',
   'imports.skipped.large-data': '文件太大，无法转换，将按标准 CSV 读取。某些行的值与 JMeter 读到的不同。',
   'imports.skipped.number-format': '不使用其格式。',

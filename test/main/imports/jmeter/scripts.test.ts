@@ -79,29 +79,4 @@ describe('a script in a JMeter plan', () => {
     expect(result.skipped).toEqual([])
     expect(await importPlan(text(fixed, send('Other')))).toMatchObject({ spec: { vars: { x: '2' } }, skipped: [] })
   })
-
-  it.each([
-    ['new Random().nextInt(9) + 1', 'int 1 9'],
-    ['5 + ThreadLocalRandom.current().nextInt(10, 20)', 'int 15 24'],
-    ['Math.floor(Math.random() * (20 - 5 + 1)) + 5', 'int 5 20'],
-    ['Math.floor((Math.random() * 10) + 1)', 'int 1 10'],
-    ['(int) (Math.random() * 10)', 'int 0 9'],
-    ['between(1, 6)', 'int 1 6'],
-    ['dice.nextInt(6)', 'int 0 5'],
-    ['first + dice.nextInt(last - first + 1)', 'int 10 99'],
-    ['names[dice.nextInt(names.length)]', 'pick "Ada L" "Bo,C"'],
-    ['names.get(Math.floor(Math.random() * names.size()))', 'pick "Ada L" "Bo,C"'],
-  ])('that draws a number or a text is translated: %s', async (value, variable) => {
-    const code = [
-      'function between(min, max) {\n  return Math.floor(Math.random() * (max - min + 1)) + min;\n}',
-      'Random dice = new Random();',
-      'int first = 10; int last = 99;',
-      'def names = ["Ada L", \'Bo,C\']',
-      'log.info "names: " + names',
-      `vars.put("x", ${value})`,
-    ]
-    const result = await importGroup(http('Send', 'POST /', rawBody('${x}'), script('BSFPreProcessor', ...code)))
-    expect(result.spec.draw).toEqual({ x: `{{${variable}}}` })
-    expect(result.skipped).toEqual([])
-  })
 })

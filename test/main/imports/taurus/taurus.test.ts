@@ -164,7 +164,7 @@ describe('a Taurus scenario', () => {
             { 'include-scenario': 'login' },
             { transaction: 'buy', do: [`${SHOP}/cart`, { loop: 3, do: [`${SHOP}/pay`] }] },
             { if: '"${role}" == "admin"', then: [`${SHOP}/admin`], else: [`${SHOP}/home`] },
-            { while: '"${role}" == "new"', do: [`${SHOP}/wait`] },
+            { while: '${__jexl3("${role}" == "new")}', do: [`${SHOP}/wait`] },
             { foreach: 'x in xs', do: [`${SHOP}/x`] },
             { 'set-variables': { a: 1 } },
           ],
@@ -180,7 +180,7 @@ describe('a Taurus scenario', () => {
       { forEach: 'step.xs_all', as: 'x', limit: 10_000, do: [`${SHOP}/x`] },
     ])
     expect(skippedOf(result)).toEqual({
-      'shop / while "${role}" == "new"': 'at-most',
+      'shop / while ${__jexl3("${role}" == "new")}': 'at-most',
       'login / store-cookie': 'one-jar',
       'shop / set-variables a': 'unsupported',
     })
