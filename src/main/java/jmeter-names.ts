@@ -129,7 +129,7 @@ export const JMETER_TYPES = {
   Arguments: ['getArgument(int): Argument'],
   Argument: ['getValue(): String'],
   HeaderManager: ['add(Object): void', 'removeHeaderNamed(String): void'],
-  CookieManager: ['add(Object): void', 'clear(): void'],
+  CookieManager: ['add(Object): void'],
   Cookie: [],
   Header: ['getName(): String', 'getValue(): String'],
 } as const

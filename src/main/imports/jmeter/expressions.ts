@@ -13,7 +13,7 @@ export function expressionPieces(text: string): Piece[] {
   while (at < text.length) {
     const start = text.indexOf('${', at)
     if (start === -1) break
-    const end = endOf(text, start)
+    const end = isEscaped(text, start) ? null : endOf(text, start)
     literal += text.slice(at, end === null ? start + 2 : start)
     at = end ?? start + 2
     if (end === null) continue
@@ -28,6 +28,12 @@ export function expressionPieces(text: string): Piece[] {
   return pieces.some((piece) => typeof piece !== 'string')
     ? pieces.map((piece) => (typeof piece === 'string' ? unescaped(piece) : piece))
     : pieces
+}
+
+function isEscaped(text: string, at: number): boolean {
+  let from = at
+  while (text[from - 1] === '\\') from -= 1
+  return (at - from) % 2 === 1
 }
 
 function unescaped(text: string): string {

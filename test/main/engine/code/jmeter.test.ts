@@ -5,6 +5,7 @@ import { codeOfCondition } from '../../../../src/main/imports/jmeter/code/condit
 import { codeOfElement } from '../../../../src/main/imports/jmeter/code/element-code.ts'
 import { codeOfText } from '../../../../src/main/imports/jmeter/code/text-code.ts'
 import { elementWith } from '../../../../src/main/imports/jmeter/document/plan.ts'
+import { expressionPieces } from '../../../../src/main/imports/jmeter/expressions.ts'
 import { portOf } from '../../../support/closing.ts'
 import { runCode } from '../../../support/code-run.ts'
 
@@ -186,12 +187,12 @@ describe('elements', () => {
     expect((await run([step('a', { before })])).log).toEqual(['1 3 4 2 2'])
   })
 
-  test('a script adds and clears cookies', async () => {
+  test('a script adds a cookie', async () => {
     const before = pre(`import org.apache.jmeter.protocol.http.control.*
       CookieManager manager = sampler.getCookieManager()
       manager.add(new Cookie('id', '7', sampler.getDomain(), '/', false, 0))`)
-    await run([step('a', { before }), step('b'), step('c', { before: pre('sampler.getCookieManager().clear()') })])
-    expect(seen).toEqual(['/a id=7', '/b id=7', '/c'])
+    await run([step('a', { before }), step('b')])
+    expect(seen).toEqual(['/a id=7', '/b id=7'])
   })
 
   test('a script reads the request and adds a header', async () => {
@@ -242,6 +243,10 @@ describe('conditions', () => {
 })
 
 describe('at the import', () => {
+  test('a backslash keeps a variable as it is written', () => {
+    expect(expressionPieces('\\${a} \\\\${b}')).toEqual(['${a} \\', { variable: 'b' }])
+  })
+
   test('code says what it uses, and takes fixed values', () => {
     const fixed = (written) => (written === '${step}' ? '5' : null)
     expect(codeOfText('/${__intSum(${n},${step},sum)}/${__P(a)}', { fixed })).toMatchObject({

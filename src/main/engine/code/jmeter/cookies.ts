@@ -35,7 +35,6 @@ const managerObject = jmeterClass<'CookieManager', CookieJar>('CookieManager', {
     if (!(cookie instanceof Cookie)) throw new Unsupported('CookieManager.add without a Cookie')
     jar.set(cookie.text, { secure: true, host: cookie.host, path: '/' })
   },
-  clear: (jar) => jar.clear(),
 })
 
 export function cookieManagerOf({ user }: Thread): object | null {
