@@ -23,7 +23,7 @@ public class Newer {
     for (var element : tree.getArray()) {
       adapt(tree.getTree(element));
       if (element instanceof LoopController loop) loop.setContinueForever(true);
-      if (element instanceof CookieManager cookies && cookies.getPolicy().startsWith("standard")) cookies.setCookiePolicy("compatibility");
+      if (element instanceof CookieManager cookies && cookies.getPolicy().matches("standard.*|default")) cookies.setCookiePolicy("compatibility");
       if (element instanceof JSR223TestElement script) {
         BeanShellEngine.register(JSR223TestElement.getInstance());
         if (script.getPropertyAsString("scriptLanguage").isEmpty()) script.setProperty("scriptLanguage", "groovy");
