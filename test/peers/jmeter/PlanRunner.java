@@ -35,11 +35,11 @@ public class PlanRunner implements UnaryOperator<String> {
     JMeterUtils.loadJMeterProperties(home + "/bin/jmeter.properties");
     org.apache.jorphan.logging.LoggingManager.setPriority("WARN");
     JMeterUtils.initLocale();
+    Newer.install();
     // Debian's JMeter does not register its classes with Debian's newer XStream, so its own command opens no plan.
     var reader = SaveService.class.getDeclaredField("JMXSAVER");
     reader.setAccessible(true);
     ((XStream) reader.get(null)).allowTypesByWildcard(new String[] {"org.apache.jmeter.**", "org.apache.jorphan.**", "newer.**"});
-    Newer.install();
   }
 
   @Override

@@ -13,6 +13,7 @@ import org.apache.jorphan.collections.HashTree;
 /** Debian has JMeter 2.13. This package adds what plans of today need, with the behaviour of 5.6. */
 public class Newer {
   public static void install() throws Exception {
+    JMeterUtils.setProperty("sampleresult.default.encoding", "UTF-8");
     JMeterUtils.setProperty("htmlParser.className", "org.apache.jmeter.protocol.http.parser.JsoupBasedHtmlParser");
     for (var element : Elements.class.getClasses()) table(SaveService.class, "aliasToClass").put(element.getSimpleName(), element.getName());
     for (var function : Functions.class.getClasses()) table(CompoundVariable.class, "functions").put(function.getSimpleName(), function);
