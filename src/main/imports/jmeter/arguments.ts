@@ -29,6 +29,11 @@ export function argumentsOf({ settings }: Pick<RequestSource, 'settings'>): Argu
   )
 }
 
+/** Plans make a parameter optional by giving it a variable as its name, which may be empty. */
+export function isNamed({ name }: Argument, { values }: Pick<RequestSource, 'values'>): boolean {
+  return (values.fixed(name) ?? name).trim() !== ''
+}
+
 /** Whether the values are sent as the body, without names. */
 export function isRawBody(source: RequestSource): boolean {
   const given = argumentsOf(source)

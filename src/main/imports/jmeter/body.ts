@@ -10,6 +10,7 @@ import {
   charsetOf,
   encodedParts,
   isAscii,
+  isNamed,
   isRawBody,
   noteUtf8,
   reencodedParts,
@@ -88,8 +89,9 @@ function rawBody(
     charset,
     texts.flatMap((text) => (text.isPlain ? [] : text.parts)),
   )
-  // In JSON, Windows line ends have no meaning, and would make the body hard to read in a task file.
-  return { body: /^\s*[{[]/.test(body) ? body.replaceAll('\r\n', '\n') : body }
+  // In JSON, Windows line ends have no meaning, and would make the body hard to read in a task file. But code
+  // may sign or measure the bytes.
+  return { body: !source.values.hasCode && /^\s*[{[]/.test(body) ? body.replaceAll('\r\n', '\n') : body }
 }
 
 /** Code can give a variable any text, such as a piece of JSON, so the task must not escape it. */
@@ -116,7 +118,7 @@ function multipartBody(
   const isLikeBrowser = settings[0]?.flag('HTTPSampler.BROWSER_COMPATIBLE_MULTIPART') === true
   const parts = [
     ...given
-      .filter(({ name }) => name.trim() !== '')
+      .filter((one) => isNamed(one, source))
       .map(({ name, value, contentType }) => ({
         name: values.fixed(name) ?? name,
         value: values.template(value, place),
@@ -145,7 +147,7 @@ function formBody(given: readonly Argument[], source: RequestSource, headers: Im
   const type = headers.get('Content-Type')
   const charset = charsetOf(source, type)
   const fields = given
-    .filter(({ name }) => name !== '')
+    .filter((one) => isNamed(one, source))
     .map(({ name, value, isPlain }): [string, string] => {
       const parts = values.parts(value, place)
       const encode = isPlain ? encodedParts : reencodedParts

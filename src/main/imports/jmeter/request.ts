@@ -4,7 +4,7 @@ import { encodeUrlText, literally, moveUrl } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { inUrl, type Part } from '../common/template-parts.ts'
-import { argumentsOf, charsetOf, encodedParts, isRawBody } from './arguments.ts'
+import { argumentsOf, charsetOf, encodedParts, isNamed, isRawBody } from './arguments.ts'
 import { samplerBody, isFileBody } from './body.ts'
 import { isTcp } from './element-kinds.ts'
 import { loginInHeader } from './logins.ts'
@@ -116,15 +116,24 @@ function queryOf(source: RequestSource, hasQuery: boolean): string {
   const { values, place } = source
   if (!IN_URL.has(methodOf(source)) || isRawBody(source)) return ''
   const pairs = argumentsOf(source)
-    .filter(({ name }) => name !== '')
+    .filter((one) => isNamed(one, source))
     .map(({ name, value, isPlain, sign }) => {
       const [first, last] = [values.parts(name, place), values.parts(value, place)]
       const between = value === '' ? sign : '='
+      if (!isPlain && [...first, ...last].some(isInvalidInUrl))
+        source.notes.skip(`${name} (${source.element.name})`, 'not-encoded')
       if (!isPlain) return inUrl([...first, between, ...last])
       // In a URL, JMeter always encodes the names in UTF-8.
       return `${encodedParts(first, source, null)}${between}${encodedParts(last, source, charsetOf(source))}`
     })
   return pairs.length === 0 ? '' : `${hasQuery ? '&' : '?'}${pairs.join('&')}`
+}
+
+/** Java refuses a URL with these characters. */
+function isInvalidInUrl(part: Part): boolean {
+  // An unknown variable stays as text, and has a note of its own.
+  const text = typeof part === 'string' ? part.replace(/\$\{.*\}/s, '') : (part.value ?? '')
+  return /[\s"<>\\^`{|}]/.test(text)
 }
 
 /** The headers of all managers in scope; for each name the nearest manager decides. */

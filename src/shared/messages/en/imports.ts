@@ -104,6 +104,8 @@ export const imports = {
   'imports.skipped.disabled': 'It is switched off.',
   'imports.skipped.undefined':
     'The plan does not define it, so it is sent as written. JMeter sends no request that has it in its URL.',
+  'imports.skipped.not-encoded':
+    'This parameter has a character that a URL cannot contain. It is sent encoded; in JMeter, the request fails.',
   'imports.skipped.dynamic': 'There is no such variable here; it is sent as written.',
   'imports.skipped.no-value':
     'No value yet. Import its environment too (--env FILE), or give single values: --env {name}=VALUE. In the console, open the Variables tab.',

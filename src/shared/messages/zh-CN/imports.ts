@@ -100,6 +100,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.disabled-field': '此字段已停用。',
   'imports.skipped.disabled': '已停用。',
   'imports.skipped.undefined': '计划中没有定义它，因此按原样发送。若它出现在 URL 中，JMeter 不会发送该请求。',
+  'imports.skipped.not-encoded': '此参数含有 URL 中不允许的字符。这里会编码后发送；在 JMeter 中，该请求会失败。',
   'imports.skipped.dynamic': '此处没有该变量；按原文发送。',
   'imports.skipped.no-value':
     '尚无取值。请同时导入其环境文件（--env FILE），或单独给出取值：--env {name}=VALUE。在控制台中，请打开“变量”选项卡。',

@@ -122,6 +122,37 @@ describe('a request of a JMeter plan is the same as in JMeter', () => {
     })
   })
 
+  it.each([
+    ['GET', {}],
+    ['POST', {}],
+    ['POST', { 'HTTPSampler.DO_MULTIPART_POST': true }],
+  ])('without a parameter whose name is an empty variable: %s %j', async (method, settings) => {
+    const sent = async (values: Record<string, string>) => {
+      const sampler = http('Map', `${method} /map`, { ...fields(values), ...settings })
+      return (await importPlan(plan({ extra: '' }, group({}, sampler)))).spec.request
+    }
+    expect(await sent({ a: '1', '${extra}': '' })).toEqual(await sent({ a: '1' }))
+  })
+
+  it.each([
+    ['a b', false, 1],
+    ['${words}', false, 1],
+    ['a%20b', false, 0],
+    ['a b', true, 0],
+  ])('or has a note, if JMeter refuses its URL: %s, encoded: %s', async (q, encoded, notes) => {
+    const { skipped } = await importPlan(
+      plan({ words: 'a b' }, group({}, http('Find', 'GET /', fields({ q }, encoded)))),
+    )
+    expect(skipped.map(({ sentence }) => sentence.key)).toEqual(Array(notes).fill('imports.skipped.not-encoded'))
+  })
+
+  it('with the line endings of JSON, if code could sign it', async () => {
+    const sign = element('JSR223PreProcessor', 'Sign', { script: 'vars.put("n", "" + vars.getIteration() * 2)' })
+    const text = plan({}, group({}, http('Save', 'POST /${n}', rawBody('{CR\n}'), sign)))
+    const { spec } = await importPlan(text.replace('{CR', '{&#13;'))
+    expect(spec.steps).toMatchObject([{ request: { body: '{\r\n}' } }])
+  })
+
   it('with the line endings of the body, not those of the plan file', async () => {
     const text = plan({}, group({}, http('Save', 'POST /s', rawBody('a\nb&#13;\nc')))).replaceAll('\n', '\r\n')
     expect((await importPlan(text.replaceAll('&amp;#13;', '&#13;'))).spec.request.body).toBe('a\nb\r\nc')
