@@ -65,7 +65,7 @@ function subjectOf(element: PlanElement, plan: PlanCode): string | null {
   const [scope, part] = [properties.text('Sample.scope'), properties.text(`${type}.useHeaders`).toLowerCase()]
   if (scope === 'variable') return plan.variable(element, 'Scope.variable')
   if (properties.text('SUBJECT') === 'VAR') return plan.variable(element, 'VARIABLE')
-  if (scope === 'children' || (scope === 'all' && /^(?:true|url|code)$/.test(part) && mayRedirect(element))) return null
+  if (scope === 'children') return null
   if (part === 'as_document') plan.parts.notes.skip(`${type}.useHeaders (${element.place})`, 'unread-setting')
   return SUBJECTS.has(part) ? plan.call(SUBJECTS.get(part)!) : ''
 }
@@ -75,9 +75,13 @@ function extractionsIn(element: PlanElement): Extraction[] {
   const text = (name: string): string =>
     properties.text(`${type.replace('XPath2Extractor', 'XPathExtractor2')}.${name}`)
   const common = (call: string, given: string[] | null): Extraction => {
+    const inRedirects =
+      properties.text('Sample.scope') === 'all' &&
+      /^(?:true|url|code)$/i.test(text('useHeaders')) &&
+      mayRedirect(element)
     const isEmpty = text('default_empty_value') === 'true'
     const otherwise = text('default') || (isEmpty ? '' : undefined)
-    return { call, given, name: text('refname'), match: text('match_number'), otherwise }
+    return { call, given, name: text('refname'), match: text('match_number'), otherwise, flags: { inRedirects } }
   }
   switch (type) {
     case 'RegexExtractor': {

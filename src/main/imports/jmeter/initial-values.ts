@@ -1,5 +1,4 @@
 import { quoted } from './code/written-code.ts'
-import type { PlanElement } from './document/plan.ts'
 import type { PlanCode } from './plan-code.ts'
 
 /** The user defined variables and the properties that the code of a thread begins with. */
@@ -24,11 +23,12 @@ export function computedDefinitions(plan: PlanCode): string[] {
 
 /**
  * `collection` is for `code.variables`, and `definitions` are statements.
+ * @param scripts the code of the scenario.
  * @param lacking receives the variables that cannot be evaluated.
  */
 export function initialValues(
   plan: PlanCode,
-  elements: readonly PlanElement[],
+  scripts: string,
   sent: ReadonlySet<string>,
   lacking: Set<string>,
 ): { collection: Record<string, string>; definitions: string[] } {
@@ -46,12 +46,17 @@ export function initialValues(
     if (!code.ok) return void lacking.add(name)
     for (const other of code.reads ?? values.namesIn(text)) define(other)
     definitions.push(plan.call('defineOnce', quoted(name), `() => ${plan.use(code)}`))
+    for (const stored of code.writes?.map(quoted) ?? [])
+      definitions.push(plan.call('defineOnce', stored, `() => ${plan.call('variable', stored)}`))
   }
-  const lists = elements.flatMap(({ properties }) => properties.text('ForeachController.inputVal').trim() || [])
   const computed = computedDefinitions(plan)
   for (const name of values.definitions.keys()) {
-    const isNeeded = plan.reads.isOpen || plan.readByCode.has(name) || sent.has(name) || computed.includes(name)
-    if (isNeeded || lists.some((list) => name.startsWith(list))) define(name)
+    const isNeeded =
+      plan.reads.isOpen ||
+      (plan.readByCode.has(name) && scripts.includes(name)) ||
+      sent.has(name) ||
+      computed.includes(name)
+    if (isNeeded || plan.isInList(name)) define(name)
   }
   const { named, isOpen } = survey.names(plan.parts.elements, 'propertyReads')
   for (const name of isOpen ? values.propertyNames() : named) {

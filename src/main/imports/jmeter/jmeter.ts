@@ -41,7 +41,7 @@ const USED = /\$\{([^${}()]+)\}|vars\.get\w*\(\s*(?:["']|&quot;|&apos;|&#3[49];)
 
 /** What a task without code reports, and code may be able to do. */
 const NEEDS_CODE =
-  /\.(?:script|dynamic|condition|at-random|once-per-iteration|number-unknown|last-value|other-group|setup-each|extraction|check|unsupported)$/
+  /\.(?:script|dynamic|condition|at-random|once-per-iteration|number-unknown|last-value|other-group|setup-each|plain-setup|extraction|check|unsupported)$/
 
 /** The task has code only if that brings it closer to the plan. Throws AppError `bad-input`. */
 export function parseJMeter(written: string, options: ImportOptions, isRequired = (_property: string) => false): Found {
@@ -143,7 +143,7 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
   const inside = (group: PlanElement): PlanElement[] => withModules(group, parts.elementAt)
   const ofPlan = plan.children.filter((one) => one.isEnabled && phaseOf(one) < 0)
   const codeFor = (groups: readonly PlanElement[]): ThreadCode | undefined =>
-    code && new ThreadCode(code, [...ofPlan, ...groups.flatMap(inside)], data)
+    code && new ThreadCode(code, [plan, ...ofPlan, ...groups.flatMap(inside)], data)
   const reader = new GroupReader({ ...open, data, options, used, codeFor })
   const isSerial = plan.properties.flag('TestPlan.serialize_threadgroups')
   const { groups: main, once } = groupsOf(open, (enabled) =>

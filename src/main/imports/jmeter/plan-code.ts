@@ -35,6 +35,7 @@ export class PlanCode {
   readonly environment = new Set<string>()
   needsPrevious = false
   readonly #extractors: ReadonlySet<string>
+  readonly #lists: readonly string[]
   readonly #earlySettings: string
 
   constructor(parts: CodeParts) {
@@ -42,15 +43,21 @@ export class PlanCode {
     this.reads = parts.survey.names(parts.elements, 'reads')
     this.propertyWrites = parts.survey.names(parts.elements, 'propertyWrites')
     this.#extractors = new Set([...this.reads.named].flatMap(extractorNames))
+    this.#lists = parts.elements.flatMap(({ properties }) => properties.text('ForeachController.inputVal').trim() || [])
     this.#earlySettings = (parts.text.match(EARLY_SETTING) ?? []).join('\n')
   }
 
   /** Whether anything may read a variable, or one that an extractor of this name sets. */
   isRead(name: string): boolean {
-    if (this.#extractors.has(name)) return true
+    if (this.#extractors.has(name) || this.isInList(name)) return true
     return (
       this.reads.isOpen && (!name.startsWith('__') || (name.startsWith('__jm__') && this.parts.text.includes('__jm__')))
     )
+  }
+
+  /** Whether a ForEach controller reads it. */
+  isInList(name: string): boolean {
+    return this.#lists.some((list) => name.startsWith(list) && /^_?\d+$/.test(name.slice(list.length)))
   }
 
   /** Whether a host, a load or the like names this variable or property. */

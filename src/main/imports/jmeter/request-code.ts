@@ -7,6 +7,7 @@ import { settingsOf } from './request.ts'
 import type { Sampler } from './sampler.ts'
 import { lines } from './plan-code.ts'
 import type { ThreadCode } from './thread-code.ts'
+import { isScript } from './scripts.ts'
 
 /** The functions in a request that code evaluates, after the pre-processors. Each result is a value of the step. */
 
@@ -44,7 +45,12 @@ export class RequestCode {
     const written = 'call' in piece ? piece.written : `\${${piece.variable}}`
     if ('call' in piece && !plan.isComputed(written, true)) {
       const areFixed = piece.given.every((one) => values.fixed(one) !== null)
-      if (areFixed && (OF_TASK.test(piece.call) || /^(?:eval|FileToString)$/.test(piece.call))) return null
+      if (
+        areFixed &&
+        !this.#isAskedByCode(piece) &&
+        (OF_TASK.test(piece.call) || /^(?:eval|FileToString)$/.test(piece.call))
+      )
+        return null
     }
     const { element, scope } = this.#sampler
     const owner = [element, ...scope].find(({ properties }) => properties.settingTexts().includes(text)) ?? element
@@ -72,6 +78,13 @@ export class RequestCode {
     const before = lines(...(readsRequest ? computed : []), processors, ...computed)
     this.#noteSettings()
     return before === '' ? {} : { before }
+  }
+
+  /** The task would give a property without a value the default of `__P`, but a script must find it missing. */
+  #isAskedByCode({ written }: { written: string }): boolean {
+    const { values, survey, elements } = this.#thread.plan.parts
+    const name = values.missingProperty(written)
+    return name !== null && survey.names(elements.filter(isScript), 'propertyReads').named.has(name)
   }
 
   /** Reports the parts of a request that a task cannot take from code. */

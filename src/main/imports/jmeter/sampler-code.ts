@@ -74,7 +74,9 @@ export class SamplerCode {
   /** All that follows the pause of a sampler that sends nothing. */
   withoutRequest(): string {
     const [element, { plan }] = [this.#element, this.#thread]
-    if (element.type === 'TestAction') return this.#ofName()
+    if (startsNextLoop(element)) element.properties.ignore()
+    if (element.type === 'TestAction')
+      return lines(this.#ofName(), startsNextLoop(element) ? plan.call('ctx.setStartNextThreadLoop', 'true') : '')
     if (isScript(element) && plan.parts.survey.script(element).ok)
       return lines(this.before(), plan.script(element), this.after())
     if (element.type !== 'DebugSampler' && element.type !== 'DummySampler') {
@@ -130,6 +132,10 @@ export class SamplerCode {
   #ofKind(kind: ReturnType<typeof scriptKindOf>): PlanElement[] {
     return this.#scope.filter((one) => scriptKindOf(one) === kind)
   }
+}
+
+export function startsNextLoop({ properties }: PlanElement): boolean {
+  return properties.text('ActionProcessor.action') === '3'
 }
 
 export function isPerIteration({ type, properties }: PlanElement): boolean {

@@ -13,6 +13,9 @@ import { extractorNames } from './survey.ts'
 /** What a script that was not translated seems to set. */
 const PUT = /vars\.put\w*\(\s*["']([^"']+?)_?["']/g
 
+/** JMeter sets these itself. */
+const OF_JMETER = /^(?:COOKIE_|JMeterThread\.pack|__jmv_|__jmeter\.)/
+
 export class ThreadCode {
   readonly plan: PlanCode
   readonly elements: readonly PlanElement[]
@@ -21,6 +24,7 @@ export class ThreadCode {
   /** The variables of elements that are left out. */
   readonly lacking: Set<string>
   readonly #columns: readonly string[]
+  readonly #maySet: (name: string) => boolean
   readonly #sent = new Set<string>()
   readonly #ofFlow = new Set<string>()
   readonly #functions = new Map<PlanElement, { name: string; code: string }>()
@@ -45,6 +49,8 @@ export class ThreadCode {
         .flatMap((one) => this.#lackingIn(one))
         .filter((one) => !this.changing.has(one) && !values.isDefined(one)),
     )
+    for (const name of plan.reads.named) if (OF_JMETER.test(name) && !this.changing.has(name)) this.lacking.add(name)
+    this.#maySet = (name) => isSet(name) || (isOpen && !values.isDefined(name) && !this.lacking.has(name))
     for (const name of isOpen ? plan.reads.named : []) {
       if (this.changing.has(name) || this.lacking.has(name)) continue
       if (plan.isNeededEarly(name) && values.isDefined(name)) this.#fixed.push(name)
@@ -54,7 +60,8 @@ export class ThreadCode {
 
   /** The variable of the task for a request or a check; null if the value is known before the run, or never. */
   variable(name: string): string | null {
-    if (!this.changing.has(name)) return null
+    // A file that `__eval` reads can name further variables.
+    if (!this.changing.has(name) && !this.#maySet(name)) return null
     this.#sent.add(name)
     return `step.${this.plan.parts.values.nameOf(name)}`
   }
@@ -101,12 +108,17 @@ export class ThreadCode {
   /** @param scripts all other code of the scenario. */
   spec(group: PlanElement, scripts: string, isOneLoop: boolean): CodeSpec {
     const { plan } = this
-    const { definitions, collection } = initialValues(plan, this.elements, this.#sent, this.lacking)
+    const functions = [...this.#functions.values()].map(({ code }) => `\n${code}`)
+    const all = lines(scripts, this.#named(group), ...functions)
+    // In JMeter, that leaves the loop whose rounds are the iterations here.
+    if (isOneLoop && /Next(?:Thread)?Loop|LogicalAction/.test(all))
+      plan.parts.notes.skip(`${group.name}: Start Next Thread Loop`, 'unsupported')
+    const { definitions, collection } = initialValues(plan, all, this.#sent, this.lacking)
     const start = lines(plan.call('beginThread', ...this.#settings(isOneLoop)), ...definitions)
     const declared = [
       scripts.includes('startThread()') ? `function startThread() ${block(start)}\nstartThread()` : start,
       this.#named(group),
-      ...[...this.#functions.values()].map(({ code }) => `\n${code}`),
+      ...functions,
     ]
     const after = plan.needsPrevious ? plan.call('keepResult') : ''
     const words = new Set(lines(scripts, after, ...declared).match(/\w+/g))

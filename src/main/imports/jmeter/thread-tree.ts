@@ -10,7 +10,7 @@ import { isScript } from './plain/scripts.ts'
 import { isSocketAction } from './socket-elements.ts'
 import { ITERATION, SetterReader, type Calls, type Setter } from './setters.ts'
 import { isPause } from './pause-code.ts'
-import { isPerIteration, parametersCode, SamplerCode } from './sampler-code.ts'
+import { isPerIteration, parametersCode, SamplerCode, startsNextLoop } from './sampler-code.ts'
 import type { ThreadCode } from './thread-code.ts'
 
 /** What a thread of JMeter does, in JMeter's order, with modules and scopes resolved. */
@@ -156,7 +156,10 @@ export class TreeReader {
     if (!isRequest(element))
       return [
         early,
-        { kind: 'pause', elements: element.type === 'TestAction' ? [...timers, element] : timers },
+        {
+          kind: 'pause',
+          elements: element.type === 'TestAction' && !startsNextLoop(element) ? [...timers, element] : timers,
+        },
         { kind: 'code', element, write: () => code.withoutRequest(), isSampler: true },
       ]
     const sampler = { ...this.#request(element, scope), code }

@@ -129,6 +129,7 @@ export class PlanValues {
   withoutSecret(name: string, text: string): string {
     if (!isSecretVariable(name) || text === '' || text.includes('${')) return text
     const hidden = this.constant(`initial ${name}`, text).slice('vars.'.length)
+    this.rename(hidden, hidden)
     this.#defined.set(hidden, text)
     return `\${${hidden}}`
   }

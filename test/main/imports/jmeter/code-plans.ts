@@ -107,6 +107,16 @@ export const CODE_PLANS: Record<string, [groups: string, sent: string]> = {
     group({}, empty, pre(add('"1"')), post(add('"0"')), action(1), get('/${x}', timer('${x}'))),
     '11',
   ],
+  'an action that starts the next loop': [
+    group(
+      { loops: 3 },
+      counter('x'),
+      when('${x} == 2', element('TestAction', 'Next', { 'ActionProcessor.action': 3, 'ActionProcessor.target': 0 })),
+      x,
+    ),
+    '1 3',
+  ],
+  'a ForEach over columns': [group({}, csv('codes.txt', 'p_1'), forEach('p', 'x', sampler(add('1')), x)), 'A1'],
   'a property of an earlier iteration': [
     group({ loops: 2 }, counter('n'), get('/${__P(last,none)}', post('props.put("last", vars.get("n"));'))),
     'none 1',

@@ -16,6 +16,7 @@ let sent: string[] = []
 const echo = createServer((request, response) => {
   void text(request).then((body) => {
     sent.push(body || request.url!.slice(1))
+    if (request.url === '/moved') response.writeHead(302, { Location: '/here' })
     response.end(body || request.url)
   })
 })
@@ -84,6 +85,17 @@ it('gives code the properties of a file, the indexes of loops, and a listener it
   const listener = element('JSR223Listener', 'Note', { script: 'vars.put("y", sampleResult.getResponseCode())' })
   const script = pre('vars.put("x", props.get("shelf") + vars.get("__jm__LoopController__idx") + vars.getIteration());')
   expect((await run(group({}, listener, loop(2, send('${x}${y}', script))))).sent).toBe('red01${y} red11200')
+})
+
+it('fails an extractor only if its value may be in a redirect', async () => {
+  const location = element('RegexExtractor', 'R', {
+    'RegexExtractor.refname': 'x',
+    'RegexExtractor.regex': 'Location: (.+)',
+    'RegexExtractor.useHeaders': 'true',
+    'Sample.scope': 'all',
+  })
+  const { failures } = await run(group({}, location, get('/moved'), send('${x}')))
+  expect(failures).toEqual([expect.stringContaining('redirect')])
 })
 
 const UNKNOWN = pre('int n = 1;\nvars.put("x", new com.example.Signer().sign());')

@@ -67,6 +67,7 @@ function factsOf(spec: TaskSpec): GroupFacts {
   return {
     name: spec.name,
     users: spec.load.connections,
+    given: new Map(Object.entries(spec.env ?? {})),
     keepsResults: has('keepResult(') && (has(EARLIER_RESULT) || has('reviousResult')),
     checksStatus: stepTasks(spec).map((task) => checksOf(task).some(({ subject }) => subject === 'status')),
   }

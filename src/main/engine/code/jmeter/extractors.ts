@@ -4,6 +4,7 @@ import type { Vars } from './vars.ts'
 import { ofEach } from '../../../../shared/records.ts'
 import { latestSample } from './sample-objects.ts'
 import type { Thread } from './thread.ts'
+import { Unsupported } from '../../../java/runtime/errors.ts'
 
 /** JMeter's extractors, with all the variables that they set. As code, they keep their order among the scripts. */
 
@@ -20,6 +21,8 @@ interface Settings {
   joins?: boolean
   /** For JSON: the items of a list are the matches, as in JMESPath. */
   splits?: boolean
+  /** JMeter goes on to search the responses of redirects, which a step does not keep. */
+  inRedirects?: boolean
   /** For XPath. */
   isHtml?: boolean
 }
@@ -36,12 +39,12 @@ const EXTRACTORS: Record<string, (thread: Thread, ...given: never[]) => void> = 
       value: template.replace(/\$(\d+)\$/g, (_, group: string) => groups[Number(group)] ?? 'null'),
       groups,
     }))
-    storeMatches(thread.vars, name, matches, settings)
+    storeMatches(thread, name, matches, settings)
   },
   extractBetween: (thread: Thread, name: string, left: string, right: string, settings: Settings = {}): void =>
-    storeMatches(thread.vars, name, plain(matchesBetween(left, right, textOf(thread, settings))), settings),
+    storeMatches(thread, name, plain(matchesBetween(left, right, textOf(thread, settings))), settings),
   extractHtml: (thread: Thread, name: string, selector: string, settings: Settings = {}): void =>
-    storeMatches(thread.vars, name, plain(markupMatches(selector, textOf(thread, settings), true)), settings),
+    storeMatches(thread, name, plain(markupMatches(selector, textOf(thread, settings), true)), settings),
   extractXPath: (thread: Thread, name: string, selector: string, settings: Settings = {}): void =>
     storeNodes(
       thread.vars,
@@ -79,7 +82,15 @@ function plain(values: readonly string[]): Match[] {
   return values.map((value) => ({ value }))
 }
 
-function storeMatches(vars: Vars, name: string, matches: readonly Match[], { match = 1, otherwise }: Settings): void {
+function storeMatches(
+  { vars, user, context }: Thread,
+  name: string,
+  matches: readonly Match[],
+  settings: Settings,
+): void {
+  const { match = 1, otherwise, inRedirects = false } = settings
+  if (inRedirects && user.variables.iteration.redirects > 0 && (match < 1 || matches.length < match))
+    context.caught(new Unsupported(`extracting ${name} from the response of a redirect`))
   if (otherwise !== undefined) vars.put(name, otherwise)
   removeMatches(vars, name)
   removeGroups(vars, name)

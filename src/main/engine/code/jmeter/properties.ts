@@ -17,9 +17,11 @@ export class SharedProperties {
   /** Scripts can keep an object for later ones, with `vars.putObject`. */
   mayBeKept = false
   readonly #user: CodeUser
+  readonly #given: ReadonlyMap<string, string>
   readonly #held = new Map<string, Held>()
 
-  constructor(user: CodeUser) {
+  constructor(user: CodeUser, given: ReadonlyMap<string, string>) {
+    this.#given = given
     this.#user = user
   }
 
@@ -93,6 +95,6 @@ export class SharedProperties {
 
   #initial(name: string): string | null {
     const value = this.#user.pm.variables.get(`props.${name}`) as string | number | undefined
-    return value == null ? null : String(value)
+    return this.#given.get(name) ?? (value == null ? null : String(value))
   }
 }

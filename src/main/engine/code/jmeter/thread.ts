@@ -11,6 +11,8 @@ export interface GroupFacts {
   name: string
   /** Undefined at a rate. */
   users: number | undefined
+  /** The values of `-e` and of the environment. They are properties, like those of JMeter's `-J`. */
+  given: ReadonlyMap<string, string>
   /** Some script reads the result of an earlier step. */
   keepsResults: boolean
   /** By step: whether it has its own check of the status. */
@@ -52,7 +54,7 @@ export class Thread {
     this.user = user
     this.facts = facts
     this.vars = varsOf(user)
-    this.properties = new SharedProperties(user)
+    this.properties = new SharedProperties(user, facts.given)
     this.group = { name: facts.name, number: 1, restarts: false }
   }
 
