@@ -1,8 +1,10 @@
 import { jsonPathOf } from '../common/extractions.ts'
 import { arrowFunction, quoted } from './code/written-code.ts'
 import type { PlanElement } from './document/plan.ts'
-import { selector } from './extractor-code.ts'
+import { isValidRegex, selector } from './extractor-code.ts'
 import { lines, settingsCode, type PlanCode } from './plan-code.ts'
+import { ImportNotes } from '../common/notes.ts'
+import { checksIn } from './assertions.ts'
 
 /** A step checks its response before its code runs. So an assertion that depends on code has to be code too. */
 
@@ -24,14 +26,11 @@ const FIELDS = new Map([
   ['sample_label', 'prev.getUrlAsString'],
 ])
 
-export function dependsOnCode({ properties }: PlanElement, { parts: { values } }: PlanCode): boolean {
-  const texts = ['Asserion', 'Assertion'].flatMap((prefix) => properties.texts(`${prefix}.test_strings`))
-  return (
-    properties.text('Assertion.scope') === 'variable' ||
-    [...texts, properties.text('JSON_PATH'), properties.text('EXPECTED_VALUE')].some(
-      (one) => values.fixed(one) === null,
-    )
-  )
+/** Whether it has values of the run, or no check can express it. */
+export function needsCode(element: PlanElement, { parts: { values } }: PlanCode): boolean {
+  const notes = new ImportNotes()
+  checksIn([element], { text: (text) => values.fixed(text), number: (...given) => values.number(...given) }, notes)
+  return notes.skipped.length > 0
 }
 
 /** Null if code cannot test it. */
@@ -60,6 +59,8 @@ function textFails(element: PlanElement, plan: PlanCode): string | null {
   const kind = plan.parts.values.number(properties.text('Assertion.test_type'), 2)
   const [, rule = 'matches'] = [...RULES].find(([bit]) => (kind & bit) !== 0) ?? []
   const patterns = ['Asserion', 'Assertion'].flatMap((prefix) => properties.texts(`${prefix}.test_strings`))
+  const isRegex = rule === 'matches' || rule === 'contains'
+  if (isRegex && patterns.some((one) => one !== '' && !isValidRegex(one))) return null
   return `!${plan.call(
     'textFits',
     properties.text('Assertion.scope') === 'variable' ? plan.variable(element, 'Scope.variable') : plan.call(field),
@@ -75,6 +76,9 @@ function jsonFails(element: PlanElement, plan: PlanCode): string | null {
   if (path === undefined) return null
   const rule = quoted(properties.flag('ISREGEX', true) ? 'matches' : 'equals')
   const expected = plan.text(element, properties.text('EXPECTED_VALUE'))
+  // JMeter compares lists and objects as values.
+  const text = properties.flag('JSONVALIDATION') ? properties.text('EXPECTED_VALUE') : ''
+  if (text !== '' && (properties.flag('ISREGEX', true) ? !isValidRegex(text) : /^\s*[[{"]/.test(text))) return null
   const compared = [rule, properties.flag('EXPECT_NULL') ? 'null' : expected]
   const given = [plan.text(element, path), ...(properties.flag('JSONVALIDATION') ? compared : [])]
   return (properties.flag('INVERT') ? '' : '!') + plan.call('jsonFits', plan.call(FIELDS.get('')!), ...given)

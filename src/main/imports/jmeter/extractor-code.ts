@@ -85,7 +85,7 @@ function extractionsIn(element: PlanElement): Extraction[] {
   }
   switch (type) {
     case 'RegexExtractor': {
-      const isValid = selector(text('regex'), (pattern) => `body ${JSON.stringify(pattern)}`) !== null
+      const isValid = isValidRegex(text('regex'))
       return [{ ...common('extractRegex', isValid ? [text('regex')] : null), template: text('template') }]
     }
     case 'BoundaryExtractor':
@@ -135,6 +135,10 @@ function jsonExtractionsIn({ type, properties }: PlanElement): Extraction[] {
     default:
       return []
   }
+}
+
+export function isValidRegex(written: string): boolean {
+  return selector(written, (pattern) => `body ${JSON.stringify(pattern)}`) !== null
 }
 
 /** Converts an expression that can contain `${…}` to the syntax of a task. Null if it is not valid there. */

@@ -7,7 +7,7 @@ import { settingsOf } from './request.ts'
 import type { Sampler } from './sampler.ts'
 import { lines } from './plan-code.ts'
 import type { ThreadCode } from './thread-code.ts'
-import { isScript } from './scripts.ts'
+import { isScript } from './plain/scripts.ts'
 
 /** The functions in a request that code evaluates, after the pre-processors. Each result is a value of the step. */
 

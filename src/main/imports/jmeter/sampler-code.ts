@@ -4,7 +4,7 @@ import { quoted } from './code/written-code.ts'
 import { isRequest } from './element-kinds.ts'
 import type { PlanElement } from './document/plan.ts'
 import { isScript } from './plain/scripts.ts'
-import { assertionCode, dependsOnCode } from './assertion-code.ts'
+import { assertionCode, needsCode } from './assertion-code.ts'
 import { extractorCode } from './extractor-code.ts'
 import { delayCode, isPause } from './pause-code.ts'
 import type { ThreadCode } from './thread-code.ts'
@@ -110,7 +110,7 @@ export class SamplerCode {
     const isChanged = this.#scope.some((one) => isScript(one) && CHANGES_RESULT.test(one.properties.allText()))
     return all.map((one) => {
       if (isScript(one)) return this.#script(one)
-      const code = !isSent || isChanged || dependsOnCode(one, plan) ? assertionCode(one, plan) : null
+      const code = !isSent || isChanged || needsCode(one, plan) ? assertionCode(one, plan) : null
       if (code !== null) this.asserted.add(one)
       else if (!isSent && one.type !== 'DurationAssertion') plan.parts.notes.skip(one.place, 'check')
       return this.#thread.once(one, code ?? '')

@@ -57,8 +57,9 @@ export class Survey {
     const first = this.#known.get(key) ?? write(this.#options)
     this.#known.set(key, first)
     if (first.ok) return first
+    // `fixed` asks for the translation of a whole call, so it must not be asked for that call.
     const fixed = (text: string): string | null =>
-      text === String(key).trim() || isSecretVariable(text.slice(2, -1)) ? null : this.#values.fixed(text)
+      key === ` ${text}` || isSecretVariable(text.slice(2, -1)) ? null : this.#values.fixed(text)
     const second = write({ ...this.#options, fixed })
     return second.ok ? second : first
   }
