@@ -6,12 +6,14 @@ import type { PlanElement } from './document/plan.ts'
 import { delayCode } from './pause-code.ts'
 import { lines } from './plan-code.ts'
 import type { ThreadCode } from './thread-code.ts'
+import { withLists } from '../../../shared/task/workload/enabled-steps.ts'
 
 /** Controllers and pauses that code decides. The code sets a value, `position`, which the next part of the flow reads. */
 
 export class ControlCode {
   readonly #thread: ThreadCode
   readonly #stops: boolean
+  readonly #samplers = new Set<FlowPart>()
 
   constructor(thread: ThreadCode, { properties }: PlanElement) {
     this.#thread = thread
@@ -21,7 +23,13 @@ export class ControlCode {
   /** Only the failure of a sampler has the effect that its thread group asks for. */
   action({ name }: PlanElement, code: string, isSampler: boolean = false): FlowPart[] {
     if (code === '') return []
-    return [{ name: shorten(name), code, ...(!(isSampler && this.#stops) && { onFailure: 'fail-at-end' as const }) }]
+    const action = {
+      name: shorten(name),
+      code,
+      ...(!(isSampler && this.#stops) && { onFailure: 'fail-at-end' as const }),
+    }
+    if (isSampler) this.#samplers.add(action)
+    return [action]
   }
 
   pause(elements: readonly PlanElement[]): FlowPart[] {
@@ -71,7 +79,19 @@ export class ControlCode {
     const as = plan.text(element, setting('returnVal'))
     const next = this.#decide(position, plan.call('nextOf', index, prefix, as, ...number('endIndex')))
     const first = lines(`pm.variables.set(${index}, ${number('startIndex')[0] ?? 0})`, next)
-    return this.#loop(element, position, [first, next], parts)
+    // JMeter sets the variable again after each sampler.
+    const isChanged = plan.parts.survey.names([...element.all()], 'writes').named.has(setting('returnVal'))
+    if (!isChanged) return this.#loop(element, position, [first, next], parts)
+    const again = plan.call('vars.putObject', as, `vars.getObject(${prefix} + pm.variables.get(${index}))`)
+    return this.#loop(element, position, [first, next], this.#afterSamplers(parts, this.action(element, again)))
+  }
+
+  #afterSamplers(parts: readonly FlowPart[], added: readonly FlowPart[]): FlowPart[] {
+    return parts.flatMap((part) =>
+      typeof part === 'string' || this.#samplers.has(part)
+        ? [part, ...added]
+        : [withLists(part, (list) => this.#afterSamplers(list, added))],
+    )
   }
 
   #loop(element: PlanElement, position: string, [first, next]: [string, string], parts: FlowPart[]): FlowPart[] {

@@ -116,7 +116,10 @@ export const CODE_PLANS: Record<string, [groups: string, sent: string]> = {
     ),
     '1 3',
   ],
-  'a ForEach over columns': [group({}, csv('codes.txt', 'p_1'), forEach('p', 'x', sampler(add('1')), x)), 'A1'],
+  'a ForEach over columns, which sets its variable again': [
+    group({}, csv('codes.txt', 'p_1'), forEach('p', 'x', sampler(add('1')), get('/${x}', pre(add('2'))), x)),
+    'A2 A',
+  ],
   'a property of an earlier iteration': [
     group({ loops: 2 }, counter('n'), get('/${__P(last,none)}', post('props.put("last", vars.get("n"));'))),
     'none 1',
