@@ -75,11 +75,23 @@ export class PlanData {
   /** Infinity if the file is very large or cannot be read. */
   rowCount(element: PlanElement): number {
     const text = this.#textOf(element, MAX_COUNTED)
-    const hasHeader = this.#namesIn(element).length === 0 || element.properties.flag('ignoreFirstLine')
     // The console passes on only the beginning of a file.
     return text === '' || isCut(text, MAX_OF_DATA_FILE) || isCut(text, MAX_COUNTED)
       ? Infinity
-      : looseRows(text, looseOf(element)).length - Number(hasHeader)
+      : looseRows(text, looseOf(element)).length - Number(this.#hasHeader(element))
+  }
+
+  /** The variables that have the same value in all rows of a small file. */
+  commonValues(element: PlanElement): [name: string, value: string][] {
+    const text = this.#textOf(element, EXAMPLE_CHARACTERS)
+    const [first = [], ...others] = looseRows(text, looseOf(element)).slice(Number(this.#hasHeader(element)))
+    return (isCut(text, EXAMPLE_CHARACTERS) ? [] : this.variablesOf(element)).flatMap((name, i): [string, string][] =>
+      i < first.length && others.every((row) => row[i] === first[i]) ? [[name, first[i]!]] : [],
+    )
+  }
+
+  #hasHeader(element: PlanElement): boolean {
+    return this.#namesIn(element).length === 0 || element.properties.flag('ignoreFirstLine')
   }
 
   /** A column of a file, which `${__CSVRead(users.csv,0)}` reads without a data set. Null if the file cannot be read. */
@@ -152,7 +164,9 @@ export class PlanData {
 
   #addFile(element: PlanElement, mode: RowOrder): string {
     const columns = this.#namesIn(element)
-    const path = this.#files.dataPath(this.writtenPath(element), element.place)
+    // An error names the file as the plan does.
+    const written = this.writtenPath(element) || element.properties.text('filename').replace(/\s+/g, ' ').trim()
+    const path = this.#files.dataPath(written, element.place)
     const name = dataName(path, this.data)
     this.data[name] = { csv: path, ...mode, ...this.#layoutOf(element, columns) }
     return name
@@ -179,7 +193,7 @@ export class PlanData {
     const [loose, delimiter, encoding] = [looseOf(element), this.#delimiterOf(element), encodingOf(element)]
     if (allowsQuotes(element) && !loose.quotes && text.includes('"'))
       this.#notes.skip(`${element.place}: quotedData`, 'unsupported')
-    const header = given.length === 0 || element.properties.flag('ignoreFirstLine')
+    const header = this.#hasHeader(element)
     const columns = columnsOf(this.variablesOf(element))
     if (isCut(text, MAX_OF_DATA_FILE)) return { loose, ...(encoding && { encoding }), columns, header }
     const asTask = parseCsv(text, delimiter).rows
@@ -204,7 +218,7 @@ export class PlanData {
   }
 
   writtenPath({ properties }: PlanElement): string {
-    return this.#values.fixed(properties.text('filename'))?.trim() ?? ''
+    return this.#values.beforeRun(properties.text('filename'))?.trim() ?? ''
   }
 
   /** The values in the first row of a file, or `['']` if it cannot be read. */

@@ -18,6 +18,7 @@ import { withIncluded } from './included.ts'
 import { elementsOf, PlanElement } from './document/plan.ts'
 import { UnreadParts } from './unread.ts'
 import { isScript } from './plain/scripts.ts'
+import { readSettingsFiles } from './settings-files.ts'
 import { PlanValues } from './values.ts'
 import { readXml } from './document/xml.ts'
 import { START_VARIABLES } from './initial-values.ts'
@@ -131,6 +132,7 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
   const { text, plan, top, elements, values, notes, files, parts, unread, survey } = open
   const code = hasCode ? planCodeOf(open, options) : undefined
   const data = new PlanData(values, notes, files)
+  readSettingsFiles(open, data)
   const passed = hasCode
     ? []
     : sharePassed([...new Set([...top.flatMap((one) => [one, ...one.all()]), ...elements])], values)

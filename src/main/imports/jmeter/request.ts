@@ -101,7 +101,7 @@ function serverIn(part: Part | undefined, notes: ImportNotes): string | null {
 /** Scheme, host and port, sometimes with a folder; null if one of them is only known during the run, or missing. */
 export function baseOf(settings: readonly Properties[], values: PlanValues): string | null {
   const [protocol, domain, port] = ['protocol', 'domain', 'port'].map((name) =>
-    values.fixed(setting(settings, `HTTPSampler.${name}`))?.trim(),
+    values.beforeRun(setting(settings, `HTTPSampler.${name}`))?.trim(),
   )
   if (!domain || protocol === undefined || port === undefined) return null
   const [, inside, host = '', folder = ''] = /^(?:(https?):\/\/)?([^/]+)([^?#]*)/i.exec(domain) ?? []

@@ -5,7 +5,7 @@ import { encoded, templateOf, type Part, hashed } from '../common/template-parts
 import { VariableNames } from '../common/names.ts'
 import { expressionPieces, type Piece } from './expressions.ts'
 import { functionValue, type FunctionContext, digestOf, randomShift } from './functions.ts'
-import { textOfExpression } from './plain/evaluator.ts'
+import { textOfExpression, type Surroundings } from './plain/evaluator.ts'
 import { languageNamed, variablesReadBy } from './plain/source.ts'
 import { markedText } from '../common/check-variables.ts'
 
@@ -59,6 +59,10 @@ export class PlanValues {
   /** See `ImportRecord.defaults`. */
   readonly defaults: Record<string, string> = {}
   readonly draw: Record<string, string> = {}
+  /** What the run will set, always to the same value. */
+  readonly foreseen = { variables: new Map<string, string>(), properties: new Map<string, string>() }
+  /** Only within `beforeRun`: the environment variables that it has taken as unset. */
+  #unset: Set<string> | null = null
   /** Name in the plan → text as written. */
   readonly #defined = new Map<string, string>()
   /** Maps each property that thread groups share to the variable stored in it. */
@@ -231,7 +235,36 @@ export class PlanValues {
     return pieces.includes(null) ? null : pieces.join('')
   }
 
+  /** Like `fixed`, for what a task must know before the run: a host, a number, the name of a file. */
+  beforeRun(text: string): string | null {
+    const fixed = this.fixed(text)
+    if (fixed !== null || this.#unset !== null) return fixed
+    const unset = (this.#unset = new Set<string>())
+    const found = this.fixed(text)
+    this.#unset = null
+    if (found !== null) for (const name of unset) this.#notes.skip(name, 'taken-as-unset', { name })
+    return found
+  }
+
+  #foreseenPiece(piece: Exclude<Piece, string>, level: number): string | null {
+    if ('variable' in piece)
+      return this.#thread === NO_THREAD && this.isDefined(piece.variable)
+        ? null
+        : (this.foreseen.variables.get(piece.variable) ?? null)
+    const [name = '', , otherwise] = piece.given
+    const environment = (one: string): string | null => {
+      if (!this.#context.given.has(one)) this.#unset?.add(one)
+      return this.#context.given.get(one) ?? null
+    }
+    if (piece.call === 'P' || piece.call === 'property') return this.foreseen.properties.get(name) ?? null
+    if (piece.call === 'env') return environment(name) ?? (otherwise ? this.fixed(otherwise, level) : null)
+    const scripted = this.#textOfScript(piece, level, environment)
+    return scripted === null ? null : this.fixed(scripted, level)
+  }
+
   #fixedPiece(piece: Exclude<Piece, string>, level: number): string | null {
+    const foreseen = this.#unset && this.#foreseenPiece(piece, level)
+    if (foreseen !== null) return foreseen
     if ('variable' in piece) {
       const written = this.#defined.get(piece.variable)
       const constant = this.#thread.constants.get(piece.variable)
@@ -276,7 +309,7 @@ export class PlanValues {
 
   /** The number that a setting holds; a property without a value counts as 1, as in JMeter. */
   number(text: string, otherwise = 0): number {
-    const fixed = this.fixed(text.trim())
+    const fixed = this.beforeRun(text.trim())
     if (fixed === null) return this.#one(text)
     const number = Number(fixed.trim().replace(',', '.'))
     return fixed.trim() === '' || !Number.isFinite(number) ? otherwise : number
@@ -387,9 +420,15 @@ export class PlanValues {
   }
 
   /** Translates a function with a script, such as `${__groovy(…)}`; null for other functions and complex scripts. */
-  #textOfScript({ call, given: [code = ''] }: Extract<Piece, { call: string }>, level: number): string | null {
+  #textOfScript(
+    { call, given: [code = ''] }: Extract<Piece, { call: string }>,
+    level: number,
+    environment?: Surroundings['environment'],
+  ): string | null {
     const [language, { fileName }] = [languageNamed(call), this.#context]
-    return language ? textOfExpression(code, { language, fileName, fixed: (text) => this.fixed(text, level) }) : null
+    return language
+      ? textOfExpression(code, { language, fileName, environment, fixed: (text) => this.fixed(text, level) })
+      : null
   }
 
   #textOfFile(path: string, level: number): string | null {

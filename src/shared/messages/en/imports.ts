@@ -204,6 +204,8 @@ export const imports = {
   'imports.skipped.charset': 'Variables and some of the text in these requests are sent in UTF-8 instead.',
   'imports.skipped.text-condition':
     'As in JMeter, this condition is not evaluated: an If never holds, and a While never ends. Put it into the function __jexl3.',
+  'imports.skipped.taken-as-unset':
+    'The import needs this environment variable, and takes it as not set. Give it with --env {name}=VALUE.',
   'imports.skipped.own-rows':
     'The number of rows is not known, so each of the {n} thread groups that share this file may use only its own part of them.',
   // In tasks that older releases have imported.

@@ -183,6 +183,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.charset': '这些请求中的变量和部分文本改用 UTF-8 发送。',
   'imports.skipped.text-condition':
     '与 JMeter 一样，不会对此条件求值：If 永不成立，While 永不结束。请将其放入 __jexl3 函数。',
+  'imports.skipped.taken-as-unset': '导入需要此环境变量，现按未设置处理。请给出取值：--env {name}=VALUE。',
   'imports.skipped.own-rows': '行数未知，因此共享此文件的 {n} 个线程组可能各自只使用其中一部分行。',
   'imports.skipped.large-data': '文件太大，无法转换，将按标准 CSV 读取。某些行的值与 JMeter 读到的不同。',
   'imports.skipped.number-format': '不使用其格式。',

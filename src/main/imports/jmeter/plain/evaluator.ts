@@ -12,6 +12,8 @@ import { fixedText, concatenated, notPlain, orNull, stringOf, textOf, type Origi
 export interface Surroundings {
   language: Language
   fixed?: Fixed | undefined
+  /** Gives an environment variable, if it cannot be left to the run. */
+  environment?: ((name: string) => string | null) | undefined
   /** The name of the plan's file. */
   fileName?: string | undefined
 }
@@ -238,7 +240,9 @@ export class Evaluator {
   }
 
   #apply(target: Value, name: string, args: Value[]): Value {
-    const { fixed, fileName } = this.#around
+    const { fixed, fileName, environment } = this.#around
+    if (environment && target.type === 'System' && name === 'getenv' && args.length === 1)
+      return this.#constants.of(environment(stringOf(args[0]!)))
     if (target.type === 'FileServer' && name === 'getScriptName') return fixedText(fileName ?? notPlain())
     if (target.type === 'vars' && name === 'get' && args.length === 1) {
       const variable = stringOf(args[0]!)
@@ -261,6 +265,7 @@ export class Evaluator {
     if (operator === '&&') return this.#constants.of(this.#holds(left) && this.#holds(right))
     if (operator === '||') return this.#constants.of(this.#holds(left) || this.#holds(right))
     const [a, b] = [this.value(left), this.value(right)]
+    if (operator === '?:' && 'known' in a) return a.known === null ? b : stringOf(a) === '' ? notPlain() : a
     if ('known' in a && 'known' in b)
       // Equal literals are one object, even in BeanShell.
       return left.kind === 'string' && right.kind === 'string' && /^[=!]=$/.test(operator)

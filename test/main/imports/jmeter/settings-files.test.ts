@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest'
+import { skippedOf } from '../imported.ts'
+import { element, group, http, importPlan, plan, readerOf } from './plan-text.ts'
+import { csv, get } from './thread-elements.ts'
+
+const home = http('Home', 'GET /', { 'HTTPSampler.domain': '${host}' })
+const imported = (rows: string, ...groups: string[]) =>
+  importPlan(plan({}, csv('a.csv', 'host,n'), ...groups), {}, readerOf({ 'a.csv': rows }))
+
+it('a file of one row gives the host and, through a property, the load', async () => {
+  const copy = element('JSR223PostProcessor', 'Copy', { script: 'props.put("n", vars.get("n"))' })
+  const setup = group({}, get('/login', copy)).replace(/ThreadGroup(?!\.)/g, 'SetupThreadGroup')
+  const { spec, skipped } = await imported('one.test,7\n', setup, group({ users: '${__P(n)}' }, home))
+  expect([spec.load.connections, spec.steps!.at(-1)!.request.url, skipped]).toEqual([7, 'http://one.test:8080/', []])
+})
+
+it('a column with several hosts is reported', async () => {
+  expect(skippedOf(await imported('one.test,7\ntwo.test,7\n', group({}, home)))).toEqual({ '${host}': 'variable-host' })
+})
+
+it.each([
+  '${__BeanShell(System.getenv("ROWS") != null ? System.getenv("ROWS") : "a" + ".csv")}',
+  '${__groovy(System.getenv("ROWS") ?: "a.csv")}',
+  '${__env(ROWS,,a.csv)}',
+])('%s names a file', async (file) => {
+  const text = plan({ file }, group({}, csv('${file}', 'x'), get('/${x}')))
+  const files = readerOf({ 'a.csv': '1\n', 'b.csv': '2\n' })
+  const unset = await importPlan(text, {}, files)
+  expect([unset.spec.data?.['a']?.csv, skippedOf(unset)]).toEqual(['a.csv', { ROWS: 'taken-as-unset' }])
+  const environments = [JSON.stringify({ values: [{ key: 'ROWS', value: 'b.csv' }] })]
+  expect(await importPlan(text, { environments }, files)).toMatchObject({ spec: { data: { b: {} } }, skipped: [] })
+})
