@@ -162,7 +162,11 @@ class Adaptation {
       return void this.text.update(parent.start, parent.end, ';')
     }
     const code = insertions.literal(parts, isStatement ? 'statement' : 'value')
-    this.text.update(node.start, node.end, isOptional ? insertions.ahead(first, code) : code)
+    this.text.update(
+      node.start,
+      node.end,
+      insertions.isCertain(code, isOptional) ? code : insertions.ahead(first, code),
+    )
   }
 
   private literal(node: Literal, isOptional: boolean): void {
@@ -175,7 +179,7 @@ class Adaptation {
     const parts = this.partsOf(start + 1, end - 1).map((part) => {
       if (typeof part === 'string') return quote + part + quote
       const code = insertions.inString(part, quote)
-      return isOptional ? insertions.ahead(part, code) : code
+      return insertions.isCertain(code, isOptional) ? code : insertions.ahead(part, code)
     })
     this.text.update(start, end, parts.length > 1 ? `(${parts.join(' + ')})` : parts.join(''))
   }

@@ -79,7 +79,7 @@ Catch = 'catch' _ '(' _ Modifier* (Untyped _)? types:(@Type|1.., _ '|' _| _ &Nam
   { return { types: types ?? [], name, body } }
 
 Declaration = head:Declared variables:Declarator|1.., Comma|
-  { return statement('declare', { variables: variables.map((one) => ({ ...one, type: head.type && head.type + one.type })) }) }
+  { return statement('declare', { isFinal: /^([a-z]+ +)*final /.test(text()), variables: variables.map((one) => ({ ...one, type: head.type && head.type + one.type })) }) }
 Declarator = name:Name (Bsh '[' Space ']' { refuseAt(offset(), 'BeanShell: name[]') })? type:Dimensions value:(_ '=' ![=~] _ @(Bsh @Items / Expression))? { return { name, type, value } }
 Declared
   = Java Modifier* (Untyped _)? type:Type Near &Name { return { type } }

@@ -28,6 +28,7 @@ export class Insertions {
   private readonly areStable: boolean
   private readonly texts = new Map<number, string>()
   private readonly checked = new Map<string, string>()
+  private readonly certain = new Set<string>()
   private readonly checks: string[] = []
   private readonly language: Language
   private readonly needs: Needs
@@ -58,6 +59,12 @@ export class Insertions {
   literal(parts: readonly (string | Inserted)[], method: 'value' | 'statement' = 'value'): string {
     const texts = parts.map((part) => (typeof part === 'string' ? stringJs(part).code : this.textOf(part)))
     return `${this.reader()}.${method}(${texts.join(' + ')})`
+  }
+
+  /** Whether the script certainly reads it, here or further up. */
+  isCertain(code: string, isOptional: boolean): boolean {
+    if (!isOptional) this.certain.add(code)
+    return this.certain.has(code)
   }
 
   /** Reads it ahead: a text that breaks the syntax fails the script, even in a branch that is not taken. */

@@ -21,6 +21,8 @@ export const JMETER_TYPES = {
     'getProperty(String): String?',
     'getProperty(String, String?): String?',
     'put(String, Object?)',
+    // Stands for `put` with a text in which Groovy has filled in values.
+    'putGString(String, String)',
     'setProperty(String, String?)',
     'containsKey(String): boolean',
     'remove(String)',
@@ -82,6 +84,9 @@ export const JMETER_TYPES = {
     'setDataEncoding(String): void',
     'setDataType(String): void',
     'setIgnore(): void',
+    'setStopThread(boolean): void',
+    'setStopTest(boolean): void',
+    'setStopTestNow(boolean): void',
     'setStartNextThreadLoop(boolean): void',
     'setTestLogicalAction(String): void',
   ],
@@ -367,7 +372,15 @@ export function resultVariable(name: FunctionName, given: readonly (string | nul
   const [, , at]: FunctionShape = JMETER_FUNCTIONS[name]
   const text = at === undefined ? undefined : given.at(at)
   if (text === undefined || (name.endsWith('Sum') && /^[-+]?\d+$/.test(text?.trim() ?? '0'))) return ''
-  return text?.trim() ?? null
+  return /^__(?:base64|env|strReplace|substring)/.test(name) ? text : (text?.trim() ?? null)
+}
+
+/** By the reader of the runtime: how the short forms begin that read a pasted variable. */
+export const PASTED_PREFIXES: Record<string, string> = {
+  inGroovy: 'groovy',
+  inJava: 'java',
+  inJexl: 'jexl',
+  inJavaScript: 'js',
 }
 
 export const LAST_SAMPLE_OK = 'JMeterThread.last_sample_ok'

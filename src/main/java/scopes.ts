@@ -1,6 +1,6 @@
 import type { Js } from './js-text.ts'
 import type { FreshNames, Needs } from './needs.ts'
-import { allNodes, type NodeOf, type Statement } from './syntax.ts'
+import { allNodes, type Expression, type NodeOf, type Statement } from './syntax.ts'
 
 export interface Local extends Js {
   /** The type to which assigned values are converted. */
@@ -10,6 +10,8 @@ export interface Local extends Js {
   /** An assignment to it stands above the place that is being written. */
   isAssigned?: boolean
   isOfLoop?: boolean
+  isFinal?: boolean | undefined
+  isCaught?: boolean
 }
 
 /** The names that are assigned in a part of a script, once for each assignment. */
@@ -30,6 +32,17 @@ function capturedNames(closure: NodeOf<'closure'>): string[] {
   )
 }
 
+function showsText(node: Statement | Expression): boolean {
+  const named = node.kind === 'assign' ? node.target : node
+  return (
+    'name' in named &&
+    /^(?:trace|debug|info|warn|error|print(?:ln)?|(?:set)?(?:Failure|Response)Message|setResultForFailure)$/.test(
+      named.name,
+    ) &&
+    (node.kind === 'call' || named.name.endsWith('Message'))
+  )
+}
+
 /** The variables of a script at the place that is being written. */
 export class Scopes {
   /** The loose variables that certainly have a value here. */
@@ -38,6 +51,8 @@ export class Scopes {
   isOptional = false
   /** The names that closures use from outside. */
   readonly captured: ReadonlySet<string>
+  /** The nodes whose values are only shown, in a log or as the message of a failure. */
+  readonly shown: ReadonlySet<object>
   readonly methodNames = new Set<string>()
   /** The first has the loose variables of the script. */
   private frames = [new Map<string, Local>()]
@@ -51,6 +66,11 @@ export class Scopes {
       allNodes(body)
         .filter((node) => node.kind === 'closure')
         .flatMap(capturedNames),
+    )
+    this.shown = new Set(
+      allNodes(body)
+        .filter(showsText)
+        .flatMap((node) => allNodes(node)),
     )
     this.needs = needs
     this.names = names

@@ -76,7 +76,7 @@ export type Statement = Lines &
     | { kind: 'expression'; value: Expression }
     /** `name` can end in `.*`. */
     | { kind: 'import'; name: string; isStatic: boolean; alias: string | null }
-    | { kind: 'declare'; variables: Variable[] }
+    | { kind: 'declare'; variables: Variable[]; isFinal: boolean }
     /** `def (a, b) = list` */
     | { kind: 'unpack'; variables: Variable[]; value: Expression }
     | { kind: 'method'; name: string; type: TypeName | null; parameters: Variable[]; body: Block }

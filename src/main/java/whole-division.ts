@@ -1,5 +1,5 @@
 import type { Js } from './js-text.ts'
-import type { Expression } from './syntax.ts'
+import { allNodes, type Expression } from './syntax.ts'
 import { helper, type Writer } from './writer.ts'
 
 /**
@@ -9,7 +9,13 @@ import { helper, type Writer } from './writer.ts'
 export function wholeDivision(writer: Writer, type: string | undefined, value: Expression): Js | undefined {
   if (writer.language !== 'groovy' || (type !== 'double' && type !== 'float')) return undefined
   if (value.kind !== 'binary' || value.operator !== '/' || !areWhole(writer, value.left, value.right)) return undefined
-  return helper(writer, 'dividePrimitives', [writer.value(value.left), writer.value(value.right)])
+  // A pasted minus sign changes what the compiler sees.
+  const given = [value.left, value.right, ...allNodes(value).filter((node) => node.kind === 'pasted')]
+  return helper(
+    writer,
+    'dividePrimitives',
+    given.map((node) => writer.value(node)),
+  )
 }
 
 function areWhole(writer: Writer, ...nodes: Expression[]): boolean {

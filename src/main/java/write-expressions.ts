@@ -72,6 +72,7 @@ function writeName(writer: Writer, node: NodeOf<'name'>): Js {
     const [owner, name] = writer.classes.staticImport(node.name) ?? refuseAt(node, writer.classes.fullName(node.name))
     return staticField(writer, { ...node, name }, owner)
   }
+  if (variable.isCaught && writer.scopes.shown.has(node)) return helper(writer, 'shown', [variable])
   const { code, type, origin, arity } = variable
   if (!variable.isLoose || writer.scopes.certain.has(variable)) return { code, type, origin, arity }
   // It counts on the value of an earlier execution.
@@ -114,6 +115,7 @@ function stored(writer: Writer, target: Expression, value: Js): Js {
   if (target.kind === 'property' || target.kind === 'index') return assignMember(writer, target, value)
   if (target.kind !== 'name') return refuseAt(target, target.kind === 'pasted' ? '${…} =' : '… =')
   const variable = variableAt(writer, target)!
+  if (variable.isFinal) refuseAt(target, `final ${target.name} =`)
   const isGlobal = !writer.scopes.find(target.name) && !variable.isLoose
   if (isGlobal && variable.type !== undefined) {
     // As in `vars = ctx.getVariables()`.

@@ -62,7 +62,7 @@ export function writePasted(writer: Writer, node: NodeOf<'pasted'>, method?: 'st
 
 /** @param compilesUnset an unset `${name}` is valid syntax here, and fails only when it is reached */
 function placed(writer: Writer, part: Inserted, code: string, compilesUnset: boolean): Js {
-  if (!writer.scopes.isOptional) return { code }
+  if (writer.insertions.isCertain(code, writer.scopes.isOptional)) return { code }
   const name = insertedVariable(part.insertion)
   if (!compilesUnset || name === undefined) return { code: writer.insertions.ahead(part, code) }
   return helper(writer, 'inGroovy.defined', [{ code: writer.insertions.ahead(part, ifSet(code)) }, name])

@@ -136,8 +136,8 @@ function staticCall(writer: Writer, at: Member, owner: JavaClass, args: Js[]): J
 }
 
 function methodCall(writer: Writer, at: Member, target: Js, args: Js[]): Js {
-  const { name } = at
   const type = withoutNull(target.type)
+  const name = type === 'Properties' && at.name === 'put' && args[1]?.origin === 'GString' ? 'putGString' : at.name
   if (name === 'call' && target.arity === args.length) return { code: `${operand(target, '.')}(${listed(args)})` }
   checkGString(writer, at, target, args)
   writer.needs.called(type, name, args[0])
@@ -226,6 +226,8 @@ export function assignMember(writer: Writer, node: NodeOf<'property' | 'index'>,
     const canSet = !isJMeterType(type) || jmeterMethod(type, accessor('set', node.name)) || jmeterMethod(type, 'put')
     if (node.dot !== '.' || !canSet) refuseAt(node, `${type ?? ''}${node.dot}${node.name} =`)
   }
+  if (type === 'Properties' && value.origin === 'GString')
+    return methodCall(writer, { ...node, name: 'put' }, target, [key, value])
   writer.needs.called(type, 'put', key)
   return operation(writer, node.kind === 'index' ? 'putAt' : 'setProperty', [target, key, value])
 }

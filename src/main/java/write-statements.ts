@@ -120,10 +120,10 @@ export function declaredType(
   return type === null ? undefined : writer.classes.type(at, type)
 }
 
-function declaration(writer: Writer, name: string, declared: string | undefined, value: Js): string {
+function declaration(writer: Writer, name: string, declared: string | undefined, value: Js, isFinal?: boolean): string {
   const isConstant = writer.scopes.timesAssigned(name) === 0
   const facts = isConstant && value.type !== 'null' ? value : { type: typeOfDeclared(declared) }
-  const { code } = writer.scopes.declare(name, { ...facts, declared })
+  const { code } = writer.scopes.declare(name, { ...facts, declared, isFinal })
   return `${isConstant ? 'const' : 'let'} ${code} = ${value.code}`
 }
 
@@ -140,7 +140,7 @@ function writeDeclaration(writer: Writer, node: NodeOf<'declare'>, isResult: boo
     // JMeter reads `boolean Failure = true` as it does `Failure = true`.
     const global = writer.language === 'beanshell' && writer.scopes.isOutermost() && writer.globals.get(name)
     if (global && /^(?:Failure|IsSuccess|Response[CM])/.test(name)) return `${writer.needs.use(global)} = ${value.code}`
-    return declaration(writer, name, type, value)
+    return declaration(writer, name, type, value, node.isFinal && variable.value !== null)
   })
   return isResult ? [...lines, returned(writer, writer.scopes.find(node.variables.at(-1)!.name)!)] : lines
 }
@@ -250,7 +250,7 @@ function writeTry(writer: Writer, node: NodeOf<'try'>, isResult: boolean): strin
     const error = { code: isShared ? first.name : writer.names.like('error') }
     const handlers = catches.map(({ name, types, body }) =>
       scopes.block(() => {
-        scopes.declare(name, {}, true).code = error.code
+        scopes.declare(name, { isCaught: true }, true).code = error.code
         const any = writer.language === 'groovy' ? 'Exception' : 'Throwable'
         const classes = types.length > 0 ? types.map((type) => writer.classes.type(body, type)) : [any]
         const test = helper(writer, 'caught', [error, ...classes]).code

@@ -25,7 +25,7 @@ function accepted(...given: Parameters<typeof translated>) {
 
 function valueOf(language: Language, text: string): string {
   const { code, imports } = accepted(language, text, 'expression')
-  const values = new Map(Object.entries(VARIABLES))
+  const values = new Map(Object.entries({ ...VARIABLES, negative: '-7' }))
   const vars = { get: (name: string) => values.get(name) ?? null, put: values.set.bind(values) }
   const run = compileFunction(`'use strict'; return ${code}`, ['variable', ...imports])
   try {
@@ -64,6 +64,7 @@ const REFUSALS: Record<Language, [string, string][]> = {
     "1".toInteger(); → 1 String.toInteger()
     if (count == void) count = 0; → 1 void
     List<String> a = null; → 1 BeanShell: Type<…>
+    final int a = 1;⏎a++; → 2 final a =
     total = total + 1; → 1 total
     f();⏎f() {} → 1 f()
     do { continue; } while (false); → 1 do { continue }
@@ -94,7 +95,12 @@ test('reads the syntax of Groovy 3', () => {
   )
 })
 
+test('fails where a pasted minus sign can change a division', () => {
+  expect(valueOf('groovy', 'double d = ${negative} / 2')).toBe('fails')
+})
+
 test('fails where BeanShell could give another value', () => {
+  for (const operator of '&|^') expect(valueOf('beanshell', `true ${operator} false`)).toBe('fails')
   expect(valueOf('beanshell', 'vars.get("name") == "Ann"')).toBe('fails')
   expect(valueOf('beanshell', 'if (false) x = 1; try { return "" + x; } catch (e) {}')).toBe('fails')
 })

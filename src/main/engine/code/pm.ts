@@ -1,5 +1,6 @@
 import { expect } from 'chai'
 import type * as Sdk from 'postman-collection'
+import type { Text } from '../../../shared/messages/message.ts'
 import type { SendingHabits } from '../iteration/iteration.ts'
 import type { CodeResponse } from './code-response.ts'
 import { codeCookies } from './code-cookies.ts'
@@ -52,6 +53,8 @@ export interface ScriptContext {
   caught(error: unknown): void
   /** Calls back when the scripts on this side of the request have ended. */
   atEnd(callback: () => void): void
+  /** Fails the step and ends the iteration, whatever `onFailure` says. */
+  abort(message: Text): void
 }
 
 export interface RunningScript {

@@ -98,6 +98,13 @@ export class StepRun implements ScriptContext, CallWatcher {
     else delete this.failure.goesOn
   }
 
+  abort(message: Text): void {
+    this.fail(message)
+    // The step may already have another failure.
+    this.tested(english(message), 'failed')
+    this.hasThrown = this.#stopsOnException = true
+  }
+
   atEnd(callback: () => void): void {
     ;(this.#atEnd ??= []).push(callback)
   }

@@ -42,8 +42,13 @@ export class ControlCode {
   /** For an If controller. Null if the condition is not translated. */
   test(element: PlanElement, position: string): FlowPart[] | null {
     const { plan } = this.#thread
-    const code = plan.translated(element, plan.parts.survey.condition(element))
-    return code === null ? null : this.action(element, this.#decide(position, code))
+    const written = plan.parts.survey.condition(element)
+    const code = plan.translated(element, written)
+    if (code === null) return null
+    return this.action(
+      element,
+      written.script ? plan.call('decideIf', quoted(position), written.script) : this.#decide(position, code),
+    )
   }
 
   /** For a Switch or a Loop controller. */
@@ -63,8 +68,12 @@ export class ControlCode {
     const index = quoted(`__jm__${element.name}__idx`)
     const setIndex = (value: string): string =>
       condition.includes('__jm__') ? plan.call('vars.put', index, value) : ''
-    const first = lines(setIndex("'0'"), this.#decide(position, written.isTestedAfter === true ? 'true' : condition))
-    const next = lines(setIndex(`String(vars.getObject(${index}) + 1)`), this.#decide(position, condition))
+    const test = written.script
+      ? plan.call('decideWhile', quoted(position), written.script)
+      : this.#decide(position, condition)
+    const call = this.#thread.once(element, test)
+    const first = lines(setIndex("'0'"), written.isTestedAfter === true ? this.#decide(position, 'true') : call)
+    const next = lines(setIndex(`String(vars.getObject(${index}) + 1)`), call)
     plan.parts.notes.skip(element.place, 'at-most', { most: MAX_LOOP_LIMIT })
     return this.#loop(element, position, [first, next], parts)
   }

@@ -2,6 +2,8 @@ import type { StepSpec } from '../../../shared/task/task.ts'
 import { formatStepName } from '../../../shared/task/thresholds/threshold.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { Draft } from '../common/repair.ts'
+import { scriptKindOf } from './code/element-code.ts'
+import type { Survey } from './survey.ts'
 import type { Sampler } from './sampler.ts'
 import type { GroupLoad } from './load.ts'
 import type { PlanElement } from './document/plan.ts'
@@ -13,6 +15,8 @@ const ACTIONS = ['continue', 'startnextloop', 'stopthread', 'stoptest'] as const
 type Action = (typeof ACTIONS)[number]
 /** By the number in a handler. Higher numbers act on the loop around the request. */
 const OF_HANDLER: readonly Action[] = ['continue', 'stopthread', 'stoptest', 'stoptest', 'startnextloop']
+const STOPS_TEST = /^(?!\s*\/\/).*(?:\.setS|'s)topTest/m
+const STOPS_THREAD = /^(?!\s*\/\/).*(?:\.setS|'s)topThread/m
 
 export function onFailureOf(sampler: Sampler, group: PlanElement, notes: ImportNotes): Pick<StepSpec, 'onFailure'> {
   const action = actionOf(sampler, group, notes)
@@ -27,6 +31,7 @@ export function stopsOf(
   group: PlanElement,
   { users, isOnce }: Pick<GroupLoad, 'users' | 'isOnce'>,
   notes: ImportNotes,
+  survey: Survey | undefined,
 ): Pick<Draft, 'thresholds' | 'abortOnFail'> {
   const own = samplers.filter(isOfUser)
   const having = (action: Action): Sampler[] => own.filter((one) => actionOf(one, group, notes) === action)
@@ -41,9 +46,18 @@ export function stopsOf(
   if (!isOnce && having('startnextloop').some(({ once }) => hasPauses || once === 'user'))
     notes.skip(`${group.name}: startnextloop`, 'next-loop')
   const stopping = [...having('stoptest'), ...(isOnlyUser ? leaving : [])]
-  if (stopping.length === 0) return {}
-  const places = stopping.length === own.length ? [''] : stopping.map(({ name }) => `${formatStepName(name)}: `)
-  return { thresholds: places.map((place) => `${place}errors <= 0%`), abortOnFail: true }
+  // Where failures do not end iterations, the stopped ones are those that a script has ended.
+  const isStoppedByScript =
+    having('continue').length + stopping.length === own.length &&
+    [...group.all(), ...own.flatMap(({ scope }) => scope)].some((one) => {
+      const written = scriptKindOf(one) === null ? undefined : survey?.script(one)
+      const code = written?.ok === true ? written.code : ''
+      return STOPS_TEST.test(code) || (isOnlyUser && !isOnce && STOPS_THREAD.test(code))
+    })
+  const places =
+    own.length > 0 && stopping.length === own.length ? [''] : stopping.map(({ name }) => `${formatStepName(name)}: `)
+  const thresholds = [...places.map((place) => `${place}errors <= 0%`), ...(isStoppedByScript ? ['stopped <= 0%'] : [])]
+  return thresholds.length === 0 ? {} : { thresholds, abortOnFail: true }
 }
 
 function isOfUser({ once }: Sampler): boolean {

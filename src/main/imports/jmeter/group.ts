@@ -210,7 +210,7 @@ export class GroupReader {
       }),
       flow,
       ...(pacing === undefined ? {} : { pacing }),
-      ...stopsOf(sent, group, { users, isOnce }, notes),
+      ...stopsOf(sent, group, { users, isOnce }, notes, written.coded?.thread.plan.parts.survey),
       ...found.ofTask,
       ...cookiesOf(group, sent, { hasUsers, isOnce, isOneLoop }, notes),
       transport: { ...transport, ...connectionsOf(group, sent, { load, isOnce, isOneLoop }) },

@@ -27,7 +27,7 @@ export class ThreadCode {
   readonly #maySet: (name: string) => boolean
   readonly #sent = new Set<string>()
   readonly #ofFlow = new Set<string>()
-  readonly #functions = new Map<PlanElement, { name: string; code: string }>()
+  readonly #functions = new Map<string, { name: string; code: string }>()
   readonly #fixed: string[] = []
 
   constructor(plan: PlanCode, elements: readonly PlanElement[], data: PlanData) {
@@ -89,14 +89,16 @@ export class ThreadCode {
 
   /** The code of an element that applies to several samplers is written once, as a function. Returns its call. */
   once(element: PlanElement, code: string): string {
-    if (!code.includes('\n') || !/Controller$|ThreadGroup$|TestPlan$/.test(element.parent?.type ?? '')) return code
+    const isCondition = element.type === 'WhileController'
+    if (!(isCondition || code.includes('\n')) || !/Controller$|ThreadGroup$|TestPlan$/.test(element.parent?.type ?? ''))
+      return code
     const words = element.name.slice(0, 40).match(/[a-z\d]+/gi) ?? ['script']
-    const base = `run${words.map((word) => word[0]!.toUpperCase() + word.slice(1)).join('')}`
+    const base = `${isCondition ? 'test' : 'run'}${words.map((word) => word[0]!.toUpperCase() + word.slice(1)).join('')}`
     const isTaken = [...this.#functions.values()].some(({ name }) => name === base)
-    const { name = isTaken ? `${base}_${this.#functions.size + 1}` : base } = this.#functions.get(element) ?? {}
+    const { name = isTaken ? `${base}_${this.#functions.size + 1}` : base } = this.#functions.get(code) ?? {}
     const waits = code.startsWith('await ')
     const body = element.type.endsWith('Timer') ? `return ${code}` : code
-    this.#functions.set(element, { name, code: `${waits ? 'async ' : ''}function ${name}() ${block(body)}` })
+    this.#functions.set(code, { name, code: `${waits ? 'async ' : ''}function ${name}() ${block(body)}` })
     return `${waits ? 'await ' : ''}${name}()`
   }
 

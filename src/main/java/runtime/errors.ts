@@ -28,16 +28,22 @@ export const EXCEPTIONS: Record<string, string> = {
   'groovy.lang.MissingPropertyException': 'RuntimeException',
 }
 
+/** Most other messages depend on the versions of Java and Groovy. */
+const AS_IN_JAVA = /^(?:For input string: |Unparseable date: |Cannot parse null string|empty String|Division by zero)/
+
 /** An exception that Java throws too. Scripts can catch it. */
 export class JavaError extends Error {
   readonly javaClass: string
   readonly javaMessage: string | null
+  /** Java has the very same message. Others may only be shown. */
+  readonly isExact: boolean
 
-  constructor(javaClass: string, message: string | null = null) {
+  constructor(javaClass: string, message: string | null = null, isExact = AS_IN_JAVA.test(message ?? '')) {
     super(message ?? '')
     this.name = javaClass
     this.javaClass = javaClass
     this.javaMessage = message
+    this.isExact = isExact
   }
 }
 

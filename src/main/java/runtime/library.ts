@@ -13,7 +13,7 @@ import { filled, hashCode, rangeOf } from './containers.ts'
 import { Decimal } from './decimal.ts'
 import type { JavaClass, Receiver } from './dispatch.ts'
 import { JAVA_CLASSES, javaClass, receivers, staticMethod, valueType } from './dispatch.ts'
-import { EXCEPTIONS, JavaError } from './errors.ts'
+import { EXCEPTIONS, JavaError, unsupported } from './errors.ts'
 import { JEXL } from './jexl.ts'
 import { BEANSHELL, GROOVY } from './operators.ts'
 import { PASTED } from './pasted.ts'
@@ -32,6 +32,10 @@ valueType<Closure>('Closure').groovy({
 })
 javaClass(['java.lang.Object', 'groovy.lang.Closure'])
 
+function exact(error: JavaError): JavaError {
+  return error.isExact ? error : unsupported(`the message of ${error.javaClass}, except for a log or a failure message`)
+}
+
 function exceptionText({ javaClass, javaMessage }: JavaError): string {
   const name = Object.keys(EXCEPTIONS).find((fullName) => simpleName(fullName) === javaClass) ?? javaClass
   return javaMessage === null ? name : `${name}: ${javaMessage}`
@@ -39,13 +43,14 @@ function exceptionText({ javaClass, javaMessage }: JavaError): string {
 
 for (const name of Object.keys(EXCEPTIONS)) {
   javaClass(name, {
-    'new(String?=, Throwable=)': (message) => new JavaError(simpleName(name), message),
-    'new(Throwable)': (cause: JavaError) => new JavaError(simpleName(name), exceptionText(cause)),
+    'new(String?=, Throwable=)': (message) =>
+      new JavaError(simpleName(name), message, !name.endsWith('AssertionError')),
+    'new(Throwable)': (cause: JavaError) => new JavaError(simpleName(name), exceptionText(cause), cause.isExact),
   })
 }
 valueType<JavaError>('Throwable').java({
-  'getMessage|getLocalizedMessage()': (error) => error.javaMessage,
-  'toString(): String': exceptionText,
+  'getMessage|getLocalizedMessage()': (error) => exact(error).javaMessage,
+  'toString(): String': (error) => exceptionText(exact(error)),
   // It writes to the console of JMeter, which is no part of the result.
   'printStackTrace(): void': () => null,
 })
@@ -99,8 +104,11 @@ export const RUNTIME: Record<string, unknown> = {
   ifTrue: (value: unknown): unknown => (groovyTruth(value) ? value : null),
   ifTrueInJexl: (value: unknown): unknown => (!isNull(value) && JEXL.truth(value) ? value : null),
   notNull: (value: unknown): unknown => value ?? unsupportedFor('+=', value),
-  dividePrimitives: (a: unknown, b: unknown): unknown =>
-    (a instanceof Decimal || b instanceof Decimal ? GROOVY : BEANSHELL).divide(a, b),
+  dividePrimitives: (a: unknown, b: unknown, ...pasted: unknown[]): unknown =>
+    pasted.some((one) => String(one).startsWith('-'))
+      ? unsupported('a negative ${…} in a division that is assigned to a double')
+      : (a instanceof Decimal || b instanceof Decimal ? GROOVY : BEANSHELL).divide(a, b),
+  shown: (error: JavaError): JavaError => new JavaError(error.javaClass, error.javaMessage, true),
   ifNotNull: (value: unknown, use: Closure): unknown => (isNull(value) ? null : use(value)),
   stringOrNull: (value: string | number | null): string | null => (value === null ? null : String(value)),
   groovy: language(true, GROOVY),

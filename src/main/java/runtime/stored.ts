@@ -18,6 +18,7 @@ import {
 export type Stored = string | number | boolean | null | Stored[]
 
 const FROM_TEXT: Record<string, (text: string) => unknown> = {
+  GString: String,
   Long: BigInt,
   Float: (text) => float(Number(text)),
   Double: (text) => double(Number(text)),

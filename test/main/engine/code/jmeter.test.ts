@@ -64,6 +64,8 @@ describe('functions', () => {
       ['${__split(|a||b|,s,|)} ${s_n} ${s_1}${s_2}${s_3}${s_4}', '|a||b| 4 a?b?'],
       ['${__Random(${n}, 2,r)}${r}${__RandomString(${n},x)}${__chooseRandom(y,y,)}', '22xxy'],
       ['${__threadNum} ${__counter(TRUE)} ${__counter(,c)}${c}', '1 1 11'],
+      ['${__if(${n},2,${__intSum(1,1,k)},${__intSum(x,1,k)},m)}${k}${m}', '222'],
+      ['${__substring(abc, 1, 2, v)} ${__isDefined(v)} ${__isDefined( n)}', 'b 0 1'],
       ['${__env(STAGE)} ${__env(UNSET,,x)}', 'test x'],
     ]))
 
@@ -115,7 +117,7 @@ describe('elements', () => {
     const more = { before: `${before}\n${logged('${JMeterThread.last_sample_ok}')}`, onFailure: 'continue' }
     const { log } = await run(['201', '404', 'cut', 'd'].map((path) => step(path, more)))
     expect(log.join()).toBe(
-      'none,true,201café,true,404café,false,Non HTTP response code: java.net.SocketException,false',
+      'none,true,201café,true,404café,false,Non HTTP response code: org.apache.http.NoHttpResponseException,false',
     )
   })
 
@@ -126,6 +128,34 @@ describe('elements', () => {
       step('500', { after: element('JSR223Assertion', 'assert prev.getResponseCode() == "500"') }),
     ])
     expect(failures(result)).toEqual([null, 'setSuccessful(false): 200 empty', expect.stringContaining('500')])
+  })
+
+  test.each([
+    ['a', 'setStopThread'],
+    ['500', 'setStopTest'],
+    ['cut', 'setStopTestNow'],
+  ])('after /%s, %s ends the iteration and is named', async (path, method) => {
+    const stop = `prev.${method}(true)`
+    const { tests } = await run([
+      step('first', { after: post(`${stop}; prev.${method}(false)`) }),
+      step('second', { before: pre(stop) }),
+      step(path, { after: post(stop), onFailure: 'continue' }),
+      step('last'),
+    ])
+    expect([...new Set(seen)]).toEqual(['/first', '/second', `/${path}`])
+    expect(tests.join()).toContain(`${method} has ended the iteration`)
+  })
+
+  test('a message that may differ from that of Java can be logged, but not used', async () => {
+    const before = pre('try { [].first() } catch (e) { log.info("no: " + e.message); vars.put("e", e.getMessage()) }')
+    const result = await run([step('a', { before })])
+    expect(result.log[0]).toContain('no: Cannot access')
+    expect(failures(result)[0]).toContain('Unsupported: the message of NoSuchElementException')
+  })
+
+  test('the headers of a request can be logged, but not used', () => {
+    const script = 'log.info(prev.getRequestHeaders())\nvars.put("a", prev.requestHeaders)'
+    expect(codeOfElement(elementWith('JSR223PostProcessor', { script }))).toMatchObject({ ok: false, line: 2 })
   })
 
   test('each assertion is a check', async () => {
@@ -212,6 +242,13 @@ describe('properties', () => {
     expect((await run([step('a', { before })])).log).toEqual(['5 6 6 null', '7 null null true'])
   })
 
+  test.each(['props.put("g", "a$i")', 'props.g = "a$i"'])('%s is no text for __P', async (put) => {
+    const result = await run([
+      step('a', { before: pre(`def i = 1; ${put}; println props.g`), after: logged('${__P(g)}') }),
+    ])
+    expect([result.log, failures(result)]).toEqual([['a1'], [expect.stringContaining('GString')]])
+  })
+
   const fill = 'if (!props.containsKey("ids")) props.put("ids", []); def ids = props.get("ids");'
 
   test('a change of an object reaches the other users', async () => {
@@ -234,6 +271,18 @@ describe('conditions', () => {
     const all = [['${n} == 2 && "${id_2}" != ""'], ['${n}'], ['${n} == 2', asText], ['${__jexl3(${n} == 2)} ', asText]]
     const before = `console.log(${all.map((one) => condition('IfController', ...one)).join()})`
     expect((await run([step('a', { before })])).log).toEqual(['true false false true'])
+  })
+
+  test.each([
+    ['javaScript("${s}" != "a" && "${s}" != "b")', `() => jsString('s') != "a" && jsString('s') != "b"`],
+    ['groovy("${s}" == "a" || "${s}" == "b",)', "() => groovyString('s') === 'a' || groovyString('s') === 'b'"],
+    [
+      'jexl3("${s}" != "a" && ${n} < 5)',
+      "(nValue = jexlValue('n')) => jexlString('s') !== 'a' && jexl.less(nValue, 5)",
+    ],
+  ])('%s is one line', (call, script) => {
+    const loop = elementWith('WhileController', { 'WhileController.condition': `\${__${call}}` })
+    expect(codeOfCondition(loop).script).toBe(script)
   })
 
   test('a While is evaluated twice between its rounds', async () => {

@@ -4,6 +4,7 @@ import { javaText } from '../../../java/runtime/text.ts'
 import { arrayOf } from '../../../java/runtime/values.ts'
 import { LEFT } from '../script-call.ts'
 import { describeThrown } from '../step-run.ts'
+import { CONTROLLERS } from './controllers.ts'
 import { latestSample, previousResult, resultObject } from './sample-objects.ts'
 import { Sample } from './sample.ts'
 import { wholeOrNull } from './thread-objects.ts'
@@ -109,6 +110,10 @@ function scriptFunction(textOf: (value: unknown) => string) {
 }
 
 const javaFunction = scriptFunction((value) => (value == null ? '' : javaText(value)))
+/** A condition means the same in all languages. */
+const conditionText = scriptFunction((value) =>
+  typeof value === 'boolean' || typeof value === 'string' ? String(value) : value == null ? '' : 'other',
+)
 
 /** The condition of a While controller. JMeter evaluates it at the end of a round, and again at the start of the next. */
 function repeats(thread: Thread, key: string, condition: () => string): boolean {
@@ -149,6 +154,10 @@ export const ELEMENTS = {
   javascriptText: scriptFunction((value) => (value == null ? '' : (value as { toString(): string }).toString())),
   isTrue: (_: Thread, text: string) => isTrue(text.trim()),
   repeats,
+  decideIf: (thread: Thread, name: string, body: Body) =>
+    CONTROLLERS.decide(thread, name, () => isTrue(String(conditionText(thread, body)).trim())),
+  decideWhile: (thread: Thread, name: string, body: Body) =>
+    CONTROLLERS.decide(thread, name, () => repeats(thread, name, () => String(conditionText(thread, body)))),
   lastSampleOk: (thread: Thread) => thread.lastSampleOk,
   keepResult: (thread: Thread) => void begin(thread, ''),
   /** JMeter compiles a script once, with the values that its `${…}` had then. */

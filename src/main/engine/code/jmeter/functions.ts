@@ -1,7 +1,14 @@
 import { randomBytes, randomInt, randomUUID } from 'node:crypto'
-import { isFunctionCall, JMETER_FUNCTIONS, resultVariable, type FunctionName } from '../../../java/jmeter-names.ts'
+import {
+  isFunctionCall,
+  JMETER_FUNCTIONS,
+  PASTED_PREFIXES,
+  resultVariable,
+  type FunctionName,
+} from '../../../java/jmeter-names.ts'
 import { textParts, type TextPart } from '../../../java/jmeter-text.ts'
 import { JavaError, Unsupported } from '../../../java/runtime/errors.ts'
+import { PASTED } from '../../../java/runtime/pasted.ts'
 import { javaText } from '../../../java/runtime/text.ts'
 import { TEXT_FUNCTIONS } from './text-functions.ts'
 import { environmentText, propertyText, wholeNumber, wholeOrNull, writeLog } from './thread-objects.ts'
@@ -37,7 +44,7 @@ const OF_THREAD: Record<Exclude<FunctionName, keyof typeof PURE>, OfThread> = {
   __eval: (thread, text) => evaluate(thread, textParts(text, true)),
   __evalVar: (thread, name) => evaluate(thread, textParts(thread.variable(name) ?? '', true)),
   __isVarDefined: (thread, name) => String(thread.variable(name) !== null),
-  __isDefined: (thread, name) => (thread.variable(name) === null ? '0' : '1'),
+  __isDefined: (thread, name) => (thread.variable(name.trim()) === null ? '0' : '1'),
   __env: (thread, name, _, otherwise = name) => environmentText(thread, name) ?? otherwise,
   __split: split,
   __P: (thread, name, otherwise = '1') => (propertyText(thread, name) ?? otherwise).trim(),
@@ -110,10 +117,12 @@ function evaluate(thread: Thread, parts: readonly TextPart[]): string {
 }
 
 function call(name: FunctionName, thread: Thread, ...values: unknown[]): string {
-  const given = values.map((value) => javaText(value))
+  // An argument that is evaluated only if it is chosen comes as a function. A mark stands for it meanwhile.
+  const given = values.map((value, i) => (typeof value === 'function' ? `\0${i}` : javaText(value)))
   const pure: Partial<Record<FunctionName, (...texts: string[]) => string>> = PURE
   const text = pure[name]?.(...given) ?? OF_THREAD[name as keyof typeof OF_THREAD](thread, ...given)
-  return stored(thread, resultVariable(name, given)!, text)
+  const chosen = values[given.indexOf(text)]
+  return stored(thread, resultVariable(name, given)!, typeof chosen === 'function' ? (chosen as () => string)() : text)
 }
 
 function stored({ vars }: Thread, variable: string, text: string): string {
@@ -134,5 +143,15 @@ function counter(thread: Thread, key: string, isOfUser: string, variable = ''): 
 export const FUNCTIONS: Record<string, OfThread> = {
   ...Object.fromEntries(Object.keys(JMETER_FUNCTIONS).map((name) => [name, call.bind(null, name as FunctionName)])),
   variable: variableText,
+  // `jexlString('id')` is "${id}" in a script of JEXL, and `jexlValue('id')` is the same outside of a string.
+  ...Object.fromEntries(
+    Object.entries(PASTED_PREFIXES).flatMap(([reader, prefix]): [string, OfThread][] => {
+      const { string, value } = PASTED[reader as keyof typeof PASTED] as Record<string, (...texts: string[]) => string>
+      return [
+        [`${prefix}String`, (thread, name, ...quote) => string!(variableText(thread, name), ...quote)],
+        [`${prefix}Value`, (thread, name) => value!(variableText(thread, name))],
+      ]
+    }),
+  ),
   counter,
 }

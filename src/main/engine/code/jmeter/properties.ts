@@ -37,13 +37,14 @@ export class SharedProperties {
   /** Null if the value is no string. */
   text(name: string): string | null {
     const stored = this.#stored(name)
+    if (Array.isArray(stored) && stored[0] === 'GString')
+      throw new Unsupported(`the property ${name} as a text: JMeter ignores a GString there, so put it with toString()`)
     return typeof stored === 'string' ? stored : null
   }
 
   /** Returns the value before. */
-  put(name: string, value: unknown): unknown {
+  put(name: string, value: unknown, stored = toStored(value)): unknown {
     if (value == null) throw new JavaError('NullPointerException', `The property ${name} cannot be null`)
-    const stored = toStored(value)
     const before = this.#replace(name, stored)
     this.#hold(name, value, stored)
     return before

@@ -58,11 +58,18 @@ export const resultObject = jmeterClass<'SampleResult', OfResult>('SampleResult'
     if (sample() instanceof RequestSample && !sample().isCounted) throw new Unsupported('setIgnore for a request')
     sample().isIgnored = true
   },
+  setStopThread: stopper('setStopThread'),
+  setStopTest: stopper('setStopTest'),
+  setStopTestNow: stopper('setStopTestNow'),
   setStartNextThreadLoop: ({ thread, sample }, starts: boolean) =>
     sample().isCounted ? null : thread.startNextLoop(starts),
   setTestLogicalAction: ({ thread, sample }, action: string) =>
     sample().isCounted ? null : thread.startNextLoop(action !== 'CONTINUE'),
 })
+
+function stopper(method: string): (of: OfResult, stops: boolean) => void {
+  return ({ sample }, stops) => void (sample().stops[method] = stops)
+}
 
 function declare(sample: Sample, isSuccessful: boolean): void {
   if (isSuccessful && sample.hasFailedAssertion) throw new Unsupported('setSuccessful(true) after a failed assertion')

@@ -1,14 +1,27 @@
+import type { ErrorKind } from '../../../../shared/errors.ts'
 import { english } from '../../../../shared/messages/message.ts'
 import { charsetNamed, charsetOfType } from '../../../../shared/task/request/charset.ts'
 import { Unsupported } from '../../../java/runtime/errors.ts'
 import { javaText } from '../../../java/runtime/text.ts'
-import { hasTimedOut, type Iteration, type StepFailure } from '../../iteration/iteration.ts'
+import type { Iteration, StepFailure } from '../../iteration/iteration.ts'
 import { originText, type CompiledRequest } from '../../transport/common/compiled-request.ts'
 import { headerValues } from '../../transport/common/response-head.ts'
 import { CodeResponse } from '../code-response.ts'
 import type { ScriptContext } from '../pm.ts'
 
 const NO_BYTES = Buffer.alloc(0)
+
+/** What JMeter's HTTP client throws. */
+const EXCEPTIONS: Partial<Record<ErrorKind, string>> = {
+  dns: 'java.net.UnknownHostException',
+  refused: 'org.apache.http.conn.HttpHostConnectException',
+  'connect-timeout': 'org.apache.http.conn.ConnectTimeoutException',
+  timeout: 'java.net.SocketTimeoutException',
+  tls: 'javax.net.ssl.SSLHandshakeException',
+  protocol: 'org.apache.http.client.ClientProtocolException',
+  eof: 'org.apache.http.NoHttpResponseException',
+  'ports-exhausted': 'java.net.BindException',
+}
 
 /** The result of a script sampler, and what that of a request has in common with it. */
 export class Sample {
@@ -25,6 +38,8 @@ export class Sample {
   declared: boolean | null = null
   hasFailedAssertion = false
   isIgnored = false
+  /** What a script has said with `setStopTest` and its kind, by method. */
+  readonly stops: Record<string, boolean> = {}
   /** Its step has ended, so changes no longer reach the results. */
   isCounted = false
   #result: unknown = ''
@@ -120,7 +135,7 @@ export class RequestSample extends Sample {
     this.timeMs = response?.responseTime ?? Math.round(performance.now() - iteration.stepDueAt)
     this.startedAt -= this.timeMs
     if (response === undefined) {
-      this.code = `Non HTTP response code: java.net.Socket${hasTimedOut(iteration.failure!) ? 'Timeout' : ''}Exception`
+      this.code = `Non HTTP response code: ${EXCEPTIONS[iteration.failure!.kind] ?? 'java.net.SocketException'}`
       this.message = `Non HTTP response message: ${english(iteration.failure!.message)}`
       return
     }

@@ -45,7 +45,7 @@ export const TEXT_FUNCTIONS = {
       .replace(/["&<>'\u007f-\u0084\u0086-\u009f]/g, (sign) => ENTITIES[sign] ?? `&#${sign.charCodeAt(0)};`),
   __escapeOroRegexpChars: (text) => text.replace(/[^\p{L}\p{Nd}_]/gu, '\\$&'),
   __substring: (text, from, to) =>
-    callJava(text, 'substring', Number(wholeNumber(from, 32)), Number(wholeNumber(to, 32))) as string,
+    callJava(text, 'substring', Number(wholeNumber(from.trim(), 32)), Number(wholeNumber(to.trim(), 32))) as string,
   __strLen: (text) => String(text.length),
   __strReplace: (text, search, replacement) => text.replaceAll(search, () => replacement),
   __strReplaceRegex: (text, pattern, replacement) => callJava(text, 'replaceAll', pattern, replacement) as string,

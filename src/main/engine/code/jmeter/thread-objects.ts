@@ -34,6 +34,7 @@ export const propsObject = jmeterClass<'Properties', Thread>('Properties', {
   getOrDefault: ({ properties }, name: string, otherwise: unknown) => properties.get(name) ?? otherwise,
   getProperty: (thread, name: string, otherwise?: string) => propertyText(thread, name) ?? otherwise,
   put: setProperty,
+  putGString: ({ properties }, name: string, text: string) => properties.put(name, text, ['GString', text]),
   setProperty,
   containsKey: ({ properties }, name: string) => properties.get(name) !== null,
   remove: ({ properties }, name: string) => properties.remove(name),

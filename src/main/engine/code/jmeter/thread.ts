@@ -1,3 +1,4 @@
+import { msg } from '../../../../shared/messages/en/code.ts'
 import { LAST_SAMPLE_OK } from '../../../java/jmeter-names.ts'
 import { Unsupported } from '../../../java/runtime/errors.ts'
 import type { CodeUser } from '../code-user.ts'
@@ -113,7 +114,7 @@ export class Thread {
     context.atEnd(() => {
       this.#responded = null
       context.checksStatus = sample.declared !== true
-      this.#end(sample)
+      this.#end(sample, context)
       if (sample.declared === false && sample.isGood && !sample.hasFailedAssertion)
         context.fail(`setSuccessful(false): ${problemOf(sample)}`)
     })
@@ -127,7 +128,7 @@ export class Thread {
     if (!sample.isIgnored) this.#previous = sample
     context.atEnd(() => {
       this.isIgnoring = false
-      this.#end(sample)
+      this.#end(sample, context)
       if (!sample.isIgnored) context.tested(sample.label, sample.declared === false ? problemOf(sample) : null)
     })
   }
@@ -142,7 +143,9 @@ export class Thread {
     })
   }
 
-  #end(sample: Sample): void {
+  #end(sample: Sample, context: ScriptContext): void {
+    const method = Object.keys(sample.stops).find((name) => sample.stops[name])
+    if (method !== undefined) context.abort(msg('code.stopAsked', { method }))
     sample.applyChecks()
     sample.isCounted = true
     this.lastSampleOk = sample.isSuccessful

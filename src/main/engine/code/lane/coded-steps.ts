@@ -234,7 +234,10 @@ class CodedSteps implements CodeOfLane {
       // Postman and JMeter execute the scripts without a response too, and they may decide which request follows.
       const isOfTool = spec.postman !== undefined || this.#surroundings.adapters.has(JMETER_ADAPTER)
       const isExecuted = isOfTool && iteration.failure?.hasNoResponse === true
-      return run!.execute(isExecuted ? after : [], 'test', () => then(now))
+      return run!.execute(isExecuted ? after : [], 'test', () => {
+        if (isExecuted && run!.isFatal) iteration.failure = { ...iteration.failure!, isFatal: true }
+        then(now)
+      })
     }
     const resume = (): void => {
       if (iteration.loading === null) return then(respondedAt)

@@ -2,6 +2,7 @@ import {
   EARLIER_RESULT,
   isFunctionCall,
   LAST_SAMPLE_OK,
+  PASTED_PREFIXES,
   resultVariable,
   SCRIPT_FUNCTIONS,
   type FunctionName,
@@ -47,6 +48,7 @@ const PLACE_NAMES = new Map<string, 'group' | 'sampler' | 'plan'>([
 const CONSTANT = new Set(['__setProperty', '__logn', '__threadNum', '__threadGroupName', '__char'])
 
 const ENVIRONMENT_READ = /\b(System\.getenv|__env)\((?:['"](\w+)['"][,)])?/g
+const PASTED_VARIABLE = /\b(in(?:Groovy|Java|Jexl|JavaScript))\.(string|value)\(variable\(('[^'\\]*')\)/g
 
 type ScriptOptions = Parameters<typeof translate>[1]
 
@@ -128,14 +130,24 @@ export class CodeWriter {
     for (const name of translated.imports) this.#imports.add(name)
     for (const kind of Object.keys(this.#uses) as (keyof Uses)[])
       for (const name of translated[kind] ?? [null]) this.#use(kind, name)
-    return translated.code
+    return translated.code.replace(PASTED_VARIABLE, (all, reader: string, method: string, name: string) => {
+      const short = PASTED_PREFIXES[reader] + (method === 'string' ? 'String' : 'Value')
+      const isTaken = source.some((part) => typeof part === 'string' && part.includes(short))
+      return isTaken ? all : `${this.name(short)}(${name}`
+    })
   }
 
   /** A function that gives the value of a script. */
   valueFunction(parts: readonly TextPart[], options: Omit<ScriptOptions, 'as'>): string {
     const body = this.script(parts, { ...options, as: 'body' }).trim()
     if (this.waits) throw new UnknownCode('sleep')
-    return /^return [^{\n].*$/.test(body) && !/\/\/|;$/.test(body) ? `() => ${body.slice(7)}` : arrowFunction(body)
+    const [, constants = '', value] =
+      /^((?:const \w+(?:Value|Text)\d* = [^;\n]*\)\n)*)return ([^{\n].*)$/.exec(body) ?? []
+    if (value === undefined || /\/\/|;$/.test(body)) return arrowFunction(body)
+    return `(${constants
+      .trimEnd()
+      .replace(/^const /gm, '')
+      .replaceAll('\n', ', ')}) => ${value}`
   }
 
   #insertion(reference: Reference, isCached: boolean): string {
@@ -187,7 +199,12 @@ export class CodeWriter {
     if (named !== undefined) this.#use(named, fixed[0] ?? null)
     for (const kind of COMPUTED[name] ?? []) this.#use(kind, null)
     this.#use('writes', resultVariable(name, fixed))
-    return this.call(name, ...given.map((parts) => this.text(parts)))
+    const isChoice = (i: number): boolean =>
+      name === '__if' ? i === 2 || i === 3 : name === '__chooseRandom' && i < given.length - 1
+    return this.call(
+      name,
+      ...given.map((parts, i) => (isChoice(i) && fixed[i] === null ? '() => ' : '') + this.text(parts)),
+    )
   }
 
   #resultName(parts: readonly TextPart[]): string[] {

@@ -68,6 +68,7 @@ function escaped(text: string): string {
 }
 
 export function quoted(text: string): string {
+  if (text.includes("'") && !text.includes('"')) return JSON.stringify(text)
   return `'${escaped(text).replaceAll("'", "\\'")}'`
 }
 
