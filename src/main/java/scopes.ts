@@ -1,6 +1,6 @@
 import type { Js } from './js-text.ts'
 import type { FreshNames, Needs } from './needs.ts'
-import { allNodes, type Expression, type NodeOf, type Statement } from './syntax.ts'
+import { allNodes, type Node, type NodeOf, type Statement } from './syntax.ts'
 
 export interface Local extends Js {
   /** The type to which assigned values are converted. */
@@ -32,7 +32,7 @@ function capturedNames(closure: NodeOf<'closure'>): string[] {
   )
 }
 
-function showsText(node: Statement | Expression): boolean {
+function showsText(node: Node): boolean {
   const named = node.kind === 'assign' ? node.target : node
   return (
     'name' in named &&

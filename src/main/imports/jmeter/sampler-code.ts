@@ -148,6 +148,7 @@ export function parametersCode(element: PlanElement, { plan }: ThreadCode): stri
   const names = element.properties.texts('UserParameters.names').map((name) => name.trim())
   const users = element.properties.rows('UserParameters.thread_values').map((row, user) => {
     const statements = names.slice(0, row.length).map((name, i) => {
+      if (name === '' && row[i] === '') return ''
       const text = values.withoutSecret(name, row[i]!)
       return plan.call('vars.put', plan.text(element, name), plan.text(element, text, ` ${user} ${i}`))
     })

@@ -18,8 +18,9 @@ const TEXT = String.raw`(?=(?<quote>['"\x60])(?<value>(?:(?!\k<quote>)[^\\\n]|\\
 const NAMED = [
   // A variable or a field.
   String.raw`(?<![\w$\xc0-\uffff-])(?<name>${NAME})['"]?\]?[ \t]{0,20}[:=]\s{0,40}${TEXT}`,
-  // A variable of Postman.
-  String.raw`\bset\w{0,20}\(\s{0,40}['"](?<name>[^'"\n]{1,100})['"]\s{0,9},\s{0,40}${TEXT}`,
+  // A variable of Postman or JMeter, or the default of a property.
+  String.raw`\b(?:set\w{0,20}|put|getProp\w{1,7}|getOrDefault|__P|__setProperty)\(\s{0,40}['"](?<name>[^'"\n]{1,100})['"]\s{0,9},\s{0,40}${TEXT}`,
+  String.raw`\b__(?:env|property)\('(?<name>[^'\n]{1,100})', '\w{0,100}', ${TEXT}`,
   // A header or a field of a form.
   String.raw`\bkey['"]?\s{0,9}:\s{0,9}['"](?<name>${NAME})['"]\s{0,9},\s{0,40}['"]?value['"]?\s{0,9}:\s{0,9}${TEXT}`,
 ].map((source) => new RegExp(source, 'dg'))

@@ -27,6 +27,15 @@ describe('a script in a JMeter plan', () => {
     expect(result.skipped).toEqual([])
   })
 
+  it.each([
+    ['', ['stopped<=0%']],
+    ['// ', []],
+  ])('with %ssetStopTest gives the thresholds %j', async (start, thresholds) => {
+    const after = script('JSR223PostProcessor', `if (prev.getTime() > 9) {\n${start}prev.setStopTest(true)\n}`)
+    const { spec } = await importGroup(http('Home', 'GET /', {}, after))
+    expect([spec.thresholds, spec.abortOnFail === true]).toEqual([thresholds, start === ''])
+  })
+
   it('that takes values from the response becomes an extraction', async () => {
     const after = script(
       'JSR223PostProcessor',

@@ -106,3 +106,12 @@ describe('a masked task that is saved again', () => {
     expect(maskProblems(shown).map(({ path }) => path)).toContain('code.variables.globals.apiKey')
   })
 })
+
+test.each([
+  "__P('db.password', 'hunter22')",
+  "vars.put('password', 'hunter22')",
+  "props.getProperty('pwd', 'hunter22')",
+  "__env('PASSWORD', '', 'hunter22')",
+])('finds the secret in %s', (code) => {
+  expect(secretLiterals(code)).toMatchObject([{ value: 'hunter22' }])
+})
