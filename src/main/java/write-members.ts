@@ -190,6 +190,8 @@ export function staticField(writer: Writer, at: Member, owner: JavaClass): Js {
 
 export function writeProperty(writer: Writer, node: NodeOf<'property'>): Js {
   if (/^(?:class|metaClass)$/.test(node.name)) refuseAt(node, `.${node.name}`)
+  const path = pathOf(writer, node) ?? ''
+  if (/^(?:[a-z]\w*\.)+[A-Z]\w*$/.test(path)) refuseAt(node, path)
   const owner = classAt(writer, node.target)
   if (owner) return staticField(writer, node, owner)
   return throughDot(writer, node, writer.receiver(node.target), (target) => propertyOf(writer, node, target))

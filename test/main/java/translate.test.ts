@@ -53,6 +53,7 @@ const REFUSALS: Record<Language, [string, string][]> = {
     def a = 1; ["§a"].contains('1') → 1 [GString].contains()
     def a = 1; ["§a": 2] → 1 [GString: …]
     [:].with { a = 1 } → 1 .with {…}
+    use(groovy.time.TimeCategory) { 1 } → 1 groovy.time.TimeCategory
     class A {} → 1 class
     x = 15G → 1 15G
     [1].each { sleep 5 } → 1 { sleep() }

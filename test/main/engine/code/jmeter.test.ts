@@ -153,6 +153,12 @@ describe('elements', () => {
     expect(failures(result)[0]).toContain('Unsupported: the message of NoSuchElementException')
   })
 
+  test('what only JMeter can compute ends the iteration', async () => {
+    const after = element('BeanShellPostProcessor', 'if (vars.get("n") == "2") vars.put("done", "true");')
+    await run([step('a', { after, onFailure: 'continue' }), step('b')])
+    expect(seen).toEqual(['/a'])
+  })
+
   test('the headers of a request can be logged, but not used', () => {
     const script = 'log.info(prev.getRequestHeaders())\nvars.put("a", prev.requestHeaders)'
     expect(codeOfElement(elementWith('JSR223PostProcessor', { script }))).toMatchObject({ ok: false, line: 2 })

@@ -36,6 +36,12 @@ describe('a script in a JMeter plan', () => {
     expect([spec.thresholds, spec.abortOnFail === true]).toEqual([thresholds, start === ''])
   })
 
+  it('that shares a GString becomes code', async () => {
+    const after = script('JSR223PostProcessor', 'def id = vars.get("id")', 'props.put("id", "${id}")')
+    const { spec } = await importGroup(http('Home', 'GET /${__P(id)}', {}, after))
+    expect(JSON.stringify(spec)).toContain('putGString')
+  })
+
   it('that takes values from the response becomes an extraction', async () => {
     const after = script(
       'JSR223PostProcessor',

@@ -22,7 +22,12 @@ function attempt<T>(thread: Thread, body: Body, end: (outcome: Outcome) => T): T
     try {
       thread.properties.writeBack()
     } catch (error) {
-      return end({ error })
+      outcome = { error }
+    }
+    if ('error' in outcome && outcome.error instanceof Unsupported) {
+      // JMeter would go on with a value that we lack, so the rest of the iteration would be wrong.
+      thread.context.stopOnException()
+      throw outcome.error
     }
     return end(outcome)
   }
@@ -101,11 +106,7 @@ function scriptFunction(textOf: (value: unknown) => string) {
       if (variable.trim() !== '') thread.vars.put(variable.trim(), text)
       return text
     }
-    return attempt(thread, evaluate, (outcome) => {
-      // What only JMeter can compute must not become an empty text.
-      if ('error' in outcome && outcome.error instanceof Unsupported) throw outcome.error
-      return valueOf(thread, outcome) ?? ''
-    })
+    return attempt(thread, evaluate, (outcome) => valueOf(thread, outcome) ?? '')
   }
 }
 

@@ -141,6 +141,12 @@ class ScriptReader {
     // Only JavaScript converts an argument to a String.
     if (this.#language !== 'javascript' && !/^(?:String|json|extracted)$/.test(given.type)) notPlain()
     if (name === 'vars.put') return this.#put(stringOf(key), given)
+    // `__P` does not find a GString.
+    const parts = name === 'props.put' && args[1]!.kind === 'string' ? args[1]!.parts : []
+    if (
+      parts.some((part) => typeof part !== 'string' && (part.kind !== 'inserted' || this.#evaluator.interpolated(part)))
+    )
+      notPlain()
     const property = SHARES.test(name) ? stringOf(key) : notPlain()
     if (given.path !== undefined) this.#put(property, given)
     const variable = given.path === undefined ? onlyVariable(this.#evaluator.used(given)) : property
