@@ -9,6 +9,8 @@ import { generatePlan } from './generator.ts'
 import { planFor, warmJMeter } from './real-plans.ts'
 import { answersPerUser, differencesOf, visitsOf, type Report, type Visits } from './visits.ts'
 import { runInProcess } from './run-in-process.ts'
+import { hasStepCode } from '../../../src/shared/task/code.ts'
+import { pre } from '../../main/imports/jmeter/code-plans.ts'
 
 const SIDE_BY_SIDE = 4
 /** These plans also get a whole run, through the library. */
@@ -35,8 +37,13 @@ async function runWhole(file: string): Promise<Report> {
   }
 }
 
-/** @param plant changes the imported task, as JSON. */
-async function compare(seed: number, folder: string, plant = (task: string): string => task): Promise<Outcome> {
+/** @param plant changes the imported task, as JSON. @param added further elements for the import. */
+async function compare(
+  seed: number,
+  folder: string,
+  plant = (task: string): string => task,
+  added = '',
+): Promise<Outcome> {
   const { elements, files } = generatePlan(seed)
   const jmeter = await warmJMeter(folder)
   let listed: string[] = []
@@ -51,7 +58,8 @@ async function compare(seed: number, folder: string, plant = (task: string): str
     return { failed, failedIterations: failed, pauses }
   }
   const inStampede = async (base: string, isWhole = false): Promise<Report> => {
-    const { spec, skipped } = await importPlan(planFor(base, elements), {}, readerOf(files))
+    const { spec, skipped } = await importPlan(planFor(base, elements + added), {}, readerOf(files))
+    assert.equal(hasStepCode(spec), added !== '', 'Only the added script may need code.')
     listed = skipped
       .filter((one) => importWarnings([one])[0]?.changesResult)
       .map(({ sentence }) => sentence.key.split('.').at(-1))
@@ -85,13 +93,13 @@ function chosenSeeds(): number[] {
   })
 }
 
-async function compareAll(folder: string): Promise<string> {
+async function compareAll(folder: string, added = ''): Promise<string> {
   const waiting = chosenSeeds()
   const outcomes: (Outcome & { seed: number })[] = []
   const work = async (): Promise<void> => {
     for (let seed = waiting.shift(); seed !== undefined; seed = waiting.shift()) {
       const failed = ({ message }: Error): Outcome => ({ requests: 0, listed: [], difference: message })
-      outcomes.push({ seed, ...(await compare(seed, join(folder, String(seed))).catch(failed)) })
+      outcomes.push({ seed, ...(await compare(seed, join(folder, String(seed)), undefined, added).catch(failed)) })
     }
   }
   await Promise.all(Array.from({ length: SIDE_BY_SIDE }, work))
@@ -126,6 +134,8 @@ async function finds(folder: string, plant: (task: string) => string, sign: RegE
 
 export const cases: Cases = {
   plans: compareAll,
+  // With code, extractors, functions and controllers have a second implementation.
+  'with code': (folder) => compareAll(folder, pre('if (vars.get("unused") == null) vars.put("unused", "1");')),
   'a planted fault: one pause is lost': (folder) =>
     finds(folder, (task) => task.replace(/"thinkTime":"[^"]*"/, '"thinkTime":"0s"'), /^the pause/),
   'a planted fault: users share their own rows': (folder) =>

@@ -14,17 +14,22 @@ import type { TaskSpec } from '../../../src/shared/task/task.ts'
 import { taskLoad } from '../../../src/shared/task/workload/task-load.ts'
 import { withRowOffsets } from '../../../src/shared/task/workload/user-rows.ts'
 import type { Report } from './visits.ts'
+import { prepareCode } from '../../../src/main/engine/code/lane/coded-steps.ts'
+import { SharedStore } from '../../../src/main/engine/shared-values/shared-store.ts'
+import { hasStepCode } from '../../../src/shared/task/code.ts'
+import { iterationSpec } from '../../../src/shared/task/workload/steps.ts'
 
 /** Only for users that all begin at once, with a number of iterations. */
 export async function runInProcess(task: TaskSpec, files: Record<string, string>): Promise<Report> {
   const data = ofEach(task.data ?? {}, (file) => ({ content: files[file.csv], ...file }))
   const specs = workloadsIn(withRunValues(requireTaskSpec({ ...task, data }))).map(({ spec }) => spec)
   const report = { failed: 0, failedIterations: 0, pauses: [] }
-  await Promise.all(specs.map((spec, i) => runUsers(withRowOffsets(spec, specs, i), report)))
+  const store = new SharedStore()
+  await Promise.all(specs.map((spec, i) => runUsers(iterationSpec(withRowOffsets(spec, specs, i)), report, store)))
   return report
 }
 
-async function runUsers(spec: TaskSpec, report: Report): Promise<void> {
+async function runUsers(spec: TaskSpec, report: Report, store: SharedStore): Promise<void> {
   const [{ load }, share, total] = [taskLoad(spec), [{ from: 0, to: 1 }], totalIterations(spec.load)]
   const iterations = spec.load.iterationsPerUser && new UserIterations(load, share, true, Infinity)
   const userPlan = { load, share, iterations, userOfIteration: new Map() }
@@ -50,12 +55,14 @@ async function runUsers(spec: TaskSpec, report: Report): Promise<void> {
     userPlan,
     pausesUsers: true,
     connectionScope: connectionScopeOf(spec),
+    code: hasStepCode(spec) ? await prepareCode(spec, { store }) : undefined,
     sink: {
       wantsContent: () => false,
       sent({ user, text, pauseMs }) {
         report.pauses.push({ user: /X-User: (\S+)/i.exec(text)?.[1], ms: pauseMs + (pausesAtEnd.get(user) ?? 0) })
         pausesAtEnd.delete(user)
       },
+      flowCodeEnded: ({ user, pauseMs }) => void pausesAtEnd.set(user, pauseMs + (pausesAtEnd.get(user) ?? 0)),
       responded() {},
       connected() {},
       judge: ({ step }, exchange) => prepared.compiled.steps[step].checks.judge(exchange, [], []),

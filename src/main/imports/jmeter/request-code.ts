@@ -56,7 +56,7 @@ export class RequestCode {
     const owner = [element, ...scope].find(({ properties }) => properties.settingTexts().includes(text)) ?? element
     const name = values.nameOf(`${'call' in piece ? piece.call : piece.variable} ${this.#computed.size + 1}`)
     // The requests of a header manager share its counters.
-    const key = `${keyOf(owner)} ${owner === element ? name : owner.properties.settingTexts().indexOf(text)}`
+    const key = `${keyOf(owner)} ${this.#sampler.code!.copies.get(owner)} ${owner === element ? name : owner.properties.settingTexts().indexOf(text)}`
     const code = survey.text(written, written.includes('__counter') ? key : '')
     if (!code.ok) {
       if (/__(?:groovy|BeanShell|jexl\d?|javaScript)\(/.test(written) && values.fixed(written) === null)

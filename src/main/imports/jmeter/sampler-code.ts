@@ -19,12 +19,20 @@ export class SamplerCode {
   readonly asserted = new Set<PlanElement>()
   /** A pre-processor reads or changes the request. */
   readonly usesRequest: boolean
+  /** See `SetterReader.copies`. */
+  readonly copies: ReadonlyMap<PlanElement, number>
   readonly #element: PlanElement
   readonly #scope: readonly PlanElement[]
   readonly #thread: ThreadCode
 
   /** @param scope the elements that apply to it, the outermost first. */
-  constructor(element: PlanElement, scope: readonly PlanElement[], thread: ThreadCode) {
+  constructor(
+    element: PlanElement,
+    scope: readonly PlanElement[],
+    thread: ThreadCode,
+    copies: ReadonlyMap<PlanElement, number>,
+  ) {
+    this.copies = new Map([element, ...scope].map((one) => [one, copies.get(one) ?? 0]))
     this.#element = element
     this.#scope = scope
     this.#thread = thread
@@ -97,7 +105,7 @@ export class SamplerCode {
     const statements = this.#scope.map((one) => {
       if (scriptKindOf(one) === 'pre') return this.#script(one)
       return one.type === 'UserParameters' && !isPerIteration(one)
-        ? this.#thread.once(one, parametersCode(one, this.#thread))
+        ? this.#thread.once(one, parametersCode(one, this.#thread, this.copies.get(one)))
         : ''
     })
     return lines(...statements)
@@ -143,14 +151,14 @@ export function isPerIteration({ type, properties }: PlanElement): boolean {
 }
 
 /** User Parameters. Users take their columns in turn. */
-export function parametersCode(element: PlanElement, { plan }: ThreadCode): string {
+export function parametersCode(element: PlanElement, { plan }: ThreadCode, copy: number = 0): string {
   const { values } = plan.parts
   const names = element.properties.texts('UserParameters.names').map((name) => name.trim())
   const users = element.properties.rows('UserParameters.thread_values').map((row, user) => {
     const statements = names.slice(0, row.length).map((name, i) => {
       if (name === '' && row[i] === '') return ''
       const text = values.withoutSecret(name, row[i]!)
-      return plan.call('vars.put', plan.text(element, name), plan.text(element, text, ` ${user} ${i}`))
+      return plan.call('vars.put', plan.text(element, name), plan.text(element, text, ` ${copy} ${user} ${i}`))
     })
     return lines(...statements)
   })

@@ -113,8 +113,9 @@ export class TreeReader {
 
   #atStart(element: PlanElement): ThreadNode[] {
     const { code } = this.#parts
+    const copy = this.#setters.copies.get(element)
     return code !== undefined && isPerIteration(element)
-      ? [{ kind: 'code', element, write: () => parametersCode(element, code) }]
+      ? [{ kind: 'code', element, write: () => parametersCode(element, code, copy) }]
       : this.#setters.atStart(element).map(setNode)
   }
 
@@ -131,7 +132,11 @@ export class TreeReader {
     const levels = [element.children.filter(({ isEnabled }) => isEnabled), ...around]
     const [scope, outerFirst] = [levels.flat(), levels.toReversed().flat()]
     if (this.#parts.code !== undefined)
-      return this.#withCode(element, scope, new SamplerCode(element, outerFirst, this.#parts.code))
+      return this.#withCode(
+        element,
+        scope,
+        new SamplerCode(element, outerFirst, this.#parts.code, this.#setters.copies),
+      )
     const before = outerFirst.flatMap((one) => this.#setters.before(one)).map(setNode)
     const timers = scope.filter(({ type }) => type.endsWith('Timer'))
     if (element.type === 'TestAction') return [...before, { kind: 'pause', elements: [...timers, element] }]
