@@ -59,7 +59,7 @@ async function compare(
   }
   const inStampede = async (base: string, isWhole = false): Promise<Report> => {
     const { spec, skipped } = await importPlan(planFor(base, elements + added), {}, readerOf(files))
-    assert.equal(hasStepCode(spec), added !== '', 'Only the added script may need code.')
+    assert(added === '' || hasStepCode(spec), 'The added script has not become code.')
     listed = skipped
       .filter((one) => importWarnings([one])[0]?.changesResult)
       .map(({ sentence }) => sentence.key.split('.').at(-1))

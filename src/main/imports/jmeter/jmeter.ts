@@ -43,6 +43,8 @@ const USED = /\$\{([^${}()]+)\}|vars\.get\w*\(\s*(?:["']|&quot;|&apos;|&#3[49];)
 /** What a task without code reports, and code may be able to do. */
 const NEEDS_CODE =
   /\.(?:script|dynamic|condition|at-random|once-per-iteration|number-unknown|last-value|other-group|setup-each|plain-setup|extraction|check|unsupported)$/
+/** Code has no FIFO queues either. And if an ordinary variable lacks its value, what should set it is reported too. */
+const NO_REASON = /\(queue |^\$\{(?!__|\w*START\.|JMeterThread\.)[^{}]*(?<!_(?:g?\d*|matchNr|ALL))\}\.\S*dynamic$/
 
 /** The task has code only if that brings it closer to the plan. Throws AppError `bad-input`. */
 export function parseJMeter(written: string, options: ImportOptions, isRequired = (_property: string) => false): Found {
@@ -67,7 +69,7 @@ export function parseJMeter(written: string, options: ImportOptions, isRequired 
     losesResults(open.elements, open.survey) ||
     (/props\b|etPropert/.test(open.text) && !isSharingPlain([open.plan, ...open.elements], setup, open))
   const gaps = plain.notes.skipped.filter(
-    ({ what, sentence }) => NEEDS_CODE.test(sentence.key) && !what.includes('(queue '),
+    ({ what, sentence }) => NEEDS_CODE.test(sentence.key) && !NO_REASON.test(`${what}.${sentence.key}`),
   )
   if (!isWrong && gaps.length === 0) return plain
   const coded = withCode()

@@ -8,25 +8,28 @@ import type { Sampler } from './sampler.ts'
 import { lines } from './plan-code.ts'
 import type { ThreadCode } from './thread-code.ts'
 import { isScript } from './plain/scripts.ts'
+import type { PlanElement } from './document/plan.ts'
+import { IN_REQUEST } from './thread-tree.ts'
 
 /** The functions in a request that code evaluates, after the pre-processors. Each result is a value of the step. */
 
 /** With fixed arguments, a task has these itself. */
 const OF_TASK = /^(?:Random|RandomString|UUID|P|property|env|CSVRead|samplerName|threadGroupName)$/
-const IN_REQUEST = /Manager$|^ConfigTestElement$/
 
 export class RequestCode {
   readonly #sampler: Sampler
+  /** Those whose texts are in the request. */
+  readonly #elements: readonly PlanElement[]
   readonly #thread: ThreadCode
   /** A function of the request sets these variables, so it matters where in the request they are read. */
   readonly #stored: ReadonlySet<string>
   readonly #computed = new Map<string, string>()
 
   constructor(sampler: Sampler, thread: ThreadCode) {
-    const elements = [sampler.element, ...sampler.scope.filter(({ type }) => IN_REQUEST.test(type))]
+    this.#elements = [sampler.element, ...sampler.scope.filter(({ type }) => IN_REQUEST.test(type))]
     this.#sampler = sampler
     this.#thread = thread
-    this.#stored = thread.plan.parts.survey.names(elements, 'writes').named
+    this.#stored = thread.plan.parts.survey.names(this.#elements, 'writes').named
   }
 
   /** Drops what was converted only to list the request. */
@@ -52,8 +55,8 @@ export class RequestCode {
       )
         return null
     }
-    const { element, scope } = this.#sampler
-    const owner = [element, ...scope].find(({ properties }) => properties.settingTexts().includes(text)) ?? element
+    const { element } = this.#sampler
+    const owner = this.#elements.find(({ properties }) => properties.settingTexts().includes(text)) ?? element
     const name = values.nameOf(`${'call' in piece ? piece.call : piece.variable} ${this.#computed.size + 1}`)
     // The requests of a header manager share its counters.
     const key = `${keyOf(owner)} ${this.#sampler.code!.copies.get(owner)} ${owner === element ? name : owner.properties.settingTexts().indexOf(text)}`

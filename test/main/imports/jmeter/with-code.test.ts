@@ -98,6 +98,11 @@ it('fails an extractor only if its value may be in a redirect', async () => {
   expect(failures).toEqual([expect.stringContaining('redirect')])
 })
 
+it('ends the iteration at what only JMeter can compute', async () => {
+  const unknown = post('vars.put("y", "" + vars.get("COOKIE_id").length());')
+  expect(await run(group({}, get('/a', unknown), get('/b')))).toMatchObject({ sent: 'a', isPassed: false })
+})
+
 const UNKNOWN = pre('int n = 1;\nvars.put("x", new com.example.Signer().sign());')
 
 it('keeps a script without a translation as a comment, which needs no rights', async () => {
