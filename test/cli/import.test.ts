@@ -293,7 +293,7 @@ test('a JMeter plan runs as it is, with the data file beside it', async () => {
   writeFileSync(file('users.csv'), 'Ada,1\nBo,2\n')
   const ended = await runCommand(['run', file('plan.jmx'), '--json', '--quiet'], options)
   expect(summaryOf(ended).ledger, ended.stderr).toMatchObject({ completed: 4, failed: 0 })
-  expect(ended.stderr).toContain('warning: Users / Script: Scripts are not executed')
+  expect(ended.stderr).toContain('warning: Users / Script: Line 1 has no translation (sign())')
   expect(counts()).toEqual({ 'POST /login': 4, 'GET /orders/7': 4 })
   expect(seen.find(({ line }) => line === 'GET /orders/7')).toMatchObject({ authorization: 'Bearer 7' })
   expect(seen.flatMap(({ body }) => (body === '' ? [] : [body])).sort()).toEqual([
