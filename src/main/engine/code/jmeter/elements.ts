@@ -54,8 +54,6 @@ function begin(thread: Thread, label: string): ElementRun {
 function valueOf(thread: Thread, outcome: Outcome): unknown {
   if ('value' in outcome) return outcome.value ?? null
   thread.context.caught(outcome.error)
-  // JMeter would go on with values that we lack, and a loop might wait for them in vain.
-  if (outcome.error instanceof Unsupported) thread.startNextLoop(true)
   return null
 }
 
