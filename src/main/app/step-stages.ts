@@ -69,6 +69,8 @@ interface Part {
   read?: string[] | undefined
   /** What the code has logged. */
   logs: Partial<Record<Stage, WithLog>>
+  /** The first failure of a step with `onFailure: continue`. */
+  tolerated: Partial<Record<Stage, Text>>
 }
 
 interface StartedRun {
@@ -112,7 +114,17 @@ export class StepStages {
     try {
       for (const { name, spec: own } of [{ name: undefined, spec }, ...scenarioTasks(spec)]) {
         if (!hasSteps(own)) continue
-        parts.push(await this.#setUp({ spec: own, runId, seed: randomInt(2 ** 32), scenario: name, shared, logs: {} }))
+        parts.push(
+          await this.#setUp({
+            spec: own,
+            runId,
+            seed: randomInt(2 ** 32),
+            scenario: name,
+            shared,
+            logs: {},
+            tolerated: {},
+          }),
+        )
       }
     } catch (error) {
       await this.#tearDown(parts)
@@ -136,6 +148,11 @@ export class StepStages {
       run.kept.release()
     }
     return (run.teardown ??= this.#tearDown(run.parts, readSummary))
+  }
+
+  /** The failures after which a setup or a teardown went on. No figure of the run shows them. */
+  toleratedFailures(runId: string): Text[] {
+    return this.#runs.get(runId)?.parts.flatMap(({ tolerated }) => Object.values(tolerated)) ?? []
   }
 
   /** A warning if the teardown has read shared values that users of other nodes have set. */
@@ -222,15 +239,15 @@ export class StepStages {
     const scrub = scrubberFor(() => secrets)
     this.#options.listener?.({ stage, scenario, result: { ...result, steps: results }, scrub })
     part.logs[stage] = keptLogOf(results, spec, secrets)
-    const failed = results.find(
-      ({ name, ok }) => !ok && steps.find((step) => step.name === name)?.onFailure !== 'continue',
-    )
-    if (failed === undefined) return { results, values }
-    const name = scenario === undefined ? failed.name : `${failed.name} (${scenario})`
-    throw new AppError(
-      'cannot-start',
-      msg(`step.${stage}Failed`, { name, reason: mapText(reasonFor(failed), scrubberOf(spec, undefined, secrets)) }),
-    )
+    for (const failed of results.filter(({ ok }) => !ok)) {
+      const name = scenario === undefined ? failed.name : `${failed.name} (${scenario})`
+      const reason = mapText(reasonFor(failed), scrubberOf(spec, undefined, secrets))
+      const text = msg(`step.${stage}Failed`, { name, reason })
+      if (steps.find((step) => step.name === failed.name)?.onFailure !== 'continue')
+        throw new AppError('cannot-start', text)
+      part.tolerated[stage] ??= text
+    }
+    return { results, values }
   }
 
   async #send(spec: TaskSpec, part: Part, stage: Stage, readSummary?: ReadSummary): Promise<ExecutedOnce> {

@@ -93,6 +93,7 @@ export async function tryTask({ spec: task }: PreparedTask, options: TryOptions)
   } finally {
     passed.push((await steps.tearDown(RUN_ID)).length === 0, (await scripts.tearDown(RUN_ID)).error === null)
   }
+  for (const text of steps.toleratedFailures(RUN_ID)) options.warn(text)
   return passed.every(Boolean)
 }
 

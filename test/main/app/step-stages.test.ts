@@ -129,6 +129,24 @@ test('nothing is sent after a failed setup, and the message names the step', asy
   expect(seen).toHaveLength(1)
 })
 
+test('the result names failed steps of the setup and the teardown that let them go on', async () => {
+  const { url } = await shop('/accounts')
+  const stages = ['setup', 'teardown'].map((once) => ({
+    name: once,
+    once,
+    onFailure: 'continue',
+    request: { url: `${url}/accounts` },
+  }))
+  const app = await open()
+  onTestFinished(() => app.close())
+  const steps = [stages[0], { name: 'home', request: { url } }, stages[1]]
+  const { id } = await app.api['task.create']({ spec: { steps, load: { connections: 1, requests: 1 } } })
+  const { runId } = await app.api['task.start']({ id })
+  await expect
+    .poll(async () => JSON.stringify((await app.api['run.summary']({ id: runId })).ending), { timeout: 60_000 })
+    .toMatch(/The setup failed in step setup: status < 400 \(503\).*The teardown failed in step teardown/)
+})
+
 describe('the teardown follows a setup whose run never begins', () => {
   const SETUP_AND_TEARDOWN = ['POST /accounts', 'DELETE /accounts/a7']
 
