@@ -26,6 +26,8 @@ export interface Placing {
   filled: TaskSpec
   /** As it is executed. */
   spec: TaskSpec
+  /** The variables whose values its import has inserted. */
+  imported: readonly string[]
 }
 
 /** Finds the servers that get requests, and warns if the environment does not decide on all of them. */
@@ -97,13 +99,13 @@ function hostsOf(environment: RunEnvironment, { written, filled, spec }: Placing
 /** An environment that names the server which the task has anyway describes the run correctly, so that counts. */
 function hasEffect(
   environment: RunEnvironment,
-  { written, spec }: Placing,
+  { written, spec, imported }: Placing,
   hosts: readonly string[],
   ofCode: readonly string[],
 ): boolean {
   const { script } = written
   const { names, readsAnyVariable } = mentionsOf(written)
-  const used = usedVariables(written)
+  const used = [...usedVariables(written), ...imported]
   // A script can also compute the names of its variables.
   const isRead = (name: string): boolean =>
     used.includes(name) ||

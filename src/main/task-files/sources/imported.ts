@@ -210,7 +210,7 @@ function environmentOf(values: ReadonlyMap<string, string>): string {
  * Converts a file of another tool to a task that can be executed. What was left out is added to the notes. Throws
  * AppError `bad-input` if the file lacks the server or a value.
  * @param source its path, or `-`.
- * @param addresses `NAME=URL`, from elsewhere than `--env`.
+ * @param early `NAME=value`, from elsewhere than `--env`.
  */
 export async function readPlan(
   text: string,
@@ -224,9 +224,9 @@ export async function readPlan(
     duration?: string
   },
   notes: Problem[],
-  addresses: readonly string[] = [],
+  early: readonly string[] = [],
 ): Promise<Partial<TaskSpec>> {
-  const flags = { ...given, env: [...addresses, ...(given.env ?? [])] }
+  const flags = { ...given, env: [...early, ...(given.env ?? [])] }
   const found = await importedFrom(text, source, flags)
   // Only the origin of `--target` is used here. Its path is added later, as for every task.
   const origin = flags.server === undefined && lacksServer(found) ? originOf(flags.target) : undefined

@@ -20,6 +20,7 @@ import { decodeText } from '../../../shared/task/data/encoding.ts'
 import { readYaml } from '../../../shared/task-text/read-yaml.ts'
 import type { WrittenTask } from '../../../shared/task/running/prepared-task.ts'
 import { ADDRESS } from '../../../shared/environments/servers.ts'
+import { planNames, type PlanNames } from './plan-names.ts'
 
 /** Part of a task before it is validated. */
 export type Fields = Record<string, unknown>
@@ -27,12 +28,14 @@ export type Fields = Record<string, unknown>
 /** A symbol, so that a task file cannot set it. */
 export const SCRIPT_TEXT = Symbol('text of the script')
 export const SCRIPT_ARCHIVE = Symbol('archive of the script')
+export const PLAN_NAMES = Symbol('names that the plan reads')
 
 /** A task before it is validated. */
 export interface RawTask extends Fields {
   /** The source of the file that `script` names, if it was read already. */
   [SCRIPT_TEXT]?: string
   [SCRIPT_ARCHIVE]?: Uint8Array
+  [PLAN_NAMES]?: PlanNames
   load?: unknown
   request?: unknown
   auth?: unknown
@@ -207,7 +210,11 @@ async function planIn(content: string, source: string, flags: SourceFlags, notes
   // An import fills in the hosts, so it needs these values now. The others are applied to the task.
   const pairs = [...Object.entries(flags.variables ?? {}).map((pair) => pair.join('=')), ...(flags.var ?? [])]
   const addresses = pairs.filter((pair) => ADDRESS.test(/^[A-Za-z_][\w.-]*=(.*)/.exec(pair)?.[1] ?? ''))
-  return readPlan(content, source, { ...flags, config: flags.k6?.['config']?.at(-1) }, notes, addresses)
+  const names = planNames(content)
+  const ofPlan = [...names.properties, ...names.variables].filter((name) => Object.hasOwn(flags.variables ?? {}, name))
+  const early = [...addresses, ...pairs.filter((pair) => ofPlan.includes(pair.split('=')[0]!))]
+  const task = await readPlan(content, source, { ...flags, config: flags.k6?.['config']?.at(-1) }, notes, early)
+  return { ...task, [PLAN_NAMES]: names }
 }
 
 function isTar(bytes: Uint8Array): boolean {

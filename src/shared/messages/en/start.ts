@@ -35,6 +35,8 @@ export const start = {
   'plan.jump': 'to {load} at once',
   'plan.hold': 'hold {duration}',
   'start.noChange': 'Nothing in this task is changed by {source}: the task uses none of its variables and servers.',
+  'start.secretProperty':
+    'The secret {name} of the environment does not reach the property of the plan. Read it with __P, without a default.',
   'start.serversStay': 'Requests stay on {servers}, which {source} does not mention.',
   'start.serversReached': 'The script sent requests to {servers}, which {source} does not mention.',
   'start.onlyEnvironment': 'The environment {name} of the collection is used. To run without it, add --env "".',

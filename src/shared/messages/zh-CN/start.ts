@@ -33,6 +33,7 @@ export const start: Record<keyof typeof english, string> = {
   'plan.jump': '立即变为 {load}',
   'plan.hold': '保持 {duration}',
   'start.noChange': '{source}没有改变此任务：任务未使用其中的任何变量或服务器。',
+  'start.secretProperty': '环境中的密钥 {name} 未传给测试计划的同名属性。请用不带默认值的 __P 读取它。',
   'start.serversStay': '部分请求仍发往 {servers}，{source}未提及该地址。',
   'start.serversReached': '脚本向 {servers} 发送了请求，{source}未提及该地址。',
   'start.onlyEnvironment': '已使用集合的环境 {name}。如不使用，请添加 --env ""。',

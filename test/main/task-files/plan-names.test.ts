@@ -1,0 +1,37 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import type { ResolvedEnvironment } from '../../../src/shared/environments/environment.ts'
+import { prepareRun } from '../../../src/main/task-files/prepare-run.ts'
+import { NO_FLAGS } from '../../../src/main/task-files/sources/run-flags.ts'
+import { readTarget } from '../../../src/main/task-files/sources/task-source.ts'
+import { entries } from '../../support/entries.ts'
+import { group, plan } from '../imports/jmeter/plan-text.ts'
+import { get } from '../imports/jmeter/thread-elements.ts'
+
+async function prepared(environment: Partial<ResolvedEnvironment>, env: string[] = []) {
+  const folder = mkdtempSync(join(tmpdir(), 'plan-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, 'plan.jmx')
+  writeFileSync(file, plan({}, group({ users: '${__P(threads,1)}' }, get('/${__P(tenant,a)}'))))
+  const flags = { ...NO_FLAGS, env, server: 'http://127.0.0.1:8080' }
+  const written = await readTarget(file, { ...flags, variables: environment.variables })
+  return prepareRun(written, { environment: { name: 'staging', ...environment }, flags, process: entries.process })
+}
+
+test('an environment sets the properties of a JMeter plan, and --env overrides it', async () => {
+  const { spec } = await prepared({ variables: { threads: '3', tenant: 'b' } }, ['threads=5'])
+  expect(spec).toMatchObject({ load: { connections: 5 }, env: { tenant: 'b' } })
+})
+
+test('an environment that only sets the load has an effect', async () => {
+  const { spec, warnings } = await prepared({ variables: { threads: '3' } })
+  expect(spec.load).toMatchObject({ connections: 3 })
+  expect(warnings.filter(({ changesResult }) => changesResult)).toEqual([])
+})
+
+test('a secret that does not replace the default of its property is reported', async () => {
+  const { warnings } = await prepared({ secrets: ['tenant'], secretValues: { tenant: 'hidden-value' } })
+  expect(warnings.map(({ message }) => message)).toContainEqual(expect.stringContaining('The secret tenant'))
+})
