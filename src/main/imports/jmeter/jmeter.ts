@@ -25,7 +25,7 @@ import { START_VARIABLES } from './initial-values.ts'
 import { PlanCode } from './plan-code.ts'
 import { losesResults, Survey } from './survey.ts'
 import { phaseOf, ThreadCode } from './thread-code.ts'
-import { isLeftOut, isOfLeftOut, noteScript } from './untranslated.ts'
+import { exchangesVariables, isLeftOut, isOfLeftOut, noteScript } from './untranslated.ts'
 import { isSharingPlain, sharePassed } from './sharing.ts'
 import { codedStages, groupsOf, plainStages, scenariosOf } from './thread-groups.ts'
 
@@ -66,6 +66,7 @@ export function parseJMeter(written: string, options: ImportOptions, isRequired 
   // A task over TCP has no steps.
   if (open.elements.some(isTcp)) return plain
   const isWrong =
+    exchangesVariables(open.elements, open.survey) ||
     losesResults(open.elements, open.survey) ||
     (/props\b|etPropert/.test(open.text) && !isSharingPlain([open.plan, ...open.elements], setup, open))
   const gaps = plain.notes.skipped.filter(
@@ -123,7 +124,7 @@ function openPlan(written: string, options: ImportOptions, isRequired: (property
   const roots = threadGroups.some(({ isEnabled }) => isEnabled) ? [plan] : [plan, ...threadGroups]
   const elements = roots.flatMap((root) => withModules(root, parts.elementAt))
   defineVariables(plan, elements, values)
-  const survey = new Survey(values, { plan: plan.name, file: (path) => files.startOf(path, MAX_TEXT) || null })
+  const survey = new Survey(text, values, { plan: plan.name, file: (path) => files.startOf(path, MAX_TEXT) || null })
   const beside = top.includes(plan) ? top.filter((one) => one.isEnabled && phaseOf(one) >= 0) : []
   elements.push(...beside.flatMap((group) => [group, ...withModules(group, parts.elementAt)]))
   return { text, plan, top, elements, values, notes, files, parts, unread, survey }

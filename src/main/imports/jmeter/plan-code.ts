@@ -17,10 +17,6 @@ export interface CodeParts {
   hasTimers: boolean
 }
 
-/** The settings that a task needs before the run, with their texts or their beginnings. */
-const EARLY_SETTING =
-  /name="(?:[^"]*(?:\.domain|\.port|\.protocol|\.method|\.server|ncoding|filename|hroughput|File\.path|variableNames|mumValue|_timeout|Assertion\.duration)|(?:ThreadGroup|CounterConfig)\.[^"]*)">[^<]*|\.path">\$\{[^<}]*\}/g
-
 export class PlanCode {
   readonly parts: CodeParts
   readonly reads: Names
@@ -36,7 +32,6 @@ export class PlanCode {
   needsPrevious = false
   readonly #extractors: ReadonlySet<string>
   readonly #lists: readonly string[]
-  readonly #earlySettings: string
 
   constructor(parts: CodeParts) {
     this.parts = parts
@@ -44,7 +39,6 @@ export class PlanCode {
     this.propertyWrites = parts.survey.names(parts.elements, 'propertyWrites')
     this.#extractors = new Set([...this.reads.named].flatMap(extractorNames))
     this.#lists = parts.elements.flatMap(({ properties }) => properties.text('ForeachController.inputVal').trim() || [])
-    this.#earlySettings = (parts.text.match(EARLY_SETTING) ?? []).join('\n')
   }
 
   /** Whether anything may read a variable, or one that an extractor of this name sets. */
@@ -60,11 +54,6 @@ export class PlanCode {
     return this.#lists.some((list) => name.startsWith(list) && /^_?\d+$/.test(name.slice(list.length)))
   }
 
-  /** Whether a host, a load or the like names this variable or property. */
-  isNeededEarly(name: string): boolean {
-    return new RegExp(`[{(]${escaped(name)}[,)}]`).test(this.#earlySettings)
-  }
-
   /** Whether a call sets something, or reads a property that code can have set by the time that a thread evaluates it. */
   isComputed(call: string, isInThread: boolean): boolean {
     const code = this.parts.survey.text(call)
@@ -78,7 +67,7 @@ export class PlanCode {
     const { named, isOpen } = this.propertyWrites
     if (named.has(property) || !isOpen) return named.has(property)
     const inQuotes = new RegExp(`(?:['"]|&quot;|&apos;)${escaped(property)}['"&]`)
-    return !this.isNeededEarly(property) || inQuotes.test(this.parts.text.replace(/<[^>]*>/g, ''))
+    return !this.parts.survey.isNeededEarly(property) || inQuotes.test(this.parts.text.replace(/<[^>]*>/g, ''))
   }
 
   /** A name of the adapter, or one of its members. */
@@ -124,7 +113,9 @@ export class PlanCode {
   script(element: PlanElement): string {
     const written = this.parts.survey.script(element)
     this.handled.add(element)
-    return written.ok ? this.use(written) : noteUntranslated(element, written, this.parts.notes)
+    if (written.ok) return this.use(written)
+    for (const name of this.parts.survey.names([element], 'reads').named) this.readByCode.add(name)
+    return noteUntranslated(element, written, this.parts.notes)
   }
 }
 

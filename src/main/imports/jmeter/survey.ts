@@ -1,5 +1,6 @@
 import { textParts } from '../../java/jmeter-text.ts'
 import { isSecretVariable } from '../../../shared/task/secret-names.ts'
+import { escaped } from '../common/extractions.ts'
 import { codeOfCondition, type ConditionCode } from './code/condition-code.ts'
 import { codeOfElement } from './code/element-code.ts'
 import { codeOfText } from './code/text-code.ts'
@@ -22,13 +23,24 @@ export interface Names {
 const SETS = ['CounterConfig.name', 'variableName', 'ForeachController.returnVal']
 const READS = ['Scope.variable', 'VARIABLE', 'ForeachController.inputVal']
 
+/** The settings that a task needs before the run, with their texts or their beginnings. */
+const EARLY_SETTING =
+  /name="(?:[^"]*(?:\.domain|\.port|\.protocol|\.method|\.server|ncoding|filename|hroughput|File\.path|variableNames|mumValue|_timeout|Assertion\.duration)|(?:ThreadGroup|CounterConfig)\.[^"]*)">[^<]*|\.path">\$\{[^<}]*\}/g
+
+/** How a script without a translation names what it uses. */
+const GET = /(?:vars\.get\w*\(\s*["']|\$\{)([^"'${}()]+)["'}]/g
+const PUT = /vars\.put\w*\(\s*["']([^"'$]+?)_?["'$]/g
+const PUT_PROPERTY = /(?:props\.put|setProperty)\(\s*["']([^"'$]+)["']\s*,/g
+
 export class Survey {
   readonly #values: PlanValues
   readonly #options: CodeOptions
+  readonly #earlySettings: string
   readonly #known = new Map<PlanElement | string, WrittenCode>()
   readonly #uses = new Map<PlanElement, Uses[]>()
 
-  constructor(values: PlanValues, options: CodeOptions) {
+  constructor(xml: string, values: PlanValues, options: CodeOptions) {
+    this.#earlySettings = (xml.match(EARLY_SETTING) ?? []).join('\n')
     this.#values = values
     this.#options = options
   }
@@ -52,6 +64,15 @@ export class Survey {
     return { named: new Set(lists.flatMap((list) => list ?? [])), isOpen: lists.includes(null) }
   }
 
+  /** Whether a host, a load or the like names this variable or property. */
+  isNeededEarly(name: string): boolean {
+    return new RegExp(`[{(]${escaped(name)}[,)}]`).test(this.#earlySettings)
+  }
+
+  isUntranslated(element: PlanElement): boolean {
+    return isScript(element) && !this.script(element).ok
+  }
+
   /** Variables are read during the run, so that environments can change them. Only code that needs it gets their values. */
   #translated(key: PlanElement | string, write: (options: CodeOptions) => WrittenCode): WrittenCode {
     const first = this.#known.get(key) ?? write(this.#options)
@@ -72,7 +93,7 @@ export class Survey {
   #findUses(element: PlanElement): Uses[] {
     const { type, name, properties } = element
     const ofName = this.#inText(name)
-    if (isScript(element)) return [...ofName, ...[this.script(element)].filter((one) => one.ok)]
+    if (isScript(element)) return [...ofName, this.#ofScript(element)]
     const settings = (names: string[]): string[] => names.flatMap((one) => properties.text(one).trim() || [])
     const set = [
       ...settings(SETS),
@@ -86,6 +107,21 @@ export class Survey {
       ...(type === 'IfController' ? [this.condition(element)].filter((one) => one.ok) : []),
       { reads: known(settings(READS)), writes: known(set), propertyReads: [], propertyWrites: [] },
     ]
+  }
+
+  /** What a script without a translation seems to use counts too, so that the task is ready for code in its place. */
+  #ofScript(element: PlanElement): Uses {
+    const written = this.script(element)
+    if (written.ok) return written
+    const text = isIdleListener(element) ? '' : `${written.comment}\n${element.properties.allText()}`
+    const found = (pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, name]) => name!)
+    const canChange = (name: string): boolean => !this.isNeededEarly(name)
+    return {
+      reads: found(GET),
+      writes: found(PUT).filter((name) => canChange(name) || !this.#values.isDefined(name)),
+      propertyReads: [],
+      propertyWrites: found(PUT_PROPERTY).filter(canChange),
+    }
   }
 
   #inText(text: string): Uses[] {

@@ -10,9 +10,6 @@ import { extractorNames } from './survey.ts'
 
 /** The variables and the shared code of one scenario: a thread group, and those that are its setup and teardown. */
 
-/** What a script that was not translated seems to set. */
-const PUT = /vars\.put\w*\(\s*["']([^"']+?)_?["']/g
-
 /** JMeter sets these itself. */
 const OF_JMETER = /^(?:COOKIE_|JMeterThread\.pack|__jmv_|__jmeter\.)/
 
@@ -49,11 +46,22 @@ export class ThreadCode {
         .flatMap((one) => this.#lackingIn(one))
         .filter((one) => !this.changing.has(one) && !values.isDefined(one)),
     )
+    const executed = survey.names(
+      elements.filter((one) => !survey.isUntranslated(one)),
+      'writes',
+    ).named
+    for (const name of named)
+      if (
+        !extractorNames(name).some((one) => executed.has(one)) &&
+        !this.#columns.includes(name) &&
+        !values.isDefined(name)
+      )
+        this.lacking.add(name)
     for (const name of plan.reads.named) if (OF_JMETER.test(name) && !this.changing.has(name)) this.lacking.add(name)
     this.#maySet = (name) => isSet(name) || (isOpen && !values.isDefined(name) && !this.lacking.has(name))
     for (const name of isOpen ? plan.reads.named : []) {
       if (this.changing.has(name) || this.lacking.has(name)) continue
-      if (plan.isNeededEarly(name) && values.isDefined(name)) this.#fixed.push(name)
+      if (survey.isNeededEarly(name) && values.isDefined(name)) this.#fixed.push(name)
       else this.changing.add(name)
     }
   }
@@ -69,7 +77,7 @@ export class ThreadCode {
   /** The value of a variable for a host or the like, if all that set it give it the same fixed text. Otherwise null. */
   constant(name: string): string | null {
     const { survey, values } = this.plan.parts
-    if (!this.plan.isNeededEarly(name) || this.#columns.includes(name)) return null
+    if (!survey.isNeededEarly(name) || this.#columns.includes(name)) return null
     const setters = this.elements.filter((one) => survey.names([one], 'writes').named.has(name))
     const texts = setters.flatMap((element) => {
       const at = element.properties.texts('UserParameters.names').indexOf(name)
@@ -162,10 +170,7 @@ export class ThreadCode {
 
   #lackingIn(element: PlanElement): string[] {
     const { type, properties } = element
-    if (isScript(element))
-      return this.plan.parts.survey.script(element).ok
-        ? []
-        : [...properties.allText().matchAll(PUT)].map(([, name]) => name!)
+    if (isScript(element)) return []
     const isConverted = isRequest(element) || isKnown(element) || /Controller$|ThreadGroup$|TestPlan$/.test(type)
     if (isConverted && !type.startsWith('Fifo')) return []
     const read = new Set([...this.plan.reads.named].flatMap(extractorNames))

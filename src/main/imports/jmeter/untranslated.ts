@@ -6,7 +6,7 @@ import type { PlanElement } from './document/plan.ts'
 import type { Sampler } from './sampler.ts'
 import { isScript, plainScript } from './plain/scripts.ts'
 import { lines, noteUntranslated } from './plan-code.ts'
-import { isIdleListener, type Survey } from './survey.ts'
+import { extractorNames, isIdleListener, type Survey } from './survey.ts'
 
 /** The scripts that a task without code leaves out. */
 
@@ -47,4 +47,12 @@ export function commentsOf(
   ])
   const after = comments([...scope, ...(siblings.findLast(isRequest) === element ? samplers(siblings) : [])])
   return { ...(before !== '' && { before }), ...(after !== '' && { after }) }
+}
+
+/** Whether a script without a translation exchanges variables with the plan. Only a task with code keeps these for it. */
+export function exchangesVariables(elements: readonly PlanElement[], survey: Survey): boolean {
+  const scripts = elements.filter((one) => survey.isUntranslated(one) && isLeftOut(one))
+  const read = [...survey.names(scripts.length > 0 ? elements : [], 'reads').named].flatMap(extractorNames)
+  const { named: written } = survey.names(scripts, 'writes')
+  return survey.names(scripts, 'reads').named.size > 0 || read.some((name) => written.has(name))
 }

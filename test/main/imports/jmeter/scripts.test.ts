@@ -78,8 +78,8 @@ describe('a script in a JMeter plan', () => {
     'vars.put("x", "1',
   ])('that has no translation is left out and reported: %s', async (code) => {
     const result = await importGroup(http('Send', 'POST /', rawBody('${x}'), script('JSR223PreProcessor', code)))
-    expect(Object.values(requestsOf(result))[0]!.body).toBe('${x}')
-    expect(skippedOf(result)).toEqual({ 'Send / Script': 'untranslated', '${x}': 'dynamic' })
+    expect(Object.values(requestsOf(result))[0]!.body).toBe('{{raw step.x}}')
+    expect(skippedOf(result)).toEqual({ 'Send / Script': 'untranslated' })
   })
 
   it('that changes a variable applies to the requests in its scope', async () => {

@@ -9,7 +9,7 @@ import { runCode } from '../../../support/code-run.ts'
 import { skippedOf } from '../imported.ts'
 import { CODE_PLANS, post, pre, sampler, stage, STAGE_PLANS } from './code-plans.ts'
 import { argumentsOf, element, group, http, importPlan, plan, rawBody, readerOf } from './plan-text.ts'
-import { defined, extractor, get, loop, parameter, timer } from './thread-elements.ts'
+import { csv, defined, extractor, get, loop, parameter, timer } from './thread-elements.ts'
 import { FILES, THREAD_PLANS } from './thread-plans.ts'
 
 let sent: string[] = []
@@ -29,9 +29,14 @@ const send = (body: string, ...children: string[]): string => http('Send', 'POST
 /** Makes any plan one with code. */
 const CODE = pre('if (vars.get("other") == null) vars.put("other", "1");')
 
-async function run(groups: string) {
+async function run(groups: string, byHand = '') {
   const result = await imported(groups)
-  const { load, request: _, data = {}, ...task } = result.spec
+  const {
+    load,
+    request: _,
+    data = {},
+    ...task
+  } = JSON.parse(JSON.stringify(result.spec).replace('// Before is not', `${byHand}$&`)) as typeof result.spec
   expect(hasStepCode(task)).toBe(true)
   sent = []
   const files = ofEach(data, (file) => ({ content: FILES['codes.txt'], ...file }))
@@ -117,6 +122,22 @@ it('keeps a script without a translation as a comment, which needs no rights', a
 it('fails code that reads what such a script would have set', async () => {
   const { failures } = await run(group({}, CODE, get('/a', UNKNOWN, post('vars.put("y", "" + vars.get("x"));'))))
   expect(failures).toEqual([expect.stringContaining('the variable x')])
+})
+
+it('connects code that is written in its place to the variables and properties of the plan', async () => {
+  const script = pre(
+    's = com.example.Signer.sign(vars.get("code"), "${region}"); vars.put("x", s); vars.put("y", s); props.put("p", s);',
+  )
+  const groups = group(
+    {},
+    csv('codes.txt', 'code'),
+    defined({ region: 'eu', y: 'first' }),
+    send('${x},${y},${__P(p,none)}', script),
+  )
+  const byHand =
+    "const v = pm.variables; v.set('x', v.get('code')); v.set('y', v.get('region')); pm.shared.set('p', 'P');"
+  expect(await run(groups)).toMatchObject({ sent: '${x},first,none', notes: ['untranslated'] })
+  expect(await run(groups, byHand)).toMatchObject({ sent: 'A,eu,P', failures: [] })
 })
 
 it('writes an outer script once, and computes a pause after it', async () => {
