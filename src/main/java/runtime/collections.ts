@@ -200,4 +200,5 @@ javaClass('java.util.Collections', {
   'shuffle(List, Object=): void': shuffle,
   'sort(List): void': (list) => writable(list).sort(naturalOrder),
   'reverse(List): void': (list) => writable(list).reverse(),
+  'synchronizedList(List): List': (list) => list,
 })
