@@ -5,6 +5,7 @@ import { quoted } from './code/written-code.ts'
 import type { PlanElement } from './document/plan.ts'
 import { delayCode } from './pause-code.ts'
 import { lines } from './plan-code.ts'
+import { extractorNames } from './survey.ts'
 import type { ThreadCode } from './thread-code.ts'
 import { withLists } from '../../../shared/task/workload/enabled-steps.ts'
 
@@ -74,8 +75,17 @@ export class ControlCode {
     const call = this.#thread.once(element, test)
     const first = lines(setIndex("'0'"), written.isTestedAfter === true ? this.#decide(position, 'true') : call)
     const next = lines(setIndex(`String(vars.getObject(${index}) + 1)`), call)
-    plan.parts.notes.skip(element.place, 'at-most', { most: MAX_LOOP_LIMIT })
-    return this.#loop(element, position, [first, next], parts)
+    const most = this.#lacksItsEnd(element) ? 1 : MAX_LOOP_LIMIT
+    plan.parts.notes.skip(element.place, 'at-most', { most })
+    return this.#loop(element, position, [first, next], parts, most)
+  }
+
+  /** Whether only scripts without a translation change the condition of a loop, which would then flood the server. */
+  #lacksItsEnd(loop: PlanElement): boolean {
+    const { survey } = this.#thread.plan.parts
+    const read = [...survey.names([loop], 'reads').named].flatMap(extractorNames)
+    const setters = [...loop.all()].filter((one) => read.some((name) => survey.names([one], 'writes').named.has(name)))
+    return setters.length > 0 && setters.every((one) => survey.isUntranslated(one))
   }
 
   forEach(element: PlanElement, position: string, parts: FlowPart[]): FlowPart[] {
@@ -103,10 +113,16 @@ export class ControlCode {
     )
   }
 
-  #loop(element: PlanElement, position: string, [first, next]: [string, string], parts: FlowPart[]): FlowPart[] {
+  #loop(
+    element: PlanElement,
+    position: string,
+    [first, next]: [string, string],
+    parts: FlowPart[],
+    limit: number = MAX_LOOP_LIMIT,
+  ): FlowPart[] {
     return [
       ...this.action(element, first),
-      { while: isDecided(position), limit: MAX_LOOP_LIMIT, do: [...parts, ...this.action(element, next)] },
+      { while: isDecided(position), limit, do: [...parts, ...this.action(element, next)] },
     ]
   }
 

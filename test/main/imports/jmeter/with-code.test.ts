@@ -140,6 +140,11 @@ it('connects code that is written in its place to the variables and properties o
   expect(await run(groups, byHand)).toMatchObject({ sent: 'A,eu,P', failures: [] })
 })
 
+it('fails a loop after one round if only such a script could end it', async () => {
+  const poll = element('WhileController', 'Poll', { 'WhileController.condition': '${x}' }, get('/a', UNKNOWN))
+  expect(await run(group({}, defined({ x: 'true' }), poll))).toMatchObject({ sent: 'a', isPassed: false })
+})
+
 it('writes an outer script once, and computes a pause after it', async () => {
   const { spec } = await imported(group({}, CODE, get('/a'), get('/b', timer('${other}'))))
   expect(JSON.stringify(spec).match(/vars\.put/g)).toHaveLength(1)
