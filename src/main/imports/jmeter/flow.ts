@@ -11,7 +11,7 @@ import { allIn, contentOf, controllerOf, TreeReader, type ThreadNode, type TreeP
 import { Usage } from './thread-usage.ts'
 import type { ThreadContext } from './thread-context.ts'
 import { FlowWriter } from './flow-writer.ts'
-import type { ThreadValues } from './values.ts'
+import type { ThreadValues } from './fixed-values.ts'
 import { isTcp } from './element-kinds.ts'
 import { sumOfPauses } from './pauses.ts'
 import { hasVariables } from '../../../shared/task/expressions/template-text.ts'
