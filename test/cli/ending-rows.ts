@@ -32,6 +32,7 @@ export interface Row {
 }
 
 const measured = RunAggregate.prototype
+const { nodes } = measured
 const problem = (kind) =>
   vi.spyOn(measured, 'health').mockReturnValue([{ node: 'n', kind, detail: '', atMs: 0, untilMs: 9000 }])
 const heldBack = (unsent) => vi.spyOn(measured, 'heldBack').mockReturnValue({ unsent, saturated: 0 })
@@ -238,6 +239,14 @@ export const BY_WARNING: Record<string, Row> = {
       flow: ['a', { put: 'q', value: 1 }, { repeat: 2, do: [{ take: 'q', as: 'n', wait: '0s' }] }],
     },
     says: /Users gave up 1 of 2 times, because the queue .+ was empty/,
+  },
+  'shared-values': {
+    ...warned,
+    fault: () =>
+      vi.spyOn(measured, 'nodes').mockImplementation(function () {
+        return new Map([...nodes.call(this)].map(([id, node]) => [id, { ...node, sharedValues: { late: ['stock'] } }]))
+      }),
+    says: /may have seen old shared values/,
   },
   'users-late': {
     ...warned,

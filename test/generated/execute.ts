@@ -5,6 +5,8 @@ import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
 import { executedParts, partId } from '../../src/shared/task/scenarios/scenario-parts.ts'
 import { createThreadEngine } from '../../src/main/engine/engine.ts'
 import type { Engine, EnginePlan } from '../../src/main/engine/plan.ts'
+import { createProcessEngine } from '../../src/main/engine/process-engine.ts'
+import { hasCode } from '../../src/shared/task/code.ts'
 import { SharedThreads } from '../../src/main/engine/threads/shared-threads.ts'
 import { ThreadSupply } from '../../src/main/engine/threads/thread-supply.ts'
 import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
@@ -27,7 +29,11 @@ const ignore = (): void => {}
 
 /** Its runs share threads as scenarios do, because starting a thread costs more than a generated task. */
 export function sharingEngine(): Engine {
-  return withQueues(createThreadEngine(new SharedThreads(new ThreadSupply(entries), 1), noHosts))
+  const inThreads = createThreadEngine(new SharedThreads(new ThreadSupply(entries), 1), noHosts)
+  const inProcesses = createProcessEngine(entries, noHosts)
+  return withQueues({
+    prepare: (plan, ...more) => (hasCode(plan.spec) ? inProcesses : inThreads).prepare(plan, ...more),
+  })
 }
 
 /** Resolves with the verdict of `stampede try`. */
@@ -38,7 +44,7 @@ export async function tryGenerated(task: Task): Promise<boolean> {
 
 /** Executes the setup, all scenarios at once, and the teardown. Resolves with one result per scenario. */
 export async function runGenerated(engine: Engine, task: Task, seed: number, threads: number): Promise<Measured[]> {
-  const stages = new StepStages(noHosts, ignore)
+  const stages = new StepStages(noHosts, ignore, { entry: entries.process })
   const ready = await stages.setUp((await prepared(task)).spec, 'run')
   const parts = executedParts(await new MemoryTaskStore(() => 0).create(ready))
   const runs = parts.map(({ task: { spec } }, i) =>

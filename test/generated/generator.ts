@@ -54,6 +54,12 @@ export const NO_SCENARIO = 'main'
 /** The rows of `codes`, the file of which loops take rows. */
 export const CODES = 11
 
+export const CODE_ENDINGS = {
+  throws: "throw new Error('no')",
+  fails: "pm.test('flag', () => pm.expect.fail())",
+  leaves: 'pm.execution.setNextRequest(null)',
+}
+
 const MAX_STEPS = 12
 const MAX_DEPTH = 3
 const LOADS: Workload['load'][] = [
@@ -71,8 +77,13 @@ export function generateTask(seed: number, origin: string, protocol: 'http1' | '
   const data: Task['data'] = { codes: dataFile('codes', 'sequential', CODES) }
   const queueDice = diceOf(`queues ${seed}`)
   const ofQueues = queueDice.chance(0.35) ? queueDice : null
+  // Few tasks have code, because each needs a process.
+  const ofCode = seed % 16 === 0 ? diceOf(`code ${seed}`) : null
   const workload = (name: string): Workload =>
-    withUserValues(new WorkloadWriter(dice, origin, name, ofQueues).write(data), diceOf(`values ${seed} ${name}`))
+    withUserValues(
+      new WorkloadWriter(dice, origin, name, ofQueues, ofCode).write(data),
+      diceOf(`values ${seed} ${name}`),
+    )
   const scope = dice.chance(0.5) && { connectionScope: dice.pick(['shared', 'iteration']) }
   return {
     ...(dice.chance(0.2) ? { scenarios: { one: workload('one'), two: workload('two') } } : workload(NO_SCENARIO)),
@@ -90,6 +101,8 @@ class WorkloadWriter {
   readonly #dice: Dice
   /** Null if the workload passes no values. */
   readonly #queueDice: Dice | null
+  /** Null if its flow has no code. */
+  readonly #codeDice: Dice | null
   readonly #origin: string
   readonly #name: string
   readonly #load: Workload['load']
@@ -98,7 +111,8 @@ class WorkloadWriter {
   readonly #token: 'auth' | 'header' | 'common' | null
   readonly #steps: Step[] = []
 
-  constructor(dice: Dice, origin: string, name: string, queueDice: Dice | null) {
+  constructor(dice: Dice, origin: string, name: string, queueDice: Dice | null, codeDice: Dice | null) {
+    this.#codeDice = codeDice
     this.#queueDice = queueDice
     this.#dice = dice
     this.#origin = origin
@@ -159,7 +173,7 @@ class WorkloadWriter {
     }
     const parts: FlowPart[] = [this.#step('first', [], extract)]
     const known = [...outer, `value${id}`]
-    parts.push(...this.#passing(known))
+    parts.push(...this.#passing(known), ...this.#code(id))
     for (let left = pick(depth === 0 ? [2, 3] : [0, 1, 1, 2]); left > 0 && this.#steps.length < MAX_STEPS; left--) {
       if (depth < MAX_DEPTH && chance(0.65)) {
         parts.push(this.#block(depth + 1, known, id))
@@ -170,6 +184,17 @@ class WorkloadWriter {
       }
     }
     return parts
+  }
+
+  /** Code that computes a value for a further step. By the flag of step `id`, it also fails or ends the iteration. */
+  #code(id: number): FlowPart[] {
+    const dice = this.#codeDice
+    if (dice === null) return []
+    const name = `computed${id}`
+    this.#add({ name, onFailure: 'continue' }, name)
+    const ending = dice.pick(['', ...Object.values(CODE_ENDINGS)])
+    const code = `const ends = pm.variables.get('flag${id}') !== 'yes'; pm.variables.set('${name}', ends); if (ends) { ${ending} }`
+    return [{ code, onFailure: dice.pick(['stop', 'continue', 'fail-at-end'] as const) }, name]
   }
 
   /** Puts a value into the queue that all scenarios share, takes one, or does both. */

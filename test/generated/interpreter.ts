@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
+import type { CodeAction } from '../../src/shared/task/code.ts'
 import type { FlowPart, Loop, Transaction } from '../../src/shared/task/task.ts'
-import { CODES, type Step, type Workload } from './generator.ts'
+import { CODE_ENDINGS, CODES, type Step, type Workload } from './generator.ts'
 import type { Answer, Entry } from './server.ts'
 import { DrawnValues, keepsMark } from './user-values.ts'
 import { maySkipRows } from '../../src/shared/task/workload/loop-rows.ts'
@@ -186,6 +187,7 @@ class Iteration {
     for (const part of parts) {
       if (typeof part === 'string') this.#together([named(part)])
       else if ('parallel' in part) this.#together(part.parallel.map(named))
+      else if ('code' in part) this.#code(part)
       else if ('put' in part) this.#put(part.value)
       else if ('take' in part) this.#take(part.as)
       else if ('if' in part) this.#list(this.#holds(part.if) ? part.do : part.else)
@@ -195,6 +197,17 @@ class Iteration {
       else if ('repeat' in part) this.#repeat(part.repeat, part)
       else this.#loop(part)
     }
+  }
+
+  #code({ code, onFailure }: CodeAction): void {
+    const [script, { values }] = [code as string, this.#user]
+    const [, flag = '', name = ''] = /get\('(\w+)'.*set\('(\w+)'/.exec(script)!
+    const ends = values[flag] !== 'yes'
+    values[name] = String(ends)
+    if (!ends) return
+    if (script.includes(CODE_ENDINGS.leaves)) throw new Stop()
+    if (script.includes(CODE_ENDINGS.throws) || script.includes(CODE_ENDINGS.fails))
+      this.#fail([onFailure === 'stop' ? 'stop' : 'fail-at-end'])
   }
 
   #put(text: string): void {
