@@ -22,8 +22,9 @@ import { readSettingsFiles } from './settings-files.ts'
 import { PlanValues } from './values.ts'
 import { readXml } from './document/xml.ts'
 import { START_VARIABLES } from './initial-values.ts'
+import { scriptNamesOf, type ScriptNames } from './script-names.ts'
 import { PlanCode } from './plan-code.ts'
-import { losesResults, Survey } from './survey.ts'
+import { losesResults, Survey, VARIABLE_NAME } from './survey.ts'
 import { phaseOf, ThreadCode } from './thread-code.ts'
 import { exchangesVariables, isLeftOut, isOfLeftOut, noteScript } from './untranslated.ts'
 import { isSharingPlain, sharePassed } from './sharing.ts'
@@ -37,8 +38,6 @@ import { codedStages, groupsOf, plainStages, scenariosOf } from './thread-groups
 const PROPERTY_FILES = ['jmeter.properties', 'user.properties', 'test.properties']
 /** Maximum number of characters read from a text or properties file. */
 const MAX_TEXT = 1_048_576
-/** Matches the variables in texts and scripts, in the XML of the plan. */
-const USED = /\$\{([^${}()]+)\}|vars\.get\w*\(\s*(?:["']|&quot;|&apos;|&#3[49];)([^"'&]+)/g
 
 /** What a task without code reports, and code may be able to do. */
 const NEEDS_CODE =
@@ -94,6 +93,7 @@ interface OpenPlan {
   parts: PlanParts
   unread: UnreadParts
   survey: Survey
+  scripts: ScriptNames[]
 }
 
 function openPlan(written: string, options: ImportOptions, isRequired: (property: string) => boolean): OpenPlan {
@@ -109,8 +109,10 @@ function openPlan(written: string, options: ImportOptions, isRequired: (property
   if (plan.children.length === 0)
     throw plan.type === 'TestPlan' ? nothingIn(plan, notes) : refusal(msg('jmeter.invalid'), msg('jmeter.save'))
   const properties = propertiesBeside(text, files)
+  // Reading marks the settings of an element, so this reads a copy.
+  const scripts = scriptsIn(elementsOf(structuredClone(document)))
   const values = new PlanValues(notes, {
-    isSet: settersIn(text),
+    isSet: settersIn(text, scripts),
     given: new Map(Object.entries(givenValues(options.environments))),
     properties,
     isRequired,
@@ -127,7 +129,7 @@ function openPlan(written: string, options: ImportOptions, isRequired: (property
   const survey = new Survey(text, values, { plan: plan.name, file: (path) => files.startOf(path, MAX_TEXT) || null })
   const beside = top.includes(plan) ? top.filter((one) => one.isEnabled && phaseOf(one) >= 0) : []
   elements.push(...beside.flatMap((group) => [group, ...withModules(group, parts.elementAt)]))
-  return { text, plan, top, elements, values, notes, files, parts, unread, survey }
+  return { text, plan, top, elements, values, notes, files, parts, unread, survey, scripts }
 }
 
 /** `setup`: the thread groups that have become the setup. */
@@ -141,7 +143,8 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
     : sharePassed([...new Set([...top.flatMap((one) => [one, ...one.all()]), ...elements])], values)
   const used = usedNames([
     ...passed,
-    ...[...text.matchAll(USED)].map(([, braces, script]) => (braces ?? script)!.trim()),
+    ...(text.match(VARIABLE_NAME) ?? []).map((name) => name.trim()),
+    ...open.scripts.flatMap(({ reads }) => reads),
     ...elements.flatMap((element) => usedByLoop(element, values)),
   ])
   if (!hasCode) joinGroups(elements, values, used)
@@ -206,17 +209,26 @@ function nothingIn(plan: PlanElement, notes: ImportNotes): Error {
   return nothingLeft(notes)
 }
 
+/** Also those of disabled elements, which a module controller can execute. */
+function scriptsIn(elements: readonly PlanElement[]): ScriptNames[] {
+  return elements.flatMap((element) => [...scriptNamesOf(element), ...scriptsIn(element.children)])
+}
+
 /**
  * Returns a test for whether the plan may set a variable. That is assumed if its name appears anywhere outside of
- * `${…}`. If the plan can set unknown names, such as through an included file, it is assumed for every variable.
+ * `${…}` and `vars.get`. If the plan can set unknown names, such as through an included file, it is assumed for every variable.
  */
-function settersIn(text: string): (name: string) => boolean {
-  const others = text.replace(USED, ' ')
-  const setsAny = /name="variableNames"(?:\s*\/>|><\/)|<IncludeController|vars\.put\w*\(\s*(?!["'&])/.test(text)
+function settersIn(text: string, scripts: readonly ScriptNames[]): (name: string) => boolean {
+  const others = text.replace(VARIABLE_NAME, ' ')
+  const setsAny =
+    /name="variableNames"(?:\s*\/>|><\/)|<IncludeController/.test(text) || scripts.some(({ writesAny }) => writesAny)
+  const reads = scripts.flatMap((one) => one.reads)
   return (name) => {
     const [, base = name] = /^(.+)_(?:g?\d+|matchNr|ALL)$/s.exec(name) ?? []
     const isBuiltIn = /^(?:__jm__|START\.|TESTSTART\.|JMeterThread\.)/.test(name)
-    return setsAny || isBuiltIn || new RegExp(`(?<![\\w-])${escaped(base)}(?![\\w-])`).test(others)
+    if (setsAny || isBuiltIn) return true
+    const mentions = others.match(new RegExp(`(?<![\\w-])${escaped(base)}(?![\\w-])`, 'g')) ?? []
+    return mentions.length > reads.filter((one) => one === base).length
   }
 }
 

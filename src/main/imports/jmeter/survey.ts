@@ -8,6 +8,8 @@ import type { CodeOptions, Uses, WrittenCode } from './code/written-code.ts'
 import { rulesOf } from './extractor-rules.ts'
 import type { PlanElement } from './document/plan.ts'
 import { isScript } from './plain/scripts.ts'
+import { referencesIn } from './plain/source.ts'
+import { scriptNamesOf } from './script-names.ts'
 import type { PlanValues } from './values.ts'
 import { isRequest } from './element-kinds.ts'
 
@@ -27,12 +29,12 @@ const READS = ['Scope.variable', 'VARIABLE', 'ForeachController.inputVal']
 const EARLY_SETTING =
   /name="(?:[^"]*(?:\.domain|\.port|\.protocol|\.method|\.server|ncoding|filename|hroughput|File\.path|variableNames|mumValue|_timeout|Assertion\.duration)|(?:ThreadGroup|CounterConfig)\.[^"]*)">[^<]*|\.path">\$\{[^<}]*\}/g
 
-/** How a script without a translation names what it uses. */
-const GET = /(?:vars\.get\w*\(\s*["']|\$\{)([^"'${}()]+)["'}]/g
-const PUT = /vars\.put\w*\(\s*["']([^"'$]+?)_?["'$]/g
-const PUT_PROPERTY = /(?:props\.put|setProperty)\(\s*["']([^"'$]+)["']\s*,/g
+/** The names in `${name}` and `${__P(name)}`, in the XML of a plan. */
+export const VARIABLE_NAME = /(?<=\$\{)[^${}()]+(?=\})/g
+const PROPERTY_NAME = /(?<=\$\{__(?:P|property)\()[^${}(),]+/g
 
 export class Survey {
+  readonly #xml: string
   readonly #values: PlanValues
   readonly #options: CodeOptions
   readonly #earlySettings: string
@@ -41,6 +43,7 @@ export class Survey {
 
   constructor(xml: string, values: PlanValues, options: CodeOptions) {
     this.#earlySettings = (xml.match(EARLY_SETTING) ?? []).join('\n')
+    this.#xml = xml
     this.#values = values
     this.#options = options
   }
@@ -113,14 +116,22 @@ export class Survey {
   #ofScript(element: PlanElement): Uses {
     const written = this.script(element)
     if (written.ok) return written
-    const text = isIdleListener(element) ? '' : `${written.comment}\n${element.properties.allText()}`
-    const found = (pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, name]) => name!)
+    if (isIdleListener(element)) return { reads: [], writes: [], propertyReads: [], propertyWrites: [] }
+    const scripts = scriptNamesOf(element, written.original)
+    const references = element.properties.settingTexts().flatMap((text) => referencesIn(text))
+    const found = (kind: 'writes' | 'propertyWrites', used: RegExp): string[] =>
+      scripts.flatMap((one) =>
+        one.isGuessed ? [...new Set(this.#xml.match(used))].filter((name) => one[kind].includes(name)) : one[kind],
+      )
     const canChange = (name: string): boolean => !this.isNeededEarly(name)
     return {
-      reads: found(GET),
-      writes: found(PUT).filter((name) => canChange(name) || !this.#values.isDefined(name)),
+      reads: [
+        ...scripts.flatMap(({ reads }) => reads),
+        ...references.flatMap(({ name, given }) => (given ? [] : name)),
+      ],
+      writes: found('writes', VARIABLE_NAME).filter((name) => canChange(name) || !this.#values.isDefined(name)),
       propertyReads: [],
-      propertyWrites: found(PUT_PROPERTY).filter(canChange),
+      propertyWrites: found('propertyWrites', PROPERTY_NAME).filter(canChange),
     }
   }
 

@@ -322,6 +322,7 @@ describe('at the import', () => {
     expect(codeOfElement(elementWith('JSR223PostProcessor', { script: `def a = 1\n${line}` }))).toEqual({
       ok: false,
       line: 2,
+      original: `def a = 1\n${line}`,
       unknown: expect.stringContaining(name),
       comment: `// def a = 1\n// ${line}`,
     })

@@ -1,7 +1,7 @@
 import { globalsOfElement, type ScriptKind } from '../../../java/jmeter-names.ts'
 import { textParts } from '../../../java/jmeter-text.ts'
-import type { Language } from '../../../java/syntax.ts'
 import type { PlanElement } from '../document/plan.ts'
+import { languageNamed } from '../plain/source.ts'
 import { CodeWriter } from './text-code.ts'
 import {
   arrowFunction,
@@ -32,13 +32,6 @@ const WRAPPERS: Record<ScriptKind, string> = {
   listener: 'listener',
 }
 
-const LANGUAGES: [RegExp, Language][] = [
-  [/^groovy$/i, 'groovy'],
-  [/^(?:beanshell|bsh|java)$/i, 'beanshell'],
-  [/^jexl[23]?$/i, 'jexl'],
-  [/^(?:javascript|js|ecmascript|nashorn|rhino)$/i, 'javascript'],
-]
-
 const READS_REQUEST_HEADERS =
   /^(?!\s*(?:\/\/|log\.|[\w.]*(?:print|FailureMessage))).*(?:\.getR|\.r|(?<![\w"'])R)equestHeaders\b/
 
@@ -49,14 +42,14 @@ export function scriptKindOf({ type }: PlanElement): ScriptKind | null {
 /** One statement that executes a script element. For a timer it is an expression, which gives milliseconds. */
 export function codeOfElement(element: PlanElement, options: CodeOptions = {}): WrittenCode {
   const kind = scriptKindOf(element)
-  const settings = settingsOf(element)
+  const settings = scriptSettingsOf(element)
   const writer = new CodeWriter({ ...options, key: keyOf(element) })
   let { text } = settings
   try {
     if (kind === null) throw new UnknownCode(element.type)
     const isFile = settings.file !== ''
     if (isFile) text = fileText(writer, settings.file, options)
-    const language = LANGUAGES.find(([names]) => names.test(settings.language))?.[1]
+    const language = languageNamed(settings.language)
     if (language === undefined) throw new UnknownCode(settings.language || 'scriptLanguage')
     const globals = globalsOfElement(kind, element.type.startsWith('BeanShell'))
     const as = kind === 'sampler' || kind === 'timer' ? 'body' : 'statements'
@@ -82,7 +75,7 @@ interface Settings {
   isCached: boolean
 }
 
-function settingsOf({ type, properties }: PlanElement): Settings {
+export function scriptSettingsOf({ type, properties }: PlanElement): Settings {
   const setting = (name: string, older = name): string => properties.text(name) || properties.text(`${type}.${older}`)
   const isJsr223 = type.startsWith('JSR223')
   // The translation refuses a name that only an earlier execution could have set.

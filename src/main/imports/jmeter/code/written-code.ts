@@ -36,6 +36,7 @@ export interface NoCode {
   unknown: string
   /** The original as comment lines. */
   comment: string
+  original: string
 }
 
 export type WrittenCode = Code | NoCode
@@ -53,7 +54,7 @@ export function refusal(error: unknown, original: string): NoCode {
   if (!(error instanceof UnknownCode)) throw error
   const lines = original.trimEnd().split(/\r\n|[\n\r\u2028\u2029]/)
   const comment = lines.map((line) => `// ${line}`.trimEnd()).join('\n')
-  return { ok: false, line: error.line, unknown: error.message, comment }
+  return { ok: false, line: error.line, unknown: error.message, comment, original }
 }
 
 /** The position of an element in its plan, such as `2.0.3`. Names can repeat. */

@@ -1,0 +1,71 @@
+import { allNodes, type Node, type Statement } from '../../java/syntax.ts'
+import { scriptSettingsOf } from './code/element-code.ts'
+import type { PlanElement } from './document/plan.ts'
+import { isScript } from './plain/scripts.ts'
+import { dottedName, languageNamed, referencesIn, treeOf } from './plain/source.ts'
+
+/** The variables and properties that scripts name. It needs only their syntax, so also works without a translation. */
+
+export interface ScriptNames {
+  reads: string[]
+  /** Of a computed name such as `"id_" + i`, the beginning: `id`. */
+  writes: string[]
+  propertyWrites: string[]
+  /** It may set variables that it does not name. */
+  writesAny: boolean
+  /** It cannot be parsed, so the lists hold all its words. */
+  isGuessed?: true
+}
+
+const CALLS = {
+  reads: /(?:^|\.)vars\.get(?:Object)?$/,
+  writes: /(?:^|\.)vars\.put(?:Object|All)?$/,
+  propertyWrites: /(?:^|\.)(?:props\.put|setProperty)$/,
+}
+
+/**
+ * Those of the script or the condition of an element, and of the functions in its texts.
+ * @param script replaces that of the element, which may be in a file.
+ */
+export function scriptNamesOf(element: PlanElement, script?: string): ScriptNames[] {
+  const texts = [element.name, ...element.properties.settingTexts()]
+  const found = texts
+    .flatMap((text) => referencesIn(text))
+    .flatMap(({ name, given, written }) => {
+      const language = languageNamed(name.slice(2))
+      return language && given ? namesIn(treeOf(given[0] ?? [], language), written) : []
+    })
+  if (element.type === 'IfController')
+    for (const text of texts) found.push(namesIn(treeOf(text, 'javascript') ?? [], text))
+  if (!isScript(element)) return found
+  const { text, language } = scriptSettingsOf(element)
+  const known = languageNamed(language)
+  return [...found, namesIn(known ? treeOf(script ?? text, known) : null, script ?? text)]
+}
+
+/** @param tree null if the script cannot be parsed. Then any of its words may be read or written. */
+function namesIn(tree: Statement[] | null, text: string): ScriptNames {
+  if (tree === null) {
+    const words = [...new Set(text.match(/[\p{L}\d_.-]+/gu))]
+    return { reads: words, writes: words, propertyWrites: words, writesAny: true, isGuessed: true }
+  }
+  const nodes = allNodes(tree)
+  const keys = (call: RegExp): Node[] =>
+    nodes.flatMap((node) => (node.kind === 'call' && call.test(dottedName(node)) ? node.args.slice(0, 1) : []))
+  return {
+    reads: keys(CALLS.reads).flatMap(beginningOf),
+    writes: keys(CALLS.writes)
+      .flatMap(beginningOf)
+      .map((name) => name.replace(/_$/, '')),
+    propertyWrites: keys(CALLS.propertyWrites)
+      .filter((key) => key.kind === 'string' && key.parts.length === 1)
+      .flatMap(beginningOf),
+    writesAny: keys(CALLS.writes).some((key) => beginningOf(key).length === 0),
+  }
+}
+
+/** The literal text with which an expression begins, if any. */
+function beginningOf(node: Node): string[] {
+  if (node.kind === 'binary' && node.operator === '+') return beginningOf(node.left)
+  return node.kind === 'string' && typeof node.parts[0] === 'string' ? [node.parts[0]] : []
+}
