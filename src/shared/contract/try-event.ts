@@ -113,6 +113,8 @@ export interface TriedCode {
   requests: { method: string; url: string; status: number | null; totalMs: number }[]
   /** The code has skipped the request of the step. */
   isSkipped?: true
+  /** The skipped step is only there for its code. */
+  isPlaceholder?: true
   /** It is a part of the flow, and has no request. */
   isOfFlow?: true
   /** The script that has thrown an exception, as in `CodePlace`, and its line. */

@@ -1,5 +1,6 @@
 import { joinPath } from '../plain-input.ts'
 import { isRecord, ofEach } from '../records.ts'
+import { JMETER_ADAPTER } from './code-modules.ts'
 
 /** JavaScript in a task with steps. Its API is Postman's `pm`. It is only ever executed in a restricted process. */
 
@@ -103,6 +104,17 @@ export function hasStepCode(spec: WithCode): boolean {
 /** Nothing but `//` lines needs no rights. An import leaves a script like that if it cannot translate it. */
 function isExecuted(code: Code | undefined): boolean {
   return typeof code === 'string' ? !code.includes('//') || /^[ \t]*(?!\/\/|[ \t])./m.test(code) : code !== undefined
+}
+
+export const SKIP_REQUEST = 'pm.execution.skipRequest()'
+
+/** Whether a step stands for scripts of a JMeter plan that have no request. Skipping it leaves nothing out. */
+export function isPlaceholder({ before }: StepCode, { code }: WithCode): boolean {
+  return (
+    typeof before === 'string' &&
+    before.trimEnd().split('\n').at(-1) === SKIP_REQUEST &&
+    sharedCode({ code }).some(({ text }) => text.includes(JMETER_ADAPTER))
+  )
 }
 
 const FLOW_LISTS = ['do', 'else', 'choose']

@@ -8,6 +8,8 @@ import { runCommand } from '../../support/command.ts'
 import { entries, PATIENT } from '../../support/entries.ts'
 import { temporaryFolder } from '../../support/folder.ts'
 import { until } from '../../support/until.ts'
+import { sampler } from '../imports/jmeter/code-plans.ts'
+import { group, http, plan } from '../imports/jmeter/plan-text.ts'
 
 const TOKEN = 'a1b2c3d4e5f6'
 const COMMON = { load: { users: 2, iterations: 4 }, transport: { timeout: PATIENT } }
@@ -165,4 +167,20 @@ test('steps without code use the values of a setup with code, and lack those tha
     ok: false,
     error: { message: expect.stringContaining('unset') },
   })
+})
+
+test('a thread group of only scripts is not reported as skipped', async () => {
+  const { hostname, port } = new URL((await serve()).url)
+  const address = { 'HTTPSampler.domain': hostname, 'HTTPSampler.port': port }
+  const scripts = group({ name: 'Scripts' }, sampler('props.put("n", "" + (1 + 1));'))
+  const file = join(folder(), 'plan.jmx')
+  writeFileSync(file, plan({}, scripts, group({}, http('Read', 'GET /${__P(n,0)}', address))))
+  for (const command of [
+    ['run', file, '--allow-saturated'],
+    ['try', file],
+  ]) {
+    const { code, stdout } = await runCommand(command, { dataDir: folder() })
+    expect(stdout).not.toMatch(/skipped|warning|No re/)
+    expect(code).toBe(0)
+  }
 })

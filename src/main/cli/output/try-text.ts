@@ -94,7 +94,11 @@ function stepLines(step: TryStep, style: TryStyle): string[] {
     step.status === null
   )
     return [
-      marked(ok, step.code?.isSkipped ? `${name}  ${WORDS.skipped[language]}` : name, style),
+      marked(
+        ok,
+        step.code?.isSkipped && !step.code.isPlaceholder ? `${name}  ${WORDS.skipped[language]}` : name,
+        style,
+      ),
       ...results.map((line) => `  ${line}`),
     ]
   return [

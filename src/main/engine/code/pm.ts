@@ -43,6 +43,8 @@ export interface ScriptContext {
     habits?: SendingHabits,
   ): void
   skip(): void
+  /** Fails the step without sending its request. Unlike an exception, it stops no script. */
+  refuseRequest(problem: string): void
   /** From now on, an exception ends the iteration whatever `onFailure` says, and no request is sent after it. */
   stopOnException(): void
   setNext(name: unknown): void

@@ -43,6 +43,7 @@ export class StepRun implements ScriptContext, CallWatcher {
   /** How many tests the scripts after the response have run. */
   tests = 0
   isSkipped = false
+  isRefused = false
   /** The argument of `setNextRequest`, if it was called. */
   next: { name: unknown } | null = null
   checksStatus: boolean | null = null
@@ -194,6 +195,11 @@ export class StepRun implements ScriptContext, CallWatcher {
     if (this.#event !== 'prerequest' || this.stepRequest === null)
       throw new TypeError('pm.execution.skipRequest works only before a request')
     this.isSkipped = true
+  }
+
+  refuseRequest(problem: string): void {
+    this.fail(msg('code.requestInvalid', { problem }), 'script')
+    this.isRefused = true
   }
 
   stopOnException(): void {

@@ -70,7 +70,9 @@ class CodeRecorder {
   readonly sink: CodeSink = {
     tested: (iteration, name, problem) => this.#tested(iteration, name, problem === null),
     logged: (iteration, text, write) => this.#later(iteration, (secrets) => write(this.#masking.text(text, secrets))),
-    skipped: ({ stepDueAt }) => void this.#parts.recorder.tallyFor(stepDueAt).skippedSteps++,
+    skipped: ({ stepDueAt }, isPlaceholder) => {
+      if (!isPlaceholder) this.#parts.recorder.tallyFor(stepDueAt).skippedSteps++
+    },
     codeSent: ({ own, redirect, stepDueAt }, sentAt, bytes) => {
       this.#parts.recorder.reached(originText(redirect ?? own!))
       this.#parts.recorder.sentFurther(stepDueAt, sentAt, bytes)

@@ -304,12 +304,12 @@ export class IterationLane implements Lane {
   }
 
   #startCode(code: CodeOfLane, iteration: Iteration): void {
-    code.before(iteration, (isSkipped) => {
+    code.before(iteration, (isSkipped, isPlaceholder = false) => {
       const now = performance.now()
       if (this.#mustStop(iteration, now)) this.#cancelOrDrop(iteration)
       else if (this.#stepOf(iteration).isCode) this.#flowCodeOver(iteration, now)
       else if (isSkipped) {
-        this.#parts.sink.skipped?.(iteration)
+        this.#parts.sink.skipped?.(iteration, isPlaceholder)
         this.#afterStep(iteration, 0, false, now)
       } else if (iteration.failure === null) this.#sendStep(iteration, now)
       else this.#stepOver(iteration, now)

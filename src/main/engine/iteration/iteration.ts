@@ -372,7 +372,7 @@ export interface IterationSink {
   /** A script has thrown its first exception. @param path see `CodePlace`. */
   threw?(iteration: Iteration, path: string, line: number | null): void
   /** Called instead of {@link stepEnded} if code has skipped the request of the step. */
-  skipped?(iteration: Iteration): void
+  skipped?(iteration: Iteration, isPlaceholder: boolean): void
   /** Called instead of {@link stepEnded} for code of the flow; `iteration.failure` is set if it failed. */
   flowCodeEnded?(iteration: Iteration, now: number): void
   /** Code writes to its log. `write` must be called with the text, or with the text without its secrets. */

@@ -14,7 +14,7 @@ export interface CodeOfLane {
   /** Called when an iteration begins. A new user first executes the shared code. */
   begin(iteration: Iteration, then: () => void): void
   /** Afterwards `iteration.own` is the request if code has made one, and `iteration.failure` is set if none must be sent. */
-  before(iteration: Iteration, then: (isSkipped: boolean) => void): void
+  before(iteration: Iteration, then: (isSkipped: boolean, isPlaceholder?: boolean) => void): void
   /** Takes the place of `IterationSink.responded`, which is called when the scripts have ended. */
   responded(iteration: Iteration, exchange: Exchange, now: number): void
   /** Called when the exchange of the step is over. `then` gets the time at which the step has ended. */

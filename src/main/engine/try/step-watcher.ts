@@ -106,9 +106,10 @@ export class StepWatcher implements IterationSink {
     page.timings.totalMs = now - stepDueAt
   }
 
-  skipped(iteration: Iteration): void {
+  skipped(iteration: Iteration, isPlaceholder: boolean): void {
     this.#code!.skip(iteration)
     this.#see(iteration, null, iteration.stepDueAt)
+    if (isPlaceholder) this.seen.at(-1)!.ofCode!.code.isPlaceholder = true
   }
 
   flowCodeEnded(iteration: Iteration): void {

@@ -1,7 +1,7 @@
 import { jsonPathOf } from '../common/extractions.ts'
 import { arrowFunction, quoted } from './code/written-code.ts'
 import type { PlanElement } from './document/plan.ts'
-import { isValidRegex, selector } from './extractor-code.ts'
+import { isValidRegex, noteRequestHeaders, selector } from './extractor-code.ts'
 import { lines, settingsCode, type PlanCode } from './plan-code.ts'
 import { ImportNotes } from '../common/notes.ts'
 import { checksIn } from './assertions.ts'
@@ -61,6 +61,7 @@ function textFails(element: PlanElement, plan: PlanCode): string | null {
   const patterns = ['Asserion', 'Assertion'].flatMap((prefix) => properties.texts(`${prefix}.test_strings`))
   const isRegex = rule === 'matches' || rule === 'contains'
   if (isRegex && patterns.some((one) => one !== '' && !isValidRegex(one))) return null
+  if (field === FIELDS.get('request_headers')) noteRequestHeaders(element, plan)
   return `!${plan.call(
     'textFits',
     properties.text('Assertion.scope') === 'variable' ? plan.variable(element, 'Scope.variable') : plan.call(field),

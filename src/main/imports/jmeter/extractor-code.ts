@@ -67,7 +67,12 @@ function subjectOf(element: PlanElement, plan: PlanCode): string | null {
   if (properties.text('SUBJECT') === 'VAR') return plan.variable(element, 'VARIABLE')
   if (scope === 'children') return null
   if (part === 'as_document') plan.parts.notes.skip(`${type}.useHeaders (${element.place})`, 'unread-setting')
+  if (part === 'request_headers') noteRequestHeaders(element, plan)
   return SUBJECTS.has(part) ? plan.call(SUBJECTS.get(part)!) : ''
+}
+
+export function noteRequestHeaders({ place }: PlanElement, plan: PlanCode): void {
+  plan.parts.notes.skip(`Request Headers (${place})`, 'request-headers')
 }
 
 function extractionsIn(element: PlanElement): Extraction[] {

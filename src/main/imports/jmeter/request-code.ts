@@ -1,4 +1,5 @@
 import type { StepCode } from '../../../shared/task/code.ts'
+import type { RequestSpec } from '../../../shared/task/task.ts'
 import type { Part } from '../common/template-parts.ts'
 import { keyOf, quoted } from './code/written-code.ts'
 import type { Piece } from './expressions.ts'
@@ -70,17 +71,24 @@ export class RequestCode {
     return unescaped(`step.${name}`)
   }
 
-  /** @param sent the request and its login. A text can be converted more than once, and only these have the result. */
-  before(sent: unknown): Pick<StepCode, 'before'> {
+  /** A text can be converted more than once, and only the request and its login have the result. */
+  before(request: RequestSpec, auth: unknown): Pick<StepCode, 'before'> {
     const { code } = this.#sampler
-    const used = new Set(JSON.stringify(sent).match(/(?<=step\.)[\w-]+/g))
+    const used = new Set(JSON.stringify([request, auth]).match(/(?<=step\.)[\w-]+/g))
     const computed = [...this.#computed].flatMap(([name, statement]) => (used.has(name) ? statement : []))
     const processors = code!.before()
     const readsRequest =
       code!.usesRequest && this.#sampler.scope.some(({ properties }) => READS_REQUEST.test(properties.allText()))
-    const before = lines(...(readsRequest ? computed : []), processors, ...computed)
+    const before = lines(...(readsRequest ? computed : []), processors, ...computed, this.#urlCheck(request))
     this.#noteSettings()
     return before === '' ? {} : { before }
+  }
+
+  /** Encoded parameters may hold anything, and JMeter's client "Java" does not check a URL. */
+  #urlCheck({ url }: RequestSpec): string {
+    const names = [...new Set(url.match(/(?<=\{\{raw step\.)[\w-]+/g))]
+    if (names.length === 0 || setting(settingsOf(this.#sampler), 'HTTPSampler.implementation') === 'Java') return ''
+    return this.#thread.plan.call('checkUrlValues', ...names.map(quoted))
   }
 
   /** The task would give a property without a value the default of `__P`, but a script must find it missing. */

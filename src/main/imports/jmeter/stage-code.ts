@@ -1,3 +1,4 @@
+import { SKIP_REQUEST } from '../../../shared/task/code.ts'
 import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
 import { parseThinkTime } from '../../../shared/task/workload/steps.ts'
 import { quoted } from './code/written-code.ts'
@@ -16,7 +17,6 @@ export interface StageCode {
 }
 
 const WITHOUT_FLOW = /^(?:Generic|Recording|Transaction|TestFragment|Include|Module|If|CriticalSection)Controller$/
-const SKIP = 'pm.execution.skipRequest()'
 
 /** Whether one user executes each element of a thread group at most once, and in order. */
 export function canBeStage(group: PlanElement, elements: readonly PlanElement[], values: PlanValues): boolean {
@@ -35,7 +35,7 @@ export function stageCode(flow: readonly FlowPart[], start: string, plan: PlanCo
     const condition = conditions.join(' && ')
     for (const part of parts)
       if (typeof part === 'string') {
-        before.set(part, lines(...pending, condition && `if (!(${condition})) ${SKIP}`))
+        before.set(part, lines(...pending, condition && `if (!(${condition})) ${SKIP_REQUEST}`))
         pending = []
       } else if ('if' in part) walk(part.do, [...conditions, `${valueCode(part.if.split(' ')[0]!, plan)} === 'true'`])
       else if ('do' in part) walk(part.do, conditions)
@@ -49,7 +49,7 @@ export function stageCode(flow: readonly FlowPart[], start: string, plan: PlanCo
 /** A step that only executes code. */
 export function stepOfCode(name: string, code: string, url: string, once?: StepSpec['once']): StepSpec {
   const stage = once === undefined ? {} : { once, onFailure: 'continue' as const }
-  return { name, ...stage, request: { method: 'GET', url, headers: {} }, before: lines(code, SKIP) }
+  return { name, ...stage, request: { method: 'GET', url, headers: {} }, before: lines(code, SKIP_REQUEST) }
 }
 
 function actionCode(action: Exclude<FlowPart, string>, plan: PlanCode): string {

@@ -102,7 +102,7 @@ export class GroupSteps {
     )
     const auths = drafts.map((draft) => this.#authOf(draft))
     const steps = drafts.map((draft, i): StepSpec => {
-      const code = this.#codeOf(draft, [requests[i], auths[i]])
+      const code = this.#codeOf(draft, requests[i]!, auths[i])
       const extract = this.#withVariables(skeleton[i]!.extract!, draft, certain[i]!)
       const asserted = this.#checksOf(draft, certain[i]!)
       const checks = isTcp(draft.element) ? tcpChecks(asserted, draft.element, notes) : asserted
@@ -121,12 +121,12 @@ export class GroupSteps {
     return { steps, flow: order, auths }
   }
 
-  #codeOf(draft: Draft, sent: unknown): StepCode {
+  #codeOf(draft: Draft, request: StepSpec['request'], auth: unknown): StepCode {
     const { survey, notes } = this.#context
     if (isTcp(draft.element)) return {}
     if (draft.code === undefined) return commentsOf(draft, this.#commented, survey, notes)
     const after = draft.code.after()
-    return { ...draft.computed!.before(sent), ...(after !== '' && { after }) }
+    return { ...draft.computed!.before(request, auth), ...(after !== '' && { after }) }
   }
 
   #withVariables(

@@ -104,6 +104,8 @@ export const imports = {
   'imports.skipped.disabled': 'It is switched off.',
   'imports.skipped.undefined':
     'The plan does not define it, so it is sent as written. JMeter sends no request that has it in its URL.',
+  'imports.skipped.request-headers':
+    'It searches the headers that Stampede sends. Their order, and those that JMeter adds by itself, such as Host and User-Agent, differ.',
   'imports.skipped.not-encoded':
     'This parameter has a character that a URL cannot contain. It is sent encoded; in JMeter, the request fails.',
   'imports.skipped.dynamic': 'There is no such variable here; it is sent as written.',

@@ -100,6 +100,8 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.disabled-field': '此字段已停用。',
   'imports.skipped.disabled': '已停用。',
   'imports.skipped.undefined': '计划中没有定义它，因此按原样发送。若它出现在 URL 中，JMeter 不会发送该请求。',
+  'imports.skipped.request-headers':
+    '它搜索的是 Stampede 发送的请求头。其顺序以及 JMeter 自动添加的请求头（如 Host 和 User-Agent）有所不同。',
   'imports.skipped.not-encoded': '此参数含有 URL 中不允许的字符。这里会编码后发送；在 JMeter 中，该请求会失败。',
   'imports.skipped.dynamic': '此处没有该变量；按原文发送。',
   'imports.skipped.no-value':

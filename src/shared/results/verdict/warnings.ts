@@ -4,7 +4,7 @@ import { msg } from '../../messages/en/results.ts'
 import { msg as socketMsg } from '../../messages/en/sockets.ts'
 import type { Message } from '../../messages/message.ts'
 import { hasLargeBundle, hasTeardown } from '../../task/workload/large-texts.ts'
-import { hasStepCode } from '../../task/code.ts'
+import { hasStepCode, isPlaceholder } from '../../task/code.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { formatThreshold, holds, type Threshold } from '../../task/thresholds/threshold.ts'
@@ -106,8 +106,14 @@ function nothingSent({ cause, evidence, results }: WarningInput): Message | null
 }
 
 /** Without it, iterations that only skip would look like a run with a fine rate and no errors. */
-function nothingSentByCode({ spec, results: { requests, errors } }: WarningInput): Message | null {
-  if (spec.scenarios !== undefined || !hasStepCode(spec) || requests.sent > 0) return null
+function nothingSentByCode({ spec, isScenario, results: { requests, errors } }: WarningInput): Message | null {
+  if (!hasStepCode(spec) || requests.sent > 0) return null
+  const hasNoRequest = Object.values(spec.scenarios ?? { spec }).every((part) =>
+    part.steps?.every((step) => step.once !== undefined || isPlaceholder(step, part)),
+  )
+  // A scenario of only scripts works for the others.
+  if (hasNoRequest) return isScenario ? null : msg('warning.code-sent-nothing')
+  if (spec.scenarios !== undefined) return null
   const isByCode = (requests.skippedSteps ?? errors[0]) !== undefined && errors.every(({ kind }) => kind === 'script')
   return isByCode ? msg('warning.code-sent-nothing') : null
 }

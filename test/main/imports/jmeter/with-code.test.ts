@@ -108,6 +108,45 @@ it('ends the iteration at what only JMeter can compute', async () => {
   expect(await run(group({}, get('/a', unknown), get('/b')))).toMatchObject({ sent: 'a', isPassed: false })
 })
 
+it('sends an object as it is now', async () => {
+  const start = sampler('List l = new ArrayList(); vars.putObject("list", l); l.add(1);')
+  const add = pre('vars.getObject("list").add(2);')
+  expect((await run(group({}, start, send('${list}'), send('${list}', add)))).sent).toBe('[1] [1, 2]')
+})
+
+it('fails a request with an unset variable in its URL without sending it, and goes on', async () => {
+  const query = (isEncoded: boolean) =>
+    http('Query', 'GET /', { 'HTTPsampler.Arguments': argumentsOf({ k: '${x}' }, isEncoded) })
+  const requests = [query(true), query(false), get('/${x}', post('vars.put("x", "a");')), get('/${x}')]
+  expect(await run(group({}, CODE, ...requests))).toMatchObject({
+    sent: '?k=%24%7Bx%7D a',
+    failures: Array(2).fill(expect.stringContaining('x in the URL is not set')),
+  })
+})
+
+it('reports what searches the headers of a request', async () => {
+  const agent = element('RegexExtractor', 'R', {
+    'RegexExtractor.refname': 'x',
+    'RegexExtractor.regex': 'User-Agent: (.+)',
+    'RegexExtractor.useHeaders': 'request_headers',
+  })
+  const host = element('ResponseAssertion', 'A', {
+    'Asserion.test_strings': ['Host'],
+    'Assertion.test_field': 'Assertion.request_headers',
+  })
+  expect((await run(group({}, get('/a', agent, host), send('${x}')))).notes).toEqual([
+    'request-headers',
+    'request-headers',
+  ])
+})
+
+it.each([
+  ['log.info(vars.get("x")); // vars.put(name, "1");', 'undefined'],
+  ['not a script (', 'dynamic'],
+])('tells by its syntax whether a script may set a variable: %s', async (script, reason) => {
+  expect(skippedOf(await imported(group({}, send('${x}', pre(script)))))['${x}']).toBe(reason)
+})
+
 const UNKNOWN = pre('int n = 1;\nvars.put("x", new com.example.Signer().sign());')
 
 it('keeps a script without a translation as a comment, which needs no rights', async () => {

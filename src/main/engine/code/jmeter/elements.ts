@@ -4,6 +4,7 @@ import { javaText } from '../../../java/runtime/text.ts'
 import { arrayOf } from '../../../java/runtime/values.ts'
 import { LEFT } from '../script-call.ts'
 import { describeThrown } from '../step-run.ts'
+import { textOfVariable } from '../user-variables.ts'
 import { CONTROLLERS } from './controllers.ts'
 import { latestSample, previousResult, resultObject } from './sample-objects.ts'
 import { Sample } from './sample.ts'
@@ -21,6 +22,7 @@ function attempt<T>(thread: Thread, body: Body, end: (outcome: Outcome) => T): T
     if ('error' in outcome && outcome.error === LEFT) throw LEFT
     try {
       thread.properties.writeBack()
+      thread.vars.updateTexts()
     } catch (error) {
       outcome = { error }
     }
@@ -160,6 +162,16 @@ export const ELEMENTS = {
   decideWhile: (thread: Thread, name: string, body: Body) =>
     CONTROLLERS.decide(thread, name, () => repeats(thread, name, () => String(conditionText(thread, body)))),
   lastSampleOk: (thread: Thread) => thread.lastSampleOk,
+  /** JMeter fails a sample without sending it if Java refuses its URL, as it does one with an unset `${name}`. */
+  checkUrlValues({ user, context }: Thread, ...names: string[]): void {
+    for (const name of names) {
+      const text = textOfVariable(user.variables.variables.get(name)) ?? ''
+      const [found] = /\$\{|["<>\\^`{|}]/.exec(text) ?? []
+      if (found === undefined) continue
+      const problem = found === '${' ? 'is not set' : `has the character ${found}`
+      return context.refuseRequest(`${name} in the URL ${problem}`)
+    }
+  },
   keepResult: (thread: Thread) => void begin(thread, ''),
   /** JMeter compiles a script once, with the values that its `${…}` had then. */
   firstValue: ({ memory }: Thread, key: string, text: string) => memory.get(key) ?? memory.set(key, text).get(key),

@@ -13,6 +13,7 @@ const NO_BYTES = Buffer.alloc(0)
 
 /** What JMeter's HTTP client throws. */
 const EXCEPTIONS: Partial<Record<ErrorKind, string>> = {
+  script: 'java.net.URISyntaxException',
   dns: 'java.net.UnknownHostException',
   refused: 'org.apache.http.conn.HttpHostConnectException',
   'connect-timeout': 'org.apache.http.conn.ConnectTimeoutException',

@@ -5,7 +5,7 @@ import type { CodeUser } from '../code-user.ts'
 import type { ScriptContext } from '../pm.ts'
 import { SharedProperties } from './properties.ts'
 import { RequestSample, type Sample } from './sample.ts'
-import { varsOf } from './vars.ts'
+import { Vars } from './vars.ts'
 
 /** What the threads of a group have in common. */
 export interface GroupFacts {
@@ -33,7 +33,7 @@ export interface ElementRun {
 export class Thread {
   readonly user: CodeUser
   readonly facts: GroupFacts
-  readonly vars: ReturnType<typeof varsOf>
+  readonly vars: Vars
   readonly properties: SharedProperties
   /** With `restarts`, a failed sampler starts the next loop. */
   group: { name: string; number: number; restarts: boolean }
@@ -54,7 +54,7 @@ export class Thread {
   constructor(user: CodeUser, facts: GroupFacts) {
     this.user = user
     this.facts = facts
-    this.vars = varsOf(user)
+    this.vars = new Vars(user)
     this.properties = new SharedProperties(user, facts.given)
     this.group = { name: facts.name, number: 1, restarts: false }
   }

@@ -43,6 +43,8 @@ class Held {
 export class Vars {
   readonly #user: CodeUser
   #thread: ThreadVariables = {}
+  /** The variables of requests that hold an object, with the text that it last had. */
+  readonly #sentObjects = new Map<string, string | null>()
 
   constructor(user: CodeUser) {
     this.#user = user
@@ -52,6 +54,7 @@ export class Vars {
   begin(thread: ThreadVariables): void {
     const { variables, environment } = this.#user.variables
     this.#thread = thread
+    this.#sentObjects.clear()
     variables.clear()
     environment.clear()
     for (const name of thread.sent ?? []) this.#set(name, this.#find(name))
@@ -90,6 +93,18 @@ export class Vars {
     return value
   }
 
+  /** Called after each script, which may have changed an object without putting it again. */
+  updateTexts(): void {
+    for (const [name, before] of [...this.#sentObjects]) {
+      const value = this.#find(name)
+      this.#sentObjects.delete(name)
+      if (value === null || typeof value !== 'object') continue
+      const text = javaText(value)
+      if (text !== before) this.#set(name, value)
+      this.#sentObjects.set(name, text)
+    }
+  }
+
   getIteration(): number {
     return this.#thread.isOneLoop === true ? 1 : Math.max(1, this.#user.iterations)
   }
@@ -105,6 +120,8 @@ export class Vars {
   }
 
   #set(name: string, value: unknown): void {
+    if (typeof value === 'object' && value !== null && this.#thread.sent?.includes(name) === true)
+      this.#sentObjects.set(name, null)
     this.#user.variables.variables.set(this.#nameOf(name), typeof value === 'string' ? value : new Held(name, value))
   }
 
@@ -112,8 +129,4 @@ export class Vars {
     const { names } = this.#thread
     return names !== undefined && Object.hasOwn(names, name) ? names[name]! : name
   }
-}
-
-export function varsOf(user: CodeUser): Vars {
-  return new Vars(user)
 }

@@ -1,7 +1,14 @@
 import { msg } from '../../../../shared/messages/en/code.ts'
 import { english } from '../../../../shared/messages/message.ts'
 import { show } from '../../../../shared/suggest.ts'
-import { codeOfStep, codePlaces, flowCode, moduleCode, sharedCode } from '../../../../shared/task/code.ts'
+import {
+  codeOfStep,
+  codePlaces,
+  flowCode,
+  isPlaceholder,
+  moduleCode,
+  sharedCode,
+} from '../../../../shared/task/code.ts'
 import { DEFAULT_STATUS_CHECK, checksOf } from '../../../../shared/task/expressions/check.ts'
 import {
   ARTILLERY_ADAPTER,
@@ -75,6 +82,7 @@ interface CodedStep {
   request(iteration: Iteration): StepRequest | null
   /** The default check of the status is left to the time when the scripts have ended. */
   checksStatus: boolean
+  isPlaceholder?: boolean
   readPause: CompiledSteps['steps'][number]['readPause']
 }
 
@@ -156,6 +164,7 @@ class CodedSteps implements CodeOfLane {
           requests,
           route: routeOf(i),
         }),
+        isPlaceholder: isPlaceholder(step, spec),
         readPause: compiled.steps[i]!.readPause,
         checksStatus: checksOf(task).every(({ subject }) => subject !== 'status'),
       }
@@ -182,7 +191,7 @@ class CodedSteps implements CodeOfLane {
     })
   }
 
-  before(iteration: Iteration, then: (isSkipped: boolean) => void): void {
+  before(iteration: Iteration, then: (isSkipped: boolean, isPlaceholder?: boolean) => void): void {
     const since = performance.now()
     const step = this.#steps[iteration.step]!
     const progress = this.#progressOf(iteration)
@@ -200,7 +209,11 @@ class CodedSteps implements CodeOfLane {
       this.#checkNext(iteration, run)
       iteration.failure = run.failure && { ...run.failure, hasNoResponse: true, isFatal: run.isFatal }
       // Users who send nothing must not keep the thread from its other work.
-      setImmediate(() => progress.run === run && then(run.failure === null))
+      setImmediate(() => {
+        if (progress.run !== run) return
+        if (run.isRefused) this.after(iteration, since, () => then(false))
+        else then(run.failure === null, step.isPlaceholder)
+      })
     })
   }
 
@@ -302,7 +315,7 @@ class CodedSteps implements CodeOfLane {
 
   /** Returns whether the request can be sent. Postman sends it even after an exception. */
   #finishRequest(iteration: Iteration, run: StepRun, { spec }: CodedStep): boolean {
-    if (run.isFatal || (run.hasThrown && spec.postman === undefined)) return false
+    if (run.isFatal || run.isRefused || (run.hasThrown && spec.postman === undefined)) return false
     try {
       run.user.variables.enter(iteration)
       iteration.own = run.stepRequest!.finish(run.user.variables.variables)
