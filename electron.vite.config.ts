@@ -13,8 +13,8 @@ import { startChunks } from './scripts/start-chunks.ts'
  */
 const out = resolve(process.env['STAMPEDE_OUT'] ?? 'out')
 
-/** Turns off the bundler's warnings about slow plugins and build times. */
-const checks = { pluginTimings: false, bundlerTimings: false }
+/** Turns off the bundler's warnings about slow plugins, build times, and the `eval` with which Peggy loads our grammar. */
+const checks = { pluginTimings: false, bundlerTimings: false, eval: false }
 
 /** Writes the licences of the bundled packages into a file that is shipped with each bundle. */
 const license = { fileName: 'licenses.md' }

@@ -132,6 +132,7 @@ const shared = {
   data: {
     users: { csv: 'users.csv', mode: 'user', reuse: true, delimiter: ';', secret: ['pin'], content: 'name;pin\na;1\n' },
     goods: { csv: '/goods.csv', encoding: 'utf-16le', columns: ['id'], header: true, rows: 9, bytes: 99, hash },
+    pairs: { csv: '/pairs.txt', columns: ['a'], loose: { delimiter: '::', quotes: false }, rows: 9, bytes: 99, hash },
     events: {
       jsonl: 'events.jsonl',
       mode: 'random',
@@ -178,6 +179,7 @@ const stepsWithCode = [
 const imported = {
   from: 'postman',
   empty: ['TOKEN'],
+  defaults: { trace: '1' },
   leftOut: [{ what: 'Upload', why: 'data-file', values: { a: 1 } }],
 }
 
