@@ -329,7 +329,7 @@ test('an Artillery script runs as it is, with the data file beside it and one of
   writeFileSync(file('people.csv'), 'Ada,1\nBo,2\n')
   const ended = await runCommand(['run', file('artillery.json'), '--env', 'local', '--json', '--quiet'], options)
   expect(summaryOf(ended).ledger, ended.stderr).toMatchObject({ completed: 4, failed: 0 })
-  expect(ended.stderr).toContain('warning: scenario 1: choose: Scripts are not executed')
+  expect(ended.stderr).toContain('warning: scenario 1: choose: This script is not executed')
   expect(counts()).toEqual({ 'POST /login': 4, 'GET /orders/7': 4 })
   expect(seen.flatMap(({ body }) => (body === '' ? [] : [body])).sort()).toEqual([
     '{"user":"Ada","pin":1}',

@@ -9,7 +9,8 @@ import { entries, PATIENT } from '../../support/entries.ts'
 import { temporaryFolder } from '../../support/folder.ts'
 import { until } from '../../support/until.ts'
 import { sampler } from '../imports/jmeter/code-plans.ts'
-import { group, http, plan } from '../imports/jmeter/plan-text.ts'
+import { group, http, importPlan, plan } from '../imports/jmeter/plan-text.ts'
+import { counter } from '../imports/jmeter/thread-elements.ts'
 
 const TOKEN = 'a1b2c3d4e5f6'
 const COMMON = { load: { users: 2, iterations: 4 }, transport: { timeout: PATIENT } }
@@ -183,4 +184,12 @@ test('a thread group of only scripts is not reported as skipped', async () => {
     expect(stdout).not.toMatch(/skipped|warning|No re/)
     expect(code).toBe(0)
   }
+})
+
+test('Try once says why a script sampler has failed, and shows no variable as unset that the flow sets', async () => {
+  const users = group({}, counter('i'), http('A', 'GET /${i}'), sampler('IsSuccess = false;'))
+  const { spec } = await importPlan(plan({}, users), { server: (await serve('')).url })
+  const { steps = [] } = await (await openApi())['task.tryOnce']({ spec })
+  expect(steps[0]!.extracted).toEqual({})
+  expect(steps.at(-1)!.error?.message).toBe('setSuccessful(false): 200 OK')
 })

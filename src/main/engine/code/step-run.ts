@@ -157,7 +157,9 @@ export class StepRun implements ScriptContext, CallWatcher {
     const problem = error === null ? null : describeThrown(error, false)
     this.tests++
     this.#surroundings.sink.tested?.(this.#iteration, name, problem)
-    if (problem !== null) this.fail(msg('code.testFailed', { name: cut(name), problem }))
+    if (problem === null) return
+    // The failure is shown after the name of its step.
+    this.fail(name === this.stepName ? problem : msg('code.testFailed', { name: cut(name), problem }))
   }
 
   send(

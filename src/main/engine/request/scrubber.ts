@@ -40,8 +40,8 @@ const SEARCHED_CHARACTERS = 16_384
 
 const USED_VALUE = /\bstep\.([\w.-]+)|\{\{\s*pm\s+(?:"([^"]+)"|([^\s"}]+))/g
 
-/** Its constant text is only its name, which warnings must be able to show. */
-const OF_POSTMAN = /^\{\{\s*pm\s[^{}]*\}\}$/
+/** A variable of Postman or JMeter without a value is only its name, which warnings must be able to show. */
+const ONLY_NAME = /^(?:\{\{\s*pm\s[^{}]*\}\}|\$\{[\w.-]+\})$/
 
 /** S3 answers a wrong signature with the signed headers in hex, the session token among them. */
 const ECHO_IN_HEX = /(<CanonicalRequestBytes>)[^<]+/
@@ -147,7 +147,7 @@ function secretsOf({
   code,
   flow,
 }: Sources): string[] {
-  const constant = (text: string): string => (OF_POSTMAN.test(text) ? '' : (constantText(text, { env, vars }) ?? ''))
+  const constant = (text: string): string => (ONLY_NAME.test(text) ? '' : (constantText(text, { env, vars }) ?? ''))
   const named = [
     ...Object.entries(vars)
       .filter(([name, value]) => maskNamed(name, value) === MASK)

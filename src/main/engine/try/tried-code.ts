@@ -122,7 +122,9 @@ export class CodeWatcher {
       this.values.delete(name)
       this.values.delete(typeNameOf(name))
     } else {
-      variables.set(name, text)
+      // A variable of JMeter stands for itself until it is set, which the flow may do before this step.
+      if (/^\$\{[^{}]+\}$/.test(text)) variables.delete(name)
+      else variables.set(name, text)
       this.values.set(name, text).set(typeNameOf(name), isJson ? VALUE_TYPES.json : VALUE_TYPES.string)
     }
   }

@@ -92,6 +92,12 @@ export class ImportNotes {
   readonly #unnamed = new Map<SkippedKey, { n: number; sentence: Message }>()
   readonly #named = new Map<SkippedKey, number>()
   readonly #seen = new Set<string>()
+  readonly #maxCharacters: number | undefined
+
+  /** @param maxCharacters of an item. */
+  constructor(maxCharacters?: number) {
+    this.#maxCharacters = maxCharacters
+  }
 
   take<K extends TakenKey>(key: K, ...values: Values<(typeof imports)[`imports.taken.${K}`]>): void {
     const sentence = messageOf(`imports.taken.${key}`, values)
@@ -112,7 +118,7 @@ export class ImportNotes {
 
   /** @param what the item as the user wrote it, shortened for display; never a secret. */
   skip<K extends SkippedKey>(what: Text, key: K, ...values: Values<(typeof imports)[`imports.skipped.${K}`]>): void {
-    const shown = typeof what === 'string' ? shorten(what) : what
+    const shown = typeof what === 'string' ? shorten(what, this.#maxCharacters) : what
     if (this.#seen.has(english(shown))) return
     this.#seen.add(english(shown))
     const sentence = messageOf(`imports.skipped.${key}`, values)
@@ -141,9 +147,9 @@ function messageOf(key: string, values: readonly unknown[]): Message {
   return (msg as (key: string, ...values: readonly unknown[]) => Message)(key, ...values)
 }
 
-export function shorten(text: string): string {
+export function shorten(text: string, max: number = 60): string {
   const line = text.slice(0, 2000).replace(/\s+/g, ' ').trim()
-  return line.length > 60 ? `${line.slice(0, 59)}…` : line
+  return line.length > max ? `${line.slice(0, max - 1)}…` : line
 }
 
 /** The error for a text that cannot be imported. */

@@ -1,3 +1,4 @@
+import { fixedResult } from '../../java/jmeter-text-functions.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { expressionPieces, type Piece } from './expressions.ts'
 import { functionValue, type FunctionContext } from './functions.ts'
@@ -205,7 +206,9 @@ export class FixedValues {
     if (/^(?:threadGroup|sampler)Name$/.test(piece.call) && this.thread !== NO_THREAD) return null
     const given = piece.given.map((one) => this.fixed(one, level))
     const found = functionValue(piece.call, given, NOWHERE)
-    return found !== null && 'text' in found ? found.text : null
+    if (found !== null) return 'text' in found ? found.text : null
+    const isBeforeRun = this.thread === NO_THREAD || this.#unset !== null
+    return isBeforeRun && given.every((one) => one !== null) ? fixedResult(`__${piece.call}`, given) : null
   }
 
   /** The text that a property stands for; undefined if it has no value. */

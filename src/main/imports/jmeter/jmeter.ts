@@ -26,7 +26,14 @@ import { scriptNamesOf, type ScriptNames } from './script-names.ts'
 import { PlanCode } from './plan-code.ts'
 import { losesResults, Survey, VARIABLE_NAME } from './survey.ts'
 import { phaseOf, ThreadCode } from './thread-code.ts'
-import { exchangesVariables, isLeftOut, isOfLeftOut, noteScript } from './untranslated.ts'
+import {
+  exchangesVariables,
+  isLeftOut,
+  isOfLeftOut,
+  noteLostProperties,
+  noteScript,
+  noteWrittenFiles,
+} from './untranslated.ts'
 import { isSharingPlain, sharePassed } from './sharing.ts'
 import { codedStages, groupsOf, plainStages, scenariosOf } from './thread-groups.ts'
 
@@ -38,10 +45,12 @@ import { codedStages, groupsOf, plainStages, scenariosOf } from './thread-groups
 const PROPERTY_FILES = ['jmeter.properties', 'user.properties', 'test.properties']
 /** Maximum number of characters read from a text or properties file. */
 const MAX_TEXT = 1_048_576
+/** Notes name an element and its parent, whose names are often whole URLs. */
+const MAX_PLACE = 240
 
 /** What a task without code reports, and code may be able to do. */
 const NEEDS_CODE =
-  /\.(?:script|dynamic|condition|at-random|once-per-iteration|number-unknown|last-value|other-group|setup-each|plain-setup|extraction|check|unsupported)$/
+  /\.(?:script|of-left-out|dynamic|condition|at-random|once-per-iteration|number-unknown|last-value|other-group|setup-each|plain-setup|extraction|check|unsupported)$/
 /** Code has no FIFO queues either. And if an ordinary variable lacks its value, what should set it is reported too. */
 const NO_REASON = /\(queue |^\$\{(?!__|\w*START\.|JMeterThread\.)[^{}]*(?<!_(?:g?\d*|matchNr|ALL))\}\.\S*dynamic$/
 
@@ -99,7 +108,7 @@ interface OpenPlan {
 function openPlan(written: string, options: ImportOptions, isRequired: (property: string) => boolean): OpenPlan {
   const own = readXml(written, msg('import.jmeter'))
   if (/ScriptWrapper$/.test(own.tag)) throw refusal(msg('jmeter.internal'), msg('jmeter.save'))
-  const notes = new ImportNotes()
+  const notes = new ImportNotes(MAX_PLACE)
   const files = new FilesBeside(options, notes)
   const { document, texts } = withIncluded(own, { files, notes, canRead: options.readFile !== undefined })
   const text = [written, ...texts].join('\n')
@@ -174,6 +183,8 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
     if (code === undefined ? isLeftOut(script) : !code.handled.has(script) && isOfLeftOut(script))
       noteScript(script, survey, notes)
   })
+  noteLostProperties(open)
+  noteWrittenFiles(elements, data, notes)
   if (read.length === 0) throw nothingIn(plan, notes)
   const spec = requireTaskSpec({
     ...nameFrom(plan.name),

@@ -120,13 +120,9 @@ export class PlanCode {
 }
 
 /** Returns the comment that stands for the script. */
-export function noteUntranslated({ place, name, parent }: PlanElement, refused: NoCode, notes: ImportNotes): string {
+export function noteUntranslated({ place, name }: PlanElement, refused: NoCode, notes: ImportNotes): string {
   const { line, unknown, comment } = refused
-  // A long note is cut.
-  notes.skip(shorten(place) === place ? place : `${name} (${parent?.name})`, 'untranslated', {
-    line,
-    unknown: shorten(unknown),
-  })
+  notes.skip(place, 'untranslated', { line, unknown: shorten(unknown) })
   return `// ${shorten(name)} is not executed. Line ${line} has no translation: ${shorten(unknown)}\n${comment}`
 }
 

@@ -1,6 +1,6 @@
 import type { Counter } from '../../../shared/task/flow-action.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
-import { literally } from '../common/foreign.ts'
+import { numberFormat } from './number-format.ts'
 import { PER_ITERATION, PER_USER } from './data.ts'
 import type { PlanElement } from './document/plan.ts'
 import type { Setter } from './setters.ts'
@@ -163,18 +163,6 @@ export function isSameCounter(one: Setter, other: CounterSetter): boolean {
 
 export function counterOf(count: string, from: number, by: number, shared: boolean): Counter {
   return { count, ...(from !== 1 && { from }), ...(by !== 1 && { by }), ...(shared && { shared }) }
-}
-
-/** Reads a format such as `user_000`, whose zeros give the minimum number of digits. */
-export function numberFormat(
-  written: string,
-  { place }: PlanElement,
-  { values, notes }: ThreadContext,
-): { before: string; digits: number; after: string } {
-  const format = values.fixed(written)
-  const [, before = '', zeros, after = ''] = /^([^0#.,;%']*)#*(0*)([^0#.,;%'E]*)$/.exec(format ?? '.') ?? []
-  if (zeros === undefined) notes.skip(place, 'number-format')
-  return { before: literally(before), digits: zeros?.length ?? 0, after: literally(after) }
 }
 
 /** `all`, `group`, `thread`, or a name that several data sets can have in common. */

@@ -9,6 +9,7 @@ import { elementWith, type PlanElement } from './document/plan.ts'
 import { isScript } from './plain/scripts.ts'
 import { isSocketAction } from './socket-elements.ts'
 import { ITERATION, SetterReader, type Calls, type Setter } from './setters.ts'
+import { counterCode, hasComputedLimits } from './counter-code.ts'
 import { isPause } from './pause-code.ts'
 import { isPerIteration, parametersCode, SamplerCode, startsNextLoop } from './sampler-code.ts'
 import type { ThreadCode } from './thread-code.ts'
@@ -114,6 +115,8 @@ export class TreeReader {
   #atStart(element: PlanElement): ThreadNode[] {
     const { code } = this.#parts
     const copy = this.#setters.copies.get(element)
+    if (code !== undefined && hasComputedLimits(element, code.plan, code.changing))
+      return [{ kind: 'code', element, write: () => counterCode(element, code.plan, copy) }]
     return code !== undefined && isPerIteration(element)
       ? [{ kind: 'code', element, write: () => parametersCode(element, code, copy) }]
       : this.#setters.atStart(element).map(setNode)

@@ -1,11 +1,12 @@
 import type { StepCode } from '../../../shared/task/code.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { scriptKindOf } from './code/element-code.ts'
+import type { PlanData } from './data.ts'
 import { isRequest } from './element-kinds.ts'
 import type { PlanElement } from './document/plan.ts'
 import type { Sampler } from './sampler.ts'
 import { isScript, plainScript } from './plain/scripts.ts'
-import { lines, noteUntranslated } from './plan-code.ts'
+import { lines, noteUntranslated, type CodeParts } from './plan-code.ts'
 import { extractorNames, isIdleListener, type Survey } from './survey.ts'
 
 /** The scripts that a task without code leaves out. */
@@ -23,7 +24,7 @@ export function isOfLeftOut({ parent, type }: PlanElement): boolean {
 export function noteScript(element: PlanElement, survey: Survey, notes: ImportNotes): string {
   const written = survey.script(element)
   if (!written.ok) return noteUntranslated(element, written, notes)
-  notes.skip(element.place, 'script')
+  notes.skip(element.place, isOfLeftOut(element) ? 'of-left-out' : 'script')
   return ''
 }
 
@@ -55,4 +56,32 @@ export function exchangesVariables(elements: readonly PlanElement[], survey: Sur
   const read = [...survey.names(scripts.length > 0 ? elements : [], 'reads').named].flatMap(extractorNames)
   const { named: written } = survey.names(scripts, 'writes')
   return survey.names(scripts, 'reads').named.size > 0 || read.some((name) => written.has(name))
+}
+
+/** Reports the properties that the plan reads, and that only scripts without a translation set. */
+export function noteLostProperties({ elements, survey, values, notes }: Omit<CodeParts, 'hasTimers'>): void {
+  const scripts = elements.filter((one) => isLeftOut(one) && survey.isUntranslated(one))
+  if (scripts.length === 0) return
+  const others = elements.filter((one) => !scripts.includes(one))
+  const [read, set] = [survey.names(others, 'propertyReads').named, survey.names(others, 'propertyWrites').named]
+  for (const script of scripts) {
+    const loadsFile = /\bprops\s*\.\s*(?:load|putAll)\b/.test(script.properties.allText())
+    const named = survey.names(loadsFile ? scripts : [script], 'propertyWrites').named
+    for (const name of read)
+      if (!set.has(name) && !values.propertyNames().includes(name) && (loadsFile ? !named.has(name) : named.has(name)))
+        notes.skip(name, 'lost-property', { script: script.place })
+  }
+}
+
+const WRITES_FILE = /__StringToFile|(?:File|Print)Writer|FileOutputStream|\.write|\bFile\b.*(?:\.append|<<)/
+
+/** Reports the data files that a script of the plan seems to write. */
+export function noteWrittenFiles(elements: readonly PlanElement[], data: PlanData, notes: ImportNotes): void {
+  const writers = elements.filter((one) => isScript(one) && WRITES_FILE.test(one.properties.allText()))
+  for (const reader of writers.length > 0 ? elements.filter(({ type }) => type.includes('CSVDataSet')) : []) {
+    const file = data.writtenPath(reader)
+    const name = file.split(/[/\\]/).at(-1)!.toLowerCase()
+    const writer = name && writers.find(({ properties }) => properties.allText().toLowerCase().includes(name))
+    if (writer) notes.skip(`${reader.place}: ${file}`, 'written-file', { file, script: writer.place })
+  }
 }

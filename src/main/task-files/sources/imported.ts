@@ -235,6 +235,7 @@ export async function readPlan(
       ? found
       : await importedFrom(text, source, found.format === 'openapi' ? flags : { ...flags, server: origin }, origin)
   requireServer(imported)
+  if (!flags.csv?.length) requireWrittenFiles(imported)
   const spec = withDataPaths(imported.spec, flags.config ?? source, source === '-' ? '.' : baseOf(source))
   const env = Object.entries(spec.env ?? {})
   const isNeeded = ([name, value]: [string, string]): boolean => value === '' && !isOptional(name, spec.imported)
@@ -276,6 +277,14 @@ const WITHOUT_SERVER = /\.(?:no-host|variable-host|unknown-host|host-value|no-ta
 
 function lacksServer({ skipped }: Imported): boolean {
   return skipped.some(({ sentence }) => WITHOUT_SERVER.test(sentence.key))
+}
+
+/** The usual error for a missing data file would not say that the plan was to write it. */
+function requireWrittenFiles({ skipped }: Imported): void {
+  const missing = skipped.flatMap(({ what, sentence }) => (sentence.key.endsWith('.data-file') ? what : []))
+  const written = skipped.filter(({ sentence }) => missing.includes(String(sentence.params['file'])))
+  if (written.length > 0)
+    throw new AppError('bad-input', 'Nothing was sent. A data file is missing.', { problems: importWarnings(written) })
 }
 
 function requireServer(imported: Imported): void {

@@ -93,7 +93,12 @@ export const imports = {
   'imports.skipped.no-body': 'The recording does not contain its content; add it to the task.',
   'imports.skipped.conditional': 'With it, the server would only answer 304 Not Modified.',
   'imports.skipped.jar': 'An earlier response sets this cookie again in each iteration.',
-  'imports.skipped.script': 'Scripts are not executed; use extractions and checks in the steps instead.',
+  'imports.skipped.script': 'This script is not executed. Add what it does to the task.',
+  'imports.skipped.of-left-out': 'Its sampler is not executed, so neither is this script.',
+  'imports.skipped.lost-property':
+    'This property gets no value from "{script}", which is not executed. Without one, __P gives its default or 1. Give it with --env NAME=VALUE.',
+  'imports.skipped.written-file':
+    'In JMeter, "{script}" seems to write {file}. Here no files are written, so it must have its rows before the run.',
   'imports.skipped.untranslated':
     'Line {line} has no translation ({unknown}), so this code is not executed. Write it in JavaScript in the task.',
   'imports.skipped.computed-setting':

@@ -91,7 +91,12 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.no-body': '录制中缺少内容；请在任务中补充。',
   'imports.skipped.conditional': '响应只会是“未修改”。',
   'imports.skipped.jar': '每次迭代中由之前的响应重新设置该 Cookie。',
-  'imports.skipped.script': '不会执行脚本；请改用步骤中的提取与检查。',
+  'imports.skipped.script': '此脚本不会执行。请把它的作用添加到任务中。',
+  'imports.skipped.of-left-out': '其取样器不会执行，因此此脚本也不会执行。',
+  'imports.skipped.lost-property':
+    '“{script}”不会执行，因此不会为此属性赋值。没有值时，__P 返回其默认值或 1。请用 --env NAME=VALUE 提供。',
+  'imports.skipped.written-file':
+    '在 JMeter 中，“{script}”似乎会写入{file}。这里不会写入文件，因此运行前其中必须已有数据行。',
   'imports.skipped.untranslated':
     '第 {line} 行无法转换（{unknown}），因此不会执行这段代码。请在任务中用 JavaScript 改写。',
   'imports.skipped.computed-setting': '测试计划在运行期间才计算此设置，而任务在运行前就需要它。请在任务中设置。',

@@ -1,6 +1,7 @@
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { afterAll, expect, it } from 'vitest'
+import { scrubberOf } from '../../../../src/main/engine/request/scrubber.ts'
 import { ofEach } from '../../../../src/shared/records.ts'
 import { hasStepCode } from '../../../../src/shared/task/code.ts'
 import { totalIterations } from '../../../../src/shared/task/load/load.ts'
@@ -9,7 +10,7 @@ import { runCode } from '../../../support/code-run.ts'
 import { skippedOf } from '../imported.ts'
 import { CODE_PLANS, post, pre, sampler, stage, STAGE_PLANS } from './code-plans.ts'
 import { argumentsOf, element, group, http, importPlan, plan, rawBody, readerOf } from './plan-text.ts'
-import { csv, defined, extractor, get, loop, parameter, timer } from './thread-elements.ts'
+import { counter, csv, defined, extractor, get, loop, parameter, timer } from './thread-elements.ts'
 import { FILES, THREAD_PLANS } from './thread-plans.ts'
 
 let sent: string[] = []
@@ -175,7 +176,7 @@ it('connects code that is written in its place to the variables and properties o
   )
   const byHand =
     "const v = pm.variables; v.set('x', v.get('code')); v.set('y', v.get('region')); pm.shared.set('p', 'P');"
-  expect(await run(groups)).toMatchObject({ sent: '${x},first,none', notes: ['untranslated'] })
+  expect(await run(groups)).toMatchObject({ sent: '${x},first,none', notes: ['untranslated', 'lost-property'] })
   expect(await run(groups, byHand)).toMatchObject({ sent: 'A,eu,P', failures: [] })
 })
 
@@ -237,4 +238,42 @@ it('reports a load, a method and a host that code computes', async () => {
 it('keeps its users under a throughput timer', async () => {
   const rate = element('ConstantThroughputTimer', 'Rate', { throughput: '6000', calcMode: 2 })
   expect((await imported(group({ users: 2, loops: 9 }, CODE, rate, get('/a')))).spec.load.userPool).toBe(2)
+})
+
+it('evaluates text functions for a host', async () => {
+  const host = defined({ host: '${__lowercase(${__substring(${__P(host,xSHOP.test)},1,10)})}' })
+  const result = await importPlan(
+    plan({}, group({}, host, CODE, http('A', 'GET /', { 'HTTPSampler.domain': '${host}' }))),
+  )
+  expect(result.skipped).toEqual([])
+  expect(JSON.stringify(result.spec)).toContain('shop.test')
+})
+
+it.each([
+  [counter('i', { end: '${n}' }), '1 2 3 1'],
+  [counter('i', { start: '2', end: '${n}', per_user: false, format: 'a00' }), 'a02 a03 a02 a03'],
+  [element('RandomVariableConfig', 'R', { variableName: 'i', minimumValue: '3', maximumValue: '${n}' }), '3 3 3 3'],
+])('has limits that a script computes (%#)', async (setter, paths) => {
+  const size = sampler('if (vars.get("n") == null) vars.put("n", "" + "abc".length());')
+  expect(await run(group({}, size, loop(4, setter, get('/${i}'))))).toMatchObject({ sent: paths, notes: [] })
+})
+
+it('names what depends on a script without a translation, with its whole place', async () => {
+  const name = 'Prepare the keys and the codes that all later requests are going to need'
+  const script = sampler(
+    'new FileWriter("codes.txt"); props.put("key", "k");',
+    post('vars.put("a", prev.getResponseCode());'),
+  )
+  const users = group({ name }, CODE, csv('codes.txt', 'c'), script, get('/${__P(key)}/${c}'))
+  expect(skippedOf(await imported(users))).toEqual({
+    [`${name} / Script`]: 'untranslated',
+    [`${name} / codes.txt: codes.txt`]: 'written-file',
+    'Script / After': 'of-left-out',
+    key: 'lost-property',
+  })
+})
+
+it('does not mask the name of a variable without a value', async () => {
+  const { spec } = await imported(group({}, send('{"token":"${user-token}","password":"open-sesame"}')))
+  expect(scrubberOf(spec)('${user-token} open-sesame')).toBe('${user-token} •••')
 })

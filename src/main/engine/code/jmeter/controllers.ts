@@ -1,4 +1,5 @@
 import { MAX_LOOP_LIMIT } from '../../../../shared/task/workload/flow.ts'
+import { wholeOrNull } from './thread-objects.ts'
 import type { Thread } from './thread.ts'
 import type { ThreadVariables } from './vars.ts'
 
@@ -27,6 +28,29 @@ export const CONTROLLERS = {
     pm.variables.set(position, next)
     if (value !== null) vars.putObject(as, value)
     return value !== null
+  },
+
+  /** A counter whose limits can change. JMeter compares that of a user with its end after counting, a shared one before. */
+  nextCount(
+    { memory, user, vars }: Thread,
+    key: string,
+    from: string,
+    by: string,
+    to: string,
+    { perUser = false, restarts = false } = {},
+  ): string {
+    const [name, start, step, end] = [`counter:${key}`, wholeOrNull(from) ?? 0n, wholeOrNull(by) ?? 0n, wholeOrNull(to)]
+    const within = (count: bigint): bigint => (end !== null && count > end ? start : count)
+    if (!perUser) {
+      const next = user.pm.shared.update(name, (kept) =>
+        String(within(BigInt((kept as string | undefined) ?? start)) + step),
+      )
+      return String(BigInt(next as string) - step)
+    }
+    if (restarts && memory.get(`${name} in`) !== vars.getIteration()) memory.delete(name)
+    const count = BigInt(memory.get(name) ?? start)
+    memory.set(name, String(within(count + step))).set(`${name} in`, vars.getIteration())
+    return String(count)
   },
 
   wholeNumber: (_: Thread, text: string): number => wholeNumber(text),

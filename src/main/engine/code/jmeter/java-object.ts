@@ -1,17 +1,8 @@
 import { JMETER_TYPES, type JMeterType, type MethodOf } from '../../../java/jmeter-names.ts'
-import { invoke, methods } from '../../../java/runtime/dispatch.ts'
-import { RUNTIME } from '../../../java/runtime/library.ts'
+import { methods } from '../../../java/runtime/dispatch.ts'
 
 type Method = (...given: unknown[]) => unknown
 export type JavaObject<Type extends JMeterType> = Record<MethodOf<Type>, Method>
-
-export function callJava(receiver: unknown, method: string, ...given: unknown[]): unknown {
-  return invoke(receiver, method, given, false)
-}
-
-export function callStatic(type: string, method: string, ...given: unknown[]): unknown {
-  return (RUNTIME[type] as Record<string, Method>)[method]!(...given)
-}
 
 const SELF = Symbol('self')
 

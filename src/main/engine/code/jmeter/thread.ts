@@ -115,8 +115,7 @@ export class Thread {
       this.#responded = null
       context.checksStatus = sample.declared !== true
       this.#end(sample, context)
-      if (sample.declared === false && sample.isGood && !sample.hasFailedAssertion)
-        context.fail(`setSuccessful(false): ${problemOf(sample)}`)
+      if (sample.declared === false && sample.isGood && !sample.hasFailedAssertion) context.fail(problemOf(sample))
     })
   }
 
@@ -153,6 +152,7 @@ export class Thread {
   }
 }
 
+/** A good status alone would not explain a failure. */
 function problemOf({ code, message }: Sample): string {
-  return `${code} ${message ?? ''}`.slice(0, 500).trim()
+  return `${/^[45]/.test(code ?? '') ? '' : 'setSuccessful(false): '}${code} ${message ?? ''}`.slice(0, 500).trim()
 }

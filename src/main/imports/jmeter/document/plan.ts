@@ -1,3 +1,4 @@
+import { shorten } from '../../common/notes.ts'
 import type { XmlNode } from './xml.ts'
 
 /**
@@ -26,7 +27,7 @@ export class PlanElement {
   /** Where the element is in the plan, for notes. */
   get place(): string {
     const { parent } = this
-    return parent === null || parent.parent === null ? this.name : `${parent.name} / ${this.name}`
+    return parent === null || parent.parent === null ? this.name : `${shorten(parent.name, 120)} / ${this.name}`
   }
 
   /** The elements under this one that are enabled, at any depth, in the order of the plan. */

@@ -1,9 +1,11 @@
 import { createHash } from 'node:crypto'
 import { decodeHTMLStrict } from 'entities'
-import type { FunctionName } from '../../../java/jmeter-names.ts'
-import { Unsupported } from '../../../java/runtime/errors.ts'
-import { callJava, callStatic } from './java-object.ts'
-import { wholeNumber } from './thread-objects.ts'
+import { isFunctionCall, JMETER_FUNCTIONS, type FunctionName } from './jmeter-names.ts'
+import { Unsupported } from './runtime/errors.ts'
+import { invoke } from './runtime/dispatch.ts'
+import { RUNTIME } from './runtime/library.ts'
+
+/** The functions of JMeter whose results depend only on their arguments. */
 
 const ENTITIES: Record<string, string> = { '"': '&quot;', '&': '&amp;', '<': '&lt;', '>': '&gt;', "'": '&apos;' }
 const ESCAPES: Record<string, string> = { b: '\b', f: '\f', n: '\n', r: '\r', t: '\t' }
@@ -45,7 +47,7 @@ export const TEXT_FUNCTIONS = {
       .replace(/["&<>'\u007f-\u0084\u0086-\u009f]/g, (sign) => ENTITIES[sign] ?? `&#${sign.charCodeAt(0)};`),
   __escapeOroRegexpChars: (text) => text.replace(/[^\p{L}\p{Nd}_]/gu, '\\$&'),
   __substring: (text, from, to) =>
-    callJava(text, 'substring', Number(wholeNumber(from.trim(), 32)), Number(wholeNumber(to.trim(), 32))) as string,
+    callJava(text, 'substring', ...[from, to].map((one) => callStatic('Integer', 'parseInt', one.trim()))) as string,
   __strLen: (text) => String(text.length),
   __strReplace: (text, search, replacement) => text.replaceAll(search, () => replacement),
   __strReplaceRegex: (text, pattern, replacement) => callJava(text, 'replaceAll', pattern, replacement) as string,
@@ -55,6 +57,25 @@ export const TEXT_FUNCTIONS = {
   __base64Decode: (text) => Buffer.from(text, 'base64').toString(),
   __MD5: (text) => digest('MD5', text),
 } satisfies Partial<Record<FunctionName, (...given: string[]) => string>>
+
+/** For the import. Null if the call is left to the run: it fails, stores its result, or has a pattern, which can be slow. */
+export function fixedResult(name: string, given: readonly string[]): string | null {
+  if (!isFunctionCall(name, given.length) || !(name in TEXT_FUNCTIONS) || name === '__strReplaceRegex') return null
+  const [, , storedAt = Infinity]: readonly number[] = JMETER_FUNCTIONS[name]
+  try {
+    return given[storedAt] ? null : (TEXT_FUNCTIONS as Record<string, (...texts: string[]) => string>)[name]!(...given)
+  } catch {
+    return null
+  }
+}
+
+function callJava(receiver: unknown, method: string, ...given: unknown[]): unknown {
+  return invoke(receiver, method, given, false)
+}
+
+function callStatic(type: string, method: string, ...given: unknown[]): unknown {
+  return (RUNTIME[type] as Record<string, (...values: unknown[]) => unknown>)[method]!(...given)
+}
 
 function digest(algorithm: string, text: string, salt = '', isUpper = ''): string {
   const name = algorithm.toLowerCase().replace(/^sha$/, 'sha1').replace('-', '')
