@@ -15,6 +15,7 @@ import org.apache.jmeter.gui.tree.JMeterTreeModel;
 import org.apache.jmeter.gui.tree.JMeterTreeNode;
 import org.apache.jmeter.samplers.SampleEvent;
 import org.apache.jmeter.samplers.SampleListener;
+import org.apache.jmeter.samplers.SampleResult;
 import org.apache.jmeter.save.SaveService;
 import org.apache.jmeter.services.FileServer;
 import org.apache.jmeter.testelement.AbstractTestElement;
@@ -98,14 +99,15 @@ public class PlanRunner implements UnaryOperator<String> {
     @Override
     public void sampleOccurred(SampleEvent event) {
       var result = event.getResult();
-      var isTransaction = String.valueOf(result.getResponseMessage()).startsWith("Number of samples in transaction");
+      var isTransaction = isTransaction(result);
       all.add(String.format(
-          "{\"label\":%s,\"thread\":%s,\"status\":%s,\"isFailed\":%b,\"isTransaction\":%b,\"pauseMs\":%d,\"ms\":%d}",
+          "{\"label\":%s,\"thread\":%s,\"status\":%s,\"isFailed\":%b,\"isTransaction\":%b,\"failures\":%d,\"pauseMs\":%d,\"ms\":%d}",
           json(result.getSampleLabel()),
           json(result.getThreadName()),
           json(result.getResponseCode()),
           !result.isSuccessful(),
           isTransaction,
+          failuresIn(result),
           pause.get(),
           result.getTime()));
       if (!isTransaction) pause.set(0L);
@@ -116,6 +118,15 @@ public class PlanRunner implements UnaryOperator<String> {
 
     @Override
     public void sampleStopped(SampleEvent event) {}
+
+    private static boolean isTransaction(SampleResult result) {
+      return String.valueOf(result.getResponseMessage()).startsWith("Number of samples in transaction");
+    }
+
+    private static int failuresIn(SampleResult result) {
+      if (isTransaction(result)) return java.util.Arrays.stream(result.getSubResults()).mapToInt(Samples::failuresIn).sum();
+      return result.isSuccessful() ? 0 : 1;
+    }
 
     private static String json(String text) {
       return String.valueOf(text).chars()

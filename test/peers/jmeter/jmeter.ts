@@ -38,6 +38,8 @@ export interface Sample {
   isFailed: boolean
   /** The sum of a transaction controller. */
   isTransaction: boolean
+  /** Failed samplers: itself, or those in a transaction with a parent sample, which are not listed. */
+  failures: number
   /** What timers and Flow Control Actions have asked for since the previous sample of the thread. */
   pauseMs: number
   /** Its response time. */

@@ -37,6 +37,12 @@ function filesOf({ settings, values }: RequestSource): SentFile[] {
   }))
 }
 
+function bytesOf(path: string, { fileOf, notes }: RequestSource): Buffer | null {
+  if (!path.includes('${')) return fileOf(path)
+  notes.skip(path.slice(path.indexOf('${')), 'computed-upload')
+  return null
+}
+
 /** Whether a file is sent as it is. */
 export function isFileBody(source: RequestSource): boolean {
   return isAlone(filesOf(source)) && argumentsOf(source).length === 0
@@ -47,7 +53,7 @@ function isAlone(files: readonly SentFile[]): boolean {
 }
 
 export function samplerBody(source: RequestSource, headers: ImportHeaders): Sent {
-  const { settings, fileOf } = source
+  const { settings } = source
   const files = filesOf(source)
   const given = argumentsOf(source)
   const areParts = files.length > 0 && files.every(({ path }) => path !== '') && !isAlone(files)
@@ -55,7 +61,7 @@ export function samplerBody(source: RequestSource, headers: ImportHeaders): Sent
   if (areParts || isForced) return multipartBody(given, files, source, headers)
   if (isFileBody(source)) {
     const { path, contentType } = files[0]!
-    const bytes = fileOf(path)
+    const bytes = bytesOf(path, source)
     const type = contentType || mimeTypeOf(path)
     if (type) headers.addDefault('Content-Type', type)
     return bytes === null ? {} : bodyOfBytes(bytes, literally)
@@ -89,9 +95,7 @@ function rawBody(
     charset,
     texts.flatMap((text) => (text.isPlain ? [] : text.parts)),
   )
-  // In JSON, Windows line ends have no meaning, and would make the body hard to read in a task file. But code
-  // may sign or measure the bytes.
-  return { body: !source.values.hasCode && /^\s*[{[]/.test(body) ? body.replaceAll('\r\n', '\n') : body }
+  return { body }
 }
 
 /** Code can give a variable any text, such as a piece of JSON, so the task must not escape it. */
@@ -107,7 +111,7 @@ function multipartBody(
   source: RequestSource,
   headers: ImportHeaders,
 ): Sent {
-  const { settings, values, place, fileOf } = source
+  const { settings, values, place } = source
   noteUtf8(
     source,
     charsetOf(source),
@@ -130,7 +134,7 @@ function multipartBody(
         name: name || 'file',
         value: '',
         filename: path.replace(/^.*[\\/]/s, ''),
-        file: fileOf(path) ?? Buffer.alloc(0),
+        file: bytesOf(path, source) ?? Buffer.alloc(0),
         ...(contentType || mimeTypeOf(path) ? { contentType: contentType || mimeTypeOf(path)! } : {}),
       })),
   ]

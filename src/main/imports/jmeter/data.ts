@@ -47,6 +47,7 @@ export class PlanData {
   /** Files that functions read, by path. */
   readonly #read = new Map<string, PlanElement>()
   readonly #headers = new Map<PlanElement, readonly string[]>()
+  readonly #widths = new Map<PlanElement, number>()
 
   constructor(values: PlanValues, notes: ImportNotes, files: FilesBeside) {
     this.#values = values
@@ -91,7 +92,11 @@ export class PlanData {
   }
 
   #hasHeader(element: PlanElement): boolean {
-    return this.#namesIn(element).length === 0 || element.properties.flag('ignoreFirstLine')
+    if (this.#namesIn(element).length === 0) return true
+    if (!element.properties.flag('ignoreFirstLine')) return false
+    // JMeter ignores the first line even if it is empty. For a task, that is no row, so the next one must stay.
+    const firstLine = /^[^\r\n]*[\r\n]/.exec(this.#textOf(element))?.[0]
+    return firstLine === undefined || looseRows(firstLine, looseOf(element)).length > 0
   }
 
   /** A column of a file, which `${__CSVRead(users.csv,0)}` reads without a data set. Null if the file cannot be read. */
@@ -178,9 +183,8 @@ export class PlanData {
     // Each column of a task needs a name.
     if (names.length === 0)
       return header.length > 1 && header.includes('') ? { columns: columnsOf(header), header: true } : {}
-    const width = this.#widthOf(element)
-    const all = width === Infinity ? names : Array.from({ length: width }, (_, i) => names[i] ?? '')
-    return { columns: columnsOf(all), header: element.properties.flag('ignoreFirstLine') }
+    const all = this.#widthOf(element) === Infinity ? names : header.map((_, i) => names[i] ?? '')
+    return { columns: columnsOf(all), header: this.#hasHeader(element) }
   }
 
   /**
@@ -193,13 +197,17 @@ export class PlanData {
     const [loose, delimiter, encoding] = [looseOf(element), this.#delimiterOf(element), encodingOf(element)]
     if (allowsQuotes(element) && !loose.quotes && text.includes('"'))
       this.#notes.skip(`${element.place}: quotedData`, 'unsupported')
+    if (hasEmptyRow(text, element)) this.#notes.skip(`${element.name}: ${this.writtenPath(element)}`, 'empty-line')
     const header = this.#hasHeader(element)
     const columns = columnsOf(this.variablesOf(element))
     if (isCut(text, MAX_OF_DATA_FILE)) return { loose, ...(encoding && { encoding }), columns, header }
     const asTask = parseCsv(text, delimiter).rows
-    const isAlike = looseRows(text, loose).every(
-      (row, i) => (header && i === 0) || (row.length === asTask[0]?.length && isDeepStrictEqual(row, asTask[i])),
-    )
+    const rows = looseRows(text, loose)
+    const isAlike =
+      rows.length === asTask.length &&
+      rows.every(
+        (row, i) => (header && i === 0) || (row.length === asTask[0]?.length && isDeepStrictEqual(row, asTask[i])),
+      )
     return isAlike
       ? { delimiter, ...(encoding && { encoding }), ...this.#columnsFor(element, given) }
       : { content: writeCsv([columns, ...looseRows(text, loose, columns).slice(Number(header))], ',') }
@@ -233,10 +241,13 @@ export class PlanData {
     return header
   }
 
-  /** The number of values in a row; Infinity if the file cannot be read. */
+  /** The number of values in the widest of the first rows; Infinity if the file cannot be read. */
   #widthOf(element: PlanElement): number {
-    const header = this.#headerOf(element)
-    return header.length === 1 && header[0] === '' ? Infinity : header.length
+    if (!this.#widths.has(element)) {
+      const rows = looseRows(this.#textOf(element), looseOf(element))
+      this.#widths.set(element, rows.reduce((widest, row) => Math.max(widest, row.length), 0) || Infinity)
+    }
+    return this.#widths.get(element)!
   }
 
   #namesIn({ properties }: PlanElement): string[] {
@@ -255,6 +266,12 @@ export class PlanData {
 function encodingOf({ properties }: PlanElement): DataSpec['encoding'] {
   const encoding = encodingNamed(properties.text('fileEncoding'))
   return encoding === 'utf-8' ? undefined : encoding
+}
+
+/** Whether JMeter reads an empty line as a row. */
+function hasEmptyRow(text: string, element: PlanElement): boolean {
+  const lines = (looseOf(element).quotes ? text.replace(/"[^"]*(?:"|$)/g, '""') : text).split(/\r\n?|\n/)
+  return lines.slice(Number(element.properties.flag('ignoreFirstLine')), -1).includes('')
 }
 
 function allowsQuotes({ type, properties }: PlanElement): boolean {

@@ -105,7 +105,8 @@ function randomText(length: number, characters: string): string {
   return word === null || /^(?:a-z|A-Z|0-9){3}$/.test(ranges) ? `string ${length}` : `string ${length} ${word}`
 }
 
-function isWhole(text: string): boolean {
+/** Whether a text is a whole number that a task holds exactly. */
+export function isWhole(text: string): boolean {
   return /^-?\d{1,15}$/.test(text)
 }
 

@@ -97,7 +97,7 @@ export class Survey {
     const { type, name, properties } = element
     const ofName = this.#inText(name)
     if (isScript(element)) return [...ofName, this.#ofScript(element)]
-    const settings = (names: string[]): string[] => names.flatMap((one) => properties.text(one).trim() || [])
+    const settings = (names: string[]): string[] => names.flatMap((one) => properties.peek(one).trim() || [])
     const set = [
       ...settings(SETS),
       ...properties.texts('UserParameters.names').map((one) => one.trim()),

@@ -224,6 +224,9 @@ export const imports = {
   'imports.skipped.counter': 'The iteration number is used instead, starting at 1.',
   'imports.skipped.only-request': 'A task over TCP sends its request without timers and controllers.',
   'imports.skipped.own-counter': 'Each thread group counts by itself.',
+  'imports.skipped.empty-line': 'Its empty lines are skipped. JMeter takes them for the end of the file.',
+  'imports.skipped.computed-upload':
+    'The path of this upload has a variable, so an empty file is sent. In the task, take the path from a data file.',
   'imports.skipped.end-of-file': 'Users do not stop at the end of the file.',
   'imports.skipped.last-value': 'Several of its functions store their result under one name. All give the last result.',
   'imports.skipped.fewer-rounds': 'It is repeated at most {most} times.',

@@ -63,6 +63,22 @@ it('does not mistake the beginning of a large file for the whole file', async ()
   expect(data?.['rows']?.content).toBeUndefined()
 })
 
+it.each(['', ' ', ',', 'title', 'a,b'].flatMap((line) => [[line, false] as const, [line, true] as const]))(
+  'ignores only the first line if it is %j (quoted data: %s)',
+  async (line, quotedData) => {
+    const spec = await imported(`${line}\r\n1,Ada\r\n2,Bob\r\n`, {
+      variableNames: 'id,name',
+      ignoreFirstLine: true,
+      quotedData,
+    })
+    expect(JSON.stringify(spec)).toContain('{{rows.name}}')
+    const task = requireTaskSpec({ ...spec, data: await readData(JSON.parse(JSON.stringify(spec.data)), folder, []) })
+    const table = new RowTable((await openData(task))[0]!)
+    expect([table.shared.rows, table.row(0)[1]]).toEqual([2, 'Ada'])
+    table.close()
+  },
+)
+
 const ODD_ROWS: [string, Settings, string, string[]][] = [
   ['quotes and spaces', {}, '1,"a\n \n2, b \n,\n', ['"a', ' b ', '']],
   ['uneven rows', { quotedData: true }, '1\n2,"b,c",d\n', ['', 'b,c']],

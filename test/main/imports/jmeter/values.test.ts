@@ -34,7 +34,6 @@ describe('texts of a JMeter plan', () => {
     ['${__timeShift(yyyy-MM-dd,,P${__Random(1,9)}D,,)}', '{{date +1d +9d yyyy-MM-dd}}'],
     ['${__timeShift(dd/MM/yyyy,31/12/2026,P2D,,)}', '02/01/2027'],
     ['${__P(name,Ada)} ${__property(x,,y)}', 'Ada y'],
-    ['{"a":\r\n1}', '{"a":\n1}'],
     ['${__counter(FALSE,)}', '{{seq}}'],
     ['${__groovy(System.currentTimeMillis())}', '{{now}}'],
     ['${__groovy(UUID.randomUUID().toString())}', '{{uuid}}'],

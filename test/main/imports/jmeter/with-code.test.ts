@@ -58,6 +58,15 @@ it.each(OF_ONE_USER)('sends the same with code as without for %s', async (_, [gr
   expect((await run(CODE + groups)).sent.split(' ').sort().join(' ')).toBe(paths)
 })
 
+const LONG = '${__Random(90000000000000001,90000000000000001,)}'
+it.each([
+  ['a request', send(LONG)],
+  ['a user parameter', parameter('id', [LONG]) + send('${id}')],
+  ['a user defined variable', defined({ id: LONG }) + send('${id}')],
+])('draws a number of 17 digits in %s', async (_, children) => {
+  expect(await run(group({}, children))).toMatchObject({ sent: '90000000000000001', notes: [] })
+})
+
 it('adds no escaping, and sends an unset variable as it is written', async () => {
   const form = (isPlain: boolean) =>
     http('Form', 'POST /', { 'HTTPsampler.Arguments': argumentsOf({ 'k${n}': '${y}' }, isPlain) })

@@ -6,6 +6,7 @@ import org.apache.jmeter.control.LoopController;
 import org.apache.jmeter.engine.util.CompoundVariable;
 import org.apache.jmeter.protocol.http.control.CookieManager;
 import org.apache.jmeter.save.SaveService;
+import org.apache.jmeter.threads.AbstractThreadGroup;
 import org.apache.jmeter.util.JMeterUtils;
 import org.apache.jmeter.util.JSR223TestElement;
 import org.apache.jorphan.collections.HashTree;
@@ -23,6 +24,12 @@ public class Newer {
   public static void adapt(HashTree tree) {
     for (var element : tree.getArray()) {
       adapt(tree.getTree(element));
+      if (element instanceof AbstractThreadGroup group) {
+        var isSameUser = group.getPropertyAsBoolean("ThreadGroup.same_user_on_next_iteration", true);
+        for (var child : tree.getTree(group).getArray())
+          if (child instanceof CookieManager cookies && cookies.getPropertyAsBoolean("CookieManager.controlledByThreadGroup"))
+            cookies.setClearEachIteration(!isSameUser);
+      }
       if (element instanceof LoopController loop) loop.setContinueForever(true);
       if (element instanceof CookieManager cookies && cookies.getPolicy().matches("standard.*|default")) cookies.setCookiePolicy("compatibility");
       if (element instanceof JSR223TestElement script) {

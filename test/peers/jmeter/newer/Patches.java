@@ -26,7 +26,7 @@ public class Patches {
   }
 
   private static void addSettings() throws Exception {
-    method("jmeter.config.CSVDataSet", "iterationStart").insertAfter("""
+    method("jmeter.config.CSVDataSet", "iterationStart").insertBefore("""
         if (getPropertyAsBoolean("ignoreFirstLine")) firstLineIsNames = true;""");
     method("jmeter.config.CSVDataSet", "iterationStart").instrument(new javassist.expr.ExprEditor() {
       public void edit(javassist.expr.MethodCall call) throws CannotCompileException {

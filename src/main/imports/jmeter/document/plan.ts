@@ -81,7 +81,13 @@ export class Properties {
   }
 
   text(name: string): string {
-    const found = this.#read(name)
+    this.#read(name)
+    return this.peek(name)
+  }
+
+  /** Like `text`, but the setting does not count as read. */
+  peek(name: string): string {
+    const found = this.#find(name)
     return found === undefined ? '' : textOf(found)
   }
 
