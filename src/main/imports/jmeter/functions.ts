@@ -33,11 +33,11 @@ export function functionValue(
   if (given.includes(null)) return null
   switch (name) {
     case 'Random':
-      return isWhole(first) && isWhole(second) && Number(first) <= Number(second)
+      return isTaskInteger(first) && isTaskInteger(second) && Number(first) <= Number(second)
         ? { variable: `int ${Number(first)} ${Number(second)}` }
         : null
     case 'RandomString':
-      return isWhole(first) && Number(first) > 0 ? { variable: randomText(Number(first), second) } : null
+      return isTaskInteger(first) && Number(first) > 0 ? { variable: randomText(Number(first), second) } : null
     case 'chooseRandom':
       return pick(given.slice(0, -1) as string[])
     case 'UUID':
@@ -71,7 +71,9 @@ export function functionValue(
       return { text: /^LOWER/i.test(second) ? first.toLowerCase() : first.toUpperCase() }
     case 'intSum':
     case 'longSum':
-      return { text: String(given.filter((one) => isWhole(one ?? '')).reduce((sum, one) => sum + Number(one), 0)) }
+      return {
+        text: String(given.filter((one) => isTaskInteger(one ?? '')).reduce((sum, one) => sum + Number(one), 0)),
+      }
     case 'env':
       return /^\w+$/.test(first) && fourth === '' ? { variable: `env.${first}` } : null
   }
@@ -106,7 +108,7 @@ function randomText(length: number, characters: string): string {
 }
 
 /** Whether a text is a whole number that a task holds exactly. */
-export function isWhole(text: string): boolean {
+export function isTaskInteger(text: string): boolean {
   return /^-?\d{1,15}$/.test(text)
 }
 

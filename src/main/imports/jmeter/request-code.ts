@@ -3,7 +3,7 @@ import type { RequestSpec } from '../../../shared/task/task.ts'
 import type { Part } from '../common/template-parts.ts'
 import { keyOf, quoted } from './code/written-code.ts'
 import type { Piece } from './expressions.ts'
-import { isWhole } from './functions.ts'
+import { isTaskInteger } from './functions.ts'
 import { setting } from './request-source.ts'
 import { settingsOf } from './request.ts'
 import type { Sampler } from './sampler.ts'
@@ -51,7 +51,7 @@ export class RequestCode {
     if ('call' in piece && !plan.isComputed(written, true)) {
       const areFixed = piece.given.every((one) => values.fixed(one) !== null)
       const isBeyondTask =
-        piece.call === 'Random' && !piece.given.slice(0, 2).every((one) => isWhole(values.fixed(one) ?? ''))
+        piece.call === 'Random' && !piece.given.slice(0, 2).every((one) => isTaskInteger(values.fixed(one) ?? ''))
       if (
         areFixed &&
         !isBeyondTask &&

@@ -54,7 +54,10 @@ export class Sequences {
     if (isAlone && this.#isPerUser(setter) && (groups === 1 || size.iterations === Infinity)) {
       if (recycles || data.rowCount(element) >= size.users) return { data: data.fileOf(element, PER_USER) }
     }
-    if (properties.flag('randomOrder')) return inOrder('random')
+    if (properties.flag('randomOrder')) {
+      notes.skip(element.place, 'rows-drawn')
+      return inOrder('random')
+    }
     const rows = recycles && groups === 1 ? Infinity : data.rowCount(element)
     const round = recycles && rows > 0 ? rows : Infinity
     const { first, by } = groups === 1 ? { first: 0, by: 1 } : this.#share(key, total, groups, round)

@@ -41,6 +41,7 @@ const HARMLESS: readonly string[] = [
   'processor-metric',
   'proxied',
   'removed',
+  'rows-drawn',
   'rows-saved',
   'saved-answers',
   'static',

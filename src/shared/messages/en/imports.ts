@@ -227,6 +227,7 @@ export const imports = {
   'imports.skipped.empty-line': 'Its empty lines are skipped. JMeter takes them for the end of the file.',
   'imports.skipped.computed-upload':
     'The path of this upload has a variable, so an empty file is sent. In the task, take the path from a data file.',
+  'imports.skipped.rows-drawn': 'A random row can repeat at once here. JMeter first uses all other rows.',
   'imports.skipped.end-of-file': 'Users do not stop at the end of the file.',
   'imports.skipped.last-value': 'Several of its functions store their result under one name. All give the last result.',
   'imports.skipped.fewer-rounds': 'It is repeated at most {most} times.',

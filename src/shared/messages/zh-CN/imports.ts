@@ -201,6 +201,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.own-counter': '每个线程组各自计数。',
   'imports.skipped.empty-line': '其中的空行会被跳过，而 JMeter 会把空行当作文件末尾。',
   'imports.skipped.computed-upload': '此上传文件的路径含有变量，因此会发送空文件。请在任务中从数据文件读取路径。',
+  'imports.skipped.rows-drawn': '随机抽取的行可能立即重复，而 JMeter 会先用完其他所有行。',
   'imports.skipped.end-of-file': '用户不会在文件末尾停止。',
   'imports.skipped.last-value': '其中多个函数把结果存入同一个名称，它们都会给出最后一个结果。',
   'imports.skipped.fewer-rounds': '最多重复 {most} 次。',

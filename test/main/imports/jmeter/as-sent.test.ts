@@ -37,3 +37,10 @@ it('says that the path of an upload has a variable', async () => {
   const result = await importGroup(http('Upload', 'POST /', { 'HTTPsampler.Files': files }))
   expect(skippedOf(result)).toEqual({ '${photo}': 'computed-upload' })
 })
+
+it('says that rows in random order can repeat', async () => {
+  const rows = element('RandomCSVDataSetConfig', 'Rows', { filename: 'rows.csv', randomOrder: true })
+  const text = plan({}, group({ loops: 3 }, rows, get('${word}')))
+  const result = await importPlan(text, {}, readerOf({ 'rows.csv': 'word\na\nb\n' }))
+  expect(Object.values(skippedOf(result))).toEqual(['rows-drawn'])
+})

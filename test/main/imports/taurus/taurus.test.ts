@@ -191,7 +191,7 @@ describe('a Taurus scenario', () => {
     const requests = [{ url: `${SHOP}/\${name}`, method: 'POST', 'body-file': 'data/order.json' }]
     const shop = { requests, 'data-sources': [{ path: 'users.csv', 'random-order': true }] }
     const result = await imported({ execution: { scenario: 'shop' }, scenarios: { shop } }, files)
-    expect(result.skipped).toEqual([])
+    expect(result.skipped).toMatchObject([{ sentence: { key: 'imports.skipped.rows-drawn' } }])
     expect(result.spec.data).toMatchObject({ users: { csv: 'users.csv', mode: 'random', delimiter: ';' } })
     expect(Object.values(requestsOf(result))).toMatchObject([{ url: `${SHOP}/{{users.name}}`, body: '{"a":1}' }])
   })
