@@ -81,9 +81,7 @@ export class RequestCode {
     const used = new Set(JSON.stringify([request, auth]).match(/(?<=step\.)[\w-]+/g))
     const computed = [...this.#computed].flatMap(([name, statement]) => (used.has(name) ? statement : []))
     const processors = code!.before()
-    const readsRequest =
-      code!.usesRequest && this.#sampler.scope.some(({ properties }) => READS_REQUEST.test(properties.allText()))
-    const before = lines(...(readsRequest ? computed : []), processors, ...computed, this.#urlCheck(request))
+    const before = lines(...(code!.readsRequest ? computed : []), processors, ...computed, this.#urlCheck(request))
     this.#noteSettings()
     return before === '' ? {} : { before }
   }
@@ -116,8 +114,6 @@ export class RequestCode {
       if (values.isComputed(one)) notes.skip(`${one} (${this.#sampler.name})`, 'computed-setting')
   }
 }
-
-const READS_REQUEST = /sampler\W+(?:get)?(?:url|path|arguments|query)/i
 
 /** JMeter inserts any value as it is. With this example, so does a URL of the task. */
 function unescaped(variable: string): Part {

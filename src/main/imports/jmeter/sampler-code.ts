@@ -12,7 +12,8 @@ import { extractorNames, isIdleListener } from './survey.ts'
 
 /** The code around one sampler, in JMeter's order: pre-processors, timers, sampler, post-processors, assertions, listeners. */
 
-const CHANGES_RESULT = /\bset(?:Successful|Response\w+)\b|\.(?:successful|response\w+)\s*=[^=]/
+const CHANGES_RESULT = /^set(?:Successful|Response)/
+const READS_REQUEST = /^get(?:Url|Arguments)$/
 
 export class SamplerCode {
   /** The assertions that `after` has written. The others are checks of the step. */
@@ -42,6 +43,12 @@ export class SamplerCode {
         const written = thread.plan.parts.survey.script(one)
         return written.ok && (written.imports.includes('sampler') || /currentSampler/i.test(written.code))
       })
+  }
+
+  /** A pre-processor reads the URL or the body, so their functions are evaluated before it too. */
+  get readsRequest(): boolean {
+    const { survey } = this.#thread.plan.parts
+    return this.usesRequest && this.#ofKind('pre').some((one) => survey.calls(one, READS_REQUEST))
   }
 
   /** Whether the pre-processors stand in the flow, before the pause. Otherwise they belong to the step. */
@@ -115,7 +122,7 @@ export class SamplerCode {
     const { plan } = this.#thread
     const all = this.#scope.filter(({ type }) => type.endsWith('Assertion'))
     const isSent = isRequest(this.#element)
-    const isChanged = this.#scope.some((one) => isScript(one) && CHANGES_RESULT.test(one.properties.allText()))
+    const isChanged = this.#scope.some((one) => plan.parts.survey.calls(one, CHANGES_RESULT))
     return all.map((one) => {
       if (isScript(one)) return this.#script(one)
       const code = !isSent || isChanged || needsCode(one, plan) ? assertionCode(one, plan) : null

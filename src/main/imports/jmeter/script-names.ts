@@ -11,6 +11,10 @@ export interface ScriptNames {
   /** Of a computed name such as `"id_" + i`, the beginning: `id`. */
   writes: string[]
   propertyWrites: string[]
+  /** What it calls. A property stands for its getter, or for its setter if it is assigned. */
+  methods: string[]
+  /** It uses `vars` or `props` for more than `get`. */
+  mayWrite: boolean
   /** It may set variables that it does not name. */
   writesAny: boolean
   /** It cannot be parsed, so the lists hold all its words. */
@@ -47,12 +51,21 @@ export function scriptNamesOf(element: PlanElement, script?: string): ScriptName
 function namesIn(tree: Statement[] | null, text: string): ScriptNames {
   if (tree === null) {
     const words = [...new Set(text.match(/[\p{L}\d_.-]+/gu))]
-    return { reads: words, writes: words, propertyWrites: words, writesAny: true, isGuessed: true }
+    const methods = words
+      .flatMap((word) => word.split('.'))
+      .flatMap((name) => [name, accessor('get', name), accessor('set', name)])
+    const mayWrite = methods.includes('vars') || methods.includes('props')
+    return { methods, mayWrite, reads: words, writes: words, propertyWrites: words, writesAny: true, isGuessed: true }
   }
   const nodes = allNodes(tree)
   const keys = (call: RegExp): Node[] =>
     nodes.flatMap((node) => (node.kind === 'call' && call.test(dottedName(node)) ? node.args.slice(0, 1) : []))
+  const read = new Set<Node | null>(
+    nodes.flatMap((node) => (node.kind === 'call' && node.name.startsWith('get') ? [node.target] : [])),
+  )
   return {
+    methods: nodes.flatMap(methodOf),
+    mayWrite: nodes.some((node) => node.kind === 'name' && ['vars', 'props'].includes(node.name) && !read.has(node)),
     reads: keys(CALLS.reads).flatMap(beginningOf),
     writes: keys(CALLS.writes)
       .flatMap(beginningOf)
@@ -62,6 +75,15 @@ function namesIn(tree: Statement[] | null, text: string): ScriptNames {
       .flatMap(beginningOf),
     writesAny: keys(CALLS.writes).some((key) => beginningOf(key).length === 0),
   }
+}
+
+function methodOf(node: Node): string | [] {
+  if (node.kind === 'assign' && node.target.kind === 'property') return accessor('set', node.target.name)
+  return node.kind === 'property' ? accessor('get', node.name) : node.kind === 'call' ? node.name : []
+}
+
+function accessor(kind: 'get' | 'set', property: string): string {
+  return kind + property.charAt(0).toUpperCase() + property.slice(1)
 }
 
 /** The literal text with which an expression begins, if any. */

@@ -39,6 +39,7 @@ export class Survey {
   readonly #options: CodeOptions
   readonly #earlySettings: string
   readonly #known = new Map<PlanElement | string, WrittenCode>()
+  readonly #methods = new Map<PlanElement, string[]>()
   readonly #uses = new Map<PlanElement, Uses[]>()
 
   constructor(xml: string, values: PlanValues, options: CodeOptions) {
@@ -70,6 +71,15 @@ export class Survey {
   /** Whether a host, a load or the like names this variable or property. */
   isNeededEarly(name: string): boolean {
     return new RegExp(`[{(]${escaped(name)}[,)}]`).test(this.#earlySettings)
+  }
+
+  /** Whether the element is a script that calls such a method. */
+  calls(element: PlanElement, method: RegExp): boolean {
+    if (!isScript(element)) return false
+    const methods =
+      this.#methods.get(element) ?? scriptNamesOf(element, this.script(element).original).flatMap((one) => one.methods)
+    this.#methods.set(element, methods)
+    return methods.some((name) => method.test(name))
   }
 
   isUntranslated(element: PlanElement): boolean {
@@ -152,13 +162,16 @@ export function extractorNames(variable: string): string[] {
   return base === undefined ? [variable] : [variable, ...extractorNames(base)]
 }
 
-/** What a listener needs to change a variable, a property, a result or the run. */
+/** The methods with which a listener can change a variable, a property, a result or the run. */
 const EFFECT =
-  /\b(?:vars|props)\b(?!\s*\.\s*get)|get(?:Variables|\w*Properties)|setProperty|\.set(?:Successful|Stop|Ignore|Response|Test|Start)|\.successful\s*=[^=]|\.stop|\.exit|sleep/
+  /^(?:get(?:Variables|\w*Properties)|set(?:Property|Successful|Stop|Ignore|Response|Test|Start)|stop|exit|sleep)/
 
 /** Most listeners only write reports. */
-export function isIdleListener({ type, properties }: PlanElement): boolean {
-  return type.endsWith('Listener') && properties.text('filename') === '' && !EFFECT.test(properties.text('script'))
+export function isIdleListener(element: PlanElement): boolean {
+  const { type, properties } = element
+  if (!type.endsWith('Listener') || properties.text('filename') !== '') return false
+  if (referencesIn(properties.text('script')).some(({ name }) => name === '__setProperty')) return false
+  return !scriptNamesOf(element).some(({ mayWrite, methods }) => mayWrite || methods.some((name) => EFFECT.test(name)))
 }
 
 /** Whether a function stores its result in a variable that is read, in a place where only code can do so. */

@@ -37,6 +37,15 @@ export const CODE_PLANS: Record<string, [groups: string, sent: string]> = {
     group({}, empty, get('/${x}', post(add('"d"')), pre(add('"b"'))), x, pre(add('"a"')), post(add('"c"'))),
     'ab abcda',
   ],
+  'a computed path that a script reads under another name': [
+    group(
+      {},
+      defined({ x: '1' }),
+      get('/${__intSum(${x},1)}', pre('s = ctx.getCurrentSampler(); vars.put("y", s.getUrl().getPath());')),
+      get('/was${y}'),
+    ),
+    '2 was/2',
+  ],
   'extractors among scripts': [
     group({}, empty, get('/v7', post(add('vars.get("v")')), extractor('v', 'v(.)'), post(add('vars.get("v")'))), x),
     'v7 null7',

@@ -61,7 +61,7 @@ export function codeOfElement(element: PlanElement, options: CodeOptions = {}): 
     const wrapper = element.type === 'BeanShellSampler' ? 'beanShellSampler' : WRAPPERS[kind]
     const body = arrowFunction(samplerName(writer, code, options) + parameters + code)
     const call = writer.call(wrapper, quoted(element.name), writer.waits ? `async ${body}` : body)
-    return writer.finish(writer.waits ? `await ${call}` : call)
+    return { ...writer.finish(writer.waits ? `await ${call}` : call), original: text }
   } catch (error) {
     return refusal(error, text)
   }

@@ -18,6 +18,8 @@ export type Uses = Record<'reads' | 'writes' | 'propertyReads' | 'propertyWrites
 
 export interface Code extends Uses {
   ok: true
+  /** The script of an element, also if it is in a file. */
+  original?: string
   code: string
   /** The names that it needs from the adapter. */
   imports: string[]
