@@ -137,7 +137,7 @@ steps:
   - name: Catalogue
     request: { url: ORIGIN/books }
   - name: Order
-    request: { method: POST, url: ORIGIN/orders, body: '{"book":2}' }
+    request: { method: POST, url: ORIGIN/orders, headers: { Content-Type: application/json }, body: '{"book":2}' }
     before: |
       const signature = sign(pm.request.body.raw)
       pm.request.headers.upsert({ key: 'X-Signature', value: signature })
