@@ -43,6 +43,8 @@ export class FixedValues {
   protected readonly shared = new Map<string, string>()
   protected thread = NO_THREAD
   #isCallComputed: ((call: string, isInThread: boolean) => boolean) | undefined
+  /** Whether a plan with code may ask for a variable of this name. */
+  protected isRead: (name: string) => boolean = () => false
   protected readonly notes: ImportNotes
   protected readonly context: PlanContext
 
@@ -63,8 +65,9 @@ export class FixedValues {
   }
 
   /** From now on, these calls are left to code. */
-  leaveToCode(isComputed: (call: string, isInThread: boolean) => boolean): void {
+  leaveToCode(isComputed: (call: string, isInThread: boolean) => boolean, isRead: (name: string) => boolean): void {
     this.#isCallComputed = isComputed
+    this.isRead = isRead
   }
 
   get hasCode(): boolean {

@@ -206,7 +206,10 @@ function planCodeOf(open: OpenPlan, { thinkTime }: ImportOptions): PlanCode {
   const { text, values, elements, plan } = open
   for (const [name, value] of Object.entries(START_VARIABLES)) if (text.includes(name)) values.define(name, value)
   const code = new PlanCode({ ...open, elements: [plan, ...elements], hasTimers: thinkTime !== false })
-  values.leaveToCode((call, isInThread) => code.isComputed(call, isInThread))
+  values.leaveToCode(
+    (call, isInThread) => code.isComputed(call, isInThread),
+    (name) => code.isRead(name),
+  )
   return code
 }
 

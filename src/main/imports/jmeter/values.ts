@@ -126,7 +126,7 @@ export class PlanValues extends FixedValues {
       const otherwise = this.propertyOf(piece)
       return otherwise === undefined || this.context.given.has(given[0] ?? '')
         ? [this.#fromUser(given[0] ?? '', call)]
-        : this.parts(otherwise, place, level)
+        : (this.#ofDefault(given[0] ?? '', otherwise) ?? this.parts(otherwise, place, level))
     }
     if (call === 'CSVRead') {
       const [path = '', column = ''] = given.map((one) => this.fixed(one) ?? '')
@@ -208,6 +208,13 @@ export class PlanValues extends FixedValues {
     }
     this.env[ours] ??= value ?? ''
     return { variable: `env.${ours}` }
+  }
+
+  /** As a variable, a default can be changed in the saved task. It does not take the name of another value of the plan. */
+  #ofDefault(name: string, text: string): Part[] | null {
+    const isTaken = this.isDefined(name) ? this.initial(name) !== text : this.isRead(name)
+    if (isTaken || text.includes('${')) return null
+    return [{ variable: this.constant(name, text), value: text }]
   }
 
   #unknown(written: string): Part[] {

@@ -46,6 +46,15 @@ export const CODE_PLANS: Record<string, [groups: string, sent: string]> = {
     ),
     '2 was/2',
   ],
+  'defaults of properties, which are no variables': [
+    group(
+      {},
+      get('${__P(base,/a/b)}?${__P(query,c=%41&d=1)}${__P(token,)}'),
+      sampler('vars.put("x", "" + (vars.get("base") == null));'),
+      x,
+    ),
+    'a/b?c=%41&d=1 true',
+  ],
   'extractors among scripts': [
     group({}, empty, get('/v7', post(add('vars.get("v")')), extractor('v', 'v(.)'), post(add('vars.get("v")'))), x),
     'v7 null7',

@@ -33,7 +33,7 @@ describe('texts of a JMeter plan', () => {
     ['${__timeShift(yyyy-MM-dd,,7D,,)}', '{{date yyyy-MM-dd}}'],
     ['${__timeShift(yyyy-MM-dd,,P${__Random(1,9)}D,,)}', '{{date +1d +9d yyyy-MM-dd}}'],
     ['${__timeShift(dd/MM/yyyy,31/12/2026,P2D,,)}', '02/01/2027'],
-    ['${__P(name,Ada)} ${__property(x,,y)}', 'Ada y'],
+    ['${__P(name,Ada)} ${__property(x,,y)}', '{{vars.name}} {{vars.x}}'],
     ['${__counter(FALSE,)}', '{{seq}}'],
     ['${__groovy(System.currentTimeMillis())}', '{{now}}'],
     ['${__groovy(UUID.randomUUID().toString())}', '{{uuid}}'],
@@ -129,7 +129,8 @@ describe('texts of a JMeter plan', () => {
     const body = rawBody('${__P(key,1)} ${__P(other,2)} ${__eval(${__FileToString(data/order.txt,,)})}')
     const files = { 'user.properties': '# for tests\nkey = A7\n', 'data/order.txt': 'id ${__Random(1,9)}' }
     const result = await importPlan(plan({}, group({}, http('Send', 'POST /', body))), {}, readerOf(files))
-    expect(result.spec.request.body).toBe('A7 2 id {{int 1 9}}')
+    expect(result.spec.request.body).toBe('{{vars.key}} {{vars.other}} id {{int 1 9}}')
+    expect(result.spec.vars).toEqual({ key: 'A7', other: '2' })
     expect(result.skipped).toEqual([])
   })
 
