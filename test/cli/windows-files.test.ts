@@ -7,7 +7,7 @@ import { runCommand } from '../support/command.ts'
 const folder = temporaryFolder()
 afterAll(() => folder.remove())
 mkdirSync(join(folder.path, 'data'))
-writeFileSync(join(folder.path, 'data', 'users.csv'), 'name\nann\n')
+writeFileSync(join(folder.path, 'data', 'users.csv'), 'name\nann\nbob\n')
 
 const URL = 'http://127.0.0.1:8080/'
 const command = (args: string[], input = '') => runCommand(args, { dataDir: folder.path, cwd: folder.path, input })
