@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { ResolvedEnvironment } from '../../../src/shared/environments/environment.ts'
+import { constantText } from '../../../src/main/engine/request/variables.ts'
 import { prepareRun } from '../../../src/main/task-files/prepare-run.ts'
 import { NO_FLAGS } from '../../../src/main/task-files/sources/run-flags.ts'
 import { readTarget } from '../../../src/main/task-files/sources/task-source.ts'
@@ -31,7 +32,9 @@ test('an environment that only sets the load has an effect', async () => {
   expect(warnings.filter(({ changesResult }) => changesResult)).toEqual([])
 })
 
-test('a secret that does not replace the default of its property is reported', async () => {
-  const { warnings } = await prepared({ secrets: ['tenant'], secretValues: { tenant: 'hidden-value' } })
-  expect(warnings.map(({ message }) => message)).toContainEqual(expect.stringContaining('The secret tenant'))
+test('a secret replaces the default of its property, or is reported', async () => {
+  const secretValues = { tenant: 'hidden-value', threads: '4' }
+  const { spec, warnings } = await prepared({ secrets: Object.keys(secretValues), secretValues })
+  expect(constantText(spec.request.url, spec)).toBe('http://127.0.0.1:8080/hidden-value')
+  expect(warnings.map(({ message }) => message)).toContainEqual(expect.stringContaining('The secret threads'))
 })
