@@ -23,7 +23,7 @@ test.each([
         return new Promise((resolve) => setTimeout(resolve, freeAt + roundTripMs - Date.now()))
       })
       .then(() => Date.now() - since)
-    await vi.runAllTimersAsync()
+    await vi.advanceTimersByTimeAsync(60_000)
     expect(carried.length).toBe(Math.ceil(bytes / PIECE_BYTES))
     expect(carried.every((piece, i) => piece === i)).toBe(true)
     expect((bytes * 1000) / (await ended) / bytesPerSecond).toBeGreaterThan(0.85)

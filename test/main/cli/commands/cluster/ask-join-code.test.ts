@@ -17,7 +17,7 @@ test('the prompt takes a paste of several lines in raw mode, and shows nothing o
     input.emit('data', Buffer.from(keys))
     await vi.advanceTimersByTimeAsync(100)
   }
-  await vi.runAllTimersAsync()
+  await vi.advanceTimersByTimeAsync(60_000)
   expect(await asked).toEqual(SAMPLE_CODE)
   expect(setRawMode.mock.calls).toEqual([[true], [false]])
   expect(String(output.read())).toBe('Paste the join code and press Enter (it is not shown): \n')
