@@ -20,6 +20,7 @@ import { release } from './groups/release.ts'
 import { scripts } from './groups/scripts.ts'
 import { stall } from './groups/stall.ts'
 import { start } from './groups/start.ts'
+import { users } from './groups/users.ts'
 import { chooseCores, describeMachine, idleNoise } from './machine.ts'
 import { formatNoise } from './noise.ts'
 import { HELP, isComplete, parseOptions, shownCommand, type GroupName, type Options } from './options.ts'
@@ -32,6 +33,7 @@ import { startNginx } from './targets/nginx.ts'
 /** `npm run bench`: measures the performance goals, next to other load testing tools, and writes the table. */
 const MEASURE: Record<GroupName, (bench: Bench) => Promise<Row[]>> = {
   k6,
+  users,
   cpu,
   open,
   pace,
@@ -61,7 +63,7 @@ async function main(argv: string[]): Promise<number> {
   }
   if (process.platform !== 'linux') throw new Error('The benchmarks read /proc and pin to cores: they need Linux.')
   haveNeeded(options.peers)
-  if (options.groups.some((group) => group === 'k6' || group === 'code')) installK6(say)
+  if (options.groups.some((group) => ['k6', 'users', 'code'].includes(group))) installK6(say)
   endAllAtExit()
   const results = await measureAll(options)
   write(options, results)

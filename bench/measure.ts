@@ -28,8 +28,8 @@ export type Probe<P> = (pid: number, launchedAt: number, ended: AbortSignal) => 
 export interface Job<P> {
   argv: readonly string[]
   env?: NodeJS.ProcessEnv
-  /** Core for the program. */
-  core: number
+  /** Cores for the program. */
+  core: number | number[]
   /** Processes of the target, whose CPU time does not count as noise. */
   servers: readonly number[]
   /** The program is killed if it takes longer. */

@@ -2,6 +2,7 @@ import { parseArgs } from 'node:util'
 
 export const GROUPS = [
   'k6',
+  'users',
   'cpu',
   'open',
   'pace',
@@ -49,6 +50,8 @@ export interface Options {
   /** In the order of {@link GROUPS}. */
   groups: GroupName[]
   workloads: WorkloadName[]
+  /** The sizes of the group `users`. */
+  users: number[]
   /** One or two short rounds, to check that everything works; the figures are not reliable. */
   quick: boolean
   /** Number of rounds of each repeated measurement. Null: each group has its own number. */
@@ -59,9 +62,9 @@ export interface Options {
   minutes: number | null
   /** Also measures tools without a goal, and installs those that Debian has. */
   peers: boolean
-  /** The group `k6` also measures a bare Node program, which shows the least that a workload can cost on Node. */
+  /** The groups `k6` and `users` also measure a bare Node program, which shows the least that a workload can cost on Node. */
   bare: boolean
-  /** Folder of another built checkout, which the groups `k6`, `cpu`, `long` and `release` measure in the same rounds. */
+  /** Another built checkout, which the groups `k6`, `users`, `cpu`, `long` and `release` measure in the same rounds. */
   against: string | null
   /** Runs Stampede on the Node of Electron, as the desktop app does. */
   electron: boolean
@@ -70,17 +73,18 @@ export interface Options {
 }
 
 export const HELP = `npm run bench -- [groups] [flags]
-  groups    ${GROUPS.join(' ')}  (default: all, 40 to 65 minutes)
+  groups    ${GROUPS.join(' ')}  (default: all, 60 to 90 minutes)
   --quick   short rounds, to see that everything works
   --rounds N  rounds per measurement; use 15 or more if a ratio is within 10 % of its goal
   --long    memory over 10 minutes
   --minutes N  length of the runs of the group long (default 6)
   --peers   also measure hey, ab, h2load, siege, bombardier, vegeta; installs those that Debian has
-  --bare    the group k6 also measures a Node program that only sends and reads
-  --against DIR  the groups k6, cpu, long and release also measure another built checkout, in the same rounds
+  --bare    the groups k6 and users also measure a Node program that only sends and reads
+  --against DIR  the groups k6, users, cpu, long and release also measure another built checkout, in the same rounds
   --electron  runs Stampede on Electron's Node; not for ${GROUPS_OF_SOURCES.join(', ')}
   --out F   where the table goes
   --workloads A,B  parts of the group k6: ${WORKLOADS.join(' ')}  (default: all but the last two)
+  --users N,M  sizes of the group users (default: 15,1500,15000)
 Environment: K6, VEGETA, BOMBARDIER, GST (go-stress-testing), WRK2 name programs that are not on PATH;
 SERVER_CORE, CLIENT_CORE (default 0 and 1) name the cores.`
 
@@ -100,6 +104,7 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
       electron: { type: 'boolean' },
       out: { type: 'string' },
       workloads: { type: 'string' },
+      users: { type: 'string', default: '15,1500,15000' },
       help: { type: 'boolean', short: 'h' },
     },
   })
@@ -124,6 +129,7 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
     electron,
     out: values.out ?? null,
     workloads: parseWorkloads(values.workloads),
+    users: values.users.split(',').map((count) => countOf('users', count)!),
     help: values.help === true,
   }
 }

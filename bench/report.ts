@@ -10,6 +10,7 @@ export interface GroupResult {
 
 const TITLES: Record<GroupName, string> = {
   k6: 'Compared with k6',
+  users: 'Users who log in and pause',
   cpu: 'CPU per request, closed loop over 50 connections',
   open: 'CPU per request at a constant rate, start-up excluded',
   pace: 'Constant rate, measured at the target',
@@ -127,10 +128,11 @@ const METHOD = [
   '',
   '| flag | effect |',
   '|---|---|',
-  '| `--against ../old` | the groups `k6`, `cpu`, `long` and `release` also measure another built checkout, in the same rounds |',
-  '| `--bare` | the group `k6` also measures a Node program that only sends and reads, with the default key exchange and without an HTML parser |',
+  '| `--against ../old` | the groups `k6`, `users`, `cpu`, `long` and `release` also measure another built checkout, in the same rounds |',
+  '| `--bare` | the groups `k6` and `users` also measure a Node program that only sends and reads, with the default key exchange and without an HTML parser |',
   '| `--electron` | runs Stampede on the Node of Electron, as the desktop app does |',
   '| `--workloads html,large` | measures only these workloads of the group `k6` |',
+  '| `--users 15,1500` | measures only these sizes of the group `users` |',
   '| `--rounds 5` | sets the number of rounds |',
   '| `--quick` | short runs, which show only that everything works |',
 ]
@@ -167,6 +169,13 @@ const NOTES: Partial<Record<GroupName, string[]>> = {
     '- Before the rounds, each tool makes two iterations, for which the server must count exactly the expected requests. A',
     '  run gives no result if a request or check fails, or if the server counts over 1 % more or fewer requests than the tool.',
     '- `small`, `bundle` and `scenarios` measure the start-up. The bundle is lodash; its rows show the time from launch to exit.',
+  ],
+  users: [
+    '',
+    'Users arrive within 10 s, and stay for 20 s more. Each logs in, and then reads a list and an item without TLS, with a',
+    'pause of 4 to 8 s after each. Tasks finish their iterations, which takes up to 8 s more. The client may use both cores.',
+    'CPU time covers the whole run, and memory is read every 7 s. The lag includes connecting. In tasks and in bare Node, it',
+    'also includes a pause that ends late; in scripts it does not. k6 reports no lag.',
   ],
   cpu: ['', '"Start-up excluded" is the difference between two instants of the same run.'],
   lanes: ['', 'Lanes are measured for two seconds, after a warm-up of two seconds; of h2load, the whole run counts.'],

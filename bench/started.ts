@@ -4,8 +4,8 @@ import { once } from 'node:events'
 /** All running programs that the benchmarks have started. Each is the leader of its own process group. */
 const started = new Set<ChildProcess>()
 
-/** Starts a program on one core. `endAllAtExit` makes sure that it ends with this process. */
-export function startOn(core: number, argv: readonly string[], options: SpawnOptions = {}): ChildProcess {
+/** Starts a program on the given cores. `endAllAtExit` makes sure that it ends with this process. */
+export function startOn(core: number | number[], argv: readonly string[], options: SpawnOptions = {}): ChildProcess {
   const child = spawn('taskset', ['-c', String(core), ...argv], { ...options, detached: true })
   started.add(child)
   child.once('exit', () => started.delete(child))

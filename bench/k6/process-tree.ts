@@ -1,6 +1,5 @@
 import { readFile } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Probe } from '../measure.ts'
 import { childrenOf, parsePss } from '../proc.ts'
 
 /** Number of the system call `prctl`. */
@@ -31,14 +30,19 @@ export interface TreePeak {
 }
 
 /** The highest values of a command that was wrapped by {@link withOrphans}. */
-export const treePeak: Probe<TreePeak> = async (pid, _launchedAt, ended) => {
+export async function treePeak(
+  pid: number,
+  _launchedAt: number,
+  ended: AbortSignal,
+  everyMs = LOOK_MS,
+): Promise<TreePeak> {
   const peak = { mb: 0, processes: 0 }
   while (!ended.aborted) {
     // A process whose parent is just ending can be listed under two parents.
     const maps = (await Promise.all([...new Set(descendantsOf(pid))].map(mapsOf))).filter((text) => text !== '')
     peak.mb = Math.max(peak.mb, parsePss(maps))
     peak.processes = Math.max(peak.processes, maps.length)
-    await sleep(LOOK_MS, undefined, { signal: ended }).catch(() => undefined)
+    await sleep(everyMs, undefined, { signal: ended }).catch(() => undefined)
   }
   return peak
 }

@@ -34,6 +34,9 @@ export interface Course {
   server: Counted
   /** The duration of the load. Without it, no steady state is measured. */
   seconds?: number
+  /** The client may also use the core of the server. */
+  onBothCores?: boolean
+  memoryEveryMs?: number
 }
 
 /** A run is killed if it takes this much longer than its load. */
@@ -113,10 +116,10 @@ export async function checkedRun({ cores }: Bench, { name, argv, parse }: Comman
   const before = await server.requests()
   const { probed, ...run } = await measure({
     argv: withOrphans(argv),
-    core: cores.client,
+    core: course.onBothCores === true ? [cores.server, cores.client] : cores.client,
     servers: server.pids,
     limitSeconds: seconds + SPARE_SECONDS,
-    probe: (...program) => Promise.all([treePeak(...program), steadyOf(course)(...program)]),
+    probe: (...program) => Promise.all([treePeak(...program, course.memoryEveryMs), steadyOf(course)(...program)]),
   })
   if (run.code !== 0) throw new Error(`${name} ended with ${run.code}: ${run.stderr.slice(-300)}`)
   const served = (await server.requests()) - before

@@ -1,5 +1,6 @@
 // The least that a workload costs on Node: sockets, TLS, gzip and JSON, and nothing else. It measures nothing, keeps no
 // body that it does not read, and looks only at the framing of a response. Its argument is a `BarePlan` as JSON.
+import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import http2 from 'node:http2'
 import net from 'node:net'
@@ -8,8 +9,8 @@ import tls from 'node:tls'
 import { gunzipSync } from 'node:zlib'
 
 export interface BareIteration {
-  /** `get` ignores the body, and `text` decodes it. */
-  kind: 'get' | 'text' | 'visit'
+  /** `get` ignores the body, and `text` decodes it. `browse` is the user of `crowd-files.ts`, and reports its lag. */
+  kind: 'get' | 'text' | 'visit' | 'browse'
   url: string
   /** Pauses for 1 to 3 s after each iteration. */
   thinks?: boolean
@@ -26,6 +27,9 @@ export interface BarePlan extends BareIteration {
   /** Each user goes on until both this time and this number are reached. */
   seconds: number
   iterations: number
+  /** Only for `browse`. */
+  rampSeconds?: number
+  pauseSeconds?: number
 }
 
 const plan = JSON.parse(process.argv[2]!) as BarePlan
@@ -34,6 +38,7 @@ const ciphers = `TLS_AES_128_GCM_SHA256:${tls.DEFAULT_CIPHERS}`
 const secureContext = tls.createSecureContext({ ca: readFileSync(plan.root), ciphers })
 const buffer = Buffer.allocUnsafeSlow(65_536)
 const counts = { done: 0, failed: 0 }
+const lags: number[] = []
 
 const CR = 13
 const LF = 10
@@ -42,7 +47,7 @@ class Client {
   #socket: net.Socket | null = null
   #resolve: (body: Buffer) => void = () => {}
   /** Where the body is collected, if it is read. */
-  readonly #body = Buffer.allocUnsafeSlow(plan.kind === 'get' ? 0 : 2 ** 17)
+  readonly #body = Buffer.allocUnsafeSlow(plan.kind === 'get' ? 0 : plan.kind === 'browse' ? 128 : 2 ** 17)
   #length = 0
   #state: 'head' | 'content' | 'size' | 'chunk' | 'last chunk' = 'head'
   /** Bytes of the content, or of the chunk with its line end. */
@@ -54,6 +59,10 @@ class Client {
     this.#socket ??= this.#connect()
     this.#socket.write(`${method} ${path} HTTP/1.1\r\nHost: ${host}\r\n${fields}${length}${close}\r\n${body}`, 'latin1')
     return new Promise((resolve) => (this.#resolve = resolve))
+  }
+
+  async open(): Promise<void> {
+    await once((this.#socket = this.#connect()), 'connect')
   }
 
   close(): void {
@@ -153,6 +162,42 @@ async function user(until: number): Promise<void> {
   client.close()
 }
 
+async function browse(client: Client, until: number): Promise<void> {
+  let dueAt = performance.now()
+  const read = async (method: string, path: string, fields?: string): Promise<Record<string, string>> => {
+    lags.push(Math.max(0, performance.now() - dueAt))
+    const body = await client.send(method, path, fields, method === 'POST' ? 'u=1' : '')
+    dueAt = performance.now()
+    return JSON.parse(body.toString()) as Record<string, string>
+  }
+  const pause = async (): Promise<boolean> => {
+    dueAt += 1000 * plan.pauseSeconds! * (1 + Math.random())
+    return dueAt < until && sleep(Math.ceil(dueAt - performance.now()), true)
+  }
+  await client.open()
+  const { token } = await read('POST', '/login')
+  do {
+    const { id } = await read('GET', '/list', `Authorization: Bearer ${token}\r\n`)
+    if (await pause()) await read('GET', `/item/${id}`)
+  } while (await pause())
+}
+
+async function crowd(until: number): Promise<object> {
+  const clients = Array.from({ length: plan.users }, () => new Client())
+  const startedAt = performance.now()
+  const visits: Promise<void>[] = []
+  for (const [i, client] of clients.entries()) {
+    const waitMs = startedAt + (1000 * plan.rampSeconds! * i) / plan.users - performance.now()
+    if (waitMs > 0) await sleep(waitMs)
+    visits.push(browse(client, until))
+  }
+  await Promise.all(visits)
+  for (const client of clients) client.close()
+  const sorted = Float64Array.from(lags).sort()
+  return { p99: sorted[Math.floor(0.99 * lags.length)], 'p99.9': sorted[Math.floor(0.999 * lags.length)] }
+}
+
 const until = performance.now() + plan.seconds * 1000
-await Promise.all(Array.from({ length: plan.users }, () => user(until)))
+if (plan.kind === 'browse') Object.assign(counts, { scheduleLag: await crowd(until) })
+else await Promise.all(Array.from({ length: plan.users }, () => user(until)))
 console.log(JSON.stringify(counts))

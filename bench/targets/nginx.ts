@@ -107,10 +107,10 @@ function configuration([port, tlsPort, http2Port]: readonly number[], { chain, k
   return `
 user root;
 worker_processes 1;
-worker_rlimit_nofile 16384;
+worker_rlimit_nofile 20000;
 pid nginx.pid;
 error_log error.log crit;
-events { worker_connections 8192; use epoll; multi_accept on; }
+events { worker_connections 19000; use epoll; multi_accept on; }
 http {
   access_log off;
   client_body_temp_path body; proxy_temp_path proxy; fastcgi_temp_path fastcgi; uwsgi_temp_path uwsgi; scgi_temp_path scgi;
