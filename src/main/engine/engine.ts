@@ -21,7 +21,7 @@ import type { ProcessEngine } from './process-engine.ts'
 import type { TokenRenewer } from './request/access-token.ts'
 import { compileRequest } from './request/compile-request.ts'
 import { keepingUsers, usersStayOnThreads, reachedLimit, threadsFor, threadPlans } from './thread-plans.ts'
-import { expectedLoad, initialUserCount, type ThreadPart } from './thread-plans.ts'
+import { expectedLoad, initialUserCount, plannedUsersOf, type ThreadPart } from './thread-plans.ts'
 import { leaseMemory, extendLease } from './threads/run-lease.ts'
 import type { Limits } from './threads/share-limits.ts'
 import { SilenceWatch, WATCH_MS } from './threads/silence-watch.ts'
@@ -44,6 +44,7 @@ import type { RequestLimit } from './schedule/request-limit.ts'
 import { turnsOfRun } from './schedule/user-limit.ts'
 import type { QueueAnswer } from './queues/queue-messages.ts'
 import { withQueues } from './with-queues.ts'
+import { growDescriptorTable } from '../system/descriptor-table.ts'
 
 /**
  * If the start time has already passed, the run begins after this delay, so that every thread gets the command in time.
@@ -90,6 +91,8 @@ export function createThreadEngine(
   cores?: number,
   siblingsPercent?: () => number,
 ): Engine {
+  /** Of all runs that are being prepared, such as the scenarios of a task. */
+  let comingUsers = 0
   return {
     async prepare(plan, onNote) {
       const spec = await complete(withScopeOfRequest(plan.spec))
@@ -110,7 +113,9 @@ export function createThreadEngine(
         { cores: cores ?? new Container().cores, othersCpu: otherProgramsMeter(siblingsPercent) },
       )
       run.onLog = (text) => onNote?.(problem(spec.script?.file ?? '', text))
-      await run.ready()
+      const users = plannedUsersOf(plan)
+      growDescriptorTable((comingUsers += users))
+      await run.ready().finally(() => (comingUsers -= users))
       return run
     },
   }

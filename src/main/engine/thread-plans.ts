@@ -127,6 +127,12 @@ export function initialUserCount(plan: ThreadPart): number {
   return Math.max(warmConnections(plan), preAllocated)
 }
 
+/** How many users a share will have, as far as the task states it. */
+export function plannedUsersOf({ spec, load, share }: Pick<ThreadPart, 'spec' | 'load' | 'share'>): number {
+  if (load.model === 'closed') return plannedIn(load, share)
+  return Math.ceil((spec.load.userPool ?? preAllocatedOf(spec, load) ?? 0) * measure(share))
+}
+
 /** How many threads a share of a load is expected to keep busy. */
 export function expectedLoad(
   { spec, load, share }: Pick<ThreadPart, 'spec' | 'load' | 'share'>,

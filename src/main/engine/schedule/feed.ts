@@ -204,6 +204,16 @@ export class ClosedFeed implements Feed {
     this.userLimit.noteWaiting(waiting, nowMs)
   }
 
+  /**
+   * When a user may begin although no iteration has ended. Without these wake-ups, a steep ramp would add its users in
+   * groups, and they would wait for each other's connections.
+   * @param untilMs when the caller asks again at the latest.
+   */
+  nextUserMs(nowMs: number, untilMs: number): number {
+    const addedMs = nowMs < 0 || nowMs >= this.#endMs ? Infinity : this.#active.nextAddedMs(nowMs, untilMs)
+    return Math.min(addedMs, this.userLimit?.nextMs(nowMs) ?? Infinity)
+  }
+
   #admits(waiting: number, nowMs: number): boolean {
     if (this.userLimit === undefined) return true
     this.onWaiting(waiting)

@@ -38,6 +38,15 @@ export class ActiveUsers {
     this.#of = active
     return this.#count
   }
+
+  /** When a ramp adds the next user of this share, to 1 ms; Infinity if it adds none by `untilMs`. */
+  nextAddedMs(fromMs: number, untilMs: number): number {
+    const next = this.#own[this.at(fromMs)]
+    if (next === undefined || usersAt(this.#load, untilMs) < next) return Infinity
+    let ms = fromMs + 1
+    while (ms < untilMs && usersAt(this.#load, ms) < next) ms++
+    return ms
+  }
 }
 
 /** With a rate and no fixed pool: how many of the users from 1 to `last` belong to a share. */

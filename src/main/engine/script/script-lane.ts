@@ -106,7 +106,7 @@ export class ScriptLane implements Lane {
   }
 
   get connections(): number {
-    return this.#network.countConnections(new Set([...this.users.own, ...this.#active]))
+    return this.#network.countConnections(() => new Set([...this.users.own, ...this.#active]))
   }
 
   get pausing(): number {

@@ -33,10 +33,10 @@ export class ScriptNetwork {
     return this.requests.lanes.reduce((sum, { queued }) => sum + queued, 0)
   }
 
-  /** @param users all users of the scenario. */
-  countConnections(users: Iterable<ScriptUser>): number {
+  /** @param users returns all users of the scenario. */
+  countConnections(users: () => Iterable<ScriptUser>): number {
     const ofHttp = this.#isShared
-      ? Array.from(users, (user) => (user.kept.host?.services === user.services ? user.connections.size : 0))
+      ? Array.from(users(), (user) => (user.kept.host?.services === user.services ? user.connections.size : 0))
       : this.requests.lanes.map(({ connections }) => connections)
     return ofHttp.reduce((sum, n) => sum + n, (this.#sockets?.connections ?? 0) + (this.#channels?.connections ?? 0))
   }

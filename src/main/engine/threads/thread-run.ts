@@ -230,7 +230,9 @@ export class ThreadRun {
       this.#mayStartEarly(now) && this.#hasRoomFor(this.#batchSize) ? this.#startBatch(nowMs) : -Infinity
     const { next, endMs } = this.#feed
     const nextMs =
-      this.#feed instanceof ClosedFeed ? (this.#feed.userLimit?.nextMs(nowMs) ?? Infinity) : Math.max(next, batchEndMs)
+      this.#feed instanceof ClosedFeed
+        ? this.#feed.nextUserMs(nowMs, nowMs + HOUSEKEEPING_MS)
+        : Math.max(next, batchEndMs)
     return this.#startedAt + Math.min(nextMs, this.#secondEndMs(), endMs > nowMs ? endMs : Infinity)
   }
 

@@ -14,6 +14,7 @@ import { loadTls } from '../../../system/tls.ts'
 import { secureContextOf } from './tls-context.ts'
 import { setAwakeTimeout } from '../../../system/awake-clock.ts'
 import { nextLocalIp } from '../../../system/local-ips.ts'
+import { isPortRefused, SparePorts } from './spare-ports.ts'
 
 /** The target of connections, and how they reach it. */
 export interface Destination extends Pick<CompiledRequest, 'host' | 'port' | 'tls' | 'trust' | 'proxy' | 'routes'> {
@@ -60,6 +61,8 @@ export type Dial = (address: string, events: DialEvents) => Attempt
  * buffer and calls back before it reads from the next socket; the callback must consume the bytes at once.
  */
 const readBuffer = Buffer.allocUnsafeSlow(65_536)
+
+const sparePorts = new SparePorts()
 
 /** Idle time before a TCP keep-alive probe. Without probes, firewalls forget idle connections, and requests time out. */
 const KEEP_ALIVE_MS = 30_000
@@ -120,10 +123,14 @@ function tlsOptions(name: string, tls: NonNullable<Destination['tls']>, alpn: re
 
 /** Opens one connection: TCP, then TLS and a tunnel as far as they are needed. */
 export class Attempt {
-  /** The socket that carries the protocol. With TLS inside a tunnel, it is replaced before the connection is open. */
-  socket: Socket
+  /** The socket that carries the protocol. It can be replaced until the connection is open. */
+  socket!: Socket
   private readonly stages: Stages
   private readonly events: DialEvents
+  private readonly address: string
+  private readonly localAddress: string | undefined
+  /** Undefined if the system chooses it. */
+  private localPort: number | undefined
   private readonly startedAt = performance.now()
   private connectedAt = NaN
   private isAtProxy: boolean
@@ -133,6 +140,7 @@ export class Attempt {
   private readonly ended = (error: NodeJS.ErrnoException | boolean): void => {
     if (this.isOver) return
     const cause = typeof error === 'object' ? error : Object.assign(new Error('closed'), { code: 'ECONNRESET' })
+    if (this.localPort !== undefined && isPortRefused(cause)) return this.connectFromAnyPort()
     const failure = describeSocketError(cause, true)
     this.fail(this.isAtProxy ? proxyFailure(failure) : failure, cause)
   }
@@ -141,21 +149,15 @@ export class Attempt {
     this.stages = stages
     this.events = events
     this.isAtProxy = stages.hasProxy
-    const { port, firstTls, tunnel } = stages
-    const callback = tunnel === null ? events.read : undefined
-    const onread = callback === undefined ? undefined : { buffer: readBuffer, callback }
-    const options = { host: address, port, onread, localAddress: nextLocalIp(address) }
-    this.socket = firstTls === null ? net.connect(options) : this.secure({ ...options, ...firstTls })
-    // In Node 22, tls.connect() ignores the options for these settings.
-    this.socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS)
-    if (firstTls !== null) this.socket.once('connect', () => (this.connectedAt = performance.now()))
-    this.waitFor(firstTls === null ? 'connect' : 'secureConnect', () => this.firstHopReady())
+    this.address = address
+    this.localAddress = nextLocalIp(address)
+    this.localPort = sparePorts.take(this.path)
+    this.connect()
   }
 
   /** Fails the attempt unless TCP is connected within `ms`. TLS is not limited, because it is slow on a busy server. */
   limitTcp(ms: number): this {
     this.tcpTimer = setAwakeTimeout(() => this.ended(Object.assign(new Error('timed out'), { code: 'ETIMEDOUT' })), ms)
-    this.socket.once('connect', () => clearTimeout(this.tcpTimer))
     return this
   }
 
@@ -164,6 +166,35 @@ export class Attempt {
     this.isOver = true
     clearTimeout(this.tcpTimer)
     this.socket.destroy()
+  }
+
+  private get path(): string {
+    return `${this.localAddress} ${this.address} ${this.stages.port}`
+  }
+
+  private connect(): void {
+    const { port, firstTls, tunnel } = this.stages
+    const callback = tunnel === null ? this.events.read : undefined
+    const onread = callback === undefined ? undefined : { buffer: readBuffer, callback }
+    const options = { host: this.address, port, onread, localAddress: this.localAddress, localPort: this.localPort }
+    this.socket = firstTls === null ? net.connect(options) : this.secure({ ...options, ...firstTls })
+    // In Node 22, tls.connect() ignores the options for these settings.
+    this.socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS)
+    this.waitFor('connect', () => this.tcpReady())
+  }
+
+  private connectFromAnyPort(): void {
+    this.socket.off('close', this.ended).destroy()
+    this.localPort = undefined
+    this.connect()
+  }
+
+  private tcpReady(): void {
+    clearTimeout(this.tcpTimer)
+    this.connectedAt = performance.now()
+    if (this.localPort === undefined) sparePorts.noteChosen(this.path, this.socket)
+    if (this.stages.firstTls === null) this.firstHopReady()
+    else this.socket.once('secureConnect', () => this.firstHopReady())
   }
 
   private secure(options: ConnectionOptions): TLSSocket {
