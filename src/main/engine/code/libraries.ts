@@ -1,6 +1,7 @@
 import { createRequire } from 'node:module'
 import * as chai from 'chai'
 import type * as Sdk from 'postman-collection'
+import { speedUpChains } from './chai-chains.ts'
 import { loadCryptoJs } from './crypto-js.ts'
 import type { CODE_MODULES } from '../../../shared/task/code-modules.ts'
 
@@ -164,6 +165,7 @@ export function extendLikePostman(): void {
   isExtended = true
   const plugin = createRequire(import.meta.url)('chai-postman') as (...parts: unknown[]) => Chai.ChaiPlugin
   chai.use(plugin(sdk, requireLibrary('lodash'), SchemaCheck))
+  speedUpChains()
   for (const { prototype } of [sdk.Request, sdk.Response])
     Object.defineProperty(prototype, 'to', {
       get(this: object) {
