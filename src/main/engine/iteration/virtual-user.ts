@@ -63,6 +63,8 @@ export class VirtualUser {
   countedRows: Map<string, number> | null = null
   /** Null unless `UserDraws` keeps them. */
   drawn: UserDrawn | null = null
+  /** Belongs to `CodeOfLane`. A `WeakMap` of all users would prolong the pauses of the garbage collector. */
+  codeState: object | null = null
   /** Null until its code sets one. */
   codeSecrets: CodeSecrets | null = null
   readonly #settings: UserSettings

@@ -111,7 +111,6 @@ class CodedSteps implements CodeOfLane {
   readonly #codeValues: readonly string[]
   readonly #shared: readonly CompiledCode[]
   readonly #steps: readonly CodedStep[]
-  readonly #users = new WeakMap<VirtualUser, CodeUser>()
   /** By slot. */
   readonly #progress: Progress[] = []
 
@@ -174,7 +173,7 @@ class CodedSteps implements CodeOfLane {
   }
 
   begin(iteration: Iteration, then: () => void): void {
-    if (!keepsUsers(this.#spec.load)) this.#users.delete(iteration.user)
+    if (!keepsUsers(this.#spec.load)) iteration.user.codeState = null
     const user = this.#userOf(iteration)
     const progress = this.#progressOf(iteration)
     user.iterations++
@@ -268,8 +267,9 @@ class CodedSteps implements CodeOfLane {
   next(iteration: Iteration): number | undefined {
     const progress = this.#progressOf(iteration)
     const next = progress.run?.next ?? null
-    this.#users.get(iteration.user)?.variables.noteReplaced(iteration)
-    // Otherwise each user would keep its last response while it pauses.
+    codeUserOf(iteration.user)?.variables.noteReplaced(iteration)
+    // Otherwise each user would keep its last request and response while it pauses, and their pools of bytes.
+    iteration.own = iteration.request = iteration.generated = null
     if (progress.run?.user.isReady === true) progress.run = null
     if (next === null || !iteration.user.isPrepared) return undefined
     if (next.name != null && this.#isStopped?.() === true) return -1
@@ -377,19 +377,23 @@ class CodedSteps implements CodeOfLane {
   }
 
   #userOf(iteration: Iteration): CodeUser {
-    const known = this.#users.get(iteration.user)
-    if (known !== undefined) return known
+    const known = codeUserOf(iteration.user)
+    if (known !== null) return known
     const { sink } = this.#surroundings
     const variables = new UserVariables(this.#variables, iteration, sink)
     variables.giveInitial(this.#codeValues)
     const user = new CodeUser(this.#surroundings, variables)
-    this.#users.set(iteration.user, user)
+    iteration.user.codeState = user
     return user
   }
 
   #progressOf({ slot }: Iteration): Progress {
     return (this.#progress[slot] ??= { run: null, responded: null, respondedAt: null, resume: null, jumps: 0 })
   }
+}
+
+function codeUserOf({ codeState }: VirtualUser): CodeUser | null {
+  return codeState as CodeUser | null
 }
 
 function stepsOfFlowCode(spec: TaskSpec, code: TaskCode): CodedStep[] {
