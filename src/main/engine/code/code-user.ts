@@ -29,8 +29,6 @@ const HIDDEN = new Set(['process', 'navigator', 'localStorage', 'sessionStorage'
 
 /** The globals that differ between users, or that only code has. Each is made when a user first names it. */
 const OWN_GLOBALS: Readonly<Record<string, (user: CodeUser) => unknown>> = {
-  ...LIBRARY_GLOBALS,
-  pm: ({ pm }) => pm,
   console: ({ surroundings, variables }) => codeConsole((...line) => surroundings.log(variables.iteration, ...line)),
   require: (user) => (name: unknown) => {
     const { modules, adapters } = user.surroundings
@@ -57,8 +55,11 @@ const OWN_GLOBALS: Readonly<Record<string, (user: CodeUser) => unknown>> = {
     }),
 }
 
-/** The code of one virtual user: its `pm` and its global names. It executes one script at a time. */
-export class CodeUser {
+/**
+ * The code of one virtual user: its `pm` and its global names. It executes one script at a time. A thread may have
+ * thousands, so it is itself the handler of its proxy, and creates its other parts only when they are needed.
+ */
+export class CodeUser implements ProxyHandler<object> {
   readonly surroundings: CodeSurroundings
   readonly variables: UserVariables
   readonly pm: Pm
@@ -68,21 +69,18 @@ export class CodeUser {
   iterations = 0
   /** Its shared code has been executed without an error. */
   isReady = false
-  readonly #assigned = Object.create(null) as Record<string, unknown>
-  readonly #made = new Map<string, unknown>()
+  /** `Object.create(null)` would allocate a hash table at once. */
+  readonly #assigned = Object.setPrototypeOf({}, null) as Record<string, unknown>
+  #made: Map<string, unknown> | undefined
   #running: RunningScript | null = null
   /** Scripts of parallel steps that wait for the running one. */
-  #waiting: { call: ScriptCall; start: () => void }[] = []
+  #waiting: { call: ScriptCall; start: () => void }[] | undefined
 
   constructor(surroundings: CodeSurroundings, variables: UserVariables) {
     this.surroundings = surroundings
     this.variables = variables
-    this.pm = new Pm(variables, () => this.running, surroundings.sharing, surroundings.waits)
-    this.globals = new Proxy(this.#assigned, {
-      has: (_, name) => name !== SHARE,
-      get: (_, name) => (typeof name === 'string' ? this.#read(name) : undefined),
-      set: (_, name, value) => this.#write(String(name), value),
-    })
+    this.pm = new Pm(this)
+    this.globals = new Proxy(this.#assigned, this)
   }
 
   get running(): RunningScript {
@@ -110,31 +108,39 @@ export class CodeUser {
       )
     }
     if (this.#running === null) start()
-    else this.#waiting.push({ call, start })
+    else (this.#waiting ??= []).push({ call, start })
     return call
   }
 
   cancel(call: ScriptCall): void {
     call.cancel()
-    this.#waiting = this.#waiting.filter((one) => one.call !== call)
+    this.#waiting = this.#waiting?.filter((one) => one.call !== call)
     if (this.#running?.call === call) this.#running = null
     this.#startWaiting()
   }
 
   #startWaiting(): void {
-    if (this.#running === null) this.#waiting.shift()?.start()
+    if (this.#running === null) this.#waiting?.shift()?.start()
   }
 
-  #read(name: string): unknown {
+  has(_: object, name: string | symbol): boolean {
+    return name !== SHARE
+  }
+
+  get(_: object, name: string | symbol): unknown {
+    if (typeof name !== 'string') return undefined
     const { code } = this.surroundings
     if (name in this.#assigned) {
       // It may be a function of another script that starts promises.
       if (code.usesPromises && this.#running !== null) this.#running.call.usesPromises = true
       return this.#assigned[name]
     }
-    const made = this.#made.get(name)
+    if (name === 'pm') return this.pm
+    const made = this.#made?.get(name)
     if (made !== undefined) return made
-    if (Object.hasOwn(OWN_GLOBALS, name)) return this.#made.set(name, OWN_GLOBALS[name]!(this)).get(name)
+    if (Object.hasOwn(LIBRARY_GLOBALS, name)) return LIBRARY_GLOBALS[name]!()
+    if (Object.hasOwn(OWN_GLOBALS, name))
+      return (this.#made ??= new Map()).set(name, OWN_GLOBALS[name]!(this)).get(name)
     if (Object.hasOwn(OLDER_GLOBALS, name)) {
       const ofScript = (this.running.call.globals ??= new Map<string, unknown>())
       if (!ofScript.has(name)) ofScript.set(name, OLDER_GLOBALS[name]!(this.pm, ofScript))
@@ -145,7 +151,8 @@ export class CodeUser {
     throw new ReferenceError(`${name} is not defined`)
   }
 
-  #write(name: string, value: unknown): true {
+  set(_: object, key: string | symbol, value: unknown): true {
+    const name = String(key)
     const isOfScript = !(name in this.#assigned) && Object.hasOwn(OLDER_GLOBALS, name)
     if (isOfScript) (this.running.call.globals ??= new Map()).set(name, value)
     else this.#assigned[name] = value
@@ -155,7 +162,8 @@ export class CodeUser {
 
 /** `tests['name'] = condition` is the older form of `pm.test`. */
 function reportOlderTests({ globals }: ScriptCall, context: ScriptContext): void {
-  for (const [name, result] of Object.entries(globals?.get('tests') ?? {}))
+  if (globals === null) return
+  for (const [name, result] of Object.entries(globals.get('tests') ?? {}))
     context.tested(name, result ? null : new Error(`expected ${String(result)} to be truthy`))
 }
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai'
 import type * as Sdk from 'postman-collection'
 import type { Text } from '../../../shared/messages/message.ts'
-import type { SendingHabits } from '../iteration/iteration.ts'
+import type { Iteration, SendingHabits } from '../iteration/iteration.ts'
 import type { CodeResponse } from './code-response.ts'
 import { codeCookies } from './code-cookies.ts'
 import { sdk } from './libraries.ts'
@@ -66,29 +66,40 @@ export interface RunningScript {
 
 type Answered = (error: Error | null, response?: CodeResponse, history?: object) => void
 
+interface PmUser {
+  readonly variables: UserVariables
+  /** Throws if the user executes no script. */
+  readonly running: RunningScript
+  readonly surroundings: { sharing: Sharing; waits: FlowWaits | undefined }
+}
+
 export class Pm {
   readonly globals: VariableScope
   readonly collectionVariables: VariableScope
   readonly environment: VariableScope
   readonly iterationData: VariableScope
   readonly variables: VariableScope
-  readonly shared: CodeShared
-  readonly #variables: UserVariables
-  readonly #running: () => RunningScript
-  readonly #waits: FlowWaits | undefined
+  readonly #user: PmUser
+  #shared: CodeShared | undefined
   #test: ((name: unknown, check?: unknown) => Pm) | undefined
 
-  /** @param running throws if the user executes no script. */
-  constructor(variables: UserVariables, running: () => RunningScript, sharing: Sharing, waits?: FlowWaits) {
-    this.shared = new CodeShared(sharing, () => ({ call: running().call, iteration: variables.iteration }))
-    this.#waits = waits
+  constructor(user: PmUser) {
+    const { variables } = user
     this.globals = variables.globals
     this.collectionVariables = variables.collectionVariables
     this.environment = variables.environment
     this.iterationData = variables.iterationData
     this.variables = variables.variables
-    this.#variables = variables
-    this.#running = running
+    this.#user = user
+  }
+
+  get shared(): CodeShared {
+    return (this.#shared ??= new CodeShared(this.#user.surroundings.sharing, () => this.#caller()))
+  }
+
+  /** The name is free in Postman, so a collection may keep its own helpers there. */
+  set shared(value: CodeShared) {
+    this.#shared = value
   }
 
   get expect(): typeof expect {
@@ -96,29 +107,29 @@ export class Pm {
   }
 
   get info(): ScriptInfo {
-    return this.#running().context.info
+    return this.#user.running.context.info
   }
 
   get request(): Sdk.Request | undefined {
-    return this.#running().context.request
+    return this.#user.running.context.request
   }
 
   get response(): CodeResponse | undefined {
-    return this.#running().context.response
+    return this.#user.running.context.response
   }
 
   /** Only in the teardown of a run: its verdict and figures. Postman does not have it. */
   get summary(): unknown {
-    return this.#running().context.summary
+    return this.#user.running.context.summary
   }
 
   get queues(): CodeQueues {
-    return codeQueues(this.#waits, () => ({ call: this.#running().call, iteration: this.#variables.iteration }))
+    return codeQueues(this.#user.surroundings.waits, () => this.#caller())
   }
 
   get cookies(): Sdk.CookieList {
     const url = this.variables.replaceIn(String(this.request?.url ?? ''))
-    return codeCookies(this.#variables.iteration.jar, url, () => this.#running().call)
+    return codeCookies(this.#user.variables.iteration.jar, url, () => this.#user.running.call)
   }
 
   /** Postman shows its result next to a response. newman ignores it too. */
@@ -127,17 +138,17 @@ export class Pm {
   }
 
   get execution(): { skipRequest: () => never; setNextRequest: (name: unknown) => void; location: string[] } {
-    const running = this.#running
+    const user = this.#user
     return {
       skipRequest: () => {
-        const { call, context } = running()
+        const { call, context } = user.running
         context.skip()
         call.leave()
         throw LEFT
       },
-      setNextRequest: (name) => running().context.setNext(name),
+      setNextRequest: (name) => user.running.context.setNext(name),
       get location() {
-        const { location } = running().context
+        const { location } = user.running.context
         return Object.assign(location, { current: location.at(-1) })
       },
     }
@@ -161,8 +172,12 @@ export class Pm {
     }
   }
 
+  #caller(): { call: ScriptCall; iteration: Iteration } {
+    return { call: this.#user.running.call, iteration: this.#user.variables.iteration }
+  }
+
   #send(request: unknown, callback: Answered): this {
-    const { call, context } = this.#running()
+    const { call, context } = this.#user.running
     if (!request) throw new Error('pm.sendRequest needs a request')
     const model = sdk.Request.isRequest(request) ? (request as Sdk.Request) : new sdk.Request(request as never)
     const resume = call.suspend()
@@ -183,7 +198,7 @@ export class Pm {
   }
 
   #runTest(name: string, check: unknown): this {
-    const { call, context } = this.#running()
+    const { call, context } = this.#user.running
     let isReported = false
     const report = (error: unknown): void => {
       if (!isReported && !call.isOver) context.tested(name, error)

@@ -119,6 +119,29 @@ function compileInitial(initial: InitialValue, sources: ValueSources): (n: numbe
 
 type VariableSink = Pick<IterationSink, 'variableSet' | 'variableChanged'>
 
+/** The data of the present iteration of a user. */
+class RowVariables implements InitialVariables {
+  readonly #task: TaskVariables
+  readonly #user: UserVariables
+
+  constructor(task: TaskVariables, user: UserVariables) {
+    this.#task = task
+    this.#user = user
+  }
+
+  get(name: string): CodeVariable | undefined {
+    const cell = this.#task.data.get(name) ?? this.#task.columns.get(name)
+    if (cell === undefined) return undefined
+    const { iteration } = this.#user
+    this.#task.enter?.(iteration)
+    return cell(iteration.n)
+  }
+
+  keys(): Iterable<string> {
+    return this.#task.data.keys()
+  }
+}
+
 export class UserVariables {
   readonly globals: VariableScope
   readonly collectionVariables: VariableScope
@@ -131,23 +154,24 @@ export class UserVariables {
   readonly #sink: VariableSink
   readonly #row: InitialVariables
   /** The values of the steps when they last agreed with the variables, by their place. */
-  readonly #agreed: (string | null | undefined)[] = []
-  /** The values of the steps that code was the last to set. */
-  readonly #ofCode = new Map<string, StepValue>()
+  readonly #agreed: (string | null)[]
+  /** Whether code was the last to set a value of the steps, by its place. */
+  readonly #isOfCode: boolean[]
   #isTaking = false
 
   constructor(task: TaskVariables, iteration: Iteration, sink: VariableSink) {
     this.#task = task
     this.#sink = sink
     this.iteration = iteration
-    const changed = (scope: SetupScope) => (name: string, value: unknown) => this.#changed(scope, name, value)
-    this.globals = new VariableScope(changed('globals'), task.fixed.globals)
-    this.collectionVariables = new VariableScope(changed('collection'), task.fixed.collection)
-    this.environment = new VariableScope(changed('environment'), task.fixed.environment)
-    this.#row = { get: (name) => this.#cell(name), keys: () => task.data.keys() }
-    this.iterationData = new VariableScope(changed('local'), this.#row)
+    this.#agreed = iteration.values.map(() => null)
+    this.#isOfCode = iteration.values.map(() => false)
+    this.globals = new VariableScope(this, 'globals', task.fixed.globals)
+    this.collectionVariables = new VariableScope(this, 'collection', task.fixed.collection)
+    this.environment = new VariableScope(this, 'environment', task.fixed.environment)
+    this.#row = new RowVariables(task, this)
+    this.iterationData = new VariableScope(this, 'local', this.#row)
     const outer = [this.iterationData, this.environment, this.collectionVariables, this.globals]
-    this.variables = new VariableScope(changed('local'), task.fixed.local, outer)
+    this.variables = new VariableScope(this, 'local', task.fixed.local, outer)
     // Otherwise they would count as extracted, and so hide the variables of other scopes from `pm.variables`.
     for (const name of task.ofSetup) this.#give(name, task.stepValues.get(name))
   }
@@ -162,13 +186,15 @@ export class UserVariables {
 
   /** Called after each step, which may have extracted a value that code had set. */
   noteReplaced({ values }: Iteration): void {
-    for (const [name, { place }] of this.#ofCode) if (values[place] !== this.#agreed[place]) this.#ofCode.delete(name)
+    for (let place = 0; place < values.length; place++)
+      if (values[place] !== this.#agreed[place]) this.#isOfCode[place] = false
   }
 
   /** A new iteration forgets extracted values, but not what code has put in their place. @param kept by place. */
   giveAgain(iteration: Iteration, kept: readonly boolean[] = []): void {
     this.iteration = iteration
-    for (const [name, value] of this.#ofCode) if (kept[value.place] !== true) this.#give(name, value)
+    for (const [name, value] of this.#task.stepValues)
+      if (this.#isOfCode[value.place] && kept[value.place] !== true) this.#give(name, value)
   }
 
   /** Called before each script. What steps have extracted since the last one goes into `pm.environment`. */
@@ -180,7 +206,7 @@ export class UserVariables {
       const text = values[place] ?? null
       if (text === (this.#agreed[place] ?? null)) continue
       this.#agreed[place] = text
-      this.#ofCode.delete(name)
+      this.#isOfCode[place] = false
       // It would hide the newer value.
       this.variables.unset(name)
       if (text === null) this.environment.unset(name)
@@ -198,14 +224,8 @@ export class UserVariables {
     this.iterationData.restore(this.#row)
   }
 
-  #cell(name: string): CodeVariable | undefined {
-    const cell = this.#task.data.get(name) ?? this.#task.columns.get(name)
-    if (cell === undefined) return undefined
-    this.#task.enter?.(this.iteration)
-    return cell(this.iteration.n)
-  }
-
-  #changed(scope: SetupScope, name: string, value: unknown): void {
+  /** Called by the scopes. */
+  changed(scope: SetupScope, name: string, value: unknown): void {
     if (this.#isTaking) return
     const text = textOfVariable(value)
     if (text !== null) this.#sink.variableSet?.(this.iteration, name, text)
@@ -221,7 +241,7 @@ export class UserVariables {
     const value = this.variables.get(name)
     const text = textOfVariable(value)
     this.#agreed[place] = values[place] = text
-    this.#ofCode.set(name, stepValue)
+    this.#isOfCode[place] = true
     if (typeAt >= 0) values[typeAt] = text === null ? null : isJsonValue(value) ? VALUE_TYPES.json : VALUE_TYPES.string
     writeFields?.(values)
   }

@@ -1,4 +1,5 @@
 import { isRecord } from '../../../shared/records.ts'
+import type { SetupScope } from '../../../shared/task/workload/setup-variables.ts'
 import { sdk } from './libraries.ts'
 
 /**
@@ -22,6 +23,11 @@ export interface InitialVariables {
   keys(): Iterable<string>
 }
 
+export interface ScopeOwner {
+  changed(scope: SetupScope, name: string, value: unknown): void
+}
+
+const NO_SCOPES: readonly VariableScope[] = []
 const NO_VARIABLES: InitialVariables = new Map<string, CodeVariable>()
 const IN_BRACES = /\{\{([^{}]*?)\}\}/g
 /** Insomnia's scripts write `{{ _.name }}`. */
@@ -74,15 +80,13 @@ export class VariableScope {
   /** The variables that the running script has set or read, unless to a text, with their values before conversion. */
   #used: Map<CodeVariable, unknown> | null = null
   readonly #outer: readonly VariableScope[]
-  readonly #changed: (name: string, value: unknown) => void
+  readonly #owner: ScopeOwner
+  readonly #kind: SetupScope
 
   /** @param outer are searched in order for what this scope lacks. */
-  constructor(
-    changed: (name: string, value: unknown) => void,
-    initial: InitialVariables = NO_VARIABLES,
-    outer: readonly VariableScope[] = [],
-  ) {
-    this.#changed = changed
+  constructor(owner: ScopeOwner, kind: SetupScope, initial: InitialVariables, outer = NO_SCOPES) {
+    this.#owner = owner
+    this.#kind = kind
     this.#initial = initial
     this.#outer = outer
   }
@@ -110,7 +114,7 @@ export class VariableScope {
     const variable = typedVariable(value, type ?? (former === 'json' ? undefined : former))
     ;(this.#own ??= new Map()).set(name, variable)
     if (typeof value !== 'string') (this.#used ??= new Map()).set(variable, value)
-    this.#changed(name, variable.value)
+    this.#owner.changed(this.#kind, name, variable.value)
   }
 
   /**
@@ -118,7 +122,8 @@ export class VariableScope {
    * change within an object is lost unless the script sets the variable again.
    */
   endScript(asJson: boolean): void {
-    if (asJson) for (const [variable, given] of this.#used ?? []) passAsJson(variable, given, this.#outer.length > 0)
+    if (this.#used === null) return
+    if (asJson) for (const [variable, given] of this.#used) passAsJson(variable, given, this.#outer.length > 0)
     this.#used = null
   }
 
@@ -132,14 +137,14 @@ export class VariableScope {
     const name = String(key)
     if (this.#initial.get(name) === undefined) this.#own?.delete(name)
     else (this.#own ??= new Map()).set(name, null)
-    this.#changed(name, undefined)
+    this.#owner.changed(this.#kind, name, undefined)
   }
 
   clear(): void {
     const names = this.#names()
     this.#initial = NO_VARIABLES
     this.#own = null
-    for (const name of names) this.#changed(name, undefined)
+    for (const name of names) this.#owner.changed(this.#kind, name, undefined)
   }
 
   toObject(): Record<string, unknown> {
