@@ -100,8 +100,8 @@ function newValueOf(variable: Variable | AddedValue, sources: ValueSources, plac
     case 'seq':
       return { text: (n) => String(n) }
     case 'uuid':
-      // Uses the global `crypto`, because importing node:crypto would cost each thread 10 ms at its start.
-      return sources.uuid?.(place) ?? { text: () => crypto.randomUUID() }
+      // Loading the global `crypto` takes some ms. Here only tasks with ids pay for it, and before their first request.
+      return sources.uuid?.(place) ?? { text: crypto.randomUUID.bind(crypto) }
     case 'now':
       return nowAs(variable.format, sources.now ?? Date.now)
     case 'int':

@@ -5,8 +5,11 @@ export class FreeUsers<User> {
   /** Users that take turns: those that are due in this round, in reverse order, and those that wait for the next. */
   #due: User[] = []
   #served: User[] = []
-  /** How many users at the bottom of the stack were not taken since {@link keepUnused}. */
+  /** How many users at the bottom of the stack were not taken since {@link findUnused}. */
+  #untaken = 0
+  /** How many of these it has found unused, and how many of those are disconnected by now. */
   #unused = 0
+  #disconnected = 0
   /** How many users at the top of the stack wait for the node's highest rate. */
   #waiting = 0
 
@@ -25,22 +28,25 @@ export class FreeUsers<User> {
 
   setWaiting(users: number): void {
     this.#waiting = users
-    this.#unused = Math.max(0, Math.min(this.#unused, this.#stack.length - users))
+    this.#needAbove(Math.max(0, this.#stack.length - users))
   }
 
   push(user: User): void {
     this.#stack.push(user)
   }
 
-  putAtBottom(user: User): void {
+  putAtBottom(user: User, isDisconnected: boolean): void {
     this.#stack.unshift(user)
+    this.#untaken++
+    this.#unused++
+    this.#disconnected = isDisconnected ? this.#disconnected + 1 : 0
   }
 
   /** Of several waiting users, takes the one that has waited longest, so that a limit slows all of them alike. */
   pop(): User | undefined {
     const stack = this.#stack
     const user = this.#waiting > 1 ? stack.splice(Math.max(0, stack.length - this.#waiting), 1)[0] : stack.pop()
-    this.#unused = Math.min(this.#unused, stack.length)
+    this.#needAbove(stack.length)
     return user
   }
 
@@ -60,15 +66,34 @@ export class FreeUsers<User> {
     this.#stack = this.#stack.filter(stays)
     this.#due = this.#due.filter(stays)
     this.#served = this.#served.filter(stays)
-    this.#unused = 0
+    this.#needAbove(0)
     return [...removed]
   }
 
-  /** Of the users that were not taken since the last call, keeps those that match, and returns them. */
-  keepUnused(matches: (user: User) => boolean): User[] {
-    const staying = this.#stack.splice(0, this.#unused).filter(matches)
-    this.#stack = staying.concat(this.#stack)
-    this.#unused = this.#stack.length
-    return staying
+  /**
+   * Looks at the connected users that were not taken since the last call, and removes those that do not stay. Returns the
+   * number of the others, which are now to be disconnected.
+   */
+  findUnused(stays: (user: User) => boolean): number {
+    const later = this.#stack.splice(this.#untaken)
+    const staying = this.#stack.splice(this.#disconnected).filter(stays)
+    for (const user of staying.concat(later)) this.#stack.push(user)
+    this.#unused = this.#disconnected + staying.length
+    this.#untaken = this.#stack.length
+    return staying.length
+  }
+
+  nextToDisconnect(most: number): User[] {
+    const users = this.#stack.slice(this.#disconnected, Math.min(this.#unused, this.#disconnected + most))
+    this.#disconnected += users.length
+    return users
+  }
+
+  /** Notes that all users but so many at the bottom are needed. */
+  #needAbove(count: number): void {
+    if (count >= this.#untaken) return
+    this.#untaken = count
+    this.#unused = Math.min(this.#unused, count)
+    this.#disconnected = Math.min(this.#disconnected, count)
   }
 }

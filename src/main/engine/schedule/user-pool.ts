@@ -16,6 +16,9 @@ const FINISH_BEFORE_LOGOUT_MS = 1000
 export const ARRIVE_MS = 3000
 /** Closed model: a user that gets no iteration for this long has been removed by a ramp, ms. */
 const UNUSED_MS = 250
+/** Closing a connection takes about 50 µs. So more unused users than this are spread over the ticks until the next check. */
+const DISCONNECTS_AT_ONCE = 20
+const TICKS_PER_CHECK = 10
 
 export interface PooledUser {
   readonly number: number
@@ -63,6 +66,8 @@ export class UserPool<User extends PooledUser = PooledUser> {
   /** With {@link iterations}: how many that user had begun before. */
   begunBefore = 0
   logouts: Logouts<User> | undefined
+  /** Is told of each user that now belongs to another thread or node. */
+  onMoved: (user: User) => void = () => {}
   readonly #create: (number: number) => User
   /** Null outside a run, where users are simply counted. */
   readonly #ids: UserIds | null
@@ -82,6 +87,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
   /** While set, no user is added, because it may still be active elsewhere. */
   #arriveAt: number | null = null
   #checkedAt = 0
+  #disconnectsPerTick = 0
 
   constructor(create: (number: number) => User, plan?: UserPlan) {
     this.#create = create
@@ -143,7 +149,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
     if ((this.#moved.size > 0 && this.#moved.has(user)) || this.hasNoneLeft(user)) this.#remove(user)
     else if (this.#takesTurns && !this.#isSpare(user)) this.#free.enqueue(user)
     // After an overload, a search must go on with the users that the target has let in.
-    else if (this.#isClosedModel && this.#plan?.load.isSearch && user.isLockedOut) this.#free.putAtBottom(user)
+    else if (this.#isClosedModel && this.#plan?.load.isSearch && user.isLockedOut) this.#free.putAtBottom(user, false)
     // At a plain rate, each iteration is a visit of its own.
     else if (this.#isClosedModel || this.logouts?.add(user) !== true) this.#free.push(user)
   }
@@ -164,7 +170,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
     this.#userOfIteration?.delete(n)
     if (!this.#own.has(user) || this.hasNoneLeft(user)) return this.#remove(user)
     if (this.#isClosedModel) user.disconnect(true)
-    this.#free.putAtBottom(user)
+    this.#free.putAtBottom(user, true)
   }
 
   /** Lets all users that are not in an iteration log out. */
@@ -203,6 +209,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
       if (this.#ids?.owns(user.number) !== false) continue
       this.#own.delete(user)
       this.#moved.set(user, this.#userOfIteration === undefined ? Infinity : at)
+      this.onMoved(user)
     }
     for (const user of this.#free.remove((free) => !this.#own.has(free))) this.#remove(user)
   }
@@ -221,11 +228,14 @@ export class UserPool<User extends PooledUser = PooledUser> {
 
   tick(now: number): void {
     if (now >= (this.#arriveAt ?? Infinity)) this.#arriveAt = null
-    if (!this.#isClosedModel || this.#plan?.staysConnected === true || now < this.#checkedAt + UNUSED_MS) return
-    const { logouts } = this
-    for (const user of this.#free.keepUnused((one) => logouts?.keepsUnused !== false || !logouts.add(one)))
-      user.disconnect(true)
-    this.#checkedAt = now
+    if (!this.#isClosedModel || this.#plan?.staysConnected === true) return
+    if (now >= this.#checkedAt + UNUSED_MS) {
+      const { logouts } = this
+      const unused = this.#free.findUnused((one) => logouts?.keepsUnused !== false || !logouts.add(one))
+      this.#disconnectsPerTick = Math.max(DISCONNECTS_AT_ONCE, Math.ceil(unused / TICKS_PER_CHECK))
+      this.#checkedAt = now
+    }
+    for (const user of this.#free.nextToDisconnect(this.#disconnectsPerTick)) user.disconnect(true)
   }
 
   close(): void {

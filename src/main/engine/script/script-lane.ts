@@ -17,6 +17,7 @@ import { gracefulRampDownMs } from '../../../shared/task/load/script-load.ts'
 import { UserPool, type UserPlan } from '../schedule/user-pool.ts'
 import { KeptUser } from './kept-user.ts'
 import { rankOf, wasElsewhere, type ScenarioGroup } from './scenario-group.ts'
+import { RampDown } from './ramp-down.ts'
 import { ScriptNetwork } from './script-network.ts'
 import type { UserNumbering } from '../../../shared/task/load/user-numbering.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
@@ -77,6 +78,8 @@ export class ScriptLane implements Lane {
     this.#skippedSleeps = parts.isScheduled ? null : new SkippedSleeps(parts.spec.script ?? { modules: {} })
     const graceMs = gracefulRampDownMs(parts.spec)
     this.#rampDown = graceMs === null ? null : new RampDown(graceMs)
+    // A user that moves to another node ends its iteration without a limit.
+    this.users.onMoved = (user) => this.#rampDown?.leaveOut(user)
     this.#recorder = new ScriptRecorder(recorder, names, new ThresholdMetrics(parts.spec), (user) => this.#cancel(user))
     this.#recorder.watcher = parts.watcher
     this.#network = new ScriptNetwork({ ...parts, sink: this.#recorder }, () => this.#active.size)
@@ -114,7 +117,7 @@ export class ScriptLane implements Lane {
   }
 
   keepUsers(wanted: number, now: number): number {
-    this.#rampDown?.keep(wanted, this.#active, (user) => this.users.own.has(user), now)
+    this.#rampDown?.keep(wanted, now, (user) => this.users.own.has(user))
     return this.#rampDown?.size ?? 0
   }
 
@@ -128,6 +131,7 @@ export class ScriptLane implements Lane {
     if (user === undefined) return false
     const { isNewHere } = user
     this.#active.add(user)
+    if (!this.users.hasNoneLeft(user)) this.#rampDown?.began(user)
     user.iterations = this.users.begunBefore
     this.#recorder.began(user, this.users.takenFor, dueAt, this.#timers.now())
     if (isNewHere) this.#countNew(user)
@@ -306,55 +310,6 @@ export class ScriptLane implements Lane {
   #continue(slot: number): void {
     this.#freePauses.push(slot)
     this.#paused[slot]!()
-  }
-}
-
-/**
- * The virtual users that a falling stage has stopped during an iteration. As in k6, each may go on for
- * `gracefulRampDown`, and the other users do not wait for it.
- */
-export class RampDown<User extends { readonly id: number }> {
-  readonly #graceMs: number
-  /** When the iteration of each stopped user is cancelled, the earliest first. */
-  readonly #deadlines = new Map<User, number>()
-  #wanted = 0
-
-  constructor(graceMs: number) {
-    this.#graceMs = graceMs
-  }
-
-  get size(): number {
-    return this.#deadlines.size
-  }
-
-  /**
-   * Stops the users with the highest ids, or takes back those that were stopped last, until `wanted` remain.
-   * @param busy all users that are in an iteration.
-   * @param isOwn false for a user that moves to another node. It ends its iteration without a limit.
-   */
-  keep(wanted: number, busy: ReadonlySet<User>, isOwn: (user: User) => boolean, now: number): void {
-    if (busy.size <= wanted && this.size === 0) return
-    const surplus = busy.size - this.size - wanted
-    if (surplus > 0) {
-      const staying = [...busy].filter((user) => isOwn(user) && !this.#deadlines.has(user)).sort((a, b) => a.id - b.id)
-      for (const user of staying.slice(wanted).reverse()) this.#deadlines.set(user, now + this.#graceMs)
-    } else if (wanted > this.#wanted) {
-      const returning = [...this.#deadlines.keys()].slice(this.#wanted - wanted)
-      for (const user of returning) this.#deadlines.delete(user)
-    }
-    this.#wanted = wanted
-  }
-
-  ended(user: User): void {
-    this.#deadlines.delete(user)
-  }
-
-  /** The users whose time is up. */
-  *overdue(now: number): Generator<User> {
-    for (const [user, deadline] of this.#deadlines) {
-      if (deadline > now) return
-      yield user
-    }
   }
 }
 

@@ -54,6 +54,19 @@ describe('UserPool', () => {
     expect(takeAll()[1]).toBe(users[0])
   })
 
+  it('disconnects many unused users a few at a time, each once, and none that is needed again', () => {
+    const { pool, left, takeAll } = poolOf(WHOLE, { connections: 1000 })
+    takeAll().forEach((user, i) => pool.release(user, i + 1))
+    const counts = []
+    for (let now = 0; now < 2000; now += 25) {
+      pool.tick(now)
+      if (left.size > 0 && counts.push(left.size) === 1) for (let n = 0; n < 500; n++) pool.take(n)
+      expect([...left].filter((number) => number > 500)).toEqual([])
+      left.clear()
+    }
+    expect(counts).toEqual([100, 100, 100, 100, 100])
+  })
+
   it('lets the users of a pool take turns, and has none when all are busy', () => {
     const { pool, takeAll } = poolOf(HIGH, { rate: 10, userPool: 6 })
     const turns = Array.from({ length: 7 }, (_, n) => {

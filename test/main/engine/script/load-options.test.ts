@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
 import { expect, test } from 'vitest'
 import { RequestLimit, shareRequestLimit } from '../../../../src/main/engine/schedule/request-limit.ts'
-import { RampDown } from '../../../../src/main/engine/script/script-lane.ts'
+import { RampDown } from '../../../../src/main/engine/script/ramp-down.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { withMaxDuration } from '../../../../src/shared/task/load/script-load.ts'
 import { closing, portOf } from '../../../support/closing.ts'
@@ -41,14 +41,24 @@ test('a check after the first 100 keeps its name', async () => {
 })
 
 test('a falling stage stops the highest users, and a rising one takes them back', () => {
-  const busy = new Set([2, 4, 1, 3].map((id) => ({ id })))
   const ramp = new RampDown(100)
+  for (const id of [2, 4, 1, 3]) ramp.began({ id })
   const overdue = (now) => [...ramp.overdue(now)].map(({ id }) => id)
-  ramp.keep(3, busy, () => true, 0)
-  ramp.keep(1, busy, () => true, 50)
+  ramp.keep(3, 0)
+  ramp.keep(1, 50)
   expect([99, 100, 150].map(overdue)).toEqual([[], [4], [4, 3, 2]])
-  ramp.keep(2, busy, () => true, 60)
+  ramp.keep(2, 60)
   expect(overdue(150)).toEqual([4, 3])
+})
+
+test('a falling stage neither stops nor counts users that have ended or moved', () => {
+  const ramp = new RampDown(0)
+  const users = [1, 2, 3, 4].map((id) => ({ id }))
+  for (const user of users) ramp.began(user)
+  ramp.leaveOut(users[3])
+  ramp.ended(users[0])
+  ramp.keep(1, 0)
+  expect([...ramp.overdue(0)]).toEqual([users[2]])
 })
 
 test('gracefulRampDown cancels the iterations of stopped users, long before the end', async () => {

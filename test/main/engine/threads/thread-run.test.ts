@@ -626,3 +626,9 @@ describe('the end of the load of a script', () => {
     expect(counts(rigOf(100).to(5000))).toEqual([30, 8, 4, 18])
   })
 })
+
+it('adds the users of a steep ramp one by one', () => {
+  const load = compileLoad({ connections: 100, ramp: '500ms', duration: '1s' })
+  const { dueAts } = new Rig(load, { serviceMs: Infinity }).begin().to(600).lane
+  expect(dueAts).toEqual(Array.from({ length: 100 }, (_, i) => START + 3 + 5 * i))
+})

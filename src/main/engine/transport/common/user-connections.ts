@@ -18,7 +18,9 @@ export class UserConnections {
   readonly #lanes = new Map<UserLane, LaneUser>()
 
   get size(): number {
-    return [...this.#lanes.values()].reduce((sum, { connections }) => sum + connections.length, 0)
+    let size = 0
+    for (const { connections } of this.#lanes.values()) size += connections.length
+    return size
   }
 
   on<C>(lane: UserLane): LaneUser<C> {
