@@ -18,7 +18,7 @@ export function httpApiPage(): string[] {
       `## ${group}`,
       table(
         ['operation', 'fields', 'does'],
-        operations.map(([name, input]) => [code(name), fieldsOf(input), described(name, comments.get(name))]),
+        operations.map(([name, input]) => [code(name), fieldsOf(input()), described(name, comments.get(name))]),
       ),
     ]),
     '## Events',

@@ -108,210 +108,219 @@ const recordingInput = z.strictObject({
 const variantOfRuns = variant.meta({ description: "Empty: runs with the task's own load." }).optional()
 const handOver = z.strictObject({ id: idText, environment, language: z.enum(['en', 'zh-CN']).optional() })
 
+/** Functions, because a run needs few of these schemas, and building all of them would slow every start. */
 export const inputSchemas = {
-  'app.capabilities': empty,
-  'task.list': empty,
-  'task.get': byId,
-  'task.create': z.strictObject({ spec }),
-  'task.update': z.strictObject({ id: idText, spec }),
-  'task.clone': byId,
-  'task.delete': byId,
-  'task.restore': byId,
-  'task.prepare': z.strictObject({ id: idText, environment, ...variant.shape }),
-  'task.start': z.strictObject({ id: idText, environment, ...variant.shape }),
-  'task.stop': byId,
-  'task.setRate': z.strictObject({ id: idText, rate: perSecond, scenario: changedScenario }),
-  'task.setLoad': z.strictObject({
-    id: idText,
-    users: z.int().min(0).max(MAX_USERS).meta({ description: 'The new number of virtual users.' }).optional(),
-    scale: z
-      .number()
-      .positive()
-      .meta({ description: "Instead of users: a factor for the task's own load." })
-      .optional(),
-    scenario: changedScenario,
-  }),
-  'task.tryOnce': z.strictObject({
-    spec,
-    environment,
-    id: idText.optional(),
-    scenario: z.string().max(MAX_NAME).meta({ description: 'The scenario to try. Default: the first.' }).optional(),
-    allow: z
-      .array(z.string().max(MAX_NAME))
-      .max(100)
-      .meta({ description: 'Public hosts that are allowed for this request only.' })
-      .optional(),
-  }),
-  'monitor.test': z.strictObject({
-    monitor: z.unknown().meta({ description: 'One of the monitors of a task.' }),
-    vars: z.record(z.string(), z.string()).optional(),
-    env: z.record(z.string(), z.string()).optional(),
-    environment,
-    id: idText.optional(),
-    allow: z.array(z.string().max(MAX_NAME)).max(100).optional(),
-  }),
-  'run.list': z.strictObject({
-    taskId: idText.optional(),
-    taskName: z.string().max(MAX_TASK_NAME).optional(),
-    limit: z.int().min(1).max(MAX_LISTED).optional(),
-    before: instant.optional(),
-    from: instant.optional(),
-    verdict: z.enum(['passed', 'failed', 'no-thresholds', 'not-trustworthy']).optional(),
-    outcome: z.enum(OUTCOMES).optional(),
-    text: z.string().max(200).optional(),
-    tag: z.string().max(200).optional(),
-    baseline: z.boolean().optional(),
-    environment: environmentOfRuns,
-    variant: variantOfRuns,
-    live: z.boolean().optional(),
-  }),
-  'run.get': byId,
-  'run.points': z.strictObject({
-    id: idText,
-    afterMs: instant.optional(),
-    limit: z.int().min(1).max(86_400).meta({ description: 'The most seconds to return. Default: all.' }).optional(),
-  }),
-  'run.summary': byId,
-  'run.export': byId,
-  'run.import': z.strictObject({ text: z.string().max(MAX_BUNDLE) }),
-  'run.delete': byId,
-  'run.report': z.strictObject({
-    id: idText,
-    format: z.enum(EXPORT_FORMATS).optional(),
-    language: z.enum(['en', 'zh-CN']).optional(),
-  }),
-  'run.compare': z.strictObject({ ids: z.array(idText).min(2).max(4), baseline: z.boolean().optional() }),
-  'run.trend': z.strictObject({
-    taskId: idText.optional(),
-    taskName: z.string().max(MAX_TASK_NAME).optional(),
-    environment: environmentOfRuns,
-    variant: variantOfRuns,
-    limit: z.int().min(1).max(MAX_TREND).optional(),
-  }),
-  'run.compareReport': z.strictObject({
-    ids: z.array(idText).min(2).max(4),
-    language: z.enum(['en', 'zh-CN']).optional(),
-  }),
-  'run.setBaseline': z.strictObject({ id: idText, on: z.boolean().optional() }),
-  'run.annotate': z.strictObject({
-    id: idText,
-    note: z.string().max(2000).optional(),
-    tags: tagsSchema.optional(),
-    pinned: z.boolean().optional(),
-  }),
-  'run.stopAll': empty,
-  'environment.list': empty,
-  'environment.save': z.strictObject({
-    environment: environmentSchema,
-    replaces: environmentSchema.optional(),
-    secretValues: z.record(z.string(), z.string().max(65_536)).optional(),
-  }),
-  'environment.delete': z.strictObject({ name: environmentName }),
-  'environment.import': z.strictObject({ text: z.string().max(MAX_ENVIRONMENT) }),
-  'share.list': empty,
-  'share.create': z.strictObject({ ids: z.array(idText).min(1).max(4) }),
-  'share.revoke': z.strictObject({ ids: z.array(idText).min(1).max(4) }),
-  'node.list': empty,
-  'node.drain': byId,
-  'node.resume': byId,
-  'node.setPriority': z.strictObject({ id: idText, priority }),
-  'node.makeMaster': z.strictObject({ id: idText, reason: z.string().max(200).optional() }),
-  'node.markLost': byId,
-  'cluster.get': empty,
-  'cluster.changeOver': empty,
-  'cluster.membership': empty,
-  'cluster.join': z.strictObject({ code: z.string() }),
-  'cluster.leave': empty,
-  'cluster.elections': empty,
-  'import.parse': z.strictObject({
-    format: z.enum([...IMPORT_FORMATS, 'auto']),
-    text: z.string().max(MAX_IMPORT),
-    server: z.string().max(2000).optional(),
-    select: z.array(z.string().max(2000)).max(MAX_SELECTED).optional(),
-    thinkTime: z.boolean().optional(),
-    environments: z.array(z.string().max(MAX_ENVIRONMENT)).max(20).optional(),
-    environment: z.string().max(200).optional(),
-    dataFiles: z
-      .array(z.strictObject({ name: z.string().max(1000), text: z.string().max(MAX_OF_DATA_FILE) }))
-      .max(20)
-      .optional(),
-    path: z.string().max(MAX_URL).optional(),
-    files: z
-      .array(z.strictObject({ path: z.string().max(1000), base64: z.string().max(MAX_IMPORT).optional() }))
-      .max(MAX_GIVEN_FILES)
-      .optional(),
-    collection: z.string().max(MAX_URL).optional(),
-  }),
-  'import.script': z.strictObject({
-    script: z.strictObject({
-      file: z.string().min(1).max(1000),
-      modules: z.record(z.string(), z.string()),
-      files: z.record(z.string(), z.string()).optional(),
-      env: z.record(z.string(), z.string()).optional(),
-      scenario: z.string().max(1000).optional(),
+  'app.capabilities': () => empty,
+  'task.list': () => empty,
+  'task.get': () => byId,
+  'task.create': () => z.strictObject({ spec }),
+  'task.update': () => z.strictObject({ id: idText, spec }),
+  'task.clone': () => byId,
+  'task.delete': () => byId,
+  'task.restore': () => byId,
+  'task.prepare': () => z.strictObject({ id: idText, environment, ...variant.shape }),
+  'task.start': () => z.strictObject({ id: idText, environment, ...variant.shape }),
+  'task.stop': () => byId,
+  'task.setRate': () => z.strictObject({ id: idText, rate: perSecond, scenario: changedScenario }),
+  'task.setLoad': () =>
+    z.strictObject({
+      id: idText,
+      users: z.int().min(0).max(MAX_USERS).meta({ description: 'The new number of virtual users.' }).optional(),
+      scale: z
+        .number()
+        .positive()
+        .meta({ description: "Instead of users: a factor for the task's own load." })
+        .optional(),
+      scenario: changedScenario,
     }),
-    id: idText.optional(),
-    environment,
-    path: z.string().max(MAX_URL).optional(),
-  }),
-  'proto.read': z.strictObject({
-    files: z
-      .array(z.strictObject({ name: z.string().min(1).max(1000), text: z.string().max(MAX_PROTO) }))
-      .min(1)
-      .max(200),
-  }),
-  'capacity.start': z.strictObject({
-    id: idText,
-    environment,
-    by: z.enum(['users', 'rate']).optional(),
-    fromRate: perSecond.optional(),
-    ceiling: perSecond.optional(),
-    holdMs: z.int().min(1000).max(3_600_000).optional(),
-  }),
-  'capacity.stop': byId,
-  'capacity.list': empty,
-  'capacity.report': z.strictObject({
-    id: idText,
-    baseline: idText.optional(),
-    language: z.enum(['en', 'zh-CN']).optional(),
-  }),
-  'record.start': z.strictObject({ url: z.string().max(MAX_URL), insecure: z.boolean().optional() }),
-  'record.read': z.strictObject({ text: z.string().max(MAX_RECORDING), insecure: z.boolean().optional() }),
-  'record.get': empty,
-  'record.stop': empty,
-  'record.correlate': z.strictObject({
-    user: z.strictObject({ name: z.string().max(MAX_NAME), password: z.string().max(MAX_NAME) }).optional(),
-    thinkTime: z.boolean().optional(),
-  }),
-  'record.choose': z.strictObject({ id: idText, as: z.enum(VALUE_CHOICES) }),
-  'record.check': z.strictObject({ id: idText, isOn: z.boolean() }),
-  'record.accounts': z.strictObject({ text: z.string().max(2 ** 20) }),
-  'record.preview': recordingInput,
-  'record.save': recordingInput,
-  'record.close': empty,
-  'project.get': empty,
-  'project.preview': empty,
-  'project.open': z.strictObject({ recent: z.string().max(4096).optional() }),
-  'project.close': empty,
-  'project.save': z.strictObject({ id: idText, version: z.string().max(MAX_NAME), spec }),
-  'project.describeUpload': z.strictObject({ path: z.string().min(1).max(4096) }),
-  'project.saveText': z.strictObject({
-    id: idText,
-    version: z.string().max(MAX_NAME),
-    text: z.string().max(MAX_IMPORT),
-  }),
-  'project.resolve': z.strictObject({ id: idText, spec, keep: z.enum(['file', 'edit']) }),
-  'project.move': z.strictObject({ id: idText, environment }),
-  'project.link': z.strictObject({ from: z.string(), to: z.string(), isSame: z.boolean() }),
-  'handover.plan': handOver,
-  'handover.files': handOver,
-  'handover.write': handOver,
-  'handover.saveSecretFile': z.strictObject({ id: idText, path: z.string().max(4096) }),
-  'settings.get': empty,
+  'task.tryOnce': () =>
+    z.strictObject({
+      spec,
+      environment,
+      id: idText.optional(),
+      scenario: z.string().max(MAX_NAME).meta({ description: 'The scenario to try. Default: the first.' }).optional(),
+      allow: z
+        .array(z.string().max(MAX_NAME))
+        .max(100)
+        .meta({ description: 'Public hosts that are allowed for this request only.' })
+        .optional(),
+    }),
+  'monitor.test': () =>
+    z.strictObject({
+      monitor: z.unknown().meta({ description: 'One of the monitors of a task.' }),
+      vars: z.record(z.string(), z.string()).optional(),
+      env: z.record(z.string(), z.string()).optional(),
+      environment,
+      id: idText.optional(),
+      allow: z.array(z.string().max(MAX_NAME)).max(100).optional(),
+    }),
+  'run.list': () =>
+    z.strictObject({
+      taskId: idText.optional(),
+      taskName: z.string().max(MAX_TASK_NAME).optional(),
+      limit: z.int().min(1).max(MAX_LISTED).optional(),
+      before: instant.optional(),
+      from: instant.optional(),
+      verdict: z.enum(['passed', 'failed', 'no-thresholds', 'not-trustworthy']).optional(),
+      outcome: z.enum(OUTCOMES).optional(),
+      text: z.string().max(200).optional(),
+      tag: z.string().max(200).optional(),
+      baseline: z.boolean().optional(),
+      environment: environmentOfRuns,
+      variant: variantOfRuns,
+      live: z.boolean().optional(),
+    }),
+  'run.get': () => byId,
+  'run.points': () =>
+    z.strictObject({
+      id: idText,
+      afterMs: instant.optional(),
+      limit: z.int().min(1).max(86_400).meta({ description: 'The most seconds to return. Default: all.' }).optional(),
+    }),
+  'run.summary': () => byId,
+  'run.export': () => byId,
+  'run.import': () => z.strictObject({ text: z.string().max(MAX_BUNDLE) }),
+  'run.delete': () => byId,
+  'run.report': () =>
+    z.strictObject({
+      id: idText,
+      format: z.enum(EXPORT_FORMATS).optional(),
+      language: z.enum(['en', 'zh-CN']).optional(),
+    }),
+  'run.compare': () => z.strictObject({ ids: z.array(idText).min(2).max(4), baseline: z.boolean().optional() }),
+  'run.trend': () =>
+    z.strictObject({
+      taskId: idText.optional(),
+      taskName: z.string().max(MAX_TASK_NAME).optional(),
+      environment: environmentOfRuns,
+      variant: variantOfRuns,
+      limit: z.int().min(1).max(MAX_TREND).optional(),
+    }),
+  'run.compareReport': () =>
+    z.strictObject({ ids: z.array(idText).min(2).max(4), language: z.enum(['en', 'zh-CN']).optional() }),
+  'run.setBaseline': () => z.strictObject({ id: idText, on: z.boolean().optional() }),
+  'run.annotate': () =>
+    z.strictObject({
+      id: idText,
+      note: z.string().max(2000).optional(),
+      tags: tagsSchema.optional(),
+      pinned: z.boolean().optional(),
+    }),
+  'run.stopAll': () => empty,
+  'environment.list': () => empty,
+  'environment.save': () =>
+    z.strictObject({
+      environment: environmentSchema,
+      replaces: environmentSchema.optional(),
+      secretValues: z.record(z.string(), z.string().max(65_536)).optional(),
+    }),
+  'environment.delete': () => z.strictObject({ name: environmentName }),
+  'environment.import': () => z.strictObject({ text: z.string().max(MAX_ENVIRONMENT) }),
+  'share.list': () => empty,
+  'share.create': () => z.strictObject({ ids: z.array(idText).min(1).max(4) }),
+  'share.revoke': () => z.strictObject({ ids: z.array(idText).min(1).max(4) }),
+  'node.list': () => empty,
+  'node.drain': () => byId,
+  'node.resume': () => byId,
+  'node.setPriority': () => z.strictObject({ id: idText, priority }),
+  'node.makeMaster': () => z.strictObject({ id: idText, reason: z.string().max(200).optional() }),
+  'node.markLost': () => byId,
+  'cluster.get': () => empty,
+  'cluster.changeOver': () => empty,
+  'cluster.membership': () => empty,
+  'cluster.join': () => z.strictObject({ code: z.string() }),
+  'cluster.leave': () => empty,
+  'cluster.elections': () => empty,
+  'import.parse': () =>
+    z.strictObject({
+      format: z.enum([...IMPORT_FORMATS, 'auto']),
+      text: z.string().max(MAX_IMPORT),
+      server: z.string().max(2000).optional(),
+      select: z.array(z.string().max(2000)).max(MAX_SELECTED).optional(),
+      thinkTime: z.boolean().optional(),
+      environments: z.array(z.string().max(MAX_ENVIRONMENT)).max(20).optional(),
+      environment: z.string().max(200).optional(),
+      dataFiles: z
+        .array(z.strictObject({ name: z.string().max(1000), text: z.string().max(MAX_OF_DATA_FILE) }))
+        .max(20)
+        .optional(),
+      path: z.string().max(MAX_URL).optional(),
+      files: z
+        .array(z.strictObject({ path: z.string().max(1000), base64: z.string().max(MAX_IMPORT).optional() }))
+        .max(MAX_GIVEN_FILES)
+        .optional(),
+      collection: z.string().max(MAX_URL).optional(),
+    }),
+  'import.script': () =>
+    z.strictObject({
+      script: z.strictObject({
+        file: z.string().min(1).max(1000),
+        modules: z.record(z.string(), z.string()),
+        files: z.record(z.string(), z.string()).optional(),
+        env: z.record(z.string(), z.string()).optional(),
+        scenario: z.string().max(1000).optional(),
+      }),
+      id: idText.optional(),
+      environment,
+      path: z.string().max(MAX_URL).optional(),
+    }),
+  'proto.read': () =>
+    z.strictObject({
+      files: z
+        .array(z.strictObject({ name: z.string().min(1).max(1000), text: z.string().max(MAX_PROTO) }))
+        .min(1)
+        .max(200),
+    }),
+  'capacity.start': () =>
+    z.strictObject({
+      id: idText,
+      environment,
+      by: z.enum(['users', 'rate']).optional(),
+      fromRate: perSecond.optional(),
+      ceiling: perSecond.optional(),
+      holdMs: z.int().min(1000).max(3_600_000).optional(),
+    }),
+  'capacity.stop': () => byId,
+  'capacity.list': () => empty,
+  'capacity.report': () =>
+    z.strictObject({ id: idText, baseline: idText.optional(), language: z.enum(['en', 'zh-CN']).optional() }),
+  'record.start': () => z.strictObject({ url: z.string().max(MAX_URL), insecure: z.boolean().optional() }),
+  'record.read': () => z.strictObject({ text: z.string().max(MAX_RECORDING), insecure: z.boolean().optional() }),
+  'record.get': () => empty,
+  'record.stop': () => empty,
+  'record.correlate': () =>
+    z.strictObject({
+      user: z.strictObject({ name: z.string().max(MAX_NAME), password: z.string().max(MAX_NAME) }).optional(),
+      thinkTime: z.boolean().optional(),
+    }),
+  'record.choose': () => z.strictObject({ id: idText, as: z.enum(VALUE_CHOICES) }),
+  'record.check': () => z.strictObject({ id: idText, isOn: z.boolean() }),
+  'record.accounts': () => z.strictObject({ text: z.string().max(2 ** 20) }),
+  'record.preview': () => recordingInput,
+  'record.save': () => recordingInput,
+  'record.close': () => empty,
+  'project.get': () => empty,
+  'project.preview': () => empty,
+  'project.open': () => z.strictObject({ recent: z.string().max(4096).optional() }),
+  'project.close': () => empty,
+  'project.save': () => z.strictObject({ id: idText, version: z.string().max(MAX_NAME), spec }),
+  'project.describeUpload': () => z.strictObject({ path: z.string().min(1).max(4096) }),
+  'project.saveText': () =>
+    z.strictObject({ id: idText, version: z.string().max(MAX_NAME), text: z.string().max(MAX_IMPORT) }),
+  'project.resolve': () => z.strictObject({ id: idText, spec, keep: z.enum(['file', 'edit']) }),
+  'project.move': () => z.strictObject({ id: idText, environment }),
+  'project.link': () => z.strictObject({ from: z.string(), to: z.string(), isSame: z.boolean() }),
+  'handover.plan': () => handOver,
+  'handover.files': () => handOver,
+  'handover.write': () => handOver,
+  'handover.saveSecretFile': () => z.strictObject({ id: idText, path: z.string().max(4096) }),
+  'settings.get': () => empty,
   'settings.set': settingsChange,
   'settings.testRedis': redisTest,
-  'demo.target': empty,
-} satisfies Record<CommandName, z.ZodType>
+  'demo.target': () => empty,
+} satisfies Record<CommandName, () => z.ZodType>
+
+const built: Partial<Record<CommandName, z.ZodObject>> = {}
 
 /**
  * Validates the input of a command; missing input counts as `{}`. Throws AppError `bad-input` with all problems, or
@@ -320,7 +329,7 @@ export const inputSchemas = {
 export function parseInput<C extends CommandName>(command: C, input: unknown): Input<C> {
   if (!Object.hasOwn(inputSchemas, command))
     throw new AppError('not-found', msg('input.commandUnknown', { command: JSON.stringify(command) }))
-  const schema: z.ZodObject = inputSchemas[command]
+  const schema: z.ZodObject = (built[command] ??= inputSchemas[command]())
   const plain = plainInput(input ?? {})
   if (!plain.ok) throw inputError([plain.problem])
   const parsed = schema.safeParse(plain.value, { reportInput: true })
@@ -346,7 +355,7 @@ export function openApi(): object {
     paths: Object.fromEntries(
       Object.entries(inputSchemas).map(([command, schema]) => [
         `/api/${command}`,
-        { post: operation(command, schema) },
+        { post: operation(command, schema()) },
       ]),
     ),
     components: {

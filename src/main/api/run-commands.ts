@@ -8,7 +8,6 @@ import { masked } from '../../shared/task/secrets/mask-spec.ts'
 import { isLive } from '../../shared/task/running/transition.ts'
 import { matchesFilter } from '../../shared/results/views/run-filter.ts'
 import { newRun, viewOfEnded, viewOfNotStarted, viewWithoutResults } from '../../shared/results/views/run-view.ts'
-import { bundleOf, parseRunBundle } from '../../shared/results/run-bundle.ts'
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { PointPage } from '../backend/task-store.ts'
 import type { ApiParts } from './parts.ts'
@@ -38,9 +37,12 @@ export function runCommands(parts: Parts, stops: Stops): Pick<Api, RunCommand> {
     },
     'run.points': ({ id, afterMs = 0, limit }) => pointsOf(parts, id, { afterMs, limit: limit ?? ALL_POINTS }),
     'run.summary': async ({ id }) => withoutLog(await summaryOf(parts, id)),
-    'run.export': async ({ id }) =>
-      bundleOf((await tasks.run(id)) ?? unknown(id), (await tasks.summary(id)) ?? (await noSummary(parts, id))),
+    'run.export': async ({ id }) => {
+      const { bundleOf } = await import('../../shared/results/run-bundle.ts')
+      return bundleOf((await tasks.run(id)) ?? unknown(id), (await tasks.summary(id)) ?? (await noSummary(parts, id)))
+    },
     'run.import': async ({ text }) => {
+      const { parseRunBundle } = await import('../../shared/results/run-bundle.ts')
       const { run, summary } = parseRunBundle(text)
       return { id: run.id, known: !(await parts.keepRun(run, summary)) }
     },

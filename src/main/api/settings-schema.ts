@@ -74,35 +74,37 @@ const redis = {
   ca: ca.optional(),
 }
 
-export const redisTest = z.strictObject({ ...redis, password: password.optional(), secret: secret.optional() })
+export const redisTest = (): z.ZodObject =>
+  z.strictObject({ ...redis, password: password.optional(), secret: secret.optional() })
 
-export const settingsChange = z.strictObject({
-  theme: z.enum(['system', 'dark', 'light']).optional(),
-  language: z.enum(['system', 'en', 'zh-CN']).optional(),
-  notifications: z.boolean().optional(),
-  keepAwake: z.boolean().optional(),
-  sharesLoad: z.boolean().optional(),
-  dismissedHints: lines.optional(),
-  allowedHosts: lines.optional(),
-  limits: limits.optional(),
-  retention: z
-    .strictObject({
-      runs: z.int().min(1).max(100_000).nullable().optional(),
-      days: z.int().min(1).max(3650).nullable().optional(),
-      megabytes: z.int().min(1).max(10_000_000).nullable().optional(),
-    })
-    .optional(),
-  cluster: z
-    .strictObject({
-      ...redis,
-      mode: z.enum(['local', 'redis']).optional(),
-      nodeName: nodeName.optional(),
-      priority: priority.optional(),
-      password: password.nullable().optional(),
-      secret: secret.nullable().optional(),
-    })
-    .optional(),
-})
+export const settingsChange = (): z.ZodObject =>
+  z.strictObject({
+    theme: z.enum(['system', 'dark', 'light']).optional(),
+    language: z.enum(['system', 'en', 'zh-CN']).optional(),
+    notifications: z.boolean().optional(),
+    keepAwake: z.boolean().optional(),
+    sharesLoad: z.boolean().optional(),
+    dismissedHints: lines.optional(),
+    allowedHosts: lines.optional(),
+    limits: limits.optional(),
+    retention: z
+      .strictObject({
+        runs: z.int().min(1).max(100_000).nullable().optional(),
+        days: z.int().min(1).max(3650).nullable().optional(),
+        megabytes: z.int().min(1).max(10_000_000).nullable().optional(),
+      })
+      .optional(),
+    cluster: z
+      .strictObject({
+        ...redis,
+        mode: z.enum(['local', 'redis']).optional(),
+        nodeName: nodeName.optional(),
+        priority: priority.optional(),
+        password: password.nullable().optional(),
+        secret: secret.nullable().optional(),
+      })
+      .optional(),
+  })
 
 /**
  * Checks only the syntax; the connection test finds out whether Redis can be reached. Credentials are refused, because

@@ -22,31 +22,38 @@ import { task } from './task.ts'
 import { thresholdMetrics } from './threshold-metrics.ts'
 import { upkeep } from './upkeep.ts'
 
-/** All messages in English. Code that creates messages imports the function `msg` of its area in `en/` instead. */
-export const english = {
-  ...code,
-  ...common,
-  ...api,
-  ...capacity,
-  ...cluster,
-  ...data,
-  ...engine,
-  ...expressions,
-  ...findings,
-  ...flow,
-  ...imports,
-  ...lanes,
-  ...monitors,
-  ...project,
-  ...request,
-  ...results,
-  ...script,
-  ...sockets,
-  ...start,
-  ...store,
-  ...task,
-  ...thresholdMetrics,
-  ...upkeep,
-} as const
+const AREAS = [
+  code,
+  common,
+  api,
+  capacity,
+  cluster,
+  data,
+  engine,
+  expressions,
+  findings,
+  flow,
+  imports,
+  lanes,
+  monitors,
+  project,
+  request,
+  results,
+  script,
+  sockets,
+  start,
+  store,
+  task,
+  thresholdMetrics,
+  upkeep,
+]
 
-export type MessageKey = keyof typeof english
+type KeysOf<Area> = Area extends unknown ? keyof Area : never
+
+export type MessageKey = KeysOf<(typeof AREAS)[number]>
+
+/**
+ * All messages in English. Code that creates messages imports the function `msg` of its area in `en/` instead. With a
+ * prototype, V8 would create a hidden class for each key, which takes 5 ms at every start.
+ */
+export const english = Object.assign(Object.create(null) as object, ...AREAS) as Readonly<Record<MessageKey, string>>

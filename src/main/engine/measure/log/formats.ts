@@ -92,11 +92,13 @@ function csvLine(line: RequestLine, node?: string): string {
   ].join(',')
 }
 
-const FRACTIONS = Array.from({ length: 1000 }, (_, thousandths) => String(thousandths / 1000).slice(1))
+/** Made at the first use, because converting so many numbers costs each thread half a megabyte. */
+let fractions: string[] | undefined
 
 /** Like `String` for a number with at most three decimals, but faster. */
 function decimal(ms: number | null): string {
   if (ms === null) return ''
   const whole = Math.floor(ms)
-  return whole + FRACTIONS[Math.round((ms - whole) * 1000)]!
+  fractions ??= Array.from({ length: 1000 }, (_, thousandths) => String(thousandths / 1000).slice(1))
+  return whole + fractions[Math.round((ms - whole) * 1000)]!
 }
