@@ -11,6 +11,10 @@ import { visitAll } from '../src/main/script/compile/syntax-tree.ts'
 /** See `start-chunks.ts`. */
 const START_CHUNK = /^chunks\/(engine|process|command|app|user|script|reading)-parts-/
 
+/** The files with these modules are loaded only for task files or for steps, but then at the start. */
+const START_MODULE =
+  /[\\/](?:yaml[\\/]dist[\\/]public-api\.js|(?:compile-steps|iteration-lane|iteration-recorder)\.ts)$/
+
 /** Functions of modules that take up to 10 ms to load, and that many threads never call. */
 const LOADED_AT_FIRST_CALL = /^node:(?:crypto\.(?:create|random)|v8\.get|stream\/consumers\.)/
 
@@ -19,7 +23,8 @@ export function cachedChunks(): Plugin {
     name: 'cached-chunks',
     generateBundle(_, bundle) {
       for (const chunk of Object.values(bundle)) {
-        if (chunk.type !== 'chunk' || !START_CHUNK.test(chunk.fileName)) continue
+        if (chunk.type !== 'chunk') continue
+        if (!START_CHUNK.test(chunk.fileName) && !chunk.moduleIds.some((id) => START_MODULE.test(id))) continue
         const fileName = chunk.fileName.replace(/\.js$/, '.cjs')
         const { module, script } = splitModule(chunk.code, basename(fileName), '../code-cache.js')
         chunk.code = module

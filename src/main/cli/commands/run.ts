@@ -109,7 +109,7 @@ async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outp
       const isWritten = await outputs.summary({ summary, spec, run, baseline }, language, flags.color, printed)
       if (printed !== null) await printProblems(summary, spec, language)
       gate?.explain()
-      saveCompiledCode('run')
+      saveCompiledCode(hasScript(spec) ? 'script' : spec.steps === undefined ? 'run' : 'steps')
       const exitCode = exitCodeOf(summary, signal)
       return exitCode === EXIT.passed && !isWritten ? EXIT.outputFailed : exitCode
     } finally {
