@@ -25,6 +25,8 @@ interface Busy extends Waiting {
  */
 export class ScriptedLane implements Lane {
   inFlight = 0
+  idleUntil: number | undefined
+  readonly tickAts: number[] = []
   readonly dueAts: number[] = []
   readonly sentAts: number[] = []
   /** Numbers of the iterations. */
@@ -60,7 +62,9 @@ export class ScriptedLane implements Lane {
 
   async warm(): Promise<void> {}
 
-  tick(): void {}
+  tick(now: number): void {
+    this.tickAts.push(now)
+  }
 
   cancel(): void {
     for (const { dueAt, n, sentAt, timer } of this.#busy) {

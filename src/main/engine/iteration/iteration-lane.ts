@@ -133,6 +133,12 @@ export class IterationLane implements Lane {
     return this.#pausing
   }
 
+  get idleUntil(): number | undefined {
+    if (this.#thinking.size !== this.#active + this.#pausing || (this.leaving ?? 0) > 0) return undefined
+    for (const { inFlight, queued } of this.#lanes.values()) if (inFlight + queued > 0) return undefined
+    return this.#thinking.nextAt
+  }
+
   get leaving(): number | undefined {
     return this.#leaving?.size
   }

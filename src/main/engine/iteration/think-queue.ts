@@ -23,6 +23,11 @@ export class ThinkQueue {
     return this.#at.length
   }
 
+  /** When the first pause ends; Infinity if there is none. */
+  get nextAt(): number {
+    return this.#at[0] ?? Infinity
+  }
+
   add(slot: number, at: number): void {
     let place = this.#at.push(at) - 1
     this.#slots.push(slot)

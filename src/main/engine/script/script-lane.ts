@@ -104,6 +104,11 @@ export class ScriptLane implements Lane {
     return Math.max(0, this.#active.size - this.queued)
   }
 
+  get idleUntil(): number | undefined {
+    const allPause = this.#pauses.size === this.#active.size + this.#waiting.size
+    return allPause && (this.#rampDown?.size ?? 0) === 0 && this.#network.isIdle ? this.#pauses.nextAt : undefined
+  }
+
   get queued(): number {
     return this.#network.queued
   }

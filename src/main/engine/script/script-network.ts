@@ -28,6 +28,12 @@ export class ScriptNetwork {
     this.requests = shared ?? new ScriptRequests(parts)
   }
 
+  /** Whether no request is under way, and no message can arrive. */
+  get isIdle(): boolean {
+    const others = (this.#sockets?.connections ?? 0) + (this.#channels?.connections ?? 0)
+    return others === 0 && this.requests.lanes.every(({ inFlight, queued }) => inFlight + queued === 0)
+  }
+
   get queued(): number {
     if (this.#isShared) return this.requests.countUnsent((user) => user.services.sink === this.#parts.sink)
     return this.requests.lanes.reduce((sum, { queued }) => sum + queued, 0)

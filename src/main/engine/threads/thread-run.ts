@@ -2,7 +2,7 @@ import type { Share } from '../../../shared/cluster/cluster.ts'
 import { measure } from '../../../shared/cluster/split.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
 import type { Histogram } from '../../../shared/results/histogram.ts'
-import { rateAt } from '../../../shared/task/load/load.ts'
+import { rateAt, usersAt } from '../../../shared/task/load/load.ts'
 import type { LoadProfile, LoadGrowth } from '../../../shared/task/load/load.ts'
 import type { ThreadVitals } from '../measure/health.ts'
 import type { Recorder } from '../measure/recorder.ts'
@@ -25,10 +25,12 @@ import type { RunTime } from '../schedule/run-time.ts'
 
 /** Interval for checking timeouts, opening connections and serving virtual users without a connection. */
 export const HOUSEKEEPING_MS = 25
+/** An idle thread leaves out up to this many in a row. With few users, they would be a quarter of a run's CPU time. */
+const MOST_SKIPPED = 9
 const SECOND_MS = 1000
 /** The lane may notice a timeout this much later. */
 const TIMEOUT_MARGIN_MS = 1000
-/** The thread wakes every 25 ms, so a gap longer than this means that it was suspended. */
+/** The thread wakes at least every 250 ms, so a gap longer than this means that it was suspended. */
 const SUSPENDED_AFTER_MS = 1500
 /** How long the users have for their `once: leave` steps after the last iteration. */
 const LEAVE_WITHIN_MS = 30_000
@@ -48,7 +50,7 @@ export interface ThreadRunParts {
   recorder: Recorder
   ticker: Ticker | null
   /** Measures the thread's own CPU use and delays; see `VitalsMeter`. */
-  vitals: { tick(now: number): void; drain(lateness: Histogram): ThreadVitals }
+  vitals: { tick(now: number, skipped: number): void; drain(lateness: Histogram): ThreadVitals }
   /** Timeout of one iteration: how long to wait for responses after the end of the load. */
   timeoutMs: number
   /**
@@ -81,6 +83,8 @@ export class ThreadRun {
   readonly #pauses: RunPauses
   readonly #limits: ShareLimits
   #share: Share
+  /** With the changes of the number of users. */
+  #load: ThreadPlan['load']
   /** Number of arrivals in a batch; 0 if the current second is sent without batches. */
   #batchSize = 0
   /** Limits that will apply later, ordered by their instants. */
@@ -101,6 +105,8 @@ export class ThreadRun {
   #leavingFromMs = Infinity
   #vitals: { at: number; measured: ThreadVitals } | null = null
   #timer: unknown
+  /** How many intervals the timer of the housekeeping leaves out. */
+  #skipped = 0
   /** True while a callback is scheduled to start the next iterations of idle virtual users. */
   #usersPending = false
   #ended = false
@@ -112,6 +118,7 @@ export class ThreadRun {
     this.#pauses = parts.pauses ?? new RunPauses()
     this.#limits = new ShareLimits(parts.limits, () => parts.recorder.outstanding)
     this.#share = parts.plan.share
+    this.#load = parts.plan.load
     this.#feed = this.#feedOf(parts.plan)
     if (this.#feed instanceof ClosedFeed) {
       this.#feed.laneUsers = parts.users
@@ -152,9 +159,9 @@ export class ThreadRun {
   setProfile(profile: LoadProfile, limits?: Limits, growth?: LoadGrowth): void {
     if (limits !== undefined) this.#setLatestLimits(limits)
     if (this.#feed instanceof OpenFeed) this.#feed.schedule.setProfile(profile)
-    const load = this.#feed instanceof ClosedFeed ? this.#feed.setUsers(profile) : this.#parts.plan.load
-    this.#parts.users?.setLoad({ ...load, ...growth })
-    this.#pacer.wake()
+    if (this.#feed instanceof ClosedFeed) this.#load = this.#feed.setUsers(profile)
+    this.#parts.users?.setLoad({ ...this.#load, ...growth })
+    this.#replan()
   }
 
   setShare(share: Share, fromMs: number, limits: Limits, progress?: UserProgress[]): void {
@@ -162,7 +169,7 @@ export class ThreadRun {
     const pending = { fromMs, limits, share }
     this.#pendingLimits = [...this.#pendingLimits.filter((earlier) => earlier.fromMs < fromMs), pending]
     this.#feed.setShare(share, fromMs, progress)
-    this.#pacer.wake()
+    this.#replan()
   }
 
   /** See EngineRun.limitUsers. @param turns null if the rate is 0, undefined without a limit. */
@@ -171,6 +178,7 @@ export class ThreadRun {
     if (!(feed instanceof ClosedFeed)) return
     feed.userLimit = turns === undefined ? undefined : (feed.userLimit ?? new UserLimit()).share(turns)
     if (turns === undefined) feed.onWaiting(0)
+    if (this.#skipped > 0) this.#replan()
   }
 
   /** See EngineRun.stop. */
@@ -180,7 +188,14 @@ export class ThreadRun {
     this.#stopMs = Math.min(this.#stopMs, atMs > 0 ? atMs : nowMs)
     this.#stopUntilMs = Math.min(this.#stopUntilMs, Math.max(atMs, nowMs) + graceMs)
     if (this.#startedAt === Infinity && atMs <= 0) this.#end(this.#timers.now())
-    else this.#pacer.wake()
+    else this.#replan()
+  }
+
+  /** After a command, the thread may no longer be idle for as long as it has expected. */
+  #replan(): void {
+    if (this.#skipped === 0 || this.#ended) return this.#pacer.wake()
+    this.#timers.clear(this.#timer)
+    this.#housekeep()
   }
 
   #feedOf({ load, share, seed }: ThreadRunParts['plan']): Feed {
@@ -454,12 +469,37 @@ export class ThreadRun {
 
   readonly #housekeep = (): void => {
     const now = this.#timers.now()
-    this.#parts.vitals.tick(now)
+    this.#parts.vitals.tick(now, this.#skipped)
     this.#parts.lane.tick(now)
     this.#parts.users?.tick(now)
     this.#tellTime(now)
     this.#limits.lowerIfDue()
     this.#timer = this.#ended ? undefined : this.#timers.set(this.#housekeep, HOUSEKEEPING_MS)
     this.#pacer.wake()
+    this.#skipped = this.#ended ? 0 : this.#idleIntervals(now)
+    if (this.#skipped === 0) return
+    this.#timers.clear(this.#timer)
+    this.#timer = this.#timers.set(this.#housekeep, now + (1 + this.#skipped) * HOUSEKEEPING_MS - this.#timers.now())
+  }
+
+  /** How many of the next housekeepings would have nothing to do, and no response time to watch over. */
+  #idleIntervals(now: number): number {
+    const { lane, waits, gracefulStopMs = Infinity } = this.#parts
+    const [feed, load, nowMs] = [this.#feed, this.#load, now - this.#startedAt]
+    const isLimited = feed instanceof ClosedFeed && feed.userLimit !== undefined
+    const usersMayMove = this.#joinedMs > 0 || this.#pendingLimits.length > 0
+    if (nowMs < 0 || waits !== undefined || isLimited || usersMayMove || !this.#lease.holds(now)) return 0
+    const untilMs = Math.min(
+      (lane.idleUntil ?? now) - this.#startedAt,
+      load.model === 'open' && feed.next < feed.endMs ? feed.next : Infinity,
+      nowMs < feed.endMs ? feed.endMs : feed.endMs + gracefulStopMs,
+      this.#stopUntilMs,
+    )
+    // The last housekeeping before a ramp adds a user tells the pacer when.
+    const isIdleAt = (ms: number): boolean =>
+      ms < untilMs && (load.model === 'open' || usersAt(load, ms + HOUSEKEEPING_MS) === usersAt(load, nowMs))
+    let count = 0
+    while (count < MOST_SKIPPED && isIdleAt(nowMs + (count + 1) * HOUSEKEEPING_MS)) count++
+    return count
   }
 }

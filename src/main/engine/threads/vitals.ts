@@ -27,8 +27,9 @@ export class VitalsMeter {
     this.#intervalMs = intervalMs
   }
 
-  tick(now: number): void {
-    const late = now - this.#lastTick - this.#intervalMs
+  /** @param skipped how many intervals the timer has left out on purpose. */
+  tick(now: number, skipped = 0): void {
+    const late = now - this.#lastTick - (1 + skipped) * this.#intervalMs
     if (late > 1) this.#blocks.push(late)
     this.#lastTick = now
   }

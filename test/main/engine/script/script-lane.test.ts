@@ -2,8 +2,9 @@ import { createServer } from 'node:http'
 import { createSecureServer } from 'node:http2'
 import { setTimeout as delay } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { MAX_LANES } from '../../../../src/main/engine/transport/common/surplus-lanes.ts'
+import { ScriptLane } from '../../../../src/main/engine/script/script-lane.ts'
 import { freePort } from '../../../support/ports.ts'
 import { certificates } from '../../../support/certificates.ts'
 import { closing, portOf } from '../../../support/closing.ts'
@@ -35,6 +36,24 @@ const rate = (perSecond, requests) => ({ rate: perSecond, requests })
 const users = (connections, requests) => ({ connections, requests })
 
 describe('a script', () => {
+  it('is idle only while its users sleep and no request is under way', async () => {
+    const { url } = await startServer()
+    const send = vi.spyOn(ScriptLane.prototype, 'send')
+    onTestFinished(() => send.mockRestore())
+    const isIdle = []
+    const note = () => isIdle.push(send.mock.contexts[0].idleUntil !== undefined)
+    await runScript(users(1, 1), async (host) => {
+      await host.send(get(url))
+      note()
+      const sleeping = host.pause(1)
+      note()
+      const sending = host.send(get(url))
+      note()
+      await Promise.all([sleeping, sending])
+    })
+    expect(isIdle).toEqual([false, true, false])
+  })
+
   it.each([
     ['shared', MAX_LANES],
     ['user', MAX_SERVERS_PER_USER],

@@ -112,6 +112,46 @@ class Rig {
   }
 }
 
+describe('a thread whose users all pause', () => {
+  function idle(untilMs: number, load: LoadPlan = closed({ durationMs: 5000 }), parts = {}): Rig {
+    const rig = new Rig(load, { serviceMs: Infinity }, undefined, parts).begin()
+    rig.lane.idleUntil = START + untilMs
+    return rig
+  }
+  const ticksOf = ({ lane }: Rig): number[] => lane.tickAts.map((at) => at - START).filter((ms) => ms >= 0)
+
+  it('leaves out its housekeeping until the first pause ends', () => {
+    expect(ticksOf(idle(610).to(680))).toEqual([0, 250, 500, 625, 650, 675])
+  })
+
+  it('tells the meter of its delay what it has left out', () => {
+    const skipped: number[] = []
+    idle(310, undefined, { vitals: { tick: (_: number, count: number) => skipped.push(count), drain: () => ({}) } }).to(
+      360,
+    )
+    expect(skipped.slice(-3)).toEqual([9, 2, 0])
+  })
+
+  it('watches over each arrival of a rate', () => {
+    const rig = idle(Infinity, open(1.6, 5000)).to(2000)
+    for (const at of rig.lane.sentAts) expect(rig.lane.tickAts.find((tick) => tick >= at)! - at).toBeLessThanOrEqual(25)
+  })
+
+  it('adds users at the same instants as a busy thread', () => {
+    const users = { startRate: 0, pieces: [{ durationMs: 4100, target: 5 }] }
+    const sentAts = (untilMs: number): number[] =>
+      idle(untilMs, closed({ durationMs: 4100, users })).to(4000).lane.sentAts
+    expect(sentAts(0)).toHaveLength(5)
+    expect(sentAts(Infinity)).toEqual(sentAts(0))
+  })
+
+  it('keeps the time limit of a stop', () => {
+    const rig = idle(Infinity).to(260)
+    rig.run.stop(0, 50)
+    expect(rig.to(335).sum('cancelled')).toBe(5)
+  })
+})
+
 describe('a pause of the generator', () => {
   /** The thread's clock stands still in a pause, so the timers do not move. */
   function paused(load: LoadPlan, atMs: number, ms: number, { sleptMs = 0, leaseMs = Infinity } = {}): Rig {

@@ -46,6 +46,8 @@ export interface Lane {
   readonly connections: number
   /** Number of virtual users that are pausing between iterations; undefined means none. */
   readonly pausing?: number
+  /** While all users pause and nothing is in flight: when the first pause ends. Until then, ticks may be rare. */
+  readonly idleUntil?: number | undefined
   /** Number of virtual users whose `once: leave` steps have not ended; undefined without such steps. */
   readonly leaving?: number | undefined
   /** Lets all users leave, after the last iteration. @param isOverdue gives up on those that are not done. */
