@@ -1,4 +1,5 @@
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { ALONE } from '../../../src/shared/cluster/timings.ts'
 import { AppError } from '../../../src/shared/errors.ts'
 import { NO_LIMITS } from '../../../src/main/node/node.ts'
 import type { Sample } from '../../../src/shared/results/sample.ts'
@@ -22,6 +23,25 @@ test('a task that is stopped before any node has started it is aborted with that
   world.node('a')
   await isIn(taskId, 'aborted')
   expect((await world.store.task(taskId))?.reason).toBe('The run was stopped before it began.')
+})
+
+test('a machine without a cluster does not poll between samples, and still ends its run at once', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const engine = world.node('a', { timings: ALONE })
+  const { runId } = await world.start({ load: { rate: 100, duration: '6s' } })
+  await vi.advanceTimersByTimeAsync(2000)
+  const poll = vi.spyOn(world.cluster, 'poll')
+  for (let second = 0; second < 5; second++) {
+    engine.last.measure(100)
+    await vi.advanceTimersByTimeAsync(1000)
+  }
+  const polls = poll.mock.calls.length
+  engine.last.measure(100, { last: true })
+  await vi.advanceTimersByTimeAsync(10)
+  vi.useRealTimers()
+  expect(polls).toBe(5)
+  expect(world.view(runId).run.endedAt).not.toBeNull()
 })
 
 describe('a single node', () => {

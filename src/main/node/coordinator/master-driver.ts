@@ -13,12 +13,15 @@ import { EndedRuns } from './ended-runs.ts'
 import { inheritRuns } from './inherit-runs.ts'
 import { ResultProcessor } from './result-processor.ts'
 import { RunMonitors } from './run-monitors.ts'
+import { isDone } from '../run/active-run-state.ts'
 
 /** How often the live tasks are read, ms. */
 const REMEMBER_EVERY_MS = 5000
 /** The pause between two rounds grows by this much per node, ms. A thousand nodes give 100 ms. */
 const REST_MS_PER_NODE = 0.1
 const MAX_REST_MS = 200
+/** A little longer than the time between two heartbeats or samples. */
+const STEADY_POLL_MS = 1200
 
 /**
  * The master's side of load testing, for one term. It continues from what the previous master committed. When the term
@@ -124,7 +127,7 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
 
   distributeTask(signal: AbortSignal): Promise<void> {
     return rounds(() => this.#distribute(signal), {
-      ...this.every(signal),
+      ...this.every(signal, () => this.pollMs),
       restMs: () => this.restMs,
       subscribe: this.distributions,
     })
@@ -156,6 +159,15 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
     return Math.min(MAX_REST_MS, Math.floor(this.clusterNodes.size * REST_MS_PER_NODE))
   }
 
+  /** A single machine loses no notifications. While its runs only send, rounds between those would find nothing to do. */
+  protected override get pollMs(): number {
+    const onlySends = ({ run: { state } }: RunManager): boolean =>
+      state.phase === 'run' && state.command === null && state.participants.every((one) => !isDone(state, one))
+    const isAlone = this.deps.timings.runLeaseMs === Infinity
+    const isSteady = this.#runs.size > 0 && this.#wholes.size === 0 && [...this.#runs.values()].every(onlySends)
+    return isAlone && isSteady ? STEADY_POLL_MS : super.pollMs
+  }
+
   #processResults(signal: AbortSignal): Promise<void> {
     return rounds(
       async () => {
@@ -165,7 +177,7 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
         if (this.#results.isBehind) this.#processNow()
       },
       {
-        ...this.every(signal),
+        ...this.every(signal, () => this.pollMs),
         // Between the pieces of a backlog, the pause only lets timers run, above all the one that renews the lease.
         restMs: () => (this.#results.isBehind ? 1 : this.restMs),
         subscribe: (wake) => {

@@ -29,6 +29,11 @@ export abstract class BaseMasterDriver {
   /** Minimum pause between two rounds, however many notifications arrive, ms. */
   protected abstract get restMs(): number
 
+  /** Longest wait of the loops that heartbeats and results wake, ms. */
+  protected get pollMs(): number {
+    return ROUND_MS
+  }
+
   /** The work driver of this node sends the heartbeats, also for the master. */
   sendNodeInfo(): Promise<void> {
     return this.deps.workDriver.sendNodeInfo()
@@ -52,7 +57,11 @@ export abstract class BaseMasterDriver {
         this.clusterNodes.update(members, monotonic())
         this.distributeNow()
       },
-      { ...this.every(signal), restMs: () => this.restMs, subscribe: (wake) => cluster.watch('nodes', wake) },
+      {
+        ...this.every(signal, () => this.pollMs),
+        restMs: () => this.restMs,
+        subscribe: (wake) => cluster.watch('nodes', wake),
+      },
     )
   }
 
@@ -63,7 +72,7 @@ export abstract class BaseMasterDriver {
   }
 
   /** Options of a loop that reports a failed round as a notice and tries again. */
-  protected every(signal: AbortSignal, everyMs: number = ROUND_MS): RoundsOptions {
+  protected every(signal: AbortSignal, everyMs: RoundsOptions['everyMs'] = ROUND_MS): RoundsOptions {
     return {
       everyMs,
       signal,
