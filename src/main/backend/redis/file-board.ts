@@ -39,6 +39,12 @@ export function pieceName(file: string, piece: number): string {
   return `${file}.${piece}`
 }
 
+/** Compares names of pieces by the order in which receivers need them. */
+export function byPlace(a: string, b: string): number {
+  const isSameFile = b.startsWith(a.slice(0, a.indexOf('.')))
+  return (isSameFile ? a.length - b.length : 0) || (a < b ? -1 : 1)
+}
+
 /**
  * The three keys through which the files of one run travel: what each receiver wants, who sends, and the pieces.
  * Pieces are not signed, because each file is verified against the hash in its signed task.

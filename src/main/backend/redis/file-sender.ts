@@ -3,7 +3,7 @@ import { ulid } from 'ulid'
 import type { FileOffer, FileSource } from '../run-files.ts'
 import type { RedisClient } from './clients.ts'
 import { failureOf } from './failures.ts'
-import { FILES_BEAT_MS, pieceName, shortHash, WINDOW_PIECES, type FileBoard, type Want } from './file-board.ts'
+import { byPlace, FILES_BEAT_MS, pieceName, shortHash, WINDOW_PIECES, type FileBoard, type Want } from './file-board.ts'
 import { LinkPace, PIECE_BYTES, pieceCount, piecesBetween } from './link-pace.ts'
 import type { RedisSpace } from './space.ts'
 
@@ -95,8 +95,9 @@ export class FileSender implements FileOffer {
     let lookedAt = performance.now()
     let look: Promise<void> | null = null
     const lookAgain = async (): Promise<void> => {
-      wanted = (await this.#isSender()) ? ((await this.#wanted(redis)) ?? []) : []
-      const names = new Set(wanted.map(({ name }) => name))
+      const asked = (await this.#isSender()) ? ((await this.#wanted(redis)) ?? []) : []
+      const names = nextNames(asked, stored, this.#window)
+      wanted = asked.filter(({ name }) => names.has(name))
       // The newest of the others stay as long as there is room, for a receiver that begins a moment later.
       const unwanted = [...stored].filter((name) => !names.has(name))
       const surplus = unwanted.slice(0, Math.max(0, unwanted.length + names.size - this.#window))
@@ -173,6 +174,17 @@ export class FileSender implements FileOffer {
   #pause(ms: number): Promise<boolean> {
     return setTimeout(ms, true, { signal: this.#closing.signal }).catch(() => false)
   }
+}
+
+/**
+ * The pieces that the receiver furthest behind needs next. It asks for only a few files at a time, so they include stored
+ * ones that faster receivers have passed, and that nobody asks for at the moment.
+ */
+function nextNames(asked: readonly Piece[], stored: ReadonlySet<string>, count: number): Set<string> {
+  if (asked.length === 0) return new Set()
+  const all = [...new Set([...stored, ...asked.map(({ name }) => name)])].sort(byPlace)
+  const first = all.indexOf(asked[0]!.name)
+  return new Set(all.slice(first, first + count))
 }
 
 /** Reads neighbouring pieces together. */

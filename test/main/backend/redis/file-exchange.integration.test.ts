@@ -8,6 +8,7 @@ import { documentedUser } from '../../../support/documented-user.ts'
 import { startFaultProxy } from '../../../support/fault-proxy.ts'
 import { startRedis, type RedisServer } from '../../../support/redis.ts'
 import { until } from '../../../support/until.ts'
+import { WINDOW_FILES } from '../../../../src/main/backend/redis/file-board.ts'
 
 let server: RedisServer
 let admin: RedisLink
@@ -87,6 +88,22 @@ test('files of every size reach three nodes, are sent once, and Redis holds only
   expect(mostPieces).toBeGreaterThan(0)
   expect(mostPieces).toBeLessThanOrEqual(1000)
   await until('Redis is clean', async () => (await keysOf('all')).length === 0)
+})
+
+test('small files stay in Redis for a node that is too far behind to have asked for them', async () => {
+  const large = sourceOf(Buffer.alloc(20e6))
+  const small = Array.from({ length: 200 }, (_, i) => sourceOf(Buffer.from(`file ${i}`)))
+  const sources = [large, ...small.filter(({ hash }) => hash < large.hash)]
+  expect(sources.length).toBeGreaterThan(2 * WINDOW_FILES)
+  const [fast, slow] = [sources.map((one) => sinkOf(one)), sources.map((one) => sinkOf(one))]
+  const isFarAhead = Promise.withResolvers<void>()
+  fast[0]!.afterAppend = async () => fast[0]!.received > 1e6 && isFarAhead.resolve()
+  for (const sink of slow) sink.afterAppend = () => isFarAhead.promise
+  const received = Promise.all([fast, slow].map(async (sinks) => (await machine()).receive('behind', sinks, NEVER)))
+  await until('both ask', async () => (await admin.commands.hlen('{stampede:files}:files:behind:wants')) === 2)
+  await offering('behind', sources)
+  await received
+  expect(sources.filter(({ sent, bytes }) => sent !== bytes).length).toBe(0)
 })
 
 test('a transfer continues in the middle of a piece, after a broken connection, and after Redis has lost its data', async () => {
