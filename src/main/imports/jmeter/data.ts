@@ -200,9 +200,12 @@ export class PlanData {
     if (hasEmptyRow(text, element)) this.#notes.skip(`${element.name}: ${this.writtenPath(element)}`, 'empty-line')
     const header = this.#hasHeader(element)
     const columns = columnsOf(this.variablesOf(element))
-    if (isCut(text, MAX_OF_DATA_FILE)) return { loose, ...(encoding && { encoding }), columns, header }
+    const [rows, isLarge] = [looseRows(text, loose), isCut(text, MAX_OF_DATA_FILE)]
+    const width = Math.min(columns.length, this.#widthOf(element))
+    if (rows.slice(Number(header), isLarge ? -1 : undefined).some(({ length }) => length < width))
+      this.#notes.skip(`${element.name}: ${this.writtenPath(element)}`, 'short-row')
+    if (isLarge) return { loose, ...(encoding && { encoding }), columns, header }
     const asTask = parseCsv(text, delimiter).rows
-    const rows = looseRows(text, loose)
     const isAlike =
       rows.length === asTask.length &&
       rows.every(

@@ -225,6 +225,8 @@ export const imports = {
   'imports.skipped.only-request': 'A task over TCP sends its request without timers and controllers.',
   'imports.skipped.own-counter': 'Each thread group counts by itself.',
   'imports.skipped.empty-line': 'Its empty lines are skipped. JMeter takes them for the end of the file.',
+  'imports.skipped.short-row':
+    'Some rows have too few values. The missing ones are sent empty; JMeter keeps the earlier values of the thread.',
   'imports.skipped.computed-upload':
     'The path of this upload has a variable, so an empty file is sent. In the task, take the path from a data file.',
   'imports.skipped.rows-drawn': 'A random row can repeat at once here. JMeter first uses all other rows.',

@@ -200,6 +200,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.only-request': 'TCP 任务只发送请求，不使用定时器和控制器。',
   'imports.skipped.own-counter': '每个线程组各自计数。',
   'imports.skipped.empty-line': '其中的空行会被跳过，而 JMeter 会把空行当作文件末尾。',
+  'imports.skipped.short-row': '部分行的值不足。缺少的值会以空文本发送，而 JMeter 会保留线程之前的值。',
   'imports.skipped.computed-upload': '此上传文件的路径含有变量，因此会发送空文件。请在任务中从数据文件读取路径。',
   'imports.skipped.rows-drawn': '随机抽取的行可能立即重复，而 JMeter 会先用完其他所有行。',
   'imports.skipped.end-of-file': '用户不会在文件末尾停止。',

@@ -23,6 +23,16 @@ it.each([
   expect(Object.values(skippedOf(await importPlan(text, {}, readerOf({ 'rows.csv': rows }))))).toEqual(notes)
 })
 
+it.each([
+  ['1,2\n3\n', {}, ['short-row']],
+  ['1,2\n3,\n4,5,6', {}, []],
+  ['title\n1,2\n', { ignoreFirstLine: true }, []],
+  ['1,2\n"3,4"\n', { quotedData: true }, ['short-row']],
+])('reports the rows of %j for which JMeter keeps earlier values', async (rows, settings, notes) => {
+  const text = plan({}, group({}, csv('rows.csv', 'a,b', settings), get('/${a}/${b}')))
+  expect(Object.values(skippedOf(await importPlan(text, {}, readerOf({ 'rows.csv': rows }))))).toEqual(notes)
+})
+
 it.each(['', pre('if (vars.get("a") == null) vars.put("a", "1");')])(
   'names an unknown element that sets a variable (%#)',
   async (code) => {
