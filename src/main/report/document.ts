@@ -14,7 +14,7 @@ import { notesOf } from '../../shared/results/outcome.ts'
 import { reachedLoad } from '../../shared/overview/reached-load.ts'
 import { progressOf } from '../../shared/results/views/reached-level.ts'
 import type { Summary } from '../../shared/results/summary.ts'
-import { plannedUsers } from '../../shared/results/views/planned-users.ts'
+import { activeUsers } from '../../shared/charts/active-users.ts'
 import { variantName } from '../../shared/task/load/load-variant.ts'
 import { withWrittenLoads } from '../../shared/task/load/written-load.ts'
 
@@ -45,7 +45,10 @@ export function renderReport(input: ReportInput): string {
 
 export function plannedLoad(summary: Summary, spec: TaskSpec): PlannedLoad {
   const progress = progressOf(summary)
-  return { load: reachedLoad(spec, progress), users: plannedUsers(spec, undefined, progress.scenarios, progress) }
+  return {
+    load: reachedLoad(spec, progress),
+    users: activeUsers(summary.points, spec, undefined, progress.scenarios, progress),
+  }
 }
 
 /**

@@ -82,7 +82,7 @@ export interface OverviewInput {
   range: Band
   /** When the run ended, ms since its start. Null while it runs. */
   endMs: number | null
-  /** From `plannedUsers`, which adds up scenarios. If it is empty, the load is shown as a rate. */
+  /** From `activeUsers`, which adds up scenarios. If it is empty, the load is shown as a rate. */
   users: Corners
   /** The planned rate, `RunView.plan`. Without it, the target is taken from the points. */
   plan?: Corners

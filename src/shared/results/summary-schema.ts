@@ -90,6 +90,7 @@ const point = z.looseObject({
         p999: ms,
         max: ms,
         serviceP99: ms,
+        inFlight: count.optional(),
         heat: z.array(count),
       }),
     )

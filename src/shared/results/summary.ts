@@ -138,6 +138,8 @@ export interface StepPoint extends Pick<
   completed: number
   /** Only for a scenario: iterations that were due. */
   planned?: number
+  /** Only for a scenario: iterations in progress at the end of the second. Missing in older results. */
+  inFlight?: number | undefined
   heat: ArrayLike<number>
 }
 

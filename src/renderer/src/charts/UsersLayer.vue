@@ -7,7 +7,7 @@ import { shortTick } from '../../../shared/format.ts'
 import { useText } from '../locales/use-text.ts'
 import { useRunCharts } from './run-charts.ts'
 
-/** The planned virtual users as a dotted line in the rate chart, with their own axis on its right. */
+/** The virtual users as a dotted line in the rate chart, with their own axis on its right. */
 const props = defineProps<{ box: PlotBox; xOf: (ms: number) => number }>()
 const { users, toMs } = useRunCharts()
 const { t } = useText()

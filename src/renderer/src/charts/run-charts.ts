@@ -19,7 +19,7 @@ import { secondsOfStep } from '../../../shared/results/views/step-seconds.ts'
 import { stretchOf, type Stretch } from '../../../shared/results/views/stretch.ts'
 import type { RunView, ScenarioView } from '../../../shared/results/run.ts'
 import { rateUnit } from '../../../shared/task/workload/steps.ts'
-import { plannedUsers } from '../../../shared/results/views/planned-users.ts'
+import { activeUsers } from '../../../shared/charts/active-users.ts'
 import { createSelection, type ChartSelection } from './chart-selection.ts'
 import type { StepPlace } from '../../../shared/results/more-steps.ts'
 import { reuseEqual } from '../stores/reuse-equal.ts'
@@ -43,7 +43,7 @@ export interface RunCharts extends ChartSelection {
   wide: Record<'requests' | 'iterations', ComputedRef<WidePoints>>
   /** The points in the visible time range, not limited to the selected step or scenario. */
   allInView: ComputedRef<readonly ChartPoint[]>
-  /** The planned virtual users of the run or of the selected scenario. Empty without any. */
+  /** The virtual users of the run or of the selected scenario. Empty without any. */
   users: ComputedRef<[number, number][]>
   /** The planned load of the run or of the selected scenario. Empty if a step is selected. */
   planned: ComputedRef<Pick<RunView, 'plan'>>
@@ -123,7 +123,7 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
     wide: { requests: wide('requests'), iterations: wide('iterations') },
     allInView,
     ...selection,
-    users: usersLine(view, () => scenario.value?.name),
+    users: usersLine(seconds.shown, view, () => scenario.value?.name),
     planned,
     period,
     means: computed(() => meanRateLines(points.value, period.value)),
@@ -248,9 +248,16 @@ function visibleRange(view: RunView, nowMs: number, span: 'whole' | 'recent', zo
 }
 
 /** An equal line keeps its array, so that it is drawn again only after a change of the users. */
-function usersLine(view: RunCharts['view'], scenario: () => string | undefined): RunCharts['users'] {
+function usersLine(
+  points: RunCharts['points'],
+  view: RunCharts['view'],
+  scenario: () => string | undefined,
+): RunCharts['users'] {
   return computed<[number, number][]>((before) => {
     const { run, scenarios } = view.value
-    return reuseEqual(before, plannedUsers(run.spec, scenario(), run.endedAt === null ? [] : scenarios, view.value))
+    return reuseEqual(
+      before,
+      activeUsers(points.value, run.spec, scenario(), run.endedAt === null ? [] : scenarios, view.value),
+    )
   })
 }

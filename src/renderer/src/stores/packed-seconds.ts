@@ -34,6 +34,7 @@ const STEP_FIGURES = [
   'p999',
   'max',
   'serviceP99',
+  'inFlight',
 ] as const satisfies readonly (keyof StepPoint)[]
 type Errors = ChartPoint['errors']
 
@@ -140,6 +141,7 @@ class StepBlock {
       p999: of('p999'),
       max: of('max'),
       serviceP99: of('serviceP99'),
+      ...(of('inFlight') !== null && { inFlight: of('inFlight')! }),
       heat: this.#heat.at(index),
     }
   }

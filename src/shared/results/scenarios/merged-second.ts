@@ -73,8 +73,21 @@ function stepsOfScenarios(parts: readonly (MergedSecond | undefined)[]): Pick<Po
 }
 
 /** The iterations of one scenario as an element of `steps`. */
-function rowOf({ planned, completed, failed, p50, p90, p95, p99, p999, max, serviceP99, heat }: Point): StepPoint {
-  return { planned, completed, failed, p50, p90, p95, p99, p999, max, serviceP99, heat }
+function rowOf({
+  planned,
+  inFlight,
+  completed,
+  failed,
+  p50,
+  p90,
+  p95,
+  p99,
+  p999,
+  max,
+  serviceP99,
+  heat,
+}: Point): StepPoint {
+  return { planned, inFlight, completed, failed, p50, p90, p95, p99, p999, max, serviceP99, heat }
 }
 
 function errorsOf(points: readonly Point[]): Point['errors'] {
