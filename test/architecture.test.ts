@@ -173,6 +173,7 @@ const LAYERS: Record<string, string[]> = {
     'diagnosis',
     'capacity',
     'cluster',
+    'sockets',
     'charts',
     'compare',
     'overview',

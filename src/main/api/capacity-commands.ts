@@ -24,6 +24,7 @@ import { scaleOf } from '../../shared/task/load/scaled-load.ts'
 import { mainRequest } from '../../shared/task/workload/main-request.ts'
 import { msg as flowMsg } from '../../shared/messages/en/flow.ts'
 import { momentsIn } from '../../shared/task/workload/with-others.ts'
+import { withSearchPeak } from './search-peak.ts'
 
 type CapacityCommand = Extract<keyof Api, `capacity.${string}`>
 
@@ -52,7 +53,7 @@ export function capacityCommands(
       .catch((error: unknown) => process.emitWarning(error as Error))
 
   const start: Runner['search'] = async (input, given) => {
-    const prepared = await commands.place(given)
+    const prepared = await commands.place(withSearchPeak(given, input))
     const saved = enabledSpec((await existing(parts.tasks, input.id)).spec)
     await requireMaster(parts.cluster, (minor) => (minor < 3 ? 'capacity' : null))
     if (current !== null) throw new AppError('conflict', msg('capacity.running'), { hint: msg('capacity.stopFirst') })

@@ -31,7 +31,8 @@ export function taskRunner(
   admit: (spec: TaskSpec, allowedNow?: readonly string[]) => Promise<void>,
 ): TaskRunner {
   const { tasks, cluster, newId } = parts
-  const place: TaskRunner['place'] = async (task) => (task.starter === undefined ? parts.place(task) : task)
+  const place: TaskRunner['place'] = async (task) =>
+    task.isPlaced ? task : { ...(await parts.place(task)), isPlaced: true }
   return {
     prepare: parts.prepare,
     place,

@@ -23,10 +23,11 @@ import type { ScriptStages } from './script-stages.ts'
 import type { OtherProcesses } from './other-processes.ts'
 import { startOwnNode, type OwnNode, type OwnNodeParts } from './own-node.ts'
 import type { BaselineResult } from '../../shared/results/verdict/decide-ending.ts'
-import type { PreparedTask } from '../../shared/task/running/prepared-task.ts'
+import { warningText, type PreparedTask } from '../../shared/task/running/prepared-task.ts'
 import { projectTaskOf, requireCopy } from '../project/stored-copy.ts'
 import { openContext, type AppOptions, type Context } from './app-context.ts'
 import { apiParts } from './api-parts.ts'
+import { ONLY_THIS_MACHINE, SOCKETS_NOTICE, SocketWatch, withSocketWarnings } from './socket-check.ts'
 
 export interface App {
   readonly api: Api
@@ -78,7 +79,10 @@ export async function createApp(options: AppOptions): Promise<App> {
     context.ownRuns.requireWorkers({ count: options.requiredWorkers, startedBy: node.id })
   const demo = new DemoTargets(options.entries.cli, backend.local)
   const others = options.stays === true ? await followOtherProcesses(context, limits) : null
-  const place = placement(context, node.id, () => api['node.list']({}))
+  const place = announcingSearches(
+    board,
+    placement(context, node.id, () => api['node.list']({})),
+  )
   const { api: commands, runner } = createApi({ ...apiParts(context, node.id, demo, others), place })
   const api: Api = limits.following(commands)
   const stopFeeds = startFeeds(context, api)
@@ -154,12 +158,24 @@ function admission({ options, ownRuns, allowedHosts }: Context, limits: Limits):
 
 function placement({ options, backend }: Context, nodeId: string, nodes: () => Promise<NodeRow[]>): ApiParts['place'] {
   const { address } = backend
-  if (address === null) return async (task) => task
+  if (address === null) return (task) => withSocketWarnings(task, ONLY_THIS_MACHINE)
   const hasJoinCode = options.cluster?.redis?.fromJoinCode === true
   const mayStayHere = hasJoinCode && options.requiredWorkers === undefined
   const isPersonal = !hasJoinCode && (options.stays !== true || options.host === 'desktop')
   return async (task) =>
     (await import('./placement.ts')).placed(task, await nodes(), { nodeId, address, mayStayHere, isPersonal })
+}
+
+/** The screen of a search has no preview of its highest level. */
+function announcingSearches(board: NoticeSender, place: ApiParts['place']): ApiParts['place'] {
+  let count = 0
+  return async (task) => {
+    const placed = await place(task)
+    if (task.searchPeak !== undefined)
+      for (const one of placed.warnings.slice(task.warnings.length))
+        board.notify('warn', warningText(one), { id: `search-${++count}` })
+    return placed
+  }
 }
 
 async function storeTask(
@@ -202,10 +218,27 @@ function startFeeds(context: Context, api: Api): () => void {
     feedCluster(cluster, api, hub, isAtRest),
     hub.on('run:changed', reportStoreNotices),
     hub.on('run:changed', deleteOldRuns),
+    watchSockets(context, api),
     hub.on('run:changed', ({ run }) => run.endedAt !== null && void stages.tearDown(run.id)),
     ...(mode === 'redis' ? [feedTasks(tasks, cluster, hub, followedTasks), watchSharedWorkers(context)] : []),
   ]
   return () => stops.forEach((stop) => stop())
+}
+
+function watchSockets({ hub, board, backend, tasks, ownRuns }: Context, api: Api): () => void {
+  const watch = new SocketWatch({
+    task: (id) => tasks.task(id),
+    nodesOf: async ({ nodes }) =>
+      backend.mode === 'local'
+        ? ONLY_THIS_MACHINE
+        : (await api['node.list']({})).map((row) => ({
+            ...row,
+            share: nodes.find(({ id }) => id === row.info.id)?.share ?? 0,
+          })),
+    tell: (runId, warning) => board.notify('warn', warning, { id: `${SOCKETS_NOTICE} ${runId} ${warning.key}` }),
+  })
+  // A store that cannot be reached is reported elsewhere.
+  return hub.on('run:changed', (view) => ownRuns.has(view.run.id) && void watch.read(view).catch(() => undefined))
 }
 
 function watchSharedWorkers({ hub, board, backend, ownRuns, stages }: Context): () => void {

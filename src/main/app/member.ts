@@ -23,6 +23,7 @@ import type { NodeLog } from './request-log/node-log.ts'
 import { RunFiles } from './run-files.ts'
 import { useLocalIps } from '../system/local-ips.ts'
 import { monitorWatcher } from './monitor-watcher.ts'
+import { withSocketLimits } from '../system/socket-limits.ts'
 
 /** A process that only takes part in a cluster. It has no screens, and stores nothing but its id. */
 export interface Member {
@@ -74,8 +75,14 @@ export function joinAsWorker(options: WorkerOptions): Promise<Member> {
       withFiles: (request) => files.provide(request),
       cluster: results.cluster,
       engine: senders.sending(options.requestLog?.logging(engine, parts.tasks) ?? engine),
-      vitals,
-      identity: { ...identity, startedAt: Date.now(), role: priority > 0 ? 'auto' : 'worker', priority },
+      vitals: withSocketLimits(vitals),
+      identity: {
+        ...identity,
+        strategy: config.strategy,
+        startedAt: Date.now(),
+        role: priority > 0 ? 'auto' : 'worker',
+        priority,
+      },
       threads: options.threads,
       admit: nodeGuard(async () => config.allowHosts),
       watchMonitors: monitorWatcher(options.entries.monitor, (host) => mayReach(host, config.allowHosts)),

@@ -22,6 +22,7 @@ import type { Engine } from '../engine/plan.ts'
 import { withLocalEnv } from '../task-files/scripts/local-scripts.ts'
 import { mayReach } from '../api/target-guard.ts'
 import { monitorWatcher } from './monitor-watcher.ts'
+import { withSocketLimits } from '../system/socket-limits.ts'
 
 export interface OwnNodeOptions {
   entries: EngineEntries & { monitor: URL }
@@ -91,10 +92,14 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
       priority: (backend.mode === 'local' ? null : config?.priority) ?? options.priority ?? PRIORITY,
       version: VERSION,
       runtime: process.versions.node,
+      ...(config && { strategy: config.strategy }),
       ...(backend.mode === 'redis' && { machine: (await import('../system/machine.ts')).machineId() }),
     },
     engine,
-    vitals: (isBusy) => vitals.read(isBusy && isListed),
+    vitals:
+      options.stays === true && backend.mode === 'redis'
+        ? withSocketLimits(vitals.read)
+        : (isBusy) => vitals.read(isBusy && isListed),
     threads: options.threads ?? 0,
     // In a cluster, this is stored with each own run instead, because a master also judges the runs of others.
     allowSaturated: backend.mode === 'local' && options.allowSaturated === true,

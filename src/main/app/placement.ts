@@ -1,6 +1,4 @@
-import { lookup } from 'node:dns/promises'
 import { hostname, networkInterfaces } from 'node:os'
-import { setTimeout } from 'node:timers/promises'
 import type { NodeInfo } from '../../shared/cluster/cluster.ts'
 import { isMeantFor, sharesLoad } from '../../shared/cluster/load-nodes.ts'
 import { namesText } from '../../shared/cluster/node-names.ts'
@@ -14,6 +12,9 @@ import { isIpAddress, isLoopbackAddress, type Resolve } from '../../shared/task/
 import type { PreparedTask } from '../../shared/task/running/prepared-task.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { machineId } from '../system/machine.ts'
+import { byCapacity, strategies } from '../node/shares/strategies.ts'
+import { lookUpBriefly } from '../system/look-up.ts'
+import { withSocketWarnings, type NodeShare } from './socket-check.ts'
 
 /** The process that starts a run in a cluster. */
 export interface Starting {
@@ -41,10 +42,8 @@ export interface Machine {
 const KEEPS_ON_MACHINE = 4
 /** A Redis at a loopback address that takes longer to answer is behind a tunnel, ms. */
 const TUNNEL_MS = 10
-/** A slow name server must not delay the start for longer, ms. */
-const LOOK_UP_MS = 2000
 
-/** Decides which machines send a task, and adds the warnings that follow from where its servers and Redis are. */
+/** Decides which machines send a task, and adds the warnings that follow from their limits, and from where its servers and Redis are. */
 export async function placed(
   task: PreparedTask,
   rows: readonly NodeRow[],
@@ -75,10 +74,19 @@ export async function placed(
   if (master !== undefined && !isHere(master)) warnings.push(...(await monitorWarnings(task.spec, master, machine)))
   if (remote.length > 0 && !staysHere && (await mayLoseRedis(nodes.filter(isHere), starting, machine)))
     warnings.push(problem('', msg('start.redisHere', { address: starting.address, names: about.names })))
-  const warned = { ...task, warnings: [...task.warnings, ...warnings] }
+  const shares = expectedShares(staysHere ? senders.filter(isHere) : senders, master, nodeId)
+  const warned = await withSocketWarnings({ ...task, warnings: [...task.warnings, ...warnings] }, shares)
   if (!staysHere) return { ...warned, starter: { nodeId } }
   const name = nodes.find(({ id }) => id === nodeId)?.name ?? machine.name
   return { ...warned, starter: { nodeId, onlyMachine: machine.id }, machine: name }
+}
+
+/** The shares that the master would give the nodes now. */
+function expectedShares(senders: readonly NodeInfo[], master: NodeInfo | undefined, nodeId: string): NodeShare[] {
+  const [known, name = ''] = [strategies(), master?.strategy]
+  const weights = (known.names().includes(name) ? known.create(name) : byCapacity)(senders)
+  const sum = weights.reduce((all, weight) => all + weight, 0)
+  return senders.map((info, i) => ({ info, isThis: info.id === nodeId, share: weights[i]! / sum }))
 }
 
 /** Nodes of older releases do not name their machine, so it is guessed. */
@@ -106,11 +114,7 @@ async function mayLoseRedis(here: readonly NodeInfo[], starting: Starting, machi
 }
 
 function thisMachine(): Machine {
-  const resolve: Resolve = async (host) => {
-    const found = await Promise.race([lookup(host, { all: true }), setTimeout(LOOK_UP_MS, [], { ref: false })])
-    return found.map(({ address }) => address)
-  }
-  return { id: machineId(), name: hostname(), addresses: ownAddresses(), resolve }
+  return { id: machineId(), name: hostname(), addresses: ownAddresses(), resolve: lookUpBriefly }
 }
 
 function ownAddresses(): string[] {

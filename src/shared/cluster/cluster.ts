@@ -4,6 +4,7 @@ import type { LoadPlan } from '../task/load/load.ts'
 import type { AssignmentPhase, FileProgress, InitialUsers } from '../results/run.ts'
 import type { Sample, UserProgress } from '../results/sample.ts'
 import type { TaskSpec } from '../task/task.ts'
+import type { SocketLimits } from './socket-limits.ts'
 
 /** Data that the nodes of a cluster exchange. */
 
@@ -55,6 +56,10 @@ export interface NodeInfo {
   ownRunsOnly?: true
   /** The same for all nodes that reach the same servers at 127.0.0.1. Missing before 1.4. */
   machine?: string
+  /** Missing for older releases, and for the node of a single command. */
+  sockets?: SocketLimits
+  /** How the node divides the load when it is master. Missing for older releases. */
+  strategy?: string
   /**
    * The node has lost contact with the cluster, or has just regained it. It sends no load until it has confirmed its
    * current instructions.

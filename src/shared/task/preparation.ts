@@ -35,7 +35,14 @@ export interface StartWarning extends Translatable {
 }
 
 /** Advice that screens show before a run has ended, because it may be a reason to stop it. */
-const URGENT_ADVICE = ['start.staysHere', 'start.loopbackNamed', 'start.loopbackMonitor', 'start.redisHere']
+const URGENT_ADVICE = [
+  'start.staysHere',
+  'start.loopbackNamed',
+  'start.loopbackMonitor',
+  'start.redisHere',
+  'start.openFiles',
+  'start.ports',
+]
 
 /** The warnings that screens show before and during a run. The others appear with its result. */
 export function earlyWarnings({ warnings }: Pick<Preparation, 'warnings'>): StartWarning[] {

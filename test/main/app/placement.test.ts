@@ -100,3 +100,18 @@ describe('a Redis on the machine of the tester', () => {
     ]).toEqual([[], [], [], [], []])
   })
 })
+
+test.each([
+  ['capacity', /about 3,040 open files on large, but the limit is 2,000\. Raise/],
+  ['even', /about 1,707 open files on small, but the limit is 1,100\. Raise/],
+])('each worker is checked with its share by %s, and an older one is not', async (strategy, text) => {
+  const sockets = (openFiles: number) => ({ platform: 'linux', openFiles, ports: 28_232, timeWaitMs: 60_000 })
+  const rows = [
+    rowOf('large', { cores: 6, machine: 'a', sockets: sockets(2000), strategy }, { isMaster: true }),
+    rowOf('small', { cores: 2, machine: 'b', sockets: sockets(1100) }),
+    rowOf('older', { cores: 2 }),
+  ]
+  const { keys, warnings } = await place('http://10.0.0.7/', rows, {}, { load: { users: 5000, duration: '1m' } })
+  expect(keys).toEqual(['start.openFiles'])
+  expect(warnings.at(-1)!.text).toMatch(text)
+})

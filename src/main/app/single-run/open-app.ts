@@ -32,7 +32,7 @@ interface Embedding extends Pick<AppOptions, 'memoryStore' | 'requestLog' | 'cal
   /** Ends the wait for workers. */
   signal?: AbortSignal | undefined
   silent?: boolean
-  /** Receives the warnings about the task that depend on the cluster. By default they are printed. */
+  /** Receives the warnings about the task that depend on its machines. By default they are printed. */
   onStartWarning?: (text: Text) => void
   /** A script runs in a process of its own, so no engine threads are started for it. */
   isScript?: boolean
@@ -84,10 +84,11 @@ export async function withApp<R>(
       ...(flags.dataDir === undefined ? {} : { dataDir: flags.dataDir }),
     }).catch((error: unknown) => refuseStart(error, place))
     try {
-      if (app.address === null) return await use(app, task)
-      if (place.cluster?.redis?.fromJoinCode === true && !silent)
+      if (app.address !== null && place.cluster?.redis?.fromJoinCode === true && !silent)
         (await import('../cluster-config.ts')).announceCluster(app.address, flags)
-      const placed = await placedWhenReady(app, task, flags, required, { signal, silent })
+      const placed = await (app.address === null
+        ? app.runner.place(task)
+        : placedWhenReady(app, task, flags, required, { signal, silent }))
       placed.warnings
         .slice(task.warnings.length)
         .map(warningText)

@@ -35,6 +35,10 @@ export const nodeShape = z.looseObject({
   drained: z.boolean(),
   ownRunsOnly: z.literal(true).optional(),
   machine: text.optional(),
+  sockets: z
+    .looseObject({ platform: text, openFiles: finite.nullable(), ports: finite.nullable(), timeWaitMs: finite })
+    .optional(),
+  strategy: text.optional(),
   parked: z.boolean(),
   maxEpoch: whole,
   work: z.array(

@@ -15,6 +15,10 @@ import { SearchOutputs } from '../output/search-outputs.ts'
 import { SearchProgress } from '../output/search-text.ts'
 import { withScriptLog } from '../output/with-script-log.ts'
 import { stopOnSignal } from './signals.ts'
+import { withSearchPeak } from '../../api/search-peak.ts'
+import { SOCKETS_NOTICE } from '../../app/socket-check.ts'
+import { warningPrinter } from '../../config/print-warning.ts'
+import { translate } from '../../../shared/locales/translate.ts'
 
 /** `stampede capacity`: prints its progress on stderr and the result on stdout. Resolves with the exit code. */
 export async function capacity(target: string | undefined, flags: RunFlags, entries: Entries): Promise<number> {
@@ -23,7 +27,7 @@ export async function capacity(target: string | undefined, flags: RunFlags, entr
   const prepare = async (): Promise<PreparedTask> => {
     const task = await prepareTarget(target, taskFlags(target, flags), entries)
     input = searchInput(task.spec, flags)
-    return announced(task, flags)
+    return withSearchPeak(announced(task, flags), input)
   }
   const find = async (app: App, task: PreparedTask): Promise<number> => {
     const view = await search(app, { ...input, id: await app.store(task, target) }, task, flags)
@@ -49,6 +53,11 @@ async function search(app: App, input: CapacityInput, task: PreparedTask, flags:
     progress?.show(view)
     if (view.status !== 'running') resolve(view)
   })
+  const warn = warningPrinter(flags)
+  const offNotices = app.on(
+    'notice',
+    ({ id, sentence }) => id.startsWith(SOCKETS_NOTICE) && warn(translate(terminalLanguage(flags.lang), sentence)),
+  )
   const started = app.runner.search(input, task)
   const signals = stopOnSignal(async () => app.api['capacity.stop']({ id: (await started).id }))
   try {
@@ -61,6 +70,7 @@ async function search(app: App, input: CapacityInput, task: PreparedTask, flags:
     ])
   } finally {
     off()
+    offNotices()
     signals.close()
     progress?.close()
   }

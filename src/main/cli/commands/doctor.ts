@@ -1,8 +1,6 @@
 import { versionText } from '../../../shared/cluster/first-release.ts'
 import { translate } from '../../../shared/locales/translate.ts'
-import { execFile } from 'node:child_process'
 import { readdir, readFile } from 'node:fs/promises'
-import { promisify } from 'node:util'
 import { bytes, count, latency } from '../../../shared/format.ts'
 import type { ClusterStatus } from '../../app/cluster-client.ts'
 import { Container, memoryLimit } from '../../system/container.ts'
@@ -10,14 +8,20 @@ import { VERSION } from '../../version.ts'
 import type { ClusterFlags } from '../../config/node-flags.ts'
 import { clusterOf } from '../../app/cluster-config.ts'
 import { lineOf, type Check } from '../output/check-line.ts'
+import { morePortsCommand, OWN_FILES, type SocketLimits } from '../../../shared/cluster/socket-limits.ts'
+import { readSocketLimits } from '../../system/socket-limits.ts'
 
 /**
  * `stampede doctor`: checks this machine and the connection to the cluster for anything that could distort a result.
  * Exits with 0 if all is well, otherwise with 3.
  */
 export async function doctor(flags: ClusterFlags & { json?: boolean }): Promise<number> {
+  const limits = await readSocketLimits()
   const checks = [
-    ...(await Promise.all([versions(), machine(), openFiles(), ports(), timeWait(), clock()])),
+    ...(await Promise.all([versions(), machine()])),
+    openFiles(limits),
+    ports(limits),
+    ...(await Promise.all([timeWait(), clock()])),
     ...(await redis(flags)),
   ]
   if (flags.json === true) process.stdout.write(`${JSON.stringify({ version: VERSION, checks })}\n`)
@@ -67,32 +71,29 @@ async function machine(): Promise<Check> {
   }
 }
 
-async function openFiles(): Promise<Check> {
-  if (process.platform === 'win32') return { name: 'open files', ok: true, value: 'no such limit on Windows' }
-  const { stdout } = await promisify(execFile)('/bin/sh', ['-c', 'ulimit -n'])
-  const limit = stdout.trim() === 'unlimited' ? Infinity : Number(stdout)
+function openFiles(limits: SocketLimits): Check {
+  if (limits.platform === 'win32') return { name: 'open files', ok: true, value: 'no such limit on Windows' }
+  const limit = limits.openFiles ?? Infinity
   return {
     name: 'open files',
     ok: limit >= 4096,
     value:
       limit === Infinity
         ? 'unlimited'
-        : `${count(limit)} at most, so about ${count(Math.max(0, limit - 100))} connections`,
+        : `${count(limit)} at most, so about ${count(Math.max(0, limit - OWN_FILES))} connections`,
     // Node has already raised its soft limit as far as the hard limit allows.
     cure: 'Raise the hard limit: ulimit -n 65536 as root, LimitNOFILE in systemd, or --ulimit nofile in Docker',
   }
 }
 
-async function ports(): Promise<Check> {
-  const range = await readFile('/proc/sys/net/ipv4/ip_local_port_range', 'utf8').catch(() => null)
+function ports({ ports: range, platform }: SocketLimits): Check {
   if (range === null)
     return { name: 'ports', ok: true, skipped: true, value: 'unknown, because this system does not show the range' }
-  const [low = 0, high = 0] = range.trim().split(/\s+/).map(Number)
   return {
     name: 'ports',
-    ok: high - low >= 10_000,
-    value: `${count(high - low + 1)} for outgoing connections to one address`,
-    cure: 'Allow more ports: sysctl -w net.ipv4.ip_local_port_range="1024 65535"',
+    ok: range > 10_000,
+    value: `${count(range)} for outgoing connections${platform === 'linux' ? ' to one address' : ''}`,
+    cure: `Allow more ports: ${morePortsCommand(platform)}`,
   }
 }
 

@@ -27,7 +27,7 @@ import type { AwaitedParts, OptionalPart, RequestVariant } from './optional-part
 import { compilePacing, compileSkippedPauses, type Pacing, type SkippedPauses } from './iteration-pauses.ts'
 import { FlowProgram } from './flow-program.ts'
 import type { Iteration } from './iteration.ts'
-import { MAX_AT_ONCE } from './parallel-steps.ts'
+import { MAX_AT_ONCE } from '../../../shared/task/running/connection-scope.ts'
 import { Relogin } from './relogin.ts'
 import { drawsByUser, UserDraws } from './user-draws.ts'
 import { DRAWN } from '../../../shared/task/expressions/template-text.ts'

@@ -1,6 +1,3 @@
-/** How many requests browsers send to one server at once over HTTP/1.1, each on a connection of its own. */
-export const MAX_AT_ONCE = 6
-
 /** A step that is executed in parallel with others. */
 export interface ParallelStep {
   step: number

@@ -161,6 +161,7 @@ export interface NodeIdentity {
   startedAt?: number
   /** See `NodeInfo`. */
   machine?: string
+  strategy?: string
   role: NodeInfo['role']
   /** Priority in elections; 0: never becomes master. */
   priority: number
@@ -169,8 +170,8 @@ export interface NodeIdentity {
   runtime?: string
 }
 
-/** What a node measures of its machine: CPU, memory, event loop lag. */
-export type Vitals = Pick<NodeInfo, 'cpuPercent' | 'memoryPercent' | 'memoryBytes' | 'cores' | 'loopLagMs'>
+/** What a node measures of its machine: CPU, memory, event loop lag, and the limits of its sockets. */
+export type Vitals = Pick<NodeInfo, 'cpuPercent' | 'memoryPercent' | 'memoryBytes' | 'cores' | 'loopLagMs' | 'sockets'>
 
 /** A message for the user that does not belong to the data of a run. */
 export interface NodeNotice {

@@ -35,6 +35,8 @@ export const start = {
   'plan.jump': 'to {load} at once',
   'plan.hold': 'hold {duration}',
   'start.noChange': 'Nothing in this task is changed by {source}: the task uses none of its variables and servers.',
+  'start.fixedProperty':
+    'The variable {name} of the environment does not reach the property of the plan: the import has inserted its value. Run the plan itself, or edit the task and remove the name from imported.fixed.',
   'start.secretProperty':
     'The secret {name} of the environment does not reach the property of the plan. Read it with __P, without a default.',
   'start.serversStay': 'Requests stay on {servers}, which {source} does not mention.',
@@ -81,6 +83,23 @@ export const start = {
     'The master {name} reads the monitors, so {hosts} is its machine and not this one. Name an address that it can reach, or run without the cluster: --local.',
   'start.redisHere':
     'Redis is on this machine ({address}). If this machine sleeps or loses its network, the load of {names} stops within 10 s. Put Redis on a host that stays on: stampede cluster init.',
+  'start.openFiles':
+    'At its peak, the load needs about {need} open files on {machine}{condition}, but the limit is {limit}.{others} {remedy}',
+  'start.ports':
+    'At its peak, the load needs about {need} local ports on {machine}{condition}, but there are only {limit}.{others} {remedy}',
+  'sockets.thisMachine': 'this machine',
+  'sockets.ifHttp1': ' if the target does not offer HTTP/2',
+  'sockets.ifNamed': ' if each user reaches all servers that the code names',
+  'sockets.ifBoth': ' if each user reaches all servers that the code names, over HTTP/1.1',
+  'sockets.others': ' There are also too few on {names}.',
+  'sockets.moreFiles':
+    'Raise it (ulimit -n {n} as root, LimitNOFILE in systemd, --ulimit nofile in Docker), or add a worker.',
+  'sockets.moreFilesOnMac':
+    'Raise it (sudo sysctl -w kern.maxfiles={n} kern.maxfilesperproc={n}, then ulimit -n {n}), or add a worker.',
+  'sockets.morePorts':
+    'Allow more as administrator ({command}), add source addresses with --local-ips, or add a worker.',
+  'sockets.reuse':
+    'A closed connection keeps its port for up to {seconds} s. Reuse connections, allow more ports as administrator ({command}), add source addresses with --local-ips, or add a worker.',
   'start.sharedWorkers':
     'The run "{name}" ({runId}) was using {names} at the same time. The runs shared their CPU and network.',
   'start.sharingWorkers': 'The run "{name}" ({runId}) is using {names} too. The runs share their CPU and network.',

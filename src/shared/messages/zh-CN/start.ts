@@ -33,6 +33,8 @@ export const start: Record<keyof typeof english, string> = {
   'plan.jump': '立即变为 {load}',
   'plan.hold': '保持 {duration}',
   'start.noChange': '{source}没有改变此任务：任务未使用其中的任何变量或服务器。',
+  'start.fixedProperty':
+    '环境中的变量 {name} 未传给测试计划的同名属性：导入时已写入其取值。请直接运行测试计划，或修改任务并从 imported.fixed 中删除该名称。',
   'start.secretProperty': '环境中的密钥 {name} 未传给测试计划的同名属性。请用不带默认值的 __P 读取它。',
   'start.serversStay': '部分请求仍发往 {servers}，{source}未提及该地址。',
   'start.serversReached': '脚本向 {servers} 发送了请求，{source}未提及该地址。',
@@ -75,6 +77,21 @@ export const start: Record<keyof typeof english, string> = {
     '监控由主节点 {name} 读取，因此 {hosts} 指的是它的机器，而不是本机。请指定它能访问的地址，或不使用集群运行：--local。',
   'start.redisHere':
     'Redis 位于本机（{address}）。如果本机休眠或断网，{names} 的负载会在 10 秒内停止。请将 Redis 放在持续运行的主机上：stampede cluster init。',
+  'start.openFiles':
+    '负载达到峰值时，{machine}需要约 {need} 个文件描述符{condition}，但上限为 {limit}。{others}{remedy}',
+  'start.ports': '负载达到峰值时，{machine}需要约 {need} 个本地端口{condition}，但只有 {limit} 个。{others}{remedy}',
+  'sockets.thisMachine': '本机',
+  'sockets.ifHttp1': '（如果目标不支持 HTTP/2）',
+  'sockets.ifNamed': '（如果每个用户都访问代码中提到的所有服务器）',
+  'sockets.ifBoth': '（如果每个用户都通过 HTTP/1.1 访问代码中提到的所有服务器）',
+  'sockets.others': '{names} 上同样不足。',
+  'sockets.moreFiles':
+    '请提高上限（以 root 执行 ulimit -n {n}，systemd 中用 LimitNOFILE，Docker 中用 --ulimit nofile），或增加工作节点。',
+  'sockets.moreFilesOnMac':
+    '请提高上限（sudo sysctl -w kern.maxfiles={n} kern.maxfilesperproc={n}，然后 ulimit -n {n}），或增加工作节点。',
+  'sockets.morePorts': '请以管理员身份扩大端口范围（{command}），用 --local-ips 增加源地址，或增加工作节点。',
+  'sockets.reuse':
+    '连接关闭后，其端口最多还会被占用 {seconds} 秒。请复用连接，以管理员身份扩大端口范围（{command}），用 --local-ips 增加源地址，或增加工作节点。',
   'start.sharedWorkers': '运行“{name}”（{runId}）同时在使用 {names}。这些运行共用了其 CPU 和网络。',
   'start.sharingWorkers': '运行“{name}”（{runId}）也在使用 {names}。这些运行共用其 CPU 和网络。',
   'start.furtherUsers':

@@ -2,6 +2,11 @@ import type { TaskSpec, TransportSpec } from '../task.ts'
 
 export type ConnectionScope = NonNullable<TransportSpec['connectionScope']>
 
+/** How many requests browsers send to one server at once over HTTP/1.1, each on a connection of its own. */
+export const MAX_AT_ONCE = 6
+/** Concurrent streams per connection. Most servers allow this many; if a server's limit is lower, that applies. */
+export const STREAMS_PER_CONNECTION = 100
+
 /** Who owns the connections of a task. */
 export function connectionScopeOf({ transport, steps, script }: TaskSpec): ConnectionScope {
   return transport.connectionScope ?? (steps === undefined && script === undefined ? 'shared' : 'user')

@@ -38,7 +38,11 @@ export interface PreparedTask extends Omit<Preparation, 'warnings'> {
   /** The name to record with the run. */
   environment?: string
   warnings: Problem[]
-  /** Set once the task is placed in a cluster. `warnings` then has those about the cluster too. */
+  /** For a capacity search: the task at the highest level that is known before the start. */
+  searchPeak?: TaskSpec
+  /** `warnings` has those about the machines that send the task too. */
+  isPlaced?: true
+  /** Set once the task is placed in a cluster. */
   starter?: Starter
   /** With code: the names of all steps, also the disabled ones, by scenario. '' stands for a task without scenarios. */
   writtenSteps?: Record<string, string[]>

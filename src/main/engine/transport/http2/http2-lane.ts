@@ -16,9 +16,7 @@ import type { Http2Request } from './http2-stream.ts'
 import { AddressSpread } from './address-spread.ts'
 import type { LaneUser } from '../common/user-connections.ts'
 import { streamReaders } from '../streams/stream-reader.ts'
-
-/** Concurrent streams per connection. Most servers allow this many; if a server's limit is lower, that applies. */
-export const STREAMS_PER_CONNECTION = 100
+import { STREAMS_PER_CONNECTION } from '../../../../shared/task/running/connection-scope.ts'
 
 /**
  * The raw HTTP/2 lane: over TLS with ALPN, or unencrypted with prior knowledge. Many requests share a connection;
