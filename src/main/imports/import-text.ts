@@ -118,15 +118,30 @@ function withoutFence(text: string): string {
 
 function importedOf(
   format: ImportFormat,
-  { spec, notes, empty = [], defaults = {}, requests, chosen, servers, namedEnvironments, environment }: Found,
+  {
+    spec,
+    notes,
+    empty = [],
+    defaults = {},
+    fixed = [],
+    requests,
+    chosen,
+    servers,
+    namedEnvironments,
+    environment,
+  }: Found,
 ): Imported {
   const offered = Object.entries({ requests, chosen, servers, namedEnvironments }).flatMap(([name, list]) =>
     list === undefined ? [] : [[name, [...new Set(list)].slice(0, MAX_OFFERED)] as const],
   )
   const from = RECORDED_FORMATS.find((one) => one === format)
-  const optional = { ...(empty.length > 0 && { empty }), ...(Object.keys(defaults).length > 0 && { defaults }) }
+  const optional = {
+    ...(empty.length > 0 && { empty }),
+    ...(Object.keys(defaults).length > 0 && { defaults }),
+    ...(fixed.length > 0 && { fixed }),
+  }
   // A collection needs its record even without notes, because its runner keeps cookies.
-  const isRecorded = from !== undefined && (notes.skipped.length > 0 || !WITH_LOAD.has(from))
+  const isRecorded = from !== undefined && (notes.skipped.length + fixed.length > 0 || !WITH_LOAD.has(from))
   return {
     format,
     spec: isRecorded ? withLeftOut({ ...spec, imported: { from, ...optional } }, notes.skipped) : spec,

@@ -18,10 +18,9 @@ import { scrubberOf, scrubberOfScript } from '../engine/request/scrubber.ts'
 import { environmentOf } from './fields/environment.ts'
 import { withProxy } from './fields/connection.ts'
 import { flagWarnings } from './fields/flag-warnings.ts'
-import { withoutImportRecord } from './fields/imported-task.ts'
+import { unreachedProperties, withoutImportRecord } from './fields/imported-task.ts'
 import { chosenScenario } from './fields/scenarios.ts'
 import { readTask, type Reading } from './read-task.ts'
-import { ignoredSecrets } from './sources/plan-names.ts'
 import { parsePairs, PLAN_NAMES, type RawTask } from './sources/task-source.ts'
 import { copyLocalParts } from './scripts/local-scripts.ts'
 import type { LoadVariant } from '../../shared/task/load/load-variant.ts'
@@ -62,9 +61,8 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   const placed = withProxy(environment === null ? filled : withServers(filled, environment, { ...written }), flags)
   if (placed !== whole) copyLocalParts(whole, placed)
   const spec = chosenScenario(placed, flags?.scenario, warnings)
-  const names = (task.fields as RawTask)[PLAN_NAMES]
-  warnings.push(...ignoredSecrets(names, written, environment?.secrets))
-  const imported = names === undefined ? [] : [...names.properties, ...names.variables]
+  const imported = (task.fields as RawTask)[PLAN_NAMES] ?? []
+  warnings.push(...unreachedProperties(written, environment, imported))
   const servers = loadedServers({ written, filled, spec, imported }, environment)
   const origin = { fields: task.fields, written, environment }
   warnings.push(...servers.warnings, ...(flags === undefined ? [] : flagWarnings(spec, flags, origin)))

@@ -7,6 +7,8 @@ export interface ImportRecord {
   empty?: string[]
   /** What the other tool sends for names in `env` that get no value. */
   defaults?: Record<string, string>
+  /** Properties of a JMeter plan whose values the import has inserted, so that an environment cannot change them. */
+  fixed?: string[]
   /** What the import has reported. Each run repeats it as warnings. */
   leftOut?: LeftOut[]
 }
@@ -33,6 +35,11 @@ export const RECORDED_FORMATS = [
 /** Whether a run can start although this name in `env` has no value. */
 export function isOptional(name: string, { empty = [], defaults = {} }: Partial<ImportRecord> = {}): boolean {
   return empty.includes(name) || Object.hasOwn(defaults, name)
+}
+
+/** Whether a note with this key only says that its `name` in `env` has no value. */
+export function asksForValue(key: string): boolean {
+  return /\.(?:no-value|no-property|default-property|empty-secret)$/.test(key)
 }
 
 const REASON = 'imports.skipped.'

@@ -8,16 +8,25 @@ import { prepareRun } from '../../../src/main/task-files/prepare-run.ts'
 import { NO_FLAGS } from '../../../src/main/task-files/sources/run-flags.ts'
 import { readTarget } from '../../../src/main/task-files/sources/task-source.ts'
 import { entries } from '../../support/entries.ts'
-import { group, plan } from '../imports/jmeter/plan-text.ts'
-import { get } from '../imports/jmeter/thread-elements.ts'
+import { element, group, plan } from '../imports/jmeter/plan-text.ts'
+import { defined, get } from '../imports/jmeter/thread-elements.ts'
 
-async function prepared(environment: Partial<ResolvedEnvironment>, env: string[] = []) {
+async function prepared(
+  environment: Partial<ResolvedEnvironment>,
+  env: string[] = [],
+  { more = '', isSaved = false } = {},
+) {
   const folder = mkdtempSync(join(tmpdir(), 'plan-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const file = join(folder, 'plan.jmx')
-  writeFileSync(file, plan({}, group({ users: '${__P(threads,1)}' }, get('/${__P(tenant,a)}'))))
+  writeFileSync(file, plan({}, group({ users: '${__P(threads,1)}' }, get('/${__P(tenant,a)}'), more)))
+  writeFileSync(
+    join(folder, 'zone.groovy'),
+    'for (i in 1..2) vars.put("z", props.getProperty("zone", "north") + vars.get("z"))',
+  )
   const flags = { ...NO_FLAGS, env, server: 'http://127.0.0.1:8080' }
-  const written = await readTarget(file, { ...flags, variables: environment.variables })
+  const written = await readTarget(file, { ...flags, variables: isSaved ? undefined : environment.variables })
+  if (isSaved) written.fields = JSON.parse(JSON.stringify(written.fields)) as object
   return prepareRun(written, { environment: { name: 'staging', ...environment }, flags, process: entries.process })
 }
 
@@ -37,4 +46,25 @@ test('a secret replaces the default of its property, or is reported', async () =
   const { spec, warnings } = await prepared({ secrets: Object.keys(secretValues), secretValues })
   expect(constantText(spec.request.url, spec)).toBe('http://127.0.0.1:8080/hidden-value')
   expect(warnings.map(({ message }) => message)).toContainEqual(expect.stringContaining('The secret threads'))
+})
+
+const SCRIPT =
+  element('JSR223PreProcessor', 'Zone', { filename: 'zone.groovy', scriptLanguage: 'groovy' }) + get('/${z}')
+
+test.each([
+  ['a script file', SCRIPT],
+  ['a user defined variable', defined({ z: '${__P(zone,north)}' }) + get('/${z}')],
+  ['another function', get('/${__urlencode(${__P(zone,north)})}')],
+  [
+    'a condition',
+    element('IfController', 'If', { 'IfController.condition': '"${__P(zone,north)}" == "south"' }, get('/south')),
+  ],
+])('a property that only %s reads gets its value, and a saved import says that it does not', async (_, more) => {
+  const variables = { zone: 'south', threads: '3', tenant: 'b', other: 'x' }
+  const unreached = ({ warnings }: Awaited<ReturnType<typeof prepared>>) =>
+    warnings.flatMap(({ message }) => /^The variable (\w+) .* does not reach/.exec(message)?.[1] ?? [])
+  const direct = await prepared({ variables }, [], { more })
+  expect(JSON.stringify(direct.spec)).toContain(more === SCRIPT ? '"props.zone":"{{env.zone}}"' : 'south')
+  expect(unreached(direct)).toEqual([])
+  expect(unreached(await prepared({ variables }, [], { more, isSaved: true }))).toEqual(['threads', 'zone'])
 })

@@ -60,6 +60,8 @@ export interface Found {
   empty?: string[]
   /** See `ImportRecord.defaults`. */
   defaults?: Record<string, string>
+  /** See `ImportRecord.fixed`. */
+  fixed?: string[]
   /** All requests that can be selected. */
   requests?: string[]
   /** The requests that were selected. */

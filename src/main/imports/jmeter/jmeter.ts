@@ -89,6 +89,15 @@ export function parseJMeter(written: string, options: ImportOptions, isRequired 
   return isWrong || !gaps.every(remains) ? coded : plain
 }
 
+/** The properties and user defined variables to which an import can give values. */
+export function namesReadBy(written: string, options: ImportOptions): string[] {
+  const { plan, elements, survey, values } = openPlan(written, options, () => false)
+  // A disabled thread group is imported if all are disabled.
+  const all = [plan, ...plan.children.filter(({ type }) => type.endsWith('ThreadGroup')), ...elements]
+  const named = (kind: 'reads' | 'propertyReads'): string[] => [...survey.names(all, kind).named]
+  return [...named('propertyReads'), ...named('reads').filter((name) => values.isDefined(name))]
+}
+
 interface OpenPlan {
   /** The XML, with that of included files. */
   text: string
@@ -196,10 +205,23 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
     spec,
     notes,
     defaults: values.defaults,
+    fixed: fixedProperties(open, code),
     setup: once.filter((one) => phaseOf(one) < 2),
     requests: known.map(labelIn(known)),
     chosen: kept.map(labelIn(known)),
   }
+}
+
+/** The properties that the task does not read from a variable of the same name, or not everywhere. */
+function fixedProperties({ plan, elements, survey, values }: OpenPlan, code: PlanCode | undefined): string[] {
+  const all = [plan, ...elements]
+  const written = survey.names(all, 'propertyWrites').named
+  const isVariable = (name: string): boolean =>
+    (Object.hasOwn(values.vars, name) || Object.hasOwn(values.env, name)) &&
+    (code?.readByCode.has(`props.${name}`) !== true || values.propertyNames().includes(name))
+  return [...survey.names(all, 'propertyReads').named].filter(
+    (name) => survey.isNeededEarly(name) || !(written.has(name) || isVariable(name)),
+  )
 }
 
 function planCodeOf(open: OpenPlan, { thinkTime }: ImportOptions): PlanCode {

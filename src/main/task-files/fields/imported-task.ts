@@ -1,9 +1,9 @@
 import { objectFields } from '../../../shared/environments/task-urls.ts'
-import type { Problem } from '../../../shared/errors.ts'
+import { changingResult, problem, type Problem } from '../../../shared/errors.ts'
 import { isPostmanLike } from '../../../shared/imports/collection-formats.ts'
 import { isSame } from '../../../shared/plain-input.ts'
 import { defined } from '../../../shared/records.ts'
-import { skippedIn } from '../../../shared/task/import-record.ts'
+import { asksForValue, skippedIn } from '../../../shared/task/import-record.ts'
 import { defaultTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import type { RequestSpec, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -12,6 +12,8 @@ import { keepsUsers } from '../../../shared/task/workload/user-rows.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import type { RawTask } from '../sources/task-source.ts'
 import { environmentValue } from '../sources/windows.ts'
+import type { ResolvedEnvironment } from '../../../shared/environments/environment.ts'
+import { msg } from '../../../shared/messages/en/start.ts'
 
 /** Makes an imported task run like the file that it came from, whether it was saved in between or not. */
 
@@ -32,6 +34,23 @@ export function emptyNames(raw: RawTask): string[] {
   return [...(Array.isArray(empty) ? empty.map(String) : []), ...Object.keys(objectFields(defaults))]
 }
 
+/**
+ * Warns of the values of an environment that do not reach their properties. An import gets no secrets, because the stored
+ * task would contain them.
+ * @param inserted the variables that the import has got for this run.
+ */
+export function unreachedProperties(
+  { imported }: TaskSpec,
+  environment: ResolvedEnvironment | null,
+  inserted: readonly string[],
+): Problem[] {
+  const { secrets = [], variables = {} } = environment ?? {}
+  return (imported?.fixed ?? [])
+    .filter((name) => secrets.includes(name) || (Object.hasOwn(variables, name) && !inserted.includes(name)))
+    .map((name) => msg(secrets.includes(name) ? 'start.secretProperty' : 'start.fixedProperty', { name }))
+    .map((text) => changingResult(problem('', text)))
+}
+
 /** The task without its record of the import, which becomes settings and warnings. */
 export async function withoutImportRecord(
   whole: TaskSpec,
@@ -45,8 +64,7 @@ export async function withoutImportRecord(
     if (key.endsWith('.endless')) return flags?.duration === undefined
     // Artillery would not have a value either, unless this machine has one.
     if (key.endsWith('.processor-variable')) return isKeptBack(String(params['name']), spec)
-    if (/\.(?:no-value|no-property|default-property|empty-secret)$/.test(key))
-      return !spec.env?.[String(params['name'])]
+    if (asksForValue(key)) return !spec.env?.[String(params['name'])]
     return !/\.(?:no|unknown)-host$/.test(key) || urls.some((url) => url.startsWith(String(params['server'])))
   })
   if (open.length > 0) warnings.unshift(...(await import('../sources/left-out.ts')).importWarnings(open))

@@ -8,7 +8,7 @@ import { fileNamed, MAX_OF_DATA_FILE, type FileBeside } from '../../../shared/im
 import { msg } from '../../../shared/messages/en/start.ts'
 import { quoteForAnyShell } from '../../../shared/shell-command.ts'
 import { decode } from '../../../shared/task/data/encoding.ts'
-import { isOptional, withLeftOut } from '../../../shared/task/import-record.ts'
+import { asksForValue, isOptional, withLeftOut } from '../../../shared/task/import-record.ts'
 import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { DataSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -244,8 +244,7 @@ export async function readPlan(
   const isGiven = ({ sentence }: Imported['skipped'][number]): boolean =>
     sentence.key.endsWith('.endless')
       ? given.duration !== undefined
-      : /\.(?:no-value|no-property|default-property|empty-secret)$/.test(sentence.key) &&
-        environmentValue(String(sentence.params['name'])) !== undefined
+      : asksForValue(sentence.key) && environmentValue(String(sentence.params['name'])) !== undefined
   const isUnset = ({ sentence: { key, params } }: Imported['skipped'][number]): boolean =>
     key.endsWith('.processor-variable') && environmentValue(String(params['name'])) === undefined
   notes.push(...importWarnings(imported.skipped.filter((one) => !isGiven(one) && !isUnset(one))))
@@ -262,6 +261,13 @@ export async function readPlan(
       : {}
   // Variables without a value are dropped here, so that they are read from the environment.
   return { ...withLeftOut(spec, []), load, env: Object.fromEntries(env.filter((entry) => !isNeeded(entry))) }
+}
+
+/** What a JMeter plan reads, with its script files and included plans. Their paths may depend on the variables. */
+export async function planNames(text: string, source: string, variables: Record<string, string>): Promise<string[]> {
+  const { namesReadBy } = await import('../../imports/jmeter/jmeter.ts')
+  const environments = [environmentOf(new Map(Object.entries(variables)))]
+  return namesReadBy(text, { environments, readFile: isUrl(source) ? undefined : readerBeside(source, []) })
 }
 
 function baseOf(source: string): string {

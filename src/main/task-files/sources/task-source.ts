@@ -20,7 +20,7 @@ import { decodeText } from '../../../shared/task/data/encoding.ts'
 import { readYaml } from '../../../shared/task-text/read-yaml.ts'
 import type { WrittenTask } from '../../../shared/task/running/prepared-task.ts'
 import { ADDRESS } from '../../../shared/environments/servers.ts'
-import { planNames, type PlanNames } from './plan-names.ts'
+import { isJMeterPlan } from '../../../shared/imports/jmeter-plan.ts'
 
 /** Part of a task before it is validated. */
 export type Fields = Record<string, unknown>
@@ -28,14 +28,14 @@ export type Fields = Record<string, unknown>
 /** A symbol, so that a task file cannot set it. */
 export const SCRIPT_TEXT = Symbol('text of the script')
 export const SCRIPT_ARCHIVE = Symbol('archive of the script')
-export const PLAN_NAMES = Symbol('names that the plan reads')
+export const PLAN_NAMES = Symbol('variables of the environment that the import has got')
 
 /** A task before it is validated. */
 export interface RawTask extends Fields {
   /** The source of the file that `script` names, if it was read already. */
   [SCRIPT_TEXT]?: string
   [SCRIPT_ARCHIVE]?: Uint8Array
-  [PLAN_NAMES]?: PlanNames
+  [PLAN_NAMES]?: string[]
   load?: unknown
   request?: unknown
   auth?: unknown
@@ -206,15 +206,19 @@ async function taskIn(bytes: Uint8Array, source: string, flags: SourceFlags, not
 
 /** Imports a file of another tool, or with an empty text the folder of a collection. */
 async function planIn(content: string, source: string, flags: SourceFlags, notes: Problem[]): Promise<RawTask> {
-  const { readPlan } = await import('./imported.ts')
+  const { planNames, readPlan } = await import('./imported.ts')
+  const { variables = {} } = flags
   // An import fills in the hosts, so it needs these values now. The others are applied to the task.
-  const pairs = [...Object.entries(flags.variables ?? {}).map((pair) => pair.join('=')), ...(flags.var ?? [])]
+  const pairs = [...Object.entries(variables).map((pair) => pair.join('=')), ...(flags.var ?? [])]
   const addresses = pairs.filter((pair) => ADDRESS.test(/^[A-Za-z_][\w.-]*=(.*)/.exec(pair)?.[1] ?? ''))
-  const names = planNames(content)
-  const ofPlan = [...names.properties, ...names.variables].filter((name) => Object.hasOwn(flags.variables ?? {}, name))
+  // It also inserts the values of JMeter's properties, and of variables in loads.
+  const mayRead = Object.keys(variables).length > 0 && isJMeterPlan(content)
+  const ofPlan = (mayRead ? await planNames(content, source, variables) : []).filter((name) =>
+    Object.hasOwn(variables, name),
+  )
   const early = [...addresses, ...pairs.filter((pair) => ofPlan.includes(pair.split('=')[0]!))]
   const task = await readPlan(content, source, { ...flags, config: flags.k6?.['config']?.at(-1) }, notes, early)
-  return { ...task, [PLAN_NAMES]: names }
+  return { ...task, [PLAN_NAMES]: ofPlan }
 }
 
 function isTar(bytes: Uint8Array): boolean {

@@ -21,6 +21,10 @@ export const importObject = z.strictObject({
     .record(z.string(), z.string())
     .meta({ description: 'What the tool sends for names in env that are given no value.' })
     .optional(),
+  fixed: z
+    .array(z.string())
+    .meta({ description: 'Properties of a JMeter plan that an environment cannot change. A run warns if it has one.' })
+    .optional(),
   leftOut: z
     .array(leftOutObject.transform((one) => defined<LeftOut>(one)))
     .meta({ description: 'What the import has left out. Each run warns of it; delete what you have dealt with.' })
