@@ -12,7 +12,7 @@ import { countWindowAsOwn } from '../engine/threads/vitals.ts'
 import { newBoot } from '../node/common/process.ts'
 import type { NodeLimits, NodeNotice } from '../node/common/driver.ts'
 import { startNode, type RunningNode } from '../node/node.ts'
-import { createVitals } from '../system/vitals.ts'
+import { createVitals, firstVitals } from '../system/vitals.ts'
 import { VERSION } from '../version.ts'
 import type { LogSenders } from './request-log/log-senders.ts'
 import type { NodeLog } from './request-log/node-log.ts'
@@ -74,9 +74,9 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
   if (options.windowCpuMs !== undefined) countWindowAsOwn(options.windowCpuMs)
   const boot = newBoot()
   const nodeId = await idOf(parts, boot)
-  const vitals = createVitals(options.stays === true ? {} : { detailAfterMs: Infinity })
-  // Only node lists show the event-loop delay. A local `stampede run` is in no list, so it measures less often.
+  // Only node lists and clusters follow these figures. The engine measures those of a result.
   const isListed = options.stays === true || backend.mode !== 'local'
+  const vitals = isListed ? createVitals(options.stays === true ? {} : { detailAfterMs: Infinity }) : firstVitals()
   const name = config?.name ?? hostname()
   const { engine, senders } = await engineOf(options, parts, { id: nodeId.id, name })
   const node = startNode({
@@ -96,10 +96,7 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
       ...(backend.mode === 'redis' && { machine: (await import('../system/machine.ts')).machineId() }),
     },
     engine,
-    vitals:
-      options.stays === true && backend.mode === 'redis'
-        ? withSocketLimits(vitals.read)
-        : (isBusy) => vitals.read(isBusy && isListed),
+    vitals: options.stays === true && backend.mode === 'redis' ? withSocketLimits(vitals.read) : vitals.read,
     threads: options.threads ?? 0,
     // In a cluster, this is stored with each own run instead, because a master also judges the runs of others.
     allowSaturated: backend.mode === 'local' && options.allowSaturated === true,

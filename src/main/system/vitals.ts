@@ -78,6 +78,14 @@ export function createVitals({
   return { read, close: () => lag.close() }
 }
 
+/** Like {@link createVitals}, but measures only once. */
+export function firstVitals(): ReturnType<typeof createVitals> {
+  const { read, close } = createVitals({ detailAfterMs: Infinity })
+  const first = read(false)
+  close()
+  return { read: () => first, close }
+}
+
 function ownMemory(): { active: number; total: number } {
   const total = totalmem()
   return { active: total - freemem(), total }

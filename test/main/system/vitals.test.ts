@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { createVitals, type SystemProbe } from '../../../src/main/system/vitals.ts'
+import { createVitals, firstVitals, type SystemProbe } from '../../../src/main/system/vitals.ts'
 
 test('the measured values of the machine are in a valid range', async () => {
   const vitals = createVitals({ detailAfterMs: 0 })
@@ -11,6 +11,12 @@ test('the measured values of the machine are in a valid range', async () => {
   expect(memoryBytes).toBeGreaterThan(2 ** 20)
   expect(cores).toBeGreaterThanOrEqual(1)
   expect(loopLagMs).toBeGreaterThanOrEqual(0)
+})
+
+test('a node that is in no list keeps its first measurement', async () => {
+  const { read } = firstVitals()
+  expect((await read()).cores).toBeGreaterThan(0)
+  expect(await read()).toBe(await read())
 })
 
 test('the system library is loaded only after some seconds, and memory is read every five seconds at most', async () => {
