@@ -4,6 +4,8 @@ import { monitoredHosts } from '../../../shared/task/monitors/filled-monitors.ts
 import { reachedHosts } from '../../../shared/task/running/route.ts'
 import { hasScript } from '../../../shared/task/workload/steps.ts'
 import { hasCode } from '../../../shared/task/code.ts'
+import { isClosed } from '../../../shared/task/load/load.ts'
+import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { App, AppOptions } from '../app.ts'
 import { configuresNode, GIVE_REDIS, mayHaveCluster } from '../../config/node-flags.ts'
@@ -62,11 +64,10 @@ export async function withApp<R>(
   const threads = parseThreads(flags.threads)
   const required = await requiredNodesOf(flags)
   const { startAhead } = await import('../../ahead.ts')
-  const ahead = isScript
-    ? null
-    : startAhead(entries, (flags.users ?? flags.connections) === undefined || flags.rate !== undefined)
+  const ahead = isScript ? null : startAhead(entries, flags.rate !== undefined)
   try {
     const task = await read()
+    if (!hasCode(task.spec) && workloadsIn(task.spec).some(({ spec }) => !isClosed(spec.load))) ahead?.startAhead(true)
     const warn = silent ? (): void => undefined : warningPrinter(flags)
     const [place, { createApp }] = [await clusterOptionsOf(flags, env), await import('../app.ts')]
     const app = await createApp({

@@ -69,9 +69,12 @@ export class ThreadSupply {
     this.#options = canInherit ? options : { execArgv: [], ...options }
   }
 
-  /** Starts one thread, with a ticker if the run will probably need one. It does not keep the process alive. */
+  /** Starts one thread, which does not keep the process alive. A later call can add its ticker. */
   startAhead(withTicker = true): void {
-    if (this.#spare !== null) return
+    if (this.#spare !== null) {
+      if (withTicker) this.#spare.ticker ??= this.startTicker()
+      return
+    }
     const spare = this.#start(withTicker)
     this.#spare = spare
     spare.worker.unref()

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { ThreadSupply } from '../../../../src/main/engine/threads/thread-supply.ts'
 import { entries } from '../../../support/entries.ts'
 
@@ -29,6 +29,17 @@ test('a thread prepared without a ticker gets one when the run needs it', async 
   const { worker, ticker } = supply.provide(true)
   expect(ticker).not.toBeNull()
   await Promise.all([worker.terminate(), ticker!.worker.terminate()])
+})
+
+test('the ticker of a prepared thread can be started later, and only once', () => {
+  const supply = new ThreadSupply(entries)
+  const startTicker = vi.spyOn(supply, 'startTicker')
+  const started = [false, true, true].map((withTicker) => {
+    supply.startAhead(withTicker)
+    return startTicker.mock.calls.length
+  })
+  supply.close()
+  expect(started).toEqual([0, 1, 1])
 })
 
 test('a closed ThreadSupply still returns a new thread', async () => {
