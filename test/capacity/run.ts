@@ -1,5 +1,5 @@
 // `npm run test:capacity [-- NAME …]`: searches the capacity of servers whose limit can be computed. It needs a quiet
-// machine, and takes about 20 minutes because of the visits of 50 s.
+// machine, and takes about 10 minutes because of the visits of 50 s.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { translate } from '../../src/shared/locales/translate.ts'
@@ -59,6 +59,7 @@ async function check(name, { slots, serviceMs, mix, task, script }) {
   const file = join(folder.path, script ? 'test.js' : 'test.json')
   writeFileSync(file, script?.(server.url) ?? JSON.stringify({ ...task(server.url), thresholds }))
   writeFileSync(join(folder.path, 'accounts.csv'), ['id', ...Array.from({ length: 1000 }, (_, i) => i)].join('\n'))
+  const startedAt = performance.now()
   const ended = await runCli(['capacity', file, '--by', 'users', '--ceiling', '1000', '--json'], {
     dataDir: folder.path,
   })
@@ -73,7 +74,12 @@ async function check(name, { slots, serviceMs, mix, task, script }) {
       : bounds.limitedBy === 'target' && Math.abs(bounds.holds / limit - 1) <= 0.1) &&
     new Set(logins).size === logins.length
   console.log(`${isRight ? '✓' : '✕'} ${name}: ${bounds.holds} users, computed ${Math.round(limit)}`)
-  console.log(`  ${holds.map(({ rate, outcome }) => `${rate} ${outcome}`).join(', ')}\n  ${translate('en', sentence)}`)
+  const minutes = ((performance.now() - startedAt) / 60_000).toFixed(1)
+  const estimates = ended.stderr.match(/(?<=search takes about )\w+/g)
+  console.log(`  ${holds.length} levels in ${minutes} minutes, estimated ${estimates?.join(', then ')}`)
+  console.log(
+    `  ${holds.map(({ rate, outcome, isBrief }) => `${rate} ${outcome}${isBrief ? ' briefly' : ''}`).join(', ')}\n  ${translate('en', sentence)}`,
+  )
   return isRight
 }
 

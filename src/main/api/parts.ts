@@ -86,6 +86,8 @@ export interface ApiParts {
   membership: MembershipCommands
   /** Adds an imported run to the history of this machine; returns false if it is there already. */
   keepRun: (run: Run, summary: Summary) => Promise<boolean>
+  /** For a target on this machine: a meter of the CPU that all other programs have used since its last call, %. */
+  localTargetMeter: (spec: TaskSpec) => Promise<(() => number | null) | null>
   /** Copies a run of the cluster to this machine, so that it stays after leaving. */
   keepCopy?: (runId: string) => Promise<void>
   /** Only the tasks of the cluster. Unlike `tasks`, it throws while Redis is down. */

@@ -10,7 +10,7 @@ import { archivedSpec } from '../../shared/task/secrets/mask-spec.ts'
 import type { LoadChange, TaskSpec } from '../../shared/task/task.ts'
 import { limitingData, SEARCH_TAG } from '../../shared/task/workload/task-load.ts'
 import { sentenceOf } from '../../shared/capacity/level-result.ts'
-import { SearchEnded, type SearchLoad } from '../../shared/capacity/level-test.ts'
+import { SearchEnded, type MeasuredPeriod, type SearchLoad } from '../../shared/capacity/level-test.ts'
 import { nullIf, nullIfUnavailable } from '../../shared/null-if.ts'
 import type { PreparedTask } from '../../shared/task/running/prepared-task.ts'
 import { isLive } from '../../shared/task/running/transition.ts'
@@ -36,6 +36,7 @@ export class SearchRun implements SearchLoad {
   readonly #task: PreparedTask
   readonly #uniqueRows: ReturnType<typeof limitingData>[]
   #taskId: string | null = null
+  #cpuMeter: (() => number | null) | null = null
   #periods = 0
   #isStopped = false
 
@@ -55,13 +56,15 @@ export class SearchRun implements SearchLoad {
       throw this.#isStopped || inSetup ? new SearchEnded('stopped') : error
     })
     this.runId = started.runId
+    this.#cpuMeter = await this.#parts.localTargetMeter(spec)
     while ((await this.#parts.tasks.task(id).catch(nullIfUnavailable))?.status !== 'running') await this.#look()
   }
 
   async measure(
     changes: Record<string, LoadChange>,
     isOver: (period: RunPeriodView) => boolean,
-  ): Promise<RunPeriodView> {
+  ): Promise<MeasuredPeriod> {
+    this.#cpuMeter?.()
     const period = ++this.#periods
     const rampMs = Math.max(...Object.values(changes).map(({ overMs = 0 }) => overMs))
     let renewAt: number | null = null
@@ -77,7 +80,7 @@ export class SearchRun implements SearchLoad {
       const measured = (await this.#look())?.period
       if (measured?.number !== period || measured.summary.run.durationMs === seen) continue
       seen = measured.summary.run.durationMs
-      if (isOver(measured)) return measured
+      if (isOver(measured)) return { ...measured, localCpu: this.#cpuMeter?.() ?? null }
     }
   }
 

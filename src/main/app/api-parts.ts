@@ -75,6 +75,7 @@ export function apiParts(
     ...clusterChanges(options),
     keepRun: (run, summary) => local.keepRun(run, summary),
     ...(backend.combined === null ? {} : { keepCopy: backend.combined.keepCopy, clusterTasks: backend.tasks }),
+    localTargetMeter: async (spec) => (await import('./local-target-cpu.ts')).localTargetMeter(spec),
     newId: ulid,
     ...EXPORTS,
     startProblems,

@@ -199,7 +199,7 @@ function addCapacity(program: Command, entries: Entries, done: (code: number) =>
         'raise the number of users, or the rate (default, unless a scenario has users or users have accounts)',
       )
       .option('--ceiling <load>', 'most users or highest rate to try, e.g. 500 or 600/h')
-      .option('--hold <time>', 'how long to measure each level at least', '20s'),
+      .option('--hold <time>', 'how long to measure the answer at least', '20s'),
   ).action(orExplain(entries, done, async () => (await import('./commands/capacity.ts')).capacity))
   options.find(({ long }) => long === '--out')!.description = 'write report.html or result.json; repeatable'
 }

@@ -110,12 +110,13 @@ export function visitTexts(task: TaskSpec): Message[] {
 
 /** What the highest level that passed does not show. @param spec the task at that level. */
 export function notesOnAnswer(view: CapacityView, level: number, spec: TaskSpec): Message[] {
-  const { thresholds = [] } = holdAt(view, level) ?? {}
+  const { thresholds = [], isBrief } = holdAt(view, level) ?? {}
   const workloads = workloadsIn(spec).map((one) => one.spec)
   const shared = Object.entries(spec.data ?? {}).filter(
     ([name, { mode, rows = Infinity }]) => mode === 'user' && rows < rowsOfUsers(workloads, name),
   )
   return [
+    ...(isBrief ? [msg('capacity.note.brief', { load: levelText(view, level) })] : []),
     ...thresholds.flatMap(({ expression, value, unit, missedBy: [slowest] = [] }) => {
       if (value === null) return msg('capacity.note.unmeasured', { expression })
       if (slowest === undefined) return []

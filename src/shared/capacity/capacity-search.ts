@@ -14,9 +14,11 @@ import { diagnoseSearch, type TestedRate } from '../diagnosis/search.ts'
 import { answer, levelText, limitText, notesOnAnswer, stoppedText } from './answer.ts'
 import { unmeasuredSeries } from './failed-hold.ts'
 import { LevelLoads } from './level-loads.ts'
-import { estimatedLimit, figuresOf, hasHitErrorLimit, reachedLimit, sentenceOf } from './level-result.ts'
+import { figuresOf, hasHitErrorLimit, isSlightMiss, reachedLimit, sentenceOf } from './level-result.ts'
 import { LevelSearch, type LevelRange } from './level-search.ts'
 import { LevelTest, SearchEnded, type SearchLoad } from './level-test.ts'
+import { unexplainedCpu, type CpuReading } from './other-programs.ts'
+import { predictedLimit } from './predicted-limit.ts'
 import { searchLengthText } from './search-length.ts'
 
 export interface SearchParts {
@@ -31,6 +33,8 @@ export interface SearchParts {
   save: (view: CapacityView) => Promise<void>
 }
 
+/** Visits of up to this length hardly matter for the course of a search, ms. */
+const SHORT_VISIT_MS = 2000
 const UNMEASURED = { outcome: null, sentence: null, achievedRate: null, p50: null, p99: null, errorRate: null }
 
 /** One capacity search, from its first level to its answer. */
@@ -40,26 +44,25 @@ export class CapacitySearch {
   readonly #range: LevelRange
   readonly #levels: LevelSearch
   readonly #test: LevelTest
-  readonly #estimate: Message
+  readonly #cpu: CpuReading[] = []
   /** The latest result of each level. */
   readonly #summaries = new Map<number, Summary>()
   readonly #timelines: TestedRate[] = []
   #view: CapacityView
+  #estimate: Message
+  #awaitsVisit: boolean
   /** The name of the accounts or unique rows that limit the search. */
   #data: string
 
   constructor(parts: SearchParts) {
     const { plan, from, ceiling, about, load } = parts
-    const measured = (level: number): { level: number; summary: Summary } => ({
-      level,
-      summary: this.#summaries.get(level)!,
-    })
     this.#parts = parts
     this.#loads = new LevelLoads(plan)
     this.#range = this.#loads.range(from, ceiling, about.shownPer)
-    this.#levels = new LevelSearch(this.#range, (held, failed) => estimatedLimit(measured(held), measured(failed)))
+    this.#levels = new LevelSearch(this.#range, (held, failed) => predictedLimit(this.#summaries, held, failed))
     this.#test = new LevelTest(load, this.#loads, about.holdMs, (phase, ms) => this.#showProgress(phase, ms))
-    this.#estimate = searchLengthText(plan, { holdMs: about.holdMs, fromRate: from, ceiling })
+    this.#estimate = this.#lengthText()
+    this.#awaitsVisit = !this.#loads.knowsVisits
     this.#data = this.#loads.missingAccounts(this.#range.highest + 1)?.name ?? ''
     const { next: rate, bounds } = this.#levels
     this.#view = { ...about, status: 'running', holds: [], rate, bounds, sentence: msg('capacity.starting') }
@@ -71,7 +74,7 @@ export class CapacitySearch {
 
   /** Searches to the end, and returns the last view, which `onChange` does not get. An error becomes its status. */
   async run(): Promise<CapacityView> {
-    this.#showProgress('starting', this.#test.levelMs)
+    this.#showProgress('starting', this.#test.levelMs(this.#levels.mayBeBrief))
     const end = await this.#testLevels().then(
       () => ({ status: 'finished' as const, sentence: answer(this.#view, this.#data) }),
       (error: unknown) =>
@@ -79,7 +82,9 @@ export class CapacitySearch {
           ? { status: 'stopped' as const, sentence: stoppedText(this.#view) }
           : { status: 'failed' as const, sentence: msg('capacity.failed', { reason: detailedReasonOf(error) }) },
     )
-    const { holds } = this.#view.bounds
+    const { holds, failsAt } = this.#view.bounds
+    const cpu = failsAt === null ? null : unexplainedCpu(this.#cpu, failsAt)
+    if (cpu !== null) this.#note(msg('capacity.note.otherPrograms', { load: levelText(this.#view, failsAt!), ...cpu }))
     if (holds !== null) this.#note(...notesOnAnswer(this.#view, holds, this.#loads.specAt(holds, 1000)))
     await this.#parts.save(this.#ended(end))
     const failedTeardown = await this.#parts.load.end().catch(() => null)
@@ -122,21 +127,32 @@ export class CapacitySearch {
     const { load, plan } = this.#parts
     const before = this.#view.holds
     this.#view = { ...this.#view, holds: [...before, { rate: level, runId: load.runId, ...UNMEASURED }] }
-    this.#showProgress('settling', this.#test.levelMs)
-    const period = await this.#test.test(level)
+    this.#showProgress('settling', this.#test.levelMs(this.#levels.mayBeBrief))
+    // Findings compare the overload with the first level, and need several readings of each monitor for that.
+    const isReference = before.length === 0 && (plan.spec.monitors ?? []).length > 0
+    const period = await this.#test.test(level, this.#levels.mayBeBrief && !isReference)
     const summary = await load.keep(period, this.#loads.specAt(level, period.summary.run.durationMs))
     const series = this.#levels.bounds.holds === null ? unmeasuredSeries(summary) : undefined
     const limit = series === undefined ? this.#withRows(reachedLimit(period, plan.spec), level, summary) : 'target'
     const runId = summary.run.id
     this.#summaries.set(level, summary)
-    this.#levels.record(limit)
+    if (period.localCpu != null)
+      this.#cpu.push({ level, perSecond: summary.requests.perSecond, percent: period.localCpu })
+    const isBrief = limit === null && period.isBrief === true
+    this.#levels.record(limit, isBrief)
     // The findings are about the target, or else about the generator.
     if (limit === null || limit === 'target' || limit === 'generator') {
       const { unit, shownPer = 's' } = this.#view
       const units = plan.by === 'users' ? { unit: 'users' as const } : { unit, ...(shownPer !== 's' && { shownPer }) }
       this.#timelines.push({ runId, rate: level, ...timelineOf(summary, { ...units, loadOf: () => level }) })
     }
-    const hold = { rate: level, runId, ...figuresOf(summary, this.#view), ...this.#outcomeOf(limit) }
+    const hold = {
+      rate: level,
+      runId,
+      ...figuresOf(summary, this.#view),
+      ...this.#outcomeOf(limit),
+      ...(isBrief && { isBrief }),
+    }
     // Only now is it known whether the visits of a script are slow.
     const mayBeSlow = before.length === 0 && plan.by === 'users' && (this.#view.shownPer ?? 's') === 's'
     const shownPer = mayBeSlow && { shownPer: ratePeriod(plan.spec, this.#loads.visitMs) }
@@ -163,13 +179,32 @@ export class CapacitySearch {
     return { outcome: 'untrusted', limit, ...(limit !== 'generator' && { sentence: limitText(limit, this.#data) }) }
   }
 
-  #recover(failed: number): Promise<boolean> {
+  async #recover(failed: number): Promise<boolean> {
+    const summary = this.#summaries.get(failed)!
+    // Users wait for their responses, so their queue shrinks with their number. If that has not helped, more is wrong.
+    const isLower = this.#levels.next! < failed && this.#view.holds.at(-2)?.outcome !== 'failed'
+    if (isLower && (summary.scenarios ?? [summary]).every(({ run }) => run.model === 'closed') && isSlightMiss(summary))
+      return true
     const { holds } = this.#levels.bounds
-    const level = holds === null ? 0 : Math.max(this.#range.lowest, holds / 2)
-    return this.#test.recover(level, hasHitErrorLimit(this.#summaries.get(failed)!))
+    // An overload leaves users with pauses in groups. So most of them go, and come back evenly spread.
+    const part = this.#loads.rampMs > SHORT_VISIT_MS ? 1 / 8 : 1 / 2
+    const level = holds === null ? 0 : Math.max(this.#range.lowest, holds * part)
+    const hasRecovered = await this.#test.recover(level, hasHitErrorLimit(summary))
+    // The overload has made visits longer. Users who arrive over that time would not be spread evenly.
+    if (holds !== null) this.#loads.learn(this.#summaries.get(holds)!)
+    return hasRecovered
+  }
+
+  #lengthText(): Message {
+    const { plan, about, from, ceiling } = this.#parts
+    return searchLengthText(plan, { holdMs: about.holdMs, fromRate: from, ceiling }, this.#loads)
   }
 
   #showProgress(phase: CapacityProgress['phase'], ms: number): void {
+    if (this.#awaitsVisit && this.#loads.knowsVisits) {
+      this.#awaitsVisit = false
+      if (this.#loads.visitMs > SHORT_VISIT_MS) this.#estimate = this.#lengthText()
+    }
     const { count, isMinimum } = this.#levels.levelsLeft
     const rate = this.#levels.next!
     this.#update({
@@ -177,7 +212,7 @@ export class CapacitySearch {
       progress: {
         phase,
         levelLeftMs: Math.round(ms),
-        leftMs: Math.round(ms + count * this.#test.levelMs),
+        leftMs: Math.round(ms + count * this.#test.levelMs()),
         isMinimum,
         estimate: this.#estimate,
       },

@@ -21,11 +21,11 @@ import { failureRate } from '../results/failed-requests.ts'
 /** What the measurement of a level says. */
 
 /** With fewer responses, in all or for the step of a threshold, a single one decides a percentile. */
-export const ENOUGH = { inAll: 100, ofStep: 20 }
+const ENOUGH = { inAll: 100, ofStep: 20 }
 /** From this share of a script's `rps` on, its users wait for their turn. */
 const NEAR_RPS = 0.95
-/** If an overload lowers the throughput to this share, it does not tell where the limit is. */
-const COLLAPSED = 0.85
+/** Times of up to this multiple of their limit leave no backlog that outlasts the settling of a lower level. */
+const SLIGHT_MISS = 2.5
 
 /** The limit that a level has run into; null if it has passed. */
 export function reachedLimit({ summary, limits }: RunPeriodView, spec: TaskSpec): 'target' | OwnLimit | null {
@@ -64,15 +64,15 @@ export function responsesOf({ requests, ledger }: Summary): number {
   return Math.max(requests.sent, ledger.completed)
 }
 
-export function hasEnoughResponses(summary: Summary): boolean {
+/** The responses so far, as a share of those that a level needs. */
+export function shareOfEnough(summary: Summary): number {
   const named = new Set(allThresholds(summary).map((result) => partNamedBy(thresholdOf(result)?.step)))
   const judged = stepsOf(summary).filter(
     ({ name, transaction }) => named.has(name) || (transaction && named.has(EACH_TRANSACTION)),
   )
   // Logins have no requests at all, however long a level takes.
-  return (
-    responsesOf(summary) >= ENOUGH.inAll && judged.every(({ requests }) => requests === 0 || requests >= ENOUGH.ofStep)
-  )
+  const ofSteps = judged.filter(({ requests }) => requests > 0).map(({ requests }) => requests / ENOUGH.ofStep)
+  return Math.min(responsesOf(summary) / ENOUGH.inAll, ...ofSteps)
 }
 
 /** What the answer counts, and in which period: as the first threshold that demands a minimum. */
@@ -117,38 +117,19 @@ export function sentenceOf(summary: Summary): Message {
   return why === undefined ? sentence : msg('verdict.remark', { sentence, remark: messageOfField(why, 'text') })
 }
 
-export interface Measured {
-  level: number
-  summary: Summary
+/** Whether a level has failed only by times that were a little too long. */
+export function isSlightMiss(summary: Summary): boolean {
+  const missed = allThresholds(summary).filter(({ ok }) => !ok)
+  return missed.length > 0 && missed.every(({ unit }) => unit === 'ms') && timeShare(summary) <= SLIGHT_MISS
 }
 
-/**
- * Estimates the highest level that passes. An overloaded target shows its highest throughput, and so the level that
- * saturates it. From there on, each further user adds the same waiting time (Little's law).
- */
-export function estimatedLimit(held: Measured, failed: Measured): number | undefined {
-  const gain = goodRate(failed.summary) / goodRate(held.summary)
-  if (!(gain > COLLAPSED)) return undefined
-  const saturating = held.level * Math.max(1, gain)
-  const isSaturated = saturating < failed.level
-  if (failed.summary.run.model === 'open') return isSaturated ? saturating : undefined
-  const before = allThresholds(held.summary)
-  const from = isSaturated ? saturating : held.level
-  const estimates = allThresholds(failed.summary).flatMap((result, i) => {
-    const [low, high, limit] = [before[i]?.value ?? null, result.value, thresholdOf(result)?.limit]
-    if (result.ok || low === null || high === null || limit === undefined) return []
-    return from + ((failed.level - from) * (limit - low)) / (high - low)
+/** The time that is highest as a share of its upper limit; 0 without such thresholds. */
+export function timeShare(summary: Summary): number {
+  const shares = allThresholds(summary).map((result) => {
+    const { operator = '', limit = 0 } = thresholdOf(result) ?? {}
+    return result.unit === 'ms' && operator.startsWith('<') && limit > 0 ? (result.value ?? 0) / limit : 0
   })
-  const lowest = Math.min(...estimates)
-  return Number.isFinite(lowest) ? lowest : undefined
-}
-
-/** Successful requests per ms. Whole visits would say less, because one error ends a visit. */
-function goodRate(summary: Summary): number {
-  const { statusCodes, ledger, errors, run } = summary
-  const answered = Object.values(statusCodes).reduce((sum, count) => sum + count, 0)
-  const refused = errors.reduce((sum, { status, count }) => sum + (status > 0 ? count : 0), 0)
-  return (answered > 0 ? answered - refused : ledger.completed - ledger.failed) / run.durationMs
+  return Math.max(0, ...shares)
 }
 
 function stepsOf({ steps, scenarios = [] }: Summary): Summary['steps'] {

@@ -2,8 +2,9 @@ import { significant } from '../format.ts'
 import type { CapacityBounds, OwnLimit } from '../results/capacity.ts'
 
 /**
- * Chooses the levels of a capacity search. It doubles the load until a level fails. The figures of that level usually
- * tell where the limit is, so it then tests just below and above that place. Otherwise it bisects.
+ * Chooses the levels of a capacity search. Brief levels raise the load until one fails. Their figures usually predict the
+ * limit, so it then tests just below and above that place. If predictions keep missing, its steps grow until it bisects.
+ * The answer is always a level that was measured in full.
  *
  * Any service has a bad moment, so the level that ends the search is repeated unless another one confirms it.
  */
@@ -19,30 +20,40 @@ export interface LevelRange {
   seconds?: number
 }
 
-/** Tells from the figures of a level that passed and one that failed where the limit is. */
-export type Estimate = (held: number, failed: number) => number | undefined
+/** Predicts the limit from the levels up to `held`, and from a higher one that has failed, if there is any. */
+export type Estimate = (held: number, failed: number | null) => number | undefined
 
 interface Miss {
   level: number
   by: 'target' | OwnLimit
 }
 
+/** No prediction raises the load faster than this, which bounds the overload. */
 const GROWTH = 2
+/** The same after a brief level, which can pass a little above the limit. */
+const BRIEF_GROWTH = 1.8
+/** Until a level fails, the next one is this many times the predicted limit. */
+const BEYOND = 1.15
 /** The search ends when the level that failed is at most this many times the one that passed. */
 const PRECISION = 1.05
 /** The same for a limit of the test, which is of less interest. */
 const OWN_PRECISION = 1.25
 /** Two levels or estimates that are this close confirm each other. */
 const CONFIRMING = 1.15
-/** If estimates have not led to the limit after so many levels, they are no longer used. */
-const MOST_ESTIMATED = 4
+/** A little less than the precision, so that rounding does not cause one more level. */
+const STEP = PRECISION - 0.006
+/** The level that is meant to pass lies this far below the prediction. */
+const MARGIN = 1.012
+/** After so many levels between a pass and a failure, each keeps a growing distance from both. */
+const TRUSTED_ESTIMATES = 3
 
 export class LevelSearch {
   /** The level to test; null when the search is complete. */
   next: number | null
   readonly #range: LevelRange
   readonly #estimate: Estimate
-  #holds: number | null = null
+  /** The levels that passed, the highest first. */
+  #passes: { level: number; isBrief: boolean }[] = []
   /** The levels above `#holds` that did not pass: the lowest first, and of equal ones the latest. */
   #misses: Miss[] = []
   #estimated = 0
@@ -51,6 +62,17 @@ export class LevelSearch {
     this.#estimate = estimate
     this.#range = range
     this.next = Math.min(range.first, range.highest)
+  }
+
+  get #holds(): number | null {
+    return this.#passes[0]?.level ?? null
+  }
+
+  /** Whether {@link next} is unlikely to be the answer, so that a brief measurement will do if it passes. */
+  get mayBeBrief(): boolean {
+    const [level, [miss]] = [this.next!, this.#misses]
+    if (level === this.#holds || level === this.#range.highest) return false
+    return miss === undefined || (this.#holds === null && level < miss.level)
   }
 
   get bounds(): CapacityBounds {
@@ -73,9 +95,10 @@ export class LevelSearch {
   }
 
   /** Records the limit that the level {@link next} has run into; null if it passed. */
-  record(by: Miss['by'] | null): void {
+  record(by: Miss['by'] | null, isBrief = false): void {
     const level = this.next!
-    if (by === null) this.#holds = level
+    if (by !== 'rows') this.#passes = this.#passes.filter((one) => one.level < level)
+    if (by === null) this.#passes.unshift({ level, isBrief })
     this.#misses = by === null ? this.#misses.filter((one) => one.level > level) : [{ by, level }, ...this.#misses]
     this.next = this.#choose()
   }
@@ -83,30 +106,38 @@ export class LevelSearch {
   #choose(): number | null {
     const { lowest, highest } = this.#range
     const [holds, [miss]] = [this.#holds, this.#misses]
-    if (miss === undefined) return holds! >= highest ? null : Math.min(highest, this.#rounded(holds! * GROWTH))
+    if (miss === undefined) return holds! >= highest ? null : Math.min(highest, this.#raised(holds!))
     if (miss.by === 'rows') return null
     const repeated = this.#isConfirmed ? null : miss.level
     // Other programs can disturb a generator for a moment. If it stays too weak for the first level, there is no test.
     if (miss.by === 'generator' && (repeated !== null || holds === null)) return repeated
     if (holds === null) return miss.level <= lowest ? repeated : Math.max(lowest, this.#rounded(miss.level / GROWTH))
-    if (miss.level <= holds * (miss.by === 'target' ? PRECISION : OWN_PRECISION)) return repeated
+    const last = this.#passes[0]!.isBrief ? holds : repeated
+    if (miss.level <= holds * (miss.by === 'target' ? PRECISION : OWN_PRECISION)) return last
+    if (last === holds && (this.#estimateBy(miss) ?? Infinity) < holds * Math.sqrt(STEP)) return holds
     const levels = [...this.#nearEstimate(holds, miss), this.#rounded(Math.sqrt(holds * miss.level))]
-    return levels.find((level) => level > holds && level < miss.level) ?? repeated
+    return levels.find((level) => level > holds && level < miss.level) ?? last
+  }
+
+  #raised(holds: number): number {
+    const wanted = BEYOND * Math.max(holds, this.#estimate(holds, null) ?? Infinity)
+    return this.#rounded(Math.min(holds * (this.#passes[0]!.isBrief ? BRIEF_GROWTH : GROWTH), wanted), Math.ceil)
   }
 
   #nearEstimate(holds: number, miss: Miss): number[] {
-    const [{ level }, estimate = 0] = [miss, this.#estimateBy(miss)]
-    if (holds > estimate * PRECISION || this.#estimated++ >= MOST_ESTIMATED) return []
-    // A little less than the precision, so that rounding does not cause one more level.
-    const step = PRECISION - 0.006
-    const wanted = Math.max(holds * step, Math.min(estimate / Math.sqrt(step), level / step))
-    if (!this.#range.isWhole) return [this.#rounded(wanted)]
-    return [
-      Math.min(
-        level - 1,
-        Math.max(holds + 1, wanted === holds * step ? Math.floor(holds * PRECISION) : Math.ceil(wanted)),
-      ),
-    ]
+    const [{ level }, estimate] = [miss, this.#estimateBy(miss)]
+    const steps = 2 ** Math.max(0, ++this.#estimated - TRUSTED_ESTIMATES)
+    // With few users, rounding makes the step smaller anyway.
+    const step = (this.#range.isWhole && holds < 100 ? PRECISION : STEP) ** steps
+    if (estimate === undefined || (steps > 1 && holds * step > level / step)) return []
+    const [least, most] = [this.#rounded(holds * step, Math.floor), this.#rounded(level / step, Math.ceil)]
+    const aim = this.#rounded(estimate / MARGIN)
+    // A level from `most` up ends the search if it passes, and one up to `least` if it fails.
+    const isFree = steps === 1 && aim >= most
+    const wanted = isFree
+      ? Math.min(aim, least >= most ? least : Math.max(most, this.#rounded(level / MARGIN ** 2)))
+      : Math.min(most, Math.max(least, aim))
+    return [this.#range.isWhole ? Math.min(level - 1, Math.max(holds + 1, wanted)) : wanted]
   }
 
   get #isConfirmed(): boolean {
@@ -122,8 +153,8 @@ export class LevelSearch {
     return by === 'target' && this.#holds !== null ? this.#estimate(this.#holds, level) : undefined
   }
 
-  #rounded(level: number): number {
+  #rounded(level: number, toWhole = Math.round): number {
     const { isWhole, seconds = 1 } = this.#range
-    return isWhole ? Math.round(level) : significant(level * seconds) / seconds
+    return isWhole ? toWhole(level) : significant(level * seconds) / seconds
   }
 }

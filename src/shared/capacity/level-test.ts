@@ -1,13 +1,20 @@
 import { AppError } from '../errors.ts'
 import { msg } from '../messages/en/capacity.ts'
 import type { CapacityProgress } from '../results/capacity.ts'
+import { causeOfLoad } from '../results/outcome.ts'
+import { isSuccess } from '../results/verdict/decide-ending.ts'
 import type { RunPeriodView } from '../results/run.ts'
 import { allThresholds } from '../results/scenarios/all-thresholds.ts'
 import type { Summary } from '../results/summary.ts'
 import type { LoadChange, TaskSpec } from '../task/task.ts'
 import { hasClearlyFailed } from './failed-hold.ts'
 import type { LevelLoads } from './level-loads.ts'
-import { hasEnoughResponses, hasHitErrorLimit, responsesOf } from './level-result.ts'
+import { hasHitErrorLimit, isSlightMiss, responsesOf, shareOfEnough, timeShare } from './level-result.ts'
+
+export interface MeasuredPeriod extends RunPeriodView {
+  /** For a target on this machine: the CPU that it and other programs have used, % of the machine. */
+  localCpu?: number | null
+}
 
 /** Sends the load of a search. `start` and `measure` throw {@link SearchEnded} or an AppError if it cannot go on. */
 export interface SearchLoad {
@@ -15,7 +22,7 @@ export interface SearchLoad {
   /** Resolves when the nodes are ready. They send nothing yet. */
   start(): Promise<void>
   /** Changes the load, and measures from then on. `isOver` is asked after each second. */
-  measure(changes: Record<string, LoadChange>, isOver: (period: RunPeriodView) => boolean): Promise<RunPeriodView>
+  measure(changes: Record<string, LoadChange>, isOver: (period: RunPeriodView) => boolean): Promise<MeasuredPeriod>
   /** Stores a period as a run of `spec`, and returns its summary with points. */
   keep(period: RunPeriodView, spec: TaskSpec): Promise<Summary>
   /** Ends the load, and waits for the teardown. Returns the summary of the run if that has failed. */
@@ -37,7 +44,7 @@ export class SearchEnded extends Error {
 /** Even short visits get this long to settle, for new connections and compilers, ms. At most half the measurement. */
 const SETTLE_MS = 3000
 /** For lack of responses, a measurement takes up to this many times as long. */
-export const PATIENCE = 3
+const PATIENCE = 3
 /** With fewer responses, it goes on anyway. */
 const FEWEST_RESPONSES = 5
 /** How long to wait for those, or for the end of a first visit, ms. */
@@ -45,15 +52,36 @@ const LONGEST_WAIT_MS = 3_600_000
 /** A target gets this long to recover, or this many measurements' time if that is more. */
 const RECOVERY = { ms: 120_000, measurements: 5 }
 
-/** How long the load of a level settles after its ramp, and how long it is measured if there are enough responses. */
+/** A brief measurement takes this part of a full one. */
+const BRIEF_PART = 0.2
+/** When all users have arrived, their queues get this part of a visit to form. */
+const QUEUE_PART = 0.25
+/**
+ * Settling follows the length of visits only up to this factor, because under overload they can get longer as fast as
+ * time passes. Before the first level, only their pauses are known.
+ */
+const STRETCH = { first: 3, brief: 1.1, full: 1.5 }
+
+/** How long the load of a level builds up and settles, and how long it is measured if there are enough responses. */
 export function phasesOfLevel(
-  { loginMs, visitMs }: Pick<LevelLoads, 'loginMs' | 'visitMs'>,
+  { loginMs, visitMs, rampMs }: Pick<LevelLoads, 'loginMs' | 'visitMs' | 'rampMs'>,
   holdMs: number,
+  isBrief: boolean,
 ): { settleMs: number; measureMs: number } {
+  const [leastMs, fullMs] = [Math.min(SETTLE_MS, holdMs / 2), Math.max(holdMs, visitMs)]
+  // Users who arrive during one visit are spread over all its steps by its end.
+  const arrivalMs = loginMs + Math.max(rampMs, visitMs)
+  const queueMs = rampMs === 0 || isBrief ? 0 : Math.max(leastMs, QUEUE_PART * visitMs)
   return {
-    settleMs: Math.max(Math.min(SETTLE_MS, holdMs / 2), loginMs + visitMs),
-    measureMs: Math.max(holdMs, visitMs),
+    settleMs: Math.max(leastMs, arrivalMs + queueMs),
+    measureMs: isBrief ? Math.max(Math.min(SETTLE_MS, fullMs), BRIEF_PART * fullMs) : fullMs,
   }
+}
+
+/** The period by which a level is judged. */
+export interface TestedLevel extends MeasuredPeriod {
+  /** It was ended early while it met all thresholds. */
+  isBrief?: boolean
 }
 
 /** The course of the levels of a search: let the load settle, measure it, and let an overloaded target recover. */
@@ -62,6 +90,8 @@ export class LevelTest {
   readonly #loads: LevelLoads
   readonly #holdMs: number
   readonly #onProgress: (phase: CapacityProgress['phase'], levelLeftMs: number) => void
+  #levels = 0
+  #wasOverloaded = false
 
   constructor(
     load: Pick<SearchLoad, 'measure'>,
@@ -76,50 +106,71 @@ export class LevelTest {
   }
 
   /** How long a level takes if there are enough responses, ms. */
-  get levelMs(): number {
-    return this.#loads.rampMs + this.#settleMs + this.#measureMs
+  levelMs(isBrief = false): number {
+    const { settleMs, measureMs } = this.#phases(isBrief)
+    return settleMs + measureMs
   }
 
-  get #settleMs(): number {
-    return phasesOfLevel(this.#loads, this.#holdMs).settleMs
+  #phases(isBrief: boolean): ReturnType<typeof phasesOfLevel> {
+    return phasesOfLevel(this.#loads, this.#holdMs, isBrief)
   }
 
   get #measureMs(): number {
-    return phasesOfLevel(this.#loads, this.#holdMs).measureMs
+    return this.#phases(false).measureMs
   }
 
   /** Finds out with a few users how long a visit takes, so that the others can be spread over that time. */
   async learnVisits(level: number): Promise<void> {
     if (this.#loads.knowsVisits) return
     await this.#period(level, false, (_, ms) => {
-      this.#onProgress('starting', Math.max(this.levelMs, 3 * ms))
+      this.#onProgress('starting', Math.max(this.levelMs(), 3 * ms))
       return this.#loads.knowsVisits || ms >= LONGEST_WAIT_MS
     })
   }
 
-  /** Returns the period by which the level is judged. */
-  async test(level: number): Promise<RunPeriodView> {
+  /** @param mayBeBrief the level only shows the way, so it ends as soon as it seems to pass. */
+  async test(level: number, mayBeBrief: boolean): Promise<TestedLevel> {
+    const stretch = STRETCH[this.#levels++ === 0 ? 'first' : mayBeBrief ? 'brief' : 'full']
+    const mostMs = this.#loads.knowsVisits ? stretch * this.#phases(mayBeBrief).settleMs : LONGEST_WAIT_MS
     const { rampMs } = this.#loads
-    // Under overload, visits can get longer as fast as time passes.
-    const mostMs = this.#loads.knowsVisits ? rampMs + 2 * this.#settleMs + this.#measureMs : LONGEST_WAIT_MS
     const settling = await this.#period(level, true, (summary, ms) => {
-      const leftMs = Math.min(mostMs, rampMs + this.#settleMs) - ms
-      this.#onProgress('settling', Math.max(0, leftMs) + this.#measureMs)
+      const { settleMs, measureMs } = this.#phases(mayBeBrief)
+      const leftMs = Math.max(rampMs, Math.min(mostMs, settleMs)) - ms
+      this.#onProgress('settling', Math.max(0, leftMs) + measureMs)
       return (leftMs <= 0 && this.#loads.knowsVisits) || ms >= mostMs || isDown(summary) || hasHitErrorLimit(summary)
     })
+    const mayBeInStep = this.#wasOverloaded && rampMs > SETTLE_MS
+    this.#wasOverloaded = false
     if (hasHitErrorLimit(settling.summary)) return settling
-    const [wantedMs, { visitMs }] = [this.#measureMs, this.#loads]
+    const measured = await this.#measure(level, mayBeBrief)
+    if (!mayBeInStep || !isSlightMiss(measured.summary)) return measured
+    // An overload leaves users in groups, which take a visit to spread out. So that measurement counts as settling.
+    const restMs = (1 - QUEUE_PART) * rampMs - measured.summary.run.durationMs
+    if (restMs > 0)
+      await this.#period(level, false, (summary, ms) => {
+        this.#onProgress('settling', restMs - ms + this.#measureMs)
+        return ms >= restMs || hasHitErrorLimit(summary)
+      })
+    return this.#measure(level, mayBeBrief)
+  }
+
+  async #measure(level: number, mayBeBrief: boolean): Promise<TestedLevel> {
+    const [wantedMs, briefMs, { visitMs }] = [this.#measureMs, this.#phases(true).measureMs, this.#loads]
+    let isBrief = false
     const measured = await this.#period(level, false, (summary, ms) => {
-      const isEnough = hasEnoughResponses(summary)
-      this.#onProgress('measuring', Math.max(0, (isEnough || ms < wantedMs ? wantedMs : PATIENCE * wantedMs) - ms))
+      const [share, isMet] = [shareOfEnough(summary), allThresholds(summary).every(({ ok }) => ok)]
+      const plannedMs = Math.min(PATIENCE * wantedMs, Math.max(wantedMs, ms / share))
+      this.#onProgress('measuring', Math.max(0, (mayBeBrief && isMet ? briefMs : plannedMs) - ms))
       if (hasHitErrorLimit(summary) || isDown(summary)) return true
       // In a second or two, one short stall would decide.
-      if (ms < SETTLE_MS && allThresholds(summary).some(({ ok }) => !ok)) return false
-      if (isEnough) return ms >= wantedMs || (ms >= visitMs && hasClearlyFailed(summary, wantedMs))
-      return ms >= PATIENCE * wantedMs && (responsesOf(summary) >= FEWEST_RESPONSES || ms >= LONGEST_WAIT_MS)
+      if (ms < SETTLE_MS && !isMet) return false
+      if (responsesOf(summary) < FEWEST_RESPONSES) return ms >= Math.max(plannedMs, LONGEST_WAIT_MS)
+      if (ms >= plannedMs || ms < briefMs) return ms >= plannedMs
+      isBrief = mayBeBrief && isMet && seemsToPass(summary)
+      return isBrief || hasClearlyFailed(summary, plannedMs, share >= 1 && ms >= visitMs)
     })
     if (responsesOf(measured.summary) === 0) throw new AppError('cannot-start', msg('capacity.nothingMeasured'))
-    return measured
+    return { ...measured, isBrief }
   }
 
   /**
@@ -128,18 +179,20 @@ export class LevelTest {
    * @param isUrgent lowers the load at once.
    */
   async recover(level: number, isUrgent: boolean): Promise<boolean> {
+    this.#wasOverloaded = true
     const [checkMs, limitMs] = [
       Math.min(SETTLE_MS, this.#holdMs),
       Math.max(RECOVERY.ms, RECOVERY.measurements * this.#measureMs),
     ]
-    const drainMs = level === 0 ? this.#measureMs : Math.max(this.#loads.rampMs, this.#loads.visitMs)
-    await this.#period(level, level > 0 && !isUrgent, (_, ms) => {
-      this.#onProgress('recovering', drainMs - ms + checkMs + this.levelMs)
-      return ms >= drainMs
-    })
+    const drainMs = level === 0 ? this.#measureMs : this.#loads.rampMs
+    if (drainMs > 0)
+      await this.#period(level, level > 0 && !isUrgent, (_, ms) => {
+        this.#onProgress('recovering', drainMs - ms + checkMs + this.levelMs())
+        return ms >= drainMs
+      })
     for (let spentMs = 0; level > 0;) {
       const { summary } = await this.#period(level, false, (sofar, ms) => {
-        this.#onProgress('recovering', Math.max(0, checkMs - ms) + this.levelMs)
+        this.#onProgress('recovering', Math.max(0, checkMs - ms) + this.levelMs())
         return ms >= checkMs && (responsesOf(sofar) >= FEWEST_RESPONSES || ms >= PATIENCE * this.#measureMs)
       })
       if (allThresholds(summary).every(({ ok, withoutDelay }) => ok || withoutDelay !== undefined)) break
@@ -153,12 +206,19 @@ export class LevelTest {
     level: number,
     isGradual: boolean,
     isOver: (summary: Summary, ms: number) => boolean,
-  ): Promise<RunPeriodView> {
+  ): Promise<MeasuredPeriod> {
     return this.#load.measure(this.#loads.changesTo(level, isGradual), ({ summary }) => {
       this.#loads.learn(summary)
       return isOver(summary, summary.run.durationMs)
     })
   }
+}
+
+/** The nearer its times are to their limits, the more responses does a brief level need. */
+function seemsToPass(summary: Summary): boolean {
+  return (
+    summary.ledger.completed > 0 && isSuccess(causeOfLoad(summary)) && shareOfEnough(summary) >= timeShare(summary) ** 2
+  )
 }
 
 /** Whether requests fail, and none gets a response. Waiting longer would tell nothing more. */

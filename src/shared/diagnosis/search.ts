@@ -7,6 +7,9 @@ import { median } from './evidence/statistics.ts'
 import { symptomsOf, type Symptom } from './evidence/symptoms.ts'
 import type { Second, Timeline } from './evidence/timeline.ts'
 
+/** Brief levels are joined until the overload can be compared with so many seconds. */
+const HEALTHY_SECONDS = 10
+
 /** A run of a capacity search. */
 export interface TestedRate extends Timeline {
   runId: string
@@ -37,10 +40,12 @@ export function diagnoseSearch(tested: readonly TestedRate[]): SearchDiagnosis |
 function kneeOf(levels: readonly Second[][], symptom: Symptom): Slowdown | null {
   const values = levels.map((seconds) => median(seconds.map(symptom.valueOf)))
   const limit = symptom.limit(Math.min(...values.filter((value) => !Number.isNaN(value))))
-  const before = levels[values.findIndex((value) => value <= limit)]
+  const before = levels
+    .filter((_, i) => values[i]! <= limit)
+    .reduce((sofar, level) => (sofar.length < HEALTHY_SECONDS ? [...sofar, ...level] : sofar), [])
   const at = levels[values.findLastIndex((value) => !(value > limit)) + 1]?.[0]
   const after = levels.at(-1)!
-  return before !== undefined && at !== undefined && symptom.isClear(before, after)
+  return before.length > 0 && at !== undefined && symptom.isClear(before, after)
     ? { shape: 'knee', symptom, at, before, after }
     : null
 }

@@ -40,6 +40,8 @@ export interface CapacityHold {
   limit?: OwnLimit
   /** The reason for the verdict at this level; null while it is being measured. */
   sentence: MessageData | null
+  /** Set if it has passed a brief measurement, which only shows the way to the limit. */
+  isBrief?: true
   /** Set if no request got a response. */
   noResponse?: true
   /** Answered iterations per second. */
@@ -65,7 +67,7 @@ export interface CapacityProgress {
   leftMs: number
   /** No limit is known yet, so `leftMs` is a minimum. */
   isMinimum: boolean
-  /** How long the whole search was expected to take before its start. It never changes. */
+  /** How long the whole search is expected to take. It changes only once, if the first visit had to tell its length. */
   estimate?: MessageData
 }
 
@@ -89,7 +91,7 @@ export interface CapacityView {
   /** The transaction, step or scenario whose number the task sets as a goal. */
   counted?: string
   thresholds: string[]
-  /** The shortest measurement of a level, ms. */
+  /** The shortest measurement of the level that is the answer, ms. */
   holdMs: number
   status: 'running' | 'finished' | 'stopped' | 'failed'
   startedAt: number

@@ -3,10 +3,11 @@ import { hasClearlyFailed } from '../../../src/shared/capacity/failed-hold.ts'
 
 /** A fifth of 20 s is measured, and the threshold has failed all that time. */
 function endsEarly(expression: string, value: number, percentiles: object = {}, failingSinceMs = 0) {
-  const responseTime = { p50: 5, p90: 5, p95: 5, p99: 5, ...percentiles }
+  const responseTime = { min: 5, p50: 5, p75: 5, p90: 5, p95: 5, p99: 5, ...percentiles }
   return hasClearlyFailed(
     { run: { durationMs: 4000 }, thresholds: [{ expression, value, failingSinceMs }], responseTime },
     20_000,
+    true,
   )
 }
 
@@ -32,6 +33,19 @@ test.each([
   ['rate>=95%', 60, {}],
 ])('a hold is stopped when %s is at %d', (expression, value, percentiles) => {
   expect(endsEarly(expression, value, percentiles)).toBe(true)
+})
+
+test.each([
+  ['save: p95<200ms', true],
+  ['list: p95<200ms', false],
+  ['rate>=95%', false],
+])('before a whole visit is measured, %s of a scenario has clearly failed: %s', (expression, expected) => {
+  const steps = [
+    { name: 'save', responseTime: { min: 5, p50: 800 } },
+    { name: 'list', responseTime: { min: 5, p50: 5, p75: 5, p90: 5, p95: 900 } },
+  ]
+  const scenarios = [{ steps, responseTime: {}, thresholds: [{ expression, value: 900, failingSinceMs: 0 }] }]
+  expect(hasClearlyFailed({ run: { durationMs: 4000 }, thresholds: [], scenarios }, 20_000, false)).toBe(expected)
 })
 
 test('a hold is not stopped in the first three seconds of a failure', () => {

@@ -44,6 +44,24 @@ test.each(['generator', 'pool', 'rows'])('does not blame the target for the limi
   expect(search({ first: 100 }, upTo(450, by))).toMatchObject({ holds: 400, failsAt: null, limitedBy: by })
 })
 
+test('answers only with a level that has passed in full, whatever the outcomes and predictions', () => {
+  fc.assert(
+    fc.property(fc.array(fc.boolean(), { maxLength: 30 }), fc.nat(2000), (passes, estimate) => {
+      const levels = new LevelSearch(
+        { first: 50, lowest: 1, highest: 999, highestBy: 'ceiling', isWhole: true },
+        () => estimate,
+      )
+      const isFull = new Map([[null, true]])
+      for (let i = 0; levels.next !== null; i++) {
+        expect(levels.next).toBeLessThanOrEqual(2 * (levels.bounds.holds ?? 50) + 1)
+        isFull.set(levels.next, passes[i] && !levels.mayBeBrief)
+        levels.record(passes[i] ? null : 'target', levels.mayBeBrief)
+      }
+      expect(isFull.get(levels.bounds.holds)).toBe(true)
+    }),
+  )
+})
+
 test('ends for any outcomes, within its range', () => {
   const outcomes = fc.array(fc.constantFrom(null, 'target', 'generator', 'pool'), { maxLength: 50 })
   const size = fc.integer({ min: 1, max: 50_000 })

@@ -7,13 +7,11 @@ const request = { url: 'http://a/' }
 const textOf = (task, ceiling?: number): string =>
   searchLengthText(searchPlan(requireTaskSpec(task)), { holdMs: 20_000, ceiling }).text
 
-test('the estimate covers a search of users who pause, which took 18 minutes with levels of 20 s', () => {
+test('the estimate follows the longest visit of all scenarios', () => {
   const visit = (users, thinkTime) => ({ load: { users, duration: '90s' }, steps: [{ name: 'a', request, thinkTime }] })
-  expect(textOf({ scenarios: { writers: visit(5, '22s'), readers: visit(15, '20s') } }, 60)).toMatch(
-    /about 5m to 25m, .* 4 to 8 levels/,
-  )
+  expect(textOf({ scenarios: { writers: visit(5, '22s'), readers: visit(15, '20s') } }, 60)).toMatch(/about 4m:/)
 })
 
 test('single requests at a rate need little more than their measurements', () => {
-  expect(textOf({ request, load: { rate: 100, duration: '1m' } })).toMatch(/about 1m to 5m/)
+  expect(textOf({ request, load: { rate: 100, duration: '1m' } })).toMatch(/about 1m45s:/)
 })

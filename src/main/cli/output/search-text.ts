@@ -93,7 +93,7 @@ export class SearchProgress {
   readonly #area: LiveArea | null
   #judged = 0
   #announced = ''
-  #hasEstimated = false
+  #estimate = ''
 
   constructor(out: NodeJS.WriteStream, language: Language, color: boolean) {
     this.#out = out
@@ -109,9 +109,9 @@ export class SearchProgress {
     for (const hold of judged.slice(this.#judged)) this.#out.write(`${this.#levelLine(view, hold)}\n`)
     this.#judged = judged.length
     if (progress === undefined) return
-    if (!this.#hasEstimated && progress.estimate !== undefined)
-      this.#out.write(`   ${translate(this.#language, progress.estimate)}\n`)
-    this.#hasEstimated = true
+    const estimate = progress.estimate === undefined ? '' : translate(this.#language, progress.estimate)
+    if (estimate !== this.#estimate) this.#out.write(`   ${estimate}\n`)
+    this.#estimate = estimate
     const line = `   ${translate(this.#language, sentence)} ${timeLeft(progress, wordsIn(this.#language, searchText))}`
     if (this.#area !== null) return this.#area.draw([line])
     const stage = `${progress.phase} ${holds.length}`

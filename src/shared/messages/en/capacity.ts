@@ -14,11 +14,12 @@ export const capacity = {
   'capacity.plan.rate': 'The search starts at {load}, and raises the rate until a threshold is missed.',
   'capacity.plan.end': 'It goes up to {load} at most. {why}',
   'capacity.plan.level':
-    'Each level settles, and is then measured for at least {time} and one visit. Thresholds: {goals}',
+    'Brief levels lead to the limit. The answer is measured for at least {time} and one visit. Thresholds: {goals}',
   'capacity.length':
-    'The whole search takes about {least} to {most}, or less if it finds no limit: {few} to {many} levels, each of which starts, settles and is measured.',
-  'capacity.length.script':
-    'The whole search takes about {least} to {most} for {few} to {many} levels, plus about three iterations of the script for each level.',
+    'The whole search takes about {time}: less if it finds no limit, more if response times vary a lot.',
+  'capacity.length.unknownVisits':
+    'The whole search takes about {time} if visits are short. Otherwise a new estimate follows after the first visit.',
+  'capacity.brief': 'Brief, so figures are rough.',
   'capacity.noFile': '{path} is not the result of a capacity search.',
   'capacity.twoSearches': 'A capacity search can only be compared with one other search.',
   'capacity.nameSearches': 'Name two searches by their ids, which stampede history lists, or by their JSON files.',
@@ -78,6 +79,9 @@ export const capacity = {
   'capacity.note.sharedAccounts': 'At this load, users share the rows of "{data}", which has {rows}.',
   'capacity.note.notRecovered':
     'The target did not recover after {load}, so the search could not narrow the limit down.',
+  'capacity.note.brief': '{load} was measured only briefly, because the search ended before it could confirm that.',
+  'capacity.note.otherPrograms':
+    'Other programs may have slowed the target, which runs on this machine. At {load}, {busy}% of the CPU was in use. About {others}% did not follow the load: that is other programs, or background work of the target. Search again on a quiet machine.',
   // The results of searches that older versions have stored.
   'capacity.found': '{holds} meets the thresholds; {failsAt} does not.',
   'capacity.ceiling': '{holds} meets the thresholds. This is the highest rate of the search.',

@@ -11,11 +11,10 @@ export const capacity: Record<keyof typeof english, string> = {
   'capacity.plan.users': '搜索从 {load} 开始增加用户，直到未满足某项通过标准。',
   'capacity.plan.rate': '搜索从 {load} 开始提高速率，直到未满足某项通过标准。',
   'capacity.plan.end': '最高测试到 {load}。{why}',
-  'capacity.plan.level': '每档负载稳定后至少测量 {time}，且不短于一次访问。通过标准：{goals}',
-  'capacity.length':
-    '整个查找大约需要 {least} 至 {most}，未找到上限时会更短：共 {few} 至 {many} 档，每档都要加压、稳定再测量。',
-  'capacity.length.script':
-    '整个查找共 {few} 至 {many} 档，大约需要 {least} 至 {most}，每档还要加上脚本约三次迭代的时间。',
+  'capacity.plan.level': '先用短时测量逼近上限。作为结果的一档至少测量 {time}，且不短于一次访问。通过标准：{goals}',
+  'capacity.length': '整个查找大约需要 {time}：未找到上限时会更短，响应时间波动大时会更长。',
+  'capacity.length.unknownVisits': '如果每次访问很短，整个查找大约需要 {time}。否则会在第一次访问结束后重新估计。',
+  'capacity.brief': '短时测量，数值较粗略。',
   'capacity.noFile': '{path} 不是容量查找的结果。',
   'capacity.twoSearches': '容量查找只能与另一次查找比较。',
   'capacity.nameSearches': '请用 ID（可由 stampede history 列出）或 JSON 文件指定两次查找。',
@@ -68,6 +67,9 @@ export const capacity: Record<keyof typeof english, string> = {
   'capacity.note.slowPart':
     '在此负载下，“{name}”单独来看未满足 {expression}（{value}）。若要计入，请为每个事务设置该通过标准。',
   'capacity.note.sharedAccounts': '在此负载下，用户共用“{data}”的数据行，它只有 {rows} 行。',
+  'capacity.note.brief': '{load} 仅经过短时测量，查找在确认之前已结束。',
+  'capacity.note.otherPrograms':
+    '目标运行在本机，可能被其他程序拖慢。在 {load} 时 CPU 使用率为 {busy}%。约 {others}% 不随负载变化，来自其他程序或目标的后台任务。请在空闲的机器上重新查找。',
   'capacity.note.notRecovered': '被测服务在 {load} 之后未能恢复，因此搜索无法进一步缩小范围。',
   'capacity.found': '在通过标准内可保持 {holds}；{failsAt} 时未通过。',
   'capacity.ceiling': '可保持 {holds}，已达本次查找的上限。',

@@ -89,7 +89,8 @@ export function sortedLevels({ holds }: CapacityView): CapacityHold[] {
 }
 
 /** Empty for a level that has passed. */
-export function levelReason({ outcome, sentence }: CapacityHold, language: Language): string {
+export function levelReason({ outcome, sentence, isBrief }: CapacityHold, language: Language): string {
+  if (isBrief) return translate(language, { key: 'capacity.brief', params: {} })
   return outcome === 'held' || sentence === null ? '' : translate(language, sentence)
 }
 

@@ -10,7 +10,7 @@ test.each([
   onTestFinished(() => void vi.unstubAllEnvs())
   let text = ''
   const out = { isTTY, write: (part: string) => (text += part) } as unknown as NodeJS.WriteStream
-  const estimate = { key: 'capacity.length', params: { least: '6m', most: '25m', few: 4, many: 8 } }
+  const estimate = { key: 'capacity.length', params: { time: '6m' } }
   const progress = new SearchProgress(out, 'en', false)
   for (const phase of ['settling', 'settling', 'measuring'] as const)
     progress.show({
@@ -18,7 +18,7 @@ test.each([
       progress: { phase, levelLeftMs: 41_000, leftMs: 290_000, isMinimum: true, estimate },
     })
   progress.close()
-  expect(text.match(/whole search takes about 6m to 25m/g)).toHaveLength(1)
+  expect(text.match(/whole search takes about 6m/g)).toHaveLength(1)
   expect(text.match(/About 40s left for this level/g)).toHaveLength(times)
   expect(text.match(/✓ 140 users +Successful "Save" 4,200\/h +writing: Save: p95 880 ms/g)).toHaveLength(1)
 })
