@@ -65,8 +65,8 @@ export const runScreenText = {
   'capacity.start': { en: 'Find capacity', 'zh-CN': '开始查找' },
   'capacity.stop': { en: 'Stop', 'zh-CN': '停止' },
   'capacity.how': {
-    en: 'Doubles the load until a threshold is missed, then narrows the limit down to 5 %.',
-    'zh-CN': '负载逐次加倍，直到未满足某项通过标准，再将结果精确到 5%。',
+    en: 'Raises the load until a threshold is missed, then narrows the limit down to 5 %.',
+    'zh-CN': '逐步提高负载，直到未满足某项通过标准，再将结果精确到 5%。',
   },
   'capacity.none': { en: 'No tasks yet', 'zh-CN': '还没有任务' },
   'capacity.noneText': {
