@@ -4,6 +4,7 @@ import type { Exchange } from '../measure/checks.ts'
 import { withBodyLimit } from '../measure/unread-body.ts'
 import { headerValues } from '../transport/common/response-head.ts'
 import { sdk } from './libraries.ts'
+import { postmanHeaders, type Pair } from './request-parts.ts'
 
 const STATUS_LINE = /^\S+ \d+ ?([^\r\n]*)/
 const NO_BYTES = Buffer.alloc(0)
@@ -55,7 +56,7 @@ export class CodeResponse {
   }
 
   get headers(): Sdk.HeaderList {
-    return (this.#headers ??= new sdk.HeaderList(this, this.#fields() as never))
+    return (this.#headers ??= postmanHeaders(this, this.#fields()))
   }
 
   get cookies(): Sdk.CookieList {
@@ -79,17 +80,18 @@ export class CodeResponse {
 
   toJSON(): unknown {
     const { code, status, stream, responseTime } = this
-    return new sdk.Response({ code, status, header: this.#fields(), stream, responseTime } as never).toJSON()
+    const header = this.#fields().map(([key, value]) => ({ key, value }))
+    return new sdk.Response({ code, status, header, stream, responseTime } as never).toJSON()
   }
 
   get #head(): string {
     return this.#exchange.head?.toString('latin1') ?? ''
   }
 
-  #fields(): { key: string; value: string }[] {
+  #fields(): Pair[] {
     return headerValues(this.#head, '*').map((line) => {
       const colon = line.indexOf(':', 1)
-      return { key: line.slice(0, colon), value: line.slice(colon + 1).trim() }
+      return [line.slice(0, colon), line.slice(colon + 1).trim()]
     })
   }
 }

@@ -51,14 +51,33 @@ const RAW_TYPES: Readonly<Record<string, string>> = {
 
 const listOf = (pairs: readonly Pair[]): object[] => pairs.map(([key, value]) => ({ key, value }))
 
+/**
+ * Equal to what `new sdk.Request` returns. That builds the URL and the headers twice, and searches the definition of
+ * each part for metadata.
+ */
 export function postmanRequest({ method, url, headers, body, auth }: RequestParts): Sdk.Request {
-  return new sdk.Request({
-    method,
-    url,
-    header: listOf(headers),
-    ...(body !== null && { body: postmanBodyOf(body) }),
-    ...(auth !== null && { auth: { type: auth.type, [auth.type]: listOf(Object.entries(auth.values)) } }),
-  } as never)
+  const request = Object.create(sdk.Request.prototype) as Sdk.Request
+  request.url = new sdk.Url(url)
+  request.headers = postmanHeaders(request, headers)
+  request.method = method.toUpperCase()
+  if (body !== null) {
+    request.body = new sdk.RequestBody(undefined as never)
+    request.body.update(postmanBodyOf(body))
+  }
+  if (auth !== null)
+    request.auth = new sdk.RequestAuth({ type: auth.type, [auth.type]: listOf(Object.entries(auth.values)) })
+  return request
+}
+
+export function postmanHeaders(parent: object, pairs: readonly Pair[]): Sdk.HeaderList {
+  const list = new sdk.HeaderList(parent, undefined as never)
+  for (const [key, value] of pairs) {
+    const header = Object.create(sdk.Header.prototype) as Sdk.Header
+    header.key = key
+    header.value = value
+    list.append(header as never)
+  }
+  return list
 }
 
 function postmanBodyOf(body: PartsBody): object {
@@ -216,12 +235,29 @@ export interface RequestRoute {
   /** See `CodeSpec.servers`; the longest address first. */
   servers: readonly Pair[]
   keepAlive: boolean
+  /** See {@link urlEncoder}. */
+  encodeUrl: (text: string) => EncodedUrl
+}
+
+interface EncodedUrl {
+  url: Readonly<URL> | null
+  path: string | null
+}
+
+/** Remembers the last URL, which in many steps is always the same. */
+export function urlEncoder(): RequestRoute['encodeUrl'] {
+  let last: (EncodedUrl & { text: string }) | undefined
+  return (text) => {
+    if (last?.text === text) return last
+    const { href, path } = encoder.toNodeUrl(text)
+    return (last = { text, url: URL.parse(href), path })
+  }
 }
 
 /** Encodes a request as Postman does. Throws if it could not be sent, or would break the framing of HTTP. */
-export function encodedRequest(parts: RequestParts, { like, servers, keepAlive }: RequestRoute): CompiledRequest {
-  const { href, path } = encoder.toNodeUrl(movedAddress(parts.url, servers))
-  const url = URL.parse(href)
+export function encodedRequest(parts: RequestParts, route: RequestRoute): CompiledRequest {
+  const { like, servers, keepAlive, encodeUrl } = route
+  const { url, path } = encodeUrl(movedAddress(parts.url, servers))
   if (url === null || !/^https?:$/.test(url.protocol) || url.hostname.includes('{'))
     throw new Error(`"${parts.url.replace(/[?#].*|(?<=\/\/)[^/]*@/gs, '')}" is no valid HTTP address`)
   const { method } = parts

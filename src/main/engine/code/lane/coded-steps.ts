@@ -33,7 +33,7 @@ import { TaskCode, type CompiledCode } from '../compiled-code.ts'
 import { preloadLibraries, extendLikePostman } from '../libraries.ts'
 import { LoadedModules } from '../loaded-modules.ts'
 import { compilePostmanRequest } from '../postman-request.ts'
-import type { Pair, RequestRoute } from '../request-parts.ts'
+import { urlEncoder, type Pair, type RequestRoute } from '../request-parts.ts'
 import { LEFT, LONG_WAIT_MS, ScriptCall } from '../script-call.ts'
 import { compileFilledRequest, type StepRequest } from '../step-request.ts'
 import { describeThrown, StepRun, type RunSurroundings } from '../step-run.ts'
@@ -430,7 +430,7 @@ function routes({ code, transport }: TaskSpec, { steps }: CompiledSteps): (step:
     .sort(([a], [b]) => b.length - a.length)
   return (step) => {
     const { source: _, stream: __, signer: ___, ...like } = steps[step]!.request
-    return { like: { ...like, message: null }, servers, keepAlive: transport.keepAlive }
+    return { like: { ...like, message: null }, servers, keepAlive: transport.keepAlive, encodeUrl: urlEncoder() }
   }
 }
 
