@@ -30,6 +30,11 @@ export function speedUpChains(): void {
   Object.defineProperty(prototype, '__flags', { writable: true })
   // Only unknown words get this far, so one proxy can take the place of all others.
   Object.setPrototypeOf(prototype, new Proxy({}, { get: readUnknown }))
+  // A method has a single proxy, which refuses `equal.true`. The methods of later plugins get theirs too.
+  for (const name of ['addMethod', 'overwriteMethod'] as const) {
+    const define = Assertion[name].bind(Assertion)
+    Assertion[name] = (word, method) => withProxies(() => define(word, method))
+  }
   config.useProxy = false
 }
 
@@ -73,9 +78,16 @@ function readUnknown(plain: object, key: string | symbol, link: object): unknown
   const isAllowed = typeof key === 'symbol' || key in plain || config.proxyExcludedKeys.includes(key)
   // Plugins look up their words in the prototype.
   if (isAllowed || link === prototype) return Reflect.get(plain, key, link)
+  return Reflect.get(
+    withProxies(() => util.proxify(link, '')),
+    key,
+  )
+}
+
+function withProxies<T>(create: () => T): T {
   config.useProxy = true
   try {
-    return Reflect.get(util.proxify(link, ''), key)
+    return create()
   } finally {
     config.useProxy = false
   }

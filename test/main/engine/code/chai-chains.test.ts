@@ -29,6 +29,7 @@ test('chains have the results and messages of an unchanged Chai', () => {
   const texts = [
     ...VALUES.flatMap((value) => CHAINS.split('|').map((chain) => `chai.expect(${value}).${chain.trim()}`)),
     ...VALUES.flatMap((value) => [`chai.assert.include(${value}, 1)`, `chai.assert.lengthOf(${value}, 2)`]),
+    'chai.Assertion.addMethod("added", () => {}); chai.expect(1).to.be.added.true',
     'const one = chai.expect(1); one.to.not.equal(2); one.to.equal(1)',
     'const one = chai.expect(1).to; one.not.equal(2); one.equal(1)',
     'chai.Assertion.overwriteMethod(`own${Math.random()}`, () => () => {})',
