@@ -112,6 +112,13 @@ export class CodeUser implements ProxyHandler<object> {
     return call
   }
 
+  /** Creates a part of this user when it is first needed. */
+  once<T>(name: string, create: (user: CodeUser) => T): T {
+    const made = (this.#made ??= new Map<string, unknown>())
+    if (!made.has(name)) made.set(name, create(this))
+    return made.get(name) as T
+  }
+
   cancel(call: ScriptCall): void {
     call.cancel()
     this.#waiting = this.#waiting?.filter((one) => one.call !== call)
@@ -136,11 +143,8 @@ export class CodeUser implements ProxyHandler<object> {
       return this.#assigned[name]
     }
     if (name === 'pm') return this.pm
-    const made = this.#made?.get(name)
-    if (made !== undefined) return made
     if (Object.hasOwn(LIBRARY_GLOBALS, name)) return LIBRARY_GLOBALS[name]!()
-    if (Object.hasOwn(OWN_GLOBALS, name))
-      return (this.#made ??= new Map()).set(name, OWN_GLOBALS[name]!(this)).get(name)
+    if (Object.hasOwn(OWN_GLOBALS, name)) return this.once(name, OWN_GLOBALS[name]!)
     if (Object.hasOwn(OLDER_GLOBALS, name)) {
       const ofScript = (this.running.call.globals ??= new Map<string, unknown>())
       if (!ofScript.has(name)) ofScript.set(name, OLDER_GLOBALS[name]!(this.pm, ofScript))

@@ -1,4 +1,5 @@
 import { codePlaces } from '../../../../shared/task/code.ts'
+import { JMETER_ADAPTER } from '../../../../shared/task/code-modules.ts'
 import { checksOf } from '../../../../shared/task/expressions/check.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { stepTasks } from '../../../../shared/task/workload/steps.ts'
@@ -50,8 +51,8 @@ const CALLS: Record<string, (thread: Thread, ...given: never[]) => unknown> = {
 /** `require('stampede/jmeter')`: Java's library, and JMeter's objects and functions. A user pays only for what it takes. */
 export function jmeterAdapter(_: unknown, spec: TaskSpec): (user: CodeUser) => object {
   const facts = factsOf(spec)
-  const ofUsers = new WeakMap<CodeUser, object>()
-  return (user) => ofUsers.get(user) ?? ofUsers.set(user, namesOf(new Thread(user, facts))).get(user)!
+  const create = (user: CodeUser): object => namesOf(new Thread(user, facts))
+  return (user) => user.once(JMETER_ADAPTER, create)
 }
 
 function namesOf(thread: Thread): object {
