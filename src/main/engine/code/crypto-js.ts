@@ -30,16 +30,20 @@ export function loadCryptoJs(): unknown {
 function useNativeHash(library: CryptoJs, name: string): void {
   const algorithm = name.toLowerCase()
   const [hash, hmac] = [library[name]!, library[`Hmac${name}`]!]
-  const wordsOf = (bytes: Buffer): WordArray =>
-    new library.lib.WordArray.init(Array.from({ length: bytes.length / 4 }, (_, i) => bytes.readInt32BE(4 * i)))
+  // A digest as a `Buffer` would need memory outside of the heap.
+  const wordsOf = (hex: string): WordArray => {
+    const words: number[] = []
+    for (let at = 0; at < hex.length; at += 8) words.push(Number.parseInt(hex.slice(at, at + 8), 16) | 0)
+    return new library.lib.WordArray.init(words)
+  }
   library[name] = (message, settings) => {
     const input = hashInput(message)
-    return input === null ? hash(message, settings) : wordsOf(createHash(algorithm).update(input).digest())
+    return input === null ? hash(message, settings) : wordsOf(createHash(algorithm).update(input).digest('hex'))
   }
   library[`Hmac${name}`] = (message, key) => {
     const [input, secret] = [hashInput(message), hashInput(key)]
     if (input === null || secret === null || secret.length === 0) return hmac(message, key)
-    return wordsOf(createHmac(algorithm, secret).update(input).digest())
+    return wordsOf(createHmac(algorithm, secret).update(input).digest('hex'))
   }
 }
 

@@ -157,6 +157,27 @@ class SchemaCheck {
   }
 }
 
+/** Equal to `new sdk.Header({ key, value })`, which would search its argument for metadata. */
+export function plainHeader(key: string, value: string): Sdk.Header {
+  const header = Object.create(sdk.Header.prototype) as Sdk.Header
+  header.key = key
+  header.value = value
+  return header
+}
+
+/** For the headers that scripts add. Unusual arguments are left to the library. */
+function speedUpHeaders(): void {
+  const create = sdk.Header.create.bind(sdk.Header) as (...values: unknown[]) => Sdk.Header
+  sdk.Header.create = (given?: unknown, ...others: unknown[]) => {
+    const fields = Object(given) as Record<string, unknown>
+    const { key, value } = fields
+    const isPlain = Object.getPrototypeOf(fields) === Object.prototype && Object.keys(fields).length === 2
+    return isPlain && typeof key === 'string' && typeof value === 'string'
+      ? plainHeader(key, value)
+      : create(given, ...others)
+  }
+}
+
 let isExtended = false
 
 /** Adds Postman's assertions to Chai, and what old scripts expect of texts. This changes the whole thread. */
@@ -166,6 +187,7 @@ export function extendLikePostman(): void {
   const plugin = createRequire(import.meta.url)('chai-postman') as (...parts: unknown[]) => Chai.ChaiPlugin
   chai.use(plugin(sdk, requireLibrary('lodash'), SchemaCheck))
   speedUpChains()
+  speedUpHeaders()
   for (const { prototype } of [sdk.Request, sdk.Response])
     Object.defineProperty(prototype, 'to', {
       get(this: object) {

@@ -9,7 +9,7 @@ import { awsSigner } from '../request/signed-request.ts'
 import { basicOf, wireOf, type CompiledRequest, type Login, type Signer } from '../transport/common/compiled-request.ts'
 import { sentLength } from '../transport/common/upload.ts'
 import { requestTarget } from '../iteration/redirects.ts'
-import { sdk } from './libraries.ts'
+import { plainHeader, sdk } from './libraries.ts'
 import { codeText, refusePromise } from './variable-scopes.ts'
 
 /** Converts between Postman's `Request`, which code reads and changes, and the requests that the lanes send. */
@@ -61,7 +61,7 @@ export function postmanRequest({ method, url, headers, body, auth }: RequestPart
   request.headers = postmanHeaders(request, headers)
   request.method = method.toUpperCase()
   if (body !== null) {
-    request.body = new sdk.RequestBody(undefined as never)
+    request.body = new sdk.RequestBody(undefined)
     request.body.update(postmanBodyOf(body))
   }
   if (auth !== null)
@@ -71,12 +71,7 @@ export function postmanRequest({ method, url, headers, body, auth }: RequestPart
 
 export function postmanHeaders(parent: object, pairs: readonly Pair[]): Sdk.HeaderList {
   const list = new sdk.HeaderList(parent, undefined as never)
-  for (const [key, value] of pairs) {
-    const header = Object.create(sdk.Header.prototype) as Sdk.Header
-    header.key = key
-    header.value = value
-    list.append(header as never)
-  }
+  for (const [key, value] of pairs) list.append(plainHeader(key, value))
   return list
 }
 
@@ -332,7 +327,7 @@ function contentOf(body: PartsBody | null, headers: readonly Pair[]): RequestBod
     case 'raw':
       if (body.raw === '') return null
       return {
-        bytes: requestBodyOf({ ...request, body: body.raw }, 0)!.bytes,
+        bytes: requestBodyOf({ body: body.raw, ...request }, 0)!.bytes,
         contentType: RAW_TYPES[body.language ?? ''] ?? 'text/plain',
       }
     case 'urlencoded': {

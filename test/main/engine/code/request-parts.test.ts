@@ -1,9 +1,21 @@
 import { inspect } from 'node:util'
 import { expect, test } from 'vitest'
-import { sdk } from '../../../../src/main/engine/code/libraries.ts'
+import { extendLikePostman, sdk } from '../../../../src/main/engine/code/libraries.ts'
 import { postmanRequest, type Pair, type RequestParts } from '../../../../src/main/engine/code/request-parts.ts'
 
 const shown = (value: unknown): string => inspect(value, { showHidden: true, depth: 6 })
+
+test.each([
+  { key: 'a', value: '1' },
+  { key: 'a', value: 1 },
+  { key: 'a', value: '1', disabled: true },
+  { key: 'a', name: 'b' },
+  'a: 1',
+  undefined,
+])('a header from %j equals the one that Postman builds', (given) => {
+  extendLikePostman()
+  expect(shown(sdk.Header.create(given as never))).toBe(shown(new sdk.Header(given as never)))
+})
 
 test.each<[string, Partial<RequestParts>, object]>([
   ['no body', {}, {}],

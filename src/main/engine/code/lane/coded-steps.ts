@@ -430,7 +430,12 @@ function routes({ code, transport }: TaskSpec, { steps }: CompiledSteps): (step:
     .sort(([a], [b]) => b.length - a.length)
   return (step) => {
     const { source: _, stream: __, signer: ___, ...like } = steps[step]!.request
-    return { like: { ...like, message: null }, servers, keepAlive: transport.keepAlive, encodeUrl: urlEncoder() }
+    return {
+      like: { ...like, message: null, login: undefined },
+      servers,
+      keepAlive: transport.keepAlive,
+      encodeUrl: urlEncoder(),
+    }
   }
 }
 
