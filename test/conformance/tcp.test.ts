@@ -214,7 +214,7 @@ describe('tcp lane', () => {
     ],
     ['sends endless bytes other than the sent ones', ECHO, () => Buffer.from('x'), 'again', 'protocol'],
   ])('reports the error of a server that %s, and recovers', async (_, request, script, afterwards, expected) => {
-    const driver = drive(request, BRIEF)
+    const driver = drive(request, expected === 'timeout' ? BRIEF : {})
     peer.behave(script, afterwards)
     expect(await driver.send()).toMatchObject({ result: expected })
     await expectRecovery(driver, request)

@@ -46,6 +46,7 @@ function hold(rate: number, server: Server, { timeoutMs = 30_000, duration = '17
     isStoppedEarly ||= hasClearlyFailed(
       { run: { durationMs: run.atMs - 3000 }, thresholds, responseTime: run.totals() },
       17_000,
+      true,
     )
     if (second === 10) run = RunAggregate.restore(task, load, run.serialize())
   }
