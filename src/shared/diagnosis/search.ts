@@ -3,7 +3,7 @@ import type { SeriesInfo } from '../results/monitoring.ts'
 import { diagnoseKnee } from './diagnose.ts'
 import { earliest } from './evidence/knee.ts'
 import type { Slowdown } from './evidence/slowdown.ts'
-import { median } from './evidence/statistics.ts'
+import { mean, median } from './evidence/statistics.ts'
 import { symptomsOf, type Symptom } from './evidence/symptoms.ts'
 import type { Second, Timeline } from './evidence/timeline.ts'
 
@@ -38,7 +38,9 @@ export function diagnoseSearch(tested: readonly TestedRate[]): SearchDiagnosis |
 }
 
 function kneeOf(levels: readonly Second[][], symptom: Symptom): Slowdown | null {
-  const values = levels.map((seconds) => median(seconds.map(symptom.valueOf)))
+  // A rate limit can let most seconds of a level pass, and refuse much in the others.
+  const usual = symptom.kind === 'errors' ? mean : median
+  const values = levels.map((seconds) => usual(seconds.map(symptom.valueOf)))
   const limit = symptom.limit(Math.min(...values.filter((value) => !Number.isNaN(value))))
   const before = levels
     .filter((_, i) => values[i]! <= limit)

@@ -34,7 +34,8 @@ function kneeText({ symptom, at, before, after, isFirst }: Slowdown, units: Unit
   const { step } = symptom
   const load =
     step === undefined ? from : msg(isFirst === true ? 'finding.firstIn' : 'finding.alsoIn', { load: from, step })
-  const worst = lastPart(after).map(symptom.valueOf)
+  const isOneLevel = symptom.kind === 'errors' && after.every((second) => second.load === after[0]!.load)
+  const worst = (isOneLevel ? after : lastPart(after)).map(symptom.valueOf)
   if (symptom.kind === 'silence') return msg('finding.knee.silence', { load })
   if (symptom.kind === 'errors') return msg('finding.knee.errors', { load, share: percent(mean(worst)) })
   // The requests at the end of a backlog are answered after the load has fallen.

@@ -170,6 +170,15 @@ describe('the diagnosis of a capacity search', () => {
     })
   })
 
+  it('counts the failures of a level that begin only in its last seconds', () => {
+    const refusing = (rate, fromSecond, failed) => ({
+      ...run(rate, 50),
+      ...ramp((i) => ({ load: rate, failed: i < fromSecond ? 0 : failed }), {}, 10),
+    })
+    const { findings } = diagnoseSearch([run(100, 50), refusing(120, 7, 60), refusing(200, 4, 100)])
+    expect(findings[0].text).toContain('Requests fail from 120 req/s (30% at the highest load)')
+  })
+
   it('ignores a bad run whose repetition was good', () => {
     expect(diagnoseSearch([run(100, 50), run(150, 900), run(150, 50)])?.findings).toEqual([])
   })
