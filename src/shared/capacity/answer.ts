@@ -1,8 +1,10 @@
+import { formatDuration } from '../duration.ts'
 import { count, PERIOD_SECONDS, rate, rateNumber, unitPer } from '../format.ts'
 import { msg } from '../messages/en/capacity.ts'
 import type { Message, Text } from '../messages/message.ts'
 import type { CapacityHold, CapacityView, OwnLimit } from '../results/capacity.ts'
 import { partName, shownResult } from '../results/counting/threshold-value.ts'
+import type { Summary } from '../results/summary.ts'
 import { isClosed, totalIterations } from '../task/load/load.ts'
 import type { SearchPlan } from '../task/running/search-plan.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
@@ -106,6 +108,14 @@ export function visitTexts(task: TaskSpec): Message[] {
     const text = msg('capacity.visit', { steps, time: aboutTime(visit.ms) })
     return name === '' ? text : msg('text.placed', { place: name, problem: text })
   })
+}
+
+/** A level can pass on the unused quota of a whole period. Most quotas count per minute at most, so two minutes are safe. */
+export function notesOnQuota(view: CapacityView, summaries: ReadonlyMap<number, Summary>): Message[] {
+  const { holds, failsAt } = view.bounds
+  const [held, failed] = [holds, failsAt].map((level) => (level === null ? undefined : summaries.get(level)))
+  if (held === undefined || held.run.durationMs >= 120_000 || !failed?.statusCodes['429']) return []
+  return [msg('capacity.note.quota', { load: levelText(view, holds!), time: formatDuration(held.run.durationMs) })]
 }
 
 /** What the highest level that passed does not show. @param spec the task at that level. */

@@ -11,7 +11,7 @@ import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import { limitingData } from '../task/workload/task-load.ts'
 import { timelineOf } from '../diagnosis/evidence/timeline.ts'
 import { diagnoseSearch, type TestedRate } from '../diagnosis/search.ts'
-import { answer, levelText, limitText, notesOnAnswer, stoppedText } from './answer.ts'
+import { answer, levelText, limitText, notesOnAnswer, notesOnQuota, stoppedText } from './answer.ts'
 import { unmeasuredSeries } from './failed-hold.ts'
 import { LevelLoads } from './level-loads.ts'
 import { figuresOf, hasHitErrorLimit, isSlightMiss, reachedLimit, sentenceOf } from './level-result.ts'
@@ -86,6 +86,7 @@ export class CapacitySearch {
     const cpu = failsAt === null ? null : unexplainedCpu(this.#cpu, failsAt)
     if (cpu !== null) this.#note(msg('capacity.note.otherPrograms', { load: levelText(this.#view, failsAt!), ...cpu }))
     if (holds !== null) this.#note(...notesOnAnswer(this.#view, holds, this.#loads.specAt(holds, 1000)))
+    this.#note(...notesOnQuota(this.#view, this.#summaries))
     await this.#parts.save(this.#ended(end))
     const failedTeardown = await this.#parts.load.end().catch(() => null)
     if (failedTeardown !== null) {
@@ -189,7 +190,7 @@ export class CapacitySearch {
     // An overload leaves users with pauses in groups. So most of them go, and come back evenly spread.
     const part = this.#loads.rampMs > SHORT_VISIT_MS ? 1 / 8 : 1 / 2
     const level = holds === null ? 0 : Math.max(this.#range.lowest, holds * part)
-    const hasRecovered = await this.#test.recover(level, hasHitErrorLimit(summary))
+    const hasRecovered = await this.#test.recover(level, this.#range.lowest, hasHitErrorLimit(summary))
     // The overload has made visits longer. Users who arrive over that time would not be spread evenly.
     if (holds !== null) this.#loads.learn(this.#summaries.get(holds)!)
     return hasRecovered

@@ -114,7 +114,8 @@ export class LevelSearch {
     if (holds === null) return miss.level <= lowest ? repeated : Math.max(lowest, this.#rounded(miss.level / GROWTH))
     const last = this.#passes[0]!.isBrief ? holds : repeated
     if (miss.level <= holds * (miss.by === 'target' ? PRECISION : OWN_PRECISION)) return last
-    if (last === holds && (this.#estimateBy(miss) ?? Infinity) < holds * Math.sqrt(STEP)) return holds
+    // Without a prediction, the overload has left less throughput than the brief level had. That may have been a burst.
+    if (last === holds && miss.by === 'target' && (this.#estimateBy(miss) ?? 0) < holds * Math.sqrt(STEP)) return holds
     const levels = [...this.#nearEstimate(holds, miss), this.#rounded(Math.sqrt(holds * miss.level))]
     return levels.find((level) => level > holds && level < miss.level) ?? last
   }

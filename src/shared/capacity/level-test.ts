@@ -49,8 +49,8 @@ const PATIENCE = 3
 const FEWEST_RESPONSES = 5
 /** How long to wait for those, or for the end of a first visit, ms. */
 const LONGEST_WAIT_MS = 3_600_000
-/** A target gets this long to recover, or this many measurements' time if that is more. */
-const RECOVERY = { ms: 120_000, measurements: 5 }
+/** A target gets this long to recover, or this many measurements' time if that is more. Meanwhile its load can fall further. */
+const RECOVERY = { ms: 120_000, measurements: 5, leastPart: 1 / 16 }
 
 /** A brief measurement takes this part of a full one. */
 const BRIEF_PART = 0.2
@@ -176,9 +176,10 @@ export class LevelTest {
   /**
    * Lowers the load until the target meets the thresholds again. False if it does not.
    * @param level one that has passed before, or a lower one. With 0, the target only gets a pause.
+   * @param lowest the lowest level that can be sent.
    * @param isUrgent lowers the load at once.
    */
-  async recover(level: number, isUrgent: boolean): Promise<boolean> {
+  async recover(level: number, lowest: number, isUrgent: boolean): Promise<boolean> {
     this.#wasOverloaded = true
     const [checkMs, limitMs] = [
       Math.min(SETTLE_MS, this.#holdMs),
@@ -190,8 +191,10 @@ export class LevelTest {
         this.#onProgress('recovering', drainMs - ms + checkMs + this.levelMs())
         return ms >= drainMs
       })
-    for (let spentMs = 0; level > 0;) {
-      const { summary } = await this.#period(level, false, (sofar, ms) => {
+    // A level that has passed only as a burst can be far above the limit, so the load falls further after each check.
+    const least = Math.max(lowest, level * RECOVERY.leastPart)
+    for (let [spentMs, load] = [0, level]; level > 0; load = Math.max(least, load / 2)) {
+      const { summary } = await this.#period(load, false, (sofar, ms) => {
         this.#onProgress('recovering', Math.max(0, checkMs - ms) + this.levelMs())
         return ms >= checkMs && (responsesOf(sofar) >= FEWEST_RESPONSES || ms >= PATIENCE * this.#measureMs)
       })

@@ -26,6 +26,14 @@ function perSecond(most) {
   return (now) => (accepted.at(-most) > now - 1000 ? null : accepted.push(now) && 10)
 }
 
+function bucket(rate, burst) {
+  let [tokens, last] = [burst, 0]
+  return (now) => {
+    ;[tokens, last] = [Math.min(burst, tokens + ((now - last) * rate) / 1000), now]
+    return tokens < 1 ? null : tokens-- && 10
+  }
+}
+
 const visit = (...pauses) => pauses.map((thinkTime, i) => ({ name: `step ${i}`, request, thinkTime }))
 const users = (pause) => ({ load: { users: 20, duration: '1m' }, steps: visit(pause), thresholds: ['p95<1s'] })
 
@@ -62,13 +70,7 @@ test('lets new users finish the pauses of their login before it measures', async
 })
 
 test('does not answer with a level that passes only briefly', async () => {
-  // Bears 100 requests per second, and a burst of 300.
-  let [tokens, last] = [300, 0]
-  const bucket = (now) => {
-    ;[tokens, last] = [Math.min(300, tokens + (now - last) / 10), now]
-    return tokens < 1 ? null : tokens-- && 10
-  }
-  const { bounds, holds } = await search({ request, load: { rate: 130, duration: '1m' } }, 'rate', bucket)
+  const { bounds, holds } = await search({ request, load: { rate: 130, duration: '1m' } }, 'rate', bucket(100, 300))
   expect(holds[0]).toMatchObject({ rate: 130, outcome: 'held', isBrief: true })
   expect(bounds.holds).toBeLessThan(115)
   expect(holds.findLast(({ rate }) => rate === bounds.holds)).not.toHaveProperty('isBrief')
@@ -83,6 +85,26 @@ function withBreaker(openMs) {
     return now < openUntil ? null : 10
   }
 }
+
+test('finds the limit of a target whose burst lets brief levels pass at three times that limit', async () => {
+  const { bounds, holds, notes } = await search(
+    { request, load: { rate: 10, duration: '1m' } },
+    'rate',
+    bucket(20, 600),
+  )
+  expect(holds[3]).toMatchObject({ rate: 58.3, outcome: 'held', isBrief: true })
+  expect(notes).toBeUndefined()
+  expect(bounds.holds).toBeGreaterThan(19)
+  expect(bounds.holds).toBeLessThan(25)
+})
+
+test('repeats a brief level in full if the overload has left less throughput', async () => {
+  const { holds } = await search({ request, load: { rate: 10, duration: '1m' } }, 'rate', bucket(20, 600))
+  expect(holds.slice(4, 6)).toMatchObject([
+    { rate: 105, outcome: 'failed' },
+    { rate: 58.3, outcome: 'failed' },
+  ])
+})
 
 test('waits until the target has recovered from an overload', async () => {
   expect((await search(users('1s'), 'users', withBreaker(45_000))).bounds.holds).toBeGreaterThan(94)

@@ -80,6 +80,8 @@ export const capacity = {
   'capacity.note.notRecovered':
     'The target did not recover after {load}, so the search could not narrow the limit down.',
   'capacity.note.brief': '{load} was measured only briefly, because the search ended before it could confirm that.',
+  'capacity.note.quota':
+    'The target refuses with status 429, and {load} was measured for only {time}. If its quota counts per minute or longer, the real limit is lower. Search again, and measure each level for twice that period (--hold).',
   'capacity.note.otherPrograms':
     'Other programs may have slowed the target, which runs on this machine. At {load}, {busy}% of the CPU was in use. About {others}% did not follow the load: that is other programs, or background work of the target. Search again on a quiet machine.',
   // The results of searches that older versions have stored.

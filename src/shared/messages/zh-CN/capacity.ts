@@ -68,6 +68,8 @@ export const capacity: Record<keyof typeof english, string> = {
     '在此负载下，“{name}”单独来看未满足 {expression}（{value}）。若要计入，请为每个事务设置该通过标准。',
   'capacity.note.sharedAccounts': '在此负载下，用户共用“{data}”的数据行，它只有 {rows} 行。',
   'capacity.note.brief': '{load} 仅经过短时测量，查找在确认之前已结束。',
+  'capacity.note.quota':
+    '目标以状态码 429 拒绝请求，而 {load} 只测量了 {time}。如果其配额按分钟或更长周期计算，实际上限会更低。请重新查找，并把每级的测量时间设为该周期的两倍（--hold）。',
   'capacity.note.otherPrograms':
     '目标运行在本机，可能被其他程序拖慢。在 {load} 时 CPU 使用率为 {busy}%。约 {others}% 不随负载变化，来自其他程序或目标的后台任务。请在空闲的机器上重新查找。',
   'capacity.note.notRecovered': '被测服务在 {load} 之后未能恢复，因此搜索无法进一步缩小范围。',
