@@ -216,7 +216,7 @@ test('the library writes a log', async () => {
 test('on a cluster, one log has the requests of all nodes, and a worker can also keep its own', async () => {
   const redis = await startRedis()
   const workers = [['w1', '--request-log', 'worker.csv'], ['w2']].map(([name, ...flags]) =>
-    startCli(['worker', '--redis', redis.url, '--allow-scripts', ...flags], {
+    startCli(['worker', '--redis', redis.url, '--allow-scripts', '--strategy', 'even', ...flags], {
       ...options,
       dataDir: join(folder.path, name!),
       env: { STAMPEDE_NODE_NAME: name! },
@@ -234,6 +234,7 @@ test('on a cluster, one log has the requests of all nodes, and a worker can also
     coded: { load, steps: [step('buy', '/coded', { after: 'pm.test("ok", () => {})' })] },
   }
   const flags = `--redis ${redis.url} --workers 2 --request-log all.jsonl --out k6-json=k6.json --json`.split(' ')
+  flags.push('--strategy', 'even')
   const { stdout, stderr } = await runCommand(['run', file('two.json', { scenarios }), ...flags, '--allow-saturated'], {
     ...options,
     env: { STAMPEDE_NODE_NAME: 'laptop' },

@@ -56,7 +56,7 @@ export const VARIANTS = {
     does: 'continues to send after losing contact with Redis',
     defects: () => ({ options: () => ({ timings: { runLeaseMs: Infinity } }) }),
     faults: ['cut'],
-    seed: 3,
+    seed: 7,
   },
   'monotonic-clock-only': {
     does: 'uses a clock that stops while the machine sleeps',

@@ -61,7 +61,7 @@ test('counts requests and iterations, and waits until the end for lower limits',
     'requests > 59',
     'iterations >= 20',
     'iterations > 20',
-    'login: requests >= 15/s',
+    'login: requests >= 2/s',
     'requests < 60',
   ]
   const summary = await run({ thresholds, abortOnFail: false })

@@ -180,6 +180,7 @@ const imported = {
   from: 'postman',
   empty: ['TOKEN'],
   defaults: { trace: '1' },
+  fixed: ['threads'],
   leftOut: [{ what: 'Upload', why: 'data-file', values: { a: 1 } }],
 }
 
