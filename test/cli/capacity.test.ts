@@ -158,7 +158,7 @@ describe('stampede capacity', () => {
     search.child.kill('SIGINT')
     expect(await search.ended).toMatchObject({
       code: 130,
-      stdout: expect.stringMatching(/^Stopped. \d+ req\/s met the thresholds so far.\n.* measured only briefly.*\n$/),
+      stdout: expect.stringMatching(/^Stopped. \d+ req\/s met the thresholds so far.\n$/),
     })
   })
 })
