@@ -117,8 +117,8 @@ export async function seededSearch(Search, seed: number, knownLimit?: number) {
   const limit = knownLimit ?? trueLimit(() => new Visits(taskAt(1), server(), pauses(2e6)), most * perRequest)
   const first = by === 'users' ? Math.ceil(limit / headroom) : Number((limit / headroom).toPrecision(2))
   const search = await simulateSearch(Search, taskAt(first), by, server(), { random: pauses(3e6) })
-  // Older versions name a range.
-  const { time, least = time, most: longest = time } = search.views[0].progress.estimate.params
+  // Older versions name a range, or nothing.
+  const { time, least = time, most: longest = time } = search.views[0].progress.estimate?.params ?? { time: '0s' }
   const estimateMs = Math.sqrt(parseDuration(least)! * parseDuration(longest)!)
   return { target, load, limit, estimateMs, ...search, views: undefined }
 }
