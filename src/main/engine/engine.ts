@@ -99,6 +99,8 @@ export function createThreadEngine(
       if (spec.script?.localFiles !== undefined) (await import('../script/load/share-files.ts')).shareFiles(spec.script)
       const lanes = await lanesOf(spec)
       const [data, tokens] = [await dataOf(spec, onNote), await tokensOf(spec, plan.requestLog)]
+      const users = plannedUsersOf(plan)
+      growDescriptorTable(comingUsers + users)
       const run = new ThreadedRun(
         { ...plan, spec },
         lanes,
@@ -113,8 +115,7 @@ export function createThreadEngine(
         { cores: cores ?? new Container().cores, othersCpu: otherProgramsMeter(siblingsPercent) },
       )
       run.onLog = (text) => onNote?.(problem(spec.script?.file ?? '', text))
-      const users = plannedUsersOf(plan)
-      growDescriptorTable((comingUsers += users))
+      comingUsers += users
       await run.ready().finally(() => (comingUsers -= users))
       return run
     },
@@ -303,7 +304,7 @@ class ThreadedRun implements EngineRun {
 
   #start(supply: ThreadSource, part: PreparedPart, index: number, place: number): RunThread {
     const load = expectedLoad(part, part.script?.work)
-    const need = { runId: this.#plan.runId, load, group: reuseOf(part.load)?.group, place }
+    const need = { runId: this.#plan.runId, load, users: plannedUsersOf(part), group: reuseOf(part.load)?.group, place }
     const { worker, ticker } = supply.provide(part.load.model === 'open', need)
     this.#users.wanted += initialUserCount(part)
     if (ticker !== null) this.#tickers.push(ticker.worker)

@@ -38,7 +38,7 @@ export class SharedThreads implements ThreadSource {
     return { worker: thread.join(), ticker: null }
   }
 
-  #choose({ runId, load, group }: ThreadNeed): SharedThread {
+  #choose({ runId, load, group, users = 0 }: ThreadNeed): SharedThread {
     this.#threads = this.#threads.filter(({ hasEnded }) => !hasEnded)
     const count = this.#threads.length
     const [idlest] = this.#threads
@@ -46,7 +46,7 @@ export class SharedThreads implements ThreadSource {
       .sort((a, b) => a.load - b.load)
     if (idlest !== undefined && (count >= this.#cores || (count >= UNSHARED_THREADS && idlest.load + load <= 1)))
       return idlest
-    const thread = new SharedThread(this.#supply.provide(false).worker)
+    const thread = new SharedThread(this.#supply.provide(false, { users }).worker)
     this.#threads.push(thread)
     return thread
   }
@@ -113,7 +113,7 @@ export function threadsOfTasks(supply: ThreadSupply): ThreadSource {
     provide(withTicker, need) {
       for (const [id, threads] of ofRuns) if (threads.hasEnded) ofRuns.delete(id)
       const whole = wholeOf(need.runId)
-      if (whole === null || whole.index < UNSHARED_THREADS) return supply.provide(withTicker)
+      if (whole === null || whole.index < UNSHARED_THREADS) return supply.provide(withTicker, need)
       const threads = ofRuns.get(whole.id) ?? new SharedThreads(supply, Math.ceil(new Container().cores))
       ofRuns.set(whole.id, threads)
       return threads.provide(withTicker, need)

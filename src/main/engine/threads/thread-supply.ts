@@ -1,5 +1,6 @@
 import type { EventEmitter } from 'node:events'
 import { Worker, type MessagePort } from 'node:worker_threads'
+import { initialHeapMb, withFewerCollections } from './thread-heaps.ts'
 import { threadEnvironment, startTicker } from './ticker.ts'
 import type { TickerLink } from './ticker.ts'
 import type { ThreadCommand } from './thread-messages.ts'
@@ -39,6 +40,8 @@ export interface ThreadNeed {
   runId: string
   /** The share of a thread that the run is expected to use. */
   load: number
+  /** How many users it will have there. */
+  users?: number
   /** Scenarios with the same users have the same group. They get the same thread for the same place. */
   group?: number | undefined
   place?: number
@@ -83,10 +86,12 @@ export class ThreadSupply {
     })
   }
 
-  /** Returns the spare thread, or a new one. */
-  provide(withTicker: boolean): EngineThread {
+  /** Returns the spare thread, or a new one. The heap of the spare thread is too small for a crowd. */
+  provide(withTicker: boolean, { users = 0 }: Pick<ThreadNeed, 'users'> = {}): EngineThread {
+    const initialMb = initialHeapMb(users, this.#options.heapMb ?? HEAP_MB)
+    if (initialMb > 0) this.close()
     const spare = this.#spare
-    if (spare === null) return this.#start(withTicker)
+    if (spare === null) return this.#start(withTicker, initialMb)
     this.#spare = null
     spare.worker.ref()
     if (withTicker) return spare.ticker === null ? { ...spare, ticker: this.startTicker() } : spare
@@ -101,14 +106,12 @@ export class ThreadSupply {
     this.#spare = null
   }
 
-  #start(withTicker: boolean): EngineThread {
+  #start(withTicker: boolean, initialMb = 0): EngineThread {
     const ticker = withTicker ? this.startTicker() : null
     const { heapMb = HEAP_MB, youngMb = YOUNG_GENERATION_MB, ...flags } = this.#options
-    const worker = new Worker(this.#entries.thread, {
-      env: threadEnvironment(),
-      resourceLimits: { maxOldGenerationSizeMb: heapMb, maxYoungGenerationSizeMb: youngMb },
-      ...flags,
-    })
+    const resourceLimits = { maxOldGenerationSizeMb: heapMb, maxYoungGenerationSizeMb: youngMb }
+    const options = { env: threadEnvironment(), resourceLimits, ...flags }
+    const worker = withFewerCollections(initialMb, () => new Worker(this.#entries.thread, options))
     // The run that uses the thread adds its own listener; a failed spare thread is simply replaced.
     worker.on('error', () => undefined)
     return { worker, ticker }
