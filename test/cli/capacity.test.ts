@@ -156,9 +156,11 @@ describe('stampede capacity', () => {
     const search = startCli(['capacity', nginx.url, '-r', '50', ...BRIEF], options)
     await search.waitForOutput(/✓ 50 req\/s/)
     search.child.kill('SIGINT')
-    expect(await search.ended).toMatchObject({
-      code: 130,
-      stdout: expect.stringMatching(/^Stopped. \d+ req\/s met the thresholds so far.\n$/),
-    })
+    const { code, stdout, stderr } = await search.ended
+    expect(code).toBe(130)
+    expect(stdout).toMatch(/^Stopped. \d+ req\/s met the thresholds so far.\n/)
+    // A level of one second is brief only if it would have gone on for more responses.
+    const lastPassed = stderr.match(/✓ .*/g).at(-1)
+    expect(stdout.includes('measured only briefly')).toBe(lastPassed.includes('Brief'))
   })
 })
