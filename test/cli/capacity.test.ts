@@ -158,9 +158,12 @@ describe('stampede capacity', () => {
     search.child.kill('SIGINT')
     const { code, stdout, stderr } = await search.ended
     expect(code).toBe(130)
-    expect(stdout).toMatch(/^Stopped. \d+ req\/s met the thresholds so far.\n/)
     // A level of one second is brief only if it would have gone on for more responses.
     const lastPassed = stderr.match(/✓ .*/g).at(-1)
-    expect(stdout.includes('measured only briefly')).toBe(lastPassed.includes('Brief'))
+    expect(stdout).toMatch(
+      lastPassed.includes('Brief')
+        ? /^Stopped. \d+ req\/s met the thresholds so far.\n.* measured only briefly.*\n$/
+        : /^Stopped. \d+ req\/s met the thresholds so far.\n$/,
+    )
   })
 })

@@ -57,7 +57,13 @@ test('applies thresholds to a step and to a transaction', async () => {
 })
 
 test('counts requests and iterations, and waits until the end for lower limits', async () => {
-  const thresholds = ['requests > 59', 'iterations >= 20', 'iterations > 20', 'login: requests >= 2/s', 'requests < 60']
+  const thresholds = [
+    'requests > 59',
+    'iterations >= 20',
+    'iterations > 20',
+    'login: requests >= 15/s',
+    'requests < 60',
+  ]
   const summary = await run({ thresholds, abortOnFail: false })
   expect(summary).toMatchObject({
     reason: 'The number of iterations was 20, the threshold is iterations>20; 1 more failed.',
