@@ -33,7 +33,7 @@ async function compare(bench: Bench, count: number): Promise<Row[]> {
     await checkedRun(bench, command, course)
   const seconds = bench.options.quick ? 12 : 30
   const commands = commandsOf(bench, { url, users: count, rampSeconds: 10, seconds, pauseSeconds: 4 })
-  const rounds = await race(bench, commands, course)
+  const rounds = await race(bench, commands, { ...course, mayOverload: true })
   const rowsOf = (
     what: string,
     unit: string,
@@ -46,6 +46,7 @@ async function compare(bench: Bench, count: number): Promise<Row[]> {
   const costs = [
     ...rowsOf('CPU', 's', ({ cpuSeconds }) => cpuSeconds, count === FEW ? CPU_GOALS_OF_FEW : {}),
     ...rowsOf('PSS', 'MB', ({ peak }) => peak.mb),
+    ...rowsOf('failed requests', '', ({ failed }) => failed).filter(({ spread }) => spread.max > 0),
   ]
   if (count <= FEW) return costs
   const goals = { task: LAG_GOAL_MS, script: LAG_GOAL_MS }

@@ -26,6 +26,7 @@ export interface Command {
 export interface TreeRun extends Omit<Measured<unknown>, 'probed'> {
   /** Requests that the server has counted. */
   served: number
+  failed: number
   peak: TreePeak
   steady: Steady
 }
@@ -37,6 +38,8 @@ export interface Course {
   /** The client may also use the core of the server. */
   onBothCores?: boolean
   memoryEveryMs?: number
+  /** The load can saturate a tool. A run with failed requests then still gives a result. */
+  mayOverload?: boolean
 }
 
 /** A run is killed if it takes this much longer than its load. */
@@ -123,9 +126,10 @@ export async function checkedRun({ cores }: Bench, { name, argv, parse }: Comman
   })
   if (run.code !== 0) throw new Error(`${name} ended with ${run.code}: ${run.stderr.slice(-300)}`)
   const served = (await server.requests()) - before
-  checkRequests(name, parse(run.stdout), served)
+  const reported = parse(run.stdout)
+  if (course.mayOverload !== true || reported.failed === 0) checkRequests(name, reported, served)
   const [peak, steady] = probed
-  return { ...run, served, peak, steady }
+  return { ...run, served, failed: reported.failed, peak, steady }
 }
 
 function steadyOf({ server, seconds }: Course): Probe<Steady> {
