@@ -189,8 +189,7 @@ export class CapacitySearch {
     const { holds } = this.#levels.bounds
     // An overload leaves users with pauses in groups. So most of them go, and come back evenly spread.
     const part = this.#loads.rampMs > SHORT_VISIT_MS ? 1 / 8 : 1 / 2
-    const level = holds === null ? 0 : Math.max(this.#range.lowest, holds * part)
-    const hasRecovered = await this.#test.recover(level, this.#range.lowest, hasHitErrorLimit(summary))
+    const hasRecovered = await this.#test.recover((holds ?? 0) * part, this.#range.lowest, hasHitErrorLimit(summary))
     // The overload has made visits longer. Users who arrive over that time would not be spread evenly.
     if (holds !== null) this.#loads.learn(this.#summaries.get(holds)!)
     return hasRecovered

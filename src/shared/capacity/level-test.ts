@@ -175,11 +175,12 @@ export class LevelTest {
 
   /**
    * Lowers the load until the target meets the thresholds again. False if it does not.
-   * @param level one that has passed before, or a lower one. With 0, the target only gets a pause.
+   * @param wanted a level that has passed before, or a lower one. With 0, the target only gets a pause.
    * @param lowest the lowest level that can be sent.
    * @param isUrgent lowers the load at once.
    */
-  async recover(level: number, lowest: number, isUrgent: boolean): Promise<boolean> {
+  async recover(wanted: number, lowest: number, isUrgent: boolean): Promise<boolean> {
+    const level = wanted > 0 ? Math.max(lowest, wanted) : 0
     this.#wasOverloaded = true
     const [checkMs, limitMs] = [
       Math.min(SETTLE_MS, this.#holdMs),

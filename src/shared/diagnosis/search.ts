@@ -3,7 +3,6 @@ import type { SeriesInfo } from '../results/monitoring.ts'
 import { diagnoseKnee } from './diagnose.ts'
 import { earliest } from './evidence/knee.ts'
 import type { Slowdown } from './evidence/slowdown.ts'
-import { mean, median } from './evidence/statistics.ts'
 import { symptomsOf, type Symptom } from './evidence/symptoms.ts'
 import type { Second, Timeline } from './evidence/timeline.ts'
 
@@ -38,9 +37,7 @@ export function diagnoseSearch(tested: readonly TestedRate[]): SearchDiagnosis |
 }
 
 function kneeOf(levels: readonly Second[][], symptom: Symptom): Slowdown | null {
-  // A rate limit can let most seconds of a level pass, and refuse much in the others.
-  const usual = symptom.kind === 'errors' ? mean : median
-  const values = levels.map((seconds) => usual(seconds.map(symptom.valueOf)))
+  const values = levels.map((seconds) => symptom.typical(seconds.map(symptom.valueOf)))
   const limit = symptom.limit(Math.min(...values.filter((value) => !Number.isNaN(value))))
   const before = levels
     .filter((_, i) => values[i]! <= limit)

@@ -4,7 +4,7 @@ import type { Message } from '../messages/message.ts'
 import { periodOf } from './evidence/episodes.ts'
 import { recoveryOf, type Recovery } from './evidence/recovery.ts'
 import { lastPart, type Slowdown } from './evidence/slowdown.ts'
-import { highest, mean, median, split, sum } from './evidence/statistics.ts'
+import { highest, median, split, sum } from './evidence/statistics.ts'
 import { responsesIn } from './evidence/symptoms.ts'
 import { errorShareOf, stepResponsesOfSecond, type Second, type Timeline } from './evidence/timeline.ts'
 import { isComplete } from './evidence/waiting.ts'
@@ -34,13 +34,15 @@ function kneeText({ symptom, at, before, after, isFirst }: Slowdown, units: Unit
   const { step } = symptom
   const load =
     step === undefined ? from : msg(isFirst === true ? 'finding.firstIn' : 'finding.alsoIn', { load: from, step })
-  const isOneLevel = symptom.kind === 'errors' && after.every((second) => second.load === after[0]!.load)
-  const worst = (isOneLevel ? after : lastPart(after)).map(symptom.valueOf)
   if (symptom.kind === 'silence') return msg('finding.knee.silence', { load })
-  if (symptom.kind === 'errors') return msg('finding.knee.errors', { load, share: percent(mean(worst)) })
+  const worst = (seconds: readonly Second[]): number => symptom.typical(seconds.map(symptom.valueOf))
+  if (symptom.kind === 'errors') {
+    const isOneLevel = after.every((second) => second.load === after[0]!.load)
+    return msg('finding.knee.errors', { load, share: percent(worst(isOneLevel ? after : lastPart(after))) })
+  }
   // The requests at the end of a backlog are answered after the load has fallen.
   const later = (recovery?.seconds ?? []).map(symptom.valueOf)
-  const peak = highest([median(worst), ...later.map((_, i) => median(later.slice(Math.max(0, i - 2), i + 1)))])
+  const peak = highest([worst(lastPart(after)), ...later.map((_, i) => median(later.slice(Math.max(0, i - 2), i + 1)))])
   const usual = median(before.map(symptom.valueOf))
   return msg('finding.knee.slow', {
     load,

@@ -8,6 +8,8 @@ export interface Symptom {
   step?: string | undefined
   /** NaN if the second says nothing about it. */
   valueOf: (second: Second) => number
+  /** One value for several seconds at the same load. */
+  typical: typeof mean
   /** Above this, a second is bad. */
   limit: (usual: number) => number
   /** Whether the change is too large to be noise. */
@@ -43,6 +45,8 @@ export function errors(step: string | undefined): Symptom {
     kind: 'errors',
     step,
     valueOf,
+    // A rate limit can let most seconds pass, and refuse much in the others.
+    typical: mean,
     limit: (usual) => 2 * usual + 0.02,
     isClear: (before, after) => {
       const share = mean(after.map(valueOf))
@@ -62,6 +66,7 @@ export function slowMedian(step: string | undefined, unit: Timeline['unit']): Sy
     kind: 'p50',
     step,
     valueOf,
+    typical: median,
     limit: (usual) => (unit === 'users' ? 1.5 * usual + 1 : 2 * usual + 5),
     isClear: (before, after) => {
       // Virtual users wait for each response, so overload may add little time, but costs throughput.
@@ -84,6 +89,7 @@ export function slowTail(step: string | undefined): Symptom {
     kind: 'p95',
     step,
     valueOf: (second) => (isTelling(second) ? p95(second) : NaN),
+    typical: median,
     limit,
     isClear: (before, after) => median(after.map(p95)) > limit(mean(before.map(p95))),
   }
@@ -93,6 +99,7 @@ export function slowTail(step: string | undefined): Symptom {
 const SILENCE: Symptom = {
   kind: 'silence',
   valueOf: (second) => Number(second.inFlight > 0 && successesIn(second) === 0),
+  typical: median,
   limit: () => 0.5,
   isClear: (before) => median(before.map(successesIn)) >= 3,
 }
