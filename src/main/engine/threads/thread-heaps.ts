@@ -38,7 +38,8 @@ const flagUsers = new Map<string, number>()
  * collects whenever the heap has grown by 40 %, and finds no garbage. After 8 s of a light load, it collects to save memory.
  *
  * Only flags of the process prevent these. A thread reads them as it starts. Then they are taken back, because V8 refuses
- * cached code while the first is set, and before version 13 also with the second.
+ * cached code while the first is set, and before version 13 also with the second. A flag that the process was started with
+ * is left alone.
  */
 export function withFewerCollections(initialMb: number, start: () => Worker): Worker {
   const resets = [
@@ -57,7 +58,8 @@ export function withFewerCollections(initialMb: number, start: () => Worker): Wo
 }
 
 /** Returns the function that takes it back, unless another thread still needs it. */
-function setFlag(flag: string, usual: string): () => void {
+function setFlag(flag: string, usual: string): (() => void) | false {
+  if (process.execArgv.some((given) => flagName(given) === flagName(flag))) return false
   const { setFlagsFromString } = process.getBuiltinModule('node:v8')
   flagUsers.set(usual, (flagUsers.get(usual) ?? 0) + 1)
   setFlagsFromString(flag)
@@ -65,4 +67,8 @@ function setFlag(flag: string, usual: string): () => void {
     flagUsers.set(usual, flagUsers.get(usual)! - 1)
     if (flagUsers.get(usual) === 0) setFlagsFromString(usual)
   }
+}
+
+function flagName(flag: string): string {
+  return flag.replaceAll('_', '-').replace(/^--(?:no-?)?|=.*/g, '')
 }
