@@ -107,9 +107,9 @@ function moduleGlobals(surroundings: ModuleSurroundings, caller: () => Caller | 
   const timer =
     (start: (callback: () => void, ms: number) => NodeJS.Timeout) =>
     (callback: Callback, ms: number, ...values: unknown[]): NodeJS.Timeout =>
-      start(guarded(callback, values), ms).unref()
+      start(guarded(callback, values), Math.max(0, ms || 0)).unref()
   const wait = (ms: number, value: unknown): Promise<unknown> =>
-    new Promise((resolve) => setTimeout(resolve, ms, value).unref())
+    new Promise((resolve) => setTimeout(resolve, Math.max(0, ms || 0), value).unref())
   const soon = (callback: Callback, ...values: unknown[]): void => queueMicrotask(guarded(callback, values))
   const { platform, version, versions, hrtime, pid } = process
   return {

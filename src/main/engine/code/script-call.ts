@@ -109,7 +109,8 @@ export class ScriptCall {
       else timers.delete(id)
       resume(() => void Reflect.apply(callback, undefined, values))
     }
-    timers.set(id, (repeats ? setInterval : setTimeout)(fire, Math.min(Number(ms) || 0, 2 * MAX_WAIT_MS)))
+    const delayMs = Math.min(Math.max(0, Number(ms) || 0), 2 * MAX_WAIT_MS)
+    timers.set(id, (repeats ? setInterval : setTimeout)(fire, delayMs))
     return id
   }
 

@@ -22,7 +22,8 @@ export interface Timers {
 
 export const SYSTEM_TIMERS: Timers = {
   now: () => performance.now(),
-  set: (callback, ms) => setTimeout(callback, ms),
+  // After a stall, an instant can be over already. Node prints a warning for a negative delay.
+  set: (callback, ms) => setTimeout(callback, Math.max(0, ms)),
   clear: (handle) => clearTimeout(handle as NodeJS.Timeout),
   nextTurn: (callback) => void setImmediate(callback),
 }

@@ -1,5 +1,5 @@
-import { describe, expect, it } from 'vitest'
-import { Pacer, wakeUpFor } from '../../../../src/main/engine/schedule/pacer.ts'
+import { describe, expect, it, vi } from 'vitest'
+import { Pacer, SYSTEM_TIMERS, wakeUpFor } from '../../../../src/main/engine/schedule/pacer.ts'
 import type { Ticker } from '../../../../src/main/engine/schedule/pacer.ts'
 import { FakeTimers } from '../../../support/fake-timers.ts'
 
@@ -108,6 +108,12 @@ describe('Pacer', () => {
     timers.advanceTo(3_000_000_000)
     expect(lateness).toHaveLength(1)
   })
+})
+
+it('passes no negative delay to Node, which would print a warning', () => {
+  using set = vi.spyOn(globalThis, 'setTimeout')
+  SYSTEM_TIMERS.clear(SYSTEM_TIMERS.set(() => {}, -167.8))
+  expect(set.mock.calls.map(([, ms]) => ms)).toEqual([0])
 })
 
 describe('wakeUpFor', () => {

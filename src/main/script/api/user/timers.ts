@@ -26,7 +26,7 @@ export class Timers {
   start(callback: unknown, delayMs: unknown, repeats: boolean, args: unknown[]): number {
     if (typeof callback !== 'function') throw new TypeError('A timer needs a function.')
     const id = ++this.#lastId
-    const ms = Math.min(Number(delayMs) || 0, MAX_DELAY_MS)
+    const ms = Math.min(Math.max(0, Number(delayMs) || 0), MAX_DELAY_MS)
     const schedule = (): void => {
       const handle = setTimeout(() => void fire(), ms)
       this.#handles.set(id, handle)

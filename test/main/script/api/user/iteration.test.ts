@@ -126,6 +126,17 @@ describe('timers', () => {
   beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }))
   afterEach(() => void vi.useRealTimers())
 
+  test('take a negative delay as 0, as Node would only with a warning', async () => {
+    const program = await programOf(`exports.default = () => { setTimeout(() => console.log('due'), -5) }`)
+    const host = new ScriptedHost()
+    const user = await program.createUser(1, host)
+    using set = vi.spyOn(globalThis, 'setTimeout')
+    const done = user.iterate({ ofUser: 0, ofRun: 0 })
+    await vi.advanceTimersByTimeAsync(1)
+    await done
+    expect([host.events, set.mock.calls.map(([, ms]) => ms)]).toEqual([['info: due'], [0]])
+  })
+
   test('prolong the iteration until they have ended', async () => {
     const program = await programOf(`exports.default = async () => { let n = 0
       const id = setInterval((step) => { n += step; console.log(n); if (n === 6) clearInterval(id) }, 100, 2)
