@@ -75,7 +75,8 @@ export function startChunks(): Rolldown.CodeSplittingGroup {
 function assign(graph: Rolldown.ChunkingContext): Map<string, string> {
   const files = new Map<string, string>()
   for (const [file, roots] of Object.entries(FILES)) {
-    const waiting = roots.map((root) => resolve('src/main', root))
+    // The ids of modules have slashes on every system.
+    const waiting = roots.map((root) => normalizePath(resolve('src/main', root)))
     for (const id of waiting) {
       const module = graph.getModuleInfo(id)
       const place = placeOf(id, file, files.get(id))
@@ -85,6 +86,9 @@ function assign(graph: Rolldown.ChunkingContext): Map<string, string> {
       waiting.push(...module.importedIds)
     }
   }
+  const filled = new Set(files.values())
+  const empty = Object.keys(FILES).filter((file) => !filled.has(file))
+  if (empty.length > 0) throw new Error(`scripts/start-chunks.ts found no module for: ${empty.join(', ')}`)
   return files
 }
 
