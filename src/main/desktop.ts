@@ -1,4 +1,5 @@
 import { app, dialog, powerMonitor, shell, type BrowserWindow } from 'electron'
+import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Settings } from '../shared/contract/contract.ts'
@@ -22,7 +23,7 @@ import { Opening } from './desktop/opening.ts'
 import { isFirstInstance, openWindow, showMainWindow } from './desktop/window.ts'
 import { lowerWindowPriority, windowCpuClock } from './desktop/window-processes.ts'
 import { words, type Words } from './desktop/words.ts'
-import { secretsIn } from './app/stored-data.ts'
+import { plainSecretsPathOf, secretsIn } from './app/stored-data.ts'
 import { Project } from './project/project.ts'
 import { saveCompiledCode } from './system/code-cache.ts'
 
@@ -99,7 +100,7 @@ async function openProduct(dialogs: Dialogs, text: () => Words): Promise<App> {
     importer: entry('importer.js'),
     monitor: entry('monitor.js'),
   }
-  const cipher = await keychain()
+  const cipher = await keychain(existsSync(plainSecretsPathOf(dataDir)))
   const sources = { flags: {}, env: process.env, file: await readConfigFile(dataDir, process.env) }
   const secrets = secretsIn({ dataDir, ...(cipher === null ? {} : { cipher }) })
   const project = new Project({ dataDir, secrets, process: entries.process, choose: () => dialogs.chooseFolder() })

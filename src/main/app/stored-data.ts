@@ -13,8 +13,12 @@ import type { StoredCluster } from '../config/cluster.ts'
 /** Storage for the password of Redis and the secret of the cluster. */
 export function secretsIn({ dataDir, cipher }: { dataDir?: string; cipher?: Cipher }): SecretStore {
   return cipher === undefined
-    ? new SecretFile(join(dataDirOf(dataDir), 'secrets.json'))
+    ? new SecretFile(plainSecretsPathOf(dataDir))
     : new SealedSecrets(sealedFileIn(dataDir), cipher)
+}
+
+export function plainSecretsPathOf(dataDir: string | undefined): string {
+  return join(dataDirOf(dataDir), 'secrets.json')
 }
 
 function sealedFileIn(dataDir: string | undefined): SecretFile {

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, extname, join } from 'node:path'
 import { app, dialog, type BrowserWindow, type OpenDialogOptions } from 'electron'
 import { AppError, explanationOf, errorReason } from '../../shared/errors.ts'
@@ -87,7 +87,10 @@ export class Dialogs {
   }
 
   async #open(options: OpenDialogOptions): Promise<string[]> {
-    return (await this.#alone(() => dialog.showOpenDialog(this.#parent(), options)))?.filePaths ?? []
+    const chosen = await this.#alone(() => dialog.showOpenDialog(this.#parent(), { ...options, ...lastFolder() }))
+    const paths = chosen?.filePaths ?? []
+    if (paths[0] !== undefined) rememberFolder(dirname(paths[0]))
+    return paths
   }
 
   /** Shows no second file dialog. The menu of macOS stays enabled while one is open, and keys can repeat. */
@@ -95,5 +98,25 @@ export class Dialogs {
     if (this.#isChoosing) return null
     this.#isChoosing = true
     return show().finally(() => (this.#isChoosing = false))
+  }
+}
+
+const folderFile = (): string => join(app.getPath('userData'), 'last-folder')
+
+/** Without it, Electron begins in Downloads each time. */
+function lastFolder(): Pick<OpenDialogOptions, 'defaultPath'> {
+  try {
+    const defaultPath = readFileSync(folderFile(), 'utf8')
+    return existsSync(defaultPath) ? { defaultPath } : {}
+  } catch {
+    return {}
+  }
+}
+
+function rememberFolder(folder: string): void {
+  try {
+    writeFileSync(folderFile(), folder)
+  } catch {
+    // The next dialog begins elsewhere.
   }
 }

@@ -118,6 +118,8 @@ export class RunTray {
   readonly #parts: TrayParts
   #tray: Tray | null = null
   #hinted = false
+  /** A new menu would close the one that is open. */
+  #isMenuOpen = false
 
   constructor(parts: TrayParts) {
     this.#parts = parts
@@ -137,12 +139,18 @@ export class RunTray {
   #show(live: readonly RunView[]): void {
     this.#tray ??= this.#create()
     this.#tray.setToolTip(live.map((view) => lineOf(view, this.#parts.language())).join('\n'))
-    this.#tray.setContextMenu(Menu.buildFromTemplate(this.#items(live)))
+    if (this.#isMenuOpen) return
+    const menu = Menu.buildFromTemplate(this.#items(live))
+    // On Linux, another process shows the menu, and need not report that it has closed.
+    if (process.platform !== 'linux')
+      menu.on('menu-will-show', () => (this.#isMenuOpen = true)).on('menu-will-close', () => (this.#isMenuOpen = false))
+    this.#tray.setContextMenu(menu)
   }
 
   #create(): Tray {
     const tray = new Tray(nativeImage.createFromPath(ICON))
-    tray.on('click', this.#parts.open)
+    // On macOS, a click opens the menu.
+    if (process.platform !== 'darwin') tray.on('click', this.#parts.open)
     return tray
   }
 
@@ -165,6 +173,7 @@ export class RunTray {
   #remove(): void {
     this.#tray?.destroy()
     this.#tray = null
+    this.#isMenuOpen = false
   }
 }
 

@@ -1,10 +1,9 @@
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { BrowserWindow, shell } from 'electron'
 import { manualUrl } from '../../shared/results/manual-links.ts'
-import { OUT, WINDOW_ICON } from './files.ts'
+import { fileUrl, OUT, WINDOW_ICON } from './files.ts'
 
-const SCREENS = pathToFileURL(join(OUT, 'renderer', '/'))
+const SCREENS = fileUrl(join(OUT, 'renderer', '/'))
 
 let current: BrowserWindow | null = null
 

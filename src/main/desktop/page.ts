@@ -1,6 +1,5 @@
 import { msg } from '../../shared/messages/en/api.ts'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { app, BrowserWindow, ipcMain, session, type IpcMainInvokeEvent, type WebContents } from 'electron'
 import type { Api } from '../../shared/contract/contract.ts'
 import { CHANNELS, type Reply } from '../../shared/contract/desktop-channels.ts'
@@ -9,14 +8,14 @@ import { dispatch } from '../../shared/contract/rpc.ts'
 import { AppError } from '../../shared/errors.ts'
 import { CONTENT_POLICY } from '../api/content-policy.ts'
 import type { On } from '../api/events.ts'
-import { OUT } from './files.ts'
+import { fileUrl, OUT } from './files.ts'
 
 const page = join(OUT, 'renderer', 'index.html')
 
 export const PRELOAD = join(OUT, 'preload', 'index.cjs')
 
 /** The built page, or that of the development server during `npm run dev`. */
-export const PAGE_URL = process.env['ELECTRON_RENDERER_URL'] ?? pathToFileURL(page).href
+export const PAGE_URL = process.env['ELECTRON_RENDERER_URL'] ?? fileUrl(page)
 
 /** Whether the URL is our page, on any route. */
 export function isOurPage(url: string): boolean {

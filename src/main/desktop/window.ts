@@ -2,7 +2,7 @@ import { app, BrowserWindow, nativeTheme, screen, shell } from 'electron'
 import { WINDOW_ICON } from './files.ts'
 import { showManual } from './manual.ts'
 import { isOurPage, PAGE_URL, PRELOAD } from './page.ts'
-import { readWindowState, SMALLEST, writeWindowState } from './window-state.ts'
+import { readWindowState, smallestSize, writeWindowState } from './window-state.ts'
 
 /** Colour `bg` of both themes, shown until the page has painted, so that the window does not flash. */
 const BACKGROUND = { dark: '#0D1014', light: '#F4F5F7' }
@@ -18,17 +18,18 @@ export function mainWindow(): BrowserWindow | null {
 
 /** Opens the main window at its last position, and shows it when it is ready. */
 export function openWindow(statePath: string): BrowserWindow {
-  const state = readWindowState(
-    statePath,
-    screen.getAllDisplays().map((display) => display.workArea),
+  const primary = screen.getPrimaryDisplay()
+  const displays = [primary, ...screen.getAllDisplays().filter(({ id }) => id !== primary.id)].map(
+    (one) => one.workArea,
   )
+  const [state, smallest] = [readWindowState(statePath, displays), smallestSize(displays)]
   const window = new BrowserWindow({
     ...WINDOW_ICON,
     ...(state.position ?? {}),
     width: state.width,
     height: state.height,
-    minWidth: SMALLEST.width,
-    minHeight: SMALLEST.height,
+    minWidth: smallest.width,
+    minHeight: smallest.height,
     show: false,
     title: 'Stampede',
     backgroundColor: nativeTheme.shouldUseDarkColors ? BACKGROUND.dark : BACKGROUND.light,

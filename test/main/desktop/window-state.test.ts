@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { readWindowState, writeWindowState } from '../../../src/main/desktop/window-state.ts'
+import { readWindowState, smallestSize, writeWindowState } from '../../../src/main/desktop/window-state.ts'
 
 const LEFT = { x: 0, y: 0, width: 1920, height: 1080 }
 const RIGHT = { x: 1920, y: 0, width: 1920, height: 1080 }
@@ -42,6 +42,15 @@ test('the default size is used at the first start and for unreadable files', () 
 test('the window has a minimum size', () => {
   writeWindowState(path, { position: { x: 0, y: 0 }, width: 10, height: 10, maximized: false })
   expect(readWindowState(path, [LEFT])).toMatchObject({ width: 1040, height: 680 })
+})
+
+test('the window fits on Full HD at 150 %, at the first start and after a larger display', () => {
+  const small = { x: 0, y: 0, width: 1280, height: 672 }
+  const filling = { position: null, width: 1280, height: 672 }
+  expect(readWindowState(path, [small, RIGHT])).toMatchObject(filling)
+  writeWindowState(path, { position: { x: 200, y: 100 }, width: 1600, height: 900, maximized: false })
+  expect(readWindowState(path, [small])).toMatchObject(filling)
+  expect(smallestSize([RIGHT, small])).toEqual({ width: 1040, height: 672 })
 })
 
 test('a window state that cannot be saved is ignored', () => {

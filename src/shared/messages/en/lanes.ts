@@ -113,6 +113,8 @@ export const lanes = {
   'socket.localIp': 'an address of --local-ips is not on this machine, or has another IP version than the target',
   'socket.noPort': 'no local port left',
   'socket.noBuffers': 'no local port or socket buffer left',
+  'socket.noRouteOnMac':
+    'no route to the host; for a host nearby, allow Stampede or your terminal in System Settings, Privacy & Security, Local Network',
   'socket.noRouteToHost': 'no route to the host',
   'socket.noRouteToNetwork': 'no route to the network',
   'socket.tls': 'TLS failure',

@@ -108,6 +108,8 @@ export const lanes: Record<keyof typeof english, string> = {
   'socket.localIp': '--local-ips 中的地址不属于本机，或其 IP 版本与目标不同',
   'socket.noPort': '本地端口已耗尽',
   'socket.noBuffers': '本地端口或套接字缓冲区已耗尽',
+  'socket.noRouteOnMac':
+    '没有到主机的路由；如果主机在本地网络中，请在“系统设置”的“隐私与安全性”、“本地网络”中允许 Stampede 或终端',
   'socket.noRouteToHost': '没有到主机的路由',
   'socket.noRouteToNetwork': '没有到网络的路由',
   'socket.tls': 'TLS 失败',

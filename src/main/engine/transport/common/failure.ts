@@ -25,7 +25,8 @@ const BY_CODE: Record<string, [ErrorKind, Text]> = {
   EADDRINUSE: ['ports-exhausted', msg('socket.noPort')],
   // Windows reports a lack of local ports with this code (Microsoft KB 196271).
   ENOBUFS: ['ports-exhausted', msg('socket.noBuffers')],
-  EHOSTUNREACH: ['other', msg('socket.noRouteToHost')],
+  // Since macOS 15, also if the user has not allowed the program to use the local network.
+  EHOSTUNREACH: ['other', msg(process.platform === 'darwin' ? 'socket.noRouteOnMac' : 'socket.noRouteToHost')],
   ENETUNREACH: ['other', msg('socket.noRouteToNetwork')],
   EPROTO: ['tls', msg('socket.tls')],
   CERT_HAS_EXPIRED: ['tls', msg('certificate.expired')],

@@ -1,5 +1,5 @@
 import { english } from '../../../../../src/shared/messages/message.ts'
-import { describe, it, expect } from 'vitest'
+import { describe, it, expect, onTestFinished } from 'vitest'
 import { describeSocketError } from '../../../../../src/main/engine/transport/common/failure.ts'
 import type { ErrorKind } from '../../../../../src/shared/errors.ts'
 
@@ -42,4 +42,13 @@ describe('describeSocketError', () => {
   it('accepts an error without a code', () => {
     expect(failure(undefined)).toEqual({ kind: 'other', message: 'socket failure (UNKNOWN)' })
   })
+})
+
+it('names the permission for the local network if macOS finds no route', async () => {
+  const { platform } = process
+  onTestFinished(() => void Object.defineProperty(process, 'platform', { value: platform }))
+  Object.defineProperty(process, 'platform', { value: 'darwin' })
+  const onMac = await import('../../../../../src/main/engine/transport/common/failure.ts?darwin')
+  const { message } = onMac.describeSocketError(Object.assign(new Error('connect'), { code: 'EHOSTUNREACH' }), true)
+  expect(english(message)).toContain('Privacy & Security, Local Network')
 })
