@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { defineConfig, type DefaultTheme } from 'vitepress'
+import { defineConfig, type DefaultTheme, type Plugin } from 'vitepress'
 import { anchorOf } from '../../src/main/cli/input/manual-topic.ts'
 
 /** The settings of VitePress. `scripts/manual/build.ts` runs it. */
@@ -22,7 +22,11 @@ export default defineConfig({
       }
     },
   },
-  vite: { logLevel: 'warn', build: { chunkSizeWarningLimit: 2000, license: { fileName: 'licenses.txt' } } },
+  vite: {
+    logLevel: 'warn',
+    build: { chunkSizeWarningLimit: 2000, license: { fileName: 'licenses.txt' } },
+    plugins: [keepingEscapes()],
+  },
   themeConfig: {
     sidebar: sidebar(),
     outline: [2, 3],
@@ -43,6 +47,20 @@ export default defineConfig({
       return `<script src="${'../'.repeat(page.split('/').length - 1)}${path}"></script>`
     }),
 })
+
+/** VitePress decodes the folder of the site, and uses it in URLs again. In a folder such as `C#`, it would find no page. */
+function keepingEscapes(): Plugin {
+  const decode = `((path) => decodeURIComponent(path.replace(/%(23|25|3F)/gi, '%25$1')))(`
+  return {
+    name: 'keeping-escapes',
+    transform(code, id) {
+      if (!id.endsWith('/vitepress/dist/client/app/utils.js')) return null
+      const parts = code.split('decodeURIComponent(')
+      if (parts.length !== 3) throw new Error('VitePress decodes paths differently now. Check keepingEscapes().')
+      return parts.join(decode)
+    },
+  }
+}
 
 /** The lists of pages in the index. */
 function sidebar(): DefaultTheme.SidebarItem[] {

@@ -52,6 +52,8 @@ export interface HostOptions {
   locale?: string
   /** Further arguments of the desktop app. */
   args?: string[]
+  /** Another folder with the desktop app. */
+  product?: string
 }
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -76,7 +78,8 @@ export async function open(name: HostName, options: HostOptions = {}): Promise<H
 
 type Opened = Omit<Host, 'name' | 'dataDir'>
 
-async function openDesktop(dataDir: string, { colorScheme, locale, folder, args = [] }: HostOptions): Promise<Opened> {
+async function openDesktop(dataDir: string, options: HostOptions): Promise<Opened> {
+  const { colorScheme, locale, folder, args = [], product = PRODUCT } = options
   const language = locale === undefined ? {} : { LANGUAGE: locale.replace('-', '_') }
   const app = await _electron.launch({
     executablePath: ELECTRON!.binary,
@@ -88,7 +91,7 @@ async function openDesktop(dataDir: string, { colorScheme, locale, folder, args 
       ...(locale === undefined ? [] : [`--lang=${locale}`]),
       ...args,
     ],
-    cwd: PRODUCT,
+    cwd: product,
     env: { ...(process.env as Record<string, string>), ...(await ownDisplay()), ...language },
     colorScheme: colorScheme ?? null,
     ...TIMEOUT,

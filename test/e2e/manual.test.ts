@@ -1,11 +1,11 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { expect, onTestFinished, test } from 'vitest'
 import { serve } from '../support/answering-server.ts'
 import { runCli } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
-import { desktopTest, HOSTS, open } from './host.ts'
+import { desktopTest, HOSTS, open, PRODUCT } from './host.ts'
 import { clickMenu } from './native.ts'
 
 async function openedBy(page: Page, action: () => Promise<unknown>): Promise<Page> {
@@ -48,6 +48,20 @@ desktopTest('the Help menu opens the manual', async () => {
   onTestFinished(() => host.close())
   const manual = await openedBy(host.page, () => clickMenu(host.app, 'manual'))
   expect(await manual.getByRole('heading', { level: 1 }).innerText()).toContain('The Stampede manual')
+})
+
+desktopTest('the manual works in a folder whose name has characters with a meaning in URLs', async () => {
+  const folder = temporaryFolder()
+  onTestFinished(() => folder.remove())
+  const product = join(folder.path, 'C# 100% 压测')
+  for (const name of ['out', 'package.json', 'resources/icons'])
+    cpSync(join(PRODUCT, name), join(product, name), { recursive: true })
+  const host = await open('desktop', { product })
+  onTestFinished(() => host.close())
+  const manual = await openedBy(host.page, () => clickMenu(host.app, 'manual'))
+  await manual.getByRole('main').getByRole('link', { name: 'Install', exact: true }).click()
+  await manual.getByRole('heading', { level: 1, name: 'Install' }).waitFor()
+  expect(decodeURIComponent(manual.url())).toContain('C# 100% 压测/out/renderer/manual/reference/install.html')
 })
 
 test.each(['login', 'script'])('the example %s of the first screen works, also after a restart', async (example) => {
