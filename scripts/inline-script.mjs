@@ -1,6 +1,7 @@
 // `import text from './some.ts?script'` returns the module and all its imports as text, bundled and minified for
 // browsers.
-import { build } from 'vite'
+import { relative, resolve } from 'node:path'
+import { build, normalizePath } from 'vite'
 
 const MARK = '?script'
 
@@ -12,11 +13,12 @@ export function inlineScript() {
     async resolveId(source, importer) {
       if (!source.endsWith(MARK)) return null
       const resolved = await this.resolve(source.slice(0, -MARK.length), importer, { skipSelf: true })
-      return resolved === null ? null : `\0${resolved.id}${MARK}`
+      // The id stands in a comment of the bundle, which must not depend on the folder of the checkout.
+      return resolved === null ? null : `\0${normalizePath(relative('.', resolved.id))}${MARK}`
     },
     async load(id) {
       if (!id.startsWith('\0') || !id.endsWith(MARK)) return null
-      const entry = id.slice(1, -MARK.length)
+      const entry = resolve(id.slice(1, -MARK.length))
       const { code, modules } = await bundled(entry)
       for (const module of modules) this.addWatchFile(module)
       return `export default ${JSON.stringify(code)}`

@@ -1,5 +1,5 @@
 // Defines which modules the build joins, so that a run loads a few files before its first request instead of a hundred.
-import { existsSync } from 'node:fs'
+import { existsSync, realpathSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { normalizePath, type Rolldown } from 'vite'
 
@@ -59,7 +59,12 @@ const FILES: Record<string, string[]> = {
 
 const FOR_SCRIPTS = [OWN_FILES, 'script-parts']
 const FOR_COMMANDS = ['command-parts', 'app-parts']
-const IMPORTS = normalizePath(resolve('src/main/imports'))
+const IMPORTS = idOf('imports')
+
+/** The ids of modules are real paths, with slashes on every system. */
+function idOf(path: string): string {
+  return normalizePath(realpathSync.native(resolve('src/main', path)))
+}
 
 /** A group for the option `codeSplitting` of the bundler. Throws if a module was moved and is not found any more. */
 export function startChunks(): Rolldown.CodeSplittingGroup {
@@ -75,8 +80,7 @@ export function startChunks(): Rolldown.CodeSplittingGroup {
 function assign(graph: Rolldown.ChunkingContext): Map<string, string> {
   const files = new Map<string, string>()
   for (const [file, roots] of Object.entries(FILES)) {
-    // The ids of modules have slashes on every system.
-    const waiting = roots.map((root) => normalizePath(resolve('src/main', root)))
+    const waiting = roots.map(idOf)
     for (const id of waiting) {
       const module = graph.getModuleInfo(id)
       const place = placeOf(id, file, files.get(id))
