@@ -9,7 +9,7 @@ extraResources:
   - { from: resources/bin, to: bin }
   - { from: resources/task.schema.json, to: task.schema.json }
   - { from: resources/icons/128x128.png, to: icon.png }
-afterPack: ./scripts/windows-launcher.mjs
+afterPack: ./scripts/after-pack.mjs
 asar: true
 npmRebuild: false
 electronLanguages: [en-US, zh-CN]
@@ -56,7 +56,12 @@ win:
   # With it, waits end on ticks of 1 ms (src/main/engine/threads/ticker-clock.ts). Only Windows installs the package; without it the product works as well.
   extraResources: [{ from: node_modules/@koromix/koffi-win32-x64/win32_x64/koffi.node, to: koffi/koffi.node }]
 nsis:
-  { oneClick: false, perMachine: false, allowToChangeInstallationDirectory: true, include: resources/windows/installer.nsh }
+  oneClick: false
+  perMachine: false
+  allowToChangeInstallationDirectory: true
+  include: resources/windows/installer.nsh
+  # Only automatic updates need it.
+  packElevateHelper: false
 mac:
   target: dmg
   category: public.app-category.developer-tools

@@ -1,6 +1,6 @@
 // The `stampede` command on Windows: without arguments the window, otherwise the command line on the app's own Node.
 // A batch file would pass its arguments through cmd, which reads < and % in them. A PowerShell script is blocked by the
-// default execution policy. scripts/windows-launcher.mjs compiles this file.
+// default execution policy. scripts/after-pack.mjs compiles this file.
 #include <stdio.h>
 #include <wchar.h>
 #include <windows.h>
@@ -8,8 +8,11 @@
 // The longest path and the longest command line of Windows.
 #define LONGEST 32768
 #define COULD_NOT_START 3
+#define INTERRUPTED 130
 
 static wchar_t folder[LONGEST], command[4 * LONGEST];
+static PROCESS_INFORMATION child;
+static HANDLE signals;
 
 // The arguments as they were written, without the name of this program.
 static const wchar_t *ownArguments(void) {
@@ -31,8 +34,21 @@ static void appendArguments(const wchar_t *from) {
   }
 }
 
-// Ctrl+C also reaches the command, which then finishes its run.
-static BOOL WINAPI keepWaiting(DWORD event) {
+// Electron gets no events of the console while its output is redirected. So the command reads them from this pipe, in
+// src/main/cli/launcher-signals.ts.
+static void openSignals(void) {
+  wchar_t name[64];
+  _snwprintf(name, ARRAYSIZE(name), L"\\\\.\\pipe\\stampede-%lu-%lu", GetCurrentProcessId(), GetTickCount());
+  DWORD access = PIPE_ACCESS_DUPLEX | FILE_FLAG_FIRST_PIPE_INSTANCE;
+  signals = CreateNamedPipeW(name, access, PIPE_REJECT_REMOTE_CLIENTS, 1, 256, 256, 0, NULL);
+  SetEnvironmentVariableW(L"STAMPEDE_LAUNCHER_PIPE", signals == INVALID_HANDLE_VALUE ? NULL : name);
+}
+
+// The command finishes its run. It is ended at once by Ctrl+Break, and while it does not listen yet.
+static BOOL WINAPI passOn(DWORD event) {
+  DWORD written;
+  if (event == CTRL_BREAK_EVENT || !WriteFile(signals, event == CTRL_C_EVENT ? "I" : "H", 1, &written, NULL))
+    TerminateProcess(child.hProcess, INTERRUPTED);
   // When the console closes, Windows ends this program as soon as the handler returns.
   if (event == CTRL_CLOSE_EVENT) Sleep(INFINITE);
   return TRUE;
@@ -51,7 +67,6 @@ int main(void) {
   const wchar_t *arguments = ownArguments();
   BOOL isCommand = *arguments != 0;
   STARTUPINFOW startup = {.cb = sizeof startup};
-  PROCESS_INFORMATION child;
 
   // This program is in resources\bin of the app's folder.
   GetModuleFileNameW(NULL, folder, LONGEST);
@@ -63,7 +78,7 @@ int main(void) {
 
   SetEnvironmentVariableW(L"ELECTRON_RUN_AS_NODE", isCommand ? L"1" : NULL);
   if (isCommand) {
-    SetConsoleCtrlHandler(keepWaiting, TRUE);
+    openSignals();
     startup.dwFlags = STARTF_USESTDHANDLES;
     startup.hStdInput = GetStdHandle(STD_INPUT_HANDLE);
     startup.hStdOutput = GetStdHandle(STD_OUTPUT_HANDLE);
@@ -77,6 +92,7 @@ int main(void) {
 
   DWORD code = COULD_NOT_START;
   endWithThisProgram(child.hProcess);
+  SetConsoleCtrlHandler(passOn, TRUE);
   WaitForSingleObject(child.hProcess, INFINITE);
   GetExitCodeProcess(child.hProcess, &code);
   return (int)code;

@@ -31,6 +31,13 @@ for (const stream of [process.stdout, process.stderr]) {
     process.exit(1)
   })
 }
+const launcherPipe = process.env['STAMPEDE_LAUNCHER_PIPE']
+if (launcherPipe !== undefined) {
+  // The processes that this one starts must not connect.
+  delete process.env['STAMPEDE_LAUNCHER_PIPE']
+  const { receiveLauncherSignals } = await import('./cli/launcher-signals.ts')
+  receiveLauncherSignals(launcherPipe)
+}
 // This hidden command is handled first, because the demo target needs none of the other code.
 if (process.argv[2] === 'demo-target')
   await (await import('./demo/server.ts')).serveDemoTarget(Number(process.argv[3] ?? 0))

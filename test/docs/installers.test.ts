@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { parse } from 'yaml'
 import { expect, test } from 'vitest'
@@ -13,17 +13,12 @@ interface Settings {
   extraMetadata: { desktopName: string }
   linux: { executableName: string }
   deb: { fpm: string[]; depends: string[] }
-  nsis: { include: string }
   mac: { extendInfo: Record<string, string> }
 }
 const settings = parse(read('electron-builder.yml')) as Settings
 
-test('the installers make the command available in terminals', () => {
+test('the deb and the app for macOS make the command available in terminals', () => {
   expect(settings.deb.fpm).toContain('resources/linux/stampede=/usr/bin/stampede')
-  const installer = read(settings.nsis.include)
-  const [, program] = /\$INSTDIR\\resources\\(bin\\\S+\.ps1)" add/.exec(installer)!
-  expect(existsSync(path(`resources/${program!.replaceAll('\\', '/')}`))).toBe(true)
-  expect(installer).toContain('path.ps1" remove')
   expect(read('src/main/desktop/menu.ts')).toContain("id: 'install-command'")
 })
 

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { which } from '../../scripts/process.mjs'
-import { COMPILER } from '../../scripts/windows-launcher.mjs'
+import { COMPILER } from '../../scripts/after-pack.mjs'
 import { packForWindows, type Packed } from './packed.ts'
 
 let packed: Packed

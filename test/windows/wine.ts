@@ -1,99 +1,51 @@
-import { execFileSync, spawn, spawnSync } from 'node:child_process'
-import {
-  closeSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import assert from 'node:assert/strict'
+import { spawn, spawnSync } from 'node:child_process'
+import { closeSync, cpSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { root, say, which } from '../../scripts/process.mjs'
-import { haveTestTools } from '../../scripts/test-tools.mjs'
-import { buildLauncher, COMPILER } from '../../scripts/windows-launcher.mjs'
+import { cache, powershell, windowsNode } from './debian.ts'
 
-/** A Windows made of Wine and Node for Windows, in which the built product is laid out as by its installer. */
+/** A Windows made of Wine and Node for Windows. */
 
-const cache = join(root, 'node_modules', '.cache', 'windows')
-export const drive = join(cache, 'prefix', 'drive_c')
-export const app = join(drive, 'Program Files', 'Stampede')
-export const product = join(app, 'resources', 'app.asar')
+export type Cases = Record<string, () => Promise<void>>
+
+const prefix = join(cache, 'prefix')
+export const drive = join(prefix, 'drive_c')
 /** The current folder of commands. */
 export const folder = join(drive, '压测 tests')
-export const powershell: string = which('pwsh') ?? join(cache, 'powershell', 'bin', 'pwsh')
 
-const KOFFI = '@koromix/koffi-win32-x64'
-const TIMEOUT_MS = 180_000
+const TIMEOUT_MS = 600_000
 const env = {
-  PATH: `${process.env['PATH']}:${join(cache, 'powershell', 'bin')}`,
-  HOME: cache,
-  LANG: 'C.UTF-8',
-  WINEPREFIX: join(cache, 'prefix'),
+  ...process.env,
+  WINEPREFIX: prefix,
   WINEDEBUG: '-all',
-  WINEDLLOVERRIDES: 'mscoree,mshtml=;winemenubuilder.exe=d',
-  WINEPATH: 'C:\\Program Files\\Stampede\\resources\\bin;C:\\node',
+  // Wine's PowerShell does nothing. Without it, this is a machine on which PowerShell is forbidden.
+  WINEDLLOVERRIDES: 'mscoree,mshtml=;winemenubuilder.exe,powershell.exe=d',
+  WINEPATH: 'C:\\node',
   STAMPEDE_DATA_DIR: 'C:\\data',
   DOTNET_SYSTEM_GLOBALIZATION_INVARIANT: '1',
   POWERSHELL_TELEMETRY_OPTOUT: '1',
   POWERSHELL_UPDATECHECK: 'Off',
 }
 
-/** Installs what is missing, or says what to install. Returns whether everything is there. */
-export function setUpWindows(): boolean {
-  if (process.platform !== 'linux' || process.arch !== 'x64') {
-    say('These tests need Linux on x64.')
-    return false
-  }
-  if (!haveTestTools({ wine: 'wine', wineserver: 'wine64', [COMPILER]: 'gcc-mingw-w64-x86-64-win32' })) return false
-  const ready = join(cache, 'ready')
-  if (existsSync(ready)) return true
-  if (which('micromamba') === null) {
-    say('These tests need micromamba (https://mamba.readthedocs.io) to install Node for Windows and PowerShell.')
-    return false
-  }
-  say('Installing Node for Windows and PowerShell …')
-  rmSync(cache, { recursive: true, force: true })
-  mkdirSync(cache, { recursive: true })
-  execFileSync('wine', ['winecfg', '-v', 'win10'], { env, stdio: 'ignore' })
-  const install = (prefix: string, ...args: string[]) =>
-    execFileSync('micromamba', ['create', '-y', '-q', '-p', prefix, '-c', 'conda-forge', ...args])
-  // Node 24 does not start under Wine 8.
-  install(join(drive, 'node'), '--platform', 'win-64', 'nodejs=22')
-  if (!existsSync(powershell)) install(join(cache, 'powershell'), 'powershell')
-  writeFileSync(ready, '')
-  return true
-}
-
-/** Node stands in for Electron, and a folder for the archive. */
-export function installProduct(): void {
-  for (const path of [app, folder, join(drive, 'data'), join(drive, 'npm')])
-    rmSync(path, { recursive: true, force: true })
+export async function createWindows(): Promise<void> {
+  rmSync(prefix, { recursive: true, force: true })
+  mkdirSync(prefix)
+  // Otherwise Wine would start all its services again for each program.
+  spawnSync('wineserver', ['--persistent'], { env, stdio: 'ignore' })
+  await expectEnd(execute('wine', ['winecfg', '-v', 'win10'], { cwd: cache }), 0)
+  cpSync(windowsNode, join(drive, 'node'), { recursive: true })
   mkdirSync(folder)
-  for (const name of ['out', 'package.json']) cpSync(join(root, name), join(product, name), { recursive: true })
-  cpSync(join(root, 'resources', 'bin'), join(app, 'resources', 'bin'), { recursive: true })
-  cpSync(join(drive, 'node', 'node.exe'), join(app, 'Stampede.exe'))
-  cpSync(join(koffi(), 'win32_x64', 'koffi.node'), join(app, 'resources', 'koffi', 'koffi.node'))
-  buildLauncher(app)
-  // Wine 8 lacks TCP_KEEPALIVE, so every connection would fail.
-  const chunks = join(product, 'out', 'main', 'chunks')
-  for (const path of readdirSync(chunks).map((name) => join(chunks, name)))
-    if (path.endsWith('js'))
-      writeFileSync(path, readFileSync(path, 'utf8').replaceAll('.setKeepAlive(true, KEEP_ALIVE_MS)', ''))
 }
 
-/** The folder of the package that requests the 1 ms timer, which npm installs only on Windows. */
-function koffi(): string {
-  const version = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).optionalDependencies[KOFFI] as string
-  const path = join(cache, `koffi-${version}`)
-  if (existsSync(path)) return path
-  const file = execFileSync('npm', ['pack', '--silent', `${KOFFI}@${version}`], { cwd: cache, encoding: 'utf8' })
-  execFileSync('tar', ['xzf', file.trim()], { cwd: cache })
-  renameSync(join(cache, 'package'), path)
-  return path
+/** The Linux path of a file that Windows names `C:\\…`. */
+export function onDrive(path: string): string {
+  return join(drive, ...path.split('\\').slice(1))
+}
+
+export async function expectEnd(running: Promise<Ended>, expected: number, ...texts: string[]): Promise<void> {
+  const { code, output } = await running
+  assert.equal(code, expected, `exit code ${code}\n${output}`)
+  for (const one of texts) assert.ok(output.includes(one), `"${one}" is missing in\n${output}`)
 }
 
 /** Whether a running process of the product has loaded this library. */
@@ -107,11 +59,6 @@ export function hasLoaded(library: string): boolean {
       return false
     }
   })
-}
-
-/** Ends the programs of this Wine prefix, and no others. */
-export function shutDown(): void {
-  spawnSync('wineserver', ['-k'], { env })
 }
 
 export interface Ended {

@@ -1,18 +1,23 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
+import { extractAll } from '@electron/asar'
+import { COMPILER } from '../../scripts/after-pack.mjs'
 import { root } from '../../scripts/process.mjs'
 import { shellCommand } from '../../src/shared/shell-command.ts'
 import { taskCommand } from '../../src/shared/task/commands/task-command.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 import { DIFFICULT_WORDS } from '../support/shell-words.ts'
-import { cmd, drive, execute, folder, hasLoaded, printed, product, pwsh, shutDown, type Ended } from './wine.ts'
+import { cache } from './debian.ts'
+import { install, removeInstallations } from './installer-cases.ts'
+import { cmd, drive, execute, expectEnd, folder, hasLoaded, onDrive, printed, pwsh } from './wine.ts'
+import type { Cases, Ended } from './wine.ts'
 
 interface Target {
   url: string
@@ -20,7 +25,18 @@ interface Target {
   received: string[]
 }
 
-type Cases = Record<string, () => Promise<void>>
+const APP = 'C:\\Program Files\\Stampede'
+const product = onDrive(`${APP}\\resources\\app.asar`)
+
+/** Installs the app for all users, once. Node cannot read its archive, so a folder takes the place of that. */
+export async function installCommand(): Promise<void> {
+  if (existsSync(join(product, 'out'))) return
+  await removeInstallations()
+  await install('current', '/allusers')
+  const archive = join(cache, 'app.asar')
+  renameSync(product, archive)
+  extractAll(archive, product)
+}
 
 export async function startTarget(): Promise<Target> {
   const received: string[] = []
@@ -34,7 +50,7 @@ export async function startTarget(): Promise<Target> {
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, received }
 }
 
-export function windowsCases(target: Target): Cases {
+export function commandCases(target: Target): Cases {
   return { ...readmeCases(target), ...shellCases(target), ...fileCases(target), ...processCases(target) }
 }
 
@@ -45,22 +61,15 @@ const SHELLS = [
   ['powershell', pwsh],
 ] as const
 
-async function expectEnd(running: Promise<Ended>, expected: number, ...texts: string[]): Promise<void> {
-  const { code, output } = await running
-  assert.equal(code, expected, `exit code ${code}\n${output}`)
-  for (const one of texts) assert.ok(output.includes(one), `"${one}" is missing in\n${output}`)
-}
-
 function write(name: string, content: string): void {
   mkdirSync(dirname(join(folder, name)), { recursive: true })
   writeFileSync(join(folder, name), content)
 }
 
-/** The product is built and packed on Linux, because the bundler does not load under Wine. */
 function readmeCases({ url, received }: Target): Cases {
   const readme = readFileSync(join(root, 'README.md'), 'utf8').replaceAll(/^npm start --/gm, 'stampede')
   const examples = readme.match(/^stampede .*/gm)!
-  const install = /^npm install .*/m.exec(readme)![0]
+  const npmInstall = /^npm install .*/m.exec(readme)![0]
 
   const follow = async (example: string, shell: (line: string) => Promise<Ended>): Promise<void> => {
     const line = example.replaceAll(/https?:\/\/[^/\s"]+/g, url)
@@ -84,11 +93,11 @@ function readmeCases({ url, received }: Target): Cases {
     cases[`manual, cmd: ${line}`] = () => follow(line, cmd)
   const quoted = examples.find((example) => example.includes('"'))!
   cases[`README, powershell: ${quoted}`] = () => follow(quoted, pwsh)
-  cases[`README, cmd: ${install}`] = async () => {
+  cases[`README, cmd: ${npmInstall}`] = async () => {
     // Without the scripts, which would build again.
     execFileSync('npm', ['pkg', 'delete', 'scripts'], { cwd: product })
     execFileSync('npm', ['pack', '--silent', '--pack-destination', folder], { cwd: product })
-    const npm = install.replace('npm', 'node C:\\node\\node_modules\\npm\\bin\\npm-cli.js')
+    const npm = npmInstall.replace('npm', 'node C:\\node\\node_modules\\npm\\bin\\npm-cli.js')
     await expectEnd(cmd(`${npm} --prefix C:\\npm --offline --no-audit --no-update-notifier`), 0)
     // Wine's cmd cannot execute the batch files of npm, so the file that this one names is started directly.
     const entry = /%dp0%(\S+\.js)/.exec(readFileSync(join(drive, 'npm', 'stampede.cmd'), 'utf8'))![1]
@@ -189,6 +198,23 @@ function processCases({ url, received }: Target): Cases {
         assert.ok(isLoaded, `not loaded for ${what}`)
       }
     },
+    'Ctrl-C stops a run whose output is redirected, and its summary is written': async () => {
+      write('get.js', script)
+      for (const what of [url, 'get.js']) {
+        const stopped = await pressingCtrlC(
+          `stampede run ${what} -r 5 -d 5m --allow-saturated`,
+          () => received.length > 5,
+        )
+        assert.equal(stopped.code, 130)
+        assert.match(stopped.output, new RegExp(`[Rr]equests\\s+${received.length}\\b`))
+        received.length = 0
+      }
+    },
+    'Ctrl-C ends a command that does not wait for it': async () => {
+      write('slow.js', `export function setup() {}\nexport default function () {}\nfor (;;);`)
+      const startedAt = performance.now()
+      assert.equal((await pressingCtrlC('stampede run slow.js', () => performance.now() - startedAt > 4000)).code, 130)
+    },
     'an idle console starts no programs': async () => {
       let hasEnded = false
       const serving = execute('wine', ['stampede.exe', 'serve', '--port', '0'], {
@@ -199,11 +225,24 @@ function processCases({ url, received }: Target): Cases {
       // Long enough for two readings of the memory use.
       await setTimeout(10_000)
       const [output, wasServing] = [printed(), !hasEnded]
-      shutDown()
+      await execute('wine', ['taskkill', '/f', '/im', 'stampede.exe'])
       await serving
       assert.ok(wasServing, output)
       assert.match(output, /CreateProcessInternalW.*Stampede\.exe/)
       assert.deepEqual(output.slice(output.indexOf('http://')).match(/CreateProcessInternalW.*/g), null)
     },
   }
+}
+
+/** Executes `line > out.txt` in a console, and presses Ctrl-C as soon as it is due. */
+async function pressingCtrlC(line: string, isDue: () => boolean): Promise<Ended> {
+  const program = join(drive, 'press-ctrl-c.exe')
+  execFileSync(COMPILER, ['-o', program, join(import.meta.dirname, 'press-ctrl-c.c')])
+  const watching = setInterval(() => {
+    if (!isDue()) return
+    write('press-now', '')
+    clearInterval(watching)
+  }, 100)
+  const { code } = await execute('wine', [program, line]).finally(() => clearInterval(watching))
+  return { code, output: readFileSync(join(folder, 'out.txt'), 'utf8') }
 }
