@@ -34,7 +34,8 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version: '${{ matrix.node }}', cache: npm }
       - run: npm ci && npx install-electron
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server nginx-light chromium-browser wrk jq nghttp2-server prometheus prometheus-node-exporter prometheus-redis-exporter xvfb openbox xdotool x11-utils libgtk-3-bin
+      # The runner has Chromium and nginx.
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server wrk nghttp2-server prometheus prometheus-node-exporter prometheus-redis-exporter xvfb openbox xdotool x11-utils libgtk-3-bin
       # Chromium's sandbox needs user namespaces.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm run test:system -- --project ${{ matrix.part }}
