@@ -14,6 +14,7 @@ export function commandsPage(): string[] {
   return [
     '# Commands and flags',
     '[The command line](command-line.md) explains how flags, variables and files combine.',
+    'For a k6 script, `-u`, `-q`, `-c` and `-s` have [the meanings of k6](scripts.md#flags-and-environment-variables): virtual users, quiet, a file with options, and a stage of users.',
     table(
       ['command', 'does'],
       commands.map((command) => {

@@ -43,8 +43,8 @@ test('the index leads to every page, and no two pages have the same name', () =>
   expect(new Set(names).size).toBe(names.length)
 })
 
-test('the guide has at most 12,000 words, and each page begins with an example or a picture', () => {
-  expect(guide.flatMap(({ text }) => text.split(/\s+/)).length).toBeLessThanOrEqual(12_000)
+test('the guide has fewer than 8,000 words, and each page begins with an example or a picture', () => {
+  expect(guide.flatMap(({ text }) => text.split(/\s+/)).length).toBeLessThan(8000)
   expect(namesOf(guide.filter(({ text }) => !/^# .*\n\n(```|!\[)/.test(text)))).toEqual([])
 })
 
@@ -59,14 +59,26 @@ test('Troubleshooting explains every kind of error', () => {
   expect(ERROR_KINDS.filter((kind) => !text.includes(`\`${kind}\``))).toEqual([])
 })
 
-test('only the page on versions mentions other releases', () => {
+test('only the pages on versions mention other releases', () => {
   const { version } = JSON.parse(read('package.json').text)
   const other = /(?<![\d.])0\.\d+\.0(?![\d/]|\.\d)|protocol 1\.|(older|earlier)\s(release|version|worker|master|node)/i
   // The page on signals has the versions of exporters.
   expect(namesOf(forUsers.filter(({ text }) => other.test(text.replaceAll(version, '')))).sort()).toEqual([
+    'docs/reference/early-build.md',
     'docs/reference/signals.md',
     'docs/reference/versions.md',
   ])
+})
+
+test('the changelog begins with this version, and each release has its date and short lists', () => {
+  const releases = read('CHANGELOG.md').text.split(/^## /m).slice(1)
+  expect(releases[0]).toMatch(`${JSON.parse(read('package.json').text).version} (`)
+  for (const release of releases) {
+    const items = (title: string) => found(release.split(`### ${title}\n`)[1]?.split('\n#')[0] ?? '', /^(-|\d+\.) /gm)
+    expect(release).toMatch(/^\S+ \(\d{4}-\d\d-\d\d\)\n\n### Highlights\n/)
+    expect(items('Highlights').length).toBeLessThanOrEqual(7)
+    expect(items('What you must do').length).toBeLessThanOrEqual(10)
+  }
 })
 
 /** Whether sh, cmd and PowerShell pass the same arguments. In cmd, `#` starts no comment and `'` no text. */

@@ -56,7 +56,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     },
     {
       flags: '-o, --out <format=file>',
-      text: 'write report.html, or html=F, md=F, junit=F, csv=F, json=F, ndjson=F, k6=F or hgrm=F; repeatable',
+      text: 'write report.html, or FORMAT=FILE with html, md, junit, csv, json, ndjson, hgrm, stampede, k6, k6-json or k6-csv; otlp=URL sends metrics; repeatable',
       many: true,
     },
   ],
