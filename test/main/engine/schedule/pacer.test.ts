@@ -1,7 +1,8 @@
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { Pacer, SYSTEM_TIMERS, wakeUpFor } from '../../../../src/main/engine/schedule/pacer.ts'
 import type { Ticker } from '../../../../src/main/engine/schedule/pacer.ts'
 import { FakeTimers } from '../../../support/fake-timers.ts'
+import { watchedDelays } from '../../../support/watched-delays.ts'
 
 /** Ticks exactly at the requested time. */
 class FakeTicker implements Ticker {
@@ -111,9 +112,9 @@ describe('Pacer', () => {
 })
 
 it('passes no negative delay to Node, which would print a warning', () => {
-  using set = vi.spyOn(globalThis, 'setTimeout')
+  const delays = watchedDelays()
   SYSTEM_TIMERS.clear(SYSTEM_TIMERS.set(() => {}, -167.8))
-  expect(set.mock.calls.map(([, ms]) => ms)).toEqual([0])
+  expect(delays).toEqual([0])
 })
 
 describe('wakeUpFor', () => {

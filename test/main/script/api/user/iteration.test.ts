@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { endIdleIterations, reportRejection } from '../../../../../src/main/script/api/user/watched-users.ts'
 import { execute, programOf, ScriptedHost } from '../scripted-host.ts'
+import { watchedDelays } from '../../../../support/watched-delays.ts'
 
 const URL = `'http://a.test/'`
 
@@ -122,20 +123,18 @@ test('errors of async functions that nobody waited for are logged with their lin
   ])
 })
 
+test('a timer takes a negative delay as 0, as Node would only with a warning', async () => {
+  const program = await programOf(`exports.default = () => { setTimeout(() => console.log('due'), -5) }`)
+  const host = new ScriptedHost()
+  const user = await program.createUser(1, host)
+  const delays = watchedDelays()
+  await user.iterate({ ofUser: 0, ofRun: 0 })
+  expect([host.events, Math.min(...delays)]).toEqual([['info: due'], 0])
+})
+
 describe('timers', () => {
   beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }))
   afterEach(() => void vi.useRealTimers())
-
-  test('take a negative delay as 0, as Node would only with a warning', async () => {
-    const program = await programOf(`exports.default = () => { setTimeout(() => console.log('due'), -5) }`)
-    const host = new ScriptedHost()
-    const user = await program.createUser(1, host)
-    using set = vi.spyOn(globalThis, 'setTimeout')
-    const done = user.iterate({ ofUser: 0, ofRun: 0 })
-    await vi.advanceTimersByTimeAsync(1)
-    await done
-    expect([host.events, set.mock.calls.map(([, ms]) => ms)]).toEqual([['info: due'], [0]])
-  })
 
   test('prolong the iteration until they have ended', async () => {
     const program = await programOf(`exports.default = async () => { let n = 0
