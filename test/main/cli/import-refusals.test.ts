@@ -14,6 +14,7 @@ test('a refused import explains why, writes nothing and keeps existing files', a
   const cases: [string[], RegExp][] = [
     [['import', 'openapi', corpus('chrome.har')], /not an OpenAPI document[\s\S]*3\.0 or 3\.1/],
     [['import', 'hra', corpus('chrome.har')], /"hra" is not a format that can be imported\. Known: curl, har/],
+    [['import', corpus('chrome.har'), 'task.yaml'], /is not a format that can be imported\. Name one file to import/],
     [['import', 'har', file('gone.har')], /no such file/],
     [['import', 'har'], /The file to import is missing. Write stampede import har FILE/],
     [

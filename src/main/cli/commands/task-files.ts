@@ -88,7 +88,7 @@ function knownFormat(format: string): ImportInput['format'] {
   const known = FORMATS.find((one) => one === format.toLowerCase())
   if (known === undefined)
     throw new AppError('bad-input', `"${format}" is not a format that can be imported.`, {
-      hint: didYouMean(format, FORMATS),
+      hint: format.includes('.') ? 'Name one file to import, and the task file with -o.' : didYouMean(format, FORMATS),
     })
   return known
 }
