@@ -53,8 +53,9 @@ test('the program has the fuses of a release', () => {
     start,
     start + 6,
   )
-  expect([runAsNode, cookies, nodeOptions, integrity, onlyArchive].join('')).toBe('11111')
-  expect(inspect).toBe('0')
+  expect([runAsNode, nodeOptions, integrity, onlyArchive].join('')).toBe('1111')
+  // The app stores no cookies, and for their key macOS would ask for the keychain at the start.
+  expect([cookies, inspect]).toEqual(['0', '0'])
 })
 
 anyTest.runIf(canPack && CAN_BUILD_DEB)(
