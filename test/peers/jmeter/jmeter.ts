@@ -24,6 +24,7 @@ const PACKAGES = {
   javac: 'default-jdk-headless',
   [`${HOME}/bin/ApacheJMeter.jar`]: 'jmeter',
   [`${HOME}/lib/ext/ApacheJMeter_http.jar`]: 'jmeter-http',
+  [`${HOME}/lib/ext/ApacheJMeter_java.jar`]: 'jmeter-java',
   ...LIBRARIES,
 }
 const SOURCES = readdirSync(import.meta.dirname, { recursive: true, encoding: 'utf8' })
