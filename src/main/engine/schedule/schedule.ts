@@ -4,7 +4,8 @@ import { cumulative } from '../../../shared/task/load/load.ts'
 import type { LoadProfile } from '../../../shared/task/load/load.ts'
 import { PoissonArrivals, UniformArrivals } from '../../../shared/task/load/arrivals.ts'
 import type { ArrivalStream } from '../../../shared/task/load/arrivals.ts'
-import { applyChanges, arrivalsOf } from '../../../shared/task/load/profile-arrivals.ts'
+import { applyChanges, arrivalsOf, changeCount, commonChanges } from '../../../shared/task/load/profile-arrivals.ts'
+import type { NewStream } from '../../../shared/task/load/profile-arrivals.ts'
 import { Course, commonArrivals } from './course.ts'
 
 export interface ScheduleOptions {
@@ -33,7 +34,7 @@ export class Schedule {
   /** When the next arrival of this thread is due; Infinity if there is none. */
   next = Infinity
   #course: Course
-  readonly #newStream: (total: number) => ArrivalStream
+  readonly #newStream: NewStream
   #stream: ArrivalStream
   #assignments: ShareAssignment[]
   #assignment: ShareAssignment
@@ -51,8 +52,8 @@ export class Schedule {
 
   constructor({ profile, share, arrivals, seed }: ScheduleOptions) {
     this.#course = new Course(profile)
-    this.#newStream = (total) =>
-      arrivals === 'poisson' ? new PoissonArrivals(total, seed) : new UniformArrivals(total, profile.phase)
+    this.#newStream = (total, toX) =>
+      arrivals === 'poisson' ? new PoissonArrivals(total, seed, toX) : new UniformArrivals(total, profile.phase)
     this.#stream = arrivalsOf(this.profile, this.#newStream)
     this.#assignment = { fromMs: -Infinity, fromX: -Infinity, share }
     this.#assignments = [this.#assignment]
@@ -155,16 +156,20 @@ export class Schedule {
   }
 
   /**
-   * Updates the arrivals for a new profile. It can contain several changes that this thread has not seen yet. If an
-   * earlier change was taken back, the arrivals are created again.
+   * Updates the arrivals for a new profile. It can contain several changes that this thread has not seen yet, or lack
+   * one that was taken back. So the arrivals are drawn again from the last change that both profiles have.
    */
   #replan(before: LoadProfile): void {
-    const [known, all] = [before.earlierTotals ?? [], this.profile.earlierTotals ?? []]
-    const isContinued = known.every(({ total, until }, i) => all[i]?.total === total && all[i].until === until)
-    if (isContinued && all.length > known.length) applyChanges(this.#stream, this.profile, known.length)
-    else if (!isContinued && this.profile.foldedMs === undefined)
-      this.#stream = arrivalsOf(this.profile, this.#newStream)
-    else this.#stream.replan(commonArrivals(before, this.profile), this.#course.total)
+    const { profile } = this
+    const { earlierTotals = [], foldedMs } = profile
+    const common = commonChanges(before, profile)
+    // Evenly spaced arrivals need no list of changes, and masters of older releases do not always keep one.
+    const isUnlisted =
+      common === earlierTotals.length &&
+      (changeCount(before) === changeCount(profile) || (common === 0 && foldedMs !== undefined))
+    if (isUnlisted) this.#stream.replan(commonArrivals(before, profile), this.#course.total)
+    else if (common > 0) applyChanges(this.#stream, profile, common - 1)
+    else this.#stream = arrivalsOf(profile, this.#newStream)
   }
 
   /** Collects the arrivals that this thread has already passed over, but that the new share assigns to it. */

@@ -16,8 +16,8 @@ import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
 import { TIMINGS } from '../../../shared/cluster/timings.ts'
 import { plannedUserCount, type OpenLoad } from '../../../shared/task/load/load.ts'
 import type { UserNumbering } from '../../../shared/task/load/user-numbering.ts'
-import { withEarlierTotal, withOldPiecesMerged } from '../../../shared/task/load/merged-profile.ts'
-import { positionAfterChange } from '../../../shared/task/load/profile-arrivals.ts'
+import { withOldPiecesMerged } from '../../../shared/task/load/merged-profile.ts'
+import { positionAfterChange, withEarlierTotal } from '../../../shared/task/load/profile-arrivals.ts'
 import { seedOf } from '../../../shared/seed.ts'
 import { sendingEndMs } from '../../../shared/task/load/run-rates.ts'
 import { longestIterationMs } from '../../../shared/task/workload/steps.ts'
@@ -248,9 +248,10 @@ export class ActiveRun {
     const state = this.#state
     const before = withOldPiecesMerged(load.profile, load.warmupMs, settledMs)
     const changed = changedLoad(state.run.spec, { ...load, profile: before }, atMs, change) as OpenLoad
-    const profile = load.arrivals === 'poisson' ? withEarlierTotal(changed.profile, before, atMs) : changed.profile
-    state.load = { ...changed, profile }
     const seed = seedOf(state.run.id)
+    const profile =
+      load.arrivals === 'poisson' ? withEarlierTotal(changed.profile, before, atMs, seed) : changed.profile
+    state.load = { ...changed, profile }
     for (const participant of state.participants)
       this.#set(participant, { sentAhead: positionAfterChange(participant.sentAhead, before, profile, seed) })
     state.changes = [...state.changes, { atMs, before, writtenIn: null }].slice(-KEPT_CHANGES)

@@ -91,9 +91,10 @@ export class PoissonArrivals implements ArrivalStream {
   #left = 0
   #state = 0
 
-  constructor(total: number, seed: number) {
+  /** @param toX the position up to which the arrivals are spread. */
+  constructor(total: number, seed: number, toX: number = total) {
     this.#seed = seed >>> 0
-    this.#segments = [segmentFrom(0, total, 0)]
+    this.#segments = [{ ...segmentFrom(0, total, 0), toX }]
     this.#enter(this.#segments[0]!, 0)
   }
 

@@ -40,6 +40,8 @@ export interface EarlierTotal {
   total: number
   /** The number of arrivals that were planned up to the change. */
   until: number
+  /** Only on the first of a list: the changes before it that were removed, and the random arrivals up to it. */
+  merged?: { changes: number; arrivals: number }
 }
 
 /** A LoadSpec compiled for execution. */

@@ -1,4 +1,4 @@
-import { cumulative, plannedTotal, type LoadProfile } from './load.ts'
+import { cumulative, type LoadProfile } from './load.ts'
 
 type Piece = LoadProfile['pieces'][number]
 
@@ -35,17 +35,6 @@ export function withOldPiecesMerged(profile: LoadProfile, fromMs: number, toMs: 
     if (merged !== null) return merged
   }
   return profile
-}
-
-/**
- * Stores the planned total from before a rate change in the new profile. Once old pieces have been merged, no more
- * totals are stored, so that the list does not grow without limit.
- */
-export function withEarlierTotal(changed: LoadProfile, before: LoadProfile, atMs: number): LoadProfile {
-  const { earlierTotals: _copied, ...profile } = changed
-  if (before.foldedMs !== undefined) return profile
-  const earlier = { total: plannedTotal(before), until: cumulative(before, atMs) }
-  return { ...profile, earlierTotals: [...(before.earlierTotals ?? []), earlier] }
 }
 
 function bordersOf({ startRate, pieces }: LoadProfile): Border[] {

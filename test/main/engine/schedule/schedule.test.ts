@@ -11,8 +11,8 @@ import {
   withRate,
 } from '../../../../src/shared/task/load/load.ts'
 import type { LoadProfile } from '../../../../src/shared/task/load/load.ts'
-import { positionAfterChange } from '../../../../src/shared/task/load/profile-arrivals.ts'
-import { withEarlierTotal, withOldPiecesMerged } from '../../../../src/shared/task/load/merged-profile.ts'
+import { positionAfterChange, withEarlierTotal } from '../../../../src/shared/task/load/profile-arrivals.ts'
+import { withOldPiecesMerged } from '../../../../src/shared/task/load/merged-profile.ts'
 import { intervals, subdivide } from '../../../../src/shared/cluster/split.ts'
 import { constant, profiles, rate } from '../../../support/profiles.ts'
 
@@ -272,7 +272,7 @@ describe('Schedule.limit', () => {
 
 describe('random arrivals after changes of rate', () => {
   const changed = (profile: LoadProfile, atMs: number, to: number): LoadProfile =>
-    withEarlierTotal(withRate(profile, atMs, to), profile, atMs)
+    withEarlierTotal(withRate(profile, atMs, to), profile, atMs, 11)
   const first = constant(300, 9000)
   const second = changed(first, 2000, 500)
   const third = changed(second, 4000, 100)
@@ -311,8 +311,68 @@ describe('random arrivals after changes of rate', () => {
     }
   })
 
-  it('keep no earlier totals once the past is merged', () => {
-    expect(changed({ ...third, foldedMs: 1000 }, 5000, 200)).not.toHaveProperty('earlierTotals')
+  it('get no list of changes after an older master has removed it', () => {
+    expect(changed({ ...first, foldedMs: 1000 }, 5000, 200)).not.toHaveProperty('earlierTotals')
+  })
+
+  describe('and after hundreds, when the past is merged', () => {
+    const changedAt = (profile, second, to) =>
+      changed(withOldPiecesMerged(profile, 0, second * 1000 - 30_000), second * 1000, to)
+    /** The profile after each second. Every seventh has the rate 0, as has the one after it. */
+    const history = [constant(50, 320_000)]
+    for (let second = 1; second <= 300; second++)
+      history.push(changedAt(history.at(-1), second, second % 7 < 2 ? 0 : 20 + ((second * 37) % 90)))
+    const merges = history.flatMap((profile, i) => (i > 0 && profile.foldedMs !== history[i - 1].foldedMs ? [i] : []))
+    const numbersFrom = (ms, profiles) => {
+      const schedule = create(profiles[0], WHOLE, 'poisson')
+      for (const profile of profiles.slice(1)) schedule.setProfile(profile)
+      schedule.skip(ms)
+      const arrivals = []
+      for (; schedule.next < ms + 20_000; schedule.markStarted()) arrivals.push([schedule.n, schedule.next])
+      return arrivals
+    }
+
+    it.each([
+      ['joins later', (i) => [history[i]]],
+      ['joined before the merge', (i) => history.slice(i - 5, i + 1)],
+      ['misses some changes', (i) => [...history.slice(0, i - 5), history[i]]],
+      ['misses all changes', (i) => [history[0], history[i]]],
+      [
+        'has received a change that was taken back',
+        (i) => [history[i - 1], changedAt(history[i - 1], i - 0.5, 900), history[i]],
+      ],
+    ])('are the same on a node that %s', (_, received) => {
+      expect(merges.length).toBeGreaterThan(3)
+      for (const i of [...merges, 300]) {
+        const expected = numbersFrom((i - 10) * 1000, history.slice(0, i + 1))
+        expect(expected.length).toBeGreaterThan(300)
+        expect(numbersFrom((i - 10) * 1000, received(i)), `second ${i}`).toEqual(expected)
+      }
+    })
+
+    it('are those of a profile that is never merged', () => {
+      const whole = history
+        .slice(1)
+        .reduce((profile, { pieces }, i) => changed(profile, (i + 1) * 1000, pieces.at(-1).target), history[0])
+      expect(numbersFrom(290_000, [history[300]])).toEqual(numbersFrom(290_000, [whole]))
+    })
+
+    it('continue with the next number after a node that has missed the merge', () => {
+      for (const i of merges) {
+        const isRunning = ({ pieces }) => pieces.at(-1).target > 0
+        const [followed, current] = [history.slice(0, i - 2).findLast(isRunning), history.slice(i).find(isRunning)]
+        const [lost, next] = [followed, current].map((profile) => create(profile, WHOLE, 'poisson'))
+        const lostAtMs = (i + 4) * 1000
+        const sent = takeUntil(lost, lostAtMs).length
+        next.skip(instantOf(current, positionAfterChange(cumulative(followed, lostAtMs), followed, current, 11)))
+        expect(next.n, `second ${i}`).toBe(sent + 1)
+      }
+    })
+
+    it('need only a short list of changes', () => {
+      expect(Math.max(...history.map(({ earlierTotals = [] }) => earlierTotals.length))).toBeLessThan(130)
+      expect(history[300].earlierTotals[0].merged.changes + history[300].earlierTotals.length).toBe(300)
+    })
   })
 })
 
