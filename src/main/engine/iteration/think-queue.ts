@@ -97,7 +97,7 @@ export class ThinkQueue {
     if (next === this.#timerAt) return
     if (this.#timer !== null) this.#timers.clear(this.#timer)
     this.#timerAt = next
-    this.#timer = next === Infinity ? null : this.#timers.set(this.#due, Math.max(0, next - this.#timers.now()))
+    this.#timer = next === Infinity ? null : this.#timers.set(this.#due, next - this.#timers.now())
   }
 
   readonly #due = (): void => {

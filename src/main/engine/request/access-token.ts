@@ -171,7 +171,7 @@ export class TokenRenewer {
 
   /** A timer can wait at most 24 days, so a token that lives longer is renewed early. */
   #renewAt(at: number): void {
-    const inMs = Math.min(Math.max(0, at - this.#timers.now()), 2 ** 31 - 1)
+    const inMs = Math.min(at - this.#timers.now(), 2 ** 31 - 1)
     this.#timer = this.#timers.set(() => void this.#renew(), inMs)
   }
 
