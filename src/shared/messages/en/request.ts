@@ -213,6 +213,8 @@ export const request = {
   'url.login': 'The URL contains a user name or password.',
   'url.useAuthorization': 'Use an Authorization header instead; a URL ends up in logs and reports.',
   'url.hostMissing': '{url} has no host.',
+  'url.schemeTwice': 'The URL begins with two schemes: {schemes}',
+  'url.schemeInVariable': 'Remove one. If a variable holds a whole URL, write no scheme before it.',
   'url.portInvalid': '{port} is not a valid port.',
   'url.portExample': 'Use a number from 1 to 65535, or no port.',
   'url.portTooHigh': 'Port {port} does not exist.',

@@ -207,6 +207,8 @@ export const request: Record<keyof typeof english, string> = {
   'url.login': 'URL 含有用户名或密码。',
   'url.useAuthorization': '请改用 Authorization 请求头；URL 会出现在日志和报告中。',
   'url.hostMissing': '{url}没有主机名。',
+  'url.schemeTwice': 'URL 以两个协议名开头：{schemes}',
+  'url.schemeInVariable': '请删去一个。如果变量的值是完整的 URL，它前面不要再写协议名。',
   'url.portInvalid': '{port}不是端口。',
   'url.portExample': '请使用 1 到 65535 之间的数字，或不写端口。',
   'url.portTooHigh': '端口{port}不存在。',

@@ -103,6 +103,8 @@ function authorityProblem(authority: string, url: string): TargetUrl | null {
   const port = /:([^:\]]*)$/.exec(authority)?.[1]
   if (hostOf(authority) === '') return refuse(msg('url.hostMissing', { url: show(url) }), EXAMPLE)
   if (port === undefined) return null
+  const schemes = /^[a-z]+:\/\/(?:https?|wss?|grpcs?|tcp|tls):\/\//i.exec(url)?.[0]
+  if (schemes !== undefined) return refuse(msg('url.schemeTwice', { schemes }), msg('url.schemeInVariable'))
   if (!/^\d+$/.test(port)) return refuse(msg('url.portInvalid', { port: show(port) }), msg('url.portExample'))
   return Number(port) >= 1 && Number(port) <= 65_535
     ? null

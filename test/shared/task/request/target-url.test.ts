@@ -42,6 +42,7 @@ describe('readTargetUrl', () => {
     ['http://a.example:0/', 'Port 0', '1 to 65535'],
     ['http://a.example:70000/', 'Port 70000', '1 to 65535'],
     ['http://a.example:8o/', 'not a valid port', '1 to 65535'],
+    ['http://https://a.example/', 'two schemes: http://https://', 'a variable holds a whole URL'],
     ['http://a.example:/', 'not a valid port', '1 to 65535'],
     ['http://a.example/a b', 'space at position 19', '%20'],
     ['http://a.example/\r\nX: y', 'control character (U+000D) at position 18', 'line break'],
