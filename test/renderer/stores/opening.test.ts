@@ -54,7 +54,8 @@ test('a cancellation ends the reading, and hides the errors that follow from it'
   const { progress, end, done } = begin()
   vi.advanceTimersByTime(300)
   const { reading, signal } = await progress
-  const reader = reading(new File([MANY], 'big.txt'))
+  // Several parts, because Node 22 reads each at once.
+  const reader = reading(new File(Array(8).fill(MANY), 'big.txt'))
     .stream()
     .getReader()
   expect((await reader.read()).done).toBe(false)

@@ -5,13 +5,17 @@ import { initialHeapMb } from '../../../../src/main/engine/threads/thread-heaps.
 
 const supplyUrl = new URL('../../../../src/main/engine/threads/thread-supply.ts', import.meta.url)
 
-/** Keeps about 60 MB of small objects, as a ramp does. */
+/** Before V8 13, a thread collects once while its heap is still small, whatever the flags say. */
+const IGNORED_BYTES = Number.parseInt(process.versions.v8) < 13 ? 32e6 : 0
+
+/** Keeps about 120 MB of small objects, as a ramp does. */
 const THREAD = `import { GCProfiler } from 'node:v8'
   import { parentPort } from 'node:worker_threads'
   const profiler = new GCProfiler()
   profiler.start()
-  globalThis.users = Array.from({ length: 15000 }, () => Array.from({ length: 100 }, (_, i) => ({ i })))
-  parentPort.postMessage(profiler.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact').length)`
+  globalThis.users = Array.from({ length: 30000 }, () => Array.from({ length: 100 }, (_, i) => ({ i })))
+  const full = profiler.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact')
+  parentPort.postMessage(full.filter(({ beforeGC }) => beforeGC.heapStatistics.usedHeapSize > ${IGNORED_BYTES}).length)`
 
 /** In a process of its own, because those of the tests have such flags already. */
 async function rampOf(users) {
