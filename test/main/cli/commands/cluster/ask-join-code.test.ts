@@ -20,7 +20,7 @@ test('the prompt takes a paste of several lines in raw mode, and shows nothing o
   await vi.advanceTimersByTimeAsync(60_000)
   expect(await asked).toEqual(SAMPLE_CODE)
   expect(setRawMode.mock.calls).toEqual([[true], [false]])
-  expect(String(output.read())).toBe('Paste the join code and press Enter (it is not shown): \n')
+  expect(String(output.read(output.readableLength))).toBe('Paste the join code and press Enter (it is not shown): \n')
 })
 
 test('the code comes from the variable, else from a pipe, also in the encoding of PowerShell', async () => {
