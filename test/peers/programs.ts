@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto'
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { npmCi, quietChild, root, say, which } from '../../scripts/process.mjs'
+import { haveTestTools } from '../../scripts/test-tools.mjs'
 
 /** Gets an empty folder. Throws if the tools differ, and otherwise says in a few words what was compared. */
 export type Case = (folder: string) => Promise<string>
@@ -53,4 +54,8 @@ export function installProgram(program: string, packages: string[]): string {
   say(`Installing ${packages.join(' and ')} …`)
   execFileSync('micromamba', ['create', '-y', '-q', '-p', prefix, '-c', 'conda-forge', ...packages])
   return path
+}
+
+export function installRedis(): void {
+  if (!haveTestTools({ 'redis-server': 'redis-server' })) throw new Error('Redis is missing.')
 }

@@ -27,9 +27,10 @@ function library(): (request: Recorded) => Answer {
   }
 }
 
-/** Boundaries of multipart bodies are random. */
+/** By user, because users overlap on a busy machine. Boundaries of multipart bodies are random. */
 function described(requests: readonly Recorded[]): string[] {
-  return requests.map((request) => {
+  const byUser = [...Map.groupBy(requests, ({ connection }) => connection).values()].flat()
+  return byUser.map((request) => {
     const [, boundary] = /boundary=(.+)/.exec(request.headers['content-type'] ?? '') ?? []
     return boundary === undefined ? describeFully(request) : describeFully(request).replaceAll(boundary, 'BOUNDARY')
   })

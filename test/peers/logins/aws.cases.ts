@@ -14,7 +14,7 @@ import { endWithTests } from '../../support/end-with-tests.ts'
 import { startRedis } from '../../support/redis.ts'
 import { installK6 } from '../k6/tools.ts'
 import { runNewman } from '../postman/newman.ts'
-import { installPackages, runIn, STAMPEDE, writeFiles, type Cases } from '../programs.ts'
+import { installPackages, installRedis, runIn, STAMPEDE, writeFiles, type Cases } from '../programs.ts'
 import { KEYS, minio } from './minio.ts'
 
 const CLI = STAMPEDE.slice(0, 2)
@@ -219,6 +219,7 @@ export const cases: Cases = {
   users: (folder) => runTask(folder),
 
   async cluster(folder) {
+    installRedis()
     const redis = await startRedis()
     const workers = ['a', 'b'].map((name) => {
       const flags = [

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { freePort, untilListens } from '../../support/ports.ts'
 import { installK6 } from '../k6/tools.ts'
-import { runIn, STAMPEDE, writeFiles, type Case, type Cases } from '../programs.ts'
+import { installRedis, runIn, STAMPEDE, writeFiles, type Case, type Cases } from '../programs.ts'
 import { ACCOUNTS, DOMAIN, withApache, type Access, type Apache } from './apache.ts'
 
 type Scheme = 'digest' | 'ntlm'
@@ -161,6 +161,7 @@ const onlyNegotiate = inApache('ntlm', async (folder, apache) => {
 })
 
 const onCluster = inApache('ntlm', async (folder, apache) => {
+  installRedis()
   const port = await freePort()
   const redis = spawn('redis-server', ['--bind', '127.0.0.1', '--port', `${port}`, '--save', ''], { stdio: 'ignore' })
   await untilListens(redis, port)
