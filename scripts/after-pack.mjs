@@ -31,7 +31,8 @@ function signWithoutIdentity(app) {
 function buildLauncher(app) {
   if (which(COMPILER) === null) {
     say(
-      `MinGW-w64 (${COMPILER}) is missing, so the package gets only stampede.cmd, to which PowerShell cannot pass "p99<200ms".`,
+      `MinGW-w64 (${COMPILER}) is missing, so the package gets only stampede.cmd. PowerShell cannot pass "p99<200ms" to it, ` +
+        'and Ctrl-C does not stop a run whose output is redirected.',
     )
     return
   }

@@ -12,7 +12,7 @@ const MANUAL = join('renderer', 'manual')
 
 /** Installs the locked packages unless exactly these are installed. Returns whether they are installed. */
 export function installPackages() {
-  if (packagesAreThere()) return true
+  if (packagesAreThere(root)) return true
   say('Installing packages (npm ci) …')
   const isDone = npmCi()
   if (!isDone) say('npm ci failed; see above.')
@@ -22,8 +22,8 @@ export function installPackages() {
 /**
  * npm records the installed packages in a hidden lock file, which it writes last. It is compared with our lock file.
  */
-function packagesAreThere() {
-  const installed = readJson(join(root, 'node_modules', '.package-lock.json'))?.packages
+export function packagesAreThere(folder) {
+  const installed = readJson(join(folder, 'node_modules', '.package-lock.json'))?.packages
   if (installed === undefined) return false
   const wanted = Object.entries(readJson(join(root, 'package-lock.json')).packages)
   return wanted.every(

@@ -123,6 +123,11 @@ Var IsPowerShellAvailable
     Pop $R1
     Abort "$R0 is in use."
   ${endIf}
+  ${if} $R0 != ""
+    MessageBox MB_OK|MB_ICONEXCLAMATION \
+      "$R0 is in use, so it could not be removed. Close the program that uses it, and delete it." /SD IDOK
+    SetErrorLevel 3
+  ${endIf}
   Delete "$INSTDIR\${UNINSTALL_FILENAME}"
   !insertmacro removeEmptyFolders
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
 import { extractAll } from '@electron/asar'
@@ -16,7 +16,7 @@ import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 import { DIFFICULT_WORDS } from '../support/shell-words.ts'
 import { cache } from './debian.ts'
 import { install, removeInstallations } from './installer-cases.ts'
-import { cmd, drive, execute, expectEnd, folder, hasLoaded, onDrive, printed, pwsh } from './wine.ts'
+import { cmd, drive, execute, expectEnd, folder, hasLoaded, onDrive, printed, pwsh, write } from './wine.ts'
 import type { Cases, Ended } from './wine.ts'
 
 interface Target {
@@ -60,11 +60,6 @@ const SHELLS = [
   ['cmd', cmd],
   ['powershell', pwsh],
 ] as const
-
-function write(name: string, content: string): void {
-  mkdirSync(dirname(join(folder, name)), { recursive: true })
-  writeFileSync(join(folder, name), content)
-}
 
 function readmeCases({ url, received }: Target): Cases {
   const readme = readFileSync(join(root, 'README.md'), 'utf8').replaceAll(/^npm start --/gm, 'stampede')

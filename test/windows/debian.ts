@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, realpathSync, renameSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { child, onStderr, root, say, which } from '../../scripts/process.mjs'
+import { packagesAreThere } from '../../scripts/ready.mjs'
 import { haveTestTools } from '../../scripts/test-tools.mjs'
 
 /** A Debian 13 in a folder, for its Wine 10 and NSIS, and all else that the tests download. */
@@ -43,9 +44,8 @@ export function download(): boolean {
 
 /** With the changes that are not committed yet. */
 function checkOut(): void {
-  const [packages, lock] = [join(cache, 'packages'), join(root, 'package-lock.json')]
-  const installed = join(checkout, 'node_modules')
-  const isCurrent = existsSync(join(installed, '.package-lock.json')) && !isNewer(lock, installed)
+  const [packages, installed] = [join(cache, 'packages'), join(checkout, 'node_modules')]
+  const isCurrent = packagesAreThere(checkout)
   rmSync(packages, { recursive: true, force: true })
   if (isCurrent) renameSync(installed, packages)
   rmSync(checkout, { recursive: true, force: true })
@@ -56,10 +56,6 @@ function checkOut(): void {
   const forWindows = ['--os=win32', '--cpu=x64', '--include=dev', '--ignore-scripts', '--no-audit', '--no-fund']
   if (isCurrent) renameSync(packages, installed)
   else execFileSync('npm', ['ci', ...forWindows], { ...onStderr, cwd: checkout })
-}
-
-function isNewer(path: string, other: string): boolean {
-  return statSync(path).mtimeMs > statSync(other).mtimeMs
 }
 
 /**

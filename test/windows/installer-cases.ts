@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { certificate, distOf, installerOf, VERSIONS, type Release } from './installers.ts'
-import { execute, expectEnd, onDrive, type Cases } from './wine.ts'
+import { execute, expectEnd, onDrive, write, type Cases } from './wine.ts'
 
 const LOCAL = 'C:\\users\\root\\AppData\\Local'
 const HOME = `${LOCAL}\\Programs\\Stampede`
@@ -19,11 +19,6 @@ const OWN_PATH = '%USERPROFILE%\\bin;C:\\other'
 
 const has = (path: string): boolean => existsSync(onDrive(path))
 const binOf = (app: string): string => `${app}\\resources\\bin`
-
-function write(path: string, content: string): void {
-  mkdirSync(dirname(onDrive(path)), { recursive: true })
-  writeFileSync(onDrive(path), content)
-}
 
 /** The first value that `reg query` finds. */
 async function registry(...query: string[]): Promise<string | undefined> {
@@ -79,6 +74,20 @@ async function keepsFiles(app: string, first: Release): Promise<void> {
   assert.deepEqual(left.sort(), [...files, 'data', 'resources'].sort())
 }
 
+/** Lets this Node for Windows execute `code`, and keeps it running during `work`. */
+async function whileRunning(node: string, code: string, work: () => Promise<void>): Promise<void> {
+  const mark = 'C:\\running'
+  const wait = `fs.writeFileSync(process.argv[1], ''); setInterval(() => fs.existsSync(process.argv[1]) || process.exit(), 100)`
+  const running = execute('wine', [node, '-e', `${code}; ${wait}`, mark])
+  try {
+    for (let tries = 0; !has(mark); await setTimeout(500)) assert.ok(++tries < 200, 'not started')
+    await work()
+  } finally {
+    rmSync(onDrive(mark), { force: true })
+    await running
+  }
+}
+
 export const installerCases: Cases = {
   async 'installer: it and all its programs are signed'() {
     const programs = ['Stampede.exe', 'resources/bin/stampede.exe', 'resources/koffi/koffi.node']
@@ -128,6 +137,31 @@ export const installerCases: Cases = {
     await uninstall()
     assert.equal(await pathOf(USER), OWN_PATH)
     assert.deepEqual(['C:\\old\\Stampede', 'C:\\new\\Stampede', `${LOCAL}\\stampede-updater`].filter(has), [])
+  },
+
+  // Under Wine, the installer cannot end the app.
+  async 'installer: an upgrade that cannot end the app leaves the old installation whole'() {
+    const files = (): string[] => readdirSync(onDrive(HOME), { recursive: true, encoding: 'utf8' }).sort()
+    const version = (): Promise<string | undefined> => registry(`HKCU\\${UNINSTALL}`, '/s', '/v', 'DisplayVersion')
+    await install('former')
+    const [before, installer] = [files(), await installerOf('current')]
+    await whileRunning(`${HOME}\\Stampede.exe`, '', () => expectEnd(execute('wine', [installer, '/S']), 2))
+    assert.deepEqual([await version(), files()], [VERSIONS.former, before])
+    await install('current')
+    assert.equal(await version(), VERSIONS.current)
+  },
+
+  async 'installer: uninstalling reports a file that is in use, and removes the rest'() {
+    await install('current')
+    const library = `${HOME}\\resources\\koffi\\koffi.node`
+    // With _?= the uninstaller does not start a copy of itself, so its exit code is that of the work.
+    const uninstaller = [`${HOME}\\Uninstall Stampede.exe`, '/currentuser', '/S', `_?=${HOME}`]
+    await whileRunning('C:\\node\\node.exe', `require(${JSON.stringify(library)})`, () =>
+      expectEnd(execute('wine', uninstaller), 3),
+    )
+    assert.deepEqual([library, `${HOME}\\Stampede.exe`].filter(has), [library])
+    assert.equal(await pathOf(USER), OWN_PATH)
+    rmSync(onDrive(HOME), { recursive: true })
   },
 
   async 'installer: for all users, it changes the PATH of the machine'() {

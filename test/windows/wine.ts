@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawn, spawnSync } from 'node:child_process'
-import { closeSync, cpSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { closeSync, cpSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { cache, powershell, windowsNode } from './debian.ts'
 
 /** A Windows made of Wine and Node for Windows. */
@@ -40,6 +40,13 @@ export async function createWindows(): Promise<void> {
 /** The Linux path of a file that Windows names `C:\\…`. */
 export function onDrive(path: string): string {
   return join(drive, ...path.split('\\').slice(1))
+}
+
+/** Writes a file, named as in Windows: with the drive, or relative to the current folder of commands. */
+export function write(name: string, content: string): void {
+  const path = name.startsWith('C:') ? onDrive(name) : join(folder, name)
+  mkdirSync(dirname(path), { recursive: true })
+  writeFileSync(path, content)
 }
 
 export async function expectEnd(running: Promise<Ended>, expected: number, ...texts: string[]): Promise<void> {
