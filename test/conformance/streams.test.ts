@@ -108,11 +108,19 @@ describe.each(LANES)('stream over %s', (name) => {
   })
 
   it('of chunks is read to its end, with the time of each chunk', async () => {
-    const server = await streaming(name, (to) => oneByOne(to, ['a', 'bb', 'ccc', 'dddd']))
+    const response = Promise.withResolvers<Writable>()
+    const server = await streaming(name, (to) => response.resolve(to))
     const driver = drive(name, server.url, 'chunks')
-    expect(await driver.send()).toMatchObject({ result: 200, body: 'abbcccdddd' })
+    const outcome = driver.send()
+    const to = await response.promise
+    for (const [i, part] of ['a', 'bb', 'ccc', 'dddd'].entries()) {
+      to.write(part)
+      await expect.poll(() => driver.pieces.length).toBe(i + 1)
+    }
+    to.end()
+    expect(await outcome).toMatchObject({ result: 200, body: 'abbcccdddd' })
     expect(driver.pieces).toHaveLength(4)
-    // The server waits 5 ms between them, so they cannot arrive at the same time.
+    // Each was written after the one before it had arrived.
     expect(driver.pieces.slice(1).every(({ ms }) => ms > 0)).toBe(true)
   })
 

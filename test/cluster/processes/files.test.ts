@@ -37,12 +37,15 @@ test('large files reach the workers once, although one is killed meanwhile', asy
   expect(script.nodes.filter(({ started }) => started > 0)).toHaveLength(2)
   expect(shop.seen.uploads.splice(0)).toEqual(Array(4).fill(project.opened))
 
-  // A new worker gets the files from the others.
+  // A new worker gets the files from the others. The starter sends each file until one of them takes over, which can take a
+  // second. On a slow link, that is a small part of the 30 MB, also on a busy machine.
   await cluster.worker('three', options)
-  const before = link.carried.up
-  expect(summaryOf(await run('run', 'task.json', '--workers', '3', ...FLAGS)).ledger.completed).toBe(44)
+  const slow = await startNarrowLink(cluster.redis.port, 400_000, 10)
+  onTestFinished(() => slow.close())
+  const third = ['run', 'task.json', '--workers', '3', ...FLAGS, '--redis', slow.url]
+  expect(summaryOf(await runCli(third, { ...terminal.options, cwd })).ledger.completed).toBe(44)
   expect(shop.seen.rows.splice(0).sort()).toEqual(project.rows)
-  expect(link.carried.up - before).toBeLessThan(5e6)
+  expect(slow.carried.up).toBeLessThan(5e6)
   expect(await cluster.operator.keys('*:files:*')).toEqual([])
 }, 180_000)
 
