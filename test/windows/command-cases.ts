@@ -176,7 +176,7 @@ function processCases({ url, received }: Target): Cases {
   const script = `import http from 'k6/http'\nexport default function () { http.get('${url}/') }`
   return {
     'a script runs in the root of the drive': async () => {
-      writeFileSync(join(drive, 'get.js'), script)
+      write('C:\\get.js', script)
       await expectEnd(cmd(`stampede run - ${ONCE} < get.js`, { cwd: drive }), 0)
       assert.deepEqual(received, ['/'])
     },

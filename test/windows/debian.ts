@@ -71,7 +71,7 @@ export function runInDebian(args: string[]): Promise<number> {
     mount --rbind /dev "$debian/dev"
     mount -t proc proc "$debian/proc"
     mount -t tmpfs tmp "$debian/tmp"
-    env -i PATH=/opt/node/bin:/usr/bin:/usr/sbin HOME=/root LANG=C.UTF-8 \\
+    env -i PATH=/usr/bin:/usr/sbin:/opt/node/bin HOME=/root LANG=C.UTF-8 \\
       chroot "$debian" sh -c 'ip link set lo up && xvfb-run node "$@"' sh "$@"`
   const node = dirname(dirname(realpathSync(process.execPath)))
   const apart = ['--mount', '--net', '--pid', '--fork', '--kill-child']
