@@ -1,5 +1,5 @@
 /** The users of a pool that are not in an iteration, in the order in which they get the next ones. */
-export class FreeUsers<User> {
+export class FreeUsers<User extends { readonly number: number }> {
   /** Users that are taken only on demand, the latest first. Those that are not needed stay at the bottom. */
   #stack: User[] = []
   /** Users that take turns: those that are due in this round, in reverse order, and those that wait for the next. */
@@ -33,6 +33,20 @@ export class FreeUsers<User> {
 
   push(user: User): void {
     this.#stack.push(user)
+  }
+
+  /** Puts a user below those with lower numbers, unless several users wait for their turn. */
+  putByNumber(user: User): void {
+    const stack = this.#stack
+    if (this.#waiting > 1 || (stack.at(-1)?.number ?? Infinity) > user.number) return this.push(user)
+    let [low, high] = [0, stack.length - 1]
+    while (low < high) {
+      const middle = (low + high) >> 1
+      if (stack[middle]!.number > user.number) low = middle + 1
+      else high = middle
+    }
+    stack.splice(low, 0, user)
+    this.#needAbove(low)
   }
 
   putAtBottom(user: User, isDisconnected: boolean): void {

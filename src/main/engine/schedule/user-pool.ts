@@ -48,6 +48,11 @@ export interface UserPlan {
   preAllocated?: number | undefined
   /** As in k6, users keep their connections while a planned stage does not need them. */
   staysConnected?: boolean
+  /**
+   * Closed model: when a change has lowered the load, the users with the lowest numbers go on. Scripts choose accounts by
+   * that number, and may have none for the users that were added.
+   */
+  keepsLowest?: boolean
   /** Only if users keep rows. The pool enters the number of the user for each iteration in progress. */
   userOfIteration?: Map<number, number> | undefined
   /** Only if the iterations of each user are counted. */
@@ -88,6 +93,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
   #arriveAt: number | null = null
   #checkedAt = 0
   #disconnectsPerTick = 0
+  #takesLowest = false
 
   constructor(create: (number: number) => User, plan?: UserPlan) {
     this.#create = create
@@ -150,6 +156,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
     else if (this.#takesTurns && !this.#isSpare(user)) this.#free.enqueue(user)
     // After an overload, a search must go on with the users that the target has let in.
     else if (this.#isClosedModel && this.#plan?.load.isSearch && user.isLockedOut) this.#free.putAtBottom(user, false)
+    else if (this.#takesLowest) this.#free.putByNumber(user)
     // At a plain rate, each iteration is a visit of its own.
     else if (this.#isClosedModel || this.logouts?.add(user) !== true) this.#free.push(user)
   }
@@ -217,6 +224,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
   /** Makes room for the users that a change of the load adds. */
   setLoad(load: LoadPlan): void {
     this.#plan &&= { ...this.#plan, load, staysConnected: false }
+    this.#takesLowest = this.#isClosedModel && this.#plan?.keepsLowest === true
     this.#limit = Math.max(this.#own.size, this.#limitOfShare())
   }
 

@@ -70,6 +70,7 @@ export function createScriptLane(
       iterations: new UserIterations(load, share, countsPerUser(spec)),
       preAllocated: preAllocatedOf(spec, load),
       staysConnected: !load.isSearch && load.change === undefined,
+      keepsLowest: true,
     },
     perUser: load.model === 'closed' ? CONNECTIONS_PER_USER : null,
   })

@@ -67,6 +67,25 @@ describe('UserPool', () => {
     expect(counts).toEqual([100, 100, 100, 100, 100])
   })
 
+  it.each([1, 7, 11, 19])('goes on with the lowest numbers of a script after each change, order %i', (step) => {
+    const load = compileLoad({ connections: 20, duration: '1m' })
+    const pool = new UserPool((number) => ({ number, disconnect() {} }), { load, share: WHOLE, keepsLowest: true })
+    let busy = []
+    for (const wanted of [20, 3, 12, 1, 2]) {
+      pool.setLoad(load)
+      while (busy.length < wanted) busy.push(pool.take(1))
+      // Each user ends one iteration, in an order that has nothing to do with its number.
+      for (const user of busy.toSorted((a, b) => ((a.number * step) % 20) - ((b.number * step) % 20))) {
+        busy = busy.filter((one) => one !== user)
+        pool.release(user, 1)
+        if (busy.length < wanted) busy.push(pool.take(1))
+      }
+      expect(busy.map(({ number }) => number).sort((a, b) => a - b)).toEqual(
+        Array.from({ length: wanted }, (_, i) => i + 1),
+      )
+    }
+  })
+
   it('lets the users of a pool take turns, and has none when all are busy', () => {
     const { pool, takeAll } = poolOf(HIGH, { rate: 10, userPool: 6 })
     const turns = Array.from({ length: 7 }, (_, n) => {
