@@ -4,7 +4,7 @@ import { shellCommand, shellsOf } from '../../src/shared/shell-command.ts'
 import { DIFFICULT_WORDS } from '../support/shell-words.ts'
 
 // `npm run test:windows` gives the same words to cmd and PowerShell.
-test('sh passes every word on unchanged', () => {
+test.skipIf(process.platform === 'win32')('sh passes every word on unchanged', () => {
   const command = shellCommand([['printf', '%s\\n'], DIFFICULT_WORDS], 'posix')!
   expect(execFileSync('sh', ['-c', command], { encoding: 'utf8' })).toBe(`${DIFFICULT_WORDS.join('\n')}\n`)
 })

@@ -9,6 +9,8 @@ import { runningStepOf } from '../../system/running-step.ts'
 const FRAME = /^at (.+):(\d+):\d+\)?$/
 /** A loop that awaits is often between two of its rounds, or at the start of its script, where it is resumed. */
 const ATTEMPTS = 20
+/** A report blocks this thread, and takes seconds on some systems. So none begins after this time, ms. */
+const SEARCH_MS = 5000
 
 /** The part of a report that is read. */
 interface ThreadReport {
@@ -57,7 +59,8 @@ function linesOfBusyThread({ threadId }: Thread, files: readonly string[]): { fi
   // Looking up the names of all connections would take long.
   const report = Object.assign(process.report, { excludeNetwork: true })
   let found: { file: string; line: number }[] = []
-  for (let attempt = 0; attempt < ATTEMPTS && (found[0]?.line ?? 1) === 1; attempt++) {
+  const untilAt = performance.now() + SEARCH_MS
+  for (let attempt = 0; attempt < ATTEMPTS && performance.now() < untilAt && (found[0]?.line ?? 1) === 1; attempt++) {
     const { workers = [] } = report.getReport() as unknown as { workers?: ThreadReport[] }
     const stack = workers.find(({ header }) => header.threadId === threadId)?.javascriptStack.stack ?? []
     const lines = stack.flatMap((frame) => {

@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { endlessScript } from '../../../../src/main/engine/threads/busy-thread.ts'
 import { SilenceWatch } from '../../../../src/main/engine/threads/silence-watch.ts'
 
@@ -51,4 +51,12 @@ it('finds the line of an endless loop in another thread', async () => {
   } finally {
     await thread.terminate()
   }
+})
+
+it('gives up looking for the line if reports are slow', ({ onTestFinished }) => {
+  vi.useFakeTimers({ toFake: ['performance'] })
+  const getReport = vi.spyOn(process.report, 'getReport').mockImplementation(() => (vi.advanceTimersByTime(3000), {}))
+  onTestFinished(() => (vi.useRealTimers(), getReport.mockRestore()))
+  expect(endlessScript({ threadId: 1 }, ['checkout.js'], 30).message).not.toMatch(/\.js/)
+  expect(getReport).toHaveBeenCalledTimes(2)
 })
