@@ -20,6 +20,15 @@ const QUICK: NonNullable<NodeOptions['timings']> = {
   goneAfterMs: 200,
   leaveMs: 200,
 }
+/** Nothing expires, even if a busy machine holds up the test. */
+const PATIENT = {
+  ...QUICK,
+  leaseTtlMs: 600_000,
+  runLeaseMs: 600_000,
+  goneAfterMs: 600_000,
+  lostAfterMs: 900_000,
+  ordersMs: 900_000,
+}
 const eventsOf = async (world: World, runId: string): Promise<RunEvent[]> =>
   (await world.live.points(runId, 0))?.events ?? []
 const event = (world: World, runId: string, kind: RunEvent['kind']) =>
@@ -392,19 +401,24 @@ describe.concurrent('commands for nodes', () => {
     ])
   })
 
-  test('mark-lost is refused for a node that is alive, and takes effect at once for a silent one', async ({
-    world,
-  }) => {
-    const [a] = await fleet(world, {}, {})
+  test('mark-lost is refused for a node that is alive', async ({ world }) => {
+    await fleet(world, { timings: PATIENT }, { timings: PATIENT })
     await running(world)
     await world.cluster.request({ id: '1', op: 'mark-lost', nodeId: 'b' })
     await until(() => world.notices.some(({ text }) => english(text).includes('b-name is alive')))
+  })
+
+  test('mark-lost takes effect for a silent node, long before it would count as lost', async ({ world }) => {
+    const timings = { ...PATIENT, goneAfterMs: QUICK.goneAfterMs }
+    const [a] = await fleet(world, { timings }, { timings })
+    await running(world)
     world.cut('b')
     await until(async () => {
       await world.cluster.request({ id: '2', op: 'mark-lost', nodeId: 'b' })
       await new Promise((resolve) => setTimeout(resolve, 20))
-      return a!.last.shares.length === 1
+      return a!.last.shares.length > 0
     })
+    expect(a!.last.shares).toHaveLength(1)
   })
 })
 
