@@ -53,7 +53,7 @@ function node(backend: Backend): void {
     backend,
     drivers: { master: WORD_COUNT, work: WORD_COUNT },
     identity: values.name === undefined ? {} : { name: values.name },
-    onNotice: ({ text }) => console.error(text),
+    onNotice: ({ text }) => console.error(typeof text === 'string' ? text : text.text),
   })
   console.log(`${started.info.name} joined`)
   stay(started, backend)
@@ -63,15 +63,16 @@ function sentinel(backend: Backend): void {
   stay(startSentinel({ backend, configured: 3 }), backend)
 }
 
-async function count(backend: Backend): Promise<void> {
-  const { cluster } = backend
+function count(backend: Backend): Promise<void> {
+  return countFiles(backend.cluster).finally(() => backend.close())
+}
+
+async function countFiles(cluster: Backend['cluster']): Promise<void> {
   const id = randomUUID()
   const payload: Payload = { files: files.map((file) => resolve(file)) }
   await cluster.jobs.submit({ id, kind: WORD_COUNT, pieces: files.length, payload })
-  const result = await resultOf(cluster, id)
+  console.log(JSON.stringify(await resultOf(cluster, id)))
   await cluster.jobs.forget(id)
-  await backend.close()
-  console.log(JSON.stringify(result))
 }
 
 async function resultOf(cluster: Backend['cluster'], id: string): Promise<Result> {

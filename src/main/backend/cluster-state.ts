@@ -24,7 +24,8 @@ export interface ClusterState {
   claim(nodeId: string, boot: string, former: Pick<Occupant, 'boot' | 'beat'> | null): Promise<Occupant | null>
   /** Removes this boot of the node. Its share is free at once. */
   leave(nodeId: string, boot: string): Promise<void>
-  nodes(): Promise<NodeInfo[]>
+  /** @param urgency `urgent`: fails instead of waiting for a store that pauses, because an election depends on it. */
+  nodes(urgency?: 'urgent'): Promise<NodeInfo[]>
   /** A single node; null if it is not listed. */
   node(id: string): Promise<NodeInfo | null>
   /** The nodes, and whether they are still connected. */

@@ -25,7 +25,9 @@ timeOutOnSilence()
 export type RedisClient = Redis | Cluster
 
 /** A command fails if nothing arrives from Redis for this long, ms. Shorter than any lease. */
-const COMMAND_TIMEOUT_MS = 1500
+export const COMMAND_TIMEOUT_MS = 1500
+/** Commands on which no lease depends wait this long for a Redis that pauses, e.g. on a busy host, ms. */
+export const PAUSE_MS = 8000
 const CONNECT_TIMEOUT_MS = 3000
 const SENTINEL_RECONNECT_MS = 5000
 /**
@@ -53,6 +55,9 @@ export const COMMANDS: Options = {
   commandTimeout: COMMAND_TIMEOUT_MS,
   reconnectOnError: (error) => (error.message.includes('READONLY') ? 1 : false),
 }
+
+/** Options for the commands of a `SideConnection`. */
+export const ASIDE: Options = { ...COMMANDS, commandTimeout: PAUSE_MS }
 
 /** Options for large values, for which Redis can need some time. */
 export const TRANSFER: Options = { ...COMMANDS, commandTimeout: 30_000 }

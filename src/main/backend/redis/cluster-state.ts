@@ -144,7 +144,7 @@ export class RedisClusterState implements ClusterState {
   }
 
   async open(): Promise<void> {
-    const [incarnation, schema] = replyList(await this.#space.run(open, [this.#newDataSetName()])).map(replyText)
+    const [incarnation, schema] = replyList(await this.#space.aside.run(open, [this.#newDataSetName()])).map(replyText)
     const where = msg('redis.namespaceAt', { namespace: this.#space.namespace, label: this.#space.label })
     if (Number(schema) > SCHEMA)
       throw new AppError('cannot-start', msg('redis.newerVersion', { namespace: where }), {
@@ -212,22 +212,20 @@ export class RedisClusterState implements ClusterState {
     await this.#space.run(leave, [nodeId, boot])
   }
 
-  async nodes(): Promise<NodeInfo[]> {
-    return this.#list.read(
-      await this.#space.ask((redis) => redis.call('HGETALL', `${this.#space.prefix}nodes`)),
-      this.#monotonic(),
-    )
+  async nodes(urgency?: 'urgent'): Promise<NodeInfo[]> {
+    const space = urgency === 'urgent' ? this.#space : this.#space.aside
+    return this.#list.read(await space.ask((redis) => redis.call('HGETALL', `${space.prefix}nodes`)), this.#monotonic())
   }
 
   async node(id: string): Promise<NodeInfo | null> {
     return this.#list.open(
       id,
-      replyText(await this.#space.ask((redis) => redis.hget(`${this.#space.prefix}nodes`, id))),
+      replyText(await this.#space.aside.ask((redis) => redis.hget(`${this.#space.prefix}nodes`, id))),
     )
   }
 
   async members(): Promise<Member[]> {
-    return this.#presence.of(await this.nodes())
+    return this.#presence.of(await this.nodes('urgent'))
   }
 
   async acquire(nodeId: string, claimed: number, token: string, stale?: StaleLease): Promise<Acquired | NotAcquired> {
@@ -269,7 +267,9 @@ export class RedisClusterState implements ClusterState {
 
   async master(): Promise<Lease | null> {
     return leaseOf(
-      await this.#space.ask((redis) => redis.hmget(`${this.#space.prefix}master`, 'node', 'epoch', 'token', 'renews')),
+      await this.#space.aside.ask((redis) =>
+        redis.hmget(`${this.#space.prefix}master`, 'node', 'epoch', 'token', 'renews'),
+      ),
     )
   }
 
@@ -337,11 +337,11 @@ export class RedisClusterState implements ClusterState {
   }
 
   async request(intent: Intent): Promise<void> {
-    await this.#space.run(request, [this.#vault.seal('intent', 'req', intent)])
+    await this.#space.aside.run(request, [this.#vault.seal('intent', 'req', intent)])
   }
 
   async stop(record: StopRecord): Promise<void> {
-    await this.#space.run(stop, [
+    await this.#space.aside.run(stop, [
       record.taskId,
       record.orderNo,
       this.#vault.seal('stop', stopPlace(record.taskId), record),

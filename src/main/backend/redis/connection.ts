@@ -4,7 +4,16 @@ import { setTimeout } from 'node:timers/promises'
 import type { RedisLogin } from '../../../shared/cluster/redis-access.ts'
 import { labelOf, parseRedisAddress, type RedisAddress } from '../../../shared/cluster/redis-address.ts'
 import { AppError } from '../../../shared/errors.ts'
-import { clientFor, COMMANDS, prepareRetry, SUBSCRIBER, TRANSFER, type RedisClient } from './clients.ts'
+import {
+  ASIDE,
+  clientFor,
+  COMMANDS,
+  PAUSE_MS,
+  prepareRetry,
+  SUBSCRIBER,
+  TRANSFER,
+  type RedisClient,
+} from './clients.ts'
 import { explainRedis, failureOf, isUnselected } from './failures.ts'
 import { keepOpen } from './keep-open.ts'
 import { SideConnection } from './side-connection.ts'
@@ -38,8 +47,13 @@ export interface RedisLink {
   transfer<T>(command: (redis: RedisClient) => Promise<T>): Promise<T>
   /** When `commands` has last reconnected, by `performance.now()`; -Infinity: never. */
   readonly reconnectedAt: () => number
-  /** Runs a read whose reply can be large, see {@link SideConnection}. */
+  /** Runs a command on which no lease depends, see {@link SideConnection}. */
   aside<T>(command: (redis: RedisClient) => Promise<T>): Promise<T>
+  /**
+   * Replaces the connection of `commands` after a command has timed out. It may be dead, and a late reply must not be
+   * mixed up with later ones.
+   */
+  dropSilent(): void
   readonly isClosed: () => boolean
   close(): void
 }
@@ -49,10 +63,20 @@ const OPEN_TIMEOUT_MS = 8000
 
 /**
  * Opens both connections. Throws AppError `bad-input` for an invalid address. Throws `cannot-start`, with advice, for a
- * server that cannot be reached, refuses the password or TLS, is a replica, or is too old. There is only one attempt:
- * reconnecting starts after the first success.
+ * server that cannot be reached, refuses the password or TLS, is a replica, or is too old. Only a Redis that pauses gets
+ * further attempts: reconnecting starts after the first success.
  */
 export async function connectRedis(options: ConnectOptions): Promise<RedisLink> {
+  const deadline = performance.now() + PAUSE_MS
+  for (;;)
+    try {
+      return await openLink(options)
+    } catch (error) {
+      if (failureOf((error as Error).cause ?? error, true) !== 'late' || performance.now() > deadline) throw error
+    }
+}
+
+async function openLink(options: ConnectOptions): Promise<RedisLink> {
   const address = parseRedisAddress(options.address)
   const label = labelOf(address)
   let isOpen = false
@@ -60,7 +84,7 @@ export async function connectRedis(options: ConnectOptions): Promise<RedisLink> 
   const subscriber = clientFor(address, options, SUBSCRIBER, () => isOpen)
   const clients = new Set([commands, subscriber])
   const subscriptions = new Subscriptions(subscriber, () => commands.status === 'ready')
-  const side = new SideConnection(commands, () => reached(clientFor(address, options, COMMANDS, () => false)))
+  const side = new SideConnection(commands, () => reached(clientFor(address, options, ASIDE, () => false)))
   let keepers: (() => void)[] = []
   const close = (): void => {
     isOpen = false
@@ -70,6 +94,7 @@ export async function connectRedis(options: ConnectOptions): Promise<RedisLink> 
     for (const client of clients) client.disconnect()
   }
   const transfer: RedisLink['transfer'] = async (command) => {
+    await side.afterPause()
     // During an outage, this fails at once like every other command.
     if (commands.status !== 'ready') return command(commands)
     const client = clientFor(address, options, TRANSFER, () => false)
@@ -96,9 +121,10 @@ export async function connectRedis(options: ConnectOptions): Promise<RedisLink> 
       commands,
       subscriber,
       subscriptions,
-      ...inspected(await serverFacts(commands), label, options.anyServer === true),
+      ...inspected(await side.use(serverFacts), label, options.anyServer === true),
       transfer,
       aside: (command) => side.use(command),
+      dropSilent: () => side.dropMain(),
       reconnectedAt: () => reconnectedAt,
       isClosed: () => !isOpen,
       close,

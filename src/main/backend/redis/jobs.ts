@@ -21,7 +21,7 @@ export class RedisJobs implements JobState {
   async submit(job: Job): Promise<boolean> {
     const { id, kind, pieces } = job
     return (
-      (await this.#space.run(jobSubmit, [
+      (await this.#space.aside.run(jobSubmit, [
         id,
         this.#vault.seal('job', `jobs/${id}`, { id, kind, pieces }),
         this.#vault.seal('job', `job-wholes/${id}`, job),
@@ -83,12 +83,12 @@ export class RedisJobs implements JobState {
   }
 
   async result(jobId: string): Promise<{ value: unknown } | null> {
-    const sealed = await this.#space.ask((redis) => redis.hget(`${this.#space.prefix}job-results`, jobId))
+    const sealed = await this.#space.aside.ask((redis) => redis.hget(`${this.#space.prefix}job-results`, jobId))
     return this.#vault.open<{ value: unknown }>('job', `job-results/${jobId}`, replyText(sealed), jobResultShape)
   }
 
   async forget(jobId: string): Promise<void> {
-    await this.#space.run(jobForget, [jobId])
+    await this.#space.aside.run(jobForget, [jobId])
   }
 
   #keyOf(jobId: string): string {

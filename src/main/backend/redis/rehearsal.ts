@@ -79,7 +79,7 @@ export class Rehearsal {
   constructor(link: RedisLink, namespace: string) {
     this.#link = link
     this.#namespace = namespace
-    this.#space = new RedisSpace(link, namespace, this.#area)
+    this.#space = new RedisSpace(link, namespace, this.#area).aside
   }
 
   /** Returns all commands that Redis refuses, so that the user need not find them one by one. */

@@ -105,7 +105,7 @@ export class RedisSentinels implements SentinelState {
 
   async elections(): Promise<ElectionRecord[]> {
     const entries = streamEntries(
-      await this.#space.ask((redis) =>
+      await this.#space.aside.ask((redis) =>
         redis.xrevrange(`${this.#space.prefix}elections`, '+', '-', 'COUNT', KEPT_ELECTIONS),
       ),
     )

@@ -46,7 +46,7 @@ export class RedisSpace {
     return this.#link.label
   }
 
-  /** The same keys, for reads whose replies can be large. They never delay a heartbeat (`side-connection.ts`). */
+  /** The same keys, for commands on which no lease depends (`side-connection.ts`). */
   get aside(): RedisSpace {
     this.#aside ??= new RedisSpace(this.#link, this.namespace, this.#area)
     return (this.#aside.#aside = this.#aside)
@@ -97,7 +97,7 @@ export class RedisSpace {
     try {
       return await (isAside ? this.#link.aside(command) : command(this.#link.commands))
     } catch (error) {
-      if (!isAside) this.#dropIfLate(error)
+      if (!isAside && messageOf(error) === 'Command timed out') this.#link.dropSilent()
       throw explainRedis(error, this.#link.label)
     }
   }
@@ -130,15 +130,6 @@ export class RedisSpace {
   /** @param from the lowest id; `-`: the start. */
   async streamPage(key: string, from: string, length: number): Promise<StreamEntry[]> {
     return streamEntries(await this.ask((redis) => redis.xrange(this.prefix + key, from, '+', 'COUNT', length)))
-  }
-
-  /**
-   * A command that timed out may still be executed and answered. A new connection ensures that its reply is not mixed
-   * up with later ones.
-   */
-  #dropIfLate(error: unknown): void {
-    const { commands } = this.#link
-    if (messageOf(error) === 'Command timed out' && commands.status === 'ready') commands.disconnect(true)
   }
 }
 

@@ -68,7 +68,7 @@ export class StoredRuns {
       if (run === null || sealed === null) throw unknownRun(id)
       const noted: Run = { ...run, ...notes }
       if (
-        (await this.#space.run(annotateRun, [
+        (await this.#space.aside.run(annotateRun, [
           id,
           createHash('sha1').update(sealed).digest('hex'),
           this.#seal(noted),
@@ -103,7 +103,7 @@ export class StoredRuns {
 
   async open(run: Run): Promise<void> {
     const spec = await this.#texts.keep(run.spec, run.id)
-    await this.#space.run(openRun, [run.id, run.taskId, run.startedAt, this.#seal(masked({ ...run, spec }))])
+    await this.#space.aside.run(openRun, [run.id, run.taskId, run.startedAt, this.#seal(masked({ ...run, spec }))])
   }
 
   async append(id: string, points: readonly Point[], events: readonly RunEvent[]): Promise<void> {
@@ -131,7 +131,7 @@ export class StoredRuns {
 
   async close(id: string, summary: Summary): Promise<void> {
     const run = endedRun(await this.#existing(id), summary)
-    await this.#space.run(closeRun, [
+    await this.#space.aside.run(closeRun, [
       id,
       run.taskId,
       run.startedAt,
@@ -144,7 +144,7 @@ export class StoredRuns {
   /** Deletes old runs if Redis is nearly full. Pinned runs, baselines and the run that has just ended stay. */
   async #makeRoom(endedId: string): Promise<void> {
     if (!(await this.isNearlyFull())) return
-    for (const id of replyList(await this.#space.run(oldestRuns, [endedId, DELETED_AT_ONCE])).map(replyText)) {
+    for (const id of replyList(await this.#space.aside.run(oldestRuns, [endedId, DELETED_AT_ONCE])).map(replyText)) {
       if (!(await this.isNearlyFull())) return
       const run = await this.#read(id)
       if (run === null || run.endedAt === null || run.pinned === true || run.baseline === true) continue
@@ -153,7 +153,7 @@ export class StoredRuns {
   }
 
   async isNearlyFull(): Promise<boolean> {
-    return isNearlyFull(await this.#space.ask(async (redis) => serverFacts(redis)))
+    return isNearlyFull(await this.#space.aside.ask(async (redis) => serverFacts(redis)))
   }
 
   async summary(id: string): Promise<Summary | null> {
@@ -179,13 +179,13 @@ export class StoredRuns {
   }
 
   async #remove({ id, taskId, spec }: Run): Promise<unknown> {
-    const outcome = await this.#space.run(deleteRun, [id, taskId])
+    const outcome = await this.#space.aside.run(deleteRun, [id, taskId])
     if (outcome === 'done') await this.#texts.release(hashesIn(spec), id)
     return outcome
   }
 
   async #read(id: string): Promise<Run | null> {
-    const [offer, begun] = replyList(await this.#space.run(offerRun, [id]))
+    const [offer, begun] = replyList(await this.#space.aside.run(offerRun, [id]))
     const [sealed] = await this.#values.offered([{ ...fieldOf(id, 'run'), offer: replyText(offer) }])
     return this.#open(id, [sealed, begun])
   }

@@ -67,7 +67,7 @@ export class StoredTasks {
   /** Without large texts. Redis looks for the tasks, so that the others are not sent. */
   async some(hint: TaskHint): Promise<Task[]> {
     const [name, value] = hint === 'live' ? ['status', 'running'] : ['runId', hint.runId]
-    const found = await this.#offered(await this.#space.run(findTasks, [name, value, JSON.stringify(value)]))
+    const found = await this.#offered(await this.#space.aside.run(findTasks, [name, value, JSON.stringify(value)]))
     return found.map(withoutTexts)
   }
 
@@ -106,13 +106,13 @@ export class StoredTasks {
   async purge(before: number, maxBytes: number = Number.MAX_SAFE_INTEGER): Promise<void> {
     const fields = fieldsOf(
       DELETED,
-      await this.#space.run(dueTasks, [Math.min(before, Number.MAX_SAFE_INTEGER), maxBytes]),
+      await this.#space.aside.run(dueTasks, [Math.min(before, Number.MAX_SAFE_INTEGER), maxBytes]),
     )
     const due = (await this.#values.listed(fields))
       .map((sealed, index) => ({ id: fields[index]!.name, deleted: this.#openDeleted(fields[index]!.name, sealed) }))
       .filter(({ deleted }) => (deleted?.deletedAt ?? 0) < before)
     if (due.length > 0)
-      await this.#space.ask((redis) => redis.hdel(this.#space.prefix + DELETED, ...due.map(({ id }) => id)))
+      await this.#space.aside.ask((redis) => redis.hdel(this.#space.prefix + DELETED, ...due.map(({ id }) => id)))
     for (const { id, deleted } of due) await this.#texts.release(textsOf({ task: null, deleted }), id)
   }
 
@@ -130,7 +130,7 @@ export class StoredTasks {
   async #swap(id: string, read: string, { task, deleted }: TaskSlot): Promise<boolean> {
     const sealed = task === null ? '' : this.#vault.seal('task', `store/task/${id}`, task)
     this.#values.remember(sealed)
-    const outcome = await this.#space.run(swapTask, [
+    const outcome = await this.#space.aside.run(swapTask, [
       id,
       read === '' ? '' : createHash('sha1').update(read).digest('hex'),
       sealed,

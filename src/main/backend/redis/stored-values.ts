@@ -73,8 +73,7 @@ export class StoredValues {
   async #page(fields: readonly Offered[]): Promise<string[]> {
     const found = fields.map((field) => this.#known(field))
     const missing = fields.filter((_, index) => found[index] === null).flatMap(({ key, name }) => [key, name])
-    const fetched =
-      missing.length === 0 ? [] : replyList(await this.#space.aside.run(readFields, missing)).map(replyText)
+    const fetched = missing.length === 0 ? [] : replyList(await this.#space.run(readFields, missing)).map(replyText)
     for (const sealed of fetched) this.remember(sealed)
     return found.map((sealed) => sealed ?? fetched.shift() ?? '')
   }

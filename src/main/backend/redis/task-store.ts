@@ -56,8 +56,8 @@ class RedisTaskStore implements ClusterTaskStore {
   constructor(link: RedisLink, { namespace, secret, now = Date.now, onProgress }: RedisTaskStoreOptions) {
     this.#space = new RedisSpace(link, namespace)
     this.#vault = new Vault(new Envelopes(secret, namespace), (text) => this.#note(text))
-    this.#texts = new RedisLargeTexts(this.#space, this.#vault, onProgress)
-    const values = new StoredValues(this.#space)
+    this.#texts = new RedisLargeTexts(this.#space.aside, this.#vault, onProgress)
+    const values = new StoredValues(this.#space.aside)
     this.#tasks = new StoredTasks(this.#space, this.#vault, this.#texts, values)
     this.#runs = new StoredRuns(this.#space, this.#vault, this.#texts, values)
     this.#now = now
@@ -193,12 +193,14 @@ class RedisTaskStore implements ClusterTaskStore {
   }
 
   async setting(key: string): Promise<string | null> {
-    const sealed = replyText(await this.#space.ask((redis) => redis.hget(`${this.#space.prefix}store:settings`, key)))
+    const sealed = replyText(
+      await this.#space.aside.ask((redis) => redis.hget(`${this.#space.prefix}store:settings`, key)),
+    )
     return this.#vault.open<string>('setting', `store/setting/${key}`, sealed, z.string())
   }
 
   async setSetting(key: string, value: string): Promise<void> {
-    await this.#space.ask((redis) =>
+    await this.#space.aside.ask((redis) =>
       redis.hset(
         `${this.#space.prefix}store:settings`,
         key,

@@ -269,7 +269,7 @@ export class MasterCandidate {
     const me = { ...self(), remembered, hasTried: this.#hasTried }
     if (this.#isDisabled || !canLead(me)) return null
     const needsNodes = dependsOnOthers(this.#seen, me)
-    const nodes = needsNodes ? this.#sightings(await cluster.nodes()) : []
+    const nodes = needsNodes ? this.#sightings(await cluster.nodes('urgent')) : []
     // If this node is not listed, data was lost after its last heartbeat. Decide again after the next heartbeat.
     if (needsNodes && !nodes.some(({ info }) => info.id === me.id)) return null
     const choice = choose(this.#seen, me, nodes, monotonic(), timings)

@@ -50,11 +50,11 @@ async function within(ms: number, signal: AbortSignal, step: (until: AbortSignal
 }
 
 async function hasOthers(cluster: ClusterState, id: string): Promise<boolean> {
-  return (await cluster.nodes()).some((info) => info.id !== id && info.role !== 'sentinel')
+  return (await cluster.nodes('urgent')).some((info) => info.id !== id && info.role !== 'sentinel')
 }
 
 async function handOver(cluster: ClusterState, term: Term, id: string, signal: AbortSignal): Promise<void> {
-  const { alive, silent } = await checkHeartbeats(() => cluster.nodes(), NEXT_HEARTBEAT_MS, signal)
+  const { alive, silent } = await checkHeartbeats(() => cluster.nodes('urgent'), NEXT_HEARTBEAT_MS, signal)
   if (signal.aborted || term.signal.aborted) return
   const { deputies, considered } = succession(
     [...alive.map((info) => ({ info, silentMs: 0 })), ...silent.map((info) => ({ info, silentMs: Infinity }))],

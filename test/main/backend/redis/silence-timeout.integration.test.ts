@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, tes
 import { COMMANDS } from '../../../../src/main/backend/redis/clients.ts'
 import { connectRedis, type RedisLink } from '../../../../src/main/backend/redis/connection.ts'
 import { openRedisTaskStore } from '../../../../src/main/backend/redis/task-store.ts'
-import { openRunOf, pointOf, summaryOf } from '../../../contract/fixtures.ts'
+import { openRunOf, pointOf, specOf, summaryOf } from '../../../contract/fixtures.ts'
 import { startFaultProxy, type FaultProxy } from '../../../support/fault-proxy.ts'
 import { startRedis, type RedisServer } from '../../../support/redis.ts'
 import { limitCommands, waitForSlowRedis } from '../../../support/redis-time.ts'
@@ -90,4 +90,18 @@ test('a long run is read in pages, so that other commands do not wait behind it'
   }
   expect(summary).toMatchObject({ points })
   expect(mostBefore).toBeLessThan(500_000)
+})
+
+test('a task is started once, and others can be read, if Redis pauses for longer than a heartbeat waits', async () => {
+  const store = openRedisTaskStore(link, { namespace: 'pause', secret: 'secret' })
+  const { id } = await store.create(specOf())
+  wire.hold()
+  const started = store.change(id, { type: 'start', runId: 'run' })
+  limitCommands(link, 1)
+  await expect(store.pending()).rejects.toThrow('did not respond in time')
+  limitCommands(link)
+  const listed = store.tasks()
+  wire.heal()
+  expect(await started).toMatchObject({ status: 'pending-run', runId: 'run' })
+  expect(await listed).toMatchObject([{ id }])
 })
