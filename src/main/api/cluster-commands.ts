@@ -59,7 +59,7 @@ export function nodeCommands(
   }
   return {
     'node.list': async () => {
-      await watch.refresh()
+      await watch.refreshPatiently()
       return watch.rows()
     },
     'node.drain': async ({ id }) => request({ op: 'drain', nodeId: loadNode(await existingNode(watch, id)).info.id }),
@@ -81,7 +81,7 @@ export function nodeCommands(
 }
 
 async function existingNode(watch: ClusterWatch, id: string): Promise<NodeRow> {
-  await watch.refresh()
+  await watch.refreshPatiently()
   const row = watch.rows().find(({ info }) => info.id === id)
   if (row === undefined) throw new AppError('not-found', msg('node.unknown', { id }))
   return row

@@ -70,8 +70,14 @@ export class ClusterWatch {
    * `connected: false`.
    */
   async refresh(): Promise<void> {
-    this.#looking ??= this.#read().finally(() => (this.#looking = null))
+    this.#looking ??= this.#read('urgent').finally(() => (this.#looking = null))
     return this.#looking
+  }
+
+  /** Like {@link refresh}, but waits for a Redis that pauses. For callers that act on the nodes. */
+  async refreshPatiently(): Promise<void> {
+    await this.refresh()
+    if (!this.#connected) await this.#read()
   }
 
   /** Order: this node, then load nodes, sentinels and lost nodes, each by name. */
@@ -142,9 +148,9 @@ export class ClusterWatch {
     if (this.#former.size > MAX_FORMER && oldest !== undefined) this.#former.delete(oldest)
   }
 
-  async #read(): Promise<void> {
+  async #read(urgency?: 'urgent'): Promise<void> {
     try {
-      const [nodes, lease] = await Promise.all([this.#cluster.nodes(), this.#cluster.master()])
+      const [nodes, lease] = await Promise.all([this.#cluster.nodes(urgency), this.#cluster.master(urgency)])
       this.#update(nodes, lease)
     } catch {
       this.#connected = false

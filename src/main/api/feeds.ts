@@ -157,10 +157,13 @@ export function feedCluster(
   }
   const look = async (): Promise<void> => {
     if (!hub.hasListeners('node:changed') && !hub.hasListeners('cluster:changed')) return
-    const [rows, view] = await Promise.all([api['node.list']({}), api['cluster.get']({})])
+    const [listing, view] = [api['node.list']({}), await api['cluster.get']({})]
+    // The list waits for a Redis that pauses.
+    if (!view.connected) emitChange('cluster:changed', view)
+    const rows = await listing
     for (const notice of lost.news(rows)) hub.emit('notice', notice)
     emitChange('node:changed', rows)
-    emitChange('cluster:changed', view)
+    if (view.connected) emitChange('cluster:changed', view)
   }
   const lookNow = (): void => void look().catch((error: unknown) => process.emitWarning(error as Error))
   const tick = (): void => {

@@ -24,7 +24,7 @@ export interface ClusterState {
   claim(nodeId: string, boot: string, former: Pick<Occupant, 'boot' | 'beat'> | null): Promise<Occupant | null>
   /** Removes this boot of the node. Its share is free at once. */
   leave(nodeId: string, boot: string): Promise<void>
-  /** @param urgency `urgent`: fails instead of waiting for a store that pauses, because an election depends on it. */
+  /** @param urgency `urgent`: fails instead of waiting for a store that pauses. */
   nodes(urgency?: 'urgent'): Promise<NodeInfo[]>
   /** A single node; null if it is not listed. */
   node(id: string): Promise<NodeInfo | null>
@@ -41,7 +41,7 @@ export interface ClusterState {
   renew(lease: Lease): Promise<Guarded>
   /** Gives up the mastership, if this lease still holds it. */
   release(lease: Lease): Promise<void>
-  master(): Promise<Lease | null>
+  master(urgency?: 'urgent'): Promise<Lease | null>
 
   /** Reads everything that the master needs, in one step. */
   poll(lease: Lease, cursor: string): Promise<Guarded<Poll>>

@@ -213,8 +213,10 @@ export class RedisClusterState implements ClusterState {
   }
 
   async nodes(urgency?: 'urgent'): Promise<NodeInfo[]> {
-    const space = urgency === 'urgent' ? this.#space : this.#space.aside
-    return this.#list.read(await space.ask((redis) => redis.call('HGETALL', `${space.prefix}nodes`)), this.#monotonic())
+    return this.#list.read(
+      await this.#spaceFor(urgency).ask((redis) => redis.call('HGETALL', `${this.#space.prefix}nodes`)),
+      this.#monotonic(),
+    )
   }
 
   async node(id: string): Promise<NodeInfo | null> {
@@ -265,9 +267,9 @@ export class RedisClusterState implements ClusterState {
     await this.#space.run(release, [lease.epoch, lease.token])
   }
 
-  async master(): Promise<Lease | null> {
+  async master(urgency?: 'urgent'): Promise<Lease | null> {
     return leaseOf(
-      await this.#space.aside.ask((redis) =>
+      await this.#spaceFor(urgency).ask((redis) =>
         redis.hmget(`${this.#space.prefix}master`, 'node', 'epoch', 'token', 'renews'),
       ),
     )
@@ -365,6 +367,10 @@ export class RedisClusterState implements ClusterState {
     if (this.#warned) return
     this.#warned = true
     this.#onNotice(msg('redis.endlessMaster', { name: nodeId, label: this.#space.label, prefix: this.#space.prefix }))
+  }
+
+  #spaceFor(urgency: 'urgent' | undefined): RedisSpace {
+    return urgency === 'urgent' ? this.#space : this.#space.aside
   }
 
   /** Name for a new data set. It contains the fingerprint of the secret. */

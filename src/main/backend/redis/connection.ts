@@ -16,7 +16,7 @@ import {
 } from './clients.ts'
 import { explainRedis, failureOf, isUnselected } from './failures.ts'
 import { keepOpen } from './keep-open.ts'
-import { SideConnection } from './side-connection.ts'
+import { SideConnection, type Opening } from './side-connection.ts'
 import { Subscriptions } from './subscriptions.ts'
 
 export interface ConnectOptions extends RedisLogin {
@@ -50,10 +50,10 @@ export interface RedisLink {
   /** Runs a command on which no lease depends, see {@link SideConnection}. */
   aside<T>(command: (redis: RedisClient) => Promise<T>): Promise<T>
   /**
-   * Replaces the connection of `commands` after a command has timed out. It may be dead, and a late reply must not be
+   * Replaces the connection of `commands` if this error of it is a timeout. It may be dead, and a late reply must not be
    * mixed up with later ones.
    */
-  dropSilent(): void
+  dropIfSilent(error: unknown): void
   readonly isClosed: () => boolean
   close(): void
 }
@@ -84,7 +84,7 @@ async function openLink(options: ConnectOptions): Promise<RedisLink> {
   const subscriber = clientFor(address, options, SUBSCRIBER, () => isOpen)
   const clients = new Set([commands, subscriber])
   const subscriptions = new Subscriptions(subscriber, () => commands.status === 'ready')
-  const side = new SideConnection(commands, () => reached(clientFor(address, options, ASIDE, () => false)))
+  const side = new SideConnection(commands, () => opening(clientFor(address, options, ASIDE, () => false)))
   let keepers: (() => void)[] = []
   const close = (): void => {
     isOpen = false
@@ -124,7 +124,7 @@ async function openLink(options: ConnectOptions): Promise<RedisLink> {
       ...inspected(await side.use(serverFacts), label, options.anyServer === true),
       transfer,
       aside: (command) => side.use(command),
-      dropSilent: () => side.dropMain(),
+      dropIfSilent: (error) => side.dropMainAfter(error),
       reconnectedAt: () => reconnectedAt,
       isClosed: () => !isOpen,
       close,
@@ -182,12 +182,12 @@ async function reach(client: RedisClient): Promise<void> {
   }
 }
 
-async function reached(client: RedisClient): Promise<RedisClient> {
-  await reach(client).catch((error: unknown) => {
-    client.disconnect()
-    throw error
-  })
-  return client
+function opening(client: RedisClient): Opening {
+  const isOpen = reach(client).then(
+    () => true,
+    () => (client.disconnect(), false),
+  )
+  return { client, isOpen }
 }
 
 /** Throws if the server cannot be used, unless `anyServer` is set. Returns warnings for the user. */

@@ -1,10 +1,15 @@
 import { COMMAND_TIMEOUT_MS, PAUSE_MS, type RedisClient } from './clients.ts'
+import { failureOf } from './failures.ts'
 
-/** Null if Redis accepts no further connection. */
-type Opening = Promise<RedisClient | null>
+const CHECK_MS = 1000
+/** The connection is closed when it has not been used for this many checks. */
+const IDLE_CHECKS = 10
 
-/** The connection is closed when it has not been used for this long, ms. */
-const IDLE_MS = 10_000
+export interface Opening {
+  client: RedisClient
+  /** Resolves with false if Redis accepts no further connection. */
+  isOpen: Promise<boolean>
+}
 
 /**
  * A connection for everything but heartbeats and the master's rounds, which must not wait behind a large reply, and must
@@ -13,17 +18,18 @@ const IDLE_MS = 10_000
  */
 export class SideConnection {
   readonly #main: RedisClient
-  readonly #open: () => Promise<RedisClient>
-  #client: Opening | null = null
+  readonly #open: () => Opening
+  #current: Opening | null = null
   #users = 0
-  #idle: NodeJS.Timeout | undefined
+  #checks: NodeJS.Timeout | undefined
+  #idleChecks = 0
   /** From the drop of a silent main connection until it works again. */
   #pause: PromiseWithResolvers<void> | null = null
   /** The connection of the commands that were sent before the last pause. */
   #former: Opening | null = null
   #pauseEnd: NodeJS.Timeout | undefined
 
-  constructor(main: RedisClient, open: () => Promise<RedisClient>) {
+  constructor(main: RedisClient, open: () => Opening) {
     this.#main = main
     this.#open = open
     // After a failover, this connection could still lead to the former primary.
@@ -41,31 +47,33 @@ export class SideConnection {
     if (this.#pause !== null) await this.afterPause()
     // During an outage, this fails at once like every other command.
     if (this.#main.status !== 'ready') return command(this.#main)
-    const opening = (this.#client ??= this.#connect())
-    clearTimeout(this.#idle)
+    const opening = (this.#current ??= this.#connect())
     this.#users += 1
     try {
-      return await command((await opening) ?? this.#main)
+      const isOpen = await opening.isOpen
+      if (this.#pause !== null || (isOpen && this.#current !== opening)) return await this.use(command)
+      return await command(isOpen ? opening.client : this.#main)
     } catch (error) {
       // The reply to a command that has timed out could be taken for that of a later one.
-      if (this.#client === opening && (error as Error).name !== 'ReplyError') this.#disconnect()
+      if (this.#current === opening && (error as Error).name !== 'ReplyError') this.#disconnect()
       throw error
     } finally {
-      if (--this.#users === 0) this.#idle = setTimeout(() => this.#disconnect(), IDLE_MS).unref()
+      this.#users -= 1
+      this.#idleChecks = 0
     }
   }
 
   /**
-   * Drops the main connection, because Redis is silent. Commands that were sent keep waiting for their
-   * replies. New ones wait until Redis responds again, but not beyond {@link PAUSE_MS} from now.
+   * Drops the main connection if this error of it says that Redis is silent. Commands that were sent keep waiting for
+   * their replies. New ones wait until Redis responds again, or has been silent for {@link PAUSE_MS}.
    */
-  dropMain(): void {
-    if (this.#main.status !== 'ready' || this.#pause !== null) return
+  dropMainAfter(error: unknown): void {
+    if (failureOf(error, false) !== 'late' || this.#main.status !== 'ready' || this.#pause !== null) return
     this.#endPause()
     this.#pause = Promise.withResolvers()
-    this.#former = this.#client
-    this.#client = null
-    this.#endPauseAfter(PAUSE_MS)
+    this.#former = this.#current
+    this.#current = null
+    this.#endPauseAfter(PAUSE_MS - COMMAND_TIMEOUT_MS)
     this.#main.disconnect(true)
   }
 
@@ -79,6 +87,22 @@ export class SideConnection {
     this.#disconnect()
   }
 
+  #connect(): Opening {
+    const opening = this.#open()
+    const forget = (): void => void (this.#current === opening && this.#disconnect())
+    void opening.isOpen.then((isOpen) => isOpen && opening.client.on('end', forget))
+    clearInterval(this.#checks)
+    this.#checks = setInterval(() => this.#check(), CHECK_MS).unref()
+    return opening
+  }
+
+  /** Only the main connection notices that Redis is silent, and a process that is no node sends nothing else there. */
+  #check(): void {
+    if (this.#users > 0 || this.#idleChecks++ === 0)
+      this.#main.ping().catch((error: unknown) => this.dropMainAfter(error))
+    else if (this.#idleChecks > IDLE_CHECKS) this.#disconnect()
+  }
+
   #endPauseAfter(ms: number): void {
     clearTimeout(this.#pauseEnd)
     this.#pauseEnd = setTimeout(() => this.#endPause(), ms)
@@ -87,28 +111,14 @@ export class SideConnection {
   #endPause(): void {
     clearTimeout(this.#pauseEnd)
     this.#pause?.resolve()
-    disconnect(this.#former)
+    this.#former?.client.disconnect()
     this.#former = null
   }
 
   #disconnect(): void {
-    clearTimeout(this.#idle)
-    disconnect(this.#client)
-    this.#client = null
+    const current = this.#current
+    clearInterval(this.#checks)
+    this.#current = null
+    current?.client.disconnect()
   }
-
-  #connect(): Opening {
-    const opening: Opening = this.#open().then(
-      (client) => {
-        client.on('end', () => this.#client === opening && this.#disconnect())
-        return client
-      },
-      () => null,
-    )
-    return opening
-  }
-}
-
-function disconnect(opening: Opening | null): void {
-  void opening?.then((client) => client?.disconnect())
 }

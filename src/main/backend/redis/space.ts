@@ -97,7 +97,7 @@ export class RedisSpace {
     try {
       return await (isAside ? this.#link.aside(command) : command(this.#link.commands))
     } catch (error) {
-      if (!isAside && messageOf(error) === 'Command timed out') this.#link.dropSilent()
+      if (!isAside) this.#link.dropIfSilent(error)
       throw explainRedis(error, this.#link.label)
     }
   }

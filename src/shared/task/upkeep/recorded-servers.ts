@@ -29,7 +29,7 @@ export function withServersOf(
   const candidates = [...ofRecording].flatMap(([origin, steps]) =>
     bases.flatMap((base) => {
       if (ofTask.has(origin)) return []
-      const value = filledUrl(base, values).replace(/\/$/, '')
+      const value = filledUrl(base, values, 'whole').replace(/\/$/, '')
       if (`${value}/`.startsWith(`${origin}/`)) return [{ origin, from: value, base, count: Infinity }]
       return prefixesOf(steps, base.startsWith('{{')).map((from) => {
         const moved = steps.map((step) => withAddress(step, from, base))

@@ -5,6 +5,7 @@ import { SideConnection } from '../../../../src/main/backend/redis/side-connecti
 
 class Client extends EventEmitter {
   status = 'ready'
+  ping = vi.fn(async () => 'PONG')
   disconnect(): void {
     this.status = 'close'
     this.emit('close')
@@ -17,13 +18,19 @@ class Client extends EventEmitter {
 
 let main: Client
 let side: SideConnection
+let isOpen: Promise<boolean>
+const TIMED_OUT = new Error('Command timed out')
 /** Resolves with the client that a command is given. */
 const used = (): Promise<Client> => side.use(async (client) => client as unknown as Client)
 
 beforeEach(() => {
   vi.useFakeTimers()
   main = new Client()
-  side = new SideConnection(main as unknown as RedisClient, async () => new Client() as unknown as RedisClient)
+  isOpen = Promise.resolve(true)
+  side = new SideConnection(main as unknown as RedisClient, () => ({
+    client: new Client() as unknown as RedisClient,
+    isOpen,
+  }))
 })
 afterEach(() => {
   side.close()
@@ -32,10 +39,10 @@ afterEach(() => {
 
 test('after a pause, a command is sent on a new connection, and the old one has 1.5 s for its replies', async () => {
   const former = await used()
-  side.dropMain()
+  side.dropMainAfter(TIMED_OUT)
   const sent = vi.fn()
   const waiting = used().finally(sent)
-  await vi.advanceTimersByTimeAsync(7999)
+  await vi.advanceTimersByTimeAsync(6499)
   expect(sent).not.toHaveBeenCalled()
   main.reconnect()
   expect([former, main]).not.toContain(await waiting)
@@ -47,9 +54,9 @@ test('after a pause, a command is sent on a new connection, and the old one has 
 
 test('after 8 s of silence, commands fail at once on the main connection', async () => {
   const former = await used()
-  side.dropMain()
+  side.dropMainAfter(TIMED_OUT)
   const waiting = used()
-  await vi.advanceTimersByTimeAsync(8000)
+  await vi.advanceTimersByTimeAsync(6500)
   expect([await waiting, await used()]).toEqual([main, main])
   expect(former.status).toBe('close')
 })
@@ -62,10 +69,27 @@ test('nothing waits for a Redis that has closed the connection', async () => {
 })
 
 test('closing ends the wait', async () => {
-  side.dropMain()
+  side.dropMainAfter(TIMED_OUT)
   const waiting = used()
   side.close()
   expect(await waiting).toBe(main)
   await vi.advanceTimersByTimeAsync(0)
   expect(vi.getTimerCount()).toBe(0)
+})
+
+test('silence is noticed although nothing else is sent on the main connection', async () => {
+  main.ping.mockRejectedValue(TIMED_OUT)
+  void used()
+  await vi.advanceTimersByTimeAsync(1000)
+  expect(main.status).toBe('close')
+})
+
+test('a command is not sent on a connection that was closed while it opened', async () => {
+  const opened = Promise.withResolvers<boolean>()
+  isOpen = opened.promise
+  const waiting = used()
+  side.close()
+  main.disconnect()
+  opened.resolve(true)
+  expect(await waiting).toBe(main)
 })
