@@ -29,8 +29,10 @@ function ofProcess(pid: number, file: string): string {
   }
 }
 
-function descendantsOf(pid: number, all: readonly Running[]): Running[] {
-  return all.filter(({ parent }) => parent === pid).flatMap((child) => [child, ...descendantsOf(child.pid, all)])
+/** A process and its descendants. */
+function treeOf(root: number, all: readonly Running[]): Running[] {
+  const children = all.filter(({ parent }) => parent === root)
+  return [...all.filter(({ pid }) => pid === root), ...children.flatMap(({ pid }) => treeOf(pid, all))]
 }
 
 function signal(pid: number, name: NodeJS.Signals): void {
@@ -54,6 +56,7 @@ if (command === undefined || !(forMs > 0 && everyMs > forMs)) {
 
 const child = spawn(command, args, { stdio: 'inherit' })
 let stopped: Running | null = null
+let stops = 0
 const resume = (): void => {
   if (stopped === null) return
   signal(stopped.pid, 'SIGCONT')
@@ -63,7 +66,7 @@ const resume = (): void => {
 }
 setInterval(() => {
   // A test may have stopped a process itself, which must stay so.
-  const candidates = descendantsOf(child.pid!, allProcesses()).filter(({ state }) => !'TZ'.includes(state))
+  const candidates = treeOf(child.pid!, allProcesses()).filter(({ state }) => !'TZ'.includes(state))
   if (candidates.length === 0) return
   stopped = candidates[randomInt(candidates.length)]!
   const words = ofProcess(stopped.pid, 'cmdline')
@@ -72,8 +75,12 @@ setInterval(() => {
   const name = words.slice(0, 3).map((word) => word.split('/').at(-1))
   console.error(`[stall] ${new Date().toISOString().slice(11, 19)} stopping ${stopped.pid}: ${name.join(' ')}`)
   signal(stopped.pid, 'SIGSTOP')
+  stops++
   setTimeout(resume, forMs)
 }, everyMs)
 process.once('exit', resume)
 for (const name of ['SIGINT', 'SIGTERM'] as const) process.on(name, () => (resume(), child.kill(name)))
-child.once('exit', (code) => process.exit(code ?? 1))
+child.once('exit', (code) => {
+  console.error(stops === 0 ? '[stall] The command has ended before the first stop.' : `[stall] stops: ${stops}`)
+  process.exit(stops === 0 ? code || 2 : (code ?? 1))
+})

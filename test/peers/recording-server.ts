@@ -1,8 +1,9 @@
 // The target of both tools. It records what arrives, when, and over which connection.
+import { isUtf8 } from 'node:buffer'
 import { once } from 'node:events'
 import { createServer, type IncomingHttpHeaders } from 'node:http'
 import type { Socket } from 'node:net'
-import { text } from 'node:stream/consumers'
+import { buffer } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 export interface Recorded {
@@ -38,6 +39,11 @@ export function usualAnswer({ url }: Recorded): Answer {
   }
 }
 
+/** Bytes that are no UTF-8 stay apart, as one character each. */
+function textOf(bytes: Buffer): string {
+  return bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1')
+}
+
 /** Serves on a free port of loopback while `send` runs. */
 export async function record<Result>(
   send: (base: string) => Promise<Result>,
@@ -54,7 +60,7 @@ export async function record<Result>(
     const at = Math.max(0, now())
     const recorded = { method, url, headers, body: '', connection: connections.get(socket), at, answeredAt: at }
     requests.push(recorded)
-    recorded.body = await text(request).catch(() => '(aborted)')
+    recorded.body = await buffer(request).then(textOf, () => '(aborted)')
     const reply = answer(recorded)
     if (reply.delayMs > 0) await sleep(reply.delayMs)
     recorded.answeredAt = now()

@@ -18,7 +18,7 @@ const SEPARATOR = /([\s"',:;/?&=|<>{}[\]])/
 const UNCOMPARED = ['host', 'content-length', 'user-agent', 'connection']
 const SHOWN = { before: 40, after: 80 }
 
-/** One line, without what is new in each run: boundaries of multipart bodies, UUIDs and times. */
+/** One line, without the boundaries of multipart bodies. */
 export function lineOf(request: Sent, withAllHeaders: boolean): string {
   const { scheme, method, url, headers, body } = request
   const address = `${scheme}://${headers.host}${url}`
@@ -27,14 +27,31 @@ export function lineOf(request: Sent, withAllHeaders: boolean): string {
     ? [method, address, ...others.map((pair) => pair.join(': ')).sort(), body].filter(Boolean).join(' | ')
     : describeFully({ ...request, url: address })
   const [, boundary = 'BOUNDARY'] = /boundary=([^;]+)/.exec(headers['content-type'] ?? '') ?? []
-  return line.replaceAll(boundary, 'BOUNDARY').replace(UUID, 'UUID').replace(TIME, 'TIME')
+  return line.replaceAll(boundary, 'BOUNDARY')
 }
 
-/** Where `ours` first differs from `theirs`, or -1. A value that `again` has changed may be anything. */
+/** Lines are sorted without what is usually new in each run. */
+function inOrder(one: string, other: string): number {
+  const [a, b] = [one, other].map((line) => line.replace(UUID, 'UUID').replace(TIME, 'TIME')) as [string, string]
+  return Number(a > b) - Number(a < b)
+}
+
+/** Long numbers keep their length, which tells seconds from milliseconds. */
+function kindOf(value = ''): string {
+  if (value.replace(UUID, '') === '') return value === '' ? 'missing' : 'UUID'
+  if (/^1\d{9}(?:\d{3})?$/.test(value)) return `time of ${value.length} digits`
+  return /^-?[\d.]+$/.test(value) ? 'number' : 'text'
+}
+
+/** Where `ours` first differs from `theirs`, or -1. A value that `again` has changed only needs to be of its kind. */
 function placeOf(ours: string, theirs: string, again: string): number {
   const [own, wanted, repeated] = [ours.split(SEPARATOR), theirs.split(SEPARATOR), again.split(SEPARATOR)]
   const isRandom = (i: number): boolean => repeated.length === wanted.length && repeated[i] !== wanted[i]
-  const part = wanted.findIndex((value, i) => own[i] !== value && !(isRandom(i) && own[i]))
+  const isOfKind = (i: number): boolean => {
+    const kind = kindOf(wanted[i])
+    return kind === 'text' || kind !== kindOf(repeated[i]) ? Boolean(own[i]) : kind === kindOf(own[i])
+  }
+  const part = wanted.findIndex((value, i) => own[i] !== value && !(isRandom(i) && isOfKind(i)))
   return part === -1 && own.length <= wanted.length ? -1 : part === -1 ? wanted.length : part
 }
 
@@ -81,7 +98,14 @@ export interface Job {
 /** Is called for each run, so that each meets the same state. */
 type Site = () => (request: Recorded) => Answer
 
-const OUTCOMES = ['same', 'different with a warning', 'different without a warning', 'refused', 'skipped'] as const
+const OUTCOMES = [
+  'same',
+  'different with a warning',
+  'different without a warning',
+  'refused',
+  'error',
+  'skipped',
+] as const
 type Finding = [outcome: (typeof OUTCOMES)[number], details: string]
 
 interface Visit<Result> {
@@ -140,7 +164,7 @@ async function visit<Result extends { output: string }>(
   const start = performance.now()
   const { requests, result } = await recordAll(portsIn(texts), site(), () => run(copied, job.iterations))
   const lines = requests.map((request) => lineOf(request, job.withAllHeaders))
-  if ((job.asWritten && scaledDown !== undefined) || hasSeveralUsers?.(texts[0] ?? '')) lines.sort()
+  if ((job.asWritten && scaledDown !== undefined) || hasSeveralUsers?.(texts[0] ?? '')) lines.sort(inOrder)
   const logs = join(job.work, 'logs', file.path)
   mkdirSync(logs, { recursive: true })
   writeFileSync(join(logs, `${name}.log`), result.output)
@@ -210,7 +234,7 @@ export async function compareAll(job: Job): Promise<boolean> {
   const outcomes: Finding[0][] = []
   for (const file of job.files) {
     const [outcome, details] = await compare(job, file).catch((error: Error): Finding => [
-      'skipped',
+      'error',
       reasonIn(error.message),
     ])
     console.log(

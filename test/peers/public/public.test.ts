@@ -81,18 +81,23 @@ describe('the comparison', () => {
     expect(firstDifference(['GET /a'], [])).toBe('1 requests instead of 0; request 1 is extra: "GET /a"')
   })
 
-  test('accepts any value where the other tool changes its own, but not an empty one', () => {
+  test('accepts a value of the same kind where the other tool changes its own', () => {
     const beside = (ours: string): string | null => firstDifference([ours], ['GET /a?n=1&b'], ['GET /a?n=2&b'])
     expect(beside('GET /a?n=3&b')).toBeNull()
     expect(beside('GET /a?n=&b')).not.toBeNull()
     expect(beside('GET /a?n=3&c')).not.toBeNull()
+    expect(beside('GET /a?n=undefined&b')).not.toBeNull()
+    expect(firstDifference(['t=1700000002'], ['t=1700000000000'], ['t=1700000004000'])).not.toBeNull()
+    const [ours, theirs, again] = [1, 2, 3].map(() => [`GET /${crypto.randomUUID()}`])
+    expect(firstDifference(ours, theirs, again)).toBeNull()
+    expect(firstDifference(ours, theirs, theirs)).not.toBeNull()
   })
 
   test('sees the scheme and the host, and all headers if asked', () => {
-    const headers = { host: 'shop.test', accept: '*/*', 'x-id': crypto.randomUUID() }
-    const request = { scheme: 'https', method: 'GET', url: `/?at=${Date.now()}`, headers, body: '' } as unknown as Sent
-    expect(lineOf(request, false)).toBe('GET | https://shop.test/?at=TIME | x-id: UUID')
-    expect(lineOf(request, true)).toBe('GET | https://shop.test/?at=TIME | accept: */* | x-id: UUID')
+    const headers = { host: 'shop.test', accept: '*/*', 'x-id': '7' }
+    const request = { scheme: 'https', method: 'GET', url: '/', headers, body: '' } as unknown as Sent
+    expect(lineOf(request, false)).toBe('GET | https://shop.test/ | x-id: 7')
+    expect(lineOf(request, true)).toBe('GET | https://shop.test/ | accept: */* | x-id: 7')
   })
 
   test.each([
