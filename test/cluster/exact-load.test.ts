@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest'
+import type { ClusterState } from '../../src/main/backend/cluster-state.ts'
 import { even } from '../../src/main/node/shares/strategies.ts'
+import { decorated } from '../../src/shared/decorated.ts'
 import type { Summary } from '../../src/shared/results/summary.ts'
 import { plannedTotal, withRate } from '../../src/shared/task/load/load.ts'
 import type { LinkConditions } from '../main/node/faulty-link.ts'
@@ -35,8 +37,9 @@ function during<T>(
   seconds: number,
   script: (fleet: Fleet, user: SimulatedUser, b: Member) => Promise<T>,
   scenarios = 0,
+  defects: Defects = {},
 ): Promise<Outcome<T>> {
-  return withFleet(1, DEFECTS, async (fleet) => {
+  return withFleet(1, { ...DEFECTS, ...defects }, async (fleet) => {
     fleet.node('a')
     const b = fleet.node('b', 'worker')
     fleet.node('c', 'worker')
@@ -107,6 +110,49 @@ test.each<[string, (fleet: Fleet, b: Member) => Promise<unknown>]>([
   const outcome = await during(25, (fleet, _user, b) => fault(fleet, b))
   expect(outcome.summary.ledger.planned).toBe(25 * RATE)
   expectNothingLost(outcome)
+  expectNoBurst(outcome)
+})
+
+test.each([
+  ['the samples', false],
+  ['the samples and the lock of the master', true],
+])('when Redis evicts %s, only the results that the master has not read are lost', async (_, withLock) => {
+  let evictedAt = -Infinity
+  const evicted = new Map<string, number>()
+  const state = (cluster: ClusterState): ClusterState => {
+    const poll: ClusterState['poll'] = async (...input) => {
+      const reply = await cluster.poll(...input)
+      if (!reply.ok) return reply
+      const results = reply.value.results.filter(({ acceptedAt, nodeId, seq, sample }) => {
+        if (acceptedAt > evictedAt) return true
+        evicted.set(`${nodeId} ${seq}`, sample.tally.started)
+        return false
+      })
+      return { ok: true, value: { ...reply.value, results } }
+    }
+    return decorated(cluster, { poll })
+  }
+  const evict = async (fleet: Fleet): Promise<void> => {
+    const { cluster } = fleet.redis
+    const lease = (await cluster.master())!
+    // So that a sample of each worker is waiting.
+    await worsen(fleet, [fleet.master!], { cut: true }, 1000)
+    evictedAt = fleet.redis.now
+    if (withLock) await cluster.release(lease)
+  }
+  const outcome = await during(25, evict, 0, { state })
+  const { ledger, status } = outcome.summary
+  const lost = [...evicted.values()].reduce((sum, started) => sum + started, 0)
+  expect(evicted.size).toBe(2)
+  expect(lost).toBeLessThanOrEqual(2 * SHARE + 2)
+  expect({ status, ...ledger }).toMatchObject({
+    status: 'finished',
+    planned: 25 * RATE,
+    started: 25 * RATE - lost,
+    lost,
+  })
+  expect(outcome.sent()).toHaveLength(25 * RATE)
+  expect(outcome.epochs).toBe(withLock ? 2 : 1)
   expectNoBurst(outcome)
 })
 

@@ -26,6 +26,7 @@ test('a capacity search uses all nodes, and goes on when the master is killed', 
 
     const { bounds } = await search()
     // A node that stalls during a level limits the search, but the target is never blamed for that.
+    // `../capacity.test.ts` checks that the loss of the master alone does not limit it.
     if (bounds.limitedBy === 'generator') expect(bounds.failsAt).toBeNull()
     else expect(bounds).toEqual({ holds: 40, failsAt: null, limitedBy: 'ceiling' })
   }))

@@ -83,7 +83,8 @@ describe('a node that cannot join the cluster explains why, and exits unless it 
     const client = new Redis({ port: locked.port, password: 'right' })
     const received = Number(/total_connections_received:(\d+)/.exec(await client.info('stats'))?.[1])
     client.disconnect()
-    // Two for each attempt of a node, and this client. A node pauses for half a second or more between its attempts.
+    // One for this client, and one for each attempt of a node, which pauses for 250 ms or more before the next.
+    // `main/app/nodes/refused-password.test.ts` has the exact numbers.
     expect(received).toBeLessThanOrEqual(6 + 2 * Math.floor((performance.now() - since) / 500))
   })
 

@@ -86,6 +86,25 @@ describe('UserPool', () => {
     }
   })
 
+  it('needs only as many users for a rate as are busy at once, and keeps them when its share grows', () => {
+    const { pool, left } = poolOf(LOW, { rate: 100 }, false)
+    // Each new user of a script logs in.
+    const used = new Set<object>()
+    const execute = (atOnce: number): number => {
+      for (let n = 0; n < 600; n += atOnce) {
+        const users = Array.from({ length: atOnce }, (_, i) => pool.take(n + i)!)
+        for (const [i, user] of users.entries()) {
+          used.add(user)
+          pool.release(user, n + i)
+        }
+      }
+      return used.size
+    }
+    expect(execute(2)).toBe(2)
+    pool.setShare(WHOLE, 12_000, true)
+    expect([execute(4), execute(1), left.size]).toEqual([4, 4, 0])
+  })
+
   it('lets the users of a pool take turns, and has none when all are busy', () => {
     const { pool, takeAll } = poolOf(HIGH, { rate: 10, userPool: 6 })
     const turns = Array.from({ length: 7 }, (_, n) => {

@@ -4,10 +4,12 @@ import { Recorder } from '../../../../src/main/engine/measure/recorder.ts'
 import type { ThreadSecond } from '../../../../src/main/engine/threads/thread-messages.ts'
 import { ThreadRun } from '../../../../src/main/engine/threads/thread-run.ts'
 import type { Share } from '../../../../src/shared/cluster/cluster.ts'
+import { WHOLE } from '../../../../src/shared/cluster/share.ts'
 import { checksOf } from '../../../../src/shared/task/expressions/check.ts'
 import { Histogram } from '../../../../src/shared/results/histogram.ts'
 import { compileLoad, withRate } from '../../../../src/shared/task/load/load.ts'
 import type { ClosedLoad, LoadPlan, OpenLoad } from '../../../../src/shared/task/load/load.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { FakeTimers } from '../../../support/fake-timers.ts'
 import { constant } from '../../../support/profiles.ts'
 import { ScriptedLane } from '../../../support/scripted-lane.ts'
@@ -154,9 +156,14 @@ describe('a thread whose users all pause', () => {
 
 describe('a pause of the generator', () => {
   /** The thread's clock stands still in a pause, so the timers do not move. */
-  function paused(load: LoadPlan, atMs: number, ms: number, { sleptMs = 0, leaseMs = Infinity } = {}): Rig {
+  function paused(
+    load: LoadPlan,
+    atMs: number,
+    ms: number,
+    { sleptMs = 0, leaseMs = Infinity, share = WHOLE } = {},
+  ): Rig {
     const pauses = new RunPauses()
-    const rig = new Rig(load, { serviceMs: 300 }, undefined, { pauses }).leaseUntil(leaseMs).begin().to(atMs)
+    const rig = new Rig(load, { serviceMs: 300 }, share, { pauses }).leaseUntil(leaseMs).begin().to(atMs)
     pauses.add({ at: START + atMs, ms, sleptMs })
     rig.to(30_000).expectBalance()
     return rig
@@ -168,6 +175,12 @@ describe('a pause of the generator', () => {
     expect(seconds.map(({ tally }) => tally.dropped)).toEqual([0, 5, 10, 10, 10, 10, 10, 5, 0, 0])
     expect(seconds.flatMap(({ pause }) => pause ?? [])).toEqual(Array(7).fill({ atMs: 1500, untilMs: 7500 }))
     expect(seconds.at(-1)!.sleptMs ?? 0).toBe(sleptMs)
+  })
+
+  it('drops each arrival in only one of two threads', () => {
+    const rigs = [0, 0.5].map((from) => paused(open(4, 12_000), 1000, 8000, { share: [{ from, to: from + 0.5 }] }))
+    const sums = (['started', 'dropped'] as const).map((name) => rigs[0]!.sum(name) + rigs[1]!.sum(name))
+    expect(sums).toEqual([16, 32])
   })
 
   it('keeps the warm-up apart, also for requests in flight', () => {
@@ -616,6 +629,20 @@ describe('a run with virtual users', () => {
     const numbers = rigs.flatMap((rig) => rig.to(60_000).lane.numbers)
     expect(new Set(numbers).size).toBe(numbers.length)
     for (const rig of rigs) rig.expectBalance()
+  })
+
+  it.each([2, 3])('follows stages up and down to no users on %i threads, and ends without a loss', (threads) => {
+    const stages = ['1s:50users', '5s:50users', '1s:0users']
+    const load = compileLoad(requireTaskSpec({ request: { url: 'http://a/' }, load: { stages } }).load)
+    const rigs = Array.from({ length: threads }, (_, i) =>
+      new Rig(load, {}, [{ from: i / threads, to: (i + 1) / threads }]).begin(),
+    )
+    const usersAt = (ms: number): number => rigs.reduce((sum, rig) => sum + rig.to(ms).lane.inFlight, 0)
+    expect([205, 605, 1005, 5995, 6205, 6605, 6805, 7005].map(usersAt)).toEqual([10, 30, 50, 50, 40, 20, 10, 0])
+    for (const rig of rigs) {
+      rig.to(8000).expectBalance()
+      expect([rig.sum('dropped'), rig.sum('cancelled'), rig.sum('completed')]).toEqual([0, 0, rig.lane.sentAts.length])
+    }
   })
 
   it('executes exactly the requested number of iterations, with at most one per user at a time', () => {
