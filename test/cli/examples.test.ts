@@ -41,12 +41,13 @@ test('every file in examples/ is offered', async () => {
 test.each(EXAMPLES)('the example $name runs against demo-server without errors', async ({ name, files: [file] }) => {
   const { path, stampede } = emptyFolder()
   expect((await stampede('init', '--example', name)).stdout).toContain(`stampede run ${file}`)
-  // A fifteenth of the time, and limits that a busy machine meets.
+  // A fifteenth of the time, and limits that a busy machine meets. Users do not make up for a stall, so their load has to
+  // outlast one.
   const quick = readFileSync(join(path, file), 'utf8')
     .replaceAll(EXAMPLE_SERVER, server)
     .replace(/< ?500/g, '<60000')
-    .replace('duration: 1h', 'duration: 30s')
     .replace(/\b(\d+)s\b/g, (_, seconds) => `${seconds * 67}ms`)
+    .replace(/((?:users|vus): [^}]*duration: '?)\w+/g, (_, before) => `${before}4s`)
   writeFileSync(join(path, file), quick)
   const ended = await stampede('run', file, '--json', '--allow-saturated')
   const { ledger, thresholds, errors } = summaryOf(ended)

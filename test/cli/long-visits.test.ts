@@ -18,11 +18,12 @@ const steps = ['1100ms', '2s', undefined].map((thinkTime, i) => ({
   thinkTime,
 }))
 const visit = (rate: number): object => ({ load: { rate, duration: '1s' }, steps })
+// Unlike a rate, users do not make up for a stall. So their run has to outlast one.
 const script = `import http from 'k6/http'
   import { sleep } from 'k6'
-  export const options = { vus: 4, duration: '1s' }
+  export const options = { vus: 4, duration: '4s' }
   export default function () {
-    for (const seconds of [1.1, 2, 0]) { http.get('${nginx.url}'); sleep(seconds) }
+    for (const seconds of [2.1, 2, 0]) { http.get('${nginx.url}'); sleep(seconds) }
   }`
 
 test.concurrent.for([
@@ -40,7 +41,7 @@ test.concurrent.for([
       }),
     )
     expect(points.map(({ atMs }) => atMs)).toEqual(points.map((_, i) => (i + 1) * 1000))
-    // Four visits, unless a busy machine lets the one second pass before all have started.
+    // Four visits, unless a busy machine lets the run end before all have started.
     expect(ledger.started).toBeGreaterThan(0)
     expect(points.reduce((sum, point) => sum + responsesIn(point), 0)).toBe(3 * ledger.started)
     expect(points.filter(({ requests }) => requests === undefined)).toEqual([])

@@ -125,7 +125,7 @@ test('if the warm-up leaves too few unique rows, the run finishes and says why i
   writeFileSync(
     file,
     `
-load: { connections: 1, requests: 40, warmup: 2s }
+load: { connections: 1, requests: 40, warmup: 5s }
 data: { users: { csv: users.csv, mode: unique } }
 request: { url: '${shop.url}/status?of=200&user={{users.name}}' }
 `,

@@ -33,6 +33,9 @@ export async function runFlow(
   const { load } = taskLoad(spec)
   const run = await engine.prepare({ runId: 'run', spec, load, share: [{ from: 0, to: 1 }], threads, seed: 1 })
   const aggregate = new RunAggregate(spec, load)
+  // Threads that get the stop only after a stall of this process would have gone past it. The second one is for the
+  // watch over code, which exists only after the start.
+  if (stop !== undefined && stop.after === undefined && stop.atMs > 0) run.stop(stop.atMs, stop.graceMs)
   const startedAt = steadyNow()
   run.begin(startedAt)
   await stop?.after?.()

@@ -5,6 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { runFlow } from '../../../support/flow-run.ts'
+import { until } from '../../../support/until.ts'
 
 /**
  * A server that counts concurrent requests, and answers after a delay.
@@ -127,10 +128,12 @@ describe('parallel steps', () => {
   })
 
   it('are cancelled with their iteration, which is counted once', async () => {
-    const { steps } = await page({ delayMs: 60_000 })
+    const { seen, steps } = await page({ delayMs: 60_000 })
+    const after = () =>
+      until('all iterations', async () => new Set(seen.paths.map((path) => path.split('?')[1])).size === 10)
     const { aggregate } = await runFlow(
-      { load: { rate: 10, duration: '5s' }, steps: steps(...PARTS), flow: [{ parallel: PARTS }] },
-      { stop: { atMs: 1000, graceMs: 100 } },
+      { load: { rate: 10, duration: '1s' }, steps: steps(...PARTS), flow: [{ parallel: PARTS }] },
+      { stop: { atMs: 1000, graceMs: 100, after } },
     )
     expect(aggregate.ledger()).toMatchObject({ planned: 10, started: 10, completed: 0, cancelled: 10 })
   })
