@@ -143,14 +143,15 @@ export const BY_CAUSE: Record<Cause, Row> = {
   },
   'worse-than-baseline': {
     ...passed,
-    path: '/?slow',
-    task: { load: { rate: 10, duration: '7s' } },
+    // The baseline has no errors. Its response times would depend on the machine.
+    path: '/?unreliable',
+    task: { load: { rate: 20, duration: '7s' }, thresholds: ['errors<100%'] },
     flags: ['--baseline', 'fast.json', '--fail-on', 'worse'],
     fault: keptUp,
     code: 97,
     label: 'Worse than the baseline',
     junit: ['failure baseline'],
-    says: /worse than (the baseline: p50|before\.) .* → /,
+    says: /worse than (the baseline: |before\.).*0(\.0+)?% → 50/,
   },
   'counts-differ': {
     ...untrusted,

@@ -14,9 +14,10 @@ import { BY_CAUSE, BY_WARNING, type Row } from './ending-rows.ts'
 
 const folder = temporaryFolder()
 const options = { dataDir: join(folder.path, 'data'), cwd: folder.path, env: { STAMPEDE_LANG: 'en' } }
+let received = 0
 const server = createServer(({ url }, response) => {
-  const respond = () => response.writeHead(Number(url.slice(1)) || 200).end()
-  if (url !== '/hang') setTimeout(respond, url === '/?slow' ? 700 : 0)
+  const status = url === '/?unreliable' && ++received % 2 === 0 ? 500 : Number(url.slice(1)) || 200
+  if (url !== '/hang') setTimeout(() => response.writeHead(status).end(), url === '/?slow' ? 700 : 0)
 })
 let refusing, serve, link
 
