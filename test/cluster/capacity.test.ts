@@ -88,8 +88,7 @@ test.each([
   },
 )
 
-// A known fault: the level of 180 per second holds at 90, because the share of the master is not counted as lost.
-test.fails('a level does not hold by seconds in which the load of a killed master was missing', async () => {
+test('a level does not hold by seconds in which the load of a killed master was missing', async () => {
   const { view } = await searchWithKill(6000)
   const held = view!.holds.filter(({ outcome }) => outcome === 'held')
   expect(held.filter(({ rate, achievedRate }) => achievedRate! < 0.95 * rate)).toEqual([])

@@ -7,11 +7,12 @@ import type { Point, RunEvent } from '../../../shared/results/summary.ts'
 import { sendingEndMs } from '../../../shared/task/load/run-rates.ts'
 import { limitingData, taskLoad } from '../../../shared/task/workload/task-load.ts'
 import { bootKey } from '../common/process.ts'
-import { elapsedOf, fractionOf, isDone, wasStoppedDirectly, type Participant } from './active-run-state.ts'
+import { elapsedOf, isDone, wasStoppedDirectly, type Participant } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
 import { Collector, type CollectorState, type Result, type SampleSource } from './collector.ts'
 import { plannedIterations, totalIterations } from '../../../shared/task/load/load.ts'
 import { RunPeriod } from './run-period.ts'
+import { ShareHistory } from './share-history.ts'
 
 /** At most this many seconds are closed between two saves, also after a gap of hours. */
 const SECONDS_AT_ONCE = 300
@@ -29,6 +30,7 @@ export class RunResults {
   readonly #run: ActiveRun
   readonly #aggregate: RunAggregate
   readonly #collector: Collector
+  readonly #shares = new ShareHistory()
   #bySource = new Map<string, Participant>()
   /** The `ActiveRun.version` that was last applied to the aggregate. */
   #followed = -1
@@ -59,6 +61,7 @@ export class RunResults {
     const { version, state } = this.#run
     if (version === this.#followed) return this.#aggregate
     this.#followed = version
+    if (this.#estimatesLoss) this.#shares.note(state.participants)
     this.#aggregate.setLoad(state.load)
     if (state.stopAtMs !== null) this.#aggregate.stop(state.stopAtMs)
     for (const { id, lostAtMs } of state.participants) {
@@ -141,8 +144,9 @@ export class RunResults {
 
   #close(seconds: readonly number[]): void {
     for (const second of seconds) {
+      const { aggregate } = this
       const reported = this.#reportedFraction(second)
-      this.#closed.push(this.aggregate.closeSecond(second, reported))
+      this.#closed.push(aggregate.closeSecond(second, reported))
       this.period?.closeSecond(second, reported)
     }
   }
@@ -229,17 +233,20 @@ export class RunResults {
     return this.#bySource.get(bootKey(result))
   }
 
-  /**
-   * The fraction of the load whose nodes have reported this second. It is used to estimate missing iterations, because
-   * random arrivals and periods have no exact planned number per second. Returns 1 for other loads.
-   */
+  /** Random arrivals and periods have no exact planned number per second. */
+  get #estimatesLoss(): boolean {
+    const { load } = this.#run.state
+    return load.model === 'open' && (load.arrivals === 'poisson' || load.isSearch === true)
+  }
+
+  /** The fraction of the load whose nodes have reported this second, if the loss is estimated from it. Otherwise 1. */
   #reportedFraction(second: number): number {
-    const { load, participants } = this.#run.state
-    if (load.model === 'closed' || (load.arrivals !== 'poisson' && !load.isSearch)) return 1
-    const reported = participants.filter((participant) => this.#collector.newestOf(bootKey(participant)) >= second)
+    if (!this.#estimatesLoss) return 1
+    const reported = this.#run.state.participants.filter((one) => this.#collector.newestOf(bootKey(one)) >= second)
+    const fractions = reported.map((one) => (one.hasFinalSample ? 1 : this.#shares.fractionIn(one, second)))
     return Math.min(
       1,
-      reported.reduce((sum, participant) => sum + (participant.hasFinalSample ? 1 : fractionOf(participant)), 0),
+      fractions.reduce((sum, fraction) => sum + fraction, 0),
     )
   }
 
