@@ -15,6 +15,7 @@ export function cliOf(checkout: string): string {
 export async function buildsOf({ against, electron }: Options, folder: string): Promise<[Build, ...Build[]]> {
   const node = electron ? electronAsNode() : nodeCommand()
   const build = async (checkout: string, suffix: string, dataFolder: string): Promise<Build> => {
+    if (!existsSync(checkout)) throw new Error(`There is no folder ${checkout}.`)
     if (!(await isBuilt(checkout)))
       throw new Error(`${checkout} has no build of its current sources. Run "npm run build" in that checkout.`)
     return { checkout, suffix, command: [...node, cliOf(checkout)], dataFolder }

@@ -80,6 +80,10 @@ setInterval(() => {
 }, everyMs)
 process.once('exit', resume)
 for (const name of ['SIGINT', 'SIGTERM'] as const) process.on(name, () => (resume(), child.kill(name)))
+child.once('error', (error) => {
+  console.error(`${command} cannot be started: ${error.message}`)
+  process.exit(2)
+})
 child.once('exit', (code) => {
   console.error(stops === 0 ? '[stall] The command has ended before the first stop.' : `[stall] stops: ${stops}`)
   process.exit(stops === 0 ? code || 2 : (code ?? 1))

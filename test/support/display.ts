@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import type { Socket } from 'node:net'
-import { endWithTests } from './end-with-tests.ts'
+import { endWithTests, FOR_ALL_FILES } from './end-with-tests.ts'
 
 /** One per process, because each test file loads this module again. */
 const shared = globalThis as { displayOfTests?: Promise<string> }
@@ -38,6 +38,7 @@ async function start(program: string, args: string[], ready: RegExp, env = {}): 
   )
   const first = await Promise.race([printed, once(child, 'exit')])
   if (typeof first !== 'string') throw new Error(`${program} ended with ${first[0]}.`)
+  Reflect.set(child, FOR_ALL_FILES, true)
   child.unref()
   ;(child.stdout as Socket).unref()
   return first

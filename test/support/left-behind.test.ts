@@ -17,6 +17,7 @@ const PLANTED = {
     await once(net.connect(server.address().port, '127.0.0.1'), 'connect')`,
   server: "net.createServer().listen(0, '127.0.0.1')",
   process: "spawn(process.execPath, ['-e', 'process.stdin.resume()'])",
+  detached: "spawn(process.execPath, ['-e', 'setTimeout(() => {}, 9e4)'], { detached: true, stdio: 'ignore' }).unref()",
   nothing: 'setTimeout(() => {}, 50); setInterval(() => {}, 1000).unref()',
 }
 
@@ -47,6 +48,7 @@ test('a file fails and is named if it leaves a timer, a socket, a server or a pr
     socket: expect.stringContaining('a socket from port'),
     server: expect.stringContaining('a server at'),
     process: expect.stringContaining('process.stdin.resume()'),
+    detached: expect.stringContaining('9e4'),
     nothing: '',
   })
 })

@@ -1,6 +1,7 @@
 import { createHook } from 'node:async_hooks'
 import { ChildProcess } from 'node:child_process'
 import { Socket as Datagrams } from 'node:dgram'
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { Server, Socket } from 'node:net'
 import { setTimeout as wait } from 'node:timers/promises'
 import { beforeAll } from 'vitest'
@@ -8,7 +9,7 @@ import { FOR_ALL_FILES, openHandles } from './end-with-tests.ts'
 
 /**
  * Fails each test file that leaves a timer, a socket or a child process behind, and ends these. Files share their
- * process, so otherwise a later one would pay for it. What does not keep a process alive does not count.
+ * process, so otherwise a later one would pay for it. Timers and sockets that keep no process alive do not count.
  */
 
 interface Leftover {
@@ -40,6 +41,15 @@ const hook = createHook({
   trackPromises: false,
 } as never).enable()
 
+/** Also those that do not keep this process alive. */
+const children = new Set<ChildProcess>()
+const noteChild = (message: unknown): void => void children.add((message as { process: ChildProcess }).process)
+subscribe('child_process', noteChild)
+
+function isRunning({ pid, exitCode, signalCode }: ChildProcess): boolean {
+  return pid !== undefined && exitCode === null && signalCode === null
+}
+
 function ofTimer(timer: Timer): Leftover[] {
   if (timer._destroyed || !timer.hasRef()) return []
   const callback = String(timer._onTimeout).replace(/\s+/g, ' ').slice(0, 120)
@@ -60,7 +70,9 @@ function ofHandle(handle: object): Leftover[] {
 // What the first `beforeAll` returns is called after all hooks of the file.
 beforeAll(() => async () => {
   hook.disable()
-  const find = (): Leftover[] => [...[...timers].flatMap(ofTimer), ...openHandles().flatMap(ofHandle)]
+  unsubscribe('child_process', noteChild)
+  const handles = (): object[] => [...new Set([...openHandles(), ...[...children].filter(isRunning)])]
+  const find = (): Leftover[] => [...[...timers].flatMap(ofTimer), ...handles().flatMap(ofHandle)]
   for (let look = 0; look < LOOKS && find().length > 0; look++) await wait(LOOK_EVERY_MS)
   const left = find()
   for (const { end } of left) end()

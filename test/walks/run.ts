@@ -1,6 +1,6 @@
 // `npm run test:walks [-- CHECKOUT]`: walks through the desktop app as a new user, and counts clicks and controls.
 import { subscribe } from 'node:diagnostics_channel'
-import { mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { isBuilt } from '../../bench/builds.ts'
@@ -104,6 +104,7 @@ async function main(): Promise<number> {
   if (positionals.length > 1) throw new Error(`Name at most one checkout.\n${HELP}`)
   const given = (path: string): string => resolve(process.env['INIT_CWD'] ?? '.', path)
   const product = given(positionals[0] ?? root)
+  if (!existsSync(product)) throw new Error(`There is no folder ${product}.`)
   if (!(await isBuilt(product)))
     throw new Error(`${product} has no build of its current sources. Run "npm run build" in that checkout.`)
   if (process.platform === 'linux' && !haveTestTools(DESKTOP_TOOLS)) return 2

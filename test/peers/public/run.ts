@@ -56,7 +56,7 @@ async function main(): Promise<number> {
   const given = (path: string): string => resolve(process.env['INIT_CWD'] ?? '.', path)
   const [source, ...names] = positionals
   if (source === undefined || !statSync(given(source), { throwIfNoEntry: false })?.isDirectory())
-    throw new Error(`Name a folder.\n${HELP}`)
+    throw new Error(source === undefined ? `Name a folder.\n${HELP}` : `There is no folder ${given(source)}.`)
   const site = values.site === undefined ? null : given(values.site)
   if (site !== null && !existsSync(site)) throw new Error(`There is no file ${site}.`)
   const iterations = countOf('iterations', values.iterations) ?? 2
@@ -64,7 +64,8 @@ async function main(): Promise<number> {
   assertCanIsolate()
   const folder = realpathSync(given(source))
   const files = filesIn(folder).filter(({ path }) => names.length === 0 || names.some((name) => path.includes(name)))
-  if (files.length === 0) throw new Error(`${folder} has no such plan, collection or script.`)
+  if (files.length === 0)
+    throw new Error(`${folder} has no ${names.length > 0 ? 'such ' : ''}plan, collection or script.`)
   for (const tool of new Set(files.map((file) => file.tool))) TOOLS[tool].install()
 
   const work = mkdtempSync(join(tmpdir(), 'stampede-public-'))
