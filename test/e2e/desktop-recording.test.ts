@@ -27,8 +27,9 @@ const site = createServer(({ method, url, headers }, response) => {
   response.setHeader('content-type', 'text/html')
   if (url === '/private' && headers.authorization !== `Basic ${btoa('ada:open sesame')}`)
     return void response.writeHead(401, { 'www-authenticate': 'Basic realm="staging"' }).end('refused')
+  if (url === '/endless.png') return
   if (url !== '/favicon.ico') log.push(`${method} ${url}`)
-  response.end(PAGE)
+  response.end(url === '/sent' ? `${PAGE}<img src="/endless.png">` : PAGE)
 })
 let origin: string
 let host: Desktop
@@ -45,7 +46,7 @@ beforeEach(async () => {
 })
 afterAll(async () => {
   await host.close()
-  site.close()
+  site.close().closeAllConnections()
   await release()
   folder.remove()
 })
@@ -125,7 +126,8 @@ test.runIf(process.platform === 'linux')(
     for (const key of ['F5', 'alt+Left', 'ctrl+r']) await Promise.all([visited.waitForEvent('load'), press(key)])
     expect(log.splice(0)).toEqual(['GET /', 'GET /next', 'GET /next', 'GET /', 'GET /'])
     await visited.getByText('Send').click()
-    await visited.waitForURL('**/sent')
+    // The answer is still loading.
+    await visited.waitForURL('**/sent', { waitUntil: 'domcontentloaded' })
     await press('F5')
     await answer(host.app, 'Send again')
     await expect.poll(() => log).toEqual(['POST /sent', 'POST /sent'])

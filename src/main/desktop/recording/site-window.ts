@@ -138,6 +138,9 @@ export class SiteWindow {
   async #reload(): Promise<void> {
     const { site } = this
     const text = this.#text
+    // The refusal shows only in that nothing loads, so an earlier load must have ended.
+    if (site.isLoading()) await new Promise<void>((resolve) => site.once('did-stop-loading', () => resolve()).stop())
+    if (this.#isClosed()) return
     site.reload()
     if (site.isLoading()) return
     const question = { message: text.answerToForm, detail: '', buttons: { again: text.sendAgain } }
