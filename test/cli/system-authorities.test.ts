@@ -32,7 +32,9 @@ test('an authority of the system is trusted for Redis', async () => {
   onTestFinished(() => redis.stop())
   const front = tls.createServer(certificate, (client) => {
     const server = connect(redis.port, '127.0.0.1').on('error', () => {})
+    // With a reply that nobody reads, it would never see the end of its connection.
     client
+      .on('close', () => server.destroy())
       .on('error', () => {})
       .pipe(server)
       .pipe(client)

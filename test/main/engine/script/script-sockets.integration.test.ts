@@ -181,7 +181,10 @@ describe('ws.connect()', () => {
       const [host, port] = base.split(':')
       const target = connect(Number(port), host, () => client.write('HTTP/1.1 200 OK\r\n\r\n'))
       target.on('error', () => client.destroy()).pipe(client)
-      client.on('error', () => target.destroy()).pipe(target)
+      client
+        .on('error', () => {})
+        .on('close', () => target.destroy())
+        .pipe(target)
     })
     const { notes } = await run(
       base,
