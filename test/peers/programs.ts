@@ -10,6 +10,9 @@ import { haveTestTools } from '../../scripts/test-tools.mjs'
 export type Case = (folder: string) => Promise<string>
 export type Cases = Record<string, Case>
 
+/** Thrown for a tool that the contributor has to provide. Its message says how. */
+export class Skipped extends Error {}
+
 export const STAMPEDE = [process.execPath, join(root, 'out', 'main', 'cli.js'), 'run', '--allow-saturated']
 export const CACHE = join(root, 'node_modules', '.cache', 'peers')
 export const TIME_LIMIT_MS = 180_000

@@ -3,7 +3,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Case, Cases } from './programs.ts'
+import { Skipped, type Case, type Cases } from './programs.ts'
 
 const ENDING = '.cases.ts'
 
@@ -20,21 +20,30 @@ async function allCases(): Promise<Array<[name: string, Case]>> {
   return found
 }
 
-async function passes(name: string, compare: Case): Promise<boolean> {
+async function outcomeOf(name: string, compare: Case): Promise<'passed' | 'failed' | Skipped> {
   const folder = mkdtempSync(join(tmpdir(), 'stampede-peers-'))
   try {
     console.log(`✓ ${name}: ${await compare(folder)}`)
     rmSync(folder, { recursive: true, force: true })
-    return true
+    return 'passed'
   } catch (error) {
+    if (error instanceof Skipped) {
+      console.log(`- ${name}: skipped`)
+      rmSync(folder, { recursive: true, force: true })
+      return error
+    }
     console.log(`✕ ${name} (files in ${folder}): ${error.message}`)
-    return false
+    return 'failed'
   }
 }
 
 const wanted = process.argv.slice(2)
 const chosen = (await allCases()).filter(([name]) => wanted.length === 0 || wanted.some((part) => name.includes(part)))
-let passed = 0
-for (const [name, compare] of chosen) if (await passes(name, compare)) passed++
-console.log(`${passed} passed, ${chosen.length - passed} failed`)
-process.exit(passed > 0 && passed === chosen.length ? 0 : 1)
+const outcomes: Awaited<ReturnType<typeof outcomeOf>>[] = []
+for (const [name, compare] of chosen) outcomes.push(await outcomeOf(name, compare))
+const [passed, failed] = ['passed', 'failed'].map((kind) => outcomes.filter((one) => one === kind).length)
+const skipped = outcomes.filter((one) => one instanceof Skipped)
+console.log(`${passed} passed, ${failed} failed`)
+for (const [reason, { length }] of Map.groupBy(skipped, ({ message }) => message))
+  console.log(`${length} skipped: ${reason}`)
+process.exit(passed > 0 && failed === 0 ? 0 : 1)

@@ -1,12 +1,9 @@
-import com.thoughtworks.xstream.XStream;
 import java.io.File;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import newer.Newer;
 import org.apache.jmeter.JMeter;
 import org.apache.jmeter.control.ReplaceableController;
 import org.apache.jmeter.engine.StandardJMeterEngine;
@@ -34,13 +31,7 @@ public class PlanRunner implements UnaryOperator<String> {
     var home = System.getProperty("jmeter.home");
     JMeterUtils.setJMeterHome(home);
     JMeterUtils.loadJMeterProperties(home + "/bin/jmeter.properties");
-    org.apache.jorphan.logging.LoggingManager.setPriority("WARN");
     JMeterUtils.initLocale();
-    Newer.install();
-    // Debian's JMeter does not register its classes with Debian's newer XStream, so its own command opens no plan.
-    var reader = SaveService.class.getDeclaredField("JMXSAVER");
-    reader.setAccessible(true);
-    ((XStream) reader.get(null)).allowTypesByWildcard(new String[] {"org.apache.jmeter.**", "org.apache.jorphan.**", "newer.**"});
   }
 
   @Override
@@ -51,11 +42,10 @@ public class PlanRunner implements UnaryOperator<String> {
       var file = new File(path);
       FileServer.getFileServer().setBaseForScript(file);
       var own = file.toPath().resolveSibling("user.properties");
-      if (Files.exists(own)) properties.load(new StringReader(Files.readString(own)));
-      var plan = SaveService.loadTree(file);
-      Newer.adapt(plan);
-      resolveModules(plan);
-      JMeter.convertSubTree(plan);
+      if (Files.exists(own)) try (var input = Files.newInputStream(own)) { properties.load(input); }
+      var written = SaveService.loadTree(file);
+      resolveModules(written);
+      var plan = JMeter.convertSubTree(written, true);
       var samples = new Samples();
       plan.add(plan.getArray()[0], samples);
       var engine = new StandardJMeterEngine();

@@ -10,7 +10,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Runs each plan that a line of the input names (number, tab, path), and prints the number and the result. JMeter keeps
- * open files and counters in static fields, so plans that run at the same time get a class loader each.
+ * open files and counters in static fields, so plans that run at the same time get a class loader each. So does a plan
+ * with its own properties, since JMeter reads some of them only once.
  */
 public class RunPlans {
   public static void main(String[] args) throws Exception {
@@ -20,11 +21,12 @@ public class RunPlans {
     new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).lines().forEach(line -> new Thread(() -> {
       var fields = line.split("\t", 2);
       try {
-        var runner = idle.poll();
+        var hasProperties = new File(new File(fields[1]).getParent(), "user.properties").exists();
+        var runner = hasProperties ? null : idle.poll();
         if (runner == null) runner = newRunner();
         Thread.currentThread().setContextClassLoader(runner.getClass().getClassLoader());
         var result = runner.apply(fields[1]);
-        idle.push(runner);
+        if (!hasProperties) idle.push(runner);
         results.println(fields[0] + "\tdone\t" + result);
       } catch (Throwable error) {
         results.println(fields[0] + "\terror\t" + error.toString().replaceAll("\\s+", " "));

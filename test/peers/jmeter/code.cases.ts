@@ -18,14 +18,7 @@ interface Comparison {
   warning?: RegExp
 }
 
-/** Without a header in the plan, JMeter 2.13 calls each body a form, and 5.6 calls it text. */
-const inOrder = (requests: Recorded[]): string[] =>
-  requests.map((one) =>
-    describeFully(one).replace(
-      / \| content-type: (?:application\/x-www-form-urlencoded|text\/plain)[^|]*?(?= \||$)/,
-      '',
-    ),
-  )
+const inOrder = (requests: Recorded[]): string[] => requests.map((one) => describeFully(one))
 
 /** These plans run for a time, and the slow groups get whichever row is next. */
 const rowsOfSearch = (requests: Recorded[]): Set<string> =>

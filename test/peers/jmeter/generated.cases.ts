@@ -94,6 +94,7 @@ function chosenSeeds(): number[] {
 }
 
 async function compareAll(folder: string, added = ''): Promise<string> {
+  await warmJMeter(folder)
   const waiting = chosenSeeds()
   const outcomes: (Outcome & { seed: number })[] = []
   const work = async (): Promise<void> => {

@@ -98,8 +98,7 @@ class PlanGenerator {
       () => make.csv(this.#file(`S${id}`, id), name, { shareMode, recycle: false }),
       () => make.counter(name, { ...counting, incr: this.#pick('1', '3'), format: this.#pick('', '000', `${id}00`) }),
       () => make.counter('m', { ...counting, start: '0', end: '2' }),
-      // JMeter 2.13 would seed with the time, and so give the same numbers to elements that begin together.
-      () => make.random(name, LOW, HIGH, `R${id}_0`).replace('randomSeed">', (tag) => `${tag}\${__Random(1,${HIGH})}`),
+      () => make.random(name, LOW, HIGH, `R${id}_0`),
       () => make.parameter(name, this.#some(1, 2, value), this.#flip()),
       () => make.defined({ [name]: id }),
       () => make.extractor(name, this.#pick('token=(\\w+)', 'odd=(\\w+)')),

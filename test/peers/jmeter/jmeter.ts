@@ -2,34 +2,32 @@ import { execFileSync, spawn, type ChildProcess } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, openSync, readdirSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { delimiter, join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { haveTestTools } from '../../../scripts/test-tools.mjs'
+import { CACHE, Skipped } from '../programs.ts'
 
-/** The real JMeter, as Debian packages it, with stand-ins for newer elements and functions in `newer/`. */
+/** The real JMeter, from the installation that `JMETER_HOME` names. */
 
-const HOME = '/usr/share/jmeter'
-/** The libraries that `newer/` needs, and their packages. */
-const LIBRARIES = {
-  '/usr/share/java/groovy-all.jar': 'groovy',
-  '/usr/share/java/commons-jexl3.jar': 'libcommons-jexl3-java',
-  '/usr/share/java/json-path.jar': 'libjsonpath-java',
-  '/usr/share/java/json-smart.jar': 'libjson-smart-java',
-  '/usr/share/java/accessors-smart.jar': 'libjson-smart-java',
-  '/usr/share/java/slf4j-api.jar': 'libslf4j-java',
-  '/usr/share/java/javassist.jar': 'libjavassist-java',
+const VERSION = '5.6.3'
+const SOURCES = ['PlanRunner.java', 'RunPlans.java'].map((name) => join(import.meta.dirname, name))
+/** What JMeter's own start script opens, apart from the window's packages. */
+const OPENED = ['lang', 'lang.invoke', 'lang.reflect', 'util', 'text']
+
+export function jmeterHome(): string {
+  const given = process.env['JMETER_HOME'] ?? ''
+  if (given === '')
+    throw new Skipped(`JMETER_HOME is not set. Unpack Apache JMeter ${VERSION}, and set it to that folder.`)
+  const home = resolve(process.env['INIT_CWD'] ?? '.', given)
+  const lib = join(home, 'lib')
+  const jars = existsSync(lib) ? readdirSync(lib) : []
+  const found = jars.map((name) => /^jorphan-(.+)\.jar$/.exec(name)?.[1]).find(Boolean)
+  if (found !== VERSION)
+    throw new Error(`JMETER_HOME must be JMeter ${VERSION}, but ${home} has ${found ?? 'no lib/jorphan-VERSION.jar'}.`)
+  return home
 }
-const JARS = [`${HOME}/lib/*`, `${HOME}/lib/ext/*`, `${HOME}/bin/ApacheJMeter.jar`, ...Object.keys(LIBRARIES)].join(':')
-const PACKAGES = {
-  javac: 'default-jdk-headless',
-  [`${HOME}/bin/ApacheJMeter.jar`]: 'jmeter',
-  [`${HOME}/lib/ext/ApacheJMeter_http.jar`]: 'jmeter-http',
-  [`${HOME}/lib/ext/ApacheJMeter_java.jar`]: 'jmeter-java',
-  ...LIBRARIES,
-}
-const SOURCES = readdirSync(import.meta.dirname, { recursive: true, encoding: 'utf8' })
-  .filter((name) => name.endsWith('.java'))
-  .map((name) => join(import.meta.dirname, name))
+
+const jarsIn = (home: string): string[] => ['lib/*', 'lib/ext/*', 'bin/ApacheJMeter.jar'].map((one) => join(home, one))
 
 export interface Sample {
   label: string
@@ -57,9 +55,15 @@ export class JMeter {
 
   /** @param jars further libraries that the scripts of a plan need. */
   constructor(jars: string[] = []) {
-    const options = ['-Djava.awt.headless=true', `-Djmeter.home=${HOME}`, '-Dfile.encoding=UTF-8']
-    const cheap = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:+DisableExplicitGC', '-XX:MetaspaceSize=512m']
-    this.#process = spawn('java', [...options, ...cheap, '-cp', [compiled(), JARS, ...jars].join(':'), 'RunPlans'], {
+    const home = jmeterHome()
+    const options = [
+      ...['-Djava.awt.headless=true', `-Djmeter.home=${home}`, '-Dfile.encoding=UTF-8', '-Duser.language=en'],
+      ...['-Dlog4j2.level=WARN', '-Dlog4j2.disable.jmx=true', '-Dsun.net.http.allowRestrictedHeaders=true'],
+      ...OPENED.map((name) => `--add-opens=java.base/java.${name}=ALL-UNNAMED`),
+      ...['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:+DisableExplicitGC', '-XX:MetaspaceSize=512m'],
+    ]
+    const classes = [compiled(home), ...jarsIn(home), ...jars].join(delimiter)
+    this.#process = spawn('java', [...options, '-cp', classes, 'RunPlans'], {
       stdio: ['pipe', 'pipe', openSync(this.log, 'w')],
     })
     createInterface(this.#process.stdout!).on('line', (line) => {
@@ -87,13 +91,13 @@ export class JMeter {
 }
 
 /** Returns the folder with the classes. */
-function compiled(): string {
-  if (!haveTestTools(PACKAGES)) throw new Error('JMeter is missing.')
+function compiled(home: string): string {
+  if (!haveTestTools({ javac: 'default-jdk-headless' })) throw new Error('A JDK is missing.')
   const hash = createHash('sha256').update(SOURCES.map((file) => readFileSync(file)).join(''))
-  const folder = join(import.meta.dirname, '../../../node_modules/.cache', `jmeter-${hash.digest('hex').slice(0, 12)}`)
-  if (existsSync(join(folder, 'org'))) return folder
+  const folder = join(CACHE, `jmeter-${hash.digest('hex').slice(0, 12)}`)
+  if (existsSync(join(folder, 'RunPlans.class'))) return folder
   mkdirSync(folder, { recursive: true })
-  execFileSync('javac', ['-nowarn', '-proc:none', '-cp', JARS, '-d', folder, ...SOURCES], { stdio: 'inherit' })
-  execFileSync('java', ['-cp', `${JARS}:${folder}`, 'newer.Patches', folder], { stdio: 'inherit' })
+  const classes = jarsIn(home).join(delimiter)
+  execFileSync('javac', ['-nowarn', '-proc:none', '-cp', classes, '-d', folder, ...SOURCES], { stdio: 'inherit' })
   return folder
 }

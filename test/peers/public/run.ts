@@ -14,9 +14,11 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { countOf } from '../../../bench/options.ts'
+import { jmeterHome } from '../jmeter/jmeter.ts'
+import { Skipped } from '../programs.ts'
 import { compareAll, type Job } from './compare.ts'
 import { assertCanIsolate, runIsolated } from './network.ts'
-import { filesIn, TOOLS } from './tools.ts'
+import { filesIn, TOOLS, type PublicFile, type ToolName } from './tools.ts'
 
 const HELP = `npm run test:public -- FOLDER [NAME …] [flags]
 Runs each JMeter plan, Postman or Bruno collection, .http file and Artillery script in FOLDER with its own tool and with
@@ -26,12 +28,26 @@ Stampede. A NAME is any part of a path. Every host leads to one recording server
   --all-headers   all but User-Agent and Connection; otherwise only Authorization, Cookie, Content-Type and X-…
   --env NAME=V    a variable of the machine, for both tools; repeatable
   --site FILE     a module whose default export gives the answers, like shop() in test/peers/shop.ts
+JMETER_HOME names an installation of JMeter; without it, plans are skipped.
 A collection runs with its first environment. An Artillery script that is scaled down keeps only its first scenario.`
 
 function variableOf(text: string): [name: string, value: string] {
   const [, name, value = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? []
   if (name === undefined) throw new Error(`--env must be NAME=VALUE, not "${text}".`)
   return [name, value]
+}
+
+/** Installs a tool, or says which files are skipped without it. */
+function isInstalled(tool: ToolName, files: PublicFile[]): boolean {
+  try {
+    TOOLS[tool].install()
+    return true
+  } catch (error) {
+    if (!(error instanceof Skipped)) throw error
+    for (const { path } of files) console.log(`- ${path}: skipped`)
+    console.log(`${files.length} skipped: ${error.message}`)
+    return false
+  }
 }
 
 async function main(): Promise<number> {
@@ -63,10 +79,14 @@ async function main(): Promise<number> {
   const variables = Object.fromEntries(values.env.map(variableOf))
   assertCanIsolate()
   const folder = realpathSync(given(source))
-  const files = filesIn(folder).filter(({ path }) => names.length === 0 || names.some((name) => path.includes(name)))
-  if (files.length === 0)
+  const found = filesIn(folder).filter(({ path }) => names.length === 0 || names.some((name) => path.includes(name)))
+  if (found.length === 0)
     throw new Error(`${folder} has no ${names.length > 0 ? 'such ' : ''}plan, collection or script.`)
-  for (const tool of new Set(files.map((file) => file.tool))) TOOLS[tool].install()
+  const files = [...Map.groupBy(found, ({ tool }) => tool)].flatMap(([tool, own]) =>
+    isInstalled(tool, own) ? own : [],
+  )
+  if (files.length === 0) return 1
+  if (files.some(({ tool }) => tool === 'JMeter')) variables['JMETER_HOME'] = jmeterHome()
 
   const work = mkdtempSync(join(tmpdir(), 'stampede-public-'))
   const settings = { iterations, asWritten: values['as-written'], withAllHeaders: values['all-headers'], site }

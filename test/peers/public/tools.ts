@@ -127,8 +127,6 @@ function inStampede(path: string, ...flags: string[]): ReturnType<typeof runIn> 
 
 /** Each plan gets its own JVM, because its scripts can change anything there. */
 async function inJMeter(path: string): Promise<Ending> {
-  // JMeter 2.13 cannot read which columns the listeners of later versions save.
-  writeFileSync(path, readFileSync(path, 'utf8').replace(/<objProp>\s*<name>saveConfig<\/name>[^]*?<\/objProp>/g, ''))
   const jmeter = new JMeter()
   const limit = setTimeout(() => jmeter.close(), TIME_LIMIT_MS)
   try {
