@@ -47,6 +47,7 @@ const condition = (text: string): Written => as(text, block({ if: text, do: ['b'
 const check = (text: string): Written => as(text, task({ checks: [text] }))
 const extraction = (text: string): Written => as(text, step({ extract: { b: text } }))
 const threshold = (text: string, more?: Fields): Written => as(text, step({}, { thresholds: [text], ...more }))
+const limit = (api: Fields): Written => as('rateLimits', step({ rateLimit: 'api' }, { rateLimits: { api } }))
 const code = (fields: Fields): Written => as('code', step({}, { code: fields }))
 const script = (text: string, fields: Fields = {}, more: Fields = {}): Written =>
   task({ script: { file: 'a.js', modules: { 'a.js': text }, ...fields }, ...more })
@@ -346,6 +347,15 @@ export const SAMPLES: Sample[] = [
   }),
   ...of(5, 'worker', {
     'step.servers': step({ servers: { 'http://shop.test': 'http://staging.test' } }),
+    'load.cutOff': load({ ...USERS, cutOff: true }),
+    'task.rateLimits': limit({ rate: 1 }),
+    'rateLimit.rate': limit({ rate: 1 }),
+    'rateLimit.stages': limit({ stages: [{ duration: '5s', target: 2 }] }),
+    'rateLimit.per': limit({ rate: 1, per: 'user' }),
+    'rateLimit.mode': limit({ rate: 1, mode: 'lenient' }),
+    'rateLimit.disabled': limit({ rate: 1, disabled: true }),
+    'step.rateLimit': limit({ rate: 1 }),
+    'block.rateLimit': as('rateLimits', block({ rateLimit: 'api' }, { rateLimits: { api: { rate: 1 } } })),
     'mode: auto': data({ mode: 'auto' }),
     "require('zlib')": step({ before: "require('zlib')" }),
     'headers + extract + code': step({ before: 'pm.variables.set(name, 1)' }, { headers: { a: '{{step.id}}' } }),

@@ -12,6 +12,8 @@ import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
 import { FakeTimers } from './fake-timers.ts'
 import { StepLane, type Answer } from './step-lane.ts'
 import { UserIterations } from '../../src/main/engine/schedule/user-iterations.ts'
+import type { QueueAnswer } from '../../src/main/engine/queues/queue-messages.ts'
+import { RunLimits } from '../../src/main/engine/queues/run-limits.ts'
 import { RunQueues } from '../../src/main/engine/queues/run-queues.ts'
 import { ThreadQueues } from '../../src/main/engine/queues/thread-queues.ts'
 import { queueUses } from '../../src/shared/task/steps/with-others.ts'
@@ -47,7 +49,7 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
   const { load } = taskLoad(spec)
   const aggregate = new RunAggregate(spec, load)
   const samples: Sample[] = []
-  const machine = new RunQueues(timers)
+  const [machine, limits] = [new RunQueues(timers), new RunLimits(timers)]
   onTestFinished(() => void vi.restoreAllMocks())
   for (const name of ['now', 'set', 'clear'] as const)
     vi.spyOn(SYSTEM_TIMERS, name).mockImplementation(timers[name].bind(timers))
@@ -84,8 +86,19 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
     const options = { ...LIMITS, timeoutMs: 10_000, keepAlive: true, connectsPerTurn: 8 }
     const iterations = spec.load.iterationsPerUser ? new UserIterations(load, share, true, parts.lastRow) : undefined
     const names = queueUses(spec).map(({ queue }) => queue)
-    const client = machine.join(names, (_, answers) => queues.receive(answers))
-    const queues = new ThreadQueues((requests) => client.request(0, requests), timers)
+    const reply = (_: number, one: QueueAnswer) => timers.nextTurn(() => queues.receive([one]))
+    const client = machine.join(names, reply)
+    const limited = limits.join(JSON.stringify(share), spec.rateLimits ?? {}, reply)
+    const queues = new ThreadQueues((requests) => {
+      client.request(
+        0,
+        requests.filter((one) => 'queue' in one),
+      )
+      limited.request(
+        0,
+        requests.filter((one) => !('queue' in one)),
+      )
+    }, timers)
     const recorded = await createRecordedLane(
       { ...spec, steps: spec.steps! },
       {

@@ -45,6 +45,7 @@ import type { loadCodeRuntime as LoadCodeRuntime } from './code/lane/load-runtim
 import type { ScenarioGroup } from './script/scenario-group.ts'
 import type { OnceThreadCommand } from './try/once-messages.ts'
 import { reuseOf } from './threads/user-threads.ts'
+import { sharedLimits } from '../../shared/task/steps/rate-limits.ts'
 import { ThreadQueues } from './queues/thread-queues.ts'
 
 /**
@@ -125,6 +126,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
     plan: { ...plan, load: withMaxDuration(spec, plan.load) },
     lane,
     ...recorded,
+    waits: withUserCount(spec, recorded.waits, hosted),
     limits: options,
     lease,
     pauses: watchPauses(hosted),
@@ -199,6 +201,24 @@ interface RecordedLane {
   waits?: ThreadRunParts['waits']
 }
 
+function queuesOf(hosted: Hosted): ThreadQueues {
+  return (hosted.queues ??= new ThreadQueues((requests) => hosted.send({ type: 'queue', requests })))
+}
+
+/** Tells the node how many users are active, if a rate limit is divided by them. */
+function withUserCount(spec: TaskSpec, waits: ThreadRunParts['waits'], hosted: Hosted): ThreadRunParts['waits'] {
+  if (!sharedLimits(spec).some((name) => spec.rateLimits![name]!.mode === 'equal-parts')) return waits
+  return {
+    tick(now, time) {
+      queuesOf(hosted).countUsers(time.activeUsers())
+      waits?.tick(now, time)
+    },
+    get holdsUsers() {
+      return waits?.holdsUsers === true
+    },
+  }
+}
+
 type CommonOptions = Omit<LaneOptions, 'maxBodyBytes'>
 
 async function laneForRequest(
@@ -266,7 +286,7 @@ async function laneForSteps(
     userPlan,
     tokens: () => tokens,
     log: (text) => send(logReport(text)),
-    queues: (hosted.queues = new ThreadQueues((requests) => send({ type: 'queue', requests }))),
+    queues: queuesOf(hosted),
     code: code && (await (await codeRuntime!)(spec, { log: (level, text) => code.log(level, text, 'console') })),
   })
   recorded.recorder.log = code?.kept

@@ -2,11 +2,12 @@ import type { Share } from '../../shared/cluster/cluster.ts'
 import type { Problem } from '../../shared/errors.ts'
 import type { Sample, UserProgress } from '../../shared/results/sample.ts'
 import type { LoadPlan, LoadProfile, LoadGrowth } from '../../shared/task/load/load.ts'
+import type { LimitPart } from '../../shared/task/steps/rate-limits.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { LaneChoice } from './transport/common/lane-choice.ts'
 import type { LogTarget } from './measure/log/request-log.ts'
 import type { InitialUsers } from '../../shared/results/run.ts'
-import type { QueueAnswer, QueueRequest } from './queues/queue-messages.ts'
+import type { QueueAnswer, ThreadRequest } from './queues/queue-messages.ts'
 
 /**
  * The interface of the engine. It makes load and does not depend on nodes, task states, Redis or Electron. Usage:
@@ -26,8 +27,8 @@ export interface EnginePlan {
   seed: number
   /** Set if the node keeps a request log. All lines arrive before the last sample. */
   requestLog?: LogTarget
-  /** Receives what users ask of their queues, see `with-queues.ts`. Their threads are numbered from 0. */
-  onQueueRequests?: (thread: number, requests: QueueRequest[]) => void
+  /** Receives what users ask of their queues and rate limits, see `with-queues.ts`. Their threads are numbered from 0. */
+  onQueueRequests?: (thread: number, requests: ThreadRequest[]) => void
   /** Receives the progress of the preparation. Only a script has users to create. */
   onUsers?: (users: InitialUsers) => void
 }
@@ -76,6 +77,8 @@ export interface EngineRun {
    * node. By default, and with null, there is no limit.
    */
   limitUsers?(perSecond: number | null): void
+  /** This node's parts of the rate limits, by name. By default it has the whole of each. */
+  setLimitParts?(parts: Record<string, LimitPart>): void
   /** Answers the requests of `EnginePlan.onQueueRequests`. */
   answerTakers?(thread: number, answers: QueueAnswer[]): void
   /** One sample per second, in order and without gaps; the last one has `last: true`. Can be read only once. */

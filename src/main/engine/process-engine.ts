@@ -13,7 +13,7 @@ import type { EngineEntries } from './threads/thread-supply.ts'
 import { findClockAddon } from './threads/ticker-clock.ts'
 import { allHeapsMb } from './threads/thread-heaps.ts'
 import { appCpuMeter } from './threads/vitals.ts'
-import type { QueueItem, QueueRequest } from './queues/queue-messages.ts'
+import type { QueueItem, ThreadRequest } from './queues/queue-messages.ts'
 
 /** The fraction of this machine's memory that a run may use; the rest is left for the node and other programs. */
 const MEMORY_SHARE = 0.5
@@ -81,17 +81,18 @@ export function createProcessEngine(
 }
 
 /** The node keeps and counts these, so they must have their form whatever the process sends. */
-function validRequests(requests: QueueRequest[]): QueueRequest[] {
+function validRequests(requests: ThreadRequest[]): ThreadRequest[] {
   const isText = (value: unknown): boolean => typeof value === 'string'
   const isItem = (item: QueueItem): boolean =>
     isText(item?.text) && [item.secrets ?? []].every((list) => Array.isArray(list) && list.every(isText))
-  return [requests]
-    .flat()
-    .filter((one) =>
-      one?.do === 'put'
-        ? isItem(one.item)
-        : Number.isInteger(one?.id) && (one.do === 'end' || Number.isFinite(one.waitMs)),
-    )
+  const isValid = (one: ThreadRequest): boolean => {
+    if (one?.do === 'put') return isItem(one.item)
+    if (one?.do === 'users') return Number.isInteger(one.count) && one.count >= 0
+    if (!Number.isInteger(one?.id)) return false
+    if (one.do === 'pass') return [one.loadMs, one.joinedMs, one.awayMs ?? 0].every(Number.isFinite)
+    return one.do === 'end' || one.do === 'leave' || (one.do === 'take' && Number.isFinite(one.waitMs))
+  }
+  return [requests].flat().filter(isValid)
 }
 
 /** Computed here, because the restricted process cannot read the limits of its container. */

@@ -12,7 +12,7 @@ import type { EnginePlan, EngineRun } from './plan.ts'
 import type { TryEvent } from '../../shared/contract/try-event.ts'
 import type { LogSettings } from './measure/log/request-log.ts'
 import type { InitialUsers } from '../../shared/results/run.ts'
-import type { QueueAnswer, QueueRequest } from './queues/queue-messages.ts'
+import type { QueueAnswer, ThreadRequest } from './queues/queue-messages.ts'
 import type { SharedChanges } from './shared-values/shared-store.ts'
 
 /** Messages between a node and the process that executes a run for it: the calls of `EngineRun`, and their results. */
@@ -64,7 +64,7 @@ export type ProcessReport =
   | { type: 'note'; note: Problem }
   | ({ type: 'ready' } & Pick<EngineRun, 'lane' | 'threads'>)
   | { type: 'users'; users: InitialUsers }
-  | { type: 'queue'; thread: number; requests: QueueRequest[] }
+  | { type: 'queue'; thread: number; requests: ThreadRequest[] }
   | SharedMessage
   | { type: 'sample'; sample: Sample }
   /** The plan was refused, or the run cannot go on. */

@@ -1,8 +1,11 @@
 import { decorated } from '../../shared/decorated.ts'
 import type { Sample } from '../../shared/results/sample.ts'
 import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
+import { sharedLimits } from '../../shared/task/steps/rate-limits.ts'
 import { queueUses } from '../../shared/task/steps/with-others.ts'
-import type { Engine, EngineRun } from './plan.ts'
+import type { Engine, EnginePlan, EngineRun } from './plan.ts'
+import type { LimitRequest, QueueAnswer, QueueRequest } from './queues/queue-messages.ts'
+import { RunLimits } from './queues/run-limits.ts'
 import { RunQueues } from './queues/run-queues.ts'
 
 /** A node can get a part of a run again after it had none. Its values wait for this long, ms. */
@@ -10,31 +13,45 @@ const KEPT_MS = 60_000
 
 interface Kept {
   queues: RunQueues
+  limits: RunLimits
   scenarios: number
   expiry?: NodeJS.Timeout
 }
 
-/** Gives the scenarios of each run the same queues, wherever the engine executes them. Their counts go into the samples. */
+/**
+ * Gives the scenarios of each run the same queues and rate limits, wherever the engine executes them. The counts of the
+ * queues go into the samples.
+ */
 export function withQueues(engine: Engine): Engine {
   const ofRuns = new Map<string, Kept>()
   return {
     async prepare(plan, onNote, signal) {
       const names = queueUses(plan.spec).map(({ queue }) => queue)
-      if (names.length === 0) return engine.prepare(plan, onNote, signal)
-      const run: EngineRun = await engine.prepare(
-        { ...plan, onQueueRequests: (thread, requests) => client.request(thread, requests) },
-        onNote,
-        signal,
-      )
+      const shared = sharedLimits(plan.spec).map((name) => [name, plan.spec.rateLimits![name]!] as const)
+      if (names.length + shared.length === 0) return engine.prepare(plan, onNote, signal)
+      const onQueueRequests: EnginePlan['onQueueRequests'] = (thread, requests) => {
+        queues.request(
+          thread,
+          requests.filter((one): one is QueueRequest => 'queue' in one),
+        )
+        limits.request(
+          thread,
+          requests.filter((one): one is LimitRequest => !('queue' in one)),
+        )
+      }
+      const run: EngineRun = await engine.prepare({ ...plan, onQueueRequests }, onNote, signal)
       const id = wholeOf(plan.runId)?.id ?? plan.runId
-      const kept = ofRuns.get(id) ?? { queues: new RunQueues(), scenarios: 0 }
+      const kept = ofRuns.get(id) ?? { queues: new RunQueues(), limits: new RunLimits(), scenarios: 0 }
       ofRuns.set(id, kept)
       clearTimeout(kept.expiry)
       kept.scenarios++
-      const client = kept.queues.join(names, (thread, answers) => run.answerTakers?.(thread, answers))
+      const answer = inBatches(run)
+      const queues = kept.queues.join(names, answer)
+      const limits = kept.limits.join(plan.runId, Object.fromEntries(shared), answer)
       let isOpen = true
       const close = (): void => {
-        client.close()
+        queues.close()
+        limits.close()
         if (isOpen && --kept.scenarios === 0) kept.expiry = setTimeout(() => ofRuns.delete(id), KEPT_MS).unref()
         isOpen = false
       }
@@ -42,13 +59,30 @@ export function withQueues(engine: Engine): Engine {
         try {
           for await (const sample of run.samples()) {
             if (sample.last) close()
-            yield { ...sample, tally: { ...sample.tally, queues: client.drain() } }
+            yield names.length === 0 ? sample : { ...sample, tally: { ...sample.tally, queues: queues.drain() } }
           }
         } finally {
           close()
         }
       }
-      return decorated(run, { samples, kill: () => run.kill().finally(close) })
+      return decorated(run, {
+        samples,
+        kill: () => run.kill().finally(close),
+        setLimitParts: (parts) => limits.setParts(parts),
+      })
     },
+  }
+}
+
+/** The answers of one turn of the event loop travel in one message for each thread. */
+function inBatches(run: EngineRun): (thread: number, answer: QueueAnswer) => void {
+  const unsent = new Map<number, QueueAnswer[]>()
+  const flush = (): void => {
+    for (const [thread, answers] of unsent) run.answerTakers?.(thread, answers)
+    unsent.clear()
+  }
+  return (thread, answer) => {
+    if (unsent.size === 0) setImmediate(flush)
+    if (unsent.get(thread)?.push(answer) === undefined) unsent.set(thread, [answer])
   }
 }

@@ -30,7 +30,7 @@ export type StageInput = string | Loose<StageSpec> | Loose<UserStage>
 export type LoadInput = {
   [Field in Exclude<keyof LoadSpec, 'startAfter' | 'shownPer'> | 'users' | 'iterations']?: Field extends 'stages'
     ? StageInput[]
-    : Field extends 'arrivals' | 'excludeRamp'
+    : Field extends 'arrivals' | 'excludeRamp' | 'cutOff'
       ? LoadSpec[Field]
       : string | number
 }

@@ -3,6 +3,7 @@ import type { WireError } from '../errors.ts'
 import type { LoadPlan } from '../task/load/load.ts'
 import type { AssignmentPhase, FileProgress, InitialUsers } from '../results/run.ts'
 import type { Sample, UserProgress } from '../results/sample.ts'
+import type { LimitPart } from '../task/steps/rate-limits.ts'
 import type { TaskSpec } from '../task/task.ts'
 import type { SocketLimits } from './socket-limits.ts'
 
@@ -164,6 +165,8 @@ export interface Assignment {
    * how many samples it had sent before the last time. Since protocol 1.4.
    */
   returned?: { times: number; samples: number }
+  /** The node's parts of the rate limits, by name. It has the whole of those that are not listed. Since protocol 1.5. */
+  limitParts?: Record<string, LimitPart>
   phase: AssignmentPhase
   /** Start of the run by the cluster clock, ms since the epoch; 0 until all nodes are ready. */
   startAt: number

@@ -5,6 +5,7 @@ import { measuredMs } from '../results/run-length.ts'
 import type { Summary } from '../results/summary.ts'
 import { levelsOf } from '../task/load/load.ts'
 import { hasScenarios, scenarioTasks } from '../task/scenarios/scenarios.ts'
+import { usedLimits } from '../task/steps/rate-limits.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { taskLoad } from '../task/workload/task-load.ts'
 import { isSameLoad } from './obstacles.ts'
@@ -49,9 +50,15 @@ function changesOf({ events }: Summary): string {
   return changes.map(({ detail }) => String(detail['to'])).join()
 }
 
+function limitsText(spec: TaskSpec): string {
+  return JSON.stringify(usedLimits(spec).map((name) => spec.rateLimits![name]))
+}
+
 function differenceOf(base: Part, run: Part): Message | null {
   if (base.spec !== null && run.spec !== null && base.spec.pacing !== run.spec.pacing)
     return msg('compare.pacing', { one: base.spec.pacing ?? '–', other: run.spec.pacing ?? '–' })
+  if (base.spec !== null && run.spec !== null && limitsText(base.spec) !== limitsText(run.spec))
+    return msg('compare.rateLimits')
   const [one, other] = [courseOf(base), courseOf(run)]
   if (one === null || other === null) return null
   const apart = one.levels.reduce((sum, level, i) => sum + Math.abs(level - other.levels[i]!), 0) / SAMPLES

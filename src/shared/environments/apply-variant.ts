@@ -11,7 +11,8 @@ import { metricNamed } from '../task/thresholds/metric-table.ts'
 import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
 import { failsOnlyAtEnd, holds } from '../task/thresholds/threshold.ts'
 import { visitLength } from '../task/workload/visit-length.ts'
-import { profileLoads, shortestMs } from '../task/variants/profiles.ts'
+import { mapLimits } from '../task/steps/rate-limits.ts'
+import { profileLimit, profileLoads, shortestMs } from '../task/variants/profiles.ts'
 import { scaledLoad } from '../task/variants/scale.ts'
 import { withLoadOptions } from '../task/variants/script-options.ts'
 
@@ -29,7 +30,9 @@ export function applyVariant({ spec: own, warnings }: WithWarnings, variant: Loa
   // A task that was copied from a run still has the tags of that run.
   if (isOwnLoad(variant)) return { spec: isOwnLoad(variantOf(own)) ? own : tagged, warnings }
   const notes: Problem[] = []
-  const spec = withFittingThresholds(withLoads(tagged, loadsOf(own, variant, notes)), variant, notes)
+  const [loads, { profile: name, scale = 1 }] = [loadsOf(own, variant, notes), variant]
+  const limited = mapLimits(withLoads(tagged, loads), (limit) => profileLimit(limit, loads, { name, scale }))
+  const spec = withFittingThresholds(limited, variant, notes)
   const parsed = parseWrittenTask(spec)
   if (!parsed.ok)
     throw new AppError('bad-input', msg('variant.refused', { name: variantName(variant) }), {

@@ -38,6 +38,7 @@ export const tableText = {
   'rare.unplannedUsers': { en: 'Users beyond preAllocatedVUs', 'zh-CN': '超出 preAllocatedVUs 的用户' },
   'rare.extraReplies': { en: 'Messages that matched after the reply', 'zh-CN': '回复之后仍匹配的消息' },
   'rare.punctualUsers': { en: 'Users in time for pauseUntil', 'zh-CN': '赶上 pauseUntil 的用户' },
+  'rare.unsentAtEnd': { en: 'Iterations still waiting to begin at the end', 'zh-CN': '结束时仍在等待开始的迭代' },
   'rare.lateUsers': { en: 'Users too late for pauseUntil', 'zh-CN': '未赶上 pauseUntil 的用户' },
 
   'queues.title': { en: 'Queues', 'zh-CN': '队列' },

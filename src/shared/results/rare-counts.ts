@@ -34,6 +34,8 @@ export interface RareCounts {
   /** How often users have waited for the moment of a `pauseUntil`, and how often they came after it. */
   punctualUsers?: number
   lateUsers?: number
+  /** Cancelled iterations that were waiting for their first request when their load ended. */
+  unsentAtEnd?: number
   queues?: QueueCounts[]
   /** Where the requests that followed redirects have ended. */
   redirects?: Redirect[]
@@ -58,6 +60,7 @@ export const RARE_COUNT_NAMES = [
   'extraReplies',
   'punctualUsers',
   'lateUsers',
+  'unsentAtEnd',
 ] as const
 
 /** Returns the sums that are not zero. */

@@ -266,6 +266,7 @@ const results = {
     extraReplies: count.optional(),
     punctualUsers: count.optional(),
     lateUsers: count.optional(),
+    unsentAtEnd: count.optional(),
     queues: queues.optional(),
     redirects: z.array(z.looseObject({ step: text, to: text, count })).optional(),
   }),

@@ -11,6 +11,8 @@ export type FlowAction =
   | { put: string; value: string }
   | Take
   | Moment
+  /** Waits for a turn at these `rateLimits`, like a step that names them. */
+  | { rateLimit: string | string[] }
   | CodeAction
 
 /** Takes the oldest value of a queue. If none comes within `wait`, the user gives up the rest of its iteration. */

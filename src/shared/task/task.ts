@@ -65,6 +65,8 @@ export interface LoadSpec {
   warmup?: string
   /** Excludes the ramp, or the first stage, from the result. The warm-up then follows it. */
   excludeRamp?: boolean
+  /** At the end of the duration, iterations send no further step. By default they are completed. */
+  cutOff?: boolean
   /** Only in a scenario: time from the start of the run until this load begins. */
   startAfter?: string
   /** Spacing of arrivals; default: uniform. */
@@ -336,6 +338,8 @@ export interface StepSpec extends Switchable, StepCode {
    * the closed model.
    */
   thinkTime?: string
+  /** Names of `rateLimits` at which the user waits before this step. */
+  rateLimit?: string | string[]
   /** Relative probability of this step; default 1. Only with the step order `weighted`. */
   weight?: number
   /**
@@ -442,6 +446,20 @@ export interface FlowChoice {
   do: FlowPart[]
 }
 
+/** How often users may pass the steps and parts of a flow that name it. */
+export interface RateLimit {
+  /** A number per second, or as written with a longer period: `240/m`. */
+  rate?: number | string
+  /** Instead of `rate`. They count from the start of the load. After the last, nobody passes. */
+  stages?: StageSpec[]
+  /** Who shares the rate. Default: all users of the run. */
+  per?: 'run' | 'scenario' | 'user'
+  /** How users share it, see `rate-schedule.ts`. Default: `steady`. */
+  mode?: 'steady' | 'catch-up' | 'lenient' | 'equal-parts'
+  /** Nobody waits. */
+  disabled?: true
+}
+
 /**
  * One of several workloads that run at the same time. Fields that it lacks are those of the task. A parsed scenario
  * always contains what it sends, unless the task has a script.
@@ -535,6 +553,8 @@ export interface TaskSpec {
   draw?: DrawSpec
   /** Data by name, for the variables `{{name.column}}`. */
   data?: Record<string, DataSpec>
+  /** By name. All scenarios can use them. */
+  rateLimits?: Record<string, RateLimit>
   monitors?: MonitorSpec[]
   tracing?: TracingSpec
   imported?: ImportRecord

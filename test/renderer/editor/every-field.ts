@@ -27,6 +27,7 @@ const steps = [
     auth: { type: 'bearer', token: '{{step.token}}' },
     checks: ['xpath "//h1" == "Shop"'],
     thinkTime: '1s-2s',
+    rateLimit: ['api', 'wave'],
     onFailure: 'continue',
     embedded: { match: '.*', exclude: '.*gif', parallel: 2, onFailure: 'ignore', cache: 'user', revalidate: true },
   },
@@ -51,11 +52,12 @@ const steps = [
 ]
 
 const workload = {
-  load: { connections: 2, duration: '10s', ramp: '2s', excludeRamp: true, warmup: '1s' },
+  load: { connections: 2, duration: '10s', ramp: '2s', excludeRamp: true, cutOff: true, warmup: '1s' },
   steps,
   flow: [
     { transaction: 'visit', includePauses: true, do: ['page', { repeat: 2, nextRow: ['events'], do: ['large'] }] },
     { pauseUntil: '5s', every: '2s' },
+    { rateLimit: 'api' },
     { put: 'orders', value: '{{step.token}}' },
     { code: 'console.log(1)', name: 'note', onFailure: 'continue' },
     { code: { file: 'sum.js', text: 'console.log(2)' } },
@@ -129,6 +131,10 @@ const shared = {
   schema: 'stampede.task/1',
   name: 'Shop',
   env: { PASSWORD: 'p' },
+  rateLimits: {
+    api: { rate: '240/m', per: 'scenario', mode: 'lenient' },
+    wave: { stages: ['0s:1.5', '5s:2'], disabled: true },
+  },
   data: {
     users: { csv: 'users.csv', mode: 'user', reuse: true, delimiter: ';', secret: ['pin'], content: 'name;pin\na;1\n' },
     goods: { csv: '/goods.csv', encoding: 'utf-16le', columns: ['id'], header: true, rows: 9, bytes: 99, hash },

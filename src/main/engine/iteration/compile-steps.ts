@@ -118,6 +118,8 @@ export interface CompiledStep {
   secrets: readonly number[]
   /** The same for the values of `draw`, if any is secret. */
   drawnSecrets?: ((iteration: Iteration) => string[]) | undefined
+  /** The rate limits at which the user waits before it. */
+  limits?: readonly string[] | undefined
   /** Think time after the step in iteration n, ms. */
   thinkMs(n: number): number
   /** Only for a think time with variables. Must be called before `thinkMs`. */
@@ -306,6 +308,7 @@ function compileEachStep(
       awaits: optional.flatMap(({ needs }) => needs),
       link: linkOf(step, placeOf),
       movedServers: step.servers,
+      limits: step.rateLimit === undefined ? undefined : [step.rateLimit].flat(),
       ...partsRead(checks, extractors, embedded, codeOfStep(spec, i, 'after').length > 0),
       embedded,
       ...afterFailure(step),
@@ -340,6 +343,7 @@ function withFlowCode(steps: readonly CompiledStep[], spec: TaskSpec): CompiledS
     embedded: null,
     hostHeader: undefined,
     link: undefined,
+    limits: undefined,
     thinkMs: () => 0,
   }
   return [...steps, ...flowCode(spec).map((action) => ({ ...like, name: action.name, ...afterFailure(action) }))]

@@ -51,7 +51,7 @@ export interface IterationLaneSettings {
   sink: IterationSink
   /** Required if the task has code. */
   code?: CreateCode | undefined
-  /** Required if its flow has `put`, `take` or `pauseUntil`. Without it, code has no queues. */
+  /** Required for `put`, `take`, `pauseUntil` and `rateLimit`. Without it, code has no queues. */
   waits?: FlowWaits | undefined
 }
 

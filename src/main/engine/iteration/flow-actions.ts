@@ -19,6 +19,7 @@ import type { IterationValues } from './conditions.ts'
 import type { Assignment, Instruction, Pause, WaitInstruction } from './flow-instructions.ts'
 import type { Iteration } from './iteration.ts'
 import { timesOfMoment, waitMsOf } from '../../../shared/task/steps/with-others.ts'
+import { limitsOf } from '../../../shared/task/steps/rate-limits.ts'
 import type { QueueItem } from '../queues/queue-messages.ts'
 import type { CodeAction } from '../../../shared/task/code.ts'
 
@@ -43,6 +44,7 @@ export function compileAction(
 ): Instruction {
   if ('pause' in action) return { do: 'pause', ...compilePause(action.pause, seed, context), seed }
   if ('pauseUntil' in action) return { do: 'wait', for: { do: 'until', ...timesOfMoment(action) } }
+  if ('rateLimit' in action) return { do: 'wait', for: { do: 'limit', names: limitsOf(action) } }
   if ('take' in action) return { do: 'wait', for: compileTake(action, context) }
   if ('put' in action) {
     const value = compileValue(action.value, seed, context, escapedAsInBody)

@@ -43,7 +43,7 @@ export interface Pause {
   read?: ((iteration: Iteration) => Text | null) | undefined
 }
 
-/** Stands for the step of an iteration that waits for a value or a moment, or for the end of its pause before a `put`. */
+/** Stands for the step of an iteration that waits for a value, a moment or a turn, or for the end of its pause before a `put`. */
 export const WAITING = 2 ** 20
 
 /** The instructions that `FlowWaits` executes. Unlike others, they cannot be executed ahead of the pauses before them. */
@@ -51,6 +51,7 @@ export type WaitInstruction =
   | { do: 'put'; queue: string; value: Assignment }
   | { do: 'take'; queue: string; waitMs: number; name: string; store: (iteration: Iteration, item: QueueItem) => void }
   | { do: 'until'; atMs: number; everyMs: number }
+  | { do: 'limit'; names: string[] }
 
 /** Jump targets (`end`, `repeat`, `otherwise`, `starts`, `to`) are indexes in the program. */
 export type Instruction =

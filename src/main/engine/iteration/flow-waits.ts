@@ -1,12 +1,14 @@
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { endsByTime, queueUses } from '../../../shared/task/steps/with-others.ts'
-import type { QueueItem, Queues } from '../queues/queue-messages.ts'
+import { usedLimits } from '../../../shared/task/steps/rate-limits.ts'
+import type { Limits, QueueItem, Queues } from '../queues/queue-messages.ts'
 import type { Scrub } from '../request/scrubber.ts'
 import type { RunTime } from '../schedule/run-time.ts'
 import { CodeSecrets, secretsPassedOn } from './code-secrets.ts'
 import { WAITING } from './flow-instructions.ts'
 import type { FlowProgram } from './flow-program.ts'
 import type { Iteration } from './iteration.ts'
+import { LimitWaits } from './limit-waits.ts'
 import { Moments, type MomentParts } from './moments.ts'
 import type { VirtualUser } from './virtual-user.ts'
 
@@ -15,25 +17,34 @@ export interface WaitingLane {
   users: { readonly hasMoved: boolean; isMoved(user: VirtualUser): boolean }
   /** Continues the flow. @param dueAt when its next step is due. @param givesUp ends the iteration instead. */
   goOn(iteration: Iteration, dueAt: number, givesUp: boolean): void
+  /** Ends an iteration instead of its next step. */
+  giveUp(iteration: Iteration): void
+  /** Does so for all iterations, from now on. */
+  cutOff(now: number): void
 }
 
-export interface FlowWaitParts extends Pick<MomentParts, 'timers' | 'count'> {
+export interface FlowWaitParts extends Pick<MomentParts, 'timers'> {
+  /** @param at on the thread's clock. */
+  count: (what: 'punctualUsers' | 'lateUsers' | 'unsentAtEnd', at: number) => void
   spec: TaskSpec
   program: FlowProgram | undefined
   queues: Queues
+  /** Without them, nobody waits at a rate limit. */
+  limits?: Limits | undefined
   /** Removes the secrets of the task. `secretsOf` returns those of an iteration. */
   scrub: Scrub
   secretsOf: (iteration: Iteration) => readonly string[]
 }
 
 /**
- * Executes `put`, `take` and `pauseUntil` for the users of a thread, and the queue functions of their code. A wait ends
- * with the load, and when its user moves elsewhere, because it would otherwise act in both places.
+ * Executes `put`, `take`, `pauseUntil` and `rateLimit` for the users of a thread, and the queue functions of their code. A
+ * wait ends with the load, and when its user moves elsewhere, because it would otherwise act in both places.
  */
 export class FlowWaits {
   readonly #parts: FlowWaitParts
   readonly #names: ReadonlySet<string>
   readonly #moments: Moments
+  readonly #limits: LimitWaits | null
   /** The functions that end the waits for values, each with its user. */
   readonly #takers = new Map<() => void, VirtualUser>()
   #lane!: WaitingLane
@@ -42,8 +53,15 @@ export class FlowWaits {
     this.#parts = parts
     this.#names = new Set(queueUses(parts.spec).map(({ queue }) => queue))
     this.#moments = new Moments({ ...parts, goOn: (...how) => this.#goOn(...how) })
+    const { spec, limits, timers } = parts
+    const used = usedLimits(spec).map((name) => [name, spec.rateLimits![name]!] as const)
+    this.#limits = limits && used.length > 0 ? new LimitWaits(Object.fromEntries(used), limits, timers) : null
     if (parts.program !== undefined)
       parts.program.put = (iteration, queue, text) => this.put(iteration, queue, { text })
+  }
+
+  get holdsUsers(): boolean {
+    return (this.#limits?.size ?? 0) > 0
   }
 
   attach(lane: WaitingLane): void {
@@ -55,10 +73,28 @@ export class FlowWaits {
     const wait = this.#parts.program!.awaitedBy(iteration)
     if (wait.do === 'put') return this.#goOn(iteration, dueAt, false)
     if (wait.do === 'until') return this.#moments.add(iteration, wait, dueAt)
+    if (wait.do === 'limit') return this.pass(iteration, wait.names, dueAt, (at) => this.#goOn(iteration, at, false))
     this.take(iteration, wait.queue, wait.waitMs, (item) => {
       if (item !== null) wait.store(iteration, item)
       this.#goOn(iteration, this.#parts.timers.now(), item === null)
     })
+  }
+
+  /** Waits for a turn at each of these rate limits. If the load ends first, so does the iteration. */
+  pass(iteration: Iteration, limits: readonly string[], dueAt: number, goOn: (at: number) => void): void {
+    if (this.#limits === null) return goOn(dueAt)
+    const { n, step } = iteration
+    this.#limits.pass(iteration, limits, dueAt, (at) => {
+      // It may have been cancelled at the end of the run.
+      if (!iteration.isActive || iteration.n !== n || iteration.step !== step) return
+      if (at === null) this.#lane.giveUp(iteration)
+      else goOn(at)
+    })
+  }
+
+  /** The iteration has given up before its first request, and counts as cancelled. */
+  countUnsent({ dueAt }: Iteration): void {
+    this.#parts.count('unsentAtEnd', dueAt)
   }
 
   /** Whether the task names this queue. */
@@ -90,10 +126,14 @@ export class FlowWaits {
     const endMs = isTimed ? time.endMs : time.stopMs
     const isOver = now - time.startedAt >= endMs
     this.#moments.follow({ ...time, endMs }, now)
+    this.#limits?.follow({ ...time, endMs })
+    if (!isTimed && this.holdsUsers) this.#limits!.end((_, hasNoTurn) => hasNoTurn, now)
     // If iterations are counted, no other node repeats the one that a moved user has begun.
     if (!isOver && !(isTimed && users.hasMoved)) return
     const mustEnd = (user: VirtualUser): boolean => isOver || users.isMoved(user)
     this.#moments.end(mustEnd, now)
+    this.#limits?.end(mustEnd, now)
+    if (isOver && this.#parts.spec.load.cutOff === true) this.#lane.cutOff(now)
     for (const [end, user] of this.#takers) if (mustEnd(user) && this.#takers.delete(end)) end()
   }
 

@@ -106,6 +106,7 @@ export class IterationLane implements Lane {
   #active = 0
   #pausing = 0
   #closed = false
+  #isCutOff = false
 
   constructor(parts: IterationLaneParts) {
     this.#parts = parts
@@ -115,7 +116,12 @@ export class IterationLane implements Lane {
     this.#notSent = parts.compiled.names.map((name) => msg('extract.notSent', { name: valueNameOf(name) }))
     this.#loader = parts.files === undefined ? null : this.#createLoader(parts.files)
     this.#code = parts.createCode?.((...request) => this.#sendForCode(...request)) ?? null
-    parts.waits?.attach({ users: this.users, goOn: (...how) => this.#afterWait(...how) })
+    parts.waits?.attach({
+      users: this.users,
+      goOn: (...how) => this.#afterWait(...how),
+      giveUp: (iteration) => this.#giveUp(iteration),
+      cutOff: (now) => this.#cutOff(now),
+    })
     this.#responses = new StepResponses(parts, this.#loader, this.#code)
     this.#laneSink = parts.options.watch?.(this.#createLaneSink(), parts) ?? this.#createLaneSink()
     this.#stepLanes = parts.compiled.steps.map(({ request }, step) => this.#laneTo(request, step, false))
@@ -296,6 +302,16 @@ export class IterationLane implements Lane {
   /** @param dueAt when the step is due. */
   #start(iteration: Iteration, dueAt: number, now: number): void {
     if (iteration.step === WAITING) return this.#parts.waits!.start(iteration, dueAt)
+    const { compiled, waits, timers = SYSTEM_TIMERS } = this.#parts
+    const limits = compiled.steps[iteration.step]?.limits
+    if (limits === undefined || waits === undefined) return this.#begin(iteration, dueAt, now)
+    waits.pass(iteration, limits, dueAt, (at) => {
+      if (this.#mustStop(iteration, timers.now())) this.#cancelOrDrop(iteration)
+      else this.#begin(iteration, at, timers.now())
+    })
+  }
+
+  #begin(iteration: Iteration, dueAt: number, now: number): void {
     const { steps, program } = this.#parts.compiled
     this.#parts.compiled.relogin?.beforeStep(iteration, now)
     iteration.beginStep(dueAt)
@@ -398,7 +414,27 @@ export class IterationLane implements Lane {
   /** Starts a later step, or cancels the iteration if sending is no longer allowed. */
   #startNext(iteration: Iteration, dueAt: number, now: number): void {
     if (this.#mustStop(iteration, now)) this.#cancelOrDrop(iteration)
+    else if (this.#isCutOff && !iteration.isLeaving) this.#giveUp(iteration)
     else this.#start(iteration, dueAt, now)
+  }
+
+  #cutOff(now: number): void {
+    this.#isCutOff = true
+    this.#thinking.wakeEarly((slot) => this.#parts.iterations[slot]!.isActive, now)
+  }
+
+  /** An iteration that has sent something counts with what it has done, also with its failures. */
+  #giveUp(iteration: Iteration): void {
+    const now = (this.#parts.timers ?? SYSTEM_TIMERS).now()
+    const whole = iteration.whole ?? iteration
+    if (whole !== iteration) return this.#afterStep(iteration, 0, true, now)
+    if (iteration.sentAt > 0 || iteration.failed) {
+      iteration.step = WAITING
+      return this.#end(iteration, now, 0)
+    }
+    iteration.isUnderway = true
+    this.#cancelOrDrop(iteration)
+    this.#parts.waits?.countUnsent(iteration)
   }
 
   #mustStop({ user, isLeaving }: Iteration, now: number): boolean {

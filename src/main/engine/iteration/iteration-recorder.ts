@@ -26,7 +26,7 @@ import { connectionScopeOf } from '../../../shared/task/running/connection-scope
 import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import { worksWithOthers } from '../../../shared/task/steps/with-others.ts'
-import type { Queues } from '../queues/queue-messages.ts'
+import type { Limits, Queues } from '../queues/queue-messages.ts'
 import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import { WAITING } from './flow-instructions.ts'
 import type { FlowWaitParts, FlowWaits } from './flow-waits.ts'
@@ -44,7 +44,7 @@ export interface RecordedLaneParts {
   /** Receives warnings for the user, such as a refused host. */
   log: (text: Text) => void
   code?: CreateCode | undefined
-  queues: Queues
+  queues: Queues & Limits
 }
 
 /** Creates a thread's lane for a task with steps, and its recorder. Throws AppError `bad-input`. */
@@ -77,7 +77,10 @@ export async function createRecordedLane(
       : new TransactionRecorder(recorder, steps, log, program, groupDurationsOf(spec))
   const withCode = names && (await import('./code-recorder.ts')).recordCode(sink, { spec, recorder, names, steps })
   const counter = steps.some(({ counted }) => counted !== undefined) ? await import('./counted-parts.ts') : null
-  const waits = await waitsOf({ spec, program, queues, secretsOf: (one) => sink.heldSecrets(one) }, recorder)
+  const waits = await waitsOf(
+    { spec, program, queues, limits: queues, secretsOf: (one) => sink.heldSecrets(one) },
+    recorder,
+  )
   const lane = await createIterationLane(prepared, {
     lanes: stepLanes,
     options,
@@ -97,9 +100,9 @@ function measured(steps: readonly CompiledStep[]): CompiledStep[] {
   return steps.filter(({ isCode }) => !isCode)
 }
 
-/** Few tasks have queues or moments, so the code for them is loaded on demand. */
+/** Few tasks have queues, moments or rate limits, so the code for them is loaded on demand. */
 async function waitsOf(
-  parts: Pick<FlowWaitParts, 'spec' | 'program' | 'queues' | 'secretsOf'>,
+  parts: Pick<FlowWaitParts, 'spec' | 'program' | 'queues' | 'limits' | 'secretsOf'>,
   recorder: Recorder,
 ): Promise<FlowWaits | undefined> {
   if (!worksWithOthers(parts.spec)) return undefined
@@ -497,7 +500,8 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
   /** An iteration that a failed step has stopped also ends its transactions. */
   override ended(iteration: Iteration, now: number, isStopped?: boolean): void {
     // One that was given up while it waited would look faster than it is.
-    if (isStopped === true && iteration.step === WAITING) this.#open[iteration.slot] = []
+    if (iteration.step === WAITING && (isStopped === true || iteration.loopFailure === null))
+      this.#open[iteration.slot] = []
     while ((this.#open[iteration.slot]?.length ?? 0) > 0) this.end(iteration)
     super.ended(iteration, now, isStopped)
   }

@@ -55,6 +55,7 @@ export class LiveTally {
   extraReplies = 0
   punctualUsers = 0
   lateUsers = 0
+  unsentAtEnd = 0
   bytesSent = 0
   bytesReceived = 0
   readonly statuses = new Uint32Array(STATUSES)
@@ -180,7 +181,7 @@ export class LiveTally {
     this.failedAtEnd = this.emptyIterations = this.skippedSteps = 0
     this.restartedUsers = this.unplannedUsers = this.refreshes = this.refusedRefreshes = this.challenges = 0
     this.sentWith = undefined
-    this.punctualUsers = this.lateUsers = 0
+    this.punctualUsers = this.lateUsers = this.unsentAtEnd = 0
     this.resent = this.relogins = this.pacingMissed = this.unstartedUsers = this.pausesSkipped = this.extraReplies = 0
     this.requests = this.bytesSent = this.bytesReceived = 0
     this.statuses.fill(0)

@@ -43,18 +43,9 @@ export class RunQueues {
   }
 
   /** @param names the queues that the scenario may use. */
-  join(names: readonly string[], send: (thread: number, answers: QueueAnswer[]) => void): QueueClient {
+  join(names: readonly string[], answer: (thread: number, answer: QueueAnswer) => void): QueueClient {
     const client = `${++this.#clients}.`
     const counts = new Map(names.map((name) => [name, noQueueCounts(name)]))
-    const unsent = new Map<number, QueueAnswer[]>()
-    const flush = (): void => {
-      for (const [thread, answers] of unsent) send(thread, answers)
-      unsent.clear()
-    }
-    const answer = (thread: number, one: QueueAnswer): void => {
-      if (unsent.size === 0) this.#timers.nextTurn(flush)
-      if (unsent.get(thread)?.push(one) === undefined) unsent.set(thread, [one])
-    }
     return {
       request: (thread, requests) => {
         for (const request of requests) {

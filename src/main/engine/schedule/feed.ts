@@ -12,7 +12,7 @@ import type { Absence, Sample, UserProgress } from '../../../shared/results/samp
 import type { ClosedLoad, LoadProfile } from '../../../shared/task/load/load.ts'
 import type { Schedule } from './schedule.ts'
 import { UserTurns } from './user-turns.ts'
-import { ActiveUsers } from './virtual-users.ts'
+import { ActiveUsers } from '../../../shared/cluster/active-users.ts'
 import type { UserIterations } from './user-iterations.ts'
 import { withUsers } from '../../../shared/task/workload/changed-load.ts'
 import type { UserLimit } from './user-limit.ts'
@@ -290,6 +290,11 @@ export class ClosedFeed implements Feed {
       ...(hasFinished ? {} : { activeUsers: atMs < this.#fromMs || lacksRows ? 0 : this.#usersAt(atMs) }),
       ...(reportsProgress(this.#load) ? { users: { progress: this.#progress(), shareFromMs: this.#shareFromMs } } : {}),
     }
+  }
+
+  /** The users that have started, and have iterations left. */
+  activeAt(ms: number): number {
+    return ms < this.#fromMs ? 0 : this.ended(ms) ? this.#outstanding() : this.#usersAt(ms)
   }
 
   #usersAt(ms: number): number {

@@ -7,4 +7,8 @@ export interface RunTime {
   stopMs: number
   /** When users have last come from another thread or node, ms of the run. */
   joinedMs: number
+  /** When the load begins, ms of the run. */
+  loadStartMs: number
+  /** The users of the thread that are active now. */
+  activeUsers(): number
 }

@@ -21,7 +21,7 @@ import type { TickerLink } from './ticker.ts'
 import type { LogSettings } from '../measure/log/request-log.ts'
 import type { WithLog } from '../../../shared/results/run-log.ts'
 import type { WithServers } from '../../../shared/environments/reached-servers.ts'
-import type { QueueAnswer, QueueRequest } from '../queues/queue-messages.ts'
+import type { QueueAnswer, ThreadRequest } from '../queues/queue-messages.ts'
 
 /** Messages between the engine and its threads. */
 
@@ -96,7 +96,7 @@ export type ThreadReport =
   | { type: 'lane'; lane: LaneName }
   /** Lines of the request log. */
   | { type: 'requests'; lines: string }
-  | { type: 'queue'; requests: QueueRequest[] }
+  | { type: 'queue'; requests: ThreadRequest[] }
   | { type: 'refused'; error: WireError }
   | { type: 'second'; second: ThreadSecond }
   /** A script has written a line to its log. */

@@ -39,8 +39,8 @@ export interface ThreadRunParts {
   plan: Pick<ThreadPlan, 'load' | 'share' | 'seed'>
   lane: Lane
   users?: LaneUsers | undefined
-  /** Only if users wait for values or moments. It is told the time at the start, and with each housekeeping. */
-  waits?: { tick(now: number, time: RunTime): void } | undefined
+  /** Only if users wait for values, moments or rate limits. It is told the time at the start, and with each housekeeping. */
+  waits?: { tick(now: number, time: RunTime): void; readonly holdsUsers?: boolean } | undefined
   /** The object from which the lane reads its limits. It is changed in place when the share changes. */
   limits: Limits
   /** Unlimited by default. */
@@ -147,8 +147,7 @@ export class ThreadRun {
     }
     this.#passAt = this.#timers.now()
     this.#parts.recorder.begin(at)
-    const { load } = this.#parts.plan
-    this.#parts.lane.setLoadStart?.(at + ((load.model === 'open' ? load.profile : load.users)?.waitMs ?? 0))
+    this.#parts.lane.setLoadStart?.(at + this.#loadStartMs)
     this.#joinedMs = fromMs
     this.#tellTime(this.#passAt)
     this.#tune(0, 0)
@@ -270,7 +269,17 @@ export class ThreadRun {
       endMs: this.#feed.endMs,
       stopMs: this.#stopMs,
       joinedMs: this.#joinedMs,
+      loadStartMs: this.#loadStartMs,
+      activeUsers: () =>
+        this.#feed instanceof ClosedFeed
+          ? this.#feed.activeAt(now - this.#startedAt)
+          : this.#parts.recorder.outstanding,
     })
+  }
+
+  get #loadStartMs(): number {
+    const load = this.#load
+    return (load.model === 'open' ? load.profile : load.users)?.waitMs ?? 0
   }
 
   /** Closes the seconds of a pause, and drops what was due in them. */
@@ -396,7 +405,9 @@ export class ThreadRun {
     if (this.#ended) return true
     const nowMs = now - this.#startedAt
     const over = this.#feed.ended(nowMs)
-    this.#overSinceMs = over ? Math.min(this.#overSinceMs, nowMs) : Infinity
+    // The last of a number of iterations have their whole time after the last turn at a rate limit.
+    const sinceMs = this.#parts.waits?.holdsUsers === true ? Infinity : this.#overSinceMs
+    this.#overSinceMs = over ? Math.min(sinceMs, nowMs) : Infinity
     if (!over) this.#leavingFromMs = Infinity
     if (!over) return false
     const { lane, recorder, timeoutMs, gracefulStopMs } = this.#parts

@@ -56,7 +56,7 @@ export class FlowWriter {
 
   #leaf(node: Extract<ThreadNode, { kind: 'request' | 'pause' | 'code' }>): FlowPart[] {
     if (node.kind === 'code') return this.#code!.action(node.element, node.write(), node.isSampler)
-    const { size, values, notes } = this.#context
+    const { size, values, notes, limits, isStage, isTcp } = this.#context
     if (node.kind === 'request') {
       node.sampler.bindings = this.variables.bindings(node.calls)
       const stored = [...node.calls].flatMap(([call, name]) => (node.sampler.bindings.has(call) ? [name] : []))
@@ -74,7 +74,9 @@ export class FlowWriter {
     const pause = thinkTimeOf(pauseIn(others, values, notes, areTogether))
     const parts = [...(this.#code?.pause(computed) ?? []), ...(pause === undefined ? [] : [{ pause }])]
     if (node.sampler !== undefined) for (const part of parts) this.pauses.set(part, node.sampler.name)
-    return parts
+    // A request has the limits in its step. A sampler that sends nothing takes a turn too.
+    const limit = node.sampler !== undefined || isStage || isTcp ? null : limits.of(node.elements)
+    return limit === null ? parts : [limit, ...parts]
   }
 
   #controller(node: Controller): FlowPart[] {

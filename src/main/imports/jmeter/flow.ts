@@ -34,7 +34,10 @@ export interface WrittenFlow {
   stage?: GroupCode['stages'][number]
 }
 
-export interface FlowSettings extends Pick<ThreadContext, 'size' | 'kept' | 'keptInUrls' | 'shared' | 'placeOf'> {
+export interface FlowSettings extends Pick<
+  ThreadContext,
+  'size' | 'kept' | 'keptInUrls' | 'shared' | 'placeOf' | 'limits'
+> {
   hasTimers: boolean
   /** The same users execute several iterations. */
   hasUsers: boolean
@@ -77,11 +80,6 @@ export class FlowReader {
   /** How often a loop around all requests of the thread group repeats them. */
   get loops(): number {
     return this.#iteration.loops
-  }
-
-  /** Whether a loop repeats as often as the responses demand. */
-  get hasOpenLoop(): boolean {
-    return allIn(this.#iteration.nodes).some((node) => isOfType(node, /^(?:While|Foreach)Controller$/))
   }
 
   /** Returns a function that gives the flow for the selected steps. */

@@ -1,7 +1,8 @@
-import { stepsIn, sumOfFlow } from '../../../shared/task/steps/flow.ts'
+import { endsByTime } from '../../../shared/task/steps/with-others.ts'
+import { blocksIn, stepsIn, sumOfFlow } from '../../../shared/task/steps/flow.ts'
 import { totalIterations, isClosed } from '../../../shared/task/load/load.ts'
 import { longestFlowPausesMs, parseThinkTime } from '../../../shared/task/steps/steps.ts'
-import type { FlowPart, StepSpec, TransportSpec } from '../../../shared/task/task.ts'
+import type { FlowPart, LoadSpec, StepSpec, TransportSpec } from '../../../shared/task/task.ts'
 import { FoundAuth } from '../common/auth.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
 import { StepNames } from '../common/names.ts'
@@ -12,9 +13,10 @@ import { extractedBy, type UsedNames } from './extractors.ts'
 import { FlowReader, type WrittenFlow } from './flow.ts'
 import type { PlanParts } from './thread-tree.ts'
 import type { Sampler } from './sampler.ts'
-import { noteRepeated, threadGroupLoad, type GroupLoad } from './load.ts'
+import { loadAtLimit, noteRepeated, scheduleEnd, threadGroupLoad, type GroupLoad } from './load.ts'
 import type { PlanElement } from './document/plan.ts'
-import { noteSpacing, pacingOf, timedRate } from './rates.ts'
+import type { PlanLimits } from './rates.ts'
+import { limitsOf } from '../../../shared/task/steps/rate-limits.ts'
 import { onFailureOf, stopsOf } from './failures.ts'
 import { GroupSteps } from './steps.ts'
 import { followsRedirects, timeChecks, transportOf } from './transport.ts'
@@ -24,7 +26,7 @@ import { SharedSequences } from './shared-sequences.ts'
 import { keepsUsers } from '../../../shared/task/users/user-rows.ts'
 import { keptIfMissing } from './missing-values.ts'
 import { withRawBodies } from '../common/raw-bodies.ts'
-import { isHttp } from './element-kinds.ts'
+import { isHttp, isTcp } from './element-kinds.ts'
 import { isOnlyCode, withGroupCode, type GroupCode } from './group-code.ts'
 import type { Survey } from './survey.ts'
 import type { ThreadCode } from './thread-code.ts'
@@ -47,6 +49,7 @@ interface Context {
   unread: UnreadParts
   parts: PlanParts
   survey: Survey
+  limits: PlanLimits
   /** The code for these thread groups, if the plan has code. */
   codeFor: (groups: readonly PlanElement[]) => ThreadCode | undefined
 }
@@ -90,7 +93,7 @@ export class GroupReader {
 
   /** @param beside thread groups that are executed once before or after the run. */
   open(group: PlanElement, beside: readonly PlanElement[], isFirst: boolean): OpenGroup {
-    const { plan, values, used, parts, data, notes, options } = this.#context
+    const { plan, values, used, parts, data, notes, options, limits } = this.#context
     const code = this.#context.codeFor([group, ...beside])
     const extractedIn = (elements: readonly PlanElement[]): string[] =>
       extractedBy(code ? [] : elements, values, used).flatMap(({ name, expression }) =>
@@ -105,7 +108,14 @@ export class GroupReader {
     for (const sampler of samplers) this.#context.unread.addRequest(sampler, false)
     const placeOf = this.#places(group, load, samplers)
     const kept = keptIfMissing(code ? [] : reader.samplers, values, used)
-    const settings = { ...kept, size: load, shared: this.#shared, placeOf, hasTimers: options.thinkTime !== false }
+    const settings = {
+      ...kept,
+      size: load,
+      shared: this.#shared,
+      placeOf,
+      limits,
+      hasTimers: options.thinkTime !== false,
+    }
     const flows = readers.map((one) => one.write({ ...settings, hasUsers: !load.isOnce && keepsUsers(load.load) }))
     const inGroup = <T>(translate: () => T): T => values.within(reader.values, translate)
     const steps = inGroup(() => new GroupSteps({ ...this.#context, placeOf, code }, samplers))
@@ -160,20 +170,17 @@ export class GroupReader {
   }
 
   #loadOf(group: PlanElement, reader: FlowReader): GroupLoad {
-    const { plan, values, notes } = this.#context
-    const timed = timedRate(reader.samplers, plan, values)
-    if (timed !== null && reader.hasOpenLoop) notes.skip(group.name, 'rate-with-loop')
-    noteSpacing(reader.samplers, notes)
-    const pacing = pacingOf(group, reader.samplers, values)
-    const untimed = pacing === undefined ? null : threadGroupLoad(group, reader, values, null, notes)
-    return pacing !== undefined && untimed?.isOnce === false && isClosed(untimed.load)
-      ? { ...untimed, pacing }
-      : threadGroupLoad(group, reader, values, timed, notes)
+    const [{ values, notes, limits }, { samplers }] = [this.#context, reader]
+    const endsAfter = scheduleEnd(samplers, limits, group.properties.flag('ThreadGroup.scheduler'))
+    const load = threadGroupLoad(group, reader, values, endsAfter, notes)
+    const [name] =
+      samplers.length === 1 && isTcp(samplers[0]!.element) ? limitsOf(limits.of(samplers[0]!.scope) ?? {}) : []
+    return name === undefined ? load : { ...load, load: loadAtLimit(load, limits.all[name]!) }
   }
 
   #build(
     group: PlanElement,
-    { load, pacing, delay, users, isOnce, isOneLoop }: GroupLoad,
+    { load, delay, users, isOnce, isOneLoop }: GroupLoad,
     groupSteps: GroupSteps,
     samplers: readonly Sampler[],
     written: WrittenFlow & { coded: GroupCode | undefined },
@@ -196,7 +203,7 @@ export class GroupReader {
     const transport = transportOf(sent, steps, values, notes)
     const { follow } = transport
     const draft: Draft = {
-      load,
+      load: outlastsDuration(load, steps, flow) ? { ...load, cutOff: true } : load,
       steps: steps.map((step, i): StepSpec => {
         const sampler = sent.find(({ name }) => name === step.name)!
         const checks = [...(step.checks ?? []), ...timeChecks(sampler, sent, values)]
@@ -205,11 +212,11 @@ export class GroupReader {
           ...found.authorized(step.request, i),
           ...(checks.length === 0 ? {} : { checks }),
           ...onFailureOf(sampler, group, notes),
+          ...(isInLoad(sampler) && this.#context.limits.of(sampler.scope)),
           ...(follow && !followsRedirects(sampler) ? { follow: false } : {}),
         }
       }),
       flow,
-      ...(pacing === undefined ? {} : { pacing }),
       ...stopsOf(sent, group, { users, isOnce }, notes, written.coded?.thread.plan.parts.survey),
       ...found.ofTask,
       ...cookiesOf(group, sent, { hasUsers, isOnce, isOneLoop }, notes),
@@ -222,18 +229,36 @@ export class GroupReader {
   }
 
   #validated(draft: Draft): Draft | null {
-    const { values, notes, data } = this.#context
+    const { values, notes, data, limits } = this.#context
     const { vars, env, draw } = values
     const valuesOf = (variable: string): string | undefined =>
       data.examples.get(variable) ?? { ...vars, ...env }[variable.replace(/^(?:vars|env)\./, '')]
     const task = repaired(
-      { ...draft, steps: withRawBodies(draft.steps, valuesOf), vars, env, draw, data: data.data },
+      {
+        ...draft,
+        steps: withRawBodies(draft.steps, valuesOf),
+        vars,
+        env,
+        draw,
+        data: data.data,
+        rateLimits: limits.all,
+      },
       notes,
     )
     if (task === null) return null
-    const { vars: _, env: __, draw: ___, data: ____, ...own } = task
+    const { vars: _, env: __, draw: ___, data: ____, rateLimits: _limits, ...own } = task
     return own
   }
+}
+
+/** At the end of its duration, a thread of JMeter stops in the middle of its iteration. */
+function outlastsDuration(load: LoadSpec, steps: readonly StepSpec[], flow: readonly FlowPart[]): boolean {
+  const pauses = steps.some(({ thinkTime }) => thinkTime !== undefined) || blocksIn(flow).some((one) => 'pause' in one)
+  return isClosed(load) && endsByTime({ load }) && (sumOfFlow(flow, 'max', () => 1) > 1 || (pauses && flow.length > 1))
+}
+
+function isInLoad({ once, element }: Sampler): boolean {
+  return once !== 'setup' && once !== 'teardown' && !isTcp(element)
 }
 
 /** With a target rate, there are no virtual users, so files are cached per iteration. */

@@ -18,6 +18,7 @@ import { withIncluded } from './included.ts'
 import { elementsOf, PlanElement } from './document/plan.ts'
 import { UnreadParts } from './unread.ts'
 import { isScript } from './plain/scripts.ts'
+import { PlanLimits } from './rates.ts'
 import { readSettingsFiles } from './settings-files.ts'
 import { PlanValues } from './values.ts'
 import { readXml } from './document/xml.ts'
@@ -95,7 +96,8 @@ export function namesReadBy(written: string, options: ImportOptions): string[] {
   // A disabled thread group is imported if all are disabled.
   const all = [plan, ...plan.children.filter(({ type }) => type.endsWith('ThreadGroup')), ...elements]
   const named = (kind: 'reads' | 'propertyReads'): string[] => [...survey.names(all, kind).named]
-  return [...named('propertyReads'), ...named('reads').filter((name) => values.isDefined(name))]
+  const ofTimers = all.some(({ type }) => type.endsWith('RandomTimer')) ? ['timer.factor'] : []
+  return [...named('propertyReads'), ...ofTimers, ...named('reads').filter((name) => values.isDefined(name))]
 }
 
 interface OpenPlan {
@@ -170,7 +172,8 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
   const ofPlan = plan.children.filter((one) => one.isEnabled && phaseOf(one) < 0)
   const codeFor = (groups: readonly PlanElement[]): ThreadCode | undefined =>
     code && new ThreadCode(code, [plan, ...ofPlan, ...groups.flatMap(inside)], data)
-  const reader = new GroupReader({ ...open, data, options, used, codeFor })
+  const limits = new PlanLimits(values, notes)
+  const reader = new GroupReader({ ...open, data, options, used, codeFor, limits })
   const isSerial = plan.properties.flag('TestPlan.serialize_threadgroups')
   const { groups: main, once } = groupsOf(open, (enabled) =>
     code === undefined ? plainStages(enabled, values) : codedStages(enabled, inside, isSerial, code),
@@ -197,7 +200,7 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
   if (read.length === 0) throw nothingIn(plan, notes)
   const spec = requireTaskSpec({
     ...nameFrom(plan.name),
-    ...shared(values, data),
+    ...shared(values, data, limits.usedBy(read.map(({ task }) => task))),
     ...(read.length === 1 ? taskOf(read[0]!.task) : { scenarios: scenariosOf(read, isSerial, values, notes) }),
   })
   noteParts(read, values, notes)
@@ -268,9 +271,9 @@ function settersIn(text: string, scripts: readonly ScriptNames[]): (name: string
   }
 }
 
-/** The properties in files beside the plan, if the plan uses any. JMeter gets these files with `-q`. */
+/** The properties in files beside the plan, if the plan uses any, or has timers that `timer.factor` changes. JMeter gets these files with `-q`. */
 function propertiesBeside(text: string, files: FilesBeside): ReadonlyMap<string, string> {
-  if (!/\$\{__(?:P|property)\(|props\b|getProp|image_parser">true/.test(text)) return new Map()
+  if (!/\$\{__(?:P|property)\(|props\b|getProp|image_parser">true|RandomTimer\b/.test(text)) return new Map()
   const lines = PROPERTY_FILES.flatMap((path) => files.startOf(path, MAX_TEXT).split(/\r?\n/))
   return new Map(
     lines.flatMap((line) => {
@@ -331,9 +334,9 @@ function planParts(
   }
 }
 
-function shared({ vars, env, draw }: PlanValues, { data }: PlanData): object {
+function shared({ vars, env, draw }: PlanValues, { data }: PlanData, rateLimits: object): object {
   return Object.fromEntries(
-    Object.entries({ vars, env, draw, data }).filter(([, entries]) => Object.keys(entries).length > 0),
+    Object.entries({ vars, env, draw, data, rateLimits }).filter(([, entries]) => Object.keys(entries).length > 0),
   )
 }
 

@@ -1,5 +1,5 @@
-import type { LoadSpec, StageSpec, UserStage } from '../../../shared/task/task.ts'
-import { isClosed } from '../../../shared/task/load/load.ts'
+import type { RateLimit, LoadSpec, StageSpec, UserStage } from '../../../shared/task/task.ts'
+import { compileLoad, isClosed, totalIterations, until, usersUntil } from '../../../shared/task/load/load.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { rounded, constantRate } from '../common/rounding.ts'
 import type { GroupSize } from './data.ts'
@@ -8,28 +8,16 @@ import type { PlanElement } from './document/plan.ts'
 import { waitForAll } from './timers.ts'
 import { groupStages } from './user-stages.ts'
 import type { PlanValues } from './values.ts'
-import { MIN_RATE, writtenRate } from '../../../shared/task/load/rate-text.ts'
+import { limitsOf, peakOfLimit } from '../../../shared/task/steps/rate-limits.ts'
+import type { PlanLimits } from './rates.ts'
 
-/** The load of a thread group. JMeter defines it by users and loops. It becomes a rate if a timer sets one. */
+/** The load of a thread group. JMeter defines it by users and loops. Its timers limit the rate, see `rates.ts`. */
 
 /** The duration that is used if the load of the plan has no end. */
 const ENDLESS = '5m'
-/** If users have their turn more often, one slow response makes a pool drop iterations, which JMeter only delays. */
-const MAX_TURNS_PER_SECOND = 4
-
-/** The highest rate of iterations that the timers allow. */
-export interface TimedRate {
-  /** A constant rate, or one that changes. */
-  rate: number | StageSpec[]
-  /** Each user sends its first iteration at once. The timers delay only the later ones. */
-  isFirstFree: boolean
-  /** The users log in once, or pause. */
-  needsUsers: boolean
-}
 
 export interface GroupLoad extends GroupSize {
   load: LoadSpec
-  pacing?: string
   /** Each user sends its requests once. */
   isOnce: boolean
   /** Each user executes the thread group once, with a loop inside. */
@@ -38,12 +26,15 @@ export interface GroupLoad extends GroupSize {
   delay: number
 }
 
-/** @param inside the requests of the thread group, and loops around all of them. */
+/**
+ * @param inside the requests of the thread group, and loops around all of them.
+ * @param endsAfter the seconds after which a timer stops the thread group; Infinity if none does.
+ */
 export function threadGroupLoad(
   group: PlanElement,
   inside: { isEndless: boolean; loops: number; samplers: readonly Sampler[] },
   values: PlanValues,
-  timed: TimedRate | null,
+  endsAfter: number,
   notes: ImportNotes,
 ): GroupLoad {
   const { properties } = group
@@ -55,13 +46,8 @@ export function threadGroupLoad(
   if (shaped !== null) {
     properties.ignore('ThreadGroup.main_controller')
     const users = 'rate' in shaped || shaped.stages === undefined ? (shaped.connections ?? 1) : maxUsers(shaped.stages)
-    const { load, seconds } = { load: shaped, seconds: secondsOf(shaped) }
-    if (timed !== null && !isClosed(load)) notes.skip(`${group.name}: Throughput Timer`, 'unsupported')
     return {
-      load:
-        timed === null || !isClosed(load)
-          ? load
-          : rateLoad(timed, users, { seconds, ramp: load.stages ? seconds : parseFloat(load.ramp ?? '0') }, notes),
+      load: endedAfter(shaped, endsAfter),
       users,
       iterations: Infinity,
       isOnce: false,
@@ -72,19 +58,17 @@ export function threadGroupLoad(
   const controller = properties.inner('ThreadGroup.main_controller')
   const written = values.number(controller?.text('LoopController.loops') ?? '', 1)
   const isEndless = written < 0 || inside.isEndless
-  const seconds = properties.flag('ThreadGroup.scheduler') ? setting('duration') : 0
+  const scheduled = properties.flag('ThreadGroup.scheduler') ? setting('duration') : 0
+  const seconds = endsAfter < (scheduled || Infinity) ? endsAfter : scheduled
   const [planned, rampTime] = [Math.max(1, Math.round(setting('num_threads', 1))), setting('ramp_time')]
   const users = seconds > 0 && seconds < rampTime ? Math.ceil((planned * seconds) / rampTime) : planned
   if (users < planned) notes.skip(`${group.name}: ${planned}`, 'late-users', { n: users })
-  const delay = properties.flag('ThreadGroup.scheduler') || seconds > 0 ? setting('delay') : 0
-  if (isEndless && seconds === 0 && !Array.isArray(timed?.rate))
-    notes.skip(`${group.name}: ∞`, 'endless', { duration: ENDLESS })
+  const delay = properties.flag('ThreadGroup.scheduler') ? setting('delay') : 0
+  if (isEndless && seconds === 0) notes.skip(`${group.name}: ∞`, 'endless', { duration: ENDLESS })
   const iterations = isEndless ? Infinity : users * Math.max(1, Math.round(written)) * inside.loops
   const isOnce = iterations === users
   const isOneLoop = written === 1 && (inside.isEndless || inside.loops > 1)
   const whole = { users, iterations, isOnce, isOneLoop, delay }
-  if (timed !== null && !(isOnce && timed.isFirstFree))
-    return { load: rateLoad(timed, users, { seconds, iterations, ramp: rampTime }, notes), ...whole }
   const ramp = isOnce && waitForAll(inside.samplers[0], users, values) ? 0 : rampTime
   const load = {
     connections: users,
@@ -115,23 +99,38 @@ export function noteRepeated({ name, properties }: PlanElement, values: PlanValu
   properties.ignore(...ofLoad.map((one) => `ThreadGroup.${one}`))
 }
 
-function rateLoad(
-  { rate, needsUsers }: TimedRate,
-  users: number,
-  { seconds, ramp, iterations = Infinity }: { seconds: number; ramp: number; iterations?: number },
-  notes: ImportNotes,
-): LoadSpec {
-  if (Array.isArray(rate) && (iterations !== Infinity || (seconds > 0 && seconds < secondsOf({ stages: rate }) - 1)))
-    notes.skip('Throughput Shaping Timer', 'timer-length')
-  const peak = Array.isArray(rate) ? Math.max(...rate.map(({ target }) => target)) : rate
-  const limit = needsUsers || peak / users <= MAX_TURNS_PER_SECOND ? { userPool: users } : { connections: users }
-  if (Array.isArray(rate)) return { ...withoutStages(rate), ...limit }
-  if (users > 1 && Math.abs(ramp - users / rate) > 1) notes.skip('Ramp-up', 'timer-ramp')
-  if (rate < MIN_RATE) notes.skip(`${rounded(rate * 60)}/min`, 'least-rate', { least: writtenRate(MIN_RATE, 'h') })
-  const constant = constantRate(Math.max(MIN_RATE, rate))
-  if (iterations !== Infinity && (seconds === 0 || iterations / constant.rate <= seconds))
-    return { ...constant, requests: iterations, ...limit }
-  return { ...constant, duration: seconds > 0 ? inSeconds(seconds) : ENDLESS, ...limit }
+/**
+ * A Throughput Shaping Timer stops the thread group at the end of its schedule. Where users may never get to it, the load
+ * keeps a length of its own.
+ */
+export function scheduleEnd(samplers: readonly Sampler[], limits: PlanLimits, hasLength: boolean): number {
+  const ends = samplers.flatMap(({ scope, perIteration }) =>
+    perIteration >= 1 || !hasLength ? limitsOf(limits.of(scope) ?? {}).map((name) => secondsOf(limits.all[name]!)) : [],
+  )
+  return Math.min(...ends.filter((seconds) => seconds > 0))
+}
+
+function endedAfter(load: LoadSpec, seconds: number): LoadSpec {
+  if (secondsOf(load) <= seconds) return load
+  if (load.stages === undefined && parseFloat(load.ramp ?? '0') <= seconds)
+    return { ...load, duration: inSeconds(seconds) }
+  const plan = compileLoad(load)
+  const whole = plan.model === 'open' ? plan.profile : usersUntil(plan, 1000 * seconds)
+  const stages = until(whole, 1000 * seconds).pieces.map(({ durationMs, target }) => ({
+    duration: inSeconds(durationMs / 1000),
+    ...(plan.model === 'open' ? { target: rounded(target) } : { users: Math.round(target) }),
+  }))
+  return { ...(load.arrivals && { arrivals: load.arrivals }), stages: stages as NonNullable<LoadSpec['stages']> }
+}
+
+/** A task over TCP has no steps to wait at, so the rate of its timer becomes its load. */
+export function loadAtLimit({ load, users }: GroupLoad, limit: RateLimit): LoadSpec {
+  if (!isClosed(load)) return load
+  if (limit.stages !== undefined) return { ...withoutStages(limit.stages), connections: users }
+  const [rate, requests] = [peakOfLimit(limit) * (limit.per === 'user' ? users : 1), totalIterations(load)]
+  const isCounted = requests !== undefined && requests / rate <= (secondsOf(load) || Infinity)
+  const end = isCounted ? { requests } : { duration: inSeconds(secondsOf(load)) }
+  return { ...constantRate(rate), ...end, connections: users }
 }
 
 /** A single rate that does not change is not written as stages. */
@@ -146,7 +145,7 @@ function maxUsers(stages: readonly (StageSpec | UserStage)[]): number {
   return Math.max(1, ...stages.map((stage) => ('users' in stage ? stage.users : 1)))
 }
 
-function secondsOf({ stages, duration }: LoadSpec): number {
+function secondsOf({ stages, duration }: Pick<LoadSpec, 'stages' | 'duration'>): number {
   return [...(stages ?? []).map((stage) => stage.duration), duration ?? '0s'].reduce(
     (sum, one) => sum + parseFloat(one),
     0,

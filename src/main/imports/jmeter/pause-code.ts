@@ -1,5 +1,6 @@
 import type { PlanElement } from './document/plan.ts'
 import { isScript } from './plain/scripts.ts'
+import { factorOf } from './pauses.ts'
 import type { PlanValues } from './values.ts'
 import type { ThreadCode } from './thread-code.ts'
 
@@ -37,7 +38,9 @@ export function delayCode(elements: readonly PlanElement[], thread: ThreadCode):
       ? String(Number(written))
       : plan.call('wholeNumber', plan.text(element, written))
     const random = RANDOM_DELAYS.get(element.type)
-    return random === undefined ? delay : plan.call(random, delay, plan.text(element, range, ' range'))
+    if (random === undefined) return delay
+    const factor = factorOf(element, plan.parts.values)
+    return `${factor === 1 ? '' : `${factor} * `}${plan.call(random, delay, plan.text(element, range, ' range'))}`
   })
   return `Math.max(0, ${delays.join(' + ')})`
 }

@@ -1,3 +1,6 @@
+import type { PlanElement } from './document/plan.ts'
+import type { PlanValues } from './values.ts'
+
 /** A task draws its pauses uniformly from a range. Other distributions become the range with their mean and spread. */
 
 export interface Pause {
@@ -26,4 +29,9 @@ export function gaussianPause(offset: number, deviation: number): Pause {
   const weightOf = (z: number): number => Math.exp(-(z ** 2) / 2) / Math.sqrt(2 * Math.PI) / 100
   const mean = points.reduce((sum, z) => sum + weightOf(z) * Math.abs(offset + z * deviation), 0)
   return pauseWith(mean, offset ** 2 + deviation ** 2 - mean ** 2)
+}
+
+/** The property `timer.factor` scales the random timers, and no others. */
+export function factorOf({ type }: PlanElement, values: PlanValues): number {
+  return type.endsWith('RandomTimer') ? Math.max(0, values.number('${__P(timer.factor,1)}', 1)) : 1
 }

@@ -1,96 +1,101 @@
-import type { Sampler } from './sampler.ts'
-import { inSeconds, type TimedRate } from './load.ts'
+import { MIN_RATE, writtenRate } from '../../../shared/task/load/rate-text.ts'
+import { usedLimits } from '../../../shared/task/steps/rate-limits.ts'
+import type { RateLimit, TaskSpec } from '../../../shared/task/task.ts'
+import type { ImportNotes } from '../common/notes.ts'
+import { rounded } from '../common/rounding.ts'
 import type { PlanElement } from './document/plan.ts'
 import { RATE_TIMERS } from './timers.ts'
 import { rateStagesOf } from './user-stages.ts'
 import type { PlanValues } from './values.ts'
-import type { ImportNotes } from '../common/notes.ts'
 
-/** These modes count the users of all thread groups. */
-const ALL_THREADS = /^(?:1|calcMode\.2|all active threads)$/i
-const ALL_SHARED = /^(?:3|calcMode\.4|all active threads \(shared\))$/i
+/** The modes of the Constant Throughput Timer, by their number. Plans can also name them. */
+const MODES: [name: string, limit: Pick<RateLimit, 'per' | 'mode'>][] = [
+  ['this thread only', { per: 'user' }],
+  ['all active threads', { mode: 'equal-parts' }],
+  ['all active threads in current thread group', { per: 'scenario', mode: 'equal-parts' }],
+  ['all active threads (shared)', { mode: 'lenient' }],
+  ['all active threads in current thread group (shared)', { per: 'scenario', mode: 'lenient' }],
+]
 
-/** The lowest rate that the throughput timers allow, converted from requests to iterations. */
-export function timedRate(samplers: readonly Sampler[], plan: PlanElement, values: PlanValues): TimedRate | null {
-  const timers = new Set(samplers.flatMap(({ scope }) => scope.filter(({ type }) => RATE_TIMERS.test(type))))
-  const rates = [...timers].flatMap((timer): (number | { stages: string[][]; factor: number })[] => {
-    const count = requestsUnder(timer, samplers) || 1
-    const { properties } = timer
-    const group = samplers.find(({ scope }) => scope.includes(timer))!.element
-    if (timer.type === 'VariableThroughputTimer')
-      return [{ stages: properties.rows('load_profile'), factor: shareOf(timer, group, plan, values) / count }]
+/** Turns the throughput timers of a plan into rate limits. */
+export class PlanLimits {
+  readonly all: Record<string, RateLimit> = {}
+  readonly #values: PlanValues
+  readonly #notes: ImportNotes
+  /** Null for a timer without a rate. */
+  readonly #names = new Map<PlanElement, string | null>()
+
+  constructor(values: PlanValues, notes: ImportNotes) {
+    this.#values = values
+    this.#notes = notes
+  }
+
+  /** The limits of a sampler. @param scope the elements that apply to it. */
+  of(scope: readonly PlanElement[]): { rateLimit: string | string[] } | null {
+    const names = scope.flatMap((one) => (RATE_TIMERS.test(one.type) ? (this.#nameOf(one) ?? []) : []))
+    return names.length === 0 ? null : { rateLimit: names.length === 1 ? names[0]! : names }
+  }
+
+  usedBy(tasks: readonly Pick<TaskSpec, 'steps' | 'flow'>[]): Record<string, RateLimit> {
+    const used = tasks.flatMap((task) => usedLimits({ ...task, rateLimits: this.all }))
+    return Object.fromEntries(Object.entries(this.all).filter(([name]) => used.includes(name)))
+  }
+
+  #nameOf(timer: PlanElement): string | null {
+    if (!this.#names.has(timer)) this.#names.set(timer, this.#add(timer))
+    return this.#names.get(timer)!
+  }
+
+  /** In JMeter, all timers with the same shared mode have one schedule, and so have the precise ones of a group. */
+  #add(timer: PlanElement): string | null {
+    const limit = this.#limitOf(timer)
+    if (limit === null) return null
+    const isShared = limit.mode === 'lenient' || limit.mode === 'catch-up'
+    const siblings = [...this.#names].filter(([other, name]) => {
+      const { per, mode } = this.all[name ?? ''] ?? {}
+      const meet = per !== 'scenario' || (groupOf(other) ?? groupOf(timer)) === (groupOf(timer) ?? groupOf(other))
+      return isShared && per === limit.per && mode === limit.mode && meet
+    })
+    const [, twin] = siblings.find(([, name]) => this.all[name!]!.rate === limit.rate) ?? []
+    if (twin !== undefined) return twin
+    if (siblings.length > 0) this.#notes.skip(timer.place, 'one-schedule')
+    const stem =
+      timer.name
+        .toLowerCase()
+        .match(/[a-z][a-z\d]*/g)
+        ?.join('-')
+        .slice(0, 56) ?? 'limit'
+    let name = stem
+    for (let n = 2; Object.hasOwn(this.all, name); n++) name = `${stem}-${n}`
+    this.all[name] = limit
+    return name
+  }
+
+  #limitOf(timer: PlanElement): RateLimit | null {
+    const [{ type, properties }, values] = [timer, this.#values]
+    if (type === 'VariableThroughputTimer') {
+      const stages = rateStagesOf(properties.rows('load_profile'), values)
+      return stages.some(({ target }) => target > 0) ? { stages } : null
+    }
     const throughput = values.number(properties.text('throughput'))
-    if (throughput <= 0) return []
-    if (timer.type === 'PreciseThroughputTimer')
-      return [throughput / Math.max(1, values.number(properties.text('throughputPeriod'), 3600)) / count]
-    const isPerUser = pacesEachUser(timer)
-    const users = isPerUser ? Math.max(1, usersOf(group, values)) : 1
-    return [(throughput / 60 / count) * users * shareOf(timer, group, plan, values)]
-  })
-  const isPause = ({ type }: PlanElement): boolean => type.endsWith('Timer') && !RATE_TIMERS.test(type)
-  const needsUsers =
-    values.hasCode ||
-    samplers.some(
-      ({ once, scope, element }) =>
-        once === 'user' || scope.some(isPause) || element.parent?.children.some(({ type }) => type === 'TestAction'),
-    )
-  const shaped = rates.find((one) => typeof one === 'object')
-  if (shaped !== undefined)
-    return { rate: rateStagesOf(shaped.stages, values, 1, shaped.factor), isFirstFree: false, needsUsers }
-  const isFirstFree = [...timers].every(
-    (timer) => timer.type === 'ConstantThroughputTimer' && requestsUnder(timer, samplers) <= 1,
-  )
-  return rates.length === 0 ? null : { rate: Math.min(...(rates as number[])), isFirstFree, needsUsers }
-}
+    if (throughput <= 0) return null
+    if (type === 'PreciseThroughputTimer') {
+      const seconds = Math.max(1, values.number(properties.text('throughputPeriod'), 3600))
+      return { rate: this.#rateOf(timer, throughput / seconds), per: 'scenario', mode: 'catch-up' }
+    }
+    const written = properties.text('calcMode').trim().toLowerCase()
+    const [, mode] = MODES.find(([name], i) => [name, String(i), `calcmode.${i + 1}`].includes(written)) ?? MODES[0]!
+    return { rate: this.#rateOf(timer, throughput / 60), ...mode }
+  }
 
-/** The part of the throughput for the thread group of a request. Groups that share a timer divide it by their users. */
-function shareOf(timer: PlanElement, request: PlanElement, plan: PlanElement, values: PlanValues): number {
-  const mode = timer.properties.text('calcMode')
-  const isAmongUsers = timer.type === 'VariableThroughputTimer' || ALL_SHARED.test(mode)
-  if (!ALL_THREADS.test(mode) && !(isAmongUsers && timer.parent === plan)) return 1
-  if (plan.properties.flag('TestPlan.serialize_threadgroups')) return 1
-  const groups = plan.children.filter(({ type, isEnabled }) => isEnabled && /^(?!Setup|Post)\w*ThreadGroup$/.test(type))
-  const all = groups.reduce((sum, group) => sum + usersOf(group, values), 0)
-  return groups.length > 1 && all > 0 ? usersOf(request, values) / all : 1
-}
-
-/** The mean number of requests that a timer delays in an iteration. */
-function requestsUnder(timer: PlanElement, samplers: readonly Sampler[]): number {
-  return samplers.reduce((sum, { scope, perIteration }) => sum + (scope.includes(timer) ? perIteration : 0), 0)
-}
-
-function pacesEachUser({ type, properties }: PlanElement): boolean {
-  return (
-    type === 'ConstantThroughputTimer' && /^(?:0|calcMode\.1)?$|this thread only/i.test(properties.text('calcMode'))
-  )
-}
-
-/** Reports the timers that spread the requests of an iteration over its time. */
-export function noteSpacing(samplers: readonly Sampler[], notes: ImportNotes): void {
-  for (const timer of new Set(samplers.flatMap(({ scope }) => scope.filter(({ type }) => RATE_TIMERS.test(type))))) {
-    if (requestsUnder(timer, samplers) > 1) notes.skip(timer.place, 'paced-iterations')
+  #rateOf(timer: PlanElement, perSecond: number): string | number {
+    if (perSecond >= 1 && rounded(perSecond) === perSecond) return perSecond
+    if (perSecond < MIN_RATE) this.#notes.skip(timer.place, 'least-rate', { least: writtenRate(MIN_RATE, 'h') })
+    return writtenRate(Math.max(MIN_RATE, perSecond), perSecond * 60 >= 1 ? 'm' : 'h')
   }
 }
 
-/** The time per iteration, if the timers limit each user by itself. */
-export function pacingOf(group: PlanElement, samplers: readonly Sampler[], values: PlanValues): string | undefined {
-  const repeated = samplers.filter(({ once }) => once === undefined)
-  const timed = timedRate(repeated, group, values)
-  if (timed === null) {
-    const actions = group.children.filter(({ type, isEnabled }) => isEnabled && type === 'TestAction')
-    const timer = actions.flatMap(({ children }) => children).find((one) => one.isEnabled && pacesEachUser(one))
-    const perMinute = values.number(timer?.properties.text('throughput') ?? '')
-    return perMinute > 0 ? inSeconds(60 / perMinute) : undefined
-  }
-  const timers = samplers.flatMap(({ scope }) => scope.filter(({ type }) => RATE_TIMERS.test(type)))
-  if (typeof timed.rate !== 'number' || !timers.every(pacesEachUser)) return undefined
-  return inSeconds(Math.max(0.001, Math.max(1, usersOf(group, values)) / timed.rate))
-}
-
-/** Virtual users of the thread group around an element. */
-function usersOf(element: PlanElement, values: PlanValues): number {
-  for (let at: PlanElement | null = element; at !== null; at = at.parent)
-    if (/ThreadGroup$/.test(at.type))
-      return values.number(at.properties.text('ThreadGroup.num_threads') || at.properties.text('TargetLevel'), 1)
-  return 1
+/** Null for an element at the top of the plan. */
+function groupOf(element: PlanElement | null): PlanElement | null {
+  return element === null || element.type.endsWith('ThreadGroup') ? element : groupOf(element.parent)
 }

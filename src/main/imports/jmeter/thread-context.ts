@@ -1,4 +1,5 @@
 import type { GroupSize } from './data.ts'
+import type { PlanLimits } from './rates.ts'
 import type { SharedSequences } from './shared-sequences.ts'
 import type { Usage } from './thread-usage.ts'
 import type { Place } from './values.ts'
@@ -13,6 +14,7 @@ export interface ThreadContext extends TreeParts {
   /** Like `kept`, but without a first value: until they have one, their requests fail unsent. */
   keptInUrls: readonly string[]
   shared: SharedSequences
+  limits: PlanLimits
   /** The thread group becomes the setup or the teardown, which have no flow. */
   isStage: boolean
   /** It becomes a task over TCP, which has a single request and no flow. */

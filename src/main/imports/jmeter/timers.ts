@@ -1,14 +1,14 @@
 import { formatThinkTime, MAX_THINK_MS } from '../../../shared/task/steps/steps.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { Sampler } from './sampler.ts'
-import { gaussianPause, pauseWith, sumOfPauses, type Pause } from './pauses.ts'
+import { factorOf, gaussianPause, pauseWith, sumOfPauses, type Pause } from './pauses.ts'
 import type { PlanElement } from './document/plan.ts'
 import { isScript } from './plain/scripts.ts'
 import type { PlanValues } from './values.ts'
 
 /** Converts timers. Each timer in scope pauses before every request, so their pauses add up. */
 
-/** Timers that set a rate, see `load.ts`. */
+/** Timers that set a rate, see `rates.ts`. */
 export const RATE_TIMERS = /^(?:ConstantThroughputTimer|PreciseThroughputTimer|VariableThroughputTimer)$/
 
 /** Whether all users wait for each other before a request. */
@@ -28,7 +28,7 @@ export function pauseIn(
 ): Pause {
   const pauses = scope
     .filter(({ type }) => type !== 'SyncTimer' || !areTogether)
-    .map((element) => pauseOf(element, values, notes))
+    .map((element) => scaled(pauseOf(element, values, notes), factorOf(element, values)))
   const { minMs, maxMs } = sumOfPauses(pauses)
   const longest = maxMs + Math.min(0, minMs)
   if (longest > MAX_THINK_MS) notes.skip(scope.at(-1)!.place, 'long-pause')
@@ -36,6 +36,10 @@ export function pauseIn(
   if (longest < 0.9 * (maxMs - minMs))
     for (const { type, place } of scope) if (/^(?:Gaussian|Poisson)/.test(type)) notes.skip(place, 'pause-spread')
   return { minMs: Math.min(MAX_THINK_MS, Math.max(0, minMs)), maxMs: Math.min(MAX_THINK_MS, longest) }
+}
+
+function scaled({ minMs, maxMs }: Pause, factor: number): Pause {
+  return { minMs: minMs * factor, maxMs: maxMs * factor }
 }
 
 /** As in the steps of a task: `500ms`, `1s-3s`. Undefined without a pause. */

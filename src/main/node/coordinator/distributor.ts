@@ -99,7 +99,7 @@ export class Distributor {
     if ((await this.#giveUpLost(round)) === 'fenced') return
     for (const run of runs) run.next(round)
     for (const whole of this.#runs.wholes.values()) whole.prepareStart(round, (run) => this.#runs.clock.isSynced(run))
-    if ((await this.#manifests.write(this.#all())) === 'fenced') return
+    if ((await this.#manifests.write(this.#all(), round.now)) === 'fenced') return
     for (const task of pending) await this.#reportCarriedOut(task)
   }
 
@@ -248,7 +248,7 @@ export class Distributor {
       )
       const lost = this.#nodes.lost().filter((node) => executing.has(bootKey(node)))
       if (lost.length === 0) return 'done'
-      const outcome = await this.#manifests.write(this.#all(), lost)
+      const outcome = await this.#manifests.write(this.#all(), round.now, lost)
       if (outcome === 'fenced') return outcome
       if (typeof outcome === 'object') this.#nodes.markAlive(outcome.alive)
       else this.#markLost(lost, round)

@@ -5,6 +5,7 @@ import type { ClusterNodes } from '../master/cluster-nodes.ts'
 import type { CommitOutcome, ManifestCommits, ManifestHeader } from '../master/manifest-commits.ts'
 import type { NodeSettings } from '../master/node-commands.ts'
 import type { ActiveRun } from '../run/active-run.ts'
+import { limitParts, type PartsOf } from '../run/limit-parts.ts'
 import { latestFromMs, latestShare } from '../shares/assignments.ts'
 import { withoutMonitors } from '../../../shared/task/scenarios/without-monitors.ts'
 import { withoutShownPer } from '../../../shared/task/load/written-load.ts'
@@ -22,9 +23,12 @@ export class ManifestWriter {
   }
 
   /** See {@link ManifestCommits.write}. */
-  async write(runs: readonly ActiveRun[], removed: Commit['removed'] = []): Promise<CommitOutcome> {
-    const compose = (header: ManifestHeader): Manifest[] => this.#compose(runs, header, new Set(removed.map(bootKey)))
-    const outcome = await this.#commits.write(this.#fingerprint(runs), compose, removed)
+  async write(runs: readonly ActiveRun[], now: number, removed: Commit['removed'] = []): Promise<CommitOutcome> {
+    const states = runs.map(({ state }) => state)
+    const parts = states.map((state) => limitParts(state, states, now))
+    const compose = (header: ManifestHeader): Manifest[] =>
+      this.#compose(runs, parts, header, new Set(removed.map(bootKey)))
+    const outcome = await this.#commits.write(this.#fingerprint(runs, parts), compose, removed)
     if (outcome === 'written') for (const run of runs) run.markWritten(this.#commits.stamp)
     return outcome
   }
@@ -34,8 +38,8 @@ export class ManifestWriter {
    * represented by the number of the last command and its change. That is needed because command numbers can repeat
    * after a store was restored from an older copy.
    */
-  #fingerprint(runs: readonly ActiveRun[]): string {
-    const outlines = runs.map((run) => {
+  #fingerprint(runs: readonly ActiveRun[], parts: readonly PartsOf[]): string {
+    const outlines = runs.map((run, i) => {
       const { run: record, orderNo, wantedRate, load, phase, startAt } = run.state
       const participants = run.assignedParticipants()
       return [
@@ -50,6 +54,7 @@ export class ManifestWriter {
           participant.status,
           latestFromMs(participant),
           latestShare(participant),
+          parts[i]!(participant),
         ]),
       ]
     })
@@ -60,7 +65,12 @@ export class ManifestWriter {
    * Builds a manifest for every node that is known or has work. A node without work gets an empty manifest, which makes
    * it stop. Nodes in `removed` get an empty share.
    */
-  #compose(runs: readonly ActiveRun[], header: ManifestHeader, removed: ReadonlySet<string>): Manifest[] {
+  #compose(
+    runs: readonly ActiveRun[],
+    parts: readonly PartsOf[],
+    header: ManifestHeader,
+    removed: ReadonlySet<string>,
+  ): Manifest[] {
     const manifests = new Map<string, Manifest>()
     const manifestOf = ({ nodeId, boot }: Boot): Manifest => {
       const known = manifests.get(nodeId)
@@ -70,12 +80,14 @@ export class ManifestWriter {
       return manifest
     }
     for (const { id, boot } of this.#nodes.known()) manifestOf({ nodeId: id, boot })
-    for (const run of runs) {
+    for (const [i, run] of runs.entries()) {
       const spec = withoutShownPer(withoutMonitors(run.state.run.spec))
       for (const participant of run.assignedParticipants()) {
         const manifest = manifestOf(participant)
-        if (manifest.boot === participant.boot)
-          manifest.assignments.push({ ...run.assignmentOf(participant, removed.has(bootKey(participant))), spec })
+        if (manifest.boot !== participant.boot) continue
+        const assignment = run.assignmentOf(participant, removed.has(bootKey(participant)))
+        const ofLimits = parts[i]!(participant)
+        manifest.assignments.push({ ...assignment, spec, ...(ofLimits && { limitParts: ofLimits }) })
       }
     }
     return [...manifests.values()]

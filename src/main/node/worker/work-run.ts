@@ -317,6 +317,7 @@ export class WorkRun {
     const engine = this.#engineRun
     const wanted = this.#assignment
     if (engine === null) return wanted.phase === 'stop' ? this.stop(0) : undefined
+    engine.setLimitParts?.(wanted.limitParts ?? {})
     // Set the share first: an engine that begins late sends all due arrivals of its share at once.
     if (this.#begun || wanted.phase === 'run') this.#updateLoad(engine, wanted, previous)
     if (!this.#begun && wanted.phase === 'run') this.#begin(engine, wanted.startAt)

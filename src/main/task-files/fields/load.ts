@@ -4,6 +4,7 @@ import { ratesIn, shortStage, withoutShortForm } from '../../../shared/task/load
 import { isRecord } from '../../../shared/records.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { assignDefined, type Fields, type RawTask } from '../sources/task-source.ts'
+import { msg as flowMsg } from '../../../shared/messages/en/flow.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 
 const DEFAULT_DURATION = '10s'
@@ -48,6 +49,7 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
   )
     notes.push(problem('--users', msg('start.rateStays'), msg('start.removeRate')))
   if (raw['script'] === undefined) notes.push(...stagesAsRates(changed['load'], flags))
+  const hadUsers = isRecord(changed['load']) && ratesIn(changed['load']).length === 0
   changeLoad(changed, flags, problems)
   if (
     flags.rate !== undefined &&
@@ -58,7 +60,17 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
   const isRate = rate !== undefined || (stages !== undefined && !hasUserStages(stages))
   if (!isRate || (flags.rate ?? flags.stage) === undefined) return
   delete changed['pacing']
+  if (hadUsers) disableLimits(raw, notes)
   if (userPool === undefined) renewUsers(changed, notes)
+}
+
+/** Like pacing, they have set the rate of the users. */
+function disableLimits(raw: RawTask, notes: Problem[]): void {
+  const limits = Object.entries(isRecord(raw['rateLimits']) ? raw['rateLimits'] : {})
+  if (limits.length === 0) return
+  const disabled = (limit: unknown): unknown => (isRecord(limit) ? { ...limit, disabled: true } : limit)
+  raw['rateLimits'] = Object.fromEntries(limits.map(([name, limit]) => [name, disabled(limit)]))
+  notes.push(problem('rateLimits', flowMsg('rateLimit.replaced', { names: limits.map(([name]) => name).join(', ') })))
 }
 
 /** Whether the task has a rate without a pool of users. */

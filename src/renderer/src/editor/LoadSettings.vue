@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import SwitchField from '../components/SwitchField.vue'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 import TextField from './fields/TextField.vue'
@@ -44,6 +45,13 @@ function separate(): void {
         :label="t('scenarios.function')"
       />
     </div>
+    <SwitchField
+      v-if="draft.workload.load.cutOff || (draft.workload.stepwise && draft.workload.load.model === 'closed')"
+      :model-value="draft.workload.load.cutOff === true"
+      data-path="load.cutOff"
+      :label="t('loadOptions.cutOff')"
+      @update:model-value="draft.workload.load.cutOff = $event"
+    />
     <LoadAmount v-if="draft.spec && !isSingleRequest(draft.spec)" :spec="draft.spec" />
     <template v-if="draft.workload.stepwise && draft.form.script === null" #plan>
       <MoreFields :title="t('goal.title')"><HourlyGoal :key="draft.place" :draft="draft" /></MoreFields>

@@ -13,6 +13,7 @@ import DataTab from './data/DataTab.vue'
 import VariablesTab from './data/VariablesTab.vue'
 import type { Draft } from './draft.ts'
 import LoadSettings from './LoadSettings.vue'
+import RateLimits from './load/RateLimits.vue'
 import CardBox from '../components/CardBox.vue'
 import ScenarioSelect from './scenarios/ScenarioSelect.vue'
 import UserSettings from './UserSettings.vue'
@@ -114,6 +115,13 @@ function countOf(entries: readonly unknown[]): string {
       <CardBox v-if="draft.workload.stepwise" class="whole" :title="t('tree.users')"
         ><UserSettings class="users" :draft="draft"
       /></CardBox>
+      <CardBox
+        v-if="draft.workload.stepwise || draft.form.rateLimits.length > 0"
+        class="whole"
+        :title="t('limits.title')"
+      >
+        <div class="users"><RateLimits v-model="draft.form.rateLimits" /></div>
+      </CardBox>
     </TabsContent>
     <TabsContent class="card content" value="data"><DataTab :data="draft.form.data" /></TabsContent>
     <TabsContent class="card content" value="variables">

@@ -8,7 +8,7 @@ import { protocolOfForm } from './request/request-protocol.ts'
 /** The pages of the editor, each with the task fields that it shows. */
 const PAGES = {
   request: ['request', 'steps', 'checks', 'headers', 'stepOrder', 'flow'],
-  load: ['load', 'thresholds', 'abortOnFail', 'cookies', 'pacing', 'relogin'],
+  load: ['load', 'thresholds', 'abortOnFail', 'cookies', 'pacing', 'relogin', 'rateLimits'],
   data: ['data'],
   variables: ['vars', 'env', 'draw', 'tags'],
   sharedCode: ['code'],
@@ -35,7 +35,7 @@ const TABS = {
   call: ['request.message', 'request.proto', 'request.descriptor'],
   checks: ['checks', 'extract'],
   code: ['before', 'after', 'groups', 'postman'],
-  step: ['name', 'thinkTime', 'weight', 'onFailure', 'once', 'auth', 'follow', 'embedded'],
+  step: ['name', 'thinkTime', 'rateLimit', 'weight', 'onFailure', 'once', 'auth', 'follow', 'embedded'],
 } as const satisfies Record<string, readonly string[]>
 
 export type PageName = keyof typeof PAGES

@@ -26,6 +26,7 @@ import {
   type MonitorForm,
   type TracingForm,
 } from './monitors/monitor-form.ts'
+import { limitRows, limitsInput, type LimitRow } from './load/rate-limit-form.ts'
 import { requestInput, headersInput } from './request/request-form.ts'
 import { makeStepsForCode, type ScenarioForm, type WorkloadForm } from './scenarios/scenario-form.ts'
 import { flowForm, flowInput } from './steps/flow-form.ts'
@@ -49,6 +50,7 @@ export interface TaskForm extends JudgedForm {
   env: Pair[]
   draw: DrawRow[]
   data: DataRow[]
+  rateLimits: LimitRow[]
   monitors: MonitorForm[]
   tracing: TracingForm
   /** No form shows it. It is edited as YAML. */
@@ -75,6 +77,7 @@ export function taskForm(spec: TaskSpec): TaskForm {
     env: pairsOf(spec.env),
     draw: drawRows(spec.draw),
     data: dataRows(spec.data),
+    rateLimits: limitRows(spec.rateLimits),
     monitors: (spec.monitors ?? []).map(monitorForm),
     tracing: tracingForm(spec.tracing),
     imported: spec.imported ?? null,
@@ -159,6 +162,7 @@ export function importInto(
   if (env.length > 0) form.env = env
   if (draw.length > 0) form.draw = draw
   if (data.length > 0) form.data = data
+  if (!COPIED.includes(format)) form.rateLimits = imported.rateLimits
   makeStepsForCode(form)
 }
 
@@ -172,6 +176,7 @@ function importIntoScenario(form: TaskForm, scenario: ScenarioForm, imported: Ta
     scenario.transport = { ...(scenario.transport ?? form.transport), ...Object.fromEntries(settings) }
   for (const key of ['vars', 'env', 'draw'] as const) form[key] = withRows(form[key], imported[key])
   form.data = withRows(form.data, imported.data)
+  form.rateLimits = withRows(form.rateLimits, imported.rateLimits)
   makeStepsForCode(form)
 }
 
@@ -231,6 +236,7 @@ function sharedInput(form: TaskForm, protocol: Protocol): Record<string, unknown
     ...(form.headers.length > 0 && { headers: headersInput(form.headers) }),
     checks: form.checks.map(checkText),
     ...drawInput(form.draw),
+    ...limitsInput(form.rateLimits),
     ...(data === undefined ? {} : { data }),
   }
 }

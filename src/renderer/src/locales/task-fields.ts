@@ -2,6 +2,22 @@ import { thresholdMetricText } from '../../../shared/locales/threshold-metrics.t
 
 /** Texts of the forms for virtual users, step options, selectors, data rows and thresholds. */
 export const taskFieldText = {
+  'limits.title': { en: 'Rate limits', 'zh-CN': '速率限制' },
+  'limits.note': {
+    en: 'Users wait at the steps that name a limit. The value is a rate such as 240/m, or stages such as 30s:10, 1m:10.',
+    'zh-CN': '用户在指定了限制的步骤前等待。值可以是 240/m 这样的速率，也可以是 30s:10, 1m:10 这样的阶段。',
+  },
+  'limits.ofLoadPage': { en: 'A name from the page Load', 'zh-CN': '“负载”页中的名称' },
+  'limits.per': { en: 'Who shares {name}', 'zh-CN': '谁共享 {name}' },
+  'limits.per.run': { en: 'For all users together', 'zh-CN': '所有用户合计' },
+  'limits.per.scenario': { en: 'For each scenario', 'zh-CN': '每个场景' },
+  'limits.per.user': { en: 'For each user', 'zh-CN': '每个用户' },
+  'limits.per.disabled': { en: 'Disabled', 'zh-CN': '已停用' },
+  'limits.mode': { en: 'How users share {name}', 'zh-CN': '用户如何共享 {name}' },
+  'limits.mode.steady': { en: 'At equal intervals', 'zh-CN': '等间隔' },
+  'limits.mode.catch-up': { en: 'Make up unused turns', 'zh-CN': '补上未用的次数' },
+  'limits.mode.lenient': { en: 'Time away counts as waiting', 'zh-CN': '离开的时间算作等待' },
+  'limits.mode.equal-parts': { en: 'An equal part for each', 'zh-CN': '每个用户平分' },
   'users.pacing': { en: 'Pacing: one iteration every', 'zh-CN': '迭代节奏：每次迭代间隔' },
   'users.reloginStatus': { en: 'Log in again on status', 'zh-CN': '遇到这些状态码时重新登录' },
   'users.reloginAfter': { en: 'Log in again after', 'zh-CN': '多久后重新登录' },
@@ -40,6 +56,7 @@ export const taskFieldText = {
   'loadOptions.rateExample': { en: '500, or 600/h', 'zh-CN': '500 或 600/h' },
   'loadOptions.title': { en: 'More load settings', 'zh-CN': '更多负载设置' },
   'loadOptions.warmup': { en: 'Warm-up, not measured', 'zh-CN': '预热（不计入结果）' },
+  'loadOptions.cutOff': { en: 'Send no further step after the duration', 'zh-CN': '时长结束后不再发送后续步骤' },
   'loadOptions.excludeRamp': { en: 'Leave the ramp out of the result', 'zh-CN': '爬升不计入结果' },
   'loadOptions.excludeStage': { en: 'Leave the first stage out of the result', 'zh-CN': '第一阶段不计入结果' },
   'loadOptions.none': { en: 'none', 'zh-CN': '无' },

@@ -25,6 +25,7 @@ export const treeText = {
   'tree.count': { en: 'Counter', 'zh-CN': '计数器' },
   'tree.includePauses': { en: 'Measure from start to end, with pauses', 'zh-CN': '从开始到结束计时，包含停顿' },
   'tree.pauseUntil': { en: 'Pause until', 'zh-CN': '暂停到' },
+  'tree.rateLimit': { en: 'Rate limit', 'zh-CN': '速率限制' },
   'tree.put': { en: 'Put into queue', 'zh-CN': '放入队列' },
   'tree.take': { en: 'Take from queue', 'zh-CN': '从队列取值' },
   'tree.code': { en: 'Code', 'zh-CN': '代码' },
@@ -56,6 +57,10 @@ export const treeText = {
   'tree.about.pauseUntil': {
     en: 'All users continue at the same moment, on all machines. Those who come too late are counted.',
     'zh-CN': '所有机器上的用户在同一时刻继续。迟到的用户会被计数。',
+  },
+  'tree.about.rateLimit': {
+    en: 'Waits for a turn at a rate limit of the page Load, without a request. A step can name a limit itself.',
+    'zh-CN': '在“负载”页的某个速率限制处等待轮到自己，不发送请求。步骤也可以自己指定限制。',
   },
   'tree.about.put': {
     en: 'Passes a value to another user on the same machine, also in another scenario.',

@@ -257,15 +257,13 @@ export const imports = {
     'This header is sent together with the cookies of responses. In JMeter, those replace it.',
   'imports.skipped.late-users':
     'Only {n} of these users start within the duration. JMeter lets the others send one request after it.',
-  'imports.skipped.timer-ramp': 'The users start at the rate of the throughput timer instead.',
+  'imports.skipped.one-schedule':
+    'JMeter gives this timer and another one with a different rate one common schedule. Here, each has its own.',
   'imports.skipped.fresh-cookies':
     'At this rate, each iteration begins without cookies. To keep them, set load.users and cookies: user.',
   'imports.skipped.one-jar': 'It applies to only some requests, but here all requests of a user share its cookies.',
   'imports.skipped.next-loop':
     'After an error, a user still waits out the remaining pauses, and repeats a failed login.',
-  'imports.skipped.paced-iterations':
-    'It spaces whole iterations here. Their requests follow each other without its pauses.',
-  'imports.skipped.timer-length': 'The load lasts as long as its schedule, even if the thread group ends earlier.',
   'imports.skipped.after-error': 'After an error, only the iteration ends.',
   'imports.skipped.not-understood': 'It is not understood, and is left out.',
   'imports.skipped.tools-differ': 'The tools for .http files read this differently. It is read as in {tool}.',
@@ -286,8 +284,6 @@ export const imports = {
   'imports.skipped.file-filter': 'This expression cannot be used, so all files of the page are requested.',
   'imports.skipped.cache': 'Only the files of pages are cached. The requests of the plan are always sent.',
   'imports.skipped.at-most': 'The iteration fails if it needs more than {most} repetitions.',
-  'imports.skipped.rate-with-loop':
-    'The timer limits iterations here, and counts each While or ForEach loop once. More repetitions send more requests.',
   'imports.skipped.too-many-groups': 'A task can have at most {most} scenarios.',
   'imports.skipped.serial':
     'Its length depends on the responses. The next scenario begins after {length}, which is an estimate.',

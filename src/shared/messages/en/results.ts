@@ -184,6 +184,7 @@ export const results = {
   'compare.rates': 'The target rates differ, so the latencies cannot be compared: {one} and {other}.',
   'compare.stages': 'The load rises and falls differently in the two runs.',
   'compare.changed': 'The load was changed during one of the runs.',
+  'compare.rateLimits': 'The rate limits differ.',
   'compare.pacing': 'The pacing of the users differs: {one} and {other}.',
   'compare.iterations':
     'The response times of run {run} contain the pauses of its iterations, because an older version measured them. Run it again to compare.',

@@ -29,6 +29,8 @@ export const start = {
   'plan.once': '{load}, {n} iteration',
   'plan.counted': '{load}, {n} iterations',
   'plan.withRamp': 'with a ramp of {duration}',
+  'plan.limit': 'limited to {rate} at {name}',
+  'plan.userLimit': 'each limited to {rate} at {name}',
   'plan.pool': 'with a pool of {n} users',
   'plan.stages': '{n} stages up to {load}',
   'plan.ramp': 'to {load} in {duration}',

@@ -227,13 +227,11 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.setup-each': '其请求在每个场景中各发送一次，而不是整个运行只发送一次。',
   'imports.skipped.cookie-header': '此请求头会与响应设置的 Cookie 一起发送；在 JMeter 中，后者会取代它。',
   'imports.skipped.late-users': '这些用户中只有 {n} 个会在持续时间内启动；JMeter 会让其余用户在结束后各发送一个请求。',
-  'imports.skipped.timer-ramp': '用户改为按吞吐量定时器的速率启动。',
+  'imports.skipped.one-schedule': 'JMeter 让此定时器与另一个速率不同的定时器共用一个时间表。这里它们各有自己的时间表。',
   'imports.skipped.fresh-cookies':
     '在此速率下，每次迭代开始时都没有 Cookie。如需保留，请设置 load.users 和 cookies: user。',
   'imports.skipped.one-jar': '它只作用于部分请求，但这里一个用户的所有请求共用其 Cookie。',
   'imports.skipped.next-loop': '出错后，用户仍会等完剩余的停顿，并会重试失败的登录。',
-  'imports.skipped.paced-iterations': '这里它控制的是整次迭代的间隔，迭代内的请求之间没有它的停顿。',
-  'imports.skipped.timer-length': '负载会持续到其计划结束，即使线程组更早结束。',
   'imports.skipped.after-error': '出错后只结束当前迭代。',
   'imports.skipped.not-understood': '无法理解，已略去。',
   'imports.skipped.tools-differ': '各种 .http 工具对此的理解不同。这里按 {tool} 的方式处理。',
@@ -250,8 +248,6 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.file-filter': '此表达式无法使用，因此请求页面的所有文件。',
   'imports.skipped.cache': '只缓存页面的文件，计划中的请求总会发送。',
   'imports.skipped.at-most': '需要重复超过 {most} 次时，迭代失败。',
-  'imports.skipped.rate-with-loop':
-    '此处定时器限制的是迭代，每个 While 或 ForEach 循环只按一次计算。重复次数更多时会发送更多请求。',
   'imports.skipped.too-many-groups': '一个任务最多可有 {most} 个场景。',
   'imports.skipped.serial': '其时长取决于响应。下一个场景在 {length} 后开始，该时长为估计值。',
   'imports.skipped.number-unknown': '其值只有执行时才知道；此处使用 {value}。',

@@ -155,6 +155,7 @@ export const results: Record<keyof typeof english, string> = {
   'compare.rates': '目标速率不同，延迟无法比较：{one} 与 {other}。',
   'compare.stages': '两次运行的负载升降过程不同。',
   'compare.changed': '其中一次运行的负载在运行期间被调整过。',
+  'compare.rateLimits': '速率限制不同。',
   'compare.pacing': '用户的迭代节奏不同：{one} 与 {other}。',
   'compare.iterations': '运行 {run} 由旧版本测量，其响应时间包含迭代中的停顿，无法比较。请重新运行。',
   'compare.nothing': '运行 {run} 没有任何响应，无法比较。',

@@ -27,6 +27,8 @@ export const start: Record<keyof typeof english, string> = {
   'plan.once': '{load}，{n} 次迭代',
   'plan.counted': '{load}，{n} 次迭代',
   'plan.withRamp': '其中爬升 {duration}',
+  'plan.limit': '在 {name} 处限制为 {rate}',
+  'plan.userLimit': '每个用户在 {name} 处限制为 {rate}',
   'plan.pool': '用户池为 {n} 个用户',
   'plan.stages': '{n} 个阶段，最高 {load}',
   'plan.ramp': '在 {duration} 内达到 {load}',

@@ -164,8 +164,8 @@ export function judgesErrors({ expression, value, ok }: JudgedThreshold): boolea
 }
 
 /** A request that hangs until the end of the run is neither an error nor a slow response. */
-function manyCancelled({ results: { ledger }, stoppedAtMs, cause }: WarningInput): Message | null {
-  const { cancelled, started } = ledger
+function manyCancelled({ results: { ledger, requests }, stoppedAtMs, cause }: WarningInput): Message | null {
+  const [cancelled, { started }] = [ledger.cancelled - (requests.unsentAtEnd ?? 0), ledger]
   if (stoppedAtMs !== null || !isSuccess(cause) || cancelled <= SIGNIFICANT_SHARE * started) return null
   return msg('warning.cancelled', { n: count(cancelled), started: count(started) })
 }

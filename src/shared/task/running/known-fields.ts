@@ -10,7 +10,7 @@ import { dataFilesOf } from '../stored/large-texts.ts'
  * if one is missing, and a field that is not listed is refused.
  */
 
-type Workload = Spec.ScenarioSpec & Pick<Spec.TaskSpec, 'data'>
+type Workload = Spec.ScenarioSpec & Pick<Spec.TaskSpec, 'data' | 'rateLimits'>
 /** A kind of object: where a task or scenario has such objects, and their fields. */
 type Kind = { objectsIn: (task: Workload) => unknown[]; versions: Record<string, number> }
 type Versions<T> = Record<T extends unknown ? keyof T : never, number>
@@ -35,6 +35,7 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(2, 'disabled pacing relogin monitors tracing'),
     ...since(3, 'headers'),
     ...since(4, 'code'),
+    ...since(5, 'rateLimits'),
     // Removed when a run is prepared.
     imported: 0,
   }),
@@ -44,6 +45,7 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(1, 'startAfter'),
     ...since(2, 'userPool'),
     ...since(3, 'excludeRamp shownPer iterationsPerUser'),
+    ...since(5, 'cutOff'),
   }),
   transport: kind<Spec.TransportSpec>(({ transport }) => [transport], {
     ...since(0, 'protocol timeout keepAlive insecure follow proxy cert key cacert sni resolve connectTo'),
@@ -68,7 +70,10 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(1, 'once follow embedded values'),
     ...since(2, 'disabled auth'),
     ...since(4, 'before after groups postman'),
-    ...since(5, 'servers'),
+    ...since(5, 'servers rateLimit'),
+  }),
+  rateLimit: kind<Spec.RateLimit>(({ rateLimits = {} }) => Object.values(rateLimits), {
+    ...since(5, 'rate stages per mode disabled'),
   }),
   embedded: kind<Spec.EmbeddedSpec>(({ steps = [] }) => steps.map(({ embedded }) => embedded), {
     ...since(1, 'match exclude parallel onFailure cache revalidate'),
@@ -85,6 +90,7 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(2, 'disabled until while forEach as limit'),
     ...since(3, 'nextRow pause set value count from by to digits shared rowOf'),
     ...since(4, 'includePauses put take wait pauseUntil every code name onFailure'),
+    ...since(5, 'rateLimit'),
   }),
   request: kind<Spec.RequestSpec>(requests, {
     ...since(0, 'method url headers body bodyBase64 form multipart'),

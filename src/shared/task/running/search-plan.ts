@@ -4,6 +4,7 @@ import { isClosed } from '../load/load.ts'
 import { withoutStartTime } from '../load/script-load.ts'
 import { hasScenarios, workloadsIn } from '../scenarios/scenarios.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../task.ts'
+import { mapLimits } from '../steps/rate-limits.ts'
 import { metricOfThreshold } from '../thresholds/metric-table.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { failsOnlyAtEnd, formatThreshold, type Threshold } from '../thresholds/threshold.ts'
@@ -52,7 +53,7 @@ export function searchPlan(task: TaskSpec, by: SearchBy = defaultTerms(task)): S
     return by === ownTerms(task) || by === 'rate' ? { load: loadAtRate(load, peakOf(load)) } : asUsers(spec, share)
   })
   const counted = loads.filter(({ load }) => isClosed(load) === (by === 'users'))
-  const spec = withLoads(withoutStartTime(task), (own, i) => {
+  const spec = withLoads(withoutStartTime(withoutLimits(task, by)), (own, i) => {
     const { pacing: _, abortOnFail: __, ...kept } = own
     const { load, pacing } = loads[i]!
     const thresholds = own.thresholds && loadLimits(own.thresholds, !isClosed(load)).map(formatThreshold)
@@ -70,6 +71,11 @@ export function searchPlan(task: TaskSpec, by: SearchBy = defaultTerms(task)): S
     level: counted.reduce((sum, { load }) => sum + peakOf(load), 0),
     isGuess: loads.some(({ isGuess }) => isGuess === true),
   }
+}
+
+/** A rate limit would hold the load back, unless each user has its own and the search adds users. */
+function withoutLimits(task: TaskSpec, by: SearchBy): TaskSpec {
+  return mapLimits(task, (limit) => (by === 'users' && limit.per === 'user' ? limit : { ...limit, disabled: true }))
 }
 
 /** Changes the task, or each of its scenarios. */

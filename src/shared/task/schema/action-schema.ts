@@ -5,6 +5,7 @@ import { show } from '../../suggest.ts'
 import type { Counter, FlowAction } from '../flow-action.ts'
 import { MAX_THINK_MS } from '../steps/steps.ts'
 import { isVariableName } from './names-schema.ts'
+import { LIMIT_NAMES_META, readLimitNames } from './rate-limit-schema.ts'
 import { readThinkTime } from './step-schema.ts'
 import type { Refuse } from './task-fields.ts'
 import { ON_FAILURE, type CodeAction } from '../code.ts'
@@ -30,13 +31,14 @@ const NAME = { type: 'string', description: 'Later steps and iterations of the u
 const whole = (description: string): object => ({ type: ['integer', 'string'], description })
 
 /** The JSON Schemas of the fields of each kind. */
-export const ACTION_FIELDS: Record<'pause' | keyof typeof EXAMPLES, Record<string, object>> = {
+export const ACTION_FIELDS: Record<'pause' | 'rateLimit' | keyof typeof EXAMPLES, Record<string, object>> = {
   pause: {
     pause: {
       type: ['string', 'number'],
       description: '500ms, or 1s-3s for a random length. It can contain variables.',
     },
   },
+  rateLimit: { rateLimit: LIMIT_NAMES_META },
   set: { set: NAME, value: VALUE },
   code: {
     code: { description: "JavaScript, with Postman's API pm.", ...CODE_SCHEMA },
@@ -88,6 +90,8 @@ export function readAction(
 ): FlowAction {
   if (kind === 'pause')
     return { pause: readThinkTime(block[kind], (message, hint) => refuse(message, hint, [...path, kind])) ?? '0s' }
+  if (kind === 'rateLimit')
+    return { rateLimit: readLimitNames(block[kind], (message, hint) => refuse(message, hint, [...path, kind])) ?? [] }
   const check = (field: string, isValid: boolean): void => {
     if (isValid) return
     const hint = msg('hint.writePlain', { text: EXAMPLES[kind] })

@@ -38,6 +38,7 @@ const BLOCKS = {
   put: Object.keys(ACTION_FIELDS.put),
   take: Object.keys(ACTION_FIELDS.take),
   pauseUntil: Object.keys(ACTION_FIELDS.pauseUntil),
+  rateLimit: Object.keys(ACTION_FIELDS.rateLimit),
   code: Object.keys(ACTION_FIELDS.code),
 } as const
 const KINDS = Object.keys(BLOCKS) as (keyof typeof BLOCKS)[]
@@ -76,6 +77,7 @@ const FIELD_SCHEMAS = {
 const ACTIONS: Parameters<typeof objectSchema>[] = [
   ['Waits.', ['pause'], ACTION_FIELDS.pause],
   ['Waits until a time of the run, so that all users act at once.', ['pauseUntil'], ACTION_FIELDS.pauseUntil],
+  ['Waits for a turn at a rate limit, without a request.', ['rateLimit'], ACTION_FIELDS.rateLimit],
   ['Sets a value of the virtual user.', ['set', 'value'], ACTION_FIELDS.set],
   ['Sets a value to its next number.', ['count'], ACTION_FIELDS.count],
   ['Puts a value into a queue, for another user.', ['put', 'value'], ACTION_FIELDS.put],
@@ -172,6 +174,7 @@ function readBlock(block: Record<string, unknown>, path: Path, refuse: Refuse): 
     case 'take':
     case 'code':
     case 'pauseUntil':
+    case 'rateLimit':
       return readAction(kind, block, path, refuse)
     case 'parallel':
       return { parallel: readNames(block['parallel'], [...path, 'parallel'], refuse) ?? [] }

@@ -106,6 +106,10 @@ export const loadShape = {
     .boolean()
     .meta({ description: 'Leave the ramp, or the first stage, out of the result. A warm-up then follows it.' })
     .optional(),
+  cutOff: z
+    .boolean()
+    .meta({ description: 'With steps: send no further step after the duration. By default, iterations are completed.' })
+    .optional(),
   arrivals: z
     .enum(['uniform', 'poisson'])
     .meta({ description: 'Start iterations at equal intervals (uniform, the default) or at random times (poisson).' })

@@ -44,7 +44,7 @@ const ORDER = ['stepOrder', 'flow'] as const
 /** For these fields, the values of the task and of the scenario are merged. */
 const MERGED = ['transport', 'headers', 'tags', 'vars', 'draw', 'script', 'code'] as const
 /** Fields that only the task can have, not its scenarios. */
-const OF_TASK = ['data', 'env']
+const OF_TASK = ['data', 'env', 'rateLimits']
 
 /** The scenarios of a task that are objects, by name; null if the task has no object of scenarios. */
 export function scenariosIn(task: unknown): [name: string, scenario: Fields][] | null {

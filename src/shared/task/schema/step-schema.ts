@@ -1,6 +1,7 @@
 import { msg } from '../../messages/en/task.ts'
 import { problem, type Problem } from '../../errors.ts'
 import { z } from 'zod'
+import { LIMIT_NAMES_META, readLimitNames } from './rate-limit-schema.ts'
 import { plainPattern } from '../expressions/quotes.ts'
 import { msg as flowMsg } from '../../messages/en/flow.ts'
 import { authField } from './auth-schema.ts'
@@ -97,6 +98,7 @@ export const stepObject = z.strictObject({
       'Pause before the next step; a range gives a random one. It can contain variables. With a rate, a pause after the last step is skipped.',
     examples: ['500ms', '1s-3s'],
   }).optional(),
+  rateLimit: field(readLimitNames, LIMIT_NAMES_META).optional(),
   weight: field(readWeight, {
     type: ['number', 'string'],
     exclusiveMinimum: 0,

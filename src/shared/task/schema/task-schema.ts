@@ -43,6 +43,14 @@ import { warningsOf } from './task-warnings.ts'
 import { columnsAsUsed, templateProblems } from '../values/template-problems.ts'
 import { transportObject, transportConflicts, withSeparateKey } from './transport-schema.ts'
 import { pacingProblems } from './pacing-schema.ts'
+import {
+  canonicalLimits,
+  limitObject,
+  limitProblems,
+  limitRecord,
+  limitUseProblems,
+  unusedLimitWarnings,
+} from './rate-limit-schema.ts'
 import { reloginObject, reloginProblems } from './relogin-schema.ts'
 import { workloadShape } from './workload-schema.ts'
 import type { Problem } from '../../errors.ts'
@@ -87,6 +95,7 @@ export const taskSchema = z
     script: scriptField.optional(),
     env: namedValues('env').optional(),
     data: dataRecord.optional(),
+    rateLimits: limitRecord.optional(),
     monitors: monitorList.optional(),
     tracing: tracingField.optional(),
     imported: importField.optional(),
@@ -114,6 +123,7 @@ const keys: KnownKeys = {
   load: Object.keys(loadShape),
   ...commonKeys,
   'data.*': Object.keys(dataObject.shape),
+  'rateLimits.*': Object.keys(limitObject.shape),
   'scenarios.NAME.load': ['startAfter'],
   ...monitorKeys,
   ...tracingKeys,
@@ -174,6 +184,7 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
     ...userRowWarnings(spec, specs),
     ...problemsOfAll(workloads, (workload) => quoteWarnings(workload.written)),
     ...awaitedWarnings(spec),
+    ...unusedLimitWarnings(spec, specs),
     ...sameNumberWarnings(specs),
     ...problemsOfAll(workloads, (workload, i) => warningsOf(specs[i]!, writtenUrls(workload.written))),
   ]
@@ -200,6 +211,7 @@ function inconsistencies(
       ...stepProblems(specs[i]!),
       ...codeProblems(specs[i]!),
       ...pacingProblems(specs[i]!),
+      ...limitUseProblems(specs[i]!),
       ...reloginProblems(specs[i]!),
       ...flowProblems(specs[i]!),
       ...(check.templates
@@ -209,6 +221,7 @@ function inconsistencies(
     ]),
     ...userRowProblems(spec, specs),
     ...idleCodeProblems(spec),
+    ...limitProblems(spec),
     ...monitorProblems(spec.monitors ?? [], spec),
     ...(hasScenarios(spec) ? [...thresholdProblems(spec), ...uniqueDataProblems(withCommonHeaders(spec))] : []),
   ]
@@ -347,6 +360,7 @@ function canonicalWorkload(task: Parsed): TaskSpec {
     ...filled('vars', task.vars),
     ...filled('env', task.env),
     ...filled('draw', task.draw),
+    ...filled('rateLimits', canonicalLimits(task.rateLimits)),
     ...(task.monitors?.length ? { monitors: task.monitors } : {}),
     ...(task.tracing && { tracing: task.tracing }),
     ...(task.imported && { imported: task.imported }),

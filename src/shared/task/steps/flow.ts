@@ -53,7 +53,7 @@ export function listsIn(block: FlowBlock): FlowPart[][] {
   return 'if' in block ? [block.do, block.else ?? []] : [block.do]
 }
 
-const ACTIONS = ['pause', 'pauseUntil', 'set', 'count', 'put', 'take', 'code']
+const ACTIONS = ['pause', 'pauseUntil', 'rateLimit', 'set', 'count', 'put', 'take', 'code']
 
 export function isAction(block: FlowBlock): block is FlowAction {
   return ACTIONS.some((kind) => kind in block)

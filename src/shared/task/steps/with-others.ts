@@ -27,8 +27,10 @@ export function queueUses(spec: Pick<TaskSpec, 'flow' | 'steps' | 'code'>): Queu
   return [...ofFlow, ...calls.map(([does, queue]) => ({ queue, does }) as QueueUse)]
 }
 
+/** Whether users can wait for something other than a pause, or the end of the load ends their pauses. */
 export function worksWithOthers(spec: TaskSpec): boolean {
-  return queueUses(spec).length + momentsIn(spec.flow).length > 0
+  if (spec.load.cutOff === true) return true
+  return queueUses(spec).length + momentsIn(spec.flow).length > 0 || spec.rateLimits !== undefined
 }
 
 export function momentsIn(flow: TaskSpec['flow']): Moment[] {

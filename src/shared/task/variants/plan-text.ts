@@ -5,8 +5,9 @@ import type { Message, Text } from '../../messages/message.ts'
 import { variantName, variantOf } from '../load/load-variant.ts'
 import { isClosed, durationInMs, totalIterations } from '../load/load.ts'
 import { workloadsIn } from '../scenarios/scenarios.ts'
-import type { TaskSpec } from '../task.ts'
+import type { RateLimit, TaskSpec } from '../task.ts'
 import { shownUnit } from '../workload/visit-length.ts'
+import { peakOfLimit, usedLimits } from '../steps/rate-limits.ts'
 import { endOf } from './profiles.ts'
 import { peakOf } from '../load/scaled-load.ts'
 
@@ -30,7 +31,13 @@ function loadText(spec: TaskSpec): Message {
     ...(durationInMs(warmup) === 0 ? [] : [msg('plan.warmup', { duration: warmup! })]),
     ...(stages === undefined ? steadyText(spec) : stageTexts(spec)),
     ...(userPool === undefined ? [] : [msg('plan.pool', { n: count(userPool) })]),
+    ...usedLimits(spec).map((name) => limitText(name, spec.rateLimits![name]!)),
   ].reduce((first, second) => msg('plan.next', { first, second }))
+}
+
+function limitText(name: string, limit: RateLimit): Message {
+  const written = typeof limit.rate === 'string' ? limit.rate : `${peakOfLimit(limit)}/s`
+  return msg(limit.per === 'user' ? 'plan.userLimit' : 'plan.limit', { name, rate: written })
 }
 
 function steadyText(spec: TaskSpec): Message[] {

@@ -4,7 +4,8 @@ import { defined } from '../../records.ts'
 import type { ProfileName } from '../load/load-variant.ts'
 import { compileLoad, isClosed, durationInMs, profileDuration, totalIterations } from '../load/load.ts'
 import { peakOf, scaledUsers } from '../load/scaled-load.ts'
-import type { LoadSpec } from '../task.ts'
+import type { RateLimit, LoadSpec } from '../task.ts'
+import { peakOfLimit, scaledRateLimit } from '../steps/rate-limits.ts'
 import { scaledLimits, scaledLoad, scaledRate } from './scale.ts'
 
 /** The load of a task or a scenario. */
@@ -59,6 +60,28 @@ export function profileLoads(workloads: readonly Workload[], { name, scale, dura
   )
 }
 
+/**
+ * A limit that users share changes like the load, or more users would send no more.
+ * @param loads as {@link profileLoads} has made them.
+ */
+export function profileLimit(
+  limit: RateLimit,
+  loads: readonly LoadSpec[],
+  { name, scale }: { name: ProfileName | undefined; scale: number },
+): RateLimit {
+  if (limit.per === 'user') return limit
+  if (name === undefined) return scaledRateLimit(limit, scale)
+  const { rate: _, stages, ...settings } = limit
+  const steady = scaledRateLimit(stages === undefined ? limit : { ...settings, rate: peakOfLimit(limit) }, scale)
+  if (name === 'smoke' || name === 'soak') return steady
+  const lengths = loads.find((load) => load.stages?.length === SHAPES[name].length)!.stages!
+  const target = (factor: number): number => exact(peakOfLimit(steady) * factor)
+  return {
+    ...settings,
+    stages: SHAPES[name].map(([, factor], i) => ({ duration: lengths[i]!.duration, target: target(factor) })),
+  }
+}
+
 /** The shortest length at which each level of a profile lasts for a whole visit. */
 export function shortestMs(name: ProfileName, visitMs: number): number {
   if (name === 'smoke' || name === 'soak') return visitMs
@@ -92,13 +115,14 @@ function totalOf(shape: Shape): number {
 
 /** The fields of a load that say neither how much is sent, nor for how long. */
 function settingsOf(load: LoadSpec): LoadSpec {
-  const { warmup, startAfter, arrivals, shownPer, excludeRamp } = load
+  const { warmup, startAfter, arrivals, shownPer, excludeRamp, cutOff } = load
   return defined<LoadSpec>({
     warmup,
     startAfter,
     arrivals,
     shownPer,
     excludeRamp,
+    cutOff,
     ...(isClosed(load) ? {} : scaledLimits(load, 1)),
   })
 }

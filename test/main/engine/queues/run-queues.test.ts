@@ -7,8 +7,8 @@ function machine(limits?: { values: number; characters: number }) {
   const queues = new RunQueues(timers, limits)
   const got: string[] = []
   const join = (name: string) => {
-    const client = queues.join(['q', 'r'], (thread, answers) =>
-      got.push(...answers.map(({ id, item }) => `${name}${thread}.${id}=${item?.text ?? '-'}`)),
+    const client = queues.join(['q', 'r'], (thread, { id, item }) =>
+      got.push(`${name}${thread}.${id}=${item?.text ?? '-'}`),
     )
     return {
       ...client,

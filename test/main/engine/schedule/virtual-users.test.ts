@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, it, expect } from 'vitest'
-import { ActiveUsers, UserIds } from '../../../../src/main/engine/schedule/virtual-users.ts'
+import { ActiveUsers } from '../../../../src/shared/cluster/active-users.ts'
+import { UserIds } from '../../../../src/main/engine/schedule/virtual-users.ts'
 import { userCount } from '../../../../src/shared/cluster/user-progress.ts'
 import { intervals, measure, subdivide } from '../../../../src/shared/cluster/split.ts'
 import { usersAt, type ClosedLoad } from '../../../../src/shared/task/load/load.ts'

@@ -256,20 +256,6 @@ describe('controllers of a JMeter plan', () => {
     expect(extracted.skipped).toEqual([])
   })
 
-  it('a throughput timer for each user becomes pacing', async () => {
-    const timer = (throughput: string): string =>
-      element('ConstantThroughputTimer', 'Pace', { throughput, calcMode: '0' })
-    const endless = (...parts: string[]): string =>
-      element('LoopController', 'L', { 'LoopController.loops': '-1' }, ...parts)
-    const pacingOf = async (...parts: string[]) => (await importGroup(...parts)).spec.pacing
-    expect(await pacingOf(timer('12'), login, endless(a, b))).toBe('10s')
-    expect(await pacingOf(timer('0.1'), endless(a))).toBe('10m')
-    expect(await pacingOf(timer('600'), endless(a))).toBe('100ms')
-    const paced = group({}, element('TestAction', 'Wait', {}, timer('2')), endless(a))
-    const { scenarios } = (await importPlan(plan({}, paced, paced))).spec
-    expect(Object.values(scenarios!).map(({ pacing }) => pacing)).toEqual(['30s', '30s'])
-  })
-
   it('a thread group beside the test plan is executed as well', async () => {
     const text = plan({}, group({}, a)).replace(
       '</hashTree></jmeterTestPlan>',

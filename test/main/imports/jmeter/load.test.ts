@@ -68,51 +68,6 @@ describe('the load of a thread group', () => {
     expect(skippedOf(result)).toEqual({ 'Users: ∞': 'endless' })
   })
 
-  it('is a rate of iterations if a timer limits the requests', async () => {
-    const constant = (throughput: string, calcMode: number): string =>
-      timer('ConstantThroughputTimer', { throughput, calcMode })
-    const users = { users: 10, loops: 10 }
-    expect(await loadOf(group(users, constant('600.0', 2), home))).toEqual({ rate: 10, requests: 100, userPool: 10 })
-    expect(await loadOf(group(users, constant('600.0', 2), home, home))).toMatchObject({ rate: 5 })
-    const paced = await importPlan(plan({}, group({ ...users, ramp: 5 }, constant('60.0', 0), home, home)))
-    expect(paced.spec).toMatchObject({ load: { connections: 10, iterationsPerUser: 10, ramp: '5s' }, pacing: '2s' })
-    expect(skippedOf(paced)).toEqual({ 'Users / ConstantThroughputTimer': 'paced-iterations' })
-    // The first request of each user is not delayed.
-    expect(await loadOf(group({ users: 10 }, constant('60.0', 2), home))).toEqual({
-      connections: 10,
-      iterationsPerUser: 1,
-    })
-    expect(await loadOf(group({ users: 10 }, constant('60.0', 3), home))).toMatchObject({ connections: 10 })
-    const slow = await importPlan(plan({}, group(users, constant('3', 2), home)))
-    expect(slow.spec.load).toMatchObject({ rate: 0.05, shownPer: 'h' })
-    expect(skippedOf(await importPlan(plan({}, group(users, constant('0.01', 2), home))))).toEqual({
-      '0.01/min': 'least-rate',
-      'Ramp-up': 'timer-ramp',
-    })
-    const precise = timer('PreciseThroughputTimer', { throughput: '7200', throughputPeriod: 3600 })
-    expect(await loadOf(group({ loops: -1, seconds: 30 }, precise, home))).toEqual({
-      rate: 2,
-      duration: '30s',
-      userPool: 1,
-    })
-    const shaping = (...rows: string[][]): string =>
-      timer('kg.apc.jmeter.timers.VariableThroughputTimer', { load_profile: rows })
-    const endless = { users: 50, loops: -1, seconds: 600 }
-    expect(await loadOf(group(endless, shaping(['500', '500', '600']), home))).toEqual({
-      rate: 500,
-      duration: '10m',
-      connections: 50,
-    })
-    expect(await loadOf(group(endless, shaping(['1', '20', '60'], ['20', '20', '60']), home))).toEqual({
-      stages: [
-        { duration: '0s', target: 1 },
-        { duration: '1m', target: 20 },
-        { duration: '1m', target: 20 },
-      ],
-      userPool: 50,
-    })
-  })
-
   it.each([
     [
       'kg.apc.jmeter.threads.UltimateThreadGroup',

@@ -18,18 +18,7 @@ describe('the users of a JMeter plan', () => {
 
   it('keep their cookies under a throughput timer', async () => {
     const { spec } = await importPlan(plan({}, group({ users: 3, loops: 9 }, cookies, timer(2), a)))
-    expect(spec).toMatchObject({ load: { rate: 4, userPool: 3 }, cookies: 'user' })
-  })
-
-  it.each([
-    [1, 1, 3],
-    [2, 4, 4],
-  ])('of two thread groups get their part of a timer in mode %i', async (mode, few, many) => {
-    const groups = [1, 3].map((users) => group({ users, loops: 9, name: `G${users}` }, a))
-    expect((await importPlan(plan({}, timer(mode), ...groups))).spec.scenarios).toMatchObject({
-      G1: { load: { rate: few } },
-      G3: { load: { rate: many } },
-    })
+    expect(spec).toMatchObject({ load: { connections: 3 }, cookies: 'user' })
   })
 
   it.each([element('HTTPSamplerProxy', 'B'), http('B', 'GET /', {}, headers({ Connection: 'close' }))])(
@@ -39,14 +28,6 @@ describe('the users of a JMeter plan', () => {
       expect(skippedOf(await importGroup(a, closing))).toEqual({ 'Connection: close (Users / B)': 'only-some' })
     },
   )
-
-  it('share connections if their turns are too short for a pool', async () => {
-    const result = await importPlan(
-      plan({}, group({ users: 3, loops: 9, ramp: 9 }, cookies, timer(2).replace('240', '6000'), a)),
-    )
-    expect(result.spec.load).toEqual({ rate: 100, requests: 27, connections: 3 })
-    expect(skippedOf(result)).toEqual({ 'Ramp-up': 'timer-ramp', 'Users / Cookies': 'fresh-cookies' })
-  })
 
   it('use HTTP/1.1, and wait for a response longer than for a connection', async () => {
     const { spec } = await importGroup(

@@ -244,11 +244,6 @@ it('reports a load, a method and a host that code computes', async () => {
   })
 })
 
-it('keeps its users under a throughput timer', async () => {
-  const rate = element('ConstantThroughputTimer', 'Rate', { throughput: '6000', calcMode: 2 })
-  expect((await imported(group({ users: 2, loops: 9 }, CODE, rate, get('/a')))).spec.load.userPool).toBe(2)
-})
-
 it('evaluates text functions for a host', async () => {
   const host = defined({ host: '${__lowercase(${__substring(${__P(host,xSHOP.test)},1,10)})}' })
   const result = await importPlan(

@@ -39,15 +39,9 @@ describe('the load of a Taurus execution', () => {
     ['iterations', { concurrency: 5, iterations: 20 }, { connections: 5, iterationsPerUser: 20 }],
     ['a place', { concurrency: { local: 2, cloud: 50 }, 'hold-for': '1m' }, { connections: 2, duration: '1m' }],
     [
-      'a rate',
+      'a rate, which only limits its users',
       { concurrency: 10, throughput: 20, 'ramp-up': '30s', 'hold-for': '1m' },
-      {
-        userPool: 10,
-        stages: [
-          { duration: '30s', target: 20 },
-          { duration: '1m', target: 20 },
-        ],
-      },
+      { connections: 10, duration: '1m30s', ramp: '30s' },
     ],
     [
       'steps',

@@ -32,7 +32,7 @@ describe('a Taurus configuration', () => {
   it('has no notes for what does not affect the load, which can use variables', async () => {
     const result = await imported(configWith(() => ({})))
     expect(skippedOf(result)).toEqual({})
-    expect(result.spec.load).toEqual({ connections: 2, duration: '2m' })
+    expect(result.spec.load).toEqual({ connections: 2, duration: '2m', cutOff: true })
   })
 
   it.each([...Array(10).keys()])('lists an unknown setting in object %i', async (place) => {

@@ -3,7 +3,8 @@ import { describe, expect, test } from 'vitest'
 import { numberInTask } from '../../../../src/shared/task/scenarios/user-numbers.ts'
 import { intervals } from '../../../../src/shared/cluster/split.ts'
 import { loadChangeOf } from '../../../../src/shared/task/schema/load-change.ts'
-import { ActiveUsers, UserIds } from '../../../../src/main/engine/schedule/virtual-users.ts'
+import { ActiveUsers } from '../../../../src/shared/cluster/active-users.ts'
+import { UserIds } from '../../../../src/main/engine/schedule/virtual-users.ts'
 import {
   amountAt,
   changedLoad,

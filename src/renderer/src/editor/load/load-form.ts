@@ -19,6 +19,7 @@ export interface LoadForm {
   ramp: string
   /** Missing in drafts of earlier releases. */
   excludeRamp?: boolean
+  cutOff?: boolean
   /** Number of virtual users, if it does not change. */
   users: string
   /** Maximum number of open connections in the open model. Empty means automatic. */
@@ -55,6 +56,7 @@ export function loadForm(load: LoadSpec): LoadForm {
       load.duration ?? ((load.requests ?? load.iterationsPerUser) === undefined ? lengthOf(load.stages ?? []) : ''),
     ramp: load.ramp ?? '10s',
     excludeRamp: load.excludeRamp === true,
+    cutOff: load.cutOff === true,
     users: String(maxUsers(load)),
     connections: isClosed(load) || load.connections === undefined ? '' : String(load.connections),
     requests: load.requests === undefined ? null : String(load.requests),
@@ -84,7 +86,11 @@ export function loadForm(load: LoadSpec): LoadForm {
 
 /** Returns the input for the parser: only the fields of the selected shape. */
 export function loadInput(form: LoadForm): Record<string, unknown> {
-  return { ...shapeInput(form), ...(form.excludeRamp === true && hasRamp(form) && { excludeRamp: true }) }
+  return {
+    ...shapeInput(form),
+    ...(form.excludeRamp === true && hasRamp(form) && { excludeRamp: true }),
+    ...(form.cutOff === true && { cutOff: true }),
+  }
 }
 
 /** Steps and spikes begin with a jump. */

@@ -57,6 +57,15 @@ function rename(name: string): void {
       placeholder="1s-3s"
     />
     <TextField
+      v-if="['iterations', 'user', 'refresh'].includes(step.once) || step.rateLimit"
+      :model-value="step.rateLimit ?? ''"
+      mono
+      :path="`steps[${index}].rateLimit`"
+      :label="t('tree.rateLimit')"
+      :placeholder="t('limits.ofLoadPage')"
+      @update:model-value="step.rateLimit = $event"
+    />
+    <TextField
       v-if="form.stepOrder === 'weighted'"
       v-model="step.weight"
       mono

@@ -1,6 +1,7 @@
 import type { FlowBlock, FlowPart } from '../../../../shared/task/task.ts'
 import { isAction } from '../../../../shared/task/steps/flow.ts'
 import { filled } from '../fields/filled.ts'
+import { limitNames } from '../load/rate-limit-form.ts'
 import { conditionForm, conditionText, type ConditionForm } from './condition-form.ts'
 import type { Code } from '../../../../shared/task/code.ts'
 import { deepCopy } from '../fields/deep-copy.ts'
@@ -10,7 +11,7 @@ import { deepCopy } from '../fields/deep-copy.ts'
 export const SECTIONS = ['setup', 'user', 'refresh', 'iterations', 'leave', 'teardown'] as const
 export const BLOCKS = ['transaction', 'repeat', 'if', 'until', 'while', 'forEach', 'choose', 'parallel'] as const
 /** Blocks without children. */
-export const ACTIONS = ['pause', 'pauseUntil', 'set', 'count', 'put', 'take', 'code'] as const
+export const ACTIONS = ['pause', 'pauseUntil', 'rateLimit', 'set', 'count', 'put', 'take', 'code'] as const
 export type Section = (typeof SECTIONS)[number]
 export type BlockKind = (typeof BLOCKS | typeof ACTIONS)[number]
 /** `else` is the last child of its `if`. The children of `choose` are of the kind `choice`. */
@@ -179,6 +180,7 @@ function blockInput(node: FlowNode, listOf: (node: FlowNode) => unknown[]): obje
   const { kind, value, condition, as, limit, children } = node
   const { shared, ...settings } = node.settings ?? {}
   if (kind === 'code') return { code: node.code ?? '', ...filled({ name: value, ...settings }) }
+  if (kind === 'rateLimit') return { rateLimit: limitNames(value) }
   if (kind === 'set' || kind === 'put') return { [kind]: value, value: settings['value'] ?? '' }
   if (isActionKind(kind)) return { [kind]: value, ...filled(settings), ...(shared === 'true' && { shared: true }) }
   if (kind === 'parallel' || kind === 'choose') return { [kind]: listOf(node) }

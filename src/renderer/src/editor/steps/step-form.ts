@@ -1,4 +1,6 @@
 import { defined } from '../../../../shared/records.ts'
+import { limitsOf } from '../../../../shared/task/steps/rate-limits.ts'
+import { limitNames } from '../load/rate-limit-form.ts'
 import type { RequestSpec, StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
 import { checkRow, checkText, type CheckRow } from '../checks/check-form.ts'
 import { renameInThresholds, splitMetric, type ThresholdRow } from '../checks/threshold-form.ts'
@@ -19,6 +21,8 @@ export interface StepForm extends Pick<StepSpec, 'before' | 'after' | 'groups' |
   extract: ExtractRow[]
   checks: CheckRow[]
   thinkTime: string
+  /** Names, with commas. Missing in drafts of earlier releases. */
+  rateLimit?: string
   weight: string
   onFailure: NonNullable<StepSpec['onFailure']>
   /** `iterations`: the step is executed in every iteration. */
@@ -80,6 +84,7 @@ export function stepForm(step: StepSpec): StepForm {
     })),
     checks: (checks ?? []).map(checkRow),
     thinkTime: thinkTime ?? '',
+    rateLimit: limitsOf(step).join(', '),
     weight: weight === undefined ? '' : String(weight),
     onFailure: onFailure ?? 'stop',
     once: once ?? 'iterations',
@@ -111,6 +116,7 @@ export function stepInput(step: StepForm, weighted: boolean): Record<string, unk
     ...(step.groups?.length ? { groups: step.groups } : {}),
     ...(step.postman && { postman: step.postman }),
     ...filled({ thinkTime: step.thinkTime, weight: weighted ? step.weight : '' }),
+    ...(limitNames(step.rateLimit).length > 0 && { rateLimit: limitNames(step.rateLimit) }),
     ...(step.onFailure === 'stop' ? {} : { onFailure: step.onFailure }),
     ...(step.once === 'iterations' ? {} : { once: step.once }),
     ...ownAuthInput(step.auth),
@@ -166,6 +172,7 @@ function needsStep(step: StepForm): boolean {
   return (
     usesCode(step) ||
     thinkTime.trim() !== '' ||
+    limitNames(step.rateLimit).length > 0 ||
     auth !== null ||
     !follow ||
     embedded.isOn ||

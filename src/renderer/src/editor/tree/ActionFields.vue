@@ -11,6 +11,7 @@ import type { TreeRow } from './tree-rows.ts'
 const KINDS = {
   pause: ['tree.pauseLength', []],
   pauseUntil: ['tree.moment', ['every']],
+  rateLimit: ['steps.name', []],
   set: ['steps.name', ['value']],
   count: ['steps.name', ['from', 'by', 'to', 'digits', 'rowOf']],
   put: ['tree.queue', ['value']],

@@ -72,6 +72,7 @@ export function canWrap(range: NodeRange, kind: BlockKind): boolean {
 const FIRST_VALUES = {
   pause: '1s',
   pauseUntil: '30s',
+  rateLimit: '',
   set: 'value',
   count: 'number',
   put: 'items',

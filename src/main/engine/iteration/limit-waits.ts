@@ -1,0 +1,112 @@
+import type { RateLimit } from '../../../shared/task/task.ts'
+import type { Limits } from '../queues/queue-messages.ts'
+import { RateSchedule } from '../queues/rate-schedule.ts'
+import type { Timers } from '../schedule/pacer.ts'
+import type { RunTime } from '../schedule/run-time.ts'
+import type { Iteration } from './iteration.ts'
+import { ThinkQueue } from './think-queue.ts'
+import type { VirtualUser } from './virtual-user.ts'
+
+/** @param at when the user may go on; null if it gives up. */
+export type AfterLimits = (at: number | null) => void
+
+interface Waiter {
+  iteration: Iteration
+  /** The limit at which it waits, and those after it. */
+  names: readonly string[]
+  then: AfterLimits
+  /** Set while the node has not answered. */
+  leave: (() => void) | null
+  /** The last stage of the limit is over. */
+  hasNoTurn: boolean
+}
+
+interface ThreadLimit {
+  /** Only if each user has its own. The node keeps the others. */
+  schedule: RateSchedule | null
+  passedAt: WeakMap<VirtualUser, number>
+}
+
+/** Holds the users of a thread at rate limits. */
+export class LimitWaits {
+  readonly #limits = new Map<string, ThreadLimit>()
+  readonly #shared: Limits
+  readonly #timers: Timers
+  readonly #queue: ThinkQueue
+  /** By slot. */
+  readonly #waiters = new Map<number, Waiter>()
+  /** Null outside a run, where nobody waits. */
+  #time: RunTime | null = null
+
+  /** @param limits the enabled ones. */
+  constructor(limits: Record<string, RateLimit>, shared: Limits, timers: Timers) {
+    for (const [name, limit] of Object.entries(limits))
+      this.#limits.set(name, {
+        schedule: limit.per === 'user' ? new RateSchedule(limit) : null,
+        passedAt: new WeakMap(),
+      })
+    this.#shared = shared
+    this.#timers = timers
+    this.#queue = new ThinkQueue(timers, (slot, at) => this.#wake(slot, at))
+  }
+
+  get size(): number {
+    return this.#waiters.size
+  }
+
+  follow(time: RunTime): void {
+    this.#time = time
+  }
+
+  /** Passes the limits one after the other. `then` may be called during this call. */
+  pass(iteration: Iteration, names: readonly string[], dueAt: number, then: AfterLimits): void {
+    const [name, time] = [names[0], this.#time]
+    if (name === undefined || time === null) return then(dueAt)
+    const limit = this.#limits.get(name)
+    if (limit === undefined) return this.pass(iteration, names.slice(1), dueAt, then)
+    const waiter: Waiter = { iteration, names, then, leave: null, hasNoTurn: false }
+    this.#waiters.set(iteration.slot, waiter)
+    const [startAt, passedAt] = [time.startedAt + time.loadStartMs, limit.passedAt.get(iteration.user)]
+    if (limit.schedule !== null) {
+      const at = startAt + limit.schedule.take(dueAt - startAt, 0, passedAt === undefined ? null : dueAt - passedAt)
+      return at > dueAt + 0.01 ? this.#hold(waiter, at) : this.#wake(iteration.slot, dueAt)
+    }
+    const now = this.#timers.now()
+    const when = {
+      loadMs: now - startAt,
+      joinedMs: Math.max(0, time.joinedMs - time.loadStartMs),
+      awayMs: passedAt === undefined ? null : now - passedAt,
+    }
+    waiter.leave = this.#shared.pass(name, when, (inMs) => {
+      waiter.leave = null
+      this.#hold(waiter, this.#timers.now() + (inMs ?? Infinity))
+    })
+  }
+
+  /** Lets some users give up. @param mustEnd `hasNoTurn`: the user would wait for ever. */
+  end(mustEnd: (user: VirtualUser, hasNoTurn: boolean) => boolean, now: number): void {
+    const ending = [...this.#waiters.values()].filter(({ iteration, hasNoTurn }) => mustEnd(iteration.user, hasNoTurn))
+    for (const { iteration, leave } of ending) {
+      this.#waiters.delete(iteration.slot)
+      leave?.()
+    }
+    if (ending.length > 0) this.#queue.wakeEarly((slot) => !this.#waiters.has(slot), now)
+    for (const { then } of ending) then(null)
+  }
+
+  #hold(waiter: Waiter, at: number): void {
+    waiter.hasNoTurn = at === Infinity
+    if (!waiter.hasNoTurn) this.#queue.add(waiter.iteration.slot, at)
+  }
+
+  #wake(slot: number, at: number): void {
+    const waiter = this.#waiters.get(slot)
+    if (waiter === undefined) return
+    const { iteration, names, then } = waiter
+    const { startedAt, endMs } = this.#time!
+    this.#waiters.delete(slot)
+    if (at - startedAt >= endMs) return then(null)
+    this.#limits.get(names[0]!)!.passedAt.set(iteration.user, at)
+    this.pass(iteration, names.slice(1), at, then)
+  }
+}

@@ -1,0 +1,74 @@
+import { exact } from '../../quantity.ts'
+import { compileLoad, type LoadProfile, type OpenLoad } from '../load/load.ts'
+import { periodIn, perSecondOf, writtenRate } from '../load/rate-text.ts'
+import type { RateLimit, TaskSpec } from '../task.ts'
+import { blocksIn } from './flow.ts'
+
+/** Limits on how often users may pass certain steps or places of a flow. A user who comes too early waits. */
+
+export const LIMIT_SCOPES = ['run', 'scenario', 'user'] as const
+export const LIMIT_MODES = ['steady', 'catch-up', 'lenient', 'equal-parts'] as const
+
+/** The part of a limit that one node has. */
+export interface LimitPart {
+  /** As a fraction of the written rate. */
+  size: number
+  /** So many nodes have their first turn before this one. */
+  rank: number
+}
+
+type Workload = Pick<TaskSpec, 'steps' | 'flow' | 'rateLimits'>
+
+/** The names that a step or a part of the flow gives. */
+export function limitsOf({ rateLimit = [] }: { rateLimit?: string | string[] }): string[] {
+  return [rateLimit].flat()
+}
+
+/** The enabled limits at which the users of a task without scenarios can wait. */
+export function usedLimits({ steps = [], flow, rateLimits = {} }: Workload): string[] {
+  const named = [...steps, ...blocksIn(flow).filter((block) => 'rateLimit' in block)].flatMap(limitsOf)
+  return Object.keys(rateLimits).filter((name) => named.includes(name) && rateLimits[name]!.disabled !== true)
+}
+
+/** Whether a limit is divided by the users of all scenarios, also of those that never wait at it. */
+export function countsAllUsers({ per = 'run', mode, disabled }: RateLimit): boolean {
+  return per === 'run' && mode === 'equal-parts' && disabled !== true
+}
+
+/** The limits whose rate depends on the users of a task without scenarios. */
+export function sharedLimits(spec: Workload): string[] {
+  const used = usedLimits(spec)
+  return Object.entries(spec.rateLimits ?? {}).flatMap(([name, limit]) =>
+    countsAllUsers(limit) || (used.includes(name) && limit.per !== 'user') ? name : [],
+  )
+}
+
+/** The constant or the highest rate, per second. */
+export function peakOfLimit({ rate, stages }: RateLimit): number {
+  if (stages !== undefined) return Math.max(...stages.map(({ target }) => target))
+  return typeof rate === 'string' ? perSecondOf(rate)! : rate!
+}
+
+/** Longer than any run, ms. */
+const ENDLESS_MS = 1e10
+
+export function profileOfLimit(limit: RateLimit): LoadProfile {
+  if (limit.stages !== undefined) return (compileLoad({ stages: limit.stages }) as OpenLoad).profile
+  const rate = peakOfLimit(limit)
+  return { startRate: rate, pieces: [{ durationMs: ENDLESS_MS, target: rate }] }
+}
+
+export function scaledRateLimit(limit: RateLimit, factor: number): RateLimit {
+  const { rate, stages } = limit
+  if (stages !== undefined)
+    return { ...limit, stages: stages.map((stage) => ({ ...stage, target: exact(stage.target * factor) })) }
+  const perSecond = peakOfLimit(limit) * factor
+  return { ...limit, rate: writtenRate(typeof rate === 'string' ? perSecond : exact(perSecond), periodIn(rate)) }
+}
+
+/** Changes each limit of a task. */
+export function mapLimits(task: TaskSpec, change: (limit: RateLimit) => RateLimit): TaskSpec {
+  if (task.rateLimits === undefined) return task
+  const changed = Object.entries(task.rateLimits).map(([name, limit]) => [name, change(limit)] as const)
+  return { ...task, rateLimits: Object.fromEntries(changed) }
+}

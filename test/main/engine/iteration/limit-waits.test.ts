@@ -1,0 +1,82 @@
+import { expect, test } from 'vitest'
+import { runUsers, simulateUsers, step, type Seen } from '../../../support/simulated-users.ts'
+
+const times = (seen: Seen[]): number[] => seen.map(({ at }) => Math.round(at))
+const limited = (name: string, more: object = {}) => step(name, { rateLimit: 'api', ...more })
+const run = (api: unknown, load: object, steps = [limited('a')], more: object = {}) =>
+  runUsers({ rateLimits: { api }, load, steps, ...more })
+
+test('users take turns, the wait is no response time, and the end cancels those who still wait', async () => {
+  const { of, aggregate, samples } = await run({ rate: 2 }, { users: 5, duration: '2s' })
+  expect(times(of('a'))).toEqual([0, 500, 1000, 1500])
+  expect(new Set(of('a').map(({ user }) => user)).size).toBe(4)
+  expect(aggregate.time('response').percentile(100)).toBeLessThan(11_000)
+  expect(aggregate.ledger()).toMatchObject({ completed: 4, cancelled: 5, failed: 0, dropped: 0 })
+  expect(aggregate.sent().unsentAtEnd).toBe(5)
+  expect(samples).toHaveLength(2)
+})
+
+test('a login, parallel steps and a part of the flow each take a turn, and a branch that is not taken takes none', async () => {
+  const steps = [limited('login', { once: 'user' }), limited('a'), limited('b'), limited('never'), step('free')]
+  const flow = [{ parallel: ['a', 'b'] }, { if: 'step.n exists', do: ['never'] }, { rateLimit: 'api' }, 'free']
+  const { seen } = await run({ rate: 1 }, { users: 1, iterations: 1 }, steps, {
+    flow: [...flow, { set: 'n', value: '1' }],
+  })
+  expect(seen.map(({ step: name, at }) => `${name} ${Math.round(at)}`)).toEqual([
+    'login 0',
+    'a 1000',
+    'b 2000',
+    'free 3000',
+  ])
+})
+
+test('a number of iterations is completed, however long the last ones wait', async () => {
+  const { of, aggregate } = await run({ rate: '1/m' }, { users: 4, iterationsPerUser: 1 })
+  expect(times(of('a'))).toEqual([0, 60_000, 120_000, 180_000])
+  expect(aggregate.ledger()).toMatchObject({ completed: 4, cancelled: 0 })
+})
+
+test('each user can have a limit of its own, and a disabled one holds nobody', async () => {
+  const load = { users: 2, duration: '2s' }
+  expect(times((await run({ rate: 1, per: 'user' }, load)).of('a'))).toEqual([0, 0, 1000, 1000])
+  expect((await run({ rate: 1, disabled: true }, load)).of('a')).toHaveLength(400)
+})
+
+test.each([
+  ['steady', [0, 500, 2510, 3010]],
+  ['catch-up', [0, 500, 2510, 2520]],
+])('after a long pause, the mode %s goes on at %j', async (mode, expected) => {
+  const steps = [limited('a'), limited('b', { thinkTime: '2s' })]
+  expect(times((await run({ rate: 2, mode }, { users: 1, iterations: 2 }, steps)).seen)).toEqual(expected)
+})
+
+test('stages change the rate, and after them nobody passes', async () => {
+  const stages = ['0s:2', '1s:2', '0s:0', '1s:0', '0s:4', '1s:4']
+  const expected = [0, 500, 2000, 2250, 2500, 2750]
+  expect(times((await run({ stages }, { users: 1, duration: '5s' })).of('a'))).toEqual(expected)
+  const counted = await run({ stages }, { users: 1, iterations: 9 })
+  expect(counted.aggregate.ledger()).toMatchObject({ completed: 6, cancelled: 3 })
+})
+
+test('threads share a limit, and a stop ends the waits', async () => {
+  const task = { rateLimits: { api: { rate: 1 } }, load: { users: 4, iterations: 40 }, steps: [limited('a')] }
+  const { addNode, finish, of, samples } = await simulateUsers(task)
+  for (const from of [0, 0.5]) (await addNode([{ from, to: from + 0.5 }])).stop(2500, 60_000)
+  finish()
+  expect(times(of('a'))).toEqual([0, 1000, 2000])
+  expect(samples).toHaveLength(6)
+})
+
+test.each([
+  ['a rate limit', { rateLimits: { api: { rate: '1/m' } } }, {}, { rateLimit: 'api' }],
+  ['cutOff', { load: { users: 1, duration: '2s', cutOff: true } }, { thinkTime: '1m' }, {}],
+])('an iteration that the end meets with %s keeps its failure, and counts no transaction', async (_, task, a, both) => {
+  const steps = [step('a', { onFailure: 'fail-at-end', ...a, ...both }), step('b', both)]
+  const flow = [{ transaction: 'all', do: ['a', 'b'] }]
+  const given = { load: { users: 1, duration: '2s' }, steps, flow, ...task }
+  const { seen, aggregate, samples } = await runUsers(given, () => ({ status: 500 }))
+  expect(seen).toHaveLength(1)
+  expect(aggregate.ledger()).toMatchObject({ completed: 1, failed: 1, cancelled: 0 })
+  expect(aggregate.steps().map(({ requests }) => requests)).toEqual([1, 0, 0])
+  expect(samples.length).toBeLessThanOrEqual(3)
+})
