@@ -20,7 +20,7 @@ export interface Recorded {
 
 export interface Answer {
   status?: number
-  headers?: Record<string, string>
+  headers?: Record<string, string | string[]>
   body?: string
   delayMs?: number
 }

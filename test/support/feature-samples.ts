@@ -356,6 +356,8 @@ export const SAMPLES: Sample[] = [
     'rateLimit.disabled': limit({ rate: 1, disabled: true }),
     'step.rateLimit': limit({ rate: 1 }),
     'block.rateLimit': as('rateLimits', block({ rateLimit: 'api' }, { rateLimits: { api: { rate: 1 } } })),
+    'transport.followAsGet': transport({ followAsGet: true }),
+    'transport.rewriteCookies': transport({ rewriteCookies: true }),
     'mode: auto': data({ mode: 'auto' }),
     "require('zlib')": step({ before: "require('zlib')" }),
     'headers + extract + code': step({ before: 'pm.variables.set(name, 1)' }, { headers: { a: '{{step.id}}' } }),

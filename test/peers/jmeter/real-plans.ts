@@ -12,12 +12,12 @@ export function planFor(base: string, groups: string): string {
     .replace('>8080<', `>${new URL(base).port}<`)
     .replaceAll('HeaderManagerGui', 'HeaderPanel')
     .replace('ConfigTestElementGui', 'HttpDefaultsGui')
-    .replaceAll('CookieManagerGui', 'CookiePanel')
+    .replace(/(Cookie|Auth)ManagerGui/g, '$1Panel')
     .replaceAll(
       'main_controller" elementType="X">',
       'main_controller" elementType="LoopController"><boolProp name="LoopController.continue_forever">false</boolProp>',
     )
-    .replace(/"X"(?=><stringProp name="Header)/g, '"Header"')
+    .replace(/"X"(?=><stringProp name="(Header|Authorization)\.)/g, '"$1"')
     .replaceAll('name="" elementType="X"', 'name="" elementType="HTTPArgument"')
     .replaceAll('elementType="X"', 'elementType="Arguments"')
 }

@@ -88,6 +88,8 @@ const workload = {
     keyExchange: ['X25519', 'P-256'],
     insecure: true,
     follow: true,
+    followAsGet: true,
+    rewriteCookies: true,
     proxy: 'http://proxy.test:3128',
     noProxy: ['inner.test'],
     cert: pem('CERTIFICATE'),

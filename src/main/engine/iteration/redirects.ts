@@ -22,6 +22,11 @@ export function isRedirect(status: number): boolean {
   return REDIRECTS.has(status)
 }
 
+/** A 307 forbids another method, so with `followAsGet` it can be the last response. */
+export function canFollow({ method, followAsGet }: CompiledRequest, status: number): boolean {
+  return followAsGet !== true || status !== 307 || method === 'GET' || method === 'HEAD'
+}
+
 /**
  * Like {@link redirectedRequest}, but also throws LaneFailure `protocol` after ten redirects. A page may redirect to
  * itself, because the same request can get a different response once a cookie is set.
@@ -44,8 +49,7 @@ export function redirectedRequest(from: CompiledRequest, status: number, locatio
   }
   const to = requestTarget(from, url)
   const foreign = originKey(to) !== originKey(from)
-  const turnsIntoGet =
-    status === 303 ? from.method !== 'HEAD' && from.method !== 'GET' : status < 303 && from.method === 'POST'
+  const turnsIntoGet = leadsToGet(from, status)
   const method = turnsIntoGet ? 'GET' : from.method
   const body = turnsIntoGet ? null : from.body
   const kept = (foreign && from.signer ? from.signer.unsigned(from.headers) : from.headers).filter(
@@ -57,6 +61,11 @@ export function redirectedRequest(from: CompiledRequest, status: number, locatio
   if (foreign && to.signer) to.signer = undefined
   if (url.hash !== '' || to.fragment !== undefined) to.fragment = url.hash
   return { ...to, method, headers, body, wire: wireOf(method, to.path, headers, body) }
+}
+
+function leadsToGet({ method, body, followAsGet }: CompiledRequest, status: number): boolean {
+  if (method === 'GET') return followAsGet === true && body !== null
+  return status === 303 || followAsGet === true ? method !== 'HEAD' : status < 303 && method === 'POST'
 }
 
 /** Percent-encodes bytes beyond ASCII, which many servers send raw, without assuming an encoding. */

@@ -2,7 +2,7 @@ import { binary, utf8Of } from '../request/variable-places.ts'
 import { wireOf } from '../transport/common/compiled-request.ts'
 import type { RequestSource, CompiledRequest, Login } from '../transport/common/compiled-request.ts'
 import type { CompiledStep } from './compile-steps.ts'
-import type { CookieJar } from '../../../shared/cookies.ts'
+import type { Cookie, CookieJar } from '../../../shared/cookies.ts'
 import type { RequestVariant } from './optional-parts.ts'
 import type { Iteration } from './iteration.ts'
 import { streamPlanFor } from '../transport/streams/stream-reader.ts'
@@ -200,8 +200,17 @@ export class StepRequests implements RequestSource {
   }
 }
 
-function cookiesFor({ jar, path }: { jar: CookieJar | null; path: string }, { secure, host }: CompiledRequest): string {
-  return jar === null || jar.isEmpty ? '' : jar.headerFor({ secure, host, path })
+function cookiesFor({ jar, path }: { jar: CookieJar | null; path: string }, request: CompiledRequest): string {
+  if (jar === null || jar.isEmpty) return ''
+  const site = { secure: request.secure, host: request.host, path }
+  return request.rewriteCookies === true ? jar.cookiesFor(site).flatMap(rewritten).join('; ') : jar.headerFor(site)
+}
+
+/** JMeter removes the quotes of a value, wherever they stand, and adds its own. */
+function rewritten({ name, value }: Cookie): string | [] {
+  const bare = value.replace(/"((?:\\.|[^"\\])*)"?/g, (_, text: string) => text.replace(/\\(["\\])/g, '$1'))
+  if (bare === '') return []
+  return /[ ",\\]/.test(bare) ? `${name}="${bare.replace(/["\\]/g, '\\$&')}"` : `${name}=${bare}`
 }
 
 /** Adds a Cookie field at the end of the head, or appends to the Cookie field that the step already has. */

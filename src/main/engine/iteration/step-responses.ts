@@ -9,7 +9,7 @@ import type { CodeOfLane } from './step-code.ts'
 import type { CompiledStep, CompiledSteps } from './compile-steps.ts'
 import type { Iteration, IterationSink } from './iteration.ts'
 import type { PageLoader } from './page-loader.ts'
-import { followRedirect, isRedirect } from './redirects.ts'
+import { canFollow, followRedirect, isRedirect } from './redirects.ts'
 import { storeStepCookies } from './step-cookies.ts'
 
 const NO_RESPONSE: Exchange = { n: 0, status: 0, head: null, body: null, bytesReceived: 0, responseTimeMs: 0 }
@@ -147,6 +147,7 @@ export class StepResponses {
     if (location === undefined) return false
     try {
       const sent = iteration.sentRequest(this.#stepOf(iteration).request)
+      if (!canFollow(sent, status)) return false
       iteration.redirect = followRedirect(sent, status, location, iteration.redirects++)
       const { timeoutMs } = this.#parts.options
       if (now - iteration.stepSentAt > timeoutMs) {

@@ -115,6 +115,8 @@ function compileHttp(spec: TaskSpec, seed: number): CompiledRequest {
     ...connectionOf(spec, secure, host, port),
     ...(spec.auth?.type === 'api-key' &&
       (spec.auth.in === 'header' ? { credentialHeader: spec.auth.name.toLowerCase() } : { hasKeyInQuery: true })),
+    ...(spec.transport.followAsGet === true && { followAsGet: true }),
+    ...(spec.transport.rewriteCookies === true && { rewriteCookies: true }),
     http2: spec.transport.protocol === 'http2',
     message: protocolOf(url.href) === 'websocket' ? messageOf(spec) : null,
     ...streamOf(spec),

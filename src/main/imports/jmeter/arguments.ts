@@ -35,7 +35,7 @@ export function isNamed({ name }: Argument, { values }: Pick<RequestSource, 'val
 }
 
 /** Whether the values are sent as the body, without names. */
-export function isRawBody(source: RequestSource): boolean {
+export function isRawBody(source: Pick<RequestSource, 'settings'>): boolean {
   const given = argumentsOf(source)
   return (
     source.settings[0]?.flag('HTTPSampler.postBodyRaw') === true ||

@@ -16,11 +16,13 @@ import {
   reencodedParts,
   type Argument,
 } from './arguments.ts'
-import type { RequestSource } from './request-source.ts'
+import { usesJavaClient, type RequestSource } from './request-source.ts'
 
 /** The body of an HTTP sampler: a file, a text, a form, or a form with files. */
 
 type Sent = Pick<RequestSpec, 'body' | 'bodyBase64' | 'form' | 'multipart'>
+
+const FORM = 'application/x-www-form-urlencoded'
 
 interface SentFile {
   path: string
@@ -69,6 +71,12 @@ export function samplerBody(source: RequestSource, headers: ImportHeaders): Sent
   return isRawBody(source) ? rawBody(given, files, source, headers) : formBody(given, source, headers)
 }
 
+/** The type that JMeter gives a body, even an empty one, if no header of the plan does. */
+function withCharset(type: string, source: RequestSource): string {
+  const own = charsetOf(source)
+  return `${type}; charset=${own?.encode == null ? 'UTF-8' : own.name.replace(/^(?:iso|gb|euc|us)[\w-]*$/i, (name) => name.toUpperCase())}`
+}
+
 function rawBody(
   given: readonly Argument[],
   files: readonly SentFile[],
@@ -76,19 +84,18 @@ function rawBody(
   headers: ImportHeaders,
 ): Sent {
   const texts = given.map(({ value, isPlain }) => ({ parts: source.values.parts(value, source.place), isPlain }))
-  const own = charsetOf(source)
-  const defaultType = files[0]?.contentType || `text/plain; charset=${own?.encode == null ? 'UTF-8' : own.name}`
+  const defaultType = files[0]?.contentType || withCharset('text/plain', source)
   const charset = charsetOf(source, headers.get('Content-Type') || defaultType)
   const body = texts
     .map(({ parts, isPlain }) =>
       isPlain ? encodedParts(parts, source, charset) : templateOf(asWritten(parts, source)),
     )
     .join('')
+  headers.addDefault('Content-Type', defaultType)
   if (body === '') return {}
   const parts = texts.flatMap((text) => text.parts)
   const isFixed = texts.every(({ isPlain }) => !isPlain) && parts.every((part) => typeof part === 'string')
   const bytes = isFixed && !isAscii(body) ? charset?.encode?.(parts.join('')) : undefined
-  headers.addDefault('Content-Type', defaultType)
   if (bytes !== undefined) return { bodyBase64: bytes.toString('base64') }
   noteUtf8(
     source,
@@ -145,9 +152,12 @@ function multipartBody(
 
 function formBody(given: readonly Argument[], source: RequestSource, headers: ImportHeaders): Sent {
   const { values, place } = source
-  const own = charsetOf(source)
-  if (own?.encode != null && given.some(({ value }) => values.fixed(value) === null))
-    headers.addDefault('Content-Type', `application/x-www-form-urlencoded; charset=${own.name}`)
+  // Without its name in the header, a task sends variables in UTF-8.
+  const needsCharset = charsetOf(source) !== null && given.some(({ value }) => values.fixed(value) === null)
+  headers.addDefault(
+    'Content-Type',
+    usesJavaClient(source.settings) && !needsCharset ? FORM : withCharset(FORM, source),
+  )
   const type = headers.get('Content-Type')
   const charset = charsetOf(source, type)
   const fields = given
@@ -166,7 +176,6 @@ function formBody(given: readonly Argument[], source: RequestSource, headers: Im
     if (/^application\/x-www-form-urlencoded\s*$/i.test(headers.get('Content-Type'))) headers.drop('Content-Type')
     return { form }
   }
-  headers.addDefault('Content-Type', 'application/x-www-form-urlencoded')
   return { body: fields.map(([name, value]) => `${name}=${value}`).join('&') }
 }
 

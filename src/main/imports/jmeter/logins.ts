@@ -1,7 +1,8 @@
 import type { AuthSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { expressionPieces } from './expressions.ts'
-import type { PlanElement } from './document/plan.ts'
+import type { PlanElement, Properties } from './document/plan.ts'
+import { usesJavaClient } from './request-source.ts'
 import type { PlanValues, Place } from './values.ts'
 
 /** Reads logins from HTTP Authorization Managers, and from headers that compute Basic authentication. */
@@ -10,13 +11,14 @@ interface Request {
   element: PlanElement
   /** The elements that apply to it, the nearest first. */
   scope: readonly PlanElement[]
+  settings: readonly Properties[]
   place: Place
   /** The URL with the server of the plan, even if the user has chosen another server. */
   url: string
 }
 
 export function loginOf(
-  { element, scope, place, url }: Request,
+  { element, scope, settings, place, url }: Request,
   values: PlanValues,
   notes: ImportNotes,
 ): AuthSpec | null {
@@ -49,15 +51,23 @@ export function loginOf(
     notes.skip(`${element.place}: ${mechanism}`, 'auth-kind')
     return null
   }
-  const basic = login(found.text('Authorization.username'), found.text('Authorization.password'))
+  const domain = found.text('Authorization.domain')
+  const known = values.fixed(domain)
+  // JMeter's client writes it in upper case before the name, which a task cannot do with a value of the run.
+  if (known === null) notes.skip(`Authorization.domain (${element.place})`, 'computed-setting')
+  const prefix = domain === '' || known === '' || usesJavaClient(settings) ? '' : (known?.toUpperCase() ?? domain)
+  const named = login(found.text('Authorization.username'), found.text('Authorization.password'))
+  const basic = {
+    ...named,
+    username: prefix === '' ? named.username : `${values.template(prefix, place)}\\${named.username}`,
+  }
   if (mechanism === 'DIGEST') return { ...basic, type: 'digest' }
-  const domain = found.text('Authorization.domain').trim()
   // JMeter sends Basic first, and NTLM only if the server asks for it. So the plan does not say which one is needed.
-  if (isOfWindows(values.fixed(domain) ?? domain, url)) notes.skip(`Domain ${domain}`, 'ntlm-domain')
+  if (isOfWindows((known ?? domain).trim(), url)) notes.skip(`Domain ${domain.trim()}`, 'ntlm-domain')
   return basic
 }
 
-/** JMeter has no mechanism for NTLM, but uses the domain for nothing else. Some plans have their server in that field. */
+/** JMeter has no mechanism for NTLM, so a domain is its only sign. Some plans have their server in that field. */
 function isOfWindows(domain: string, url: string): boolean {
   return domain !== '' && !/[:/]/.test(domain) && domain.toLowerCase() !== URL.parse(url)?.hostname
 }

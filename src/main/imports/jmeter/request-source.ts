@@ -26,3 +26,8 @@ export interface RequestSource {
 export function setting(settings: readonly Properties[], name: string): string {
   return settings.map((one) => one.text(name)).find((text) => text.trim() !== '') ?? ''
 }
+
+/** Whether the sampler uses Java's own client instead of HttpClient 4. */
+export function usesJavaClient(settings: readonly Properties[]): boolean {
+  return setting(settings, 'HTTPSampler.implementation').trim() === 'Java'
+}

@@ -213,12 +213,11 @@ export class GroupSteps {
 
   #authOf(draft: Draft): AuthSpec | null {
     const { values, notes } = this.#context
-    const { element, scope } = draft
-    if (!scope.some(({ type }) => type === 'AuthManager' || type === 'HeaderManager')) return null
+    if (!draft.scope.some(({ type }) => type === 'AuthManager' || type === 'HeaderManager')) return null
     const source = this.#sourceOf(draft, () => true)
     // Logins are matched against the server in the plan. Notes are dropped: a missing server is already reported.
     const url = samplerUrl({ ...source, server: undefined, notes: new ImportNotes() })
-    return loginOf({ element, scope, place: source.place, url }, values, notes)
+    return loginOf({ ...source, url }, values, notes)
   }
 }
 

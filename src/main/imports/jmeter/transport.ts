@@ -4,8 +4,9 @@ import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { isHttp, isTcp } from './element-kinds.ts'
 import type { Sampler } from './sampler.ts'
-import { settingsOf } from './request.ts'
+import { methodOf, settingsOf } from './request.ts'
 import type { PlanValues } from './values.ts'
+import { isRawBody } from './arguments.ts'
 import { setting } from './request-source.ts'
 
 /**
@@ -31,6 +32,8 @@ export function transportOf(
   const resolve = fixedAddresses(samplers, steps)
   return {
     follow,
+    ...(followsAsGet(samplers, values, notes) && { followAsGet: true }),
+    ...(samplers.some(rewritesCookies) && { rewriteCookies: true }),
     ...(insecure ? { insecure } : {}),
     ...(timeout === null ? {} : { timeout }),
     ...(isHttp1 ? { protocol: 'http1' } : {}),
@@ -94,6 +97,24 @@ function timeoutOf(sampler: Sampler, values: PlanValues): number {
 
 export function followsRedirects({ element: { properties } }: Pick<Sampler, 'element'>): boolean {
   return ['follow_redirects', 'auto_redirects'].map((name) => properties.flag(`HTTPSampler.${name}`)).includes(true)
+}
+
+/** *Redirect Automatically* leaves redirects to JMeter's client, which posts again. For a plain GET, both do the same. */
+function followsAsGet(samplers: readonly Sampler[], values: PlanValues, notes: ImportNotes): boolean {
+  const concerned = samplers.filter((one) => {
+    const settings = settingsOf(one)
+    return followsRedirects(one) && (!/^(?:GET|HEAD)$/.test(methodOf({ settings, values })) || isRawBody({ settings }))
+  })
+  const automatic = concerned.filter(({ element }) => element.properties.flag('HTTPSampler.auto_redirects'))
+  if (automatic.length === concerned.length) return false
+  for (const { element } of automatic) notes.skip(`Redirect Automatically (${element.place})`, 'only-some')
+  return true
+}
+
+/** The older policies return a cookie as it came. */
+function rewritesCookies({ element, scope }: Sampler): boolean {
+  const policy = scope.find(({ type }) => type === 'CookieManager')?.properties.peek('CookieManager.policy')
+  return isHttp(element) && policy !== undefined && /^(?:standard|$)/.test(policy)
 }
 
 /** Addresses that the plan gives for host names, as rules of a task: `host:port:address`. */

@@ -127,6 +127,16 @@ export const requestText = {
     en: 'As in a browser: later connections of a user skip the full handshake.',
     'zh-CN': '与浏览器一致：同一用户的后续连接无需完整握手。',
   },
+  'transport.followAsGet': { en: 'Redirects lead to a GET', 'zh-CN': '重定向后改用 GET' },
+  'transport.followAsGetNote': {
+    en: 'As in JMeter: a body is never sent again, and a 307 is followed only after a GET or HEAD.',
+    'zh-CN': '与 JMeter 一致：不会再次发送请求体，且只有 GET 或 HEAD 才跟随 307。',
+  },
+  'transport.rewriteCookies': { en: 'Return cookies as JMeter does', 'zh-CN': '按 JMeter 的方式回传 Cookie' },
+  'transport.rewriteCookiesNote': {
+    en: 'No empty ones, and quotes only around values with a space or a comma.',
+    'zh-CN': '不发送空 Cookie，且只给含空格或逗号的值加引号。',
+  },
   'transport.keyExchange': { en: 'Key exchange', 'zh-CN': '密钥交换' },
   'transport.keyExchangeNone': { en: 'as in a browser; e.g. X25519', 'zh-CN': '与浏览器一致；例如 X25519' },
   'transport.sni': { en: 'Server name (SNI)', 'zh-CN': '服务器名称（SNI）' },

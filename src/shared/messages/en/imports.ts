@@ -241,7 +241,7 @@ export const imports = {
   'imports.skipped.sync-timer':
     'Users do not wait for each other. To let them act at the same moment, add a pause until a time of the run to the flow: { pauseUntil: 30s }.',
   'imports.skipped.ntlm-domain':
-    'The login is sent as Basic. If the server asks for NTLM, import the plan, and give its auth the type ntlm and this domain.',
+    'The login is sent as Basic. If the server asks for NTLM, import the plan, and give its auth the type ntlm.',
   'imports.skipped.long-pause': 'The pause is shortened to 10 minutes.',
   'imports.skipped.row-per-iteration': 'Each iteration reads one row.',
   'imports.skipped.choose-data': 'This file is needed and cannot be read from here: choose it in the Data tab.',

@@ -213,7 +213,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.sync-timer':
     '用户不会互相等待。要让他们同时行动，请在流程中加入暂停到运行的某一时刻：{ pauseUntil: 30s }。',
   'imports.skipped.ntlm-domain':
-    '登录信息按 Basic 方式发送。如果服务器要求 NTLM，请导入该计划，将其 auth 的类型设为 ntlm，并填写此域。',
+    '登录信息按 Basic 方式发送。如果服务器要求 NTLM，请导入该计划，并将其 auth 的类型设为 ntlm。',
   'imports.skipped.long-pause': '暂停缩短为 10 分钟。',
   'imports.skipped.row-per-iteration': '每次迭代读取一行。',
   'imports.skipped.choose-data': '需要此文件，但无法从这里读取：请在“数据”标签页中选择它。',

@@ -63,6 +63,20 @@ export const transportObject = z
     }).optional(),
     insecure: z.boolean().meta({ description: 'Accept any certificate.' }).optional(),
     follow: z.boolean().meta({ description: 'Follow redirects, at most 10.' }).optional(),
+    followAsGet: z
+      .boolean()
+      .meta({
+        description:
+          'With follow: redirects lead to a GET without a body, and a 307 is followed only after a GET or HEAD, as in JMeter. Default: false.',
+      })
+      .optional(),
+    rewriteCookies: z
+      .boolean()
+      .meta({
+        description:
+          'Return cookies as JMeter does: no empty ones, and a value is in quotes only if it has a space, a comma, a quote or a backslash. Default: false.',
+      })
+      .optional(),
     proxy: field(readProxy, {
       type: 'string',
       minLength: 1,

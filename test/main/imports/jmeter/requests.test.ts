@@ -304,7 +304,7 @@ describe('the content encoding of a sampler', () => {
     const result = await importGroup(http('Query', 'GET /s', settings), http('Form', 'POST /s', settings))
     expect(requestsOf(result)).toMatchObject({
       Query: { url: `${SHOP}/s?city=${sent}` },
-      Form: { body: `city=${sent}`, headers: { 'Content-Type': 'application/x-www-form-urlencoded' } },
+      Form: { body: `city=${sent}`, headers: { 'Content-Type': `application/x-www-form-urlencoded; charset=${name}` } },
     })
     expect(skippedOf(result)).toEqual({})
   })

@@ -475,7 +475,7 @@ describe('logins of a JMeter plan', () => {
       http('Home', 'GET /'),
     )
     expect(Object.values(requestsOf(result)).map((request) => request.headers)).toEqual([
-      { Authorization: 'Basic {{base64 env.id ":" env.secret}}' },
+      { Authorization: 'Basic {{base64 env.id ":" env.secret}}', 'Content-Type': expect.stringContaining('form') },
       { Authorization: 'Bearer {{step.token}}' },
       {},
     ])
@@ -483,17 +483,17 @@ describe('logins of a JMeter plan', () => {
   })
 
   it.each([
-    ['DIGEST', '', 'digest', {}],
-    ['BASIC', 'CORP', 'basic', { 'Domain CORP': 'ntlm-domain' }],
-    ['BASIC_DIGEST', 'shop.test', 'basic', {}],
-  ])('become a login by the mechanism %s and the domain "%s"', async (mechanism, domain, type, skipped) => {
+    ['DIGEST', '', 'digest', 'ada', {}],
+    ['BASIC', 'CORP', 'basic', 'CORP\\ada', { 'Domain CORP': 'ntlm-domain' }],
+    ['BASIC_DIGEST', 'shop.test', 'basic', 'SHOP.TEST\\ada', {}],
+  ])('become a login by the mechanism %s and the domain "%s"', async (mechanism, domain, type, username, skipped) => {
     const entry = Object.entries({ username: 'ada', password: 'x', mechanism, domain })
     const list = [Object.fromEntries(entry.map(([name, value]) => [`Authorization.${name}`, value]))]
     const result = await importGroup(
       element('AuthManager', 'Logins', { 'AuthManager.auth_list': list }),
       http('A', 'GET /'),
     )
-    expect([result.spec.auth, skippedOf(result)]).toEqual([{ type, username: 'ada', password: 'x' }, skipped])
+    expect([result.spec.auth, skippedOf(result)]).toEqual([{ type, username, password: 'x' }, skipped])
   })
 
   it('become Basic authentication where their URL matches', async () => {

@@ -36,6 +36,9 @@ export interface CompiledRequest {
   proxies?: Pick<TransportSpec, 'proxy' | 'noProxy'>
   /** Other addresses to connect to, see `route.ts`; TLS and headers keep the original names. */
   routes?: Pick<TransportSpec, 'resolve' | 'connectTo'>
+  /** See the fields of `TransportSpec`. */
+  followAsGet?: true
+  rewriteCookies?: true
   /** Name (lower case) of a header with credentials that must not be sent to other hosts. */
   credentialHeader?: string
   /** Its last parameter is such a credential. */

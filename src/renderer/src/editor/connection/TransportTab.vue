@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, type WritableComputedRef } from 'vue'
 import { protocolOf } from '../../../../shared/task/protocol.ts'
 import type { TransportSpec } from '../../../../shared/task/task.ts'
 import LabelledControl from '../../components/LabelledControl.vue'
@@ -29,11 +29,13 @@ const [proxy, age, passphrase, sni] = [
   optional('passphrase'),
   optional('sni'),
 ]
-const resumes = computed({
-  get: () => props.transport.tlsResumption === true,
-  // Without the field, nodes of earlier releases can run the task.
-  set: (on: boolean) => (on ? (props.transport.tlsResumption = true) : delete props.transport.tlsResumption),
-})
+const switchOf = (field: 'tlsResumption' | 'followAsGet' | 'rewriteCookies'): WritableComputedRef<boolean> =>
+  computed({
+    get: () => props.transport[field] === true,
+    // Without the field, nodes of earlier releases can run the task.
+    set: (on: boolean) => (on ? (props.transport[field] = true) : delete props.transport[field]),
+  })
+const [resumes, asGet, rewrites] = [switchOf('tlsResumption'), switchOf('followAsGet'), switchOf('rewriteCookies')]
 const scopes = computed(() =>
   (['auto', 'shared', 'user', 'iteration'] as const).map((value) => ({ value, label: t(`connectionScope.${value}`) })),
 )
@@ -71,6 +73,18 @@ function optional(name: 'proxy' | 'connectionAge' | 'passphrase' | 'sni') {
         v-model="transport.follow"
         :label="t('editor.follow')"
         :note="t('editor.followNote')"
+      />
+      <SwitchField
+        v-if="isHttp && transport.follow"
+        v-model="asGet"
+        :label="t('transport.followAsGet')"
+        :note="t('transport.followAsGetNote')"
+      />
+      <SwitchField
+        v-if="isHttp"
+        v-model="rewrites"
+        :label="t('transport.rewriteCookies')"
+        :note="t('transport.rewriteCookiesNote')"
       />
     </section>
     <section>
