@@ -6,6 +6,7 @@ export interface Method {
   groovyOnly?: boolean
   result: string | undefined
   takes(count: number): boolean
+  accepts(types: readonly (string | undefined)[]): boolean
 }
 
 export interface JavaClass {

@@ -1,3 +1,5 @@
+import { mayFit } from './runtime/known.ts'
+
 /**
  * What the code of a JMeter plan can use of JMeter itself. The import refuses all other names. The adapter
  * (`engine/code/jmeter`) must implement each of them to compile, and checks arguments against these signatures.
@@ -146,6 +148,7 @@ export type MethodOf<Type extends JMeterType> = NameIn<(typeof JMETER_TYPES)[Typ
 export interface JMeterMethod {
   result: string | undefined
   takes(count: number): boolean
+  accepts(types: readonly (string | undefined)[]): boolean
 }
 
 export function isJMeterType(type: string | undefined): type is JMeterType {
@@ -158,11 +161,9 @@ export function jmeterMethod(type: string | undefined, name: string): JMeterMeth
     type === undefined ? Object.values(JMETER_TYPES).flat() : isJMeterType(type) ? JMETER_TYPES[type] : []
   const found = all.filter((signature) => signature.startsWith(`${name}(`))
   if (found.length === 0) return undefined
-  const takes = (signature: string, count: number): boolean => {
-    const length = signature.includes('()') ? 0 : signature.split(',').length
-    return signature.includes('...') ? count >= length - 1 : count === length
-  }
-  return { result: type && found[0]!.split(': ')[1], takes: (count) => found.some((one) => takes(one, count)) }
+  const accepts = (types: readonly (string | undefined)[]): boolean =>
+    found.some((signature) => mayFit(/\((.+)\)/.exec(signature)?.[1]?.split(', ') ?? [], types))
+  return { result: type && found[0]!.split(': ')[1], takes: (count) => accepts(Array.from({ length: count })), accepts }
 }
 
 export interface JMeterClass {
@@ -384,3 +385,6 @@ export const PASTED_PREFIXES: Record<string, string> = {
 }
 
 export const LAST_SAMPLE_OK = 'JMeterThread.last_sample_ok'
+
+/** Properties of the system that only a JVM has. */
+export const OF_JVM = /^(?:(?:java|sun)\..+|os\.(?:name|arch|version)|user\.(?:dir|home|name)|file\.encoding)$/

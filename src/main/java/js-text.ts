@@ -8,6 +8,8 @@ export interface Js {
   type?: string | undefined
   /** Both are strings to us, but Java shares equal literals, and a GString equals no String. */
   origin?: 'literal' | 'GString' | undefined
+  /** The value of a literal string. */
+  text?: string | undefined
   /** How many parameters a closure has. */
   arity?: number | undefined
 }
@@ -46,7 +48,7 @@ export function escapedFor(quote: string, text: string): string {
 
 export function stringJs(text: string): Js {
   const quote = text.includes("'") && !text.includes('"') ? '"' : "'"
-  return { code: quote + escapedFor(quote, text) + quote, type: 'String', origin: 'literal' }
+  return { code: quote + escapedFor(quote, text) + quote, type: 'String', origin: 'literal', text }
 }
 
 export function indented(lines: readonly string[]): string {

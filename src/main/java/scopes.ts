@@ -1,6 +1,7 @@
 import type { Js } from './js-text.ts'
 import type { FreshNames, Needs } from './needs.ts'
-import { allNodes, type Node, type NodeOf, type Statement } from './syntax.ts'
+import { shownNodes } from './shown-values.ts'
+import { allNodes, type NodeOf, type Statement } from './syntax.ts'
 
 export interface Local extends Js {
   /** The type to which assigned values are converted. */
@@ -32,17 +33,6 @@ function capturedNames(closure: NodeOf<'closure'>): string[] {
   )
 }
 
-function showsText(node: Node): boolean {
-  const named = node.kind === 'assign' ? node.target : node
-  return (
-    'name' in named &&
-    /^(?:trace|debug|info|warn|error|print(?:ln)?|(?:set)?(?:Failure|Response)Message|setResultForFailure)$/.test(
-      named.name,
-    ) &&
-    (node.kind === 'call' || named.name.endsWith('Message'))
-  )
-}
-
 /** The variables of a script at the place that is being written. */
 export class Scopes {
   /** The loose variables that certainly have a value here. */
@@ -67,11 +57,7 @@ export class Scopes {
         .filter((node) => node.kind === 'closure')
         .flatMap(capturedNames),
     )
-    this.shown = new Set(
-      allNodes(body)
-        .filter(showsText)
-        .flatMap((node) => allNodes(node)),
-    )
+    this.shown = shownNodes(body)
     this.needs = needs
     this.names = names
   }

@@ -4,6 +4,7 @@ import { Insertions, withInterpolations } from './insertions.ts'
 import { braced, onlyResult } from './js-text.ts'
 import { FreshNames, Needs, type Accesses } from './needs.ts'
 import { parseScript, refusalOf } from './parse.ts'
+import { usesRequestHeaders } from './shown-values.ts'
 import { refuseAt, type Language, type Refusal, type Source } from './syntax.ts'
 import { writeScript } from './write-script.ts'
 
@@ -22,7 +23,11 @@ export interface Translation extends Accesses {
   code: string
   /** The names that it needs from `stampede/jmeter`. */
   imports: string[]
+  /** It does more with the headers of the request than to show them. */
+  usesRequestHeaders: boolean
 }
+
+const HEADERS_IN_JAVASCRIPT = /^(?!\s*(?:\/\/|log\.|[\w.]*(?:print|FailureMessage))).*\.(?:getR|[rR])equestHeaders\b/m
 
 /** Translates a script wholly, or names the first thing that it does not know. */
 export function translate(given: Source, options: TranslateOptions): Translation | Refusal {
@@ -50,7 +55,8 @@ export function translate(given: Source, options: TranslateOptions): Translation
     for (let known = ''; known !== findings(); lines = write()) known = findings()
     const code = options.as === 'expression' ? asExpression(lines, needs.waits) : lines.join('\n')
     checkSyntax(code)
-    return { ok: true, code, imports: [...needs.imports].sort(), ...needs.accesses }
+    const usesHeaders = script ? usesRequestHeaders(script.body) : HEADERS_IN_JAVASCRIPT.test(code)
+    return { ok: true, code, imports: [...needs.imports].sort(), usesRequestHeaders: usesHeaders, ...needs.accesses }
   } catch (error) {
     return refusalOf(error)
   }

@@ -1,5 +1,6 @@
 import type { JavaClass, Method } from './class-names.ts'
-import { isJMeterType, jmeterMethod } from './jmeter-names.ts'
+import { checkArguments, checkIndex, checkProperty, tryMethod, tryStatic } from './foreseen.ts'
+import { isJMeterType, jmeterMethod, OF_JVM } from './jmeter-names.ts'
 import { infix, listed, operand, stringJs, withoutNull, type Js } from './js-text.ts'
 import { DIRECT_TYPES, methodInfo } from './runtime/known.ts'
 import { refuseAt, type Expression, type NodeOf } from './syntax.ts'
@@ -42,6 +43,9 @@ export function writeNew(writer: Writer, node: NodeOf<'new'>): Js {
   const fits = found.statics?.get('new')?.takes(node.args.length) ?? found.constructible
   if (!fits || !found.name) return refuseAt(node, `new ${found.type}()`)
   const args = node.args.map((arg) => writer.value(arg))
+  const constructor = found.statics?.get('new')
+  if (constructor) checkArguments(node, `new ${found.type}`, constructor, args)
+  tryStatic(node, found.type, 'new', args)
   // JavaScript's `new` cannot give a primitive value.
   if (/^(?:String|Integer|Long|Boolean)$/.test(found.type)) return helper(writer, found.name, args, found.type)
   return { code: `new ${helper(writer, found.name, args).code}`, type: found.type }
@@ -131,6 +135,10 @@ function staticCall(writer: Writer, at: Member, owner: JavaClass, args: Js[]): J
   if (owner.type === 'Thread' && at.name === 'sleep' && args.length === 1) return sleepCall(writer, at, args)
   const method = fitting(writer, owner.statics?.get(at.name) ?? jmeterMethod(owner.type, at.name), args)
   if (!method || !owner.name) return refuseAt(at, `${owner.type}.${at.name}()`)
+  checkArguments(at, `${owner.type}.${at.name}`, method, args)
+  tryStatic(at, owner.type, at.name, args)
+  if (owner.type === 'System' && at.name === 'getProperty' && OF_JVM.test(args[0]!.text ?? ''))
+    refuseAt(at, `System.getProperty('${args[0]!.text}')`)
   writer.needs.called(owner.type, at.name, args[0])
   return helper(writer, `${owner.name}.${at.name}`, args, resultOf(method))
 }
@@ -143,11 +151,12 @@ function methodCall(writer: Writer, at: Member, target: Js, args: Js[]): Js {
   writer.needs.called(type, name, args[0])
   const ofJMeter = fitting(writer, jmeterMethod(type, name), args)
   const ofType = type === undefined || isJMeterType(type) ? ofJMeter : fitting(writer, methodInfo(type, name), args)
-  // A variable can hold a subclass of its declared type.
-  const isExact = isJMeterType(type) || type === 'String' || DIRECT_TYPES.has(type ?? '')
-  if (!ofType && (isExact || !fitting(writer, methodInfo(undefined, name), args))) {
-    refuseAt(at, `${type ?? ''}.${name}()`)
-  }
+  const candidates = [ofType, type === undefined && fitting(writer, methodInfo(undefined, name), args)].filter(
+    (one) => !!one,
+  )
+  const method = candidates.find((one) => one.accepts(args.map((arg) => arg.type))) ?? candidates[0]
+  checkArguments(at, `${type ?? ''}.${name}`, method ?? refuseAt(at, `${type ?? ''}.${name}()`), args)
+  tryMethod(at, type, name, args)
   const result = ofType && resultOf(ofType)
   const native = target.type === 'String' && nativeCall(name, target, args)
   if (native) return { ...native, type: result }
@@ -201,13 +210,14 @@ function propertyOf(writer: Writer, node: NodeOf<'property'>, target: Js): Js {
   const { name } = node
   const type = withoutNull(target.type) ?? ''
   if (name === 'length' && target.type?.endsWith('[]')) return { code: `${operand(target, '.')}.length`, type: 'int' }
+  const getters = [accessor('get', name), accessor('is', name)]
   if (isJMeterType(type) || type === 'String' || (DIRECT_TYPES.has(type) && !methodInfo(type, 'get'))) {
-    const getters = [accessor('get', name), accessor('is', name)]
     const getter = getters.find((one) => (isJMeterType(type) ? jmeterMethod : methodInfo)(type, one)?.takes(0))
     if (getter) return methodCall(writer, { ...node, name: getter }, target, [])
     if (!jmeterMethod(type, 'get')) refuseAt(node, `${type}.${name}`)
     return methodCall(writer, { ...node, name: 'get' }, target, [stringJs(name)])
   }
+  checkProperty(writer, node, target, getters)
   const continues = node.target.kind === 'property' && !target.type && /^(?:\w+\.)?property\(.*'\)$/.test(target.code)
   if (continues) return { code: `${target.code.slice(0, -1)}, ${stringJs(name).code})` }
   return operation(writer, 'property', [target, name], name === 'length' && type.endsWith('[]') ? 'int' : undefined)
@@ -215,6 +225,7 @@ function propertyOf(writer: Writer, node: NodeOf<'property'>, target: Js): Js {
 
 export function writeIndex(writer: Writer, node: NodeOf<'index'>): Js {
   const [target, index] = [writer.receiver(node.target), writer.value(node.index)]
+  checkIndex(writer, node, target, index)
   writer.needs.called(target.type, 'get', index)
   const isText = withoutNull(target.type) === 'String[]' && index.type === 'int'
   return operation(writer, 'getAt', [target, index], isText ? 'String?' : undefined)

@@ -1,4 +1,5 @@
 import { isPrimitive } from './class-names.ts'
+import { checkOperator, tryStatic } from './foreseen.ts'
 import { infix, logicalNot, operand, withoutNull, type Js } from './js-text.ts'
 import { refuseAt, type Expression, type NodeOf } from './syntax.ts'
 import { writeNumber } from './write-literals.ts'
@@ -67,8 +68,10 @@ export function combined(writer: Writer, at: Expression, left: Js, operator: str
   }
   if (operator === '<<') writer.needs.collected([right])
   const arithmetic = ARITHMETIC[operator]
+  if (arithmetic) checkOperator(writer, at, arithmetic, operator, left, right)
   if (arithmetic) return operation(writer, arithmetic, [left, right], numberType(writer, left, operator, right))
   if (operator === 'in' && (left.origin === 'GString' || writer.needs.hasGStringInList)) refuseAt(at, 'GString in …')
+  if (writer.language === 'groovy' && operator.endsWith('=~')) tryStatic(at, 'Pattern', 'compile', [right])
   const [name, type] = OWN[`${writer.language} ${operator}`] ?? refuseAt(at, operator)
   return operation(writer, name, [left, right], type)
 }
@@ -108,6 +111,7 @@ export function writeUnary(writer: Writer, node: NodeOf<'unary'>): Js {
   const type = numberType(writer, value, operator, value)
   if (operator === '+') return type ? value : refuseAt(node, '+…')
   if (operator === '~' && writer.language === 'groovy' && value.type === 'String') {
+    tryStatic(node, 'Pattern', 'compile', [value])
     return helper(writer, 'Pattern.compile', [value], 'Pattern')
   }
   return operation(writer, operator === '-' ? 'negate' : 'bitNot', [value], type)

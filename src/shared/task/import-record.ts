@@ -42,6 +42,11 @@ export function asksForValue(key: string): boolean {
   return /\.(?:no-value|no-property|default-property|empty-secret)$/.test(key)
 }
 
+/** Whether a note with this key says that an assertion is left out, so that a failure can go unnoticed. */
+export function isUnchecked(key: string): boolean {
+  return /\.(?:check|unchecked|unchecked-script)$/.test(key)
+}
+
 const REASON = 'imports.skipped.'
 
 type Skipped = { what: string; sentence: MessageData }

@@ -60,6 +60,19 @@ const REFUSALS: Record<Language, [string, string][]> = {
     def a = 1; '1'.equals("§a") → 1 .equals(GString)
     def a = []; for (i in 1..2) a << { i } → 1 for (…) { { i } }
     def a = [1], i = 0; a[i++] += 1 → 1 …() += …
+    def a = 'a,b'.split(',')⏎a * 2 → 2 String[] * int
+    [1].trim() → 1 List.trim()
+    'a'.split(',').size → 1 String[].size
+    1[0] → 1 int[int]
+    'abc'.substring('1') → 1 String.substring(String)
+    vars.put('a', 1 + 2) → 1 JMeterVariables.put(String, int)
+    new Random('1') → 1 new Random(String)
+    Math.abs('1') → 1 Math.abs(String)
+    new java.text.SimpleDateFormat('ww') → 1 ww in a date pattern
+    new Date().format('ww') → 1 ww in a date pattern
+    java.security.MessageDigest.getInstance('SHA3-256') → 1 the algorithm SHA3-256
+    vars.get('a').getBytes('GBK') → 1 the charset GBK
+    System.getProperty('user.dir') → 1 System.getProperty('user.dir')
     x = 1⏎login("secret" 5) → 2 login("…" 5)`,
   beanshell: cases`
     "1".toInteger(); → 1 String.toInteger()
@@ -69,6 +82,7 @@ const REFUSALS: Record<Language, [string, string][]> = {
     total = total + 1; → 1 total
     f();⏎f() {} → 1 f()
     do { continue; } while (false); → 1 do { continue }
+    true & false; → 1 boolean & boolean
     x = 3000000000; → 1 3000000000`,
   jexl: cases`
     nothing == 1 → 1 nothing`,
@@ -101,7 +115,6 @@ test('fails where a pasted minus sign can change a division', () => {
 })
 
 test('fails where BeanShell could give another value', () => {
-  for (const operator of '&|^') expect(valueOf('beanshell', `true ${operator} false`)).toBe('fails')
   expect(valueOf('beanshell', 'vars.get("name") == "Ann"')).toBe('fails')
   expect(valueOf('beanshell', 'if (false) x = 1; try { return "" + x; } catch (e) {}')).toBe('fails')
 })
@@ -124,6 +137,21 @@ test.each([
   ['def all = [vars]', { reads: null, writes: null, propertyWrites: [] }],
 ])('finds the variables and properties of %s', (text, expected) => {
   expect(translated('groovy', text)).toMatchObject(expected)
+})
+
+test.each(["vars.get('a').replaceAll('(a)?\\\\1', '')", "vars.get('a') =~ '(a)?\\\\1'"])(
+  'refuses a regular expression that it could not execute in %s',
+  (text) =>
+    expect(translated('groovy', text)).toMatchObject({ unknown: expect.stringContaining('regular expression') }),
+)
+
+test.each([
+  ['log.info(prev.getRequestHeaders())', false],
+  ["def a = prev.requestHeaders; def b = 'sent ' + a; if (b) log.info(b)", false],
+  ["def a = prev.requestHeaders; log.info(a); vars.put('a', a)", true],
+  ["if (prev.getRequestHeaders().contains('Host')) log.info('yes')", true],
+])('knows whether %s does more with the headers of the request than to show them', (text, usesRequestHeaders) => {
+  expect(translated('groovy', text)).toMatchObject({ usesRequestHeaders })
 })
 
 describe('the JavaScript', () => {

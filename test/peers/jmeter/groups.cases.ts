@@ -44,6 +44,10 @@ const PLANS: Record<string, string> = {
   'a shared throughput for one user': group({ loops: 3 }, cookies(false), perMinute('120', 4), login),
   'cookies for one iteration': group({ users: 2, loops: 2 }, cookies(true), a, login, a),
   'no cookie manager': group({ loops: 2 }, login, a),
+  'another user in each iteration': group({ users: 2, loops: 3 }, a, login).replace(
+    '</ThreadGroup>',
+    '<boolProp name="ThreadGroup.same_user_on_next_iteration">false</boolProp>$&',
+  ),
   'no keep-alive': group({ loops: 3 }, closing),
   'continuing after errors': group({ users: 2, loops: 2 }, broken, get('/status/503')),
   'the next loop after an error': onError('startnextloop', group({ users: 2, loops: 2 }, a, broken, login)),

@@ -21,6 +21,9 @@ const RESULT = note(
     .split(' ')
     .map((name) => `prev.${name}()`),
 )
+/** Steps of 27 days reach each month and each day of the week. */
+const namesAt = (locale: string, step: number): string =>
+  `\${__timeShift(MMM MMMM EEE EEEE,,P${step * 27}D,${locale},)}`
 const IMPORTS = 'import org.apache.jmeter.protocol.http.control.*;'
 
 const PLANS: Record<string, string[]> = {
@@ -32,6 +35,9 @@ const PLANS: Record<string, string[]> = {
     show('only \\${n}') + show('a\\\\${n}'),
     during('${__BeanShell(${__counter(TRUE,i)} % 6 != 0)}', show('${i}')),
   ],
+  'names of months and days': 'de_DE es_ES fr_FR it_IT ja_JP ko_KR pl_PL pt_BR ru_RU sv_SE tr_TR zh_CN'
+    .split(' ')
+    .map((locale) => show(`${locale} ${Array.from({ length: 15 }, (_, i) => namesAt(locale, i)).join(' ')}`)),
   results: [
     get('/status/404', post(RESULT)) + SEEN,
     get('/status/302', post(RESULT)) + SEEN,

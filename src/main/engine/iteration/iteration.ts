@@ -93,6 +93,14 @@ export interface Interruption {
   refused: ParallelStep[]
 }
 
+/** A redirect, with its body decoded. */
+export interface PassedResponse {
+  url: string
+  exchange: Exchange
+}
+
+const NONE_PASSED: readonly PassedResponse[] = []
+
 /**
  * One iteration of a virtual user, with its current step. The object is reused, so starting an iteration allocates
  * nothing. Each parallel request has an `Iteration` object of its own, which refers to the main one and has the same
@@ -174,6 +182,8 @@ export class Iteration {
   redirect: CompiledRequest | null = null
   /** Number of redirects the step has followed. */
   redirects = 0
+  /** The responses that have redirected the step. Only code reads them, so they are kept only for it. */
+  passed: readonly PassedResponse[] = NONE_PASSED
   /** Of the last request of the step. */
   readonly details = new ExchangeDetails()
   /** The secret values when the step was sent. Its response may replace them. */
@@ -319,6 +329,7 @@ export class Iteration {
     this.generated = null
     this.redirect = null
     this.redirects = 0
+    this.passed = NONE_PASSED
     this.parallel = null
     this.loading = null
   }

@@ -2,6 +2,7 @@ import type { Text } from '../../../shared/messages/message.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { withBodyLimit } from '../measure/unread-body.ts'
 import type { ContentDecoder } from '../measure/content-decoder.ts'
+import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import { LaneFailure, timeoutsOf } from '../transport/common/failure.ts'
 import { headerValues } from '../transport/common/response-head.ts'
 import type { StreamSink } from '../transport/streams/stream-reader.ts'
@@ -31,6 +32,8 @@ export interface StepResponse {
   head: Buffer | null
   body: Buffer | null
 }
+
+type Redirect = Pick<StepResponse, 'status' | 'body'> & { head: Buffer }
 
 /**
  * Reads the responses to steps: stores cookies, prepares redirects, runs checks, extracts values and finds the files of
@@ -74,7 +77,7 @@ export class StepResponses {
       (iteration.ofCode === null
         ? compiled.follow && this.#stepOf(iteration).followsRedirects
         : iteration.ofCode.follows !== false)
-    if (follows && head !== null && this.#follow(iteration, status, head, now)) return
+    if (follows && head !== null && this.#follow(iteration, { status, head, body }, now)) return
     const exchange = this.#exchange
     compiled.enter?.(iteration)
     exchange.n = iteration.n
@@ -142,12 +145,14 @@ export class StepResponses {
   }
 
   /** Returns true when the response is a redirect, including one that cannot be followed. */
-  #follow(iteration: Iteration, status: number, head: Buffer, now: number): boolean {
+  #follow(iteration: Iteration, response: Redirect, now: number): boolean {
+    const { status, head } = response
     const location = headerValues(head.toString('latin1'), 'location')[0]
     if (location === undefined) return false
     try {
       const sent = iteration.sentRequest(this.#stepOf(iteration).request)
       if (!canFollow(sent, status)) return false
+      if (this.#code !== null && iteration.file === null) this.#keep(iteration, sent, response)
       iteration.redirect = followRedirect(sent, status, location, iteration.redirects++)
       const { timeoutMs } = this.#parts.options
       if (now - iteration.stepSentAt > timeoutMs) {
@@ -160,6 +165,13 @@ export class StepResponses {
       iteration.failure = { ...error.failure, status: 0, hasNoResponse: true }
     }
     return true
+  }
+
+  /** The lane uses its buffers again. */
+  #keep(iteration: Iteration, sent: CompiledRequest, { status, head, body }: Redirect): void {
+    const exchange = { ...NO_RESPONSE, status, head: Buffer.from(head), body: body && Buffer.from(body) }
+    this.#parts.decoder?.decode(exchange)
+    iteration.passed = [...iteration.passed, { url: originText(sent) + sent.path + (sent.fragment ?? ''), exchange }]
   }
 
   #stepOf({ step }: Iteration): CompiledStep {

@@ -8,10 +8,23 @@ export function jsonExtraction(written: string, which: string): string {
 /** JMeter also accepts `@.name =~ /pattern/i`, and a dot before a bracket. */
 const PATTERN_OR_DOT = /(@[\w.]*)\s*=~\s*\/((?:[^/\\]|\\.)*)\/([ims]*)|(?<!\.)\.(?=\[)/g
 
+const LITERAL = String.raw`'[^']*'|"[^"]*"|[\w.+-]+`
+/** And `@.name in ['a', 'b']`, with its opposite `nin`. */
+const IN_LIST = new RegExp(String.raw`(@[\w.]*)\s+(n?in)\s*\[((?:\s*(?:${LITERAL})\s*(?:,|(?=\])))+)\]`, 'gi')
+
+function oneByOne(_: string, member: string, operator: string, list: string): string {
+  const [compare, join] = operator.length === 2 ? ['==', ' || '] : ['!=', ' && ']
+  return `(${list
+    .match(new RegExp(LITERAL, 'g'))!
+    .map((one) => `${member} ${compare} ${one}`)
+    .join(join)})`
+}
+
 /** The path as in a task, for example `$.items[0].id`. JMeter accepts it without `$`. */
 export function jsonPathOf(written: string): string {
   const path = written
     .trim()
+    .replace(IN_LIST, oneByOne)
     .replace(PATTERN_OR_DOT, (_, member?: string, pattern?: string, flags?: string) =>
       member === undefined ? '' : `match(${member}, ${JSON.stringify(`${flags ? `(?${flags})` : ''}${pattern}`)})`,
     )

@@ -10,6 +10,7 @@ import {
 import type { Imported } from '../../../shared/contract/contract.ts'
 import { AppError, problem } from '../../../shared/errors.ts'
 import type { FileBeside } from '../../../shared/imports/data-files.ts'
+import { isUnchecked } from '../../../shared/task/import-record.ts'
 import type { LoadSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { writtenRate } from '../../../shared/task/load/rate-text.ts'
 
@@ -121,8 +122,10 @@ export class ImportNotes {
   /** @param what the item as the user wrote it, shortened for display; never a secret. */
   skip<K extends SkippedKey>(what: Text, key: K, ...values: Values<(typeof imports)[`imports.skipped.${K}`]>): void {
     const shown = typeof what === 'string' ? shorten(what, this.#maxCharacters) : what
-    if (this.#seen.has(english(shown))) return
-    this.#seen.add(english(shown))
+    // Elements can have the same name, and the note of another must not hide that an assertion is left out.
+    const seen = isUnchecked(`.${key}`) ? `${english(shown)}\nunchecked` : english(shown)
+    if (this.#seen.has(seen)) return
+    this.#seen.add(seen).add(english(shown))
     const sentence = messageOf(`imports.skipped.${key}`, values)
     const named = this.#named.get(key) ?? 0
     this.#named.set(key, named + 1)

@@ -1,10 +1,11 @@
 import { jsonPathOf } from '../common/extractions.ts'
 import { arrowFunction, quoted } from './code/written-code.ts'
 import type { PlanElement } from './document/plan.ts'
-import { isValidRegex, noteRequestHeaders, selector } from './extractor-code.ts'
+import { isValidRegex, selector } from './extractor-code.ts'
 import { lines, settingsCode, type PlanCode } from './plan-code.ts'
 import { ImportNotes } from '../common/notes.ts'
 import { checksIn } from './assertions.ts'
+import { readsFiles, samplesCall } from './sub-samples.ts'
 
 /** A step checks its response before its code runs. So an assertion that depends on code has to be code too. */
 
@@ -36,8 +37,6 @@ export function needsCode(element: PlanElement, { parts: { values } }: PlanCode)
 /** Null if code cannot test it. */
 export function assertionCode(element: PlanElement, plan: PlanCode): string | null {
   const { type, name, properties } = element
-  if (properties.text('Assertion.scope') === 'children') return null
-  if (properties.text('Assertion.scope') === 'all') plan.parts.notes.skip(element.place, 'check')
   const fails =
     type === 'ResponseAssertion'
       ? textFails(element, plan)
@@ -45,9 +44,14 @@ export function assertionCode(element: PlanElement, plan: PlanCode): string | nu
         ? jsonFails(element, plan)
         : null
   if (fails === null) return null
+  if (readsFiles(element)) plan.parts.notes.skip(element.place, 'unchecked')
+  const samples = samplesCall(element)
   const statements = lines(
     properties.flag('Assertion.assume_success') ? plan.call('prev.setSuccessful', 'true') : '',
-    plan.call('AssertionResult.setFailure', fails),
+    plan.call(
+      'AssertionResult.setFailure',
+      samples === null ? fails : `${plan.call(samples)}.some((prev) => ${fails})`,
+    ),
   )
   return plan.call('assertion', quoted(name), arrowFunction(statements))
 }
@@ -61,7 +65,7 @@ function textFails(element: PlanElement, plan: PlanCode): string | null {
   const patterns = ['Asserion', 'Assertion'].flatMap((prefix) => properties.texts(`${prefix}.test_strings`))
   const isRegex = rule === 'matches' || rule === 'contains'
   if (isRegex && patterns.some((one) => one !== '' && !isValidRegex(one))) return null
-  if (field === FIELDS.get('request_headers')) noteRequestHeaders(element, plan)
+  if (field === FIELDS.get('request_headers')) plan.noteRequestHeaders(element)
   return `!${plan.call(
     'textFits',
     properties.text('Assertion.scope') === 'variable' ? plan.variable(element, 'Scope.variable') : plan.call(field),

@@ -7,6 +7,7 @@ import { isValidCheck } from '../common/selectors.ts'
 import type { PlanElement } from './document/plan.ts'
 import { isScript, plainScript } from './plain/scripts.ts'
 import { planXPath } from './selectors.ts'
+import { readsFiles, readsRedirects } from './sub-samples.ts'
 import type { PlanValues } from './values.ts'
 import { hasMarks, withVariables } from '../common/check-variables.ts'
 
@@ -43,7 +44,9 @@ function validChecks(element: PlanElement, values: AssertedValues, notes: Import
   const parsed = written.map((check) =>
     check === null || /^(?:variable|children)$/.test(subject) || !isValidCheck(check) ? null : parseCheck(check),
   )
-  if (subject === 'all' || parsed.some((one) => one?.ok !== true)) notes.skip(element.place, 'check')
+  // No sub-sample takes longer than the whole.
+  const hasMore = element.type !== 'DurationAssertion' && (readsRedirects(element) || readsFiles(element))
+  if (hasMore || parsed.some((one) => one?.ok !== true)) notes.skip(element.place, 'unchecked')
   return parsed.flatMap((one) => (one?.ok === true ? [formatCheck(one.check)] : []))
 }
 
@@ -106,7 +109,7 @@ function jsonCheck(path: string | null, expected: string | null, rule: JsonRule)
   const place = jsonPathOf(path)
   if (!rule.compares) return `${place} ${rule.isInverted ? 'not exists' : 'exists'}`
   if (rule.isNull) return `${place} ${rule.isInverted ? '!=' : '=='} null`
-  if (expected === null) return null
+  if (expected === null || (rule.isPattern && needsFraction(expected))) return null
   const isText = !/^(?:-?\d+(?:\.\d+)?|true|false)$/.test(expected) && /^[\w @/:,-]*$/.test(expected)
   // A pattern is compared with the text of the value, whatever its type.
   if (rule.isPattern && !isText)
@@ -114,6 +117,13 @@ function jsonCheck(path: string | null, expected: string | null, rule: JsonRule)
   const value = rule.isPattern ? expected : jsonValue(expected)
   if (typeof value === 'object' && value !== null) return null
   return `${place} ${rule.isInverted ? '!=' : '=='} ${JSON.stringify(value)}`
+}
+
+/** A check sees the number `5.0` as `5`, whereas JMeter keeps its fraction. */
+function needsFraction(pattern: string): boolean {
+  const regex = regexOf(`^(?:${pattern})$`)
+  const numbers = [/-?\d+/.exec(pattern)?.[0] ?? '0', '1', '12', '123', '1234']
+  return numbers.some((whole) => regex?.test(`${whole}.0`) === true && !regex.test(whole))
 }
 
 /** Parses JSON. Anything else, such as text without quotes, counts as a string. */

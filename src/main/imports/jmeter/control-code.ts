@@ -1,8 +1,9 @@
 import type { FlowPart } from '../../../shared/task/task.ts'
-import { MAX_LOOP_LIMIT } from '../../../shared/task/steps/flow.ts'
+import { blocksIn, MAX_LOOP_LIMIT } from '../../../shared/task/steps/flow.ts'
 import { shorten } from '../common/notes.ts'
 import { quoted } from './code/written-code.ts'
 import type { PlanElement } from './document/plan.ts'
+import { exitOf } from './loop-ends.ts'
 import { delayCode } from './pause-code.ts'
 import { lines } from './plan-code.ts'
 import { extractorNames } from './survey.ts'
@@ -11,7 +12,16 @@ import { withLists } from '../../../shared/task/steps/enabled-steps.ts'
 
 /** Controllers and pauses that code decides. The code sets a value, `position`, which the next part of the flow reads. */
 
+interface Round {
+  parts: FlowPart[]
+  /** The condition under which it has ended its loop. Null if it cannot. */
+  ifBroken: string | null
+}
+
 export class ControlCode {
+  /** The round that is being written. Its value is `true` until a Flow Control Action leaves it. */
+  #round: { canBreak: boolean; value?: string; breaks?: true } = { canBreak: false }
+  #exits = 0
   readonly #thread: ThreadCode
   readonly #stops: boolean
   readonly #samplers = new Set<FlowPart>()
@@ -31,6 +41,27 @@ export class ControlCode {
     }
     if (isSampler) this.#samplers.add(action)
     return [action]
+  }
+
+  /** @param canBreak the caller can end the loop. Otherwise it is the thread group's, whose users cannot leave. */
+  round(write: () => FlowPart[], canBreak: boolean = false): Round {
+    const outer = this.#round
+    this.#round = { canBreak }
+    const parts = write()
+    const { value, breaks } = this.#round
+    this.#round = outer
+    if (value === undefined) return { parts, ifBroken: null }
+    const ifBroken = breaks === true ? `step.${value} == "break"` : null
+    return { parts: [{ set: value, value: 'true' }, ...untilLeft(parts, value)], ifBroken }
+  }
+
+  /** Nothing, unless the element leaves the round. */
+  exit(element: PlanElement): FlowPart[] {
+    const [kind, round, { values, notes }] = [exitOf(element), this.#round, this.#thread.plan.parts]
+    if (kind === undefined) return []
+    if (kind === 'break' && round.canBreak) round.breaks = true
+    else if (kind === 'break') notes.skip(element.place, 'breaks-thread')
+    return [{ set: (round.value ??= values.nameOf(`round goes on ${++this.#exits}`)), value: kind }]
   }
 
   pause(elements: readonly PlanElement[]): FlowPart[] {
@@ -60,11 +91,11 @@ export class ControlCode {
     return this.action(element, this.#decide(position, value))
   }
 
-  while(element: PlanElement, position: string, parts: FlowPart[]): FlowPart[] {
+  while(element: PlanElement, position: string, round: Round): FlowPart[] {
     const { plan } = this.#thread
     const written = plan.parts.survey.condition(element)
     const condition = plan.translated(element, written)
-    if (condition === null) return parts
+    if (condition === null) return round.parts
     // The condition sees the index of the round that would follow.
     const index = quoted(`__jm__${element.name}__idx`)
     const setIndex = (value: string): string =>
@@ -75,9 +106,9 @@ export class ControlCode {
     const call = this.#thread.once(element, test)
     const first = lines(setIndex("'0'"), written.isTestedAfter === true ? this.#decide(position, 'true') : call)
     const next = lines(setIndex(`String(vars.getObject(${index}) + 1)`), call)
-    const most = this.#lacksItsEnd(element) ? 1 : MAX_LOOP_LIMIT
-    plan.parts.notes.skip(element.place, 'at-most', { most })
-    return this.#loop(element, position, [first, next], parts, most)
+    const lacksEnd = round.ifBroken === null && this.#lacksItsEnd(element)
+    if (lacksEnd) plan.parts.notes.skip(element.place, 'unended-loop')
+    return this.#loop(element, position, [first, next], round, lacksEnd ? 1 : MAX_LOOP_LIMIT)
   }
 
   /** Whether only scripts without a translation change the condition of a loop, which would then flood the server. */
@@ -88,7 +119,7 @@ export class ControlCode {
     return setters.length > 0 && setters.every((one) => survey.isUntranslated(one))
   }
 
-  forEach(element: PlanElement, position: string, parts: FlowPart[]): FlowPart[] {
+  forEach(element: PlanElement, position: string, round: Round): FlowPart[] {
     const { plan } = this.#thread
     const setting = (name: string): string => element.properties.text(`ForeachController.${name}`).trim()
     const number = (name: string): string[] =>
@@ -100,9 +131,11 @@ export class ControlCode {
     const first = lines(`pm.variables.set(${index}, ${number('startIndex')[0] ?? 0})`, next)
     // JMeter sets the variable again after each sampler.
     const isChanged = plan.parts.survey.names([...element.all()], 'writes').named.has(setting('returnVal'))
-    if (!isChanged) return this.#loop(element, position, [first, next], parts)
+    // It also gives it the first value again when the loop is broken.
+    if (!isChanged) return this.#loop(element, position, [first, next, first], round)
     const again = plan.call('vars.putObject', as, `vars.getObject(${prefix} + pm.variables.get(${index}))`)
-    return this.#loop(element, position, [first, next], this.#afterSamplers(parts, this.action(element, again)))
+    const parts = this.#afterSamplers(round.parts, this.action(element, again))
+    return this.#loop(element, position, [first, next, first], { ...round, parts })
   }
 
   #afterSamplers(parts: readonly FlowPart[], added: readonly FlowPart[]): FlowPart[] {
@@ -116,19 +149,34 @@ export class ControlCode {
   #loop(
     element: PlanElement,
     position: string,
-    [first, next]: [string, string],
-    parts: FlowPart[],
+    [first, next, broken = '']: [first: string, next: string, broken?: string],
+    { parts, ifBroken }: Round,
     limit: number = MAX_LOOP_LIMIT,
   ): FlowPart[] {
-    return [
-      ...this.action(element, first),
-      { while: isDecided(position), limit, do: [...parts, ...this.action(element, next)] },
+    const [goOn, end] = [
+      this.action(element, next),
+      [...this.action(element, broken), { set: position, value: 'false' }],
     ]
+    const last = ifBroken === null ? goOn : [{ if: ifBroken, do: end, else: goOn }]
+    return [...this.action(element, first), { while: isDecided(position), limit, do: [...parts, ...last] }]
   }
 
   #decide(position: string, code: string): string {
     return this.#thread.plan.call('decide', quoted(position), `() => ${code}`)
   }
+}
+
+/** Makes all that follows a part which can leave the round depend on its `value`. */
+function untilLeft(parts: readonly FlowPart[], value: string): FlowPart[] {
+  const at = parts.findIndex((part) => blocksIn([part]).some((block) => 'set' in block && block.set === value))
+  const leaving = parts[at]
+  if (typeof leaving !== 'object') return [...parts]
+  const rest = untilLeft(parts.slice(at + 1), value)
+  return [
+    ...parts.slice(0, at),
+    withLists(leaving, (list) => untilLeft(list, value)),
+    ...(rest.length === 0 ? [] : [{ if: isDecided(value), do: rest }]),
+  ]
 }
 
 export function isDecided(position: string): string {

@@ -3,6 +3,7 @@ import { MAX_LOOP_LIMIT } from '../../../shared/task/steps/flow.ts'
 import type { PlainReason } from '../common/notes.ts'
 import { readControllerCondition } from './plain/conditions.ts'
 import { listOfLoop } from './for-each.ts'
+import { exitOf, LOOP } from './loop-ends.ts'
 import type { PlanValues } from './values.ts'
 import type { Controller } from './thread-tree.ts'
 
@@ -10,7 +11,7 @@ import type { Controller } from './thread-tree.ts'
 export type Control =
   /** `note`: it does more in JMeter. */
   | { does: 'all' | 'endless' | 'nothing'; note?: PlainReason }
-  | { does: 'transaction' | 'parallel' | 'once' | 'interleave' | 'shuffle' }
+  | { does: 'transaction' | 'parallel' | 'once' | 'dropped' | 'interleave' | 'shuffle' }
   | { does: 'repeat'; min: number; max: number }
   /** `text` is evaluated during the run. For `times`, it is the number of rounds. */
   | { does: 'if' | 'while' | 'switch' | 'times'; text: string }
@@ -28,6 +29,7 @@ export interface Runs {
 const PLAIN: Readonly<Record<string, Control>> = {
   TransactionController: { does: 'transaction' },
   OnceOnlyController: { does: 'once' },
+  Dropped: { does: 'dropped' },
   InterleaveControl: { does: 'interleave' },
   RandomOrderController: { does: 'shuffle' },
   ParallelSampler: { does: 'parallel' },
@@ -37,6 +39,25 @@ const PLAIN: Readonly<Record<string, Control>> = {
 }
 
 export function controlOf(node: Controller, values: PlanValues): Control {
+  const control = writtenControl(node, values)
+  const { type, properties } = node.element
+  if (!/^(?:repeat|endless)$/.test(control.does) || !values.hasCode || !canBreak(node)) return control
+  return type === 'LoopController'
+    ? { does: 'times', text: properties.text(`${type}.loops`).trim() }
+    : { does: 'while', text: properties.text(`${type}.condition`).trim() }
+}
+
+function canBreak({ branches }: Controller): boolean {
+  return branches
+    .flatMap(({ nodes }) => nodes)
+    .some((node) =>
+      node.kind === 'controller'
+        ? !LOOP.test(node.element.type) && canBreak(node)
+        : node.kind === 'code' && exitOf(node.element) === 'break',
+    )
+}
+
+function writtenControl(node: Controller, values: PlanValues): Control {
   const { element, branches } = node
   const { type, properties } = element
   const setting = (name: string): string => properties.text(`${type}.${name}`).trim()
@@ -97,6 +118,7 @@ export function runsOf(control: Control): Runs {
     case 'percent':
       return { min: 0, max: 1, mean: control.amount / 100 }
     case 'once':
+    case 'dropped':
     case 'total':
       return { min: 0, max: 1, mean: 0 }
     default:

@@ -1,10 +1,11 @@
 import { jsonPathOf } from '../common/extractions.ts'
 import { isValidExtraction } from '../common/selectors.ts'
 import { expressionPieces } from './expressions.ts'
-import { mayRedirect } from './extractor-rules.ts'
+import { jsonItemsOf } from './json-lists.ts'
 import type { PlanElement } from './document/plan.ts'
 import { jsoupSelector, planXPath } from './selectors.ts'
 import { lines, settingsCode, type PlanCode } from './plan-code.ts'
+import { noteFiles, samplesCall } from './sub-samples.ts'
 import type { ThreadCode } from './thread-code.ts'
 
 /** Writes extractors as code, so that they are executed in their place among the scripts. */
@@ -40,7 +41,7 @@ export function extractorCode(element: PlanElement, thread: ThreadCode, hasSampl
   if (all.length > 0 && used.length === 0) element.properties.ignore()
   const statements = used.map(({ call, name, given, match, otherwise, template, flags = {} }) => {
     const from = subjectOf(element, plan)
-    if (given === null || from === null || !hasSample) {
+    if (given === null || !hasSample) {
       notes.skip(`${element.place}: ${name}`, 'extraction')
       thread.lacking.add(name.trim())
       return ''
@@ -59,20 +60,19 @@ export function extractorCode(element: PlanElement, thread: ThreadCode, hasSampl
   return lines(...statements)
 }
 
-/** The code for the text that is searched: empty for the body, and null if a step does not have it. */
-function subjectOf(element: PlanElement, plan: PlanCode): string | null {
+/** The code for the text that is searched: empty for the body. */
+function subjectOf(element: PlanElement, plan: PlanCode): string {
   const { type, properties } = element
   const [scope, part] = [properties.text('Sample.scope'), properties.text(`${type}.useHeaders`).toLowerCase()]
   if (scope === 'variable') return plan.variable(element, 'Scope.variable')
   if (properties.text('SUBJECT') === 'VAR') return plan.variable(element, 'VARIABLE')
-  if (scope === 'children') return null
+  noteFiles(element, plan.parts.notes)
   if (part === 'as_document') plan.parts.notes.skip(`${type}.useHeaders (${element.place})`, 'unread-setting')
-  if (part === 'request_headers') noteRequestHeaders(element, plan)
-  return SUBJECTS.has(part) ? plan.call(SUBJECTS.get(part)!) : ''
-}
-
-export function noteRequestHeaders({ place }: PlanElement, plan: PlanCode): void {
-  plan.parts.notes.skip(`Request Headers (${place})`, 'request-headers')
+  if (part === 'request_headers') plan.noteRequestHeaders(element)
+  const [samples, subject] = [samplesCall(element), SUBJECTS.get(part)]
+  if (samples === null) return subject === undefined ? '' : plan.call(subject)
+  const text = plan.call(subject ?? 'prev.getResponseDataAsString', ...(part === 'unescaped' ? ['prev'] : []))
+  return `${plan.call(samples)}.map((prev) => ${text})`
 }
 
 function extractionsIn(element: PlanElement): Extraction[] {
@@ -80,13 +80,9 @@ function extractionsIn(element: PlanElement): Extraction[] {
   const text = (name: string): string =>
     properties.text(`${type.replace('XPath2Extractor', 'XPathExtractor2')}.${name}`)
   const common = (call: string, given: string[] | null): Extraction => {
-    const inRedirects =
-      properties.text('Sample.scope') === 'all' &&
-      /^(?:true|url|code)$/i.test(text('useHeaders')) &&
-      mayRedirect(element)
     const isEmpty = text('default_empty_value') === 'true'
     const otherwise = text('default') || (isEmpty ? '' : undefined)
-    return { call, given, name: text('refname'), match: text('match_number'), otherwise, flags: { inRedirects } }
+    return { call, given, name: text('refname'), match: text('match_number'), otherwise }
   }
   switch (type) {
     case 'RegexExtractor': {
@@ -114,7 +110,8 @@ function extractionsIn(element: PlanElement): Extraction[] {
   }
 }
 
-function jsonExtractionsIn({ type, properties }: PlanElement): Extraction[] {
+function jsonExtractionsIn(element: PlanElement): Extraction[] {
+  const { type, properties } = element
   const json = ([name = '', path = '', match = '', otherwise]: (string | undefined)[], flags = {}): Extraction => ({
     ...{ call: 'extractJson', name, given: selector(path, jsonPathOf) },
     ...{ match, otherwise: otherwise || undefined, flags },
@@ -122,14 +119,8 @@ function jsonExtractionsIn({ type, properties }: PlanElement): Extraction[] {
   const texts = (prefix: string, ...names: string[]): string[] => names.map((name) => properties.text(prefix + name))
   switch (type) {
     case 'JSONPostProcessor': {
-      const lists = texts(`${type}.`, 'referenceNames', 'jsonPathExprs', 'match_numbers', 'defaultValues')
       const joins = properties.flag(`${type}.compute_concat`)
-      return lists[0]!.split(';').map((_, i) =>
-        json(
-          lists.map((list) => list.split(';')[i]),
-          { joins },
-        ),
-      )
+      return jsonItemsOf(element, (name) => properties.text(name)).map((item) => json(item, { joins }))
     }
     case 'JMESPathExtractor':
       return [

@@ -1,8 +1,9 @@
 import { escaped, jsonExtraction, jsonPathOf, onlyGroup } from '../common/extractions.ts'
-import { isHttp } from './element-kinds.ts'
+import { jsonItemsOf } from './json-lists.ts'
 import type { PlanElement } from './document/plan.ts'
 import { plainScript } from './plain/scripts.ts'
 import { jsoupSelector, planXPath } from './selectors.ts'
+import { readsRedirects } from './sub-samples.ts'
 import type { PlanValues } from './values.ts'
 
 /** Reads the settings of each kind of extractor. */
@@ -35,18 +36,11 @@ export function rulesOf(element: PlanElement, values: PlanValues): Rule[] {
     defaultOf: (name, isEmpty) => (text(name) !== '' || properties.flag(isEmpty) ? { otherwise: text(name) } : {}),
     which: (name, otherwise) => values.number(properties.text(name), otherwise),
   }
-  const rules = jsonRules(type, fields) ?? textRules(type, fields)
+  const rules = jsonRules(element, fields) ?? textRules(type, fields)
   if (rules === null) return scriptRules(element)
-  // A step reads only its last response. Those of redirects matter for their headers.
-  const subject = text('Sample.scope')
-  const isOther =
-    /^(?:variable|children)$/.test(subject) ||
-    (subject === 'all' && text(`${type}.useHeaders`) === 'true' && mayRedirect(element))
+  // A step reads only its last response.
+  const isOther = /^(?:variable|children)$/.test(text('Sample.scope')) || readsRedirects(element)
   return isOther ? rules.map((rule) => ({ ...rule, write: () => null })) : rules
-}
-
-export function mayRedirect({ parent }: PlanElement): boolean {
-  return parent === null || !isHttp(parent) || parent.properties.flag('HTTPSampler.follow_redirects')
 }
 
 /** A path with at most one match needs no random choice. */
@@ -58,20 +52,14 @@ function jsonRule(path: string, which: number): Pick<Rule, 'which' | 'write'> {
 }
 
 /** The rules of a JSON extractor; null for other types. */
-function jsonRules(type: string, { text, which }: Fields): Rule[] | null {
-  switch (type) {
-    case 'JSONPostProcessor': {
-      const paths = text('JSONPostProcessor.jsonPathExprs').split(';')
-      const numbers = text('JSONPostProcessor.match_numbers').split(';')
-      const defaults = text('JSONPostProcessor.defaultValues').split(';')
-      return text('JSONPostProcessor.referenceNames')
-        .split(';')
-        .map((name, i) => ({
-          name: name.trim(),
-          otherwise: defaults[i] ?? '',
-          ...jsonRule(paths[i] ?? paths[0] ?? '', Number(numbers[i] ?? 0)),
-        }))
-    }
+function jsonRules(element: PlanElement, { text, which }: Fields): Rule[] | null {
+  switch (element.type) {
+    case 'JSONPostProcessor':
+      return jsonItemsOf(element, text).map(([name, path, match, otherwise]) => ({
+        name: name.trim(),
+        otherwise,
+        ...jsonRule(path, Number(match)),
+      }))
     case 'JMESPathExtractor':
       return [
         {
@@ -117,7 +105,7 @@ function textRules(type: string, { text, defaultOf, which }: Fields): Rule[] | n
           which: which('BoundaryExtractor.match_number', 0),
           ...defaultOf('BoundaryExtractor.default', 'BoundaryExtractor.default_empty_value'),
           write: (_, suffix) =>
-            inResponse(text('BoundaryExtractor.useHeaders'), `(?s)${left}(.*?)${right || '$'}`, suffix),
+            inResponse(text('BoundaryExtractor.useHeaders'), `(?s)${left || '^'}(.*?)${right || '$'}`, suffix),
         },
       ]
     }

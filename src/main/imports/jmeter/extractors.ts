@@ -5,6 +5,7 @@ import type { ImportNotes } from '../common/notes.ts'
 import { isValidExtraction } from '../common/selectors.ts'
 import type { PlanElement } from './document/plan.ts'
 import { rulesOf, type Rule } from './extractor-rules.ts'
+import { noteFiles } from './sub-samples.ts'
 import type { PlanValues } from './values.ts'
 
 /** Post-processors, which take values from a response. */
@@ -103,6 +104,7 @@ export function noteMissing(extracted: readonly Extracted[], notes: ImportNotes)
       element.properties.ignore()
     } else if (/^(?:unescaped|as_document)$/.test(element.properties.text(place)))
       notes.skip(`${place} (${element.place})`, 'unread-setting')
+    noteFiles(element, notes)
   }
 }
 

@@ -54,8 +54,17 @@ export class FlowWriter {
     return all.reduceRight((rest, enclose) => enclose(rest), last())
   }
 
+  /** Writes one round of a loop, or of the thread group. */
+  round(nodes: readonly ThreadNode[]): FlowPart[] {
+    return this.#code?.round(() => this.write(nodes)).parts ?? this.write(nodes)
+  }
+
   #leaf(node: Extract<ThreadNode, { kind: 'request' | 'pause' | 'code' }>): FlowPart[] {
-    if (node.kind === 'code') return this.#code!.action(node.element, node.write(), node.isSampler)
+    if (node.kind === 'code')
+      return [
+        ...this.#code!.action(node.element, node.write(), node.isSampler),
+        ...(node.isSampler ? this.#code!.exit(node.element) : []),
+      ]
     const { size, values, notes, limits, isStage, isTcp } = this.#context
     if (node.kind === 'request') {
       node.sampler.bindings = this.variables.bindings(node.calls)
@@ -90,7 +99,13 @@ export class FlowWriter {
       case 'all':
         return control.note === undefined ? inside() : this.#noted(node, control.note, inside())
       case 'endless':
-        return this.#noted(node, 'once-per-iteration', inside())
+        return this.#noted(node, 'once-per-iteration', this.round(contentOf(node)))
+      case 'dropped': {
+        const [parts, done] = [inside(), this.#position(node)]
+        return parts.length === 0
+          ? []
+          : [{ if: `step.${done} != "done"`, do: [...parts, { set: done, value: 'done' }] }]
+      }
       case 'transaction':
         return this.#transaction(node, inside)
       case 'parallel':
@@ -129,7 +144,7 @@ export class FlowWriter {
     const limit = MAX_LOOP_LIMIT
     const condition = control.does === 'while' ? this.#condition(control.text) : null
     const rounds = control.does === 'times' ? this.#valueOf(control.text) : null
-    const parts = this.write(contentOf(node))
+    const parts = this.round(contentOf(node))
     if (parts.length === 0) return []
     if (control.does === 'forEach')
       return [{ forEach: `step.${values.nameOf(control.list)}`, as: values.nameOf(control.as), limit, do: parts }]
@@ -151,16 +166,17 @@ export class FlowWriter {
     if (rounds !== null) return this.#countDown(node, rounds, limit, parts)
     // A row or a drawn value does not change within the loop, which would never end.
     if (condition?.includes('step.') !== true) return this.#noted(node, 'once-per-iteration', parts)
-    notes.skip(node.element.place, 'at-most', { most: limit })
     return [{ while: condition, limit, do: parts }]
   }
 
   #codedLoop(node: Controller, control: Control, code: ControlCode): FlowPart[] {
-    const [position, parts] = [this.#position(node), this.write(contentOf(node))]
+    const [position, round] = [this.#position(node), code.round(() => this.write(contentOf(node)), true)]
+    const { parts, ifBroken } = round
     if (parts.length === 0) return []
-    if (control.does === 'forEach') return code.forEach(node.element, position, parts)
-    if (control.does !== 'times') return code.while(node.element, position, parts)
-    const [, loop] = this.#countDown(node, '', MAX_LOOP_LIMIT, parts)
+    if (control.does === 'forEach') return code.forEach(node.element, position, round)
+    if (control.does !== 'times') return code.while(node.element, position, round)
+    const end = ifBroken === null ? [] : [{ if: ifBroken, do: [{ set: position, value: '0' }] }]
+    const [, loop] = this.#countDown(node, '', MAX_LOOP_LIMIT, [...parts, ...end])
     return [...code.value(node.element, position, control.text), loop!]
   }
 

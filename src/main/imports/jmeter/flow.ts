@@ -13,6 +13,7 @@ import type { ThreadContext } from './thread-context.ts'
 import { FlowWriter } from './flow-writer.ts'
 import type { ThreadValues } from './fixed-values.ts'
 import { isTcp } from './element-kinds.ts'
+import { loopsOf } from './loop-ends.ts'
 import { sumOfPauses } from './pauses.ts'
 import { hasVariables } from '../../../shared/task/expressions/template-text.ts'
 import { ControlCode } from './control-code.ts'
@@ -100,7 +101,7 @@ export class FlowReader {
       )
       const idle = (part: FlowPart): boolean =>
         [...writer.onceOnly.values()].some((one) => one.block === part && one.parts.length === 0)
-      const written = writer.write(nodes).filter((part) => !idle(part))
+      const written = writer.round(nodes).filter((part) => !idle(part))
       if (code !== undefined) return this.#withCode(written, nodes, writer, code)
       const login = settings.hasUsers && !isStage ? loginIn(written, writer, usage) : undefined
       const { block, parts: once = [] } = isStage ? { parts: written } : (login && writer.onceOnly.get(login)) || {}
@@ -231,8 +232,7 @@ function iterationOf(group: PlanElement, all: readonly ThreadNode[], parts: Tree
       isOfType(node, /^(?:Generic|Recording|TestFragment|Include)Controller$/) ? opened(contentOf(node)) : [node],
     )
   const nodes = opened(all)
-  const loops = group.properties.inner('ThreadGroup.main_controller')?.text('LoopController.loops') ?? ''
-  const isOneLoop = values.fixed(loops)?.trim() === '1'
+  const isOneLoop = values.fixed(loopsOf(group))?.trim() === '1'
   for (const [at, node] of nodes.entries()) {
     if (node.kind !== 'controller') continue
     const control = controlOf(node, values)

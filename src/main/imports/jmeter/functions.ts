@@ -31,6 +31,9 @@ export function functionValue(
 ): FunctionValue | null {
   const [first = '', second = '', third = '', fourth = ''] = given.map((one) => one ?? undefined)
   if (given.includes(null)) return null
+  // A task has the names of months and days only in English.
+  const hasLocale = name === 'RandomDate' || (name === 'timeShift' && given.length === 5)
+  if (hasLocale && !/^\s*(?:en|$)/.test(fourth) && /MMM|E/.test(first)) return null
   switch (name) {
     case 'Random':
       return isTaskInteger(first) && isTaskInteger(second) && Number(first) <= Number(second)

@@ -51,7 +51,7 @@ const MAX_PLACE = 240
 
 /** What a task without code reports, and code may be able to do. */
 const NEEDS_CODE =
-  /\.(?:script|of-left-out|dynamic|condition|at-random|once-per-iteration|number-unknown|last-value|other-group|setup-each|plain-setup|extraction|check|unsupported)$/
+  /\.(?:script|of-left-out|dynamic|condition|at-random|once-per-iteration|number-unknown|last-value|other-group|setup-each|plain-setup|extraction|unchecked|unsupported)$/
 /** Code has no FIFO queues either. And if an ordinary variable lacks its value, what should set it is reported too. */
 const NO_REASON = /\(queue |^\$\{(?!__|\w*START\.|JMeterThread\.)[^{}]*(?<!_(?:g?\d*|matchNr|ALL))\}\.\S*dynamic$/
 
@@ -83,7 +83,7 @@ export function parseJMeter(written: string, options: ImportOptions, isRequired 
   )
   if (!isWrong && gaps.length === 0) return plain
   const coded = withCode()
-  const left = coded.notes.skipped.filter(({ sentence }) => !sentence.key.endsWith('.at-most'))
+  const left = coded.notes.skipped
   // `${id}` stays unknown if its extractor is reported as `place: id`.
   const remains = ({ what }: { what: string }): boolean =>
     left.some((one) => one.what === what || one.what.endsWith(`: ${what.slice(2, -1)}`))

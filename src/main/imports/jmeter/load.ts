@@ -3,6 +3,7 @@ import { compileLoad, isClosed, totalIterations, until, usersUntil } from '../..
 import type { ImportNotes } from '../common/notes.ts'
 import { rounded, constantRate } from '../common/rounding.ts'
 import type { GroupSize } from './data.ts'
+import { loopsOf } from './loop-ends.ts'
 import type { Sampler } from './sampler.ts'
 import type { PlanElement } from './document/plan.ts'
 import { waitForAll } from './timers.ts'
@@ -55,8 +56,7 @@ export function threadGroupLoad(
       delay: setting('delay'),
     }
   }
-  const controller = properties.inner('ThreadGroup.main_controller')
-  const written = values.number(controller?.text('LoopController.loops') ?? '', 1)
+  const written = values.number(loopsOf(group), 1)
   const isEndless = written < 0 || inside.isEndless
   const scheduled = properties.flag('ThreadGroup.scheduler') ? setting('duration') : 0
   const seconds = endsAfter < (scheduled || Infinity) ? endsAfter : scheduled

@@ -89,9 +89,19 @@ export class PlanCode {
     return written.code
   }
 
+  /** They differ from those of JMeter's client. */
+  noteRequestHeaders({ place }: PlanElement): void {
+    this.parts.notes.skip(`Request Headers (${place})`, 'request-headers')
+  }
+
+  #useIn(element: PlanElement, written: Code): string {
+    if (written.usesRequestHeaders) this.noteRequestHeaders(element)
+    return this.use(written)
+  }
+
   /** Null if it is not translated, which is reported. */
   translated(element: PlanElement, written: WrittenCode): string | null {
-    if (written.ok) return this.use(written)
+    if (written.ok) return this.#useIn(element, written)
     noteUntranslated(element, written, this.parts.notes)
     return null
   }
@@ -113,16 +123,19 @@ export class PlanCode {
   script(element: PlanElement): string {
     const written = this.parts.survey.script(element)
     this.handled.add(element)
-    if (written.ok) return this.use(written)
+    if (written.ok) return this.#useIn(element, written)
     for (const name of this.parts.survey.names([element], 'reads').named) this.readByCode.add(name)
     return noteUntranslated(element, written, this.parts.notes)
   }
 }
 
 /** Returns the comment that stands for the script. */
-export function noteUntranslated({ place, name }: PlanElement, refused: NoCode, notes: ImportNotes): string {
+export function noteUntranslated({ type, place, name }: PlanElement, refused: NoCode, notes: ImportNotes): string {
   const { line, unknown, comment } = refused
-  notes.skip(place, 'untranslated', { line, unknown: shorten(unknown) })
+  notes.skip(place, type.endsWith('Assertion') ? 'unchecked-script' : 'untranslated', {
+    line,
+    unknown: shorten(unknown),
+  })
   return `// ${shorten(name)} is not executed. Line ${line} has no translation: ${shorten(unknown)}\n${comment}`
 }
 

@@ -50,7 +50,8 @@ export function settingsOf({ element, scope }: Pick<RequestSource, 'element' | '
 }
 
 export function samplerUrl(source: RequestSource): string {
-  const { settings, values, place, notes, server } = source
+  const { settings, values, notes, server } = source
+  const place: Place = { ...source.place, isInUrl: true }
   // A full URL, in the path or in a column of data, replaces these.
   for (const one of settings) one.ignore(...OF_ADDRESS)
   const path = setting(settings, 'HTTPSampler.path').trim()
@@ -113,11 +114,12 @@ export function baseOf(settings: readonly Properties[], values: PlanValues): str
 }
 
 function queryOf(source: RequestSource, hasQuery: boolean): string {
-  const { values, place } = source
+  const { values } = source
   if (!IN_URL.has(methodOf(source)) || isRawBody(source)) return ''
   const pairs = argumentsOf(source)
     .filter((one) => isNamed(one, source))
     .map(({ name, value, isPlain, sign }) => {
+      const place: Place = isPlain ? source.place : { ...source.place, isInUrl: true }
       const [first, last] = [values.parts(name, place), values.parts(value, place)]
       const between = value === '' ? sign : '='
       if (!isPlain && [...first, ...last].some(isInvalidInUrl))

@@ -6,6 +6,7 @@ import type { PlanElement } from './document/plan.ts'
 import { isScript } from './plain/scripts.ts'
 import { assertionCode, needsCode } from './assertion-code.ts'
 import { extractorCode } from './extractor-code.ts'
+import { exitOf } from './loop-ends.ts'
 import { delayCode, isPause } from './pause-code.ts'
 import type { ThreadCode } from './thread-code.ts'
 import { extractorNames, isIdleListener } from './survey.ts'
@@ -89,7 +90,7 @@ export class SamplerCode {
   /** All that follows the pause of a sampler that sends nothing. */
   withoutRequest(): string {
     const [element, { plan }] = [this.#element, this.#thread]
-    if (startsNextLoop(element)) element.properties.ignore()
+    if (isJump(element)) element.properties.ignore()
     if (element.type === 'TestAction')
       return lines(this.#ofName(), startsNextLoop(element) ? plan.call('ctx.setStartNextThreadLoop', 'true') : '')
     if (isScript(element) && plan.parts.survey.script(element).ok)
@@ -127,7 +128,7 @@ export class SamplerCode {
       if (isScript(one)) return this.#script(one)
       const code = !isSent || isChanged || needsCode(one, plan) ? assertionCode(one, plan) : null
       if (code !== null) this.asserted.add(one)
-      else if (!isSent && one.type !== 'DurationAssertion') plan.parts.notes.skip(one.place, 'check')
+      else if (!isSent) plan.parts.notes.skip(one.place, 'unchecked')
       return this.#thread.once(one, code ?? '')
     })
   }
@@ -149,7 +150,12 @@ export class SamplerCode {
   }
 }
 
-export function startsNextLoop({ properties }: PlanElement): boolean {
+/** A Flow Control Action that code or the flow executes, rather than a pause. */
+export function isJump(element: PlanElement): boolean {
+  return startsNextLoop(element) || exitOf(element) !== undefined
+}
+
+function startsNextLoop({ properties }: PlanElement): boolean {
   return properties.text('ActionProcessor.action') === '3'
 }
 

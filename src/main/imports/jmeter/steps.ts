@@ -271,7 +271,7 @@ function tcpRequestOf(source: RequestSource): RequestSpec {
 function tcpChecks(checks: readonly string[], sampler: PlanElement, notes: ImportNotes): string[] {
   const ofHead = checks.filter((check) => /^(?:status|header) /.test(check))
   for (const check of ofHead)
-    if (!['status == 200', 'status < 400'].includes(check)) notes.skip(`${sampler.place}: ${check}`, 'check')
+    if (!['status == 200', 'status < 400'].includes(check)) notes.skip(`${sampler.place}: ${check}`, 'unchecked')
   return checks.filter((check) => !ofHead.includes(check))
 }
 

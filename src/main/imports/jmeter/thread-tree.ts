@@ -10,8 +10,9 @@ import { isScript } from './plain/scripts.ts'
 import { isSocketAction } from './socket-elements.ts'
 import { ITERATION, SetterReader, type Calls, type Setter } from './setters.ts'
 import { counterCode, hasComputedLimits } from './counter-code.ts'
+import { isDroppedLoop, LOOP, loopsOf } from './loop-ends.ts'
 import { isPause } from './pause-code.ts'
-import { isPerIteration, parametersCode, SamplerCode, startsNextLoop } from './sampler-code.ts'
+import { isJump, isPerIteration, parametersCode, SamplerCode } from './sampler-code.ts'
 import type { ThreadCode } from './thread-code.ts'
 
 /** What a thread of JMeter does, in JMeter's order, with modules and scopes resolved. */
@@ -76,6 +77,8 @@ export class TreeReader {
   readonly #extracted = new Set<string>()
   readonly #isStage: boolean
   #copies = 0
+  /** Whether a thread can get to the current element more than once. */
+  #isRepeated = false
 
   /** @param isStage the steps will have no flow, so each can have only one place. */
   constructor(parts: TreeParts, isStage: boolean) {
@@ -86,6 +89,7 @@ export class TreeReader {
 
   /** JMeter appends the elements at the top of the plan to those of each thread group. */
   read(group: PlanElement, plan: PlanElement): ThreadNode[] {
+    this.#isRepeated = !this.#isStage && this.#parts.values.fixed(loopsOf(group))?.trim() !== '1'
     const outer = group === plan ? [] : plan.children.filter((one) => !isExecuted(one))
     const indexes = [
       this.#setters.index(group, `__jm__${group.name}__idx`, 0),
@@ -101,14 +105,17 @@ export class TreeReader {
     const inner = [children.filter((one) => applied.includes(one) || (isScript(one) && !isExecuted(one))), ...levels]
     // Elements under a sampler also belong to the nearest controller. JMeter begins with the last one.
     const listeners = children.flatMap((child) => (isSampler(child) ? appliedIn(child) : [child])).reverse()
-    const isLoop = /^(?:Loop|While|Foreach)Controller$/.test(element.type)
+    const isLoop = LOOP.test(element.type)
     const start = [
       ...(isLoop ? [setNode(this.#setters.index(element, `__jm__${element.name}__idx`, 0, 'loop'))] : []),
       ...listeners.flatMap((one) => this.#atStart(one)),
     ]
+    const wasRepeated = this.#isRepeated
+    this.#isRepeated ||= isLoop
     const branches = children
       .filter(isExecuted)
       .map((child) => ({ name: child.name, nodes: this.#nodesOf(child, inner) }))
+    this.#isRepeated = wasRepeated
     return { kind: 'controller', element, start, branches }
   }
 
@@ -125,6 +132,8 @@ export class TreeReader {
   #nodesOf(element: PlanElement, levels: readonly PlanElement[][]): ThreadNode[] {
     if (isSampler(element)) return this.#sampler(element, levels)
     if (element.type === 'ModuleController') return this.#module(element, levels)
+    if (this.#isRepeated && isDroppedLoop(element))
+      return [controllerOf('Dropped', [this.#controller(element, levels)])]
     return element.type === 'ForeachController' && this.#parts.code === undefined
       ? this.#forEach(element, levels)
       : [this.#controller(element, levels)]
@@ -164,10 +173,7 @@ export class TreeReader {
     if (!isRequest(element))
       return [
         early,
-        {
-          kind: 'pause',
-          elements: element.type === 'TestAction' && !startsNextLoop(element) ? [...timers, element] : timers,
-        },
+        { kind: 'pause', elements: element.type === 'TestAction' && !isJump(element) ? [...timers, element] : timers },
         { kind: 'code', element, write: () => code.withoutRequest(), isSampler: true },
       ]
     const sampler = { ...this.#request(element, scope), code }

@@ -1,6 +1,7 @@
 import type { ImportNotes, PlainReason } from '../common/notes.ts'
 import { isApplied, isHttp, isKnown, isRequest, isSilent } from './element-kinds.ts'
 import type { PlanElement } from './document/plan.ts'
+import { hasUnevenLists } from './json-lists.ts'
 import { isScript } from './plain/scripts.ts'
 
 /**
@@ -77,7 +78,8 @@ function noteUnread(element: PlanElement, notes: ImportNotes): void {
     isRequest(element) ||
     WITHOUT_SETTINGS.test(type) ||
     (isKnown(element) && !/Timer$|Assertion$/.test(type))
-  if (!isConverted) notes.skip(place, reasonFor(element))
+  if (hasUnevenLists(element)) notes.skip(place, 'json-lists')
+  else if (!isConverted) notes.skip(place, reasonFor(element))
   // The name comes first, because a long note is cut. The value can be a secret.
   else for (const [name] of unread) notes.skip(`${name} (${place})`, 'unread-setting')
 }
@@ -100,6 +102,7 @@ function isIdleParser({ type, parent }: PlanElement): boolean {
 }
 
 function reasonFor(element: PlanElement): PlainReason {
+  if (element.type.endsWith('Assertion')) return 'unchecked'
   return /Sampler|Request$/.test(element.type) && !/HTTP|WebSocket/.test(element.type) ? 'not-http' : 'unsupported'
 }
 

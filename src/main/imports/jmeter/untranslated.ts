@@ -24,7 +24,10 @@ export function isOfLeftOut({ parent, type }: PlanElement): boolean {
 export function noteScript(element: PlanElement, survey: Survey, notes: ImportNotes): string {
   const written = survey.script(element)
   if (!written.ok) return noteUntranslated(element, written, notes)
-  notes.skip(element.place, isOfLeftOut(element) ? 'of-left-out' : 'script')
+  notes.skip(
+    element.place,
+    isOfLeftOut(element) ? 'of-left-out' : scriptKindOf(element) === 'assertion' ? 'unchecked' : 'script',
+  )
   return ''
 }
 

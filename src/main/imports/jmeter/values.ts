@@ -17,6 +17,8 @@ export interface Place extends FunctionContext {
   computed?: (piece: Exclude<Piece, string>, text: string) => Part | null
   /** Whether a variable that is not defined here has no value in JMeter either. */
   isUnset?: (name: string) => boolean
+  /** The text goes into a URL without being encoded. */
+  isInUrl?: true
   /** Some values of a variable that comes from a data file. */
   examplesOf: (variable: string) => string | undefined
   /** The variable for a column of a CSV file, counted from 0; null if the file cannot be read. */
@@ -181,7 +183,7 @@ export class PlanValues extends FixedValues {
       // JMeter sends a variable that the plan does not define as it is written.
       if (place.isUnset?.(name) === true) return [`\${${name}}`]
       if (this.context.isSet(name)) return this.#unknown(`\${${name}}`)
-      this.notes.skip(`\${${name}}`, 'undefined')
+      if (place.isInUrl === true) this.notes.skip(`\${${name}}`, 'undefined')
       return [`\${${name}}`]
     }
     const value = this.within(NO_THREAD, () => this.fixed(written))

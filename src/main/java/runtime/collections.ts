@@ -68,6 +68,7 @@ const removeAt = (list: unknown[], at: number): unknown => resizable(list).splic
 const flattened = (value: unknown): unknown[] => (isA(value, 'Items') ? itemsOf(value).flatMap(flattened) : [value])
 const operand = (value: unknown): unknown[] =>
   isA(value, 'Collection') ? itemsOf(value) : isA(value, 'Array') ? unsupportedFor('operand', value) : [value]
+const arrayOperand = (value: unknown): unknown[] => (isA(value, 'Items') ? itemsOf(value) : [value])
 
 interface Cursor {
   source: unknown
@@ -141,6 +142,12 @@ valueType<unknown>('Array').groovy({
   'getAt(int)': (array, at) => arrayItem(array, fromEnd(at, itemCount(array))),
   'contains(Object?): boolean': hasEqual,
   'iterator(): Iterator': cursor,
+  'plus(Object?): Object[]': (array, more) => arrayOf('Object', [...itemsOf(array), ...arrayOperand(more)]),
+  'minus(Object?): Object[]': (array, less) =>
+    arrayOf(
+      'Object',
+      itemsOf(array).filter((item) => !hasEqual(arrayOperand(less), item)),
+    ),
 })
 valueType<unknown>('Indexed').groovy({
   'getAt(Range): List': (all, range) => {

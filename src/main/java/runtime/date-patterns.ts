@@ -1,4 +1,4 @@
-// The patterns of SimpleDateFormat (`old`) and DateTimeFormatter, in English.
+// The patterns of SimpleDateFormat (`old`) and DateTimeFormatter. Scripts have them in English.
 import { unsupported } from './errors.ts'
 import type { Fields, Moment } from './moments.ts'
 import { DAY, dayOfYear, fieldsAt, fixedOffset, offsetText, weekday } from './moments.ts'
@@ -24,6 +24,38 @@ const tokenizer = (known: RegExp, old: boolean): ((pattern: string) => Token[]) 
 const oldTokens = tokenizer(/^(?:[yYMdDEuaHhkKmsSZ]+|[Xz]{1,3}|[^a-zA-Z'])$/, true)
 const newTokens = tokenizer(/^(?:[yYuME]{1,4}|[dHhkKms]{1,2}|a|S{1,9}|[DXxZz]{1,3}|[^a-zA-Z'[\]{}#])$/, false)
 
+/** Throws for a letter that we lack. */
+export function checkedPattern(pattern: string, old = false): string {
+  ;(old ? oldTokens : newTokens)(pattern)
+  return pattern
+}
+
+/** The languages whose names Node and Java have alike. */
+const LANGUAGES = /^(?:de|es|fr|it|ja|ko|pl|pt|ru|sv|tr|zh)(?:_(?:BR|CN|DE|ES|FR|IT|JP|KR|PL|RU|SE|TR))?$/
+
+/** The months or the days of the week, for a token such as `MMM`. An empty locale is English. */
+function namesOf(letter: string, count: number, locale: string): string[] {
+  if (locale !== '') return localNames(`${locale} ${letter} ${count > 3 ? 'long' : 'short'}`)
+  return (letter === 'E' ? WEEKDAYS : MONTHS).map((name) => (count > 3 ? name : name.slice(0, 3)))
+}
+
+const localNames = cachedByText((key) => {
+  const [locale = '', letter, width] = key.split(' ') as [string, string, 'long' | 'short']
+  if (!LANGUAGES.test(locale)) unsupported(`the locale ${locale}`)
+  const formatOf = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat =>
+    new Intl.DateTimeFormat(locale.replace('_', '-'), { ...options, timeZone: 'UTC' })
+  const type = letter === 'E' ? 'weekday' : 'month'
+  return (letter === 'E' ? WEEKDAYS : MONTHS).map((_, at) => {
+    // This year begins on a Sunday. A name can have another form within a date than alone.
+    const time = letter === 'E' ? Date.UTC(2023, 0, 1 + at) : Date.UTC(2023, at)
+    const parts = formatOf({ [type]: width, day: 'numeric', ...(letter === 'E' && { month: 'long' }) }).formatToParts(
+      time,
+    )
+    const name = parts.find((part) => part.type === type)!.value
+    return /^\d+$/.test(name) ? formatOf({ month: width }).format(time) : name
+  })
+})
+
 export const patternLetters = (pattern: string): string =>
   newTokens(pattern)
     .map((token) => (typeof token === 'string' ? '' : token.letter))
@@ -48,13 +80,14 @@ function zoneText({ zone, offset }: Moment, letter: string, count: number, old: 
   return count === 3 ? text : text.replace(old ? /:.*/ : /:(?:00)?/, '')
 }
 
-export function formatMoment(pattern: string, moment: Moment, old = false): string {
+export function formatMoment(pattern: string, moment: Moment, old = false, locale = ''): string {
   const fields = fieldsAt(moment.wall)
   const textOf = (token: Token): string => {
     if (typeof token === 'string') return token
     const { letter, count } = token
-    const name = letter === 'E' ? WEEKDAYS[weekday(moment.wall)] : letter === 'M' && count > 2 && MONTHS[fields[1] - 1]
-    if (name) return count > 3 ? name : name.slice(0, 3)
+    if (letter === 'E') return namesOf(letter, count, locale)[weekday(moment.wall)]!
+    if (letter === 'M' && count > 2) return namesOf(letter, count, locale)[fields[1] - 1]!
+    if (locale !== '' && 'aY'.includes(letter)) unsupported(`${letter} in a date of the locale ${locale}`)
     if (letter === 'a') return fields[3] < 12 ? 'AM' : 'PM'
     if ('XxZz'.includes(letter)) return zoneText(moment, letter, count, old)
     const digits = String(NUMBERS[letter]?.(fields, moment.wall) ?? fields[LETTERS.indexOf(letter)])
@@ -76,11 +109,11 @@ export function fractionMillis(digits: string): number {
     : Number(digits.padEnd(3, '0').slice(0, 3))
 }
 
-function formOf(token: Token, next: Token | undefined, old: boolean): string {
-  if (typeof token === 'string') return token.replace(/\W/g, '\\$&')
+function formOf(token: Token, next: Token | undefined, old: boolean, locale: string): string {
+  const literal = (text: string): string => text.replace(/\W/g, '\\$&')
+  if (typeof token === 'string') return literal(token)
   const { letter, count } = token
-  const names = letter === 'E' && old ? WEEKDAYS : letter === 'M' && count > 2 && MONTHS
-  if (names) return names.map((name) => (count > 3 ? name : name.slice(0, 3))).join('|')
+  if (letter === 'E' ? old : letter === 'M' && count > 2) return namesOf(letter, count, locale).map(literal).join('|')
   if (letter === 'a') return '[AP]M'
   if (letter === 'Z') return '[+-]\\d{4}'
   if (letter === 'z' && old) return '(?:UTC|GMT)(?![+-])'
@@ -91,16 +124,17 @@ function formOf(token: Token, next: Token | undefined, old: boolean): string {
 }
 
 const readers = [false, true].map((old) =>
-  cachedByText((pattern) => {
+  cachedByText((key) => {
+    const [locale = '', pattern = ''] = key.split(/ (.*)/s)
     const tokens = (old ? oldTokens : newTokens)(pattern)
-    const forms = tokens.map((token, at) => `(${formOf(token, tokens[at + 1], old)})`)
+    const forms = tokens.map((token, at) => `(${formOf(token, tokens[at + 1], old, locale)})`)
     return { tokens, regex: new RegExp(`^${forms.join('')}${old ? '' : '$'}`) }
   }),
 )
 
 /** Undefined if the text does not fit the pattern. */
-export function parseMoment(pattern: string, text: string, old = false): ParsedDate | undefined {
-  const { tokens, regex } = readers[Number(old)]!(pattern)
+export function parseMoment(pattern: string, text: string, old = false, locale = ''): ParsedDate | undefined {
+  const { tokens, regex } = readers[Number(old)]!(`${locale} ${pattern}`)
   const found = regex.exec(text)
   if (!found) return undefined
   const parts = Object.fromEntries(
@@ -110,7 +144,7 @@ export function parseMoment(pattern: string, text: string, old = false): ParsedD
   const { y, M, d, E, h, a, S, X, Z, z } = parts
   if ((a && !h) || (E && !d) || (!old && Number(h) > 12)) unsupported(`reading this date as ${pattern}`)
   if (y?.length === 2 && !old) fields[0] += 2000
-  if (Number.isNaN(fields[1])) fields[1] = MONTHS.findIndex((name) => name.startsWith(M!)) + 1
+  if (Number.isNaN(fields[1])) fields[1] = ([3, 4].flatMap((count) => namesOf('M', count, locale)).indexOf(M!) % 12) + 1
   if (h) fields[3] = (h === '12' ? 0 : Number(h)) + (a === 'PM' ? 12 : 0)
   if (S && !old) fields[6] = fractionMillis(S)
   const zone = X ?? Z ?? z

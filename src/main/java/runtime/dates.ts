@@ -1,5 +1,5 @@
 // Date, SimpleDateFormat, Calendar and the clocks of System.
-import { formatMoment, parseMoment } from './date-patterns.ts'
+import { checkedPattern, formatMoment, parseMoment } from './date-patterns.ts'
 import { javaClass, objectType, stateOf } from './dispatch.ts'
 import { raise, unsupported } from './errors.ts'
 import {
@@ -85,7 +85,9 @@ dates.groovy({
 })
 
 javaClass('java.text.DateFormat')
-javaClass('java.text.SimpleDateFormat', { 'new(String, Locale=): SimpleDateFormat': (pattern) => ({ pattern }) })
+javaClass('java.text.SimpleDateFormat', {
+  'new(String, Locale=): SimpleDateFormat': (pattern) => ({ pattern: checkedPattern(pattern, true) }),
+})
 objectType<{ pattern: string; zone?: string }>('SimpleDateFormat').java({
   'format(Date): String': ({ pattern, zone }, { time }: Time) => format(pattern, time, zone),
   'format(long): String': ({ pattern, zone }, time) => format(pattern, Number(time), zone),

@@ -51,6 +51,8 @@ type Arguments<S> = S extends `${string}(${infer P})${string}` ? All<P> : never
 type Table<K extends string, Self extends unknown[]> = { [S in K]: (...args: [...Self, ...Arguments<S>]) => unknown }
 
 export interface Overload {
+  /** As the signature writes them. */
+  types: string[]
   parameters: ((value: unknown) => unknown)[]
   min: number
   max: number
@@ -103,7 +105,15 @@ function addOverloads(overloads: Overloads, table: object, groovyOnly: boolean):
     const written = list ? list.split(', ') : []
     const min = written.filter((type) => !/[=.]$/.test(type)).length
     const max = list.endsWith('...') ? Infinity : written.length
-    const overload: Overload = { parameters: written.map(parameter), min, max, result, groovyOnly, body }
+    const overload: Overload = {
+      types: written,
+      parameters: written.map(parameter),
+      min,
+      max,
+      result,
+      groovyOnly,
+      body,
+    }
     for (const name of names.split('|')) overloads.set(name, [...(overloads.get(name) ?? []), overload])
   }
   return overloads

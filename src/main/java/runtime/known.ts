@@ -9,6 +9,8 @@ export interface MethodInfo {
   /** Only if it is always this type, and never null. */
   result: string | undefined
   takes: (count: number) => boolean
+  /** Whether arguments of these types can fit. Undefined stands for any type. */
+  accepts: (types: readonly (string | undefined)[]) => boolean
 }
 
 export interface ClassInfo {
@@ -30,7 +32,33 @@ function summary(overloads: Overload[], receiver?: string): MethodInfo {
     groovyOnly: overloads.every(({ groovyOnly }) => groovyOnly),
     result: results.size === 1 ? [...results][0] : undefined,
     takes: (count) => overloads.some(({ min, max }) => count >= min && count <= max),
+    accepts: (given) => overloads.some(({ types }) => mayFit(types, given)),
   }
+}
+
+/** Whether a value that is declared with one type can be of the other. */
+export function mayBe(declared: string | undefined, type: string): boolean {
+  if (declared === undefined) return true
+  const both = [declared.replace('?', ''), type].map((name) => BOXES[name] ?? name)
+  return [...both, ...METHODS.keys()].some((one) => both.every((name) => lineage(one).includes(name)))
+}
+
+/** What a call converts to these parameters. */
+const WIDENED: Record<string, string[]> = { int: ['int', 'byte'], long: ['long', 'int', 'byte'], double: ['Number'] }
+
+/** @param parameters as a signature writes them. */
+export function mayFit(parameters: readonly string[], given: readonly (string | undefined)[]): boolean {
+  const hasRest = parameters.at(-1)?.endsWith('...') === true
+  if (given.length < parameters.filter((one) => !/[=.]$/.test(one)).length) return false
+  if (given.length > parameters.length && !hasRest) return false
+  return given.every((type, at) => {
+    const written = parameters[at] ?? parameters.at(-1)!
+    const name = written.replace(/[?=.]+$/, '')
+    if (type === 'null') return written.includes('?') || written === 'Object...'
+    return (
+      (written.endsWith('...') && mayBe(type, 'Array')) || (WIDENED[name] ?? [name]).some((one) => mayBe(type, one))
+    )
+  })
 }
 
 const unboxed = (type: string): string => Object.keys(BOXES).find((name) => BOXES[name] === type) ?? type

@@ -1,6 +1,6 @@
 // java.time. Its six classes of dates and times are one `Temporal`, and differ in the parts that they have.
 import type { ParsedDate } from './date-patterns.ts'
-import { formatMoment, fractionMillis, parseMoment, patternLetters } from './date-patterns.ts'
+import { checkedPattern, formatMoment, fractionMillis, parseMoment, patternLetters } from './date-patterns.ts'
 import { javaClass, javaEnum, objectType, stateOf } from './dispatch.ts'
 import { raise, unsupported } from './errors.ts'
 import type { Fields, Moment } from './moments.ts'
@@ -299,7 +299,7 @@ const iso = (kind: Kind, orLess?: Kind): Instance => new Instance('DateTimeForma
 
 javaClass(
   'java.time.format.DateTimeFormatter',
-  { 'ofPattern(String, Locale=): DateTimeFormatter': (pattern) => ({ pattern }) },
+  { 'ofPattern(String, Locale=): DateTimeFormatter': (pattern) => ({ pattern: checkedPattern(pattern) }) },
   {
     ISO_INSTANT: iso('Instant'),
     ISO_LOCAL_DATE: iso('LocalDate'),

@@ -101,6 +101,16 @@ export const imports = {
     'In JMeter, "{script}" seems to write {file}. Here no files are written, so it must have its rows before the run.',
   'imports.skipped.untranslated':
     'Line {line} has no translation ({unknown}), so this code is not executed. Write it in JavaScript in the task.',
+  'imports.skipped.unchecked':
+    'This assertion is not checked, or only in part. Its requests can pass although JMeter would fail them.',
+  'imports.skipped.unchecked-script':
+    'This assertion is not checked, so its requests can pass although JMeter would fail them. Line {line} has no translation ({unknown}). Write it in JavaScript in the task.',
+  'imports.skipped.page-files': 'It searches the page and its redirects. JMeter also searches the files of the page.',
+  'imports.skipped.json-lists':
+    'Its lists of names, paths, match numbers and defaults do not fit together, so it sets no variable. JMeter then also leaves out the later extractors and assertions, and does not count the request.',
+  'imports.skipped.unended-loop':
+    'Only code that is not executed ends this loop, so the iteration fails after the first round.',
+  'imports.skipped.breaks-thread': 'It ends only the iteration. Outside of a loop, JMeter ends the thread.',
   'imports.skipped.computed-setting':
     'The plan computes this setting during the run, but a task needs it before. Set it in the task.',
   'imports.skipped.code': 'This code is not executed. If the requests need it, add what it does to the task.',

@@ -99,6 +99,14 @@ export const imports: Record<keyof typeof english, string> = {
     '在 JMeter 中，“{script}”似乎会写入{file}。这里不会写入文件，因此运行前其中必须已有数据行。',
   'imports.skipped.untranslated':
     '第 {line} 行无法转换（{unknown}），因此不会执行这段代码。请在任务中用 JavaScript 改写。',
+  'imports.skipped.unchecked': '不会检查此断言，或只检查一部分。在 JMeter 中会失败的请求，在这里可能通过。',
+  'imports.skipped.unchecked-script':
+    '不会检查此断言，因此在 JMeter 中会失败的请求，在这里可能通过。第 {line} 行无法转换（{unknown}）。请在任务中用 JavaScript 改写。',
+  'imports.skipped.page-files': '它只搜索页面及其重定向；JMeter 还会搜索页面引用的文件。',
+  'imports.skipped.json-lists':
+    '其名称、路径、匹配序号和默认值的列表互不对应，因此不会设置变量。JMeter 此时还会跳过其后的提取器和断言，并且不统计该请求。',
+  'imports.skipped.unended-loop': '只有未执行的代码才能结束此循环，因此迭代会在第一轮之后失败。',
+  'imports.skipped.breaks-thread': '它只结束本次迭代；在循环之外，JMeter 会结束该线程。',
   'imports.skipped.computed-setting': '测试计划在运行期间才计算此设置，而任务在运行前就需要它。请在任务中设置。',
   'imports.skipped.code': '不会执行这段代码。如果请求需要它，请在任务中补上它的作用。',
   'imports.skipped.saved-answers': '已保存的响应不会发送。',

@@ -159,9 +159,10 @@ describe('elements', () => {
     expect(seen).toEqual(['/a'])
   })
 
-  test('the headers of a request can be logged, but not used', () => {
-    const script = 'log.info(prev.getRequestHeaders())\nvars.put("a", prev.requestHeaders)'
-    expect(codeOfElement(elementWith('JSR223PostProcessor', { script }))).toMatchObject({ ok: false, line: 2 })
+  test('an extractor of an earlier import fails if its value may be in a redirect', async () => {
+    names.add('extractRegex')
+    const after = "extractRegex('to', 'token=(.)', { inRedirects: true })"
+    expect(failures(await run([step('login', { after })]))).toEqual([expect.stringContaining('redirect')])
   })
 
   test('each assertion is a check', async () => {

@@ -3,10 +3,12 @@ import { skippedOf } from '../imported.ts'
 import { element, group, http, importGroup, importPlan, plan, readerOf } from './plan-text.ts'
 
 const [a, b, c] = ['a', 'b', 'c'].map((name) => http(name, `GET /${name}`)) as [string, string, string]
-const token = element('JSONPostProcessor', 'Token', {
-  'JSONPostProcessor.referenceNames': 'token;role',
-  'JSONPostProcessor.jsonPathExprs': '$.token;$.role',
-})
+const extracted = (name: string): string =>
+  element('JSONPostProcessor', name, {
+    'JSONPostProcessor.referenceNames': name,
+    'JSONPostProcessor.jsonPathExprs': `$.${name}`,
+  })
+const token = extracted('token') + extracted('role')
 const login = http('login', 'POST /login', {}, token)
 
 describe('controllers of a JMeter plan', () => {
@@ -106,7 +108,7 @@ describe('controllers of a JMeter plan', () => {
       'a',
       { while: 'step.state != "done"', limit: 10_000, do: ['job'] },
     ])
-    expect(skippedOf(result)).toEqual({ 'Users / Wait': 'at-most' })
+    expect(skippedOf(result)).toEqual({})
     const any = await importGroup(wait('${__groovy(${state_matchNr} <= 0)}'), a)
     expect(any.spec.flow).toMatchObject([{ while: 'step.state_all not matches "^.{3}"' }, 'a'])
   })

@@ -204,7 +204,7 @@ describe('a TCP sampler of a JMeter plan', () => {
     })
     const result = await importPlan(plan({}, group({}, tcp({ ...server, request: 'PING', EolByte: '10' }, assertion))))
     expect(result.spec).toMatchObject({ request: { send: 'PING' }, checks: [] })
-    expect(skippedOf(result)).toEqual({ 'Users / Ping: status == 500': 'check' })
+    expect(skippedOf(result)).toEqual({ 'Users / Ping: status == 500': 'unchecked' })
   })
 
   it('sends bytes', async () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { importWarnings } from '../../../../src/main/task-files/sources/left-out.ts'
 import { skippedOf } from '../imported.ts'
 import { element, group, http, importGroup, importPlan, plan, rawBody } from './plan-text.ts'
 
@@ -19,6 +20,7 @@ const assertion = (field: string, texts: string[], settings = {}): string =>
   })
 const first = (...children: string[]): string => http('A', 'GET /a', {}, ...children)
 const send = (body: string): string => http('B', 'POST /b', rawBody(body))
+const OF_ALL = { 'Assertion.scope': 'all' }
 const IGNORING = { 'Assertion.assume_success': true }
 
 describe('failures in a JMeter plan', () => {
@@ -49,6 +51,22 @@ describe('failures in a JMeter plan', () => {
       const { spec } = await importPlan(plan({}, setup, group({}, send('x'))))
       expect(spec.steps!.map((step) => step.onFailure)).toEqual([onFailure, 'fail-at-end'])
     }
+  })
+})
+
+describe('an assertion that is left out', () => {
+  const script = (type: string): string => element(`JSR223${type}`, 'Script', { script: 'new File("a").text' })
+
+  it.each([
+    ['a script with the name of another', script('Assertion'), 'A / Script'],
+    ['an unknown one', element('MD5HexAssertion', 'Hash'), 'A / Hash'],
+  ])('is the first warning of the run: %s', async (_, left, path) => {
+    const { skipped } = await importGroup(element('JDBCSampler', 'Query'), first(script('PreProcessor'), left))
+    expect(importWarnings(skipped)).toMatchObject([
+      { path, changesResult: true, message: expect.stringContaining('can pass although JMeter would fail') },
+      {},
+      {},
+    ])
   })
 })
 
@@ -83,9 +101,17 @@ describe('an extractor of a JMeter plan', () => {
     expect(spec.steps![1]!.extract!['v']).toContain('body "{{step.id}}=(b)"')
   })
 
-  it('is reported if it searches only redirects', async () => {
-    const result = await importGroup(first(regex('(a)', { 'Sample.scope': 'children' })), send('${v}'))
-    expect(skippedOf(result)).toMatchObject({ 'A / R: v': 'extraction' })
+  it('needs code for sub-samples only if a redirect is followed', async () => {
+    const all = regex('(a)', { 'Sample.scope': 'all' })
+    const direct = http('A', 'GET /a', { 'HTTPSampler.follow_redirects': false }, all, assertion('data', ['x'], OF_ALL))
+    const [plain, coded] = [await importGroup(direct, send('${v}')), await importGroup(first(all), send('${v}'))]
+    expect([plain.spec.code, plain.skipped, coded.skipped]).toEqual([undefined, [], []])
+    expect(coded.spec.steps![0]!.after).toContain('allSamples()')
+  })
+
+  it('is reported if it would search the files of a page', async () => {
+    const page = http('A', 'GET /', { 'HTTPSampler.image_parser': true }, regex('(a)', { 'Sample.scope': 'all' }))
+    expect(skippedOf(await importGroup(page, send('${v}')))).toEqual({ 'A / R': 'page-files' })
   })
 
   it('can be a JMESPath', async () => {

@@ -33,7 +33,7 @@ const imported = (groups: string) => importPlan(plan({}, groups), {}, readerOf(F
 /** The paths and pauses of all iterations. The engine goes through them without a network and without waiting. */
 async function executed(groups: string): Promise<(string | number)[]> {
   const { spec: task, skipped } = await imported(groups)
-  expect(skipped.filter(({ sentence }) => !sentence.key.endsWith('at-most'))).toEqual([])
+  expect(skipped).toEqual([])
   const files = ofEach(task.data ?? {}, (file) => ({ content: FILES['codes.txt'], ...file }))
   const done: (string | number)[] = []
   for (const { spec } of workloadsIn(withRunValues(requireTaskSpec({ ...task, data: files })))) {

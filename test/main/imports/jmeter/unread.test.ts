@@ -104,7 +104,7 @@ describe('what the import of a JMeter plan has not read', () => {
     const debug = element('DebugSampler', 'Debug', {}, element('SizeAssertion', 'Size', { 'SizeAssertion.size': 5 }))
     expect(skippedOf(await importGroup(http('A', 'GET /a', { 'HTTPSampler.ipSource': '10.0.0.2' }), debug))).toEqual({
       'HTTPSampler.ipSource (Users / A)': 'unread-setting',
-      'Debug / Size': 'unsupported',
+      'Debug / Size': 'unchecked',
     })
   })
 

@@ -110,7 +110,7 @@ describe('texts of a JMeter plan', () => {
   it('unknown functions and undefined variables are sent as written', async () => {
     const result = await bodyOf('${__groovy(foo("a\\,b"))} ${nothing}')
     expect(result.body).toBe('${__groovy(foo("a\\,b"))} ${nothing}')
-    expect(skippedOf(result)).toEqual({ '${__groovy(foo("a\\,b"))}': 'dynamic', '${nothing}': 'undefined' })
+    expect(skippedOf(result)).toEqual({ '${__groovy(foo("a\\,b"))}': 'dynamic' })
   })
 
   it('a property without a value comes from the environment', async () => {
@@ -443,7 +443,7 @@ describe('assertions of a JMeter plan', () => {
       http('B', 'GET /b', {}, element('XMLAssertion', 'Xml')),
     )
     expect(result.spec.steps!.map(({ checks }) => checks)).toEqual([['status == 200'], ['status == 200']])
-    expect(skippedOf(result)).toEqual({ 'B / Xml': 'check' })
+    expect(skippedOf(result)).toEqual({ 'B / Xml': 'unchecked' })
   })
 })
 

@@ -42,7 +42,7 @@ async function run(groups: string, byHand = '') {
   sent = []
   const files = ofEach(data, (file) => ({ content: FILES['codes.txt'], ...file }))
   const { steps, iterations } = await runCode({ ...task, data: files }, { iterations: totalIterations(load) })
-  const notes = Object.values(skippedOf(result)).filter((why) => why !== 'at-most')
+  const notes = Object.values(skippedOf(result))
   const failures = steps.flatMap(({ failure }) => failure ?? [])
   return { sent: sent.join(' '), notes, failures, isPassed: iterations.every((one) => one === true) }
 }
@@ -102,17 +102,6 @@ it('gives code the properties of a file, the indexes of loops, and a listener it
   expect((await run(group({}, listener, loop(2, send('${x}${y}', script))))).sent).toBe('red01${y} red11200')
 })
 
-it('fails an extractor only if its value may be in a redirect', async () => {
-  const location = element('RegexExtractor', 'R', {
-    'RegexExtractor.refname': 'x',
-    'RegexExtractor.regex': 'Location: (.+)',
-    'RegexExtractor.useHeaders': 'true',
-    'Sample.scope': 'all',
-  })
-  const { failures } = await run(group({}, location, get('/moved'), send('${x}')))
-  expect(failures).toEqual([expect.stringContaining('redirect')])
-})
-
 it('ends the iteration at what only JMeter can compute', async () => {
   const unknown = post('vars.put("y", "" + vars.get("COOKIE_id").length());')
   expect(await run(group({}, get('/a', unknown), get('/b')))).toMatchObject({ sent: 'a', isPassed: false })
@@ -154,7 +143,7 @@ it.each([
   ['log.info(vars.get("x")); // vars.put(name, "1");', 'undefined'],
   ['not a script (', 'dynamic'],
 ])('tells by its syntax whether a script may set a variable: %s', async (script, reason) => {
-  expect(skippedOf(await imported(group({}, send('${x}', pre(script)))))['${x}']).toBe(reason)
+  expect(skippedOf(await imported(group({}, get('/${x}', pre(script)))))['${x}']).toBe(reason)
 })
 
 const UNKNOWN = pre('int n = 1;\nvars.put("x", new com.example.Signer().sign());')
@@ -275,6 +264,27 @@ it('names what depends on a script without a translation, with its whole place',
     'Script / After': 'of-left-out',
     key: 'lost-property',
   })
+})
+
+it('executes a script that uses the headers of its request, and says that they differ', async () => {
+  const script = post('vars.put("x", "" + prev.getRequestHeaders().contains("X-None"));')
+  expect(await run(group({}, get('/a', script), send('${x}')))).toMatchObject({
+    sent: 'a false',
+    notes: ['request-headers'],
+  })
+})
+
+it.each([
+  ['${__timeShift(MMMM,,P1D,fi_FI,)}', 'the locale fi_FI'],
+  ['${__digest(MD2,${x},,,)}', '__digest with MD2'],
+])('names the function in %s before the run', async (call, unknown) => {
+  const { skipped } = await imported(group({}, CODE, send('a', pre(`vars.put("y", "${call}");`))))
+  expect(skipped).toMatchObject([{ sentence: { params: { unknown } } }])
+})
+
+it('says that a thread does not end at a break outside of a loop', async () => {
+  const leave = element('TestAction', 'Leave', { 'ActionProcessor.action': 5 })
+  expect(await run(group({}, CODE, get('/a'), leave, get('/b')))).toMatchObject({ sent: 'a', notes: ['breaks-thread'] })
 })
 
 it('does not mask the name of a variable without a value', async () => {

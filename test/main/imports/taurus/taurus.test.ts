@@ -173,11 +173,7 @@ describe('a Taurus scenario', () => {
       { while: 'step.role == "new"', limit: 10_000, do: [`${SHOP}/wait`] },
       { forEach: 'step.xs_all', as: 'x', limit: 10_000, do: [`${SHOP}/x`] },
     ])
-    expect(skippedOf(result)).toEqual({
-      'shop / while ${__jexl3("${role}" == "new")}': 'at-most',
-      'login / store-cookie': 'one-jar',
-      'shop / set-variables a': 'unsupported',
-    })
+    expect(skippedOf(result)).toEqual({ 'login / store-cookie': 'one-jar', 'shop / set-variables a': 'unsupported' })
   })
 
   it('reads data and bodies from files beside it', async () => {

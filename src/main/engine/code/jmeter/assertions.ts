@@ -1,4 +1,4 @@
-import { jsonMatches, regexMatches } from './matches.ts'
+import { jsonTexts, regexMatches } from './matches.ts'
 import type { Thread } from './thread.ts'
 
 /** JMeter's assertions, for those that depend on code and so cannot be the checks of a step. */
@@ -22,11 +22,25 @@ export const ASSERTIONS = {
 
   /** Without a rule, the path only has to exist. */
   jsonFits(_: Thread, text: string, path: string, rule?: Rule, expected: string | null = null): boolean {
-    const found = jsonMatches(path, text)
+    const found = jsonTexts(path, text)
     if (rule === undefined) return found.length > 0
-    const items = found.length === 1 && found[0]?.startsWith('[') === true ? jsonMatches('$[*]', found[0]) : []
-    return [...found, ...items].some((value) =>
-      expected === null ? value === null : RULES[rule](value ?? 'null', expected),
-    )
+    const items = found.length === 1 && found[0]!.startsWith('[') ? jsonTexts('$[*]', found[0]!) : []
+    return [...found, ...items].some((json) => {
+      if (expected === null) return json === 'null'
+      if (json.startsWith('"')) return RULES[rule](JSON.parse(json) as string, expected)
+      return RULES[rule](numberText(json), rule === 'equals' ? numberText(expected) : expected)
+    })
   },
+}
+
+const FRACTIONS = new Intl.NumberFormat('en', {
+  useGrouping: false,
+  minimumFractionDigits: 1,
+  maximumFractionDigits: 100,
+})
+
+/** JMeter writes `1.2E7` as `12000000.0`, and `1.50` as `1.5`. Whole numbers and those of over 18 characters stay. */
+function numberText(json: string): string {
+  const isDouble = json.length <= 18 && /^-?\d+(?=[.eE])(?:\.\d+)?(?:[eE][-+]?\d+)?$/.test(json)
+  return isDouble ? FRACTIONS.format(Number(json)) : json
 }

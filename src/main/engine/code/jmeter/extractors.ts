@@ -1,8 +1,9 @@
 import { decodeHTML } from 'entities'
-import { jsonList, jsonMatches, markupMatches, matchesBetween, regexMatches } from './matches.ts'
+import { jsonMatches, jsonTexts, markupMatches, matchesBetween, regexMatches } from './matches.ts'
 import type { Vars } from './vars.ts'
 import { ofEach } from '../../../../shared/records.ts'
-import { latestSample } from './sample-objects.ts'
+import { latestSample, resultObject } from './sample-objects.ts'
+import type { Sample } from './sample.ts'
 import type { Thread } from './thread.ts'
 import { Unsupported } from '../../../java/runtime/errors.ts'
 
@@ -13,15 +14,15 @@ interface Settings {
   match?: number
   /** The value if nothing is found. */
   otherwise?: string
-  /** The text to search instead of the body. */
-  from?: string | null
+  /** The text to search instead of the body, or those of several samples. */
+  from?: string | null | string[]
   /** For a regular expression. Default: `$1$`. */
   template?: string
   /** For JSON: `NAME_ALL` gets all matches. */
   joins?: boolean
   /** For JSON: the items of a list are the matches, as in JMESPath. */
   splits?: boolean
-  /** JMeter goes on to search the responses of redirects, which a step does not keep. */
+  /** Only in tasks that an earlier release has imported, whose `from` lacks the responses of redirects. */
   inRedirects?: boolean
   /** For XPath. */
   isHtml?: boolean
@@ -35,31 +36,33 @@ interface Match {
 const EXTRACTORS: Record<string, (thread: Thread, ...given: never[]) => void> = {
   extractRegex(thread: Thread, name: string, pattern: string, settings: Settings = {}): void {
     const { match = 1, template = '$1$' } = settings
-    const matches = regexMatches(pattern, textOf(thread, settings), match > 0 ? match : Infinity).map((groups) => ({
-      value: template.replace(/\$(\d+)\$/g, (_, group: string) => groups[Number(group)] ?? 'null'),
-      groups,
-    }))
+    const find = (text: string): (string | null)[][] => regexMatches(pattern, text, match > 0 ? match : Infinity)
+    const matches = textsOf(thread, settings)
+      .flatMap(find)
+      .map((groups) => ({
+        value: template.replace(/\$(\d+)\$/g, (_, group: string) => groups[Number(group)] ?? 'null'),
+        groups,
+      }))
     storeMatches(thread, name, matches, settings)
   },
   extractBetween: (thread: Thread, name: string, left: string, right: string, settings: Settings = {}): void =>
-    storeMatches(thread, name, plain(matchesBetween(left, right, textOf(thread, settings))), settings),
+    storeFound(thread, name, (text) => matchesBetween(left, right, text), settings),
   extractHtml: (thread: Thread, name: string, selector: string, settings: Settings = {}): void =>
-    storeMatches(thread, name, plain(markupMatches(selector, textOf(thread, settings), true)), settings),
-  extractXPath: (thread: Thread, name: string, selector: string, settings: Settings = {}): void =>
-    storeNodes(
-      thread.vars,
-      name,
-      markupMatches(selector, textOf(thread, settings), settings.isHtml === true),
-      settings,
-    ),
+    storeFound(thread, name, (text) => markupMatches(selector, text, true), settings),
+  extractXPath(thread: Thread, name: string, selector: string, settings: Settings = {}): void {
+    const { match = 1, isHtml = false, otherwise = '' } = settings
+    // The match is chosen within each sample.
+    const nodes = textsOf(thread, settings).flatMap((text) => selected(markupMatches(selector, text, isHtml), match))
+    storeNodes(thread.vars, name, nodes.map(own), otherwise)
+  },
   extractJson: (thread: Thread, name: string, path: string, settings: Settings = {}): void =>
-    storeJson(thread.vars, name, path, textOf(thread, settings), settings),
+    storeJson(thread.vars, name, path, textsOf(thread, settings), settings),
   /** The plugin's extractor gives a list as JSON, and also numbers its items. */
   extractJsonPath(thread: Thread, name: string, path: string, settings: Settings = {}): void {
-    const [text, isMany] = [textOf(thread, settings), /[*?:,]|\.\./.test(path)]
-    const value = isMany ? jsonList(path, text) : jsonMatches(path, text)[0]
+    const [text, isMany] = [textsOf(thread, settings)[0] ?? '', /[*?:,]|\.\./.test(path)]
+    const value = isMany ? `[${jsonTexts(path, text).join(',')}]` : jsonMatches(path, text)[0]
     const isList = value?.startsWith('[') ?? true
-    if (isList) storeJson(thread.vars, name, '$[*]', value ?? '[]', { match: -1 })
+    if (isList) storeJson(thread.vars, name, '$[*]', [value ?? '[]'], { match: -1 })
     thread.vars.put(name, value === undefined || value === '[]' ? (settings.otherwise ?? '') : (value ?? 'null'))
   },
 }
@@ -71,15 +74,27 @@ export const EXTRACTOR_CALLS = {
       (thread: Thread, ...given: never[]) =>
         thread.isIgnoring || extract(thread, ...given),
   ),
-  unescapedBody: (thread: Thread): string => decodeHTML(latestSample(thread).text),
+  unescapedBody: (thread: Thread, of = resultOf(thread, latestSample(thread))): string =>
+    decodeHTML(of.getResponseDataAsString() as string),
+  subSamples: (thread: Thread): Result[] => latestSample(thread).subSamples.map((one) => resultOf(thread, one)),
+  /** The main sample comes first. It has the last response, which is so listed twice. */
+  allSamples: (thread: Thread): Result[] =>
+    [latestSample(thread), ...latestSample(thread).subSamples].map((one) => resultOf(thread, one)),
 }
 
-function textOf(thread: Thread, { from }: Settings): string {
-  return from === undefined ? latestSample(thread).text : (from ?? '')
+type Result = ReturnType<typeof resultObject>
+
+function resultOf(thread: Thread, sample: Sample): Result {
+  return resultObject({ thread, sample: () => sample })
 }
 
-function plain(values: readonly string[]): Match[] {
-  return values.map((value) => ({ value }))
+function textsOf(thread: Thread, { from }: Settings): string[] {
+  return [from === undefined ? latestSample(thread).text : (from ?? '')].flat()
+}
+
+function storeFound(thread: Thread, name: string, find: (text: string) => readonly string[], settings: Settings): void {
+  const matches = textsOf(thread, settings).flatMap((text) => find(text).map((value) => ({ value })))
+  storeMatches(thread, name, matches, settings)
 }
 
 function storeMatches(
@@ -104,22 +119,23 @@ function storeMatches(
   }
 }
 
-function storeNodes(vars: Vars, name: string, nodes: readonly string[], { match = 1, otherwise = '' }: Settings): void {
-  const values = selected(nodes, match).map(own)
+function storeNodes(vars: Vars, name: string, values: readonly string[], otherwise: string): void {
   removeMatches(vars, name)
   vars.put(name, values[0] ?? otherwise)
   vars.put(`${name}_matchNr`, String(values.length))
   for (const [i, value] of values.entries()) vars.put(`${name}_${i + 1}`, value)
 }
 
-function storeJson(vars: Vars, name: string, path: string, text: string, settings: Settings): void {
+function storeJson(vars: Vars, name: string, path: string, texts: readonly string[], settings: Settings): void {
   const { match = 1, otherwise = '', joins = false, splits = false } = settings
   vars.remove(`${name}_matchNr`)
   for (let i = 1; vars.remove(`${name}_${i}`) !== null;) i++
-  if (text.trim() === '') return vars.put(name, otherwise)
-  const found = jsonMatches(path, text)
-  const isList = splits && found.length === 1 && found[0]?.startsWith('[') === true
-  const values = (isList ? jsonMatches('$[*]', found[0]!) : found).map((value) => value ?? otherwise)
+  if (texts.every((text) => text.trim() === '')) return vars.put(name, otherwise)
+  const values = texts.flatMap((text) => {
+    const found = jsonMatches(path, text)
+    const isList = splits && found.length === 1 && found[0]?.startsWith('[') === true
+    return (isList ? jsonMatches('$[*]', found[0]!) : found).map((value) => value ?? otherwise)
+  })
   if (match !== 0 || splits || values.length === 0) vars.put(`${name}_matchNr`, String(values.length))
   // A single value is taken whatever its number should be.
   if (match >= 0) return vars.put(name, (values.length === 1 ? values : selected(values, match))[0] ?? otherwise)

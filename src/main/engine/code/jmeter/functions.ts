@@ -11,9 +11,9 @@ import { JavaError, Unsupported } from '../../../java/runtime/errors.ts'
 import { PASTED } from '../../../java/runtime/pasted.ts'
 import { javaText } from '../../../java/runtime/text.ts'
 import { TEXT_FUNCTIONS } from '../../../java/jmeter-text-functions.ts'
+import { TIME_FUNCTIONS } from '../../../java/jmeter-time-functions.ts'
 import { environmentText, propertyText, wholeNumber, wholeOrNull, writeLog } from './thread-objects.ts'
 import type { Thread } from './thread.ts'
-import { TIME_FUNCTIONS } from './time-functions.ts'
 
 /** JMeter's functions. They take and give texts. As in JMeter, a request is not sent if one of its functions throws. */
 

@@ -51,9 +51,9 @@ export function jsonMatches(path: string, text: string): (string | null)[] {
   return jsonFinder(path)(Buffer.from(text), false) ?? []
 }
 
-/** All matches as a JSON array. */
-export function jsonList(path: string, text: string): string {
-  return `[${(jsonFinder(path)(Buffer.from(text), true) ?? []).map(String).join(',')}]`
+/** Each match as JSON. */
+export function jsonTexts(path: string, text: string): string[] {
+  return (jsonFinder(path)(Buffer.from(text), true) ?? []).map(String)
 }
 
 const markupFinder = cached((selector): ((text: string, isHtml: boolean) => readonly string[]) => {

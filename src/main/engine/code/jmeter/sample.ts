@@ -3,7 +3,8 @@ import { english } from '../../../../shared/messages/message.ts'
 import { charsetNamed, charsetOfType } from '../../../../shared/task/request/charset.ts'
 import { Unsupported } from '../../../java/runtime/errors.ts'
 import { javaText } from '../../../java/runtime/text.ts'
-import type { Iteration, StepFailure } from '../../iteration/iteration.ts'
+import type { Iteration, PassedResponse, StepFailure } from '../../iteration/iteration.ts'
+import type { Exchange } from '../../measure/checks.ts'
 import { originText, type CompiledRequest } from '../../transport/common/compiled-request.ts'
 import { headerValues } from '../../transport/common/response-head.ts'
 import { CodeResponse } from '../code-response.ts'
@@ -108,17 +109,44 @@ export class Sample {
     return ''
   }
 
+  /** After a redirect: each response on the way, with the last. */
+  get subSamples(): Sample[] {
+    return []
+  }
+
   /** Called when the post-processors have ended. */
   applyChecks(): void {}
 
   protected received(): Buffer {
     return Buffer.from(javaText(this.#result))
   }
+
+  protected readHead({ status, head }: Exchange): void {
+    this.head = head?.toString('latin1') ?? ''
+    this.code = String(status)
+    this.message = /^\S+ \d+ ?(.*)/.exec(this.head)?.[1] ?? ''
+  }
+}
+
+class RedirectSample extends Sample {
+  readonly #url: string
+
+  constructor(label: string, { url, exchange }: PassedResponse) {
+    super(label)
+    this.#url = url
+    this.readHead(exchange)
+    this.body = exchange.unconverted ?? exchange.body ?? NO_BYTES
+  }
+
+  override get url(): string {
+    return this.#url
+  }
 }
 
 export class RequestSample extends Sample {
   readonly #context: ScriptContext
   readonly #redirected: CompiledRequest | null
+  readonly #passed: readonly PassedResponse[]
   readonly #failure: StepFailure | null
   readonly #checksStatus: boolean
   readonly #bytes: number
@@ -129,6 +157,7 @@ export class RequestSample extends Sample {
     super(label)
     this.#context = context
     this.#redirected = iteration.redirects > 0 ? iteration.request : null
+    this.#passed = iteration.passed
     this.#failure = iteration.failure
     this.#checksStatus = checksStatus
     this.#bytes = iteration.received
@@ -140,12 +169,10 @@ export class RequestSample extends Sample {
       this.message = `Non HTTP response message: ${english(iteration.failure!.message)}`
       return
     }
-    const { status, head } = CodeResponse.exchangeOf(response)
-    this.head = head?.toString('latin1') ?? ''
-    this.code = String(status)
-    this.message = /^\S+ \d+ ?(.*)/.exec(this.head)?.[1] ?? ''
+    const exchange = CodeResponse.exchangeOf(response)
+    this.readHead(exchange)
     this.latencyMs = Math.round(iteration.stepHeadAt - iteration.stepDueAt)
-    this.#isGood = status < 400
+    this.#isGood = exchange.status < 400
   }
 
   override get isGood(): boolean {
@@ -159,6 +186,10 @@ export class RequestSample extends Sample {
   override get url(): string {
     const last = this.#redirected
     return last === null ? this.#context.request!.url.toString() : originText(last) + last.path + (last.fragment ?? '')
+  }
+
+  override get subSamples(): Sample[] {
+    return this.#passed.length === 0 ? [] : [...this.#passed.map((one) => new RedirectSample(this.label, one)), this]
   }
 
   /** JMeter lists the cookies elsewhere. */

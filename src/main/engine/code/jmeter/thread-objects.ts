@@ -1,4 +1,4 @@
-import { LAST_SAMPLE_OK } from '../../../java/jmeter-names.ts'
+import { LAST_SAMPLE_OK, OF_JVM } from '../../../java/jmeter-names.ts'
 import { JavaError, Unsupported } from '../../../java/runtime/errors.ts'
 import { javaText } from '../../../java/runtime/text.ts'
 import type { CodeLog } from '../code-user.ts'
@@ -45,7 +45,6 @@ export function propertyText(thread: Thread, name: string): string | null {
   return getProperty(thread, name) ?? systemProperty(thread, name)
 }
 
-const OF_JVM = /^(?:(?:java|sun)\..+|os\.(?:name|arch|version)|user\.(?:dir|home|name)|file\.encoding)$/
 const SEPARATORS = new Map(Object.entries({ 'line.separator': '\n', 'file.separator': '/', 'path.separator': ':' }))
 
 function systemProperty(thread: Thread, name: string): string | null {

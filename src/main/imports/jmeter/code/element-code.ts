@@ -32,9 +32,6 @@ const WRAPPERS: Record<ScriptKind, string> = {
   listener: 'listener',
 }
 
-const READS_REQUEST_HEADERS =
-  /^(?!\s*(?:\/\/|log\.|[\w.]*(?:print|FailureMessage))).*(?:\.getR|\.r|(?<![\w"'])R)equestHeaders\b/
-
 export function scriptKindOf({ type }: PlanElement): ScriptKind | null {
   return KINDS.get(/^(?:JSR223|BeanShell|BSF)(\w+)$/.exec(type)?.[1]) ?? null
 }
@@ -111,9 +108,6 @@ function refuseInexact(element: PlanElement, code: string, text: string): void {
     if (name !== undefined)
       throw new UnknownCode(name, text.split('\n').findIndex((line) => pattern.test(line)) + 1 || 1)
   }
-  // They differ from those of JMeter's client, so they may only be shown.
-  const reading = text.split('\n').findIndex((line) => READS_REQUEST_HEADERS.test(line))
-  if (reading >= 0) throw new UnknownCode('getRequestHeaders()', reading + 1)
   const kind = scriptKindOf(element)
   const isOfScript = [element, element.parent].some((one) => one !== null && scriptKindOf(one) === 'sampler')
   // A request always counts.

@@ -1,3 +1,4 @@
+import { unsupportedIn } from '../../../java/foreseen.ts'
 import {
   EARLIER_RESULT,
   isFunctionCall,
@@ -8,6 +9,8 @@ import {
   type FunctionName,
 } from '../../../java/jmeter-names.ts'
 import { textParts, type Reference, type TextPart } from '../../../java/jmeter-text.ts'
+import { TEXT_FUNCTIONS } from '../../../java/jmeter-text-functions.ts'
+import { TIME_FUNCTIONS } from '../../../java/jmeter-time-functions.ts'
 import { translate } from '../../../java/translate.ts'
 import { arrowFunction, inTemplate, quoted, refusal, UnknownCode } from './written-code.ts'
 import type { Code, CodeOptions, Uses, WrittenCode } from './written-code.ts'
@@ -52,6 +55,21 @@ const PASTED_VARIABLE = /\b(in(?:Groovy|Java|Jexl|JavaScript))\.(string|value)\(
 
 type ScriptOptions = Parameters<typeof translate>[1]
 
+/** These refuse some patterns, locales, algorithms and characters. */
+const PARTIAL: Partial<Record<FunctionName, (...given: string[]) => string>> = {
+  ...TIME_FUNCTIONS,
+  __digest: TEXT_FUNCTIONS.__digest,
+  __escapeHtml: (text) => TEXT_FUNCTIONS.__escapeHtml(text),
+}
+
+/** Refuses a call that would be refused during the run, whichever values its other arguments get. */
+function tryFunction(name: FunctionName, fixed: readonly (string | null)[]): void {
+  const [first, second] = ['1', '2'].map((any) =>
+    unsupportedIn(() => PARTIAL[name]?.(...fixed.map((one) => one ?? any))),
+  )
+  if (first != null && first === second) throw new UnknownCode(first)
+}
+
 /** Writes the JavaScript for texts and scripts, and collects what it uses. Throws `UnknownCode`. */
 export class CodeWriter {
   readonly #options: CodeOptions
@@ -59,6 +77,7 @@ export class CodeWriter {
   readonly #uses: Uses = { reads: [], writes: [], propertyReads: [], propertyWrites: [] }
   readonly #frozen = new Set<string>()
   #keys = 0
+  #usesRequestHeaders = false
 
   constructor(options: CodeOptions) {
     this.#options = options
@@ -79,7 +98,8 @@ export class CodeWriter {
       if (name === undefined) throw new UnknownCode(`${call}(…)`)
       return name
     })
-    return { ok: true, code, imports, ...this.#uses, reads, needsPrevious, frozen, environment }
+    const usesRequestHeaders = this.#usesRequestHeaders
+    return { ok: true, code, imports, ...this.#uses, reads, needsPrevious, usesRequestHeaders, frozen, environment }
   }
 
   /** A name of the adapter. */
@@ -127,6 +147,7 @@ export class CodeWriter {
     })
     const translated = translate(source, options)
     if (!translated.ok) throw new UnknownCode(translated.unknown, translated.line)
+    this.#usesRequestHeaders ||= translated.usesRequestHeaders
     for (const name of translated.imports) this.#imports.add(name)
     for (const kind of Object.keys(this.#uses) as (keyof Uses)[])
       for (const name of translated[kind] ?? [null]) this.#use(kind, name)
@@ -195,6 +216,7 @@ export class CodeWriter {
       return this.call('counter', this.#key(), this.text(first), ...this.#resultName(second))
     if (!isFunctionCall(name, given.length)) throw new UnknownCode(`${name}(${given.map(() => '…').join(',')})`)
     const fixed = given.map((parts) => this.fixed(parts))
+    tryFunction(name, fixed)
     const named = NAMED_FIRST[name]
     if (named !== undefined) this.#use(named, fixed[0] ?? null)
     for (const kind of COMPUTED[name] ?? []) this.#use(kind, null)

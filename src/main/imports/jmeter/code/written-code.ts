@@ -25,6 +25,8 @@ export interface Code extends Uses {
   imports: string[]
   /** It reads the result of an earlier sampler, so each step must call `keepResult()`. */
   needsPrevious: boolean
+  /** It does more with the headers of the request than to show them. */
+  usesRequestHeaders: boolean
   /** Each `${…}` that keeps its first value, because JMeter compiles the script once. Calls are without arguments. */
   frozen: string[]
   /** The environment variables that it reads. It expects each as the variable `env.NAME`. */
