@@ -113,10 +113,10 @@ test.each(['plan', 'saved import'])(
     let file = plan({}, group({}, http('a', 'GET /${__P(trace)}/${__property(tag)}', server)))
     if (from !== 'plan') file = (await runCommand(['import', saved('a.jmx', file)], { dataDir: folder.path })).stdout
     file = file.replace('65001', 'PORT')
-    expect(await run(file)).toMatchObject({ sent: ['/1/tag'], stderr: expect.stringContaining('1 is sent') })
+    expect(await run(file)).toMatchObject({ sent: ['/1/tag'], stderr: expect.not.stringContaining('is sent') })
     vi.stubEnv('tag', 'b')
     const given = await run(file, '-e', 'trace=a').finally(() => vi.unstubAllEnvs())
-    expect(given).toMatchObject({ sent: ['/a/b'], stderr: expect.not.stringContaining('is sent') })
+    expect(given).toMatchObject({ sent: ['/a/b'] })
   },
 )
 

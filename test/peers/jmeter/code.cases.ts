@@ -14,8 +14,6 @@ interface Comparison {
   /** What must be equal. By default, all requests in their order. */
   view?: (requests: Recorded[]) => unknown
   files?: () => Record<string, string>
-  /** The only warning that is allowed. */
-  warning?: RegExp
 }
 
 const inOrder = (requests: Recorded[]): string[] => requests.map((one) => describeFully(one))
@@ -27,16 +25,13 @@ const rowsOfSearch = (requests: Recorded[]): Set<string> =>
 const SPECIAL: Record<string, Comparison> = {
   'shared-rows': { view: rowsOfSearch },
   'one-group': { view: rowsOfSearch },
-  'property-without-value': { warning: /trace/ },
-  'while-one-state': { warning: /10000 repetitions/ },
-  'while-two-states': { warning: /10000 repetitions/ },
   'computed-pause': { view: (requests) => [inOrder(requests), requests.at(-1).at >= 7990] },
   'quoted-rows': {
     files: () => ({ 'quoted.csv': Array.from({ length: 100_000 }, (_, i) => `"book-${i}-of-many"\n`).join('') }),
   },
 }
 
-function sameAsJMeter(file: string, { view = inOrder, files, warning }: Comparison = {}): Case {
+function sameAsJMeter(file: string, { view = inOrder, files }: Comparison = {}): Case {
   return async (folder) => {
     const jmeter = await warmJMeter(folder)
     writeFiles(folder, { 'members.csv': read('members.csv'), ...files?.() })
@@ -57,7 +52,7 @@ function sameAsJMeter(file: string, { view = inOrder, files, warning }: Comparis
       assert.equal(result.code, 0, result.output)
       assert.deepEqual(view(requests), view(theirs.requests))
       assert.deepEqual(
-        result.output.split('\n').filter((line) => line.startsWith('warning:') && !warning?.test(line)),
+        result.output.split('\n').filter((line) => line.startsWith('warning:')),
         [],
       )
     }

@@ -7,6 +7,9 @@ import type { SkippedKey } from '../../imports/common/notes.ts'
 
 /** Turns what an import has left out into the warnings of a run. */
 
+/** The other tool does the same, so a run does not warn. */
+const SAME: readonly string[] = ['default-property', 'no-users', 'text-condition'] satisfies SkippedKey[]
+
 /** With these, the same load is sent and judged as the user expects. Any other reason counts as a change. */
 const HARMLESS: readonly string[] = [
   'automatic',
@@ -26,7 +29,6 @@ const HARMLESS: readonly string[] = [
   'local',
   'no-header',
   'no-request',
-  'no-users',
   'next-loop',
   'not-proxied',
   'not-selected',
@@ -56,7 +58,8 @@ const HARMLESS: readonly string[] = [
 const OF_LOAD: readonly string[] = ['abort', 'executor', 'metric', 'one-scenario', 'submetric'] satisfies SkippedKey[]
 
 export function importWarnings(skipped: Imported['skipped']): Problem[] {
-  return notesByReason(skipped, 'en').map(({ what, message }) =>
+  const differing = skipped.filter(({ sentence }) => !SAME.includes(reasonIn(sentence)))
+  return notesByReason(differing, 'en').map(({ what, message }) =>
     warningOf(what, message, !HARMLESS.includes(reasonIn(message))),
   )
 }
