@@ -358,6 +358,10 @@ export const SAMPLES: Sample[] = [
     'block.rateLimit': as('rateLimits', block({ rateLimit: 'api' }, { rateLimits: { api: { rate: 1 } } })),
     'transport.followAsGet': transport({ followAsGet: true }),
     'transport.rewriteCookies': transport({ rewriteCookies: true }),
+    'transport.certificates': task({
+      env: { PFX: 'MAA=' },
+      transport: { certificates: [{ host: 'shop.test', pfx: '{{env.PFX}}' }] },
+    }),
     'mode: auto': data({ mode: 'auto' }),
     "require('zlib')": step({ before: "require('zlib')" }),
     'headers + extract + code': step({ before: 'pm.variables.set(name, 1)' }, { headers: { a: '{{step.id}}' } }),

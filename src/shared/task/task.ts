@@ -207,6 +207,17 @@ export interface OAuth2Spec {
   credentialsIn: 'header' | 'body'
 }
 
+/** Its secrets are each `{{env.NAME}}`, so they are masked and stored as all values of `env` are. */
+export interface HostCertificate {
+  /** A name in which `*` stands for any text. Without a port, it means all ports. */
+  host: string
+  /** PEM text. */
+  cert?: string
+  key?: string
+  pfx?: string
+  passphrase?: string
+}
+
 /** How to connect to the target. */
 export interface TransportSpec {
   /** Version of HTTP. `auto`: HTTP/2 if an https server offers it, otherwise HTTP/1.1. */
@@ -244,6 +255,8 @@ export interface TransportSpec {
   pfx?: string
   /** Decrypts `key` or `pfx`; may contain variables of `env` and `vars`. */
   passphrase?: string
+  /** Client certificates for single hosts. The first that fits replaces `cert`, `key` and `pfx`. */
+  certificates?: HostCertificate[]
   /** Certificate (PEM) of the authority that signed the certificate of the server. */
   cacert?: string
   /** Host name for the TLS handshake; default: the host of the URL. */

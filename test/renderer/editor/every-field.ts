@@ -94,6 +94,10 @@ const workload = {
     noProxy: ['inner.test'],
     cert: pem('CERTIFICATE'),
     key: pem('PRIVATE KEY'),
+    certificates: [
+      { host: '*.shop.test', cert: pem('CERTIFICATE'), key: '{{env.PASSWORD}}' },
+      { host: 'pay.test:8443', pfx: '{{env.PASSWORD}}', passphrase: '{{env.PASSWORD}}' },
+    ],
     cacert: pem('CERTIFICATE'),
     sni: 'other.test',
   },

@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/messages/en/lanes.ts'
 import { proxyTo } from '../../../shared/task/request/allowed-hosts.ts'
 import { endpointOf } from '../../../shared/task/request/url-host.ts'
-import { serverNameOf } from '../request/destination.ts'
+import { serverNameOf, withHostCertificate } from '../request/destination.ts'
 import { originKey, wireOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import { LaneFailure } from '../transport/common/failure.ts'
 
@@ -84,10 +84,11 @@ export function requestTarget(from: CompiledRequest, url: URL): CompiledRequest 
   if (originKey(to) === originKey(from)) return to
   const { rejectUnauthorized, ca, keyExchange } = from.tls ?? from.trust ?? { rejectUnauthorized: true, ca: undefined }
   const trust = { rejectUnauthorized, ca, ...(keyExchange && { keyExchange }) }
+  const tls = { ...trust, servername: serverNameOf(host), cert: undefined, key: undefined }
   return {
     ...to,
     login: undefined,
-    tls: secure ? { ...trust, servername: serverNameOf(host), cert: undefined, key: undefined } : null,
+    tls: secure ? withHostCertificate(tls, from.certificates, host, port) : null,
     trust,
   }
 }

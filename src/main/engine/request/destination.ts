@@ -1,7 +1,8 @@
 import { isIP } from 'node:net'
 import { isAllowed, isPrivateTarget, proxyTo } from '../../../shared/task/request/allowed-hosts.ts'
 import { reachedHosts } from '../../../shared/task/running/route.ts'
-import type { TaskSpec, TransportSpec } from '../../../shared/task/task.ts'
+import { CERTIFICATE_SECRETS, certificateFor } from '../../../shared/task/request/host-certificates.ts'
+import type { HostCertificate, TaskSpec, TransportSpec } from '../../../shared/task/task.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { secureContextOf } from '../transport/common/tls-context.ts'
 import type { MayReach } from '../transport/common/lane.ts'
@@ -13,16 +14,39 @@ export function connectionOf(
   secure: boolean,
   host: string,
   port: number,
-): Pick<CompiledRequest, 'tls' | 'trust' | 'proxy' | 'proxies' | 'routes'> {
+): Pick<CompiledRequest, 'tls' | 'trust' | 'certificates' | 'proxy' | 'proxies' | 'routes'> {
   const { transport } = spec
   const { proxy, noProxy } = transport
+  const certificates = transport.certificates?.map((one) => withSecrets(one, spec))
   return {
-    tls: secure ? tlsOf(spec, host) : null,
+    tls: secure ? withHostCertificate(tlsOf(spec, host), certificates, host, port) : null,
     trust: trustOf(transport),
+    ...(certificates && { certificates }),
     proxy: proxyTo(transport, host, port),
     ...(noProxy === undefined || proxy === undefined ? {} : { proxies: { proxy, noProxy } }),
     ...routesOf(transport),
   }
+}
+
+function withSecrets(certificate: HostCertificate, { vars = {}, env = {} }: TaskSpec): HostCertificate {
+  const given = CERTIFICATE_SECRETS.filter((name) => certificate[name] !== undefined)
+  const values = given.map((name) => [name, constantText(certificate[name]!, { vars, env }) ?? ''] as const)
+  return { ...certificate, ...Object.fromEntries(values) }
+}
+
+type Tls = NonNullable<CompiledRequest['tls']>
+
+/** A certificate for this server replaces that of the task. */
+export function withHostCertificate(
+  tls: Tls,
+  certificates: CompiledRequest['certificates'],
+  host: string,
+  port: number,
+): Tls {
+  const found = certificateFor(certificates, host, port)
+  if (found === undefined) return tls
+  const [{ pfx: _, passphrase: __, ...others }, { host: ___, ...own }] = [tls, found]
+  return { ...others, cert: undefined, key: undefined, ...own }
 }
 
 /** The settings that apply to every server, also after a redirect. */

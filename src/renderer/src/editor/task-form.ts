@@ -337,7 +337,7 @@ function transportInput(transport: TransportSpec, protocol: Protocol): Record<st
   const given = Object.fromEntries(
     entries
       .map(([name, value]) => [name, Array.isArray(value) ? value.filter((text) => text !== '') : value])
-      .filter(([, value]) => value !== '' && !(Array.isArray(value) && value.length === 0)),
+      .filter(([, value]) => value !== '' && value !== undefined && !(Array.isArray(value) && value.length === 0)),
   ) as Record<string, unknown>
   if (protocol === 'http') return given
   const { protocol: _, follow: __, ...common } = given

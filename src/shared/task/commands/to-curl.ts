@@ -24,9 +24,14 @@ export function isForCurl({
   transport,
   data,
 }: Pick<TaskSpec, 'request' | 'steps' | 'scenarios' | 'auth' | 'transport' | 'data'>): boolean {
-  const inFiles = [transport.cert, transport.key, transport.pfx, transport.cacert, transport.sni].some(
-    (text) => text !== undefined,
-  )
+  const inFiles = [
+    transport.cert,
+    transport.key,
+    transport.pfx,
+    transport.certificates?.[0]?.host,
+    transport.cacert,
+    transport.sni,
+  ].some((text) => text !== undefined)
   return (
     steps === undefined &&
     scenarios === undefined &&

@@ -52,7 +52,7 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(1, 'connectionAge noProxy pfx passphrase'),
     ...since(2, 'connectionScope tlsResumption'),
     ...since(3, 'keyExchange'),
-    ...since(5, 'followAsGet rewriteCookies'),
+    ...since(5, 'followAsGet rewriteCookies certificates'),
   }),
   script: kind<Omit<ScriptSpec, 'overridden'>>(({ script }) => [script], {
     ...since(1, 'file modules files env options scenario exec setupData sharedArrays wholeThresholds userOffset'),

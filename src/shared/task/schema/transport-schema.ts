@@ -6,6 +6,9 @@ import { groupNamed, KEY_EXCHANGE_GROUPS, type KeyExchangeGroup } from '../key-e
 import { MASK } from '../secrets/mask-spec.ts'
 import { show } from '../../suggest.ts'
 import { formatConnectTo, formatResolve, parseConnectTo, parseResolve, type Parsed } from '../running/route.ts'
+import { defined, isRecord } from '../../records.ts'
+import type { HostCertificate } from '../task.ts'
+import { CERTIFICATE_HOST, MAX_CERTIFICATES } from '../request/host-certificates.ts'
 import { readTargetUrl } from '../request/target-url.ts'
 
 /**
@@ -22,8 +25,29 @@ const MAX_AGE_MS = 86_400_000
 const MAX_RULES = 100
 const RULES_META = { type: ['array', 'string'], items: { type: 'string' }, minItems: 1 }
 const PEM_META = { type: 'string', pattern: '-----BEGIN [^]*-----' }
+const VARIABLE = /^\{\{env\.[A-Za-z_][\w-]*\}\}$/
 const PRIVATE_KEY_HEAD = /-----BEGIN [A-Z ]*PRIVATE KEY-----/
 const PRIVATE_KEY = /-----BEGIN ([A-Z ]*PRIVATE KEY)-----[^]*?-----END \1-----\r?\n?/g
+
+const secretOfHost = (description: string) =>
+  field(readVariableName, {
+    type: 'string',
+    pattern: VARIABLE.source,
+    description: `${description} Write it as '{{env.NAME}}'.`,
+  }).optional()
+
+const certificateObject = z.strictObject({
+  host: field(readHost, {
+    type: 'string',
+    pattern: CERTIFICATE_HOST.source,
+    description: 'The host, with a port if it is only for that one. * stands for any text.',
+    examples: ['*.example.com'],
+  }),
+  cert: field(readPem('CERTIFICATE'), { ...PEM_META, description: 'Client certificate as PEM text.' }).optional(),
+  key: secretOfHost('Its private key, as PEM text.'),
+  pfx: secretOfHost('Instead of cert and key: a PKCS#12 file with both, as base64.'),
+  passphrase: secretOfHost('Passphrase of key or pfx.'),
+})
 
 export const transportObject = z
   .strictObject({
@@ -110,6 +134,13 @@ export const transportObject = z
       description: "Passphrase of key or pfx. Write it as '{{env.NAME}}'.",
       examples: ['{{env.KEY_PASSPHRASE}}'],
     }).optional(),
+    certificates: z
+      .array(certificateObject.transform((one) => defined<HostCertificate>(one)))
+      .max(MAX_CERTIFICATES)
+      .meta({
+        description: 'Client certificates for single hosts. The first that fits is used instead of cert or pfx.',
+      })
+      .optional(),
     cacert: field(readPem('CERTIFICATE'), {
       ...PEM_META,
       description: 'Certificate of the authority that signed the certificate of the server, as PEM text.',
@@ -164,10 +195,33 @@ export function transportConflicts(transport: Record<string, unknown>): Problem[
     ...(has('passphrase') && !hasKey && !has('pfx')
       ? [problem('transport.passphrase', msg('tls.passphraseUnused'), msg('tls.addKey'))]
       : []),
+    ...[transport['certificates']].flat().flatMap((one, i) => (isRecord(one) ? hostConflicts(one, i) : [])),
     ...routes.map((name) =>
       problem(`transport.${name}`, msg('proxy.noEffect', { field: name }), msg('hint.removeOne')),
     ),
   ]
+}
+
+function hostConflicts({ host: _, ...fields }: Record<string, unknown>, index: number): Problem[] {
+  const path = `transport.certificates[${index}]`
+  if (PRIVATE_KEY_HEAD.test(String(fields['cert'])))
+    return [problem(`${path}.cert`, msg('tls.secretOfHost'), msg('tls.writeVariable'))]
+  if (fields['cert'] === undefined && fields['key'] === undefined && fields['pfx'] === undefined)
+    return [problem(`${path}.cert`, msg('tls.certificateIncomplete', { missing: 'cert' }), msg('tls.addPem'))]
+  return transportConflicts(fields).map((one) => ({ ...one, path: one.path.replace('transport', path) }))
+}
+
+function readHost(value: unknown, refuse: Refuse): string | undefined {
+  const host = typeof value === 'string' ? value.trim() : ''
+  const isValid = host.length <= 300 && CERTIFICATE_HOST.test(host) && host.split('*').length <= 4
+  return isValid ? host : refuse(msg('tls.hostInvalid', { value: show(value) }), msg('tls.hostExample'))
+}
+
+/** The value is not shown, because it may be the secret itself. */
+function readVariableName(value: unknown, refuse: Refuse): string | undefined {
+  return typeof value === 'string' && VARIABLE.test(value)
+    ? value
+    : refuse(msg('tls.secretOfHost'), msg('tls.writeVariable'))
 }
 
 function readRules<T>(parse: (text: string) => Parsed<T>, format: (rule: T) => string) {

@@ -15,7 +15,7 @@ import { mainRequest } from '../steps/main-request.ts'
 const REPLACED = [
   /^(?:steps\[\d+\]\.)?request\.(?:url|headers|body|bodyFile|send|message|expect|socketio|form|multipart\[\d+\]\.(?:value|file))\b/,
   /^(?:steps\[\d+\]\.)?(?:checks|extract|thinkTime|auth(?!\.name))\b/,
-  /^(?:headers|draw|code\.variables|transport\.passphrase)\b|^flow.*\.(?:if|until|while|value|pause)$/,
+  /^(?:headers|draw|code\.variables|transport\.(?:passphrase|certificates))\b|^flow.*\.(?:if|until|while|value|pause)$/,
   /^monitors\[\d+\]\.(?:url|labels|headers|auth|key|series\[\d+\]\.query)\b/,
 ]
 /** Values from outside the task. Their braces are content, and may be secret. */

@@ -1,3 +1,4 @@
+import { CERTIFICATE_SECRETS } from '../request/host-certificates.ts'
 import { msg } from '../../messages/en/task.ts'
 import { problem } from '../../errors.ts'
 import { drawTemplates } from '../draw.ts'
@@ -218,6 +219,7 @@ export function templateProblems(spec: TaskSpec): Problem[] {
     ...drawProblems(spec),
     ...actionProblems(spec, known),
     ...passphraseProblems(spec.transport, known),
+    ...certificateProblems(spec.transport, known),
   ]
 }
 
@@ -316,4 +318,11 @@ function problemsOf(
 /** The requests that a task can send. */
 function requestsOf({ request, steps }: Pick<TaskSpec, 'request' | 'steps'>): RequestSpec[] {
   return steps?.map((step) => step.request) ?? [request]
+}
+
+function certificateProblems({ certificates = [] }: TaskSpec['transport'], known: KnownNames): Problem[] {
+  const texts = certificates.flatMap((one, i) =>
+    CERTIFICATE_SECRETS.map((name) => ({ path: `transport.certificates[${i}].${name}`, text: one[name] ?? '' })),
+  )
+  return problemsOf(texts, known)
 }

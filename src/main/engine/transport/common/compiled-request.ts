@@ -1,5 +1,5 @@
 import type { Expectation } from '../../../../shared/task/expressions/expect.ts'
-import type { ChallengeAuthSpec, TransportSpec } from '../../../../shared/task/task.ts'
+import type { ChallengeAuthSpec, HostCertificate, TransportSpec } from '../../../../shared/task/task.ts'
 import type { Pattern } from './pattern.ts'
 
 /** A request prepared once, so that sending it costs one write. Made by `compile-request.ts`, used by every lane. */
@@ -31,6 +31,8 @@ export interface CompiledRequest {
   } | null
   /** The settings for TLS if `tls` is null, but a redirect or the proxy uses HTTPS. */
   trust?: { rejectUnauthorized: boolean; ca: string | undefined; keyExchange?: TransportSpec['keyExchange'] }
+  /** With the values of their secrets. For redirects and the requests of code. */
+  certificates?: readonly HostCertificate[]
   proxy: string | null
   /** Proxy rules of the task, for redirects to other hosts. */
   proxies?: Pick<TransportSpec, 'proxy' | 'noProxy'>

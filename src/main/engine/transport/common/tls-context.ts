@@ -2,6 +2,7 @@ import type { Text } from '../../../../shared/messages/message.ts'
 import { msg } from '../../../../shared/messages/en/lanes.ts'
 import type Tls from 'node:tls'
 import { AppError } from '../../../../shared/errors.ts'
+import { MAX_CERTIFICATES } from '../../../../shared/task/request/host-certificates.ts'
 import { authorities, loadTls } from '../../../system/tls.ts'
 import type { CompiledRequest } from './compiled-request.ts'
 import { offerOf } from './tls-offer.ts'
@@ -10,8 +11,9 @@ import { offerOf } from './tls-offer.ts'
 const recent = new Map<string, Tls.SecureContext>()
 /**
  * A task needs up to three TLS contexts: for its targets, for other servers after a redirect, and for an HTTPS proxy.
+ * Each certificate for a host needs another.
  */
-const MAX_RECENT = 3
+const MAX_RECENT = 3 + MAX_CERTIFICATES
 
 /**
  * Returns a TLS context that connections can share, because creating one costs more than a handshake.

@@ -9,6 +9,7 @@ import { useText } from '../../locales/use-text.ts'
 import SecretField from '../fields/SecretField.vue'
 import SectionTitle from '../fields/SectionTitle.vue'
 import TextField from '../fields/TextField.vue'
+import HostCertificates from './HostCertificates.vue'
 import ListField from './ListField.vue'
 import PemField from './PemField.vue'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
@@ -171,6 +172,7 @@ function optional(name: 'proxy' | 'connectionAge' | 'passphrase' | 'sni') {
       <LabelledControl beside :label="t('transport.passphrase')">
         <SecretField v-model="passphrase" hide-label path="transport.passphrase" :label="t('transport.passphrase')" />
       </LabelledControl>
+      <HostCertificates v-model="transport.certificates" />
       <LabelledControl beside :label="t('transport.sni')">
         <TextField
           v-model="sni"

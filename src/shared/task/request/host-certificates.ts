@@ -1,0 +1,18 @@
+import type { HostCertificate } from '../task.ts'
+
+export const MAX_CERTIFICATES = 20
+export const CERTIFICATE_HOST: RegExp = /^(?:[\w.*-]+|\[[\da-fA-F:]+\])(?::[\d*]+)?$/
+export const CERTIFICATE_SECRETS = ['key', 'pfx', 'passphrase'] as const
+
+/** The first one for this server. @param host without brackets. */
+export function certificateFor<One extends Pick<HostCertificate, 'host'>>(
+  certificates: readonly One[] | undefined,
+  host: string,
+  port: number,
+): One | undefined {
+  const name = host.includes(':') ? `[${host}]` : host
+  return certificates?.find((one) => {
+    const pattern = one.host.replace(/[.[\]]/g, '\\$&').replace(/\*+/g, '.*')
+    return new RegExp(`^${pattern}(?::\\d+)?$`, 'i').test(`${name}:${port}`)
+  })
+}
