@@ -31,15 +31,3 @@ export function brunoSite(): (request: Recorded) => Answer {
     return json(ORDER, { 'x-id': '42' }, Number(/^\/status\/(\d+)/.exec(path)?.[1] ?? 200))
   }
 }
-
-/** The request with the headers that change what a server does. Boundaries of multipart bodies are random. */
-export function describedForBruno({ method, url, headers, body }: Recorded, base: string): string {
-  const [, boundary = 'BOUNDARY'] = /boundary=(.+)/.exec(headers['content-type'] ?? '') ?? []
-  const own = Object.entries(headers).filter(([name]) => /^(?:authorization|cookie|content-type|x-.*)$/.test(name))
-  const accept = headers.accept !== 'application/json, text/plain, */*' && `accept: ${headers.accept}`
-  return [`${method} ${url}`, ...own.map((pair) => pair.join(': ')).sort(), accept, body]
-    .filter(Boolean)
-    .join(' | ')
-    .replaceAll(boundary, 'BOUNDARY')
-    .replaceAll(new URL(base).port, 'PORT')
-}

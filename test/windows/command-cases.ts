@@ -153,9 +153,9 @@ function fileCases({ url, received }: Target): Cases {
       const info = { name: 'Login', schema: 'https://schema.getpostman.com/json/collection/v2.1.0/collection.json' }
       const request = { method: 'POST', url, body: { mode: 'raw', raw: '{{username}} {{path}}' } }
       write('login.json', JSON.stringify({ info, item: [{ name: 'Log in', request }] }))
-      await expectEnd(cmd(`stampede run login.json ${ONCE}`), 2, 'have no value: username, path')
+      await expectEnd(cmd(`stampede run login.json ${ONCE}`), 0, 'sent as written')
       await expectEnd(cmd(`stampede run "${url}/{{env.username}}" ${ONCE}`), 2, 'username')
-      assert.deepEqual(received, [])
+      assert.deepEqual(received, ['/ {{username}} {{path}}'])
     },
     'a TypeScript script imports a module and opens a file': async () => {
       write('base.js', `export const base = '${url}/'`)

@@ -1,14 +1,15 @@
 import { posix } from 'node:path'
 import type { CollectionFormat } from '../../shared/imports/collection-formats.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
-import { isJson, list, record } from './common/foreign.ts'
+import { isJson, record } from './common/foreign.ts'
+import { flaggedValues } from './common/given-values.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from './common/notes.ts'
 import { parsePostman } from './postman/postman.ts'
 import { BoundedFiles } from './collections/bounded-files.ts'
 import { below, givenTree, joined, parentOf, withOpenedText, type FileTree } from './collections/file-tree.ts'
 import { collectionOfFile, collectionOfFolder, type FoundCollection } from './find-collection.ts'
 import { COLLECTION_KINDS } from './collection-kinds.ts'
-import type { CollectionVariable } from './collections/reader.ts'
+import type { CollectionVariable, ReadOptions } from './collections/reader.ts'
 
 /** Finds a collection, chooses its environment, and passes what its reader returns to the Postman importer. */
 
@@ -17,6 +18,8 @@ export interface CollectionOptions extends ImportOptions {
   collection?: string | undefined
   /** The path of one of the collection's own environments, with its text. */
   environmentFile?: { path: string; text: string } | undefined
+  /** See `ReadOptions.machine`. */
+  machine?: ReadOptions['machine']
   /** Receives the texts that were read. */
   texts?: string[] | undefined
 }
@@ -62,7 +65,8 @@ async function importFound(
   if (alone === 'lost') notes.skip(name, 'no-collection')
   const names = reader.environments(opened)
   const environment = chosenEnvironment(names, reader.defaultEnvironment?.(opened), options, notes)
-  const read = await reader.read(opened, { environment, given: givenValues(options), notes })
+  const given = new Map(Object.entries(flaggedValues(options.environments)))
+  const read = await reader.read(opened, { environment, given, machine: options.machine, notes })
   requireOwn(options.environmentFile, bounded, names)
   const own = [asExported('environment', read.environment, environment), asExported('globals', read.globals)]
   const found = parsePostman(
@@ -73,8 +77,9 @@ async function importFound(
       executesScripts: read.executesScripts === true || options.executesScripts,
       readFile: (path) => files.named(joined(read.uploadsFrom ?? '', path)),
     },
-    { shared: read.shared, adapter: read.adapter },
+    { tool: format === 'postman-yaml' ? 'postman' : format, shared: read.shared, adapter: read.adapter },
   )
+  const whole = read.completed?.(found.spec) ?? found.spec
   for (const [path, why] of bounded.unread) {
     const rest = below(root, path)
     if (rest !== null && alone !== 'file') notes.skip(rest || name, 'unreadable', { why })
@@ -83,7 +88,7 @@ async function importFound(
   if (environment !== undefined) found.notes.take('environment', { name: environment })
   notes.add(found.notes)
   notes.taken.unshift(...found.notes.taken)
-  const spec = { ...found.spec, name: alone === undefined ? withPart(found.spec.name, part) : found.spec.name }
+  const spec = { ...whole, name: alone === undefined ? withPart(whole.name, part) : whole.name }
   return { ...found, spec, notes, format, namedEnvironments: names, environment }
 }
 
@@ -105,13 +110,6 @@ function chosenEnvironment(
   const found = names.includes(wanted) ? wanted : names.find((one) => one.toLowerCase() === wanted.toLowerCase())
   if (found === undefined) throw unknownEnvironment(environmentFile?.path ?? wanted, names)
   return found
-}
-
-function givenValues({ environments = [] }: CollectionOptions): Map<string, unknown> {
-  const given = environments
-    .map((text) => record(isJson(text) ? JSON.parse(text) : {}))
-    .find(({ name }) => name === '--env')
-  return new Map(list(given?.['values']).map((one) => [String(record(one)['key']), record(one)['value']]))
 }
 
 /** Unlike globals, and the single values of `--env`. */

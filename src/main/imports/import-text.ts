@@ -3,7 +3,7 @@ import { msg } from '../../shared/messages/en/imports.ts'
 import type { Imported, ImportFormat, ImportInput } from '../../shared/contract/contract.ts'
 import { isCollectionFormat, type CollectionFormat } from '../../shared/imports/collection-formats.ts'
 import type { FileBeside } from '../../shared/imports/data-files.ts'
-import { RECORDED_FORMATS, withLeftOut } from '../../shared/task/import-record.ts'
+import { RECORDED_FORMATS, remembered, withLeftOut } from '../../shared/task/import-record.ts'
 import { readTargetUrl } from '../../shared/task/request/target-url.ts'
 import { requireParsed } from '../../shared/task/schema/task-schema.ts'
 import type { FileTree } from './collections/file-tree.ts'
@@ -27,7 +27,7 @@ const WITH_LOAD: ReadonlySet<ImportFormat> = new Set(['k6', 'jmeter', 'artillery
 /** What only the command line can provide. */
 export interface CommandLineOptions extends Pick<
   CollectionOptions,
-  'readPart' | 'readCode' | 'saveRows' | 'location' | 'executesScripts' | 'environmentFile' | 'texts'
+  'readPart' | 'readCode' | 'saveRows' | 'location' | 'executesScripts' | 'environmentFile' | 'texts' | 'machine'
 > {
   /** Where on the disk the text is from, or the folder that was opened instead of a text. */
   place?: { path: string; isFolder: boolean; current?: string } | undefined
@@ -42,7 +42,13 @@ export interface CommandLineOptions extends Pick<
  * @param readFile reads files that the text refers to; undefined where they are not accessible.
  */
 export async function importText(
-  { format, text, files, ownEnvironments, ...given }: ImportInput & { ownEnvironments?: Environment[] },
+  {
+    format,
+    text,
+    files,
+    ownEnvironments,
+    ...given
+  }: ImportInput & { ownEnvironments?: Environment[]; isCautious?: boolean },
   readFile?: ReadFile,
   { config, readData, place, ...around }: CommandLineOptions = {},
 ): Promise<Imported> {
@@ -141,7 +147,8 @@ function importedOf(
     ...(fixed.length > 0 && { fixed }),
   }
   // A collection needs its record even without notes, because its runner keeps cookies.
-  const isRecorded = from !== undefined && (notes.skipped.length + fixed.length > 0 || !WITH_LOAD.has(from))
+  const hasNotes = remembered(from, notes.skipped).length + fixed.length > 0
+  const isRecorded = from !== undefined && (hasNotes || !(WITH_LOAD.has(from) || from === 'openapi'))
   return {
     format,
     spec: isRecorded ? withLeftOut({ ...spec, imported: { from, ...optional } }, notes.skipped) : spec,

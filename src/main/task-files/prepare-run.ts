@@ -142,11 +142,14 @@ function forNodes(spec: TaskSpec, written: TaskSpec, environment: RunEnvironment
   )
 }
 
-/** Warnings quote parts of the task, and get into its reports. Each is kept once. */
+/** Warnings quote parts of the task, and get into its reports. Each is kept once, those that change the result first. */
 function withoutSecrets(warnings: readonly Problem[], spec: TaskSpec): Problem[] {
   const scrub = spec.script === undefined ? scrubberOf(spec) : scrubberOfScript(spec.script)
   const byText = new Map(warnings.map((one) => [`${one.path} ${one.message}`, one]))
-  return [...byText.values()].map((one) => {
+  const sorted = [...byText.values()].toSorted(
+    (a, b) => Number(b.changesResult ?? false) - Number(a.changesResult ?? false),
+  )
+  return sorted.map((one) => {
     const text = explanationOf(one)
     if ([one.path, english(text)].every((part) => scrub(part) === part)) return one
     const clean = problem(scrub(one.path), mapText(text, scrub))

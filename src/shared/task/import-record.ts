@@ -20,7 +20,7 @@ export interface LeftOut {
   values?: MessageData['params']
 }
 
-/** Files that are tests themselves. What is left out of a recording or a command needs no reminder. */
+/** Files that are tests themselves, and OpenAPI for its ids. What is left out of a recording or a command needs no reminder. */
 export const RECORDED_FORMATS = [
   'postman',
   'insomnia',
@@ -30,6 +30,7 @@ export const RECORDED_FORMATS = [
   'postman-yaml',
   'bruno',
   'http',
+  'openapi',
 ] as const
 
 /** Whether a run can start although this name in `env` has no value. */
@@ -39,7 +40,7 @@ export function isOptional(name: string, { empty = [], defaults = {} }: Partial<
 
 /** Whether a note with this key only says that its `name` in `env` has no value. */
 export function asksForValue(key: string): boolean {
-  return /\.(?:no-value|no-property|default-property|empty-secret)$/.test(key)
+  return /\.(?:no-value|no-property|default-property|empty-secret|as-written)$/.test(key)
 }
 
 /** Whether a note with this key says that an assertion is left out, so that a failure can go unnoticed. */
@@ -51,11 +52,23 @@ const REASON = 'imports.skipped.'
 
 type Skipped = { what: string; sentence: MessageData }
 
+export const READING_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE', 'QUERY'])
+
+/** Whether a note says that a request changes the record whose id is its `name` in `vars`. */
+export function isOfMadeUpId({ sentence }: Skipped): boolean {
+  return sentence.key === `${REASON}made-up-id`
+}
+
+/** The notes that each run repeats. */
+export function remembered(from: ImportRecord['from'] | undefined, skipped: readonly Skipped[]): readonly Skipped[] {
+  return from === 'openapi' ? skipped.filter(isOfMadeUpId) : skipped
+}
+
 /** Replaces what the task remembers of the notes of its import. */
 export function withLeftOut<Spec extends { imported?: ImportRecord }>(spec: Spec, skipped: readonly Skipped[]): Spec {
   if (spec.imported === undefined) return spec
   const { leftOut: _, ...record } = spec.imported
-  const leftOut = skipped.map(({ what, sentence: { key, params } }) => ({
+  const leftOut = remembered(record.from, skipped).map(({ what, sentence: { key, params } }) => ({
     what,
     why: key.slice(REASON.length),
     ...(Object.keys(params).length > 0 && { values: params }),

@@ -14,8 +14,8 @@ afterEach(() => void vi.unstubAllEnvs())
 test('what an import leaves out changes the result, unless the same is sent', async () => {
   const task = await prepareTarget(undefined, { ...NO_FLAGS, curl: 'curl https://shop.test/ -o a --ntlm' }, {})
   expect(seriousness(task)).toEqual([
-    ['-o', false],
     ['--ntlm', true],
+    ['-o', false],
   ])
 })
 

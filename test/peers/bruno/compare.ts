@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { installPackages, runIn, STAMPEDE, writeFiles, type Case } from '../programs.ts'
 import { record } from '../recording-server.ts'
-import { brunoSite, describedForBruno } from '../../support/bruno-site.ts'
+import { brunoSite } from '../../support/bruno-site.ts'
+import { describeWhole } from '../../support/whole-request.ts'
 import type { BrunoCollection, BrunoOutcome } from '../../support/bruno-collections.ts'
 
 export function bruCommand(): string[] {
@@ -41,7 +42,7 @@ async function visit(folder: string, { files }: BrunoCollection, run: () => Retu
     writeFiles(join(folder, 'c'), files((site = base)))
     return run()
   }, brunoSite())
-  return { ...result, sent: requests.map((request) => describedForBruno(request, site)) }
+  return { ...result, sent: requests.map((request) => describeWhole(request, 'bru', site)) }
 }
 
 export async function runWithBruno(folder: string, collection: BrunoCollection): Promise<BrunoOutcome> {

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { installPackages, runIn, STAMPEDE, writeFiles, type Case } from '../programs.ts'
 import { record, type Recorded } from '../recording-server.ts'
-import { describeFully, shop } from '../shop.ts'
+import { shop } from '../shop.ts'
+import { describeWhole } from '../../support/whole-request.ts'
 
 export interface Comparison {
   /** The name of an environment. */
@@ -16,16 +17,19 @@ export interface Comparison {
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g
 
 /** Equal random values get equal numbers. Forms and GraphQL are compared as a server reads them. */
-function described(requests: readonly Recorded[]): string[] {
+function described(requests: readonly Recorded[], base: string): string[] {
   const ids = new Map<string, number>()
   return requests.map((request) => {
     const type = request.headers['content-type'] ?? ''
-    const [, boundary = 'BOUNDARY'] = /boundary=(.+)/.exec(type) ?? []
+    const url = request.url.replace(/\?.*/, (query) => query.replaceAll('+', '%20'))
     let { body } = request
     if (type.includes('urlencoded')) body = String(new URLSearchParams(body))
     if (body.startsWith('{"query":')) body = JSON.stringify(Object.entries(JSON.parse(body)).sort())
-    return describeFully({ ...request, body: type.startsWith('multipart') ? body.trimEnd() : body })
-      .replaceAll(boundary, 'BOUNDARY')
+    return describeWhole(
+      { ...request, url, body: type.startsWith('multipart') ? body.trimEnd() : body },
+      'httpyac',
+      base,
+    )
       .replace(UUID, (id) => `UUID${ids.get(id) ?? ids.set(id, ids.size).get(id)}`)
       .replace(
         /\b\d{10}(\d{3})?\b/g,
@@ -52,7 +56,9 @@ export function sameAsHttpyac(
 ): Case {
   return async (folder) => {
     const visit = async (run: () => ReturnType<typeof runIn>, change = (text: string) => text) => {
+      let site = ''
       const { requests, result } = await record((base) => {
+        site = base
         writeFiles(
           folder,
           Object.fromEntries(
@@ -61,7 +67,7 @@ export function sameAsHttpyac(
         )
         return run()
       }, shop())
-      return { ...result, sent: described(requests) }
+      return { ...result, sent: described(requests, site) }
     }
     const file = ['main.http', ...(environment === undefined ? [] : ['--env', environment])]
     const load = ['--users', '1', '-n', '1', '--threshold', 'failures < 1']
@@ -79,7 +85,7 @@ export function sameAsHttpyac(
       const ours = await visit(run)
       assert.deepEqual(ours.sent, theirs.sent, ours.sent.length === 0 ? new Error(ours.output) : undefined)
       assert.equal(ours.code, fails ? 99 : 0, ours.output)
-      assert.doesNotMatch(ours.output, /^warning:(?!.*switched off)/m)
+      assert.doesNotMatch(ours.output, /^warning:/m)
     }
     return `${theirs.sent.length} requests, ${fails ? 'failed' : 'passed'}`
   }

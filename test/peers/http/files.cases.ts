@@ -34,6 +34,8 @@ export const cases: Cases = {
     { 'auth.http': '@user = ada\n###\n# @name login\nPOST BASE/login\n' },
   ),
   'httpyac-scripts': fileCase('httpyac-scripts', { isPlain: false }, { '.env': 'SIGNING_KEY=k1\n' }),
+  // It is a list of vegeta targets too.
+  'only-a-request': sameAsHttpyac({ 'main.http': 'GET BASE/items/:id\nX-Id: 1\n' }, { isPlain: true }),
   'wrong-status': failing('?? status == 201'),
   'wrong-member': failing('?? body zip == 1234'),
   'wrong-test': failing('> {% client.test("id", () => client.assert(response.body.id === 2)) %}', false),

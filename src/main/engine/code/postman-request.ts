@@ -5,7 +5,14 @@ import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { Iteration } from '../iteration/iteration.ts'
-import { encodedRequest, partsOfRequest, postmanRequest, withAuthApplied, withPartTexts } from './request-parts.ts'
+import {
+  encodedRequest,
+  partsOfRequest,
+  postmanRequest,
+  withAuthApplied,
+  withFormType,
+  withPartTexts,
+} from './request-parts.ts'
 import type { Pair, PartsAuth, PartsBody, RequestParts, RequestRoute } from './request-parts.ts'
 import type { StepRequest, StepRequestParts } from './step-request.ts'
 import { compilePlainText } from './task-variables.ts'
@@ -41,7 +48,8 @@ class PostmanRequest implements StepRequest {
 
   finish(variables: VariableScope): CompiledRequest {
     const changed = this.#model === null ? this.#written() : this.#changed(this.#model, this.#parts!)
-    const parts = withAuthApplied(withPartTexts(changed, (text) => variables.replaceIn(text)))
+    const filled = withAuthApplied(withPartTexts(changed, (text) => variables.replaceIn(text)))
+    const parts = this.#hasNewType(changed) ? withFormType(filled) : filled
     const { server } = this.#origin
     if (server !== undefined)
       parts.url = parts.url.replace(/^\s*(?:[a-z][a-z\d+.-]*:\/\/)?[^/?#]*/i, () => server.replace(/\/+$/, ''))
@@ -61,6 +69,14 @@ class PostmanRequest implements StepRequest {
   }
 
   responded(): void {}
+
+  /** The import has corrected the written type, unless the request forbids that. */
+  #hasNewType({ headers, body }: RequestParts): boolean {
+    if (this.#model === null || !this.#step.habits.correctsFormType) return false
+    const written = this.#parts!
+    const hasSameType = findHeader(headers, 'content-type') === findHeader(written.headers, 'content-type')
+    return !hasSameType || body?.mode !== written.body?.mode
+  }
 
   #isAdded([name]: Pair): boolean {
     return this.#origin.added?.includes(name) === true

@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module'
 import type * as Sdk from 'postman-collection'
+import { FORM_TYPE, isFormType } from '../../../shared/task/request/collection-headers.ts'
 import { awsOfPostman } from '../../../shared/task/request/aws-auth.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { PartSpec, RequestSpec } from '../../../shared/task/task.ts'
@@ -230,6 +231,16 @@ export function withAuthApplied(parts: RequestParts): RequestParts {
     default:
       throw new Error(`authentication of the type ${parts.auth.type} is not supported`)
   }
+}
+
+/** Postman replaces a type that does not fit a form. */
+export function withFormType(parts: RequestParts): RequestParts {
+  if (parts.body?.mode !== 'urlencoded' || parts.body.fields.length === 0) return parts
+  const corrected = ([name, value]: Pair): Pair => [
+    name,
+    /^content-type$/i.test(name) && !isFormType(value) ? FORM_TYPE : value,
+  ]
+  return { ...parts, headers: parts.headers.map(corrected) }
 }
 
 /** Where requests of code go, and how they connect. */

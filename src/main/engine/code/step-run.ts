@@ -11,7 +11,7 @@ import { CodeResponse, copiedExchange } from './code-response.ts'
 import type { CodeUser } from './code-user.ts'
 import type { CompiledCode } from './compiled-code.ts'
 import type { ScriptContext, ScriptInfo } from './pm.ts'
-import { encodedRequest, partsOfRequest, withAuthApplied, type RequestRoute } from './request-parts.ts'
+import { encodedRequest, partsOfRequest, withAuthApplied, withFormType, type RequestRoute } from './request-parts.ts'
 import { LONG_WAIT_MS, MAX_WAIT_MS, type CallWatcher, type ScriptCall } from './script-call.ts'
 import type { StatusWatch } from './status-watch.ts'
 import type { StepRequest } from './step-request.ts'
@@ -201,9 +201,9 @@ export class StepRun implements ScriptContext, CallWatcher {
     // Sent later, because the script may be running within a callback of the lane.
     try {
       const parts = withAuthApplied(partsOfRequest(request))
-      if (this.habits.acceptsCompression && findHeader(parts.headers, 'accept-encoding') === undefined)
-        parts.headers.push(['Accept-Encoding', 'gzip, deflate, br'])
-      const encoded = encodedRequest(parts, route)
+      for (const [name, value] of this.habits.addedHeaders)
+        if (findHeader(parts.headers, name.toLowerCase()) === undefined) parts.headers.push([name, value])
+      const encoded = encodedRequest(this.habits.correctsFormType ? withFormType(parts) : parts, route)
       queueMicrotask(() => call.isOver || send(this.#iteration, encoded, listener))
     } catch (error) {
       queueMicrotask(() => failed(describeThrown(error, false)))

@@ -1,3 +1,4 @@
+import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { AdapterCode } from '../postman/request.ts'
 
@@ -63,6 +64,8 @@ export interface ReadCollection {
   executesScripts?: boolean
   /** The folder to which the `src` of files in bodies is relative; by default that of the collection. */
   uploadsFrom?: string
+  /** Adds to the task what a Postman collection cannot express. */
+  completed?: (spec: TaskSpec) => TaskSpec
 }
 
 export interface ReadOptions {
@@ -70,6 +73,8 @@ export interface ReadOptions {
   environment: string | undefined
   /** The values of `--env NAME=VALUE`. */
   given: ReadonlyMap<string, unknown>
+  /** Reads a variable of the machine. Only for a run: a saved task must not contain its values. */
+  machine?: ((name: string) => string | undefined) | undefined
   /** For all that affects the load and is not in the returned collection. */
   notes: ImportNotes
 }

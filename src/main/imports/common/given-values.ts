@@ -9,3 +9,8 @@ export function givenValues(environments: readonly string[] = []): Record<string
     .filter(({ enabled }) => enabled !== false)
   return Object.fromEntries(entries.map(({ key, value }) => [text(key) ?? '', text(value) ?? '']))
 }
+
+/** Only those of `--env NAME=VALUE`. */
+export function flaggedValues(environments: readonly string[] = []): Record<string, string> {
+  return givenValues(environments.filter((one) => isJson(one) && record(JSON.parse(one))['name'] === '--env'))
+}

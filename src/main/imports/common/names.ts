@@ -63,3 +63,10 @@ export class VariableNames {
     return ours
   }
 }
+
+/** The name itself, or the name with the first number that is not taken. */
+export function free(base: string, isTaken: (name: string) => boolean): string {
+  let name = base
+  for (let n = 2; isTaken(name); n += 1) name = `${base}_${n}`
+  return name
+}

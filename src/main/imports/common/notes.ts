@@ -43,6 +43,8 @@ export interface ImportOptions {
   fileName?: string | undefined
   /** The URL that serves an OpenAPI document. Its servers may be relative to it. */
   location?: string | undefined
+  /** Without `select`, an OpenAPI document loses the requests that would change a record with a made-up id. */
+  isCautious?: boolean | undefined
   /** For tests: the scripts of a collection are executed even if they could be translated. */
   executesScripts?: boolean | undefined
 }
@@ -129,7 +131,8 @@ export class ImportNotes {
     const sentence = messageOf(`imports.skipped.${key}`, values)
     const named = this.#named.get(key) ?? 0
     this.#named.set(key, named + 1)
-    if (named < MAX_NAMED) this.#skipped.push({ ...texts({ what: shown }), sentence })
+    // Each of these requests may harm, and has a variable of its own.
+    if (named < MAX_NAMED || key === 'made-up-id') this.#skipped.push({ ...texts({ what: shown }), sentence })
     else this.#unnamed.set(key, { n: (this.#unnamed.get(key)?.n ?? 0) + 1, sentence })
   }
 

@@ -1,3 +1,4 @@
+import { ADDED_HEADERS } from '../../../shared/task/request/collection-headers.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import type { RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { assemble, type FoundRequest } from '../common/assemble.ts'
@@ -183,6 +184,9 @@ function requestOf(
 ): RequestSpec | null {
   const written = new ImportHeaders(notes)
   for (const [name, value] of headers) written.offerIfSound(name, literally(value))
+  // Such a file may be meant for an HTTP client too, see `collections/http/signs.ts`.
+  if (/\.(?:http|rest)$/i.test(options.fileName ?? ''))
+    for (const [name, value] of ADDED_HEADERS.http) written.addDefault(name, value)
   const body = file === null ? fromBase64(bodyBase64) : fromFile(file, options, notes)
   return body === null
     ? null

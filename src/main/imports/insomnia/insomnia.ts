@@ -1,6 +1,7 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { accounted, noteUnread, tracked } from '../common/accounting.ts'
 import { record, text, type Foreign } from '../common/foreign.ts'
+import { flaggedValues } from '../common/given-values.ts'
 import { refusal, type Found, type ImportNotes, type ImportOptions } from '../common/notes.ts'
 import { parsePostman } from '../postman/postman.ts'
 import { RESPONSE_TAG } from '../postman/script-sandbox.ts'
@@ -43,6 +44,8 @@ export async function parseInsomnia(exported: unknown, options: ImportOptions): 
     { info: { name: file.name }, item },
     { ...options, environments: [] },
     {
+      tool: 'insomnia',
+      given: flaggedValues(options.environments),
       declared: () => declaredVariables(environment, templates.declared),
       shared: JSON.stringify(item).includes(`${RESPONSE_TAG}(`) ? TAG_FUNCTION : undefined,
     },

@@ -1,3 +1,5 @@
+import { msg } from '../../../shared/messages/en/imports.ts'
+import { READING_METHODS } from '../../../shared/task/import-record.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { assemble, nameFrom, withinLimit, type FoundRequest } from '../common/assemble.ts'
 import { FoundAuth, withParameter } from '../common/auth.ts'
@@ -7,6 +9,7 @@ import { ImportNotes, type Found, type ImportOptions } from '../common/notes.ts'
 import { Selection } from '../common/selection.ts'
 import { operationBody } from './body.ts'
 import { openDocument, type OpenApiDocument } from './document.ts'
+import { MadeUpIds } from './made-up-ids.ts'
 import { parametersOf, type RequestParts } from './parameters.ts'
 import { Samples } from './samples.ts'
 import { Security, type Secured } from './security.ts'
@@ -18,7 +21,6 @@ import { Servers } from './servers.ts'
  */
 
 const METHODS = ['get', 'put', 'post', 'delete', 'options', 'head', 'patch', 'trace', 'query']
-const READING = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE', 'QUERY'])
 
 interface Operation {
   method: string
@@ -34,15 +36,15 @@ export async function parseOpenApi(document: unknown, options: ImportOptions): P
   const open = await openDocument(document, options, notes)
   const servers = new Servers(open.root, options, notes)
   const operations = operationsOf(open)
-  const kept = choose(operations, options, notes)
-  const [samples, security] = [new Samples(open), new Security(open, notes)]
+  const kept = withoutRisky(choose(operations, options, notes), open, options, notes)
+  const [samples, security, ids] = [new Samples(open), new Security(open, notes), new MadeUpIds()]
   const secured = security.ofAll(kept, ({ operation, item }) => servers.baseUrl(operation, item))
   const auths = new FoundAuth(
     secured.map(({ auth }) => auth),
     notes,
   )
   const found = kept.map((one, index): FoundRequest => {
-    const parts = { document: open, samples, security, notes, name: one.name }
+    const parts = { document: open, samples, security, ids, notes, name: one.name }
     const request = requestOf(one, servers.baseUrl(one.operation, one.item), secured[index]!, parts)
     return { name: one.name, ...auths.authorized(request, index) }
   })
@@ -52,12 +54,13 @@ export async function parseOpenApi(document: unknown, options: ImportOptions): P
     {
       ...nameFrom(text(open.follow(open.root['info'])['title'])),
       env: security.env,
+      vars: ids.vars,
       stepOrder: 'weighted',
       ...auths.ofTask,
     },
     notes,
   )
-  const changing = kept.filter(({ method }) => !READING.has(method)).length
+  const changing = kept.filter(({ method }) => !READING_METHODS.has(method)).length
   if (changing > 0 && kept.length > 1) notes.take('changing', { n: changing })
   if (samples.made > 0) notes.take(samples.made === 1 ? 'made-one' : 'made', { n: samples.made })
   return {
@@ -106,8 +109,31 @@ function choose(operations: readonly Operation[], { select }: ImportOptions, not
   return withinLimit(kept, ({ name }) => name, notes)
 }
 
+/** The app starts a task with one click, so it leaves out what would change a made-up record, if anything else remains. */
+function withoutRisky(
+  operations: Operation[],
+  document: OpenApiDocument,
+  { select = [], isCautious }: ImportOptions,
+  notes: ImportNotes,
+): Operation[] {
+  if (isCautious !== true || select.length > 0) return operations
+  const [samples, ignored] = [new Samples(document), new ImportNotes()]
+  const parts = { document, samples, security: new Security(document, ignored), ids: new MadeUpIds(), notes: ignored }
+  const risky = operations.filter(
+    (one) =>
+      !READING_METHODS.has(one.method) && parametersOf(one, new Set(), { ...parts, name: one.name }).ids.length > 0,
+  )
+  if (risky.length === operations.length) return operations
+  for (const { name } of risky) notes.skip(name, 'made-up-unselected')
+  return operations.filter((one) => !risky.includes(one))
+}
+
 function requestOf(one: Operation, base: string, secured: Secured, parts: RequestParts): RequestSpec {
-  const { path, query, headers: given, cookies } = parametersOf(one, providedBy(secured), parts)
+  const { path, query, headers: given, cookies, ids } = parametersOf(one, providedBy(secured), parts)
+  for (const name of READING_METHODS.has(one.method) ? [] : ids) {
+    const what = msg('openapi.madeUpId', { request: one.name, name })
+    parts.notes.skip(what, 'made-up-id', { name, value: parts.ids.vars[name]! })
+  }
   const headers = new ImportHeaders(parts.notes)
   for (const [name, value] of given) headers.offerIfSound(name, value)
   const accept = acceptedType(one.operation, parts.document)
@@ -120,7 +146,7 @@ function requestOf(one: Operation, base: string, secured: Secured, parts: Reques
   for (const { place, name, value } of secured.keys)
     if (place === 'cookie') headers.add('Cookie', `${name}=${value}`)
     else if (place === 'header') headers.addIfSound(name, value)
-  const url = `${literally(base)}${literally(path.replace(/^(?!\/)/, '/'))}${query.length === 0 ? '' : `?${query.join('&')}`}`
+  const url = `${literally(base)}${path.replace(/^(?!\/)/, '/')}${query.length === 0 ? '' : `?${query.join('&')}`}`
   const request: RequestSpec = { method: one.method, url, headers: headers.toRecord(), ...content }
   return secured.keys
     .filter(({ place }) => place === 'query')

@@ -3,20 +3,24 @@ import { MASK, maskHeader } from '../../../shared/task/masking.ts'
 import { list, literally, percentEncoded, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { OpenApiDocument } from './document.ts'
+import type { MadeUpIds } from './made-up-ids.ts'
 import type { Sampled, Samples } from './samples.ts'
 import type { Security } from './security.ts'
 
 /** Creates an operation's parameters, in every location and style that OpenAPI's "Parameter Object" defines. */
 
 interface Parameters {
-  /** The path with its values, without the query. */
+  /** The path with its values, without the query. It may contain variables of the task, as the query may. */
   path: string
   query: string[]
   /** Their values may contain variables of the task. */
   headers: [name: string, value: string][]
   cookies: string[]
+  /** The variables with made-up ids. */
+  ids: string[]
 }
 
+const ID = /(?:^|[_-])(?:uu|gu)?id$|[a-z]I[dD]$|^ID$/
 const PLACES = new Set(['path', 'query', 'header', 'cookie'])
 /** OpenAPI says to ignore parameters for these headers, but many documents describe them only in this way. */
 const RESERVED = new Set(['accept', 'content-type', 'authorization'])
@@ -25,6 +29,7 @@ export interface RequestParts {
   document: OpenApiDocument
   samples: Samples
   security: Security
+  ids: MadeUpIds
   notes: ImportNotes
   /** Name of the operation, for reports about what is left out. */
   name: string
@@ -41,8 +46,13 @@ export function parametersOf(
 ): Parameters {
   // Operations that share a path often differ in a fragment or in a part of their query.
   const [, plainPath = '', fixedQuery = ''] = /^([^?#]*)(?:\?([^#]*))?/.exec(path)!
-  const result: Parameters = { path: plainPath, query: [], headers: [], cookies: [] }
-  let queryInPath = fixedQuery
+  const result: Parameters = { path: '', query: [], headers: [], cookies: [], ids: [] }
+  /** What stands for each `{name}`. */
+  const filled = new Map<string, string>()
+  const madeUp = (name: string, value: string): string => {
+    result.ids.push(parts.ids.add(name, plainPath, value))
+    return `{{${/[,=]/.test(value) ? 'raw ' : ''}vars.${result.ids.at(-1)}}}`
+  }
   for (const written of merged(item, operation, parts.document)) {
     const name = text(written['name']) ?? ''
     const place = (text(written['in']) ?? '').trim().toLowerCase()
@@ -58,18 +68,30 @@ export function parametersOf(
     if (!isWanted) parts.notes.skip(`${parts.name} ?${name}`, 'optional')
     else if (place === 'header')
       addHeader(result, name, { value: plain(value, parameter['explode'] === true), given }, parts)
-    else if (queryInPath.includes(`{${name}}`)) queryInPath = queryInPath.replaceAll(`{${name}}`, () => encode(value))
-    else add(result, name, parameter, value)
+    else if (place === 'cookie') result.cookies.push(`${percentEncoded(name)}=${percentEncoded(plain(value, false))}`)
+    else if (place === 'path' && plainPath.includes(`{${name}}`)) {
+      const content = plain(value, parameter['explode'] === true)
+      const shown = given && content !== '' ? inPath(content) : madeUp(name, content || '1')
+      filled.set(name, prefixOf(name, parameter['style']) + shown)
+    } else {
+      const isId = !given && typeof value !== 'object' && (place === 'path' || ID.test(name))
+      if (fixedQuery.includes(`{${name}}`)) filled.set(name, isId ? madeUp(name, scalar(value)) : encode(value))
+      else if (place === 'query')
+        result.query.push(
+          ...(isId ? [`${percentEncoded(name)}=${madeUp(name, scalar(value))}`] : inQuery(name, value, parameter)),
+        )
+    }
   }
-  const withUndeclared = (written: string): string =>
-    written.replace(/\{([^{}]{1,100})\}/g, (_, name: string) => {
-      parts.notes.skip(`${parts.name} {${name}}`, 'path-value')
-      return '1'
-    })
+  // Documents do not declare all parameters.
+  const withValues = (written: string): string =>
+    written
+      .split(/\{([^{}]{1,100})\}/)
+      .map((piece, i) => (i % 2 === 0 ? literally(piece) : (filled.get(piece) ?? madeUp(piece, '1'))))
+      .join('')
   const nameOf = (pair: string): string => pair.replace(/=.*/s, '')
-  const fixed = queryInPath === '' ? [] : queryInPath.split('&').map((pair) => literally(withUndeclared(pair)))
+  const fixed = fixedQuery === '' ? [] : fixedQuery.split('&').map(withValues)
   const query = [...fixed, ...result.query.filter((pair) => !fixed.some((one) => nameOf(one) === nameOf(pair)))]
-  return { ...result, path: withUndeclared(result.path), query }
+  return { ...result, path: withValues(plainPath), query }
 }
 
 /** The server would refuse a generated key or token, so such a header gets a variable that the user can set. */
@@ -99,23 +121,12 @@ function valueOf(parameter: Foreign, name: string, { samples, document }: Reques
   return sampled === undefined ? undefined : { ...sampled, value: JSON.stringify(sampled.value) }
 }
 
-function add(result: Parameters, name: string, parameter: Foreign, value: unknown): void {
-  const explode = parameter['explode']
-  switch (parameter['in']) {
-    case 'path':
-      return void (result.path = result.path.replaceAll(`{${name}}`, () =>
-        inPath(name, value, text(parameter['style']) ?? 'simple', explode === true),
-      ))
-    case 'query':
-      return void result.query.push(...inQuery(name, value, parameter))
-    case 'cookie':
-      return void result.cookies.push(`${percentEncoded(name)}=${percentEncoded(plain(value, false))}`)
-  }
+function inPath(value: string): string {
+  return percentEncoded(value).replaceAll('%2C', ',').replaceAll('%3D', '=')
 }
 
-function inPath(name: string, value: unknown, style: string, explode: boolean): string {
-  const encoded = percentEncoded(plain(value, explode)).replaceAll('%2C', ',').replaceAll('%3D', '=')
-  return style === 'label' ? `.${encoded}` : style === 'matrix' ? `;${percentEncoded(name)}=${encoded}` : encoded || '1'
+function prefixOf(name: string, style: unknown): string {
+  return style === 'label' ? '.' : style === 'matrix' ? `;${percentEncoded(name)}=` : ''
 }
 
 /** Returns encoded pairs such as `a=1`. The fields of a form are written in the same way. */

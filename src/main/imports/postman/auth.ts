@@ -26,20 +26,15 @@ function authOf(type: string, settings: Settings, name: string, notes: ImportNot
     case 'noauth':
       return null
     case 'basic':
-      return settings['username']
-        ? { type, username: settings['username'], password: settings['password'] ?? '' }
-        : leftOut(`${name}: basic`, 'auth-value', notes)
+      return { type, username: settings['username'] ?? '', password: settings['password'] ?? '' }
+    // Postman sends nothing for an empty token or key either.
     case 'bearer':
-      return settings['token'] ? { type, token: settings['token'] } : leftOut(`${name}: bearer`, 'auth-value', notes)
-    case 'apikey':
-      return settings['key'] && settings['value']
-        ? {
-            type: 'api-key',
-            name: settings['key'],
-            in: settings['in'] === 'query' ? 'query' : 'header',
-            value: settings['value'],
-          }
-        : leftOut(`${name}: apikey`, 'auth-value', notes)
+      return settings['token'] ? { type, token: settings['token'] } : null
+    case 'apikey': {
+      const { key: header = '', value = '', in: place } = settings
+      if (header === '') return value === '' ? null : leftOut(`${name}: apikey`, 'auth-value', notes)
+      return { type: 'api-key', name: header, in: place === 'query' ? 'query' : 'header', value }
+    }
     case 'oauth2':
       return oauth2(settings, name, notes)
     case 'digest':

@@ -1,4 +1,5 @@
 import stripJsonComments from 'strip-json-comments'
+import { FORM_TYPE } from '../../../shared/task/request/collection-headers.ts'
 import { POSTMAN_BODIES, type PostmanOrigin } from '../../../shared/task/code.ts'
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
@@ -27,6 +28,8 @@ interface BodyParts {
   /** Name of the request, for reports about what is left out. */
   name: string
   readFile?: ReadFile | undefined
+  /** The written Content-Type is replaced if the body is a form. */
+  correctsType: boolean
 }
 
 type Sent = Pick<RequestSpec, 'body' | 'form' | 'multipart'>
@@ -101,16 +104,17 @@ function rawBody(body: Foreign, { headers, variables }: BodyParts): string | und
 }
 
 /** The fields of a form in a task cannot have variables in their names; such a body stays text. */
-function formBody(body: Foreign, { headers, variables, notes, name }: BodyParts): Sent {
+function formBody(body: Foreign, { headers, variables, correctsType }: BodyParts): Sent {
   const written = text(body['urlencoded'])
   const fields =
     written === undefined
-      ? enabled(body['urlencoded'], notes, name).map(({ key, value }) => [text(key) ?? '', text(value) ?? ''] as const)
+      ? enabled(body['urlencoded']).map(({ key, value }) => [text(key) ?? '', text(value) ?? ''] as const)
       : []
   if (fields.length === 0 && !written) return {}
+  if (correctsType) headers.replace('Content-Type', FORM_TYPE)
   const form = formOf(fields.map(([key, value]) => [key, variables.translated(value)]))
   if (form !== null) return { form }
-  headers.addDefault('Content-Type', 'application/x-www-form-urlencoded')
+  headers.addDefault('Content-Type', FORM_TYPE)
   if (written !== undefined) return { body: variables.translated(written) }
   return {
     body: fields.map((field) => field.map((one) => variables.translated(one, encodeFormText)).join('=')).join('&'),
@@ -119,7 +123,7 @@ function formBody(body: Foreign, { headers, variables, notes, name }: BodyParts)
 
 function multipartBody(body: Foreign, given: BodyParts): Sent {
   const { headers, variables, notes, name } = given
-  const parts = enabled(body['formdata'], notes, name).flatMap((field) => {
+  const parts = enabled(body['formdata']).flatMap((field) => {
     const { key, value, type, src, contentType } = field
     const part = { name: text(key) ?? '', value: '', ...(text(contentType) ? { contentType: text(contentType)! } : {}) }
     if (type !== 'file') return [{ ...part, value: variables.translated(text(value) ?? '') }]
@@ -165,11 +169,8 @@ function graphqlBody({ query, variables: given, operationName }: Foreign, { head
   )
 }
 
-export function enabled(fields: unknown, notes: ImportNotes, name: string): Foreign[] {
+export function enabled(fields: unknown): Foreign[] {
   return list(fields)
     .map(record)
-    .filter(({ key, disabled }) => {
-      if (disabled === true && text(key)) notes.skip(`${name}: ${text(key)}`, 'disabled-field')
-      return disabled !== true
-    })
+    .filter(({ disabled }) => disabled !== true)
 }

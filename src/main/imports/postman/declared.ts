@@ -2,6 +2,7 @@ import { javaScriptText } from '../../../shared/javascript-text.ts'
 import type { VariableScope } from '../../../shared/task/code.ts'
 import { isSecretVariable } from '../../../shared/task/secret-names.ts'
 import { accounted } from '../common/accounting.ts'
+import { columnsOf } from '../common/data-sets.ts'
 import { list, record, text, type Foreign } from '../common/foreign.ts'
 
 /** The variables that a collection starts with. */
@@ -20,6 +21,8 @@ export interface DeclaredData {
   name: string
   /** The first values of each column. */
   samples: ReadonlyMap<string, readonly unknown[]>
+  /** The columns with numbers such as `007`, which newman reads as 7. */
+  shortened: readonly string[]
 }
 
 export class DeclaredVariables {
@@ -31,10 +34,23 @@ export class DeclaredVariables {
   }
   data: DeclaredData | null = null
   environmentName: string | undefined
+  /** The tool sends a variable without a value as it is written. The others refuse to send the request. */
+  sendsPlaceholders = false
+  /** Values of `--env` whose names the collection does not contain. They may mean a variable by its name in the task. */
+  readonly unnamed: Set<string> = new Set()
 
   /** @param hasOneScope the environment is the collection's own, as in Insomnia if none is chosen. */
   constructor(hasOneScope = false) {
     this.hasOneScope = hasOneScope
+  }
+
+  /** Whether the run may start although nothing defines this variable. With a missing secret, it could lock accounts. */
+  isPlaceholder(name: string): boolean {
+    return this.sendsPlaceholders && !isSecretVariable(name)
+  }
+
+  isShortened(name: string): boolean {
+    return this.data?.shortened.includes(columnsOf([name])[0]!) === true
   }
 
   /** Adds variables of an environment, a collection or a folder. Earlier ones take precedence. */

@@ -1,3 +1,4 @@
+import { free } from '../common/names.ts'
 import { Untranslatable, type DrawnPart } from './script-values.ts'
 
 /** Text in the syntax of a task, or a random value or date. */
@@ -54,11 +55,4 @@ export class DrawnValues {
 
 function isSame(a: DrawnPart, b: DrawnPart): boolean {
   return a.template === b.template && a.start === b.start
-}
-
-/** The name itself, or the name with the first number that is not taken. */
-export function free(base: string, isTaken: (name: string) => boolean): string {
-  let name = base
-  for (let n = 2; isTaken(name); n += 1) name = `${base}_${n}`
-  return name
 }

@@ -54,9 +54,9 @@ export class ExecutedVariables implements RequestTexts {
     for (const name of (adapter?.filledTexts ?? []).flatMap(variableNamesIn)) this.#use(name)
     this.#setsAnyName = adapter?.definesAnyName ?? SETS_ANY_NAME.test(this.#code)
     for (const [scope, variables] of Object.entries(declared.scopes)) {
-      const entries = [...variables].map(
-        ([name, one]) => [name, this.values.of(name, scope, one, this.#set.has(name))] as const,
-      )
+      const entries = [...variables]
+        .filter(([name]) => !declared.unnamed.has(name))
+        .map(([name, one]) => [name, this.values.of(name, scope, one, this.#set.has(name))] as const)
       this.#scopes[scope] = new Map(entries)
     }
   }
@@ -153,18 +153,29 @@ export class ExecutedVariables implements RequestTexts {
         this.#notes.skip(`{{${name}}}`, 'dynamic')
       else if (text !== undefined || !looksLikeVariable(name)) continue
       else if (this.#setsAnyName) this.#notes.skip(`{{${name}}}`, 'perhaps-set')
-      else if (!this.#scopes['environment']!.has(name)) this.#missing(name)
+      else if (!this.#scopes['environment']!.has(name)) this.#missing(name, this.#declared.isPlaceholder(name))
     }
+    this.#addUnnamed()
     const scopes = [...Object.entries(this.#scopes), ['data', this.#columns()] as const]
     return Object.fromEntries(
       scopes.flatMap(([scope, all]) => (all.size === 0 ? [] : [[scope, Object.fromEntries(all)]])),
     )
   }
 
-  /** Its value has to come from the environment. */
-  #missing(name: string): string {
+  /** They come last, so that they take no name that a note has told the user. Scripts may compute theirs. */
+  #addUnnamed(): void {
+    for (const name of this.#declared.unnamed) {
+      const value = this.#declared.scopes.environment.get(name)
+      if (value !== undefined && !Object.hasOwn(this.values.env, name))
+        this.#scopes['environment']!.set(name, this.values.of(name, 'environment', value, false))
+    }
+  }
+
+  /** Its value comes from the environment. */
+  #missing(name: string, isPlaceholder = false): string {
     const ours = this.values.add('env', name, '', isSecretVariable(name))
-    this.#notes.skip(`{{${name}}}`, 'no-value', { name: ours })
+    if (isPlaceholder) this.values.defaults[ours] = `{{${name}}}`
+    this.#notes.skip(`{{${name}}}`, isPlaceholder ? 'as-written' : 'no-value', { name: ours })
     this.#scopes['environment']!.set(name, `{{env.${ours}}}`)
     return `{{env.${ours}}}`
   }
@@ -175,6 +186,7 @@ export class ExecutedVariables implements RequestTexts {
     const names = [...this.#used, ...[...this.#code.matchAll(/(["'`])([^"'`\n]{1,200})\1/g)].map((found) => found[2]!)]
     const entries = [...samples].map(([column, values]): [string, InitialValue] => {
       const name = names.find((one) => columnsOf([one])[0] === column) ?? column
+      if (names.includes(name) && this.#declared.isShortened(name)) this.#notes.skip(name, 'number-shortened')
       const value = `{{${data}.${column}}}`
       if (values.every((one) => typeof one === 'string')) return [name, value]
       const isAuto = values.every((one) => typeof one === 'number' || (typeof one === 'string' && !isNumberText(one)))

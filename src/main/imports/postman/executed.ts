@@ -6,7 +6,7 @@ import { record, text } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { bodyKindOf } from './body.ts'
 import type { DeclaredVariables } from './declared.ts'
-import { free } from './drawn-values.ts'
+import { free } from '../common/names.ts'
 import { ExecutedVariables } from './executed-variables.ts'
 import type { Leaf, Scripts } from './leaves.ts'
 import { noteMissingApi } from './missing-api.ts'
@@ -17,7 +17,8 @@ export function executedSteps(leaves: readonly Leaf[], conversion: Conversion): 
   const { declared, notes, adapter } = conversion
   const levels = [...new Set(leaves.flatMap(({ scripts }) => scripts))]
   const scripts = [...new Set(levels.flatMap(({ before, after }) => [...before, ...after]))]
-  for (const level of levels) noteMissingApi(level, notes)
+  const joined = scripts.join('\n')
+  for (const level of levels) noteMissingApi(level, joined, notes)
   const texts = [...scripts, ...Object.values(adapter?.modules ?? {})]
   const variables = new ExecutedVariables(declared, texts, notes, adapter)
   variables.server = firstServer(leaves, texts, conversion)
@@ -48,7 +49,7 @@ export function executedSteps(leaves: readonly Leaf[], conversion: Conversion): 
     return { ...step, ...auths.ofSteps[i], ...own, ...(names.length > 0 && { groups: names }), postman }
   })
   const initial = variables.initial()
-  const { vars, env, empty } = variables.values
+  const { vars, env, empty, defaults } = variables.values
   const n = adapter?.scripts ?? scripts.length
   if (n > 0) notes.take(n === 1 ? 'executed-one' : 'executed', { n })
   const code = defined<CodeSpec>({
@@ -61,7 +62,7 @@ export function executedSteps(leaves: readonly Leaf[], conversion: Conversion): 
     variables: Object.keys(initial).length === 0 ? undefined : initial,
     servers: movedServers(steps, conversion.options.server),
   })
-  return { requests, around: { vars, env, code, ...auths.ofTask }, empty }
+  return { requests, around: { vars, env, code, ...auths.ofTask }, empty, defaults }
 }
 
 function nameLine({ environmentName }: DeclaredVariables): string | undefined {

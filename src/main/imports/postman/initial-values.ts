@@ -2,7 +2,7 @@ import type { InitialValue } from '../../../shared/task/code.ts'
 import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'
 import { literally } from '../common/foreign.ts'
 import { taskVariableName, type DeclaredValue } from './declared.ts'
-import { free } from './drawn-values.ts'
+import { free } from '../common/names.ts'
 
 /** Within the limits of `vars` and `env`. A longer text, such as a library that scripts evaluate, takes several values. */
 const MAX_CHARACTERS = 32_000
@@ -13,6 +13,7 @@ export class InitialValues {
   readonly vars: Record<string, string> = {}
   readonly env: Record<string, string> = {}
   readonly empty: string[] = []
+  readonly defaults: Record<string, string> = {}
   readonly #seen = new Set<string>()
 
   /** Scopes must come in the order of their precedence: the value that applies gets the plain name. */

@@ -11,20 +11,24 @@ import type { DeclaredVariables } from './declared.ts'
 const SAMPLE_CHARACTERS = 65_536
 
 /** The command line passes the first rows of any data file as JSON lines. */
-type DataStandIn = FileBeside & { isOfCsv?: boolean }
+type DataStandIn = FileBeside & { isOfCsv?: boolean; shortened?: string[] }
 
 /**
- * The rows at the start of a data file, which show what its columns hold.
+ * The rows at the start of a data file, which show what its columns hold. `shortened` has the columns with a number
+ * that loses characters when it is read, such as `007`.
  * @param delimiter null for JSON lines.
  * @param written the start of the file itself, with the quotes that `content` has lost.
  */
-export function firstRows(content: string, delimiter: Delimiter | null, written: string): Foreign[] {
+export function firstRows(
+  content: string,
+  delimiter: Delimiter | null,
+  written: string,
+): { rows: Foreign[]; shortened: string[] } {
   const start = content.slice(0, SAMPLE_CHARACTERS)
-  if (delimiter === null)
-    return start
-      .split('\n')
-      .filter(isJson)
-      .map((line) => record(JSON.parse(line)))
+  if (delimiter === null) {
+    const lines = start.split('\n').filter(isJson)
+    return { rows: lines.map((line) => record(JSON.parse(line))), shortened: [] }
+  }
   const [names = [], ...rows] = parseCsv(start, delimiter).rows
   // As in newman, a number in quotes is a text. Here that is decided for the whole column.
   const quoted = new Set(written.slice(0, 2 * SAMPLE_CHARACTERS).match(/(?<=")[-+.\d]+(?=")/g))
@@ -35,7 +39,11 @@ export function firstRows(content: string, delimiter: Delimiter | null, written:
     )
   })
   const cell = (value = '', i: number): unknown => (!isText[i] && isNumberText(value) ? Number(value) : value)
-  return rows.map((row) => Object.fromEntries(columnsOf(names).map((name, i) => [name, cell(row[i], i)])))
+  const columns = columnsOf(names)
+  return {
+    rows: rows.map((row) => Object.fromEntries(columns.map((name, i) => [name, cell(row[i], i)]))),
+    shortened: columns.filter((_, i) => rows.some((row) => String(cell(row[i], i)) !== (row[i] ?? ''))),
+  }
 }
 
 export function isNumberText(value: string): boolean {
@@ -60,12 +68,13 @@ export function declareData(
   if (!read.ok)
     throw new AppError('bad-input', msg('postman.dataInvalid', { name: file.name }), { problems: read.problems })
   const name = dataName(file.name, {})
-  const rows = firstRows(read.content, read.delimiter, text)
+  const { rows, shortened } = firstRows(read.content, read.delimiter, text)
   const sample = (value: unknown): unknown =>
     !readsNumbers && (file.isOfCsv ?? format === 'csv') ? String(value) : value
   declared.data = {
     name,
     samples: new Map(read.columns.map((column) => [column, rows.map((row) => sample(row[column]))])),
+    shortened: readsNumbers ? (file.shortened ?? shortened) : [],
   }
   const secret = read.columns.filter((column) => isSecretVariable(column))
   return { data: { [name]: { [format]: file.name, ...(secret.length === 0 ? {} : { secret }) } } }

@@ -30,7 +30,6 @@ export function leavesOf(collection: Foreign, declare: (variables: unknown) => v
   const visit = (node: Foreign, folders: string[], outer: Pick<Leaf, 'auth' | 'behavior' | 'scripts'>): void => {
     const name = [...folders, text(node['name']) ?? 'request'].join(' / ')
     const place = node === collection ? 'collection' : name
-    if (list(node['response']).length > 0) notes.skip('response', 'saved-answers')
     const auth = postmanAuth(record(node['request'])['auth'] ?? node['auth'], place, notes)
     const around = {
       auth: auth === undefined ? outer.auth : auth,
@@ -60,10 +59,12 @@ function scriptsOf(node: Foreign, wanted: 'prerequest' | 'test'): string[] {
     })
 }
 
+const SYSTEM_HEADERS = ['accept', 'accept-encoding', 'cache-control', 'content-type']
+
 function behaviorOf({ protocolProfileBehavior }: Foreign): Foreign {
   const { disableBodyPruning, followRedirects, strictSSL, disableCookies, disabledSystemHeaders } =
     record(protocolProfileBehavior)
-  const { 'accept-encoding': noEncoding, 'content-type': noType } = record(disabledSystemHeaders)
-  const read = { disableBodyPruning, followRedirects, strictSSL, disableCookies, noEncoding, noType }
+  const without = SYSTEM_HEADERS.map((name) => [`no ${name}`, record(disabledSystemHeaders)[name]] as const)
+  const read = { disableBodyPruning, followRedirects, strictSSL, disableCookies, ...Object.fromEntries(without) }
   return Object.fromEntries(Object.entries(read).filter(([, value]) => value !== undefined))
 }

@@ -21,13 +21,33 @@ const MISSING = new RegExp(
 )
 
 /**
- * Postman adds the methods of Sugar.js to texts, lists, numbers and dates. These are the ones that scripts use, and that
- * their libraries lack. Any other throws an error that names it.
+ * The methods of Sugar.js that Postman adds, and `engine/code/sugar.ts` does not: all of lists and texts, and those of
+ * numbers and dates that moment and the like do not have too. Any other throws an error that names it.
  */
-const OF_SUGAR =
-  /(?<!\b(?:_|lodash))\.(add(?:Days|Hours|Minutes|Months|Seconds|Weeks|Years)|(?:days?|hours?|minutes?)(?:Ago|FromNow)|capitalize|decodeBase64|encodeBase64|isBlank|randomize|stripTags)(?=\()|\b(Date\.create|Number\.random|Object\.(?:isEmpty|isString|isNumber|isObject|size))(?=\()/g
+const SUGAR_METHODS = `groupBy inGroups inGroupsOf least most randomize removeAt sample sortBy zip
+  assign camelize capitalize chars codes dasherize (?:de|en)codeBase64 (?:un)?escape(?:HTML|URL) escapeRegExp hankaku hiragana
+  humanize katakana lines pad padLeft padRight paragraphs parameterize pluralize removeTags singularize spacify stripTags
+  titleize toNumber truncate underscore words zenkaku
+  (?:is|has)(?:Arabic|Cyrillic|Devanagari|Greek|Han|Hangul|Hebrew|Hiragana|Kana|Kanji|Katakana|Latin|Thai)
+  abbr downto isEven isMultipleOf isOdd ordinalize upto advance rewind is(?:Future|Past|Today|Tomorrow|Weekday|Weekend|Yesterday)
+  add(?:Years|Months|Weeks|Days|Hours|Minutes|Seconds|Milliseconds) (?:beginning|end)Of(?:Year|Month|Week|Day)
+  (?:year|month|week|day|hour|minute|second|millisecond)s?(?:Ago|FromNow|Before|After|Since|Until)`
+const SUGAR_FUNCTIONS = `Array.create Date.(?:create|future|past|range) Number.random
+  Object.(?:clone|each|equal|extended|has|merge|reject|select|size|(?:from|to)QueryString|is(?:Array|Boolean|Date|Empty|Function|Number|Object|String))`
+const anyOf = (names: string): string => names.split(/\s+/).join('|').replaceAll('.', '\\.')
+const OF_SUGAR = new RegExp(
+  String.raw`(?<!\b(?:_|lodash|Object))\.(${anyOf(SUGAR_METHODS)})(?=\()|\b(?:${anyOf(SUGAR_FUNCTIONS)})(?=\()`,
+  'g',
+)
 
-export function noteMissingApi({ place, before, after }: Scripts, notes: ImportNotes): void {
+/** Whether it is a method of a chain of lodash, or one that a script defines. */
+function isOwnMethod(method: string, before: string, scripts: string): boolean {
+  const definition = new RegExp(String.raw`\b${method}\s*(?::|=(?![=>]))|(?<!\.)\b${method}\s*\([^()]*\)\s*\{`)
+  return definition.test(scripts) || /\b_(?:\.chain)?\([^;]*\)\s*$/.test(before.slice(-500))
+}
+
+/** @param scripts all of the collection. */
+export function noteMissingApi({ place, before, after }: Scripts, scripts: string, notes: ImportNotes): void {
   const note = (script: string, side: string): void => {
     const code = withoutComments(script)
     const modules = [...code.matchAll(REQUIRE)].filter(([, ofPm, , name]) => ofPm !== undefined || !isModule(name!))
@@ -35,7 +55,7 @@ export function noteMissingApi({ place, before, after }: Scripts, notes: ImportN
       ...modules.map(({ index, 1: ofPm, 3: name }) => ({ index, name: `${ofPm ? 'pm.' : ''}require('${name}')` })),
       ...[...code.matchAll(MISSING)].map(({ index, 0: name }) => ({ index, name })),
       ...[...code.matchAll(OF_SUGAR)]
-        .filter(({ 1: method }) => method === undefined || !code.includes(`prototype.${method}`))
+        .filter(({ index, 1: method }) => method === undefined || !isOwnMethod(method, code.slice(0, index), scripts))
         .map(({ index, 0: name }) => ({ index, name: `${name}()` })),
     ]
     for (const [name, [first]] of Map.groupBy(found, (one) => one.name)) {

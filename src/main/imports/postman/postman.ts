@@ -1,7 +1,10 @@
+import type { CollectionTool } from '../../../shared/task/request/collection-headers.ts'
 import { isPostmanEnvironment } from '../../../shared/imports/postman-environment.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { accounted, noteUnread, tracked } from '../common/accounting.ts'
 import { assemble, nameFrom, withinLimit } from '../common/assemble.ts'
+import { escaped } from '../common/extractions.ts'
+import { flaggedValues } from '../common/given-values.ts'
 import { record, text, type Foreign } from '../common/foreign.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/notes.ts'
 import { Selection, type Selectable } from '../common/selection.ts'
@@ -22,6 +25,9 @@ import { PostmanVariables } from './variables.ts'
 
 /** For a collection that stands for the file of another tool. */
 export interface CollectionSource {
+  tool?: CollectionTool
+  /** The values of `--env NAME=VALUE`, if they are among `declared`. */
+  given?: Record<string, string>
   /** Variables besides those of the collection. */
   declared?: () => DeclaredVariables
   /** Functions that its scripts need when they are executed. */
@@ -37,7 +43,7 @@ const NO_EFFECT = `$.info $.name $.version description id uid uuid _* createdAt 
   oauth2.tokenName oauth2.tokenType oauth2.accessToken oauth2.authUrl oauth2.redirect_uri oauth2.useBrowser oauth2.state
   oauth2.challengeAlgorithm oauth2.refresh* addTokenTo=header oauth2.addTokenTo.value=header
   oauth2.headerPrefix.value=Bearer headerPrefix=Bearer
-  disabledSystemHeaders.accept disabledSystemHeaders.connection disabledSystemHeaders.*=false
+  disabledSystemHeaders.connection disabledSystemHeaders.*=false
   protocolProfileBehavior.*=false protocolVersion=auto`
 /** Settings that apply to a whole task. Each is imported only if every request has the value given here. */
 const OF_ALL = { strictSSL: false, disableCookies: true }
@@ -80,17 +86,14 @@ function parseAs(
   if (isOldCollection(collection)) throw refusal(msg('postman.version1'), msg('postman.exportV2'))
   if (!Array.isArray(collection['item'])) throw refusal(msg('postman.invalid'), msg('postman.exportCollection'))
   const notes = new ImportNotes()
-  const declared = source.declared?.() ?? new DeclaredVariables()
-  const { environments, globals } = readEnvironments(options.environments)
-  for (const { values } of environments) declared.add('environment', values)
-  declared.environmentName ??= environments.map(({ name }) => text(name)).find((name) => name !== '--env')
-  for (const { values } of globals) declared.add('globals', values)
+  const declared = declaredOutside(document, options, source)
   const data = declareData(options.dataFiles?.[0], declared, source.adapter === undefined)
   const leaves = leavesOf(collection, (variables) => declared.add('collection', variables), notes)
-  const conversion: Conversion = { options, declared, data, notes, shared: source.shared, adapter: source.adapter }
+  const { tool = 'postman', adapter } = source
+  const conversion: Conversion = { tool, options, declared, data, notes, shared: source.shared, adapter }
   const { read, kept } = selectRequests(leaves, conversion)
   const limited = withinLimit(kept, ({ leaf }) => leaf.name, notes).map(({ leaf }) => leaf)
-  const { requests, around, empty } = convert(limited, conversion)
+  const { requests, around, empty, defaults } = convert(limited, conversion)
   const follow = requests.some((step) => step.follow !== false)
   const goesOn = requests.length > 1 || around.code !== undefined
   const found = requests.map(({ follow: own, ...step }) => ({
@@ -115,7 +118,24 @@ function parseAs(
   noteValues(spec.vars ?? {}, spec.env ?? {}, notes)
   for (const leaf of leaves) if (!limited.includes(leaf)) accounted(leaf.item)
   noteUnread(collection, NO_EFFECT, notes)
-  return { spec, notes, empty, requests: read.map(labelOf), chosen: kept.map(labelOf) }
+  return { spec, notes, empty, defaults, requests: read.map(labelOf), chosen: kept.map(labelOf) }
+}
+
+/** The variables of environments and globals. */
+function declaredOutside(document: unknown, options: ImportOptions, source: CollectionSource): DeclaredVariables {
+  const { tool = 'postman', adapter, given = flaggedValues(options.environments) } = source
+  const declared = source.declared?.() ?? new DeclaredVariables()
+  const { environments, globals } = readEnvironments(options.environments)
+  for (const { values } of environments) declared.add('environment', values)
+  declared.environmentName ??= environments.map(({ name }) => text(name)).find((name) => name !== '--env')
+  for (const { values } of globals) declared.add('globals', values)
+  declared.sendsPlaceholders = tool === 'postman' || tool === 'bruno'
+  if (Object.keys(given).length === 0) return declared
+  const values = Object.values(declared.scopes).flatMap((scope) => [...scope.values()].map((one) => one.text))
+  const written = JSON.stringify([document, adapter, values])
+  for (const name of Object.keys(given))
+    if (!new RegExp(`(?<![\\w.-])${escaped(name)}(?![\\w-])`).test(written)) declared.unnamed.add(name)
+  return declared
 }
 
 /** Applies `--select`. `read` has all requests, and `kept` the selected ones. */

@@ -1,3 +1,4 @@
+import { ADDED_HEADERS, isFormType, type CollectionTool } from '../../../shared/task/request/collection-headers.ts'
 import { BODILESS_IN_POSTMAN } from '../../../shared/task/code.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
@@ -32,6 +33,7 @@ export interface AdapterCode {
 }
 
 export interface Conversion {
+  tool: CollectionTool
   options: ImportOptions
   declared: DeclaredVariables
   data: { data?: DataSets }
@@ -46,6 +48,8 @@ export interface Converted {
   around: Around
   /** The names in `env` that are empty in the collection, and so need no value. */
   empty: string[]
+  /** See `ImportRecord.defaults`. */
+  defaults: Record<string, string>
 }
 
 export interface PostmanStep extends Pick<FoundRequest, 'name' | 'request' | 'follow'> {
@@ -56,13 +60,11 @@ export interface PostmanStep extends Pick<FoundRequest, 'name' | 'request' | 'fo
   added: string[]
 }
 
-/** Postman sends this header by default. */
-const COMPRESSED = 'gzip, deflate, br'
-
-export function postmanStep(leaf: Leaf, variables: RequestTexts, { options, notes }: Conversion): PostmanStep {
+export function postmanStep(leaf: Leaf, variables: RequestTexts, conversion: Conversion): PostmanStep {
+  const { options, notes } = conversion
   const { method, ...address } = postmanHead(leaf, variables, options.server, notes)
   const { url, login } = address
-  const { added, ...content } = contentOf(leaf, method, variables, options, notes)
+  const { added, ...content } = contentOf(leaf, method, variables, conversion)
   const request = { method, url, ...content }
   const hasOwnAuth = leaf.auth !== null || hasHeader(request, 'Authorization')
   if (login !== null && hasOwnAuth) notes.skip(`${leaf.name}: user:password@`, 'overridden')
@@ -80,40 +82,49 @@ export function postmanStep(leaf: Leaf, variables: RequestTexts, { options, note
 }
 
 export function postmanHead(
-  { item: { request }, name }: Leaf,
+  { item: { request } }: Leaf,
   variables: RequestTexts,
   server: string | undefined,
   notes: ImportNotes,
 ): PostmanUrl & { method: string } {
   const method = (text(record(request)['method']) ?? 'GET').trim().toUpperCase() || 'GET'
   const written = typeof request === 'string' ? request : record(request)['url']
-  return { method, ...postmanUrl(written, name, variables, server, notes) }
+  return { method, ...postmanUrl(written, variables, server, notes) }
 }
 
 function contentOf(
   { item, name, behavior }: Leaf,
   method: string,
   variables: RequestTexts,
-  { readFile }: ImportOptions,
-  notes: ImportNotes,
+  { options: { readFile }, notes, tool }: Conversion,
 ): Omit<RequestSpec, 'method' | 'url'> & Pick<PostmanStep, 'added'> {
   const request = record(item['request'])
   const headers = new ImportHeaders(notes)
-  const written = request['header']
-  if (typeof written === 'string')
-    for (const line of written.split(/\r?\n/).filter((one) => one.trim() !== ''))
-      headers.addLine(variables.translated(line))
-  else
-    for (const { key, value } of enabled(written, notes, name))
-      if (text(key)?.trim())
-        headers.offerIfSound(variables.resolved(text(key)!.trim(), true), variables.translated(text(value) ?? ''))
+  const written = writtenHeaders(request['header'])
+  for (const [key, value] of written)
+    // A connection is kept anyway.
+    if (!/^connection: *keep-alive$/i.test(`${key}:${value}`))
+      headers.addIfSound(variables.resolved(key, true), variables.translated(value))
+  const isOff = (header: string): boolean => behavior[`no ${header.toLowerCase()}`] === true
+  const [, ownType] = written.findLast(([key]) => /^content-type$/i.test(key)) ?? []
+  const correctsType =
+    tool === 'postman' && ownType !== undefined && !isOff('Content-Type') && !isFormType(variables.resolved(ownType))
   const isPruned = BODILESS_IN_POSTMAN.has(method) && behavior['disableBodyPruning'] !== true
-  const own = new Set(['Content-Type', 'Accept-Encoding'].filter((one) => headers.has(one)))
+  const hadType = headers.has('Content-Type')
   if (isPruned) accounted(request['body'])
-  const body = isPruned ? {} : postmanBody(request['body'], { headers, variables, notes, name, readFile })
-  const isAdded = (one: string): boolean => headers.has(one) && !own.has(one)
-  const type = isAdded('Content-Type') ? ['Content-Type'] : []
-  if (behavior['noType'] === true && type.length > 0) headers.drop('Content-Type')
-  if (behavior['noEncoding'] !== true) headers.addDefault('Accept-Encoding', COMPRESSED)
-  return { headers: headers.toRecord(), ...body, added: [...type, ...['Accept-Encoding'].filter(isAdded)] }
+  const body = isPruned ? {} : postmanBody(request['body'], { headers, variables, notes, name, readFile, correctsType })
+  const type = headers.has('Content-Type') && !hadType ? ['Content-Type'] : []
+  if (isOff('Content-Type') && type.length > 0) headers.drop('Content-Type')
+  const added = ADDED_HEADERS[tool].filter(([key]) => !headers.has(key) && !isOff(key))
+  for (const [key, value] of added) headers.add(key, value)
+  return { headers: headers.toRecord(), ...body, added: [...type, ...added.map(([key]) => key)] }
+}
+
+/** They are a list, or a text with a line for each. */
+function writtenHeaders(written: unknown): [name: string, value: string][] {
+  const pairs =
+    typeof written === 'string'
+      ? written.split(/\r?\n/).map((line) => line.split(/:\s*(.*)/s))
+      : enabled(written).map(({ key, value }) => [text(key), text(value)])
+  return pairs.flatMap(([key = '', value = '']) => (key.trim() === '' ? [] : [[key.trim(), value]]))
 }

@@ -1,6 +1,8 @@
+import { isFormType } from '../../../shared/task/request/collection-headers.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { isSound, type FoundRequest } from '../common/assemble.ts'
 import { basicHeader, FoundAuth, hasHeader, isComputed, withoutHeaderOf, withParameter } from '../common/auth.ts'
+import { record } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { withRawBodies } from '../common/raw-bodies.ts'
 import { variableNamesIn } from './declared.ts'
@@ -33,6 +35,8 @@ export function translatedSteps(leaves: readonly Leaf[], conversion: Conversion)
   const steps = leaves.flatMap((leaf): Step[] => {
     const { headers } = effectsOf(leaf, 'before', variables)
     const { auth: written, address: _, added: __, ...step } = postmanStep(leaf, variables, conversion)
+    if (headers.some((one) => /^content-type$/i.test(one.name) && !isFormType(one.value)) && hasForm(leaf))
+      throw new Untranslatable()
     const { auth, request } = authorized(withHeaders(step.request, headers), written, everSet, variables, notes)
     const { vars, env } = variables
     // Skip the test scripts of a request that is left out, because there is no response to take values from.
@@ -49,11 +53,12 @@ export function translatedSteps(leaves: readonly Leaf[], conversion: Conversion)
   )
   const found = steps.map(({ auth: _, ...step }, index) => ({ ...step, ...auths.authorized(step.request, index) }))
   const { requests, draw } = withUsedValues(found, variables.draw.entries())
-  const { vars, env, empty } = variables
+  const { vars, env, empty, defaults } = variables
   return {
     requests: withRawBodies(requests, (variable) => variables.valuesOf(variable)),
     around: { vars, env, draw, ...auths.ofTask },
     empty,
+    defaults,
   }
 }
 
@@ -67,6 +72,10 @@ function effectsOf({ scripts }: Leaf, side: 'before' | 'after', variables: Postm
   }
   effects.finish()
   return effects
+}
+
+function hasForm({ item }: Leaf): boolean {
+  return record(record(item['request'])['body'])['mode'] === 'urlencoded'
 }
 
 function withHeaders(request: RequestSpec, added: ScriptEffects['headers']): RequestSpec {

@@ -1,9 +1,10 @@
 import { unescape } from 'node:querystring'
+import { PROCESS_ENV } from '../../../shared/task/bruno-plan.ts'
 import type { AuthSpec } from '../../../shared/task/task.ts'
 import { accounted } from '../common/accounting.ts'
 import { list, record, text } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import type { RequestTexts } from './declared.ts'
+import { variableNamesIn, type RequestTexts } from './declared.ts'
 
 /**
  * Converts the URL of a Postman request, which is a text or an object with its parts. Variables may occur anywhere,
@@ -26,21 +27,20 @@ export interface PostmanUrl {
 /** @param server base URL that replaces the one in the collection. */
 export function postmanUrl(
   value: unknown,
-  name: string,
   variables: RequestTexts,
   server: string | undefined,
   notes: ImportNotes,
 ): PostmanUrl {
-  const whole = trimmedUrl((typeof value === 'string' ? value : fromParts(value, notes, name)).replace(/#.*$/s, ''))
+  const whole = trimmedUrl((typeof value === 'string' ? value : fromParts(value)).replace(/#.*$/s, ''))
   const resolvedLogin = loginIn(variables.resolved(whole))
   // Prefers the text as it is written, so that a secret variable stays a variable.
   const login = resolvedLogin === null ? null : (loginIn(whole) ?? resolvedLogin)
   // Notes quote this text, so it must not contain the password.
   const written = login === null ? whole : whole.replace(/^([^/?]*:\/\/)?[^/?]*@/, '$1')
   const { front, origin, inside, behind } = split(written, variables)
-  const path = withPathVariables(inside + behind, record(value)['variable'], variables, name, notes)
+  const path = withPathVariables(inside + behind, record(value)['variable'], variables)
   const later = origin === null ? variables.laterServer(front) : null
-  const host = (server ?? origin ?? later ?? unknownHost(written, notes)).replace(/\/+$/, '')
+  const host = (server ?? origin ?? later ?? unknownHost(written, variables.resolved(front), notes)).replace(/\/+$/, '')
   const url = host + path
   return {
     url,
@@ -62,7 +62,7 @@ function loginIn(url: string): AuthSpec | null {
 }
 
 /** Prefers the parts to the complete text, because only they show which parameters are disabled. */
-function fromParts(value: unknown, notes: ImportNotes, name: string): string {
+function fromParts(value: unknown): string {
   const { raw, protocol, auth, host, port, path, query } = record(value)
   const hostText = Array.isArray(host) ? host.map((label) => text(label) ?? '').join('.') : text(host)
   if (hostText === undefined || hostText === '') {
@@ -72,8 +72,6 @@ function fromParts(value: unknown, notes: ImportNotes, name: string): string {
   const segments = Array.isArray(path)
     ? path.map((segment) => text(segment) ?? text(record(segment)['value']) ?? '').join('/')
     : (text(path) ?? '')
-  for (const { key, disabled } of list(query).map(record))
-    if (disabled === true && text(key)) notes.skip(`${name} ?${text(key)}`, 'disabled')
   const pairs = list(query)
     .map(record)
     .filter(({ disabled }) => disabled !== true)
@@ -119,21 +117,18 @@ function split(
   }
 }
 
-function unknownHost(written: string, notes: ImportNotes): string {
-  notes.skip(/^[^?]*/.exec(written)?.[0] ?? '', written.includes('{{') ? 'unknown-host' : 'no-host', {
-    server: NOWHERE,
-  })
+function unknownHost(written: string, resolved: string, notes: ImportNotes): string {
+  const what = written.replace(/\?.*/s, '')
+  // No environment of the collection can give these.
+  const ofMachine = variableNamesIn(resolved).find((name) => name.startsWith(PROCESS_ENV))
+  if (ofMachine !== undefined)
+    notes.skip(what, 'host-value', { server: NOWHERE, name: ofMachine.slice(PROCESS_ENV.length) })
+  else notes.skip(what, written.includes('{{') ? 'unknown-host' : 'no-host', { server: NOWHERE })
   return NOWHERE
 }
 
-/** Replaces `:id` in a path by the given value. */
-function withPathVariables(
-  rest: string,
-  given: unknown,
-  variables: RequestTexts,
-  name: string,
-  notes: ImportNotes,
-): string {
+/** Replaces `:id` in a path by the given value. Without one it stays, as in Postman: an invented id could be that of a real record. */
+function withPathVariables(rest: string, given: unknown, variables: RequestTexts): string {
   const values = new Map(
     list(given)
       .map(record)
@@ -144,11 +139,8 @@ function withPathVariables(
     // The variable's name is the whole segment, or else ends at a character such as a dot.
     const whole = values.get(segment.slice(1))
     if (segment.startsWith(':') && whole) return whole
-    const variable = /^:([\w-]+)(.*)$/s.exec(segment)
-    if (variable === null) return segment
-    const value = values.get(variable[1] ?? '') ?? ''
-    if (value === '') notes.skip(`${name} :${variable[1]}`, 'path-value')
-    return `${value === '' ? '1' : value}${variable[2] ?? ''}`
+    const [, name = '', ending = ''] = /^:([\w-]+)(.*)$/s.exec(segment) ?? []
+    return name !== '' && values.get(name) ? values.get(name) + ending : segment
   })
   return variables.inUrl(`${filled.join('/')}${query}`)
 }

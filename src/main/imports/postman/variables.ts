@@ -14,7 +14,8 @@ import {
   type DeclaredVariables,
   type RequestTexts,
 } from './declared.ts'
-import { DrawnValues, free } from './drawn-values.ts'
+import { free } from '../common/names.ts'
+import { DrawnValues } from './drawn-values.ts'
 import {
   NOTHING,
   Untranslatable,
@@ -43,6 +44,8 @@ export class PostmanVariables implements RequestTexts {
   readonly env: Record<string, string> = {}
   /** The names in `env` that are empty in the collection. */
   readonly empty: string[] = []
+  /** See `ImportRecord.defaults`. */
+  readonly defaults: Record<string, string> = {}
   readonly draw = new DrawnValues()
   /** What the current step extracts, by the name of the variable. */
   extract: Record<string, string> = {}
@@ -51,6 +54,7 @@ export class PostmanVariables implements RequestTexts {
   readonly #scopes: Readonly<Record<VariableScope, Map<string, Entry>>>
   readonly #names = new Map<string, string>()
   readonly #notes: ImportNotes
+  readonly #declared: DeclaredVariables
   /** Variables whose text is being translated. */
   readonly #open = new Set<string>()
   /** The variables that are read before they are set, with their initial values. Null for the others. */
@@ -61,7 +65,9 @@ export class PostmanVariables implements RequestTexts {
   readonly #givenLater = new Set<string>()
   #isExact = true
 
-  constructor({ scopes, data, hasOneScope }: DeclaredVariables, notes: ImportNotes) {
+  constructor(declared: DeclaredVariables, notes: ImportNotes) {
+    const { scopes, data, hasOneScope } = declared
+    this.#declared = declared
     this.#notes = notes
     const environment = new Map<string, Entry>(scopes.environment)
     const columns = [...(data?.samples ?? [])].map(([column, samples]): [string, Entry] => [
@@ -105,6 +111,7 @@ export class PostmanVariables implements RequestTexts {
   }
 
   #noteRead(name: string): void {
+    if (this.#declared.isShortened(name)) this.#notes.skip(name, 'number-as-written')
     if (!this.#initial.has(name)) this.#initial.set(name, this.#stateOf(name))
   }
 
@@ -263,13 +270,16 @@ export class PostmanVariables implements RequestTexts {
     this.#isExact &&= known !== undefined || !this.#unset.has(name)
     if (known !== undefined && 'parts' in known) {
       if (known.samples?.includes(null) === true) this.#notes.skip(`${name}: null`, 'null-in-data')
+      if (known.samples?.some((one) => typeof one === 'object' && one !== null))
+        this.#notes.skip(name, 'object-in-data')
       return this.#nested(name, known.parts, encode)
     }
     const value = known === undefined ? '' : this.resolved(known.text)
+    const hasOthers = value.includes('{{$') || (this.#declared.sendsPlaceholders && this.#lacksOnlyValues(value))
     if (
       known !== undefined &&
       !this.#open.has(name) &&
-      (this.isScripted(value) || (value.includes('{{$') && !isSecret(name, known)))
+      (this.isScripted(value) || (hasOthers && !isSecret(name, known)))
     )
       return this.#nested(name, [known.text], encode)
     const isKnown = value !== '' && !value.includes('{{')
@@ -282,10 +292,20 @@ export class PostmanVariables implements RequestTexts {
     if (!isKnown) this.#givenLater.add(name)
     const isEmpty = known?.text === ''
     if (isEmpty && !this.empty.includes(ours)) this.empty.push(ours)
+    const isPlaceholder = known === undefined && this.#declared.isPlaceholder(name)
+    if (isPlaceholder) this.defaults[ours] = `{{${name}}}`
     if (!isKnown && (!isEmpty || known.isSecret))
-      this.#notes.skip(`{{${name}}}`, isEmpty ? 'empty-secret' : 'no-value', { name: ours })
+      this.#notes.skip(`{{${name}}}`, isPlaceholder ? 'as-written' : isEmpty ? 'empty-secret' : 'no-value', {
+        name: ours,
+      })
     this[place][ours] = fixed
     return `{{${place}.${ours}}}`
+  }
+
+  /** Whether a text is unresolved because its variables have no value, and not because they refer to each other. */
+  #lacksOnlyValues(text: string): boolean {
+    const entries = variableNamesIn(text).map((name) => this.#find(name))
+    return entries.length > 0 && entries.every((one) => one === undefined || ('text' in one && one.text === ''))
   }
 
   #nested(name: string, parts: readonly (string | { variable: string })[], encode: (text: string) => string): string {

@@ -1,9 +1,16 @@
 import { objectFields } from '../../../shared/environments/task-urls.ts'
+import { usedVariables } from '../../../shared/environments/variables.ts'
 import { changingResult, problem, type Problem } from '../../../shared/errors.ts'
 import { isPostmanLike } from '../../../shared/imports/collection-formats.ts'
 import { isSame } from '../../../shared/plain-input.ts'
 import { defined } from '../../../shared/records.ts'
-import { asksForValue, skippedIn } from '../../../shared/task/import-record.ts'
+import {
+  asksForValue,
+  isOfMadeUpId,
+  READING_METHODS,
+  skippedIn,
+  type ImportRecord,
+} from '../../../shared/task/import-record.ts'
 import { defaultTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import type { RequestSpec, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -58,23 +65,47 @@ export async function withoutImportRecord(
   warnings: Problem[],
 ): Promise<TaskSpec> {
   if (whole.imported === undefined) return whole
-  const { imported, ...spec } = whole
+  const { imported, ...written } = whole
+  const spec = withDefaults(written, imported)
   const urls = workloadsIn(spec).flatMap((one) => (one.spec.steps ?? [one.spec]).map(({ request }) => request.url))
-  const open = skippedIn(imported).filter(({ sentence: { key, params } }) => {
+  const open = skippedIn(imported).filter((note) => {
+    const { key, params } = note.sentence
+    if (isOfMadeUpId(note)) return changesMadeUp(spec, String(params['name']), String(params['value']), flags)
     if (key.endsWith('.endless')) return flags?.duration === undefined
     // Artillery would not have a value either, unless this machine has one.
     if (key.endsWith('.processor-variable')) return isKeptBack(String(params['name']), spec)
-    if (asksForValue(key)) return !spec.env?.[String(params['name'])]
+    if (asksForValue(key)) return !written.env?.[String(params['name'])]
     return !/\.(?:no|unknown)-host$/.test(key) || urls.some((url) => url.startsWith(String(params['server'])))
   })
   if (open.length > 0) warnings.unshift(...(await import('../sources/left-out.ts')).importWarnings(open))
-  for (const [name, value] of Object.entries(imported.defaults ?? {}))
-    if (spec.env?.[name] === '') spec.env = { ...spec.env, [name]: value }
   if (!isCollection(imported.from) || spec.scenarios !== undefined) return spec
   // Their runners keep cookies from one iteration to the next. At a rate, each iteration is a new user.
   const keepsCookies = spec.steps !== undefined && spec.cookies === undefined && keepsUsers(spec.load)
   const empty = (imported.empty ?? []).filter((name) => spec.env?.[name] === '').map((name) => `{{env.${name}}}`)
   return withoutEmptyTokens(keepsCookies ? { ...spec, cookies: 'user' } : spec, empty)
+}
+
+/** In a collection with scripts, such a variable stays undefined: they may ask for it, and requests keep its braces. */
+function withDefaults(spec: TaskSpec, { from, defaults = {} }: ImportRecord): TaskSpec {
+  const open = Object.entries(defaults).filter(([name]) => spec.env?.[name] === '')
+  if (open.length === 0) return spec
+  const { code } = spec
+  const env = { ...spec.env, ...Object.fromEntries(open) }
+  if (!isCollection(from) || code?.variables?.environment === undefined) return { ...spec, env }
+  const entries = Object.entries(code.variables.environment)
+  const unset = open.map(([name]) => name).filter((name) => entries.some(([, one]) => one === `{{env.${name}}}`))
+  const environment = Object.fromEntries(entries.filter(([, one]) => !unset.some((name) => one === `{{env.${name}}}`)))
+  const changed = { ...spec, code: { ...code, variables: { ...code.variables, environment } } }
+  const gone = unset.filter((name) => !usedVariables(changed).includes(name))
+  return { ...changed, env: Object.fromEntries(Object.entries(env).filter(([name]) => !gone.includes(name))) }
+}
+
+/** Whether a request still changes the record with this id, although the user has not chosen it. */
+function changesMadeUp(task: TaskSpec, name: string, value: string, flags: RunFlags | undefined): boolean {
+  if (flags?.var?.some((pair) => pair.startsWith(`${name}=`)) === true) return false
+  const changes = ({ request }: Pick<StepSpec, 'request'>): boolean =>
+    !READING_METHODS.has(request.method) && request.url.includes(`vars.${name}}}`)
+  return workloadsIn(task).some(({ spec }) => spec.vars?.[name] === value && (spec.steps ?? [spec]).some(changes))
 }
 
 function isKeptBack(name: string, { env = {} }: TaskSpec): boolean {

@@ -13,7 +13,8 @@ export interface GivenEnvironments {
   ownFile: { path: string; text: string } | undefined
 }
 
-const PAIR = /^([A-Za-z_][\w.-]*)=([^]*)$/
+/** A collection can give a variable almost any name, such as `1` or `First Name`. */
+const PAIR = /^([^=\\/]+)=([^]*)$/
 const LIKE_PATH = /[\\/]|\.(?:json|ya?ml|bru)$/i
 
 /** Throws AppError `bad-input` for a file that cannot be read. */

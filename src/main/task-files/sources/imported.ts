@@ -8,7 +8,7 @@ import { fileNamed, MAX_OF_DATA_FILE, type FileBeside } from '../../../shared/im
 import { msg } from '../../../shared/messages/en/start.ts'
 import { quoteForAnyShell } from '../../../shared/shell-command.ts'
 import { decode } from '../../../shared/task/data/encoding.ts'
-import { asksForValue, isOptional, withLeftOut } from '../../../shared/task/import-record.ts'
+import { asksForValue, isOfMadeUpId, isOptional, withLeftOut } from '../../../shared/task/import-record.ts'
 import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { DataSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -58,7 +58,7 @@ export interface ImportedFile extends Imported {
 export async function importedFrom(
   text: string,
   source: string,
-  flags: ImportFlags & { format?: ImportInput['format'] },
+  flags: ImportFlags & { format?: ImportInput['format']; isRun?: boolean },
   location = isUrl(source) ? source : undefined,
 ): Promise<ImportedFile> {
   const { format = 'auto', server, select, env = [], thinkTime, config } = flags
@@ -89,6 +89,7 @@ export async function importedFrom(
     location,
     place: place && { ...place, current: '.' },
     environmentFile: ownFile,
+    machine: flags.isRun === true ? environmentValue : undefined,
     texts,
   })
   const imported = isPostmanLike(found.format) && data !== undefined ? withDataFile(found, data[1]) : found
@@ -174,7 +175,9 @@ export async function withDataBeside(data: object, folder: string, { dataFiles =
 }
 
 /** Returns a small stand-in for a data file: its first rows, or an empty one. The import needs no more. */
-async function headerOf([name, entry]: [string, FlaggedData]): Promise<FileBeside & { isOfCsv: boolean }> {
+async function headerOf([name, entry]: [string, FlaggedData]): Promise<
+  FileBeside & { isOfCsv: boolean; shortened: string[] }
+> {
   const problems: Problem[] = []
   const { readData } = await import('../../data/read-data.ts')
   const read = (await readData({ [name]: entry }, process.cwd(), problems))[name] as Partial<DataSpec>
@@ -182,13 +185,14 @@ async function headerOf([name, entry]: [string, FlaggedData]): Promise<FileBesid
   if (problems.length > 0) throw new AppError('bad-input', 'Nothing was sent.', { problems })
   const { firstRows } = await import('../../imports/postman/iteration-data.ts')
   const start = decode(readNamed((entry['jsonl'] ?? entry['csv']) as string, MAX_OF_DATA_FILE), encoding)
-  const [first = {}, ...others] = firstRows(read.content ?? start, 'jsonl' in entry ? null : delimiter, start)
+  const { rows, shortened } = firstRows(read.content ?? start, 'jsonl' in entry ? null : delimiter, start)
+  const [first = {}, ...others] = rows
   const lines = [first, ...others].map((row) =>
     JSON.stringify(
       Object.fromEntries(columns.map((column) => [column, Object.hasOwn(row, column) ? row[column] : ''])),
     ),
   )
-  return { name: `${name}.jsonl`, text: lines.join('\n'), isOfCsv: !('jsonl' in entry) }
+  return { name: `${name}.jsonl`, text: lines.join('\n'), isOfCsv: !('jsonl' in entry), shortened }
 }
 
 /** Replaces the stand-in from {@link headerOf} by the file that `--csv` names. */
@@ -226,7 +230,7 @@ export async function readPlan(
   notes: Problem[],
   early: readonly string[] = [],
 ): Promise<Partial<TaskSpec>> {
-  const flags = { ...given, env: [...early, ...(given.env ?? [])] }
+  const flags = { ...given, isRun: true, env: [...early, ...(given.env ?? [])] }
   const found = await importedFrom(text, source, flags)
   // Only the origin of `--target` is used here. Its path is added later, as for every task.
   const origin = flags.server === undefined && lacksServer(found) ? originOf(flags.target) : undefined
@@ -247,7 +251,7 @@ export async function readPlan(
       : asksForValue(sentence.key) && environmentValue(String(sentence.params['name'])) !== undefined
   const isUnset = ({ sentence: { key, params } }: Imported['skipped'][number]): boolean =>
     key.endsWith('.processor-variable') && environmentValue(String(params['name'])) === undefined
-  notes.push(...importWarnings(imported.skipped.filter((one) => !isGiven(one) && !isUnset(one))))
+  notes.push(...importWarnings(imported.skipped.filter((one) => !isGiven(one) && !isUnset(one) && !isOfMadeUpId(one))))
   if (imported.environment !== undefined && (given.env ?? []).every((one) => one.includes('=')))
     notes.push(problem('--env', msg('start.onlyEnvironment', { name: imported.environment })))
   const { values, files } = imported.unused
@@ -260,7 +264,12 @@ export async function readPlan(
       ? spec.load
       : {}
   // Variables without a value are dropped here, so that they are read from the environment.
-  return { ...withLeftOut(spec, []), load, env: Object.fromEntries(env.filter((entry) => !isNeeded(entry))) }
+  // Flags and environments may still replace the ids.
+  return {
+    ...withLeftOut(spec, imported.skipped.filter(isOfMadeUpId)),
+    load,
+    env: Object.fromEntries(env.filter((entry) => !isNeeded(entry))),
+  }
 }
 
 /** What a JMeter plan reads, with its script files and included plans. Their paths may depend on the variables. */
@@ -305,11 +314,8 @@ function requireServer(imported: Imported): void {
     )
   const isCollection = isPostmanLike(format) || format === 'insomnia'
   const name = found.sentence.key.endsWith('.host-value') ? found.sentence.params['name'] : undefined
-  const environment = isCollection
-    ? `, or ${environmentHint(imported)}`
-    : name === undefined
-      ? ''
-      : `, or the host: --env ${name}=VALUE`
+  const environment =
+    name !== undefined ? `, or the host: --env ${name}=VALUE` : isCollection ? `, or ${environmentHint(imported)}` : ''
   throw new AppError('bad-input', `Nothing was sent. The file does not name the server (${found.what}).`, {
     hint: `Add the server: --server URL${environment}`,
   })
@@ -378,8 +384,13 @@ function valuesMissing(imported: Imported, names: readonly string[]): AppError {
   const cause = skipped.some(({ sentence }) => sentence.key.endsWith('.script'))
     ? 'They may be set by code of the file, which is not executed; "stampede import" lists it. '
     : ''
+  const { what = '' } = skipped.find(({ sentence }) => sentence.params['name'] === names[0]) ?? {}
+  const asWritten =
+    isPostmanLike(format) && /^\{\{.*\}\}$/.test(what)
+      ? `. To send it as written: --env ${quoteForAnyShell(`${names[0]}=${what}`)}`
+      : ''
   return new AppError('bad-input', `Nothing was sent. These variables have no value: ${names.join(', ')}.`, {
-    hint: `${cause}${add}: --env ${names[0]}=VALUE`,
+    hint: `${cause}${add}: --env ${names[0]}=VALUE${asWritten}`,
     problems: importWarnings(skipped.filter(({ sentence }) => PROCESSOR_NOT_LOADED.test(sentence.key))),
   })
 }

@@ -7,8 +7,18 @@ import type { SkippedKey } from '../../imports/common/notes.ts'
 
 /** Turns what an import has left out into the warnings of a run. */
 
-/** The other tool does the same, so a run does not warn. */
-const SAME: readonly string[] = ['default-property', 'no-users', 'text-condition'] satisfies SkippedKey[]
+/** The other tool does the same, or the user has asked for it, so a run does not warn. */
+const SAME: readonly string[] = [
+  'default-property',
+  'disabled',
+  'disabled-field',
+  'no-users',
+  'not-in-postman',
+  'not-selected',
+  'overridden',
+  'saved-answers',
+  'text-condition',
+] satisfies SkippedKey[]
 
 /** With these, the same load is sent and judged as the user expects. Any other reason counts as a change. */
 const HARMLESS: readonly string[] = [
@@ -19,24 +29,21 @@ const HARMLESS: readonly string[] = [
   'cookie-header',
   'default-timeout',
   'deprecated',
-  'disabled',
-  'disabled-field',
   'ensure-ignored',
   'environment',
   'expect-ignored',
   'jar',
   'k6-inner',
   'local',
+  'made-up-unselected',
   'no-header',
   'no-request',
   'next-loop',
   'not-proxied',
-  'not-selected',
   'not-strict',
   'optional',
   'other-host',
   'output',
-  'overridden',
   'pause-spread',
   'preflight',
   'processor-metric',
@@ -44,7 +51,6 @@ const HARMLESS: readonly string[] = [
   'removed',
   'rows-drawn',
   'rows-saved',
-  'saved-answers',
   'static',
   'status-checked',
   'stored-cookies',

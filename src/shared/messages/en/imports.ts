@@ -128,6 +128,19 @@ export const imports = {
     'No value yet. Import its environment too (--env FILE), or give single values: --env {name}=VALUE. In the console, open the Variables tab.',
   'imports.skipped.unknown-host':
     'Its host has no value, so {server} is used. Import its environment too (--env FILE), or set the server (--server URL).',
+  'imports.skipped.as-written':
+    'It has no value, so it is sent as written. If the requests need one, give it with --env {name}=VALUE. In the console, open the Variables tab.',
+  'imports.skipped.number-as-written':
+    'Numbers such as 007 or 1.50 in this column are sent as written; newman sends 7 and 1.5. Put them in quotes, and both send them as written.',
+  'imports.skipped.number-shortened':
+    'Numbers such as 007 or 1.50 in this column are sent as 7 and 1.5, as in newman. To send them as written, put them in quotes.',
+  'imports.skipped.object-in-data':
+    'Lists and objects in this column are sent as JSON. newman sends a list as 1,2 and an object as [object Object].',
+  'imports.skipped.made-up-id':
+    'This changes the record with the made-up id {value}, which may be a real one. Choose the id with --var {name}=VALUE, or leave the request out. In the console, open the Variables tab.',
+  'imports.skipped.made-up-unselected': 'It would change a record whose id is made up; select it to import it.',
+  'openapi.madeUpId': '{request} ({name})',
+  'imports.skipped.certificate-unusable': 'This certificate is not sent: {why}.',
   'imports.skipped.null-in-data': 'It is sent as an empty text. Postman leaves the variable as it is written.',
   'imports.skipped.path-value': 'It has no value; 1 is used.',
   'imports.skipped.no-host': 'It has no host, so {server} is used. Set the server with --server URL.',

@@ -121,6 +121,19 @@ export const imports: Record<keyof typeof english, string> = {
     '尚无取值。请同时导入其环境文件（--env FILE），或单独给出取值：--env {name}=VALUE。在控制台中，请打开“变量”选项卡。',
   'imports.skipped.unknown-host':
     '主机变量没有取值，因此使用了 {server}：请同时导入其环境文件（--env FILE），或指定发送地址（--server URL）。',
+  'imports.skipped.as-written':
+    '没有取值，因此按原样发送。如果请求需要取值，请用 --env {name}=VALUE 提供；在控制台中，请打开“变量”标签页。',
+  'imports.skipped.number-as-written':
+    '此列中 007、1.50 之类的数字按原样发送；newman 发送的是 7 和 1.5。给它们加上引号，两者就都会按原样发送。',
+  'imports.skipped.number-shortened':
+    '此列中 007、1.50 之类的数字会像 newman 一样发送为 7 和 1.5。要按原样发送，请给它们加上引号。',
+  'imports.skipped.object-in-data':
+    '此列中的列表和对象以 JSON 发送。newman 会把列表发送为 1,2，把对象发送为 [object Object]。',
+  'imports.skipped.made-up-id':
+    '这会修改虚构 id {value} 对应的记录，而该记录可能真实存在。请用 --var {name}=VALUE 指定 id，或不发送该请求；在控制台中，请打开“变量”标签页。',
+  'imports.skipped.made-up-unselected': '它会修改 id 为虚构值的记录；选中后才会导入。',
+  'openapi.madeUpId': '{request}（{name}）',
+  'imports.skipped.certificate-unusable': '不会发送此证书：{why}。',
   'imports.skipped.null-in-data': '它会作为空文本发送。Postman 会保留变量的原始写法。',
   'imports.skipped.path-value': '没有取值；使用了 1。',
   'imports.skipped.no-host': '未说明主机；使用了 {server}。请指定发送地址（--server URL）。',

@@ -1,7 +1,8 @@
-import { BRUNO_ADAPTER, JMETER_ADAPTER } from '../code-modules.ts'
+import { ADDED_HEADERS, type CollectionTool } from '../request/collection-headers.ts'
+import { BRUNO_ADAPTER, DOT_HTTP_ADAPTER, JMETER_ADAPTER } from '../code-modules.ts'
 import { textOfCode } from '../code-parts.ts'
 import type { PostmanOrigin, StepCode, WithCode } from '../code.ts'
-import { adaptersOf } from './code-mentions.ts'
+import { adaptersOf, usedByCode } from './code-mentions.ts'
 import { parsedCode } from './parsed-code.ts'
 
 /** How the code of a step behaves. A step of an import keeps the habits of its tool. Only this file knows their signs. */
@@ -26,8 +27,12 @@ export interface Habits {
   resetsNext: boolean
   /** An exception in a callback stops nothing. */
   ignoresCallbackErrors: boolean
-  /** Requests of code accept compressed responses. */
-  acceptsCompression: boolean
+  /** Requests of code get these headers, unless they have them. */
+  addedHeaders: readonly (readonly [name: string, value: string])[]
+  /** A form is sent with the type of a form, whichever code has given it. */
+  correctsFormType: boolean
+  /** Lists and texts have methods of Sugar.js, such as `each`. */
+  hasSugar: boolean
   /** A script cannot give a body to a GET. */
   prunesBodies: boolean
   /** Extracted values last as long as their user. */
@@ -44,8 +49,9 @@ type Step = StepCode & { postman?: PostmanOrigin }
 export function habitsIn(task: WithCode): (step?: Step) => Habits {
   const adapters = adaptersOf(task)
   const isJmeter = adapters.includes(JMETER_ADAPTER)
+  const tool = toolOf(task, adapters)
   return ({ postman, before } = {}) => {
-    // Insomnia, Bruno and .http files are imported in Postman's form too. Only a collection lists `added`.
+    // Artillery's hooks use Postman's form too. Only a collection lists `added`.
     const [isPostman, isCollection] = [postman !== undefined, postman?.added !== undefined]
     return {
       fillsAfterScripts: isPostman,
@@ -58,13 +64,21 @@ export function habitsIn(task: WithCode): (step?: Step) => Habits {
       endsAtUnknownNext: isPostman,
       resetsNext: isCollection,
       ignoresCallbackErrors: isCollection,
-      acceptsCompression: isCollection,
+      addedHeaders: isCollection ? ADDED_HEADERS[tool] : [],
+      correctsFormType: isCollection && tool === 'postman',
+      hasSugar: isCollection && tool === 'postman',
       prunesBodies: isCollection,
       keepsVariables: isJmeter,
       resolvesModules: adapters.includes(BRUNO_ADAPTER),
       isPlaceholder: isJmeter && endsBySkipping(textOfCode(before)),
     }
   }
+}
+
+function toolOf(task: WithCode, adapters: readonly string[]): CollectionTool {
+  if (adapters.includes(BRUNO_ADAPTER)) return 'bruno'
+  if (adapters.includes(DOT_HTTP_ADAPTER)) return 'http'
+  return usedByCode(task, 'words').includes('insomnia') ? 'insomnia' : 'postman'
 }
 
 function endsBySkipping(script = ''): boolean {

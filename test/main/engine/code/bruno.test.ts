@@ -9,8 +9,9 @@ import {
   type BrunoCollection,
 } from '../../../support/bruno-collections.ts'
 import { importBruno } from '../../../support/bruno-import.ts'
-import { brunoSite, describedForBruno } from '../../../support/bruno-site.ts'
+import { brunoSite } from '../../../support/bruno-site.ts'
 import { runCode } from '../../../support/code-run.ts'
+import { describeWhole } from '../../../support/whole-request.ts'
 
 async function visit({ files, environment, iterations = 1 }: BrunoCollection, users = 1) {
   let site = ''
@@ -19,7 +20,7 @@ async function visit({ files, environment, iterations = 1 }: BrunoCollection, us
     const { load: _, imported: __, ...task } = spec
     return { notes, ...(await runCode({ ...task, cookies: 'user' }, { users, iterations })) }
   }, brunoSite())
-  return { ...result, sent: requests.map((request) => describedForBruno(request, site)) }
+  return { ...result, sent: requests.map((request) => describeWhole(request, 'bru', site)) }
 }
 
 // The data file of `rows` needs the command line.

@@ -50,7 +50,7 @@ describe('an OpenAPI document', () => {
     })
     expect(requests['GET /animals/{animalId}']?.url).toBe(`${BASE}/animals/42`)
     expect(requests['PATCH /animals/{animalId}']).toMatchObject({
-      url: `${BASE}/animals/1`,
+      url: `${BASE}/animals/{{vars.animalId}}`,
       headers: {},
       form: { name: 'Rex & co', status: 'free' },
     })
@@ -63,7 +63,9 @@ describe('an OpenAPI document', () => {
       '{{env.ANIMALS_AUTH_CLIENT_ID}}': 'no-property',
       '{{env.ANIMALS_AUTH_CLIENT_SECRET}}': 'no-property',
       'GET /animals ?debug': 'optional',
-      'PUT /animals/{animalId}/photo {animalId}': 'path-value',
+      'PATCH /animals/{animalId} (animalId)': 'made-up-id',
+      'PUT /animals/{animalId}/photo (animalId)': 'made-up-id',
+      'POST /animals/{animalId}/photo (animalId_2)': 'made-up-id',
       'PUT /animals/{animalId}/photo: image/png': 'placeholder-file',
       'POST /animals/{animalId}/photo: photo': 'file-part',
       'POST /animals: onAdopted': 'webhook',
@@ -77,9 +79,10 @@ describe('an OpenAPI document', () => {
     const requests = requestsOf(result)
     expect(requests['QUERY /events']?.body).toBe('{"type":"concert"}')
     expect(requests['GET /events/{when}/{missing}']).toMatchObject({
-      url: expect.stringMatching(/^http:\/\/127\.0\.0\.1:8080\/api\/events\/\d{4}-\d\d-\d\d\/1$/),
+      url: 'http://127.0.0.1:8080/api/events/{{vars.when}}/{{vars.missing}}',
       headers: { Accept: 'text/csv', Cookie: 'session=s1', 'X-Key': '{{env.KEY}}' },
     })
+    expect(result.spec.vars).toEqual({ when: expect.stringMatching(/^\d{4}-\d\d-\d\d$/), missing: '1' })
     expect(JSON.parse(requests['POST /tree']?.body ?? '')).toMatchObject({ name: 'root', constructor: 'kept' })
     expect(skippedOf(result)).toEqual({
       './other.yaml#/paths/x': 'external-ref',
@@ -87,7 +90,6 @@ describe('an OpenAPI document', () => {
       '#/components/parameters/Gone': 'dangling-ref',
       '{{env.KEY}}': 'no-property',
       '/api': 'no-host',
-      'GET /events/{when}/{missing} {missing}': 'path-value',
       'webhooks.eventMade': 'webhook',
     })
   })

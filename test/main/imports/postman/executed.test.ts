@@ -84,7 +84,7 @@ describe('variables', () => {
     ["const values = pm.environment; values.set('x', 1)", {}],
     ["for (const name of ['x']) pm.globals.set(name, 1)", {}],
     ['for (const name in pm.response.json()) pm.globals.set(name, 1)', { '{{x}}': 'perhaps-set' }],
-    ["pm.environment.get('x'); new Map().set(key, 1)", { '{{x}}': 'no-value' }],
+    ["pm.environment.get('x'); new Map().set(key, 1)", { '{{x}}': 'as-written' }],
   ])('need a value unless a script may set them: %s', async (test, skipped) => {
     expect(skippedOf(await executed({ item: [item('/a', { test }), item('/{{x}}')] }))).toEqual(skipped)
   })

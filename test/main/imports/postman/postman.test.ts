@@ -7,7 +7,7 @@ import { corpus, imported, requestsOf, skippedOf, takenOf } from '../imported.ts
 const SHOP = 'https://shop.example.com:8443/api'
 
 /** Postman sends this header by default. */
-const defaultHeaders = { 'Accept-Encoding': 'gzip, deflate, br' }
+const defaultHeaders = { Accept: '*/*', 'Cache-Control': 'no-cache', 'Accept-Encoding': 'gzip, deflate, br' }
 
 function collection(...item: object[]): object {
   return { info: { name: 'C', schema: 'https://schema.getpostman.com/json/collection/v2.1.0/collection.json' }, item }
@@ -145,7 +145,7 @@ describe('a Postman collection', () => {
       url: `${SHOP}/orders/{{uuid}}?q={{int 0 1000}}&x=a%20b&flag`,
       headers: { Authorization: 'Bearer {{step.accessToken}}', ...defaultHeaders },
     })
-    expect(requests['Orders / Deep / Get 2']?.url).toBe(`${SHOP}/orders/1`)
+    expect(requests['Orders / Deep / Get 2']?.url).toBe(`${SHOP}/orders/:missing`)
     expect(requests['Orders / Create']).toMatchObject({
       headers: { 'X-A': '1', 'X-B': '{{env.unknownThing}}', 'Content-Type': 'application/json' },
       body: `{"at":"{{now iso}}","who":"{{'{{'}}$loremText}}","tpl":"{{'{{'}}#if}}"}`,
@@ -163,14 +163,9 @@ describe('a Postman collection', () => {
     expect(requests['Orders / Signed']?.headers).toEqual(defaultHeaders)
     expect(result.spec).toMatchObject({ vars: { region: 'eu' }, env: { apiSecret: 's3cr3t', unknownThing: '' } })
     expect(skippedOf(result)).toEqual({
-      response: 'saved-answers',
       'Orders / Signed: awsv4': 'auth-value',
-      'Auth / Login ?debug': 'disabled',
-      'Orders / Deep / Get :missing': 'path-value',
       '{{nowhere}}/blob': 'unknown-host',
-      'Auth / Login: X-Off': 'disabled-field',
-      'Auth / Login: off': 'disabled-field',
-      '{{unknownThing}}': 'no-value',
+      '{{unknownThing}}': 'as-written',
       '{{$loremText}}': 'dynamic',
       'Orders / Upload: /home/me/a.pdf': 'file-part',
       'Orders / Raw file: /tmp/blob.bin': 'file-part',
@@ -288,7 +283,7 @@ describe('a Postman collection', () => {
 
   it.each<[string, object, string]>([
     ['an interactive login', { type: 'oauth2', oauth2: [] }, 'interactive'],
-    ['an empty token', { type: 'bearer', bearer: [{ key: 'token', value: '' }] }, 'auth-value'],
+    ['a key without a name', { type: 'apikey', apikey: [{ key: 'value', value: 'k' }] }, 'auth-value'],
     ['an unsupported type', { type: 'hawk' }, 'auth-kind'],
     ['a token with a line break', { type: 'bearer', bearer: [{ key: 'token', value: 'a\nb' }] }, 'refused'],
   ])('reports authorization that cannot be imported: %s', async (_, auth, reason) => {
@@ -357,7 +352,7 @@ describe('a Postman collection', () => {
       vars: { one: 'environment', two: 'collection', three: 'globals' },
     })
     expect(result.skipped).toEqual([
-      { what: '{{off}}', sentence: { key: 'imports.skipped.no-value', params: { name: 'off' } } },
+      { what: '{{off}}', sentence: { key: 'imports.skipped.as-written', params: { name: 'off' } } },
     ])
     await expect(imported(text, { environments: ['{"a":1}'] })).rejects.toMatchObject({
       message: 'This is not a Postman environment.',

@@ -105,7 +105,7 @@ describe('a value that a test script stores', () => {
 describe('a test of a script', () => {
   it.each(TESTING)('becomes checks: %s', async (script, checks) => {
     const { result, first } = await afterTest(script, 'http://shop.test/')
-    expect(skippedOf(result)).toMatchObject({ '{{x}}': 'no-value' })
+    expect(skippedOf(result)).toMatchObject({ '{{x}}': 'as-written' })
     expect(Object.keys(skippedOf(result))).toHaveLength(1)
     expect(first.checks).toEqual(checks)
   })

@@ -37,11 +37,11 @@ test('imports the selected requests of a document, for the selected server', asy
   const chosen = new Set(['POST /orders', 'GET /items/{id}'])
   expect(await urlsOf(inputOf(imported, { chosen, server: AS_WRITTEN, address: 'ignored' }))).toEqual([
     'https://shop.test/orders',
-    'https://shop.test/items/1',
+    'https://shop.test/items/{{vars.items_id}}',
   ])
   expect(await urlsOf(inputOf(imported, { chosen, server: 'https://staging.shop.test', address: '' }))).toEqual([
     'https://staging.shop.test/orders',
-    'https://staging.shop.test/items/1',
+    'https://staging.shop.test/items/{{vars.items_id}}',
   ])
   expect(
     await urlsOf(

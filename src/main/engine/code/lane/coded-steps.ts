@@ -23,6 +23,7 @@ import type { VirtualUser } from '../../iteration/virtual-user.ts'
 import { CodeResponse, copiedExchange } from '../code-response.ts'
 import { codeConsole, CodeUser, type CodeLog, type CodeSurroundings } from '../code-user.ts'
 import { TaskCode, type CompiledCode } from '../compiled-code.ts'
+import { addSugar } from '../sugar.ts'
 import { preloadLibraries, extendLikePostman } from '../libraries.ts'
 import { LoadedModules } from '../loaded-modules.ts'
 import { compilePostmanRequest } from '../postman-request.ts'
@@ -66,6 +67,7 @@ interface CodedStepsParts extends CodeSettings, LaneOfCode {
 export async function prepareCode(spec: TaskSpec, settings: CodeSettings): Promise<CreateCode> {
   preloadLibraries(codePlaces(spec).map(({ text }) => text))
   extendLikePostman()
+  if (spec.steps?.map(habitsIn(spec)).some(({ hasSugar }) => hasSugar)) addSugar()
   watchAssertions()
   hideWatching()
   const adapters = await Promise.all(adaptersOf(spec).map(async (name) => [name, await ADAPTERS[name]!()] as const))

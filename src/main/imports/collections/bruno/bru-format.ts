@@ -18,7 +18,14 @@ export const BRU_FORMAT: Format = {
       isSequential: record(scripts)['flow'] === 'sequential',
       defaultEnvironment: text(record(presets)['defaultEnvironment']),
       hasProxy: enabled === true || (inherit === false && disabled !== true),
-      hasCertificates: list(record(clientCertificates)['certs']).some((one) => record(one)['disabled'] !== true),
+      certificates: list(record(clientCertificates)['certs'])
+        .map(record)
+        .filter(({ disabled }) => disabled !== true)
+        .map(({ domain, passphrase, type, certFilePath, keyFilePath, pfxFilePath }) => ({
+          domain: text(domain),
+          passphrase: text(passphrase),
+          ...(type === 'pfx' ? { pfx: text(pfxFilePath) } : { cert: text(certFilePath), key: text(keyFilePath) }),
+        })),
     }
   },
   level(written, path) {

@@ -5,6 +5,7 @@ import { secretVariableName } from '../../../../shared/task/secrets/system-varia
 import { refusal, type ImportNotes } from '../../common/notes.ts'
 import { variableNamesIn } from '../../postman/declared.ts'
 import type { CollectionFiles, CollectionReader, CollectionVariable, OpenedCollection } from '../reader.ts'
+import { withCertificates } from './certificates.ts'
 import { EnvironmentFolder, processVariables, workspaceEnvironments } from './environments.ts'
 import type { Config } from './model.ts'
 import { convertedRequest } from './request.ts'
@@ -30,7 +31,7 @@ export const brunoReader: CollectionReader = {
 
   defaultEnvironment: ({ files, part }) => configOf(files, formatOf(files, part)).defaultEnvironment,
 
-  read(opened, { environment: chosen, given, notes }) {
+  read(opened, { environment: chosen, given, machine, notes }) {
     const { files, part } = opened
     const tree = new BrunoTree(files, formatOf(files, part), notes)
     const config = configOf(files, tree.format)
@@ -46,9 +47,16 @@ export const brunoReader: CollectionReader = {
     const variables = Object.entries(all[0]?.collection.variables ?? {}).map(([key, value]) => ({ key, value }))
     const collection = { info: { name }, variable: variables, item: sent.map((one) => itemOf(one, hasFailHandlers)) }
     const [own, globals] = [ownEnvironments(opened).variablesOf(chosen, notes), globalsOf(files, chosen, notes)]
-    const text = JSON.stringify([collection, modules, own, globals])
-    const ofProcess = processVariables(text, files, given)
+    const text = JSON.stringify([collection, modules, own, globals, config.certificates])
+    const ofProcess = processVariables(text, files, { given, machine })
     noteSettings(config, ofProcess, modules, notes)
+    const declared = [
+      ...[...given].map(([key, value]) => ({ key, value })),
+      ...ofProcess,
+      ...own,
+      ...variables,
+      ...globals,
+    ]
     const definedNames = namesDefined([...sent, ...called.values()], scripts, [...own, ...globals, ...variables], text)
     return {
       collection,
@@ -56,6 +64,7 @@ export const brunoReader: CollectionReader = {
       globals,
       shared: `const bruno = require('${BRUNO_ADAPTER}').use(${JSON.stringify({ collection: name, environment: chosen })})`,
       executesScripts: true,
+      completed: (spec) => withCertificates(spec, config.certificates, { files, variables: declared, notes }),
       adapter: {
         modules,
         scripts: scripts.count,
@@ -180,7 +189,6 @@ function noteSettings(
   notes: ImportNotes,
 ): void {
   if (config.hasProxy) notes.skip('proxy', 'unread-setting')
-  if (config.hasCertificates) notes.skip('clientCertificates', 'certificate')
   const code = Object.values(modules).join('\n')
   // The import of the collection names those that its requests use.
   for (const { key, value } of ofProcess) {

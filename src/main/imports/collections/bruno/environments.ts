@@ -2,7 +2,7 @@ import { resolveEnvironmentInheritance } from '@usebruno/common/utils'
 import lang from '@usebruno/lang'
 import { PROCESS_ENV } from '../../../../shared/task/bruno-plan.ts'
 import type { ImportNotes } from '../../common/notes.ts'
-import type { CollectionFiles, CollectionVariable } from '../reader.ts'
+import type { CollectionFiles, CollectionVariable, ReadOptions } from '../reader.ts'
 import type { Environment, Format } from './model.ts'
 import { parsedOrRefused } from './tree.ts'
 import { YAML_FORMAT } from './yaml-format.ts'
@@ -61,13 +61,13 @@ export function workspaceEnvironments(files: CollectionFiles): EnvironmentFolder
 }
 
 /**
- * Only those that `text` names are taken from `.env`. One without a value gets that of the machine when the run starts.
- * @param given the values of `--env NAME=VALUE`.
+ * Only those that `text` names are taken from `.env`. In a saved task, one without a value gets that of the machine when
+ * the run starts.
  */
 export function processVariables(
   text: string,
   files: CollectionFiles,
-  given: ReadonlyMap<string, unknown>,
+  { given, machine }: Pick<ReadOptions, 'given' | 'machine'>,
 ): CollectionVariable[] {
   const named = [...text.matchAll(OF_PROCESS)].map(([, inText, inScript]) => (inText ?? inScript)!)
   const isAny = /\bgetProcessEnv\((?!\s*\\?["'])/.test(text)
@@ -76,7 +76,7 @@ export function processVariables(
   )
   return [...new Set([...named, ...(isAny ? [...ofFile.keys(), ...given.keys()] : [])])].map((name) => ({
     key: PROCESS_ENV + name,
-    value: given.get(name) ?? ofFile.get(name) ?? '',
+    value: given.get(name) ?? ofFile.get(name) ?? machine?.(name) ?? '',
     type: 'secret',
   }))
 }

@@ -59,13 +59,17 @@ export interface Request extends Level {
   }
 }
 
+/** With the paths of its files. All texts may contain variables. */
+export type WrittenCertificate = Record<'domain' | 'passphrase', string | undefined> &
+  (Record<'cert' | 'key', string | undefined> | Record<'pfx', string | undefined>)
+
 export interface Config {
   name: string | undefined
   /** The scripts after a request run from the collection to the request, instead of the other way. */
   isSequential: boolean
   defaultEnvironment: string | undefined
   hasProxy: boolean
-  hasCertificates: boolean
+  certificates: WrittenCertificate[]
 }
 
 export interface Environment {

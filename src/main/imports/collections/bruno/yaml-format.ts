@@ -32,7 +32,13 @@ export const YAML_FORMAT: Format = {
       isSequential: record(scripts)['flow'] === 'sequential',
       defaultEnvironment: text(record(presets)['defaultEnvironment']),
       hasProxy: record(proxy)['inherit'] === false && record(proxy)['disabled'] !== true,
-      hasCertificates: switchedOn(clientCertificates).length > 0,
+      certificates: switchedOn(clientCertificates).map((one) => ({
+        domain: text(one['domain']),
+        passphrase: text(one['passphrase']),
+        ...(one['type'] === 'pkcs12'
+          ? { pfx: text(one['pkcs12FilePath']) }
+          : { cert: text(one['certificateFilePath']), key: text(one['privateKeyFilePath']) }),
+      })),
     }
   },
   level(written, path, notes) {

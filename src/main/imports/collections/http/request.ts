@@ -19,15 +19,10 @@ export function httpRequest(place: RequestPlace, environment: HttpEnvironment): 
   )
   if (/^[23]/.test(request.version)) notes.skip(`HTTP/${request.version}`, 'http-version')
   const raw = converted(isPath ? serverOf(place) + request.url : request.url)
-  // Postman would take `:name` for a variable.
-  const variable = (raw.replace(/\?.*/s, '').match(/(?<=\/):[^/]+/g) ?? []).map((value) => ({
-    key: value.slice(1),
-    value,
-  }))
   if (request.method === 'GRAPHQL' && /^wss?:/i.test(place.expanded(request.url))) notes.skip(name, 'websocket')
   return {
     method: request.method === 'GRAPHQL' ? 'POST' : request.method || 'GET',
-    url: { raw, variable },
+    url: raw,
     header: headers.map(([key, value]) => ({ key: converted(key), value: converted(value) })),
     body: httpBody(place),
     auth,

@@ -1,5 +1,5 @@
 import { parseFullJsonPath } from '../../../../shared/task/expressions/full-json-path.ts'
-import { free } from '../../postman/drawn-values.ts'
+import { free } from '../../common/names.ts'
 import { responseVariable, type HttpDocument } from './document.ts'
 import type { Section } from './sections.ts'
 

@@ -48,8 +48,8 @@ test('requests and settings without an equivalent are listed', async () => {
     'unread-setting: signed.bru: maxRedirects',
     'interactive: browser.bru: oauth2',
     'unread-setting: proxy',
-    'certificate: clientCertificates',
     'only-some: signed.bru: timeout',
+    'certificate-unusable: clientCertificates: a',
   ])
 })
 
@@ -68,7 +68,7 @@ test('secrets go into env: those of .env only if they are named, and --env comes
     _postman_variable_scope: 'environment',
   })
   const { spec } = await importBruno(files, { environments: [given] })
-  expect(spec.env).toEqual({ A: '1', B_2: 'x', C: '', hidden: '' })
+  expect(spec.env).toEqual({ A: '1', B: 'x', C: '', hidden: '' })
   expect(await notesOf(files)).toEqual(['empty-secret: {{process.env.C}}', 'empty-secret: {{hidden}}'])
 })
 
@@ -80,7 +80,7 @@ test('a variable that nothing defines is named, unlike those of scripts and requ
       tests: "bru.setEnvVar('set', 1)",
     }),
   })
-  expect(await notesOf(files(BASE))).toEqual(['no-value: {{missing}}'])
+  expect(await notesOf(files(BASE))).toEqual(['as-written: {{missing}}'])
 })
 
 test('Digest and AWS become the auth of their steps', async () => {

@@ -124,7 +124,6 @@ test('all that is not sent or not understood is named', async () => {
     'collection: beforeRequest': 'not-in-postman',
     'a: retries': 'unsupported',
     'a: protocolProfileBehavior.maxRedirects': 'unsupported',
-    'a: k': 'disabled-field',
     'b: afterResponse 2': 'not-in-postman',
     'broken.request.yaml': 'unreadable',
     'unquoted.request.yaml': 'unreadable',
