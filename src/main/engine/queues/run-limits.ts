@@ -19,7 +19,7 @@ interface Waiter {
   client: object
   /** When it has last passed, on the clock of the timers. */
   passedAt: number | null
-  answer(inMs: number | null): void
+  answer: (inMs: number | null) => void
 }
 
 interface Gate {
