@@ -107,7 +107,7 @@ export class SimulatedRun implements EngineRun {
       load.model === 'closed'
         ? new ClosedFeed(load, share, () => 0, start)
         : new OpenFeed(new Schedule({ profile: load.profile, arrivals: load.arrivals, share, seed }), start, {
-            warmupMs: 0,
+            warmupMs: () => 0,
             dropped: () => {},
           })
   }

@@ -362,6 +362,9 @@ export const SAMPLES: Sample[] = [
       env: { PFX: 'MAA=' },
       transport: { certificates: [{ host: 'shop.test', pfx: '{{env.PFX}}' }] },
     }),
+    'load.after': task({
+      scenarios: { a: { load: USERS, request: GET }, b: { load: { ...USERS, after: 'a' }, request: GET } },
+    }),
     'mode: auto': data({ mode: 'auto' }),
     "require('zlib')": step({ before: "require('zlib')" }),
     'headers + extract + code': step({ before: 'pm.variables.set(name, 1)' }, { headers: { a: '{{step.id}}' } }),

@@ -29,6 +29,7 @@ import { partIds, wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import { unreadScriptTask } from '../../shared/task/schema/unread-script.ts'
 import { mentions, type ScriptSpec } from '../../shared/task/script.ts'
 import { changedLoad } from '../../shared/task/workload/changed-load.ts'
+import { allAsStarted } from '../../shared/task/load/scenario-order.ts'
 
 /** Number of recent runs in a row of the task list. */
 const RECENT_RUNS = 8
@@ -69,7 +70,7 @@ export function taskCommands(
       const elapsedMs = hasScenarios(task.spec)
         ? (live.view(task.runId ?? '')?.elapsedMs ?? (await elapsedOf(tasks, task, cluster)))
         : null
-      await tasks.change(id, rateChangeOf(task, { rate, scenario, elapsedMs }))
+      await tasks.change(id, rateChangeOf(await withStarts(tasks, task), { rate, scenario, elapsedMs }))
       await cluster.request({ id: newId(), op: 'look' })
       return {}
     },
@@ -79,7 +80,7 @@ export function taskCommands(
       const view = live.view(task.runId ?? '')
       const elapsedMs = view?.elapsedMs ?? (await elapsedOf(tasks, task, cluster)) ?? 0
       const ended = view?.scenarios?.filter(({ verdict }) => verdict != null).map(({ name }) => name) ?? []
-      const change = loadChangeOf(task, wanted, { elapsedMs, ended })
+      const change = loadChangeOf(await withStarts(tasks, task), wanted, { elapsedMs, ended })
       await requireSupport(cluster, task, change.loads)
       await tasks.change(id, change)
       await cluster.request({ id: newId(), op: 'look' })
@@ -122,6 +123,12 @@ async function changeableTask(tasks: ApiParts['tasks'], id: string): Promise<Tas
   const task = await executedTask(tasks, id)
   if (SEARCH_TAG in task.spec.tags) throw new AppError('conflict', msg('change.inSearch'))
   return task
+}
+
+/** The task with the times at which its scenarios have begun, if some wait for others. Only for computing a change. */
+export async function withStarts(tasks: Pick<TaskStore, 'events'>, task: Task): Promise<Task> {
+  const waits = Object.values(task.spec.scenarios ?? {}).some(({ load }) => load.after !== undefined)
+  return waits ? { ...task, spec: allAsStarted(task.spec, await tasks.events(task.runId ?? '')) } : task
 }
 
 /**

@@ -59,7 +59,10 @@ export interface EngineRun {
    * the same applies to iterations that became due while the process was suspended.
    */
   extendLease(untilMs: number): void
-  /** Changes the rates or the numbers of users, where they differ from the current ones. That can raise the limits. */
+  /**
+   * Changes the rates or the numbers of users, where they differ from the current ones. That can raise the limits. With
+   * another `waitMs`, a load that has not begun moves to that time, with its warm-up and its end.
+   */
   setProfile(profile: LoadProfile, growth?: LoadGrowth): void
   /**
    * Changes this engine's share of the arrivals or virtual users, from `fromMs` of the run on. The limits of

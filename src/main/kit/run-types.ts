@@ -28,7 +28,9 @@ export type StageInput = string | Loose<StageSpec> | Loose<UserStage>
 
 /** The fields of `load`. The defaults are those of the command line: 10 virtual users, 10 s. */
 export type LoadInput = {
-  [Field in Exclude<keyof LoadSpec, 'startAfter' | 'shownPer'> | 'users' | 'iterations']?: Field extends 'stages'
+  [
+    Field in Exclude<keyof LoadSpec, 'after' | 'startAfter' | 'shownPer'> | 'users' | 'iterations'
+  ]?: Field extends 'stages'
     ? StageInput[]
     : Field extends 'arrivals' | 'excludeRamp' | 'cutOff'
       ? LoadSpec[Field]
@@ -117,7 +119,7 @@ export interface ScenarioInput
   extends
     Omit<ScenarioSpec, 'load' | 'request' | 'steps' | 'code' | 'transport' | 'auth' | 'headers' | 'tags' | 'vars'>,
     Pick<TaskInput, 'request' | 'steps' | 'code' | 'transport' | 'auth' | 'headers' | 'tags' | 'vars'> {
-  load: LoadInput & { startAfter?: string | number }
+  load: LoadInput & { after?: string | string[]; startAfter?: string | number }
 }
 
 /** A task with one request in short form: the fields of `request`, `load` and `transport` are at the top level. */

@@ -92,7 +92,9 @@ export function notesOnPlan(task: TaskSpec, { by, spec }: SearchPlan): Message[]
     ({ spec: { load, steps = [] } }) => isClosed(load) && steps.some(({ once }) => once === 'user'),
   )
   return [
-    loads.length > 1 && loads.some((load) => load.startAfter ?? totalIterations(load)) && msg('capacity.note.together'),
+    loads.length > 1 &&
+      loads.some((load) => load.after ?? load.startAfter ?? totalIterations(load)) &&
+      msg('capacity.note.together'),
     by === 'users' && !hasTimeGoal && msg('capacity.note.noTimeGoal'),
     by === 'rate' && keepsLogins && msg('capacity.note.logins'),
     leftOut.length > 0 && msg('capacity.note.leftOut', { thresholds: leftOut.join(', ') }),

@@ -82,10 +82,11 @@ export interface LastReport {
  * fixed count of iterations as indexes. Its users give up the iterations that they may have begun since the last report.
  */
 export function progressAfterLoss(load: ClosedLoad, share: Share, atMs: number, last: LastReport): UserProgress[] {
+  const startMs = load.users?.waitMs ?? 0
+  if (atMs < startMs) return []
   const unknown = unknownProgress(load, share, atMs)
   if (load.keepsNumbers !== true) return unknown
   if (plannedIterations(load) === null) return unknown.map((users) => ({ ...users, left: ENDLESS, begun: users.round }))
-  const startMs = load.users?.waitMs ?? 0
   if (atMs <= startMs) return []
   const knownMs = Math.max(startMs + 1, (last.lastHeartbeatMs ?? 0) - REPORT_AGE_MS)
   const since = (count: number): number =>

@@ -130,6 +130,8 @@ export const runText = {
   'node.hot': { en: 'overloaded', 'zh-CN': '过载' },
 
   'event.rate': { en: 'rate {from} → {to}', 'zh-CN': '速率 {from} → {to}' },
+  'event.starts': { en: 'starts', 'zh-CN': '开始' },
+  'event.startsIn': { en: 'starts in {time}', 'zh-CN': '{time} 后开始' },
   'event.users': { en: 'users {from} → {to}', 'zh-CN': '用户 {from} → {to}' },
   'event.rateTo': { en: 'rate → {to}', 'zh-CN': '速率 → {to}' },
   'event.nodeJoined': { en: '{node} joined', 'zh-CN': '{node} 加入' },

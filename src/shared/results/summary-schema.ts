@@ -104,6 +104,7 @@ const event = z.looseObject({
   kind: z.enum([
     'rate-changed',
     'users-changed',
+    'scenario-started',
     'node-joined',
     'node-lost',
     'node-drained',
@@ -221,6 +222,7 @@ const results = {
     lane: text,
     model: z.enum(['open', 'closed']),
     users: count.optional(),
+    measuredFromMs: number.optional(),
     plan: z.array(z.tuple([number, number])).optional(),
     environment: text.optional(),
     profile: z.enum(PROFILES).optional(),

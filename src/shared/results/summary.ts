@@ -176,6 +176,8 @@ export interface RunEvent extends Translatable {
     | 'rate-changed'
     /** Both have `from` and `to`. With `scale`, the rest of the planned load was multiplied by that. */
     | 'users-changed'
+    /** The scenarios in `after` have ended. The load begins now, or `delayMs` later. */
+    | 'scenario-started'
     /** For events about nodes, `detail.node` is the name and `share` the node's share of all arrivals, 0–1. */
     | 'node-joined'
     | 'node-lost'
@@ -341,6 +343,8 @@ export interface Summary extends WithLog, WithTracing {
      * in older results, and for a run with scenarios, which have their own.
      */
     plan?: [number, number][] | undefined
+    /** Only for a scenario that has waited for others: when its load had begun and its warm-up was over, ms of the run. */
+    measuredFromMs?: number | undefined
     /** Name of the environment in which the task was executed, if any. */
     environment?: string | undefined
     /** The profile and the factor with which the run was started, if any. */

@@ -67,7 +67,9 @@ export interface LoadSpec {
   excludeRamp?: boolean
   /** At the end of the duration, iterations send no further step. By default they are completed. */
   cutOff?: boolean
-  /** Only in a scenario: time from the start of the run until this load begins. */
+  /** Only in a scenario: the scenarios that must have ended, on all nodes, before this load begins. */
+  after?: string[]
+  /** Only in a scenario: time until this load begins, from the start of the run or from the end of `after`. */
   startAfter?: string
   /** Spacing of arrivals; default: uniform. */
   arrivals?: 'uniform' | 'poisson'

@@ -273,3 +273,40 @@ describe('a task with several scenarios', () => {
     await world.isIn(other.taskId, 'finished')
   })
 })
+
+describe('a scenario that waits for another', () => {
+  const buy = { load: { rate: 10, duration: '10s', after: ['browse'] } }
+  const failed = { tally: { ...tallyOf(100), failed: 50 } }
+  const aborting = { thresholds: ['errors<1%'], abortOnFail: true }
+
+  test.for([
+    ['a threshold of the other', aborting, {}, failed],
+    ['a threshold of the task', {}, aborting, failed],
+    ['the script of the other', {}, {}, { failure: { message: 'no data', endsRun: true } }],
+  ] as const)('does not begin if %s stops the run with the last sample', async ([, own, whole, last], { world }) => {
+    const scenarios = { browse: { ...SCENARIOS['browse']!, ...own }, buy }
+    const { taskId, runId, ...runs } = await underway(world, { scenarios, ...whole })
+    runs.browse.measure(100, { ...last, last: true })
+    await world.isIn(taskId, 'finished')
+    expect([runs.buy.profiles, runs.buy.stops.length]).toEqual([[], 1])
+    expect((await world.store.summary(runId))?.scenarios?.[1]?.ledger.planned).toBe(0)
+  })
+
+  test('shows no planned end until it begins, and begins although the other has missed a threshold', async ({
+    world,
+  }) => {
+    const scenarios = { browse: { ...SCENARIOS['browse']!, thresholds: ['errors<1%'] }, buy }
+    const { runId, ...runs } = await underway(world, { scenarios })
+    expect(world.view(runId)).toMatchObject({ plannedMs: null, scenarios: [{ plannedMs: 10_000 }, { plan: [[0, 0]] }] })
+    runs.browse.measure(100, { ...failed, last: true })
+    const { waitMs } = await world.until(() => runs.buy.profiles[0])
+    await world.until(() => world.view(runId).scenarios?.[1]?.plannedMs === waitMs! + 10_000)
+  })
+
+  test('is refused by a node for whose longest run both together are too long', async ({ world }) => {
+    world.node('a', { limits: { ...NO_LIMITS, maxDurationMs: 15_000 } })
+    const { taskId } = await world.start({ scenarios: { ...SCENARIOS, buy } })
+    await world.isIn(taskId, 'failed')
+    expect((await world.store.task(taskId))?.reason).toContain('20s')
+  })
+})

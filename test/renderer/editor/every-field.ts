@@ -211,7 +211,11 @@ export const EVERY_FIELD: Record<string, object> = {
   'file of a row': { ...shared, load, request: { url, bodyFile: '{{events.a}}.png' } },
   scenarios: {
     ...shared,
-    scenarios: { workload, weighted, late: { load: { ...load, startAfter: '5s' }, request: { url }, disabled: true } },
+    scenarios: {
+      workload,
+      weighted,
+      late: { load: { ...load, after: ['workload', 'weighted'], startAfter: '5s' }, request: { url }, disabled: true },
+    },
   },
   'inherited fields': {
     ...shared,

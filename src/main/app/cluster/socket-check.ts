@@ -12,6 +12,7 @@ import { withUsers } from '../../../shared/task/workload/changed-load.ts'
 import { SEARCH_TAG, taskLoad, withProfile } from '../../../shared/task/workload/task-load.ts'
 import { lookUpBriefly } from '../../system/look-up.ts'
 import { LIMITS_ARE_CHEAP, readSocketLimits } from '../../system/socket-limits.ts'
+import { allAsStarted, groupsAtOnce } from '../../../shared/task/load/scenario-order.ts'
 
 /** Compares a load with the open files and ports of its nodes: before the start, and when a node gets more of it. */
 
@@ -31,12 +32,14 @@ const FEW_SOCKETS = LIMITS_ARE_CHEAP ? 50 : 900
 
 export async function withSocketWarnings(task: PreparedTask, nodes: readonly NodeShare[]): Promise<PreparedTask> {
   // The users of a search come gradually, so the rush at the first instant is left out.
-  const found = await check(plannedLoads(task.searchPeak ?? task.spec), nodes, task.searchPeak ? 1 : 0)
+  let found: Message[] = []
+  for (const group of groupsAtOnce(workloadsIn(task.searchPeak ?? task.spec)))
+    if (found.length === 0) found = await check(plannedLoads(group), nodes, task.searchPeak ? 1 : 0)
   return { ...task, warnings: [...task.warnings, ...found.map((text) => problem('', text))] }
 }
 
-function plannedLoads(task: TaskSpec): Workload[] {
-  return workloadsIn(task).map(({ spec }) => ({ spec, load: taskLoad(spec).load }))
+function plannedLoads(workloads: readonly { spec: TaskSpec }[]): Workload[] {
+  return workloads.map(({ spec }) => ({ spec, load: taskLoad(spec).load }))
 }
 
 async function check(workloads: Workload[], nodes: readonly NodeShare[], fromMs: number): Promise<Message[]> {
@@ -85,7 +88,9 @@ export class SocketWatch {
     if (task === null) return
     // A search was warned of its highest level, so it is news that it has reached the limit.
     if (!isSearch) for (const { messages } of task.preparation?.warnings ?? []) told.add(messages?.['text']?.key ?? '')
-    const workloads = plannedLoads(task.spec).map((one, i) => withCorners(one, cornersOf(parts[i] ?? { plan: [] })))
+    const workloads = plannedLoads(workloadsIn(allAsStarted(task.spec, view.events))).map((one, i) =>
+      withCorners(one, cornersOf(parts[i] ?? { plan: [] })),
+    )
     for (const warning of await check(workloads, await this.#parts.nodesOf(view), elapsedMs)) {
       if (!told.has(warning.key)) this.#parts.tell(run.id, warning)
       told.add(warning.key)

@@ -10,7 +10,7 @@ import { hasScript } from '../../../shared/task/steps/steps.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import { isLive, requireChangeable } from '../../../shared/task/running/transition.ts'
 import { MASTER_MAY_TAKE_MS, stopWorkers } from '../../api/stops.ts'
-import { elapsedOf } from '../../api/task-commands.ts'
+import { elapsedOf, withStarts } from '../../api/task-commands.ts'
 import {
   findRun,
   onlyOne,
@@ -174,7 +174,7 @@ export async function changeLoad(
     const { store, cluster, commands } = await access.of(task)
     requireChangeable(task)
     const progress = { elapsedMs: (await elapsedOf(store, task, cluster)) ?? 0, ended: [] }
-    if (commands === null) await store.change(task.id, loadChangeOf(task, wanted, progress))
+    if (commands === null) await store.change(task.id, loadChangeOf(await withStarts(store, task), wanted, progress))
     else await commands['task.setLoad']({ id: task.id, ...wanted })
     const { users, scale } = wanted
     const to = users === undefined ? `${scale} times its planned load` : `${users} ${users === 1 ? 'user' : 'users'}`
@@ -261,7 +261,11 @@ async function changeRate(access: StoreAccess, task: Task, value: string, { scen
     })
   const { rate } = wanted
   if (commands !== null) await commands['task.setRate']({ id: task.id, rate, scenario })
-  else await store.change(task.id, rateChangeOf(task, { rate, scenario, elapsedMs: await elapsedOf(store, task) }))
+  else
+    await store.change(
+      task.id,
+      rateChangeOf(await withStarts(store, task), { rate, scenario, elapsedMs: await elapsedOf(store, task) }),
+    )
   process.stdout.write(
     `Changing ${scenario === undefined ? '' : `${scenario} of `}${task.spec.name} to ${formatRate(wanted.rate, shownUnit(task.spec))}.${cluster === null ? '' : await masterNote(cluster)}\n`,
   )

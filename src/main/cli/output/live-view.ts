@@ -24,7 +24,7 @@ import { loadSettingsOf } from '../../../shared/results/views/load-settings.ts'
 import { readWantedLoad } from '../input/wanted-load.ts'
 import type { WantedLoad } from '../../../shared/task/schema/load-change.ts'
 import { plannedUsersAt } from '../../../shared/charts/plan-line.ts'
-import { plannedUsers } from '../../../shared/results/views/planned-users.ts'
+import { endedScenarios, plannedUsers } from '../../../shared/results/views/planned-users.ts'
 import { failedShare } from '../../../shared/results/failed-requests.ts'
 import { mainRequest } from '../../../shared/task/steps/main-request.ts'
 
@@ -216,7 +216,10 @@ export class LiveView {
 }
 
 function usersText(view: RunView, word: ReturnType<typeof words>): string {
-  const users = plannedUsersAt(plannedUsers(view.run.spec, undefined, [], view), view.elapsedMs)
+  const users = plannedUsersAt(
+    plannedUsers(view.run.spec, undefined, endedScenarios(view.scenarios), view),
+    view.elapsedMs,
+  )
   return users === 0 ? '' : `  ${word('usersNow', { n: count(users) })}`
 }
 

@@ -1,4 +1,3 @@
-import { durationInMs } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { keepsUsers } from '../../../shared/task/users/user-rows.ts'
 import type { Timers } from '../schedule/pacer.ts'
@@ -84,7 +83,7 @@ export class Moments {
     const [known, isKept] = [ofUsers.get(user), keepsUsers(spec.load)]
     const beganMs = beganAt - time.startedAt
     // A user that has moved here may have acted elsewhere. At a plain rate, a user exists only from its iteration on.
-    const sinceMs = isKept ? Math.max(durationInMs(spec.load.startAfter), Math.min(time.joinedMs, beganMs)) : beganMs
+    const sinceMs = isKept ? Math.min(time.joinedMs, beganMs) : beganMs
     const expected = known !== undefined && (isKept || known.n === n) ? known.moment : firstFrom(sinceMs)
     const moment = Math.max(expected, firstFrom(dueAt - time.startedAt))
     ofUsers.set(user, { moment: isSingle ? 1 : moment + 1, n })

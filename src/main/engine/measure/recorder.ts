@@ -95,6 +95,7 @@ export class Recorder implements LaneSink {
   readonly #cleanMessages = new Map<string, Text>()
   readonly #details = new ExchangeDetails()
   #startedAt = 0
+  #warmupMs: number
   #warmupEndsAt = -Infinity
   /** Reused for all responses, so that checking allocates nothing. */
   readonly #exchange: Exchange = {
@@ -122,19 +123,26 @@ export class Recorder implements LaneSink {
         ...(names === undefined ? {} : { names }),
       })
     this.#main = newTally()
+    this.#warmupMs = warmupMs
     this.#warmup = warmupMs > 0 ? newTally() : null
   }
 
   /** Sets the start time of the run. */
   begin(startedAt: number): void {
     this.#startedAt = startedAt
-    this.#warmupEndsAt = startedAt + this.#options.warmupMs
+    this.#warmupEndsAt = startedAt + this.#warmupMs
+  }
+
+  /** For a load that has not begun, and has got another start. @param warmupMs ms of the run. */
+  moveWarmupEnd(warmupMs: number): void {
+    this.#warmupEndsAt += warmupMs - this.#warmupMs
+    this.#warmupMs = warmupMs
   }
 
   /** Moves the start after a pause. Iterations that have begun by `now` stay on their side of the warm-up's end. */
   moveStart(startedAt: number, now: number): void {
     this.#startedAt = startedAt
-    if (this.#warmupEndsAt > now) this.#warmupEndsAt = Math.max(now, startedAt + this.#options.warmupMs)
+    if (this.#warmupEndsAt > now) this.#warmupEndsAt = Math.max(now, startedAt + this.#warmupMs)
   }
 
   /** An iteration is due and is passed to the lane at `now`. */

@@ -42,7 +42,7 @@ export interface Feed {
 /** Receives the arrivals that an {@link OpenFeed} drops together. */
 export interface Overflow {
   /** Arrivals of the warm-up and of the run are reported separately. */
-  warmupMs: number
+  warmupMs(): number
   /** The arrivals were due from `fromMs` to `toMs`. */
   dropped(count: number, fromMs: number, toMs: number): void
 }
@@ -121,7 +121,7 @@ export class OpenFeed implements Feed {
 
   #dropBefore(ms: number): void {
     const { schedule } = this
-    const { warmupMs } = this.#overflow
+    const warmupMs = this.#overflow.warmupMs()
     const fromMs = schedule.next
     const untilMs = fromMs < warmupMs ? Math.min(ms, warmupMs) : ms
     const count = schedule.markStartedBefore(untilMs)

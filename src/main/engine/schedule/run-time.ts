@@ -5,7 +5,7 @@ export interface RunTime {
   /** When the load ends, and when it was told to stop; ms of the run. */
   endMs: number
   stopMs: number
-  /** When users have last come from another thread or node, ms of the run. */
+  /** When the load began, or users have last come from another thread or node, ms of the run. */
   joinedMs: number
   /** When the load begins, ms of the run. */
   loadStartMs: number

@@ -22,6 +22,8 @@ import { RunPauses } from './run-pauses.ts'
 import { UserLimit } from '../schedule/user-limit.ts'
 import { StartedNumbers } from '../schedule/started-numbers.ts'
 import type { RunTime } from '../schedule/run-time.ts'
+import { courseOf, movedTo, startOf } from '../../../shared/task/load/held-load.ts'
+import { isSame } from '../../../shared/plain-input.ts'
 
 /** Interval for checking timeouts, opening connections and serving virtual users without a connection. */
 export const HOUSEKEEPING_MS = 25
@@ -83,7 +85,7 @@ export class ThreadRun {
   readonly #pauses: RunPauses
   readonly #limits: ShareLimits
   #share: Share
-  /** With the changes of the number of users. */
+  /** With the changes of its start and of the number of users. */
   #load: ThreadPlan['load']
   /** Number of arrivals in a batch; 0 if the current second is sent without batches. */
   #batchSize = 0
@@ -147,7 +149,7 @@ export class ThreadRun {
     }
     this.#passAt = this.#timers.now()
     this.#parts.recorder.begin(at)
-    this.#parts.lane.setLoadStart?.(at + this.#loadStartMs)
+    this.#parts.lane.setLoadStart?.(at + startOf(this.#load))
     this.#joinedMs = fromMs
     this.#tellTime(this.#passAt)
     this.#tune(0, 0)
@@ -157,10 +159,21 @@ export class ThreadRun {
   /** @param limits new limits for the most recent share. A higher rate can raise them. */
   setProfile(profile: LoadProfile, limits?: Limits, growth?: LoadGrowth): void {
     if (limits !== undefined) this.#setLatestLimits(limits)
+    const isOnlyMoved = this.#moveTo(profile.waitMs) && isSame(courseOf(this.#load), profile)
     if (this.#feed instanceof OpenFeed) this.#feed.schedule.setProfile(profile)
     if (this.#feed instanceof ClosedFeed) this.#load = this.#feed.setUsers(profile)
-    this.#parts.users?.setLoad({ ...this.#load, ...growth })
+    if (!isOnlyMoved) this.#parts.users?.setLoad({ ...this.#load, ...growth })
     this.#replan()
+  }
+
+  /** Returns whether the load has got another start. */
+  #moveTo(startMs: number | undefined): boolean {
+    const moved = movedTo(this.#load, startMs)
+    if (moved === this.#load) return false
+    this.#load = moved
+    this.#parts.recorder.moveWarmupEnd(moved.warmupMs)
+    if (this.#startedAt !== Infinity) this.#parts.lane.setLoadStart?.(this.#startedAt + startOf(moved))
+    return true
   }
 
   setShare(share: Share, fromMs: number, limits: Limits, progress?: UserProgress[]): void {
@@ -208,7 +221,7 @@ export class ThreadRun {
         this.#parts.lastRow,
       )
     return new OpenFeed(new Schedule({ profile: load.profile, arrivals: load.arrivals, share, seed }), start, {
-      warmupMs: load.warmupMs,
+      warmupMs: () => this.#load.warmupMs,
       dropped: (count, fromMs, toMs) => {
         this.#isOverloaded = true
         this.#parts.recorder.plannedAndDropped(count, this.#startedAt + fromMs, this.#startedAt + toMs, this.#passAt)
@@ -268,18 +281,13 @@ export class ThreadRun {
       startedAt: this.#startedAt,
       endMs: this.#feed.endMs,
       stopMs: this.#stopMs,
-      joinedMs: this.#joinedMs,
-      loadStartMs: this.#loadStartMs,
+      joinedMs: Math.max(this.#joinedMs, startOf(this.#load)),
+      loadStartMs: startOf(this.#load),
       activeUsers: () =>
         this.#feed instanceof ClosedFeed
           ? this.#feed.activeAt(now - this.#startedAt)
           : this.#parts.recorder.outstanding,
     })
-  }
-
-  get #loadStartMs(): number {
-    const load = this.#load
-    return (load.model === 'open' ? load.profile : load.users)?.waitMs ?? 0
   }
 
   /** Closes the seconds of a pause, and drops what was due in them. */
@@ -292,7 +300,7 @@ export class ThreadRun {
     for (;;) {
       if (feed instanceof OpenFeed) {
         const toMs = Math.min(untilMs, this.#secondEndMs())
-        recorder.cutOff(feed.takeBefore(Math.min(toMs, this.#parts.plan.load.warmupMs)), true)
+        recorder.cutOff(feed.takeBefore(Math.min(toMs, this.#load.warmupMs)), true)
         recorder.cutOff(feed.takeBefore(toMs))
       }
       if (this.#secondEndMs() > Math.min(untilMs, feed.endMs)) break
@@ -313,7 +321,7 @@ export class ThreadRun {
 
   /** Returns when the batch ends. It never runs past the end of the second, a change of share or the warm-up. */
   #startBatch(nowMs: number): number {
-    const { warmupMs } = this.#parts.plan.load
+    const { warmupMs } = this.#load
     const nextShareMs = this.#pendingLimits[0]?.fromMs ?? Infinity
     const endMs = Math.min(nowMs + BATCH_MS, this.#secondEndMs(), nextShareMs, nowMs < warmupMs ? warmupMs : Infinity)
     this.#batches.startBefore(endMs)

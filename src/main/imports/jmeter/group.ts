@@ -1,7 +1,6 @@
 import { endsByTime } from '../../../shared/task/steps/with-others.ts'
 import { blocksIn, stepsIn, sumOfFlow } from '../../../shared/task/steps/flow.ts'
-import { totalIterations, isClosed } from '../../../shared/task/load/load.ts'
-import { longestFlowPausesMs, parseThinkTime } from '../../../shared/task/steps/steps.ts'
+import { isClosed } from '../../../shared/task/load/load.ts'
 import type { FlowPart, LoadSpec, StepSpec, TransportSpec } from '../../../shared/task/task.ts'
 import { FoundAuth } from '../common/auth.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
@@ -32,11 +31,6 @@ import type { Survey } from './survey.ts'
 import type { ThreadCode } from './thread-code.ts'
 
 /** Converts a thread group to a task of its own. */
-
-/** For an estimate of how long a thread group takes. */
-const SECONDS_PER_REQUEST = 0.5
-const ESTIMATED_REPETITIONS = 10
-const LONGEST_ESTIMATE = 600
 
 interface Context {
   plan: PlanElement
@@ -70,10 +64,6 @@ export interface ReadGroup {
   task: Draft
   /** Time until the group starts, s. */
   delay: number
-  /** Length of its load, s. */
-  seconds: number
-  /** The length depends on the responses. */
-  isEstimated: boolean
 }
 
 export interface OpenGroup {
@@ -223,9 +213,7 @@ export class GroupReader {
       transport: { ...transport, ...connectionsOf(group, sent, { load, isOnce, isOneLoop }) },
     }
     const task = this.#validated(written.coded === undefined ? draft : withGroupCode(draft, written.coded))
-    if (task === null) return null
-    const seconds = secondsOf(task.load!)
-    return { group, task, delay, seconds: seconds ?? estimatedSeconds(task, users), isEstimated: seconds === null }
+    return task && { group, task, delay }
   }
 
   #validated(draft: Draft): Draft | null {
@@ -267,29 +255,6 @@ function withoutUsers(step: StepSpec): StepSpec {
   return typeof embedded === 'object' && embedded.cache === 'user'
     ? { ...step, embedded: { ...embedded, cache: 'iteration' } }
     : step
-}
-
-function secondsOf(load: NonNullable<Draft['load']>): number | null {
-  const { stages, duration, rate } = load
-  const requests = totalIterations(load)
-  if (stages !== undefined) return stages.reduce((sum, stage) => sum + parseFloat(stage.duration), 0)
-  if (requests !== undefined && rate !== undefined) return Math.round((requests / rate) * 10) / 10
-  return requests === undefined && duration !== undefined ? parseFloat(duration) : null
-}
-
-/** Estimates the duration of a load that is given as a number of iterations. */
-function estimatedSeconds({ load = {}, steps, flow, pacing = '0s' }: Draft, users: number): number {
-  const secondsFor = (name: string): number => {
-    const pause = parseThinkTime(steps.find((step) => step.name === name)?.thinkTime ?? '0s')
-    return (pause?.maxMs ?? 0) / 1000 + SECONDS_PER_REQUEST
-  }
-  const ofIteration = Math.max(
-    parseFloat(pacing),
-    sumOfFlow(flow ?? steps.map(({ name }) => name), 'max', secondsFor, ESTIMATED_REPETITIONS) +
-      longestFlowPausesMs(flow, ESTIMATED_REPETITIONS) / 1000,
-  )
-  const seconds = parseFloat(load.ramp ?? '0') + ((totalIterations(load) ?? users) / users) * ofIteration
-  return Math.min(LONGEST_ESTIMATE, Math.ceil(seconds))
 }
 
 /** *Same user on each iteration*. The Open Model Thread Group starts a thread for each arrival. */

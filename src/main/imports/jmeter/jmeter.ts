@@ -201,7 +201,7 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
   const spec = requireTaskSpec({
     ...nameFrom(plan.name),
     ...shared(values, data, limits.usedBy(read.map(({ task }) => task))),
-    ...(read.length === 1 ? taskOf(read[0]!.task) : { scenarios: scenariosOf(read, isSerial, values, notes) }),
+    ...(read.length === 1 ? taskOf(read[0]!.task) : { scenarios: scenariosOf(read, isSerial, values) }),
   })
   noteParts(read, values, notes)
   return {

@@ -83,24 +83,20 @@ export function codedStages(
 }
 
 /** @param isSerial the thread groups run one after the other. */
-export function scenariosOf(
-  read: readonly ReadGroup[],
-  isSerial: boolean,
-  values: PlanValues,
-  notes: ImportNotes,
-): Record<string, object> {
-  const ends = new Map<ReadGroup, number>()
-  const scenarios: Record<string, object> = {}
-  for (const one of read.toSorted((a, b) => phaseOf(a.group) - phaseOf(b.group))) {
-    const { group, task, delay, seconds } = one
-    const earlier = [...ends].filter(([other]) => isSerial || phaseOf(other.group) < phaseOf(group))
-    for (const [other] of earlier)
-      if (other.isEstimated) notes.skip(other.group.name, 'serial', { length: inSeconds(other.seconds) })
-    const begin = Math.max(0, ...earlier.map(([, end]) => end)) + delay
-    const load: LoadSpec = { ...task.load!, ...(begin > 0 ? { startAfter: inSeconds(begin) } : {}) }
-    const name = uniqueName(values.fixed(group.name) ?? group.name, Object.keys(scenarios), 'group')
-    scenarios[name] = { ...taskOf(task), load }
-    ends.set(one, begin + seconds)
+export function scenariosOf(read: readonly ReadGroup[], isSerial: boolean, values: PlanValues): Record<string, object> {
+  const phases = new Map<string, number>()
+  const scenarios: [string, object][] = []
+  for (const { group, task, delay } of read.toSorted((a, b) => phaseOf(a.group) - phaseOf(b.group))) {
+    const earlier = [...phases].filter(([, phase]) => isSerial || phase < phaseOf(group))
+    const last = isSerial ? earlier.slice(-1) : earlier.filter(([, phase]) => phase === earlier.at(-1)![1])
+    const load: LoadSpec = {
+      ...task.load!,
+      ...(last.length > 0 && { after: last.map(([name]) => name) }),
+      ...(delay > 0 && { startAfter: inSeconds(delay) }),
+    }
+    const name = uniqueName(values.fixed(group.name) ?? group.name, [...phases.keys()], 'group')
+    phases.set(name, phaseOf(group))
+    scenarios.push([name, { ...taskOf(task), load }])
   }
-  return scenarios
+  return Object.fromEntries(scenarios)
 }

@@ -31,6 +31,7 @@ import { RunManager } from '../run/run-manager.ts'
 import { WholeRun } from '../run/whole-run.ts'
 import type { EndedRuns } from './ended-runs.ts'
 import { ManifestWriter } from './manifest-writer.ts'
+import { heldLoad } from '../../../shared/task/workload/task-load.ts'
 
 /**
  * After reporting a command as done, the master waits this long before it reports it again, ms. Meanwhile the command
@@ -97,8 +98,10 @@ export class Distributor {
     for (const run of runs) run.readReports(round)
     this.#stopOutdated(round)
     if ((await this.#giveUpLost(round)) === 'fenced') return
+    const isSynced = (run: ActiveRun): boolean => this.#runs.clock.isSynced(run)
+    for (const whole of this.#runs.wholes.values()) whole.startFollowers(round, isSynced)
     for (const run of runs) run.next(round)
-    for (const whole of this.#runs.wholes.values()) whole.prepareStart(round, (run) => this.#runs.clock.isSynced(run))
+    for (const whole of this.#runs.wholes.values()) whole.prepareStart(round, isSynced)
     if ((await this.#manifests.write(this.#all(), round.now)) === 'fenced') return
     for (const task of pending) await this.#reportCarriedOut(task)
   }
@@ -334,12 +337,14 @@ function runOf({ runId }: Task): { runId?: string } {
  * Creates the state of a new run. Divides its load among the usable nodes, and adds an event for each node that is too
  * old for the task. Throws AppError `bad-input` if the load has no end, or if no node may execute any of it.
  */
-export function firstStateOf({ scenario, task, numberings }: TaskPart, wholeId: string, round: Round): ActiveRunState {
+export function firstStateOf(part: TaskPart, wholeId: string, round: Round): ActiveRunState {
+  const { scenario, task, numberings, plannedStartMs } = part
   const opened = openedRun(task, task.runId ?? wholeId, round.now, round.wall)
   const scenarioOf = scenario === null ? {} : { scenarioOf: { runId: wholeId, name: scenario } }
   const required = task.requiredWorkers?.runId === wholeId ? { requiredWorkers: task.requiredWorkers } : {}
   const hasOlderNodes = round.usable().some(({ protocol }) => protocol.minor < 3)
-  const planned = hasOlderNodes ? withoutPhase(opened.load) : opened.load
+  const own = plannedStartMs === undefined ? opened.load : heldLoad(task.spec, plannedStartMs())
+  const planned = hasOlderNodes ? withoutPhase(own) : own
   const load = numberings ? { ...planned, numberings: numberings(hasOlderNodes) } : planned
   const starter = starterOf(task, wholeId)
   const state = { ...opened, ...required, ...(starter && { starter }), load, run: { ...opened.run, ...scenarioOf } }

@@ -9,6 +9,7 @@ import { limitParts, type PartsOf } from '../run/limit-parts.ts'
 import { latestFromMs, latestShare } from '../shares/assignments.ts'
 import { withoutMonitors } from '../../../shared/task/scenarios/without-monitors.ts'
 import { withoutShownPer } from '../../../shared/task/load/written-load.ts'
+import { startOf } from '../../../shared/task/load/held-load.ts'
 
 /** Composes the manifests of all nodes from the active runs, and writes them if they have changed. */
 export class ManifestWriter {
@@ -35,7 +36,7 @@ export class ManifestWriter {
 
   /**
    * A short text that changes whenever the manifests do. The task is left out, because it never changes. The load is
-   * represented by the number of the last command and its change. That is needed because command numbers can repeat
+   * represented by the number of the last command, its change and its start. That is needed because command numbers can repeat
    * after a store was restored from an older copy.
    */
   #fingerprint(runs: readonly ActiveRun[], parts: readonly PartsOf[]): string {
@@ -47,6 +48,7 @@ export class ManifestWriter {
         orderNo,
         wantedRate,
         load.change,
+        startOf(load),
         phase,
         startAt,
         participants.map((participant) => [

@@ -12,6 +12,7 @@ import { seedOf } from '../../../shared/seed.ts'
 import { positionAfterChange } from '../../../shared/task/load/profile-arrivals.ts'
 import {
   cumulative,
+  durationInMs,
   instantOf,
   profileDuration,
   rateAt,
@@ -29,6 +30,7 @@ import {
   type Stamp,
 } from '../shares/assignments.ts'
 import { isSame } from '../../../shared/plain-input.ts'
+import { startOf } from '../../../shared/task/load/held-load.ts'
 
 /**
  * Everything that a master knows about a run except the measurements. It is stored as plain JSON, so that the next
@@ -207,6 +209,12 @@ export type NewNode = Pick<NodeInfo, 'id' | 'boot' | 'name'>
 export function runEvent(atMs: number, kind: RunEvent['kind'], detail: RunEvent['detail'], reason?: Text): RunEvent {
   const { messages, ...shown } = texts({ reason })
   return { atMs, kind, detail: { ...detail, ...shown }, ...(messages === undefined ? {} : { messages }) }
+}
+
+/** The event of a scenario that no longer waits for others. */
+export function startEvent({ run, load }: ActiveRunState): RunEvent {
+  const delayMs = durationInMs(run.spec.load.startAfter)
+  return runEvent(startOf(load) - delayMs, 'scenario-started', delayMs > 0 ? { delayMs } : {})
 }
 
 /** The command for a change of the load. @param event see `changeEvent`. */

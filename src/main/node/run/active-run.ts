@@ -14,7 +14,7 @@ import type { UserProgress } from '../../../shared/results/sample.ts'
 import { endedRun } from '../../../shared/results/views/run-view.ts'
 import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
 import { TIMINGS } from '../../../shared/cluster/timings.ts'
-import { plannedUserCount, type OpenLoad } from '../../../shared/task/load/load.ts'
+import { durationInMs, plannedUserCount, type OpenLoad } from '../../../shared/task/load/load.ts'
 import type { UserNumbering } from '../../../shared/task/load/user-numbering.ts'
 import { withOldPiecesMerged } from '../../../shared/task/load/merged-profile.ts'
 import { positionAfterChange, withEarlierTotal } from '../../../shared/task/load/profile-arrivals.ts'
@@ -65,12 +65,14 @@ import {
   type Participant,
   type PendingCommand,
   runEvent,
+  startEvent,
 } from './active-run-state.ts'
 import { outcomeOfRun, type Outcome } from './end-report.ts'
 import { LastSamples, OVERDUE_MS } from './last-samples.ts'
 import { REDIS_FULL } from '../../../shared/results/redis-full.ts'
 import { changedLoad, changeEvent } from '../../../shared/task/workload/changed-load.ts'
 import type { LoadChange } from '../../../shared/task/task.ts'
+import { movedTo } from '../../../shared/task/load/held-load.ts'
 
 /** How many changes of the load profile are kept. */
 const KEPT_CHANGES = 8
@@ -217,6 +219,15 @@ export class ActiveRun {
 
   #startAt(startAt: number): void {
     Object.assign(this.#state, { phase: 'run', startAt, command: NEW_START } satisfies Partial<ActiveRunState>)
+  }
+
+  /** Lets a load that has waited for other scenarios begin `leadMs` from now, or after its `startAfter`. */
+  startHeld(now: number, leadMs: number): void {
+    const state = this.#state
+    const startMs = elapsedOf(state, now) + leadMs + durationInMs(state.run.spec.load.startAfter)
+    state.load = movedTo(state.load, startMs)
+    state.staged = [...state.staged, startEvent(state)]
+    this.#changed()
   }
 
   // ── Commands of the user ──

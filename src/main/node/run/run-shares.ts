@@ -21,6 +21,7 @@ import {
 import type { ActiveRun } from './active-run.ts'
 import { canReturn, loweredGoals, placeHolders, replacementsFor } from './replacements.ts'
 import type { Round } from './round.ts'
+import { startOf } from '../../../shared/task/load/held-load.ts'
 
 /**
  * How long a joining node may take to get ready, ms. If it reports that it is getting ready, `READY_IF_PREPARING_MS`
@@ -138,7 +139,7 @@ export class RunShares {
 
   #move(run: ActiveRun, round: Round): void {
     const { state } = run
-    const situation = `${round.version} ${state.orderNo} ${state.participants.length}`
+    const situation = `${round.version} ${state.orderNo} ${startOf(state.load)} ${state.participants.length}`
     if (isStable(state) && situation === this.#sharesDecidedFor) return
     this.#sharesDecidedFor = situation
     run.forgetPastShares(round.now)

@@ -28,6 +28,8 @@ import type { MonitoredSeries } from '../../../shared/results/counting/monitored
 import { WholePeriod, withPeriod, type RunPeriod } from './run-period.ts'
 import { SEARCH_TAG } from '../../../shared/task/workload/task-load.ts'
 import type { SummaryMeta } from '../../../shared/results/verdict/summarize.ts'
+import { isHeld } from '../../../shared/task/load/held-load.ts'
+import { stoppingThreshold } from '../../../shared/results/counting/threshold-stop.ts'
 
 /** What the parent run needs from the run of one scenario. `RunManager` implements it. */
 export interface ScenarioRun {
@@ -57,7 +59,7 @@ type SavedWhole = ScenariosState & {
 
 /**
  * The parent run of a task with several scenarios. No node executes it: its results are computed from the runs of the
- * scenarios, which start together. It ends when all of them have.
+ * scenarios, whose clocks start together. It ends when all of them have.
  */
 export class WholeRun {
   /** The task as it was last read from the store; null before the first read. */
@@ -143,6 +145,25 @@ export class WholeRun {
       startTogether(runs, this.#scenarios.length, round, this.monitored)
   }
 
+  /** Starts the load of each scenario whose `after` have all ended, unless the run is being stopped. */
+  startFollowers(round: Round, isSynced: (run: ActiveRun) => boolean): void {
+    const hasEnded = (name: string): boolean =>
+      this.#scenarios.some(({ scenario, summary }) => scenario === name && summary !== null)
+    const due = this.#waiting.filter((run) => run.state.run.spec.load.after!.every(hasEnded) && isSynced(run))
+    if (due.length === 0 || this.task?.status === 'pending-stop') return
+    // The last second of a scenario is not closed yet for the whole run, so its thresholds have not seen it.
+    if (this.mustStop(stoppingThreshold(this.#run.spec, this.#results, true))) return
+    const leadMs = Math.max(...due.map(({ state }) => round.leadTimes(state).commandMs))
+    for (const run of due) run.startHeld(round.now, leadMs)
+  }
+
+  /** The runs of the scenarios that wait for the end of others. */
+  get #waiting(): ActiveRun[] {
+    return this.#scenarios.flatMap(({ run }) =>
+      run?.state.phase === 'run' && run.state.run.endedAt === null && isHeld(run.state.load) ? [run] : [],
+    )
+  }
+
   /** Whether a scenario run was saved after this parent run was last saved. */
   get hasChanges(): boolean {
     return this.#followed !== this.#revisions
@@ -154,14 +175,16 @@ export class WholeRun {
 
   /**
    * Whether all scenarios have to be stopped. That is the case if one of them cannot be executed, or if the task has
-   * `abortOnFail` and one of its thresholds fails. The thresholds of a scenario are checked by its own run.
+   * `abortOnFail` and one of its thresholds fails. The thresholds of a scenario are checked by its own run. Scenarios
+   * that wait for others must not begin once any scenario was stopped or aborted.
    */
-  mustStop(): boolean {
+  mustStop(failingNow: string | null = null): boolean {
     const active = this.#scenarios.filter(({ summary }) => summary === null)
     if (active.every(({ run }) => run?.state.phase === 'stop')) return false
     const { spec, stoppedBy } = this.#run
     if (stoppedBy !== undefined || this.#scenarios.some(({ summary }) => summary?.status === 'failed')) return true
-    const failing = mayAbort(spec) && !(SEARCH_TAG in spec.tags) ? this.#results.failingThreshold : null
+    if (this.#waiting.length > 0 && this.#scenarios.some(wasCutShort)) return true
+    const failing = mayAbort(spec) && !(SEARCH_TAG in spec.tags) ? (failingNow ?? this.#results.failingThreshold) : null
     if (failing !== null) this.#run = { ...this.#run, stoppedBy: failing }
     return failing !== null
   }
@@ -288,6 +311,16 @@ function endedState({ scenario, savedState }: ScenarioRun): object {
   const { version, run, load, lane, nodes, events, aggregate: results, summary } = savedState
   const aggregate = typeof results === 'string' ? results : results.toJSON()
   return { name: scenario, state: { version, run, load, lane, nodes, events, aggregate }, summary }
+}
+
+/** The stop that follows from these reaches the other scenarios only through the task store, a moment later. */
+function wasCutShort({ aggregate, summary, view }: ScenarioRun): boolean {
+  return (
+    summary?.status === 'aborted' ||
+    aggregate.scriptFailure?.endsRun === true ||
+    (mayAbort(view.run.spec) && aggregate.failingThreshold !== null) ||
+    view.events.some(({ kind }) => kind === 'stop-requested' || kind === 'error-limit')
+  )
 }
 
 function samplesIn({ run, aggregate }: ScenarioRun): number {

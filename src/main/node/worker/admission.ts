@@ -5,7 +5,7 @@ import { measure } from '../../../shared/cluster/split.ts'
 import { formatDuration } from '../../../shared/duration.ts'
 import { AppError, errorReason } from '../../../shared/errors.ts'
 import { hashesIn } from '../../../shared/task/stored/large-texts.ts'
-import { profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
+import { HELD_MS, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { hasCode } from '../../../shared/task/code.ts'
 import type { NodeLimits } from '../common/driver.ts'
@@ -13,6 +13,7 @@ import { unknownField } from '../../../shared/task/running/known-fields.ts'
 import { PROTOCOL } from '../common/process.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { plannedCount } from '../../../shared/cluster/added-users.ts'
+import { isHeld } from '../../../shared/task/load/held-load.ts'
 
 export interface Admission {
   /** Display name of the node. */
@@ -57,7 +58,8 @@ export function checkScriptsAllowed({ allowScripts = true }: Pick<NodeLimits, 'a
 
 function checkDuration({ maxDurationMs }: NodeLimits, load: LoadPlan): void {
   if (maxDurationMs === null) return
-  const plannedMs = load.model === 'closed' ? load.durationMs : profileDuration(load.profile)
+  const endMs = load.model === 'closed' ? load.durationMs : profileDuration(load.profile)
+  const plannedMs = endMs !== null && isHeld(load) ? endMs - HELD_MS : endMs
   if (plannedMs !== null && plannedMs <= maxDurationMs) return
   const asked =
     plannedMs === null ? msg('admission.endless') : msg('admission.lasts', { duration: formatDuration(plannedMs) })

@@ -27,6 +27,7 @@ import { UserHandover } from './user-handover.ts'
 import { RunSleep } from './run-sleep.ts'
 import type { RateDemand } from './rate-for-users.ts'
 import { defined } from '../../../shared/records.ts'
+import { isHeld, movedTo, startOf } from '../../../shared/task/load/held-load.ts'
 
 export interface WorkRunDeps {
   engine: Engine
@@ -173,7 +174,10 @@ export class WorkRun {
   /** Follows the newest assignment. `stamp`: of its manifest. */
   follow(assignment: Assignment, stamp: Applied): void {
     const previous = this.#stamp
-    this.#assignment = assignment
+    const { load } = this.#assignment
+    // A load that has begun cannot be moved, even if a cluster state from an older copy decides its start again.
+    const isMoved = !isHeld(load) && startOf(load) !== startOf(assignment.load)
+    this.#assignment = isMoved ? { ...assignment, load: movedTo(assignment.load, startOf(load)) } : assignment
     this.#stamp = stamp
     if (this.#needsOtherUsers) this.#prepareAgain()
     else this.#apply(previous)

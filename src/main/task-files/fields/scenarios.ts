@@ -27,7 +27,7 @@ export function chosenScenario(spec: TaskSpec, name: string | undefined, notes: 
   const chosen = scenarios.find((scenario) => scenario.name === name)
   if (chosen === undefined)
     throw new AppError('bad-input', `The task has no scenario ${name}.`, { hint: didYouMean(name, names) })
-  const { startAfter: _, ...load } = chosen.spec.load
+  const { after: _after, startAfter: _, ...load } = chosen.spec.load
   const ofTask = spec.thresholds.flatMap((expression) =>
     forScenario(expression, { ...chosen.spec, name, load }, names, notes),
   )

@@ -26,6 +26,7 @@ import { reuseEqual } from '../stores/reuse-equal.ts'
 import { meanRateLines, type MeanRates } from '../../../shared/results/counting/mean-rates.ts'
 import { widePoints, type WidePoints, type WidthOptions } from '../../../shared/charts/wide-points.ts'
 import type { RatePeriod } from '../../../shared/format.ts'
+import { endedScenarios } from '../../../shared/results/views/planned-users.ts'
 
 export interface TimeRange {
   fromMs: number
@@ -257,7 +258,13 @@ function usersLine(
     const { run, scenarios } = view.value
     return reuseEqual(
       before,
-      activeUsers(points.value, run.spec, scenario(), run.endedAt === null ? [] : scenarios, view.value),
+      activeUsers(
+        points.value,
+        run.spec,
+        scenario(),
+        run.endedAt === null ? endedScenarios(scenarios) : scenarios,
+        view.value,
+      ),
     )
   })
 }

@@ -4,6 +4,7 @@ import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 import TextField from './fields/TextField.vue'
 import { addScenario } from './scenarios/scenario-form.ts'
+import AwaitedScenarios from './scenarios/AwaitedScenarios.vue'
 import MoreFields from './fields/MoreFields.vue'
 import HourlyGoal from './HourlyGoal.vue'
 import LoadAmount from './load/LoadAmount.vue'
@@ -30,6 +31,7 @@ function separate(): void {
     :unit="draft.workload.stepwise || draft.form.script !== null ? 'iter/s' : 'req/s'"
   >
     <div v-if="draft.scenario" class="fields">
+      <AwaitedScenarios :form="draft.form" :scenario="draft.scenario" />
       <TextField
         v-model="draft.scenario.startAfter"
         path="load.startAfter"

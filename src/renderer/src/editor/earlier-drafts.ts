@@ -14,8 +14,8 @@ import { flowForm, flowNode, SECTIONS, type FlowForm } from './steps/flow-form.t
 /** Converts a draft of an earlier release, which holds some fields as they are in a task, such as its tags. */
 export function upgradedDraft(draft: TaskForm): TaskForm {
   const scenarios = draft.scenarios.map((one) => {
-    const { headers = [], code = {} } = one as Partial<ScenarioForm>
-    return { ...one, headers, code }
+    const { headers = [], code = {}, after = [] } = one as Partial<ScenarioForm>
+    return { ...one, headers, code, after }
   })
   if (Array.isArray(draft.tags)) return { ...withSections(draft), scenarios: scenarios.map(withSections) }
   return { ...upgradedSteps(draft), tags: pairsOf(draft.tags), scenarios: scenarios.map(upgradedScenario) }

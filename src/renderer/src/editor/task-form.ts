@@ -110,6 +110,7 @@ function scenarioForm(name: string, spec: ScenarioSpec, task: TaskSpec): Scenari
     ...workloadForm(spec),
     abortOnFail: spec.abortOnFail ?? task.abortOnFail ?? false,
     disabled: spec.disabled === true,
+    after: [...(spec.load.after ?? [])],
     startAfter: spec.load.startAfter ?? '',
     headers: pairsOf(spec.headers),
     auth: ownAuthForm(auth),
@@ -283,11 +284,15 @@ function sharedTransport({ scenarios, script, transport }: TaskForm): Record<str
 const NO_HTTP = { protocol: 'auto', follow: false }
 
 function scenarioInput(scenario: ScenarioForm, task: TaskForm): Record<string, unknown> {
-  const { load, startAfter, checks, thresholds, abortOnFail, auth, transport } = scenario
+  const { load, after, startAfter, checks, thresholds, abortOnFail, auth, transport } = scenario
   const script = { ...filled({ exec: scenario.script.exec.trim() }), ...named('env', scenario.script.env) }
   const protocol = settingsProtocol(scenario)
   return {
-    load: { ...loadInput(load), ...filled({ startAfter }) },
+    load: {
+      ...loadInput(load),
+      ...(after.length > 0 && { after: after.map((name) => name.trim()) }),
+      ...filled({ startAfter }),
+    },
     ...(task.script === null ? requestsInput(scenario) : {}),
     ...(checks.length === 0 ? {} : { checks: checks.map(checkText) }),
     ...(thresholds.length === 0 ? {} : { thresholds: thresholds.map(thresholdText) }),

@@ -8,6 +8,7 @@ import { sumOfProfiles, wholeLoad } from '../../../shared/task/load/whole-load.t
 import type { Text } from '../locales/use-text.ts'
 import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
 import { shownUnit } from '../../../shared/task/workload/visit-length.ts'
+import { atPlannedStarts, groupsAtOnce } from '../../../shared/task/load/scenario-order.ts'
 
 /** The load of all scenarios together. */
 export interface JoinedLoad {
@@ -19,14 +20,26 @@ export interface JoinedLoad {
 }
 
 export function joinedLoad(spec: TaskSpec): JoinedLoad {
-  const loads = scenarioTasks(enabledSpec(spec)).map((scenario) => taskLoad(scenario.spec).load)
+  const scenarios = scenarioTasks(enabledSpec(spec))
+  const peaks = groupsAtOnce(scenarios).map((group) => peaksOf(loadsOf(group)))
+  const whole = wholeLoad(loadsOf(atPlannedStarts(scenarios)))
+  return {
+    rate: Math.max(...peaks.map(({ rate }) => rate)),
+    users: Math.max(...peaks.map(({ users }) => users)),
+    durationMs: whole.model === 'open' ? profileDuration(whole.profile) : whole.durationMs,
+  }
+}
+
+function loadsOf(scenarios: readonly { spec: TaskSpec }[]): LoadPlan[] {
+  return scenarios.map(({ spec }) => taskLoad(spec).load)
+}
+
+function peaksOf(loads: readonly LoadPlan[]): Pick<JoinedLoad, 'rate' | 'users'> {
   const rates = loads.flatMap((load) => (load.model === 'open' ? [load.profile] : []))
   const users = loads.filter((load) => load.model === 'closed')
-  const whole = wholeLoad(loads)
   return {
     rate: rates.length === 0 ? 0 : peakRate(sumOfProfiles(rates)),
     users: users.length === 0 ? 0 : maxUsers(wholeLoad(users)),
-    durationMs: whole.model === 'open' ? profileDuration(whole.profile) : whole.durationMs,
   }
 }
 

@@ -42,3 +42,9 @@ export function beginsAt({
   const [ms] = users[Math.max(first - 1, 0)] ?? [0]
   return first > 0 && ms > elapsedMs ? ms : null
 }
+
+/** The scenarios for whose end a scenario still waits. */
+export function awaitedNow({ run, scenarios = [] }: RunView, name: string | undefined): string[] {
+  const after = name === undefined ? [] : (run.spec.scenarios?.[name]?.load.after ?? [])
+  return after.filter((other) => scenarios.some((one) => one.name === other && !hasEnded(one.status)))
+}

@@ -308,8 +308,6 @@ export const imports = {
   'imports.skipped.cache': 'Only the files of pages are cached. The requests of the plan are always sent.',
   'imports.skipped.at-most': 'The iteration fails if it needs more than {most} repetitions.',
   'imports.skipped.too-many-groups': 'A task can have at most {most} scenarios.',
-  'imports.skipped.serial':
-    'Its length depends on the responses. The next scenario begins after {length}, which is an estimate.',
   'imports.skipped.number-unknown': 'Its value is only known when it is executed; {value} is used.',
   'imports.skipped.pause-unknown': 'The length of this pause is only known when it is executed.',
   'imports.skipped.fraction':

@@ -23,6 +23,7 @@ export const start = {
   'plan.next': '{first}, {second}',
   'plan.user': '1 user',
   'plan.users': '{n} users',
+  'plan.after': 'after the end of {names}',
   'plan.wait': 'wait {duration}',
   'plan.warmup': 'warm up for {duration}',
   'plan.steady': '{load} for {duration}',

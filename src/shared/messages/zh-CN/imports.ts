@@ -270,7 +270,6 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.cache': '只缓存页面的文件，计划中的请求总会发送。',
   'imports.skipped.at-most': '需要重复超过 {most} 次时，迭代失败。',
   'imports.skipped.too-many-groups': '一个任务最多可有 {most} 个场景。',
-  'imports.skipped.serial': '其时长取决于响应。下一个场景在 {length} 后开始，该时长为估计值。',
   'imports.skipped.number-unknown': '其值只有执行时才知道；此处使用 {value}。',
   'imports.skipped.pause-unknown': '停顿的长度只有执行时才知道。',
   'imports.skipped.fraction': '此停顿会保留，但 Artillery 2 会跳过带小数的数值。写成 500ms 这样的值在两者中都有效。',

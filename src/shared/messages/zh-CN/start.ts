@@ -21,6 +21,7 @@ export const start: Record<keyof typeof english, string> = {
   'plan.next': '{first}，{second}',
   'plan.user': '1 个用户',
   'plan.users': '{n} 个用户',
+  'plan.after': '在 {names} 结束后',
   'plan.wait': '等待 {duration}',
   'plan.warmup': '预热 {duration}',
   'plan.steady': '{load}，持续 {duration}',

@@ -3,6 +3,7 @@ import { workloadsIn } from '../../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import type { ThresholdFigures } from '../../task/thresholds/threshold.ts'
 import type { Point } from '../summary.ts'
+import { groupsAtOnce } from '../../task/load/scenario-order.ts'
 
 /** The gauges of k6: the users in the latest second that had any, and the users that were created. */
 export type UserGauges = Record<'vus' | 'vus_max', number>
@@ -10,8 +11,8 @@ export type UserGauges = Record<'vus' | 'vus_max', number>
 /** The gauges before the first second; undefined without a script. */
 export function initialGauges(spec: TaskSpec): UserGauges | undefined {
   if (spec.script === undefined) return undefined
-  const parts = workloadsIn(spec).map((scenario) => scenario.spec)
-  return { vus: 0, vus_max: mostUsers(parts) }
+  const users = groupsAtOnce(workloadsIn(spec)).map((group) => mostUsers(group.map((scenario) => scenario.spec)))
+  return { vus: 0, vus_max: Math.max(...users) }
 }
 
 export function gaugesAfter(gauges: UserGauges, point: Point): UserGauges {

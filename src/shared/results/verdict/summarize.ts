@@ -34,6 +34,7 @@ import { rareCounts, type RareCounts } from '../rare-counts.ts'
 import { withLeft } from '../queue-counts.ts'
 import { queueWarnings } from './queue-warnings.ts'
 import { sharedWarnings } from './shared-warnings.ts'
+import { isHeld } from '../../task/load/held-load.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6
@@ -160,6 +161,9 @@ function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summar
     model: aggregate.load.model,
     ...(aggregate.load.model === 'closed' ? { users: peakUsers(aggregate.load) } : {}),
     ...(!hasScenarios(run.spec) && { plan: levelsOf(aggregate.load, Math.round(aggregate.atMs)) }),
+    ...(run.scenarioOf &&
+      run.spec.load.after &&
+      !isHeld(aggregate.load) && { measuredFromMs: aggregate.load.warmupMs }),
     ...(run.environment === undefined ? {} : { environment: run.environment }),
     ...variant,
     ...mergeServers([run, aggregate.reached]),

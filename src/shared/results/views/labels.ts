@@ -120,6 +120,8 @@ function plainEventText(
         : t('event.rate', { from: rateOf(detail.from), to: rateOf(detail.to ?? detail.rate) })
     case 'users-changed':
       return t('event.users', { from: word('from'), to: word('to') })
+    case 'scenario-started':
+      return t(detail.delayMs ? 'event.startsIn' : 'event.starts', { time: wholeTime(Number(detail.delayMs ?? 0)) })
     case 'node-joined':
       return t('event.nodeJoined', { node })
     case 'node-lost':

@@ -1,4 +1,4 @@
-import { profileDuration, type ClosedLoad } from '../../task/load/load.ts'
+import { HELD_MS, profileDuration, type ClosedLoad } from '../../task/load/load.ts'
 import { wholeLoad } from '../../task/load/whole-load.ts'
 import { hasScenarios, scenarioTasks } from '../../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../task/task.ts'
@@ -10,7 +10,7 @@ import { planOf } from './shown-plan.ts'
  * The corners of the planned number of virtual users, `[[ms, users], …]`, of a task or of one of its scenarios. The
  * last number applies until the end of the run. Empty if all load has a target rate.
  * Includes the changes that the `events` of the run record.
- * @param ended the scenarios of a run that has ended.
+ * @param ended the scenarios that have ended.
  */
 export function plannedUsers(
   spec: TaskSpec,
@@ -29,11 +29,23 @@ export function plannedUsers(
       : []
   })
   if (loads.length === 0) return []
-  const { users, plannedMs } = planOf(loads.length === 1 ? loads[0]! : wholeLoad(loads))
+  const { users, plannedMs } = planOf(loads.length === 1 ? loads[0]! : wholeLoad(loads.map(withOpenEnd)))
   const corners = users ?? [[0, loads.reduce((sum, { connections }) => sum + connections, 0)]]
-  if (plannedMs === null || !hasScenarios(spec)) return corners
+  if (!hasScenarios(spec)) return corners
+  const [lastMs, last] = corners.at(-1)!
+  if (plannedMs === null) return corners.length > 1 && elapsedMs > lastMs ? [...corners, [elapsedMs, last]] : corners
   // Other scenarios may go on.
-  return [...corners, [plannedMs, corners.at(-1)?.[1] ?? 0], [plannedMs, 0]]
+  return [...corners, [plannedMs, last], [plannedMs, 0]]
+}
+
+/** Only loads with an end can be added up over time. */
+function withOpenEnd(load: ClosedLoad): ClosedLoad {
+  return { ...load, durationMs: load.durationMs ?? HELD_MS }
+}
+
+/** The scenarios of a live view that have ended. */
+export function endedScenarios<T extends { verdict?: unknown }>(scenarios: readonly T[] = []): T[] {
+  return scenarios.filter(({ verdict }) => verdict != null)
 }
 
 /** Three iterations keep only three users busy, however many the load has. */

@@ -1,7 +1,7 @@
 import { significant } from '../../format.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import type { RunEvent, Summary } from '../summary.ts'
-import { plannedUsers } from './planned-users.ts'
+import { endedScenarios, plannedUsers } from './planned-users.ts'
 
 export interface Level {
   /** The highest so far; while the run is live, the current one. */
@@ -13,7 +13,7 @@ export interface Level {
 export interface Progress {
   events: readonly RunEvent[]
   elapsedMs: number
-  scenarios?: readonly { name: string; elapsedMs: number }[] | undefined
+  scenarios?: readonly { name: string; elapsedMs: number; verdict?: unknown }[] | undefined
 }
 
 export function progressOf({ run, events, scenarios }: Pick<Summary, 'run' | 'events' | 'scenarios'>): Progress {
@@ -23,7 +23,7 @@ export function progressOf({ run, events, scenarios }: Pick<Summary, 'run' | 'ev
 
 export function reachedUsers(spec: TaskSpec, progress: Progress, isLive = false): Level | null {
   const users = reachedLevel(
-    plannedUsers(spec, undefined, isLive ? [] : progress.scenarios, progress),
+    plannedUsers(spec, undefined, isLive ? endedScenarios(progress.scenarios) : progress.scenarios, progress),
     progress,
     isLive,
   )

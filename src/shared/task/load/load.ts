@@ -309,9 +309,20 @@ export function planBorders(profile: LoadProfile): [ms: number, rate: number][] 
   ]
 }
 
+/**
+ * While a scenario waits for the end of others, its load begins at least this late, ms of the run: in more than a year.
+ * So nodes and results treat it like any load that has not begun. See `held-load.ts`.
+ */
+export const HELD_MS: number = 2 ** 35
+
+/** Like {@link planBorders}, but without a load whose start is not known yet. */
+export function knownBorders(profile: LoadProfile): [ms: number, rate: number][] {
+  return planBorders(profile).filter(([ms]) => ms < HELD_MS)
+}
+
 /** The corners of the number of virtual users or of the target rate. @param endMs for users without a planned end. */
 export function levelsOf(load: LoadPlan, endMs: number): [ms: number, level: number][] {
-  return planBorders(load.model === 'open' ? load.profile : usersUntil(load, load.durationMs ?? endMs))
+  return knownBorders(load.model === 'open' ? load.profile : usersUntil(load, load.durationMs ?? endMs))
 }
 
 /** Default limit per server. Not derived from `maxInFlight`, because one iteration can use several connections. */

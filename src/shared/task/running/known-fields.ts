@@ -45,7 +45,7 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(1, 'startAfter'),
     ...since(2, 'userPool'),
     ...since(3, 'excludeRamp shownPer iterationsPerUser'),
-    ...since(5, 'cutOff'),
+    ...since(5, 'cutOff after'),
   }),
   transport: kind<Spec.TransportSpec>(({ transport }) => [transport], {
     ...since(0, 'protocol timeout keepAlive insecure follow proxy cert key cacert sni resolve connectTo'),

@@ -29,7 +29,7 @@ function momentWarnings(spec: TaskSpec, path: string): Problem[] {
   return momentsIn(spec.flow).flatMap((moment) => {
     const { load } = taskLoad(spec)
     const { atMs, everyMs } = timesOfMoment(moment)
-    const [at, endMs] = [moment.pauseUntil, endsByTime(spec) ? sendingEndMs(load, null) : Infinity]
+    const [at, endMs] = [moment.pauseUntil, endsByTime(spec) && !spec.load.after ? sendingEndMs(load, null) : Infinity]
     if (atMs >= endMs) return changingResult(problem(path, msg('moment.afterEnd', { at, end: formatDuration(endMs) })))
     return atMs < load.warmupMs && everyMs === Infinity
       ? changingResult(problem(path, msg('moment.notMeasured', { at, start: formatDuration(load.warmupMs) })))

@@ -1,5 +1,5 @@
 import { joinPath } from '../../plain-input.ts'
-import type { ScenarioSpec, TaskSpec } from '../task.ts'
+import type { LoadSpec, ScenarioSpec, TaskSpec } from '../task.ts'
 import { partNamedBy } from '../thresholds/group-duration.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { enabledSteps, hasDisabledSteps, type WrittenPaths } from '../steps/enabled-steps.ts'
@@ -28,7 +28,7 @@ export function enabledSpec(spec: TaskSpec, paths: WrittenPaths = new Map()): Ta
     const left = enabledWorkload(scenario, own)
     const at = joinPath('scenarios', name)
     for (const [path, written] of own) paths.set(`${at}.${path}`, `${at}.${written}`)
-    return [[name, left]]
+    return [[name, { ...left, load: afterEnabled(left.load, spec.scenarios!) }]]
   })
   const gone = all.flatMap(([name, { disabled }]) => (disabled === true ? [name] : []))
   if (mayHaveTransactions(spec) && !mayHaveTransactions({ ...spec, scenarios: Object.fromEntries(kept) }))
@@ -39,6 +39,15 @@ export function enabledSpec(spec: TaskSpec, paths: WrittenPaths = new Map()): Ta
   const logins = all.filter(([, scenario]) => providesAuth(scenario, spec))
   const task = logins.length > 0 && logins.every(([name]) => gone.includes(name)) ? withOwnAuth(spec, 'none') : spec
   return { ...task, load, request, thresholds, scenarios: Object.fromEntries(kept) }
+}
+
+/** Instead of a disabled scenario, a load waits for those that this one would have waited for. */
+function afterEnabled({ after, ...load }: LoadSpec, scenarios: Record<string, ScenarioSpec>): LoadSpec {
+  const awaited = new Set(after)
+  for (const name of awaited)
+    if (scenarios[name]?.disabled === true) for (const earlier of scenarios[name].load.after ?? []) awaited.add(earlier)
+  const enabled = [...awaited].filter((name) => scenarios[name]?.disabled !== true)
+  return enabled.length === 0 ? load : { ...load, after: enabled }
 }
 
 /** Like {@link enabledSpec}, but names the thresholds that are left out, so that no run passes without them unnoticed. */

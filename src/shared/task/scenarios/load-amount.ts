@@ -31,7 +31,7 @@ export function loadAmount(task: TaskSpec): { lines: Message[]; notes: Message[]
   })
   // Peaks at different times must not be added.
   const canAdd = amounts.every(
-    ({ perSecond, spec: { load } }) => perSecond !== null && !load.stages && !load.startAfter,
+    ({ perSecond, spec: { load } }) => perSecond !== null && !load.stages && !load.startAfter && !load.after,
   )
   if (amounts.length > 1 && canAdd)
     lines.push(msg('amount.together', { visits: aboutPerHour(amounts.reduce((sum, one) => sum + one.perSecond!, 0)) }))

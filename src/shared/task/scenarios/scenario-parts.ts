@@ -5,6 +5,7 @@ import type { LoadChange, Task, TaskSpec } from '../task.ts'
 import { rpsOf } from '../load/script-load.ts'
 import type { UserNumbering } from '../load/user-numbering.ts'
 import { numberingsOf } from './user-numbers.ts'
+import { plannedStarts } from '../load/scenario-order.ts'
 
 /**
  * While a task with scenarios runs, the master manages an ordinary task and run for each scenario. Their ids are the id
@@ -19,6 +20,8 @@ export interface TaskPart {
   task: Task
   /** Only for a scenario. */
   numberings?: (hasOlderNodes: boolean) => Record<string, UserNumbering>
+  /** Only for a scenario with `after`, see `plannedStarts`. */
+  plannedStartMs?: () => number
 }
 
 export function partId(id: string, index: number): string {
@@ -41,6 +44,7 @@ export function executedParts(task: Task): TaskPart[] {
   return scenarios.map(({ name, spec }, index) => ({
     scenario: name,
     numberings: (hasOlderNodes) => numberingsOf(specs, index, hasOlderNodes),
+    ...(spec.load.after && { plannedStartMs: () => plannedStarts(scenarios).get(name)! }),
     task: {
       ...task,
       id: partId(task.id, index),

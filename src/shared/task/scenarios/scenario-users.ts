@@ -1,10 +1,11 @@
 import { parseDuration } from '../../duration.ts'
-import { compileLoad, plannedUserCount, profileDuration, userStages } from '../load/load.ts'
+import { compileLoad, plannedUserCount, userStages } from '../load/load.ts'
 import type { UserReuse } from '../load/user-numbering.ts'
 import type { TaskSpec } from '../task.ts'
 import { gracefulRampDownMs, preAllocatedOf, withMaxDuration } from '../load/script-load.ts'
 import { scenarioOptions } from '../script.ts'
 import { gracefulStopMs } from '../steps/steps.ts'
+import { sendingEndMs } from '../load/run-rates.ts'
 
 /**
  * Numbers the virtual users of the scenarios of a script. Scripts choose an account by `__VU`, so scenarios that run at
@@ -195,8 +196,8 @@ export function userShares(scenarios: readonly Scenario[]): number[] {
 function usersOf(scenario: Scenario): Users {
   const load = withMaxDuration(scenario, compileLoad(scenario.load))
   const fromMs = parseDuration(scenario.load.startAfter ?? '') ?? 0
-  const toMs =
-    (load.model === 'open' ? profileDuration(load.profile) : (load.durationMs ?? Infinity)) + graceMs(scenario)
+  // One that waits for others can run at any time.
+  const toMs = scenario.load.after === undefined ? sendingEndMs(load, null) + graceMs(scenario) : Infinity
   return load.model === 'closed'
     ? { count: plannedUserCount(load), initial: plannedUserCount(load), fromMs, toMs, hasRate: false }
     : { count: load.maxInFlight, initial: preAllocatedOf(scenario, load) || 1, fromMs, toMs, hasRate: true }

@@ -18,7 +18,7 @@ export function hasScenarios(spec: TaskSpec): spec is TaskSpec & { scenarios: Re
 
 /**
  * Converts each scenario to an ordinary task, including the fields that it inherits. Unlike ordinary tasks, these can
- * have `load.startAfter`. Returns an empty list for a task without scenarios.
+ * have `load.after` and `load.startAfter`. Returns an empty list for a task without scenarios.
  */
 export function scenarioTasks(whole: TaskSpec): { name: string; spec: TaskSpec }[] {
   const { scenarios = {}, data, ...task } = withoutMonitors(whole)

@@ -171,13 +171,29 @@ export const loadObject = z.strictObject(loadShape).meta(LOAD_META)
 export const scenarioLoadObject = z
   .strictObject({
     ...loadShape,
+    after: field(readScenarioNames, {
+      description: 'The scenario, or a list of scenarios, that must have ended before this load begins.',
+      anyOf: [{ type: 'string' }, { type: 'array', items: { type: 'string' }, minItems: 1 }],
+      examples: ['create'],
+    }).optional(),
     startAfter: field(
       readDuration(0),
-      durationMeta('Time from the start of the run until this load begins.', ['1m']),
+      durationMeta('Time until this load begins: from the start of the run, or from the end of `after`.', ['1m']),
     ).optional(),
   })
   .meta(LOAD_META)
 export const stageKeys = Object.keys(stageObject.shape)
+
+function readScenarioNames(value: unknown, refuse: Refuse): string[] | undefined {
+  return writtenNames(value) ?? refuse(msg('after.invalid', { value: show(value) }), msg('after.example'))
+}
+
+/** The names in `load.after`; null if it is neither a name nor a list of names. YAML reads a name like 1 as a number. */
+export function writtenNames(value: unknown): string[] | null {
+  const names: unknown[] = [value].flat()
+  const areNames = names.length > 0 && names.every((name) => typeof name === 'string' || typeof name === 'number')
+  return areNames ? [...new Set(names.map(String))] : null
+}
 
 /**
  * Reports fields that exclude or require each other. Tests only which fields are present, so that it also works if

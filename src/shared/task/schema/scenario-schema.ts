@@ -3,13 +3,15 @@ import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/task.ts'
 import { msg as flowMsg } from '../../messages/en/flow.ts'
 import { isSame, joinPath } from '../../plain-input.ts'
-import { show } from '../../suggest.ts'
-import { scenarioLoadObject } from './load-schema.ts'
+import { didYouMean, show } from '../../suggest.ts'
+import { scenarioLoadObject, writtenNames } from './load-schema.ts'
 import { scriptPartObject } from './script-schema.ts'
 import { SCENARIO, toProblems, type KnownKeys } from './task-problems.ts'
 import { workloadShape } from './workload-schema.ts'
 import { defined, isRecord } from '../../records.ts'
 import { disabledField } from './step-schema.ts'
+import { awaitedBy } from '../load/scenario-order.ts'
+import { parseDuration } from '../../duration.ts'
 
 /**
  * Reads the scenarios of a task: several workloads that run at the same time. Each is validated like a task of its own,
@@ -32,7 +34,7 @@ export const scenarioRecord = z
     minProperties: 1,
     maxProperties: MAX_SCENARIOS,
     description:
-      'Several workloads that run at the same time, by name. Each has its own load, and uses the fields of the task that it lacks.',
+      'Several workloads that run at the same time or one after the other, by name. Each has its own load, and uses the fields of the task that it lacks.',
   })
 
 /** Fields of a task or scenario, as written or as read by the schema. */
@@ -146,12 +148,29 @@ export function scenarioListProblems(task: Fields): Problem[] {
     : []
   return [
     ...names.flatMap((name, i) => nameProblems(name, names.slice(0, i))),
+    ...orderProblems(scenarios),
     ...(task['load'] === undefined ? [] : [problem('load', msg('scenario.ownLoad'), msg('scenario.moveLoad'))]),
     ...(task['relogin'] === undefined || scenarios.some(([, own]) => logsIn(task, own))
       ? []
       : [problem('relogin', flowMsg('relogin.needsLogin'), flowMsg('relogin.markLogin'))]),
     ...unused.map((name) => problem(name, msg('scenario.unusedField', { field: name }), msg('hint.remove'))),
   ]
+}
+
+/** Reports scenarios that would wait for ever. */
+function orderProblems(scenarios: readonly [name: string, scenario: Fields][]): Problem[] {
+  const afters = new Map(scenarios.map(([name, { load }]) => [name, writtenNames(objectOf(load)?.['after']) ?? []]))
+  return [...afters].flatMap(([name, after]) => {
+    const at = `${joinPath('scenarios', name)}.load.after`
+    const others = [...afters.keys()].filter((other) => other !== name)
+    const unknown = after.find((other) => !afters.has(other))
+    if (unknown !== undefined) {
+      const hint = parseDuration(unknown) === null ? didYouMean(unknown, others) : msg('after.useStartAfter')
+      return [problem(at, msg('after.unknown', { name: show(unknown) }), hint)]
+    }
+    const isCircle = awaitedBy(name, (one) => afters.get(one)).has(name)
+    return isCircle ? [problem(at, msg('after.circle', { name: show(name) }), msg('after.breakCircle'))] : []
+  })
 }
 
 function nameProblems(name: string, before: readonly string[]): Problem[] {

@@ -124,7 +124,7 @@ const keys: KnownKeys = {
   ...commonKeys,
   'data.*': Object.keys(dataObject.shape),
   'rateLimits.*': Object.keys(limitObject.shape),
-  'scenarios.NAME.load': ['startAfter'],
+  'scenarios.NAME.load': ['after', 'startAfter'],
   ...monitorKeys,
   ...tracingKeys,
   imported: Object.keys(importObject.shape),

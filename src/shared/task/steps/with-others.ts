@@ -3,6 +3,7 @@ import { hasWord, usedByCode } from '../code/code-mentions.ts'
 import type { Moment, Take } from '../flow-action.ts'
 import type { TaskSpec } from '../task.ts'
 import { blocksIn, sumOfFlow } from './flow.ts'
+import { earlierScenarios } from '../load/scenario-order.ts'
 
 /** What the users of a task without scenarios do with others: the queues that they use, and the moments that they await. */
 
@@ -64,27 +65,44 @@ export function longestWaitsMs(flow: TaskSpec['flow'] = []): number {
   return latest + repeated
 }
 
-/** Moves each scenario behind those that fill its queues or set shared values, so that a single iteration of it finds a value. */
-export function giversFirst<T extends { spec: TaskSpec }>(workloads: readonly T[]): T[] {
+interface Workload {
+  name?: string
+  spec: TaskSpec
+}
+
+/**
+ * Moves each scenario behind those that it waits for, and those that fill its queues or set shared values, so that a
+ * single iteration of it finds a value.
+ */
+export function giversFirst<T extends Workload>(workloads: readonly T[]): T[] {
   const [left, ordered] = [[...workloads], [] as T[]]
   while (left.length > 0) {
-    const ready = left.find((one) => !left.some((other) => fills(other, one)))
-    ordered.push(...left.splice(left.indexOf(ready ?? earliestGiver(left)), 1))
+    const free = left.filter((one) => !left.some((other) => isAwaited(other, one)))
+    const ready = free.find((one) => !left.some((other) => fills(other, one)))
+    ordered.push(...left.splice(left.indexOf(ready ?? earliestGiver(free, left)), 1))
   }
   return ordered
 }
 
 /** For scenarios that depend on each other. */
-function earliestGiver<T extends { spec: TaskSpec }>(all: readonly T[]): T {
+function earliestGiver<T extends Workload>(free: readonly T[], all: readonly T[]): T {
   const startMs = ({ spec }: T): number => parseDuration(spec.load.startAfter ?? '0s') ?? 0
-  return all.toSorted((a, b) => startMs(a) - startMs(b)).find((one) => all.some((other) => fills(one, other)))!
+  const byStart = free.toSorted((a, b) => startMs(a) - startMs(b))
+  return byStart.find((one) => all.some((other) => fills(one, other))) ?? byStart[0]!
 }
 
-/** The scenarios on whose values the named one depends, also through others, in the order of {@link giversFirst}. */
+/** The scenarios on which the named one depends, also through others, in the order of {@link giversFirst}. */
 export function giversOf(scenarios: readonly { name: string; spec: TaskSpec }[], name: string | undefined): TaskSpec[] {
   const needed = new Set(scenarios.filter((one) => one.name === name))
-  for (const taker of needed) for (const other of scenarios) if (fills(other, taker)) needed.add(other)
+  const earlier = earlierScenarios(scenarios)
+  for (const taker of needed)
+    for (const other of scenarios)
+      if (isAwaited(other, taker) || (fills(other, taker) && !earlier.get(other.name)!.has(name!))) needed.add(other)
   return giversFirst([...needed].slice(1)).map(({ spec }) => spec)
+}
+
+function isAwaited({ name }: Workload, by: Workload): boolean {
+  return name !== undefined && by.spec.load.after?.includes(name) === true
 }
 
 function fills(giver: { spec: TaskSpec }, taker: { spec: TaskSpec }): boolean {

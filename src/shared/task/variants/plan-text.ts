@@ -10,11 +10,14 @@ import { shownUnit } from '../workload/visit-length.ts'
 import { peakOfLimit, usedLimits } from '../steps/rate-limits.ts'
 import { endOf } from './profiles.ts'
 import { peakOf } from '../load/scaled-load.ts'
+import { atPlannedStarts } from '../load/scenario-order.ts'
 
 /** The load of a prepared task in words: a title, and a line for the task or for each of its scenarios. */
 export function planText(task: TaskSpec): Message[] {
   const parts = workloadsIn(task)
-  const ends = parts.map(({ spec: { load } }) => (totalIterations(load) === undefined ? endOf(load) : null))
+  const ends = atPlannedStarts(parts).map(({ spec: { load } }) =>
+    totalIterations(load) === undefined ? endOf(load) : null,
+  )
   const title = variantName(variantOf(task))
   return [
     ends.includes(null) ? title : msg('plan.title', { title, duration: formatDuration(Math.max(...ends.map(Number))) }),
@@ -25,8 +28,9 @@ export function planText(task: TaskSpec): Message[] {
 }
 
 function loadText(spec: TaskSpec): Message {
-  const { stages, startAfter, warmup, userPool } = spec.load
+  const { stages, after, startAfter, warmup, userPool } = spec.load
   return [
+    ...(after === undefined ? [] : [msg('plan.after', { names: after.join(', ') })]),
     ...(durationInMs(startAfter) === 0 ? [] : [msg('plan.wait', { duration: startAfter! })]),
     ...(durationInMs(warmup) === 0 ? [] : [msg('plan.warmup', { duration: warmup! })]),
     ...(stages === undefined ? steadyText(spec) : stageTexts(spec)),

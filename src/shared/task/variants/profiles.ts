@@ -115,9 +115,10 @@ function totalOf(shape: Shape): number {
 
 /** The fields of a load that say neither how much is sent, nor for how long. */
 function settingsOf(load: LoadSpec): LoadSpec {
-  const { warmup, startAfter, arrivals, shownPer, excludeRamp, cutOff } = load
+  const { warmup, after, startAfter, arrivals, shownPer, excludeRamp, cutOff } = load
   return defined<LoadSpec>({
     warmup,
+    after,
     startAfter,
     arrivals,
     shownPer,
@@ -171,7 +172,8 @@ function smokeLoads(workloads: readonly Workload[], durationMs: number | null): 
   return workloads.map((workload) => {
     const ownMs = durationInMs(workload.load.startAfter)
     const load = smokeLoad(workload, isSideJob(workload, workloads) ? null : durationMs)
-    return startingAt(load, Math.min(ownMs, starts.indexOf(ownMs) * turnMs))
+    const { after } = workload.load
+    return startingAt({ ...load, ...(after && { after }) }, Math.min(ownMs, starts.indexOf(ownMs) * turnMs))
   })
 }
 
@@ -195,7 +197,8 @@ function inOrder(before: readonly LoadSpec[], after: readonly LoadSpec[]): LoadS
   for (const [i, startMs] of [...starts.entries()].sort(([, a], [, b]) => a - b)) {
     const moved = before.flatMap((other, k) => {
       const gapMs = startMs - (endOf(other) ?? Infinity)
-      return gapMs < 0 ? [] : [{ gapMs, endMs: endOf(placed[k]!)! }]
+      // The times of a scenario with `after` are not those of the run.
+      return gapMs < 0 || (before[i]!.after ?? other.after) !== undefined ? [] : [{ gapMs, endMs: endOf(placed[k]!)! }]
     })
     if (moved.length === 0) continue
     const lastEndMs = Math.max(...moved.map(({ endMs }) => endMs))

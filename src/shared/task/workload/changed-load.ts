@@ -3,18 +3,14 @@ import { changedProfile, taskLoad, withinTotals, withProfile } from './task-load
 import { planBorders, profileDuration, rateAt, until, usersAt, usersUntil } from '../load/load.ts'
 import type { ClosedLoad, LoadPlan, LoadProfile, OpenLoad } from '../load/load.ts'
 import { scaledUsers } from '../load/scaled-load.ts'
+import { movedTo, startingAt, startOf } from '../load/held-load.ts'
+import { asStarted, type LoadEvent } from '../load/scenario-order.ts'
 
 /** Changes of the load during a run. The master applies them, and screens repeat them from the events of the run. */
 
-/** What this file needs of a `RunEvent`. */
-interface LoadEvent<Kind = string> {
-  atMs: number
-  kind: Kind
-  detail: Record<string, string | number | boolean | null>
-}
-
-/** The load after a change that takes effect at `atMs` of the run. `spec` is a task or one scenario. */
-export function changedLoad(spec: TaskSpec, load: LoadPlan, atMs: number, change: LoadChange): LoadPlan {
+/** The load after a change that takes effect at `atMs` of the run. `written` is a task or one scenario. */
+export function changedLoad(written: TaskSpec, load: LoadPlan, atMs: number, change: LoadChange): LoadPlan {
+  const spec = startingAt(written, startOf(load))
   const changed =
     load.model === 'closed'
       ? withUsers(load, changedUsers(spec, load, atMs, change))
@@ -23,7 +19,7 @@ export function changedLoad(spec: TaskSpec, load: LoadPlan, atMs: number, change
 }
 
 export function withUsers(load: ClosedLoad, users: LoadProfile): ClosedLoad {
-  return { ...load, users, ...(load.isSearch && { durationMs: profileDuration(users) }) }
+  return { ...movedTo(load, users.waitMs), users, ...(load.isSearch && { durationMs: profileDuration(users) }) }
 }
 
 /** The event for the latest change of a load. Null if a search has only extended it. */
@@ -38,16 +34,19 @@ export function changeEvent(before: LoadPlan, after: LoadPlan): LoadEvent<'users
   }
 }
 
-/** The planned load with the changes that the events of its run record. @param endMs the length of that run. */
+/** The planned load with the start and the changes that the events of its run record. @param endMs the length of that run. */
 export function loadAfterEvents(spec: TaskSpec, events: readonly LoadEvent[], endMs: number): LoadPlan {
-  return events.reduce((load, { kind, atMs, detail: { to, scale, overMs } }) => {
-    if (kind !== (load.model === 'closed' ? 'users-changed' : 'rate-changed') || typeof to !== 'number') return load
-    return changedLoad(spec, load, atMs, {
-      ...(typeof scale === 'number' ? { scale } : load.model === 'closed' ? { users: to } : { rate: to }),
-      ...(typeof overMs === 'number' && { overMs }),
-      ...(load.isSearch && { forMs: Math.max(0, endMs - atMs) }),
-    })
-  }, taskLoad(spec).load)
+  return events.reduce(
+    (load, { kind, atMs, detail: { to, scale, overMs } }) => {
+      if (kind !== (load.model === 'closed' ? 'users-changed' : 'rate-changed') || typeof to !== 'number') return load
+      return changedLoad(spec, load, atMs, {
+        ...(typeof scale === 'number' ? { scale } : load.model === 'closed' ? { users: to } : { rate: to }),
+        ...(typeof overMs === 'number' && { overMs }),
+        ...(load.isSearch && { forMs: Math.max(0, endMs - atMs) }),
+      })
+    },
+    taskLoad(asStarted(spec, events)).load,
+  )
 }
 
 /** The number of virtual users, or the target rate. */

@@ -3,6 +3,7 @@ import {
   defaultMaxInFlight,
   dueBefore,
   endAfter,
+  HELD_MS,
   plannedIterations,
   plannedTotal,
   profileDuration,
@@ -20,6 +21,7 @@ import type { TaskSpec } from '../task.ts'
 import { scenarioOptions } from '../script.ts'
 import { scaledLimit } from '../load/scaled-load.ts'
 import { rowsPerIteration } from '../steps/loop-rows.ts'
+import { movedTo, startingAt } from '../load/held-load.ts'
 
 /** The tag of the run that sends the load of a capacity search. Nodes of every release accept tags. */
 export const SEARCH_TAG = 'capacity_search'
@@ -79,6 +81,15 @@ export function taskLoad(
     : { load: { ...load, profile: endAfter(load.profile, limiting.iterations) }, endsWith: limiting }
 }
 
+/**
+ * The load of a scenario with `after` until it is started.
+ * @param plannedStartMs is added if it is known, so that a node can tell how long the run will take.
+ */
+export function heldLoad(spec: TaskSpec, plannedStartMs: number): LoadPlan {
+  const { load } = taskLoad(startingAt(spec, 1))
+  return movedTo(load, HELD_MS + (plannedStartMs === Infinity ? 0 : Math.round(plannedStartMs)))
+}
+
 /** The load of a search before its first level. */
 function idleLoad(load: LoadPlan, limiting: LimitingData | null): LoadPlan {
   const durationMs = load.model === 'open' ? profileDuration(load.profile) : load.durationMs!
@@ -122,7 +133,7 @@ export function withProfile(spec: TaskSpec, load: OpenLoad, profile: LoadProfile
       ? defaultMaxInFlight(profile, timeoutMs, longestThinkMs(spec))
       : scaledLimit(limit, load.limitScale)
   return {
-    ...load,
+    ...movedTo(load, profile.waitMs),
     profile,
     maxConnections: Math.max(load.maxConnections, scaledLimit(connections, load.limitScale)),
     maxInFlight: Math.max(load.maxInFlight, maxInFlight),

@@ -18,7 +18,7 @@ describe('OpenFeed', () => {
     const feed = new OpenFeed(
       new Schedule({ profile: constant(100, 2000), share: [{ from: 0, to: 1 }], arrivals: 'uniform', seed: 1 }),
       (ms) => started.push(ms) > 0,
-      { warmupMs: 0, dropped: () => {} },
+      { warmupMs: () => 0, dropped: () => {} },
     )
     feed.startDue(1500, 1000)
     expect(started).toHaveLength(100)
@@ -33,7 +33,7 @@ describe('OpenFeed', () => {
     const counted = { warmup: 0, run: 0 }
     const schedule = new Schedule({ profile: constant(1e7, 2000), share: [{ from: 0, to: 1 }], arrivals, seed: 1 })
     const feed = new OpenFeed(schedule, () => ++single <= 10, {
-      warmupMs: 500,
+      warmupMs: () => 500,
       dropped: (count, fromMs, toMs) => {
         expect(fromMs < 500).toBe(toMs <= 500)
         counted[fromMs < 500 ? 'warmup' : 'run'] += count

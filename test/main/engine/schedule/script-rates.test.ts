@@ -20,7 +20,10 @@ function loadOf(load, startTime?: string) {
 function started({ profile }, { share = WHOLE, isFree = (_: number) => true } = {}) {
   const all: { ms: number; n: number }[] = []
   const schedule = new Schedule({ profile, share, arrivals: 'uniform', seed: 1 })
-  const feed = new OpenFeed(schedule, (ms, n) => isFree(ms) && all.push({ ms, n }) > 0, { warmupMs: 0, dropped() {} })
+  const feed = new OpenFeed(schedule, (ms, n) => isFree(ms) && all.push({ ms, n }) > 0, {
+    warmupMs: () => 0,
+    dropped() {},
+  })
   feed.numbers = new StartedNumbers()
   for (let ms = 1000; !feed.ended(ms); ms += 1000) feed.startDue(ms, ms)
   return all

@@ -193,10 +193,10 @@ describe('the load of a thread group', () => {
         'testname="Shop" enabled="true"><boolProp name="TestPlan.serialize_threadgroups">true</boolProp>',
       )
     const timed = await importPlan(groups({ name: 'A', loops: -1, seconds: 60 }, { name: 'B' }))
-    expect(timed.spec.scenarios).toMatchObject({ A: {}, B: { load: { startAfter: '1m' } } })
+    expect(timed.spec.scenarios).toMatchObject({ A: {}, B: { load: { after: ['A'] } } })
     expect(timed.skipped).toEqual([])
     const counted = await importPlan(groups({ name: 'A', users: 2, loops: 20, ramp: 4 }, { name: 'B' }))
-    expect(counted.spec.scenarios).toMatchObject({ A: {}, B: { load: { startAfter: '14s' } } })
-    expect(skippedOf(counted)).toEqual({ A: 'serial' })
+    expect(counted.spec.scenarios).toMatchObject({ A: {}, B: { load: { after: ['A'] } } })
+    expect(counted.skipped).toEqual([])
   })
 })

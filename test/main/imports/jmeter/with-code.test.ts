@@ -200,8 +200,8 @@ it('executes the setup once, and a larger one as an earlier scenario', async () 
   const stages = Object.values(small.spec.scenarios!).map(({ steps }) => steps!.flatMap(({ once }) => once ?? []))
   expect(stages).toEqual([['setup', 'setup', 'setup', 'teardown'], []])
   expect(small.skipped).toEqual([])
-  expect(large.spec.scenarios!['Users']!.load.startAfter).toBe('1s')
-  expect(skippedOf(large)).toEqual({ Setup: 'serial' })
+  expect(large.spec.scenarios!['Users']!.load.after).toEqual(['Setup'])
+  expect(large.skipped).toEqual([])
 })
 
 it.each([

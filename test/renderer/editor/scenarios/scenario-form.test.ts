@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft-storage.ts'
 import {
   addScenario,
+  awaitableBy,
   insertScenario,
   removeScenario,
   renameScenario,
@@ -166,4 +167,17 @@ test('an import into a scenario sets the transport of that scenario only, and ke
     { transport: { follow: true, timeout: '3s' } },
     { transport: { follow: false }, env: { OLD: 'o', NEW: 'n' } },
   ])
+})
+
+test('a scenario keeps waiting when the other is renamed or removed, and cannot wait for its followers', () => {
+  const load = (after?: string) => ({ load: { rate: 1, duration: '1s', after } })
+  const form = taskForm(
+    requireTaskSpec({ request: { url: 'http://h/' }, scenarios: { a: load(), b: load('a'), c: load('b') } }),
+  )
+  const afters = () => Object.values(requireTaskSpec(specInput(form)).scenarios!).map((one) => one.load.after)
+  expect(form.scenarios.map((one) => awaitableBy(form, one))).toEqual([[], ['a'], ['a', 'b']])
+  renameScenario(form, 0, 'first')
+  expect(afters()).toEqual([undefined, ['first'], ['b']])
+  removeScenario(form, 1)
+  expect(afters()).toEqual([undefined, ['first']])
 })

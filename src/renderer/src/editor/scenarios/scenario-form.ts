@@ -12,6 +12,7 @@ import { deepCopy } from '../fields/deep-copy.ts'
 import { freeName } from '../fields/free-name.ts'
 import { flowForm } from '../steps/flow-form.ts'
 import { canHaveSteps, makeStepwise, stepBeside } from '../steps/step-order.ts'
+import { awaitedBy } from '../../../../shared/task/load/scenario-order.ts'
 
 /** The requests and the load of a task, or of one of its scenarios. */
 export interface WorkloadForm extends StepsForm {
@@ -23,7 +24,9 @@ export interface WorkloadForm extends StepsForm {
 export interface ScenarioForm extends WorkloadForm {
   name: string
   disabled: boolean
-  /** Time from the start of the run; empty: at once. */
+  /** The names of the scenarios whose end it waits for. */
+  after: string[]
+  /** Time from the start of the run, or from the end of `after`; empty: at once. */
   startAfter: string
   /** If `auth` or `transport` is null, the scenario inherits that setting from the task. */
   auth: AuthForm | null
@@ -104,7 +107,8 @@ export function makeStepsForCode(form: ScenariosForm): void {
 /** Inserts a copy of a scenario. Returns its index. */
 export function insertScenario(form: ScenariosForm, index: number, scenario: ScenarioForm): number {
   makeScenarios(form)
-  form.scenarios.splice(index, 0, { ...deepCopy(scenario), name: freeName(scenario.name, namesOf(form)) })
+  const after = scenario.after.filter((name) => namesOf(form).includes(name))
+  form.scenarios.splice(index, 0, { ...deepCopy(scenario), after, name: freeName(scenario.name, namesOf(form)) })
   makeStepsForCode(form)
   return index
 }
@@ -112,6 +116,7 @@ export function insertScenario(form: ScenariosForm, index: number, scenario: Sce
 /** Removes a scenario. If one is left, the task becomes an ordinary one, with the same load and requests. */
 export function removeScenario(form: ScenariosForm, index: number): void {
   const [removed] = form.scenarios.splice(index, 1)
+  if (removed !== undefined && !namesOf(form).includes(removed.name)) replaceAwaited(form, removed.name, removed.after)
   form.thresholds = form.thresholds.filter(({ metric }) => metricParts(metric).name !== (removed?.name || null))
   const [last] = form.scenarios
   if (form.scenarios.length !== 1 || last === undefined || last.disabled || needsScenario(last)) return
@@ -128,14 +133,26 @@ export function removeScenario(form: ScenariosForm, index: number): void {
   })
 }
 
-/** Renames a scenario. The task's thresholds are updated too, unless another scenario has the old or the new name. */
+/** Renames a scenario. The task's thresholds and `after` are updated too, unless another scenario has the old or the new name. */
 export function renameScenario(form: ScenariosForm, index: number, name: string): void {
   const scenario = form.scenarios[index]!
   const isTaken = form.scenarios.some(
     (other) => other !== scenario && (other.name === scenario.name || other.name === name),
   )
   if (!isTaken) renameInThresholds(form.thresholds, scenario.name, name)
+  if (!isTaken) replaceAwaited(form, scenario.name, [name])
   scenario.name = name
+}
+
+function replaceAwaited({ scenarios }: ScenariosForm, name: string, others: readonly string[]): void {
+  for (const one of scenarios)
+    if (one.after.includes(name)) one.after = [...new Set(one.after.flatMap((old) => (old === name ? others : old)))]
+}
+
+/** The scenarios for which this one can wait: all that do not wait for it. */
+export function awaitableBy({ scenarios }: ScenariosForm, { name }: ScenarioForm): string[] {
+  const afterOf = (other: string): string[] | undefined => scenarios.find((one) => one.name === other)?.after
+  return scenarios.map((one) => one.name).filter((other) => other !== name && !awaitedBy(other, afterOf).has(name))
 }
 
 function needsScenario({ headers, vars, draw, tags, script }: ScenarioForm): boolean {
@@ -156,6 +173,7 @@ function sharedSettings(name: string): Omit<ScenarioForm, keyof WorkloadForm> {
   return {
     name,
     disabled: false,
+    after: [],
     startAfter: '',
     auth: null,
     transport: null,

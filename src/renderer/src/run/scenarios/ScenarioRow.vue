@@ -12,7 +12,7 @@ import { runState, viewState, type StateLabel } from '../../labels/run-state.ts'
 import { useText } from '../../locales/use-text.ts'
 import LoadSlider from '../rates/LoadSlider.vue'
 import { ratePlan } from '../rates/rate-plan.ts'
-import { beginsAt, hasEnded, usersOf, viewOfScenario } from '../../labels/scenario-view.ts'
+import { awaitedNow, beginsAt, hasEnded, usersOf, viewOfScenario } from '../../labels/scenario-view.ts'
 import { loadSettingsOf } from '../../../../shared/results/views/load-settings.ts'
 
 /** The table row for one scenario or for the whole run: its adjustable load and its main results. */
@@ -30,11 +30,14 @@ const live = computed(() => props.view.run.endedAt === null)
 const name = computed(() => props.scenario?.name ?? t('scenarios.all'))
 const figures = computed(() => (live.value ? shown.value.recent : shown.value.totals))
 const state = computed<StateLabel>(() => {
-  if (waitsUntil.value !== null) return { shape: '○', tone: 'plain', key: 'scenarios.waits' }
+  if (waitsUntil.value !== null || awaited.value.length > 0)
+    return { shape: '○', tone: 'plain', key: 'scenarios.waits' }
   return live.value ? viewState(shown.value) : runState(shown.value.run)
 })
 const waitsUntil = computed(() => (live.value ? beginsAt(shown.value) : null))
+const awaited = computed(() => (live.value ? awaitedNow(props.view, props.scenario?.name) : []))
 const note = computed(() => {
+  if (awaited.value.length > 0) return t('scenarios.waitsFor', { names: awaited.value.join(', ') })
   if (waitsUntil.value !== null) return t('scenarios.from', { time: elapsed(waitsUntil.value) })
   return live.value && hasEnded(shown.value.run.status)
     ? t('scenarios.until', { time: elapsed(shown.value.elapsedMs) })
