@@ -35,11 +35,12 @@ test.each(['-d @data\\users.csv', '--data-binary @.\\data\\users.csv', '-T data\
   },
 )
 
-test.each([['import'], ['run', '--explain']])('%s says that a host cannot come from a data file', async (...args) => {
+test.each([['import'], ['run', '--explain']])('%s takes a host from a data file', async (...args) => {
   const plan = `<jmeterTestPlan><hashTree><TestPlan/><hashTree><ThreadGroup>
     <stringProp name="ThreadGroup.num_threads">1</stringProp></ThreadGroup><hashTree>
     <CSVDataSet><stringProp name="filename">data/users.csv</stringProp></CSVDataSet><hashTree/>
     <HTTPSamplerProxy><stringProp name="HTTPSampler.domain">\${name}</stringProp></HTTPSamplerProxy><hashTree/>
     </hashTree></hashTree></hashTree></jmeterTestPlan>`
-  expect((await command([...args, '-'], plan)).stderr).toContain('cannot come from a data file')
+  const { stdout, stderr } = await command([...args, '-'], plan)
+  expect(stdout + stderr).toContain('http://{{users.name}}')
 })

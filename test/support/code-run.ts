@@ -29,7 +29,10 @@ export interface CodeRun {
  * Executes a task with code in this process, which is not restricted: only for code that the test itself has written.
  * All users begin at once, and each executes its iterations one after the other.
  */
-export async function runCode(task: object, { users = 1, iterations = 1, summary = undefined } = {}): Promise<CodeRun> {
+export async function runCode(
+  task: object,
+  { users = 1, iterations = 1, summary = undefined, mayReach = undefined } = {},
+): Promise<CodeRun> {
   const load = { users, iterationsPerUser: iterations }
   const spec = iterationSpec(withCommonHeaders(requireTaskSpec({ load, ...task })))
   const prepared = prepareSteps(spec, { seed: 1, data: cursorsOf(await openData(spec), 1) })
@@ -70,7 +73,7 @@ export async function runCode(task: object, { users = 1, iterations = 1, summary
   const limits = { maxConnections: users, maxInFlight: users, timeoutMs: 60_000, keepAlive: true, connectsPerTurn: 8 }
   const lane = await createIterationLane(prepared, {
     lanes: (await decideStepLanes(spec)).steps,
-    options: { ...limits, mayReach: mayReachFor(spec, []) },
+    options: { ...limits, mayReach: mayReach ?? mayReachFor(spec, []) },
     pausesUsers: false,
     connectionScope: 'user',
     sink,

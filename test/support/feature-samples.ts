@@ -365,6 +365,7 @@ export const SAMPLES: Sample[] = [
     'load.after': task({
       scenarios: { a: { load: USERS, request: GET }, b: { load: { ...USERS, after: 'a' }, request: GET } },
     }),
+    'variable in a host or port': step({ request: { ...GET, url: 'http://shop.test:{{int 8001 8002}}/' } }),
     'mode: auto': data({ mode: 'auto' }),
     "require('zlib')": step({ before: "require('zlib')" }),
     'headers + extract + code': step({ before: 'pm.variables.set(name, 1)' }, { headers: { a: '{{step.id}}' } }),

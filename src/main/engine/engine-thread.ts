@@ -3,7 +3,7 @@ import { texts, type Text } from '../../shared/messages/message.ts'
 import { parseDuration } from '../../shared/duration.ts'
 import { AppError, errorReason } from '../../shared/errors.ts'
 import { hasUserRows } from '../../shared/task/users/user-rows.ts'
-import { followsLinks } from '../../shared/task/steps/followed-links.ts'
+import { findsServers } from '../../shared/task/steps/followed-links.ts'
 import { checksOf } from '../../shared/task/expressions/check.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { gracefulStopMs, hasScript, hasSteps, loadsFiles, longestIterationMs } from '../../shared/task/steps/steps.ts'
@@ -101,7 +101,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
     userPlan.iterations = new UserIterations(plan.load, plan.share, true, lastRow)
   const requestLog = (hosted.requestLog = await requestLogOf(plan, data, hosted))
   const ticker = tickerOf(plan)
-  const findsHosts = spec.transport.follow || hasStepCode(spec) || followsLinks(spec)
+  const findsHosts = spec.transport.follow || hasStepCode(spec) || findsServers(spec)
   const options: CommonOptions = {
     maxConnections: plan.maxConnections,
     maxInFlight: plan.maxInFlight,

@@ -9,6 +9,7 @@ import { MAX_SERVERS } from './reached-servers.ts'
 import { scriptUrls } from './script-servers.ts'
 import { urlOrigin } from './servers.ts'
 import { requestUrls } from './task-urls.ts'
+import { knownUrl } from '../task/request/run-server.ts'
 
 /** The hosts of a task that mean another machine on each node that sends its load. */
 export interface LoopbackHosts {
@@ -51,7 +52,8 @@ function usedUrls(spec: TaskSpec): string[] {
 
 /** Where the connections for a URL go. Behind a proxy, the target is the same for all nodes. */
 function connectedHosts(written: string, { transport }: TaskSpec): string[] {
-  const url = URL.parse(urlOrigin(written))
+  const known = knownUrl(written)
+  const url = known === null ? null : URL.parse(urlOrigin(known))
   if (url === null) return []
   const { host, port } = endpointOf(url)
   const proxy = proxyTo(transport, host, port)

@@ -2,6 +2,7 @@ import { isRecord, mapStrings } from '../records.ts'
 import { protocolOf, SCHEMES } from '../task/protocol.ts'
 import { isStage } from '../task/steps/steps.ts'
 import { mapBases, mapParts, mapUrls, requestUrls, type Fields } from './task-urls.ts'
+import { runServerOf } from '../task/request/run-server.ts'
 
 /** Replaces the servers of a task, for environments and for `--target`. */
 
@@ -108,7 +109,7 @@ export function movedUrl(url: string, moves: Moves): string {
 
 export function serverPlace(url: string): Place {
   const [, scheme = '', authority = ''] = URL_PARTS.exec(url) ?? []
-  const [, host = '', port = ''] = /^(.*?)(?::(\d+))?$/.exec(authority) ?? []
+  const [, host = '', port = ''] = /^(.*?)(?::(\d+|\{\{[^{}]*\}\}))?$/.exec(authority) ?? []
   return { host: host.toLowerCase(), port: port === USUAL_PORTS[scheme.toLowerCase()] ? '' : port }
 }
 
@@ -120,7 +121,7 @@ export function hostAndPort(address: string): string {
 
 /** Scheme, host and port. */
 export function urlOrigin(url: string): string {
-  return `${url.slice(0, url.indexOf('://')).toLowerCase()}://${hostAndPort(url)}`
+  return `${url.slice(0, url.indexOf('://')).toLowerCase()}://${runServerOf(url) ?? hostAndPort(url)}`
 }
 
 export function isSamePlace(one: Place, other: Place): boolean {

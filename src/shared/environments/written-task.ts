@@ -65,7 +65,9 @@ function withWrittenUrls<T extends Part>(part: T, written: Fields): T {
   if (hasHostVariable(tokenUrl))
     result.auth = mapStrings(part.auth!, (text, name) => (name === 'tokenUrl' ? tokenUrl : text))
   if (part.steps !== undefined) {
-    result.steps = part.steps.map((step, i) => withWrittenUrls(step, (written['steps'] as Fields[])[i]!))
+    // A single request whose server comes from the run has become a step.
+    const steps = (written['steps'] ?? [written]) as Fields[]
+    result.steps = part.steps.map((step, i) => withWrittenUrls(step, steps[i]!))
     result.request = result.steps[0]!.request
   }
   if (part.scenarios !== undefined) {

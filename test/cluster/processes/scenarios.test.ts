@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { startRun, stopRun, untilEvent, untilRateIs, untilSentBy } from '../../support/cluster-runs.ts'
+import { resultOf, startRun, stopRun, untilEvent, untilRateIs, untilSentBy } from '../../support/cluster-runs.ts'
 import { startCountingTarget } from '../../support/counting-target.ts'
 import { expectBalanced, namesIn } from '../../support/run-expectations.ts'
 import { until } from '../../support/until.ts'
@@ -89,6 +89,39 @@ test.concurrent('the next master continues a run of which one scenario has ended
       expect(browse!.events.find(({ kind }) => kind === 'rate-changed')?.detail).toEqual({ from: 100, to: 60 })
       expect(buy!.ledger).toMatchObject({ planned: 150, completed: await target.count('buy') })
       expect((await serve.call('run.list', {})).map(({ id, status }) => [id, status])).toEqual([[runId, 'finished']])
+    } finally {
+      await target.stop()
+    }
+  }))
+
+test.concurrent('a scenario whose port comes from a data file begins on all nodes when the other has ended', () =>
+  withCluster(async ({ cluster }) => {
+    const target = await startCountingTarget()
+    try {
+      const serve = await cluster.serve('console', { args: ['--strategy', 'even'] })
+      await cluster.worker('one')
+      await cluster.joined(serve, 'console', 'one')
+      const { runId } = await startRun(serve, {
+        name: 'shop',
+        data: { shops: { csv: 'shops.csv', content: `port\n${new URL(target.url).port}\n` } },
+        scenarios: {
+          create: {
+            load: { users: 4, iterationsPerUser: 3 },
+            steps: [{ request: { url: `${target.url}/?create` }, thinkTime: '500ms' }],
+          },
+          read: {
+            load: { rate: 20, duration: '2s', after: 'create' },
+            request: { url: 'http://127.0.0.1:{{shops.port}}/?read' },
+          },
+        },
+      })
+      const summary = await resultOf(serve, runId)
+      expectBalanced(summary)
+      const [create, read] = summary.scenarios!
+      const started = read!.events.find(({ kind }) => kind === 'scenario-started')!
+      expect(started.atMs).toBeGreaterThanOrEqual(create!.run.durationMs)
+      expect([await target.count('create'), await target.count('read')]).toEqual([12, read!.ledger.started])
+      expect([read!.ledger.planned, summary.nodes.length]).toEqual([40, 2])
     } finally {
       await target.stop()
     }

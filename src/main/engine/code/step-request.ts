@@ -136,7 +136,8 @@ class FilledRequest implements StepRequest, BuiltRequest {
     this.kind = this.#live!.kind
     // An environment has moved the URL of the step already.
     const isMoved = parts.url.startsWith(`${originText(built)}/`)
-    const { route } = this.#parts
+    const { host, port, tls, proxy } = this.#parts.requests.homeOf(this.#iteration)
+    const route = { ...this.#parts.route, like: { ...this.#parts.route.like, host, port, tls, proxy } }
     const encodeUrl: RequestRoute['encodeUrl'] = (text) => {
       const [, origin = '', target = ''] = /^(\s*(?:[a-z][a-z\d+.-]*:\/\/)?[^/?#]*)\/?([^#]*)/i.exec(text)!
       return { url: route.encodeUrl(origin).url, path: escapedTarget(`/${target}`) }

@@ -6,6 +6,7 @@ import { decideLane } from '../transport/choose-lane.ts'
 import type { LaneChoice, LaneName } from '../transport/common/lane-choice.ts'
 import { compileSteps } from './compile-steps.ts'
 import { stepTarget } from './step-target.ts'
+import { NO_SERVER } from './step-links.ts'
 
 /** The lane of each step, and the explanation shown to the user. */
 export interface StepLanes {
@@ -21,8 +22,10 @@ export async function decideStepLanes(spec: TaskSpec & { steps: StepSpec[] }): P
   const requests = compileSteps(spec, {}, () => '').steps.map(({ request }) => request)
   const tasks = stepTasks(spec)
   const targets = requests.map(stepTarget)
-  const decide = (target: string): Promise<LaneChoice> => {
+  const decide = async (target: string): Promise<LaneChoice> => {
     const step = targets.indexOf(target)
+    if (requests[step]!.host === NO_SERVER && spec.transport.protocol === 'auto')
+      return { lane: 'http1', ...texts({ reason: msg('lane.http1RunServer') }) }
     const follow = tasks.some(({ transport }, i) => targets[i] === target && transport.follow)
     return decideLane({ ...tasks[step]!, transport: { ...spec.transport, follow } }, requests[step]!)
   }

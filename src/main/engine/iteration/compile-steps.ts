@@ -42,6 +42,8 @@ import { isField, fieldOwner } from '../../../shared/task/expressions/field-name
 import { assignedValues } from '../../../shared/task/steps/flow.ts'
 import { followedValue } from '../../../shared/task/steps/followed-links.ts'
 import { keepsUsers } from '../../../shared/task/users/user-rows.ts'
+import { runServerOf, withServer } from '../../../shared/task/request/run-server.ts'
+import { compileRunServer, NO_SERVER, type RunServer } from './step-links.ts'
 
 /** The steps of a task, compiled once per thread. */
 export interface CompiledSteps {
@@ -102,6 +104,8 @@ export interface CompiledStep {
   /** The index of the value with which its path begins, if that may name another server. */
   link?: number | undefined
   movedServers?: StepSpec['servers']
+  /** Only if its host or port comes from a value of the run. `request` then has no real server. */
+  server?: RunServer | undefined
   /** A check or an extraction needs more than the status. */
   readsResponse: boolean
   /** A check or an extraction needs the body. */
@@ -273,7 +277,7 @@ function compileEachStep(
   const secrets = [...secretStepValues(spec)].map(placeOf)
   const drawnSecrets = compileDrawnSecrets(spec, values)
   const withAuth = awaited.auth
-  const tasks = stepTasks(spec)
+  const tasks = stepTasks(spec).map(withoutRunServer)
   const authNeeds = valuesOfAuth(spec.auth).map(placeOf)
   const sources = { ...others, data: values.data }
   return spec.steps.map((step, i): CompiledStep => {
@@ -306,8 +310,7 @@ function compileEachStep(
       extracts: extractors.map((extractor) => ({ extractor, place: placeOf(extractor.name) })),
       needs: [...needed.map(placeOf), ...(withAuth[i] === 'always' ? authNeeds : [])],
       awaits: optional.flatMap(({ needs }) => needs),
-      link: linkOf(step, placeOf),
-      movedServers: step.servers,
+      ...serversOf(step, task, { ...others, ...values, seed: own ^ 0x27d4eb2f }, placeOf),
       limits: step.rateLimit === undefined ? undefined : [step.rateLimit].flat(),
       ...partsRead(checks, extractors, embedded, codeOfStep(spec, i, 'after').length > 0),
       embedded,
@@ -321,9 +324,23 @@ function compileEachStep(
   })
 }
 
-function linkOf({ request }: StepSpec, placeOf: (name: string) => number): number | undefined {
-  const name = followedValue(request.url)
-  return name === undefined ? undefined : placeOf(name)
+function withoutRunServer(task: TaskSpec): TaskSpec {
+  const { url } = task.request
+  return runServerOf(url) === null ? task : { ...task, request: { ...task.request, url: withServer(url, NO_SERVER) } }
+}
+
+function serversOf(
+  { request, servers }: StepSpec,
+  task: TaskSpec,
+  sources: ValueSources,
+  placeOf: (name: string) => number,
+): Pick<CompiledStep, 'link' | 'movedServers' | 'server'> {
+  const [name, written] = [followedValue(request.url), runServerOf(request.url)]
+  return {
+    link: name === undefined ? undefined : placeOf(name),
+    movedServers: servers,
+    server: written === null ? undefined : compileRunServer(written, task, sources),
+  }
 }
 
 function afterFailure({
@@ -344,6 +361,7 @@ function withFlowCode(steps: readonly CompiledStep[], spec: TaskSpec): CompiledS
     hostHeader: undefined,
     link: undefined,
     limits: undefined,
+    server: undefined,
     thinkMs: () => 0,
   }
   return [...steps, ...flowCode(spec).map((action) => ({ ...like, name: action.name, ...afterFailure(action) }))]

@@ -20,7 +20,7 @@ import { StepRequests } from './step-requests.ts'
 import { stepTarget } from './step-target.ts'
 import { MAX_AT_ONCE, type ConnectionScope } from '../../../shared/task/running/connection-scope.ts'
 import { countersIn } from '../../../shared/task/steps/flow.ts'
-import { followsLinks } from '../../../shared/task/steps/followed-links.ts'
+import { findsServers } from '../../../shared/task/steps/followed-links.ts'
 import { loopData } from '../../../shared/task/steps/loop-rows.ts'
 import type { Rows } from '../request/variables.ts'
 import type { FlowWaits } from './flow-waits.ts'
@@ -114,7 +114,7 @@ export async function createIterationLane(
   )
   const toFiles = withGuard(toSteps, { mayReach: options.mayLoadFrom ?? (async () => false) })
   const createGuarded =
-    files > 0 || compiled.follow || code !== undefined || followsLinks(spec) ? await loadHttpLanes() : null
+    files > 0 || compiled.follow || code !== undefined || findsServers(spec) ? await loadHttpLanes() : null
   // Code can give any request a login.
   const logsIn = code !== undefined || compiled.steps.some(({ request }) => request.login !== undefined)
   const create = laneCreator(requests, logsIn ? await loadChallengeLane() : null)
@@ -129,7 +129,7 @@ export async function createIterationLane(
     disconnects: connectionScope === 'iteration',
     createCode: code && ((send) => code({ spec, compiled, requests, sink, send, waits })),
     waits,
-    links: followsLinks(spec) ? requests : undefined,
+    links: findsServers(spec) ? requests : undefined,
     closeSockets: sockets?.iterationEnded,
     decoder: new ContentDecoder(compiled.maxBodyBytes),
     createLane: (request, laneSink, step, isRedirect) =>
@@ -149,7 +149,7 @@ function laneCreator(
     (request.login === undefined ? usual : withLogin!)({ ...request, source }, options, sink)
 }
 
-/** Links and the requests of code use the lanes of redirects. They reach no further host unless one is allowed. */
+/** Links, servers from values and the requests of code use the lanes of redirects. They reach no further host unless one is allowed. */
 function guardOfRedirects(
   spec: TaskSpec,
   options: IterationOptions,
@@ -157,7 +157,7 @@ function guardOfRedirects(
 ): Parameters<typeof withGuard>[1] {
   if (code === undefined && hasStepCode(spec))
     throw new Error('The steps of this task must not be sent without their code.')
-  if (code === undefined && !followsLinks(spec)) return options
+  if (code === undefined && !findsServers(spec)) return options
   return { mayReach: options.mayReach ?? (async () => false), forbidden: hostForbidden }
 }
 

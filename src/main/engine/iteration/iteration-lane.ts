@@ -14,7 +14,7 @@ import type { CodeOfLane, LaneOfCode } from './step-code.ts'
 import type { CodeRequest, IterationSink } from './iteration.ts'
 import { PageLoader } from './page-loader.ts'
 import { ParallelSteps } from './parallel-steps.ts'
-import { linkFailure } from './step-links.ts'
+import { linkFailure, NO_SERVER, serverFailure } from './step-links.ts'
 import type { StepRequests } from './step-requests.ts'
 import { StepResponses, streamSinkOf } from './step-responses.ts'
 import { ThinkQueue } from './think-queue.ts'
@@ -63,8 +63,8 @@ export interface IterationLaneParts {
     /** Creates the lane that requests files from a server that no step uses. */
     createLane: (request: CompiledRequest, sink: LaneSink) => Lane
   }
-  /** Only for steps that follow links. */
-  links?: Pick<StepRequests, 'linkedServer' | 'builtFor'> | undefined
+  /** Only for steps that follow links, or whose servers come from values. */
+  links?: Pick<StepRequests, 'linkedServer' | 'builtFor' | 'homeOf'> | undefined
   /** Only for a task with code. */
   createCode?: ((send: LaneOfCode['send']) => CodeOfLane) | undefined
   waits?: FlowWaits | undefined
@@ -82,8 +82,8 @@ export class IterationLane implements Lane {
   readonly users: UserPool<VirtualUser>
   readonly #parts: IterationLaneParts
   readonly #laneSink: LaneSink
-  /** One per step; several steps may share a lane. */
-  readonly #stepLanes: readonly Lane[]
+  /** One per step with a fixed server; several steps may share a lane. */
+  readonly #stepLanes: readonly (Lane | undefined)[]
   /** All lanes by target: those of the steps, and those to which redirects have led. */
   readonly #lanes = new Map<string, Lane>()
   readonly #free: Iteration[] = []
@@ -124,7 +124,9 @@ export class IterationLane implements Lane {
     })
     this.#responses = new StepResponses(parts, this.#loader, this.#code)
     this.#laneSink = parts.options.watch?.(this.#createLaneSink(), parts) ?? this.#createLaneSink()
-    this.#stepLanes = parts.compiled.steps.map(({ request }, step) => this.#laneTo(request, step, false))
+    this.#stepLanes = parts.compiled.steps.map(({ request }, step) =>
+      request.host === NO_SERVER ? undefined : this.#laneTo(request, step, false),
+    )
   }
 
   get inFlight(): number {
@@ -367,14 +369,14 @@ export class IterationLane implements Lane {
 
   #sendStep(iteration: Iteration, now: number): void {
     const { step, values } = iteration
-    const { needs, awaits, link } = this.#stepOf(iteration)
+    const { needs, awaits, link, server } = this.#stepOf(iteration)
     const missing =
       needs.find((place) => values.get(place) === null) ?? awaits.find((place) => values.problemOf(place) !== null)
     if (missing !== undefined) {
       iteration.noteMissing(missing)
       return this.#refuse(iteration, values.problemOf(missing) ?? this.#notSent[missing]!, now)
     }
-    const refusal = link === undefined || iteration.own !== null ? null : this.#followLink(iteration)
+    const refusal = (link ?? server) === undefined ? null : this.#findServer(iteration)
     if (refusal !== null) return this.#refuse(iteration, refusal, now)
     const { own } = iteration
     this.#sendOn(own === null ? this.#stepLanes[step]! : this.#laneTo(own, step, true), iteration)
@@ -385,15 +387,15 @@ export class IterationLane implements Lane {
     this.#stepOver(iteration, now)
   }
 
-  /** Returns why the step cannot go to the server that its link names, or null. */
-  #followLink(iteration: Iteration): Text | null {
-    const [links, { request }] = [this.#parts.links!, this.#stepOf(iteration)]
-    const server = links.linkedServer(iteration)
-    if (server === null) return null
-    const built = links.builtFor(iteration)
-    if (originText(built) !== server) return linkFailure(server, request)
-    iteration.own = built
-    return null
+  /** Returns why the step cannot go to the server that its link or its values name, or null. */
+  #findServer(iteration: Iteration): Text | null {
+    const [links, { server }] = [this.#parts.links!, this.#stepOf(iteration)]
+    const linked = iteration.own === null ? links.linkedServer(iteration) : null
+    if (linked === null && server === undefined) return null
+    const built = iteration.own ?? links.builtFor(iteration)
+    if (linked !== null && originText(built) !== linked) return linkFailure(linked, links.homeOf(iteration))
+    iteration.own = built.host === NO_SERVER ? null : built
+    return iteration.own === null ? serverFailure(server!.text(iteration.n)) : null
   }
 
   #sendOn(lane: Lane, iteration: Iteration): void {
@@ -444,7 +446,7 @@ export class IterationLane implements Lane {
   #failed(iteration: Iteration, kind: ErrorKind, problem: Text, bytes: number): void {
     const isOfStep = iteration.stepSentAt === 0 && (iteration.ofCode ?? iteration.file) === null
     const server = isOfStep ? (this.#parts.links?.linkedServer(iteration) ?? null) : null
-    const message = server === null ? problem : linkFailure(server, this.#stepOf(iteration).request, problem)
+    const message = server === null ? problem : linkFailure(server, this.#parts.links!.homeOf(iteration), problem)
     iteration.received += bytes
     iteration.failure = { kind, status: 0, message, hasNoResponse: true }
     this.#over.push(iteration)

@@ -5,11 +5,15 @@ import type { Iteration } from './iteration.ts'
 const SETS_COOKIES = /\nset-cookie:/i
 
 /** Stores the cookies of a response in the jar of its user. Returns false if there are none, or the user keeps none. */
-export function storeStepCookies(iteration: Iteration, { request, hostHeader }: CompiledStep, head: string): boolean {
+export function storeStepCookies(
+  iteration: Iteration,
+  { request, hostHeader, server }: CompiledStep,
+  head: string,
+): boolean {
   // Most responses set no cookies, and this test costs less than parsing the head.
   if (iteration.jar === null || !SETS_COOKIES.test(head)) return false
   const { secure, host } = iteration.request ?? request
-  const alias = host === request.host ? hostHeader : undefined
+  const alias = host === ((server && iteration.own) ?? request).host ? hostHeader : undefined
   const site = { secure, host, path: iteration.path }
   for (const field of headerValues(head, 'set-cookie'))
     iteration.jar.set(alias === undefined ? field : withoutDomainOf(alias, host, field), site)

@@ -2,8 +2,50 @@ import { msg } from '../../../shared/messages/en/lanes.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { originKey, originText, wireOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import { isCredential, redirectedRequest } from './redirects.ts'
+import { writtenHeaderName } from '../../../shared/task/request/header-name.ts'
+import { endpointOf } from '../../../shared/task/request/url-host.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
+import { connectionOf } from '../request/destination.ts'
+import { compileText } from '../request/expression-values.ts'
+import type { ValueSources } from '../request/variables.ts'
 
-/** A step whose path begins with `{{raw step.link}}` goes to the server that the link names, as after a redirect. */
+/**
+ * Steps whose server is only known when they are sent. One whose path begins with `{{raw step.link}}` goes to the server
+ * that the link names, as after a redirect. One with variables in its host or port goes there with its credentials.
+ */
+
+/** Such a step is compiled with this host, which never gets a request. */
+export const NO_SERVER = 'unknown.invalid'
+/** No value can add a login or a path, and so cut off the written rest of the host. */
+const HOST_AND_PORT = /^(?:\[[\da-f:.]+\]|[\p{L}\p{N}_.-]+)(?::\d*)?$/iu
+
+export interface RunServer {
+  /** The host and port in iteration `n`. */
+  text(n: number): string
+  /** Null if that text is no host and port. */
+  moved(request: CompiledRequest, n: number): CompiledRequest | null
+}
+
+/** @param written see `runServerOf`. */
+export function compileRunServer(written: string, task: TaskSpec, sources: ValueSources): RunServer {
+  const template = compileText(written.replace(/\{\{\s*raw\s+/g, '{{'), 'text', sources)
+  const hasOwnHost = writtenHeaderName(task.request.headers, 'host') !== undefined
+  return {
+    text: (n) => template.text(n),
+    moved({ source: _, ...request }, n) {
+      const [server, { secure, method, path, body }] = [template.text(n).trim(), request]
+      const url = HOST_AND_PORT.test(server) ? URL.parse(`${secure ? 'https' : 'http'}://${server}`) : null
+      if (url === null || url.port === '0') return null
+      const { host, port } = endpointOf(url)
+      const headers = request.headers.map(([name, value]): [string, string] => [
+        name,
+        name === 'Host' && !hasOwnHost ? url.host : value,
+      ])
+      const wire = wireOf(method, path, headers, body)
+      return { ...request, host, port, ...connectionOf(task, secure, host, port), headers, wire }
+    },
+  }
+}
 
 const SERVER = /^(?:https?:\/\/[^/?#]*|\/\/[\w-]+[.:][^/?#]*)/i
 
@@ -40,4 +82,8 @@ export function withoutCredentials(request: CompiledRequest): CompiledRequest {
 
 export function linkFailure(server: string, from: CompiledRequest, problem: Text = msg('failure.linkUnusable')): Text {
   return msg('failure.link', { server, own: originText(from), problem })
+}
+
+export function serverFailure(server: string): Text {
+  return msg('failure.server', { server: server.slice(0, 100) })
 }

@@ -71,15 +71,24 @@ export class StepRequests implements RequestSource {
     this.#present = iteration
     iteration.generated ??= new Map()
     const { request } = this.#stepOf(iteration)
-    const built = request.source?.unsignedFor?.(iteration.n) ?? request.source?.requestFor(iteration.n) ?? request
+    const { n, step } = iteration
+    const filled = request.source?.unsignedFor?.(n) ?? request.source?.requestFor(n) ?? request
+    const built = this.steps[step]!.server?.moved(filled, n) ?? filled
     const server = this.linkedServer(iteration)
     return (server === null ? null : linkedRequest(built, server)) ?? built
   }
 
   /** The other server that the link in the URL of the step names, if there is one. */
-  linkedServer({ step, values }: Iteration): string | null {
-    const { link, request, movedServers } = this.steps[step]!
-    return link === undefined ? null : otherServerOf(values.get(link), request, movedServers)
+  linkedServer(iteration: Iteration): string | null {
+    const { link, movedServers } = this.steps[iteration.step]!
+    return link === undefined ? null : otherServerOf(iteration.values.get(link), this.homeOf(iteration), movedServers)
+  }
+
+  /** A request to the step's own server. Its host is `NO_SERVER` if the values of the iteration give none. */
+  homeOf(iteration: Iteration): CompiledRequest {
+    this.#present = iteration
+    const { server, request } = this.steps[iteration.step]!
+    return server?.moved(request, iteration.n) ?? request
   }
 
   /** The headers, and null for `auth`, that the step does not send yet. */

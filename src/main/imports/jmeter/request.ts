@@ -3,7 +3,7 @@ import type { RequestSpec } from '../../../shared/task/task.ts'
 import { encodeUrlText, literally, moveUrl } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import { inUrl, type Part } from '../common/template-parts.ts'
+import { inUrl, templateOf, type Part } from '../common/template-parts.ts'
 import { argumentsOf, charsetOf, encodedParts, isNamed, isRawBody } from './arguments.ts'
 import { samplerBody, isFileBody } from './body.ts'
 import { isTcp } from './element-kinds.ts'
@@ -12,6 +12,7 @@ import type { PlanElement, Properties } from './document/plan.ts'
 import { setting, type RequestSource } from './request-source.ts'
 import type { Place, PlanValues } from './values.ts'
 import { inHeader } from './setters.ts'
+import { exampleOf, runServerOf, withServer } from '../../../shared/task/request/run-server.ts'
 
 /** An HTTP sampler with the defaults and headers that apply to it, as a request of a task. */
 
@@ -70,7 +71,8 @@ export function samplerUrl(source: RequestSource): string {
   }
   const parts = values.parts(path.replace(/#.*$/s, ''), place)
   const isLink = setting(settings, 'HTTPSampler.domain') === '' && path.startsWith('${')
-  const base = serverIn(parts[0], notes) ?? baseOf(settings, values) ?? (isLink ? source.hostBefore() : null)
+  const fixed = serverIn(parts[0], notes) ?? baseOf(settings, values)
+  const base = fixed ?? (isLink ? source.hostBefore() : server === undefined ? baseOfRun(source) : null)
   if (base === null && server === undefined) {
     const texts = ['domain', 'port', 'protocol'].map((name) => setting(settings, `HTTPSampler.${name}`))
     noteNoHost(source, texts, NO_HOST)
@@ -111,6 +113,26 @@ export function baseOf(settings: readonly Properties[], values: PlanValues): str
   // JMeter accepts the beginning of the path in the field for the host.
   const base = `${scheme}://${host.trim()}${isUsual ? '' : `:${port}`}${encodeUrlText(folder.replace(/\/+$/, ''))}`
   return /^https?:/.test(base) && URL.canParse(base) ? base : null
+}
+
+/** Like {@link baseOf}, with the values of the run that give the host or the port. Null if one of them has none. */
+function baseOfRun({ settings, values, place }: RequestSource): string | null {
+  const [protocol = '', ...address] = ['protocol', 'domain', 'port'].map((name) =>
+    setting(settings, `HTTPSampler.${name}`).trim(),
+  )
+  if (address.some((text) => values.fixed(text) === null && !values.isComputed(text))) return null
+  const [host = '', port = ''] = address.map((text) => {
+    const parts = values.beforeRun(text) === null ? values.parts(text, place) : [values.beforeRun(text)!]
+    return templateOf(parts.map((part) => (typeof part === 'string' ? part : (part.value ?? part)))).trim()
+  })
+  const scheme = values.beforeRun(protocol)?.toLowerCase().replace(/:.*$/s, '')
+  if (scheme === undefined || /\$\{|\{\{'/.test(host + port)) return null
+  const isUsual = ['', '0', '-1', scheme === 'https' ? '443' : '80'].includes(port)
+  const base = `${scheme || 'http'}://${host}${isUsual ? '' : `:${port}`}`
+  const server = runServerOf(base)
+  return server !== null && base.endsWith(server) && URL.canParse(withServer(base, exampleOf(server).server))
+    ? base
+    : null
 }
 
 function queryOf(source: RequestSource, hasQuery: boolean): string {
@@ -168,7 +190,9 @@ export function samplerHeaders(
 
 /** The cookies that the plan itself defines, if they fit the URL. */
 function cookiesOf(scope: readonly PlanElement[], values: PlanValues, place: Place, url: string): string {
-  const { hostname = '', pathname = '/', protocol = '' } = URL.parse(url) ?? {}
+  const server = runServerOf(url)
+  const known = server === null ? url : withServer(url, exampleOf(server).server)
+  const { hostname = '', pathname = '/', protocol = '' } = URL.parse(known) ?? {}
   const manager = scope.find(({ type }) => type === 'CookieManager')
   const cookies = manager?.properties.items('CookieManager.cookies') ?? []
   return cookies

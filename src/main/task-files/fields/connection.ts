@@ -10,6 +10,7 @@ import { msg } from '../../../shared/messages/en/start.ts'
 import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { RawTask } from '../sources/task-source.ts'
 import { transportOfFlags } from '../../../shared/task/commands/connection-flags.ts'
+import { exampleOf, runServerOf, withServer } from '../../../shared/task/request/run-server.ts'
 
 /** Flags override the connection settings of the task file. Returns the fields that they have set. */
 export async function applyConnectionFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): Promise<string[]> {
@@ -71,7 +72,8 @@ function proxiesFor(spec: TaskSpec, env: NodeJS.ProcessEnv): Found[] {
   if (script !== undefined) return []
   const exempt = exemptIn(env)
   return (steps?.map((step) => step.request) ?? [request]).flatMap(({ url }) => {
-    const target = new URL(url)
+    const server = runServerOf(url)
+    const target = new URL(server === null ? url : withServer(url, exampleOf(server).server))
     if (!/^https?:$/.test(target.protocol)) return []
     const scheme = target.protocol.slice(0, -1)
     const found = variable(env, `${scheme}_proxy`) ?? variable(env, 'all_proxy')

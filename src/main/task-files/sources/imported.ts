@@ -309,7 +309,7 @@ function requireServer(imported: Imported): void {
   if (found.sentence.key.endsWith('.variable-host'))
     throw new AppError(
       'bad-input',
-      `Nothing was sent. A host cannot come from a data file, a response or a variable without a value (${found.what}).`,
+      `Nothing was sent. A part of an address must be known before the run, or has no value (${found.what}).`,
       { hint: 'Add the server: --server URL' },
     )
   const isCollection = isPostmanLike(format) || format === 'insomnia'

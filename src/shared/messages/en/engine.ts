@@ -29,6 +29,7 @@ export const engine = {
   'lane.http2Wanted': 'HTTP/2 was requested',
   'lane.http1Wanted': 'HTTP/1.1 was requested',
   'lane.http1Redirects': 'HTTP/1.1, because redirects are followed',
+  'lane.http1RunServer': 'HTTP/1.1, because the server is only known during the run',
   'lane.http1Login': 'HTTP/1.1, because Digest or NTLM is used',
   'lane.http1Unknown': 'HTTP/1.1, because it is unknown whether the server supports HTTP/2: {reason}',
   'lane.http2Supported': 'the server supports HTTP/2',

@@ -145,7 +145,7 @@ export const imports = {
   'imports.skipped.path-value': 'It has no value; 1 is used.',
   'imports.skipped.no-host': 'It has no host, so {server} is used. Set the server with --server URL.',
   'imports.skipped.variable-host':
-    'A host or port cannot come from a data file, a response or a variable without a value, so {server} is used. Set the server with --server URL.',
+    'This part of the address must be known before the run, or has no value, so {server} is used. Set the server with --server URL.',
   'imports.skipped.host-value':
     'This host has no value, so {server} is used. Give it with --env {name}=VALUE, or set the server with --server URL.',
   'imports.skipped.no-number': 'No value yet, so {value} is used. Give it with --env {name}=VALUE.',
@@ -392,6 +392,9 @@ export const imports = {
   'artillery.noEnvironments': 'It has no environments. Leave out the name.',
   'jmeter.invalid': 'This JMeter file contains no test plan.',
   'jmeter.internal': 'This file is in an internal JMeter format, which cannot be imported.',
+  'jmeter.computedLoad':
+    'The load of "{group}" depends on the property {name}, which "{setter}" sets during the run. A task needs its load before.',
+  'jmeter.giveLoad': 'Give its value with --env {name}=VALUE, or write the value into the thread group.',
   'jmeter.save': 'Open it in JMeter, and save the whole test plan as .jmx.',
   'import.xmlBroken': 'This is not {format}, because its XML is not valid. {reason}',
   'import.webPage': 'This is a web page, not a file that can be imported.',

@@ -150,6 +150,7 @@ export const lanes = {
   'failure.hostBlocked': 'request to {host}, blocked by the script’s {option} option',
   'failure.hostForbidden': 'request to {host}, a public host that is not allowed (--allow-host {host})',
   'failure.link': 'the link names {server} instead of {own}: {problem}',
+  'failure.server': 'the server of this step is "{server}", which is not a host with an optional port',
   'failure.linkUnusable': 'this step cannot go there',
   'failure.redirectForbidden': 'redirect to {host}, a public host that is not allowed (--allow-host {host})',
   'webSocketFailure.closed': 'closed by the server ({reason})',

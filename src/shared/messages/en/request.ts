@@ -150,11 +150,13 @@ export const request = {
   'url.missing': 'The URL is missing.',
   'url.fieldExample': 'For example, write url: https://api.example.com/orders.',
   'url.notText': 'The URL must be text, not {value}.',
-  'link.inHost': '{variable} cannot name the server, which must be known before the run.',
+  'link.inHost': '{variable} cannot name the server in this place.',
   'link.encoded': '{variable} seems to be a link, but each / in it is sent as %2F.',
   'link.sentEncoded': 'The path was sent with %2F in place of /.',
   'link.follow': 'To follow a link, write the server, a slash and raw: {url}',
   'url.hostVariable': 'The host contains a variable that has no value before the run.',
+  'url.writeScheme':
+    'A host or port can come from the run only after http:// or https://, as in https://{{shops.host}}/.',
   'url.writeHost':
     'Give it a value in the task or in an environment. On the command line, --target URL sets {{env.TARGET}}.',
   'header.notObject': 'Headers must be an object of names and values, not {value}.',

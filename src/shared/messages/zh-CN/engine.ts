@@ -27,6 +27,7 @@ export const engine: Record<keyof typeof english, string> = {
   'lane.http2Wanted': '指定了 HTTP/2',
   'lane.http1Wanted': '指定了 HTTP/1.1',
   'lane.http1Redirects': '跟随重定向，因此使用 HTTP/1.1',
+  'lane.http1RunServer': '服务器在运行时才能确定，因此使用 HTTP/1.1',
   'lane.http1Login': '使用了 Digest 或 NTLM，因此使用 HTTP/1.1',
   'lane.http1Unknown': '使用 HTTP/1.1，因为无法询问服务器是否支持 HTTP/2：{reason}',
   'lane.http2Supported': '服务器支持 HTTP/2',

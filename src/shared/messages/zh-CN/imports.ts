@@ -138,7 +138,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.path-value': '没有取值；使用了 1。',
   'imports.skipped.no-host': '未说明主机；使用了 {server}。请指定发送地址（--server URL）。',
   'imports.skipped.variable-host':
-    '主机或端口不能来自数据文件、响应或没有取值的变量；使用了 {server}。请指定发送地址（--server URL）。',
+    '地址的这一部分必须在运行前确定，或者没有取值；使用了 {server}。请指定发送地址（--server URL）。',
   'imports.skipped.host-value':
     '该主机尚无取值；使用了 {server}。请给出取值（--env {name}=VALUE），或指定发送地址（--server URL）。',
   'imports.skipped.no-number': '尚无取值；使用了 {value}。请给出取值：--env {name}=VALUE。',
@@ -346,6 +346,9 @@ export const imports: Record<keyof typeof english, string> = {
   'artillery.noEnvironments': '脚本没有定义环境。请去掉该名称。',
   'jmeter.invalid': '此 JMeter 文件不含测试计划。',
   'jmeter.internal': '此文件为 JMeter 的内部格式，无法导入。',
+  'jmeter.computedLoad':
+    '“{group}”的负载取决于属性 {name}，而该属性由“{setter}”在运行期间设置。任务在运行前就需要确定负载。',
+  'jmeter.giveLoad': '请用 --env {name}=VALUE 给出它的值，或把该值直接写入线程组。',
   'jmeter.save': '请在 JMeter 中打开它，并将整个测试计划保存为 .jmx。',
   'import.xmlBroken': '这不是{format}，因为其 XML 无效。{reason}',
   'import.webPage': '这是网页，不是可导入的文件。',

@@ -144,6 +144,7 @@ export const lanes: Record<keyof typeof english, string> = {
   'failure.hostBlocked': '请求发往 {host}，脚本的选项 {option} 禁止访问该主机',
   'failure.hostForbidden': '请求发往 {host}，这是未获允许的公网主机（--allow-host {host}）',
   'failure.link': '链接指向 {server}，而不是 {own}：{problem}',
+  'failure.server': '此步骤的服务器是“{server}”，它不是主机（可带端口）',
   'failure.linkUnusable': '此步骤无法访问该地址',
   'failure.redirectForbidden': '重定向到 {host}，这是未获允许的公网主机（--allow-host {host}）',
   'webSocketFailure.closed': '被服务器关闭（{reason}）',

@@ -31,6 +31,7 @@ import { hasRawBody, readsJsonValues, scriptFeaturesOf } from '../stored/large-t
 import { templatesOf, variablePauses } from '../values/template-problems.ts'
 import type { ScriptFeatures } from '../stored/script-features.ts'
 import { fieldsUsed } from '../values/used-values.ts'
+import { hasRunServers } from '../request/run-server.ts'
 
 /**
  * What older nodes of a cluster cannot execute, apart from the fields in `known-fields.ts`. They would not refuse it, but
@@ -190,6 +191,7 @@ export const TASK_FEATURES: Table<TaskSpec> = [
 
   ['mode: auto', 5, 'worker', ({ data = {} }) => Object.values(data).some(({ mode }) => mode === 'auto')],
   ["require('zlib')", 5, 'worker', (spec) => usedByCode(spec, 'names').some((name) => /^(?:node:)?zlib$/.test(name))],
+  ['variable in a host or port', 5, 'worker', (spec) => workloads(spec).some(hasRunServers)],
   ['headers + extract + code', 5, 'worker', (spec) => workloads(spec).some(awaitsComputedName)],
 
   ['auth: none', 2, 'master', ({ scenarios = {} }) => Object.values(scenarios).some(({ auth }) => auth === 'none')],

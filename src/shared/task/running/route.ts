@@ -4,6 +4,7 @@ import { joinPath } from '../../plain-input.ts'
 import { hasScenarios, scenarioTasks } from '../scenarios/scenarios.ts'
 import type { TransportSpec, TaskSpec } from '../task.ts'
 import { withoutBrackets } from '../request/url-host.ts'
+import { knownUrl } from '../request/run-server.ts'
 
 /**
  * Rules that redirect connections, in the syntax of curl's `--resolve` and `--connect-to`. Each is one line of text.
@@ -152,8 +153,8 @@ export function reachedHosts(spec: TaskSpec): ReachedHost[] {
 
 /**
  * Every host that a task connects to: targets and the token endpoint after `connectTo` and `resolve` have
- * been applied, and the proxy. The targets of a script are only known while it runs; the engine checks them when it
- * connects.
+ * been applied, and the proxy. The targets of a script, and hosts from values of the run, are only known while it runs;
+ * the engine checks them when it connects.
  */
 function hostsOf({ request, steps, script, auth, transport }: TaskSpec): ReachedHost[] {
   const single = script === undefined ? [{ url: request.url, path: 'request.url' }] : []
@@ -163,7 +164,9 @@ function hostsOf({ request, steps, script, auth, transport }: TaskSpec): Reached
   return [...[...urls, ...token].flatMap(({ url, path }) => connectedHosts(url, path, transport)), ...proxy]
 }
 
-function connectedHosts(url: string, path: string, transport: TaskSpec['transport']): ReachedHost[] {
+function connectedHosts(written: string, path: string, transport: TaskSpec['transport']): ReachedHost[] {
+  const url = knownUrl(written)
+  if (url === null) return []
   const port = Number(new URL(url).port) || DEFAULT_PORTS[new URL(url).protocol.slice(0, -1)] || 0
   const { host, addresses } = routeTo(transport, hostOf(url), port)
   if (addresses !== null) return addresses.map((address) => ({ host: address, path: 'transport.resolve' }))

@@ -15,6 +15,7 @@ import { defined, isRecord } from '../../records.ts'
 import { jsonTemplate } from './json-template.ts'
 import { socketShape } from './socket-schema.ts'
 import { linkInHost } from '../steps/followed-links.ts'
+import { exampleOf, runServerOf, withServer } from '../request/run-server.ts'
 
 /**
  * Reads the request of a task: method, URL, headers and body. The checks prevent injection: no value can end its header
@@ -50,7 +51,7 @@ export const requestObject = z.strictObject({
     type: 'string',
     minLength: 1,
     description:
-      'http, https, ws, wss, tcp, tls, grpc or grpcs; without a scheme https is added, http for private hosts. Variables stand in the path and in the query.',
+      'http, https, ws, wss, tcp, tls, grpc or grpcs; without a scheme https is added, http for private hosts. Variables stand in the path and in the query, and after http:// or https:// also in the host and the port.',
     examples: ['https://api.example.com/orders/{{seq}}'],
   }),
   headers: field(readHeaders, HEADERS_META).optional(),
@@ -153,6 +154,11 @@ function readUrl(value: unknown, refuse: Refuse): string | undefined {
   if (typeof value !== 'string') return refuse(msg('url.notText', { value: show(value) }), msg('url.fieldExample'))
   const link = linkInHost(value)
   if (link !== null) return refuse(link.message, link.hint)
+  const server = runServerOf(value.trim())
+  if (server !== null) {
+    const url = readUrl(withServer(value.trim(), exampleOf(server).server), refuse)
+    return url && withServer(url, server)
+  }
   const masked = maskVariables(value)
   const read = readTaskUrl(masked.text)
   if (!read.ok && hasVariables(masked.text)) {
@@ -162,9 +168,10 @@ function readUrl(value: unknown, refuse: Refuse): string | undefined {
   }
   if (!read.ok) return refuse(mapText(read.message, masked.restore), mapText(read.hint, masked.restore))
   const url = masked.restore(read.url)
-  return hasVariables(/^[^/]*\/\/[^/?#]*/.exec(url)?.[0] ?? '')
-    ? refuse(msg('url.hostVariable'), msg('url.writeHost'))
-    : url
+  const variables = /^[^/]*\/\/[^/?#]*/.exec(url)?.[0] ?? ''
+  if (!hasVariables(variables)) return url
+  const isOfRun = !/\{\{\s*(?:raw\s+)?(?:vars|env)\./.test(variables)
+  return refuse(msg('url.hostVariable'), msg(isOfRun ? 'url.writeScheme' : 'url.writeHost'))
 }
 
 export function readHeaders(value: unknown, refuse: Refuse): Headers | undefined {

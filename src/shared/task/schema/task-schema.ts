@@ -73,6 +73,7 @@ import { sameNumberWarnings, userDrawProblems } from '../users/drawn-uses.ts'
 import { withCommonHeaders } from '../users/common-headers.ts'
 import { phaseOf } from '../load/script-load.ts'
 import { mainRequest, nameOfUrl } from '../steps/main-request.ts'
+import { pathInSingleRequest, withRunServersAsSteps } from '../request/run-server.ts'
 
 /**
  * Validates tasks from files, screens and scripts. The result is a canonical {@link TaskSpec}, or a list of all
@@ -143,8 +144,12 @@ export function parseTaskSpec(input: unknown): ParseResult<TaskSpec> {
   const plain = plainInput(input)
   if (!plain.ok) return { ok: false, problems: [plain.problem], warnings: [] }
   const { task, writtenPaths } = withCanonicalLoads(withStepPrefixes(plain.value))
-  const result = parseFields(withoutFirstScenario(withoutScriptRequest(task)))
-  const asWritten = (found: Problem): Problem => ({ ...found, path: writtenPaths.get(found.path) ?? found.path })
+  const own = withoutFirstScenario(withoutScriptRequest(task))
+  const result = parseFields(withRunServersAsSteps(own))
+  const asWritten = (found: Problem): Problem => ({
+    ...found,
+    path: writtenPaths.get(found.path) ?? pathInSingleRequest(found.path, own),
+  })
   const warnings = result.warnings.map(asWritten)
   return result.ok ? { ...result, warnings } : { ...result, problems: result.problems.map(asWritten), warnings }
 }

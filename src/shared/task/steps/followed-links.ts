@@ -4,6 +4,7 @@ import type { Text } from '../../messages/message.ts'
 import { parseExtraction } from '../expressions/extraction.ts'
 import { formatJsonPath } from '../expressions/json-path.ts'
 import type { TaskSpec } from '../task.ts'
+import { hasRunServers } from '../request/run-server.ts'
 
 /** Recognises the usual attempts to request a link that a step has extracted, and names the way that works. */
 
@@ -21,6 +22,11 @@ export function followedValue(url: string): string | undefined {
 
 export function followsLinks({ steps = [] }: Pick<TaskSpec, 'steps'>): boolean {
   return steps.some(({ request }) => followedValue(request.url) !== undefined)
+}
+
+/** Whether steps can go to servers that are not known before the run. */
+export function findsServers(spec: Pick<TaskSpec, 'steps'>): boolean {
+  return followsLinks(spec) || hasRunServers(spec)
 }
 
 /** Null unless a variable stands where only the server can. */

@@ -14,8 +14,14 @@ it('a file of one row gives the host and, through a property, the load', async (
   expect([spec.load.connections, spec.steps!.at(-1)!.request.url, skipped]).toEqual([7, 'http://one.test:8080/', []])
 })
 
-it('a column with several hosts is reported', async () => {
-  expect(skippedOf(await imported('one.test,7\ntwo.test,7\n', group({}, home)))).toEqual({ '${host}': 'variable-host' })
+it('a column with several hosts gives each iteration its own', async () => {
+  const { spec, skipped } = await imported('one.test,7\ntwo.test,7\n', group({}, home))
+  expect([spec.steps![0]!.request.url, skipped]).toEqual(['http://{{a.host}}:8080/', []])
+})
+
+it('a scheme that changes during the run is reported', async () => {
+  const sampler = http('Home', 'GET /', { 'HTTPSampler.protocol': '${host}' })
+  expect(skippedOf(await imported('http,7\nhttps,7\n', group({}, sampler)))).toEqual({ '${host}': 'variable-host' })
 })
 
 it.each([

@@ -214,11 +214,10 @@ it.each([
   expect(hasStepCode(spec)).toBe(hasCode)
 })
 
-it('reports a load, a method and a host that code computes', async () => {
-  const setup = stage('Setup', 1, sampler('props.put("n", "" + (1 + 1));'))
+it('reports a method that code computes, and takes a host from it', async () => {
   const on = (name: string) => http(name, 'GET /', { 'HTTPSampler.domain': `\${${name}}` })
   const users = group(
-    { users: '${__P(n,1)}' },
+    {},
     defined({ other: 'a' }),
     parameter('same', ['b']),
     CODE,
@@ -226,11 +225,9 @@ it('reports a load, a method and a host that code computes', async () => {
     on('same'),
     http('M', '${other} /'),
   )
-  expect(skippedOf(await importPlan(plan({}, setup, users)))).toEqual({
-    'n (Users)': 'computed-setting',
-    '${other} (M)': 'computed-setting',
-    '${other}': 'variable-host',
-  })
+  const result = await importPlan(plan({}, users))
+  expect(skippedOf(result)).toEqual({ '${other} (M)': 'computed-setting' })
+  expect(result.spec.steps!.map(({ request }) => request.url)).toContain('http://{{step.other}}:8080/')
 })
 
 it('evaluates text functions for a host', async () => {

@@ -8,7 +8,7 @@ export const MAX_LANES = 1000
  * Redirects and scripts can lead to any number of hosts, whose connections would otherwise use up the file descriptors.
  * @param kept lanes that must not be closed.
  */
-export function closeSurplus<Key>(lanes: Map<Key, Lane>, kept: readonly Lane[]): Key[] {
+export function closeSurplus<Key>(lanes: Map<Key, Lane>, kept: readonly (Lane | undefined)[]): Key[] {
   const closed: Key[] = []
   for (const [key, lane] of lanes) {
     if (lanes.size <= MAX_LANES) break
