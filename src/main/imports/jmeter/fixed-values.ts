@@ -83,6 +83,10 @@ export class FixedValues {
     return this.within(NO_THREAD, () => this.fixedPiece({ variable: name }, 1))
   }
 
+  isGiven(name: string): boolean {
+    return this.context.given.has(name)
+  }
+
   propertyNames(): string[] {
     return [...this.context.given.keys(), ...this.context.properties.keys()]
   }
@@ -236,10 +240,18 @@ export class FixedValues {
 
   /** The number that a setting holds; a property without a value counts as 1, as in JMeter. */
   number(text: string, otherwise = 0): number {
-    const fixed = this.beforeRun(text.trim())
+    const fixed = this.beforeRun(text.trim()) ?? this.#withGiven(text.trim())
     if (fixed === null) return this.#one(text)
     const number = Number(fixed.trim().replace(',', '.'))
     return fixed.trim() === '' || !Number.isFinite(number) ? otherwise : number
+  }
+
+  /** A property that the plan changes has the value that the user has given it. */
+  #withGiven(text: string): string | null {
+    const given = text.replace(/\$\{__(?:P|property)\(([^,(){}]+)(?:,[^(){}]*)?\)\}/g, (call, name: string) => {
+      return this.context.given.get(name) ?? call
+    })
+    return given === text ? null : this.beforeRun(given)
   }
 
   /** Resolves a text that must be fixed before the run. Each value that is not known yet counts as 1. */

@@ -9,7 +9,7 @@ import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/
 import { written as taskOf } from '../common/repair.ts'
 import { labelIn, Selection } from '../common/selection.ts'
 import { PlanData } from './data.ts'
-import { joinGroups, usedNames } from './extractors.ts'
+import { joinGroups, usedNames, type UsedNames } from './extractors.ts'
 import { isRequest, isTcp } from './element-kinds.ts'
 import type { PlanParts } from './thread-tree.ts'
 import { usedByLoop } from './for-each.ts'
@@ -37,6 +37,7 @@ import {
 } from './untranslated.ts'
 import { isSharingPlain, sharePassed } from './sharing.ts'
 import { codedStages, groupsOf, plainStages, scenariosOf } from './thread-groups.ts'
+import { requireKnownLoads } from './computed-load.ts'
 
 /**
  * Converts a test plan of JMeter (.jmx). Each thread group becomes a task, or a scenario if there are several. Elements
@@ -51,7 +52,7 @@ const MAX_PLACE = 240
 
 /** What a task without code reports, and code may be able to do. */
 const NEEDS_CODE =
-  /\.(?:script|of-left-out|dynamic|condition|at-random|once-per-iteration|number-unknown|last-value|other-group|setup-each|plain-setup|extraction|unchecked|unsupported)$/
+  /\.(?:script|of-left-out|dynamic|condition|at-random|once-per-iteration|number-unknown|last-value|other-group|setup-each|setup-once|plain-setup|extraction|unchecked|unsupported)$/
 /** Code has no FIFO queues either. And if an ordinary variable lacks its value, what should set it is reported too. */
 const NO_REASON = /\(queue |^\$\{(?!__|\w*START\.|JMeterThread\.)[^{}]*(?<!_(?:g?\d*|matchNr|ALL))\}\.\S*dynamic$/
 
@@ -154,19 +155,14 @@ function openPlan(written: string, options: ImportOptions, isRequired: (property
 
 /** `setup`: the thread groups that have become the setup. */
 function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Found & { setup: PlanElement[] } {
-  const { text, plan, top, elements, values, notes, files, parts, unread, survey } = open
+  const { plan, top, elements, values, notes, files, parts, unread, survey } = open
   const code = hasCode ? planCodeOf(open, options) : undefined
   const data = new PlanData(values, notes, files)
   readSettingsFiles(open, data)
   const passed = hasCode
     ? []
     : sharePassed([...new Set([...top.flatMap((one) => [one, ...one.all()]), ...elements])], values)
-  const used = usedNames([
-    ...passed,
-    ...(text.match(VARIABLE_NAME) ?? []).map((name) => name.trim()),
-    ...open.scripts.flatMap(({ reads }) => reads),
-    ...elements.flatMap((element) => usedByLoop(element, values)),
-  ])
+  const used = namesUsedIn(open, passed)
   if (!hasCode) joinGroups(elements, values, used)
   const inside = (group: PlanElement): PlanElement[] => withModules(group, parts.elementAt)
   const ofPlan = plan.children.filter((one) => one.isEnabled && phaseOf(one) < 0)
@@ -175,6 +171,7 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
   const limits = new PlanLimits(values, notes)
   const reader = new GroupReader({ ...open, data, options, used, codeFor, limits })
   const isSerial = plan.properties.flag('TestPlan.serialize_threadgroups')
+  requireKnownLoads(open, isSerial, inside)
   const { groups: main, once } = groupsOf(open, (enabled) =>
     code === undefined ? plainStages(enabled, values) : codedStages(enabled, inside, isSerial, code),
   )
@@ -213,6 +210,15 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
     requests: known.map(labelIn(known)),
     chosen: kept.map(labelIn(known)),
   }
+}
+
+function namesUsedIn({ text, scripts, elements, values }: OpenPlan, passed: readonly string[]): UsedNames {
+  return usedNames([
+    ...passed,
+    ...(text.match(VARIABLE_NAME) ?? []).map((name) => name.trim()),
+    ...scripts.flatMap(({ reads }) => reads),
+    ...elements.flatMap((element) => usedByLoop(element, values)),
+  ])
 }
 
 /** The properties that the task does not read from a variable of the same name, or not everywhere. */

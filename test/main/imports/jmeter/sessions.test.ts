@@ -42,9 +42,13 @@ describe('the users of a JMeter plan', () => {
     expect(skippedOf(result)).toEqual({ Admins: 'no-users' })
   })
 
-  it('are reported if the setup has several, or if only some requests have cookies', async () => {
+  it('of a setup are a scenario if there are several, and are reported if only some requests have cookies', async () => {
     const setup = element('SetupThreadGroup', 'Setup', { 'ThreadGroup.num_threads': 5 }, a)
     const result = await importPlan(plan({}, setup, group({}, http('C', 'GET /c', {}, cookies), b)))
-    expect(skippedOf(result)).toEqual({ Setup: 'setup-once', 'C / Cookies': 'one-jar' })
+    expect(skippedOf(result)).toEqual({ 'C / Cookies': 'one-jar' })
+    expect(result.spec.scenarios).toMatchObject({
+      Setup: { load: { connections: 5 } },
+      Users: { load: { after: ['Setup'] } },
+    })
   })
 })
