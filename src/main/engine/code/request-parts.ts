@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module'
 import type * as Sdk from 'postman-collection'
-import { FORM_TYPE, isFormType } from '../../../shared/task/request/collection-headers.ts'
+import { FORM_TYPE, isFormType } from '../../../shared/task/collection-headers.ts'
 import { awsOfPostman } from '../../../shared/task/request/aws-auth.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { PartSpec, RequestSpec } from '../../../shared/task/task.ts'

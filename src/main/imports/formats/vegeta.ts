@@ -1,4 +1,4 @@
-import { ADDED_HEADERS } from '../../../shared/task/request/collection-headers.ts'
+import { ADDED_HEADERS } from '../../../shared/task/collection-headers.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import type { RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { assemble, type FoundRequest } from '../common/assemble.ts'

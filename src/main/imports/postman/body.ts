@@ -1,5 +1,5 @@
 import stripJsonComments from 'strip-json-comments'
-import { FORM_TYPE } from '../../../shared/task/request/collection-headers.ts'
+import { FORM_TYPE } from '../../../shared/task/collection-headers.ts'
 import { POSTMAN_BODIES, type PostmanOrigin } from '../../../shared/task/code.ts'
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'

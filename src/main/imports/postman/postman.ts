@@ -1,4 +1,4 @@
-import type { CollectionTool } from '../../../shared/task/request/collection-headers.ts'
+import type { CollectionTool } from '../../../shared/task/collection-headers.ts'
 import { isPostmanEnvironment } from '../../../shared/imports/postman-environment.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { accounted, noteUnread, tracked } from '../common/accounting.ts'

@@ -1,4 +1,4 @@
-import { ADDED_HEADERS, isFormType, type CollectionTool } from '../../../shared/task/request/collection-headers.ts'
+import { ADDED_HEADERS, isFormType, type CollectionTool } from '../../../shared/task/collection-headers.ts'
 import { BODILESS_IN_POSTMAN } from '../../../shared/task/code.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'

@@ -1,4 +1,4 @@
-import { isFormType } from '../../../shared/task/request/collection-headers.ts'
+import { isFormType } from '../../../shared/task/collection-headers.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { isSound, type FoundRequest } from '../common/assemble.ts'
 import { basicHeader, FoundAuth, hasHeader, isComputed, withoutHeaderOf, withParameter } from '../common/auth.ts'

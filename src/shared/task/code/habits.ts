@@ -1,4 +1,4 @@
-import { ADDED_HEADERS, type CollectionTool } from '../request/collection-headers.ts'
+import { ADDED_HEADERS, type CollectionTool } from '../collection-headers.ts'
 import { BRUNO_ADAPTER, DOT_HTTP_ADAPTER, JMETER_ADAPTER } from '../code-modules.ts'
 import { textOfCode } from '../code-parts.ts'
 import type { PostmanOrigin, StepCode, WithCode } from '../code.ts'
