@@ -91,9 +91,11 @@ export class LoadComparison {
     const { second, tally, warmup } = sample
     const planned = tally.planned + (warmup?.planned ?? 0)
     this.#reported += planned
+    const { load } = this.#plan
+    // A load that has waited for other scenarios can have begun since the last second was closed.
+    if (load.model === 'closed' && this.#missingUsers !== null) this.#missingUsers.load = load
     // A node that was declared lost and then stopped has not finished: its users are still missing.
     if (!isGivenUp || sample.activeUsers !== undefined) this.#missingUsers?.add(sample)
-    const { load } = this.#plan
     if (!isLate || load.model === 'closed') return
     // Random arrivals have no exact number per second, so a late sample can fill a shortfall but never cause excess.
     const counted = load.arrivals === 'poisson' ? Math.min(planned, this.#shortfall.missingIn(second)) : planned
