@@ -12,6 +12,8 @@ export interface Comparison {
   fails?: boolean
   /** Whether the import has no code. */
   isPlain: boolean
+  /** It is read as a list of targets, whose load is a rate. */
+  isList?: boolean
 }
 
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g
@@ -52,7 +54,7 @@ export function forHttpyac(text: string): string {
 /** @param files `main.http` and its neighbours. `BASE` stands for the address of the site. */
 export function sameAsHttpyac(
   files: Record<string, string>,
-  { environment, fails = false, isPlain }: Comparison,
+  { environment, fails = false, isPlain, isList = false }: Comparison,
 ): Case {
   return async (folder) => {
     const visit = async (run: () => ReturnType<typeof runIn>, change = (text: string) => text) => {
@@ -70,7 +72,7 @@ export function sameAsHttpyac(
       return { ...result, sent: described(requests, site) }
     }
     const file = ['main.http', ...(environment === undefined ? [] : ['--env', environment])]
-    const load = ['--users', '1', '-n', '1', '--threshold', 'failures < 1']
+    const load = [...(isList ? [] : ['--users', '1']), '-n', '1', '--threshold', 'failures < 1']
     const theirs = await visit(
       () => runIn(folder, [...httpyacCommand(), 'send', '--all', '-o', 'short', ...file]),
       forHttpyac,

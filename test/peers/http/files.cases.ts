@@ -35,7 +35,7 @@ export const cases: Cases = {
   ),
   'httpyac-scripts': fileCase('httpyac-scripts', { isPlain: false }, { '.env': 'SIGNING_KEY=k1\n' }),
   // It is a list of vegeta targets too.
-  'only-a-request': sameAsHttpyac({ 'main.http': 'GET BASE/items/:id\nX-Id: 1\n' }, { isPlain: true }),
+  'only-a-request': sameAsHttpyac({ 'main.http': 'GET BASE/items/:id\nX-Id: 1\n' }, { isPlain: true, isList: true }),
   'wrong-status': failing('?? status == 201'),
   'wrong-member': failing('?? body zip == 1234'),
   'wrong-test': failing('> {% client.test("id", () => client.assert(response.body.id === 2)) %}', false),
