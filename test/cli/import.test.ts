@@ -138,7 +138,7 @@ test('a Postman collection uses the token of its login, and environment variable
     'Get',
   )
   expect(stderr).toContain(
-    '{{unknownThing}}: No value yet. Import its environment too (--env FILE), or give single values: --env unknownThing=VALUE.',
+    '{{unknownThing}}: It has no value, so it is sent as written. If the requests need one, import the environment too (--env FILE) or give it with --env unknownThing=VALUE.',
   )
   await runs(file('collection.yaml'), 4, { unknownThing: 'x' })
   expect(seen).toHaveLength(4 * 6)

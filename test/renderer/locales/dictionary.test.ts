@@ -10,6 +10,14 @@ test('has the same parameters in both languages of a text', () => {
   for (const [key, { en, 'zh-CN': zh }] of entries) expect(placeholders(zh), key).toEqual(placeholders(en))
 })
 
+test('has the text of every file, so that no key of one file replaces that of another', async () => {
+  const index = new URL('../../../src/renderer/src/locales/index.ts', import.meta.url)
+  const parts = [...readFileSync(index, 'utf8').matchAll(/^import \{ (\w+Text) \} from '(.+)'/gm)]
+  const keys = []
+  for (const [, name, file] of parts) keys.push(...Object.keys((await import(new URL(file, index).href))[name]))
+  expect(keys.sort()).toEqual(Object.keys(dictionary).sort())
+})
+
 test('uses full-width punctuation in Chinese sentences', () => {
   const wrong = entries
     .filter(([, { 'zh-CN': zh }]) => /[\u4e00-\u9fff][,;:?!]|[\u4e00-\u9fff]\.(\s|$)/.test(zh))

@@ -118,7 +118,7 @@ function countOf(entries: readonly unknown[]): string {
       <CardBox
         v-if="draft.workload.stepwise || draft.form.rateLimits.length > 0"
         class="whole"
-        :title="t('limits.title')"
+        :title="t('rateLimits.title')"
       >
         <div class="users"><RateLimits v-model="draft.form.rateLimits" /></div>
       </CardBox>

@@ -9,6 +9,7 @@ export const flow = {
   'amount.paced': '{users}, each starts a visit every {time}, about {visits} visits per hour.',
   'amount.noPauses': '{users} without pauses. The rate depends on how fast the target responds.',
   'amount.script': '{users}. The script decides how long a visit takes, so only a run shows the visits per hour.',
+  'amount.limited': '{users}. Rate limits decide how long a visit takes, so only a run shows the visits per hour.',
   'amount.requests': '{visits} requests per hour.',
   'amount.visits': '{visits} visits per hour.',
   'amount.rate': '{visits} visits per hour, a visit takes about {time}, about {users} at a time.',

@@ -7,6 +7,7 @@ export const flow: Record<keyof typeof english, string> = {
   'amount.paced': '{users}，每人每 {time} 开始一次访问，每小时约 {visits} 次访问。',
   'amount.noPauses': '{users}，没有停顿。速率取决于被测服务的响应速度。',
   'amount.script': '{users}。访问时长由脚本决定，运行后才能得知每小时的访问次数。',
+  'amount.limited': '{users}。访问时长由速率限制决定，运行后才能得知每小时的访问次数。',
   'amount.requests': '每小时 {visits} 个请求。',
   'amount.visits': '每小时 {visits} 次访问。',
   'amount.rate': '每小时 {visits} 次访问，一次访问约 {time}，同时约有 {users}。',

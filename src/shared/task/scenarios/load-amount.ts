@@ -5,6 +5,7 @@ import type { Message } from '../../messages/message.ts'
 import { enabledSpec } from './enabled-spec.ts'
 import { workloadsIn } from './scenarios.ts'
 import type { TaskSpec } from '../task.ts'
+import { usedLimits } from '../steps/rate-limits.ts'
 import { isSingleRequest } from '../steps/steps.ts'
 import { lastPauseMs, visitLength } from '../workload/visit-length.ts'
 import { durationInMs, isClosed, mostWrittenUsers, rateStages } from '../load/load.ts'
@@ -42,6 +43,7 @@ export function loadAmount(task: TaskSpec): { lines: Message[]; notes: Message[]
 function ofUsers(spec: TaskSpec): Amount {
   const peak = mostWrittenUsers(spec.load)
   const [users, visit] = [usersText(peak), visitLength(spec)]
+  if (usedLimits(spec).length > 0) return { text: msg('amount.limited', { users }), perSecond: null, notes: [] }
   if (visit === null || visit.ms === 0)
     return { text: msg(visit === null ? 'amount.script' : 'amount.noPauses', { users }), perSecond: null, notes: [] }
   const { duration, ramp, stages } = spec.load
@@ -69,7 +71,7 @@ function ofRate(spec: TaskSpec): Amount {
   const perSecond = rate ?? Math.max(...rateStages(spec.load).map(({ target }) => target))
   const [visits, visit] = [rateNumber(perSecond, 'h'), visitLength(spec)]
   const ms = visit === null ? 0 : visit.pausesMs - lastPauseMs(spec)
-  if (visit === null || ms < 1)
+  if (visit === null || ms < 1 || usedLimits(spec).length > 0)
     return { text: msg(isSingleRequest(spec) ? 'amount.requests' : 'amount.visits', { visits }), perSecond, notes: [] }
   const busy = (perSecond * ms) / 1000
   const figures = { visits, time: aboutTime(ms), users: usersText(Math.ceil(busy)) }

@@ -34,6 +34,11 @@ test.each([
   ],
   [{ load, steps, pacing: '2m' }, 'iter/h', '20 users, each starts a visit every 2m, about 600 visits per hour.'],
   [{ load, steps, pacing: '30s' }, 'iter/h', '1,600 visits per hour. The pauses take longer than the pacing'],
+  [
+    { load, steps: [{ ...a, rateLimit: 'api' }, b], rateLimits: { api: { rate: '6/m' } } },
+    'iter/h',
+    '20 users. Rate limits decide how long a visit takes, so only a run shows the visits per hour.',
+  ],
   [{ load: { stages: ['1m:40users'] }, steps }, 'iter/h', 'At the peak, 40 users'],
   [
     { load: { ...load, rate: '10/m' }, steps },

@@ -10,9 +10,9 @@ import type { LimitRow } from './rate-limit-form.ts'
 const rows = defineModel<LimitRow[]>({ required: true })
 const { t } = useText()
 const scopes = computed(() =>
-  ([...LIMIT_SCOPES, 'disabled'] as const).map((value) => ({ value, label: t(`limits.per.${value}`) })),
+  ([...LIMIT_SCOPES, 'disabled'] as const).map((value) => ({ value, label: t(`rateLimits.per.${value}`) })),
 )
-const modes = computed(() => LIMIT_MODES.map((value) => ({ value, label: t(`limits.mode.${value}`) })))
+const modes = computed(() => LIMIT_MODES.map((value) => ({ value, label: t(`rateLimits.mode.${value}`) })))
 
 function change(index: number, changed: (row: LimitRow) => LimitRow): void {
   rows.value = rows.value.map((row, i) => (i === index ? changed(row) : row))
@@ -26,20 +26,20 @@ function chooseScope(index: number, scope: (typeof scopes.value)[number]['value'
 </script>
 
 <template>
-  <p class="dim">{{ t('limits.note') }}</p>
+  <p class="dim">{{ t('rateLimits.note') }}</p>
   <PairTable v-slot="{ index }" v-model="rows" path="rateLimits" plain :name-label="t('vars.name')">
     <div class="choices">
       <ChoiceSelect
         :model-value="rows[index]?.disabled ? 'disabled' : (rows[index]?.per ?? 'run')"
         :options="scopes"
-        :label="t('limits.per', { name: rows[index]?.name ?? '' })"
+        :label="t('rateLimits.per', { name: rows[index]?.name ?? '' })"
         @update:model-value="chooseScope(index, $event)"
       />
       <ChoiceSelect
         v-if="rows[index]?.per !== 'user'"
         :model-value="rows[index]?.mode ?? 'steady'"
         :options="modes"
-        :label="t('limits.mode', { name: rows[index]?.name ?? '' })"
+        :label="t('rateLimits.mode', { name: rows[index]?.name ?? '' })"
         @update:model-value="change(index, (row) => ({ ...row, mode: $event }))"
       />
     </div>
@@ -47,6 +47,12 @@ function chooseScope(index: number, scope: (typeof scopes.value)[number]['value'
 </template>
 
 <style scoped>
+p {
+  margin-bottom: 10px;
+}
+.pairs :deep(.further) {
+  grid-template-columns: minmax(80px, 1fr) minmax(80px, 1fr) minmax(0, 4fr) 28px;
+}
 .choices {
   display: flex;
   gap: 6px;

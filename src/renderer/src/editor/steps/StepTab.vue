@@ -62,7 +62,7 @@ function rename(name: string): void {
       mono
       :path="`steps[${index}].rateLimit`"
       :label="t('tree.rateLimit')"
-      :placeholder="t('limits.ofLoadPage')"
+      :placeholder="t('rateLimits.ofLoadPage')"
       @update:model-value="step.rateLimit = $event"
     />
     <TextField
