@@ -11,7 +11,7 @@ import { metricNamed } from '../task/thresholds/metric-table.ts'
 import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
 import { failsOnlyAtEnd, holds } from '../task/thresholds/threshold.ts'
 import { visitLength } from '../task/workload/visit-length.ts'
-import { mapLimits } from '../task/steps/rate-limits.ts'
+import { hasSeveralStarts, mapLimits, peakOfLimit } from '../task/steps/rate-limits.ts'
 import { profileLimit, profileLoads, shortestMs } from '../task/variants/profiles.ts'
 import { scaledLoad } from '../task/variants/scale.ts'
 import { withLoadOptions } from '../task/variants/script-options.ts'
@@ -31,7 +31,15 @@ export function applyVariant({ spec: own, warnings }: WithWarnings, variant: Loa
   if (isOwnLoad(variant)) return { spec: isOwnLoad(variantOf(own)) ? own : tagged, warnings }
   const notes: Problem[] = []
   const [loads, { profile: name, scale = 1 }] = [loadsOf(own, variant, notes), variant]
-  const limited = mapLimits(withLoads(tagged, loads), (limit) => profileLimit(limit, loads, { name, scale }))
+  const loaded = withLoads(tagged, loads)
+  const workloads = workloadsIn(loaded).map((one) => one.spec)
+  const limited = mapLimits(loaded, (limit, key) => {
+    const shaped = profileLimit(limit, loads, { name, scale })
+    if (name === undefined || shaped.stages === undefined || !hasSeveralStarts(key, workloads)) return shaped
+    notes.push(problem('', msg('variant.steadyLimit', { name: key })))
+    const { stages: _, ...settings } = shaped
+    return { ...settings, rate: peakOfLimit(shaped) }
+  })
   const spec = withFittingThresholds(limited, variant, notes)
   const parsed = parseWrittenTask(spec)
   if (!parsed.ok)

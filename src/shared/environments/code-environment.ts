@@ -3,7 +3,8 @@ import { variableTextsIn, withCodeFields } from '../task/code-parts.ts'
 import { hasStepCode, type InitialValue } from '../task/code.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { mentionsOf, usedByCode } from '../task/code/code-mentions.ts'
-import { followedValue, followsLinks } from '../task/steps/followed-links.ts'
+import { runServerOf } from '../task/request/run-server.ts'
+import { findsServers, followedValue } from '../task/steps/followed-links.ts'
 import { valuesOf, type ResolvedEnvironment } from './environment.ts'
 import { filledUrl } from '../task/request/filled-url.ts'
 import { quotedServers } from './script-servers.ts'
@@ -110,13 +111,13 @@ export function reachedByCode(spec: TaskSpec): string[] {
 }
 
 /**
- * Lets links and the requests of code follow those of the steps. Their addresses show only in the run, so every server that moves is
+ * Lets links, servers from values and the requests of code follow those of the steps. Their addresses show only in the run, so every server that moves is
  * listed, with both schemes.
  * @param before the task with its former servers.
  * @param listed the servers that the environment replaces by name.
  */
 export function withCodeServers(spec: TaskSpec, before: TaskSpec, moves: Moves, listed: readonly string[]): TaskSpec {
-  const hasLinks = [spec, ...Object.values(spec.scenarios ?? {})].some(followsLinks)
+  const hasLinks = [spec, ...Object.values(spec.scenarios ?? {})].some(findsServers)
   if (!hasStepCode(spec) && !hasLinks) return spec
   const urls = listed.map(listedUrl)
   mapUrls({ ...before }, (url) => String(urls.push(url)))
@@ -147,6 +148,7 @@ function withLinkServers(spec: TaskSpec, moved: readonly (readonly [from: string
   const servers = Object.fromEntries(moved.map(([from, to]) => [from, urlOrigin(to)]))
   return mapParts(spec, (part) => {
     const isStep = !('load' in part)
-    return isStep && followedValue(String(objectFields(part['request'])['url'])) ? { ...part, servers } : part
+    const url = String(objectFields(part['request'])['url'])
+    return isStep && (followedValue(url) ?? runServerOf(url)) !== null ? { ...part, servers } : part
   }) as unknown as TaskSpec
 }

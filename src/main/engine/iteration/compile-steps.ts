@@ -339,7 +339,7 @@ function serversOf(
   return {
     link: name === undefined ? undefined : placeOf(name),
     movedServers: servers,
-    server: written === null ? undefined : compileRunServer(written, task, sources),
+    server: written === null ? undefined : compileRunServer(written, task, sources, servers),
   }
 }
 

@@ -60,6 +60,10 @@ export class FlowWaits {
       parts.program.put = (iteration, queue, text) => this.put(iteration, queue, { text })
   }
 
+  get endsByTime(): boolean {
+    return endsByTime(this.#parts.spec)
+  }
+
   get holdsUsers(): boolean {
     return (this.#limits?.size ?? 0) > 0
   }
@@ -122,7 +126,7 @@ export class FlowWaits {
 
   tick(now: number, time: RunTime): void {
     const { users } = this.#lane
-    const isTimed = endsByTime(this.#parts.spec)
+    const isTimed = this.endsByTime
     const endMs = isTimed ? time.endMs : time.stopMs
     const isOver = now - time.startedAt >= endMs
     this.#moments.follow({ ...time, endMs }, now)

@@ -306,7 +306,8 @@ export class IterationLane implements Lane {
     if (iteration.step === WAITING) return this.#parts.waits!.start(iteration, dueAt)
     const { compiled, waits, timers = SYSTEM_TIMERS } = this.#parts
     const limits = compiled.steps[iteration.step]?.limits
-    if (limits === undefined || waits === undefined) return this.#begin(iteration, dueAt, now)
+    if (limits === undefined || waits === undefined || compiled.relogin?.resumesStep(iteration) === true)
+      return this.#begin(iteration, dueAt, now)
     waits.pass(iteration, limits, dueAt, (at) => {
       if (this.#mustStop(iteration, timers.now())) this.#cancelOrDrop(iteration)
       else this.#begin(iteration, at, timers.now())
@@ -314,8 +315,9 @@ export class IterationLane implements Lane {
   }
 
   #begin(iteration: Iteration, dueAt: number, now: number): void {
-    const { steps, program } = this.#parts.compiled
-    this.#parts.compiled.relogin?.beforeStep(iteration, now)
+    const { steps, program, relogin } = this.#parts.compiled
+    if (relogin?.replacesStep(iteration, now) === true) return this.#start(iteration, dueAt, now)
+    relogin?.beforeStep(iteration, now)
     iteration.beginStep(dueAt)
     const group = program?.groups[iteration.step - steps.length]
     if (group !== undefined) {
@@ -425,18 +427,21 @@ export class IterationLane implements Lane {
     this.#thinking.wakeEarly((slot) => this.#parts.iterations[slot]!.isActive, now)
   }
 
-  /** An iteration that has sent something counts with what it has done, also with its failures. */
+  /** An iteration keeps its failure. If the time is over, one that has sent something counts with what it has done. */
   #giveUp(iteration: Iteration): void {
     const now = (this.#parts.timers ?? SYSTEM_TIMERS).now()
-    const whole = iteration.whole ?? iteration
-    if (whole !== iteration) return this.#afterStep(iteration, 0, true, now)
-    if (iteration.sentAt > 0 || iteration.failed) {
+    const { whole, sentAt } = iteration
+    if (whole !== null) {
+      whole.parallel!.givesUp = true
+      return this.#afterStep(iteration, 0, true, now)
+    }
+    if (iteration.failed || (sentAt > 0 && this.#parts.waits!.endsByTime)) {
       iteration.step = WAITING
       return this.#end(iteration, now, 0)
     }
     iteration.isUnderway = true
     this.#cancelOrDrop(iteration)
-    this.#parts.waits?.countUnsent(iteration)
+    if (sentAt === 0) this.#parts.waits!.countUnsent(iteration)
   }
 
   #mustStop({ user, isLeaving }: Iteration, now: number): boolean {
@@ -516,8 +521,9 @@ export class IterationLane implements Lane {
       this.#startParallel(whole, now)
       this.#parts.sink.idle(now)
     } else if (parallel.isCancelled) this.#cancelOrDrop(whole)
+    else if (parallel.givesUp) this.#giveUp(whole)
     else {
-      if (this.#code !== null) whole.leaveOutCode(now)
+      whole.leaveOutWaits(now)
       this.#parts.sink.parallelEnded?.(whole, now)
       this.#continue(whole, parallel.pauseMs, parallel.stops, now)
     }

@@ -302,8 +302,8 @@ export class Iteration {
     return { ...ofStep, ...splitRequest(this.text), wire: Buffer.from(this.text, 'latin1') }
   }
 
-  /** Makes the parallel requests that have just ended take as long as the slowest, without the time of their code. */
-  leaveOutCode(now: number): void {
+  /** Makes the parallel requests that have just ended take as long as the slowest, without code and rate limits. */
+  leaveOutWaits(now: number): void {
     this.stepDueAt = now - this.parallel!.longestMs
     if (this.stepSentAt > 0) this.stepSentAt = Math.max(this.stepSentAt, this.stepDueAt)
   }

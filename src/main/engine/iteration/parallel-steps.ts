@@ -14,6 +14,8 @@ export class ParallelSteps {
   /** A step has failed, and its failure stops the iteration. */
   stops = false
   isCancelled = false
+  /** A step has got no turn at a rate limit. */
+  givesUp = false
   readonly #waiting: ParallelStep[]
   #open = 0
   readonly #openTo = new Map<unknown, number>()

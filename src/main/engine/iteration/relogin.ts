@@ -34,17 +34,25 @@ export class Relogin {
     this.#draws = draws
   }
 
-  /** Called before each step. Replaces it with a refresh or the login if the last one is too old. */
+  /** Replaces the step that is due with a refresh or the login if the last one is too old. Returns whether it has. */
+  replacesStep(iteration: Iteration, now: number): boolean {
+    const { user, whole, interruption, isLeaving } = iteration
+    const isTooOld = user.isPrepared && now - user.loggedInAt >= this.#afterMs
+    if (!isTooOld || isLeaving || whole !== null || interruption !== null) return false
+    interrupt(iteration)
+    iteration.step = this.next(iteration)!
+    return true
+  }
+
+  /** Whether the step is one that was replaced. It has had its turn at its rate limits. */
+  resumesStep({ interruption }: Iteration): boolean {
+    return interruption?.phase === 'resumed' && interruption.refused.length === 0
+  }
+
   beforeStep(iteration: Iteration, now: number): void {
-    const { user, whole, interruption } = iteration
+    const { user, whole, step } = iteration
     if (iteration.isLeaving) return
-    if (whole === null) {
-      if (user.isPrepared && interruption === null && now - user.loggedInAt >= this.#afterMs) {
-        interrupt(iteration)
-        iteration.step = this.next(iteration)!
-      }
-      if (iteration.step === this.#logins[0] || iteration.step === this.#refreshes[0]) user.loggedInAt = now
-    }
+    if (whole === null && (step === this.#logins[0] || step === this.#refreshes[0])) user.loggedInAt = now
     this.#draws?.count(iteration, 1)
   }
 

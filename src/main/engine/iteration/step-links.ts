@@ -26,23 +26,29 @@ export interface RunServer {
   moved(request: CompiledRequest, n: number): CompiledRequest | null
 }
 
-/** @param written see `runServerOf`. */
-export function compileRunServer(written: string, task: TaskSpec, sources: ValueSources): RunServer {
+/** @param written see `runServerOf`. @param replaced the servers that an environment has replaced. */
+export function compileRunServer(
+  written: string,
+  task: TaskSpec,
+  sources: ValueSources,
+  replaced: Record<string, string> = {},
+): RunServer {
   const template = compileText(written.replace(/\{\{\s*raw\s+/g, '{{'), 'text', sources)
   const hasOwnHost = writtenHeaderName(task.request.headers, 'host') !== undefined
   return {
     text: (n) => template.text(n),
     moved({ source: _, ...request }, n) {
-      const [server, { secure, method, path, body }] = [template.text(n).trim(), request]
-      const url = HOST_AND_PORT.test(server) ? URL.parse(`${secure ? 'https' : 'http'}://${server}`) : null
+      const [server, { method, path, body }] = [template.text(n).trim(), request]
+      const named = HOST_AND_PORT.test(server) ? URL.parse(`${request.secure ? 'https' : 'http'}://${server}`) : null
+      const url = named && Object.hasOwn(replaced, named.origin) ? URL.parse(replaced[named.origin]!) : named
       if (url === null || url.port === '0') return null
-      const { host, port } = endpointOf(url)
+      const [{ host, port }, secure] = [endpointOf(url), url.protocol === 'https:']
       const headers = request.headers.map(([name, value]): [string, string] => [
         name,
         name === 'Host' && !hasOwnHost ? url.host : value,
       ])
       const wire = wireOf(method, path, headers, body)
-      return { ...request, host, port, ...connectionOf(task, secure, host, port), headers, wire }
+      return { ...request, host, port, secure, ...connectionOf(task, secure, host, port), headers, wire }
     },
   }
 }
@@ -85,5 +91,6 @@ export function linkFailure(server: string, from: CompiledRequest, problem: Text
 }
 
 export function serverFailure(server: string): Text {
-  return msg('failure.server', { server: server.slice(0, 100) })
+  // The beginning of a secret would not be recognised and masked.
+  return msg('failure.server', { server: server.length > 100 ? '…' : server })
 }

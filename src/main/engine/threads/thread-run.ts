@@ -163,6 +163,8 @@ export class ThreadRun {
     if (this.#feed instanceof OpenFeed) this.#feed.schedule.setProfile(profile)
     if (this.#feed instanceof ClosedFeed) this.#load = this.#feed.setUsers(profile)
     if (!isOnlyMoved) this.#parts.users?.setLoad({ ...this.#load, ...growth })
+    // Its first user may come to a rate limit before the next housekeeping.
+    if (this.#startedAt !== Infinity && !this.#ended) this.#tellTime(this.#timers.now())
     this.#replan()
   }
 

@@ -70,6 +70,8 @@ export const flow = {
   'rateLimit.outsideLoad': 'A step with once: {once} is not part of the load, so it cannot have a rate limit.',
   'rateLimit.unknown': 'The task has no rate limit {name}.',
   'rateLimit.unused': 'No step and no flow names the rate limit {name}, so it limits nothing.',
+  'rateLimit.starts':
+    'Scenarios that begin at different times share the rate limit {name}, but its time counts from the start of the first. A later one may get no turns, or many at once. With per: scenario, each counts from its own start.',
   'rateLimit.replaced': 'The rate replaces the users of the task, so its rate limits are disabled: {names}.',
   'loop.empty': 'The flow sent no request, because its loops had nothing to repeat',
   'loop.sendsNothing': 'The loops of the flow keep repeating without sending a request',

@@ -16,6 +16,8 @@ export const start = {
   'variant.needsProfile': 'This is the length of a profile, but none is chosen.',
   'variant.refused': '{name}: the task cannot run with this load.',
   'variant.tooShort': 'A visit takes longer than this test holds a load. Give it at least {duration}.',
+  'variant.steadyLimit':
+    'The scenarios that share the rate limit {name} begin at different times, so it stays at the peak of this test.',
   'variant.thresholds': 'These count what the planned load sends, so they are left out: {thresholds}.',
   'variant.otherBaseline': '--baseline: that run was "{its}", but this one is "{own}".',
   'variant.ownBaseline': 'Keep one baseline per profile and factor.',

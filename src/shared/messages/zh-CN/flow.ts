@@ -63,6 +63,8 @@ export const flow: Record<keyof typeof english, string> = {
   'rateLimit.outsideLoad': '带 once: {once} 的步骤不属于负载，因此不能有速率限制。',
   'rateLimit.unknown': '任务中没有速率限制 {name}。',
   'rateLimit.unused': '没有步骤或流程使用速率限制 {name}，因此它不起作用。',
+  'rateLimit.starts':
+    '开始时间不同的场景共享速率限制 {name}，但它的时间从第一个场景开始时算起。后开始的场景可能得不到次数，或一次得到很多。使用 per: scenario 后，每个场景从自己的开始时间算起。',
   'rateLimit.replaced': '速率取代了任务的用户，因此其速率限制已停用：{names}。',
   'loop.empty': '流程没有发送请求，因为其中的循环没有可重复的内容',
   'loop.sendsNothing': '流程中的循环不断重复，却没有发送请求',

@@ -14,6 +14,7 @@ export const start: Record<keyof typeof english, string> = {
   'variant.needsProfile': '这是测试类型的时长，但没有选择测试类型。',
   'variant.refused': '{name}：任务无法以此负载运行。',
   'variant.tooShort': '一次访问的时间比此测试保持某一负载的时间还长。时长请至少设为 {duration}。',
+  'variant.steadyLimit': '共享速率限制 {name} 的场景开始时间不同，因此该限制保持在此测试的峰值。',
   'variant.thresholds': '以下通过标准统计的是计划负载的发送量，因此被略去：{thresholds}。',
   'variant.otherBaseline': '--baseline：那次运行是“{its}”，而本次是“{own}”。',
   'variant.ownBaseline': '请为每种测试类型和倍数分别保留基线。',

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { problem, type Problem } from '../../errors.ts'
+import { changingResult, problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/flow.ts'
 import { joinPath } from '../../plain-input.ts'
 import { defined } from '../../records.ts'
@@ -7,7 +7,7 @@ import { didYouMean, show } from '../../suggest.ts'
 import { MIN_RATE, periodIn, writtenRate } from '../load/rate-text.ts'
 import { withoutShortForm } from '../load/written-load.ts'
 import { blocksIn } from '../steps/flow.ts'
-import { LIMIT_MODES, LIMIT_SCOPES, limitsOf } from '../steps/rate-limits.ts'
+import { hasSeveralStarts, LIMIT_MODES, LIMIT_SCOPES, limitsOf } from '../steps/rate-limits.ts'
 import type { RateLimit, TaskSpec } from '../task.ts'
 import { isVariableName } from './names-schema.ts'
 import { durationMeta, field, rateMeta, readDuration, readRate, type Refuse } from './task-fields.ts'
@@ -118,11 +118,16 @@ export function limitUseProblems(spec: TaskSpec): Problem[] {
 }
 
 /** @param workloads the scenarios of the task, or the task itself. */
-export function unusedLimitWarnings({ rateLimits = {} }: TaskSpec, workloads: readonly TaskSpec[]): Problem[] {
+export function limitWarnings({ rateLimits = {} }: TaskSpec, workloads: readonly TaskSpec[]): Problem[] {
   const used = new Set(workloads.flatMap(usesIn).map(({ name }) => name))
-  return Object.keys(rateLimits)
-    .filter((name) => !used.has(name))
-    .map((name) => problem(joinPath('rateLimits', name), msg('rateLimit.unused', { name })))
+  return Object.entries(rateLimits).flatMap(([name, { stages, mode }]) => {
+    const at = joinPath('rateLimits', name)
+    if (!used.has(name)) return problem(at, msg('rateLimit.unused', { name }))
+    const countsTime = stages !== undefined || mode === 'catch-up'
+    return countsTime && hasSeveralStarts(name, workloads)
+      ? changingResult(problem(at, msg('rateLimit.starts', { name })))
+      : []
+  })
 }
 
 function usesIn({ steps = [], flow }: TaskSpec): { name: string; path: string }[] {

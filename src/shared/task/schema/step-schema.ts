@@ -130,7 +130,10 @@ export const stepObject = z.strictObject({
     .optional(),
   servers: z
     .record(z.string(), z.string())
-    .meta({ description: 'Where links to these servers go instead. Set by an environment.' })
+    .meta({
+      description:
+        'Where the step goes instead if a link or a value names one of these servers. Set by an environment.',
+    })
     .optional(),
 })
 

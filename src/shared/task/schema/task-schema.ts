@@ -49,7 +49,7 @@ import {
   limitProblems,
   limitRecord,
   limitUseProblems,
-  unusedLimitWarnings,
+  limitWarnings,
 } from './rate-limit-schema.ts'
 import { reloginObject, reloginProblems } from './relogin-schema.ts'
 import { workloadShape } from './workload-schema.ts'
@@ -189,7 +189,7 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
     ...userRowWarnings(spec, specs),
     ...problemsOfAll(workloads, (workload) => quoteWarnings(workload.written)),
     ...awaitedWarnings(spec),
-    ...unusedLimitWarnings(spec, specs),
+    ...limitWarnings(spec, specs),
     ...sameNumberWarnings(specs),
     ...problemsOfAll(workloads, (workload, i) => warningsOf(specs[i]!, writtenUrls(workload.written))),
   ]

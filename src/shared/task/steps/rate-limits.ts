@@ -1,5 +1,5 @@
 import { exact } from '../../quantity.ts'
-import { compileLoad, type LoadProfile, type OpenLoad } from '../load/load.ts'
+import { compileLoad, durationInMs, type LoadProfile, type OpenLoad } from '../load/load.ts'
 import { periodIn, perSecondOf, writtenRate } from '../load/rate-text.ts'
 import type { RateLimit, TaskSpec } from '../task.ts'
 import { blocksIn } from './flow.ts'
@@ -43,6 +43,14 @@ export function sharedLimits(spec: Workload): string[] {
   )
 }
 
+/** Whether the users who share a limit begin at different times, so that it has no common start. */
+export function hasSeveralStarts(name: string, workloads: readonly (Workload & Pick<TaskSpec, 'load'>)[]): boolean {
+  const starts = workloads
+    .filter((one) => usedLimits(one).includes(name) && (one.rateLimits![name]!.per ?? 'run') === 'run')
+    .map(({ load }) => `${String(load.after ?? '')} ${durationInMs(load.startAfter)}`)
+  return new Set(starts).size > 1
+}
+
 /** The constant or the highest rate, per second. */
 export function peakOfLimit({ rate, stages }: RateLimit): number {
   if (stages !== undefined) return Math.max(...stages.map(({ target }) => target))
@@ -67,8 +75,8 @@ export function scaledRateLimit(limit: RateLimit, factor: number): RateLimit {
 }
 
 /** Changes each limit of a task. */
-export function mapLimits(task: TaskSpec, change: (limit: RateLimit) => RateLimit): TaskSpec {
+export function mapLimits(task: TaskSpec, change: (limit: RateLimit, name: string) => RateLimit): TaskSpec {
   if (task.rateLimits === undefined) return task
-  const changed = Object.entries(task.rateLimits).map(([name, limit]) => [name, change(limit)] as const)
+  const changed = Object.entries(task.rateLimits).map(([name, limit]) => [name, change(limit, name)] as const)
   return { ...task, rateLimits: Object.fromEntries(changed) }
 }

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
-import { runUsers, simulateUsers, step, type Seen } from '../../../support/simulated-users.ts'
+import { courseOf, movedTo } from '../../../../src/shared/task/load/held-load.ts'
+import { compileLoad, HELD_MS } from '../../../../src/shared/task/load/load.ts'
+import { ALL, runUsers, simulateUsers, step, type Seen } from '../../../support/simulated-users.ts'
 
 const times = (seen: Seen[]): number[] => seen.map(({ at }) => Math.round(at))
 const limited = (name: string, more: object = {}) => step(name, { rateLimit: 'api', ...more })
@@ -80,3 +82,46 @@ test.each([
   expect(aggregate.steps().map(({ requests }) => requests)).toEqual([1, 0, 0])
   expect(samples.length).toBeLessThanOrEqual(3)
 })
+
+test('a login that has become too old has its own turn, and the step that it interrupts keeps its turn', async () => {
+  const task = (login: object) => ({
+    rateLimits: { api: { rate: 5 }, logins: { rate: '1/m' } },
+    load: { users: 10, duration: '8s' },
+    relogin: { after: '1s' },
+    steps: [step('login', { once: 'user', ...login }), limited('a')],
+  })
+  const free = await runUsers(task({}))
+  expect(free.of('login').length).toBeGreaterThan(30)
+  expect(free.of('a')).toHaveLength(40)
+  expect((await runUsers(task({ rateLimit: 'logins' }))).of('login')).toHaveLength(1)
+})
+
+test('the waits of parallel steps are no part of a transaction, and those who get no turn are cancelled', async () => {
+  const flow = [{ transaction: 'both', do: [{ parallel: ['a', 'b'] }] }]
+  const { aggregate } = await run({ rate: 2 }, { users: 10, duration: '3s' }, [limited('a'), limited('b')], { flow })
+  const both = aggregate.steps().at(-1)!
+  expect([both.requests, Math.round(both.responseTime.max)]).toEqual([3, 10])
+  expect(aggregate.ledger()).toMatchObject({ completed: 3, cancelled: 10 })
+  expect(aggregate.sent().unsentAtEnd).toBe(10)
+})
+
+test('counted iterations that the last stage leaves half done are cancelled, so the result warns', async () => {
+  const { aggregate } = await run({ stages: ['0s:5', '1s:5'] }, { users: 2, iterations: 50 }, [step('a'), limited('b')])
+  expect(aggregate.ledger()).toMatchObject({ completed: 5, cancelled: 45 })
+  expect(aggregate.sent().unsentAtEnd).toBeUndefined()
+})
+
+test.each(['run', 'user'])(
+  'a scenario that follows another gets its turns from its real start (per %s)',
+  async (per) => {
+    const task = { rateLimits: { api: { stages: ['0s:2', '1s:2'], per } }, steps: [limited('a')] }
+    const load = { users: 1, duration: '1s' }
+    const { addNode, finish, of, timers } = await simulateUsers({ ...task, load })
+    const held = movedTo(compileLoad({ ...load, startAfter: '1s' }), HELD_MS)
+    const node = await addNode(ALL, { plan: { load: held, share: ALL, seed: 1 } })
+    timers.advanceTo(10)
+    node.setProfile(courseOf(movedTo(held, 11))!)
+    finish()
+    expect(times(of('a'))).toEqual([11, 511])
+  },
+)

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { mayReachFor } from '../../../../src/main/engine/request/destination.ts'
+import { withServers } from '../../../../src/shared/environments/apply-environment.ts'
 import { parseWrittenTask } from '../../../../src/shared/environments/written-task.ts'
 import { reachedHosts } from '../../../../src/shared/task/running/route.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
@@ -100,4 +101,27 @@ it('a saved task keeps variables of both kinds in its host', () => {
   const url = 'http://{{shops.host}}.{{vars.site}}/a'
   const parsed = parseWrittenTask({ load, data: shops('a,1'), vars: { site: 'shop.test' }, request: { url } })
   expect(parsed).toMatchObject({ value: { steps: [{ request: { url } }] } })
+})
+
+it('a long value that is no host is not shown in part, because a part of a secret is not masked', async () => {
+  const run = await runCode({
+    data: shops(`x/${'s'.repeat(150)},80`),
+    steps: [{ name: 'a', request: { url: `${OF_ROW}/` } }],
+  })
+  expect(run.steps[0]!.failure).toContain('is "…"')
+})
+
+it('an environment replaces a server that comes from a value', async () => {
+  const [original, staging] = [await serve(), await serve()]
+  const steps = [`${OF_ROW}/host`, 'http://127.0.0.1:{{shops.port}}/port'].map((url) => ({ request: { url } }))
+  const spec = requireTaskSpec({
+    load: { users: 1, iterations: 1 },
+    data: shops(`127.0.0.1,${portOf(original)}`),
+    steps,
+  })
+  await runFlow(
+    withServers(spec, { name: 'staging', servers: { [original.url.slice(0, -1)]: staging.url.slice(0, -1) } }, spec),
+  )
+  expect([original.seen, staging.seen.map(({ path }) => path)]).toEqual([[], ['/host', '/port']])
+  expect(staging.seen[0]!.headers.host).toBe(`127.0.0.1:${portOf(staging)}`)
 })

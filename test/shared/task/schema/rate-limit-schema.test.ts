@@ -53,3 +53,26 @@ test('a capacity search disables the limits that would hold it back', () => {
     [true, true],
   ])
 })
+
+const inTurn = (api: object) => {
+  const first = { load: { users: 2, duration: '1m' }, steps: [{ request, rateLimit: 'api' }] }
+  return { rateLimits: { api }, scenarios: { first, second: { ...first, load: { ...first.load, after: 'first' } } } }
+}
+
+test.each([
+  [{ stages: ['1m:5'] }, 1],
+  [{ rate: 5, mode: 'catch-up' }, 1],
+  [{ stages: ['1m:5'], per: 'scenario' }, 0],
+  [{ rate: 5 }, 0],
+])('the limit %j of scenarios that begin at different times gives %i warnings', (api, count) => {
+  expect(parseTaskSpec(inTurn(api)).warnings.filter(({ path }) => path === 'rateLimits.api')).toHaveLength(count)
+})
+
+test('a profile keeps such a limit at its peak, so that the later scenario gets turns, and says so', () => {
+  const { spec, warnings } = applyVariant(
+    { spec: requireTaskSpec(inTurn({ rate: 5 })), warnings: [] },
+    { profile: 'spike' },
+  )
+  expect(spec.rateLimits).toEqual({ api: { rate: 15 } })
+  expect(warnings.map(({ message }) => message)).toContainEqual(expect.stringContaining('stays at the peak'))
+})
