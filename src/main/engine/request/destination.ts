@@ -28,10 +28,12 @@ export function connectionOf(
   }
 }
 
-function withSecrets(certificate: HostCertificate, { vars = {}, env = {} }: TaskSpec): HostCertificate {
+function withSecrets(certificate: HostCertificate, { transport, vars = {}, env = {} }: TaskSpec): HostCertificate {
   const given = CERTIFICATE_SECRETS.filter((name) => certificate[name] !== undefined)
   const values = given.map((name) => [name, constantText(certificate[name]!, { vars, env }) ?? ''] as const)
-  return { ...certificate, ...Object.fromEntries(values) }
+  const own: HostCertificate = { ...certificate, ...Object.fromEntries(values) }
+  if (own.passphrase || transport.passphrase === undefined) return own
+  return { ...own, passphrase: constantText(transport.passphrase, { vars, env }) ?? '' }
 }
 
 type Tls = NonNullable<CompiledRequest['tls']>

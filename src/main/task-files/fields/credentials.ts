@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { problem, type Problem } from '../../../shared/errors.ts'
 import { isVariableName } from '../../../shared/task/schema/names-schema.ts'
+import { hasHostCertificates } from '../../../shared/task/request/host-certificates.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { readBytes, readSecretFile, unreadableFileReason } from '../sources/named-files.ts'
 import type { Fields } from '../sources/task-source.ts'
@@ -108,7 +109,7 @@ const INTEGER = 0x02
 
 /**
  * Reads the certificate and key files that flags name, and converts them to the text form that a task uses. Flags
- * override the task file.
+ * override the task file, and `--cert` also its certificates for single hosts.
  */
 export async function certificatesOf(
   written: Fields,
@@ -116,7 +117,7 @@ export async function certificatesOf(
   problems: Problem[],
 ): Promise<Fields> {
   const given: Fields = {
-    ...(cert === undefined ? {} : await clientCertificate(cert)),
+    ...(cert === undefined ? {} : { ...(await clientCertificate(cert)), certificates: undefined }),
     ...(key === undefined ? {} : { key: (await readBytes(key, '--key')).toString('utf8') }),
     ...(cacert === undefined ? {} : { cacert: pemOf(await readBytes(cacert, '--cacert')) }),
   }
@@ -126,6 +127,7 @@ export async function certificatesOf(
     keyPassFile !== undefined ||
     together['key'] !== undefined ||
     together['pfx'] !== undefined ||
+    hasHostCertificates(together) ||
     cert !== undefined
   if (!isWanted || (written['passphrase'] !== undefined && keyPassEnv === undefined && keyPassFile === undefined))
     return given

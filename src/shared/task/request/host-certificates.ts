@@ -16,3 +16,7 @@ export function certificateFor<One extends Pick<HostCertificate, 'host'>>(
     return new RegExp(`^${pattern}(?::\\d+)?$`, 'i').test(`${name}:${port}`)
   })
 }
+
+export function hasHostCertificates({ certificates }: Record<string, unknown>): boolean {
+  return Array.isArray(certificates) && certificates.length > 0
+}

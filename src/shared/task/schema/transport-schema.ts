@@ -8,7 +8,7 @@ import { show } from '../../suggest.ts'
 import { formatConnectTo, formatResolve, parseConnectTo, parseResolve, type Parsed } from '../running/route.ts'
 import { defined, isRecord } from '../../records.ts'
 import type { HostCertificate } from '../task.ts'
-import { CERTIFICATE_HOST, MAX_CERTIFICATES } from '../request/host-certificates.ts'
+import { CERTIFICATE_HOST, hasHostCertificates, MAX_CERTIFICATES } from '../request/host-certificates.ts'
 import { readTargetUrl } from '../request/target-url.ts'
 
 /**
@@ -46,7 +46,7 @@ const certificateObject = z.strictObject({
   cert: field(readPem('CERTIFICATE'), { ...PEM_META, description: 'Client certificate as PEM text.' }).optional(),
   key: secretOfHost('Its private key, as PEM text.'),
   pfx: secretOfHost('Instead of cert and key: a PKCS#12 file with both, as base64.'),
-  passphrase: secretOfHost('Passphrase of key or pfx.'),
+  passphrase: secretOfHost('Passphrase of key or pfx. Default: transport.passphrase.'),
 })
 
 export const transportObject = z
@@ -192,7 +192,7 @@ export function transportConflicts(transport: Record<string, unknown>): Problem[
     ...(has('pfx') && (has('cert') || has('key'))
       ? [problem('transport.pfx', msg('tls.pfxTwice'), msg('tls.keepCertificate'))]
       : []),
-    ...(has('passphrase') && !hasKey && !has('pfx')
+    ...(has('passphrase') && !hasKey && !has('pfx') && !hasHostCertificates(transport)
       ? [problem('transport.passphrase', msg('tls.passphraseUnused'), msg('tls.addKey'))]
       : []),
     ...[transport['certificates']].flat().flatMap((one, i) => (isRecord(one) ? hostConflicts(one, i) : [])),

@@ -32,17 +32,28 @@ export function secureContextOf({ tls: trust }: Pick<CompiledRequest, 'tls'>): T
   const trusted = trustOf(ca, rejectUnauthorized, cert !== undefined || pfx !== undefined)
   const offer = offerOf(keyExchange)
   try {
-    const context = loadTls().createSecureContext({
-      ...trusted,
-      ...own,
-      ...offer,
-      ...(passphrase === undefined ? {} : { passphrase }),
-    })
+    const context = contextWith({ ...trusted, ...own, ...offer }, passphrase)
     if (recent.size >= MAX_RECENT) recent.delete(recent.keys().next().value!)
     recent.set(settings, context)
     return context
   } catch (cause) {
     throw refusal(cause, trust ?? {})
+  }
+}
+
+/** The passphrase of a task may be meant for another of its certificates. Only PEM keys ignore one that they do not need. */
+function contextWith(options: Tls.SecureContextOptions, passphrase: string | undefined): Tls.SecureContext {
+  const { createSecureContext } = loadTls()
+  if (passphrase === undefined) return createSecureContext(options)
+  try {
+    return createSecureContext({ ...options, passphrase })
+  } catch (error) {
+    if (options.pfx === undefined) throw error
+    try {
+      return createSecureContext(options)
+    } catch {
+      throw error
+    }
   }
 }
 

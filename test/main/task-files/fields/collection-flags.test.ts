@@ -1,0 +1,125 @@
+import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { connectionOf } from '../../../../src/main/engine/request/destination.ts'
+import { secureContextOf } from '../../../../src/main/engine/transport/common/tls-context.ts'
+import type { RunFlags } from '../../../../src/main/task-files/sources/run-flags.ts'
+import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
+import { sentCertificates, SENT_CERTIFICATES } from '../../../support/certificate-sites.ts'
+import { certificates } from '../../../support/certificates.ts'
+import { preparedFile, runPrepared } from '../../../support/collection-run.ts'
+
+const { client } = certificates()
+
+function folderWith(files: Record<string, string>): string {
+  const folder = mkdtempSync(join(tmpdir(), 'stampede-flags-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true })
+    writeFileSync(join(folder, name), text)
+  }
+  return folder
+}
+
+async function runBruno(files: Record<string, string>, flagsOf: (folder: string) => Partial<RunFlags>): Promise<void> {
+  const folder = folderWith(files)
+  const { spec, warnings } = await preparedFile(folder, { cacert: join(folder, 'ca.pem'), ...flagsOf(folder) })
+  expect(warnings.join('\n')).not.toMatch(/TLS_|passphrase/)
+  await runPrepared(spec)
+}
+
+describe('--cert', () => {
+  it('replaces the certificates of a Bruno collection', async () => {
+    const sent = await sentCertificates((files) =>
+      runBruno(files, (folder) => ({ cert: join(folder, 'a.pem'), key: join(folder, 'a.key') })),
+    )
+    expect(sent).toEqual(['/a client', '/b client', '/c client', '/script client'])
+  })
+
+  it('replaces those of scenarios', async () => {
+    const transport = { certificates: [{ host: '127.0.0.1', pfx: '{{env.PFX}}' }] }
+    const one = { load: { users: 1, duration: '1s' }, request: { url: 'https://127.0.0.1:1/' } }
+    const task = { env: { PFX: 'MAAA' }, transport, scenarios: { one, two: { ...one, transport } } }
+    const folder = folderWith({ 'task.json': JSON.stringify(task), 'a.pem': client.cert + client.key })
+    const { spec } = await preparedFile(join(folder, 'task.json'), { users: undefined, cert: join(folder, 'a.pem') })
+    for (const scenario of scenarioTasks(spec))
+      expect(connectionOf(scenario.spec, true, '127.0.0.1', 1).tls).toMatchObject({ key: client.key })
+  })
+})
+
+describe('the passphrase of the task', () => {
+  it.each([
+    ['PP', { keyPassEnv: 'PP' }],
+    ['STAMPEDE_KEY_PASSPHRASE', {}],
+  ])('opens the key of a host that has none, from %s', async (name, flags) => {
+    vi.stubEnv(name, 'open sesame')
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const sent = await sentCertificates((files) =>
+      runBruno({ ...files, 'bruno.json': files['bruno.json']!.replace('{{phrase}}', '') }, () => flags),
+    )
+    expect(sent).toEqual(SENT_CERTIFICATES)
+  })
+
+  it('does not replace that of a host', async () => {
+    const sent = await sentCertificates((files) =>
+      runBruno({ ...files, phrase: 'another' }, (folder) => ({ keyPassFile: join(folder, 'phrase') })),
+    )
+    expect(sent).toEqual(SENT_CERTIFICATES)
+  })
+
+  it('does no harm to a PKCS#12 file that needs none', () => {
+    const pem = join(folderWith({ 'a.pem': client.cert + client.key }), 'a.pem')
+    const open = (own: string): unknown => {
+      const pfx = execFileSync('openssl', ['pkcs12', '-export', '-in', pem, '-passout', `pass:${own}`])
+      const spec = requireTaskSpec({
+        load: { rate: 1, duration: '1s' },
+        request: { url: 'https://127.0.0.1:1/' },
+        env: { PFX: pfx.toString('base64') },
+        transport: { passphrase: 'of the task', certificates: [{ host: '127.0.0.1', pfx: '{{env.PFX}}' }] },
+      })
+      return secureContextOf(connectionOf(spec, true, '127.0.0.1', 1))
+    }
+    expect(open('')).toBeDefined()
+    expect(open('of the task')).toBeDefined()
+    expect(() => open('another')).toThrow('The passphrase for the key of the client certificate is wrong.')
+  })
+})
+
+describe('--header', () => {
+  const basic = { type: 'basic', basic: [] }
+  const settings = (values: object): object[] => Object.entries(values).map(([key, value]) => ({ key, value }))
+  const apikey = { type: 'apikey', apikey: settings({ key: 'X-Key', value: 'written' }) }
+  const given = ['authorization: Basic dTpw']
+
+  it.each([
+    [basic, { header: given }, ['Basic dTpw', undefined]],
+    [basic, { header: given, user: 'other' }, ['Basic dTpw', undefined]],
+    [basic, { header: ['X-Key: flag'] }, ['Basic Og==', 'flag']],
+    [{ type: 'bearer', bearer: settings({ token: 'written' }) }, { header: given }, ['Basic dTpw', undefined]],
+    [{ type: 'digest', digest: settings({ username: 'ada' }) }, { header: given }, ['Basic dTpw', undefined]],
+    [apikey, { header: given }, ['Basic dTpw', 'written']],
+    [apikey, { header: ['x-key: flag'] }, [undefined, 'flag']],
+  ])('wins over the auth of an executed step that sets the same header (%#)', async (auth, flags, expected) => {
+    const seen: unknown[] = []
+    const server = createServer(({ headers }, response) => {
+      seen.push([headers.authorization, headers['x-key']])
+      response.end()
+    })
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    onTestFinished(() => server.close().closeAllConnections())
+    const request = { method: 'GET', url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/a` }
+    const event = [{ listen: 'test', script: { exec: ['for (let i = 0; i < 2; i++) Math.max(i, 1)'] } }]
+    const info = { name: 'p', schema: 'https://schema.getpostman.com/json/collection/v2.1.0/collection.json' }
+    const folder = folderWith({ 'p.json': JSON.stringify({ info, auth, item: [{ name: 'a', request, event }] }) })
+    const { spec } = await preparedFile(join(folder, 'p.json'), flags)
+    expect(spec.steps![0]!.postman).toBeDefined()
+    await runPrepared(spec)
+    expect(seen).toEqual([expected])
+  })
+})
