@@ -12,7 +12,7 @@ import { TIMEOUT } from '../support/until.ts'
 
 /** Names, units and technical terms that are the same in every language, text written by users or servers, and keys. */
 const LATIN =
-  /^(Stampede|Redis|Linux|cURL|HTTP\w*|HTTPS|URL|errors|rate|checks|JSON|YAML|JavaScript|traceparent|Lines|auto|Multipart|host|port|address|curl|resolve|connect|CSV|CSRF|TLS|TCP|QUIC|gRPC|GET|POST|PUT|HEAD|DELETE|PATCH|OPTIONS|CPU|RTT|API|HAR|OpenAPI|Postman|Chrome|vegeta|WebSocket|SSE|Basic|Bearer|OAuth|PKCE|SNI|PEM|CA|Ctrl|Shift|Enter|Esc|req|max|p\d+|ms|kB|MB|GB|English|demo|OK|E[A-Z]{4,}|Service|Unavailable|timeout|http\d?|capacity|default|req|Accept|UTF|GBK|UUID|seq|uuid|int|now|vars|env|namespace|node|worker|redis|stampede|secret|file|name|Authorization|Cookie|Base|CRLF|proto|ada|STAMPEDE\w*)$/
+  /^(Stampede|Redis|Linux|cURL|HTTP\w*|HTTPS|URL|errors|rate|checks|JSON|YAML|JavaScript|traceparent|Lines|auto|Multipart|host|port|address|curl|resolve|connect|CSV|CSRF|TLS|TCP|QUIC|gRPC|GET|POST|PUT|HEAD|DELETE|PATCH|OPTIONS|CPU|RTT|API|HAR|OpenAPI|Postman|JMeter|Chrome|vegeta|WebSocket|SSE|Basic|Bearer|OAuth|PKCE|SNI|PEM|CA|Ctrl|Shift|Enter|Esc|req|max|p\d+|ms|kB|MB|GB|English|demo|OK|E[A-Z]{4,}|Service|Unavailable|timeout|http\d?|capacity|default|req|Accept|UTF|GBK|UUID|seq|uuid|int|now|vars|env|namespace|node|worker|redis|stampede|secret|file|name|Authorization|Cookie|Base|CRLF|proto|ada|STAMPEDE\w*)$/
 
 /** Quoted text, flags, variables, and the examples and choices in hints, are the same in every language. */
 const QUOTED =
