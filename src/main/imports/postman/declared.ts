@@ -38,6 +38,7 @@ export class DeclaredVariables {
   sendsPlaceholders = false
   /** Values of `--env` whose names the collection does not contain. They may mean a variable by its name in the task. */
   readonly unnamed: Set<string> = new Set()
+  readonly #credentials = new Set<string>()
 
   /** @param hasOneScope the environment is the collection's own, as in Insomnia if none is chosen. */
   constructor(hasOneScope = false) {
@@ -46,7 +47,21 @@ export class DeclaredVariables {
 
   /** Whether the run may start although nothing defines this variable. With a missing secret, it could lock accounts. */
   isPlaceholder(name: string): boolean {
-    return this.sendsPlaceholders && !isSecretVariable(name)
+    return this.sendsPlaceholders && !isSecretVariable(name) && !this.#credentials.has(name)
+  }
+
+  /** The variables in a password, a token or a key are secrets whatever their names, and so are those in their values. */
+  addCredential(written: string): void {
+    for (const name of variableNamesIn(written)) {
+      if (this.#credentials.has(name)) continue
+      this.#credentials.add(name)
+      this.addCredential(this.find(name)?.text ?? '')
+    }
+  }
+
+  find(name: string): DeclaredValue | undefined {
+    const { environment, collection, globals } = this.scopes
+    return environment.get(name) ?? collection.get(name) ?? globals.get(name)
   }
 
   isShortened(name: string): boolean {

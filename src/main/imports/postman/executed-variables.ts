@@ -128,8 +128,7 @@ export class ExecutedVariables implements RequestTexts {
   }
 
   #find(name: string): DeclaredValue | undefined {
-    const { environment, collection, globals } = this.#declared.scopes
-    return environment.get(name) ?? collection.get(name) ?? globals.get(name)
+    return this.#declared.find(name)
   }
 
   #isColumn(name: string): boolean {

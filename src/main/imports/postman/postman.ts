@@ -8,6 +8,7 @@ import { flaggedValues } from '../common/given-values.ts'
 import { record, text, type Foreign } from '../common/foreign.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/notes.ts'
 import { Selection, type Selectable } from '../common/selection.ts'
+import { credentialTexts } from './credential-texts.ts'
 import { DeclaredVariables } from './declared.ts'
 import { executedSteps } from './executed.ts'
 import { declareData } from './iteration-data.ts'
@@ -93,6 +94,7 @@ function parseAs(
   const conversion: Conversion = { tool, options, declared, data, notes, shared: source.shared, adapter }
   const { read, kept } = selectRequests(leaves, conversion)
   const limited = withinLimit(kept, ({ leaf }) => leaf.name, notes).map(({ leaf }) => leaf)
+  for (const one of [...limited.flatMap(credentialTexts), ...(adapter?.credentials ?? [])]) declared.addCredential(one)
   const { requests, around, empty, defaults } = convert(limited, conversion)
   const follow = requests.some((step) => step.follow !== false)
   const goesOn = requests.length > 1 || around.code !== undefined

@@ -28,6 +28,8 @@ export interface AdapterCode {
   definesAnyName: boolean
   /** Texts with variables that the adapter sends, besides the requests. */
   filledTexts: readonly string[]
+  /** The passwords and secrets among them. */
+  credentials?: readonly string[]
   /** Of all requests. */
   timeout: string | undefined
 }
@@ -121,7 +123,7 @@ function contentOf(
 }
 
 /** They are a list, or a text with a line for each. */
-function writtenHeaders(written: unknown): [name: string, value: string][] {
+export function writtenHeaders(written: unknown): [name: string, value: string][] {
   const pairs =
     typeof written === 'string'
       ? written.split(/\r?\n/).map((line) => line.split(/:\s*(.*)/s))

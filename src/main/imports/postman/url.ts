@@ -51,6 +51,12 @@ export function postmanUrl(
   }
 }
 
+/** The password before the host; empty if there is none. */
+export function writtenPassword(value: unknown): string {
+  const login = loginIn(typeof value === 'string' ? value : fromParts(value))
+  return login?.type === 'basic' ? login.password : ''
+}
+
 /** Postman sends the white space at the end of a path or a query. */
 function trimmedUrl(url: string): string {
   return /[/?]/.test(url.replace('://', '')) ? url.trimStart() : url.trim()

@@ -71,6 +71,7 @@ export const brunoReader: CollectionReader = {
         definedNames,
         definesAnyName: scripts.setsAnyName,
         filledTexts: sent.map(({ before: { oauth2, wsse } }) => JSON.stringify([oauth2, wsse])),
+        credentials: sent.flatMap(credentialsOf),
         timeout: sharedTimeout(sent, notes),
       },
     }
@@ -172,6 +173,11 @@ function namesDefined(
     ...declared.flatMap(({ key, value }) => (typeof value === 'object' ? key : [])),
   ])
   return [...names, ...variableNamesIn(text).filter((one) => /[.[]/.test(one) && roots.has(one.split(/[.[]/)[0]!))]
+}
+
+function credentialsOf({ before: { oauth2, wsse } }: Converted): string[] {
+  const { password, client_secret: secret } = oauth2?.form ?? {}
+  return [wsse?.password, oauth2?.basic?.password, password, secret].filter((one) => one !== undefined)
 }
 
 function sharedTimeout(requests: readonly Converted[], notes: ImportNotes): string | undefined {

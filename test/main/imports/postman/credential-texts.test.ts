@@ -1,0 +1,33 @@
+import { describe, expect, it } from 'vitest'
+import { parsePostman } from '../../../../src/main/imports/postman/postman.ts'
+import { bruFiles, bruRequest } from '../../../support/bruno-collections.ts'
+import { importBruno } from '../../../support/bruno-import.ts'
+
+const auth = (type: string, settings: object): object => ({ auth: { type, [type]: settings } })
+
+describe.each([false, true])('with executed scripts: %s', (executesScripts) => {
+  it.each([
+    auth('basic', { username: '{{u}}', password: '{{p}}' }),
+    auth('basic', { username: 'ada', password: '{{outer}}' }),
+    auth('digest', { username: 'ada', password: '{{p}}' }),
+    auth('bearer', { token: '{{p}}' }),
+    auth('apikey', { key: 'X-Id', value: '{{p}}' }),
+    { header: [{ key: 'authorization', value: 'Basic {{p}}' }] },
+    { url: 'http://ada:{{p}}@shop.test/{{u}}' },
+  ])('a credential without a value is not sent as written: %j', (fields) => {
+    const item = [{ name: 'a', request: { url: 'http://shop.test/{{u}}', ...fields } }]
+    const variable = [{ key: 'outer', value: 'x{{p}}' }]
+    const { defaults, spec } = parsePostman({ item, variable }, { executesScripts })
+    expect(defaults).toEqual({ u: '{{u}}' })
+    expect(spec.env).toMatchObject({ p: '' })
+  })
+})
+
+it('asks for the password of a login that the adapter of Bruno sends', async () => {
+  const a = bruRequest('get /a auth: wsse', { 'auth:wsse': ['username: {{u}}', 'password: {{p}}'] })
+  const { skipped } = await importBruno(bruFiles({ a })('http://shop.test'))
+  expect(skipped.map(({ what, sentence }) => [what, sentence.key])).toEqual([
+    ['{{u}}', 'imports.skipped.as-written'],
+    ['{{p}}', 'imports.skipped.no-value'],
+  ])
+})
