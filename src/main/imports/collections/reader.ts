@@ -49,6 +49,8 @@ export interface CollectionVariable {
   /** `secret` for all that the tool keeps out of the repository: secret variables, `.env`, private files. */
   type?: string
   enabled?: boolean
+  /** The value comes from `ReadOptions.machine`. */
+  isOfMachine?: boolean
 }
 
 export interface ReadCollection {

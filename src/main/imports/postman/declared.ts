@@ -14,6 +14,8 @@ export interface DeclaredValue {
   /** A variable with a type converts all its values to that type. */
   type: 'string' | 'number' | 'boolean' | undefined
   isSecret: boolean
+  /** See `CollectionVariable.isOfMachine`. */
+  isOfMachine?: boolean
 }
 
 /** A data file, under its name in the task. */
@@ -59,6 +61,13 @@ export class DeclaredVariables {
     }
   }
 
+  /** The first variable in a text, or in the values of its variables, that has a value of the machine. */
+  ofMachineIn(written: string): string | undefined {
+    const isOfMachine = (name: string): boolean => this.find(name)?.isOfMachine === true
+    const open = resolvedText(written, (name) => (isOfMachine(name) ? undefined : this.find(name)?.text))
+    return variableNamesIn(open).find(isOfMachine)
+  }
+
   find(name: string): DeclaredValue | undefined {
     const { environment, collection, globals } = this.scopes
     return environment.get(name) ?? collection.get(name) ?? globals.get(name)
@@ -82,10 +91,11 @@ export class DeclaredVariables {
 
 const CASTS = { string: javaScriptText, number: Number, boolean: Boolean }
 
-function declaredValue(name: string, { value: written = '', type: kind }: Foreign): DeclaredValue {
+function declaredValue(name: string, { value: written = '', type: kind, isOfMachine }: Foreign): DeclaredValue {
   const type = kind === 'string' || kind === 'number' || kind === 'boolean' ? kind : undefined
   const value = type === undefined ? written : CASTS[type](written)
-  return { text: javaScriptText(value), value, type, isSecret: kind === 'secret' || isSecretVariable(name) }
+  const isSecret = kind === 'secret' || isSecretVariable(name)
+  return { text: javaScriptText(value), value, type, isSecret, ...(isOfMachine === true && { isOfMachine }) }
 }
 
 /** Converts the texts of a request, which contain the variables of a collection, to those of a task. */
@@ -94,6 +104,8 @@ export interface RequestTexts {
   translated(written: string, encode?: (text: string) => string): string
   /** For a path and a query. */
   inUrl(written: string): string
+  /** Puts a part of a URL into `env`, and returns the variable that stands for it. */
+  hidden(name: string, text: string): string
   /**
    * Replaces the variables by their values, as far as they are known.
    * @param isFinal the run cannot change the result, so a variable stays if a script may change its value.

@@ -42,6 +42,8 @@ export class ExecutedVariables implements RequestTexts {
   readonly #set = new Map<string, string | undefined>()
   readonly #setsAnyName: boolean
   readonly #used = new Set<string>()
+  /** The names in `env` of secret parts of URLs. */
+  readonly #hidden = new Map<string, string>()
 
   constructor(declared: DeclaredVariables, scripts: readonly string[], notes: ImportNotes, adapter?: AdapterCode) {
     this.#declared = declared
@@ -71,6 +73,11 @@ export class ExecutedVariables implements RequestTexts {
     const pieces = written.split(/([ \\]+)(?![^{}]*\}\})/)
     const translated = pieces.map((piece, i) => (i % 2 === 0 ? this.translated(piece) : `{{'${piece}'}}`))
     return translated.join('').replace(/[^\S ]/g, encodeURIComponent)
+  }
+
+  hidden(name: string, text: string): string {
+    if (!this.#hidden.has(text)) this.#hidden.set(text, this.values.add('env', name, text, true))
+    return `{{raw env.${this.#hidden.get(text)!}}}`
   }
 
   #variable(written: string): string {

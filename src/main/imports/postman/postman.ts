@@ -143,14 +143,15 @@ function declaredOutside(document: unknown, options: ImportOptions, source: Coll
 /** Applies `--select`. `read` has all requests, and `kept` the selected ones. */
 function selectRequests(
   leaves: readonly Leaf[],
-  { options, declared, notes }: Conversion,
+  conversion: Conversion,
 ): Record<'read' | 'kept', { leaf: Leaf; selectable: Selectable }[]> {
+  const { options, declared, notes } = conversion
   const selection = new Selection(options.select)
   // Without scripts, because only those of selected requests may change variables.
   const ignored = new ImportNotes()
   const texts = new PostmanVariables(declared, ignored)
   const read = leaves.map((leaf) => {
-    const { method, url, path } = postmanHead(leaf, texts, options.server, ignored)
+    const { method, url, path } = postmanHead(leaf, texts, { ...conversion, notes: ignored })
     const name = text(leaf.item['name']) ?? ''
     return { leaf, selectable: { method, url: url.replace(/\?.*$/s, ''), path, name, folders: leaf.folders } }
   })

@@ -1,3 +1,4 @@
+import { PROCESS_ENV } from '../../../shared/task/bruno-plan.ts'
 import { ADDED_HEADERS, isFormType, type CollectionTool } from '../../../shared/task/collection-headers.ts'
 import { BODILESS_IN_POSTMAN } from '../../../shared/task/code.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
@@ -63,8 +64,8 @@ export interface PostmanStep extends Pick<FoundRequest, 'name' | 'request' | 'fo
 }
 
 export function postmanStep(leaf: Leaf, variables: RequestTexts, conversion: Conversion): PostmanStep {
-  const { options, notes } = conversion
-  const { method, ...address } = postmanHead(leaf, variables, options.server, notes)
+  const { notes } = conversion
+  const { method, ...address } = postmanHead(leaf, variables, conversion)
   const { url, login } = address
   const { added, ...content } = contentOf(leaf, method, variables, conversion)
   const request = { method, url, ...content }
@@ -76,7 +77,7 @@ export function postmanStep(leaf: Leaf, variables: RequestTexts, conversion: Con
   return {
     name: leaf.name,
     request,
-    auth: hasOwnAuth ? own : login,
+    auth: own?.type === 'api-key' && !mayBeShown(own.name, conversion) ? null : hasOwnAuth ? own : login,
     address,
     added,
     ...(!follows && { follow: false }),
@@ -86,23 +87,27 @@ export function postmanStep(leaf: Leaf, variables: RequestTexts, conversion: Con
 export function postmanHead(
   { item: { request } }: Leaf,
   variables: RequestTexts,
-  server: string | undefined,
-  notes: ImportNotes,
+  { declared, options: { server }, notes }: Conversion,
 ): PostmanUrl & { method: string } {
   const method = (text(record(request)['method']) ?? 'GET').trim().toUpperCase() || 'GET'
   const written = typeof request === 'string' ? request : record(request)['url']
-  return { method, ...postmanUrl(written, variables, server, notes) }
+  return { method, ...postmanUrl(written, variables, declared, server, notes) }
 }
 
 function contentOf(
   { item, name, behavior }: Leaf,
   method: string,
   variables: RequestTexts,
-  { options: { readFile }, notes, tool }: Conversion,
+  conversion: Conversion,
 ): Omit<RequestSpec, 'method' | 'url'> & Pick<PostmanStep, 'added'> {
+  const {
+    options: { readFile },
+    notes,
+    tool,
+  } = conversion
   const request = record(item['request'])
   const headers = new ImportHeaders(notes)
-  const written = writtenHeaders(request['header'])
+  const written = writtenHeaders(request['header']).filter(([key]) => mayBeShown(key, conversion))
   for (const [key, value] of written)
     // A connection is kept anyway.
     if (!/^connection: *keep-alive$/i.test(`${key}:${value}`))
@@ -120,6 +125,13 @@ function contentOf(
   const added = ADDED_HEADERS[tool].filter(([key]) => !headers.has(key) && !isOff(key))
   for (const [key, value] of added) headers.add(key, value)
   return { headers: headers.toRecord(), ...body, added: [...type, ...added.map(([key]) => key)] }
+}
+
+/** Reports cannot mask the name of a header, so it must not contain a value of the machine. */
+function mayBeShown(name: string, { declared, notes }: Conversion): boolean {
+  const variable = declared.ofMachineIn(name)
+  if (variable !== undefined) notes.skip(name, 'machine-name', { name: variable.slice(PROCESS_ENV.length) })
+  return variable === undefined
 }
 
 /** They are a list, or a text with a line for each. */

@@ -4,7 +4,8 @@ import type { AuthSpec } from '../../../shared/task/task.ts'
 import { accounted } from '../common/accounting.ts'
 import { list, record, text } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import { variableNamesIn, type RequestTexts } from './declared.ts'
+import { variableNamesIn, type DeclaredVariables, type RequestTexts } from './declared.ts'
+import { secretPathName } from './secret-path.ts'
 
 /**
  * Converts the URL of a Postman request, which is a text or an object with its parts. Variables may occur anywhere,
@@ -28,6 +29,7 @@ export interface PostmanUrl {
 export function postmanUrl(
   value: unknown,
   variables: RequestTexts,
+  declared: DeclaredVariables,
   server: string | undefined,
   notes: ImportNotes,
 ): PostmanUrl {
@@ -38,7 +40,12 @@ export function postmanUrl(
   // Notes quote this text, so it must not contain the password.
   const written = login === null ? whole : whole.replace(/^([^/?]*:\/\/)?[^/?]*@/, '$1')
   const { front, origin, inside, behind } = split(written, variables)
-  const path = withPathVariables(inside + behind, record(value)['variable'], variables)
+  const secret = secretPathName({ front, inside, behind }, declared)
+  const inUrl = (part: string): string =>
+    secret === null ? variables.inUrl(part) : hiddenPath(part, secret, variables)
+  const filled = (part: string): string => withPathVariables(part, record(value)['variable'])
+  const head = secret === null ? '' : filled(inside)
+  const path = inUrl(head) + variables.inUrl(filled(inside + behind).slice(head.length))
   const later = origin === null ? variables.laterServer(front) : null
   const host = (server ?? origin ?? later ?? unknownHost(written, variables.resolved(front), notes)).replace(/\/+$/, '')
   const url = host + path
@@ -46,9 +53,18 @@ export function postmanUrl(
     url,
     path: URL.parse(url.replace(/\{\{[^{}]*\}\}/g, '0'))?.pathname ?? path,
     login,
-    front: { text: front, url: host + (inside === '' ? '' : variables.inUrl(inside)) },
+    front: { text: front, url: host + inUrl(inside) },
     origin,
   }
+}
+
+/** Keeps the first `/` or `?`, which ends the host, and the variables that have no value yet. */
+function hiddenPath(path: string, name: string, variables: RequestTexts): string {
+  const pieces = path.slice(1).split(/(\{\{[^{}]*\}\})/)
+  const hidden = pieces.map(
+    (piece, i) => piece && (i % 2 === 0 ? variables.hidden(name, piece) : variables.inUrl(piece)),
+  )
+  return path.slice(0, 1) + hidden.join('')
 }
 
 /** The password before the host; empty if there is none. */
@@ -134,7 +150,7 @@ function unknownHost(written: string, resolved: string, notes: ImportNotes): str
 }
 
 /** Replaces `:id` in a path by the given value. Without one it stays, as in Postman: an invented id could be that of a real record. */
-function withPathVariables(rest: string, given: unknown, variables: RequestTexts): string {
+function withPathVariables(rest: string, given: unknown): string {
   const values = new Map(
     list(given)
       .map(record)
@@ -148,5 +164,5 @@ function withPathVariables(rest: string, given: unknown, variables: RequestTexts
     const [, name = '', ending = ''] = /^:([\w-]+)(.*)$/s.exec(segment) ?? []
     return name !== '' && values.get(name) ? values.get(name) + ending : segment
   })
-  return variables.inUrl(`${filled.join('/')}${query}`)
+  return `${filled.join('/')}${query}`
 }

@@ -216,6 +216,13 @@ export class PostmanVariables implements RequestTexts {
     )
   }
 
+  hidden(name: string, text: string): string {
+    const value = encodeUrlText(text)
+    const ours = free(secretVariableName(this.#nameOf(name)), (one) => (this.env[one] ?? value) !== value)
+    this.env[ours] = value
+    return `{{raw env.${ours}}}`
+  }
+
   /** The value of a task variable such as `vars.city`, or the first values of a column. */
   valuesOf(variable: string): string | undefined {
     const [kind, name = ''] = variable.split('.')

@@ -146,6 +146,8 @@ export const imports = {
   'imports.skipped.no-host': 'It has no host, so {server} is used. Set the server with --server URL.',
   'imports.skipped.variable-host':
     'This part of the address must be known before the run, or has no value, so {server} is used. Set the server with --server URL.',
+  'imports.skipped.machine-name':
+    'This is not sent: its name contains a variable of the machine, which reports would show. If that is no secret, give it with --env {name}=VALUE.',
   'imports.skipped.host-value':
     'This host has no value, so {server} is used. Give it with --env {name}=VALUE, or set the server with --server URL.',
   'imports.skipped.no-number': 'No value yet, so {value} is used. Give it with --env {name}=VALUE.',

@@ -139,6 +139,8 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.no-host': '未说明主机；使用了 {server}。请指定发送地址（--server URL）。',
   'imports.skipped.variable-host':
     '地址的这一部分必须在运行前确定，或者没有取值；使用了 {server}。请指定发送地址（--server URL）。',
+  'imports.skipped.machine-name':
+    '不会发送此项：其名称含有本机的环境变量，报告中会显示该值。如果它不是机密，请用 --env {name}=VALUE 给出。',
   'imports.skipped.host-value':
     '该主机尚无取值；使用了 {server}。请给出取值（--env {name}=VALUE），或指定发送地址（--server URL）。',
   'imports.skipped.no-number': '尚无取值；使用了 {value}。请给出取值：--env {name}=VALUE。',

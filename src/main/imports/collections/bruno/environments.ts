@@ -74,9 +74,9 @@ export function processVariables(
   const ofFile = new Map(
     named.length === 0 && !isAny ? [] : Object.entries(lang.dotenvToJson(files.text('.env') ?? '')),
   )
-  return [...new Set([...named, ...(isAny ? [...ofFile.keys(), ...given.keys()] : [])])].map((name) => ({
-    key: PROCESS_ENV + name,
-    value: given.get(name) ?? ofFile.get(name) ?? machine?.(name) ?? '',
-    type: 'secret',
-  }))
+  return [...new Set([...named, ...(isAny ? [...ofFile.keys(), ...given.keys()] : [])])].map((name) => {
+    const own = given.get(name) ?? ofFile.get(name)
+    const value = own ?? machine?.(name) ?? ''
+    return { key: PROCESS_ENV + name, value, type: 'secret', isOfMachine: own === undefined && value !== '' }
+  })
 }

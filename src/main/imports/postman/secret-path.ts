@@ -1,0 +1,25 @@
+import { resolvedText, variableNamesIn, type DeclaredVariables } from './declared.ts'
+
+/** A variable that gives the host may also give a path or a query that is secret, as in the URL of a webhook. */
+
+/** Such as `/api/v2` or `/OrderService/1.0`. */
+const PLAIN_SEGMENT = /^(?:(?:[A-Z]?[a-z]{1,14}[-_.]?){0,3}|API)(?:\d{1,2}(?:\.\d{1,2})?)?$/
+const MAX_PLAIN = 20
+
+/**
+ * The name for a variable that holds `inside`, or null if a step may show it.
+ * @param front the beginning of a URL, as it is written.
+ * @param inside the part of its value behind the host.
+ * @param behind what the request adds. Without it, the value is no base URL.
+ */
+export function secretPathName(
+  { front, inside, behind }: Record<'front' | 'inside' | 'behind', string>,
+  declared: DeclaredVariables,
+): string | null {
+  const isPlain = inside.split('/').every((one) => one.length <= MAX_PLAIN && PLAIN_SEGMENT.test(one))
+  if (/^\/*$/.test(inside) || (isPlain && behind.startsWith('/'))) return null
+  const isSecret = (name: string): boolean => declared.find(name)?.isSecret === true
+  const open = resolvedText(front, (name) => (isSecret(name) ? undefined : declared.find(name)?.text))
+  const secret = variableNamesIn(open).findLast(isSecret)
+  return secret === undefined || open.endsWith(inside) ? null : `${secret}_PATH`
+}

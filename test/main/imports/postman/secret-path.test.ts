@@ -1,0 +1,75 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { expect, it, onTestFinished } from 'vitest'
+import { importText } from '../../../../src/main/imports/import-text.ts'
+import { parsePostman } from '../../../../src/main/imports/postman/postman.ts'
+import type { Imported } from '../../../../src/shared/contract/contract.ts'
+import { shareableSpec } from '../../../../src/shared/task/secrets/mask-spec.ts'
+import { bruFiles, bruRequest } from '../../../support/bruno-collections.ts'
+import { runPrepared } from '../../../support/collection-run.ts'
+
+async function site(): Promise<{ origin: string; seen: string[] }> {
+  const seen: string[] = []
+  const server = createServer((request, response) => {
+    seen.push(request.url!)
+    response.end()
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+  return { origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, seen }
+}
+
+function onMachine(requests: Parameters<typeof bruFiles>[0], values: Record<string, string>): Promise<Imported> {
+  const files = Object.entries(bruFiles(requests)('http://shop.test')).map(([path, text]) => ({
+    path: `c/${path}`,
+    base64: Buffer.from(text).toString('base64'),
+  }))
+  return importText({ format: 'auto', text: '', files }, undefined, { machine: (name) => values[name] })
+}
+
+it('sends the path and the query in a variable of the machine, and does not show them', async () => {
+  const { origin, seen } = await site()
+  const { spec } = await onMachine(
+    {
+      a: bruRequest('get {{process.env.HOOK}}'),
+      b: bruRequest('get {{process.env.BOT}}/send'),
+      c: bruRequest('get {{process.env.BASE}}/users'),
+    },
+    { HOOK: `${origin}/in/SEKRET123?sig=SEKRET%2B456`, BOT: `${origin}/bot1:SEKRET`, BASE: `${origin}/api/v2` },
+  )
+  expect(spec.steps!.map(({ request }) => request.url)).toEqual([
+    `${origin}/{{raw env.HOOK_PATH}}`,
+    `${origin}/{{raw env.BOT_PATH}}/send`,
+    `${origin}/api/v2/users`,
+  ])
+  expect(JSON.stringify(shareableSpec(spec))).not.toContain('SEKRET')
+  await runPrepared(spec)
+  expect(seen).toEqual(['/in/SEKRET123?sig=SEKRET%2B456', '/bot1:SEKRET/send', '/api/v2/users'])
+})
+
+it.each([false, true])('does the same for a secret of Postman (executed scripts: %s)', async (executesScripts) => {
+  const { origin, seen } = await site()
+  const item = ['{{hook}}', '{{open}}'].map((url) => ({ name: url.slice(2, -2), request: { url } }))
+  const variable = [
+    { key: 'hook', value: `${origin}/in/SEKRET 1?sig=SEKRET%2B2&a=b`, type: 'secret' },
+    { key: 'open', value: `${origin}/in/A1B2` },
+  ]
+  const { spec } = parsePostman({ item, variable }, { executesScripts })
+  expect(spec.steps!.map(({ request }) => request.url)).toEqual([
+    `${origin}/{{raw env.hook_PATH}}`,
+    `${origin}/in/A1B2`,
+  ])
+  await runPrepared(spec)
+  expect(seen).toEqual(['/in/SEKRET%201?sig=SEKRET%2B2&a=b', '/in/A1B2'])
+})
+
+it('leaves out a header whose name has a value of the machine, and says so', async () => {
+  const a = bruRequest('get /a', { headers: ['X-{{process.env.HN}}: 1', 'X-{{process.env.OWN}}: 2'] })
+  const { spec, skipped } = await onMachine({ a, '.env': 'OWN=Shop' }, { HN: 'SEKRET' })
+  expect(skipped).toMatchObject([
+    { what: 'X-{{process.env.HN}}', sentence: { key: 'imports.skipped.machine-name', params: { name: 'HN' } } },
+  ])
+  expect(spec.steps![0]!.request.headers).toMatchObject({ 'X-Shop': '2' })
+  expect(JSON.stringify(shareableSpec(spec))).not.toContain('SEKRET')
+})
