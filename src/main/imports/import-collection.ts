@@ -20,6 +20,8 @@ export interface CollectionOptions extends ImportOptions {
   environmentFile?: { path: string; text: string } | undefined
   /** See `ReadOptions.machine`. */
   machine?: ReadOptions['machine']
+  /** See `ReadOptions.omitsKeys`. */
+  omitsKeys?: ReadOptions['omitsKeys']
   /** Receives the texts that were read. */
   texts?: string[] | undefined
 }
@@ -66,7 +68,8 @@ async function importFound(
   const names = reader.environments(opened)
   const environment = chosenEnvironment(names, reader.defaultEnvironment?.(opened), options, notes)
   const given = new Map(Object.entries(flaggedValues(options.environments)))
-  const read = await reader.read(opened, { environment, given, machine: options.machine, notes })
+  const { machine, omitsKeys } = options
+  const read = await reader.read(opened, { environment, given, machine, omitsKeys, notes })
   requireOwn(options.environmentFile, bounded, names)
   const own = [asExported('environment', read.environment, environment), asExported('globals', read.globals)]
   const found = parsePostman(

@@ -77,6 +77,8 @@ export interface ReadOptions {
   given: ReadonlyMap<string, unknown>
   /** Reads a variable of the machine. Only for a run: a saved task must not contain its values. */
   machine?: ((name: string) => string | undefined) | undefined
+  /** For a task file, which may be committed: it gets no private key and no passphrase. */
+  omitsKeys?: boolean | undefined
   /** For all that affects the load and is not in the returned collection. */
   notes: ImportNotes
 }

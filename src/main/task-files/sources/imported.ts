@@ -90,6 +90,7 @@ export async function importedFrom(
     place: place && { ...place, current: '.' },
     environmentFile: ownFile,
     machine: flags.isRun === true ? environmentValue : undefined,
+    omitsKeys: flags.isRun !== true,
     texts,
   })
   const imported = isPostmanLike(found.format) && data !== undefined ? withDataFile(found, data[1]) : found

@@ -141,6 +141,10 @@ export const imports = {
   'imports.skipped.made-up-unselected': 'It would change a record whose id is made up; select it to import it.',
   'openapi.madeUpId': '{request} ({name})',
   'imports.skipped.certificate-unusable': 'This certificate is not sent: {why}.',
+  'imports.skipped.key-omitted':
+    'The private key is not written to the task. Set it before a run, in the folder of the collection: export {name}="$({command})"',
+  'imports.skipped.passphrase-omitted':
+    'The passphrase of the key is not written to the task. Set it before a run: export {name}=VALUE',
   'imports.skipped.null-in-data': 'It is sent as an empty text. Postman leaves the variable as it is written.',
   'imports.skipped.path-value': 'It has no value; 1 is used.',
   'imports.skipped.no-host': 'It has no host, so {server} is used. Set the server with --server URL.',

@@ -134,6 +134,8 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.made-up-unselected': '它会修改 id 为虚构值的记录；选中后才会导入。',
   'openapi.madeUpId': '{request}（{name}）',
   'imports.skipped.certificate-unusable': '不会发送此证书：{why}。',
+  'imports.skipped.key-omitted': '私钥不会写入任务。请在运行前于集合所在的文件夹中设置：export {name}="$({command})"',
+  'imports.skipped.passphrase-omitted': '私钥的口令不会写入任务。请在运行前设置：export {name}=VALUE',
   'imports.skipped.null-in-data': '它会作为空文本发送。Postman 会保留变量的原始写法。',
   'imports.skipped.path-value': '没有取值；使用了 1。',
   'imports.skipped.no-host': '未说明主机；使用了 {server}。请指定发送地址（--server URL）。',

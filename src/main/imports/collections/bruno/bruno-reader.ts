@@ -31,7 +31,7 @@ export const brunoReader: CollectionReader = {
 
   defaultEnvironment: ({ files, part }) => configOf(files, formatOf(files, part)).defaultEnvironment,
 
-  read(opened, { environment: chosen, given, machine, notes }) {
+  read(opened, { environment: chosen, given, machine, omitsKeys, notes }) {
     const { files, part } = opened
     const tree = new BrunoTree(files, formatOf(files, part), notes)
     const config = configOf(files, tree.format)
@@ -64,7 +64,8 @@ export const brunoReader: CollectionReader = {
       globals,
       shared: `const bruno = require('${BRUNO_ADAPTER}').use(${JSON.stringify({ collection: name, environment: chosen })})`,
       executesScripts: true,
-      completed: (spec) => withCertificates(spec, config.certificates, { files, variables: declared, notes }),
+      completed: (spec) =>
+        withCertificates(spec, config.certificates, { files, variables: declared, omitsKeys, notes }),
       adapter: {
         modules,
         scripts: scripts.count,

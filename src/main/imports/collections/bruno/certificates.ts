@@ -2,6 +2,7 @@ import { certificateFor, MAX_CERTIFICATES } from '../../../../shared/task/reques
 import { parseTaskSpec } from '../../../../shared/task/schema/task-schema.ts'
 import { secretVariableName } from '../../../../shared/task/secrets/system-variables.ts'
 import type { HostCertificate, TaskSpec } from '../../../../shared/task/task.ts'
+import { quoteForAnyShell } from '../../../../shared/shell-command.ts'
 import { javaScriptText } from '../../../../shared/javascript-text.ts'
 import type { ImportNotes } from '../../common/notes.ts'
 import { resolvedText, taskVariableName, variableNamesIn } from '../../postman/declared.ts'
@@ -9,10 +10,14 @@ import { free } from '../../common/names.ts'
 import type { CollectionFiles, CollectionVariable } from '../reader.ts'
 import type { WrittenCertificate } from './model.ts'
 
+type SecretKind = 'key' | 'pfx' | 'passphrase'
+
 interface Surroundings {
   files: CollectionFiles
   /** The first of each name applies. */
   variables: readonly CollectionVariable[]
+  /** See `ReadOptions.omitsKeys`. */
+  omitsKeys: boolean | undefined
   notes: ImportNotes
 }
 
@@ -40,12 +45,15 @@ function withCertificate(spec: TaskSpec, written: WrittenCertificate, around: Su
   const { files, variables, notes } = around
   const filled = (text = ''): string =>
     resolvedText(text, (name) => javaScriptText(variables.find(({ key }) => key === name)?.value ?? ''))
-  const read = (path?: string): Buffer => Buffer.from(files.named(filled(path).replaceAll('\\', '/')))
+  const pathOf = (path?: string): string => filled(path).replaceAll('\\', '/')
+  const read = (path?: string): Buffer => Buffer.from(files.named(pathOf(path)))
   const host = hostOf(filled(written.domain), spec)
   const env = { ...spec.env }
-  const secret = (kind: string, value: string): string => {
+  const secrets = new Map<string, SecretKind>()
+  const secret = (kind: SecretKind, value: string): string => {
     const name = free(taskVariableName(`TLS_${kind}_${host}`).toUpperCase(), (one) => one in env)
     env[name] = value
+    secrets.set(name, kind)
     return `{{env.${name}}}`
   }
   const certificate: HostCertificate =
@@ -68,6 +76,17 @@ function withCertificate(spec: TaskSpec, written: WrittenCertificate, around: Su
     transport: { certificates },
   })
   if (!parsed.ok) throw new Error(parsed.problems[0]!.message.replace(/\.$/, ''))
+  if (around.omitsKeys === true)
+    for (const [name, kind] of secrets) {
+      env[name] = ''
+      const file = quoteForAnyShell(pathOf('pfx' in written ? written.pfx : written.key))
+      if (kind === 'passphrase') notes.skip(name, 'passphrase-omitted', { name })
+      else
+        notes.skip(name, 'key-omitted', {
+          name,
+          command: kind === 'key' ? `cat ${file}` : `base64 < ${file} | tr -d '\\n'`,
+        })
+    }
   return { ...spec, env, transport: { ...spec.transport, certificates } }
 }
 

@@ -1,4 +1,8 @@
-import { expect, it } from 'vitest'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { importedFrom } from '../../../../../src/main/task-files/sources/imported.ts'
 import { certificateFor } from '../../../../../src/shared/task/request/host-certificates.ts'
 import { parseTaskSpec } from '../../../../../src/shared/task/schema/task-schema.ts'
 import { maskSpec } from '../../../../../src/shared/task/secrets/mask-spec.ts'
@@ -38,6 +42,34 @@ it('reads a domain as the beginning of a URL, and names a certificate that it ca
     'clientCertificates: lost.test',
     'clientCertificates: shop.test/admin',
   ])
+})
+
+it('writes no key to a task file and says how to set it, but gives it to a run', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'stampede-keys-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const certs = [
+    { domain: 'a.test', certFilePath: 'a.pem', keyFilePath: 'a.key', passphrase: 'sesame' },
+    { domain: 'b.test', type: 'pfx', pfxFilePath: 'b.pfx' },
+  ]
+  const files = {
+    'bruno.json': JSON.stringify({ version: '1', name: 'c', clientCertificates: { certs } }),
+    'a.bru': bruRequest('get https://a.test')('a', 1),
+    'a.pem': cert,
+    'a.key': key,
+    'b.pfx': '0a',
+  }
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)
+  const { spec, skipped, secretsOfFiles } = await importedFrom('', folder, {})
+  expect(spec.env).toEqual({ TLS_KEY_A_TEST: '', TLS_PASSPHRASE_A_TEST: '', TLS_PFX_B_TEST: '' })
+  expect(secretsOfFiles).toEqual([])
+  expect(skipped.map(({ sentence }) => sentence.params)).toEqual([
+    { name: 'TLS_KEY_A_TEST', command: 'cat a.key' },
+    { name: 'TLS_PASSPHRASE_A_TEST' },
+    { name: 'TLS_PFX_B_TEST', command: "base64 < b.pfx | tr -d '\\n'" },
+  ])
+  const run = await importedFrom('', folder, { isRun: true })
+  expect(run.spec.env).toEqual({ TLS_KEY_A_TEST: key, TLS_PASSPHRASE_A_TEST: 'sesame', TLS_PFX_B_TEST: 'MGE=' })
+  expect(run.skipped).toEqual([])
 })
 
 it('reads the certificates of the YAML format', async () => {
