@@ -7,7 +7,7 @@ const PLAIN_SEGMENT = /^(?:(?:[A-Z]?[a-z]{1,14}[-_.]?){0,3}|API)(?:\d{1,2}(?:\.\
 const MAX_PLAIN = 20
 
 /**
- * The name for a variable that holds `inside`, or null if a step may show it.
+ * The secret variable that `inside` comes from, or null if a step may show it.
  * @param front the beginning of a URL, as it is written.
  * @param inside the part of its value behind the host.
  * @param behind what the request adds. Without it, the value is no base URL.
@@ -21,5 +21,5 @@ export function secretPathName(
   const isSecret = (name: string): boolean => declared.find(name)?.isSecret === true
   const open = resolvedText(front, (name) => (isSecret(name) ? undefined : declared.find(name)?.text))
   const secret = variableNamesIn(open).findLast(isSecret)
-  return secret === undefined || open.endsWith(inside) ? null : `${secret}_PATH`
+  return secret === undefined || open.endsWith(inside) ? null : secret
 }

@@ -58,13 +58,16 @@ export function postmanUrl(
   }
 }
 
-/** Keeps the first `/` or `?`, which ends the host, and the variables that have no value yet. */
-function hiddenPath(path: string, name: string, variables: RequestTexts): string {
-  const pieces = path.slice(1).split(/(\{\{[^{}]*\}\})/)
-  const hidden = pieces.map(
-    (piece, i) => piece && (i % 2 === 0 ? variables.hidden(name, piece) : variables.inUrl(piece)),
+/**
+ * Each parameter gets its own variable: logs first mask the parameters with secret names, and would then no longer find
+ * a value that contains one.
+ */
+function hiddenPath(inside: string, name: string, variables: RequestTexts): string {
+  return inside.replace(/\{\{[^{}]*\}\}|(?!^\/)(?:(?!\{\{[^{}]*\}\})[^?&;])+/g, (piece, at: number) =>
+    /^\{\{[^{}]*\}\}$/.test(piece)
+      ? variables.inUrl(piece)
+      : variables.hidden(`${name}_${inside.slice(0, at).includes('?') ? 'QUERY' : 'PATH'}`, piece),
   )
-  return path.slice(0, 1) + hidden.join('')
 }
 
 /** The password before the host; empty if there is none. */

@@ -5,7 +5,9 @@ import { expect, it, onTestFinished } from 'vitest'
 import { importText } from '../../../../src/main/imports/import-text.ts'
 import { parsePostman } from '../../../../src/main/imports/postman/postman.ts'
 import type { Imported } from '../../../../src/shared/contract/contract.ts'
+import { maskUrl } from '../../../../src/shared/task/masking.ts'
 import { shareableSpec } from '../../../../src/shared/task/secrets/mask-spec.ts'
+import { spellingsOf } from '../../../../src/shared/task/secrets/secret-spellings.ts'
 import { bruFiles, bruRequest } from '../../../support/bruno-collections.ts'
 import { runPrepared } from '../../../support/collection-run.ts'
 
@@ -39,11 +41,16 @@ it('sends the path and the query in a variable of the machine, and does not show
     { HOOK: `${origin}/in/SEKRET123?sig=SEKRET%2B456`, BOT: `${origin}/bot1:SEKRET`, BASE: `${origin}/api/v2` },
   )
   expect(spec.steps!.map(({ request }) => request.url)).toEqual([
-    `${origin}/{{raw env.HOOK_PATH}}`,
+    `${origin}/{{raw env.HOOK_PATH}}?{{raw env.HOOK_QUERY}}`,
     `${origin}/{{raw env.BOT_PATH}}/send`,
     `${origin}/api/v2/users`,
   ])
   expect(JSON.stringify(shareableSpec(spec))).not.toContain('SEKRET')
+  const logged = spellingsOf(Object.values(spec.env!)).reduce(
+    (url, one) => one.maskIn(url, false),
+    maskUrl(spec.env!['HOOK']!),
+  )
+  expect(logged).toBe(`${origin}/•••?sig=•••`)
   await runPrepared(spec)
   expect(seen).toEqual(['/in/SEKRET123?sig=SEKRET%2B456', '/bot1:SEKRET/send', '/api/v2/users'])
 })
@@ -57,7 +64,7 @@ it.each([false, true])('does the same for a secret of Postman (executed scripts:
   ]
   const { spec } = parsePostman({ item, variable }, { executesScripts })
   expect(spec.steps!.map(({ request }) => request.url)).toEqual([
-    `${origin}/{{raw env.hook_PATH}}`,
+    `${origin}/{{raw env.hook_PATH}}?{{raw env.hook_QUERY}}&{{raw env.hook_QUERY_2}}`,
     `${origin}/in/A1B2`,
   ])
   await runPrepared(spec)
