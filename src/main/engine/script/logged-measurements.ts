@@ -1,9 +1,8 @@
-import { maskUrl } from '../../../shared/task/masking.ts'
 import { scenarioName, scenarioOptions, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { ScriptMetric, ScriptTags } from '../../script/host.ts'
 import type { Tags } from '../measure/log/k6-formats.ts'
 import { builtInMetric, builtInValues } from '../measure/log/k6-measurements.ts'
-import { cached } from '../measure/log/log-masking.ts'
+import { cached, cleanUrl } from '../measure/log/log-masking.ts'
 import type { RequestLog } from '../measure/log/request-log.ts'
 import { scrubberOfScript } from '../request/scrubber.ts'
 import type { ScriptUser } from './script-user.ts'
@@ -20,7 +19,7 @@ export class LoggedMeasurements {
     const { stage, scenario } = log.settings
     const scrub = scrubberOfScript(script)
     this.#log = log
-    this.#clean = cached((text) => scrub(text.includes('://') ? maskUrl(text) : text))
+    this.#clean = cached((text) => (text.includes('://') ? cleanUrl(text, scrub) : scrub(text)))
     this.#common = {
       ...(script.options?.['tags'] as ScriptTags),
       ...(stage === undefined && {

@@ -15,7 +15,7 @@ export class LogMasking {
 
   /** @param scrub removes the secrets of the task. */
   constructor(scrub: Scrub) {
-    this.#urls = cached((url) => scrub(mayNameSecret(url) ? maskUrl(url) : url))
+    this.#urls = cached((url) => (mayNameSecret(url) ? cleanUrl(url, scrub) : scrub(url)))
     this.#texts = cached((text) => scrub(text).replace(CUT, (word) => scrub(word, true)))
   }
 
@@ -28,6 +28,13 @@ export class LogMasking {
     const rest = secrets.reduce(withoutSecret, text)
     return this.#texts(rest.replace(CUT, (word) => secrets.reduce(withoutBeginning, word)))
   }
+}
+
+/** A secret that spans the path and a parameter is only found before that parameter is masked. */
+export function cleanUrl(url: string, scrub: Scrub): string {
+  const rest = scrub(url)
+  const hasLostQuery = url.includes('?') && !rest.includes('?')
+  return scrub(maskUrl(hasLostQuery ? rest.replace('&', '?') : rest))
 }
 
 export function cached<T>(clean: (text: string) => T): (text: string) => T {

@@ -3,6 +3,7 @@ import { LOG_FORMATS, type RequestLine } from '../../../../../src/main/engine/me
 import { LogMasking } from '../../../../../src/main/engine/measure/log/log-masking.ts'
 import { loggedSink } from '../../../../../src/main/engine/measure/log/logged-sink.ts'
 import { RequestLog } from '../../../../../src/main/engine/measure/log/request-log.ts'
+import { scrubberOfValues } from '../../../../../src/main/engine/request/scrubber.ts'
 import type { LaneSink } from '../../../../../src/main/engine/transport/common/lane.ts'
 import { parseCsv } from '../../../../../src/shared/csv.ts'
 
@@ -79,3 +80,8 @@ test.each(['open%20sesame%2F1', 'open+sesame%2f1', ...['', 'a', 'ab'].map((befor
     expect(new LogMasking((text) => text).url(`http://a/${spelling}`, ['open sesame/1'])).toMatch(/a\/.{0,3}•••.{0,3}$/)
   },
 )
+
+test('masks a secret that spans the path and a secret parameter', () => {
+  const masking = new LogMasking(scrubberOfValues(['hooks/T0123abc?sig=456def']))
+  expect(masking.url('http://shop.test/hooks/T0123abc?sig=456def&token=x', [])).not.toMatch(/T0123abc|456def|=x/)
+})
