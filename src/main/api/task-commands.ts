@@ -1,3 +1,4 @@
+import { endedScenarios } from '../../shared/results/views/planned-users.ts'
 import type { NodeInfo } from '../../shared/cluster/cluster.ts'
 import { msg } from '../../shared/messages/en/api.ts'
 import type { Api, Input, TaskRow } from '../../shared/contract/contract.ts'
@@ -79,7 +80,7 @@ export function taskCommands(
       requireChangeable(task)
       const view = live.view(task.runId ?? '')
       const elapsedMs = view?.elapsedMs ?? (await elapsedOf(tasks, task, cluster)) ?? 0
-      const ended = view?.scenarios?.filter(({ verdict }) => verdict != null).map(({ name }) => name) ?? []
+      const ended = endedScenarios(view?.scenarios).map(({ name }) => name)
       const change = loadChangeOf(await withStarts(tasks, task), wanted, { elapsedMs, ended })
       await requireSupport(cluster, task, change.loads)
       await tasks.change(id, change)

@@ -1,3 +1,4 @@
+import { limitsOf } from '../../../shared/task/steps/rate-limits.ts'
 import { AppError, type Problem } from '../../../shared/errors.ts'
 import { checksOf } from '../../../shared/task/expressions/check.ts'
 import { codeOfStep, flowCode, hasStepCode } from '../../../shared/task/code.ts'
@@ -311,7 +312,7 @@ function compileEachStep(
       needs: [...needed.map(placeOf), ...(withAuth[i] === 'always' ? authNeeds : [])],
       awaits: optional.flatMap(({ needs }) => needs),
       ...serversOf(step, task, { ...others, ...values, seed: own ^ 0x27d4eb2f }, placeOf),
-      limits: step.rateLimit === undefined ? undefined : [step.rateLimit].flat(),
+      limits: step.rateLimit === undefined ? undefined : limitsOf(step),
       ...partsRead(checks, extractors, embedded, codeOfStep(spec, i, 'after').length > 0),
       embedded,
       ...afterFailure(step),

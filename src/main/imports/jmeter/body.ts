@@ -1,3 +1,4 @@
+import { FORM_TYPE } from '../../../shared/task/collection-headers.ts'
 import { sentCharset } from '../../../shared/task/request/charset.ts'
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
@@ -21,8 +22,6 @@ import { usesJavaClient, type RequestSource } from './request-source.ts'
 /** The body of an HTTP sampler: a file, a text, a form, or a form with files. */
 
 type Sent = Pick<RequestSpec, 'body' | 'bodyBase64' | 'form' | 'multipart'>
-
-const FORM = 'application/x-www-form-urlencoded'
 
 interface SentFile {
   path: string
@@ -156,7 +155,7 @@ function formBody(given: readonly Argument[], source: RequestSource, headers: Im
   const needsCharset = charsetOf(source) !== null && given.some(({ value }) => values.fixed(value) === null)
   headers.addDefault(
     'Content-Type',
-    usesJavaClient(source.settings) && !needsCharset ? FORM : withCharset(FORM, source),
+    usesJavaClient(source.settings) && !needsCharset ? FORM_TYPE : withCharset(FORM_TYPE, source),
   )
   const type = headers.get('Content-Type')
   const charset = charsetOf(source, type)

@@ -58,10 +58,7 @@ export function postmanUrl(
   }
 }
 
-/**
- * Each parameter gets its own variable: logs first mask the parameters with secret names, and would then no longer find
- * a value that contains one.
- */
+/** The path and each parameter get a variable of their own, so each is masked also where it appears alone. */
 function hiddenPath(inside: string, name: string, variables: RequestTexts): string {
   return inside.replace(/\{\{[^{}]*\}\}|(?!^\/)(?:(?!\{\{[^{}]*\}\})[^?&;])+/g, (piece, at: number) =>
     /^\{\{[^{}]*\}\}$/.test(piece)
