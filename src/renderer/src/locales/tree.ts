@@ -75,8 +75,8 @@ export const treeText = {
     'zh-CN': '执行 JavaScript，不发送请求。后续的步骤、条件和暂停可以使用它设置的值。',
   },
   'tree.about.scenario': {
-    en: 'Scenarios run at the same time. Each has its own load and thresholds.',
-    'zh-CN': '各场景同时运行，每个场景有自己的负载和通过标准。',
+    en: 'Each scenario has its own load and thresholds. They run at the same time, unless a load waits for another.',
+    'zh-CN': '每个场景有自己的负载和通过标准。各场景同时运行，除非其负载要等待另一个场景。',
   },
   'tree.about.setup': {
     en: 'These steps are executed once before the load begins. All users can use their values.',

@@ -31,6 +31,7 @@ export const common = {
   'hint.keepOne': 'Keep one of them.',
   'data.empty': 'The file is empty.',
   'hint.didYouMeanValue': 'Did you mean {value}?',
+  'hint.onlyAtTop': 'Only the top level has this field. Here, you can use: {known}.',
   'hint.shorten': 'Shorten it.',
   'base64.fieldInvalid': '{name} is not valid base64.',
   'message.notJson': 'The message is not valid JSON: {reason}.',

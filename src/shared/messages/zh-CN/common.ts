@@ -30,6 +30,7 @@ export const common: Record<keyof typeof english, string> = {
   'hint.keepOne': '请只保留一个。',
   'data.empty': '内容为空。',
   'hint.didYouMeanValue': '是否指{value}？',
+  'hint.onlyAtTop': '只有顶层才有这个字段。这里可以使用：{known}。',
   'hint.shorten': '请缩短。',
   'base64.fieldInvalid': '{name}不是 base64。',
   'message.notJson': '消息不是 JSON：{reason}。',

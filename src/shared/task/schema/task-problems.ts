@@ -88,9 +88,10 @@ function unknownKey(path: string, key: string, keys: KnownKeys, document: Text):
       ? joinPath(path, 'request')
       : undefined
   const elsewhere = inside ?? Object.keys(keys).find((place) => place !== path && keys[place]?.includes(key))
-  const hint =
-    elsewhere === undefined ? didYouMean(key, here) : msg('hint.didYouMeanValue', { value: joinPath(elsewhere, key) })
-  return problem(at, msg('field.unknown', { key, place: path === '' ? document : path }), hint)
+  const message = msg('field.unknown', { key, place: path === '' ? document : path })
+  if (elsewhere === undefined) return problem(at, message, didYouMean(key, here))
+  if (elsewhere === '') return problem(at, message, msg('hint.onlyAtTop', { known: here.join(', ') }))
+  return problem(at, message, msg('hint.didYouMeanValue', { value: joinPath(elsewhere, key) }))
 }
 
 /** A text that a schema added to its issue, see `field` in `task-fields.ts`. */

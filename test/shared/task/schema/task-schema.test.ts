@@ -143,6 +143,11 @@ describe('parseTaskSpec', () => {
   it.each([
     [{ load, request, rate: 5 }, 'rate', 'Did you mean load.rate?'],
     [{ load, request, url: 'x' }, 'url', 'Did you mean request.url?'],
+    [
+      { load, steps: [{ request, code: 'x' }] },
+      'steps[0].code',
+      'Only the top level has this field. Here, you can use: name,',
+    ],
     [{ load, steps: [] }, 'steps', 'at least one'],
     [{ load, request, schema: 'stampede.task/2' }, 'schema', 'stampede.task/1'],
     [{ load, request, transport: { protocol: 'h2' } }, 'transport.protocol', 'http'],
