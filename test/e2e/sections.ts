@@ -7,8 +7,12 @@ export async function openSections(page: Page, ...names: FoldName[]): Promise<vo
   const sections =
     names.length === 0 ? await page.locator('[data-fold]').all() : names.map((name) => section(page, name))
   for (const one of sections) {
-    const button = one.locator('> h2 > button')
-    if ((await button.getAttribute('aria-expanded')) === 'false') await button.click()
+    // Looks and clicks in one turn of the page. A live run may open the section in between, and the click would close it.
+    await one.locator('> h2 > button').evaluate((button: HTMLElement) => {
+      if (button.ariaExpanded !== 'false') return
+      button.scrollIntoView({ block: 'nearest' })
+      button.click()
+    })
   }
 }
 
