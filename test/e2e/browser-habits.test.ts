@@ -126,7 +126,7 @@ test('a task that arrives late does not replace the one that was opened after it
   await late.executed
   await openTask('chosen')
   await deliver(late)
-  expect(await urlField().inputValue()).toContain('chosen')
+  await expect.poll(() => urlField().inputValue()).toContain('chosen')
 })
 
 test('a command that was pasted into one task does not fill the next', async () => {
@@ -137,7 +137,7 @@ test('a command that was pasted into one task does not fill the next', async () 
   await late.executed
   await openTask('next')
   await deliver(late)
-  expect(await urlField().inputValue()).toContain('next')
+  await expect.poll(() => urlField().inputValue()).toContain('next')
 })
 
 test('the address of the demo does not replace one that was typed on the first screen', async () => {
@@ -149,7 +149,7 @@ test('the address of the demo does not replace one that was typed on the first s
   await late.executed
   await field.fill('http://127.0.0.1:1/typed')
   await deliver(late)
-  expect(await field.inputValue()).toBe('http://127.0.0.1:1/typed')
+  await expect.poll(() => field.inputValue()).toBe('http://127.0.0.1:1/typed')
 })
 
 test('a demo target that starts late does not take the focus from a choice on the first screen', async () => {

@@ -51,9 +51,9 @@ const visitors = (url: string, users: number, thinkTime: string): object => ({
 
 test("the form proposes the task's own load, as users and as a rate", async () => {
   const page = await openSearch('shop.json', task({ ...visitors((await serve()).url, 6, '1s'), pacing: '36s' }))
-  expect(await page.getByTestId('capacity-from').inputValue()).toBe('6')
+  await expect.poll(() => page.getByTestId('capacity-from').inputValue()).toBe('6')
   await page.getByRole('radio', { name: 'Rate' }).click()
-  expect(await page.getByTestId('capacity-from').inputValue()).toBe('600')
+  await expect.poll(() => page.getByTestId('capacity-from').inputValue()).toBe('600')
   await page.getByTestId('capacity-from').fill('1200')
   await page.getByTestId('capacity-start').click()
   await page.getByTestId('capacity-holds').getByText('1,200 iter/h').waitFor()
@@ -74,9 +74,11 @@ test('scenarios of users who log in are searched in an environment, shared and s
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByTestId('capacity-share').click()])
   const report = await page.context().newPage()
   await report.setContent(readFileSync(await download.path(), 'utf8'))
-  expect(await report.locator('.level').allTextContents()).toEqual(await page.locator('.level').allTextContents())
+  await expect
+    .poll(() => report.locator('.level').allTextContents())
+    .toEqual(await page.locator('.level').allTextContents())
   await report.getByRole('button', { name: '中文' }).click()
-  expect(await report.locator('#verdict').innerText()).toContain('至少为 20 个用户')
+  await expect.poll(() => report.locator('#verdict').innerText()).toContain('至少为 20 个用户')
   await report.close()
   expect(await savedPlan(page)).toMatch(/browse: 11 .*write: 5 /)
 })
@@ -86,20 +88,26 @@ test('the history has one row for a search, and compares two', async () => {
   await page.getByTestId('capacity-ceiling').fill('4')
   await page.getByTestId('capacity-hold').fill('3s')
   for (let i = 0; i < 2; i++) {
-    const states = await watch(page, () => [document.title, document.querySelector('nav')?.textContent])
+    const states = await watch(page, () => [
+      document.title,
+      document.querySelector('nav')?.textContent,
+      document.querySelector('[data-testid="capacity-start"]') === null,
+    ])
     await page.getByTestId('capacity-start').click()
-    await expect.poll(states).toContainEqual(['● 4 users · shop · capacity', expect.stringContaining('4 users')])
+    await expect.poll(states).toContainEqual(['● 4 users · shop · capacity', expect.stringContaining('4 users'), true])
     await page.getByTestId('capacity-start').waitFor(TIMEOUT)
   }
   await page.keyboard.press('ControlOrMeta+3')
   const rows = page.getByTestId('search-row')
   await expect.poll(() => rows.count(), TIMEOUT).toBe(2)
   await rows.first().getByRole('button', { name: /level/ }).click()
-  expect(await page.getByTestId('level-row').first().innerText()).toMatch(/4 users\s+p95 [\d.]+ /)
+  await expect.poll(() => page.getByTestId('level-row').first().innerText()).toMatch(/4 users\s+p95 [\d.]+ /)
   expect(await violations(page)).toEqual([])
   for (const row of await rows.all()) await row.getByRole('checkbox').check()
   await page.getByTestId('compare-selected').click()
-  expect(await page.getByTestId('comparison-verdict').innerText()).toContain('not known whether the limit has changed')
+  await expect
+    .poll(() => page.getByTestId('comparison-verdict').innerText())
+    .toContain('not known whether the limit has changed')
   expect(await violations(page)).toEqual([])
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByTestId('share-button').click()])
   expect(readFileSync(await download.path(), 'utf8')).toContain('What limited each search')
@@ -116,7 +124,9 @@ test('a script is searched from the load in its options, and saved', async () =>
   )
   await expect.poll(() => page.getByTestId('capacity-from').inputValue()).toBe('15')
   expect(await search(page, '15')).toMatch(/at least 15 users/)
-  expect(await page.getByTestId('capacity-note').last().innerText()).toContain('no threshold for response times')
+  await expect
+    .poll(() => page.getByTestId('capacity-note').last().innerText())
+    .toContain('no threshold for response times')
   expect(await savedPlan(page)).toMatch(/browse: 8 .*5m.*write: 4 /)
 })
 

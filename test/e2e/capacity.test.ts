@@ -48,7 +48,7 @@ test('a capacity search lists each rate with its run, shows the result, and save
     await page.getByTestId('capacity-stop').waitFor(TIMEOUT)
     return false
   }, REPEATED)
-  expect(await page.getByTestId('capacity-answer').innerText()).toMatch(/60 req\/s/)
+  await expect.poll(() => page.getByTestId('capacity-answer').innerText()).toMatch(/60 req\/s/)
   const rows = page.getByTestId('capacity-holds').locator('tbody tr').filter({ hasNotText: 'Limit of the test' })
   await rows
     .filter({ hasText: /Passed\s*\d+ req\/s/ })

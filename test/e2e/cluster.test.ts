@@ -75,8 +75,8 @@ describe('console of a cluster', () => {
     ]
     await page.getByRole('link', { name: 'Nodes' }).click()
     for (const id of [chiefId, deskId, handId]) await row(id).waitFor(TIMEOUT)
-    expect(await row(handId).getAttribute('data-state')).toMatch(/^(ok|hot)$/)
-    expect(await row(chiefId).getAttribute('data-role')).toBe('master')
+    await expect.poll(() => row(handId).getAttribute('data-state')).toMatch(/^(ok|hot)$/)
+    await expect.poll(() => row(chiefId).getAttribute('data-role')).toBe('master')
     await openRun()
     await hand.kill()
     await page.getByTestId('event-flag').first().waitFor(TIMEOUT)
@@ -84,7 +84,7 @@ describe('console of a cluster', () => {
     await expect.poll(achieved, TIMEOUT).toBeGreaterThan(RATE * 0.9)
     await page.locator('[data-testid="generator-row"][data-state="lost"]').click()
     await expect.poll(() => row(handId).getAttribute('aria-current'), TIMEOUT).toBe('true')
-    expect(await row(handId).getAttribute('data-state')).toBe('lost')
+    await expect.poll(() => row(handId).getAttribute('data-state')).toBe('lost')
     expect(await row(deskId).getAttribute('aria-current')).toBeNull()
   })
 
@@ -148,7 +148,7 @@ describe('console of a cluster', () => {
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
     const join = await page.getByTestId('join-command').innerText()
     expect(join).toBe(`stampede worker --may-lead --redis ${cluster.redis.url} --namespace ${cluster.namespace}`)
-    expect(await page.getByTestId('sentinel-command').innerText()).toContain('stampede sentinel --redis')
+    await expect.poll(() => page.getByTestId('sentinel-command').innerText()).toContain('stampede sentinel --redis')
     await page.getByRole('button', { name: 'Copy', exact: true }).first().click()
     await page.getByRole('button', { name: 'Copied' }).waitFor(TIMEOUT)
     expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(join)

@@ -100,8 +100,8 @@ export function teardown() {
   await page.keyboard.type('// end\n')
   await page.getByTestId('try-button').click()
   await expect.poll(log, TIMEOUT).toMatch(/^key •••\s+warn\s+status 200\s+bye$/)
-  expect(await page.getByTestId('script-events').innerText()).toMatch(/200\s*GET http.*no cleanup/s)
-  expect(await page.getByTestId('try-status').innerText()).toBe('Failed')
+  await expect.poll(() => page.getByTestId('script-events').innerText()).toMatch(/200\s*GET http.*no cleanup/s)
+  await expect.poll(() => page.getByTestId('try-status').innerText()).toBe('Failed')
   expect(await violations(page)).toEqual([])
 
   await page.getByTestId('run-button').click()

@@ -90,7 +90,7 @@ test('the window has an address, Back, Forward and Reload, and says why a page c
   const address = toolbar.getByLabel('Address')
   const isAt = (url: string) => expect.poll(() => address.inputValue()).toBe(url)
   await isAt(`${origin}/`)
-  expect(await toolbar.getByLabel('Back').isDisabled()).toBe(true)
+  await expect.poll(() => toolbar.getByLabel('Back').isDisabled()).toBe(true)
   await visited.getByText('Next').click()
   await isAt(`${origin}/next`)
   await toolbar.getByLabel('Back').click()
@@ -108,9 +108,9 @@ test('the window has an address, Back, Forward and Reload, and says why a page c
   await visited.waitForURL(`${origin}/typed#route`)
   await visited.getByText('Down').click()
   await isAt(down)
-  expect(await toolbar.getByRole('alert').innerText()).toMatch(
-    /127.0.0.1:\d+ cannot be opened[^]*ERR_CONNECTION_REFUSED/,
-  )
+  await expect
+    .poll(() => toolbar.getByRole('alert').innerText())
+    .toMatch(/127.0.0.1:\d+ cannot be opened[^]*ERR_CONNECTION_REFUSED/)
   await toolbar.getByLabel('Back').click()
   await toolbar.getByRole('alert').waitFor({ state: 'hidden' })
   await expect.poll(recorded).toEqual(log)
@@ -139,8 +139,8 @@ test('prompt() asks the user, and its text is recorded as typed', async () => {
   const visited = await siteAt('/')
   const clicked = visited.getByText('Rename').click()
   const dialog = await own('dialog')
-  expect(await dialog.getByRole('heading').innerText()).toBe(`${origin} says`)
-  expect(await dialog.getByLabel('New <name>?').inputValue()).toBe('old')
+  await expect.poll(() => dialog.getByRole('heading').innerText()).toBe(`${origin} says`)
+  await expect.poll(() => dialog.getByLabel('New <name>?').inputValue()).toBe('old')
   await dialog.getByLabel('New <name>?').fill('Minutes')
   await closeWith(dialog, 'Enter')
   await clicked
@@ -195,10 +195,10 @@ test('a pop-up has the size that it asks for, no window covers its opener, and a
 test('a site behind HTTP Basic is recorded after a mistyped password, and the task logs in too', async () => {
   await record('/private')
   const first = await own('dialog')
-  expect(await first.locator('p').innerText()).toBe(`${origin} asks for a user name and password.`)
+  await expect.poll(() => first.locator('p').innerText()).toBe(`${origin} asks for a user name and password.`)
   await logIn(first, 'mistyped')
   const second = await own('dialog')
-  expect(await second.getByRole('alert').innerText()).toContain('not accepted')
+  await expect.poll(() => second.getByRole('alert').innerText()).toContain('not accepted')
   await logIn(second, 'open sesame')
   await (await siteAt('/private')).getByText('Next').waitFor()
   await host.page.getByTestId('record-stop').click()
@@ -246,7 +246,7 @@ test('one dialog answers all requests that wait for a proxy, and a dialog closes
     }, `${origin}/`)
   const answered = challengeTwice()
   const dialog = await own('dialog')
-  expect(await dialog.locator('p').innerText()).toContain('The proxy proxy.test:3128')
+  await expect.poll(() => dialog.locator('p').innerText()).toContain('The proxy proxy.test:3128')
   await logIn(dialog, 'secret')
   expect(await answered).toEqual(['ada:secret', 'ada:secret'])
 

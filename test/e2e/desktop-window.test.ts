@@ -33,7 +33,7 @@ test('the page and all menu items use the language of the system', async () => {
   )
   expect(labels.filter((label) => !/^$|^Stampede$|\p{Script=Han}/u.test(label))).toEqual([])
   expect(labels).toContain('最小化')
-  expect(await host.page.getByTestId('run-button').innerText()).toContain('运行')
+  await expect.poll(() => host.page.getByTestId('run-button').innerText()).toContain('运行')
 })
 
 async function onDisplay(program: string, ...args: string[]): Promise<string> {

@@ -140,7 +140,7 @@ test('settings for notifications and sleep apply at once, and the data folder ca
   await expect.poll(() => nativeOf(app)).toMatchObject({ blockers: 0 })
   await page.getByRole('switch', { name: /^Notify me when/ }).click()
   await expect.poll(() => command(page, 'settings.get', {})).toMatchObject({ notifications: false })
-  expect(await page.getByTestId('data-folder').innerText()).toBe(dataDir)
+  await expect.poll(() => page.getByTestId('data-folder').innerText()).toBe(dataDir)
   await page.getByTestId('show-data').click()
   await expect.poll(() => nativeOf(app)).toMatchObject({ opened: [dataDir] })
 

@@ -33,12 +33,12 @@ test('the value of a new secret is typed into its own field, and is kept after n
     await page.getByLabel('Name of a new secret').fill(name)
     await page.keyboard.press(key)
     await page.keyboard.type('hunter2')
-    expect(await page.locator(`[data-path="env.${name}"]`).inputValue()).toBe('hunter2')
+    await expect.poll(() => page.locator(`[data-path="env.${name}"]`).inputValue()).toBe('hunter2')
   }
   await goTo('History')
   await page.goBack()
   await page.getByRole('tab', { name: 'Variables' }).click()
-  expect(await page.locator('[data-path="env.ONE"]').getAttribute('placeholder')).toMatch(/^set/)
+  await expect.poll(() => page.locator('[data-path="env.ONE"]').getAttribute('placeholder')).toMatch(/^set/)
 })
 
 test('an import survives a reload, and does not replace an unfinished draft', async () => {
@@ -80,5 +80,5 @@ test('an exported task asks for the secrets that the export has masked', async (
   await dropFiles(host.page, { 'task.json': JSON.stringify(task) })
   await host.page.getByText('Imported from a task file.').waitFor(TIMEOUT)
   await host.page.getByRole('tab', { name: 'Variables' }).click()
-  expect(await host.page.locator('.secret .warn').innerText()).toBe('KEY')
+  await expect.poll(() => host.page.locator('.secret .warn').innerText()).toBe('KEY')
 })

@@ -28,12 +28,12 @@ test('the editor says what prevents a run, and sends JSON with its type', async 
     await page.getByRole('tab', { name: 'Body' }).click()
     await page.getByRole('textbox', { name: 'Body' }).pressSequentially('{"id":1}')
     await page.getByRole('tab', { name: 'Headers' }).click()
-    expect(await valuesOf(page)).toContain('application/json')
+    await expect.poll(() => valuesOf(page)).toContain('application/json')
 
     await page.getByLabel('Header 2', { exact: true }).pressSequentially('accept-l')
     await page.getByRole('option', { name: 'Accept-Language' }).waitFor(TIMEOUT)
     await page.keyboard.press('Tab')
-    expect(await valuesOf(page)).toContain('Accept-Language')
+    await expect.poll(() => valuesOf(page)).toContain('Accept-Language')
   } finally {
     await host.close()
   }
@@ -91,7 +91,7 @@ test('an extracted value and a column of a data file are used in the next reques
     await strip.waitFor({ ...TIMEOUT, state: 'detached' })
 
     await page.getByTestId('use-value').press('Enter')
-    expect(await page.getByRole('treeitem', { selected: true }).innerText()).toContain('step 2')
+    await expect.poll(() => page.getByRole('treeitem', { selected: true }).innerText()).toContain('step 2')
     await page.locator('[data-tab="data"]').press('Enter')
     await page
       .getByTestId('data-file')
@@ -135,7 +135,7 @@ test('the request is shown as it was sent, with masked secrets', async () => {
       await page.locator('[data-tab="response-sent"]').click(TIMEOUT)
       const sent = page.getByRole('tabpanel', { name: 'Sent' })
       await expect.poll(() => sent.innerText(), { ...TIMEOUT, message: place }).toContain(`POST ${origin}/orders`)
-      expect(await sent.innerText()).toMatch(/content-type\s+application\/x-www-form-urlencoded[^]*n=7/i)
+      await expect.poll(() => sent.innerText()).toMatch(/content-type\s+application\/x-www-form-urlencoded[^]*n=7/i)
       expect(await sent.innerText()).not.toContain('s3cret-token')
       if (place === 'one request') {
         await page.getByTestId('add-step').click()
@@ -165,7 +165,7 @@ test('nothing in the editor has to be scrolled sideways in a small window, in bo
       await page.getByTestId('url-input').press('Enter')
       await page.getByTestId('try-status').waitFor(TIMEOUT)
       const summary = page.getByTestId('response-pane').locator('header')
-      expect(await summary.innerText()).toContain('123 ms')
+      await expect.poll(() => summary.innerText()).toContain('123 ms')
       expect(await summary.locator('span').evaluateAll(areCutOff), locale).toBe(false)
       for (const place of ['one request', 'several steps']) {
         const tabs = await page.getByRole('tab').evaluateAll((all) => all.map((tab) => tab.dataset['tab'] ?? ''))

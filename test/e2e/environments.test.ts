@@ -73,7 +73,7 @@ test('the user can leave the page or go on typing while an environment is being 
   await page.getByTestId('environment-target').fill('https://test.example')
   await second.release()
   await page.getByRole('button', { name: 'Delete' }).waitFor()
-  expect(await page.getByTestId('environment-target').inputValue()).toBe('https://test.example')
+  await expect.poll(() => page.getByTestId('environment-target').inputValue()).toBe('https://test.example')
   await page.getByTestId('environment-save').dblclick()
   await page.getByRole('button', { name: 'test https://test.example' }).waitFor()
   expect(await page.locator('form').getByRole('alert').count()).toBe(0)

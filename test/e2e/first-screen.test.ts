@@ -124,7 +124,7 @@ test('the first screen of a ramp of users with two scenarios holds the whole ans
   await expectInSight(page, [...parts, 'baseline-change'])
   expect((await page.getByTestId('chart-overview').boundingBox())!.height).toBeGreaterThan(200)
   expect(await page.getByRole('heading', { name: NAME }).evaluate((h1) => h1.scrollWidth <= h1.clientWidth)).toBe(true)
-  expect(await page.getByTestId('tile-users').innerText()).toMatch(/^Users\s+12\b/)
+  await expect.poll(() => page.getByTestId('tile-users').innerText()).toMatch(/^Users\s+12\b/)
   // Save is the slowest part, except for those that a stall has made slower still.
   const slowest = await page.getByTestId('slowest-parts').getByRole('listitem').allInnerTexts()
   const firstOfRest = slowest.find((text) => text.startsWith('Save') || msIn(text) < orderMs)
@@ -142,7 +142,7 @@ test('the first screen of a ramp of users with two scenarios holds the whole ans
     .toMatch(/haproxy_backend_current_queue\s+balancer · proxy="orders"\s+max 41/)
 
   await page.getByTestId('more-warnings').click()
-  expect(await page.getByTestId('warnings').getByRole('listitem').count()).toBeGreaterThanOrEqual(8)
+  await expect.poll(() => page.getByTestId('warnings').getByRole('listitem').count()).toBeGreaterThanOrEqual(8)
 
   await openSections(page, 'steps')
   await page.reload()

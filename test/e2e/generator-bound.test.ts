@@ -24,9 +24,9 @@ test('a banner reports that the generator cannot keep the rate, and a button low
 
     const banner = page.getByTestId('remedy-banner')
     await banner.waitFor(TIMEOUT)
-    expect(await banner.innerText()).toMatch(/has not kept up since 00:\d\d\./)
-    expect(await banner.getByRole('button').first().innerText()).toBe('Add a worker')
-    expect(await page.getByTestId('stripes-legend').innerText()).toContain('A load generator was')
+    await expect.poll(() => banner.innerText()).toMatch(/has not kept up since 00:\d\d\./)
+    await expect.poll(() => banner.getByRole('button').first().innerText()).toBe('Add a worker')
+    await expect.poll(() => page.getByTestId('stripes-legend').innerText()).toContain('A load generator was')
     await banner.getByTestId('lower-rate').click()
     await expect.poll(() => achieved.innerText(), TIMEOUT).not.toContain('2,000,000')
     await page.getByTestId('stop-button').click()

@@ -35,7 +35,7 @@ desktopTest('the app writes a new folder, the accounts separately, and reopens a
   const { page, app, choose, path } = await openWithTask('desktop')
   mkdirSync(join(path, 'shop'))
   await choose('Hand over…')
-  expect(await page.getByTestId('needs').innerText()).toContain('1 row, with the columns name, password.')
+  await expect.poll(() => page.getByTestId('needs').innerText()).toContain('1 row, with the columns name, password.')
   await page.getByTestId('save-secret-file').click()
   await answer(app!, join(path, 'accounts.csv'))
   await page.getByText('with its secrets').waitFor()
@@ -49,7 +49,9 @@ desktopTest('the app writes a new folder, the accounts separately, and reopens a
   await clickMenu(app!, 'open-folder')
   await answer(app!, join(path, 'shop'))
   await page.getByTestId('move-to-project').click()
-  expect(await page.getByTestId('moved').innerText()).toMatch(/users.csv[^]*\.gitignore[^]*stampede run shop.yaml/)
+  await expect
+    .poll(() => page.getByTestId('moved').innerText())
+    .toMatch(/users.csv[^]*\.gitignore[^]*stampede run shop.yaml/)
   await page.getByRole('button', { name: 'Done' }).click()
   await page.getByTestId('close-folder').click()
   await page.getByRole('region', { name: 'Recent folders' }).getByRole('button').click()
@@ -78,5 +80,7 @@ test('the console offers an archive, the command of a file, and marks the column
   await dropFiles(page, { 'other.json': taskWith('name,password\nada,•••\n').replace('"shop"', '"other"') })
   await page.getByRole('alert').filter({ hasText: 'password in users.csv' }).waitFor(TIMEOUT)
   await page.getByRole('tab', { name: /^Data.*(problem|error)/i }).click()
-  expect(await page.getByRole('columnheader', { name: /The values are missing/ }).innerText()).toContain('password')
+  await expect
+    .poll(() => page.getByRole('columnheader', { name: /The values are missing/ }).innerText())
+    .toContain('password')
 })

@@ -42,15 +42,17 @@ test('runs can be found, annotated, set as baseline, compared, reported, deleted
     for (const row of (await rows.all()).slice(0, 2)) await row.getByRole('checkbox').press('Space')
     await page.getByTestId('compare-selected').press('Enter')
     await page.getByTestId('comparison-verdict').waitFor(TIMEOUT)
-    expect(await page.getByTestId('changes').innerText()).toMatch(/Response time\s+p\d+\s+[\d.]+ [mµ]?s → /)
+    await expect.poll(() => page.getByTestId('changes').innerText()).toMatch(/Response time\s+p\d+\s+[\d.]+ [mµ]?s → /)
     expect(await page.getByRole('table').count()).toBe(0)
     for (const name of ['All figures', 'Charts']) await page.getByRole('button', { name }).press('Enter')
-    expect(await page.locator('[data-metric="p99"]').innerText()).toMatch(/p99\s+[\d.]+ [mµ]?s\s+[\d.]+ [mµ]?s/)
+    await expect
+      .poll(() => page.locator('[data-metric="p99"]').innerText())
+      .toMatch(/p99\s+[\d.]+ [mµ]?s\s+[\d.]+ [mµ]?s/)
     expect.soft(await violations(page), 'compare').toEqual([])
     await page.getByTestId('cdf-table').press('Enter')
-    expect(await page.getByTestId('cdf').locator('tbody tr').first().innerText()).toMatch(
-      /1%\s+[\d.]+ [mµ]?s\s+[\d.]+ [mµ]?s/,
-    )
+    await expect
+      .poll(() => page.getByTestId('cdf').locator('tbody tr').first().innerText())
+      .toMatch(/1%\s+[\d.]+ [mµ]?s\s+[\d.]+ [mµ]?s/)
 
     await page.getByRole('link', { name: 'Back to history' }).click()
     // The desktop menu sends the same shortcut.
@@ -65,10 +67,14 @@ test('runs can be found, annotated, set as baseline, compared, reported, deleted
     await expect.poll(() => new URL(page.url()).hash, TIMEOUT).not.toBe(baseline)
     const change = page.getByTestId('baseline-change')
     await change.waitFor(TIMEOUT)
-    expect(await change.getByRole('link').getAttribute('href')).toContain(`compare/${baseline.split('/').at(-1)}`)
+    await expect
+      .poll(() => change.getByRole('link').getAttribute('href'))
+      .toContain(`compare/${baseline.split('/').at(-1)}`)
     await page.getByTestId('compare-button').click()
     await page.getByTestId('comparison-verdict').waitFor(TIMEOUT)
-    expect(await page.getByTestId('compared-runs').getByRole('link').first().getAttribute('href')).toBe(baseline)
+    await expect
+      .poll(() => page.getByTestId('compared-runs').getByRole('link').first().getAttribute('href'))
+      .toBe(baseline)
 
     await page
       .getByRole('navigation')

@@ -18,7 +18,7 @@ describe.each(HOSTS)('%s', (name) => {
     })
     await host.page.reload()
     await host.page.locator('#app > *').first().waitFor()
-    expect(await host.page.title()).toContain('Stampede')
+    await expect.poll(() => host.page.title()).toContain('Stampede')
     expect(await command(host.page, 'settings.get', {})).toMatchObject({ theme: 'system', allowedHosts: [] })
     expect(complaints).toEqual([])
   })

@@ -25,7 +25,7 @@ test('a tester pastes the join code, runs two scenarios with a worker, and leave
   expect(existsSync(join(dataDir, 'join-code'))).toBe(false)
 
   await joinByCode(page, cluster.code, ['worker-1'])
-  expect(await page.getByTestId('join-command').innerText()).toBe('sudo stampede cluster join --worker')
+  await expect.poll(() => page.getByTestId('join-command').innerText()).toBe('sudo stampede cluster join --worker')
   expect((await runCli(['nodes'], { dataDir })).stdout).toContain('worker-1')
 
   const scenario = (name: string) => ({

@@ -221,7 +221,7 @@ describe('with only the keyboard', () => {
       await page.getByTestId('rerun-button').waitFor(TIMEOUT)
       await page.goBack()
       await page.getByRole('tab', { name: /Body/ }).click()
-      expect(await page.locator('[data-path="request.body"] .cm-content').innerText()).toBe('{"a": 1}')
+      await expect.poll(() => page.locator('[data-path="request.body"] .cm-content').innerText()).toBe('{"a": 1}')
     },
   )
 })

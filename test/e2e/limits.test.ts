@@ -36,9 +36,9 @@ test('the error limit in the settings stops a failing run, which shows the reaso
     await expect
       .poll(() => page.getByTestId('verdict').innerText(), TIMEOUT)
       .toMatch(/(100|[5-9]\d)% of the requests in the last five seconds failed, more than the limit of 50%\./)
-    expect(await page.getByTestId('event-text').allInnerTexts()).toEqual(
-      expect.arrayContaining([expect.stringMatching(/stopped: (100|[5-9]\d)% failed, the limit is 50%/)]),
-    )
+    await expect
+      .poll(() => page.getByTestId('event-text').allInnerTexts())
+      .toEqual(expect.arrayContaining([expect.stringMatching(/stopped: (100|[5-9]\d)% failed, the limit is 50%/)]))
   } finally {
     await host.close()
     await nginx.stop()

@@ -49,7 +49,7 @@ scenarios:
     await page.getByTestId('scenario-row').getByText('20 users').waitFor()
     await page.getByTestId('rerun-button').click()
     await expectUsers(8, 6, 2)
-    expect(await page.getByTestId('run-variant').textContent()).toContain('Soak test, load × 2')
+    await expect.poll(() => page.getByTestId('run-variant').textContent()).toContain('Soak test, load × 2')
     await page.getByTestId('stop-button').click()
     await page.getByTestId('rerun-button').waitFor()
   } finally {

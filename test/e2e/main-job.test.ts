@@ -60,10 +60,10 @@ describe.each(HOSTS)('first run on the %s', (name) => {
     await host.page.getByRole('link', { name: 'History' }).click()
     const rows = host.page.getByTestId('history-row')
     await expect.poll(() => rows.count(), TIMEOUT).toBe(1)
-    expect(await rows.first().innerText()).toContain('demo')
+    await expect.poll(() => rows.first().innerText()).toContain('demo')
     await rows.first().click()
     await expect.poll(() => textOf(host as Host, 'verdict'), TIMEOUT).toBe(verdict)
-    expect(await textOf(host, 'tile-time')).toBe(time)
+    await expect.poll(() => textOf(host, 'tile-time')).toBe(time)
   })
 
   test('a run whose process was killed is shown as aborted with the recorded results', async () => {
@@ -80,7 +80,7 @@ describe.each(HOSTS)('first run on the %s', (name) => {
     await host.page.getByRole('link', { name: 'History' }).click()
     await host.page.getByTestId('history-row').first().click()
     await expect.poll(() => textOf(host as Host, 'run-state'), TIMEOUT).toContain('Aborted')
-    expect(await textOf(host, 'tile-time')).toMatch(/\d\s?[mµ]?s/)
+    await expect.poll(() => textOf(host, 'tile-time')).toMatch(/\d\s?[mµ]?s/)
   })
 })
 
@@ -95,8 +95,8 @@ test('a pasted cURL command fills in the task, and Run with an invalid URL focus
     `curl -X POST 'http://127.0.0.1:9/orders' -H 'content-type: application/json' --data-raw '{"a":1}' --digest`,
   )
   await page.getByTestId('import-strip').waitFor(TIMEOUT)
-  expect(await url.inputValue()).toBe('http://127.0.0.1:9/orders')
-  expect(await page.getByTestId('import-strip').innerText()).toContain('--digest')
+  await expect.poll(() => url.inputValue()).toBe('http://127.0.0.1:9/orders')
+  await expect.poll(() => page.getByTestId('import-strip').innerText()).toContain('--digest')
   await url.fill('htp://nowhere')
   await page.keyboard.press('ControlOrMeta+Enter')
   await expect.poll(() => page.locator('body').innerText(), TIMEOUT).toContain('http://nowhere')

@@ -47,7 +47,7 @@ desktopTest('the Help menu opens the manual', async () => {
   const host = await open('desktop')
   onTestFinished(() => host.close())
   const manual = await openedBy(host.page, () => clickMenu(host.app, 'manual'))
-  expect(await manual.getByRole('heading', { level: 1 }).innerText()).toContain('The Stampede manual')
+  await expect.poll(() => manual.getByRole('heading', { level: 1 }).innerText()).toContain('The Stampede manual')
 })
 
 desktopTest('the manual works in a folder whose name has characters with a meaning in URLs', async () => {

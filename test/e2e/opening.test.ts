@@ -85,10 +85,9 @@ test.each(HOSTS)(
       if (app === null) await page.getByTestId('import-folder').setInputFiles(folder)
       else await answer(app, folder)
       await page.getByTestId('collection').first().waitFor()
-      expect(await page.getByTestId('collection').allInnerTexts()).toEqual([
-        'postman/collections/Admin',
-        'postman/collections/Shop',
-      ])
+      await expect
+        .poll(() => page.getByTestId('collection').allInnerTexts())
+        .toEqual(['postman/collections/Admin', 'postman/collections/Shop'])
       await page.getByTestId('collection').last().click()
     }
     await page.getByTestId('run-button').waitFor(TIMEOUT)
@@ -189,8 +188,8 @@ test.each(HOSTS)(
     await page.getByTestId('import-take').click()
     await page.getByTestId('import-choice').waitFor({ ...TIMEOUT, state: 'detached' })
     await expect.poll(() => page.getByTestId('task-tree').innerText(), TIMEOUT).toMatch(/\/two[\s\S]*\/app\.css/)
-    expect(await page.getByTestId('url-input').inputValue()).toBe('http://127.0.0.1:8/base/two')
-    expect(await page.getByTestId('import-strip').innerText()).toContain('GET /one')
+    await expect.poll(() => page.getByTestId('url-input').inputValue()).toBe('http://127.0.0.1:8/base/two')
+    await expect.poll(() => page.getByTestId('import-strip').innerText()).toContain('GET /one')
 
     await page.getByLabel('Task name').fill('my shop')
     await page.getByTestId('choose-requests').click()
@@ -199,7 +198,7 @@ test.each(HOSTS)(
     await expect.poll(() => page.getByLabel('Task name').inputValue(), TIMEOUT).not.toBe('my shop')
     await page.getByTestId('import-strip').getByRole('button', { name: 'Undo' }).click()
     await expect.poll(() => page.getByLabel('Task name').inputValue(), TIMEOUT).toBe('my shop')
-    expect(await page.getByTestId('task-tree').innerText()).toMatch(/\/two[\s\S]*\/app\.css/)
+    await expect.poll(() => page.getByTestId('task-tree').innerText()).toMatch(/\/two[\s\S]*\/app\.css/)
     await drop(host, 'notes.txt', 'Dear diary, nothing happened today.')
     await page.getByText('Stampede cannot open notes.txt.').waitFor(TIMEOUT)
   },

@@ -89,7 +89,7 @@ test('WebSocket: sends messages and waits for the expected one; the server count
   await page.getByRole('option', { name: /^seq/ }).waitFor(TIMEOUT)
   await page.keyboard.press('Enter')
   await page.keyboard.type('}')
-  expect(await page.getByTestId('send-input').innerText()).toBe('{"say":"hello","n":{{seq}}}')
+  await expect.poll(() => page.getByTestId('send-input').innerText()).toBe('{"say":"hello","n":{{seq}}}')
   await choose('expect-answer', 'a message containing text')
   await field('request.expect').fill('hello')
   messages = []
@@ -143,7 +143,7 @@ test('data file without a header: its columns can be named, and its encoding is 
   await page.getByTestId('data-columns').fill('user, password')
   await page.getByTestId('data-columns').blur()
   await expect.poll(() => entry.innerText(), TIMEOUT).toContain('2 rows, 2 columns')
-  expect(await entry.getByRole('cell').allInnerTexts()).toEqual(['jörg', 'pw1', 'bob', 'pw2'])
+  await expect.poll(() => entry.getByRole('cell').allInnerTexts()).toEqual(['jörg', 'pw1', 'bob', 'pw2'])
   received = []
   await run()
   expect(new Set(received.map((line) => decodeURIComponent(line.trim())))).toEqual(new Set(['/jörg', '/bob']))
@@ -159,15 +159,15 @@ test('data rows, a secret and a check created from a value of the response', asy
     .setInputFiles({ name: 'users.csv', mimeType: 'text/csv', buffer: Buffer.from(`id;name\r\n${rows}\r\n`) })
   const entry = page.getByTestId('data-entry')
   await expect.poll(() => entry.innerText(), TIMEOUT).toContain('200 rows, 2 columns')
-  expect(await entry.innerText()).toContain('{{users.name}}')
-  expect(await entry.innerText()).toContain('semicolon')
+  await expect.poll(() => entry.innerText()).toContain('{{users.name}}')
+  await expect.poll(() => entry.innerText()).toContain('semicolon')
   await choose('data-mode', 'each row once')
   await tab(/^Request/)
   await page.getByTestId('url-input').click()
   await page.keyboard.press('End')
   await page.keyboard.type('{{users.i')
   await page.keyboard.press('Tab')
-  expect(await page.getByTestId('url-input').inputValue()).toMatch(/\/\{\{users\.id\}\}$/)
+  await expect.poll(() => page.getByTestId('url-input').inputValue()).toMatch(/\/\{\{users\.id\}\}$/)
   await tab(/^Headers/)
   await page.getByLabel('Header 1', { exact: true }).fill('authorization')
   await page.getByLabel('Value of authorization').fill('Bearer {{env.TOKEN}}')
@@ -185,7 +185,7 @@ test('data rows, a secret and a check created from a value of the response', asy
   await page.getByRole('button', { name: '12345678901234567890' }).waitFor(TIMEOUT)
   await tab(/^Checks/)
   await expect.poll(() => field('checks[0]').first().inputValue(), TIMEOUT).toBe('$.items[0].sku')
-  expect(await field('checks[0]').last().inputValue()).toBe('"A-1029"')
+  await expect.poll(() => field('checks[0]').last().inputValue()).toBe('"A-1029"')
   expect(received).toEqual(['/1 Bearer s3cret-token'])
 
   received = []
@@ -200,7 +200,7 @@ test('gRPC: reads methods from a .proto file or by reflection, and shows the num
   await page.getByTestId('url-input').fill(`${grpc.url}Fail`)
   await page.getByTestId('proto-file').setInputFiles(SHOP_PROTO)
   await choose('grpc-method', 'shop.v1.Cart/Watch')
-  expect(await page.getByTestId('url-input').inputValue()).toBe(`${grpc.url}Watch`)
+  await expect.poll(() => page.getByTestId('url-input').inputValue()).toBe(`${grpc.url}Watch`)
   await page.getByRole('button', { name: 'Use server reflection' }).click()
   await page.getByTestId('message-input').fill('{"sku":"A-1","count":3}')
   await tab(/^Metadata/)
@@ -239,7 +239,7 @@ test('two steps: a click extracts a value from the first response for the second
   await page.getByLabel('Header 1', { exact: true }).fill('authorization')
   await page.getByLabel('Value of authorization').fill('Bearer {{st')
   await page.keyboard.press('Enter')
-  expect(await page.getByLabel('Value of authorization').inputValue()).toBe('Bearer {{step.token}}')
+  await expect.poll(() => page.getByLabel('Value of authorization').inputValue()).toBe('Bearer {{step.token}}')
   received = []
   expect(await run()).toContain(`0 of ${String(2 * TOTAL)}`)
   expect(received.filter((line) => line.startsWith('/login'))).toHaveLength(TOTAL)
@@ -271,10 +271,12 @@ test('Postman collection: becomes steps, and reports what was skipped', async ()
       buffer: Buffer.from(JSON.stringify(collection)),
     })
   await page.getByTestId('import-strip').waitFor(TIMEOUT)
-  expect(await page.getByTestId('import-strip').innerText()).toMatch(/Imported from Postman.*Left out or changed/s)
-  expect(await page.getByTestId('step-row').allInnerTexts()).toEqual(
-    expect.arrayContaining([expect.stringContaining('login'), expect.stringContaining('orders')]),
-  )
+  await expect
+    .poll(() => page.getByTestId('import-strip').innerText())
+    .toMatch(/Imported from Postman.*Left out or changed/s)
+  await expect
+    .poll(() => page.getByTestId('step-row').allInnerTexts())
+    .toEqual(expect.arrayContaining([expect.stringContaining('login'), expect.stringContaining('orders')]))
   await page.getByRole('button', { name: 'Undo', exact: true }).click()
   await expect.poll(() => page.getByTestId('task-tree').count(), TIMEOUT).toBe(0)
 })

@@ -29,7 +29,7 @@ test('a dropped HAR file becomes a task that runs as several users, by keyboard 
 
     const rows = page.getByTestId('review-row')
     await page.getByTestId('record-users').getByText('ada and bob').waitFor(TIMEOUT)
-    expect(await rows.filter({ hasText: 'token' }).first().innerText()).toContain('Response of step 1')
+    await expect.poll(() => rows.filter({ hasText: 'token' }).first().innerText()).toContain('Response of step 1')
     const title = rows.filter({ hasText: 'Of the {{day}}' }).getByTestId('review-choice')
     await title.press('Enter')
     await page.getByRole('option', { name: 'As recorded' }).press('Enter')
@@ -42,7 +42,7 @@ test('a dropped HAR file becomes a task that runs as several users, by keyboard 
     await expect.poll(() => page.getByTestId('data-entry').innerText(), TIMEOUT).toMatch(/ada[^]*bob/)
     await page.getByTestId('edit-rows').press('Enter')
     const data = page.getByTestId('data-rows')
-    expect(await data.inputValue()).toBe('name,password\nada,•••\nbob,•••\n')
+    await expect.poll(() => data.inputValue()).toBe('name,password\nada,•••\nbob,•••\n')
     await data.fill('name,password\nbob,•••\nada,•••\n')
     expect(await page.content()).not.toMatch(/lovelace|builder/)
 

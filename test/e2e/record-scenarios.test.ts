@@ -96,7 +96,7 @@ test(
       await tester.type(site.locator('[name=q]'), 'lamp')
       await tester.follow(site, 'Search')
     })
-    expect(await row('lamp').innerText()).toContain('Same each time')
+    await expect.poll(() => row('lamp').innerText()).toContain('Same each time')
     await expect.poll(() => page.getByTestId('record-plan-name').inputValue()).toBe('Tracker')
     await tester.type('record-plan-users', '15')
     await page.getByText('15 users share 1 account.').waitFor()
@@ -109,7 +109,7 @@ test(
 
     await page.getByTestId('record-purpose').getByText('A further scenario for “Tracker”.').waitFor()
     await tester.record(5, (site) => tester.write(site, { title: 'The lamp is broken', priority: 'high' }))
-    expect(await row('high').innerText()).toMatch(/Unique each time\s+e\.g\. high\d{10}/)
+    await expect.poll(() => row('high').innerText()).toMatch(/Unique each time\s+e\.g\. high\d{10}/)
     await tester.click(row('high').getByRole('combobox'))
     await tester.click(page.getByRole('option', { name: 'As recorded' }))
     await tester.type('record-plan-scenarioName', 'Writers')

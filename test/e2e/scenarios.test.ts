@@ -71,7 +71,7 @@ test('two scenarios are added, run with their own rates, and shown alone and tog
 
     await page.getByTestId('stop-button').click()
     await page.getByTestId('rerun-button').waitFor(TIMEOUT)
-    expect(await page.getByTestId('scenario-row').count()).toBe(3)
+    await expect.poll(() => page.getByTestId('scenario-row').count()).toBe(3)
     await page.getByTestId('share-button').click()
     const [download] = await Promise.all([page.waitForEvent('download'), page.getByTestId('report-button').click()])
     expect(download.suggestedFilename()).toMatch(/\.html$/)

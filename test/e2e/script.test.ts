@@ -78,7 +78,7 @@ export const buy = () => http.get('${url}/' + (__ENV.SHOP || 'buy'))
     await dropFiles(page, { 'shop.js': script })
     await scenario('buy').click(TIMEOUT)
     await page.getByLabel('Function of the script').waitFor(TIMEOUT)
-    expect(await page.getByLabel('Function of the script').inputValue()).toBe('buy')
+    await expect.poll(() => page.getByLabel('Function of the script').inputValue()).toBe('buy')
     await source.fill(script.replace('vus: 2', 'vus: 3'))
     await expect.poll(() => page.locator('[data-path="load.connections"]').inputValue(), TIMEOUT).toBe('3')
     await page.getByLabel('Value of SHOP').fill('toys')
@@ -109,9 +109,9 @@ export default function () {}`
     const { run } = summaryOf(await runCli(['run', '-', '--json'], { dataDir, input }))
     await page.goto(new URL(`#/runs/${run.id}`, page.url()).href)
     await expect.poll(() => page.getByTestId('verdict').innerText(), TIMEOUT).toMatch(/:2: No account What to do$/)
-    expect(await page.getByRole('main').getByRole('heading', { level: 2 }).allInnerTexts()).toEqual([
-      'No load was sent',
-    ])
+    await expect
+      .poll(() => page.getByRole('main').getByRole('heading', { level: 2 }).allInnerTexts())
+      .toEqual(['No load was sent'])
   } finally {
     await host.close()
   }

@@ -51,11 +51,11 @@ test('a result and a comparison are shared by a link that shows only them, until
 
     const colleague = await openAsColleague(link)
     expect(colleague.status).toBe(200)
-    expect(await colleague.page.locator('h1').innerText()).toBe('checkout')
-    expect(await colleague.page.locator('main').innerText()).toContain('release=1.4.2')
+    await expect.poll(() => colleague.page.locator('h1').innerText()).toBe('checkout')
+    await expect.poll(() => colleague.page.locator('main').innerText()).toContain('release=1.4.2')
     expect(await colleague.page.content()).not.toContain('hunter2')
     await colleague.page.getByRole('button', { name: '中文' }).click()
-    expect(await colleague.page.locator('html').getAttribute('lang')).toBe('zh-CN')
+    await expect.poll(() => colleague.page.locator('html').getAttribute('lang')).toBe('zh-CN')
     await colleague.page.locator('#fold-task > summary').click()
     const [data] = await Promise.all([
       colleague.page.waitForEvent('download'),
@@ -69,7 +69,7 @@ test('a result and a comparison are shared by a link that shows only them, until
     // The dialog that created the link shows it again, and can revoke it.
     await page.keyboard.press('Escape')
     await page.getByTestId('share-button').click()
-    expect(await page.getByTestId('share-link').innerText()).toBe(link)
+    await expect.poll(() => page.getByTestId('share-link').innerText()).toBe(link)
     await page.getByTestId('share-revoke').click()
     await page.getByTestId('share-create').waitFor(TIMEOUT)
     const late = await openAsColleague(link)
@@ -78,7 +78,9 @@ test('a result and a comparison are shared by a link that shows only them, until
     await page.goto(`${new URL(page.url()).origin}/#/compare/${ids.join(',')}`)
     await page.getByTestId('share-button').click()
     const both = await openAsColleague(await linkOf(page))
-    expect(await both.page.locator('.runs').innerText()).toMatch(/run A.*release=1\.4\.1[^]*run B.*release=1\.4\.2/)
+    await expect
+      .poll(() => both.page.locator('.runs').innerText())
+      .toMatch(/run A.*release=1\.4\.1[^]*run B.*release=1\.4\.2/)
     expect(await both.page.content()).not.toContain('hunter2')
     for (const colorScheme of ['light', 'dark'] as const) {
       await both.page.emulateMedia({ colorScheme })

@@ -49,7 +49,9 @@ test('all charts of a run can show a single step', async () => {
     await page.getByTestId('chart-overview').waitFor(TIMEOUT)
     await openSections(page, 'steps', 'times')
     await page.getByTestId('step-table').getByRole('button', { name: 'Failed' }).click()
-    expect(await page.getByTestId('step-result').getByRole('button').allInnerTexts()).toEqual(['order', 'browse'])
+    await expect
+      .poll(() => page.getByTestId('step-result').getByRole('button').allInnerTexts())
+      .toEqual(['order', 'browse'])
     const height = async (): Promise<number> => (await page.getByTestId('chart-overview').boundingBox())?.height ?? 0
     await page.getByRole('button', { name: 'Enlarge' }).first().click()
     await expect.poll(height, TIMEOUT).toBeGreaterThan(700)

@@ -59,14 +59,18 @@ test('tiles and errors show the selected time range, selected by mouse or keyboa
     await tiles.waitFor(TIMEOUT)
     // Creating the chart again at every change would double the CPU of a run in progress.
     expect(await drawn.evaluate((element) => element.isConnected)).toBe(true)
-    expect(await read(errors)).toBe(`Errors 00:00 – 00:04 0% 0 of ${sum('completed', 0, 4)}`)
-    expect(await read(page.getByTestId('tile-rate'))).toMatch(/00:00 – 00:04 [\d.]+ ?req\/s planned 100 req\/s/)
+    await expect.poll(() => read(errors)).toBe(`Errors 00:00 – 00:04 0% 0 of ${sum('completed', 0, 4)}`)
+    await expect
+      .poll(() => read(page.getByTestId('tile-rate')))
+      .toMatch(/00:00 – 00:04 [\d.]+ ?req\/s planned 100 req\/s/)
     for (const tile of ['tile-time', 'tile-p99']) expect(await read(page.getByTestId(tile))).toMatch(/≈ [\d.]+ ?[mµ]?s/)
-    expect(await read(page.getByRole('region', { name: 'Errors' }))).toContain('No errors in this time range')
+    await expect
+      .poll(() => read(page.getByRole('region', { name: 'Errors' })))
+      .toContain('No errors in this time range')
 
     await page.keyboard.press('Escape')
     await expect.poll(() => tiles.count(), TIMEOUT).toBe(0)
-    expect(await read(errors)).toBe(whole)
+    await expect.poll(() => read(errors)).toBe(whole)
 
     // Selects the last two seconds with the keyboard.
     await page.mouse.move(0, 0)
@@ -75,10 +79,12 @@ test('tiles and errors show the selected time range, selected by mouse or keyboa
     await tiles.waitFor(TIMEOUT)
     const last = points.at(-1)!.atMs / 1000
     const [failed, completed] = [sum('failed', last - 2, last), sum('completed', last - 2, last)]
-    expect(await read(errors)).toMatch(new RegExp(`^Errors [\\d:]+ – [\\d:]+ [\\d.]+% ${failed} of ${completed}$`))
-    expect(await read(page.getByRole('region', { name: 'Errors' }))).toMatch(
-      new RegExp(`${failed} in this time range.*503 Service Unavailable ${failed} 100%`),
-    )
+    await expect
+      .poll(() => read(errors))
+      .toMatch(new RegExp(`^Errors [\\d:]+ – [\\d:]+ [\\d.]+% ${failed} of ${completed}$`))
+    await expect
+      .poll(() => read(page.getByRole('region', { name: 'Errors' })))
+      .toMatch(new RegExp(`${failed} in this time range.*503 Service Unavailable ${failed} 100%`))
 
     await page.keyboard.press('Escape')
     await page.keyboard.press('Escape')

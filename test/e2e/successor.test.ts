@@ -10,7 +10,7 @@ test('the tasks and the editor warn until another node can take over as master',
   const { page, context } = await openPage(desk.url)
   try {
     const banner = page.getByTestId('successor-banner')
-    expect(await banner.innerText()).toContain('No other node can take over as master.')
+    await expect.poll(() => banner.innerText()).toContain('No other node can take over as master.')
     await page.getByRole('link', { name: 'soak' }).first().click()
     await page.locator('.editor').getByTestId('successor-banner').waitFor()
     await cluster.worker('w2', { args: ['--may-lead'] })

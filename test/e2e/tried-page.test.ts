@@ -53,10 +53,10 @@ test.each(HOSTS)('%s: a refused form is shown as its text, and as a page that lo
   }
   await page.evaluate(() => (location.hash = '#/tasks/new'))
   await tryOnce()
-  expect(await page.getByTestId('page-errors').innerText(TIMEOUT)).toContain('Select a valid choice.')
-  expect(await page.getByTestId('page-text').innerText()).toBe(
-    'Add order\nAdd order\nHome\nSelect a valid choice.\nProduct Save',
-  )
+  await expect.poll(() => page.getByTestId('page-errors').innerText(TIMEOUT)).toContain('Select a valid choice.')
+  await expect
+    .poll(() => page.getByTestId('page-text').innerText())
+    .toBe('Add order\nAdd order\nHome\nSelect a valid choice.\nProduct Save')
   expect(await violations(page)).toEqual([])
 
   await page.getByTestId('response-pane').getByText('Page', { exact: true }).click()
@@ -65,7 +65,7 @@ test.each(HOSTS)('%s: a refused form is shown as its text, and as a page that lo
   expect(await frame.locator('h1').evaluate((title) => getComputedStyle(title).color)).toBe('rgb(0, 90, 0)')
   await frame.getByText('Home').click()
   await frame.getByRole('button', { name: 'Save' }).click()
-  expect(await frame.locator('body').innerText()).toContain('Select a valid choice.')
+  await expect.poll(() => frame.locator('body').innerText()).toContain('Select a valid choice.')
   expect(await frame.locator('body').innerText()).not.toContain('The script ran')
 
   await page.reload()
@@ -117,7 +117,7 @@ test('on a small screen, a saved text is found and checked, in panes that rememb
     .getByRole('tab', { name: /^Checks/ })
     .click()
   const value = page.getByTestId('check-row').getByPlaceholder('Value')
-  expect(await value.inputValue()).toBe('{{draw.title}}')
+  await expect.poll(() => value.inputValue()).toBe('{{draw.title}}')
   await value.fill('{{dr')
   await page.getByRole('option', { name: /draw\.title/ }).waitFor(TIMEOUT)
   await value.press('Enter')
