@@ -85,6 +85,7 @@ const SECOND_TIER_PROJECTS = [
   project('cli', 1, { ...IN_PROCESS, include: SECOND_TIER.cli }),
   project('e2e', 1, {
     include: SECOND_TIER.e2e,
+    setupFiles: [LEFT_BEHIND, 'test/e2e/failed-screens.ts'],
     maxWorkers: 4,
     // One browser for many files.
     isolate: false,

@@ -22,6 +22,7 @@ import { ownDisplay } from '../support/display.ts'
 import { ELECTRON, ELECTRON_FLAGS } from '../support/electron.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { agreeToAll, answer, clickMenu, watchNative } from './native.ts'
+import { noteOpened } from './opened-pages.ts'
 
 /** The desktop app, and the console in a browser, with the same screens. */
 export type HostName = 'desktop' | 'console'
@@ -101,6 +102,7 @@ async function openDesktop(dataDir: string, options: HostOptions): Promise<Opene
   const ended = once(child, 'exit')
   app.context().setDefaultTimeout(TIMEOUT.timeout)
   const page = await app.firstWindow(TIMEOUT)
+  noteOpened(page)
   await watchNative(app)
   await page.getByRole('navigation').waitFor()
   if (folder !== undefined) {
@@ -168,6 +170,7 @@ export async function openPage(
   const context = await (await browser()).newContext(options)
   context.setDefaultTimeout(TIMEOUT.timeout)
   const page = await context.newPage()
+  noteOpened(page)
   await page.goto(url)
   return { page, context }
 }
