@@ -193,6 +193,20 @@ test('a changed option of a script is applied although its first analysis arrive
   await expect.poll(() => page.locator('[data-path="load.connections"]').inputValue(), TIMEOUT).toBe('3')
 })
 
+test('a changed option of a script is applied although the script had an error when it was opened', async () => {
+  const { page } = host
+  const source = "export const options = { vus: 2, duration: '5s' }\nexport default function () {}"
+  const { spec } = await command('import.script', { script: { file: 'a.js', modules: { 'a.js': source } } })
+  spec.script.modules['a.js'] += '('
+  const { id } = await command('task.create', { spec: { ...spec, tags: { team: 'shop' } } })
+  await page.goto(`${origin}/#/tasks/${id}`)
+  await page.getByTestId('script-problems').waitFor()
+  await page.locator('.cm-content').fill(source.replace('vus: 2', 'vus: 3'))
+  await expect
+    .poll(async () => (await command('task.get', { id })).spec)
+    .toMatchObject({ load: { connections: 3 }, tags: { team: 'shop' } })
+})
+
 test('looking at an old draft does not overwrite newer changes', async () => {
   const { page } = host
   const id = await openTask('shared')

@@ -72,6 +72,8 @@ export interface ApiParts {
   importText: (input: ImportInput) => Promise<Imported>
   /** Throws `bad-input` with the places of errors in the script. */
   importScript: (script: ScriptSpec, path?: string) => Promise<Imported>
+  /** The task of the options that were last read from a script. Executes nothing. Null if they cannot be used. */
+  formerTask: (script: ScriptSpec) => Promise<TaskSpec | null>
   /** Throws `bad-input` for files that define no service. */
   readProto: (files: readonly { name: string; text: string }[]) => Promise<{ descriptor: string; methods: string[] }>
   demoTarget: () => Promise<{ url: string }>

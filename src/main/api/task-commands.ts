@@ -263,12 +263,13 @@ export function importCommands({
   tasks,
   importText,
   importScript,
+  formerTask,
   knownEnvironments,
   environmentStore,
-}: Pick<ApiParts, 'tasks' | 'knownEnvironments' | 'environmentStore' | 'importText' | 'importScript'>): Pick<
-  Api,
-  ImportCommand
-> {
+}: Pick<
+  ApiParts,
+  'tasks' | 'knownEnvironments' | 'environmentStore' | 'importText' | 'importScript' | 'formerTask'
+>): Pick<Api, ImportCommand> {
   return {
     'import.parse': async (input) => {
       // A task file can use variables that only an environment has.
@@ -286,7 +287,14 @@ export function importCommands({
         })
         return { spec: unreadScriptTask(whole), whole: true, taken: [], skipped: [] }
       })
-      return stored === null ? imported : { ...imported, spec: maskStored(imported.spec, stored) }
+      if (stored === null) return imported
+      const isRead = imported.spec.script?.options !== undefined
+      const former = isRead && stored.script !== undefined ? await formerTask(stored.script) : null
+      return {
+        ...imported,
+        spec: maskStored(imported.spec, stored),
+        ...(former && { former: maskStored(former, stored) }),
+      }
     },
   }
 }

@@ -88,7 +88,11 @@ export function apiParts(
   }
 }
 
-function importParts({ entries, dataDir, chosenFiles }: AppOptions): Pick<ApiParts, 'importText' | 'importScript'> {
+function importParts({
+  entries,
+  dataDir,
+  chosenFiles,
+}: AppOptions): Pick<ApiParts, 'importText' | 'importScript' | 'formerTask'> {
   const isChosen = (path?: string): path is string => path !== undefined && chosenFiles?.has(path) === true
   const reading = { ...entries, dataDir: dataDirOf(dataDir) }
   return {
@@ -100,6 +104,7 @@ function importParts({ entries, dataDir, chosenFiles }: AppOptions): Pick<ApiPar
       isChosen(path)
         ? (await import('./files/chosen-files.ts')).importChosenScript(script, path, reading)
         : (await import('../task-files/scripts/import-script.ts')).importScript(entries.process, script),
+    formerTask: async (script) => (await import('../task-files/scripts/import-script.ts')).formerTask(script),
   }
 }
 

@@ -491,6 +491,8 @@ export interface Imported {
   spec: TaskSpec
   /** True if load, checks and thresholds are from the file too. Otherwise they are defaults. */
   whole?: boolean
+  /** For the script of a stored task: the task of the options that were last read from it, if they can be used. */
+  former?: TaskSpec
   /** What was imported, e.g. `POST`, `4 headers`, `JSON body`. */
   taken: MessageData[]
   /** Everything that was not imported, with the reason. */

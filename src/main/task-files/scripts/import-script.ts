@@ -5,8 +5,9 @@ import type { GivenScript } from '../../script/load/given-script.ts'
 import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
 import { inScriptProcess } from './script-process.ts'
-import { checkOptions, taskOfScript } from './script-task.ts'
+import { checkOptions, taskOfOptions, taskOfScript } from './script-task.ts'
 
 /** The init code is executed again while the user edits the script, so it must end soon. */
 const INIT_LIMIT_MS = 20_000
@@ -21,6 +22,16 @@ export async function importScript(process: URL, given: ScriptSpec): Promise<Imp
   if (read.missingExports.length > 0)
     throw new AppError('bad-input', msg('script.hasErrors'), { problems: read.missingExports })
   return importedFrom(read, given)
+}
+
+/** The task of the options that were last read from a script. Null if it has none, or if a task has replaced wrong ones. */
+export function formerTask(script: ScriptSpec): TaskSpec | null {
+  try {
+    return script.options === undefined ? null : requireTaskSpec(taskOfOptions(script).task)
+  } catch (error) {
+    if (error instanceof AppError) return null
+    throw error
+  }
 }
 
 export function readGiven(process: URL, script: ScriptSpec): Promise<GivenScript> {

@@ -53,6 +53,7 @@ export function useScript(draft: Draft) {
   }
 
   async function read(text: string): Promise<void> {
+    const isFirst = readText === ''
     readText = text
     const [{ script }, earlier] = [draft.form, last]
     if (script === null) return void (problems.value = [])
@@ -63,8 +64,10 @@ export function useScript(draft: Draft) {
     await reads.read(
       // Changes are found by comparing with the first result, which may arrive later.
       answer.then((imported) => (known === null ? earlier.then(() => imported) : imported)),
-      ({ spec }) => {
+      ({ spec, former }) => {
         const settings = settingsOf(taskForm(spec))
+        // A script that failed when it was opened has no first result, so its stored options take that place.
+        if (!isFirst && former !== undefined) known ??= settingsOf(taskForm(former))
         if (content.value === text) accept(withKept(spec.script!, script), settings)
         // The script was edited during the read. These settings are not applied, only compared with the next result.
         else known ??= settings
