@@ -24,6 +24,8 @@ interface Native {
   /** Links and folders that were handed to the system. */
   opened: string[]
   blockers: number[]
+  /** The last message box, until it has really closed. The app ignores another request to quit until then. */
+  box?: Promise<unknown>
   /** Each further question gets its first answer. */
   agrees: boolean
 }
@@ -49,6 +51,7 @@ export async function watchNative(app: ElectronApplication): Promise<void> {
         const answered = new AbortController()
         const signal = AbortSignal.any([answered.signal, options.signal ?? answered.signal])
         const closed = showBox(parent, { ...options, signal })
+        native.box = closed
         const [label] = await track([parent, options], closed)
         answered.abort()
         const { response } = await closed
@@ -104,6 +107,7 @@ export async function answer(app: ElectronApplication, ...chosen: string[]): Pro
     throw new Error(`"${dialog.message}" has no button ${chosen[0]}.`)
   await app.evaluate(async (_electron, given) => {
     ;[...native.dialogs.values()][0]!(given)
+    await native.box
     await new Promise(setImmediate)
   }, chosen)
   return dialog
