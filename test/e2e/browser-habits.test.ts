@@ -2,6 +2,7 @@ import { createServer, type ServerResponse } from 'node:http'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { closing, portOf } from '../support/closing.ts'
+import { fillCode } from './fill-code.ts'
 import { open, type Host } from './host.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { holdAnswer, type HeldAnswer } from './held-answer.ts'
@@ -187,7 +188,7 @@ test('a changed option of a script is applied although its first analysis arrive
   await page.goto(`${origin}/#/tasks/${id}`)
   await first.executed
   const second = await holdAnswer(page, 'import.script')
-  await page.locator('.cm-content').fill(source.replace('vus: 2', 'vus: 3'))
+  await fillCode(page.locator('.cm-content'), source.replace('vus: 2', 'vus: 3'))
   await deliver(second)
   await deliver(first)
   await expect.poll(() => page.locator('[data-path="load.connections"]').inputValue(), TIMEOUT).toBe('3')
@@ -201,7 +202,7 @@ test('a changed option of a script is applied although the script had an error w
   const { id } = await command('task.create', { spec: { ...spec, tags: { team: 'shop' } } })
   await page.goto(`${origin}/#/tasks/${id}`)
   await page.getByTestId('script-problems').waitFor()
-  await page.locator('.cm-content').fill(source.replace('vus: 2', 'vus: 3'))
+  await fillCode(page.locator('.cm-content'), source.replace('vus: 2', 'vus: 3'))
   await expect
     .poll(async () => (await command('task.get', { id })).spec)
     .toMatchObject({ load: { connections: 3 }, tags: { team: 'shop' } })

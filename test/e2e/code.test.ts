@@ -7,6 +7,7 @@ import { startCountingTarget } from '../support/counting-target.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
 import { dropFiles } from './drop.ts'
+import { fillCode } from './fill-code.ts'
 import { desktopTest, open, type Host } from './host.ts'
 import { holdAnswer } from './held-answer.ts'
 import { openSections } from './sections.ts'
@@ -52,7 +53,7 @@ test('a task can be edited as YAML, and importing its file again offers to updat
   expect(loaded.join()).not.toContain('code-view')
   await page.getByRole('tab', { name: 'YAML' }).click()
   const editor = page.getByTestId('task-text')
-  await editor.fill(yaml('fast'))
+  await fillCode(editor, yaml('fast'))
   await page.getByRole('tab', { name: /^Load/ }).click()
   // The invalid text stays with the task when that gets its id.
   await creating.executed
@@ -61,7 +62,7 @@ test('a task can be edited as YAML, and importing its file again offers to updat
   await page.getByTestId('run-button').click()
   await page.getByTestId('text-problems').getByRole('button', { name: 'Line 4' }).waitFor(TIMEOUT)
   expect(await violations(page)).toEqual([])
-  await editor.fill(yaml('7'))
+  await fillCode(editor, yaml('7'))
   await editor.press('Tab')
   expect(await editor.evaluate((element) => element === document.activeElement)).toBe(false)
   await page.getByRole('tab', { name: /7 req\/s/ }).waitFor(TIMEOUT)

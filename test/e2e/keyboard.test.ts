@@ -2,6 +2,7 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { FileChooser, Page } from 'playwright-core'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import { fillCode } from './fill-code.ts'
 import { desktopTest, open, type Host } from './host.ts'
 import { TIMEOUT } from '../support/until.ts'
 
@@ -213,7 +214,7 @@ describe('with only the keyboard', () => {
       await page.getByTestId('url-input').fill(url)
       await page.getByRole('tab', { name: /Body/ }).click()
       const body = page.locator('[data-path="request.body"] .cm-content')
-      await body.fill('{"a": 1}')
+      await fillCode(body, '{"a": 1}')
       await body.press('ControlOrMeta+Enter')
       await page.getByTestId('stop-button').waitFor(TIMEOUT)
       await expect.poll(() => [...contentTypes], TIMEOUT).toEqual(['application/json'])

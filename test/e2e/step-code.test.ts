@@ -10,6 +10,7 @@ import { temporaryFolder } from '../support/folder.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
 import { dropFiles } from './drop.ts'
+import { fillCode } from './fill-code.ts'
 import { desktopTest, open } from './host.ts'
 import { openSections } from './sections.ts'
 
@@ -72,7 +73,7 @@ test('a request gets code in its tab, Try once shows what that does, and the fil
   await page.getByRole('button', { name: 'Add to a group' }).click()
   await page.getByRole('menuitem', { name: 'New group' }).click()
   await page.getByLabel('Name of the group').fill('Later')
-  await editorOf(page, 'before').fill('pm.execution.skipRequest()')
+  await fillCode(editorOf(page, 'before'), 'pm.execution.skipRequest()')
   expect(await violations(page)).toEqual([])
   await page.getByTestId('try-button').click()
   await page.getByTestId('try-status').getByText('skipped by code').waitFor()
@@ -172,7 +173,7 @@ test('a flow gets a block with code, Try once shows what it did, and an error of
   await page.getByTestId('task-row').click()
   await page.getByTestId('tree-add').click()
   await page.getByRole('menuitem', { name: 'Code' }).click()
-  await editorOf(page, 'code').fill("pm.variables.set('sum', 1 + 2)\nmissing()")
+  await fillCode(editorOf(page, 'code'), "pm.variables.set('sum', 1 + 2)\nmissing()")
   await page.getByTestId('try-button').click()
   await page.getByTestId('tried-code').getByText('code 1 (flow):2: ReferenceError').waitFor()
   await expect.poll(() => page.getByTestId('tried-code').innerText()).toContain('= 3')
