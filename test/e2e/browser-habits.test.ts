@@ -127,7 +127,7 @@ test('a task that arrives late does not replace the one that was opened after it
   await late.executed
   await openTask('chosen')
   await deliver(late)
-  await expect.poll(() => urlField().inputValue()).toContain('chosen')
+  expect(await urlField().inputValue()).toContain('chosen')
 })
 
 test('a command that was pasted into one task does not fill the next', async () => {
@@ -138,7 +138,7 @@ test('a command that was pasted into one task does not fill the next', async () 
   await late.executed
   await openTask('next')
   await deliver(late)
-  await expect.poll(() => urlField().inputValue()).toContain('next')
+  expect(await urlField().inputValue()).toContain('next')
 })
 
 test('the address of the demo does not replace one that was typed on the first screen', async () => {
@@ -150,7 +150,7 @@ test('the address of the demo does not replace one that was typed on the first s
   await late.executed
   await field.fill('http://127.0.0.1:1/typed')
   await deliver(late)
-  await expect.poll(() => field.inputValue()).toBe('http://127.0.0.1:1/typed')
+  expect(await field.inputValue()).toBe('http://127.0.0.1:1/typed')
 })
 
 test('a demo target that starts late does not take the focus from a choice on the first screen', async () => {

@@ -8,7 +8,6 @@ import {
   looksLikeVariable,
   resolvedText,
   variableNamesIn,
-  type DeclaredValue,
   type DeclaredVariables,
   type RequestTexts,
 } from './declared.ts'
@@ -91,12 +90,12 @@ export class ExecutedVariables implements RequestTexts {
   #use(name: string): void {
     if (this.#used.has(name)) return
     this.#used.add(name)
-    for (const inner of variableNamesIn(this.#find(name)?.text ?? '')) this.#use(inner)
+    for (const inner of variableNamesIn(this.#declared.find(name)?.text ?? '')) this.#use(inner)
   }
 
   resolved(written: string, isFinal = false): string {
     return resolvedText(written, (name) => {
-      const initial = this.#find(name)?.text
+      const initial = this.#declared.find(name)?.text
       return isFinal && initial && this.#set.has(name) ? undefined : initial || this.#set.get(name)
     })
   }
@@ -126,16 +125,12 @@ export class ExecutedVariables implements RequestTexts {
           .find((scope) => scope.has(name))
           ?.get(name) ?? this.#missing(name)
       const text = String(typeof initial === 'object' ? initial.value : initial)
-      return this.#find(name)?.text.includes('{{') === true ? literally(this.resolved(whole)) : text
+      return this.#declared.find(name)?.text.includes('{{') === true ? literally(this.resolved(whole)) : text
     })
   }
 
   #isLate(name: string): boolean {
     return this.#isColumn(name) || this.#maySet(name)
-  }
-
-  #find(name: string): DeclaredValue | undefined {
-    return this.#declared.find(name)
   }
 
   #isColumn(name: string): boolean {
@@ -151,7 +146,7 @@ export class ExecutedVariables implements RequestTexts {
   /** Call it after the last request. Reports the variables of requests that nothing defines. */
   initial(): NonNullable<CodeSpec['variables']> {
     for (const name of this.#used) {
-      const { text, isSecret } = this.#find(name) ?? {}
+      const { text, isSecret } = this.#declared.find(name) ?? {}
       if (this.#isLate(name)) continue
       if (text === '' && isSecret === true)
         this.#notes.skip(`{{${name}}}`, 'empty-secret', { name: this.values.nameOf(name, true) })

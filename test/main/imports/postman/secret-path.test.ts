@@ -1,26 +1,13 @@
-import { once } from 'node:events'
-import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import { importText } from '../../../../src/main/imports/import-text.ts'
 import { parsePostman } from '../../../../src/main/imports/postman/postman.ts'
 import type { Imported } from '../../../../src/shared/contract/contract.ts'
 import { maskUrl } from '../../../../src/shared/task/masking.ts'
 import { shareableSpec } from '../../../../src/shared/task/secrets/mask-spec.ts'
 import { spellingsOf } from '../../../../src/shared/task/secrets/secret-spellings.ts'
+import { serve } from '../../../support/answering-server.ts'
 import { bruFiles, bruRequest } from '../../../support/bruno-collections.ts'
 import { runPrepared } from '../../../support/collection-run.ts'
-
-async function site(): Promise<{ origin: string; seen: string[] }> {
-  const seen: string[] = []
-  const server = createServer((request, response) => {
-    seen.push(request.url!)
-    response.end()
-  })
-  await once(server.listen(0, '127.0.0.1'), 'listening')
-  onTestFinished(() => void server.close())
-  return { origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, seen }
-}
 
 function onMachine(requests: Parameters<typeof bruFiles>[0], values: Record<string, string>): Promise<Imported> {
   const files = Object.entries(bruFiles(requests)('http://shop.test')).map(([path, text]) => ({
@@ -31,7 +18,8 @@ function onMachine(requests: Parameters<typeof bruFiles>[0], values: Record<stri
 }
 
 it('sends the path and the query in a variable of the machine, and does not show them', async () => {
-  const { origin, seen } = await site()
+  const { url, seen } = await serve('')
+  const { origin } = new URL(url)
   const { spec } = await onMachine(
     {
       a: bruRequest('get {{process.env.HOOK}}'),
@@ -52,11 +40,12 @@ it('sends the path and the query in a variable of the machine, and does not show
   )
   expect(logged).toBe(`${origin}/•••?sig=•••`)
   await runPrepared(spec)
-  expect(seen).toEqual(['/in/SEKRET123?sig=SEKRET%2B456', '/bot1:SEKRET/send', '/api/v2/users'])
+  expect(seen.map(({ path }) => path)).toEqual(['/in/SEKRET123?sig=SEKRET%2B456', '/bot1:SEKRET/send', '/api/v2/users'])
 })
 
 it.each([false, true])('does the same for a secret of Postman (executed scripts: %s)', async (executesScripts) => {
-  const { origin, seen } = await site()
+  const { url, seen } = await serve('')
+  const { origin } = new URL(url)
   const item = ['{{hook}}', '{{open}}'].map((url) => ({ name: url.slice(2, -2), request: { url } }))
   const variable = [
     { key: 'hook', value: `${origin}/in/SEKRET 1?sig=SEKRET%2B2&a=b`, type: 'secret' },
@@ -68,7 +57,7 @@ it.each([false, true])('does the same for a secret of Postman (executed scripts:
     `${origin}/in/A1B2`,
   ])
   await runPrepared(spec)
-  expect(seen).toEqual(['/in/SEKRET%201?sig=SEKRET%2B2&a=b', '/in/A1B2'])
+  expect(seen.map(({ path }) => path)).toEqual(['/in/SEKRET%201?sig=SEKRET%2B2&a=b', '/in/A1B2'])
 })
 
 it('leaves out a header whose name has a value of the machine, and says so', async () => {

@@ -1,9 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
-import { tmpdir } from 'node:os'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { connectionOf } from '../../../../src/main/engine/request/destination.ts'
@@ -11,15 +7,18 @@ import { secureContextOf } from '../../../../src/main/engine/transport/common/tl
 import type { RunFlags } from '../../../../src/main/task-files/sources/run-flags.ts'
 import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
+import { serve } from '../../../support/answering-server.ts'
 import { sentCertificates, SENT_CERTIFICATES } from '../../../support/certificate-sites.ts'
 import { certificates } from '../../../support/certificates.ts'
 import { preparedFile, runPrepared } from '../../../support/collection-run.ts'
+import { temporaryFolder } from '../../../support/folder.ts'
 
 const { client } = certificates()
 
 function folderWith(files: Record<string, string>): string {
-  const folder = mkdtempSync(join(tmpdir(), 'stampede-flags-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const temporary = temporaryFolder()
+  onTestFinished(() => temporary.remove())
+  const folder = temporary.path
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true })
     writeFileSync(join(folder, name), text)
@@ -106,20 +105,14 @@ describe('--header', () => {
     [apikey, { header: given }, ['Basic dTpw', 'written']],
     [apikey, { header: ['x-key: flag'] }, [undefined, 'flag']],
   ])('wins over the auth of an executed step that sets the same header (%#)', async (auth, flags, expected) => {
-    const seen: unknown[] = []
-    const server = createServer(({ headers }, response) => {
-      seen.push([headers.authorization, headers['x-key']])
-      response.end()
-    })
-    await once(server.listen(0, '127.0.0.1'), 'listening')
-    onTestFinished(() => server.close().closeAllConnections())
-    const request = { method: 'GET', url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/a` }
+    const { url, seen } = await serve('')
+    const request = { method: 'GET', url: `${url}a` }
     const event = [{ listen: 'test', script: { exec: ['for (let i = 0; i < 2; i++) Math.max(i, 1)'] } }]
     const info = { name: 'p', schema: 'https://schema.getpostman.com/json/collection/v2.1.0/collection.json' }
     const folder = folderWith({ 'p.json': JSON.stringify({ info, auth, item: [{ name: 'a', request, event }] }) })
     const { spec } = await preparedFile(join(folder, 'p.json'), flags)
     expect(spec.steps![0]!.postman).toBeDefined()
     await runPrepared(spec)
-    expect(seen).toEqual([expected])
+    expect(seen.map(({ headers }) => [headers.authorization, headers['x-key']])).toEqual([expected])
   })
 })

@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { importedFrom } from '../../../../../src/main/task-files/sources/imported.ts'
+import { temporaryFolder } from '../../../../support/folder.ts'
 import { certificateFor } from '../../../../../src/shared/task/request/host-certificates.ts'
 import { parseTaskSpec } from '../../../../../src/shared/task/schema/task-schema.ts'
 import { maskSpec } from '../../../../../src/shared/task/secrets/mask-spec.ts'
@@ -45,8 +45,9 @@ it('reads a domain as the beginning of a URL, and names a certificate that it ca
 })
 
 it('writes no key to a task file and says how to set it, but gives it to a run', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'stampede-keys-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const temporary = temporaryFolder()
+  onTestFinished(() => temporary.remove())
+  const folder = temporary.path
   const certs = [
     { domain: 'a.test', certFilePath: 'a.pem', keyFilePath: 'a.key', passphrase: 'sesame' },
     { domain: 'b.test', type: 'pfx', pfxFilePath: 'b.pfx' },
