@@ -11,6 +11,8 @@ export interface ScriptNames {
   /** Of a computed name such as `"id_" + i`, the beginning: `id`. */
   writes: string[]
   propertyWrites: string[]
+  /** The beginnings of the computed names of properties that it sets. An empty one can be any. */
+  computedProperties: string[]
   /** What it calls. A property stands for its getter, or for its setter if it is assigned. */
   methods: string[]
   /** It uses `vars` or `props` for more than `get`. */
@@ -25,6 +27,7 @@ const CALLS = {
   reads: /(?:^|\.)vars\.get(?:Object)?$/,
   writes: /(?:^|\.)vars\.put(?:Object|All)?$/,
   propertyWrites: /(?:^|\.)(?:props\.put|setProperty)$/,
+  manyProperties: /(?:^|\.)props\.(?:load|putAll)$/,
 }
 
 /**
@@ -55,11 +58,13 @@ function namesIn(tree: Statement[] | null, text: string): ScriptNames {
       .flatMap((word) => word.split('.'))
       .flatMap((name) => [name, accessor('get', name), accessor('set', name)])
     const mayWrite = methods.includes('vars') || methods.includes('props')
-    return { methods, mayWrite, reads: words, writes: words, propertyWrites: words, writesAny: true, isGuessed: true }
+    const names = { reads: words, writes: words, propertyWrites: words, computedProperties: [] }
+    return { methods, mayWrite, ...names, writesAny: true, isGuessed: true }
   }
   const nodes = allNodes(tree)
   const keys = (call: RegExp): Node[] =>
     nodes.flatMap((node) => (node.kind === 'call' && call.test(dottedName(node)) ? node.args.slice(0, 1) : []))
+  const properties = [...keys(CALLS.propertyWrites), ...nodes.flatMap(assignedProperty)]
   const read = new Set<Node | null>(
     nodes.flatMap((node) => (node.kind === 'call' && node.name.startsWith('get') ? [node.target] : [])),
   )
@@ -70,11 +75,24 @@ function namesIn(tree: Statement[] | null, text: string): ScriptNames {
     writes: keys(CALLS.writes)
       .flatMap(beginningOf)
       .map((name) => name.replace(/_$/, '')),
-    propertyWrites: keys(CALLS.propertyWrites)
-      .filter((key) => key.kind === 'string' && key.parts.length === 1)
-      .flatMap(beginningOf),
+    propertyWrites: properties.filter(isLiteral).flatMap(beginningOf),
+    computedProperties: [
+      ...properties.filter((key) => !isLiteral(key)).map((key) => beginningOf(key)[0] ?? ''),
+      ...keys(CALLS.manyProperties).map(() => ''),
+    ],
     writesAny: keys(CALLS.writes).some((key) => beginningOf(key).length === 0),
   }
+}
+
+/** The name in `props['name'] = …` and `props.name = …`. */
+function assignedProperty(node: Node): Node | [] {
+  const place = node.kind === 'assign' ? node.target : null
+  if ((place?.kind !== 'index' && place?.kind !== 'property') || dottedName(place.target) !== 'props') return []
+  return place.kind === 'index' ? place.index : { ...place, kind: 'string', quote: '"', parts: [place.name] }
+}
+
+function isLiteral(node: Node): boolean {
+  return node.kind === 'string' && node.parts.length === 1 && typeof node.parts[0] === 'string'
 }
 
 function methodOf(node: Node): string | [] {

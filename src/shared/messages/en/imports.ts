@@ -97,6 +97,8 @@ export const imports = {
   'imports.skipped.of-left-out': 'Its sampler is not executed, so neither is this script.',
   'imports.skipped.lost-property':
     'This property gets no value from "{script}", which is not executed. Without one, __P gives its default or 1. Give it with --env NAME=VALUE.',
+  'imports.skipped.open-property':
+    'The load uses the default of this property, even if "{setter}" sets it during the run. Give it with --env {name}=VALUE.',
   'imports.skipped.written-file':
     'In JMeter, "{script}" seems to write {file}. Here no files are written, so it must have its rows before the run.',
   'imports.skipped.untranslated':
@@ -292,7 +294,7 @@ export const imports = {
     'At this rate, each iteration begins without cookies. To keep them, set load.users and cookies: user.',
   'imports.skipped.one-jar': 'It applies to only some requests, but here all requests of a user share its cookies.',
   'imports.skipped.next-loop':
-    'After an error, a user still waits out the remaining pauses, and repeats a failed login.',
+    'If a request of the Once Only controller fails, its user repeats it. JMeter goes on without it.',
   'imports.skipped.after-error': 'After an error, only the iteration ends.',
   'imports.skipped.not-understood': 'It is not understood, and is left out.',
   'imports.skipped.tools-differ': 'The tools for .http files read this differently. It is read as in {tool}.',

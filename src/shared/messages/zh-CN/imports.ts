@@ -95,6 +95,8 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.of-left-out': '其取样器不会执行，因此此脚本也不会执行。',
   'imports.skipped.lost-property':
     '“{script}”不会执行，因此不会为此属性赋值。没有值时，__P 返回其默认值或 1。请用 --env NAME=VALUE 提供。',
+  'imports.skipped.open-property':
+    '即使“{setter}”在运行期间设置了此属性，负载仍使用它的默认值。请用 --env {name}=VALUE 提供。',
   'imports.skipped.written-file':
     '在 JMeter 中，“{script}”似乎会写入{file}。这里不会写入文件，因此运行前其中必须已有数据行。',
   'imports.skipped.untranslated':
@@ -256,7 +258,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.fresh-cookies':
     '在此速率下，每次迭代开始时都没有 Cookie。如需保留，请设置 load.users 和 cookies: user。',
   'imports.skipped.one-jar': '它只作用于部分请求，但这里一个用户的所有请求共用其 Cookie。',
-  'imports.skipped.next-loop': '出错后，用户仍会等完剩余的停顿，并会重试失败的登录。',
+  'imports.skipped.next-loop': '“仅一次”控制器中的请求失败后，用户会重试它；JMeter 则不再重试。',
   'imports.skipped.after-error': '出错后只结束当前迭代。',
   'imports.skipped.not-understood': '无法理解，已略去。',
   'imports.skipped.tools-differ': '各种 .http 工具对此的理解不同。这里按 {tool} 的方式处理。',
