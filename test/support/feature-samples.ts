@@ -366,6 +366,7 @@ export const SAMPLES: Sample[] = [
       scenarios: { a: { load: USERS, request: GET }, b: { load: { ...USERS, after: 'a' }, request: GET } },
     }),
     'variable in a host or port': step({ request: { ...GET, url: 'http://shop.test:{{int 8001 8002}}/' } }),
+    'onFailure: next-iteration': step({ onFailure: 'next-iteration' }),
     'mode: auto': data({ mode: 'auto' }),
     "require('zlib')": step({ before: "require('zlib')" }),
     'headers + extract + code': step({ before: 'pm.variables.set(name, 1)' }, { headers: { a: '{{step.id}}' } }),

@@ -27,7 +27,7 @@ import { awaitedParts, compileVariants } from './optional-parts.ts'
 import type { AwaitedParts, OptionalPart, RequestVariant } from './optional-parts.ts'
 import { compilePacing, compileSkippedPauses, type Pacing, type SkippedPauses } from './iteration-pauses.ts'
 import { FlowProgram } from './flow-program.ts'
-import type { Iteration } from './iteration.ts'
+import type { Iteration, Stop } from './iteration.ts'
 import { MAX_AT_ONCE } from '../../../shared/task/running/connection-scope.ts'
 import { Relogin } from './relogin.ts'
 import { drawsByUser, UserDraws } from './user-draws.ts'
@@ -112,7 +112,7 @@ export interface CompiledStep {
   /** A check or an extraction needs the body. */
   readsBody: boolean
   /** What a failure of the step does to its iteration. */
-  stopsIteration: boolean | 'if-missing'
+  stopsIteration: Stop | 'if-missing'
   failsIteration: boolean
   followsRedirects: boolean
   /** Files that are loaded with the page; null: none. */
@@ -344,13 +344,18 @@ function serversOf(
   }
 }
 
+const STOPS: Record<NonNullable<StepSpec['onFailure']>, CompiledStep['stopsIteration']> = {
+  stop: true,
+  'next-iteration': 'at-once',
+  'stop-if-missing': 'if-missing',
+  'fail-at-end': false,
+  continue: false,
+}
+
 function afterFailure({
   onFailure = 'stop',
 }: Pick<StepSpec, 'onFailure'>): Pick<CompiledStep, 'stopsIteration' | 'failsIteration'> {
-  return {
-    stopsIteration: onFailure === 'stop-if-missing' ? 'if-missing' : onFailure === 'stop',
-    failsIteration: onFailure !== 'continue',
-  }
+  return { stopsIteration: STOPS[onFailure], failsIteration: onFailure !== 'continue' }
 }
 
 function withFlowCode(steps: readonly CompiledStep[], spec: TaskSpec): CompiledStep[] {

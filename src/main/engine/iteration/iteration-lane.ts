@@ -9,7 +9,7 @@ import type { LaneOptions, Lane, LaneSink, MayReach } from '../transport/common/
 import { closeSurplus } from '../transport/common/surplus-lanes.ts'
 import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledSteps, CompiledStep } from './compile-steps.ts'
-import { endsIteration, Iteration, reportSent } from './iteration.ts'
+import { endsIteration, Iteration, reportSent, type Stop } from './iteration.ts'
 import type { CodeOfLane, LaneOfCode } from './step-code.ts'
 import type { CodeRequest, IterationSink } from './iteration.ts'
 import { PageLoader } from './page-loader.ts'
@@ -510,7 +510,7 @@ export class IterationLane implements Lane {
     this.#afterStep(iteration, pauseMs, stops, this.#code === null ? now : performance.now())
   }
 
-  #afterStep(iteration: Iteration, pauseMs: number, stops: boolean, now: number): void {
+  #afterStep(iteration: Iteration, pauseMs: number, stops: Stop, now: number): void {
     const { whole } = iteration
     if (whole === null) return this.#continue(iteration, pauseMs, stops, now)
     const parallel = whole.parallel!
@@ -531,12 +531,12 @@ export class IterationLane implements Lane {
 
   /**
    * Continues after a step or a group of parallel steps.
-   * @param stops true if a failed step ends the iteration.
+   * @param stops whether a failed step ends the iteration.
    */
-  #continue(iteration: Iteration, pauseMs: number, stops: boolean, now: number, dueAt = now): void {
+  #continue(iteration: Iteration, pauseMs: number, stops: Stop, now: number, dueAt = now): void {
     const { compiled, sink } = this.#parts
-    if (iteration.isLeaving) return this.#leaving!.continue(iteration, stops, now)
-    iteration.beginPause(dueAt, pauseMs)
+    if (iteration.isLeaving) return this.#leaving!.continue(iteration, stops !== false, now)
+    iteration.beginPause(dueAt, stops === 'at-once' ? 0 : pauseMs)
     const chosen = this.#code?.next(iteration)
     const next = stops ? -1 : (compiled.relogin?.next(iteration) ?? chosen ?? compiled.next(iteration))
     if (next < 0) return this.#end(iteration, now, iteration.pauseMs, stops)
@@ -550,14 +550,14 @@ export class IterationLane implements Lane {
     this.#continue(iteration, 0, givesUp, (this.#parts.timers ?? SYSTEM_TIMERS).now(), dueAt)
   }
 
-  #end(iteration: Iteration, now: number, thinkMs: number, isStopped = false): void {
+  #end(iteration: Iteration, now: number, thinkMs: number, stops: Stop = false): void {
     const { sink, pausesUsers, compiled } = this.#parts
-    const endsEarly = pausesUsers && (isStopped || iteration.loopFailure !== null)
+    const endsEarly = pausesUsers && stops !== 'at-once' && (stops || iteration.loopFailure !== null)
     const skippedMs = endsEarly ? (compiled.skippedPauses?.(iteration) ?? 0) : 0
     // Users who only execute code must not keep the thread busy.
     const leastMs = this.#code !== null && iteration.sentAt === 0 ? 1 : 0
     const pauseMs = Math.max(leastMs, thinkMs + skippedMs, compiled.pacing?.(iteration, now, thinkMs) ?? 0)
-    sink.ended(iteration, now, isStopped)
+    sink.ended(iteration, now, stops !== false)
     if (this.#parts.disconnects === true) iteration.user.connections.close()
     iteration.isActive = false
     this.#active--

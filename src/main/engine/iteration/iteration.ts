@@ -44,12 +44,15 @@ export function hasTime(failure: StepFailure | null): boolean {
   return failure === null || !failure.hasNoResponse || hasTimedOut(failure)
 }
 
+/** Whether a failure ends its iteration. `at-once`: the user does not wait out the remaining pauses either. */
+export type Stop = boolean | 'at-once'
+
 export function endsIteration(
   { hasNoResponse, lacksValue, isFatal, goesOn }: StepFailure,
-  stops: boolean | 'if-missing',
-): boolean {
+  stops: Stop | 'if-missing',
+): Stop {
   if (goesOn === true) return false
-  return isFatal === true || (stops === 'if-missing' ? hasNoResponse || lacksValue === true : stops)
+  return (stops === 'if-missing' ? hasNoResponse || lacksValue === true : stops) || isFatal === true
 }
 
 /** By default, a request of code has the cookies of its user, and follows redirects. */

@@ -106,7 +106,8 @@ export class LimitWaits {
     const { startedAt, endMs } = this.#time!
     this.#waiters.delete(slot)
     if (at - startedAt >= endMs) return then(null)
-    this.#limits.get(names[0]!)!.passedAt.set(iteration.user, at)
+    // A user who takes two turns at one limit has been away before both.
+    if (!names.includes(names[0]!, 1)) this.#limits.get(names[0]!)!.passedAt.set(iteration.user, at)
     this.pass(iteration, names.slice(1), at, then)
   }
 }

@@ -1,3 +1,5 @@
+import type { Stop } from './iteration.ts'
+
 /** A step that is executed in parallel with others. */
 export interface ParallelStep {
   step: number
@@ -12,7 +14,7 @@ export class ParallelSteps {
   /** The longest response time of the steps that have ended, ms. */
   longestMs = 0
   /** A step has failed, and its failure stops the iteration. */
-  stops = false
+  stops: Stop = false
   isCancelled = false
   /** A step has got no turn at a rate limit. */
   givesUp = false

@@ -1,8 +1,9 @@
-import type { FlowPart } from '../../../shared/task/task.ts'
+import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
 import { blocksIn, MAX_LOOP_LIMIT } from '../../../shared/task/steps/flow.ts'
 import { shorten } from '../common/notes.ts'
 import { quoted } from './code/written-code.ts'
 import type { PlanElement } from './document/plan.ts'
+import { onFailureOfCode } from './failures.ts'
 import { exitOf } from './loop-ends.ts'
 import { delayCode } from './pause-code.ts'
 import { lines } from './plan-code.ts'
@@ -23,12 +24,12 @@ export class ControlCode {
   #round: { canBreak: boolean; value?: string; breaks?: true } = { canBreak: false }
   #exits = 0
   readonly #thread: ThreadCode
-  readonly #stops: boolean
+  readonly #ofSampler: Pick<StepSpec, 'onFailure'>
   readonly #samplers = new Set<FlowPart>()
 
-  constructor(thread: ThreadCode, { properties }: PlanElement) {
+  constructor(thread: ThreadCode, group: PlanElement) {
     this.#thread = thread
-    this.#stops = !/^(?:continue)?$/.test(properties.text('ThreadGroup.on_sample_error').trim())
+    this.#ofSampler = onFailureOfCode(group)
   }
 
   /** Only the failure of a sampler has the effect that its thread group asks for. */
@@ -37,7 +38,7 @@ export class ControlCode {
     const action = {
       name: shorten(name),
       code,
-      ...(!(isSampler && this.#stops) && { onFailure: 'fail-at-end' as const }),
+      ...(isSampler ? this.#ofSampler : { onFailure: 'fail-at-end' as const }),
     }
     if (isSampler) this.#samplers.add(action)
     return [action]

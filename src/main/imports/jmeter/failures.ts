@@ -22,7 +22,19 @@ export function onFailureOf(sampler: Sampler, group: PlanElement, notes: ImportN
   const action = actionOf(sampler, group, notes)
   // Any other value would keep the run from starting.
   if (!isOfUser(sampler)) return action === 'continue' ? { onFailure: 'continue' } : {}
-  return action === 'continue' ? { onFailure: 'fail-at-end' } : {}
+  // A failed login is repeated, so its pauses stay.
+  return sampler.once === 'user' && action !== 'continue' ? {} : asOnFailure(action, group)
+}
+
+/** The same for a sampler that only executes code. */
+export function onFailureOfCode(group: PlanElement): Pick<StepSpec, 'onFailure'> {
+  return asOnFailure(actionOfGroup(group), group)
+}
+
+/** Without pauses, the default does the same as `next-iteration`, and older nodes have it too. */
+function asOnFailure(action: Action, group: PlanElement): Pick<StepSpec, 'onFailure'> {
+  if (action === 'continue') return { onFailure: 'fail-at-end' }
+  return action === 'startnextloop' && hasPauses(group) ? { onFailure: 'next-iteration' } : {}
 }
 
 /** The thresholds that stop the run where JMeter stops the test. Reports the actions that differ here. */
@@ -40,10 +52,7 @@ export function stopsOf(
   const leaving = isOnce ? [] : having('stopthread')
   const isOnlyUser = users === 1 && (groups?.length ?? 1) === 1
   if (leaving.length > 0 && !isOnlyUser) notes.skip(`${group.name}: stopthread`, 'after-error')
-  const hasPauses = [...group.all(), ...own.flatMap(({ scope }) => scope)].some(({ type }) =>
-    /Timer$|^TestAction$/.test(type),
-  )
-  if (!isOnce && having('startnextloop').some(({ once }) => hasPauses || once === 'user'))
+  if (!isOnce && having('startnextloop').some(({ once }) => once === 'user'))
     notes.skip(`${group.name}: startnextloop`, 'next-loop')
   const stopping = [...having('stoptest'), ...(isOnlyUser ? leaving : [])]
   // Where failures do not end iterations, the stopped ones are those that a script has ended.
@@ -66,7 +75,7 @@ function isOfUser({ once }: Sampler): boolean {
 
 function actionOf(sampler: Sampler, group: PlanElement, notes: ImportNotes): Action {
   const owner = isOfUser(sampler) ? group : groupAround(sampler.element)
-  const ofGroup = owner?.properties.text('ThreadGroup.on_sample_error').trim().toLowerCase().replace(/now$/, '')
+  const ofGroup = actionOfGroup(owner)
   const ofHandlers = sampler.scope
     .filter(({ type }) => type === 'ResultAction')
     .map(({ properties, place }) => {
@@ -75,6 +84,24 @@ function actionOf(sampler: Sampler, group: PlanElement, notes: ImportNotes): Act
       return action ?? 'startnextloop'
     })
   return ACTIONS.findLast((one) => one === ofGroup || ofHandlers.includes(one)) ?? 'continue'
+}
+
+function actionOfGroup(group: PlanElement | null): Action {
+  const written = group?.properties.text('ThreadGroup.on_sample_error').trim().toLowerCase().replace(/now$/, '')
+  return ACTIONS.find((one) => one === written) ?? 'continue'
+}
+
+const pausing = new WeakMap<PlanElement, boolean>()
+
+/** Whether the plan of a thread group has any. They can reach the group from above, or through a module. */
+function hasPauses(group: PlanElement): boolean {
+  const plan = group.parent ?? group
+  if (!pausing.has(plan))
+    pausing.set(
+      plan,
+      [...plan.all()].some(({ type }) => /Timer$|^TestAction$/.test(type)),
+    )
+  return pausing.get(plan)!
 }
 
 function groupAround({ parent }: PlanElement): PlanElement | null {

@@ -14,12 +14,14 @@ import ScriptEditor from './step-code/ScriptEditor.vue'
 /** The script of a block with code, and what it did in the last "Try once". */
 const props = defineProps<{ context: CodeContext; row: TreeRow; tried: TriedRow['response'] }>()
 const EXAMPLE = "pm.variables.set('wait', 1 + Math.random())"
+/** With any other value, the iteration goes on and counts as failed. */
+const ENDING = ['stop', 'next-iteration'] as const
 const { t, fieldText } = useText()
 const failures = computed(() =>
-  (['stop', 'fail-at-end'] as const).map((value) => ({ value, label: t(`steps.failure.${value}`) })),
+  [...ENDING, 'fail-at-end' as const].map((value) => ({ value, label: t(`steps.failure.${value}`) })),
 )
 const onFailure = computed({
-  get: () => ((props.row.node.settings?.['onFailure'] ?? 'stop') === 'stop' ? 'stop' : 'fail-at-end'),
+  get: () => ENDING.find((one) => one === (props.row.node.settings?.['onFailure'] ?? 'stop')) ?? 'fail-at-end',
   set: (value) => (props.row.node.settings = value === 'stop' ? {} : { onFailure: value }),
 })
 </script>

@@ -166,6 +166,7 @@ export const stepText = {
   'steps.failure.continue': { en: 'continue', 'zh-CN': '继续' },
   'steps.failure.fail-at-end': { en: 'fail at the end', 'zh-CN': '结束时记为失败' },
   'steps.failure.stop-if-missing': { en: 'stop if no reply or value', 'zh-CN': '无响应或缺值时停止' },
+  'steps.failure.next-iteration': { en: 'stop, and skip the pauses', 'zh-CN': '停止并跳过停顿' },
   'steps.rename': { en: 'Rename', 'zh-CN': '重命名' },
   'steps.duplicate': { en: 'Duplicate', 'zh-CN': '复制一份' },
   'steps.up': { en: 'Move up', 'zh-CN': '上移' },

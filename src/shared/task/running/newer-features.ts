@@ -192,6 +192,7 @@ export const TASK_FEATURES: Table<TaskSpec> = [
   ['mode: auto', 5, 'worker', ({ data = {} }) => Object.values(data).some(({ mode }) => mode === 'auto')],
   ["require('zlib')", 5, 'worker', (spec) => usedByCode(spec, 'names').some((name) => /^(?:node:)?zlib$/.test(name))],
   ['variable in a host or port', 5, 'worker', (spec) => workloads(spec).some(hasRunServers)],
+  ['onFailure: next-iteration', 5, 'worker', (spec) => workloads(spec).some(startsNextIteration)],
   ['headers + extract + code', 5, 'worker', (spec) => workloads(spec).some(awaitsComputedName)],
 
   ['auth: none', 2, 'master', ({ scenarios = {} }) => Object.values(scenarios).some(({ auth }) => auth === 'none')],
@@ -276,6 +277,12 @@ function searchesJson(one: Check | Extraction): boolean {
 function otherCharset({ headers, body, form }: RequestSpec): string | null {
   const charset = (body ?? form) === undefined ? null : sentCharset(contentTypeOf(headers), body)
   return charset && `charset=${charset.encoding}`
+}
+
+function startsNextIteration(spec: TaskSpec): boolean {
+  return [...steps(spec), ...blocksIn(spec.flow)].some(
+    (one) => 'onFailure' in one && one.onFailure === 'next-iteration',
+  )
 }
 
 /** On older nodes, a user that fails skips its remaining pauses, and so multiplies the load. */

@@ -66,6 +66,7 @@ describe('code in a flow', () => {
 
   test.each([
     ['stop', 0, false],
+    ['next-iteration', 0, false],
     ['fail-at-end', 1, false],
     ['stop-if-missing', 1, false],
     ['continue', 1, false],

@@ -52,6 +52,12 @@ test.each([
   expect(times((await run({ rate: 2, mode }, { users: 1, iterations: 2 }, steps)).seen)).toEqual(expected)
 })
 
+test('a user who takes two turns of a lenient limit has its time away deducted from both', async () => {
+  const steps = [limited('a', { rateLimit: ['api', 'api'], thinkTime: '490ms' })]
+  const { seen } = await run({ rate: 4, mode: 'lenient' }, { users: 1, iterations: 4 }, steps)
+  expect(times(seen)).toEqual([0, 500, 1000, 1500])
+})
+
 test('stages change the rate, and after them nobody passes', async () => {
   const stages = ['0s:2', '1s:2', '0s:0', '1s:0', '0s:4', '1s:4']
   const expected = [0, 500, 2000, 2250, 2500, 2750]

@@ -25,6 +25,15 @@ describe('a user who fails', () => {
     expect(aggregate.ledger()).toMatchObject({ failed: 4, cancelled: 0 })
   })
 
+  it.each([
+    ['a step', ['open', 'read', 'save']],
+    ['parallel steps', [{ parallel: ['open', 'read'] }, 'save']],
+  ])('skips the remaining pauses after %s with onFailure: next-iteration', async (_, parts) => {
+    const steps = [{ ...open, thinkTime: '3s', onFailure: 'next-iteration' }, read, save]
+    const answer = (seen) => (seen.step === 'open' ? ERROR : {})
+    expect(await lengths({ steps, flow: [{ pause: '1s' }, ...parts] }, answer)).toEqual([1])
+  })
+
   it.each<[string, unknown[], number]>([
     ['a repetition', ['open', { repeat: 3, do: ['read'] }, 'save'], 17],
     ['the repetitions around it', [{ repeat: 2, do: ['save', { repeat: 3, do: ['open', 'read'] }] }], 34],

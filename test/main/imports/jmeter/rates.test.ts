@@ -40,6 +40,18 @@ it.each([element('DebugSampler', 'Debug'), element('TestAction', 'Wait')])(
   },
 )
 
+it('Start Next Thread Loop skips the remaining pauses, and is reported only for a login', async () => {
+  const pause = element('ConstantTimer', 'Wait', { 'ConstantTimer.delay': '500' })
+  const restarting = (...parts: string[]) =>
+    importPlan(plan({}, group({ ...ENDLESS, name: 'G' }, ...parts).replace('>continue<', '>startnextloop<')))
+  const paused = await restarting(pause, a, b)
+  expect(paused.spec.steps!.map(({ onFailure }) => onFailure)).toEqual(['next-iteration', 'next-iteration'])
+  expect(skippedOf(paused)).toEqual({})
+  expect((await restarting(a, b)).spec.steps!.map(({ onFailure }) => onFailure)).toEqual([undefined, undefined])
+  const login = await restarting(element('OnceOnlyController', 'Once', {}, a), b)
+  expect(skippedOf(login)).toEqual({ 'G: startnextloop': 'next-loop' })
+})
+
 it('timers with a shared mode are one limit, and are reported if their rates differ', async () => {
   const groups = (other: string): string[] => [
     group({ ...ENDLESS, name: 'G1' }, constant('240', 3), a),
