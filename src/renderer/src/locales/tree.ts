@@ -175,6 +175,7 @@ export const treeText = {
   'tree.menu.wrap': { en: 'Wrap in', 'zh-CN': '放入块' },
   'tree.menu.more': { en: 'Edit', 'zh-CN': '编辑' },
   'tree.toggle': { en: 'Disable or enable', 'zh-CN': '禁用或启用' },
+  'tree.limited': { en: 'Waits at the rate limit {names}', 'zh-CN': '在速率限制 {names} 处等待' },
   'pauses.sum': { en: 'Pauses: {time} per visit', 'zh-CN': '停顿：每次访问 {time}' },
   'pauses.after': { en: 'Pause after this step: {time}', 'zh-CN': '此步骤后的停顿：{time}' },
   'pauses.change': { en: 'Change all', 'zh-CN': '统一调整' },

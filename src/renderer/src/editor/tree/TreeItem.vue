@@ -62,15 +62,18 @@ const tooltip = computed(() =>
         :title="text.messageText(warning)"
         >▲</span
       >
-      <span
-        v-if="hasCode"
-        class="has-code"
-        role="img"
-        :aria-label="text.t('stepCode.has')"
-        :title="text.t('stepCode.has')"
+      <span v-if="hasCode" class="sign" role="img" :aria-label="text.t('stepCode.has')" :title="text.t('stepCode.has')"
         ><AppIcon name="code" :size="13"
       /></span>
       <span v-if="shareText(row)">{{ shareText(row) }}</span>
+      <span
+        v-if="step?.rateLimit?.trim()"
+        class="sign"
+        role="img"
+        :aria-label="text.t('tree.limited', { names: step.rateLimit })"
+        :title="text.t('tree.limited', { names: step.rateLimit })"
+        ><AppIcon name="gauge" :size="13"
+      /></span>
       <span v-if="step && pauseMs > 0" class="think" :title="text.t('pauses.after', { time: step.thinkTime })">{{
         aboutTime(pauseMs)
       }}</span>
@@ -180,7 +183,7 @@ const tooltip = computed(() =>
   font-size: 11px;
   white-space: nowrap;
 }
-.has-code {
+.sign {
   display: grid;
   place-content: center;
   height: 18px;
