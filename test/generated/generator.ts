@@ -1,4 +1,5 @@
-import type { FlowPart, StepSpec } from '../../src/shared/task/task.ts'
+import { LIMIT_MODES } from '../../src/shared/task/steps/rate-limits.ts'
+import type { FlowPart, RateLimit, StepSpec } from '../../src/shared/task/task.ts'
 import { diceOf, type Dice } from './dice.ts'
 import { withUserValues } from './user-values.ts'
 
@@ -10,7 +11,10 @@ import { withUserValues } from './user-values.ts'
  * - Parallel steps are named `parallel…`. The server sets no cookies for them, because their order is open.
  */
 
-export interface Step extends Pick<StepSpec, 'name' | 'once' | 'extract' | 'checks' | 'onFailure' | 'thinkTime'> {
+export interface Step extends Pick<
+  StepSpec,
+  'name' | 'once' | 'extract' | 'checks' | 'onFailure' | 'thinkTime' | 'rateLimit'
+> {
   request: { method: 'POST'; url: string; headers?: { authorization: string } }
 }
 
@@ -46,6 +50,7 @@ export interface DataFile {
 export type Task = (Workload | { scenarios: Record<string, Workload> }) & {
   data: Record<string, DataFile>
   transport: object
+  rateLimits?: Record<string, RateLimit>
 }
 
 /** Stands for the scenario in the URLs of a task without any. */
@@ -85,11 +90,25 @@ export function generateTask(seed: number, origin: string, protocol: 'http1' | '
       diceOf(`values ${seed} ${name}`),
     )
   const scope = dice.chance(0.5) && { connectionScope: dice.pick(['shared', 'iteration']) }
-  return {
+  const task = {
     ...(dice.chance(0.2) ? { scenarios: { one: workload('one'), two: workload('two') } } : workload(NO_SCENARIO)),
     data,
     transport: { follow: true, timeout: '60s', protocol, ...scope },
   }
+  return withPacing(task, diceOf(`pacing ${seed}`))
+}
+
+/** Rate limits and skipped pauses change when requests are sent, but not which. */
+function withPacing(task: Task, { chance, pick }: Dice): Task {
+  // The end of a duration cuts off those who wait.
+  const counted = ('scenarios' in task ? Object.values(task.scenarios) : [task]).filter(({ load }) => !load.stages)
+  if (counted.length === 0 || chance(0.6)) return task
+  const steps = counted.flatMap((one) => one.steps).filter(({ once }) => once === undefined || once === 'user')
+  for (const [i, step] of steps.entries()) {
+    if (i === 0 || chance(0.5)) step.rateLimit = 'api'
+    if (step.once === undefined && chance(0.5)) step.onFailure ??= 'next-iteration'
+  }
+  return { ...task, rateLimits: { api: { rate: 200, per: pick(['run', 'scenario']), mode: pick([...LIMIT_MODES]) } } }
 }
 
 function dataFile(name: string, mode: DataFile['mode'], rows: number): DataFile {

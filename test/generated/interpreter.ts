@@ -289,7 +289,7 @@ class Iteration {
   #fail(rules: readonly Step['onFailure'][]): void {
     for (const transaction of this.#transactions) transaction.failed = true
     this.#failed ||= rules.some((rule) => rule !== 'continue')
-    if (rules.includes('stop')) throw new Stop()
+    if (rules.includes('stop') || rules.includes('next-iteration')) throw new Stop()
   }
 
   #step(step: Step, group: readonly Step[], isRepeated: boolean): Outcome {
