@@ -12,6 +12,7 @@ import {
   rawInUrl,
   placeInHeader,
   placeInBody,
+  placeInField,
   placeOfJson,
   asIs,
   binary,
@@ -174,7 +175,7 @@ export class RequestTemplate implements RequestSource {
     }))
     this.#fixedBody = fixed.body?.toString('latin1') ?? ''
     // A text in another charset is filled in as UTF-8, and then converted.
-    const { body: text } = marked.request
+    const { body: text, form } = marked.request
     const encode = text === undefined ? null : textEncoder(contentType, text)
     const written = encode === null ? this.#fixedBody : binary(text!)
     const body = marked.mark.test(written)
@@ -183,7 +184,7 @@ export class RequestTemplate implements RequestSource {
           written,
           marked,
           sources,
-          (before) => placeInBody(contentType, before),
+          (before) => (form === undefined ? placeInBody(contentType, before) : placeInField(contentType)),
           { literal: asIs, rawAfter: () => binary },
         )
       : null
