@@ -11,6 +11,12 @@ export const INTENDED_DIFFERENCES: Record<string, RegExp> = {
   Connection: /^keep-alive$/,
 }
 
+/** The value of a header without its intended difference. @param name in lower case. */
+export function comparedPart(name: string, value: string): string {
+  const [, ignored] = Object.entries(INTENDED_DIFFERENCES).find(([one]) => one.toLowerCase() === name) ?? []
+  return ignored === undefined ? value : value.replace(ignored, '')
+}
+
 const COMPRESSED = { 'accept-encoding': 'gzip, deflate, br' }
 /** What each tool sends with every request. A description has these only if they are missing or different. */
 const USUAL = {
@@ -31,9 +37,8 @@ export function describeWhole({ method, url, headers, body }: Request, tool: key
   const { host, port } = new URL(base)
   const usual: Record<string, string> = { ...USUAL[tool], host }
   const shown = [...new Set([...Object.keys(usual), ...Object.keys(headers)])].flatMap((name) => {
-    const [, ignored] = Object.entries(INTENDED_DIFFERENCES).find(([one]) => one.toLowerCase() === name) ?? []
     const sent = String(headers[name] ?? '(none)')
-    const value = ignored === undefined ? sent : sent.replace(ignored, '')
+    const value = comparedPart(name, sent)
     // The body itself is compared.
     const isLength = name === 'content-length' && body !== ''
     return isLength || value === usual[name] || (value === '' && sent !== '') ? [] : [`${name}: ${value}`]

@@ -4,6 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync }
 import { join, sep } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { stripVTControlCharacters } from 'node:util'
+import { comparedPart } from '../../support/whole-request.ts'
 import { TIME_LIMIT_MS } from '../programs.ts'
 import type { Answer, Recorded } from '../recording-server.ts'
 import { describeFully, shop } from '../shop.ts'
@@ -22,7 +23,10 @@ const SHOWN = { before: 40, after: 80 }
 export function lineOf(request: Sent, withAllHeaders: boolean): string {
   const { scheme, method, url, headers, body } = request
   const address = `${scheme}://${headers.host}${url}`
-  const others = Object.entries(headers).filter(([name]) => !UNCOMPARED.includes(name))
+  const others = Object.entries(headers).flatMap(([name, sent]) => {
+    const value = comparedPart(name, String(sent))
+    return UNCOMPARED.includes(name) || (value === '' && sent !== '') ? [] : [[name, value]]
+  })
   const line = withAllHeaders
     ? [method, address, ...others.map((pair) => pair.join(': ')).sort(), body].filter(Boolean).join(' | ')
     : describeFully({ ...request, url: address })

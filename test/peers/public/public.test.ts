@@ -100,6 +100,12 @@ describe('the comparison', () => {
     expect(lineOf(request, true)).toBe('GET | https://shop.test/ | accept: */* | x-id: 7')
   })
 
+  test('leaves out the differences of headers that the manual lists', () => {
+    const headers = { host: 'shop.test', 'accept-encoding': 'gzip, compress, br', 'postman-token': '1', 'x-id': '' }
+    const request = { scheme: 'http', method: 'GET', url: '/', headers, body: '' } as unknown as Sent
+    expect(lineOf(request, true)).toBe('GET | http://shop.test/ | accept-encoding: gzip, br | x-id: ')
+  })
+
   test.each([
     ['error path : /jmeterTestPlan/hashTree/hashTree[2]/kg.Group line number : 5', 'it cannot read kg.Group'],
     ['ERROR Test failed!\nCaused by: no users.csv\n  at FileServer', 'no users.csv'],

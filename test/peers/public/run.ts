@@ -25,7 +25,7 @@ Runs each JMeter plan, Postman or Bruno collection, .http file and Artillery scr
 Stampede. A NAME is any part of a path. Every host leads to one recording server, in a network without a way out.
   --iterations N  of one user for each collection or thread group (default: 2)
   --as-written    plans and Artillery scripts keep their load; requests are compared in any order
-  --all-headers   all but User-Agent and Connection; otherwise only Authorization, Cookie, Content-Type and X-…
+  --all-headers   all but the manual's exceptions; otherwise only Authorization, Cookie, Content-Type and X-…
   --env NAME=V    a variable of the machine, for both tools; repeatable
   --site FILE     a module whose default export gives the answers, like shop() in test/peers/shop.ts
 JMETER_HOME names an installation of JMeter; without it, plans are skipped.
