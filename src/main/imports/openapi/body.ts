@@ -1,3 +1,4 @@
+import { ofEach } from '../../../shared/records.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { decoded, formOf, multipartForm, multipartSpecs, urlEncodedForm, type TextPart } from '../common/bodies.ts'
 import { literally, member, record, text, type Foreign } from '../common/foreign.ts'
@@ -45,13 +46,13 @@ export function operationBody(operation: Foreign, parts: RequestParts): Body | u
 }
 
 function write(contentType: string, media: Foreign, parts: RequestParts): Body | undefined {
-  const { samples } = parts
+  const { samples, mark } = parts
   const type = contentType.toLowerCase()
   if (/[/+]xml\b/.test(type)) {
     const example = samples.exampleOf(media) ?? samples.schemaOf(media['schema']).example
-    return asText(contentType, text(example) ?? samples.xmlOf(media['schema']))
+    return asText(contentType, text(example) ?? samples.xmlOf(media['schema'], mark))
   }
-  const { value } = samples.of(media) ?? {}
+  const { value } = samples.of(media, '', mark) ?? {}
   if (value === undefined) return undefined
   if (type.startsWith('application/x-www-form-urlencoded'))
     return asText(contentType, value) ?? asForm(contentType, record(value), media)
@@ -110,4 +111,15 @@ function asMultipart(values: Foreign, media: Foreign, { samples, notes, name: op
   if (multipart !== undefined) return { contentType: null, multipart }
   const { contentType, body } = multipartForm(parts)
   return { contentType, body: literally(body) }
+}
+
+/** Applies a change to the texts that a body sends. */
+export function withBodyTexts(whole: Body, change: (text: string) => string): Body {
+  const { body, form, multipart } = whole
+  return {
+    ...whole,
+    ...(body !== undefined && { body: change(body) }),
+    ...(form && { form: ofEach(form, (value) => (Array.isArray(value) ? value.map(change) : change(value))) }),
+    ...(multipart && { multipart: multipart.map((part) => ({ ...part, value: change(part.value ?? '') })) }),
+  }
 }

@@ -7,9 +7,9 @@ import { literally, member, record, text, type Foreign } from '../common/foreign
 import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, type Found, type ImportOptions } from '../common/notes.ts'
 import { Selection } from '../common/selection.ts'
-import { operationBody } from './body.ts'
+import { operationBody, withBodyTexts } from './body.ts'
 import { openDocument, type OpenApiDocument } from './document.ts'
-import { MadeUpIds } from './made-up-ids.ts'
+import { InnerIds, MadeUpIds } from './made-up-ids.ts'
 import { parametersOf, type RequestParts } from './parameters.ts'
 import { Samples } from './samples.ts'
 import { Security, type Secured } from './security.ts'
@@ -118,18 +118,30 @@ function withoutRisky(
 ): Operation[] {
   if (isCautious !== true || select.length > 0) return operations
   const [samples, ignored] = [new Samples(document), new ImportNotes()]
-  const parts = { document, samples, security: new Security(document, ignored), ids: new MadeUpIds(), notes: ignored }
+  const parts = { document, samples, security: new Security(document, ignored), notes: ignored }
   const risky = operations.filter(
     (one) =>
-      !READING_METHODS.has(one.method) && parametersOf(one, new Set(), { ...parts, name: one.name }).ids.length > 0,
+      !READING_METHODS.has(one.method) &&
+      valuesOf(one, new Set(), { ...parts, ids: new MadeUpIds(), name: one.name }).ids.length > 0,
   )
   if (risky.length === operations.length) return operations
   for (const { name } of risky) notes.skip(name, 'made-up-unselected')
   return operations.filter((one) => !risky.includes(one))
 }
 
+/** The parameters and the body, with variables for their made-up ids. */
+function valuesOf(one: Operation, provided: ReadonlySet<string>, parts: RequestParts) {
+  const inner = new InnerIds(parts.ids, one.path.replace(/[?#].*/s, ''))
+  const marking = { ...parts, mark: READING_METHODS.has(one.method) ? undefined : inner.mark }
+  const parameters = parametersOf(one, provided, marking)
+  const query = parameters.query.length === 0 ? '' : `?${inner.inserted(parameters.query.join('&'))}`
+  const marked = operationBody(one.operation, marking)
+  const body = marked && withBodyTexts(marked, (written) => inner.inserted(written))
+  return { ...parameters, query, body, ids: [...parameters.ids, ...inner.names] }
+}
+
 function requestOf(one: Operation, base: string, secured: Secured, parts: RequestParts): RequestSpec {
-  const { path, query, headers: given, cookies, ids } = parametersOf(one, providedBy(secured), parts)
+  const { path, query, headers: given, cookies, body, ids } = valuesOf(one, providedBy(secured), parts)
   for (const name of READING_METHODS.has(one.method) ? [] : ids) {
     const what = msg('openapi.madeUpId', { request: one.name, name })
     parts.notes.skip(what, 'made-up-id', { name, value: parts.ids.vars[name]! })
@@ -138,7 +150,6 @@ function requestOf(one: Operation, base: string, secured: Secured, parts: Reques
   for (const [name, value] of given) headers.offerIfSound(name, value)
   const accept = acceptedType(one.operation, parts.document)
   if (accept !== undefined) headers.addDefault('Accept', accept)
-  const body = operationBody(one.operation, parts)
   const { contentType = null, ...content } = body ?? {}
   if (contentType !== null) headers.replace('Content-Type', contentType)
   else if (body !== undefined) headers.drop('Content-Type')
@@ -146,7 +157,7 @@ function requestOf(one: Operation, base: string, secured: Secured, parts: Reques
   for (const { place, name, value } of secured.keys)
     if (place === 'cookie') headers.add('Cookie', `${name}=${value}`)
     else if (place === 'header') headers.addIfSound(name, value)
-  const url = `${literally(base)}${path.replace(/^(?!\/)/, '/')}${query.length === 0 ? '' : `?${query.join('&')}`}`
+  const url = `${literally(base)}${path.replace(/^(?!\/)/, '/')}${query}`
   const request: RequestSpec = { method: one.method, url, headers: headers.toRecord(), ...content }
   return secured.keys
     .filter(({ place }) => place === 'query')

@@ -3,7 +3,7 @@ import { MASK, maskHeader } from '../../../shared/task/masking.ts'
 import { list, literally, percentEncoded, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { OpenApiDocument } from './document.ts'
-import type { MadeUpIds } from './made-up-ids.ts'
+import { isIdName, type MadeUpIds, type MarkId } from './made-up-ids.ts'
 import type { Sampled, Samples } from './samples.ts'
 import type { Security } from './security.ts'
 
@@ -20,7 +20,6 @@ interface Parameters {
   ids: string[]
 }
 
-const ID = /(?:^|[_-])(?:uu|gu)?id$|[a-z]I[dD]$|^ID$/
 const PLACES = new Set(['path', 'query', 'header', 'cookie'])
 /** OpenAPI says to ignore parameters for these headers, but many documents describe them only in this way. */
 const RESERVED = new Set(['accept', 'content-type', 'authorization'])
@@ -30,6 +29,8 @@ export interface RequestParts {
   samples: Samples
   security: Security
   ids: MadeUpIds
+  /** Only for a request that changes data. */
+  mark?: MarkId | undefined
   notes: ImportNotes
   /** Name of the operation, for reports about what is left out. */
   name: string
@@ -74,7 +75,7 @@ export function parametersOf(
       const shown = given && content !== '' ? inPath(content) : madeUp(name, content || '1')
       filled.set(name, prefixOf(name, parameter['style']) + shown)
     } else {
-      const isId = !given && typeof value !== 'object' && (place === 'path' || ID.test(name))
+      const isId = !given && typeof value !== 'object' && (place === 'path' || isIdName(name))
       if (fixedQuery.includes(`{${name}}`)) filled.set(name, isId ? madeUp(name, scalar(value)) : encode(value))
       else if (place === 'query')
         result.query.push(
@@ -111,13 +112,14 @@ function merged(item: Foreign, operation: Foreign, document: OpenApiDocument): F
   return [...new Map(all.map((one) => [`${text(one['in'])} ${text(one['name'])}`, one])).values()]
 }
 
-function valueOf(parameter: Foreign, name: string, { samples, document }: RequestParts): Sampled | undefined {
+function valueOf(parameter: Foreign, name: string, { samples, document, mark }: RequestParts): Sampled | undefined {
+  const inner = parameter['in'] === 'query' ? mark : undefined
   const [media] = Object.values(record(parameter['content']))
   if (media === undefined) {
-    const own = samples.of(parameter, name)
+    const own = samples.of(parameter, name, inner)
     return isLongNumber(own?.value) ? { given: true, value: scalar(own?.value) } : own
   }
-  const sampled = samples.of(document.follow(media))
+  const sampled = samples.of(document.follow(media), '', inner)
   return sampled === undefined ? undefined : { ...sampled, value: JSON.stringify(sampled.value) }
 }
 

@@ -2,6 +2,7 @@ import { sample } from 'openapi-sampler'
 import { isLongNumber, parseExactly } from '../../../shared/long-numbers.ts'
 import { isJson, list, member, number, record, text, type Foreign } from '../common/foreign.ts'
 import type { OpenApiDocument } from './document.ts'
+import { isIdName, type MarkId } from './made-up-ids.ts'
 import { textMatching } from './patterns.ts'
 import { Schema } from './schema.ts'
 
@@ -27,6 +28,9 @@ const MAX_LENGTH = 5000
 /** Limits for XML, because schemas can refer to each other endlessly. */
 const XML_LIMITS = { depth: 8, references: 5000 }
 
+/** The text of an element or an attribute, whose name is captured without its prefix. */
+const XML_VALUE = /(?<=<(?:\w+:)?([\w.-]+)(?: [^<>]*)?>)[^<>&\s]+(?=<\/)|(?<= (?:\w+:)?([\w.-]+)=")[^"&]+/g
+
 /** Values of the formats that the sampler does not know. */
 const FORMATS: Foreign = {
   byte: 'c3RyaW5n',
@@ -48,6 +52,7 @@ interface Attempt {
   valuesLeft: number
   /** The schemas of the parents of the current value, outermost first. They reveal recursion. */
   around: Schema[]
+  mark: MarkId | undefined
 }
 
 export class Samples {
@@ -70,21 +75,22 @@ export class Samples {
 
   /**
    * The value of a parameter or a media type: its example, or one for its schema. Undefined if none can be created.
-   * @param name of the parameter.
+   * @param name of the parameter. @param mark replaces the made-up ids in lists and objects.
    */
-  of(holder: Foreign, name = ''): Sampled | undefined {
+  of(holder: Foreign, name = '', mark?: MarkId): Sampled | undefined {
     const schema = this.schemaOf(holder['schema'])
     const example = this.exampleOf(holder)
     if (example !== undefined) return { value: this.#fitted(example, schema), given: true }
     if (holder['schema'] === undefined) return undefined
     const given = schema.example !== undefined
     for (const optionalDepth of OPTIONAL_DEPTHS) {
-      const attempt = { optionalDepth, valuesLeft: optionalDepth === 0 ? MAX_REQUIRED_VALUES : MAX_VALUES, around: [] }
+      const valuesLeft = optionalDepth === 0 ? MAX_REQUIRED_VALUES : MAX_VALUES
+      const attempt = { optionalDepth, valuesLeft, around: [], mark }
       const value = this.#valueOf(schema, name, attempt)
       if (attempt.valuesLeft < 0) continue
       if (value === undefined) return undefined
       if (!given) this.made += 1
-      return { value, given }
+      return { value: Array.isArray(value) ? this.#marked(value, schema, [name, ''], mark) : value, given }
     }
     return undefined
   }
@@ -96,7 +102,7 @@ export class Samples {
   }
 
   /** Undefined if none can be created. */
-  xmlOf(schema: unknown): string | undefined {
+  xmlOf(schema: unknown, mark?: MarkId): string | undefined {
     let left = XML_LIMITS.references
     // Every reference starts at the root object, so accesses to it are counted.
     const counted = new Proxy(this.#document.root, {
@@ -106,8 +112,33 @@ export class Samples {
       },
     })
     const xml = text(fromSampler(schema, { maxSampleDepth: XML_LIMITS.depth, format: 'xml' }, counted))
-    if (xml !== undefined) this.made += 1
-    return xml
+    if (xml === undefined) return undefined
+    this.made += 1
+    return mark === undefined ? xml : this.#markedXml(xml, schema, mark)
+  }
+
+  /** The sampler does not tell examples from its own values, so the names of made-up ids come from the JSON form. */
+  #markedXml(xml: string, schema: unknown, mark: MarkId): string {
+    const owners = new Map<string, string>()
+    const note: MarkId = (name, owner, value) => {
+      if (!owners.has(name)) owners.set(name, owner)
+      return value
+    }
+    const attempt = { optionalDepth: XML_LIMITS.depth, valuesLeft: MAX_REQUIRED_VALUES, around: [], mark: note }
+    this.#valueOf(this.schemaOf(schema), '', attempt)
+    return xml.replace(XML_VALUE, (value, element?: string, attribute?: string) => {
+      const name = element ?? attribute!
+      return owners.has(name) ? String(mark(name, owners.get(name)!, value)) : value
+    })
+  }
+
+  /** Marks an id, or those in a list, unless the document gives them. */
+  #marked(value: unknown, schema: Schema, [name, owner]: [string, string], mark: MarkId | undefined): unknown {
+    if (mark === undefined || !isIdName(name) || schema.example !== undefined) return value
+    if (typeof value === 'string' || typeof value === 'number') return mark(name, owner, value)
+    if (!Array.isArray(value)) return value
+    const item = this.schemaOf(...schema.all('items'))
+    return value.map((one) => this.#marked(one, item, [name, owner], mark))
   }
 
   /** Undefined if the schema does not specify what to send. */
@@ -123,12 +154,12 @@ export class Samples {
     if (attempt.around.length >= MAX_DEPTH) return undefined
     if (attempt.around.some((outer) => outer.isSameAs(schema))) return undefined
     attempt.around.push(schema)
-    const value = type === 'array' ? this.#listOf(schema, name, attempt) : this.#objectOf(schema, attempt)
+    const value = type === 'array' ? this.#listOf(schema, name, attempt) : this.#objectOf(schema, name, attempt)
     attempt.around.pop()
     return value
   }
 
-  #objectOf(schema: Schema, attempt: Attempt): Foreign {
+  #objectOf(schema: Schema, owner: string, attempt: Attempt): Foreign {
     const { required, properties, discriminator } = schema
     const max = number(schema.get('maxProperties')) ?? Infinity
     let optionalLeft = attempt.around.length <= attempt.optionalDepth ? max - required.size : 0
@@ -144,7 +175,8 @@ export class Samples {
       const value = isDiscriminator ? discriminator.value : this.#valueOf(property, name, attempt)
       if (value === undefined && !isNeeded) continue
       if (!isNeeded) optionalLeft -= 1
-      members.set(name, value === undefined ? emptyValue(property) : value)
+      const sent = value === undefined ? emptyValue(property) : value
+      members.set(name, isDiscriminator ? sent : this.#marked(sent, property, [name, owner], attempt.mark))
     }
     return { ...Object.fromEntries(members), ...record(schema.example) }
   }

@@ -104,7 +104,7 @@ function withDefaults(spec: TaskSpec, { from, defaults = {} }: ImportRecord): Ta
 function changesMadeUp(task: TaskSpec, name: string, value: string, flags: RunFlags | undefined): boolean {
   if (flags?.var?.some((pair) => pair.startsWith(`${name}=`)) === true) return false
   const changes = ({ request }: Pick<StepSpec, 'request'>): boolean =>
-    !READING_METHODS.has(request.method) && request.url.includes(`vars.${name}}}`)
+    !READING_METHODS.has(request.method) && JSON.stringify(request).includes(`vars.${name}}}`)
   return workloadsIn(task).some(({ spec }) => spec.vars?.[name] === value && (spec.steps ?? [spec]).some(changes))
 }
 

@@ -34,7 +34,8 @@ function importedWith(type: string, media: object) {
 }
 
 async function jsonFor(schema: object, media: object = {}): Promise<unknown> {
-  return JSON.parse((await importedWith('application/json', { schema, ...media })).spec.request.body!)
+  const { request, vars } = (await importedWith('application/json', { schema, ...media })).spec
+  return JSON.parse(request.body!.replace(/\{\{vars\.(\w+)\}\}/g, (_, name: string) => vars![name]!))
 }
 
 describe('a generated JSON body', () => {
