@@ -363,7 +363,7 @@ test('a Postman collection runs as it is, with its environment or single values'
     },
   }
   const auth = { type: 'bearer', bearer: [{ key: 'token', value: '{{token}}' }] }
-  const orders = { name: 'orders', request: { method: 'GET', url: '{{baseUrl}}/orders?shop={{shopToken}}', auth } }
+  const orders = { name: 'orders', request: { method: 'GET', url: '{{baseUrl}}/orders?shop={{shopPassword}}', auth } }
   const schema = 'https://schema.getpostman.com/json/collection/v2.1.0/collection.json'
   writeFileSync(file('shop.json'), JSON.stringify({ info: { name: 'Shop', schema }, item: [login, orders] }))
   writeFileSync(
@@ -379,10 +379,10 @@ test('a Postman collection runs as it is, with its environment or single values'
   })
   expect(await runCommand([...run, '--env', file('shop-staging.json')], options)).toMatchObject({
     code: 2,
-    stderr: expect.stringMatching(/These variables have no value: shopToken\.[^]*--env shopToken=VALUE/),
+    stderr: expect.stringMatching(/These variables have no value: shopPassword\.[^]*--env shopPassword=VALUE/),
   })
   expect(seen).toEqual([])
-  const ended = await runCommand([...run, '--env', file('shop-staging.json'), '--env', 'shopToken=eu'], options)
+  const ended = await runCommand([...run, '--env', file('shop-staging.json'), '--env', 'shopPassword=eu'], options)
   expect(summaryOf(ended).ledger, ended.stderr).toMatchObject({ completed: 2, failed: 0 })
   expect(seen.map(({ line, body, authorization }) => [line, body, authorization]).slice(0, 2)).toEqual([
     ['POST /login', 'user=ada', ''],

@@ -213,6 +213,14 @@ export const POSTMAN_COLLECTIONS: Record<string, PostmanCollection> = {
     { warns: /\{\{kind\}\}, \{\{plant\}\}, \{\{1\}\}, \{\{First Name\}\}.*sent as written/ },
     pairs({ greeting: 'Bye, {{First Name}}' }),
   ),
+  'tokens and keys without a value': once(
+    [
+      get('/bearer', '', { auth: { type: 'bearer', bearer: pairs({ token: '{{card}}' }) } }),
+      get('/key', '', { auth: { type: 'apikey', apikey: pairs({ key: 'X-Key', value: '{{gate}}' }) } }),
+      get('/header', '', { header: pairs({ 'X-Hook': '{{hookSecret}}' }) }),
+    ],
+    { warns: /\{\{hookSecret\}\}.*This secret has no value/ },
+  ),
   'a placeholder that a script asks for': once(
     [get('/{{plant}}/{{has}}', '', {}, "pm.variables.set('has', String(pm.variables.get('plant')))")],
     { warns: /\{\{plant\}\}.*sent as written/ },

@@ -5,7 +5,7 @@ import { isUnchecked } from '../task/import-record.ts'
 /** At most this many items are listed for one reason. */
 const MAX_LISTED = 8
 /** Reasons that are grouped by key alone, because their sentences differ only in the variable given as an example. */
-const MISSING = /\.(?:no-value|no-property|empty-secret|as-written)$/
+const MISSING = /\.(?:no-value|no-property|empty-secret|(?:secret-)?as-written)$/
 
 /** What an import left out: assertions first, then in the order of the file. Items with the same reason are listed together. */
 export function notesByReason(

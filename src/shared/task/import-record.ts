@@ -40,7 +40,9 @@ export function isOptional(name: string, { empty = [], defaults = {} }: Partial<
 
 /** Whether a note with this key only says that its `name` in `env` has no value. */
 export function asksForValue(key: string): boolean {
-  return /\.(?:no-value|no-property|default-property|empty-secret|as-written|key-omitted|passphrase-omitted)$/.test(key)
+  return /\.(?:no-value|no-property|default-property|empty-secret|(?:secret-)?as-written|key-omitted|passphrase-omitted)$/.test(
+    key,
+  )
 }
 
 /** Whether a note with this key says that an assertion is left out, so that a failure can go unnoticed. */

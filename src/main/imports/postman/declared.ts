@@ -1,6 +1,6 @@
 import { javaScriptText } from '../../../shared/javascript-text.ts'
 import type { VariableScope } from '../../../shared/task/code.ts'
-import { isSecretVariable } from '../../../shared/task/secret-names.ts'
+import { isPasswordName, isSecretVariable } from '../../../shared/task/secret-names.ts'
 import { accounted } from '../common/accounting.ts'
 import { columnsOf } from '../common/data-sets.ts'
 import { list, record, text, type Foreign } from '../common/foreign.ts'
@@ -27,6 +27,17 @@ export interface DeclaredData {
   shortened: readonly string[]
 }
 
+/** A text with which a request logs in. Servers lock an account after wrong passwords; a wrong token names none. */
+export interface Credential {
+  written: string
+  isPassword: boolean
+}
+
+/** What happens to a variable that nothing defines, as the reason of its note. With `no-value`, a run is refused. */
+export type Lack = 'as-written' | 'secret-as-written' | 'no-value'
+
+const OTHER_PASSWORD = /passw|client[-_]?secret/i
+
 export class DeclaredVariables {
   readonly hasOneScope: boolean
   readonly scopes: Record<Exclude<VariableScope, 'data'>, Map<string, DeclaredValue>> = {
@@ -40,24 +51,27 @@ export class DeclaredVariables {
   sendsPlaceholders = false
   /** Values of `--env` whose names the collection does not contain. They may mean a variable by its name in the task. */
   readonly unnamed: Set<string> = new Set()
-  readonly #credentials = new Set<string>()
+  readonly #tokens = new Set<string>()
+  readonly #passwords = new Set<string>()
 
   /** @param hasOneScope the environment is the collection's own, as in Insomnia if none is chosen. */
   constructor(hasOneScope = false) {
     this.hasOneScope = hasOneScope
   }
 
-  /** Whether the run may start although nothing defines this variable. With a missing secret, it could lock accounts. */
-  isPlaceholder(name: string): boolean {
-    return this.sendsPlaceholders && !isSecretVariable(name) && !this.#credentials.has(name)
+  lackOf(name: string): Lack {
+    const isPassword = this.#passwords.has(name) || isPasswordName(name) || OTHER_PASSWORD.test(name)
+    if (isPassword || !this.sendsPlaceholders) return 'no-value'
+    return this.#tokens.has(name) || isSecretVariable(name) ? 'secret-as-written' : 'as-written'
   }
 
   /** The variables in a password, a token or a key are secrets whatever their names, and so are those in their values. */
-  addCredential(written: string): void {
+  addCredential({ written, isPassword }: Credential): void {
+    const names = isPassword ? this.#passwords : this.#tokens
     for (const name of variableNamesIn(written)) {
-      if (this.#credentials.has(name)) continue
-      this.#credentials.add(name)
-      this.addCredential(this.find(name)?.text ?? '')
+      if (names.has(name)) continue
+      names.add(name)
+      this.addCredential({ written: this.find(name)?.text ?? '', isPassword })
     }
   }
 

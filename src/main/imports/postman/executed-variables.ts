@@ -9,6 +9,7 @@ import {
   resolvedText,
   variableNamesIn,
   type DeclaredVariables,
+  type Lack,
   type RequestTexts,
 } from './declared.ts'
 import { InitialValues } from './initial-values.ts'
@@ -154,7 +155,7 @@ export class ExecutedVariables implements RequestTexts {
         this.#notes.skip(`{{${name}}}`, 'dynamic')
       else if (text !== undefined || !looksLikeVariable(name)) continue
       else if (this.#setsAnyName) this.#notes.skip(`{{${name}}}`, 'perhaps-set')
-      else if (!this.#scopes['environment']!.has(name)) this.#missing(name, this.#declared.isPlaceholder(name))
+      else if (!this.#scopes['environment']!.has(name)) this.#missing(name, this.#declared.lackOf(name))
     }
     this.#addUnnamed()
     const scopes = [...Object.entries(this.#scopes), ['data', this.#columns()] as const]
@@ -173,10 +174,10 @@ export class ExecutedVariables implements RequestTexts {
   }
 
   /** Its value comes from the environment. */
-  #missing(name: string, isPlaceholder = false): string {
+  #missing(name: string, lack: Lack = 'no-value'): string {
     const ours = this.values.add('env', name, '', isSecretVariable(name))
-    if (isPlaceholder) this.values.defaults[ours] = `{{${name}}}`
-    this.#notes.skip(`{{${name}}}`, isPlaceholder ? 'as-written' : 'no-value', { name: ours })
+    if (lack !== 'no-value') this.values.defaults[ours] = `{{${name}}}`
+    this.#notes.skip(`{{${name}}}`, lack, { name: ours })
     this.#scopes['environment']!.set(name, `{{env.${ours}}}`)
     return `{{env.${ours}}}`
   }

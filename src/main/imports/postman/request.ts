@@ -12,7 +12,7 @@ import { record, text } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import type { ImportNotes, ImportOptions } from '../common/notes.ts'
 import { enabled, postmanBody } from './body.ts'
-import type { DeclaredVariables, RequestTexts } from './declared.ts'
+import type { Credential, DeclaredVariables, RequestTexts } from './declared.ts'
 import type { Leaf } from './leaves.ts'
 import { postmanUrl, type PostmanUrl } from './url.ts'
 
@@ -30,7 +30,7 @@ export interface AdapterCode {
   /** Texts with variables that the adapter sends, besides the requests. */
   filledTexts: readonly string[]
   /** The passwords and secrets among them. */
-  credentials?: readonly string[]
+  credentials?: readonly Credential[]
   /** Of all requests. */
   timeout: string | undefined
 }

@@ -299,12 +299,10 @@ export class PostmanVariables implements RequestTexts {
     if (!isKnown) this.#givenLater.add(name)
     const isEmpty = known?.text === ''
     if (isEmpty && !this.empty.includes(ours)) this.empty.push(ours)
-    const isPlaceholder = known === undefined && this.#declared.isPlaceholder(name)
-    if (isPlaceholder) this.defaults[ours] = `{{${name}}}`
+    const lack = known === undefined ? this.#declared.lackOf(name) : 'no-value'
+    if (lack !== 'no-value') this.defaults[ours] = `{{${name}}}`
     if (!isKnown && (!isEmpty || known.isSecret))
-      this.#notes.skip(`{{${name}}}`, isPlaceholder ? 'as-written' : isEmpty ? 'empty-secret' : 'no-value', {
-        name: ours,
-      })
+      this.#notes.skip(`{{${name}}}`, isEmpty ? 'empty-secret' : lack, { name: ours })
     this[place][ours] = fixed
     return `{{${place}.${ours}}}`
   }

@@ -22,6 +22,7 @@ const SAME: readonly string[] = [
 
 /** With these, the same load is sent and judged as the user expects. Any other reason counts as a change. */
 const HARMLESS: readonly string[] = [
+  'as-written',
   'automatic',
   'browser',
   'conditional',

@@ -132,6 +132,8 @@ export const imports = {
     'Its host has no value, so {server} is used. Import its environment too (--env FILE), or set the server (--server URL).',
   'imports.skipped.as-written':
     'It has no value, so it is sent as written. If the requests need one, import the environment too (--env FILE) or give it with --env {name}=VALUE. In the console, open the Variables tab.',
+  'imports.skipped.secret-as-written':
+    'This secret has no value, so it is sent as written. If the requests need one, import the environment too (--env FILE) or give it with --env {name}=VALUE. In the console, open the Variables tab.',
   'imports.skipped.number-as-written':
     'Numbers such as 007 or 1.50 in this column are sent as written; newman sends 7 and 1.5. Put them in quotes, and both send them as written.',
   'imports.skipped.number-shortened':

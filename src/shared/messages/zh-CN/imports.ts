@@ -125,6 +125,8 @@ export const imports: Record<keyof typeof english, string> = {
     '主机变量没有取值，因此使用了 {server}：请同时导入其环境文件（--env FILE），或指定发送地址（--server URL）。',
   'imports.skipped.as-written':
     '没有取值，因此按原样发送。如果请求需要取值，请一并导入环境（--env FILE），或用 --env {name}=VALUE 提供；在控制台中，请打开“变量”标签页。',
+  'imports.skipped.secret-as-written':
+    '这个机密值没有取值，因此会按原样发送。如果请求需要它，请同时导入其环境文件（--env FILE），或用 --env {name}=VALUE 给出。在控制台中，请打开“变量”选项卡。',
   'imports.skipped.number-as-written':
     '此列中 007、1.50 之类的数字按原样发送；newman 发送的是 7 和 1.5。给它们加上引号，两者就都会按原样发送。',
   'imports.skipped.number-shortened':

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { parsePostman } from '../../../../src/main/imports/postman/postman.ts'
+import { importWarnings } from '../../../../src/main/task-files/sources/left-out.ts'
 import { bruFiles, bruRequest } from '../../../support/bruno-collections.ts'
 import { importBruno } from '../../../support/bruno-import.ts'
 
@@ -10,16 +11,41 @@ describe.each([false, true])('with executed scripts: %s', (executesScripts) => {
     auth('basic', { username: '{{u}}', password: '{{p}}' }),
     auth('basic', { username: 'ada', password: '{{outer}}' }),
     auth('digest', { username: 'ada', password: '{{p}}' }),
-    auth('bearer', { token: '{{p}}' }),
-    auth('apikey', { key: 'X-Id', value: '{{p}}' }),
     { header: [{ key: 'authorization', value: 'Basic {{p}}' }] },
     { url: 'http://ada:{{p}}@shop.test/{{u}}' },
-  ])('a credential without a value is not sent as written: %j', (fields) => {
+  ])('a password without a value is not sent as written: %j', (fields) => {
     const item = [{ name: 'a', request: { url: 'http://shop.test/{{u}}', ...fields } }]
     const variable = [{ key: 'outer', value: 'x{{p}}' }]
     const { defaults, spec } = parsePostman({ item, variable }, { executesScripts })
     expect(defaults).toEqual({ u: '{{u}}' })
     expect(spec.env).toMatchObject({ p: '' })
+  })
+
+  const reasonsOf = (fields: object) => {
+    const item = [{ name: 'a', request: { url: 'http://shop.test/', ...fields } }]
+    const { notes } = parsePostman({ item }, { executesScripts })
+    return importWarnings(notes.skipped).map(({ changesResult = false }, i) => [
+      notes.skipped[i].sentence.key,
+      changesResult,
+    ])
+  }
+  const header = (key: string, value: string): object => ({ header: [{ key, value }] })
+
+  it.each([
+    auth('bearer', { token: '{{p}}' }),
+    auth('apikey', { key: 'X-Id', value: '{{p}}' }),
+    header('Authorization', 'Bearer {{p}}'),
+    header('X-Hook', '{{hookSecret}}'),
+  ])('a token or key without a value is sent as written, and marks the result: %j', (fields) => {
+    expect(reasonsOf(fields)).toEqual([['imports.skipped.secret-as-written', true]])
+  })
+
+  it.each(['adminPassword', 'pwd', 'client_secret'])('%s is a password wherever it stands', (name) => {
+    expect(reasonsOf(auth('bearer', { token: `{{${name}}}` }))).toEqual([['imports.skipped.no-value', true]])
+  })
+
+  it('another variable without a value is only advice', () => {
+    expect(reasonsOf(header('X-Bed', '{{bed}}'))).toEqual([['imports.skipped.as-written', false]])
   })
 })
 

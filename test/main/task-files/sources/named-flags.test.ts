@@ -86,10 +86,13 @@ describe.each<[string, Files, isRefused: boolean]>([
   ['an empty secret', postman('{{api-key}}', { 'api-key': '' }), false],
   ['an empty secret, executed', executed(postman('{{api-key}}', { 'api-key': '' })), false],
   ['a variable of the machine', bruno('{{process.env.SHOP_REGION}}'), false],
-  ['a secret', postman('{{api-key}}'), true],
-  ['a secret, executed', executed(postman('{{api-key}}')), true],
+  ['a secret', postman('{{api-key}}'), false],
+  ['a secret, executed', executed(postman('{{api-key}}')), false],
+  ['a password', postman('{{my-password}}'), true],
+  ['a password, executed', executed(postman('{{my-password}}')), true],
   ['a secret with the name of a system variable', executed(postman('{{pwd}}')), true],
-  ['a secret of Bruno', bruno('{{api-key}}'), true],
+  ['a secret of Bruno', bruno('{{api-key}}'), false],
+  ['a password of Bruno', bruno('{{my-password}}'), true],
   ['a variable of Insomnia', insomnia('{{ _.shop.id }}'), true],
   ['a variable of Insomnia, executed', withScript(insomnia('{{ _.shop.id }}')), true],
   ['a variable of an .http file', http('{{shop-id}}'), true],
@@ -115,11 +118,22 @@ it.each([postman('{{1}} {{First Name}}'), executed(postman('{{1}} {{First Name}}
 )
 
 it.each([postman('{{api-key}}'), executed(postman('{{api-key}}')), bruno('{{api-key}}')])(
-  'the name of a secret is sent as written with the flag that is named (%#)',
+  'a secret is sent as written, unless the machine has it (%#)',
+  async (files) => {
+    const { send, saved } = await collection(files)
+    const asWritten = { sent: ['/a {{api-key}}'], warnings: [expect.stringMatching(/^\{\{api-key\}\}: This secret/)] }
+    expect([await send(), await send({}, await saved())]).toEqual([asWritten, asWritten])
+    vi.stubEnv('api_key', 'x')
+    expect(await send()).toEqual({ sent: ['/a x'], warnings: [] })
+  },
+)
+
+it.each([postman('{{my-password}}'), executed(postman('{{my-password}}')), bruno('{{my-password}}')])(
+  'the name of a password is sent as written with the flag that is named (%#)',
   async (files) => {
     const { send, advice } = await collection(files)
     const [, pair] = /as written: --env "?([^"]+)/.exec(await advice())!
-    expect(await send({ env: [pair] })).toEqual({ sent: ['/a {{api-key}}'], warnings: [] })
+    expect(await send({ env: [pair] })).toEqual({ sent: ['/a {{my-password}}'], warnings: [] })
   },
 )
 
@@ -174,7 +188,7 @@ it('an OpenAPI document names the requests that change a made-up record, until i
 it('warnings that change the result come first', async () => {
   const request = { header: pairs({ 'Content-Length': '0' }) }
   const { send } = await collection((base) => ({
-    'c.json': JSON.stringify({ variable: pairs({ base }), item: [item('/a', {}, request), item('/{{b}}')] }),
+    'c.json': JSON.stringify({ variable: pairs({ base }), item: [item('/a', {}, request), item('/{{token}}')] }),
   }))
-  expect((await send()).warnings.map((one) => one.split(':')[0])).toEqual(['{{b}}', 'Content-Length'])
+  expect((await send()).warnings.map((one) => one.split(':')[0])).toEqual(['{{token}}', 'Content-Length'])
 })

@@ -3,7 +3,7 @@ import { CALLED_REQUESTS, PROCESS_ENV, type CalledRequest } from '../../../../sh
 import { BRUNO_ADAPTER } from '../../../../shared/task/code-modules.ts'
 import { secretVariableName } from '../../../../shared/task/secrets/system-variables.ts'
 import { refusal, type ImportNotes } from '../../common/notes.ts'
-import { variableNamesIn } from '../../postman/declared.ts'
+import { variableNamesIn, type Credential } from '../../postman/declared.ts'
 import type { CollectionFiles, CollectionReader, CollectionVariable, OpenedCollection } from '../reader.ts'
 import { withCertificates } from './certificates.ts'
 import { EnvironmentFolder, processVariables, workspaceEnvironments } from './environments.ts'
@@ -176,9 +176,11 @@ function namesDefined(
   return [...names, ...variableNamesIn(text).filter((one) => /[.[]/.test(one) && roots.has(one.split(/[.[]/)[0]!))]
 }
 
-function credentialsOf({ before: { oauth2, wsse } }: Converted): string[] {
+function credentialsOf({ before: { oauth2, wsse } }: Converted): Credential[] {
   const { password, client_secret: secret } = oauth2?.form ?? {}
-  return [wsse?.password, oauth2?.basic?.password, password, secret].filter((one) => one !== undefined)
+  return [wsse?.password, oauth2?.basic?.password, password, secret].flatMap((written) =>
+    written === undefined ? [] : { written, isPassword: true },
+  )
 }
 
 function sharedTimeout(requests: readonly Converted[], notes: ImportNotes): string | undefined {
