@@ -11,6 +11,8 @@ import type { FlowWaits } from './flow-waits.ts'
  * script waits, and never if the iteration is cancelled.
  */
 export interface CodeOfLane {
+  /** Whether code reads `iteration.passed`. */
+  readonly readsRedirects: boolean
   /** Called when an iteration begins. A new user first executes the shared code. */
   begin(iteration: Iteration, then: () => void): void
   /** Afterwards `iteration.own` is the request if code has made one, and `iteration.failure` is set if none must be sent. */

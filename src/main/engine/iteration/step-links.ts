@@ -1,6 +1,12 @@
 import { msg } from '../../../shared/messages/en/lanes.ts'
 import type { Text } from '../../../shared/messages/message.ts'
-import { originKey, originText, wireOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
+import {
+  originKey,
+  originText,
+  wireOf,
+  type CompiledRequest,
+  type Origin,
+} from '../transport/common/compiled-request.ts'
 import { isCredential, redirectedRequest } from './redirects.ts'
 import { writtenHeaderName } from '../../../shared/task/request/header-name.ts'
 import { endpointOf } from '../../../shared/task/request/url-host.ts'
@@ -22,7 +28,9 @@ const HOST_AND_PORT = /^(?:\[[\da-f:.]+\]|[\p{L}\p{N}_.-]+)(?::\d*)?$/iu
 export interface RunServer {
   /** The host and port in iteration `n`. */
   text(n: number): string
-  /** Null if that text is no host and port. */
+  /** Where a request of the step goes. Null if that text is no host and port. */
+  originOf(request: CompiledRequest, n: number): Origin | null
+  /** The request to that origin. */
   moved(request: CompiledRequest, n: number): CompiledRequest | null
 }
 
@@ -35,20 +43,31 @@ export function compileRunServer(
 ): RunServer {
   const template = compileText(written.replace(/\{\{\s*raw\s+/g, '{{'), 'text', sources)
   const hasOwnHost = writtenHeaderName(task.request.headers, 'host') !== undefined
+  const urlOf = ({ secure }: Origin, n: number): URL | null => {
+    const server = template.text(n).trim()
+    const named = HOST_AND_PORT.test(server) ? URL.parse(`${secure ? 'https' : 'http'}://${server}`) : null
+    const url = named && Object.hasOwn(replaced, named.origin) ? URL.parse(replaced[named.origin]!) : named
+    return url?.port === '0' ? null : url
+  }
+  const originAt = (url: URL, { http2, certificates }: CompiledRequest): Origin => {
+    const [{ host, port }, secure] = [endpointOf(url), url.protocol === 'https:']
+    return { host, port, secure, http2, ...connectionOf(task, secure, host, port, certificates) }
+  }
   return {
     text: (n) => template.text(n),
+    originOf(request, n) {
+      const url = urlOf(request, n)
+      return url && originAt(url, request)
+    },
     moved({ source: _, ...request }, n) {
-      const [server, { method, path, body }] = [template.text(n).trim(), request]
-      const named = HOST_AND_PORT.test(server) ? URL.parse(`${request.secure ? 'https' : 'http'}://${server}`) : null
-      const url = named && Object.hasOwn(replaced, named.origin) ? URL.parse(replaced[named.origin]!) : named
-      if (url === null || url.port === '0') return null
-      const [{ host, port }, secure] = [endpointOf(url), url.protocol === 'https:']
+      const [url, { method, path, body }] = [urlOf(request, n), request]
+      if (url === null) return null
       const headers = request.headers.map(([name, value]): [string, string] => [
         name,
         name === 'Host' && !hasOwnHost ? url.host : value,
       ])
       const wire = wireOf(method, path, headers, body)
-      return { ...request, host, port, secure, ...connectionOf(task, secure, host, port), headers, wire }
+      return { ...request, ...originAt(url, request), headers, wire }
     },
   }
 }
@@ -57,13 +76,9 @@ const SERVER = /^(?:https?:\/\/[^/?#]*|\/\/[\w-]+[.:][^/?#]*)/i
 
 /**
  * The server that a link names; null if it names none, or that of the step.
- * @param from the request of the step. @param moved the servers that an environment has replaced.
+ * @param from the server of the step. @param moved the servers that an environment has replaced.
  */
-export function otherServerOf(
-  link: string | null,
-  from: CompiledRequest,
-  moved?: Record<string, string>,
-): string | null {
+export function otherServerOf(link: string | null, from: Origin, moved?: Record<string, string>): string | null {
   const [named] = SERVER.exec(link ?? '') ?? []
   if (named === undefined) return null
   // The text is kept if it is no address, so that it is not sent to the server of the step instead.
@@ -86,7 +101,7 @@ export function withoutCredentials(request: CompiledRequest): CompiledRequest {
   return { ...request, headers, login: undefined, wire: wireOf(request.method, request.path, headers, request.body) }
 }
 
-export function linkFailure(server: string, from: CompiledRequest, problem: Text = msg('failure.linkUnusable')): Text {
+export function linkFailure(server: string, from: Origin, problem: Text = msg('failure.linkUnusable')): Text {
   return msg('failure.link', { server, own: originText(from), problem })
 }
 

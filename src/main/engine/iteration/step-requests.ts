@@ -1,6 +1,6 @@
 import { binary, utf8Of } from '../request/variable-places.ts'
 import { wireOf } from '../transport/common/compiled-request.ts'
-import type { RequestSource, CompiledRequest, Login } from '../transport/common/compiled-request.ts'
+import type { RequestSource, CompiledRequest, Login, Origin } from '../transport/common/compiled-request.ts'
 import type { CompiledStep } from './compile-steps.ts'
 import type { Cookie, CookieJar } from '../../../shared/cookies.ts'
 import type { RequestVariant } from './optional-parts.ts'
@@ -84,11 +84,11 @@ export class StepRequests implements RequestSource {
     return link === undefined ? null : otherServerOf(iteration.values.get(link), this.homeOf(iteration), movedServers)
   }
 
-  /** A request to the step's own server. Its host is `NO_SERVER` if the values of the iteration give none. */
-  homeOf(iteration: Iteration): CompiledRequest {
+  /** The step's own server. Its host is `NO_SERVER` if the values of the iteration give none. */
+  homeOf(iteration: Iteration): Origin {
     this.#present = iteration
     const { server, request } = this.steps[iteration.step]!
-    return server?.moved(request, iteration.n) ?? request
+    return server?.originOf(request, iteration.n) ?? request
   }
 
   /** The headers, and null for `auth`, that the step does not send yet. */

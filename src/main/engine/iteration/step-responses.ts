@@ -152,7 +152,7 @@ export class StepResponses {
     try {
       const sent = iteration.sentRequest(this.#stepOf(iteration).request)
       if (!canFollow(sent, status)) return false
-      if (this.#code !== null && iteration.file === null) this.#keep(iteration, sent, response)
+      if (this.#code?.readsRedirects === true && iteration.file === null) this.#keep(iteration, sent, response)
       iteration.redirect = followRedirect(sent, status, location, iteration.redirects++)
       const { timeoutMs } = this.#parts.options
       if (now - iteration.stepSentAt > timeoutMs) {

@@ -8,16 +8,19 @@ import { secureContextOf } from '../transport/common/tls-context.ts'
 import type { MayReach } from '../transport/common/lane.ts'
 import { constantText } from './variables.ts'
 
-/** The TLS, proxy and routing settings for connections to a target of the task. */
+/**
+ * The TLS, proxy and routing settings for connections to a target of the task.
+ * @param certificates those of an earlier result, which need not be prepared again.
+ */
 export function connectionOf(
   spec: TaskSpec,
   secure: boolean,
   host: string,
   port: number,
+  certificates: CompiledRequest['certificates'] = spec.transport.certificates?.map((one) => withSecrets(one, spec)),
 ): Pick<CompiledRequest, 'tls' | 'trust' | 'certificates' | 'proxy' | 'proxies' | 'routes'> {
   const { transport } = spec
   const { proxy, noProxy } = transport
-  const certificates = transport.certificates?.map((one) => withSecrets(one, spec))
   return {
     tls: secure ? withHostCertificate(tlsOf(spec, host), certificates, host, port) : null,
     trust: trustOf(transport),

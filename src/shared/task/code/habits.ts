@@ -37,6 +37,8 @@ export interface Habits {
   prunesBodies: boolean
   /** Extracted values last as long as their user. */
   keepsVariables: boolean
+  /** Code can read the responses that have redirected its request. */
+  readsRedirects: boolean
   /** Modules get `require` from an adapter, which resolves names in its own way. */
   resolvesModules: boolean
   /** The step stands for scripts that have no request, so skipping it leaves nothing out. */
@@ -69,6 +71,7 @@ export function habitsIn(task: WithCode): (step?: Step) => Habits {
       hasSugar: isCollection && tool === 'postman',
       prunesBodies: isCollection,
       keepsVariables: isJmeter,
+      readsRedirects: isJmeter,
       resolvesModules: adapters.includes(BRUNO_ADAPTER),
       isPlaceholder: isJmeter && endsBySkipping(textOfCode(before)),
     }

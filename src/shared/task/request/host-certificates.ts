@@ -4,6 +4,8 @@ export const MAX_CERTIFICATES = 20
 export const CERTIFICATE_HOST: RegExp = /^(?:[\w.*-]+|\[[\da-fA-F:]+\])(?::[\d*]+)?$/
 export const CERTIFICATE_SECRETS = ['key', 'pfx', 'passphrase'] as const
 
+const patterns = new WeakMap<object, RegExp>()
+
 /** The first one for this server. @param host without brackets. */
 export function certificateFor<One extends Pick<HostCertificate, 'host'>>(
   certificates: readonly One[] | undefined,
@@ -11,10 +13,15 @@ export function certificateFor<One extends Pick<HostCertificate, 'host'>>(
   port: number,
 ): One | undefined {
   const name = host.includes(':') ? `[${host}]` : host
-  return certificates?.find((one) => {
-    const pattern = one.host.replace(/[.[\]]/g, '\\$&').replace(/\*+/g, '.*')
-    return new RegExp(`^${pattern}(?::\\d+)?$`, 'i').test(`${name}:${port}`)
-  })
+  return certificates?.find((one) => patternOf(one).test(`${name}:${port}`))
+}
+
+function patternOf(certificate: Pick<HostCertificate, 'host'>): RegExp {
+  if (!patterns.has(certificate)) {
+    const host = certificate.host.replace(/[.[\]]/g, '\\$&').replace(/\*+/g, '.*')
+    patterns.set(certificate, new RegExp(`^${host}(?::\\d+)?$`, 'i'))
+  }
+  return patterns.get(certificate)!
 }
 
 export function hasHostCertificates({ certificates }: Record<string, unknown>): boolean {

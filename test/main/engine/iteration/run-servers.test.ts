@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest'
+import { compileRunServer, NO_SERVER } from '../../../../src/main/engine/iteration/step-links.ts'
+import { compileRequest } from '../../../../src/main/engine/request/compile-request.ts'
 import { mayReachFor } from '../../../../src/main/engine/request/destination.ts'
 import { withServers } from '../../../../src/shared/environments/apply-environment.ts'
 import { parseWrittenTask } from '../../../../src/shared/environments/written-task.ts'
@@ -124,4 +126,15 @@ it('an environment replaces a server that comes from a value', async () => {
   )
   expect([original.seen, staging.seen.map(({ path }) => path)]).toEqual([[], ['/host', '/port']])
   expect(staging.seen[0]!.headers.host).toBe(`127.0.0.1:${portOf(staging)}`)
+})
+
+it('finds the server of a step without a request, and prepares its certificates only once', () => {
+  const transport = { certificates: [{ host: '*.shop.test', pfx: '{{env.PFX}}' }] }
+  const task = requireTaskSpec({ load, env: { PFX: 'MAA=' }, transport, request: { url: `https://${NO_SERVER}/` } })
+  const request = compileRequest(task)
+  const server = compileRunServer('s{{seq}}.shop.test', task, { vars: {}, env: {}, seed: 1, data: new Map() })
+  const origin = server.originOf(request, 1)
+  expect(origin).toMatchObject({ host: 's1.shop.test', port: 443, tls: { pfx: 'MAA=' } })
+  expect(origin).not.toHaveProperty('wire')
+  expect(server.moved(request, 2)!.certificates).toBe(request.certificates)
 })

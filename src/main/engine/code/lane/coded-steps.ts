@@ -175,6 +175,10 @@ class CodedSteps implements CodeOfLane {
     watchRejections(code, log)
   }
 
+  get readsRedirects(): boolean {
+    return this.#habits.readsRedirects
+  }
+
   begin(iteration: Iteration, then: () => void): void {
     if (!keepsUsers(this.#spec.load)) iteration.user.codeState = null
     const user = this.#userOf(iteration)
