@@ -8,6 +8,8 @@ export interface Selectable {
   url: string
   /** The path as in the document, e.g. `/orders/{id}`. */
   path: string
+  /** Further texts that select it, and that contain a secret. */
+  unshown?: readonly string[]
   name: string
   /** The folders that contain the request. Selecting a folder's name selects all requests in it. */
   folders?: readonly string[]
@@ -53,7 +55,9 @@ export class Selection {
       (pattern) =>
         [request.name, ...(request.folders ?? [])].includes(pattern.written.trim()) ||
         ((pattern.method ?? request.method) === request.method &&
-          [request.url, request.path, request.name].some((text) => matches(pattern.glob, text))),
+          [request.url, request.path, request.name, ...(request.unshown ?? [])].some((text) =>
+            matches(pattern.glob, text),
+          )),
     )
     for (const pattern of fitting) pattern.hits += 1
     return fitting.length > 0

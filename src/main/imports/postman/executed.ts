@@ -3,7 +3,6 @@ import { defined } from '../../../shared/records.ts'
 import type { AuthSpec, StepSpec } from '../../../shared/task/task.ts'
 import type { FoundRequest } from '../common/assemble.ts'
 import { record, text } from '../common/foreign.ts'
-import type { ImportNotes } from '../common/notes.ts'
 import { bodyKindOf } from './body.ts'
 import type { DeclaredVariables } from './declared.ts'
 import { free } from '../common/names.ts'
@@ -11,6 +10,7 @@ import { ExecutedVariables } from './executed-variables.ts'
 import type { Leaf, Scripts } from './leaves.ts'
 import { noteMissingApi } from './missing-api.ts'
 import { postmanStep, type Conversion, type Converted, type PostmanStep } from './request.ts'
+import { resolvedAddress } from './url.ts'
 
 /** The executed form of a collection: its scripts become the code of a task, unchanged, so that their lines stay the same. */
 export function executedSteps(leaves: readonly Leaf[], conversion: Conversion): Converted {
@@ -27,7 +27,7 @@ export function executedSteps(leaves: readonly Leaf[], conversion: Conversion): 
     variables.server = step.address.origin ?? variables.server
     return { ...step, origin: originOf(step, variables, conversion.options.server) }
   })
-  const auths = authsOf(steps, leaves, variables, notes)
+  const auths = authsOf(steps, leaves, variables, conversion)
   const groups = new Groups()
   const mentions = (pattern: RegExp): boolean => scripts.some((one) => pattern.test(one))
   const [ofCollection] = leaves[0]?.scripts ?? []
@@ -134,7 +134,7 @@ function authsOf(
   steps: readonly { auth: AuthSpec | null }[],
   leaves: readonly Leaf[],
   variables: ExecutedVariables,
-  notes: ImportNotes,
+  { declared, notes }: Conversion,
 ): { ofTask: { auth?: AuthSpec }; ofSteps: Pick<StepSpec, 'auth'>[] } {
   const auths = steps.flatMap(({ auth }) => auth ?? [])
   const clients = auths.filter((auth) => auth.type === 'oauth2')
@@ -142,7 +142,8 @@ function authsOf(
   if (auths.length > 0) notes.take('auth-kind', { kind: [...new Set(auths.map(({ type }) => type))].join(', ') })
   const converted = (auth: AuthSpec): AuthSpec => {
     const entries = Object.entries(auth).map(([key, value]: [string, string]) => {
-      if (key === 'name' || key === 'tokenUrl') return [key, variables.resolved(value)]
+      if (key === 'name') return [key, variables.resolved(value)]
+      if (key === 'tokenUrl') return [key, resolvedAddress(value, variables, { declared, notes })]
       return [key, auth.type === 'oauth2' ? variables.initialText(value) : variables.translated(value)]
     })
     return Object.fromEntries(entries) as AuthSpec

@@ -151,9 +151,9 @@ function selectRequests(
   const ignored = new ImportNotes()
   const texts = new PostmanVariables(declared, ignored)
   const read = leaves.map((leaf) => {
-    const { method, url, path } = postmanHead(leaf, texts, { ...conversion, notes: ignored })
+    const { method, url, path, unshown } = postmanHead(leaf, texts, { ...conversion, notes: ignored })
     const name = text(leaf.item['name']) ?? ''
-    return { leaf, selectable: { method, url: url.replace(/\?.*$/s, ''), path, name, folders: leaf.folders } }
+    return { leaf, selectable: { method, url: url.replace(/\?.*$/s, ''), path, unshown, name, folders: leaf.folders } }
   })
   const kept = read.filter(({ selectable, leaf }) => {
     const isKept = selection.takes(selectable)

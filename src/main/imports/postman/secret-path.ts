@@ -2,9 +2,8 @@ import { resolvedText, variableNamesIn, type DeclaredVariables } from './declare
 
 /** A variable that gives the host may also give a path or a query that is secret, as in the URL of a webhook. */
 
-/** Such as `/api/v2` or `/OrderService/1.0`. */
-const PLAIN_SEGMENT = /^(?:(?:[A-Z]?[a-z]{1,14}[-_.]?){0,3}|API)(?:\d{1,2}(?:\.\d{1,2})?)?$/
-const MAX_PLAIN = 20
+/** Such as `/api/v2`. Other words can be a secret, however plain they look. */
+const COMMON_PATH = /^(?:\/(?:api|rest|graphql|v?\d{1,2}(?:\.\d{1,2})?)?)*$/i
 
 /**
  * The secret variable that `inside` comes from, or null if a step may show it.
@@ -16,8 +15,7 @@ export function secretPathName(
   { front, inside, behind }: Record<'front' | 'inside' | 'behind', string>,
   declared: DeclaredVariables,
 ): string | null {
-  const isPlain = inside.split('/').every((one) => one.length <= MAX_PLAIN && PLAIN_SEGMENT.test(one))
-  if (/^\/*$/.test(inside) || (isPlain && behind.startsWith('/'))) return null
+  if (/^\/*$/.test(inside) || (COMMON_PATH.test(inside) && behind.startsWith('/'))) return null
   const isSecret = (name: string): boolean => declared.find(name)?.isSecret === true
   const open = resolvedText(front, (name) => (isSecret(name) ? undefined : declared.find(name)?.text))
   const secret = variableNamesIn(open).findLast(isSecret)

@@ -11,6 +11,7 @@ import { postmanStep, type Conversion, type Converted } from './request.ts'
 import { ScriptEffects, withNeeds } from './script-effects.ts'
 import { readPostmanScript } from './script-reader.ts'
 import { Untranslatable } from './script-values.ts'
+import { resolvedAddress } from './url.ts'
 import { PostmanVariables } from './variables.ts'
 
 /** The plain form of a collection: what its scripts do becomes extractions, checks and variables, and no code is left. */
@@ -49,7 +50,7 @@ export function translatedSteps(leaves: readonly Leaf[], conversion: Conversion)
     steps.map(({ auth }) => auth),
     notes,
     (one) => variables.translated(one),
-    (one) => variables.resolved(one),
+    (one) => resolvedAddress(one, variables, conversion),
   )
   const found = steps.map(({ auth: _, ...step }, index) => ({ ...step, ...auths.authorized(step.request, index) }))
   const { requests, draw } = withUsedValues(found, variables.draw.entries())

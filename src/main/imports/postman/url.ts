@@ -1,5 +1,6 @@
 import { unescape } from 'node:querystring'
 import { PROCESS_ENV } from '../../../shared/task/bruno-plan.ts'
+import { isSecretVariable } from '../../../shared/task/secret-names.ts'
 import type { AuthSpec } from '../../../shared/task/task.ts'
 import { accounted } from '../common/accounting.ts'
 import { list, record, text } from '../common/foreign.ts'
@@ -17,6 +18,8 @@ const NOWHERE = 'http://127.0.0.1:8080'
 export interface PostmanUrl {
   url: string
   path: string
+  /** The path and the URL with their secret part, only to be compared with `--select`. */
+  unshown: string[]
   /** The user and password before the host. They may contain variables of the collection. */
   login: AuthSpec | null
   /** The beginning up to the end of the host: as in the collection, and as in `url`. */
@@ -49,13 +52,30 @@ export function postmanUrl(
   const later = origin === null ? variables.laterServer(front) : null
   const host = (server ?? origin ?? later ?? unknownHost(written, variables.resolved(front), notes)).replace(/\/+$/, '')
   const url = host + path
+  const pathOf = (one: string): string => URL.parse((host + one).replace(/\{\{[^{}]*\}\}/g, '0'))?.pathname ?? one
+  const open = secret === null ? null : pathOf(filled(inside + behind))
   return {
     url,
-    path: URL.parse(url.replace(/\{\{[^{}]*\}\}/g, '0'))?.pathname ?? path,
+    path: pathOf(path),
+    unshown: open === null ? [] : [open, host.replace(/(?<=\/\/[^/]*)\/.*/s, '') + open],
     login,
     front: { text: front, url: host + inUrl(inside) },
     origin,
   }
+}
+
+/** Resolves the address of a login, whose path a task cannot take from a variable. Reports a secret in it. */
+export function resolvedAddress(
+  written: string,
+  variables: RequestTexts,
+  { declared, notes }: { declared: DeclaredVariables; notes: ImportNotes },
+): string {
+  const parts = split(written, variables)
+  const name = secretPathName(parts, declared)
+  // A whole address in a variable such as `tokenUrl` only has the name of a secret.
+  if (name !== null && (parts.behind !== '' || !isSecretVariable(name)))
+    notes.skip(`tokenUrl: {{${name}}}`, 'secret-shown')
+  return variables.resolved(written)
 }
 
 /** The path and each parameter get a variable of their own, so each is masked also where it appears alone. */

@@ -52,6 +52,7 @@ const HARMLESS: readonly string[] = [
   'removed',
   'rows-drawn',
   'rows-saved',
+  'secret-shown',
   'static',
   'status-checked',
   'stored-cookies',

@@ -143,6 +143,8 @@ export const imports = {
   'imports.skipped.made-up-id':
     'This changes the record with the made-up id {value}, which may be a real one. Choose the id with --var {name}=VALUE, or leave the request out. In the console, open the Variables tab.',
   'imports.skipped.made-up-unselected': 'It would change a record whose id is made up; select it to import it.',
+  'imports.skipped.secret-shown':
+    'The path in this secret variable is visible in auth.tokenUrl of the task. Before you share the task, replace its secret part by a variable of env.',
   'openapi.madeUpId': '{request} ({name})',
   'imports.skipped.certificate-unusable': 'This certificate is not sent: {why}.',
   'imports.skipped.key-omitted':

@@ -136,6 +136,8 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.made-up-id':
     '这会修改虚构 id {value} 对应的记录，而该记录可能真实存在。请用 --var {name}=VALUE 指定 id，或不发送该请求；在控制台中，请打开“变量”标签页。',
   'imports.skipped.made-up-unselected': '它会修改 id 为虚构值的记录；选中后才会导入。',
+  'imports.skipped.secret-shown':
+    '此机密变量中的路径在任务的 auth.tokenUrl 中可见。分享任务前，请把其中的机密部分换成 env 的变量。',
   'openapi.madeUpId': '{request}（{name}）',
   'imports.skipped.certificate-unusable': '不会发送此证书：{why}。',
   'imports.skipped.key-omitted': '私钥不会写入任务。请在运行前于集合所在的文件夹中设置：export {name}="$({command})"',

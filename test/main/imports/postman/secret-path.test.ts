@@ -69,3 +69,36 @@ it('leaves out a header whose name has a value of the machine, and says so', asy
   expect(spec.steps![0]!.request.headers).toMatchObject({ 'X-Shop': '2' })
   expect(JSON.stringify(shareableSpec(spec))).not.toContain('SEKRET')
 })
+
+it.each([false, true])(
+  'hides a secret path of plain words, which still selects (executed: %s)',
+  async (executesScripts) => {
+    const { url, seen } = await serve('')
+    const item = ['send', 'other'].map((name) => ({ name, request: { url: `{{hook}}/${name}` } }))
+    const variable = [{ key: 'hook', value: `${url}hooks/some-plain-words`, type: 'secret' }]
+    const select = ['GET /hooks/some-plain-words/send']
+    const { spec, requests } = parsePostman({ item, variable }, { executesScripts, select })
+    expect(JSON.stringify([shareableSpec(spec), requests])).not.toContain('plain-words')
+    await runPrepared(spec)
+    expect(seen.map(({ path }) => path)).toEqual(['/hooks/some-plain-words/send'])
+  },
+)
+
+it.each([false, true])('warns that the address of a token shows it (executed: %s)', (executesScripts) => {
+  const settings = {
+    grant_type: 'client_credentials',
+    accessTokenUrl: '{{base}}/token',
+    clientId: 'a',
+    clientSecret: 'b',
+  }
+  const auth = { type: 'oauth2', oauth2: Object.entries(settings).map(([key, value]) => ({ key, value })) }
+  const variable = [{ key: 'base', value: 'http://shop.test/plain-words', type: 'secret' }]
+  const { spec, notes } = parsePostman(
+    { item: [{ request: { url: '{{base}}/a' } }], auth, variable },
+    { executesScripts },
+  )
+  expect(spec.auth).toMatchObject({ tokenUrl: 'http://shop.test/plain-words/token' })
+  expect(notes.skipped).toMatchObject([
+    { what: 'tokenUrl: {{base}}', sentence: { key: 'imports.skipped.secret-shown' } },
+  ])
+})
