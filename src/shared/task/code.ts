@@ -69,8 +69,14 @@ export interface PostmanOrigin {
   body?: (typeof POSTMAN_BODIES)[number]
   /** The headers that Postman adds by itself. Code does not see them before the request, and can replace them. */
   added?: string[]
+  /** The headers from `--header`. No login replaces them, and the run warns if code does. */
+  given?: string[]
   /** For `pm.execution.location`. Default: the groups of the step. */
   folders?: string[]
+}
+
+export function isGivenHeader(origin: PostmanOrigin | undefined, name: string | null): boolean {
+  return origin?.given?.some((one) => one.toLowerCase() === name?.toLowerCase()) === true
 }
 
 export const POSTMAN_BODIES = ['text', 'json', 'xml', 'html', 'javascript', 'urlencoded', 'graphql'] as const

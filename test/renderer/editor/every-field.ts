@@ -183,6 +183,7 @@ const stepsWithCode = [
       server: 'https://shop.test',
       body: 'json',
       added: ['Accept'],
+      given: ['Accept'],
       folders: ['Books'],
     },
   },

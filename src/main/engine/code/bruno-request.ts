@@ -43,6 +43,10 @@ export class BrunoRequest implements AxiosRequest {
     const { written = '', filled = '' } = plan.host ?? {}
     this.url = (url.startsWith(filled) ? written + url.slice(filled.length) : url) + (plan.fragment ?? '')
     this.headers = Object.fromEntries(headers)
+    // Only `--header` can repeat a name.
+    if (Object.keys(this.headers).length < headers.length)
+      for (const [key, pairs] of Map.groupBy(headers, ([one]) => one))
+        if (pairs.length > 1) this.headers[key] = pairs.map(([, one]) => one)
     const data = dataOf(model)
     this.data = plan.sendsFile && typeof data === 'string' ? Buffer.from(data) : data
     this.#model = model

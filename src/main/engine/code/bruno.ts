@@ -4,6 +4,7 @@ import {
   type BeforePlan,
   type CalledRequest,
 } from '../../../shared/task/bruno-plan.ts'
+import { isGivenHeader, type PostmanOrigin } from '../../../shared/task/code.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { originText } from '../transport/common/compiled-request.ts'
 import { extendLikeBruno } from './bruno-assertions.ts'
@@ -45,6 +46,14 @@ export function brunoAdapter(
   return (user) => ({ use: (settings) => new Bruno(thread, user, settings) })
 }
 
+/** The logins of the plan give way to `--header`, as the `auth` of the step does. */
+function usedPlan(whole: BeforePlan, origin: PostmanOrigin | undefined): BeforePlan {
+  if (origin?.given === undefined) return whole
+  const { oauth2, wsse, ...plan } = whole
+  const hasToken = oauth2 !== undefined && ('parameter' in oauth2.sentAs || !isGivenHeader(origin, 'Authorization'))
+  return { ...plan, ...(hasToken && { oauth2 }), ...(wsse && !isGivenHeader(origin, 'X-WSSE') && { wsse }) }
+}
+
 class Bruno {
   readonly #thread: OfThread
   readonly #user: CodeUser
@@ -79,7 +88,12 @@ class Bruno {
       tested: (name, error) => user.running.context.tested(name, error),
       threw: (error) => user.running.call.fail(error),
     })
-    const visit = new BrunoVisit(around, context.request!, context.info.requestName ?? '', plan)
+    const visit = new BrunoVisit(
+      around,
+      context.request!,
+      context.info.requestName ?? '',
+      usedPlan(plan, context.origin),
+    )
     this.#visits.set(context.info.requestId, visit)
     if ((yield* visit.before()) === null) context.skip()
     this.#chooseNext(visit)

@@ -1,6 +1,7 @@
 import { expect } from 'chai'
 import type * as Sdk from 'postman-collection'
 import type { Text } from '../../../shared/messages/message.ts'
+import type { PostmanOrigin } from '../../../shared/task/code.ts'
 import type { Habits } from '../../../shared/task/code/habits.ts'
 import type { Iteration, SendingHabits } from '../iteration/iteration.ts'
 import type { CodeResponse } from './code-response.ts'
@@ -37,6 +38,7 @@ export interface ScriptContext {
   readonly response: CodeResponse | undefined
   readonly statusWatch: StatusWatch | undefined
   readonly habits: Habits
+  readonly origin: PostmanOrigin | undefined
   readonly summary: unknown
   /** @param error null if the test has passed. */
   tested(name: string, error: unknown): void

@@ -1,6 +1,7 @@
 import type * as Sdk from 'postman-collection'
 import stripJsonComments from 'strip-json-comments'
-import { BODILESS_IN_POSTMAN, type PostmanOrigin } from '../../../shared/task/code.ts'
+import { msg } from '../../../shared/messages/en/code.ts'
+import { BODILESS_IN_POSTMAN, isGivenHeader, type PostmanOrigin } from '../../../shared/task/code.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
@@ -27,15 +28,15 @@ export function compilePostmanRequest(parts: StepRequestParts): (iteration: Iter
 class PostmanRequest implements StepRequest {
   readonly #route: RequestRoute
   readonly #origin: PostmanOrigin
-  readonly #step: Pick<StepRequestParts, 'step' | 'habits'>
+  readonly #step: Pick<StepRequestParts, 'step' | 'habits' | 'warn'>
   readonly #written: () => RequestParts
   #parts: RequestParts | null = null
   #model: Sdk.Request | null = null
 
-  constructor({ route, step, habits }: StepRequestParts, written: () => RequestParts) {
+  constructor({ route, step, habits, warn }: StepRequestParts, written: () => RequestParts) {
     this.#route = route
     this.#origin = step.postman!
-    this.#step = { step, habits }
+    this.#step = { step, habits, warn }
     this.#written = written
   }
 
@@ -47,7 +48,8 @@ class PostmanRequest implements StepRequest {
   }
 
   finish(variables: VariableScope): CompiledRequest {
-    const changed = this.#model === null ? this.#written() : this.#changed(this.#model, this.#parts!)
+    const written = this.#model === null ? this.#written() : this.#parts!
+    const changed = this.#model === null ? written : this.#changed(this.#model, written)
     const filled = withAuthApplied(withPartTexts(changed, (text) => variables.replaceIn(text)))
     const parts = this.#hasNewType(changed) ? withFormType(filled) : filled
     const { server } = this.#origin
@@ -57,6 +59,8 @@ class PostmanRequest implements StepRequest {
     const isEmpty = body === null || (body.mode === 'raw' && body.raw === '')
     const sent = isEmpty ? parts.headers.filter((one) => !this.#isAdded(one) || !isType(one)) : parts.headers
     const encoded = encodedRequest({ ...parts, headers: sent, body }, this.#route)
+    for (const name of this.#origin.given ?? [])
+      if (!isSentAsWritten(name, written, encoded)) this.#step.warn(msg('code.givenHeaderChanged', { name }))
     // Not Host and Content-Length, which would be wrong in a changed copy that a script sends.
     // newman does not show the type of a form either.
     const added = body?.mode === 'urlencoded' ? ['Host', 'Content-Type'] : ['Host']
@@ -97,6 +101,22 @@ class PostmanRequest implements StepRequest {
   }
 }
 
+/** Any text can stand for a variable, since some have a new value each time. */
+function isSentAsWritten(name: string, written: RequestParts, sent: CompiledRequest): boolean {
+  const wanted = name.toLowerCase()
+  if (wanted === 'authorization' && sent.signer !== undefined) return false
+  const valuesIn = (headers: readonly Pair[]): string[] =>
+    headers.flatMap(([one, value]) => (one.toLowerCase() === wanted ? value : []))
+  const [given, values] = [valuesIn(written.headers), valuesIn(sent.headers)]
+  const fits = (text: string, i: number): boolean => {
+    const [variable] = /\{\{.*\}\}/.exec(text) ?? []
+    if (variable === undefined) return values[i] === text
+    const [start = '', end = ''] = text.split(variable)
+    return values[i]!.startsWith(start) && values[i]!.endsWith(end)
+  }
+  return given.length === values.length && given.every(fits)
+}
+
 /** An import has applied Postman's rules to the written body. They hold for what scripts and variables make of it too. */
 function sentBody(
   { method, headers, body }: RequestParts,
@@ -117,7 +137,9 @@ function isType([name]: Pair): boolean {
 }
 
 /** Returns the request of a step in Postman's syntax. */
-function compileWritten({ step, auth, sources, requests }: StepRequestParts): (iteration: Iteration) => RequestParts {
+function compileWritten(ofStep: StepRequestParts): (iteration: Iteration) => RequestParts {
+  const { step, sources, requests } = ofStep
+  const auth = ofStep.auth && isGivenHeader(step.postman, headerOfAuth(ofStep.auth)) ? undefined : ofStep.auth
   const { method, url, headers } = step.request
   const { base, body: kind } = step.postman!
   const hasBase = base !== undefined && url.startsWith(base.url)
@@ -149,6 +171,10 @@ function compileWritten({ step, auth, sources, requests }: StepRequestParts): (i
     )
     return { ...parts, headers: [...parts.headers, ...type], body: built.body && { mode: 'file', bytes: built.body } }
   }
+}
+
+function headerOfAuth(auth: AuthSpec): string | null {
+  return auth.type !== 'api-key' ? 'Authorization' : auth.in === 'query' ? null : auth.name
 }
 
 const JSON_TEXT = String.raw`"(?:[^"\\]|\\.)*"`

@@ -1,4 +1,5 @@
 import type * as Sdk from 'postman-collection'
+import type { Text } from '../../../shared/messages/message.ts'
 import type { Habits } from '../../../shared/task/code/habits.ts'
 import { findHeader, writtenHeaderName } from '../../../shared/task/request/header-name.ts'
 import { variablesOf } from '../../../shared/task/expressions/template-text.ts'
@@ -46,6 +47,7 @@ export interface StepRequestParts {
   sources: ValueSources
   requests: StepRequests
   route: RequestRoute
+  warn: (message: Text) => void
 }
 
 const NO_BYTES = Buffer.alloc(0)

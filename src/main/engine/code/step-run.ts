@@ -1,6 +1,7 @@
 import type * as Sdk from 'postman-collection'
 import { msg } from '../../../shared/messages/en/code.ts'
 import { english, type Text } from '../../../shared/messages/message.ts'
+import type { PostmanOrigin } from '../../../shared/task/code.ts'
 import type { Habits } from '../../../shared/task/code/habits.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { StepSpec } from '../../../shared/task/task.ts'
@@ -151,6 +152,10 @@ export class StepRun implements ScriptContext, CallWatcher {
       requestId: this.#step?.postman?.id ?? this.#step?.name,
       userNumber: this.#surroundings.keepsUsers ? this.#iteration.user.number : this.#iteration.n,
     }
+  }
+
+  get origin(): PostmanOrigin | undefined {
+    return this.#step?.postman
   }
 
   get location(): string[] {

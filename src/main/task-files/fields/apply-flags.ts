@@ -7,7 +7,7 @@ import type { RunFlags } from '../sources/run-flags.ts'
 import { assignDefined, parsePairs, type RawTask } from '../sources/task-source.ts'
 import { applyConnectionFlags } from './connection.ts'
 import { authOf, emptySecrets } from './credentials.ts'
-import { applyRequestFlags, preferHeaderFlags } from './request.ts'
+import { applyRequestFlags } from './request.ts'
 import { preferFlags } from './scenarios.ts'
 import { CONNECTION_FLAG_OF_PATH } from '../../../shared/task/commands/connection-flags.ts'
 
@@ -28,7 +28,6 @@ export async function applyFlags(
   applyResultFlags(raw, flags, problems)
   applyTracingFlags(raw, flags)
   preferFlags(raw, { transport, auth: raw.auth !== writtenAuth }, flags)
-  preferHeaderFlags(raw, flags)
   warnings.push(...emptySecrets(raw, flags))
 }
 

@@ -85,36 +85,16 @@ function withHeadersInAll(task: RawTask, flagged: Record<string, string | string
     vars: { ...objectFields(task['vars']), ...given },
   }
   return mapParts(task, (part) => {
-    const { request } = part
+    const { request, postman } = part
     if (!isRecord(request) || protocolOf(filledUrl(String(request['url']), values)) === 'tcp') return part
     return {
       ...part,
       request: { ...request, headers: mergedHeaders<unknown>(objectFields(request['headers']), flagged) },
+      ...(isRecord(postman) && {
+        postman: { ...postman, given: [...new Set([postman['given'] ?? [], Object.keys(flagged)].flat())] },
+      }),
     }
   })
-}
-
-/** The `auth` of a collection's executed step replaces a header of the same name. So it must give way to `--header`. */
-export function preferHeaderFlags(raw: RawTask, { header }: RunFlags): void {
-  if (header === undefined) return
-  const flagged = parseHeaders(header, [])
-  const replacesFlag = (auth: unknown): boolean => {
-    if (!isRecord(auth)) return false
-    const name = auth['type'] !== 'api-key' ? 'Authorization' : auth['in'] === 'query' ? null : String(auth['name'])
-    return name !== null && writtenHeaderName(flagged, name) !== undefined
-  }
-  const changed = mapParts(raw, (part) => {
-    if (!Array.isArray(part['steps'])) return part
-    const inherited = part['auth'] ?? raw.auth
-    const steps = part['steps'].map((step: unknown) => {
-      if (!isRecord(step) || step['postman'] === undefined || !replacesFlag(step['auth'] ?? inherited)) return step
-      const { auth: _, ...others } = step
-      // Scripts can tell `none` from no `auth`, and often skip their login for it.
-      return isRecord(inherited) ? { ...others, auth: 'none' } : others
-    })
-    return { ...part, steps }
-  })
-  Object.assign(raw, changed)
 }
 
 /** Names that differ only in case are one header with several values. The first spelling is kept. */

@@ -61,6 +61,8 @@ export const code = {
     'Code has set {name}, which is also a column. pm.variables now gives that value, also in later iterations; pm.iterationData has the column.',
   'code.roundedNumber':
     '{step}: json() has rounded a number with more than 15 digits. To send it again, take it with extract, which keeps its digits.',
+  'code.givenHeaderChanged':
+    'The header {name} is not always sent as --header gives it: a script or the body of a request has changed it. To send yours, remove that from the collection.',
   'code.readTooEarly.url':
     '{earlier} has read the URL, and then {later} has set a value in it. If it signs the URL, make it a shared function and call that last.',
   'code.readTooEarly.body':

@@ -54,6 +54,8 @@ export const code: Record<keyof typeof english, string> = {
     '代码设置了 {name}，而它也是一个列名。此后（包括之后的迭代）pm.variables 给出所设置的值；该列可通过 pm.iterationData 读取。',
   'code.roundedNumber':
     '{step}：json() 对超过 15 位的数字做了舍入。如需再次发送，请用 extract 提取，它会保留全部数字。',
+  'code.givenHeaderChanged':
+    '请求头 {name} 并非总是按 --header 给出的值发送：脚本或请求体修改了它。要发送你给出的值，请从集合中去掉这处修改。',
   'code.readTooEarly.url':
     '{earlier} 读取 URL 之后，{later} 才设置其中的值。如果它对 URL 签名，请改为共享函数并最后调用。',
   'code.readTooEarly.body':

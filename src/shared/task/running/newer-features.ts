@@ -72,6 +72,7 @@ const valueNames = (spec: TaskSpec): string[] =>
   fieldsUsed(spec).concat(steps(spec).flatMap(({ extract = {} }) => Object.keys(extract)))
 
 const hasPhase = (load: LoadPlan): boolean => load.model === 'open' && load.profile.phase !== undefined
+const hasGivenHeaders = ({ postman }: StepSpec): boolean => postman?.given !== undefined
 const hasHash = (text: string): boolean => variablesInText(text).some((one) => 'algorithm' in one)
 const isSigned = ({ operator, limit }: Threshold): boolean => operator === '!=' || limit < 0
 const firstThreshold = threshold(({ step, metric }) => step === undefined && FIRST_METRICS.has(metric))
@@ -194,6 +195,7 @@ export const TASK_FEATURES: Table<TaskSpec> = [
   ['variable in a host or port', 5, 'worker', (spec) => workloads(spec).some(hasRunServers)],
   ['onFailure: next-iteration', 5, 'worker', (spec) => workloads(spec).some(startsNextIteration)],
   ['headers + extract + code', 5, 'worker', (spec) => workloads(spec).some(awaitsComputedName)],
+  ['--header + postman', 5, 'worker', (spec) => workloads(spec).some((one) => steps(one).some(hasGivenHeaders))],
 
   ['auth: none', 2, 'master', ({ scenarios = {} }) => Object.values(scenarios).some(({ auth }) => auth === 'none')],
   ['abortOnFail, delayAbortEval', 2, 'master', (spec) => workloads(spec).some((one) => abortRulesOf(one).isDetailed)],

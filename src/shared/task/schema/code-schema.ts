@@ -156,6 +156,10 @@ const postmanObject = z.strictObject({
     .array(z.string())
     .meta({ description: 'Headers that code does not see before the request, because Postman adds them later.' })
     .optional(),
+  given: z
+    .array(z.string())
+    .meta({ description: 'Headers that no login replaces; the run warns if code changes one. --header sets this.' })
+    .optional(),
   folders: z
     .array(z.string())
     .meta({ description: 'The folders of the request, for pm.execution.location.' })

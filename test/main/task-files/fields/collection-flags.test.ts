@@ -8,6 +8,7 @@ import type { RunFlags } from '../../../../src/main/task-files/sources/run-flags
 import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { serve } from '../../../support/answering-server.ts'
+import { bruFiles, bruRequest } from '../../../support/bruno-collections.ts'
 import { sentCertificates, SENT_CERTIFICATES } from '../../../support/certificate-sites.ts'
 import { certificates } from '../../../support/certificates.ts'
 import { preparedFile, runPrepared } from '../../../support/collection-run.ts'
@@ -112,7 +113,41 @@ describe('--header', () => {
     const folder = folderWith({ 'p.json': JSON.stringify({ info, auth, item: [{ name: 'a', request, event }] }) })
     const { spec } = await preparedFile(join(folder, 'p.json'), flags)
     expect(spec.steps![0]!.postman).toBeDefined()
-    await runPrepared(spec)
+    expect((await runPrepared(spec)).log).toEqual([])
     expect(seen.map(({ headers }) => [headers.authorization, headers['x-key']])).toEqual([expected])
+  })
+
+  const CHANGED = expect.stringContaining('The header authorization is not always sent as --header gives it') as string
+
+  it.each([
+    ["pm.request.headers.upsert({ key: 'authorization', value: 'own' })", 'own', [CHANGED]],
+    ["pm.request.headers.remove('authorization')", undefined, [CHANGED]],
+    ["pm.request.auth = { type: 'bearer', bearer: [{ key: 'token', value: 'own' }] }", 'Bearer own', [CHANGED]],
+    ["pm.request.headers.upsert({ key: 'other', value: 'own' })", 'Basic dTpw', []],
+  ])('gives way to a script, with one warning: %s', async (script, sent, log) => {
+    const { url, seen } = await serve('')
+    const task = { steps: [{ name: 'a', request: { url }, postman: {}, before: script }] }
+    const folder = folderWith({ 'task.json': JSON.stringify(task) })
+    const header = [...given, 'X-Id: a{{uuid}}', 'X-Guid: b{{pm $guid}}']
+    const { spec } = await preparedFile(join(folder, 'task.json'), { header, duration: '1s' })
+    expect((await runPrepared(spec, 2)).log).toEqual(log)
+    expect(seen.map(({ headers }) => headers.authorization)).toEqual([sent, sent])
+  })
+
+  const token = ['grant_type: client_credentials', 'access_token_url: {{base}}/token', 'client_id: a']
+
+  it.each([
+    ['oauth2', { 'auth:oauth2': token }, 'Basic dTpw', []],
+    ['bearer', { 'auth:bearer': 'token: written' }, 'Basic dTpw', []],
+    ['wsse', { 'auth:wsse': ['username: a', 'password: b'] }, 'Basic dTpw', []],
+    ['none', { 'script:pre-request': "req.setHeader('Authorization', 'own')" }, 'own', [CHANGED]],
+  ])('has the same rule in Bruno, with the auth %s', async (mode, blocks, sent, log) => {
+    const { url, seen } = await serve('{"access_token":"fetched"}')
+    const files = bruFiles({ a: bruRequest(`get /a auth: ${mode}`, blocks) })(url.slice(0, -1))
+    const { spec } = await preparedFile(folderWith(files), { header: [...given, 'X-WSSE: 1', 'X-WSSE: 2'] })
+    expect((await runPrepared(spec)).log).toEqual(log)
+    expect(seen.map(({ path, headers }) => [path, headers.authorization, headers['x-wsse']])).toEqual([
+      ['/a', sent, '1, 2'],
+    ])
   })
 })

@@ -164,6 +164,7 @@ class CodedSteps implements CodeOfLane {
           sources: values,
           requests,
           route: routeOf(i),
+          warn,
         }),
         habits,
         readPause: compiled.steps[i]!.readPause,
