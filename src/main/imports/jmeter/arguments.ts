@@ -2,7 +2,7 @@ import { sentCharset } from '../../../shared/task/request/charset.ts'
 import { percentEncoded } from '../../content/encode-text.ts'
 import type { Part } from '../common/template-parts.ts'
 import { charsetNamed, type Charset } from './charset.ts'
-import { setting, type RequestSource } from './request-source.ts'
+import { setting, usesJavaClient, type RequestSource } from './request-source.ts'
 
 /** The parameters of an HTTP sampler. Those without a name are its body. */
 
@@ -68,14 +68,19 @@ export function isAscii(text: string): boolean {
 export function encodedParts(parts: readonly Part[], source: RequestSource, charset: Charset | null): string {
   const encode = charset?.encode ?? null
   noteUtf8(source, charset, encode === null ? parts : parts.filter((part) => typeof part !== 'string'))
-  const encoded = (text: string): string =>
-    percentEncoded(encode?.(text) ?? Buffer.from(text), /[^\w.* -]/g).replaceAll(' ', '+')
+  const encoded = (text: string): string => encodedBytes(encode?.(text) ?? Buffer.from(text))
   return parts.map((part) => (typeof part === 'string' ? encoded(part) : `{{${part.variable}}}`)).join('')
 }
 
-/** Like {@link encodedParts}, for text that is already encoded. Sequences such as `%F6` and `+` are kept. */
+function encodedBytes(bytes: Buffer): string {
+  return percentEncoded(bytes, /[^\w.* -]/g).replaceAll(' ', '+')
+}
+
+/** Like {@link encodedParts}, for text that is already encoded. Its bytes are kept, but `%20` becomes `+` and `%2f` `%2F`. */
 export function reencodedParts(parts: readonly Part[], source: RequestSource, charset: Charset | null): string {
   const pieces = parts.flatMap((part): Part[] => (typeof part === 'string' ? part.split(/(%[\da-f]{2}|\+)/i) : [part]))
   const isEncoded = (piece: Part): piece is string => typeof piece === 'string' && /^(?:%[\da-f]{2}|\+)$/i.test(piece)
-  return pieces.map((piece) => (isEncoded(piece) ? piece : encodedParts([piece], source, charset))).join('')
+  const again = (piece: string): string =>
+    piece === '+' || usesJavaClient(source.settings) ? piece : encodedBytes(Buffer.from(piece.slice(1), 'hex'))
+  return pieces.map((piece) => (isEncoded(piece) ? again(piece) : encodedParts([piece], source, charset))).join('')
 }

@@ -1,6 +1,7 @@
 import { FORM_TYPE } from '../../../shared/task/collection-headers.ts'
 import { sentCharset } from '../../../shared/task/request/charset.ts'
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
+import { encodeField } from '../../../shared/task/request/form-text.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { bodyOfBytes, decoded, formOf, multipartSpecs, type Form, type TextPart } from '../common/bodies.ts'
 import { literally } from '../common/foreign.ts'
@@ -183,7 +184,7 @@ function readableForm(fields: readonly [name: string, value: string][]): Form | 
   const readable: [string, string][] = []
   for (const [name, value] of fields) {
     const pieces = value.split(/(\{\{[^{}]*\}\})/).map((piece, i) => (i % 2 === 1 ? piece : literalOf(piece)))
-    const key = decoded(name)
+    const key = fieldOf(name)
     if (key === null || name.includes('{{') || value.includes('{{raw ') || pieces.includes(null)) return null
     readable.push([key, pieces.join('')])
   }
@@ -191,6 +192,12 @@ function readableForm(fields: readonly [name: string, value: string][]): Form | 
 }
 
 function literalOf(encoded: string): string | null {
-  const text = decoded(encoded)
+  const text = fieldOf(encoded)
   return text === null ? null : literally(text)
+}
+
+/** Null if a `form` would encode the text otherwise. Java writes a space as `+`, and treats `*` and `~` the other way round. */
+function fieldOf(encoded: string): string | null {
+  const text = decoded(encoded)
+  return text !== null && encodeField(text) === encoded ? text : null
 }

@@ -298,7 +298,7 @@ describe('an HTTP sampler', () => {
     const result = await importGroup(http('Search', 'GET /s?a=1', parameters), http('Save', 'POST /s', parameters))
     expect(requestsOf(result)).toMatchObject({
       Search: { url: `${SHOP}/s?a=1&q=red+%26+blue&id={{int 1 5}}` },
-      Save: { url: `${SHOP}/s`, form: { q: 'red & blue', id: '{{int 1 5}}' } },
+      Save: { url: `${SHOP}/s`, body: 'q=red+%26+blue&id={{int 1 5}}' },
     })
   })
 

@@ -164,6 +164,14 @@ const OF_REQUESTS: Record<string, Reference> = {
       `POST /raw | ${TEXT} | é`,
     ],
   },
+  'a form is encoded as in Java': {
+    groups: group(
+      {},
+      send('POST /plain', { 'HTTPsampler.Arguments': argumentsOf({ 'full name': "Ada L'*~" }) }),
+      send('POST /encoded', { 'HTTPsampler.Arguments': argumentsOf({ q: 'a%20b+%2f%41%c3%a9' }, false) }),
+    ),
+    sent: [`POST /plain | ${FORM} | full+name=Ada+L%27*%7E`, `POST /encoded | ${FORM} | q=a+b+%2FA%C3%A9`],
+  },
   'an empty body has a type': {
     groups: group({}, send('POST /a'), send('DELETE /a'), send('PUT /a', rawBody('')), send('GET /a', rawBody(''))),
     sent: [`POST /a | ${FORM}`, `DELETE /a | ${FORM}`, `PUT /a | ${TEXT}`, `GET /a | ${TEXT}`],

@@ -335,11 +335,11 @@ describe('the content encoding of a sampler', () => {
 
 it('the fields of a form that are encoded already are not encoded again', async () => {
   const result = await importGroup(
-    http('Names', 'POST /s', fields({ 'user%5Bname%5D': 'Ada+L%C3%B6w', rate: '5%' }, false)),
+    http('Names', 'POST /s', fields({ 'user%5Bname%5D': 'L%C3%B6w', rate: '5%' }, false)),
     http('Bytes', 'POST /s', fields({ city: 'K%F6ln' }, false)),
   )
   expect(requestsOf(result)).toMatchObject({
-    Names: { form: { 'user[name]': 'Ada Löw', rate: '5%' } },
+    Names: { form: { 'user[name]': 'Löw', rate: '5%' } },
     Bytes: { body: 'city=K%F6ln' },
   })
 })

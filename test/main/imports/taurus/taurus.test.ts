@@ -91,7 +91,7 @@ describe('a Taurus scenario', () => {
     expect(Object.values(requestsOf(result))).toMatchObject([
       { method: 'GET', url: `${SHOP}/`, headers: { X: 'all', Y: '1' } },
       { url: `${SHOP}/orders?x=1`, headers: { X: 'own', Y: '1' } },
-      { method: 'POST', url: `${SHOP}/orders`, form: { item: 'tea & milk', n: '2' } },
+      { method: 'POST', url: `${SHOP}/orders`, body: 'item=tea+%26+milk&n=2' },
       { url: `${SHOP}/json`, body: '{"item":["tea"]}' },
       { method: 'PUT', url: 'https://other.test/text', body: 'text {{vars.region}}' },
     ])
