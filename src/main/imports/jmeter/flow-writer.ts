@@ -22,7 +22,7 @@ const MAX_SHUFFLED = 10
 
 export class FlowWriter {
   readonly variables: ThreadVariables
-  /** The step before which each pause stands. */
+  /** The step before which each pause or rate limit stands. */
   readonly pauses = new Map<FlowPart, string>()
   /** What each Once Only controller executes. */
   readonly onceOnly = new Map<ThreadNode, { block: FlowPart; parts: FlowPart[] }>()
@@ -82,10 +82,14 @@ export class FlowWriter {
     const others = elements.filter((one) => !computed.includes(one))
     const pause = thinkTimeOf(pauseIn(others, values, notes, areTogether))
     const parts = [...(this.#code?.pause(computed) ?? []), ...(pause === undefined ? [] : [{ pause }])]
-    if (node.sampler !== undefined) for (const part of parts) this.pauses.set(part, node.sampler.name)
-    // A request has the limits in its step. A sampler that sends nothing takes a turn too.
-    const limit = node.sampler !== undefined || isStage || isTcp ? null : limits.of(node.elements)
-    return limit === null ? parts : [limit, ...parts]
+    // A thread takes its turn, and then pauses. Without a pause, a request has the limits in its step.
+    const isOfStep = node.sampler !== undefined && parts.length === 0
+    const limit = isOfStep || isStage || isTcp ? null : limits.of(node.elements)
+    const waits = limit === null ? parts : [limit, ...parts]
+    if (node.sampler === undefined) return waits
+    node.sampler.waitsInFlow = limit !== null
+    for (const part of waits) this.pauses.set(part, node.sampler.name)
+    return waits
   }
 
   #controller(node: Controller): FlowPart[] {
@@ -292,12 +296,13 @@ export class FlowWriter {
   #parallel(node: Controller): FlowPart[] {
     const lists = node.branches.map(({ nodes }) => this.write(nodes))
     const [parts, names] = [lists.flat(), stepsIn(lists.flat())]
-    const pauses = parts.filter((part) => this.pauses.has(part))
+    const waits = parts.filter((part) => typeof part !== 'string').filter((part) => this.pauses.has(part))
+    const [turns, pauses] = [waits.filter((part) => 'rateLimit' in part), waits.filter((part) => 'pause' in part)]
     const areSingle =
       lists.every((list) => stepsIn(list).length <= 1) &&
-      parts.every((part) => typeof part === 'string' || ('pause' in part && this.pauses.has(part)))
+      parts.filter((part) => typeof part !== 'string').length === turns.length + pauses.length
     if (!areSingle) return this.#noted(node, 'one-by-one', parts)
-    return names.length > 1 ? [...pauses.slice(0, 1), { parallel: names }] : parts
+    return names.length > 1 ? [...turns, ...pauses.slice(0, 1), { parallel: names }] : parts
   }
 
   /** Transactions with the same name are counted together, as in JMeter, unless one is inside the other. */

@@ -202,7 +202,7 @@ export class GroupReader {
           ...found.authorized(step.request, i),
           ...(checks.length === 0 ? {} : { checks }),
           ...onFailureOf(sampler, group, notes),
-          ...(isInLoad(sampler) && this.#context.limits.of(sampler.scope)),
+          ...(isInLoad(sampler) && sampler.waitsInFlow !== true && this.#context.limits.of(sampler.scope)),
           ...(follow && !followsRedirects(sampler) ? { follow: false } : {}),
         }
       }),

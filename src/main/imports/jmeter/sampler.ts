@@ -15,6 +15,8 @@ export interface Sampler {
   perIteration: number
   /** Its variables, and its calls that store their result → variables of the task. Set when the flow is written. */
   bindings: ReadonlyMap<string, string>
+  /** The flow has its rate limits, so its step has none. Set when the flow is written. */
+  waitsInFlow?: boolean
   /** Only in a plan with code. */
   code?: SamplerCode
 }

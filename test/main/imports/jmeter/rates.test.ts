@@ -40,6 +40,14 @@ it.each([element('DebugSampler', 'Debug'), element('TestAction', 'Wait')])(
   },
 )
 
+it('a user takes its turn before the pause of a sampler, whether that sends a request or not', async () => {
+  const pause = element('ConstantTimer', 'Wait', { 'ConstantTimer.delay': '500' })
+  const spec = await specOf(group(ENDLESS, constant('60'), pause, a, element('DebugSampler', 'Debug')))
+  const waits = [{ rateLimit: 'pace' }, { pause: '500ms' }]
+  expect(spec.flow).toEqual([...waits, 'A', ...waits])
+  expect(spec.steps![0]).not.toHaveProperty('rateLimit')
+})
+
 it('Start Next Thread Loop skips the remaining pauses, and is reported only for a login', async () => {
   const pause = element('ConstantTimer', 'Wait', { 'ConstantTimer.delay': '500' })
   const restarting = (...parts: string[]) =>
