@@ -19,6 +19,8 @@ const MAX_COUNTED = 16 * 2 ** 20
 /** How much of a file is read to get example values. */
 const EXAMPLE_CHARACTERS = 10_000
 
+const THREAD_NUMBER = /\$\{__threadNum(?:\(\))?\}/g
+
 /** As in JMeter, users start again at the first row if there are too few. */
 export const PER_USER = { mode: 'user', reuse: true } as const
 /** Written out, so that each iteration gets a new row even if a login reads them. */
@@ -84,6 +86,7 @@ export class PlanData {
 
   /** The variables that have the same value in all rows of a small file. */
   commonValues(element: PlanElement): [name: string, value: string][] {
+    if (this.hasFilePerUser(element)) return []
     const text = this.#textOf(element, EXAMPLE_CHARACTERS)
     const [first = [], ...others] = looseRows(text, looseOf(element)).slice(Number(this.#hasHeader(element)))
     return (isCut(text, EXAMPLE_CHARACTERS) ? [] : this.variablesOf(element)).flatMap((name, i): [string, string][] =>
@@ -91,11 +94,11 @@ export class PlanData {
     )
   }
 
-  #hasHeader(element: PlanElement): boolean {
+  #hasHeader(element: PlanElement, user = 1): boolean {
     if (this.#namesIn(element).length === 0) return true
     if (!element.properties.flag('ignoreFirstLine')) return false
     // JMeter ignores the first line even if it is empty. For a task, that is no row, so the next one must stay.
-    const firstLine = /^[^\r\n]*[\r\n]/.exec(this.#textOf(element))?.[0]
+    const firstLine = /^[^\r\n]*[\r\n]/.exec(this.#textOf(element, undefined, user))?.[0]
     return firstLine === undefined || looseRows(firstLine, looseOf(element)).length > 0
   }
 
@@ -161,6 +164,34 @@ export class PlanData {
     return this.#once(element, order.mode, () => this.#addFile(element, order))
   }
 
+  hasFilePerUser({ properties }: PlanElement): boolean {
+    return properties.text('filename').search(THREAD_NUMBER) >= 0
+  }
+
+  /**
+   * Joins the files of all users. Row `u + k × users`, counted round, is the `k`th of user `u`, both from 1. Null if a
+   * file cannot be read, or if they are too large.
+   * @param most how many rows a user can read.
+   */
+  filesOfUsers(element: PlanElement, users: number, most: number): { name: string; lengths: number[] } | null {
+    const columns = columnsOf(this.variablesOf(element))
+    const files: string[][][] = []
+    for (let [user, left] = [1, MAX_OF_DATA_FILE]; user <= users; user++) {
+      const text = this.#textOf(element, MAX_OF_DATA_FILE, user)
+      const rows = looseRows(text, looseOf(element), columns).slice(Number(this.#hasHeader(element, user)))
+      left -= text.length
+      if (rows.length === 0 || left <= 1) return null
+      this.#noteRows(element, text, user)
+      files.push(rows)
+    }
+    const lengths = files.map(({ length }) => length)
+    const rounds = lengths.reduce((all, one) => (all >= most ? most : Math.min(most, commonMultiple(all, one))), 1)
+    if (rounds * users > MAX_NUMBERS) return null
+    const rowsOf = (round: number): string[][] => files.map((rows) => rows[round % rows.length]!)
+    const rows = Array.from({ length: rounds }, (_, i) => rowsOf((i + rounds - 1) % rounds)).flat()
+    return { name: this.#addRows(element.name, columns, rows, PER_ITERATION), lengths }
+  }
+
   #once(owner: object, key: unknown, add: () => string): string {
     const known = this.#known.get(owner) ?? new Map<unknown, string>()
     this.#known.set(owner, known.set(key, known.get(key) ?? add()))
@@ -195,15 +226,10 @@ export class PlanData {
   #layoutOf(element: PlanElement, given: readonly string[]): Partial<DataSpec> {
     const text = this.#textOf(element, MAX_OF_DATA_FILE)
     const [loose, delimiter, encoding] = [looseOf(element), this.#delimiterOf(element), encodingOf(element)]
-    if (allowsQuotes(element) && !loose.quotes && text.includes('"'))
-      this.#notes.skip(`${element.place}: quotedData`, 'unsupported')
-    if (hasEmptyRow(text, element)) this.#notes.skip(`${element.name}: ${this.writtenPath(element)}`, 'empty-line')
+    this.#noteRows(element, text)
     const header = this.#hasHeader(element)
     const columns = columnsOf(this.variablesOf(element))
     const [rows, isLarge] = [looseRows(text, loose), isCut(text, MAX_OF_DATA_FILE)]
-    const width = Math.min(columns.length, this.#widthOf(element))
-    if (rows.slice(Number(header), isLarge ? -1 : undefined).some(({ length }) => length < width))
-      this.#notes.skip(`${element.name}: ${this.writtenPath(element)}`, 'short-row')
     if (isLarge) return { loose, ...(encoding && { encoding }), columns, header }
     const asTask = parseCsv(text, delimiter).rows
     const isAlike =
@@ -216,8 +242,20 @@ export class PlanData {
       : { content: writeCsv([columns, ...looseRows(text, loose, columns).slice(Number(header))], ',') }
   }
 
-  #textOf(element: PlanElement, max?: number): string {
-    return this.#files.startOf(this.writtenPath(element), max, encodingOf(element))
+  /** Reports the rows that JMeter reads otherwise. */
+  #noteRows(element: PlanElement, text: string, user = 1): void {
+    const [loose, file] = [looseOf(element), `${element.name}: ${this.writtenPath(element, user)}`]
+    if (allowsQuotes(element) && !loose.quotes && text.includes('"'))
+      this.#notes.skip(`${element.place}: quotedData`, 'unsupported')
+    if (hasEmptyRow(text, element)) this.#notes.skip(file, 'empty-line')
+    const width = Math.min(this.variablesOf(element).length, this.#widthOf(element))
+    const end = isCut(text, MAX_OF_DATA_FILE) ? -1 : undefined
+    const rows = looseRows(text, loose).slice(Number(this.#hasHeader(element, user)), end)
+    if (rows.some(({ length }) => length < width)) this.#notes.skip(file, 'short-row')
+  }
+
+  #textOf(element: PlanElement, max?: number, user = 1): string {
+    return this.#files.startOf(this.writtenPath(element, user), max, encodingOf(element))
   }
 
   /** The delimiter for the task. If the plan's delimiter is unsupported, picks one that is not in the file. */
@@ -228,8 +266,8 @@ export class PlanData {
     return [',', '\t', '|', ';'].find((sign): sign is Delimiter => !text.includes(sign)) ?? ','
   }
 
-  writtenPath({ properties }: PlanElement): string {
-    return this.#values.beforeRun(properties.text('filename'))?.trim() ?? ''
+  writtenPath({ properties }: PlanElement, user = 1): string {
+    return this.#values.beforeRun(properties.text('filename').replace(THREAD_NUMBER, String(user)))?.trim() ?? ''
   }
 
   /** The values in the first row of a file, or `['']` if it cannot be read. */
@@ -263,6 +301,11 @@ export class PlanData {
     this.data[name] = { csv: `${name}.csv`, ...order, content: writeCsv([[...columns], ...rows], ',') }
     return name
   }
+}
+
+function commonMultiple(one: number, other: number): number {
+  const divisor = (a: number, b: number): number => (b === 0 ? a : divisor(b, a % b))
+  return (one * other) / divisor(one, other)
 }
 
 /** The *File encoding* of a data set. Undefined if it is UTF-8 or unknown; the encoding is then detected. */

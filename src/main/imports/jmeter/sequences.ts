@@ -37,6 +37,38 @@ export class Sequences {
   }
 
   nextRow(setter: Setter): NextRow {
+    const { data, size, isStage } = this.#context
+    const areApart = !isStage && size.users > 1 && data.hasFilePerUser(setter.element)
+    return (areApart ? this.#rowOfOwnFile(setter) : null) ?? this.#rowOfFile(setter)
+  }
+
+  /** Each user has a file with its number in the name. Null if a task cannot join them, which is reported. */
+  #rowOfOwnFile(setter: Setter): NextRow | null {
+    const { data, size, values, notes, shared, placeOf, isTcp } = this.#context
+    const { element } = setter
+    const [readers, key] = [this.readersOf(setter), this.#keyOf(element)]
+    const most = Math.ceil(this.#useOf(readers).total / size.users) || 1
+    const files = isTcp ? null : data.filesOfUsers(element, size.users, most)
+    if (files === null) {
+      notes.skip(element.place, 'first-file')
+      return null
+    }
+    // It only matters at the end of a file.
+    element.properties.ignore('stopThread')
+    const recycles = element.properties.flag('recycle', true)
+    if (!recycles && files.lengths.some((rows) => rows < most)) notes.skip(element.place, 'end-of-file')
+    const isAlone = /^(?:thread|group)$/.test(sharingOf(element))
+    if (!isAlone && shared.groupsWith((one) => this.#keyOf(one) === key) > 1) notes.skip(element.place, 'own-counter')
+    const count = values.nameOf(`${readers[0]!.element.name} row`)
+    const start = {
+      if: `step.${count} not exists`,
+      do: [{ set: count, value: `{{${placeOf(() => null).userNumber()}}}` }],
+    }
+    const counter = { count, by: size.users, rowOf: files.name }
+    return { data: files.name, isMoved: readers.length > 1, enclose: (rest) => [start, counter, ...rest] }
+  }
+
+  #rowOfFile(setter: Setter): NextRow {
     const { data, size, values, notes, shared } = this.#context
     const { element } = setter
     const { properties } = element
