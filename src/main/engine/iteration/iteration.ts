@@ -5,7 +5,7 @@ import { splitRequest, type CompiledRequest } from '../transport/common/compiled
 import type { CookieJar } from '../../../shared/cookies.ts'
 import type { FileCache } from './file-cache.ts'
 import type { FileRequest, PageLoad } from './page-load.ts'
-import type { ParallelStep, ParallelSteps } from './parallel-steps.ts'
+import type { ParallelStep, ParallelSteps, Stop } from './parallel-steps.ts'
 import { lacksResponse } from '../../../shared/results/counting/answers.ts'
 import type { UserValues } from './user-values.ts'
 import type { VirtualUser } from './virtual-user.ts'
@@ -43,9 +43,6 @@ export function hasTimedOut(failure: StepFailure): boolean {
 export function hasTime(failure: StepFailure | null): boolean {
   return failure === null || !failure.hasNoResponse || hasTimedOut(failure)
 }
-
-/** Whether a failure ends its iteration. `at-once`: the user does not wait out the remaining pauses either. */
-export type Stop = boolean | 'at-once'
 
 export function endsIteration(
   { hasNoResponse, lacksValue, isFatal, goesOn }: StepFailure,

@@ -1,4 +1,5 @@
-import type { Stop } from './iteration.ts'
+/** Whether a failure ends its iteration. `at-once`: the user does not wait out the remaining pauses either. */
+export type Stop = boolean | 'at-once'
 
 /** A step that is executed in parallel with others. */
 export interface ParallelStep {
