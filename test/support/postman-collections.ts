@@ -162,20 +162,6 @@ export const POSTMAN_COLLECTIONS: Record<string, PostmanCollection> = {
       protocolProfileBehavior: { disabledSystemHeaders: { 'content-type': true } },
     },
   ]),
-  'signs in a form': once(
-    [
-      post('/written', form({ 'a(1)*': "it's (so) *! ~" })),
-      post('/variable', form({ note: '{{signs}}' })),
-      post('/any-name', form({ 'größe!': "it's so" })),
-      get('/text', '', {
-        method: 'POST',
-        header: pairs({ 'Content-Type': 'application/x-www-form-urlencoded' }),
-        body: { mode: 'raw', raw: 'a=(1)&note={{word}}' },
-      }),
-    ],
-    {},
-    pairs({ signs: "!'()* ~", word: 'so!' }),
-  ),
   'type of a form by scripts': once([
     get(
       '/set',

@@ -365,7 +365,11 @@ export function contentOfParts(body: PartsBody | null, headers: readonly Pair[])
     case 'urlencoded': {
       const fields = [...Map.groupBy(body.fields, ([name]) => name)]
       const form = Object.fromEntries(fields.map(([name, pairs]) => [name, pairs.map(([, value]) => value)]))
-      return fields.length === 0 ? null : requestBodyOf({ ...request, form }, 0)
+      if (fields.length === 0) return null
+      const { bytes, contentType } = requestBodyOf({ ...request, form }, 0)!
+      // Postman encodes these too, which matters to a signature of the body.
+      const escape = (sign: string): string => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`
+      return { bytes: Buffer.from(bytes.toString().replace(/[!'()*]/g, escape)), contentType }
     }
     case 'formdata':
       for (const { name, file } of body.parts)

@@ -1,5 +1,5 @@
 import { contentTypeOf } from '../../../shared/task/request/charset.ts'
-import { encodeField, formText } from '../../../shared/task/request/form-text.ts'
+import { formText } from '../../../shared/task/request/form-text.ts'
 import type { RequestSpec, PartSpec } from '../../../shared/task/task.ts'
 import { fieldEncoder, partEncoder, textEncoder } from '../../content/encode-text.ts'
 import { placeholderFor } from '../transport/common/upload.ts'
@@ -18,7 +18,7 @@ export function requestBodyOf(
   const type = contentTypeOf(headers)
   if (form !== undefined)
     return {
-      bytes: Buffer.from(formText(form, fieldEncoder(type) ?? encodeField), 'latin1'),
+      bytes: Buffer.from(formText(form, fieldEncoder(type) ?? encodeURIComponent), 'latin1'),
       contentType: 'application/x-www-form-urlencoded',
     }
   if (upload !== undefined) return { bytes: placeholderFor(upload), contentType: null }

@@ -12,7 +12,6 @@ import {
   rawInUrl,
   placeInHeader,
   placeInBody,
-  placeInField,
   placeOfJson,
   asIs,
   binary,
@@ -175,7 +174,7 @@ export class RequestTemplate implements RequestSource {
     }))
     this.#fixedBody = fixed.body?.toString('latin1') ?? ''
     // A text in another charset is filled in as UTF-8, and then converted.
-    const { body: text, form } = marked.request
+    const { body: text } = marked.request
     const encode = text === undefined ? null : textEncoder(contentType, text)
     const written = encode === null ? this.#fixedBody : binary(text!)
     const body = marked.mark.test(written)
@@ -184,7 +183,7 @@ export class RequestTemplate implements RequestSource {
           written,
           marked,
           sources,
-          (before) => (form === undefined ? placeInBody(contentType, before) : placeInField(contentType)),
+          (before) => placeInBody(contentType, before),
           { literal: asIs, rawAfter: () => binary },
         )
       : null

@@ -1,5 +1,4 @@
 import { fieldEncoder, partEncoder } from '../../content/encode-text.ts'
-import { encodeField } from '../../../shared/task/request/form-text.ts'
 import { VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
 
 /**
@@ -32,11 +31,6 @@ export function utf8Of(bytes: string): string {
 /** Path and query: characters that could end a segment or a parameter are percent-encoded. */
 export function inUrl(value: string): string {
   return UNRESERVED.test(value) ? value : encodeURIComponent(value.toWellFormed())
-}
-
-/** Returns how to encode a variable in a field of `form`: like the text around it. */
-export function placeInField(contentType: string): Place {
-  return fieldEncoder(contentType) ?? ((value) => (UNRESERVED.test(value) ? value : encodeField(value)))
 }
 
 /** Matches characters that a URL cannot contain (RFC 3986 §2). Existing percent-encoding does not match. */

@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { FORBIDDEN_KEYS } from '../../../shared/plain-input.ts'
-import { encodeField } from '../../../shared/task/request/form-text.ts'
 import type { PartSpec, RequestSpec } from '../../../shared/task/task.ts'
+import { percentEncoded } from './foreign.ts'
 import { refusal, shorten, type ImportNotes, type ReadFile } from './notes.ts'
 
 /**
@@ -131,7 +131,9 @@ export function urlEncodedForm(
 }
 
 export function encodeFormText(text: string): string {
-  return encodeField(text).replaceAll('%20', '+')
+  return percentEncoded(text)
+    .replace(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`)
+    .replaceAll('%20', '+')
 }
 
 /**

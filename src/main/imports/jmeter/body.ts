@@ -1,7 +1,6 @@
 import { FORM_TYPE } from '../../../shared/task/collection-headers.ts'
 import { sentCharset } from '../../../shared/task/request/charset.ts'
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
-import { encodeField } from '../../../shared/task/request/form-text.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { bodyOfBytes, decoded, formOf, multipartSpecs, type Form, type TextPart } from '../common/bodies.ts'
 import { literally } from '../common/foreign.ts'
@@ -196,8 +195,8 @@ function literalOf(encoded: string): string | null {
   return text === null ? null : literally(text)
 }
 
-/** Null if a `form` would encode the text otherwise. Java writes a space as `+`, and treats `*` and `~` the other way round. */
+/** Null if a `form` would encode the text otherwise. Java writes a space as `+`, and also encodes `!'()~`. */
 function fieldOf(encoded: string): string | null {
   const text = decoded(encoded)
-  return text !== null && encodeField(text) === encoded ? text : null
+  return text !== null && encodeURIComponent(text) === encoded ? text : null
 }

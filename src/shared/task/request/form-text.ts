@@ -1,17 +1,9 @@
 import type { PartSpec, RequestSpec } from '../task.ts'
 
-/** Encodes all but letters, digits and `-._~`, as Postman does. A signature of the body depends on it. */
-export function encodeField(text: string): string {
-  return encodeURIComponent(text.toWellFormed()).replace(
-    /[!'()*]/g,
-    (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`,
-  )
-}
-
 /** Encodes form fields as an `application/x-www-form-urlencoded` body. */
 export function formText(
   form: NonNullable<RequestSpec['form']>,
-  encode: (text: string) => string = encodeField,
+  encode: (text: string) => string = encodeURIComponent,
 ): string {
   return formPairs(form)
     .map(([name, value]) => `${encode(name.toWellFormed())}=${encode(value)}`)

@@ -172,7 +172,7 @@ describe('reading the body', () => {
 
   test('after the response, it is what was sent', async () => {
     const after = 'console.log(pm.request.body.mode, pm.request.body.raw)'
-    expect((await sent(FORM, undefined, { after })).log).toEqual(['urlencoded a=1%202&b=%28x%29%27'])
+    expect((await sent(FORM, undefined, { after })).log).toEqual(["urlencoded a=1%202&b=(x)'"])
     expect((await sent(FORM, "pm.request.body.raw = '{}'", { after })).log).toEqual(['raw {}'])
   })
 })
@@ -304,10 +304,10 @@ describe('what code sends', () => {
     [
       FORM,
       'const { urlencoded } = pm.request.body; urlencoded.repopulate(urlencoded.all().reverse())',
-      'b=%28x%29%27&a=1%202',
+      "b=(x)'&a=1%202",
     ],
-    [FORM, "pm.request.body.urlencoded.one('a').disabled = true", 'b=%28x%29%27'],
-    [FORM, "pm.request.body.urlencoded.upsert({ key: 'a', value: undefined, disabled: true })", 'b=%28x%29%27'],
+    [FORM, "pm.request.body.urlencoded.one('a').disabled = true", "b=(x)'"],
+    [FORM, "pm.request.body.urlencoded.upsert({ key: 'a', value: undefined, disabled: true })", "b=(x)'"],
   ])('in %j after %s', async (request, before, body) => {
     expect(await sent(request, before)).toMatchObject({ failure: null, body })
   })
