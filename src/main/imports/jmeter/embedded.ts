@@ -54,10 +54,9 @@ export function embeddedIn(
 function cacheOf(scope: readonly PlanElement[]): Pick<EmbeddedSpec, 'cache' | 'revalidate'> {
   const manager = scope.find(({ type }) => type === 'CacheManager')
   if (manager === undefined) return {}
-  return {
-    cache: manager.properties.flag('clearEachIteration') ? 'iteration' : 'user',
-    ...(manager.properties.flag('useExpires') ? {} : { revalidate: true as const }),
-  }
+  // The thread group decides whether the cache is cleared, see `group.ts`.
+  manager.properties.ignore('clearEachIteration', 'CacheManager.controlledByThread')
+  return { cache: 'user', ...(manager.properties.flag('useExpires') ? {} : { revalidate: true as const }) }
 }
 
 const OTHER_PATH = /\.(?:js|css|json|png|jpe?g|gif|svg|ico|woff2?|pdf|xml)(?:\?|$)|\/(?:api|graphql)(?:[/?]|$)/i

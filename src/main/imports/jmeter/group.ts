@@ -189,7 +189,7 @@ export class GroupReader {
     const found = new FoundAuth(auths, notes, undefined, resolved)
     const sent = samplers.filter(({ name }) => steps.some((step) => step.name === name))
     for (const sampler of sent) this.#context.unread.addRequest(sampler, true)
-    noteCaches(sent, steps, flow, isOnce, notes)
+    noteCaches(sent, steps, flow, (cache) => !isOnce && outlastsIteration(cache, group), notes)
     const transport = transportOf(sent, steps, values, notes)
     const { follow } = transport
     const draft: Draft = {
@@ -198,7 +198,7 @@ export class GroupReader {
         const sampler = sent.find(({ name }) => name === step.name)!
         const checks = [...(step.checks ?? []), ...timeChecks(sampler, sent, values)]
         return {
-          ...(hasUsers ? step : withoutUsers(step)),
+          ...withCacheOf(step, sampler, (cache) => hasUsers && outlastsIteration(cache, group)),
           ...found.authorized(step.request, i),
           ...(checks.length === 0 ? {} : { checks }),
           ...onFailureOf(sampler, group, notes),
@@ -249,12 +249,19 @@ function isInLoad({ once, element }: Sampler): boolean {
   return once !== 'setup' && once !== 'teardown' && !isTcp(element)
 }
 
-/** With a target rate, there are no virtual users, so files are cached per iteration. */
-function withoutUsers(step: StepSpec): StepSpec {
+/** @param isKept whether a user keeps this cache. With a target rate, there are no virtual users who could. */
+function withCacheOf(step: StepSpec, { scope }: Sampler, isKept: (cache: PlanElement) => boolean): StepSpec {
   const { embedded } = step
-  return typeof embedded === 'object' && embedded.cache === 'user'
+  const cache = scope.find(({ type }) => type === 'CacheManager')
+  return typeof embedded === 'object' && cache !== undefined && !isKept(cache)
     ? { ...step, embedded: { ...embedded, cache: 'iteration' } }
     : step
+}
+
+/** A cache manager can leave it to the thread group whether it is cleared. */
+function outlastsIteration({ properties }: PlanElement, group: PlanElement): boolean {
+  const isCleared = properties.flag('clearEachIteration')
+  return properties.flag('CacheManager.controlledByThread') ? isSameUser(group) : !isCleared
 }
 
 /** *Same user on each iteration*. The Open Model Thread Group starts a thread for each arrival. */
@@ -306,13 +313,13 @@ const STATIC_FILE = /\.(?:js|mjs|css|png|jpe?g|gif|svg|ico|woff2?)(?:\?|$)/i
 /**
  * Reports cache managers that would affect the plan's own requests, because only the caching of embedded files is
  * imported. A cache has no effect if each virtual user requests a page only once before the cache is cleared.
- * @param isOnce whether each user executes only one iteration.
+ * @param isKept whether a user takes this cache into another iteration.
  */
 function noteCaches(
   samplers: readonly Sampler[],
   steps: readonly StepSpec[],
   flow: readonly FlowPart[],
-  isOnce: boolean,
+  isKept: (cache: PlanElement) => boolean,
   notes: ImportNotes,
 ): void {
   const pages = new Map(
@@ -326,8 +333,7 @@ function noteCaches(
     // Without `useExpires`, JMeter sends each request, and only asks whether the file has changed.
     const savesRequests = cache.properties.flag('useExpires')
     if (!savesRequests && !STATIC_FILE.test(page)) continue
-    const isKept = !isOnce && !cache.properties.flag('clearEachIteration')
-    if (isKept || sumOfFlow(flow, 'max', (step) => (pages.get(step) === page ? 1 : 0)) > 1)
+    if (isKept(cache) || sumOfFlow(flow, 'max', (step) => (pages.get(step) === page ? 1 : 0)) > 1)
       notes.skip(cache.place, 'cache')
   }
 }

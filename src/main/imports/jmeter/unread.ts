@@ -124,7 +124,7 @@ const DEFAULTS: Readonly<Record<string, RegExp>> = {
   'ActionProcessor.target': /^0$/,
   'Assertion.scope': /^parent$/,
   'Sample.scope': /^parent$/,
-  'CookieManager.policy': /^(?!ignoreCookies)/,
+  'CookieManager.policy': /^(?!ignoreCookies|rfc2109|rfc2965)/,
   'Cookie.expires': /^0$/,
   'ForeachController.useSeparator': /^true$/,
   'InterleaveControl.style': /^1$/,

@@ -358,6 +358,26 @@ describe('an HTTP sampler', () => {
     expect(spec.request.url).toBe('https://other.test/s')
   })
 
+  it.each([
+    [true, 'user'],
+    [false, 'iteration'],
+  ])('leaves a cache to its thread group: with the same user %s, it lasts for the %s', async (isSame, cache) => {
+    const settings = { clearEachIteration: isSame, 'CacheManager.controlledByThread': true }
+    const page = http('Home', 'GET /', { 'HTTPSampler.image_parser': true })
+    const users = group({ loops: 2 }, element('CacheManager', 'Cache', settings), page).replace(
+      '</ThreadGroup>',
+      `<boolProp name="ThreadGroup.same_user_on_next_iteration">${isSame}</boolProp>$&`,
+    )
+    const result = await importPlan(plan({}, users))
+    expect(result.spec.steps).toMatchObject([{ embedded: { cache } }])
+    expect(skippedOf(result)).toEqual({})
+  })
+
+  it.each(['rfc2109', 'rfc2965'])('reports the cookie policy %s, which sends other cookies', async (policy) => {
+    const cookies = element('CookieManager', 'Cookies', { 'CookieManager.policy': policy })
+    expect(Object.values(skippedOf(await importGroup(cookies, http('Page', 'GET /'))))).toEqual(['unread-setting'])
+  })
+
   it('reports a Cache Manager that would prevent requests', async () => {
     const cache = (isCleared: boolean, useExpires = true): string =>
       element('CacheManager', 'Cache', { clearEachIteration: isCleared, useExpires })
