@@ -244,8 +244,8 @@ export interface TransportSpec {
   follow: boolean
   /** Redirects lead to a GET, as in JMeter. A 307 is followed only after a GET or HEAD. */
   followAsGet?: boolean
-  /** Cookies are returned as by JMeter: no empty ones, and in quotes only where a value needs them. */
-  rewriteCookies?: boolean
+  /** Cookies are returned as by JMeter: no empty ones, and in quotes only where a value needs them. `drop-empty` leaves the quotes. */
+  rewriteCookies?: boolean | 'drop-empty'
   /** URL of an HTTP proxy. */
   proxy?: string
   /** Hosts that are reached without the proxy, in the syntax of NO_PROXY. */

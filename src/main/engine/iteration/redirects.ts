@@ -11,6 +11,8 @@ const MAX_REDIRECTS = 10
 const REDIRECTS = new Set([301, 302, 303, 307, 308])
 /** Headers that describe a body; they are removed with it. */
 const OF_BODY = new Set(['content-length', 'content-type', 'content-encoding', 'content-language', 'content-location'])
+/** The types that JMeter gives a body by itself. */
+const IMPLIED_TYPE = /^(?:(?:text\/plain|application\/x-www-form-urlencoded); charset=|multipart\/form-data; boundary=)/
 const CREDENTIALS = new Set(['authorization', 'cookie', 'proxy-authorization'])
 
 /** Whether a header must not follow a redirect or a link to another server. */
@@ -53,14 +55,20 @@ export function redirectedRequest(from: CompiledRequest, status: number, locatio
   const method = turnsIntoGet ? 'GET' : from.method
   const body = turnsIntoGet ? null : from.body
   const kept = (foreign && from.signer ? from.signer.unsigned(from.headers) : from.headers).filter(
-    ([name]) =>
-      !(turnsIntoGet && OF_BODY.has(name.toLowerCase())) &&
+    ([name, value]) =>
+      !(turnsIntoGet && leavesWithBody(name.toLowerCase(), value, from)) &&
       !(foreign && (name.toLowerCase() === 'host' || isCredential(name, from))),
   )
   const headers: CompiledRequest['headers'] = foreign ? [['Host', url.host], ...kept] : kept
   if (foreign && to.signer) to.signer = undefined
   if (url.hash !== '' || to.fragment !== undefined) to.fragment = url.hash
   return { ...to, method, headers, body, wire: wireOf(method, to.path, headers, body) }
+}
+
+/** JMeter sends the headers of the plan again, even those that describe the body. */
+function leavesWithBody(name: string, value: string, { followAsGet }: CompiledRequest): boolean {
+  if (followAsGet !== true) return OF_BODY.has(name)
+  return name === 'content-length' || (name === 'content-type' && IMPLIED_TYPE.test(value))
 }
 
 function leadsToGet({ method, body, followAsGet }: CompiledRequest, status: number): boolean {

@@ -212,7 +212,13 @@ export class StepRequests implements RequestSource {
 function cookiesFor({ jar, path }: { jar: CookieJar | null; path: string }, request: CompiledRequest): string {
   if (jar === null || jar.isEmpty) return ''
   const site = { secure: request.secure, host: request.host, path }
-  return request.rewriteCookies === true ? jar.cookiesFor(site).flatMap(rewritten).join('; ') : jar.headerFor(site)
+  if (request.rewriteCookies === undefined) return jar.headerFor(site)
+  const written = request.rewriteCookies === true ? rewritten : unlessEmpty
+  return jar.cookiesFor(site).flatMap(written).join('; ')
+}
+
+function unlessEmpty({ name, value }: Cookie): string | [] {
+  return value === '' ? [] : `${name}=${value}`
 }
 
 /** JMeter removes the quotes of a value, wherever they stand, and adds its own. */

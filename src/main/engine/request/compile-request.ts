@@ -99,7 +99,7 @@ function compileHttp(spec: TaskSpec, seed: number): CompiledRequest {
   const problems = [...problemsOf(spec, headers, body), ...proxyProblems(spec.transport.proxy)]
   if (problems.length > 0) throw inputError([problems[0]!, ...problems.slice(1)])
   const { method } = spec.request
-  const path = url.pathname + url.search
+  const path = pathOf(url)
   const secure = isSecureUrl(url.href)
   const host = urlHost(url)
   const port = url.port === '' ? (secure ? 443 : 80) : Number(url.port)
@@ -116,11 +116,16 @@ function compileHttp(spec: TaskSpec, seed: number): CompiledRequest {
     ...(spec.auth?.type === 'api-key' &&
       (spec.auth.in === 'header' ? { credentialHeader: spec.auth.name.toLowerCase() } : { hasKeyInQuery: true })),
     ...(spec.transport.followAsGet === true && { followAsGet: true }),
-    ...(spec.transport.rewriteCookies === true && { rewriteCookies: true }),
+    ...(spec.transport.rewriteCookies && { rewriteCookies: spec.transport.rewriteCookies }),
     http2: spec.transport.protocol === 'http2',
     message: protocolOf(url.href) === 'websocket' ? messageOf(spec) : null,
     ...streamOf(spec),
   }
+}
+
+/** A question mark without a query is sent too, as browsers do. `search` is empty then. */
+function pathOf({ pathname, search, href }: URL): string {
+  return pathname + (search || (href.split('#', 1)[0]!.endsWith('?') ? '?' : ''))
 }
 
 function streamOf({ request }: TaskSpec): Pick<CompiledRequest, 'stream'> {

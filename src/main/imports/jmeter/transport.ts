@@ -33,7 +33,7 @@ export function transportOf(
   return {
     follow,
     ...(followsAsGet(samplers, values, notes) && { followAsGet: true }),
-    ...(samplers.some(rewritesCookies) && { rewriteCookies: true }),
+    ...cookieRules(samplers),
     ...(insecure ? { insecure } : {}),
     ...(timeout === null ? {} : { timeout }),
     ...(isHttp1 ? { protocol: 'http1' } : {}),
@@ -111,10 +111,14 @@ function followsAsGet(samplers: readonly Sampler[], values: PlanValues, notes: I
   return true
 }
 
-/** The older policies return a cookie as it came. */
-function rewritesCookies({ element, scope }: Sampler): boolean {
-  const policy = scope.find(({ type }) => type === 'CookieManager')?.properties.peek('CookieManager.policy')
-  return isHttp(element) && policy !== undefined && /^(?:standard|$)/.test(policy)
+/** No policy returns an empty cookie. The older ones return the others as they came. */
+function cookieRules(samplers: readonly Sampler[]): Pick<TaskSpec['transport'], 'rewriteCookies'> {
+  const policies = samplers
+    .filter(({ element }) => isHttp(element))
+    .flatMap(({ scope }) => scope.find(({ type }) => type === 'CookieManager') ?? [])
+    .map(({ properties }) => properties.peek('CookieManager.policy'))
+  if (policies.length === 0) return {}
+  return { rewriteCookies: policies.some((policy) => /^(?:standard|$)/.test(policy)) || 'drop-empty' }
 }
 
 /** Addresses that the plan gives for host names, as rules of a task: `host:port:address`. */

@@ -95,10 +95,10 @@ export const transportObject = z
       })
       .optional(),
     rewriteCookies: z
-      .boolean()
+      .literal([true, false, 'drop-empty'])
       .meta({
         description:
-          'Return cookies as JMeter does: no empty ones, and a value is in quotes only if it has a space, a comma, a quote or a backslash. Default: false.',
+          'Return cookies as JMeter does: no empty ones, and a value is in quotes only if it has a space, a comma, a quote or a backslash. drop-empty only leaves out empty ones, as its older policies do. Default: false.',
       })
       .optional(),
     proxy: field(readProxy, {

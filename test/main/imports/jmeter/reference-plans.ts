@@ -16,7 +16,7 @@ export interface Reference {
   notes?: string[]
 }
 
-const DOCUMENT = `{"id":5,"big":12000000.0,"short":1.2E7,"price":1.50,"text":"1.50","whole":3,
+const DOCUMENT = `{"id":5,"big":12000000.0,"short":1.2E7,"price":1.50,"text":"1.50","whole":3,"round":5.0,
   "items":[{"n":1,"tag":"a"},{"n":2,"tag":"b"},{"n":3,"tag":"b"}]}`
 
 /** `/moved/N` redirects with the status N, and has a body. */
@@ -138,6 +138,22 @@ const OF_REQUESTS: Record<string, Reference> = {
       'GET /there',
     ]),
   },
+  "the GET after a redirect keeps the plan's Content-Type, but not JMeter's own": {
+    groups: group(
+      {},
+      http('json', 'POST /moved/302', rawBody('{}'), headers({ 'Content-Type': 'application/json' })),
+      http('own', 'POST /moved/303', form, headers({ 'Content-Type': 'application/x-www-form-urlencoded' })),
+      send('POST /moved/302', form),
+    ),
+    sent: [
+      'POST /moved/302 | application/json | {}',
+      'GET /there | application/json',
+      'POST /moved/303 | application/x-www-form-urlencoded | name=%C3%A9',
+      'GET /there | application/x-www-form-urlencoded',
+      `POST /moved/302 | ${FORM} | name=%C3%A9`,
+      'GET /there',
+    ],
+  },
   'Redirect Automatically posts again': {
     groups: group({}, send('POST /moved/307', { ...rawBody('x'), ...AUTOMATIC }), a),
     sent: [`POST /moved/307 | ${TEXT} | x`, `POST /there | ${TEXT} | x`, 'GET /a'],
@@ -168,9 +184,18 @@ const OF_REQUESTS: Record<string, Reference> = {
     groups: group(
       {},
       send('POST /plain', { 'HTTPsampler.Arguments': argumentsOf({ 'full name': "Ada L'*~" }) }),
+      send('POST /signs', { 'HTTPsampler.Arguments': argumentsOf({ a: "('')" }) }),
       send('POST /encoded', { 'HTTPsampler.Arguments': argumentsOf({ q: 'a%20b+%2f%41%c3%a9' }, false) }),
     ),
-    sent: [`POST /plain | ${FORM} | full+name=Ada+L%27*%7E`, `POST /encoded | ${FORM} | q=a+b+%2FA%C3%A9`],
+    sent: [
+      `POST /plain | ${FORM} | full+name=Ada+L%27*%7E`,
+      `POST /signs | ${FORM} | a=%28%27%27%29`,
+      `POST /encoded | ${FORM} | q=a+b+%2FA%C3%A9`,
+    ],
+  },
+  'a question mark at the end of a path is sent': {
+    groups: group({}, send('GET /a?'), send('POST /a?', form), send('GET /a?', form)),
+    sent: ['GET /a?', `POST /a? | ${FORM} | name=%C3%A9`, 'GET /a?&name=%C3%A9'],
   },
   'an empty body has a type': {
     groups: group({}, send('POST /a'), send('DELETE /a'), send('PUT /a', rawBody('')), send('GET /a', rawBody(''))),
@@ -180,10 +205,15 @@ const OF_REQUESTS: Record<string, Reference> = {
     groups: group({}, cookies('standard'), get('/cookies?empty'), a),
     sent: ['GET /cookies?empty', 'GET /a | a="x y"; b=xy; c="x y"; d="1,2"; e={k:1}'],
   },
-  'the policy netscape returns cookies as they came': {
-    groups: group({}, cookies('netscape'), get('/cookies'), a),
-    sent: ['GET /cookies', 'GET /a | a="x y"; b="xy"; c=x y; d=1,2; e={"k":1}'],
-  },
+  ...Object.fromEntries(
+    ['netscape', 'compatibility', 'default'].map((policy) => [
+      `the policy ${policy} returns cookies as they came, except for empty ones`,
+      {
+        groups: group({}, cookies(policy), get('/cookies?empty'), a),
+        sent: ['GET /cookies?empty', 'GET /a | a="x y"; b="xy"; c=x y; d=1,2; e={"k":1}'],
+      },
+    ]),
+  ),
 }
 
 const OF_VALUES: Record<string, Reference> = {
@@ -225,6 +255,10 @@ const OF_VALUES: Record<string, Reference> = {
       matches('$.text', '1.50'),
     ),
     sent: gets('json json json json'),
+  },
+  'an extractor tells 5.0 from 5': {
+    groups: group({}, get('/json', json('a;b', '$.round;$.id', '1;1', 'x;x')), show('${a} ${b}')),
+    sent: ['GET /json', shown('5.0 5')],
   },
   'a whole number has no fraction': {
     groups: group({}, matches('$.whole', '3.0'), matches('$.price', '1.50')),

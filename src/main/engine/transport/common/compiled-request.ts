@@ -40,7 +40,7 @@ export interface CompiledRequest {
   routes?: Pick<TransportSpec, 'resolve' | 'connectTo'>
   /** See the fields of `TransportSpec`. */
   followAsGet?: true
-  rewriteCookies?: true
+  rewriteCookies?: true | 'drop-empty'
   /** Name (lower case) of a header with credentials that must not be sent to other hosts. */
   credentialHeader?: string
   /** Its last parameter is such a credential. */

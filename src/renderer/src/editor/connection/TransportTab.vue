@@ -30,13 +30,23 @@ const [proxy, age, passphrase, sni] = [
   optional('passphrase'),
   optional('sni'),
 ]
-const switchOf = (field: 'tlsResumption' | 'followAsGet' | 'rewriteCookies'): WritableComputedRef<boolean> =>
+const switchOf = (field: 'tlsResumption' | 'followAsGet'): WritableComputedRef<boolean> =>
   computed({
     get: () => props.transport[field] === true,
     // Without the field, nodes of earlier releases can run the task.
     set: (on: boolean) => (on ? (props.transport[field] = true) : delete props.transport[field]),
   })
-const [resumes, asGet, rewrites] = [switchOf('tlsResumption'), switchOf('followAsGet'), switchOf('rewriteCookies')]
+const [resumes, asGet] = [switchOf('tlsResumption'), switchOf('followAsGet')]
+const cookieRules = computed(() =>
+  (['none', 'drop-empty', 'all'] as const).map((value) => ({ value, label: t(`rewriteCookies.${value}`) })),
+)
+const cookieRule = computed<'none' | 'drop-empty' | 'all'>({
+  get: () => (props.transport.rewriteCookies === true ? 'all' : props.transport.rewriteCookies || 'none'),
+  set: (chosen) =>
+    chosen === 'none'
+      ? delete props.transport.rewriteCookies
+      : (props.transport.rewriteCookies = chosen === 'all' || chosen),
+})
 const scopes = computed(() =>
   (['auto', 'shared', 'user', 'iteration'] as const).map((value) => ({ value, label: t(`connectionScope.${value}`) })),
 )
@@ -81,12 +91,14 @@ function optional(name: 'proxy' | 'connectionAge' | 'passphrase' | 'sni') {
         :label="t('transport.followAsGet')"
         :note="t('transport.followAsGetNote')"
       />
-      <SwitchField
-        v-if="isHttp"
-        v-model="rewrites"
-        :label="t('transport.rewriteCookies')"
-        :note="t('transport.rewriteCookiesNote')"
-      />
+      <LabelledControl v-if="isHttp" beside :label="t('transport.rewriteCookies')">
+        <ChoiceSelect
+          v-model="cookieRule"
+          data-path="transport.rewriteCookies"
+          :options="cookieRules"
+          :label="t('transport.rewriteCookies')"
+        />
+      </LabelledControl>
     </section>
     <section>
       <SectionTitle class="title" :title="t('transport.routes')" :note="t('transport.routesNote')" />
