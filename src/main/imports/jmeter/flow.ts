@@ -113,6 +113,9 @@ export class FlowReader {
         this.#parts.data.addExample(`draw.${name}`, text)
       for (const one of blocksIn(repeated)) if ('set' in one) this.#parts.data.addExample(`step.${one.set}`, one.value)
       if (isStage && !isSequence(once)) this.#parts.notes.skip(this.#group.name, 'plain-setup')
+      const hasOwnPause = [...this.#group.all()].some(({ type }) => /Timer$|^TestAction$/.test(type))
+      if (isStage && hasOwnPause && blocksIn(once).some(isPause))
+        this.#parts.notes.skip(this.#group.name, 'setup-pauses')
       if (hasOnlyTcp && blocksIn(repeated).length > 0) this.#parts.notes.skip(this.#group.name, 'only-request')
       const lists = [once, hasOnlyTcp ? stepsIn(repeated) : repeated]
       return (selected) => selectedFlow(lists, selected, writer, this.#stage ?? 'user')

@@ -81,7 +81,11 @@ export class PlanLimits {
     if (throughput <= 0) return null
     if (type === 'PreciseThroughputTimer') {
       const seconds = Math.max(1, values.number(properties.text('throughputPeriod'), 3600))
-      return { rate: this.#rateOf(timer, throughput / seconds), per: 'scenario', mode: 'catch-up' }
+      // It plans a whole number of turns for each period of its duration, and has no use for these two settings.
+      properties.ignore('exactLimit', 'allowedThroughputSurplus')
+      const planned = values.number(properties.text('duration'))
+      const perSecond = planned > 0 ? Math.ceil((throughput / seconds) * planned) / planned : throughput / seconds
+      return { rate: this.#rateOf(timer, perSecond), per: 'scenario', mode: 'catch-up' }
     }
     const written = properties.text('calcMode').trim().toLowerCase()
     const [, mode] = MODES.find(([name], i) => [name, String(i), `calcmode.${i + 1}`].includes(written)) ?? MODES[0]!

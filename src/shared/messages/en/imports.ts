@@ -272,6 +272,8 @@ export const imports = {
   'imports.skipped.fewer-rounds': 'It is repeated at most {most} times.',
   'imports.skipped.whole-child': 'The chosen child is executed whole, and no other replaces it if it sends nothing.',
   'imports.skipped.plain-setup': 'Each of its requests is sent once, without its controllers and changing variables.',
+  'imports.skipped.setup-pauses':
+    'Its requests are sent without their pauses. To wait before the load, give the thread groups a startup delay.',
   'imports.skipped.pause-spread': 'The pauses have the same mean as in JMeter, but vary less.',
   'imports.skipped.default-timeout':
     'JMeter waits for these responses without a limit. Beside WebSocket steps, the default timeout applies.',

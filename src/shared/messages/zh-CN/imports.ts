@@ -240,6 +240,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.fewer-rounds': '最多重复 {most} 次。',
   'imports.skipped.whole-child': '选中的子元素会完整执行；即使它不发送请求，也不会改选其他子元素。',
   'imports.skipped.plain-setup': '其中每个请求只发送一次，不使用其控制器和会变化的变量。',
+  'imports.skipped.setup-pauses': '其中的请求发送时没有停顿。若要在负载开始前等待，请为线程组设置启动延迟。',
   'imports.skipped.pause-spread': '暂停的平均时长与 JMeter 相同，但波动较小。',
   'imports.skipped.default-timeout': 'JMeter 会无限期等待这些响应；与 WebSocket 步骤一起使用时，采用默认超时。',
   'imports.skipped.sync-timer':

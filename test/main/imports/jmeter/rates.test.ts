@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { skippedOf } from '../imported.ts'
+import { stage } from './code-plans.ts'
 import { element, group, http, importPlan, plan } from './plan-text.ts'
 
 const [a, b] = [http('A', 'GET /a'), http('B', 'GET /b')]
@@ -19,6 +20,10 @@ it.each([
   [
     element('PreciseThroughputTimer', 'Pace', { throughput: '7200', throughputPeriod: 3600 }),
     { rate: 2, per: 'scenario', mode: 'catch-up' },
+  ],
+  [
+    element('PreciseThroughputTimer', 'Pace', { throughput: '1', throughputPeriod: 3, duration: '4', exactLimit: 9 }),
+    { rate: '30/m', per: 'scenario', mode: 'catch-up' },
   ],
 ])('a throughput timer is a rate limit, and leaves the users as they are (%#)', async (timer, pace) => {
   const result = await importPlan(plan({}, group(ENDLESS, timer, a, b)))
@@ -46,6 +51,13 @@ it('a user takes its turn before the pause of a sampler, whether that sends a re
   const waits = [{ rateLimit: 'pace' }, { pause: '500ms' }]
   expect(spec.flow).toEqual([...waits, 'A', ...waits])
   expect(spec.steps![0]).not.toHaveProperty('rateLimit')
+})
+
+it('the pauses of a setUp group that becomes the setup are reported', async () => {
+  const pause = element('ConstantTimer', 'Wait', { 'ConstantTimer.delay': '500' })
+  const reasons = async (...parts: string[]) => Object.values(skippedOf(await importPlan(plan({}, ...parts))))
+  expect(await reasons(stage('Setup', 1, pause, a), group(ENDLESS, b))).toEqual(['setup-pauses'])
+  expect(await reasons(stage('Setup', 1, a), group(ENDLESS, pause, b))).toEqual([])
 })
 
 it('Start Next Thread Loop skips the remaining pauses, and is reported only for a login', async () => {
