@@ -1,5 +1,6 @@
 import { STATUS_CODES } from 'node:http'
 import { formatCheck, parseCheck } from '../../../shared/task/expressions/check.ts'
+import { withLooseFilters } from '../../java/json-filters.ts'
 import { isJson } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { escaped, jsonPathOf } from '../common/extractions.ts'
@@ -37,7 +38,7 @@ export function checksIn(scope: readonly PlanElement[], values: AssertedValues, 
 }
 
 function validChecks(element: PlanElement, values: AssertedValues, notes: ImportNotes): string[] {
-  const written = checksOf(element, values)?.map((check) => check && withVariables(check))
+  const written = checksOf(element, values)?.map((check) => check && withLooseFilters(withVariables(check)))
   if (written === undefined) return []
   // An assertion can also apply to a variable, or to redirects and the files of a page.
   const subject = element.properties.text('Assertion.scope')

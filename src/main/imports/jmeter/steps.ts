@@ -1,6 +1,7 @@
 import { stepsIn } from '../../../shared/task/steps/flow.ts'
 import { MAX_STEPS } from '../../../shared/task/steps/steps.ts'
 import type { AuthSpec, FlowPart, RequestSpec, StepSpec } from '../../../shared/task/task.ts'
+import { withLooseFilters } from '../../java/json-filters.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
 import { onlySteps, withKnownValues } from '../common/flow-parts.ts'
 import { ImportNotes, type ImportOptions } from '../common/notes.ts'
@@ -139,7 +140,7 @@ export class GroupSteps {
     const entries = Object.entries(extract).map(([name, written]): [string, string] => {
       const expression = withSelectorVariables(written, (text) => values.asserted(text, place, () => false))
       if (expression === null) notes.skip(`${draft.element.place}: ${name}`, 'extraction')
-      return [name, expression ?? written]
+      return [name, withLooseFilters(expression ?? written)]
     })
     return Object.fromEntries(entries)
   }

@@ -16,7 +16,7 @@ export interface Reference {
   notes?: string[]
 }
 
-const DOCUMENT = `{"id":5,"big":12000000.0,"short":1.2E7,"price":1.50,"text":"1.50","whole":3,"round":5.0,
+const DOCUMENT = `{"id":5,"big":12000000.0,"short":1.2E7,"price":1.50,"text":"1.50","whole":3,"round":5.0,"seats":[{"row":"3","at":"aisle"},{"row":"x","at":"door"}],
   "items":[{"n":1,"tag":"a"},{"n":2,"tag":"b"},{"n":3,"tag":"b"}]}`
 
 /** `/moved/N` redirects with the status N, and has a body. */
@@ -245,6 +245,21 @@ const OF_VALUES: Record<string, Reference> = {
       show('${a} ${b} ${c} ${d}'),
     ),
     sent: [...gets('json json'), shown('3 b 3 2')],
+  },
+  'in a filter, a number equals its text': {
+    groups: group(
+      {},
+      get('/json', json('n;tag', '$.whole;$.items[0].tag', '1;1', 'x;x')),
+      get(
+        '/json',
+        json('a;b', `$.items[?(@.n == '2')].n;$.seats[?(@.row == 3)].at`, '1;1', 'x;x'),
+        json('c;d', `$.items[?(@.n == '\${n}')].n;$.items[?(@.tag == '\${tag}')].n`, '1;1', 'x;x'),
+        json('e', `$.items[?(@.n != "1" && @.tag != '@.n == 1')].n`, '1', 'x'),
+      ),
+      matches(`$.items[?(@.n == '1')].tag`, 'a'),
+      show('${a} ${b} ${c} ${d} ${e}'),
+    ),
+    sent: [...gets('json json json'), shown('2 aisle 3 1 2')],
   },
   'a pattern sees a number as Java writes it': {
     groups: group(

@@ -1,6 +1,7 @@
 import { inputError } from '../../../../shared/errors.ts'
 import { parseExtraction, type Extraction } from '../../../../shared/task/expressions/extraction.ts'
 import { compileSelector } from '../../../content/selectors.ts'
+import { withLooseFilters } from '../../../java/json-filters.ts'
 import { htmlValues } from '../../iteration/html-values.ts'
 import { JsonReader } from '../../json/json-reader.ts'
 import { compileGroupFinder } from '../../transport/common/pattern.ts'
@@ -35,7 +36,7 @@ export function regexMatches(pattern: string, text: string, max: number): (strin
 }
 
 const jsonFinder = cached((path) => {
-  const extraction = extractionOf(path)
+  const extraction = extractionOf(withLooseFilters(path))
   if (extraction.source !== 'json') throw new TypeError(`${path} is no JSON path`)
   const json = new JsonReader()
   const place = json.add(extraction.path, 'code')
