@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { element, group, headers, http, rawBody } from '../../main/imports/jmeter/plan-text.ts'
+import { once } from '../../main/imports/jmeter/thread-elements.ts'
 import { runIn, STAMPEDE, writeFiles, type Cases } from '../programs.ts'
 import { record } from '../recording-server.ts'
 import { assertSameLoad } from '../same-load.ts'
@@ -51,6 +52,9 @@ const PLANS: Record<string, string> = {
   'no keep-alive': group({ loops: 3 }, closing),
   'continuing after errors': group({ users: 2, loops: 2 }, broken, get('/status/503')),
   'the next loop after an error': onError('startnextloop', group({ users: 2, loops: 2 }, a, broken, login)),
+  'a failed login is repeated in the next loop': onError('startnextloop', group({ loops: 3 }, once(broken), a)),
+  'so is a later Once Only controller': onError('startnextloop', group({ loops: 3 }, a, once(login, broken), a)),
+  'but not after an error outside of it': onError('startnextloop', group({ loops: 3 }, a, once(login), broken)),
   'stopping a thread after a failed assertion': onError(
     'stopthread',
     group({ users: 2 }, get('/a', status('201', false)), login),

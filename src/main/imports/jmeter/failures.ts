@@ -22,8 +22,7 @@ export function onFailureOf(sampler: Sampler, group: PlanElement, notes: ImportN
   const action = actionOf(sampler, group, notes)
   // Any other value would keep the run from starting.
   if (!isOfUser(sampler)) return action === 'continue' ? { onFailure: 'continue' } : {}
-  // A failed login is repeated, so its pauses stay.
-  return sampler.once === 'user' && action !== 'continue' ? {} : asOnFailure(action, group)
+  return asOnFailure(action, group)
 }
 
 /** The same for a sampler that only executes code. */
@@ -52,8 +51,6 @@ export function stopsOf(
   const leaving = isOnce ? [] : having('stopthread')
   const isOnlyUser = users === 1 && (groups?.length ?? 1) === 1
   if (leaving.length > 0 && !isOnlyUser) notes.skip(`${group.name}: stopthread`, 'after-error')
-  if (!isOnce && having('startnextloop').some(({ once }) => once === 'user'))
-    notes.skip(`${group.name}: startnextloop`, 'next-loop')
   const stopping = [...having('stoptest'), ...(isOnlyUser ? leaving : [])]
   // Where failures do not end iterations, the stopped ones are those that a script has ended.
   const isStoppedByScript =

@@ -116,7 +116,8 @@ export class FlowWriter {
         return this.write(node.start, () => this.#parallel(node))
       case 'once': {
         const [parts, done] = [inside(), this.#position(node)]
-        const block = { if: `step.${done} != "done"`, do: [{ set: done, value: 'done' }, ...parts] }
+        // If an error ends the iteration inside it, the next one executes it again.
+        const block = { if: `step.${done} != "done"`, do: [...parts, { set: done, value: 'done' }] }
         this.onceOnly.set(node, { block, parts })
         return [block]
       }

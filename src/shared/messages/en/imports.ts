@@ -301,8 +301,9 @@ export const imports = {
   'imports.skipped.fresh-cookies':
     'At this rate, each iteration begins without cookies. To keep them, set load.users and cookies: user.',
   'imports.skipped.one-jar': 'It applies to only some requests, but here all requests of a user share its cookies.',
+  // Only saved imports have it.
   'imports.skipped.next-loop':
-    'If a request of the Once Only controller fails, its user repeats it. JMeter goes on without it.',
+    'After an error, a user still waits out the remaining pauses. Import the plan again to skip them.',
   'imports.skipped.after-error': 'After an error, only the iteration ends.',
   'imports.skipped.not-understood': 'It is not understood, and is left out.',
   'imports.skipped.tools-differ': 'The tools for .http files read this differently. It is read as in {tool}.',

@@ -264,7 +264,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.fresh-cookies':
     '在此速率下，每次迭代开始时都没有 Cookie。如需保留，请设置 load.users 和 cookies: user。',
   'imports.skipped.one-jar': '它只作用于部分请求，但这里一个用户的所有请求共用其 Cookie。',
-  'imports.skipped.next-loop': '“仅一次”控制器中的请求失败后，用户会重试它；JMeter 则不再重试。',
+  'imports.skipped.next-loop': '出错后，用户仍会等完剩余的停顿。重新导入计划即可跳过这些停顿。',
   'imports.skipped.after-error': '出错后只结束当前迭代。',
   'imports.skipped.not-understood': '无法理解，已略去。',
   'imports.skipped.tools-differ': '各种 .http 工具对此的理解不同。这里按 {tool} 的方式处理。',

@@ -60,7 +60,7 @@ it('the pauses of a setUp group that becomes the setup are reported', async () =
   expect(await reasons(stage('Setup', 1, a), group(ENDLESS, pause, b))).toEqual([])
 })
 
-it('Start Next Thread Loop skips the remaining pauses, and is reported only for a login', async () => {
+it('Start Next Thread Loop skips the remaining pauses, and repeats a Once Only controller that has failed', async () => {
   const pause = element('ConstantTimer', 'Wait', { 'ConstantTimer.delay': '500' })
   const restarting = (...parts: string[]) =>
     importPlan(plan({}, group({ ...ENDLESS, name: 'G' }, ...parts).replace('>continue<', '>startnextloop<')))
@@ -68,8 +68,8 @@ it('Start Next Thread Loop skips the remaining pauses, and is reported only for 
   expect(paused.spec.steps!.map(({ onFailure }) => onFailure)).toEqual(['next-iteration', 'next-iteration'])
   expect(skippedOf(paused)).toEqual({})
   expect((await restarting(a, b)).spec.steps!.map(({ onFailure }) => onFailure)).toEqual([undefined, undefined])
-  const login = await restarting(element('OnceOnlyController', 'Once', {}, a), b)
-  expect(skippedOf(login)).toEqual({ 'G: startnextloop': 'next-loop' })
+  const later = await restarting(b, element('OnceOnlyController', 'Once', {}, a))
+  expect(later.spec.flow).toMatchObject(['B', { do: ['A', { value: 'done' }] }])
 })
 
 it('timers with a shared mode are one limit, and are reported if their rates differ', async () => {
