@@ -248,9 +248,7 @@ test('the result of a script lists the servers that it has reached, and warns of
   const { stdout } = await runCommand(['run', 'a.js', '--json', '--environment', 'staging'], { dataDir, cwd: root })
   expect(JSON.parse(stdout)).toMatchObject({
     run: { servers: [OWN, LOGIN] },
-    ending: {
-      warnings: [{ text: `The script sent requests to ${OWN}, which the environment "staging" does not mention.` }],
-    },
+    ending: { warnings: [{ text: `Requests went to ${OWN}, which the environment "staging" does not mention.` }] },
   })
 })
 

@@ -1,6 +1,6 @@
-import { withCodeServers } from './code-environment.ts'
+import { withCodeServers, withStepServers } from './code-environment.ts'
 import { valuesOf, type ResolvedEnvironment } from './environment.ts'
-import { fillHosts, hasHostVariables, namesTarget, urlsSetBy } from './host-variables.ts'
+import { fillHosts, hasHostVariables, namesTarget, readsInHost, urlsSetBy } from './host-variables.ts'
 import { movedModules, readsTarget, scriptPlaces } from './script-servers.ts'
 import {
   isSamePlace,
@@ -9,6 +9,7 @@ import {
   movedTask,
   movedUrl,
   serverPlace,
+  valueServers,
   type Moves,
   type Place,
 } from './servers.ts'
@@ -43,14 +44,27 @@ export function withHosts(spec: TaskSpec, environment: RunEnvironment | null): T
 export function withServers(spec: TaskSpec, environment: RunEnvironment, written: Fields): TaskSpec {
   if (spec.script !== undefined) return valid(movedScript(spec, spec.script, environment), environment)
   if ((environment.target ?? environment.servers) === undefined) return spec
+  requireWrittenServer(spec, environment, written)
   const isOverridden = environment.hasTargetFlag === true && !namesTarget(written)
   const placed = isOverridden ? [] : urlsSetBy(written, valuesOf(environment)).map(serverPlace)
   const isOpen = (place: Place): boolean => !placed.some((one) => isSamePlace(one, place))
   const all = movesOf(environment, namesTarget(written) ? [] : mainPlaces({ ...spec }).filter(isOpen))
   const moves: Moves = (place) => (isOpen(place) ? all(place) : undefined)
   for (const url of requestUrls({ ...spec })) refusePath(url, moves, environment)
-  const moved = valid(movedContent(movedTask({ ...spec }, moves), moves), environment)
-  return withCodeServers(moved, spec, moves, Object.keys(environment.servers ?? {}))
+  const listed = Object.keys(environment.servers ?? {})
+  const moved = valid(movedContent(movedTask(withStepServers(spec, moves, listed), moves), moves), environment)
+  return withCodeServers(moved, spec, moves, listed)
+}
+
+/** Otherwise all of the load would go to other servers than the user has asked for. */
+function requireWrittenServer(spec: TaskSpec, environment: RunEnvironment, written: Fields): void {
+  const servers = valueServers({ ...spec }).join(', ')
+  if (servers === '' || environment.target === undefined || mainPlaces({ ...spec }).length > 0) return
+  const isSet = requestUrls(written).some((url) => readsInHost(url, valuesOf(environment)))
+  if (isSet || Object.keys(environment.servers ?? {}).length > 0) return
+  throw new AppError('bad-input', msg('environment.onlyValues', { source: environmentLabel(environment), servers }), {
+    hint: msg('environment.listValues'),
+  })
 }
 
 /** How messages call an environment. */

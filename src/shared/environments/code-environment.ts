@@ -9,7 +9,7 @@ import { valuesOf, type ResolvedEnvironment } from './environment.ts'
 import { filledUrl } from '../task/request/filled-url.ts'
 import { quotedServers } from './script-servers.ts'
 import { listedUrl, movedUrl, serverPlace, urlOrigin, type Moves } from './servers.ts'
-import { mapParts, mapUrls, objectFields } from './task-urls.ts'
+import { mapParts, mapUrls, objectFields, type Fields } from './task-urls.ts'
 
 /** Gives the code of steps the variables and servers of an environment. Its text is never changed. */
 
@@ -111,44 +111,54 @@ export function reachedByCode(spec: TaskSpec): string[] {
 }
 
 /**
- * Lets links, servers from values and the requests of code follow those of the steps. Their addresses show only in the run, so every server that moves is
- * listed, with both schemes.
+ * Lets the requests of code follow those of the steps.
  * @param before the task with its former servers.
  * @param listed the servers that the environment replaces by name.
  */
 export function withCodeServers(spec: TaskSpec, before: TaskSpec, moves: Moves, listed: readonly string[]): TaskSpec {
-  const hasLinks = [spec, ...Object.values(spec.scenarios ?? {})].some(findsServers)
-  if (!hasStepCode(spec) && !hasLinks) return spec
+  if (!hasStepCode(spec)) return spec
+  const moved = knownOrigins(before, listed)
+    .map((from) => [from, movedUrl(from, moves)] as const)
+    .filter(([from, to]) => from !== to)
+  if (moved.length === 0) return spec
+  // An address that has been moved into a path of its own server must not be moved again.
+  const arrived = moved.flatMap(([from, to]) => (to.startsWith(`${from}/`) ? [[to, to] as const] : []))
+  return withCodeFields(spec, ({ servers = {} }) => ({
+    servers: { ...Object.fromEntries([...arrived, ...moved]), ...ofEach(servers, (to) => movedUrl(to, moves)) },
+  }))
+}
+
+/** The same for links and for servers from values. @param spec with its former servers. */
+export function withStepServers(spec: TaskSpec, moves: Moves, listed: readonly string[]): Fields {
+  if (![spec, ...Object.values(spec.scenarios ?? {})].some(findsServers)) return { ...spec }
+  const origins = knownOrigins(spec, listed)
+  return mapParts(spec, (part) => {
+    const url = String(objectFields(part['request'])['url'])
+    if ('load' in part || (followedValue(url) ?? runServerOf(url)) === null) return part
+    // If only the port is a value, the host moves with the URL, and the step then asks for the new one.
+    const [former, host] = [serverPlace(url).host, serverPlace(movedUrl(url, moves)).host]
+    const isRenamed = runServerOf(url) !== null && host !== former
+    const moved = origins
+      .filter((from) => !isRenamed || serverPlace(from).host === former)
+      .map((from) => [isRenamed ? from.replace(`//${former}`, `//${host}`) : from, urlOrigin(movedUrl(from, moves))])
+      .filter(([from, to]) => from !== to)
+    return moved.length === 0 ? part : { ...part, servers: Object.fromEntries(moved) as Fields }
+  })
+}
+
+/** Addresses that show only in the run are looked up, so every server that could move is listed, with both schemes. */
+function knownOrigins(spec: TaskSpec, listed: readonly string[]): string[] {
   const urls = listed.map(listedUrl)
-  mapUrls({ ...before }, (url) => String(urls.push(url)))
-  urls.push(...serversIn(before))
-  const workloads = [before, ...Object.values(before.scenarios ?? {})]
-  urls.push(...workloads.flatMap(({ vars = {} }) => Object.values(vars)), ...Object.values(before.env ?? {}))
-  urls.push(...variableTextsIn(before).map(({ text }) => text))
+  mapUrls({ ...spec }, (url) => String(urls.push(url)))
+  urls.push(...serversIn(spec))
+  const workloads = [spec, ...Object.values(spec.scenarios ?? {})]
+  urls.push(...workloads.flatMap(({ vars = {} }) => Object.values(vars)), ...Object.values(spec.env ?? {}))
+  urls.push(...variableTextsIn(spec).map(({ text }) => text))
   const addresses = urls.flatMap((url) => {
     const { host, port } = serverPlace(url)
     return host === ''
       ? []
       : ['http', 'https'].map((scheme) => `${scheme}://${host.replace(/^.*@/, '')}${port && `:${port}`}`)
   })
-  const moved = originsOf(addresses)
-    .map((from) => [from, movedUrl(from, moves)] as const)
-    .filter(([from, to]) => from !== to)
-  if (moved.length === 0) return spec
-  // An address that has been moved into a path of its own server must not be moved again.
-  const arrived = moved.flatMap(([from, to]) => (to.startsWith(`${from}/`) ? [[to, to] as const] : []))
-  const linked = hasLinks ? withLinkServers(spec, moved) : spec
-  if (!hasStepCode(spec)) return linked
-  return withCodeFields(linked, ({ servers = {} }) => ({
-    servers: { ...Object.fromEntries([...arrived, ...moved]), ...ofEach(servers, (to) => movedUrl(to, moves)) },
-  }))
-}
-
-function withLinkServers(spec: TaskSpec, moved: readonly (readonly [from: string, to: string])[]): TaskSpec {
-  const servers = Object.fromEntries(moved.map(([from, to]) => [from, urlOrigin(to)]))
-  return mapParts(spec, (part) => {
-    const isStep = !('load' in part)
-    const url = String(objectFields(part['request'])['url'])
-    return isStep && (followedValue(url) ?? runServerOf(url)) !== null ? { ...part, servers } : part
-  }) as unknown as TaskSpec
+  return originsOf(addresses)
 }

@@ -3,6 +3,7 @@ import { filledUrl } from '../task/request/filled-url.ts'
 import { hostPart } from '../task/request/url-host.ts'
 import { withoutFirstScenario } from '../task/schema/scenario-schema.ts'
 import { objectFields, mapBases, mapUrls, requestUrls, type Fields } from './task-urls.ts'
+import { usedVariables } from './variables.ts'
 
 /** Variables that name a server, as in `{{vars.base}}/orders`. They are replaced before the run. */
 
@@ -49,6 +50,11 @@ export function fillHosts(task: Fields, given: { env?: Fields; vars?: Fields } =
   ])
   const rest = Object.entries(shared).filter(([name]) => !isDivided || !REQUESTS.includes(name))
   return { ...fill(Object.fromEntries(rest)), scenarios: Object.fromEntries(filled) as Fields }
+}
+
+/** Whether the host of a URL has one of these variables. */
+export function readsInHost(url: string, values: Fields): boolean {
+  return usedVariables({ url: hostPart(url) }).some((name) => Object.hasOwn(values, name))
 }
 
 /** The URLs of a task whose hosts follow from these values alone. */

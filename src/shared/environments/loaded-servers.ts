@@ -1,13 +1,14 @@
 import { reachedByCode } from './code-environment.ts'
 import { valuesOf } from './environment.ts'
-import { fillHosts } from './host-variables.ts'
+import { fillHosts, readsInHost } from './host-variables.ts'
 import { scriptUrls } from './script-servers.ts'
-import { ADDRESS, hostAndPort, urlOrigin } from './servers.ts'
+import { ADDRESS, hostAndPort, urlOrigin, valueServers } from './servers.ts'
 import { mapUrls, requestUrls } from './task-urls.ts'
 import { usedVariables } from './variables.ts'
 import { changingResult, problem, type Problem } from '../errors.ts'
 import { msg } from '../messages/en/start.ts'
-import { endpointOf, hostPart } from '../task/request/url-host.ts'
+import { runServerOf } from '../task/request/run-server.ts'
+import { endpointOf } from '../task/request/url-host.ts'
 import { routeTo } from '../task/running/route.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import { hasCode } from '../task/code.ts'
@@ -47,13 +48,14 @@ export function loadedServers(
   if (!hasEffect(environment, placing, hosts, ofCode))
     return { ...found, warnings: [changingResult(problem('', msg('start.noChange', { source })))] }
   const isScript = spec.script !== undefined
-  const staying = isScript ? [] : otherServers(spec, environment, hosts)
-  if (!hasCode(spec)) return { ...found, warnings: staying }
-  // Only the run shows whether a script or code uses them, and its result then has the serious warning.
+  const staying = isScript ? [] : [...otherServers(spec, environment, hosts), ...ofValues(spec, environment, hosts)]
+  if (!hasCode(spec) && valueServers({ ...spec }).length === 0) return { ...found, warnings: staying }
+  // Only the run shows where a script, code or a value leads, and its result then has the serious warning.
   const others = [...new Set(isScript ? ofSteps : ofCode)].filter((url) => !hosts.includes(hostAndPort(url)))
   const named = problem('', msg('start.serversNamed', { servers: others.slice(0, MAX_SERVERS).join(', '), source }))
   const isExpected = environment.target === undefined && (isScript || hosts.length === 0)
-  const known = [...new Set([...hosts, ...(isScript ? [] : ofSteps.map(hostAndPort))])]
+  const fixed = isScript ? [] : ofSteps.filter((url) => runServerOf(url) === null)
+  const known = [...new Set([...hosts, ...fixed.map(hostAndPort)])]
   return {
     ...found,
     ...(hosts.length > 0 && { environmentHosts: known }),
@@ -83,9 +85,7 @@ function hostsOf(environment: RunEnvironment, { written, filled, spec }: Placing
   const addresses = Object.entries(values).flatMap(([name, value]) =>
     (environment.secrets?.includes(name) ? /^(?:http|ws)s?:\/\// : ADDRESS).test(value) ? value : [],
   )
-  const isSet = (url: string): boolean =>
-    usedVariables({ url: hostPart(url) }).some((name) => Object.hasOwn(values, name))
-  const byVariables = requestUrls(fillHosts(mapUrls({ ...written }, (url) => (isSet(url) ? url : ''))))
+  const byVariables = requestUrls(fillHosts(mapUrls({ ...written }, (url) => (readsInHost(url, values) ? url : ''))))
   const before = new Set(urlsOf(filled).map(hostAndPort))
   const named = [...addresses, ...Object.values(environment.servers ?? {}), ...byVariables.filter(Boolean)].map(
     hostAndPort,
@@ -115,13 +115,14 @@ function hasEffect(
   return (
     Object.keys(valuesOf(environment)).some(isRead) ||
     [...urlsOf(spec), ...ofCode].some((url) => hosts.includes(hostAndPort(url))) ||
+    (valueServers({ ...spec }).length > 0 && Object.keys(environment.servers ?? {}).length > 0) ||
     (environment.monitors ?? []).length > 0
   )
 }
 
 /** Logins often stay on their own server, and an environment may only have variables. Both are worth no more than a note. */
 function otherServers(spec: TaskSpec, environment: RunEnvironment, hosts: readonly string[]): Problem[] {
-  const isOther = (url: string): boolean => !hosts.includes(hostAndPort(url))
+  const isOther = (url: string): boolean => runServerOf(url) === null && !hosts.includes(hostAndPort(url))
   const urls: string[] = []
   mapUrls({ ...spec }, (url) => {
     if (isOther(url)) urls.push(url)
@@ -132,4 +133,22 @@ function otherServers(spec: TaskSpec, environment: RunEnvironment, hosts: readon
   const found = problem('', msg('start.serversStay', { servers, source: environmentLabel(environment) }))
   const isLoaded = requestUrls({ ...spec }, ({ once }) => once === undefined).some(isOther)
   return [isLoaded && hosts.length > 0 ? changingResult(found) : found]
+}
+
+/** Says what an environment does to the servers that come from values. */
+function ofValues(spec: TaskSpec, environment: RunEnvironment, hosts: readonly string[]): Problem[] {
+  const steps = workloadsIn(spec).flatMap((one) => one.spec.steps ?? [])
+  const pairs = steps.flatMap(({ request, servers = {} }) =>
+    runServerOf(request.url) === null ? [] : Object.entries(servers),
+  )
+  const changed = pairs.map((pair) => pair.map(hostAndPort)).filter(([from, to]) => from !== to)
+  const moves = [...new Set(changed.map((pair) => pair.join(' → ')))]
+  const all = valueServers({ ...spec })
+  const source = environmentLabel(environment)
+  if (moves.length > 0) {
+    const values = { servers: all.join(', '), source, moves: moves.slice(0, MAX_SERVERS).join(', ') }
+    return [problem('', msg('start.valuesMove', values))]
+  }
+  const servers = all.filter((server) => !hosts.includes(hostAndPort(server))).join(', ')
+  return servers === '' || hosts.length === 0 ? [] : [problem('', msg('start.valuesStay', { servers, source }))]
 }

@@ -1,4 +1,5 @@
 import { isRecord, mapStrings } from '../records.ts'
+import { EXPRESSIONS } from '../task/masking.ts'
 import { protocolOf, SCHEMES } from '../task/protocol.ts'
 import { isStage } from '../task/steps/steps.ts'
 import { mapBases, mapParts, mapUrls, requestUrls, type Fields } from './task-urls.ts'
@@ -38,11 +39,14 @@ export function serverText(server: URL): string {
 
 /**
  * The server that most requests of the iterations go to; several if hosts tie. Logins only decide a tie, and the setup
- * and the teardown do not count, because they often go to another server.
+ * and the teardown do not count, because they often go to another server. A server from a value can stand for many, so
+ * it is never the main one.
  */
 export function mainPlaces(task: Fields): Place[] {
-  const repeated = requestUrls(task, ({ once }) => once === undefined).map(serverPlace)
-  const all = requestUrls(task, (step) => !isStage(step)).map(serverPlace)
+  const placesOf = (counts: (step: Fields) => boolean): Place[] =>
+    requestUrls(task, counts).flatMap((url) => (runServerOf(url) === null ? serverPlace(url) : []))
+  const repeated = placesOf(({ once }) => once === undefined)
+  const all = placesOf((step) => !isStage(step))
   const hosts = mostFrequent(repeated.length > 0 ? repeated : all, 'host')
   return mostFrequent(
     all.filter(({ host }) => hosts.includes(host)),
@@ -122,6 +126,22 @@ export function hostAndPort(address: string): string {
 /** Scheme, host and port. */
 export function urlOrigin(url: string): string {
   return `${url.slice(0, url.indexOf('://')).toLowerCase()}://${runServerOf(url) ?? hostAndPort(url)}`
+}
+
+/** The servers of a task that come from values of the run, as written: `https://{{shops.host}}`. */
+export function valueServers(task: Fields): string[] {
+  return [...new Set(requestUrls(task).flatMap((url) => (runServerOf(url) === null ? [] : urlOrigin(url))))]
+}
+
+/** @param hosts results of {@link hostAndPort}. A variable in one of them stands for any value. */
+export function isAmongHosts(server: string, hosts: readonly string[]): boolean {
+  const patternOf = (host: string): string =>
+    host
+      .replace(EXPRESSIONS, '\0')
+      .replace(/[^\w\0:-]/g, '\\$&')
+      .replace(/:\0$/, '(?::\\d+)?')
+      .replaceAll('\0', '.*')
+  return hosts.some((host) => new RegExp(`^${patternOf(host)}$`).test(hostAndPort(server)))
 }
 
 export function isSamePlace(one: Place, other: Place): boolean {

@@ -3,11 +3,11 @@ import type { Translatable } from '../messages/message.ts'
 
 /** What is known about a run before it starts. It is shown then, and stored with the run. */
 export interface Preparation {
-  /** The servers that get requests, such as `https://shop.example`. A script can reach others than these. */
+  /** The servers that get requests, such as `https://shop.example` or `https://{{shops.host}}`. A script can reach others. */
   servers: string[]
   /** Further servers that the code of steps names. Only the run shows whether they get requests. */
   codeServers?: string[]
-  /** Only for a script or code: the hosts and ports that its environment names. Reaching others gives a warning. */
+  /** Only if the run finds its servers: the hosts and ports that its environment names. Reaching others gives a warning. */
   environmentHosts?: string[]
   /** The name of the only machine of a cluster that sends the run, because the servers are its own. */
   machine?: string
@@ -34,8 +34,15 @@ export interface StartWarning extends Translatable {
   changesResult?: true
 }
 
+/** Without the servers from values, which only the run shows. */
+export function fixedServers({ servers }: { servers: readonly string[] }): string[] {
+  return servers.filter((server) => !server.includes('{{'))
+}
+
 /** Advice that screens show before a run has ended, because it may be a reason to stop it. */
 const URGENT_ADVICE = [
+  'start.valuesMove',
+  'start.valuesStay',
   'start.staysHere',
   'start.loopbackNamed',
   'start.loopbackMonitor',

@@ -6,6 +6,7 @@ import {
   serversOfRun,
   type RunServers,
 } from '../../../shared/compare/run-servers.ts'
+import { fixedServers } from '../../../shared/task/preparation.ts'
 import type { Api } from '../../../shared/contract/contract.ts'
 import { AppError, explanationOf } from '../../../shared/errors.ts'
 import type { RunFilter } from '../../../shared/results/views/run-filter.ts'
@@ -288,8 +289,9 @@ export async function readBaseline(
   api: Pick<Api, 'run.get' | 'run.list' | 'run.summary'>,
   environment = '',
   variant: LoadVariant = {},
-  own: RunServers = { servers: [] },
+  prepared: RunServers = { servers: [] },
 ): Promise<ComparableRun | null> {
+  const own = { servers: fixedServers(prepared), machine: prepared.machine }
   const store = {
     runs: (filter: RunFilter) => api['run.list'](filter),
     run: (id: string) => api['run.get']({ id }).then(({ run }) => run, orNone),

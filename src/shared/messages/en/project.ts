@@ -54,6 +54,9 @@ export const project = {
   'environment.mainUnclear': 'It is not clear which server {source} should replace: {hosts}.',
   'environment.listServers':
     'Write the server as {{env.TARGET}} in a task or __ENV.TARGET in a script, or list the others in an environment.',
+  'environment.onlyValues': 'There is no server that {source} could replace: {servers} comes from a value of the run.',
+  'environment.listValues':
+    'List each of its values under servers in an environment, or write the server as {{env.TARGET}}.',
   'environment.noServer': 'The script contains no address that {source} could replace.',
   'environment.useTarget': 'Use __ENV.TARGET for the server in the script.',
   'environment.taskInvalid': 'The task cannot run with {source}.',

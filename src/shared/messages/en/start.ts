@@ -45,7 +45,9 @@ export const start = {
   'start.secretProperty':
     'The secret {name} of the environment does not reach the property of the plan. Read it with __P, without a default.',
   'start.serversStay': 'Requests stay on {servers}, which {source} does not mention.',
-  'start.serversReached': 'The script sent requests to {servers}, which {source} does not mention.',
+  'start.serversReached': 'Requests went to {servers}, which {source} does not mention.',
+  'start.valuesMove': 'The run finds the server of {servers}. Of its values, {source} replaces only these: {moves}.',
+  'start.valuesStay': 'The run finds the server of {servers}, and {source} replaces none of its values.',
   'start.onlyEnvironment': 'The environment {name} of the collection is used. To run without it, add --env "".',
   'start.needsEnvironment':
     'The script is stored without its options, because it fails without an environment. {reason}',

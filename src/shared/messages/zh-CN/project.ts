@@ -47,6 +47,8 @@ export const project: Record<keyof typeof english, string> = {
   'environment.mainUnclear': '无法确定{source}应替换哪台服务器：{hosts}。',
   'environment.listServers':
     '请在任务中用 {{env.TARGET}}、在脚本中用 __ENV.TARGET 表示服务器，或在环境中列出其他服务器。',
+  'environment.onlyValues': '没有可供{source}替换的服务器：{servers} 取自运行中的值。',
+  'environment.listValues': '请在环境的 servers 中列出它的每个取值，或将服务器写成 {{env.TARGET}}。',
   'environment.noServer': '脚本中没有可由{source}替换的地址。',
   'environment.useTarget': '请在脚本中用 __ENV.TARGET 表示服务器。',
   'environment.taskInvalid': '该任务无法使用{source}运行。',

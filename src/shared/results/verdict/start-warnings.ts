@@ -1,4 +1,4 @@
-import { hostAndPort } from '../../environments/servers.ts'
+import { isAmongHosts } from '../../environments/servers.ts'
 import { msg } from '../../messages/en/start.ts'
 import { texts } from '../../messages/message.ts'
 import type { Summary } from '../summary.ts'
@@ -20,12 +20,12 @@ export function withStartWarnings(judged: Judged, preparation: Preparation | und
   }
 }
 
-/** Only the run shows where the requests of a script go. */
+/** Only the run shows where the requests of a script, of code and to servers from values go. */
 function otherServers(
   { environmentHosts }: Preparation,
   { servers = [], environment = '' }: Summary['run'],
 ): StartWarning[] {
-  const others = servers.filter((server) => environmentHosts?.includes(hostAndPort(server)) === false)
+  const others = servers.filter((server) => environmentHosts !== undefined && !isAmongHosts(server, environmentHosts))
   const text = msg('start.serversReached', {
     servers: others.join(', '),
     source: environmentLabel({ name: environment }),

@@ -1,5 +1,6 @@
 import { msg } from '../../messages/en/results.ts'
 import type { LoadPlan } from '../../task/load/load.ts'
+import { fixedServers } from '../../task/preparation.ts'
 import { hasScenarios, scenarioTasks } from '../../task/scenarios/scenarios.ts'
 import { isSingleRequest, rateUnit } from '../../task/steps/steps.ts'
 import type { Task, TaskSpec } from '../../task/task.ts'
@@ -45,7 +46,7 @@ export function newRun(
     // The runs of scenarios have other ids, so only the whole run gets it.
     ...(preparation?.runId === id && {
       preparation,
-      ...(spec.script === undefined && { servers: preparation.servers }),
+      ...(spec.script === undefined && { servers: fixedServers(preparation) }),
     }),
   }
 }
