@@ -94,6 +94,8 @@ export function writeParams(request: Sdk.Request, params: RequestParams, hasPart
   const url = URL.parse(params.url)
   if (url === null) throw new Error(`Invalid URL - ${params.url.replace(/[?#].*|(?<=\/\/)[^/]*@/gs, '')}`)
   if (params['searchParams']) url.search = new URLSearchParams(params['searchParams'] as string).toString()
+  // An empty query loses its question mark.
+  if (url.search === '') url.search = ''
   const headers = { ...params.headers }
   const cookie = [(headers['cookie'] ?? []) as string[], Object.entries(cookies).map((pair) => pair.join('='))].flat()
   if (cookie.length > 0) headers['cookie'] = cookie.join('; ')

@@ -38,8 +38,9 @@ export function callUrl(source: Omit<RequestSource, 'files'>): string {
   const { call, values, isKnown, server } = source
   const whole = (text(call.request['url'] ?? call.request['uri']) ?? '').trim().replace(/#[^{}]*$/s, '')
   const isHttp = call.method !== 'WS'
-  // `qs` replaces the query of the URL.
-  const written = isHttp && Object.keys(record(call.request['qs'])).length > 0 ? whole.replace(/\?.*/s, '') : whole
+  // `qs` replaces the query of the URL, and an empty one loses its question mark.
+  const isReplaced = isHttp && Object.keys(record(call.request['qs'])).length > 0
+  const written = whole.replace(isReplaced ? /\?.*/s : /(?<=^[^?]*)\?$/, '')
   const parts = withFixedStart(values.parts(written, isKnown))
   const [first = ''] = parts
   const query = queryOf(source, written.includes('?'))

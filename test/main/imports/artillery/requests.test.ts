@@ -12,6 +12,7 @@ describe('a request of an Artillery script', () => {
       { get: { url: '/a?x=1', qs: { q: 'tea & milk', tag: ['a', 'b'] } } },
       { url: 'http://shop.test/a?q=tea%20%26%20milk&tag=a&tag=b' },
     ],
+    ['an empty query', { get: { url: '/a?' } }, { url: 'http://shop.test/a' }],
     ['another server', { get: { url: 'https://other.test/a' } }, { url: 'https://other.test/a' }],
     ['a variable as server', { get: { url: '{{ api }}/a' } }, { url: 'https://api.test/v1/a' }],
     [

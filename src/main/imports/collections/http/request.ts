@@ -22,7 +22,8 @@ export function httpRequest(place: RequestPlace, environment: HttpEnvironment): 
   if (request.method === 'GRAPHQL' && /^wss?:/i.test(place.expanded(request.url))) notes.skip(name, 'websocket')
   return {
     method: request.method === 'GRAPHQL' ? 'POST' : request.method || 'GET',
-    url: raw,
+    // httpyac drops the question mark of an empty query.
+    url: raw.replace(/^([^?]*)\?$/, '$1'),
     header: headers.map(([key, value]) => ({ key: converted(key), value: converted(value) })),
     body: httpBody(place),
     auth,

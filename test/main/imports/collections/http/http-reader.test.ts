@@ -44,6 +44,10 @@ describe.each([false, true])('a file without scripts (executed: %s)', (executes)
     return sent
   }
 
+  test('sends no question mark without a query', async () => {
+    expect(await sends('GET {{host}}/a?')).toEqual(await sends('GET {{host}}/a'))
+  })
+
   test('has comments, continued URLs, and examples of responses', async () => {
     const text = `/*\nGET /no\n*/\nget {{host}}/a/:id HTTP/1.1\n  /b\n  ?c=1\n&d=2\n// X-Off: 1\nX-On : 1\n\nHTTP/1.1 200 OK\n\n{}
 ### Second\nPOST /e\n\n\n one\n# no\n\ntwo\n\n>> out.json\n`
