@@ -15,6 +15,7 @@ import { hasStepCode } from '../../shared/task/code.ts'
 import { loadedServers } from '../../shared/environments/loaded-servers.ts'
 import type { PreparedTask, WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import { scrubberOf, scrubberOfScript } from '../engine/request/scrubber.ts'
+import { unusedCertificates } from '../../shared/environments/unused-certificates.ts'
 import { environmentOf } from './fields/environment.ts'
 import { withProxy } from './fields/connection.ts'
 import { flagWarnings } from './fields/flag-warnings.ts'
@@ -63,6 +64,7 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   const spec = chosenScenario(placed, flags?.scenario, warnings)
   const imported = (task.fields as RawTask)[PLAN_NAMES] ?? []
   warnings.push(...unreachedProperties(written, environment, imported))
+  warnings.push(...unusedCertificates(placed, filled))
   const servers = loadedServers({ written, filled, spec, imported }, environment)
   const origin = { fields: task.fields, written, environment }
   warnings.push(...servers.warnings, ...(flags === undefined ? [] : flagWarnings(spec, flags, origin)))

@@ -250,6 +250,8 @@ export const request = {
   'proxy.schemeUnsupported': 'Proxies of type {scheme} are not supported.',
   'proxy.invalid': 'The proxy is not valid: {problem}',
   'proxy.addressInvalid': 'The proxy {address} is not a valid address.',
+  'tls.noVariable': 'This field cannot be a variable.',
+  'tls.forAllHosts': 'To keep the key out of the task, write certificates: {example} instead, or use {flag} FILE.',
   'tls.pastePem': 'Paste the text of the .pem file, not its path.',
   'tls.pemTooLarge': 'The PEM text is larger than 256 KiB.',
   'tls.pfxEncode': 'Give the file as base64: base64 -w0 client.pfx',

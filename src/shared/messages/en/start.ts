@@ -48,6 +48,8 @@ export const start = {
   'start.serversReached': 'Requests went to {servers}, which {source} does not mention.',
   'start.valuesMove': 'The run finds the server of {servers}. Of its values, {source} replaces only these: {moves}.',
   'start.valuesStay': 'The run finds the server of {servers}, and {source} replaces none of its values.',
+  'start.unusedCertificate': 'The client certificate for {hosts} is not sent: it fits none of {servers}.',
+  'start.certificateHost': 'Set its host to a server that the run reaches with TLS.',
   'start.onlyEnvironment': 'The environment {name} of the collection is used. To run without it, add --env "".',
   'start.needsEnvironment':
     'The script is stored without its options, because it fails without an environment. {reason}',

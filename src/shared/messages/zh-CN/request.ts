@@ -243,6 +243,8 @@ export const request: Record<keyof typeof english, string> = {
   'proxy.schemeUnsupported': '不支持{scheme}类型的代理。',
   'proxy.invalid': '代理：{problem}',
   'proxy.addressInvalid': '代理{address}不是有效的地址。',
+  'tls.noVariable': '此字段不能是变量。',
+  'tls.forAllHosts': '如果不想把私钥写进任务，请改写为 certificates: {example}，或使用 {flag} FILE。',
   'tls.pastePem': '请粘贴 .pem 文件的内容，而不是路径。',
   'tls.pemTooLarge': 'PEM 文本超过 256 KiB。',
   'tls.pfxEncode': '请以 base64 给出文件：base64 -w0 client.pfx',

@@ -44,6 +44,8 @@ export const start: Record<keyof typeof english, string> = {
   'start.serversReached': '有请求发往了 {servers}，{source}未提及该地址。',
   'start.valuesMove': '{servers} 的服务器在运行时才确定。{source}只替换其中这些取值：{moves}。',
   'start.valuesStay': '{servers} 的服务器在运行时才确定，{source}不会替换它的任何取值。',
+  'start.unusedCertificate': '不会发送 {hosts} 的客户端证书：它与 {servers} 都不匹配。',
+  'start.certificateHost': '请将其 host 设为本次运行通过 TLS 访问的服务器。',
   'start.onlyEnvironment': '已使用集合的环境 {name}。如不使用，请添加 --env ""。',
   'start.needsEnvironment': '脚本在没有环境时无法运行，因此保存时不含其选项。{reason}',
   'start.serversNamed': '脚本中还写有 {servers}，{source}不会替换它。',

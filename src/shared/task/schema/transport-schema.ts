@@ -120,11 +120,11 @@ export const transportObject = z
       ...PEM_META,
       description: 'Client certificate as PEM text. Its key is in key, or in the same text.',
     }).optional(),
-    key: field(readPem('PRIVATE KEY'), {
+    key: field(withoutVariable('key', readPem('PRIVATE KEY')), {
       ...PEM_META,
       description: 'Private key of the client certificate, as PEM text.',
     }).optional(),
-    pfx: field(readPfx, {
+    pfx: field(withoutVariable('pfx', readPfx), {
       type: 'string',
       minLength: 1,
       description: 'Instead of cert and key: a PKCS#12 file (.pfx, .p12) with both, as base64.',
@@ -222,6 +222,14 @@ function readVariableName(value: unknown, refuse: Refuse): string | undefined {
   return typeof value === 'string' && VARIABLE.test(value)
     ? value
     : refuse(msg('tls.secretOfHost'), msg('tls.writeVariable'))
+}
+
+function withoutVariable(name: 'key' | 'pfx', read: (value: unknown, refuse: Refuse) => string | undefined) {
+  const example = `[{ host: '*', ${name === 'key' ? 'cert: …, ' : ''}${name}: '{{env.NAME}}' }]`
+  return (value: unknown, refuse: Refuse): string | undefined =>
+    typeof value === 'string' && value.trim().startsWith('{{')
+      ? refuse(msg('tls.noVariable'), msg('tls.forAllHosts', { example, flag: name === 'key' ? '--key' : '--cert' }))
+      : read(value, refuse)
 }
 
 function readRules<T>(parse: (text: string) => Parsed<T>, format: (rule: T) => string) {

@@ -11,6 +11,7 @@ import { importBruno } from '../../../../support/bruno-import.ts'
 import { SENT_CERTIFICATES, sentCertificates } from '../../../../support/certificate-sites.ts'
 import { certificates } from '../../../../support/certificates.ts'
 import { runPrepared } from '../../../../support/collection-run.ts'
+import { prepared } from '../../../../support/prepared.ts'
 
 const { cert, key } = certificates().client
 
@@ -42,6 +43,15 @@ it('reads a domain as the beginning of a URL, and names a certificate that it ca
     'clientCertificates: lost.test',
     'clientCertificates: shop.test/admin',
   ])
+})
+
+it('a run warns only of a certificate that its requests would get without the environment', async () => {
+  const files = { a: bruRequest('get /a'), 'a.pem': cert + key }
+  const certs = ['shop.test', 'other.test'].map((domain) => ({ domain, certFilePath: 'a.pem', keyFilePath: 'a.pem' }))
+  const importedFor = (base: string) => importBruno(bruFiles(files, { clientCertificates: { certs } })(base))
+  expect((await prepared((await importedFor('https://third.test')).spec)).warnings).toEqual([])
+  const moved = await prepared((await importedFor('https://shop.test')).spec, { name: 'e', target: 'https://qa.test' })
+  expect(moved.warnings).toMatchObject([{ message: expect.stringContaining('certificate for shop.test is not sent') }])
 })
 
 it('writes no key to a task file and says how to set it, but gives it to a run', async () => {
