@@ -83,7 +83,7 @@ const counts = (): Record<string, number> =>
 
 test('a HAR recording becomes steps that run in order and keep cookies within each iteration', async () => {
   const { stderr } = await imports('har', corpus('chrome.har'), '-o', file('shop.yaml'), '--no-think-time')
-  expect(stderr).toMatch(/Imported shop\.example\.com: 4 requests\.\nLeft out:\n/)
+  expect(stderr).toMatch(/Imported shop\.example\.com: 4 requests\.\nLeft out or changed:\n/)
   expect(stderr).toContain('  GET /assets/app.3f9c.js: A static file; select it to import it.\n')
   expect(stderr).not.toContain('t0ps3cret')
   const summary = await runs(file('shop.yaml'), 10)
@@ -138,7 +138,7 @@ test('a Postman collection uses the token of its login, and environment variable
     'Get',
   )
   expect(stderr).toContain(
-    '{{unknownThing}}: It has no value, so it is sent as written. If the requests need one, import the environment too (--env FILE) or give it with --env unknownThing=VALUE.',
+    '{{unknownThing}}: It has no value, so it is sent as written. In a URL, its braces may be percent-encoded. If the requests need one, import the environment too (--env FILE) or give it with --env unknownThing=VALUE.',
   )
   await runs(file('collection.yaml'), 4, { unknownThing: 'x' })
   expect(seen).toHaveLength(4 * 6)

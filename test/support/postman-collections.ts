@@ -118,6 +118,18 @@ export const POSTMAN_COLLECTIONS: Record<string, PostmanCollection> = {
       },
     },
   ),
+  'values that break a body': once(
+    [
+      post('/json', json('{"note":"{{note}}","size":"{{size}}"}')),
+      post('/xml', { mode: 'raw', raw: '<a>{{note}} {{size}}</a>', options: { raw: { language: 'xml' } } }),
+      post('/graphql', {
+        mode: 'graphql',
+        graphql: { query: '{ a(b: {{note}}, c: {{path}}) }', variables: '{"size":"{{size}}"}' },
+      }),
+    ],
+    { files: { 'rows.csv': 'note,path\n"say ""hi""",a\\b\n' } },
+    pairs({ size: '5" & more' }),
+  ),
   'token of a page': same({
     item: [
       get(

@@ -38,6 +38,12 @@ export function withRawBodies<Step extends Pick<StepSpec, 'request' | 'extract'>
   })
 }
 
+/** For a text that its tool sends with the values as they are, whatever they will be. */
+export function unescaped(text: string, contentType: string): string {
+  const wouldEscape = contentType === '' ? /^\s*[[{<]/.test(text) : /json|\bxml\b|urlencoded/i.test(contentType)
+  return wouldEscape ? text.replace(NAMED, '{{raw $1}}') : text
+}
+
 function withBody<Step extends Pick<StepSpec, 'request'>>(step: Step, body: string): Step {
   return { ...step, request: { ...step.request, body } }
 }

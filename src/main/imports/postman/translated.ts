@@ -1,10 +1,11 @@
 import { isFormType } from '../../../shared/task/collection-headers.ts'
+import { contentTypeOf } from '../../../shared/task/request/charset.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { isSound, type FoundRequest } from '../common/assemble.ts'
 import { basicHeader, FoundAuth, hasHeader, isComputed, withoutHeaderOf, withParameter } from '../common/auth.ts'
 import { record } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import { withRawBodies } from '../common/raw-bodies.ts'
+import { unescaped, withRawBodies } from '../common/raw-bodies.ts'
 import { variableNamesIn } from './declared.ts'
 import type { Leaf } from './leaves.ts'
 import { postmanStep, type Conversion, type Converted } from './request.ts'
@@ -22,6 +23,8 @@ const SET = /\bset(?:\w*Variable)?\(\s*(["'`])(.+?)\1/g
 interface Step extends Omit<FoundRequest, 'auth'> {
   /** Authentication whose values do not change during an iteration. */
   auth: AuthSpec | null
+  /** The kind of its body in the collection. */
+  mode: unknown
   effects: ScriptEffects
   /** The checks that must pass for each of its extractions. */
   conditions: ReadonlyMap<string, readonly string[]>
@@ -36,14 +39,15 @@ export function translatedSteps(leaves: readonly Leaf[], conversion: Conversion)
   const steps = leaves.flatMap((leaf): Step[] => {
     const { headers } = effectsOf(leaf, 'before', variables)
     const { auth: written, address: _, added: __, ...step } = postmanStep(leaf, variables, conversion)
-    if (headers.some((one) => /^content-type$/i.test(one.name) && !isFormType(one.value)) && hasForm(leaf))
+    const { mode } = record(record(leaf.item['request'])['body'])
+    if (headers.some((one) => /^content-type$/i.test(one.name) && !isFormType(one.value)) && mode === 'urlencoded')
       throw new Untranslatable()
     const { auth, request } = authorized(withHeaders(step.request, headers), written, everSet, variables, notes)
     const { vars, env } = variables
     // Skip the test scripts of a request that is left out, because there is no response to take values from.
     if (!isSound({ name: leaf.name, request }, { vars, env, draw: variables.draw.entries(), ...data }, notes)) return []
     const effects = effectsOf(leaf, 'after', variables)
-    return [{ ...step, request, auth, effects, extract: variables.extract, conditions: variables.conditions }]
+    return [{ ...step, request, auth, mode, effects, extract: variables.extract, conditions: variables.conditions }]
   })
   variables.finish()
   const auths = new FoundAuth(
@@ -52,11 +56,14 @@ export function translatedSteps(leaves: readonly Leaf[], conversion: Conversion)
     (one) => variables.translated(one),
     (one) => resolvedAddress(one, variables, conversion),
   )
-  const found = steps.map(({ auth: _, ...step }, index) => ({ ...step, ...auths.authorized(step.request, index) }))
+  const found = steps.map(({ auth: _, mode: __, ...step }, index) => ({
+    ...step,
+    ...auths.authorized(step.request, index),
+  }))
   const { requests, draw } = withUsedValues(found, variables.draw.entries())
   const { vars, env, empty, defaults } = variables
   return {
-    requests: withRawBodies(requests, (variable) => variables.valuesOf(variable)),
+    requests: requests.map((one, index) => withBodyAsSent(one, steps[index]!.mode, variables)),
     around: { vars, env, draw, ...auths.ofTask },
     empty,
     defaults,
@@ -75,8 +82,14 @@ function effectsOf({ scripts }: Leaf, side: 'before' | 'after', variables: Postm
   return effects
 }
 
-function hasForm({ item }: Leaf): boolean {
-  return record(record(item['request'])['body'])['mode'] === 'urlencoded'
+/** Postman escapes values only in the fields of a form and in a GraphQL query, whereas a task does so in any body. */
+function withBodyAsSent(found: FoundRequest, mode: unknown, variables: PostmanVariables): FoundRequest {
+  const { body, headers } = found.request
+  if (body === undefined) return found
+  if (mode !== 'raw' && mode !== 'graphql') return withRawBodies([found], (name) => variables.valuesOf(name))[0]!
+  const asSent = (text: string): string => unescaped(text, contentTypeOf(headers))
+  const sent = mode === 'raw' ? asSent(body) : body.replace(/,"variables":[^]*/, asSent)
+  return { ...found, request: { ...found.request, body: sent } }
 }
 
 function withHeaders(request: RequestSpec, added: ScriptEffects['headers']): RequestSpec {

@@ -131,7 +131,7 @@ export const imports = {
   'imports.skipped.unknown-host':
     'Its host has no value, so {server} is used. Import its environment too (--env FILE), or set the server (--server URL).',
   'imports.skipped.as-written':
-    'It has no value, so it is sent as written. If the requests need one, import the environment too (--env FILE) or give it with --env {name}=VALUE. In the console, open the Variables tab.',
+    'It has no value, so it is sent as written. In a URL, its braces may be percent-encoded. If the requests need one, import the environment too (--env FILE) or give it with --env {name}=VALUE. In the console, open the Variables tab.',
   'imports.skipped.secret-as-written':
     'This secret has no value, so it is sent as written. If the requests need one, import the environment too (--env FILE) or give it with --env {name}=VALUE. In the console, open the Variables tab.',
   'imports.skipped.number-as-written':

@@ -124,7 +124,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.unknown-host':
     '主机变量没有取值，因此使用了 {server}：请同时导入其环境文件（--env FILE），或指定发送地址（--server URL）。',
   'imports.skipped.as-written':
-    '没有取值，因此按原样发送。如果请求需要取值，请一并导入环境（--env FILE），或用 --env {name}=VALUE 提供；在控制台中，请打开“变量”标签页。',
+    '没有取值，因此按原样发送。在 URL 中，花括号可能会被百分号编码。如果请求需要取值，请一并导入环境（--env FILE），或用 --env {name}=VALUE 提供；在控制台中，请打开“变量”标签页。',
   'imports.skipped.secret-as-written':
     '这个机密值没有取值，因此会按原样发送。如果请求需要它，请同时导入其环境文件（--env FILE），或用 --env {name}=VALUE 给出。在控制台中，请打开“变量”选项卡。',
   'imports.skipped.number-as-written':

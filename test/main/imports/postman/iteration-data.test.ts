@@ -96,5 +96,5 @@ test('values of a data file that Postman sends differently are named', async () 
   const collection = { item: [{ request: { method: 'POST', url: 'http://shop.test/{{n}}', body } }] }
   const result = await importedFrom(JSON.stringify(collection), '-', { csv: [data] })
   expect(skippedOf(result)).toEqual({ 'n: null': 'null-in-data', 'text: null': 'null-in-data' })
-  expect(result.spec.request.body).toContain('"{{typed.text}}","{{raw typed.quoted}}"')
+  expect(result.spec.request.body).toContain('"{{raw typed.text}}","{{raw typed.quoted}}"')
 })

@@ -153,7 +153,7 @@ describe('a Postman collection', () => {
     expect(requests['Orders / Search']).toMatchObject({
       headers: { Authorization: 'Basic {{base64 "me:" env.apiSecret}}' },
       body: expect.stringMatching(
-        /^\{"query":"query \(\$id: ID\)[^]*"variables":\{\s*"id": "\{\{vars\.region\}\}"\s*\}\}$/,
+        /^\{"query":"query \(\$id: ID\)[^]*"variables":\{\s*"id": "\{\{raw vars\.region\}\}"\s*\}\}$/,
       ),
     })
     expect(requests['Orders / Upload']).toMatchObject({
