@@ -90,7 +90,7 @@ const WORDS = {
   'per.m': { en: 'per minute', 'zh-CN': '每分钟' },
   'per.h': { en: 'per hour', 'zh-CN': '每小时' },
   imported: { en: 'Imported {name}: {what}.', 'zh-CN': '已导入 {name}：{what}。' },
-  leftOut: { en: 'Left out:', 'zh-CN': '未导入：' },
+  leftOut: { en: 'Left out or changed:', 'zh-CN': '已跳过或更改：' },
   secretsWritten: {
     en: 'The task contains secrets of the environment. Before you share it, remove these from env and set them as environment variables: {names}',
     'zh-CN': '任务中包含环境里的机密。分享之前，请将它们从 env 中删除，改用环境变量设置：{names}',
