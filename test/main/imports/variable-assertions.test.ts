@@ -30,7 +30,7 @@ describe('a JMeter plan', () => {
     ['status == {{users.code}}', assertion('${code}', 8, 'response_code')],
     [`body contains "{{'{{'}}seq}}"`, assertion('{{seq}}', 16)],
     [
-      '$[?(@.id == {{step.id}})].name == "{{users.name}}"',
+      `$[?((@.id == {{step.id}} || @.id == '{{step.id}}'))].name == "{{users.name}}"`,
       element('JSONPathAssertion', 'Json', {
         JSON_PATH: '$[?(@.id == ${id})].name',
         EXPECTED_VALUE: '${name}',
