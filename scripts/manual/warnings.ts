@@ -17,6 +17,14 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'More than 5 % of the iterations were cancelled at the planned end.',
     'Let the run last several times as long as an iteration. In a script, raise `gracefulStop`.',
   ],
+  'cut-short': [
+    '`cutOff` or a [rate limit](flow.md#limit-the-rate) ended more than half of the iterations before their last step.',
+    'Let the run last several times as long as an iteration, with its waits. Check that its loops end.',
+  ],
+  'rate-limit': [
+    'The load outlasted the stages of a [rate limit](flow.md#limit-the-rate), or users waited on one machine while the part of another was unused.',
+    'Make the stages as long as the load. In a cluster, give each scenario enough users for all machines, or use one machine.',
+  ],
   'load-raised': [
     'Iterations of a script failed before their `sleep()`, so their users sent more load than planned.',
     'Mend the exception, or call `sleep()` in a `finally` block.',
@@ -67,7 +75,7 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
   ],
   'rate-not-reached': [
     'The target or a limit held the load back.',
-    'If the warning names a [limit](limits.md#load), raise it. Otherwise [find the cause](../guide/capacity-and-cause.md#find-the-cause) in the target.',
+    'If the warning names a [limit](limits.md#load) or a [rate limit](flow.md#limit-the-rate), raise it. Otherwise [find the cause](../guide/capacity-and-cause.md#find-the-cause) in the target.',
   ],
   'threshold-not-measured': [
     'A threshold of a script passed without any value, or one on a 3xx status cannot see the redirects that were followed.',

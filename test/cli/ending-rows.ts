@@ -262,6 +262,25 @@ export const BY_WARNING: Record<string, Row> = {
     },
     says: /Users came too late for pauseUntil 1 of 1 times/,
   },
+  'cut-short': {
+    ...warned,
+    task: {
+      request: undefined,
+      load: { users: 1, duration: '5s', cutOff: true },
+      steps: [{ request: { url: 'URL' }, thinkTime: '1h' }, { request: { url: 'URL' } }],
+    },
+    says: /1 of 1 iterations were cut short/,
+  },
+  'rate-limit': {
+    ...warned,
+    task: {
+      request: undefined,
+      rateLimits: { api: { stages: ['0s:0.02', '40s:0.02'], per: 'user' } },
+      load: { connections: 1, requests: 2 },
+      steps: [{ request: { url: 'URL' }, rateLimit: 'api' }],
+    },
+    says: /stages of the rate limit .+ end after 00:40/,
+  },
   'pacing-missed': {
     ...warned,
     task: {

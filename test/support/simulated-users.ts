@@ -5,8 +5,10 @@ import { SYSTEM_TIMERS } from '../../src/main/engine/schedule/pacer.ts'
 import { ThreadRun, type ThreadRunParts } from '../../src/main/engine/threads/thread-run.ts'
 import * as http1 from '../../src/main/engine/transport/http1/http1-lane.ts'
 import type { Share } from '../../src/shared/cluster/cluster.ts'
+import { mergeLimits } from '../../src/shared/results/limit-counts.ts'
 import type { Sample } from '../../src/shared/results/sample.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
+import type { LimitPart } from '../../src/shared/task/steps/rate-limits.ts'
 import { longestIterationMs } from '../../src/shared/task/steps/steps.ts'
 import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
 import { FakeTimers } from './fake-timers.ts'
@@ -58,6 +60,8 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
     share = ALL,
     parts: Partial<ThreadRunParts> = {},
     turns?: SharedArrayBuffer,
+    /** Makes it a machine of its own, with these parts of the rate limits. */
+    limitParts?: Record<string, LimitPart>,
   ): Promise<ThreadRun> {
     const userOfIteration = new Map<number, number>()
     vi.spyOn(http1, 'createHttp1Lane').mockImplementation((request, _, sink) => {
@@ -88,7 +92,12 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
     const names = queueUses(spec).map(({ queue }) => queue)
     const reply = (_: number, one: QueueAnswer) => timers.nextTurn(() => queues.receive([one]))
     const client = machine.join(names, reply)
-    const limited = limits.join(JSON.stringify(share), spec.rateLimits ?? {}, reply)
+    const limited = (limitParts ? new RunLimits(timers) : limits).join(
+      JSON.stringify(share),
+      spec.rateLimits ?? {},
+      reply,
+    )
+    if (limitParts) limited.setParts(limitParts)
     const queues = new ThreadQueues((requests) => {
       client.request(
         0,
@@ -124,6 +133,7 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
       emit: (second) => {
         queues.flush()
         if (names.length > 0) second.tally.queues = client.drain()
+        if (spec.rateLimits) second.tally.rateLimits = mergeLimits(second.tally.rateLimits, limited.drain())
         samples.push({ ...second, runId: 'run', vitals: GENERATOR, problems: [] })
         aggregate.add(JSON.stringify(share), samples.at(-1)!)
       },

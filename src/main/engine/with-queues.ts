@@ -1,4 +1,5 @@
 import { decorated } from '../../shared/decorated.ts'
+import { mergeLimits } from '../../shared/results/limit-counts.ts'
 import type { Sample } from '../../shared/results/sample.ts'
 import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import { sharedLimits } from '../../shared/task/steps/rate-limits.ts'
@@ -19,8 +20,8 @@ interface Kept {
 }
 
 /**
- * Gives the scenarios of each run the same queues and rate limits, wherever the engine executes them. The counts of the
- * queues go into the samples.
+ * Gives the scenarios of each run the same queues and rate limits, wherever the engine executes them. Their counts
+ * go into the samples.
  */
 export function withQueues(engine: Engine): Engine {
   const ofRuns = new Map<string, Kept>()
@@ -59,7 +60,11 @@ export function withQueues(engine: Engine): Engine {
         try {
           for await (const sample of run.samples()) {
             if (sample.last) close()
-            yield names.length === 0 ? sample : { ...sample, tally: { ...sample.tally, queues: queues.drain() } }
+            const ofNode = {
+              ...(names.length > 0 && { queues: queues.drain() }),
+              ...(shared.length > 0 && { rateLimits: mergeLimits(sample.tally.rateLimits, limits.drain()) }),
+            }
+            yield { ...sample, tally: { ...sample.tally, ...ofNode } }
           }
         } finally {
           close()

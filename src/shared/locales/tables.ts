@@ -39,6 +39,7 @@ export const tableText = {
   'rare.extraReplies': { en: 'Messages that matched after the reply', 'zh-CN': '回复之后仍匹配的消息' },
   'rare.punctualUsers': { en: 'Users in time for pauseUntil', 'zh-CN': '赶上 pauseUntil 的用户' },
   'rare.unsentAtEnd': { en: 'Iterations still waiting to begin at the end', 'zh-CN': '结束时仍在等待开始的迭代' },
+  'rare.cutShort': { en: 'Iterations cut short at the end', 'zh-CN': '结束时被截断的迭代' },
   'rare.lateUsers': { en: 'Users too late for pauseUntil', 'zh-CN': '未赶上 pauseUntil 的用户' },
 
   'queues.title': { en: 'Queues', 'zh-CN': '队列' },

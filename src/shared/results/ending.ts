@@ -82,6 +82,8 @@ export type WarningKind =
   | 'rate-not-reached'
   | 'errors'
   | 'cancelled'
+  | 'cut-short'
+  | 'rate-limit'
   | 'slow-part'
   | 'pacing-missed'
   | 'empty-iterations'

@@ -1,3 +1,4 @@
+import { mergeLimits, type LimitCounts } from './limit-counts.ts'
 import { mergeQueues, type QueueCounts } from './queue-counts.ts'
 import { mergeRedirects, type Redirect } from './redirects.ts'
 
@@ -36,7 +37,10 @@ export interface RareCounts {
   lateUsers?: number
   /** Cancelled iterations that were waiting for their first request when their load ended. */
   unsentAtEnd?: number
+  /** Completed iterations that `cutOff` or a rate limit has ended before their last step. */
+  cutShort?: number
   queues?: QueueCounts[]
+  rateLimits?: LimitCounts[] | undefined
   /** Where the requests that followed redirects have ended. */
   redirects?: Redirect[]
   /** Requests with `auth` or `headers.NAME`, for those that are only sent once they have a value. It can be zero. */
@@ -61,6 +65,7 @@ export const RARE_COUNT_NAMES = [
   'punctualUsers',
   'lateUsers',
   'unsentAtEnd',
+  'cutShort',
 ] as const
 
 /** Returns the sums that are not zero. */
@@ -76,5 +81,6 @@ export function rareCounts(one: RareCounts, other: RareCounts = {}): RareCounts 
     for (const [field, count] of Object.entries(other.sentWith ?? {})) sentWith[field] = (sentWith[field] ?? 0) + count
   }
   if (one.queues ?? other.queues) sums.queues = mergeQueues(one.queues, other.queues)
+  if (one.rateLimits ?? other.rateLimits) sums.rateLimits = mergeLimits(one.rateLimits, other.rateLimits)
   return sums
 }

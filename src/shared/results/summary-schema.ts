@@ -196,6 +196,17 @@ export const monitoringSchema: z.ZodType = z.looseObject({
 })
 
 /** What the summaries of runs and scenarios have in common. */
+const rateLimits = z.array(
+  z.looseObject({
+    name: text,
+    waitedMs: count,
+    stillWaiting: count,
+    afterStages: count,
+    turns: count,
+    awaitedTurns: count,
+  }),
+)
+
 const queues = z.array(
   z.looseObject({
     name: text,
@@ -269,6 +280,8 @@ const results = {
     punctualUsers: count.optional(),
     lateUsers: count.optional(),
     unsentAtEnd: count.optional(),
+    cutShort: count.optional(),
+    rateLimits: rateLimits.optional(),
     queues: queues.optional(),
     redirects: z.array(z.looseObject({ step: text, to: text, count })).optional(),
   }),

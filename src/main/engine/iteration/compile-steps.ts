@@ -25,7 +25,14 @@ import { compilePause, type ValueNames } from './flow-actions.ts'
 import { chosen, type Pause } from './flow-instructions.ts'
 import { awaitedParts, compileVariants } from './optional-parts.ts'
 import type { AwaitedParts, OptionalPart, RequestVariant } from './optional-parts.ts'
-import { compilePacing, compileSkippedPauses, type Pacing, type SkippedPauses } from './iteration-pauses.ts'
+import {
+  compilePacing,
+  compileSkippedPauses,
+  type Pacing,
+  type SkippedPauses,
+  compileSkippedTurns,
+  type SkippedTurns,
+} from './iteration-pauses.ts'
 import { FlowProgram } from './flow-program.ts'
 import type { Iteration } from './iteration.ts'
 import type { Stop } from './parallel-steps.ts'
@@ -79,6 +86,7 @@ export interface CompiledSteps {
   values?: IterationValues | undefined
   pacing?: Pacing | undefined
   skippedPauses?: SkippedPauses | undefined
+  skippedTurns?: SkippedTurns | undefined
   relogin?: Relogin | undefined
   leave?: LeaveSteps | undefined
 }
@@ -207,6 +215,7 @@ export function compileSteps(
         ? undefined
         : new Relogin(spec.relogin, spec.steps, drawn instanceof UserDraws ? drawn : undefined),
     skippedPauses: compileSkippedPauses(spec, steps, order),
+    skippedTurns: compileSkippedTurns(spec, steps, order),
     // A capacity search needs its users again at the next level.
     leave: ofLeaving.length === 0 ? undefined : { steps: ofLeaving, keepsUnused: SEARCH_TAG in spec.tags },
     ...afterFirst(

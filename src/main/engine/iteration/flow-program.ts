@@ -11,7 +11,7 @@ import type { ParallelStep } from './parallel-steps.ts'
 import { compileCondition, type IterationValues } from './conditions.ts'
 import { NO_VALUES } from '../request/expression-values.ts'
 import { chosen, Position, WAITING, type Instruction, type WaitInstruction } from './flow-instructions.ts'
-import { SkippedFlow } from './skipped-flow.ts'
+import { SkippedFlow, type FlowMeasure } from './skipped-flow.ts'
 import { nextRowsOf } from '../../../shared/task/steps/loop-rows.ts'
 import { flowCode } from '../../../shared/task/code.ts'
 
@@ -101,17 +101,19 @@ export class FlowProgram {
     return group.map((step) => ({ step, seedNumber: numberInTurn(n, position.steps++) }))
   }
 
-  /** The pauses after the current step of an iteration that has failed, or all if its flow has not begun, ms. */
-  skippedPauseMs(
+  /** The waits after the current step of an iteration that has failed, or all if its flow has not begun. */
+  skippedWaits(
     iteration: Iteration,
     hasBegun: boolean,
-    pauseOf: (step: number, seedNumber: number) => number,
+    ofStep: (step: number, seedNumber: number) => number,
+    ofWait: FlowMeasure['ofWait'],
   ): number {
     const position = hasBegun ? this.#positions[iteration.slot]! : this.#atStart(iteration)
     const { n } = iteration
-    return new SkippedFlow(this.#instructions, position, n, (step) =>
-      pauseOf(step, numberInTurn(n, position.steps++)),
-    ).pauseMs()
+    return new SkippedFlow(this.#instructions, position, n, {
+      ofStep: (step) => ofStep(step, numberInTurn(n, position.steps++)),
+      ofWait,
+    }).total()
   }
 
   #atStart({ slot }: Iteration): Position {

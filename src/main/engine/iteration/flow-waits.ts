@@ -8,7 +8,7 @@ import { CodeSecrets, secretsPassedOn } from './code-secrets.ts'
 import { WAITING } from './flow-instructions.ts'
 import type { FlowProgram } from './flow-program.ts'
 import type { Iteration } from './iteration.ts'
-import { LimitWaits } from './limit-waits.ts'
+import { LimitWaits, type CountLimit } from './limit-waits.ts'
 import { Moments, type MomentParts } from './moments.ts'
 import type { VirtualUser } from './virtual-user.ts'
 
@@ -25,7 +25,8 @@ export interface WaitingLane {
 
 export interface FlowWaitParts extends Pick<MomentParts, 'timers'> {
   /** @param at on the thread's clock. */
-  count: (what: 'punctualUsers' | 'lateUsers' | 'unsentAtEnd', at: number) => void
+  count: (what: 'punctualUsers' | 'lateUsers' | 'unsentAtEnd' | 'cutShort', at: number) => void
+  countLimit?: CountLimit
   spec: TaskSpec
   program: FlowProgram | undefined
   queues: Queues
@@ -53,9 +54,10 @@ export class FlowWaits {
     this.#parts = parts
     this.#names = new Set(queueUses(parts.spec).map(({ queue }) => queue))
     this.#moments = new Moments({ ...parts, goOn: (...how) => this.#goOn(...how) })
-    const { spec, limits, timers } = parts
+    const { spec, limits, timers, countLimit = () => {} } = parts
     const used = usedLimits(spec).map((name) => [name, spec.rateLimits![name]!] as const)
-    this.#limits = limits && used.length > 0 ? new LimitWaits(Object.fromEntries(used), limits, timers) : null
+    this.#limits =
+      limits && used.length > 0 ? new LimitWaits(Object.fromEntries(used), limits, timers, countLimit) : null
     if (parts.program !== undefined)
       parts.program.put = (iteration, queue, text) => this.put(iteration, queue, { text })
   }
@@ -94,6 +96,21 @@ export class FlowWaits {
       if (at === null) this.#lane.giveUp(iteration)
       else goOn(at)
     })
+  }
+
+  /** The same for the user of an iteration that has ended. `then` is also called if it gets no turn. */
+  takeSkippedTurns(iteration: Iteration, limits: readonly string[], dueAt: number, then: () => void): void {
+    if (this.#limits === null) then()
+    else this.#limits.pass(iteration, limits, dueAt, then)
+  }
+
+  endSkippedTurns(mustEnd: (user: VirtualUser) => boolean = () => true): void {
+    this.#limits?.end(({ isActive, user }) => !isActive && mustEnd(user), this.#parts.timers.now())
+  }
+
+  /** The iteration has given up before its end, and counts as completed. */
+  countCutShort({ dueAt, isCarriedOver }: Iteration): void {
+    this.#parts.count('cutShort', isCarriedOver ? this.#parts.timers.now() : dueAt)
   }
 
   /** The iteration has given up before its first request, and counts as cancelled. */
@@ -136,7 +153,7 @@ export class FlowWaits {
     if (!isOver && !(isTimed && users.hasMoved)) return
     const mustEnd = (user: VirtualUser): boolean => isOver || users.isMoved(user)
     this.#moments.end(mustEnd, now)
-    this.#limits?.end(mustEnd, now)
+    this.#limits?.end(({ user }) => mustEnd(user), now)
     if (isOver && this.#parts.spec.load.cutOff === true) this.#lane.cutOff(now)
     for (const [end, user] of this.#takers) if (mustEnd(user) && this.#takers.delete(end)) end()
   }

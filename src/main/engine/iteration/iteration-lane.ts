@@ -158,6 +158,7 @@ export class IterationLane implements Lane {
   dismiss(now: number, isOverdue = false): void {
     if (this.#leaving === null) return
     this.#thinking.wakeEarly(() => true, now)
+    this.#parts.waits?.endSkippedTurns()
     this.users.dismiss()
     this.#closed ||= isOverdue
     if (isOverdue) this.cancel(now)
@@ -186,18 +187,22 @@ export class IterationLane implements Lane {
     closeSurplus(this.#lanes, this.#stepLanes)
     this.#thinking.sweep(now)
     if (this.#leaving === null) return
-    if (this.users.hasMoved)
+    if (this.users.hasMoved) {
       this.#thinking.wakeEarly((slot) => this.users.mustStop(this.#parts.iterations[slot]!.user, now), now)
+      this.#parts.waits?.endSkippedTurns((user) => this.users.mustStop(user, now))
+    }
     this.#leaving.start(now)
   }
 
   cancel(now: number): void {
+    this.#parts.waits?.endSkippedTurns()
     for (const lane of this.#lanes.values()) lane.cancel(now)
     this.#cancelAll()
   }
 
   close(): void {
     this.#closed = true
+    this.#parts.waits?.endSkippedTurns()
     this.users.close()
     this.#code?.close()
     for (const lane of this.#lanes.values()) lane.close()
@@ -437,6 +442,7 @@ export class IterationLane implements Lane {
     }
     if (iteration.failed || (sentAt > 0 && this.#parts.waits!.endsByTime)) {
       iteration.step = WAITING
+      this.#parts.waits!.countCutShort(iteration)
       return this.#end(iteration, now, 0)
     }
     iteration.isUnderway = true
@@ -554,6 +560,8 @@ export class IterationLane implements Lane {
     const { sink, pausesUsers, compiled } = this.#parts
     const endsEarly = pausesUsers && stops !== 'at-once' && (stops || iteration.loopFailure !== null)
     const skippedMs = endsEarly ? (compiled.skippedPauses?.(iteration) ?? 0) : 0
+    iteration.skippedTurns = endsEarly ? compiled.skippedTurns?.(iteration) : undefined
+    const hasTurns = (iteration.skippedTurns?.length ?? 0) > 0
     // Users who only execute code must not keep the thread busy.
     const leastMs = this.#code !== null && iteration.sentAt === 0 ? 1 : 0
     const pauseMs = Math.max(leastMs, thinkMs + skippedMs, compiled.pacing?.(iteration, now, thinkMs) ?? 0)
@@ -562,7 +570,7 @@ export class IterationLane implements Lane {
     iteration.isActive = false
     this.#active--
     this.#parts.closeSockets?.(iteration.slot)
-    if (pausesUsers && pauseMs > 0 && !this.#closed && !this.users.hasNoneLeft(iteration.user)) {
+    if (pausesUsers && (pauseMs > 0 || hasTurns) && !this.#closed && !this.users.hasNoneLeft(iteration.user)) {
       this.#pausing++
       this.#thinking.add(iteration.slot, now + pauseMs)
     } else {
@@ -576,10 +584,16 @@ export class IterationLane implements Lane {
     const now = (this.#parts.timers ?? SYSTEM_TIMERS).now()
     const iteration = this.#parts.iterations[slot]!
     if (iteration.isActive) return this.#startNext(iteration, at, now)
-    // The pause after the last step is over. The virtual user can begin its next iteration.
+    const { waits } = this.#parts
+    if (iteration.skippedTurns === undefined || waits === undefined) return this.#endPause(iteration)
+    waits.takeSkippedTurns(iteration, iteration.skippedTurns, at, () => this.#endPause(iteration))
+  }
+
+  /** The pause after the last step is over. The virtual user can begin its next iteration. */
+  #endPause(iteration: Iteration): void {
     this.#makeFree(iteration)
     this.#pausing--
-    this.#parts.sink.idle(now)
+    this.#parts.sink.idle((this.#parts.timers ?? SYSTEM_TIMERS).now())
   }
 
   #cancelOrDrop(iteration: Iteration): void {

@@ -1,6 +1,7 @@
 import type { Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { FoundNames } from '../../../shared/results/counting/found-names.ts'
+import { addToLimit } from '../../../shared/results/limit-counts.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
 import type { MetricKind } from '../../../shared/results/counting/metric-totals.ts'
@@ -112,6 +113,7 @@ async function waitsOf(
     scrub: recorder.scrub,
     timers: SYSTEM_TIMERS,
     count,
+    countLimit: (limit, what, amount, at) => addToLimit((recorder.tallyFor(at).rateLimits ??= []), limit, what, amount),
   })
 }
 

@@ -150,6 +150,8 @@ export class Iteration {
   pauseMs = 0
   /** When that pause began. */
   pausedAt = 0
+  /** The rate limits that a failure has skipped. The user takes these turns after its last pause. */
+  skippedTurns: readonly string[] | undefined
 
   step = 0
   /** Seeds the random values of the current step: `n`, or another number each time if steps can be repeated. */

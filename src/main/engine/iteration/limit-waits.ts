@@ -1,3 +1,5 @@
+import type { LimitCount } from '../../../shared/results/limit-counts.ts'
+import { stagesEndMs } from '../../../shared/task/steps/rate-limits.ts'
 import type { RateLimit } from '../../../shared/task/task.ts'
 import type { Limits } from '../queues/queue-messages.ts'
 import { RateSchedule } from '../queues/rate-schedule.ts'
@@ -10,8 +12,15 @@ import type { VirtualUser } from './virtual-user.ts'
 /** @param at when the user may go on; null if it gives up. */
 export type AfterLimits = (at: number | null) => void
 
+/** @param at on the thread's clock. */
+export type CountLimit = (limit: string, what: LimitCount, amount: number, at: number) => void
+
+/** A load may be longer than the stages of its limit by this factor without a warning. */
+const TOLERATED_LENGTH = 1.02
+
 interface Waiter {
   iteration: Iteration
+  since: number
   /** The limit at which it waits, and those after it. */
   names: readonly string[]
   then: AfterLimits
@@ -25,6 +34,7 @@ interface ThreadLimit {
   /** Only if each user has its own. The node keeps the others. */
   schedule: RateSchedule | null
   passedAt: WeakMap<VirtualUser, number>
+  stagesEndMs: number
 }
 
 /** Holds the users of a thread at rate limits. */
@@ -32,6 +42,7 @@ export class LimitWaits {
   readonly #limits = new Map<string, ThreadLimit>()
   readonly #shared: Limits
   readonly #timers: Timers
+  readonly #count: CountLimit
   readonly #queue: ThinkQueue
   /** By slot. */
   readonly #waiters = new Map<number, Waiter>()
@@ -39,14 +50,16 @@ export class LimitWaits {
   #time: RunTime | null = null
 
   /** @param limits the enabled ones. */
-  constructor(limits: Record<string, RateLimit>, shared: Limits, timers: Timers) {
+  constructor(limits: Record<string, RateLimit>, shared: Limits, timers: Timers, count: CountLimit) {
     for (const [name, limit] of Object.entries(limits))
       this.#limits.set(name, {
         schedule: limit.per === 'user' ? new RateSchedule(limit) : null,
         passedAt: new WeakMap(),
+        stagesEndMs: stagesEndMs(limit),
       })
     this.#shared = shared
     this.#timers = timers
+    this.#count = count
     this.#queue = new ThinkQueue(timers, (slot, at) => this.#wake(slot, at))
   }
 
@@ -64,7 +77,7 @@ export class LimitWaits {
     if (name === undefined || time === null) return then(dueAt)
     const limit = this.#limits.get(name)
     if (limit === undefined) return this.pass(iteration, names.slice(1), dueAt, then)
-    const waiter: Waiter = { iteration, names, then, leave: null, hasNoTurn: false }
+    const waiter: Waiter = { iteration, since: dueAt, names, then, leave: null, hasNoTurn: false }
     this.#waiters.set(iteration.slot, waiter)
     const [startAt, passedAt] = [time.startedAt + time.loadStartMs, limit.passedAt.get(iteration.user)]
     if (limit.schedule !== null) {
@@ -84,14 +97,26 @@ export class LimitWaits {
   }
 
   /** Lets some users give up. @param mustEnd `hasNoTurn`: the user would wait for ever. */
-  end(mustEnd: (user: VirtualUser, hasNoTurn: boolean) => boolean, now: number): void {
-    const ending = [...this.#waiters.values()].filter(({ iteration, hasNoTurn }) => mustEnd(iteration.user, hasNoTurn))
-    for (const { iteration, leave } of ending) {
-      this.#waiters.delete(iteration.slot)
-      leave?.()
+  end(mustEnd: (iteration: Iteration, hasNoTurn: boolean) => boolean, now: number): void {
+    const ending = [...this.#waiters.values()].filter(({ iteration, hasNoTurn }) => mustEnd(iteration, hasNoTurn))
+    for (const waiter of ending) {
+      this.#waiters.delete(waiter.iteration.slot)
+      waiter.leave?.()
+      this.#countWait(waiter, now, false)
     }
     if (ending.length > 0) this.#queue.wakeEarly((slot) => !this.#waiters.has(slot), now)
     for (const { then } of ending) then(null)
+  }
+
+  #countWait({ iteration: { dueAt, isActive }, since, names, hasNoTurn }: Waiter, at: number, passes: boolean): void {
+    const [name, { startedAt, loadStartMs, endMs }] = [names[0]!, this.#time!]
+    if (hasNoTurn && endMs - loadStartMs > TOLERATED_LENGTH * this.#limits.get(name)!.stagesEndMs)
+      this.#count(name, 'afterStages', 1, at)
+    // Those who come after the end of the load give up, however high the limit is.
+    const waitedMs = Math.min(at, startedAt + endMs) - since
+    if (!isActive || waitedMs <= 0) return
+    this.#count(name, 'waitedMs', waitedMs, dueAt)
+    if (!passes) this.#count(name, 'stillWaiting', 1, dueAt)
   }
 
   #hold(waiter: Waiter, at: number): void {
@@ -105,7 +130,9 @@ export class LimitWaits {
     const { iteration, names, then } = waiter
     const { startedAt, endMs } = this.#time!
     this.#waiters.delete(slot)
-    if (at - startedAt >= endMs) return then(null)
+    const isInTime = at - startedAt < endMs
+    this.#countWait(waiter, at, isInTime)
+    if (!isInTime) return then(null)
     // A user who takes two turns at one limit has been away before both.
     if (!names.includes(names[0]!, 1)) this.#limits.get(names[0]!)!.passedAt.set(iteration.user, at)
     this.pass(iteration, names.slice(1), at, then)

@@ -1,25 +1,31 @@
 import { chosen, type Instruction, type Position } from './flow-instructions.ts'
 
+/** What the parts of a flow add to a sum: their pauses in ms, or their turns at a rate limit. */
+export interface FlowMeasure {
+  ofStep(step: number): number
+  ofWait(instruction: Extract<Instruction, { do: 'pause' | 'wait' }>): number
+}
+
 /**
- * Adds up the pauses in the part of a flow that a failed iteration does not execute. Conditions cannot be tested without
+ * Adds up the waits in the part of a flow that a failed iteration does not execute. Conditions cannot be tested without
  * the responses, so loops and branches count as they went on average in earlier iterations. Without any, the branch with
- * the longer pauses counts. A loop counts at least once.
+ * the longer waits counts. A loop counts at least once.
  */
 export class SkippedFlow {
   readonly #program: readonly Instruction[]
   readonly #position: Position
   readonly #n: number
-  readonly #pauseOf: (step: number) => number
+  readonly #measure: FlowMeasure
 
   /** @param n the number of the iteration. */
-  constructor(program: readonly Instruction[], position: Position, n: number, pauseOf: (step: number) => number) {
+  constructor(program: readonly Instruction[], position: Position, n: number, measure: FlowMeasure) {
     this.#program = program
     this.#position = position
     this.#n = n
-    this.#pauseOf = pauseOf
+    this.#measure = measure
   }
 
-  pauseMs(): number {
+  total(): number {
     return this.#sum(this.#position.at + 1, this.#program.length, true)
   }
 
@@ -27,21 +33,22 @@ export class SkippedFlow {
   #sum(from: number, end: number, isUnderway = false): number {
     let sum = 0
     for (let at = from; at < end;) {
-      const [ms, next] = this.#passOver(at, isUnderway)
-      sum += ms
+      const [amount, next] = this.#passOver(at, isUnderway)
+      sum += amount
       at = next
     }
     return sum
   }
 
-  #passOver(at: number, isUnderway: boolean): [ms: number, next: number] {
+  #passOver(at: number, isUnderway: boolean): [amount: number, next: number] {
     const instruction = this.#program[at]!
     const position = this.#position
     switch (instruction.do) {
       case 'step':
-        return [this.#pauseOf(instruction.step), at + 1]
+        return [this.#measure.ofStep(instruction.step), at + 1]
       case 'pause':
-        return [(instruction.length.minMs + instruction.length.maxMs) / 2, at + 1]
+      case 'wait':
+        return [this.#measure.ofWait(instruction), at + 1]
       case 'repeat': {
         const { min, max, end } = instruction
         return [((min + max) / 2) * this.#sum(at + 1, end - 1), end]
@@ -64,7 +71,6 @@ export class SkippedFlow {
         return [0, instruction.starts[chosen(instruction.ends, position.random(instruction.seed, at, this.#n))]!]
       case 'go':
         return [0, instruction.to]
-      case 'wait':
       case 'row':
       case 'begin':
       case 'assign':

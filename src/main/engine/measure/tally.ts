@@ -1,3 +1,4 @@
+import type { LimitCounts } from '../../../shared/results/limit-counts.ts'
 import { rareCounts } from '../../../shared/results/rare-counts.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { english, texts, type Text } from '../../../shared/messages/message.ts'
@@ -56,6 +57,8 @@ export class LiveTally {
   punctualUsers = 0
   lateUsers = 0
   unsentAtEnd = 0
+  cutShort = 0
+  rateLimits: LimitCounts[] | undefined
   bytesSent = 0
   bytesReceived = 0
   readonly statuses = new Uint32Array(STATUSES)
@@ -180,8 +183,8 @@ export class LiveTally {
     this.planned = this.started = this.dropped = this.completed = this.failed = this.cancelled = 0
     this.failedAtEnd = this.emptyIterations = this.skippedSteps = 0
     this.restartedUsers = this.unplannedUsers = this.refreshes = this.refusedRefreshes = this.challenges = 0
-    this.sentWith = undefined
-    this.punctualUsers = this.lateUsers = this.unsentAtEnd = 0
+    this.sentWith = this.rateLimits = undefined
+    this.punctualUsers = this.lateUsers = this.unsentAtEnd = this.cutShort = 0
     this.resent = this.relogins = this.pacingMissed = this.unstartedUsers = this.pausesSkipped = this.extraReplies = 0
     this.requests = this.bytesSent = this.bytesReceived = 0
     this.statuses.fill(0)

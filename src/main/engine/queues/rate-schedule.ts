@@ -17,6 +17,7 @@ export class RateSchedule {
   #next: number | null = null
   /** Others have had its turns, so there are none to make up. */
   #wasClosed = false
+  #awaitedUntilMs = 0
 
   constructor(limit: RateLimit) {
     this.#profile = profileOfLimit(limit)
@@ -63,6 +64,15 @@ export class RateSchedule {
     this.#next = position + 1 / this.#part.size
     const turnMs = this.#timeOf(position, nowMs)
     return this.#mode === 'lenient' && turnMs < Infinity ? Math.max(nowMs, turnMs - (awayMs ?? Infinity)) : turnMs
+  }
+
+  /** The turns of the whole limit during a wait, without those of earlier waits. */
+  awaitedTurns(fromMs: number, toMs: number): number {
+    const sinceMs = Math.max(fromMs, this.#awaitedUntilMs)
+    // With equal parts, users wait for their own turns, also on one machine.
+    if (toMs <= sinceMs || this.#mode === 'equal-parts') return 0
+    this.#awaitedUntilMs = toMs
+    return cumulative(this.#profile, toMs) - cumulative(this.#profile, sinceMs)
   }
 
   #position(nowMs: number, sinceMs: number): number {

@@ -1,3 +1,4 @@
+import { addToLimit, type LimitCounts } from '../../../shared/results/limit-counts.ts'
 import type { LimitPart } from '../../../shared/task/steps/rate-limits.ts'
 import type { RateLimit } from '../../../shared/task/task.ts'
 import { SYSTEM_TIMERS, type Timers } from '../schedule/pacer.ts'
@@ -11,6 +12,8 @@ const AHEAD_MS = 100
 export interface LimitClient {
   request(thread: number, requests: readonly LimitRequest[]): void
   setParts(parts: Record<string, LimitPart>): void
+  /** The counts of turns since the last call. */
+  drain(): LimitCounts[]
   /** Forgets its users, so that the others get their turns. */
   close(): void
 }
@@ -19,7 +22,9 @@ interface Waiter {
   client: object
   /** When it has last passed, on the clock of the timers. */
   passedAt: number | null
-  answer: (inMs: number | null) => void
+  cameAt: number
+  /** @param awaitedTurns see `LimitCounts`. */
+  answer: (inMs: number | null, awaitedTurns: number) => void
 }
 
 interface Gate {
@@ -53,6 +58,7 @@ export class RunLimits {
     const gates = new Map(Object.entries(limits).map(([name, one]) => [name, this.#gateOf(name, one, scenario)]))
     const users: number[] = []
     this.#users.set(scenario, users)
+    const counts: LimitCounts[] = []
     const client: LimitClient = {
       request: (thread, requests) => {
         if (this.#users.get(scenario) !== users) return
@@ -63,7 +69,12 @@ export class RunLimits {
           const { id } = request
           const key = `${scenario} ${thread} ${id}`
           if (request.do === 'leave') gate.waiters.delete(key)
-          else this.#add(gate, key, request, client, (inMs) => answer(thread, { id, item: null, inMs }))
+          else
+            this.#add(gate, key, request, client, (inMs, awaitedTurns) => {
+              addToLimit(counts, request.limit, 'turns', inMs === null ? 0 : 1)
+              addToLimit(counts, request.limit, 'awaitedTurns', awaitedTurns)
+              answer(thread, { id, item: null, inMs })
+            })
         }
         for (const gate of gates.values()) this.#serve(gate)
       },
@@ -73,6 +84,7 @@ export class RunLimits {
           this.#serve(gate)
         }
       },
+      drain: () => counts.splice(0),
       close: () => {
         if (this.#users.get(scenario) === users) this.#users.delete(scenario)
         for (const gate of gates.values()) {
@@ -103,7 +115,7 @@ export class RunLimits {
     const now = this.#timers.now()
     gate.startAt ??= now - loadMs
     gate.sinceMs = Math.max(gate.sinceMs, joinedMs)
-    gate.waiters.set(key, { client, passedAt: awayMs === null ? null : now - awayMs, answer })
+    gate.waiters.set(key, { client, passedAt: awayMs === null ? null : now - awayMs, cameAt: now, answer })
   }
 
   #serve(gate: Gate): void {
@@ -113,13 +125,14 @@ export class RunLimits {
     if (waiters.size === 0 || !schedule.isOpen) return
     const now = this.#timers.now()
     const [nowMs, users] = [now - gate.startAt!, gate.activeUsers()]
-    for (const [key, { passedAt, answer }] of waiters) {
+    for (const [key, { passedAt, cameAt, answer }] of waiters) {
       const waitMs = schedule.hasQueue ? schedule.nextTurn(nowMs, sinceMs) - nowMs : 0
       if (waitMs > AHEAD_MS && waitMs < Infinity)
         return void (gate.timer = this.#timers.set(() => this.#serve(gate), waitMs - AHEAD_MS / 2))
       const passMs = schedule.take(nowMs, sinceMs, passedAt === null ? null : now - passedAt, users)
       waiters.delete(key)
-      answer(passMs === Infinity ? null : passMs - nowMs)
+      if (passMs === Infinity) answer(null, 0)
+      else answer(passMs - nowMs, schedule.awaitedTurns(cameAt - gate.startAt!, passMs))
     }
   }
 }

@@ -72,6 +72,12 @@ export const flow = {
   'rateLimit.unused': 'No step and no flow names the rate limit {name}, so it limits nothing.',
   'rateLimit.starts':
     'Scenarios that begin at different times share the rate limit {name}, but its time counts from the start of the first. A later one may get no turns, or many at once. With per: scenario, each counts from its own start.',
+  'rateLimit.outlasted':
+    'The stages of the rate limit {name} end after {time}, but the load went on. Nobody passed it after that.',
+  'rateLimit.unusedParts':
+    'The rate limit {name} let users pass only {n} times, although they waited through {possible} turns. It is divided among the machines by their users, so some waited while the part of another machine was unused.',
+  'iterations.cutShort':
+    '{n} of {completed} iterations were cut short at the end of the load. They count as completed, but their later steps were not tested.',
   'rateLimit.replaced': 'The rate replaces the users of the task, so its rate limits are disabled: {names}.',
   'loop.empty': 'The flow sent no request, because its loops had nothing to repeat',
   'loop.sendsNothing': 'The loops of the flow keep repeating without sending a request',

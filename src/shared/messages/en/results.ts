@@ -44,6 +44,9 @@ export const results = {
   'verdict.no-response': 'None of the {n} requests got a response: {message}. Is the server running?',
   'verdict.no-response.reason': 'None of the {n} requests got a usable response: {message}.',
   'verdict.no-response.silent': 'None of the {n} requests got a response.',
+  'verdict.no-response.waiting':
+    'No request was sent, because the load ended while all iterations waited for their first one.',
+  'verdict.no-response.rate-limit': 'No request was sent, because nobody got a turn at the rate limit {name}.',
   'verdict.no-response.unsent': 'No request was sent, because iterations failed before their first one: {message}.',
   'verdict.no-response.script': 'The script got no response: {message}. Is the server running?',
   'verdict.no-response.script.reason': 'The script got no usable response: {message}.',
@@ -143,6 +146,8 @@ export const results = {
     'All {connections} connections were waiting for the target. If it can handle more at once, allow more with --connections (load.connections).',
   'warning.iterations':
     'Only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.users with a pool).',
+  'warning.rate-limit':
+    'Only {achieved} of {target} were reached, because iterations waited at the rate limit {name}. Raise that limit, or lower the rate of the load.',
   'warning.node-limit':
     'Only {achieved} of {target} were reached, because a node allows only {iterations} iterations in progress. If the target can handle more at once, raise its --node-max-in-flight.',
   'remark.small-delay': '{name} was {value}, of which up to {delay} may be the generator’s own delay.',
@@ -150,6 +155,7 @@ export const results = {
     'The target handles only {achieved} of {target}, because all {connections} connections are waiting for it. If it can handle more at once, allow more with --connections (load.connections).',
   'live.iterations':
     'Only {achieved} of {target} are reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.users with a pool).',
+  'live.rate-limit': 'Only {achieved} of {target} are reached, because iterations wait at the rate limit {name}.',
   'live.node-limit':
     'Only {achieved} of {target} are reached, because a node allows only {iterations} iterations in progress. If the target can handle more at once, raise its --node-max-in-flight.',
   'live.passing': 'All {n} thresholds are met so far.',

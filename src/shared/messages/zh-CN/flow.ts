@@ -65,6 +65,10 @@ export const flow: Record<keyof typeof english, string> = {
   'rateLimit.unused': '没有步骤或流程使用速率限制 {name}，因此它不起作用。',
   'rateLimit.starts':
     '开始时间不同的场景共享速率限制 {name}，但它的时间从第一个场景开始时算起。后开始的场景可能得不到次数，或一次得到很多。使用 per: scenario 后，每个场景从自己的开始时间算起。',
+  'rateLimit.outlasted': '速率限制 {name} 的阶段在 {time} 后结束，但负载仍在继续。此后没有用户能通过它。',
+  'rateLimit.unusedParts':
+    '速率限制 {name} 只放行了 {n} 次，而用户等待期间本可放行 {possible} 次。该限制按用户数分给各台机器，因此有用户在等待时，另一台机器的份额却未被使用。',
+  'iterations.cutShort': '{completed} 次迭代中有 {n} 次在负载结束时被截断。它们计为已完成，但其后续步骤未经测试。',
   'rateLimit.replaced': '速率取代了任务的用户，因此其速率限制已停用：{names}。',
   'loop.empty': '流程没有发送请求，因为其中的循环没有可重复的内容',
   'loop.sendsNothing': '流程中的循环不断重复，却没有发送请求',

@@ -37,6 +37,8 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.no-response': '{n} 个请求均未得到响应：{message}。服务是否已启动？',
   'verdict.no-response.reason': '{n} 个请求均未得到可用的响应：{message}。',
   'verdict.no-response.silent': '{n} 个请求均未得到响应。',
+  'verdict.no-response.waiting': '未发送任何请求，因为负载结束时所有迭代都还在等待发送第一个请求。',
+  'verdict.no-response.rate-limit': '未发送任何请求，因为没有用户通过速率限制 {name}。',
   'verdict.no-response.unsent': '未发送任何请求，因为迭代在第一个请求之前就已失败：{message}。',
   'verdict.no-response.script': '脚本未得到任何响应：{message}。服务是否已启动？',
   'verdict.no-response.script.reason': '脚本未得到可用的响应：{message}。',
@@ -120,6 +122,8 @@ export const results: Record<keyof typeof english, string> = {
     '全部 {connections} 个连接都在等待被测服务。若被测服务能同时处理更多请求，可用 --connections（load.connections）增加连接数。',
   'warning.iterations':
     '仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs；使用用户池时为 load.users）提高上限。',
+  'warning.rate-limit':
+    '仅达到 {achieved}（目标 {target}），因为迭代在速率限制 {name} 处等待。请提高该限制，或降低负载的速率。',
   'warning.node-limit':
     '仅达到 {achieved}（目标 {target}），有节点最多只允许 {iterations} 次迭代同时进行。若被测服务能同时处理更多请求，请提高该节点的 --node-max-in-flight。',
   'remark.small-delay': '{name} 为 {value}，其中最多 {delay} 可能是发压端自身的延迟。',
@@ -127,6 +131,7 @@ export const results: Record<keyof typeof english, string> = {
     '仅处理了 {achieved}（目标 {target}），全部 {connections} 个连接都在等待被测服务。若被测服务能同时处理更多请求，可用 --connections（load.connections）增加连接数。',
   'live.iterations':
     '仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs；使用用户池时为 load.users）提高上限。',
+  'live.rate-limit': '仅达到 {achieved}（目标 {target}），因为迭代正在速率限制 {name} 处等待。',
   'live.node-limit':
     '仅达到 {achieved}（目标 {target}），有节点最多只允许 {iterations} 次迭代同时进行。若被测服务能同时处理更多请求，请提高该节点的 --node-max-in-flight。',
   'live.passing': '目前全部 {n} 项通过标准均满足。',

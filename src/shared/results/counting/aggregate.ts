@@ -1,3 +1,4 @@
+import { sumOfLimits } from '../limit-counts.ts'
 import type { RareCounts } from '../rare-counts.ts'
 import { msg } from '../../messages/en/results.ts'
 import { bytesFromJson } from '../../base64.ts'
@@ -655,7 +656,7 @@ export class RunAggregate implements MeasuredRun {
   }
 
   #basis(): RateBasis {
-    const { counts, unanswered, durations, carriedOver } = this.#total
+    const { counts, unanswered, durations, carriedOver, rare } = this.#total
     const { planned, dropped, lost } = this.#reported()
     // A rate is compared with the arrivals after the warm-up. Virtual users spend measured time on earlier ones too.
     const earlier = this.#load.model === 'closed' ? carriedOver.completed - carriedOver.unanswered : 0
@@ -673,6 +674,10 @@ export class RunAggregate implements MeasuredRun {
       trend: durationTrend(durations),
       late: Math.min(this.#late, answered),
       cancelled: this.#total.counts.cancelled,
+      unfinished: {
+        all: (rare.cutShort ?? 0) + (rare.unsentAtEnd ?? 0),
+        held: sumOfLimits(rare.rateLimits, 'stillWaiting'),
+      },
       minMs: minIterationMs(this.#total, this.#delay),
     }
   }
@@ -702,7 +707,9 @@ function minIterationMs(total: TallyTotal, delay: GeneratorDelay): number {
   const iterations = total.metrics.get(ITERATION_DURATION.name)?.values
   if (iterations == null || iterations.count === 0) return fastestMs
   const waitingMs = ((statMs(response, 'mean') ?? 0) * response.count) / iterations.count + (statMs(lag, 'mean') ?? 0)
-  return Math.max(0, (iterations.min ?? 0) - delayMs, (iterations.mean ?? 0) - waitingMs + fastestMs)
+  // The queue at a rate limit is a backlog, like one at the target.
+  const heldMs = sumOfLimits(total.rare.rateLimits, 'waitedMs') / (iterations.count + (total.rare.unsentAtEnd ?? 0))
+  return Math.max(0, (iterations.min ?? 0) - delayMs, (iterations.mean ?? 0) - waitingMs - heldMs + fastestMs)
 }
 
 /** The part of the median schedule lag that the generators may have caused, ms. */

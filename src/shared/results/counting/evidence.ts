@@ -55,6 +55,13 @@ export interface Evidence {
   ownDelay: PercentileDelays
   /** The limits of the generator that held the load back. */
   limits: HoldingLimits
+  /** See `RareCounts`. */
+  unsentAtEnd?: number | undefined
+  /**
+   * The rate limit of the task at which iterations have waited longest. `isBottleneck`: for longer than for all
+   * responses, and than half of the run.
+   */
+  waitedAt?: { name: string; isBottleneck: boolean } | undefined
   /** Describes an inconsistency of the ledger; null if it balances or the run has not ended. */
   imbalance: Text | null
 }

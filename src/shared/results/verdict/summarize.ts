@@ -5,7 +5,7 @@ import { wasStopped } from '../run-length.ts'
 import { answersOf } from '../counting/answers.ts'
 import { toBase64 } from '../../base64.ts'
 import type { Run } from '../run.ts'
-import { distributionOf } from '../counting/figures.ts'
+import { distributionOf, statMs } from '../counting/figures.ts'
 import { roundedRate, significant } from '../../format.ts'
 import { english, texts, type Text } from '../../messages/message.ts'
 import { hasScenarios } from '../../task/scenarios/scenarios.ts'
@@ -33,6 +33,7 @@ import { mainRequest } from '../../task/steps/main-request.ts'
 import { rareCounts, type RareCounts } from '../rare-counts.ts'
 import { withLeft } from '../queue-counts.ts'
 import { queueWarnings } from './queue-warnings.ts'
+import { unusedParts } from './limit-warnings.ts'
 import { sharedWarnings } from './shared-warnings.ts'
 import { isHeld } from '../../task/load/held-load.ts'
 
@@ -268,7 +269,9 @@ function judge(
     warnings: [
       ...warningsOn({ spec: run.spec, cause, evidence, results, stoppedAtMs, isScenario }),
       ...absent.warnings,
-      ...(isScenario || status === 'failed' ? [] : [...queueWarnings(results), ...sharedWarnings(results)]),
+      ...(isScenario || status === 'failed'
+        ? []
+        : [...queueWarnings(results), ...sharedWarnings(results), ...unusedParts(aggregate, results)]),
       ...ofMonitors.map((problem) => warning('monitor', problem)),
     ],
     remarks: [...(delay === null ? [] : [texts({ text: delay })]), ...absent.remarks],
@@ -311,8 +314,20 @@ function evidenceOf(
     heldBack: aggregate.heldBack(),
     ownDelay: aggregate.ownDelay(),
     limits: aggregate.holdingLimits(),
+    unsentAtEnd: aggregate.sent().unsentAtEnd,
+    waitedAt: longestWaitedAt(aggregate),
     imbalance,
   }
+}
+
+/** See `Evidence.waitedAt`. */
+function longestWaitedAt(aggregate: MeasuredRun): Evidence['waitedAt'] {
+  const [limit] = (aggregate.sent().rateLimits ?? []).toSorted((a, b) => b.waitedMs - a.waitedMs)
+  if (limit === undefined || limit.waitedMs === 0) return undefined
+  const responses = aggregate.time('response')
+  const ofTargetMs = responses.count * (statMs(responses, 'mean') ?? 0)
+  const runMs = aggregate.atMs - aggregate.load.warmupMs
+  return { name: limit.name, isBottleneck: limit.waitedMs > Math.max(ofTargetMs, runMs / 2) }
 }
 
 /** The name of the data whose unique rows ended the run; null if it ended for another reason. */

@@ -232,10 +232,14 @@ function namesOf(nodes: readonly string[]): string {
 
 /** Explains why there was no response. Null if there was at least one. */
 export function noResponse(evidence: Evidence): Message | null {
-  const { totals, responses, errors, endedInWarmup, isScript, hasFailedUnsent } = evidence
+  const { totals, responses, errors, endedInWarmup, isScript, hasFailedUnsent, unsentAtEnd = 0, waitedAt } = evidence
   if (responses > 0) return null
   // Dropped iterations could not get a response.
-  const n = totals.started > 0 ? totals.started : totals.planned
+  const n = totals.started > 0 ? totals.started - unsentAtEnd : totals.planned
+  if (n <= 0 && unsentAtEnd > 0)
+    return waitedAt === undefined
+      ? msg('verdict.no-response.waiting')
+      : msg('verdict.no-response.rate-limit', { name: waitedAt.name })
   if (n === 0 && endedInWarmup !== null) {
     const { data } = endedInWarmup
     return data === null ? msg('verdict.only-warmup') : msg('verdict.only-warmup.rows', { data })
@@ -262,7 +266,7 @@ function isGeneratorFault({ errors, heldBack, totals }: Evidence): boolean {
 
 /** Message for a run short of its target rate: the target was too slow, or a limit of the task was too low. */
 export function shortOfRateText(key: 'warning' | 'live', evidence: Evidence): Message {
-  const { limits } = evidence
+  const { limits, waitedAt } = evidence
   const figures = rates(evidence)
   // The means of a changing rate are not what the target can handle. The findings say that.
   const { peakRate = 0, totals } = evidence
@@ -275,6 +279,7 @@ export function shortOfRateText(key: 'warning' | 'live', evidence: Evidence): Me
   const missing = totals.planned * (1 - totals.achievedRate / (totals.targetRate ?? Infinity))
   if (key === 'warning' && unanswered >= 0.7 * missing && unanswered > 0)
     return msg('warning.unanswered', { ...figures, n: count(unanswered) })
+  if (waitedAt?.isBottleneck === true) return msg(`${key}.rate-limit`, { ...figures, name: waitedAt.name })
   if (limits.connections !== null)
     return msg(`${key}.connections`, { ...figures, connections: count(limits.connections) })
   if (limits.ofNode !== null) return msg(`${key}.node-limit`, { ...figures, iterations: count(limits.ofNode) })

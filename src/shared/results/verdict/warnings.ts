@@ -17,6 +17,7 @@ import type { MeasuredRun } from '../counting/measured-run.ts'
 import { groupedNames, incompleteThreshold, slowPart } from './name-warnings.ts'
 import { shownErrors, shownThreshold } from '../counting/threshold-value.ts'
 import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE, type LiveVerdict } from './verdict.ts'
+import { mostlyCutShort, outlastedStages } from './limit-warnings.ts'
 import { slowLogin } from './slow-login.ts'
 import { pauseWarning } from '../counting/paused.ts'
 import { hasOnlyCode } from '../counting/unsent-run.ts'
@@ -59,6 +60,8 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
     ({ spec, results, isScenario }) => (isScenario ? null : slowLogin(spec, results.steps, results.thresholds)),
   ],
   ['cancelled', manyCancelled],
+  ['cut-short', mostlyCutShort],
+  ['rate-limit', outlastedStages],
   ['only-redirects', onlyRedirects],
   ['rate-not-reached', rateNotReached],
   ['pacing-missed', missedPacing],

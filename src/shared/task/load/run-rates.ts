@@ -26,6 +26,8 @@ export interface RateBasis {
   late: number
   /** Iterations that were still in progress when the run ended. */
   cancelled: number
+  /** Iterations that the end of the load has cut short or kept from beginning, and those of them that a rate limit held. */
+  unfinished?: { all: number; held: number }
   /** How long an iteration takes on average if the target responds as fast as it can, including its pauses, ms. */
   minMs: number
 }
@@ -72,7 +74,20 @@ export function dueRate(basis: RateBasis): number | null {
  * of the iterations cannot complete in time, it is reduced by 10 %. This also applies if these iterations are cancelled
  * by a stop or by `gracefulStop`.
  */
-export function achievedRate(counted: RateBasis): number {
+export function achievedRate(basis: RateBasis): number {
+  return Math.min(answeredRate(basis), rateThroughLimits(basis))
+}
+
+/** An iteration that a rate limit has held until the end may count as answered, but the limit has not let it through. */
+function rateThroughLimits(basis: RateBasis): number {
+  const { planned, missed, unfinished: { all, held } = { all: 0, held: 0 } } = basis
+  const due = dueRate(basis)
+  if (due === null || held === 0) return Infinity
+  const finished = Math.max(0, planned - missed - all)
+  return (due * finished) / (finished + missed + held)
+}
+
+function answeredRate(counted: RateBasis): number {
   const basis = { ...counted, late: lateOf(counted) }
   const { load, atMs, ended, planned, answered, missed, cancelled, late } = basis
   // Visits that reach over both ends of the measurement would count twice.

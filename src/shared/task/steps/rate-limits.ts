@@ -1,5 +1,5 @@
 import { exact } from '../../quantity.ts'
-import { compileLoad, durationInMs, type LoadProfile, type OpenLoad } from '../load/load.ts'
+import { compileLoad, durationInMs, profileDuration, type LoadProfile, type OpenLoad } from '../load/load.ts'
 import { periodIn, perSecondOf, writtenRate } from '../load/rate-text.ts'
 import type { RateLimit, TaskSpec } from '../task.ts'
 import { blocksIn } from './flow.ts'
@@ -64,6 +64,11 @@ export function profileOfLimit(limit: RateLimit): LoadProfile {
   if (limit.stages !== undefined) return (compileLoad({ stages: limit.stages }) as OpenLoad).profile
   const rate = peakOfLimit(limit)
   return { startRate: rate, pieces: [{ durationMs: ENDLESS_MS, target: rate }] }
+}
+
+/** Infinity for a constant rate. */
+export function stagesEndMs(limit: RateLimit): number {
+  return limit.stages === undefined ? Infinity : profileDuration(profileOfLimit(limit))
 }
 
 export function scaledRateLimit(limit: RateLimit, factor: number): RateLimit {

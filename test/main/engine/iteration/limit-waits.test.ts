@@ -131,3 +131,26 @@ test.each(['run', 'user'])(
     expect(times(of('a'))).toEqual([11, 511])
   },
 )
+
+const failing = ({ step: name }: Seen) => ({ status: name === 'a' ? 500 : 200 })
+
+test.each([
+  ['a later step', {}, undefined, 10],
+  ['parallel steps', {}, ['a', { parallel: ['b', 'c'] }], 10],
+  ['a loop and a part of the flow', {}, ['a', 'c', { repeat: 3, do: ['b'] }, { rateLimit: 'api' }], 3],
+  ['nothing, with next-iteration', { onFailure: 'next-iteration' }, undefined, 200],
+])('a user whose iteration fails waits for the turns of %s', async (_, a, flow, sent) => {
+  const steps = [step('a', a), limited('b'), step('c')]
+  const task = { rateLimits: { api: { rate: 5 } }, load: { users: 1, duration: '2s' }, steps, flow }
+  const { of, aggregate, samples } = await runUsers(task, failing)
+  // The first turn is at the start.
+  expect(of('a').length).toBeOneOf([sent, sent + 1])
+  expect(aggregate.ledger()).toMatchObject({ failed: of('a').length, cancelled: 0 })
+  expect(samples.length).toBeLessThanOrEqual(3)
+})
+
+test.each([{ duration: '2s' }, { iterations: 5 }])('users who wait for skipped turns log out after %j', async (end) => {
+  const steps = [step('a'), limited('b'), step('logout', { once: 'leave' })]
+  const task = { rateLimits: { api: { rate: '1/m' } }, load: { users: 3, ...end }, steps }
+  expect((await runUsers(task, failing)).of('logout')).toHaveLength(3)
+})
