@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { taskCommands } from '../../src/main/api/task-commands.ts'
+import { endedIn, taskCommands } from '../../src/main/api/task-commands.ts'
 import { decorated } from '../../src/shared/decorated.ts'
 import { plannedUsers } from '../../src/shared/results/views/planned-users.ts'
 import { viewOfEnded } from '../../src/shared/results/views/run-view.ts'
@@ -155,3 +155,20 @@ test('a worker of an older release gets nothing of a scenario that waits', () =>
     expect((await summary()).scenarios[1].ledger).toMatchObject({ completed: 300, lost: 0 })
     expect([...fleet.traffic.of('run.2').values()].every(({ nodeId }) => nodeId === 'a')).toBe(true)
   }))
+
+test('a command that does not follow the run learns which scenarios have ended', () =>
+  during(
+    ['a', 'b'],
+    RATE,
+    async ({ fleet, summary }) => {
+      const { tasks, cluster } = fleet.redis
+      const task = (await tasks.tasks())[0]!
+      expect(await endedIn(tasks, task, cluster)).toEqual(['seed'])
+      await fleet.pass(22_000)
+      expect((await endedIn(tasks, task, cluster)).sort()).toEqual(['create', 'seed'])
+      expect(await endedIn(tasks, task, null)).toEqual(['create'])
+      await summary()
+    },
+    1,
+    { seed: { load: { users: 1, iterations: 2 } } },
+  ))

@@ -13,6 +13,7 @@ import { rateChangeOf } from '../../shared/task/scenarios/scenario-rates.ts'
 import { hasScenarios, workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import { nextName } from '../../shared/task/next-name.ts'
 import type { LoadChange, Task, TaskSpec } from '../../shared/task/task.ts'
+import type { ClusterState } from '../backend/cluster-state.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import type { ApiParts, TaskRunner } from './parts.ts'
 import type { Stops } from './stops.ts'
@@ -130,6 +131,23 @@ async function changeableTask(tasks: ApiParts['tasks'], id: string): Promise<Tas
 export async function withStarts(tasks: Pick<TaskStore, 'events'>, task: Task): Promise<Task> {
   const waits = Object.values(task.spec.scenarios ?? {}).some(({ load }) => load.after !== undefined)
   return waits ? { ...task, spec: allAsStarted(task.spec, await tasks.events(task.runId ?? '')) } : task
+}
+
+/**
+ * The names of the scenarios that have ended, for a process that does not follow the run. Without a cluster, it only
+ * knows those whose followers have begun.
+ */
+export async function endedIn(
+  tasks: Pick<TaskStore, 'events'>,
+  { spec, runId }: Task,
+  cluster: Pick<ClusterState, 'views'> | null,
+): Promise<string[]> {
+  if (!hasScenarios(spec) || runId === null) return []
+  const view = (await cluster?.views())?.find(({ run }) => run.id === runId)
+  const awaited = (await tasks.events(runId)).flatMap(({ kind, detail }) =>
+    kind === 'scenario-started' ? (spec.scenarios[String(detail['scenario'])]?.load.after ?? []) : [],
+  )
+  return [...new Set([...endedScenarios(view?.scenarios).map(({ name }) => name), ...awaited])]
 }
 
 /**

@@ -10,7 +10,7 @@ import { hasScript } from '../../../shared/task/steps/steps.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import { isLive, requireChangeable } from '../../../shared/task/running/transition.ts'
 import { MASTER_MAY_TAKE_MS, stopWorkers } from '../../api/stops.ts'
-import { elapsedOf, withStarts } from '../../api/task-commands.ts'
+import { elapsedOf, endedIn, withStarts } from '../../api/task-commands.ts'
 import {
   findRun,
   onlyOne,
@@ -173,7 +173,10 @@ export async function changeLoad(
     const task = await taskOfRun(access.store, id)
     const { store, cluster, commands } = await access.of(task)
     requireChangeable(task)
-    const progress = { elapsedMs: (await elapsedOf(store, task, cluster)) ?? 0, ended: [] }
+    const progress = {
+      elapsedMs: (await elapsedOf(store, task, cluster)) ?? 0,
+      ended: await endedIn(store, task, cluster),
+    }
     if (commands === null) await store.change(task.id, loadChangeOf(await withStarts(store, task), wanted, progress))
     else await commands['task.setLoad']({ id: task.id, ...wanted })
     const { users, scale } = wanted
