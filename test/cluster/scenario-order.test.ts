@@ -160,14 +160,15 @@ test('a command that does not follow the run learns which scenarios have ended',
   during(
     ['a', 'b'],
     RATE,
-    async ({ fleet, summary }) => {
+    async ({ fleet, summary, set }) => {
       const { tasks, cluster } = fleet.redis
       const task = (await tasks.tasks())[0]!
       expect(await endedIn(tasks, task, cluster)).toEqual(['seed'])
       await fleet.pass(22_000)
       expect((await endedIn(tasks, task, cluster)).sort()).toEqual(['create', 'seed'])
       expect(await endedIn(tasks, task, null)).toEqual(['create'])
-      await summary()
+      await set({ scale: 2 })
+      expect((await summary()).events.map(({ kind }) => kind)).toContain('rate-changed')
     },
     1,
     { seed: { load: { users: 1, iterations: 2 } } },

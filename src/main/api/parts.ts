@@ -60,7 +60,7 @@ export interface ApiParts {
   knownEnvironments: () => Promise<Environment[]>
   prepare: TaskRunner['prepare']
   place: TaskRunner['place']
-  cluster: Pick<ClusterState, 'node' | 'nodes' | 'master' | 'request' | 'stop' | 'sentinels'>
+  cluster: Pick<ClusterState, 'node' | 'nodes' | 'master' | 'request' | 'stop' | 'sentinels' | 'views'>
   live: Pick<LiveRuns, 'view' | 'views' | 'summary' | 'points'>
   capabilities: Omit<Capabilities, 'measuredRate' | 'mostRate' | 'data' | 'recording'>
   /** The current state of the data folder. */

@@ -81,7 +81,10 @@ export function taskCommands(
       requireChangeable(task)
       const view = live.view(task.runId ?? '')
       const elapsedMs = view?.elapsedMs ?? (await elapsedOf(tasks, task, cluster)) ?? 0
-      const ended = endedScenarios(view?.scenarios).map(({ name }) => name)
+      const ended =
+        view?.scenarios === undefined
+          ? await endedIn(tasks, task, cluster)
+          : endedScenarios(view.scenarios).map(({ name }) => name)
       const change = loadChangeOf(await withStarts(tasks, task), wanted, { elapsedMs, ended })
       await requireSupport(cluster, task, change.loads)
       await tasks.change(id, change)
