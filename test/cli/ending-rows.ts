@@ -267,7 +267,7 @@ export const BY_WARNING: Record<string, Row> = {
     task: {
       request: undefined,
       load: { users: 1, duration: '5s', cutOff: true },
-      steps: [{ request: { url: 'URL' }, thinkTime: '1h' }, { request: { url: 'URL' } }],
+      steps: [{ request: { url: 'URL' }, thinkTime: '10m' }, { request: { url: 'URL' } }],
     },
     says: /1 of 1 iterations were cut short/,
   },
