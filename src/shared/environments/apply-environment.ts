@@ -45,8 +45,9 @@ export function withServers(spec: TaskSpec, environment: RunEnvironment, written
   if (spec.script !== undefined) return valid(movedScript(spec, spec.script, environment), environment)
   if ((environment.target ?? environment.servers) === undefined) return spec
   requireWrittenServer(spec, environment, written)
-  const isOverridden = environment.hasTargetFlag === true && !namesTarget(written)
-  const placed = isOverridden ? [] : urlsSetBy(written, valuesOf(environment)).map(serverPlace)
+  const placed = overridesVariables(environment, written)
+    ? []
+    : urlsSetBy(written, valuesOf(environment)).map(serverPlace)
   const isOpen = (place: Place): boolean => !placed.some((one) => isSamePlace(one, place))
   const all = movesOf(environment, namesTarget(written) ? [] : mainPlaces({ ...spec }).filter(isOpen))
   const moves: Moves = (place) => (isOpen(place) ? all(place) : undefined)
@@ -56,11 +57,17 @@ export function withServers(spec: TaskSpec, environment: RunEnvironment, written
   return withCodeServers(moved, spec, moves, listed)
 }
 
+function overridesVariables({ hasTargetFlag }: RunEnvironment, written: Fields): boolean {
+  return hasTargetFlag === true && !namesTarget(written)
+}
+
 /** Otherwise all of the load would go to other servers than the user has asked for. */
 function requireWrittenServer(spec: TaskSpec, environment: RunEnvironment, written: Fields): void {
   const servers = valueServers({ ...spec }).join(', ')
   if (servers === '' || environment.target === undefined || mainPlaces({ ...spec }).length > 0) return
-  const isSet = requestUrls(written).some((url) => readsInHost(url, valuesOf(environment)))
+  const isSet =
+    !overridesVariables(environment, written) &&
+    requestUrls(written).some((url) => readsInHost(url, valuesOf(environment)))
   if (isSet || Object.keys(environment.servers ?? {}).length > 0) return
   throw new AppError('bad-input', msg('environment.onlyValues', { source: environmentLabel(environment), servers }), {
     hint: msg('environment.listValues'),

@@ -1,5 +1,6 @@
 import { isRecord } from '../records.ts'
 import { filledUrl } from '../task/request/filled-url.ts'
+import { runServerOf } from '../task/request/run-server.ts'
 import { hostPart } from '../task/request/url-host.ts'
 import { withoutFirstScenario } from '../task/schema/scenario-schema.ts'
 import { objectFields, mapBases, mapUrls, requestUrls, type Fields } from './task-urls.ts'
@@ -52,9 +53,12 @@ export function fillHosts(task: Fields, given: { env?: Fields; vars?: Fields } =
   return { ...fill(Object.fromEntries(rest)), scenarios: Object.fromEntries(filled) as Fields }
 }
 
-/** Whether the host of a URL has one of these variables. */
+/** Whether the server of a URL has one of these variables. A port alone does not place a host that the run finds. */
 export function readsInHost(url: string, values: Fields): boolean {
-  return usedVariables({ url: hostPart(url) }).some((name) => Object.hasOwn(values, name))
+  const host = hostPart(url).replace(/:\{\{[^{}]*\}\}$/, '')
+  return usedVariables({ url: runServerOf(host) === null ? hostPart(url) : host }).some((name) =>
+    Object.hasOwn(values, name),
+  )
 }
 
 /** The URLs of a task whose hosts follow from these values alone. */

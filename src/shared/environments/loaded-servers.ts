@@ -131,7 +131,9 @@ function otherServers(spec: TaskSpec, environment: RunEnvironment, hosts: readon
   if (urls.length === 0) return []
   const servers = [...new Set(urls.map(urlOrigin))].slice(0, MAX_SERVERS).join(', ')
   const found = problem('', msg('start.serversStay', { servers, source: environmentLabel(environment) }))
-  const isLoaded = requestUrls({ ...spec }, ({ once }) => once === undefined).some(isOther)
+  // The result cannot tell whether a value has led the iterations to the server of a login.
+  const isLoaded =
+    requestUrls({ ...spec }, ({ once }) => once === undefined).some(isOther) || valueServers({ ...spec }).length > 0
   return [isLoaded && hosts.length > 0 ? changingResult(found) : found]
 }
 

@@ -21,8 +21,7 @@ export function unusedCertificates(spec: TaskSpec, before: TaskSpec): Problem[] 
   if (hosts.size === 0) return []
   const [urls, former] = [urlsOf(spec), urlsOf(before)]
   const lacking = urls.filter((url) => ![...hosts].some((host) => fits(host, url)))
-  // Bruno keeps the certificates of all environments in the collection.
-  const isComplete = spec.imported?.from !== 'bruno' && !workloads.some(findsFurtherServers)
+  const isComplete = !workloads.some(findsFurtherServers)
   const unused = [...hosts]
     .filter((host) => !urls.some((url) => fits(host, url)))
     .filter((host) => isComplete || former.some((url) => fits(host, url)))

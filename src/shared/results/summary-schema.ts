@@ -195,7 +195,6 @@ export const monitoringSchema: z.ZodType = z.looseObject({
   ),
 })
 
-/** What the summaries of runs and scenarios have in common. */
 const rateLimits = z.array(
   z.looseObject({
     name: text,
@@ -219,6 +218,7 @@ const queues = z.array(
   }),
 )
 
+/** What the summaries of runs and scenarios have in common. */
 const results = {
   run: z.looseObject({
     id: text,

@@ -69,14 +69,19 @@ export interface PostmanOrigin {
   body?: (typeof POSTMAN_BODIES)[number]
   /** The headers that Postman adds by itself. Code does not see them before the request, and can replace them. */
   added?: string[]
-  /** The headers from `--header`. No login replaces them, and the run warns if code does. */
+  /** The headers from `--header`. No login replaces them, and the log warns if code does. */
   given?: string[]
   /** For `pm.execution.location`. Default: the groups of the step. */
   folders?: string[]
 }
 
-export function isGivenHeader(origin: PostmanOrigin | undefined, name: string | null): boolean {
-  return origin?.given?.some((one) => one.toLowerCase() === name?.toLowerCase()) === true
+/** A stored task keeps the name in `given` when its user deletes the header. */
+export function isGivenHeader(
+  { postman, request }: { postman?: PostmanOrigin; request: { headers: object } },
+  name: string | null,
+): boolean {
+  const isNamed = (one: string): boolean => one.toLowerCase() === name?.toLowerCase()
+  return postman?.given?.some(isNamed) === true && Object.keys(request.headers).some(isNamed)
 }
 
 export const POSTMAN_BODIES = ['text', 'json', 'xml', 'html', 'javascript', 'urlencoded', 'graphql'] as const

@@ -83,6 +83,19 @@ it('an environment can set the rest of such a host', async () => {
   expect(warningsAfter(task, 'https://eu.qa-test')).toHaveLength(1)
 })
 
+it('a target is not dropped because the environment sets a port, or a part of the host that the flag overrides', async () => {
+  const refusal = { message: expect.stringContaining('comes from a value') }
+  const ofPort = placed(['https://{{s.host}}:{{vars.port}}/'], { target: STAGING, variables: { port: '443' } })
+  await expect(ofPort).rejects.toMatchObject(refusal)
+  const flagged = { target: STAGING, hasTargetFlag: true, variables: { site: 'qa.test' } }
+  await expect(placed(['https://{{s.host}}.{{vars.site}}/'], flagged)).rejects.toMatchObject(refusal)
+})
+
+it('is amber if values could lead to a login server that the environment does not mention', async () => {
+  const login = { once: 'user', request: { url: `${HOME}/login` } }
+  expect(warningsAfter(await placed([login, '{{env.TARGET}}/', OF_ROW], { target: STAGING }), STAGING)).toHaveLength(1)
+})
+
 it('a run lists no template among its servers', async () => {
   const task = await placed([HOME, OF_ROW], null)
   const preparation = { ...preparationOf(task), runId: 'r' }

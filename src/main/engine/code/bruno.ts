@@ -4,9 +4,9 @@ import {
   type BeforePlan,
   type CalledRequest,
 } from '../../../shared/task/bruno-plan.ts'
-import { isGivenHeader, type PostmanOrigin } from '../../../shared/task/code.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { originText } from '../transport/common/compiled-request.ts'
+import type { ScriptContext } from './pm.ts'
 import { extendLikeBruno } from './bruno-assertions.ts'
 import { sentByCode } from './bruno-axios.ts'
 import { drive, type Work } from './bruno-sandbox.ts'
@@ -47,11 +47,11 @@ export function brunoAdapter(
 }
 
 /** The logins of the plan give way to `--header`, as the `auth` of the step does. */
-function usedPlan(whole: BeforePlan, origin: PostmanOrigin | undefined): BeforePlan {
-  if (origin?.given === undefined) return whole
+function usedPlan(whole: BeforePlan, context: ScriptContext): BeforePlan {
+  if (whole.oauth2 === undefined && whole.wsse === undefined) return whole
   const { oauth2, wsse, ...plan } = whole
-  const hasToken = oauth2 !== undefined && ('parameter' in oauth2.sentAs || !isGivenHeader(origin, 'Authorization'))
-  return { ...plan, ...(hasToken && { oauth2 }), ...(wsse && !isGivenHeader(origin, 'X-WSSE') && { wsse }) }
+  const hasToken = oauth2 !== undefined && ('parameter' in oauth2.sentAs || !context.isGivenHeader('Authorization'))
+  return { ...plan, ...(hasToken && { oauth2 }), ...(wsse && !context.isGivenHeader('X-WSSE') && { wsse }) }
 }
 
 class Bruno {
@@ -88,12 +88,7 @@ class Bruno {
       tested: (name, error) => user.running.context.tested(name, error),
       threw: (error) => user.running.call.fail(error),
     })
-    const visit = new BrunoVisit(
-      around,
-      context.request!,
-      context.info.requestName ?? '',
-      usedPlan(plan, context.origin),
-    )
+    const visit = new BrunoVisit(around, context.request!, context.info.requestName ?? '', usedPlan(plan, context))
     this.#visits.set(context.info.requestId, visit)
     if ((yield* visit.before()) === null) context.skip()
     this.#chooseNext(visit)

@@ -1,7 +1,6 @@
 import { expect } from 'chai'
 import type * as Sdk from 'postman-collection'
 import type { Text } from '../../../shared/messages/message.ts'
-import type { PostmanOrigin } from '../../../shared/task/code.ts'
 import type { Habits } from '../../../shared/task/code/habits.ts'
 import type { Iteration, SendingHabits } from '../iteration/iteration.ts'
 import type { CodeResponse } from './code-response.ts'
@@ -38,8 +37,9 @@ export interface ScriptContext {
   readonly response: CodeResponse | undefined
   readonly statusWatch: StatusWatch | undefined
   readonly habits: Habits
-  readonly origin: PostmanOrigin | undefined
   readonly summary: unknown
+  /** Whether the step has this header from `--header`. */
+  isGivenHeader(name: string): boolean
   /** @param error null if the test has passed. */
   tested(name: string, error: unknown): void
   /** `answer` is called later, unless the iteration is cancelled. */

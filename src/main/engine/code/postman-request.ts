@@ -139,7 +139,7 @@ function isType([name]: Pair): boolean {
 /** Returns the request of a step in Postman's syntax. */
 function compileWritten(ofStep: StepRequestParts): (iteration: Iteration) => RequestParts {
   const { step, sources, requests } = ofStep
-  const auth = ofStep.auth && isGivenHeader(step.postman, headerOfAuth(ofStep.auth)) ? undefined : ofStep.auth
+  const auth = ofStep.auth && isGivenHeader(step, headerOfAuth(ofStep.auth)) ? undefined : ofStep.auth
   const { method, url, headers } = step.request
   const { base, body: kind } = step.postman!
   const hasBase = base !== undefined && url.startsWith(base.url)

@@ -1,7 +1,7 @@
 import type * as Sdk from 'postman-collection'
 import { msg } from '../../../shared/messages/en/code.ts'
 import { english, type Text } from '../../../shared/messages/message.ts'
-import type { PostmanOrigin } from '../../../shared/task/code.ts'
+import { isGivenHeader } from '../../../shared/task/code.ts'
 import type { Habits } from '../../../shared/task/code/habits.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { StepSpec } from '../../../shared/task/task.ts'
@@ -154,8 +154,8 @@ export class StepRun implements ScriptContext, CallWatcher {
     }
   }
 
-  get origin(): PostmanOrigin | undefined {
-    return this.#step?.postman
+  isGivenHeader(name: string): boolean {
+    return this.#step !== null && isGivenHeader(this.#step, name)
   }
 
   get location(): string[] {

@@ -1,6 +1,7 @@
 import { msg } from '../../../shared/messages/en/lanes.ts'
 import { proxyTo } from '../../../shared/task/request/allowed-hosts.ts'
 import { endpointOf } from '../../../shared/task/request/url-host.ts'
+import { pathOf } from '../request/compile-request.ts'
 import { serverNameOf, withHostCertificate } from '../request/destination.ts'
 import { originKey, wireOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import { LaneFailure } from '../transport/common/failure.ts'
@@ -88,7 +89,7 @@ export function requestTarget(from: CompiledRequest, url: URL): CompiledRequest 
   // HTTP/2 without TLS was configured for the first host only.
   const http2 = from.http2 && (secure || !from.secure)
   const proxy = from.proxies === undefined ? from.proxy : proxyTo(from.proxies, host, port)
-  const to = { ...from, secure, host, port, http2, proxy, path: url.pathname + url.search }
+  const to = { ...from, secure, host, port, http2, proxy, path: pathOf(url) }
   if (originKey(to) === originKey(from)) return to
   const { rejectUnauthorized, ca, keyExchange } = from.tls ?? from.trust ?? { rejectUnauthorized: true, ca: undefined }
   const trust = { rejectUnauthorized, ca, ...(keyExchange && { keyExchange }) }

@@ -124,7 +124,7 @@ function compileHttp(spec: TaskSpec, seed: number): CompiledRequest {
 }
 
 /** A question mark without a query is sent too, as browsers do. `search` is empty then. */
-function pathOf({ pathname, search, href }: URL): string {
+export function pathOf({ pathname, search, href }: URL): string {
   return pathname + (search || (href.split('#', 1)[0]!.endsWith('?') ? '?' : ''))
 }
 

@@ -185,8 +185,10 @@ export class PlanData {
       files.push(rows)
     }
     const lengths = files.map(({ length }) => length)
-    const rounds = lengths.reduce((all, one) => (all >= most ? most : Math.min(most, commonMultiple(all, one))), 1)
-    if (rounds * users > MAX_NUMBERS) return null
+    // All rows are kept, because a flag or the editor can make the run longer.
+    const wanted = Math.min(Math.max(most, ...lengths), Math.floor(MAX_NUMBERS / users))
+    if (lengths.some((rows) => rows > wanted)) return null
+    const rounds = lengths.reduce((all, one) => Math.min(wanted, commonMultiple(all, one)), 1)
     const rowsOf = (round: number): string[][] => files.map((rows) => rows[round % rows.length]!)
     const rows = Array.from({ length: rounds }, (_, i) => rowsOf((i + rounds - 1) % rounds)).flat()
     return { name: this.#addRows(element.name, columns, rows, PER_ITERATION), lengths }

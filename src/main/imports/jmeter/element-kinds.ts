@@ -17,6 +17,11 @@ export function isRequest(element: PlanElement): boolean {
   return HTTP.has(element.type) || isTcp(element) || isSocketRequest(element)
 }
 
+/** Whether it can make a thread wait: a timer, or a Flow Control Action. */
+export function canPause({ type }: PlanElement): boolean {
+  return /Timer$|^TestAction$/.test(type)
+}
+
 export function isHttp({ type }: PlanElement): boolean {
   return HTTP.has(type)
 }

@@ -3,6 +3,7 @@ import { formatStepName } from '../../../shared/task/thresholds/threshold.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { Draft } from '../common/repair.ts'
 import { scriptKindOf } from './code/element-code.ts'
+import { canPause } from './element-kinds.ts'
 import type { Survey } from './survey.ts'
 import type { Sampler } from './sampler.ts'
 import type { GroupLoad } from './load.ts'
@@ -93,11 +94,7 @@ const pausing = new WeakMap<PlanElement, boolean>()
 /** Whether the plan of a thread group has any. They can reach the group from above, or through a module. */
 function hasPauses(group: PlanElement): boolean {
   const plan = group.parent ?? group
-  if (!pausing.has(plan))
-    pausing.set(
-      plan,
-      [...plan.all()].some(({ type }) => /Timer$|^TestAction$/.test(type)),
-    )
+  if (!pausing.has(plan)) pausing.set(plan, [...plan.all()].some(canPause))
   return pausing.get(plan)!
 }
 

@@ -12,7 +12,7 @@ import { Usage } from './thread-usage.ts'
 import type { ThreadContext } from './thread-context.ts'
 import { FlowWriter } from './flow-writer.ts'
 import type { ThreadValues } from './fixed-values.ts'
-import { isTcp } from './element-kinds.ts'
+import { canPause, isTcp } from './element-kinds.ts'
 import { loopsOf } from './loop-ends.ts'
 import { sumOfPauses } from './pauses.ts'
 import { hasVariables } from '../../../shared/task/expressions/template-text.ts'
@@ -113,7 +113,7 @@ export class FlowReader {
         this.#parts.data.addExample(`draw.${name}`, text)
       for (const one of blocksIn(repeated)) if ('set' in one) this.#parts.data.addExample(`step.${one.set}`, one.value)
       if (isStage && !isSequence(once)) this.#parts.notes.skip(this.#group.name, 'plain-setup')
-      const hasOwnPause = [...this.#group.all()].some(({ type }) => /Timer$|^TestAction$/.test(type))
+      const hasOwnPause = [...this.#group.all()].some(canPause)
       if (isStage && hasOwnPause && blocksIn(once).some(isPause))
         this.#parts.notes.skip(this.#group.name, 'setup-pauses')
       if (hasOnlyTcp && blocksIn(repeated).length > 0) this.#parts.notes.skip(this.#group.name, 'only-request')

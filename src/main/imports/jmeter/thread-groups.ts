@@ -6,7 +6,7 @@ import { written as taskOf } from '../common/repair.ts'
 import type { PlanCode } from './plan-code.ts'
 import { canBeStage } from './stage-code.ts'
 import { phaseOf } from './thread-code.ts'
-import { isRequest } from './element-kinds.ts'
+import { canPause, isRequest } from './element-kinds.ts'
 import type { ReadGroup } from './group.ts'
 import { inSeconds, isIdleGroup } from './load.ts'
 import type { PlanElement } from './document/plan.ts'
@@ -64,9 +64,7 @@ export function codedStages(
     const { named, isOpen } = survey.names(inside(group), 'propertyWrites')
     const waits =
       values.number(group.properties.text('ThreadGroup.delay')) > 0 ||
-      inside(group).some(
-        ({ type, properties }) => /Timer$|^TestAction$/.test(type) || /\bsleep\b/.test(properties.allText()),
-      )
+      inside(group).some((one) => canPause(one) || /\bsleep\b/.test(one.properties.allText()))
     return (isOpen || named.size > 0) && (isSerial || !(sends(group) || waits))
   }
   const ordered = enabled.toSorted((one, other) => phaseOf(one) - phaseOf(other))

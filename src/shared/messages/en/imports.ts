@@ -266,7 +266,7 @@ export const imports = {
     'The path of this upload has a variable, so an empty file is sent. In the task, take the path from a data file.',
   'imports.skipped.rows-drawn': 'A random row can repeat at once here. JMeter first uses all other rows.',
   'imports.skipped.first-file':
-    'All users share the file of the first. The file of each user must be beside the plan, with at most 1 MiB in all.',
+    'All users share the file of the first. The file of each user must be beside the plan, with at most 1 MiB and 100,000 rows in all.',
   'imports.skipped.end-of-file': 'Users do not stop at the end of the file.',
   'imports.skipped.last-value': 'Several of its functions store their result under one name. All give the last result.',
   'imports.skipped.fewer-rounds': 'It is repeated at most {most} times.',

@@ -234,7 +234,8 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.short-row': '部分行的值不足。缺少的值会以空文本发送，而 JMeter 会保留线程之前的值。',
   'imports.skipped.computed-upload': '此上传文件的路径含有变量，因此会发送空文件。请在任务中从数据文件读取路径。',
   'imports.skipped.rows-drawn': '随机抽取的行可能立即重复，而 JMeter 会先用完其他所有行。',
-  'imports.skipped.first-file': '所有用户共用第一个用户的文件。每个用户的文件都必须放在计划旁边，且合计不超过 1 MiB。',
+  'imports.skipped.first-file':
+    '所有用户共用第一个用户的文件。每个用户的文件都必须放在计划旁边，且合计不超过 1 MiB 和 100,000 行。',
   'imports.skipped.end-of-file': '用户不会在文件末尾停止。',
   'imports.skipped.last-value': '其中多个函数把结果存入同一个名称，它们都会给出最后一个结果。',
   'imports.skipped.fewer-rounds': '最多重复 {most} 次。',

@@ -158,7 +158,7 @@ const postmanObject = z.strictObject({
     .optional(),
   given: z
     .array(z.string())
-    .meta({ description: 'Headers that no login replaces; the run warns if code changes one. --header sets this.' })
+    .meta({ description: 'Headers that no login replaces; the log warns if code changes one. --header sets this.' })
     .optional(),
   folders: z
     .array(z.string())

@@ -21,6 +21,11 @@ const seatsIn = (paths: string[]): string[] =>
   [1, 2, 3].map((user) => paths.flatMap((path) => (path.startsWith(`/${user}/`) ? [path.slice(3)] : [])).join(' '))
 const OWN_SEATS = ['a1 a2 a1 a2', 'b1 b2 b3 b1', 'c1 c1 c1 c1']
 
+it('keeps all rows of the files of users, also if the plan reads only the first', async () => {
+  const { spec } = await importPlan(plan({}, group({ users: 3, loops: 1 }, seats(), book)), {}, readerOf(FILES))
+  expect(JSON.stringify(spec.data)).toContain('b3')
+})
+
 describe.each([
   ['in each iteration', 4, [seats(), book]],
   ['in each round of a loop', 2, [get('/'), loop(2, seats(), book)]],

@@ -134,6 +134,14 @@ describe('--header', () => {
     expect(seen.map(({ headers }) => headers.authorization)).toEqual([sent, sent])
   })
 
+  it('leaves the login to a stored task from which the header was deleted', async () => {
+    const { url, seen } = await serve('')
+    const step = { request: { url }, postman: { given: ['Authorization'] }, auth: { type: 'bearer', token: 'own' } }
+    const folder = folderWith({ 'task.json': JSON.stringify({ steps: [{ ...step, before: 'pm.info' }] }) })
+    await runPrepared((await preparedFile(join(folder, 'task.json'), { duration: '1s' })).spec)
+    expect(seen.map(({ headers }) => headers.authorization)).toEqual(['Bearer own'])
+  })
+
   const token = ['grant_type: client_credentials', 'access_token_url: {{base}}/token', 'client_id: a']
 
   it.each([
