@@ -78,9 +78,21 @@ export function threadGroupLoad(
         ? { requests: iterations }
         : { iterationsPerUser: iterations / users }),
     ...(seconds > 0 ? { duration: inSeconds(seconds) } : iterations === Infinity ? { duration: ENDLESS } : {}),
-    ...(ramp > 0 && users > 1 ? { ramp: inSeconds(seconds > 0 ? Math.min(ramp, seconds) : ramp) } : {}),
+    ...(ramp > 0 && users > 1
+      ? { ramp: inSeconds(seconds > 0 ? rampWithin(seconds, users, ramp / planned) : ramp) }
+      : {}),
   }
   return { load, ...whole }
+}
+
+/**
+ * JMeter starts each user at the beginning of its part of the ramp, a task in the middle. If that would lose more than 2 %
+ * of the users' time, the ramp ends where JMeter starts its last user, which gives them the same time in all.
+ * @param interval the seconds between two users.
+ */
+function rampWithin(seconds: number, users: number, interval: number): number {
+  const untilLast = (users - 1) * interval
+  return interval / 2 > 0.02 * (seconds - untilLast / 2) ? untilLast : Math.min(users * interval, seconds)
 }
 
 /** Plans switch a thread group off by giving it no users or no loops, often through a property. */

@@ -18,7 +18,11 @@ describe('the load of a thread group', () => {
     ],
     [
       { users: 100, loops: -1, ramp: 100, seconds: 10 },
-      { connections: 10, ramp: '10s', duration: '10s' },
+      { connections: 10, ramp: '9s', duration: '10s' },
+    ],
+    [
+      { users: 2, loops: -1, ramp: 60, seconds: 120 },
+      { connections: 2, ramp: '30s', duration: '2m' },
     ],
     [
       { users: 5, ramp: 100 },
