@@ -93,9 +93,14 @@ export class FlowWaits {
     this.#limits.pass(iteration, limits, dueAt, (at) => {
       // It may have been cancelled at the end of the run.
       if (!iteration.isActive || iteration.n !== n || iteration.step !== step) return
-      if (at === null) this.#lane.giveUp(iteration)
+      if (at === null || this.#isRemoved(iteration, at)) this.#lane.giveUp(iteration)
       else goOn(at)
     })
+  }
+
+  /** Whether the load has fallen since the user began to wait. It still ends an iteration that has sent something. */
+  #isRemoved({ sentAt }: Iteration, at: number): boolean {
+    return (sentAt === 0 || this.#parts.spec.load.cutOff === true) && this.#limits!.hasSurplus(at) && this.endsByTime
   }
 
   /** The same for the user of an iteration that has ended. `then` is also called if it gets no turn. */

@@ -35,6 +35,7 @@ interface ThreadLimit {
   schedule: RateSchedule | null
   passedAt: WeakMap<VirtualUser, number>
   stagesEndMs: number
+  isDivided: boolean
 }
 
 /** Holds the users of a thread at rate limits. */
@@ -56,6 +57,7 @@ export class LimitWaits {
         schedule: limit.per === 'user' ? new RateSchedule(limit) : null,
         passedAt: new WeakMap(),
         stagesEndMs: stagesEndMs(limit),
+        isDivided: limit.mode === 'equal-parts',
       })
     this.#shared = shared
     this.#timers = timers
@@ -69,6 +71,10 @@ export class LimitWaits {
 
   follow(time: RunTime): void {
     this.#time = time
+  }
+
+  hasSurplus(at: number): boolean {
+    return this.#time?.hasSurplus(at) === true
   }
 
   /** Passes the limits one after the other. `then` may be called during this call. */
@@ -85,6 +91,8 @@ export class LimitWaits {
       return at > dueAt + 0.01 ? this.#hold(waiter, at) : this.#wake(iteration.slot, dueAt)
     }
     const now = this.#timers.now()
+    // Users who have just begun must count before they get their part.
+    if (limit.isDivided) this.#shared.countUsers(time.activeUsers(now))
     const when = {
       loadMs: now - startAt,
       joinedMs: Math.max(0, time.joinedMs - time.loadStartMs),

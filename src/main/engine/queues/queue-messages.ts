@@ -49,6 +49,8 @@ export interface QueueAnswer {
 export interface Limits {
   /** Returns a function that ends the wait. `answer` is not called after it, and never during this call. */
   pass(limit: string, arrival: Arrival, answer: (inMs: number | null) => void): () => void
+  /** For limits that are divided by the active users. */
+  countUsers(count: number): void
 }
 
 /** The queues as the users of a thread see them. */

@@ -33,7 +33,6 @@ export class ThreadQueues implements Queues, Limits {
     return () => this.#takers.delete(id) && this.#request({ do: 'leave', limit, id })
   }
 
-  /** For limits that are divided by the active users. */
   countUsers(count: number): void {
     if (count !== this.#users) this.#request({ do: 'users', count })
     this.#users = count

@@ -9,6 +9,8 @@ export interface RunTime {
   joinedMs: number
   /** When the load begins, ms of the run. */
   loadStartMs: number
-  /** The users of the thread that are active now. */
-  activeUsers(): number
+  /** The users of the thread that are active at a time on its clock. */
+  activeUsers(at: number): number
+  /** Whether more users are in an iteration or a pause than the load has by then. */
+  hasSurplus(at: number): boolean
 }

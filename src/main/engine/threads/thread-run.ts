@@ -279,16 +279,18 @@ export class ThreadRun {
   }
 
   #tellTime(now: number): void {
-    this.#parts.waits?.tick(now, {
+    const { waits, recorder, lane } = this.#parts
+    if (waits === undefined) return
+    const activeUsers = (at: number): number =>
+      this.#feed instanceof ClosedFeed ? this.#feed.activeAt(at - this.#startedAt) : recorder.outstanding
+    waits.tick(now, {
       startedAt: this.#startedAt,
       endMs: this.#feed.endMs,
       stopMs: this.#stopMs,
       joinedMs: Math.max(this.#joinedMs, startOf(this.#load)),
       loadStartMs: startOf(this.#load),
-      activeUsers: () =>
-        this.#feed instanceof ClosedFeed
-          ? this.#feed.activeAt(now - this.#startedAt)
-          : this.#parts.recorder.outstanding,
+      activeUsers,
+      hasSurplus: (at) => recorder.outstanding + (lane.pausing ?? 0) > activeUsers(at),
     })
   }
 

@@ -58,6 +58,13 @@ test('a user who takes two turns of a lenient limit has its time away deducted f
   expect(times(seen)).toEqual([0, 500, 1000, 1500])
 })
 
+test('users of a wave share their limit from the start, and send nothing after their stage', async () => {
+  const stages = ['0s:2users', '1500ms:2users', '0s:0users', '2550ms:0users', '0s:2users', '1500ms:2users']
+  const { seen, aggregate } = await run({ rate: 2, mode: 'equal-parts' }, { stages })
+  expect(times(seen)).toEqual([0, 0, 1000, 1000, 4050, 4050, 5050, 5050])
+  expect(aggregate.sent().unsentAtEnd).toBe(aggregate.ledger().cancelled)
+})
+
 test('stages change the rate, and after them nobody passes', async () => {
   const stages = ['0s:2', '1s:2', '0s:0', '1s:0', '0s:4', '1s:4']
   const expected = [0, 500, 2000, 2250, 2500, 2750]
