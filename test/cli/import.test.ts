@@ -185,7 +185,7 @@ test('k6 options and a curl command are read from standard input, and the task i
     input: `curl '${base}/c' --digest`,
   })
   expect(curl.stdout).toContain(`url: ${base}/c\n`)
-  expect(curl.stderr).toContain('未导入：\n  --digest: ')
+  expect(curl.stderr).toContain('已跳过或更改：\n  --digest: ')
 })
 
 test('several curl commands become one task, including the files they name', async () => {

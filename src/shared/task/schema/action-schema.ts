@@ -49,7 +49,8 @@ export const ACTION_FIELDS: Record<'pause' | 'rateLimit' | keyof typeof EXAMPLES
     },
     onFailure: {
       enum: [...ON_FAILURE],
-      description: 'A failed test or an exception fails the iteration. Only stop, the default, and next-iteration also end it.',
+      description:
+        'A failed test or an exception fails the iteration. Only stop, the default, and next-iteration also end it.',
     },
   },
   put: { put: QUEUE, value: VALUE },
