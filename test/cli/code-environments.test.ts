@@ -60,6 +60,6 @@ test('in an environment, code of both scenarios reads its variables and sends no
     ['GET /help', 'GET /help', 'GET /help'],
   ])
   expect(ended.stderr).toContain(`Requests go to ${staging.url}. The code also names ${stagingLogin.url}`)
-  expect(JSON.stringify(summaryOf(ended).ending)).toContain(`sent requests to ${other.url}, which`)
+  expect(JSON.stringify(summaryOf(ended).ending)).toContain(`Requests went to ${other.url}, which`)
   expect(ended.stdout + ended.stderr).not.toContain('staging-key')
 })
