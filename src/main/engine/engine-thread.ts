@@ -210,7 +210,7 @@ function withUserCount(spec: TaskSpec, waits: ThreadRunParts['waits'], hosted: H
   if (!sharedLimits(spec).some((name) => spec.rateLimits![name]!.mode === 'equal-parts')) return waits
   return {
     tick(now, time) {
-      queuesOf(hosted).countUsers(time.activeUsers(now))
+      queuesOf(hosted).countUsers(Math.max(0, time.activeUsers(now) - (waits?.tooLate ?? 0)))
       waits?.tick(now, time)
     },
     get holdsUsers() {

@@ -70,6 +70,11 @@ export class FlowWaits {
     return (this.#limits?.size ?? 0) > 0
   }
 
+  /** See `LimitWaits.tooLate`. */
+  get tooLate(): number {
+    return this.#limits?.tooLate ?? 0
+  }
+
   attach(lane: WaitingLane): void {
     this.#lane = lane
   }

@@ -28,6 +28,8 @@ interface Waiter {
   leave: (() => void) | null
   /** The last stage of the limit is over. */
   hasNoTurn: boolean
+  /** Its turn comes after the end of the load. */
+  isTooLate: boolean
 }
 
 interface ThreadLimit {
@@ -49,6 +51,7 @@ export class LimitWaits {
   readonly #waiters = new Map<number, Waiter>()
   /** Null outside a run, where nobody waits. */
   #time: RunTime | null = null
+  #tooLate = 0
 
   /** @param limits the enabled ones. */
   constructor(limits: Record<string, RateLimit>, shared: Limits, timers: Timers, count: CountLimit) {
@@ -69,6 +72,11 @@ export class LimitWaits {
     return this.#waiters.size
   }
 
+  /** The users whose turn comes after the end of their load. They leave their part of a limit to the others. */
+  get tooLate(): number {
+    return this.#tooLate
+  }
+
   follow(time: RunTime): void {
     this.#time = time
   }
@@ -83,7 +91,7 @@ export class LimitWaits {
     if (name === undefined || time === null) return then(dueAt)
     const limit = this.#limits.get(name)
     if (limit === undefined) return this.pass(iteration, names.slice(1), dueAt, then)
-    const waiter: Waiter = { iteration, since: dueAt, names, then, leave: null, hasNoTurn: false }
+    const waiter: Waiter = { iteration, since: dueAt, names, then, leave: null, hasNoTurn: false, isTooLate: false }
     this.#waiters.set(iteration.slot, waiter)
     const [startAt, passedAt] = [time.startedAt + time.loadStartMs, limit.passedAt.get(iteration.user)]
     if (limit.schedule !== null) {
@@ -92,7 +100,7 @@ export class LimitWaits {
     }
     const now = this.#timers.now()
     // Users who have just begun must count before they get their part.
-    if (limit.isDivided) this.#shared.countUsers(time.activeUsers(now))
+    if (limit.isDivided) this.#shared.countUsers(Math.max(0, time.activeUsers(now) - this.#tooLate))
     const when = {
       loadMs: now - startAt,
       joinedMs: Math.max(0, time.joinedMs - time.loadStartMs),
@@ -108,7 +116,7 @@ export class LimitWaits {
   end(mustEnd: (iteration: Iteration, hasNoTurn: boolean) => boolean, now: number): void {
     const ending = [...this.#waiters.values()].filter(({ iteration, hasNoTurn }) => mustEnd(iteration, hasNoTurn))
     for (const waiter of ending) {
-      this.#waiters.delete(waiter.iteration.slot)
+      this.#remove(waiter)
       waiter.leave?.()
       this.#countWait(waiter, now, false)
     }
@@ -129,7 +137,14 @@ export class LimitWaits {
 
   #hold(waiter: Waiter, at: number): void {
     waiter.hasNoTurn = at === Infinity
+    waiter.isTooLate = at - this.#time!.startedAt >= this.#time!.endMs
+    if (waiter.isTooLate) this.#tooLate++
     if (!waiter.hasNoTurn) this.#queue.add(waiter.iteration.slot, at)
+  }
+
+  #remove({ iteration, isTooLate }: Waiter): void {
+    this.#waiters.delete(iteration.slot)
+    if (isTooLate) this.#tooLate--
   }
 
   #wake(slot: number, at: number): void {
@@ -137,7 +152,7 @@ export class LimitWaits {
     if (waiter === undefined) return
     const { iteration, names, then } = waiter
     const { startedAt, endMs } = this.#time!
-    this.#waiters.delete(slot)
+    this.#remove(waiter)
     const isInTime = at - startedAt < endMs
     this.#countWait(waiter, at, isInTime)
     if (!isInTime) return then(null)

@@ -42,7 +42,9 @@ export interface ThreadRunParts {
   lane: Lane
   users?: LaneUsers | undefined
   /** Only if users wait for values, moments or rate limits. It is told the time at the start, and with each housekeeping. */
-  waits?: { tick(now: number, time: RunTime): void; readonly holdsUsers?: boolean } | undefined
+  waits?:
+    | { tick(now: number, time: RunTime): void; readonly holdsUsers?: boolean; readonly tooLate?: number }
+    | undefined
   /** The object from which the lane reads its limits. It is changed in place when the share changes. */
   limits: Limits
   /** Unlimited by default. */

@@ -65,6 +65,14 @@ test('users of a wave share their limit from the start, and send nothing after t
   expect(aggregate.sent().unsentAtEnd).toBe(aggregate.ledger().cancelled)
 })
 
+test('a user whose turn comes after the end of the load leaves its part to the others', async () => {
+  const { seen } = await run(
+    { rate: 1, mode: 'equal-parts' },
+    { stages: ['0s:1users', '500ms:1users', '0s:2users', '1900ms:2users'] },
+  )
+  expect(times(seen)).toEqual([0, 500, 1000, 2000])
+})
+
 test('stages change the rate, and after them nobody passes', async () => {
   const stages = ['0s:2', '1s:2', '0s:0', '1s:0', '0s:4', '1s:4']
   const expected = [0, 500, 2000, 2250, 2500, 2750]
