@@ -198,7 +198,7 @@ export interface FoundStep {
   within?: string
 }
 
-/** Parts of streamed responses: SSE events, chunks or gRPC messages. */
+/** Parts of streamed responses: SSE events, chunks, and the messages of gRPC streams and of the WebSockets of steps. */
 export interface StreamTally {
   chunks: number
   /** From the actual send to the first part. */
@@ -211,6 +211,17 @@ export interface StreamTally {
   tokens?: number
   /** The speed of each answer, in thousandths. */
   tokensPerSecond?: Uint8Array
+  /** Only if users hold connections. */
+  held?: HeldTally
+}
+
+/** Connections that users hold: the WebSockets of steps, and streams with `hold`. */
+export interface HeldTally {
+  opened: number
+  /** Ended by the server or the network, or silent for too long. Each is also an error. */
+  lost: number
+  /** At the end of the second. It can be added up over threads and nodes, but not over seconds. */
+  open: number
 }
 
 /** Results of one step. */

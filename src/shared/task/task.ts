@@ -128,6 +128,10 @@ export interface RequestSpec {
   stream?: 'sse' | 'chunks'
   /** The response that completes the iteration: an expression, see `expect.ts`. */
   expect?: string
+  /** Keeps a stream or a WebSocket open after its response: a time like a pause, `end` or `background`. See `hold.ts`. */
+  hold?: string
+  /** With `hold`: the connection is lost if no message arrives for this long. */
+  maxSilence?: string
   /** In a step over a WebSocket: Socket.IO is used on it. */
   socketio?: SocketIoSpec
   /** In a step over a WebSocket: it is closed after the step. */

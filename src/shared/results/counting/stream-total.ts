@@ -1,7 +1,7 @@
 import type { StreamDistribution } from '../../task/thresholds/stream-threshold.ts'
 import type { StepFigures } from '../../task/thresholds/threshold.ts'
 import { Histogram, readCells, type Cells } from '../histogram.ts'
-import type { StreamTally } from '../sample.ts'
+import type { HeldTally, StreamTally } from '../sample.ts'
 import type { StreamResult } from '../summary.ts'
 import { distributionOf, shownMs, statMs } from './figures.ts'
 
@@ -19,6 +19,7 @@ export interface ModelAnswer {
 export interface ReadStream {
   chunks: number
   tokens: number | null
+  held: HeldTally | null
   cells: (readonly [StreamDistribution, Cells])[]
 }
 
@@ -27,7 +28,7 @@ export function readStream(tally: StreamTally): ReadStream {
   const cells = HISTOGRAMS.flatMap((name) =>
     tally[name] === undefined ? [] : [[name, readCells(tally[name])] as const],
   )
-  return { chunks: tally.chunks, tokens: tally.tokens ?? null, cells }
+  return { chunks: tally.chunks, tokens: tally.tokens ?? null, held: tally.held ?? null, cells }
 }
 
 /** The measurements of streamed responses. Histograms hold thousandths: of a millisecond, or of a token per second. */
@@ -35,6 +36,8 @@ export class StreamTotal {
   chunks = 0
   /** Null until a response reports its tokens. */
   tokens: number | null = null
+  /** Null unless users hold connections. */
+  held: HeldTally | null = null
   readonly firstChunk = new Histogram('sparse')
   readonly gap = new Histogram('sparse')
   readonly firstText = new Histogram('sparse')
@@ -52,8 +55,13 @@ export class StreamTotal {
     this.#addTokens(tokens)
   }
 
-  add({ chunks, tokens, cells }: ReadStream): void {
+  recordHeld(what: keyof HeldTally, count = 1): void {
+    ;(this.held ??= { opened: 0, lost: 0, open: 0 })[what] += count
+  }
+
+  add({ chunks, tokens, held, cells }: ReadStream): void {
     this.chunks += chunks
+    this.#addHeld(held)
     this.#addTokens(tokens)
     for (const [name, one] of cells) this[name].mergeCells(one)
   }
@@ -61,6 +69,7 @@ export class StreamTotal {
   merge(other: StreamTotal): void {
     this.chunks += other.chunks
     this.#addTokens(other.tokens)
+    this.#addHeld(other.held)
     for (const name of HISTOGRAMS) this[name].merge(other[name])
   }
 
@@ -72,6 +81,7 @@ export class StreamTotal {
       gap: gap.encode(),
       ...(firstText.count === 0 ? {} : { firstText: firstText.encode() }),
       ...(tokens === null ? {} : { tokens, tokensPerSecond: tokensPerSecond.encode() }),
+      ...(this.held === null ? {} : { held: { ...this.held } }),
     }
   }
 
@@ -79,7 +89,7 @@ export class StreamTotal {
   drain(): StreamTally {
     const tally = this.encode()
     this.chunks = 0
-    this.tokens = null
+    this.tokens = this.held = null
     for (const name of HISTOGRAMS) this[name].clear()
     return tally
   }
@@ -95,6 +105,10 @@ export class StreamTotal {
       ...(tokens === null ? {} : { tokens }),
       ...(speed.count === 0 ? {} : { tokensPerSecond: { min, p5: shownMs(speed, 5), p50, mean, max } }),
     }
+  }
+
+  #addHeld(held: HeldTally | null): void {
+    if (held !== null) for (const what of ['opened', 'lost', 'open'] as const) this.recordHeld(what, held[what])
   }
 
   #addTokens(tokens: number | null): void {

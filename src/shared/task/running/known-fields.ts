@@ -98,6 +98,7 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(0, 'send sendBase64 sendHex stream expect message proto descriptor'),
     ...since(2, 'socketio close upload'),
     ...since(3, 'bodyFile'),
+    ...since(5, 'hold maxSilence'),
   }),
   part: kind<Spec.PartSpec>((task) => requests(task).flatMap(({ multipart = [] }) => multipart), {
     ...since(0, 'name value base64 filename contentType'),
