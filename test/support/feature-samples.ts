@@ -356,6 +356,10 @@ export const SAMPLES: Sample[] = [
     'rateLimit.disabled': limit({ rate: 1, disabled: true }),
     'step.rateLimit': limit({ rate: 1 }),
     'block.rateLimit': as('rateLimits', block({ rateLimit: 'api' }, { rateLimits: { api: { rate: 1 } } })),
+    'step.retry': step({ retry: true }),
+    'retry.status': as('retry', step({ retry: { status: 502 } })),
+    'retry.times': as('retry', step({ retry: { times: 1 } })),
+    'retry.backoff': as('retry', step({ retry: { backoff: '2s' } })),
     'transport.followAsGet': transport({ followAsGet: true }),
     'transport.rewriteCookies': transport({ rewriteCookies: true }),
     'transport.certificates': task({

@@ -380,6 +380,8 @@ export interface StepSpec extends Switchable, StepCode {
    * login, for example with a refresh token.
    */
   once?: 'user' | 'refresh' | 'leave' | 'setup' | 'teardown'
+  /** Sends the same request again after some statuses. `true` stands for the defaults. */
+  retry?: true | RetrySpec
   /** The step does not follow redirects, although the task does. */
   follow?: false
   /** Also load the files that a browser loads with the page. */
@@ -391,6 +393,15 @@ export interface StepSpec extends Switchable, StepCode {
   values?: Record<string, string>
   /** For a step that follows a link: the servers that the environment has replaced, with the new ones. */
   servers?: Record<string, string>
+}
+
+/** When a step sends its request again; the defaults are in `steps/retry.ts`. */
+export interface RetrySpec {
+  status?: number | number[]
+  /** How often the request is sent again at most. */
+  times?: number
+  /** The first wait after a response without `Retry-After`. It doubles with each retry. */
+  backoff?: string
 }
 
 /** How a step loads the files of its page. */

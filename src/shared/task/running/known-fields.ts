@@ -71,10 +71,13 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(1, 'once follow embedded values'),
     ...since(2, 'disabled auth'),
     ...since(4, 'before after groups postman'),
-    ...since(5, 'servers rateLimit'),
+    ...since(5, 'retry servers rateLimit'),
   }),
   rateLimit: kind<Spec.RateLimit>(({ rateLimits = {} }) => Object.values(rateLimits), {
     ...since(5, 'rate stages per mode disabled'),
+  }),
+  retry: kind<Spec.RetrySpec>(({ steps = [] }) => steps.map(({ retry }) => retry), {
+    ...since(5, 'status times backoff'),
   }),
   embedded: kind<Spec.EmbeddedSpec>(({ steps = [] }) => steps.map(({ embedded }) => embedded), {
     ...since(1, 'match exclude parallel onFailure cache revalidate'),

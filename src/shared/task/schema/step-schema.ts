@@ -14,6 +14,7 @@ import { keepsUsers } from '../users/user-rows.ts'
 import { isVariableName } from './names-schema.ts'
 import { protocolOf } from '../protocol.ts'
 import { canonicalRequest, requestObject } from './request-schema.ts'
+import { retryField } from './retry-schema.ts'
 import { MAX_STEPS, MAX_THINK_MS, formatThinkTime, parseThinkTime } from '../steps/steps.ts'
 import { show } from '../../suggest.ts'
 import { field, readCount, readLine, refuseAs, type Refuse } from './task-fields.ts'
@@ -118,6 +119,7 @@ export const stepObject = z.strictObject({
         'user: only in the first iteration of each virtual user, before all other steps. refresh: when relogin finds a login expired, before it repeats that login. leave: when a virtual user leaves, for example to log out. setup, teardown: once before and once after the run. Values that it extracts last for all iterations.',
     })
     .optional(),
+  retry: retryField.optional(),
   follow: z
     .literal(false)
     .meta({ description: 'Do not follow redirects of this step, although transport.follow is set.' })

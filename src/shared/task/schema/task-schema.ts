@@ -52,6 +52,7 @@ import {
   limitWarnings,
 } from './rate-limit-schema.ts'
 import { reloginObject, reloginProblems } from './relogin-schema.ts'
+import { retryObject } from './retry-schema.ts'
 import { workloadShape } from './workload-schema.ts'
 import type { Problem } from '../../errors.ts'
 import type { KnownKeys } from './task-problems.ts'
@@ -114,6 +115,7 @@ const commonKeys: KnownKeys = {
   relogin: Object.keys(reloginObject.shape),
   steps: Object.keys(stepObject.shape),
   'steps.embedded': Object.keys(embeddedObject.shape),
+  'steps.retry': Object.keys(retryObject.shape),
   'steps.request': Object.keys(requestObject.shape),
   'steps.request.socketio': Object.keys(socketIoObject.shape),
   transport: Object.keys(transportObject.shape),
