@@ -57,6 +57,8 @@ export interface CompiledRequest {
   source?: RequestSource
   /** Set for a gRPC call; `body` is then the message with its prefix. */
   grpc?: GrpcCall
+  /** The message of a gRPC call, before it was encoded. */
+  json?: Buffer
   /** Set when the response is read as a stream. */
   stream?: StreamPlan
   /** What is exchanged over a WebSocket or a TCP connection; null for HTTP. */
@@ -92,7 +94,7 @@ export interface RequestSource {
   textFor(n: number): string
   /** The request in parts, for lanes that encode it themselves, such as HTTP/2. */
   requestFor(n: number): CompiledRequest
-  /** Only with a `signer`: the request before it is signed. */
+  /** The request before it is signed, or before its gRPC message is encoded. */
   unsignedFor?(n: number): CompiledRequest
   /** True for a HEAD request: its response has no body. */
   isHead(n: number): boolean
@@ -179,7 +181,7 @@ export function originKey(origin: Origin): string {
 }
 
 /** Scheme, host and port, without a default port. @param scheme the one without TLS. */
-export function originText(target: Origin, scheme = 'http'): string {
+export function originText(target: Origin & { grpc?: GrpcCall }, scheme = target.grpc ? 'grpc' : 'http'): string {
   return target.secure
     ? `${scheme}s://${authorityOf(target).replace(/:443$/, '')}`
     : `${scheme}://${authorityOf(target).replace(/:80$/, '')}`
@@ -196,4 +198,6 @@ export interface GrpcCall {
   streams: boolean
   /** Converts a message to JSON, for checks. Throws when the bytes are not a message of the expected type. */
   show(message: Buffer): Buffer
+  /** Encodes the message of a step, with its prefix. Throws LaneFailure if it does not fit its type. */
+  encode?: (json: Buffer) => Buffer
 }
