@@ -8,6 +8,7 @@ import type { Problem } from '../errors.ts'
 import type { ScriptSpec } from './script.ts'
 import type { SocketIoSpec } from './socket-io.ts'
 import type { MonitorSpec, TracingSpec } from './monitor.ts'
+import type { OwnMetricType } from './own-metrics.ts'
 import type { Preparation } from './preparation.ts'
 
 /**
@@ -352,6 +353,8 @@ export interface StepSpec extends Switchable, StepCode {
    * them as `{{step.name}}`.
    */
   extract?: Record<string, string>
+  /** Values of `extract` that are recorded as custom metrics, with their types. */
+  metrics?: Record<string, OwnMetricType>
   /** Replaces the authentication of the task for this step. */
   auth?: AuthSpec | 'none'
   /** Checks of this step, in addition to those of the task. */

@@ -18,6 +18,9 @@ import { utf8Of } from '../request/variable-places.ts'
 import { headerValues } from '../transport/common/response-head.ts'
 import type { CookieJar } from '../../../shared/cookies.ts'
 import { msg as expressionMsg } from '../../../shared/messages/en/expressions.ts'
+import { exact } from '../../../shared/quantity.ts'
+import { sum } from '../../../shared/sum.ts'
+import { parseServerTiming } from '../measure/tracing/server-timing.ts'
 import { htmlValues } from './html-values.ts'
 import { placeOfText } from './text-place.ts'
 import { mapExtraction } from '../../../shared/task/expressions/map-texts.ts'
@@ -199,6 +202,8 @@ function finderOf(extraction: Extraction, path: string, { json, seed, sources, l
       return choosing(selecting(extraction.selector, path), extraction, seed)
     case 'cookie':
       return (exchange, jar) => cookieOf(exchange, extraction.name, jar)
+    case 'timing':
+      return (exchange) => timingOf(exchange, extraction.name)
     case 'group':
       return ({ groups }) => groups?.get(extraction.name) ?? null
     case 'status':
@@ -309,6 +314,14 @@ function cookieOf(exchange: Exchange, name: string, jar: CookieJar | null): stri
     )
   const kept = jar?.valueOf(name)
   return kept == null ? null : own(utf8Of(kept))
+}
+
+/** The duration of an entry of Server-Timing, in ms. Entries with the same name add up. */
+function timingOf(exchange: Exchange, name: string): string | null {
+  const times = fieldsOf(exchange, 'server-timing')
+    .flatMap(parseServerTiming)
+    .flatMap((entry) => (entry.name === name ? (entry.ms ?? []) : []))
+  return times.length === 0 ? null : String(exact(sum(times)))
 }
 
 /** Values of a header, decoded as UTF-8 like the headers we send. */

@@ -11,6 +11,7 @@ import { flow } from './flow.ts'
 import { imports } from './imports.ts'
 import { lanes } from './lanes.ts'
 import { monitors } from './monitors.ts'
+import { ownMetrics } from './own-metrics.ts'
 import { project } from './project.ts'
 import { request } from './request.ts'
 import { results } from './results.ts'
@@ -36,6 +37,7 @@ const AREAS = [
   imports,
   lanes,
   monitors,
+  ownMetrics,
   project,
   request,
   results,

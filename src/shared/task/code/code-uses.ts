@@ -20,9 +20,11 @@ export interface Uses {
   sets: Set<string>
   /** Such as `put orders`. */
   queues: Set<string>
+  /** The calls of `pm.metrics`, such as `time backend`. */
+  metrics: Set<string>
 }
 
-/** Among the columns, variables and sets: it computes a name. */
+/** Among the columns, variables, sets and metrics: it computes a name. */
 export const ANY = '\0any'
 /** Among the columns and variables: it fills in a computed text, which may name any. */
 export const MAYBE = '\0maybe'
@@ -42,7 +44,7 @@ const KEYWORDS: Readonly<Partial<Record<AnyNode['type'], string>>> = {
 }
 
 export function newUses(): Uses {
-  const kinds = ['words', 'texts', 'names', 'braces', 'columns', 'variables', 'sets', 'queues'] as const
+  const kinds = ['words', 'texts', 'names', 'braces', 'columns', 'variables', 'sets', 'queues', 'metrics'] as const
   return Object.fromEntries(kinds.map((kind) => [kind, new Set()])) as unknown as Uses
 }
 
@@ -95,10 +97,22 @@ function noteAccess(access: Access, isOwn: (name: string) => boolean, uses: Uses
   if ((isGlobal && name === 'data' && isMember) || (holder !== null && name === 'vars'))
     uses.columns.add(property ?? ANY)
   if (isGlobal && name === 'environment' && isMember) uses.variables.add(property ?? ANY)
+  if (isOfPm && name === 'metrics') noteMetric(access, property, uses.metrics)
   const isCalled = parent.type === 'CallExpression' && parent.callee === node
   if (SETTER.test(name) && holder !== null && !isCalled) uses.sets.add(ANY)
   const isApi = /^(?:pm|postman|insomnia|globalThis)$/.test(name) || (isGlobal && name === 'data')
+  // `const { metrics } = pm`
+  if (name === 'pm' && parent.type === 'VariableDeclarator' && takes(parent.id, 'metrics')) uses.metrics.add(ANY)
   if ((isApi && isPassedOn) || (isGlobal && (name === 'eval' || name === 'Function'))) uses.words.add(OPAQUE)
+}
+
+function takes(pattern: AnyNode, name: string): boolean {
+  return pattern.type === 'ObjectPattern' && pattern.properties.some((one) => 'key' in one && nameOf(one.key) === name)
+}
+
+function noteMetric({ parent, call }: Access, type: string | null, metrics: Set<string>): void {
+  const name = call?.type === 'CallExpression' && call.callee === parent ? literalText(call.arguments[0]) : null
+  metrics.add(type === null || name === null ? ANY : `${type} ${name}`)
 }
 
 /** @param method of a scope of variables. */

@@ -1,4 +1,5 @@
 import { msg } from '../../messages/en/expressions.ts'
+import { msg as metricMsg } from '../../messages/en/own-metrics.ts'
 import { refuse } from '../../errors.ts'
 import { expressionProblem } from './check.ts'
 import { parseFullJsonPath } from './full-json-path.ts'
@@ -19,6 +20,7 @@ import type { JsonPath } from './json-path.ts'
  *     input csrf_token              the value of an HTML input with this name, decoded
  *     meta csrf-token               the content of an HTML meta tag with this name, decoded
  *     cookie session                from the response, otherwise from the cookie jar of the iteration
+ *     timing db                     the duration of this entry of Server-Timing, in ms
  *     status
  *     group 2                       only for a field such as `item.id`: a group of the match of `item`, by number or name
  *
@@ -40,6 +42,7 @@ export type Extraction = (
   | { source: 'input' | 'meta'; name: string; which: Which }
   | { source: 'markup'; selector: Selector; which: Which }
   | { source: 'cookie'; name: string }
+  | { source: 'timing'; name: string }
   | { source: 'status' }
   | { source: 'group'; name: string }
 ) & {
@@ -73,7 +76,7 @@ export const MAX_MATCHES = 10_000
 /** `problem.path` is empty; the caller fills in the path of the expression. */
 export type ParsedExtraction = { ok: true; extraction: Extraction } | { ok: false; problem: Problem }
 
-const SOURCES = ['$.path', 'css', 'xpath', 'body', 'header', 'input', 'meta', 'cookie', 'status', 'group']
+const SOURCES = ['$.path', 'css', 'xpath', 'body', 'header', 'input', 'meta', 'cookie', 'timing', 'status', 'group']
 const JSON_FORMS: readonly JsonForm[] = ['as json', 'as string', 'joined']
 const MAX_LENGTH = 4096
 const OTHERWISE = /^([^]*\S)\s+or\s+("(?:[^"\\]|\\.)*"|'[^']*')$/
@@ -127,6 +130,13 @@ function parsePlain(text: string): ParsedExtraction {
       return TOKEN.exec(rest)?.[0] === rest && rest !== ''
         ? accept({ source: 'cookie', name: rest })
         : refuse(msg('extract.cookieInvalid', { value: show(rest) }), msg('extract.cookieExample'))
+    case 'timing':
+      return TOKEN.exec(rest)?.[0] === rest
+        ? accept({ source: 'timing', name: rest })
+        : refuse(
+            metricMsg('metric.timingInvalid', { value: show(rest) }),
+            msg('hint.exampleAfterColon', { example: 'timing db' }),
+          )
     case 'group':
       return /^\w+$/.test(rest)
         ? accept({ source: 'group', name: rest })
@@ -174,6 +184,7 @@ function formatSource(extraction: Extraction): string {
     case 'markup':
       return formatSelector(extraction.selector) + suffixOf(extraction.which)
     case 'cookie':
+    case 'timing':
     case 'group':
       return `${extraction.source} ${extraction.name}`
     case 'status':

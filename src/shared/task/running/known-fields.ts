@@ -71,7 +71,7 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(1, 'once follow embedded values'),
     ...since(2, 'disabled auth'),
     ...since(4, 'before after groups postman'),
-    ...since(5, 'retry servers rateLimit'),
+    ...since(5, 'retry servers rateLimit metrics'),
   }),
   rateLimit: kind<Spec.RateLimit>(({ rateLimits = {} }) => Object.values(rateLimits), {
     ...since(5, 'rate stages per mode disabled'),

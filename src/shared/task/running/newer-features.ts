@@ -192,6 +192,10 @@ export const TASK_FEATURES: Table<TaskSpec> = [
 
   ['mode: auto', 5, 'worker', ({ data = {} }) => Object.values(data).some(({ mode }) => mode === 'auto')],
   ["require('zlib')", 5, 'worker', (spec) => usedByCode(spec, 'names').some((name) => /^(?:node:)?zlib$/.test(name))],
+  ['pm.metrics', 5, 'worker', (spec) => usedByCode(spec, 'metrics').length > 0],
+  each(workloads, [
+    each(steps, [each(extractions, [['timing NAME', 5, 'worker', extraction(({ source }) => source === 'timing')]])]),
+  ]),
   ['variable in a host or port', 5, 'worker', (spec) => workloads(spec).some(hasRunServers)],
   ['onFailure: next-iteration', 5, 'worker', (spec) => workloads(spec).some(startsNextIteration)],
   ['headers + extract + code', 5, 'worker', (spec) => workloads(spec).some(awaitsComputedName)],

@@ -1,6 +1,7 @@
 import { joinPath } from '../../plain-input.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../task.ts'
 import { partNamedBy } from '../thresholds/group-duration.ts'
+import { ownMetricsOf, type WithMetrics } from '../own-metrics.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { enabledSteps, hasDisabledSteps, type WrittenPaths } from '../steps/enabled-steps.ts'
 import { mayHaveTransactions, transactionsIn } from '../steps/flow.ts'
@@ -33,6 +34,8 @@ export function enabledSpec(spec: TaskSpec, paths: WrittenPaths = new Map()): Ta
   const gone = all.flatMap(([name, { disabled }]) => (disabled === true ? [name] : []))
   if (mayHaveTransactions(spec) && !mayHaveTransactions({ ...spec, scenarios: Object.fromEntries(kept) }))
     gone.push(EACH_TRANSACTION)
+  const recorded = metricNames({ ...spec, scenarios: Object.fromEntries(kept) })
+  gone.push(...metricNames(spec).filter((name) => !recorded.includes(name)))
   const { load, request = spec.request } = kept[0]?.[1] ?? spec
   const thresholds = thresholdsWithout(gone, spec.thresholds, paths)
   // Scenarios without a login do not send its token, also if they are the only ones left.
@@ -88,8 +91,14 @@ function logsIn({ steps = [] }: ScenarioSpec): boolean {
   return steps.some(({ once }) => once === 'user')
 }
 
-function measuredNames({ steps = [], flow = [] }: ScenarioSpec): string[] {
+function metricNames(task: WithMetrics): string[] {
+  return ownMetricsOf(task).map(({ name }) => name)
+}
+
+function measuredNames(workload: ScenarioSpec): string[] {
+  const { steps = [], flow = [] } = workload
   return [
+    ...metricNames(workload),
     ...steps.flatMap(({ name }) => [name, codePart(name)]),
     ...flowCode({ flow }).map(({ name }) => codePart(name)),
     ...transactionsIn(flow),

@@ -11,6 +11,7 @@ import { formatExtraction, parseExtraction } from '../expressions/extraction.ts'
 import { hasVariables } from '../expressions/template-text.ts'
 import { replaceVariables } from '../masking.ts'
 import { keepsUsers } from '../users/user-rows.ts'
+import { metricsField } from './metric-schema.ts'
 import { isVariableName } from './names-schema.ts'
 import { protocolOf } from '../protocol.ts'
 import { canonicalRequest, requestObject } from './request-schema.ts'
@@ -84,8 +85,9 @@ export const stepObject = z.strictObject({
     type: 'object',
     additionalProperties: { type: 'string' },
     description:
-      'Values of the response that later steps use as {{step.NAME}}: $.path, css "selector" [@attribute], xpath "path", body "regex", header NAME ["regex"], input NAME, meta NAME, cookie NAME or status. A number, last or random after it selects another match than the first. A name such as item.id defines a field of the match of item: css, xpath or group N.',
+      'Values of the response that later steps use as {{step.NAME}}: $.path, css "selector" [@attribute], xpath "path", body "regex", header NAME ["regex"], input NAME, meta NAME, cookie NAME, timing NAME (of Server-Timing) or status. A number, last or random after it selects another match than the first. A name such as item.id defines a field of the match of item: css, xpath or group N.',
   }).optional(),
+  metrics: metricsField.optional(),
   auth: authField.optional(),
   checks: checkList,
   before: codeField('Executed before the request is sent.'),

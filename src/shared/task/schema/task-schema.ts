@@ -34,6 +34,7 @@ import { scriptConflicts, scriptField, scriptPartObject, scriptRequest, withoutS
 import { withStepPrefixes } from './short-names.ts'
 import { stepTasks } from '../steps/steps.ts'
 import { withK6Names } from './k6-names.ts'
+import { metricProblems, withLimitedValues } from './metric-schema.ts'
 import { thresholdProblems } from './threshold-problems.ts'
 import { TASK_SCHEMA } from '../task.ts'
 import { field, readLine } from './task-fields.ts'
@@ -172,7 +173,7 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
   // A task with conflicts and no top-level load may have no canonical form, so stop here.
   if (conflicts.length > 0 && parsed.data.load === undefined)
     return { ok: false, problems: [...conflicts, ...dataProblems], warnings: notes }
-  const task = withK6Names(canonical(parsed.data), asObject(written))
+  const task = withLimitedValues(withK6Names(canonical(parsed.data), asObject(written)), asObject(written))
   const files = data && withUserModes(data, parsed.data.data ?? {}, executed({ ...task, data }))
   const spec = columnsAsUsed({ ...task, ...filled('data', files) })
   const specs = executed(spec)
@@ -229,6 +230,7 @@ function inconsistencies(
     ...userRowProblems(spec, specs),
     ...idleCodeProblems(spec),
     ...limitProblems(spec),
+    ...metricProblems(spec),
     ...monitorProblems(spec.monitors ?? [], spec),
     ...(hasScenarios(spec) ? [...thresholdProblems(spec), ...uniqueDataProblems(withCommonHeaders(spec))] : []),
   ]

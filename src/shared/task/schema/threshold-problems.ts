@@ -1,5 +1,8 @@
 import { msg as expressionMsg } from '../../messages/en/expressions.ts'
 import { msg } from '../../messages/en/task.ts'
+import { msg as metricMsg } from '../../messages/en/own-metrics.ts'
+import { computesMetricNames, hasFigure, OWN_METRIC_TYPES, ownMetricsOf } from '../own-metrics.ts'
+import { figureProblems } from './metric-schema.ts'
 import { problem, type Problem } from '../../errors.ts'
 import { mayHaveTransactions, transactionsIn } from '../steps/flow.ts'
 import { FAILED_REQUESTS, ITERATION_DURATION, K6_METRICS } from '../thresholds/k6-metrics.ts'
@@ -34,7 +37,7 @@ export function thresholdProblems(spec: TaskSpec): Problem[] {
     if (step === EACH_TRANSACTION && !names.includes(step)) return eachProblems(path, parsed.threshold, spec)
     // The requests and groups of a script are only known while it runs.
     if (step !== undefined && spec.script === undefined && !names.includes(step))
-      return [unknownStep(path, step, names, scenarios.length > 0)]
+      return ownMetricProblems(path, { ...parsed.threshold, step }, spec, names)
     if (status !== undefined && step !== undefined && transactionsIn(spec.flow ?? []).includes(step))
       return [
         problem(
@@ -48,6 +51,28 @@ export function thresholdProblems(spec: TaskSpec): Problem[] {
       ? [problem(path, msg('threshold.needsRate', { threshold: expression }), msg('threshold.addRate'))]
       : []
   })
+}
+
+/** For a threshold whose name is none of the `parts` of the task. */
+function ownMetricProblems(
+  path: string,
+  threshold: Threshold & { step: string },
+  spec: TaskSpec,
+  parts: readonly string[],
+): Problem[] {
+  const name = threshold.step
+  const metrics = ownMetricsOf(spec)
+  const metric = metrics.find((one) => one.name === name)
+  if (metric !== undefined) return figureProblems(path, threshold, metric)
+  const type = OWN_METRIC_TYPES.findLast((one) => hasFigure(one, threshold))
+  // If the run records no such metric, the threshold fails.
+  if (type !== undefined && computesMetricNames(spec)) return []
+  const steps = [spec, ...Object.values(spec.scenarios ?? {})].flatMap((one) => one.steps ?? [])
+  if (type !== undefined && steps.some(({ extract = {} }) => Object.hasOwn(extract, name)))
+    return [
+      problem(path, metricMsg('metric.notListed', { name: show(name) }), metricMsg('metric.list', { name, type })),
+    ]
+  return [unknownStep(path, name, [...parts, ...metrics.map((one) => one.name)], spec.scenarios !== undefined)]
 }
 
 function isOfFailedRequests(threshold: Threshold): boolean {

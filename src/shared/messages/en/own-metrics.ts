@@ -1,0 +1,25 @@
+import { messagesOf } from '../message.ts'
+import { common } from './common.ts'
+
+/** The custom metrics of steps and code. */
+export const ownMetrics = {
+  'metric.notObject': 'metrics must give each name a type, but is {value}.',
+  'metric.example': 'For example, write: extract: { backend: header x-backend-ms }, metrics: { backend: time }',
+  'metric.typeUnknown': '{value} is not a type of metric.',
+  'metric.notExtracted': 'This step extracts no value {name}.',
+  'metric.twoTypes': 'The metric {name} has two types: {type} and {other}.',
+  'metric.nameInvalid':
+    '{name} cannot be the name of a metric, which has up to 100 letters, digits, spaces and the signs _ . / -',
+  'metric.builtIn': '{name} is the name of a built-in metric.',
+  'metric.nameOfPart': 'The metric {name} has the name of a step, transaction or scenario.',
+  'metric.rename': 'Give each metric a name of its own, so that a threshold can name it.',
+  'metric.tooMany': 'A run can have at most {most} custom metrics.',
+  'metric.fewerNames': 'Do not make names from ids or other values that change.',
+  'metric.noFigure': '{name} is a metric of the type {type}, which does not have this figure.',
+  'metric.thresholdExample': 'For example, write: {example}',
+  'metric.notListed': '{name} is extracted, but is not a metric.',
+  'metric.list': 'Add its type to the step, such as metrics: { {name}: {type} }',
+  'metric.timingInvalid': '{value} is not a name in Server-Timing.',
+} as const
+
+export const msg = messagesOf({ ...common, ...ownMetrics })

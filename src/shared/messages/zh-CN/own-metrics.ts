@@ -1,0 +1,20 @@
+import type { ownMetrics as english } from '../en/own-metrics.ts'
+
+export const ownMetrics: Record<keyof typeof english, string> = {
+  'metric.notObject': 'metrics 须为每个名称指定类型，但它是{value}。',
+  'metric.example': '例如：extract: { backend: header x-backend-ms }, metrics: { backend: time }',
+  'metric.typeUnknown': '{value}不是指标类型。',
+  'metric.notExtracted': '此步骤没有提取值{name}。',
+  'metric.twoTypes': '指标{name}有两种类型：{type} 和 {other}。',
+  'metric.nameInvalid': '{name}不能用作指标名称。名称最多 100 个字符，可含文字、数字、空格和 _ . / -',
+  'metric.builtIn': '{name}是内置指标的名称。',
+  'metric.nameOfPart': '指标{name}与某个步骤、事务或场景同名。',
+  'metric.rename': '请为每个指标取一个独有的名称，以便阈值引用。',
+  'metric.tooMany': '一次运行最多可有 {most} 个自定义指标。',
+  'metric.fewerNames': '请勿用 ID 等会变化的值生成名称。',
+  'metric.noFigure': '{name}是 {type} 类型的指标，没有这项数值。',
+  'metric.thresholdExample': '例如：{example}',
+  'metric.notListed': '{name}是提取的值，但不是指标。',
+  'metric.list': '请在步骤中写明它的类型，例如 metrics: { {name}: {type} }',
+  'metric.timingInvalid': '{value}不是 Server-Timing 中的名称。',
+}

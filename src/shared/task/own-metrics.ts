@@ -1,0 +1,77 @@
+import { usedByCode } from './code/code-mentions.ts'
+import { ANY } from './code/code-uses.ts'
+import type { ScenarioSpec, TaskSpec } from './task.ts'
+import { K6_METRICS } from './thresholds/k6-metrics.ts'
+import { metricNamed } from './thresholds/metric-table.ts'
+import { EACH_TRANSACTION, type Threshold } from './thresholds/threshold.ts'
+
+/**
+ * The custom metrics of a task with steps. A step records the values of its `extract` that `metrics` lists, and code calls
+ * `pm.metrics`. Their thresholds are those of a k6 script's metrics:
+ *
+ *     time     backend: p95<100ms · backend: mean<40ms
+ *     trend    items: p(95)<30 · items: avg>2 · items: min>-20    (the canonical form of these also ends in `ms`)
+ *     counter  orders: count>100 · orders: rate>5                 (per second)
+ *     rate     cached: rate>0.95                                  (0–1)
+ *     gauge    stock: value>0
+ */
+
+/** A `time` is a trend in ms. */
+export const OWN_METRIC_TYPES = ['time', 'trend', 'counter', 'rate', 'gauge'] as const
+export type OwnMetricType = (typeof OWN_METRIC_TYPES)[number]
+
+/** Different names in a run, on all nodes together. */
+export const MAX_OWN_METRICS = 100
+
+export interface OwnMetric {
+  name: string
+  type: OwnMetricType
+}
+
+type Workload = Pick<ScenarioSpec, 'steps' | 'flow' | 'code'>
+/** A task or a scenario. */
+export type WithMetrics = Workload & { scenarios?: TaskSpec['scenarios'] }
+
+/** The metrics that steps list or that code names literally, also in scenarios. Each name comes once, with its first type. */
+export function ownMetricsOf(task: WithMetrics): OwnMetric[] {
+  const all = metricUsesOf(task)
+  return all.filter(({ name }, i) => all.findIndex((one) => one.name === name) === i)
+}
+
+/** Like {@link ownMetricsOf}, but a name comes once for each of its uses. */
+export function metricUsesOf(task: WithMetrics): OwnMetric[] {
+  const ofSteps = [task, ...Object.values(task.scenarios ?? {})]
+    .flatMap(({ steps = [] }) => steps)
+    .flatMap(({ metrics = {} }) => Object.entries(metrics).map(([name, type]) => ({ name, type })))
+  const ofCode = usedByCode(task, 'metrics').flatMap((use) => {
+    const type = OWN_METRIC_TYPES.find((one) => use.startsWith(`${one} `))
+    return type === undefined ? [] : [{ name: use.slice(type.length + 1), type }]
+  })
+  return [...ofSteps, ...ofCode]
+}
+
+/** Whether code may record metrics whose names only the run shows. */
+export function computesMetricNames(task: WithMetrics): boolean {
+  return usedByCode(task, 'metrics').includes(ANY)
+}
+
+/** Such a name can stand in a threshold and in all outputs. */
+export function isMetricName(name: string): boolean {
+  return /^[\p{L}\p{N}_](?:[\p{L}\p{N}_ ./-]{0,98}[\p{L}\p{N}_./-])?$/u.test(name)
+}
+
+export function isBuiltInMetric(name: string): boolean {
+  return (
+    (K6_METRICS as readonly string[]).includes(name) ||
+    metricNamed(name)?.name === name ||
+    name === EACH_TRANSACTION ||
+    name.startsWith('stampede_')
+  )
+}
+
+/** Whether a metric of this type has the figure that a threshold limits. */
+export function hasFigure(type: OwnMetricType, threshold: Threshold): boolean {
+  if (type === 'time' || type === 'trend') return threshold.metric === 'response' && threshold.status === undefined
+  if (threshold.metric !== 'custom') return false
+  return threshold.figure === 'value' ? type === 'gauge' : type === 'counter' || type === threshold.figure
+}
