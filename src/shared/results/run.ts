@@ -211,6 +211,8 @@ export interface RunTotals {
   lagP99: number | null
   inFlight: number
   bytesReceived: number
+  /** Only if users hold connections. `open`: now. */
+  held?: Record<'open' | 'lost' | 'messagesPerSecond', number>
 }
 
 /** How much a node has received of the large files that it lacked, bytes. */

@@ -46,6 +46,21 @@ const sample = z.looseObject({
 })
 const group = z.looseObject({ kind, status: number, message: text, count, firstAtMs: number, samples: z.array(sample) })
 export const monitoredSchema: z.ZodType = z.array(number.nullable())
+export const heldPointSchema: z.ZodType = z.looseObject({ open: count, lost: count, messages: count })
+const stream = z.looseObject({
+  chunks: count,
+  firstChunk: times,
+  gap: times,
+  held: z
+    .looseObject({
+      opened: count,
+      fromWarmup: count.optional(),
+      lost: count,
+      mostOpen: count,
+      messagesPerSecond: count,
+    })
+    .optional(),
+})
 const point = z.looseObject({
   atMs: count,
   warmup: z.boolean(),
@@ -91,6 +106,7 @@ const point = z.looseObject({
         max: ms,
         serviceP99: ms,
         inFlight: count.optional(),
+        held: heldPointSchema.optional(),
         heat: z.array(count),
       }),
     )
@@ -98,6 +114,7 @@ const point = z.looseObject({
   moreSteps: z.string().optional(),
   monitored: monitoredSchema.optional(),
   serverTiming: serverTimingSchema.optional(),
+  held: heldPointSchema.optional(),
 })
 const event = z.looseObject({
   atMs: number,
@@ -329,8 +346,10 @@ const results = {
       statusCodes: counts.optional(),
       responseTimeByStatus: z.record(text, times).optional(),
       responseTime: times,
+      stream: stream.optional(),
     }),
   ),
+  stream: stream.optional(),
   metrics: z.array(metric).optional(),
   health: z.looseObject({
     ok: z.boolean(),

@@ -51,7 +51,23 @@ export interface StreamResult {
   tokens?: number
   /** The speed of single answers, after their first text. */
   tokensPerSecond?: TokenSpeed
+  /** Only if users hold connections. `chunks` are then their messages. */
+  held?: HeldResult
 }
+
+/** Connections that users hold: the WebSockets of steps, and streams with `hold`. All without the warm-up. */
+export interface HeldResult {
+  opened: number
+  /** Opened in the warm-up, and still open after it. Missing if there were none. */
+  fromWarmup?: number
+  lost: number
+  /** The most that were open at the end of a second. */
+  mostOpen: number
+  messagesPerSecond: number
+}
+
+/** The held connections in one second. `open`: at its end. */
+export type HeldPoint = Record<'open' | 'lost' | 'messages', number>
 
 /**
  * Limit for the nodes in one {@link Point}. A point is stored for every second, so its size must not grow with the
@@ -127,6 +143,8 @@ export interface Point {
   moreSteps?: string | undefined
   /** What the responses of all steps reported in `Server-Timing`. Missing if none had it. */
   serverTiming?: ServerTimingPoint[] | undefined
+  /** Missing in a second without held connections. */
+  held?: HeldPoint | undefined
 }
 
 /** Results of one step in one second. Times are measured from the instant at which the step was due. */
@@ -140,6 +158,8 @@ export interface StepPoint extends Pick<
   planned?: number
   /** Only for a scenario: iterations in progress at the end of the second. Missing in older results. */
   inFlight?: number | undefined
+  /** Only for a scenario, in a second with held connections. */
+  held?: HeldPoint | undefined
   heat: ArrayLike<number>
 }
 
@@ -166,6 +186,7 @@ export type ChartPoint = Pick<
   | 'problems'
   | 'steps'
   | 'moreSteps'
+  | 'held'
 > & { heat: ArrayLike<number> }
 
 /** Something that happened during a run and that charts and reports mark. */
@@ -257,6 +278,7 @@ export interface StepResult {
   requests: number
   /** `requests` per second of the run or scenario, without its warm-up. Missing in older results. */
   perSecond?: number
+  /** Includes lost connections, so it can exceed `requests` if they were opened in the warm-up. */
   failed: number
   /** Measured from the instant at which the step was due. */
   responseTime: Distribution
@@ -268,6 +290,8 @@ export interface StepResult {
   statusCodes?: Record<string, number>
   /** Missing if all times have the same status. */
   responseTimeByStatus?: Record<string, Distribution>
+  /** Only for a step or a scenario that holds connections. */
+  stream?: StreamResult
 }
 
 /**

@@ -112,6 +112,7 @@ export class LiveTally {
 
   /** True when nothing was recorded. */
   get empty(): boolean {
+    if (this.pieces?.held != null) return false
     return (
       this.planned +
         this.started +

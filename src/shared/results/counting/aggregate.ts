@@ -80,6 +80,8 @@ import { ShownRates, type RunRates } from './shown-rates.ts'
 import { recentFailures, type RecentFailures } from './recent-failures.ts'
 import { absencesAfter, NO_ABSENCES, type Absences } from './absent-users.ts'
 import { hasFailedUnsent } from './unsent-run.ts'
+import { heldOfRun } from './held-points.ts'
+import { OpenConnections, type SavedConnections } from './open-connections.ts'
 import { failureRate } from '../failed-requests.ts'
 
 const RECENT_SECONDS = 5
@@ -117,6 +119,7 @@ interface Saved extends SavedComparison, SavedGauges, SavedLimits, WithLog, With
   delay?: SavedDelay
   iterationsEnd?: IterationsEnd
   absences?: Absences
+  openConnections?: SavedConnections
   scriptFailure?: ScriptFailure
 }
 
@@ -130,6 +133,7 @@ export class RunAggregate implements MeasuredRun {
   absences: Absences = NO_ABSENCES
   readonly #spec: TaskSpec
   gauges: RunGauges
+  openConnections = new OpenConnections()
   readonly #shown: ShownRates
   /** Labels of the checks; null for a script, whose tallies contain the names of its checks and steps. */
   readonly #expressions: string[] | null
@@ -194,6 +198,8 @@ export class RunAggregate implements MeasuredRun {
     if (tally.late !== undefined) readCells(tally.late)
     const cells = this.#total.add(tally)
     this.samples++
+    this.openConnections.add(sample, this.#parts ?? [], this.#load.warmupMs)
+    this.openConnections.writeTo(this.#total, this.#parts ?? [])
     if (failure !== undefined && this.scriptFailure?.endsRun !== true) this.scriptFailure = failure
     if (sample.scriptLog !== undefined) this.log = mergeLogs([this.log, logFrom({ nodeId, second }, sample)])
     if (sample.servers !== undefined) this.reached = mergeServers([this.reached, sample])
@@ -353,6 +359,7 @@ export class RunAggregate implements MeasuredRun {
       ...timesOf(response, service, lag),
       inFlight: this.#recent.at(-1)?.point.inFlight ?? 0,
       bytesReceived: this.#total.counts.bytesReceived,
+      ...heldOfRun(this.stream(), this.ended ? undefined : this.#recent.at(-1)?.point),
     }
   }
 
@@ -411,7 +418,7 @@ export class RunAggregate implements MeasuredRun {
 
   /** Timing of streamed responses; null if there were none. */
   stream(): Summary['stream'] | null {
-    return this.#total.stream?.result() ?? null
+    return this.#total.stream?.result(this.#judgedSeconds) ?? null
   }
 
   /** The steps and transactions, in the order of the step tallies. */
@@ -438,6 +445,7 @@ export class RunAggregate implements MeasuredRun {
         ...times,
         ...(this.ended || this.#load.isSteady ? { percentiles: percentileGrid(response) } : {}),
         ...(this.#total.unreported.has('statuses') ? {} : statuses),
+        ...(step.stream?.held && { stream: step.stream.result(this.#judgedSeconds) }),
       }
     })
   }
@@ -581,6 +589,7 @@ export class RunAggregate implements MeasuredRun {
       health: this.#health.list(),
       failingSinceMs: this.#watch.save(),
       ...this.gauges.save(),
+      ...this.openConnections.save(),
       nodes: [...this.#nodes],
       open: this.#open.save(),
       ...this.#comparison.save(),
@@ -621,6 +630,8 @@ export class RunAggregate implements MeasuredRun {
     this.#comparison = this.#newComparison(spec, saved)
     this.#closed = saved.recent
     this.gauges = new RunGauges(this.#spec, saved)
+    this.openConnections = new OpenConnections(saved.openConnections)
+    this.openConnections.writeTo(this.#total, this.#parts ?? [])
     this.#next = saved.next
     this.#late = saved.late
     this.#iterationsEnd = saved.iterationsEnd ?? NOT_ENDED

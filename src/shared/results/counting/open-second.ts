@@ -5,9 +5,10 @@ import { heatOf } from '../heat.ts'
 import { Histogram, type Cells } from '../histogram.ts'
 import type { ErrorTally, HealthKind, Sample, Tally } from '../sample.ts'
 import { addSteps, encodedSteps, newStepTotal, readSteps, type StepTotal, clearSteps } from './step-total.ts'
-import { MAX_NODES_PER_POINT, MAX_STEPS_PER_POINT, type Point, type StepPoint } from '../summary.ts'
+import { MAX_NODES_PER_POINT, MAX_STEPS_PER_POINT, type HeldPoint, type Point, type StepPoint } from '../summary.ts'
 import { addCounts, addStatuses, noCounts, type Counts } from './tally-total.ts'
 import { answeredIn } from './answers.ts'
+import { heldIn, heldTogether } from './held-points.ts'
 import { writeSteps } from '../more-steps.ts'
 import { joinTimings, timingsIn, timingsOfPoint } from './server-timings.ts'
 import type { ServerTimingPoint } from '../tracing.ts'
@@ -52,6 +53,7 @@ export interface SavedSecond extends SavedTimes {
   steps?: Tally['steps']
   isScript?: true
   serverTiming?: ServerTimingPoint[]
+  held?: HeldPoint | undefined
 }
 
 /**
@@ -81,6 +83,7 @@ export class OpenSecond {
   readonly #nodes: Row[] = []
   #generators: Generators = { inFlight: 0, queued: 0, connections: 0, cpuPercent: 0, loopLagMs: 0, problems: [] }
   #serverTiming: ServerTimingPoint[] = []
+  #held: HeldPoint | undefined
   #due = 0
   #answered = 0
   #steps = 0
@@ -119,6 +122,7 @@ export class OpenSecond {
     }
     for (const part of warmup === null ? [tally] : [tally, warmup]) {
       this.#count(part)
+      if (part.stream?.held !== undefined) this.#held = heldTogether([this.#held, heldIn(part)]).held
       if (part.tracing !== undefined)
         this.#serverTiming = joinTimings([...this.#serverTiming, ...timingsIn(part.tracing)])
       this.#addSteps(part.steps, names.placesOf(part).steps)
@@ -150,6 +154,7 @@ export class OpenSecond {
       heat: heatOf(response),
       nodes: mostRelevant(this.#nodes),
       ...timingsOfPoint(this.#serverTiming),
+      ...(this.#held && { held: this.#held }),
       ...(this.#steps === 0 && !this.#isScript
         ? {}
         : { requests: this.#counts.requests, ...stepsOfPoint(this.#ownSteps) }),
@@ -170,6 +175,7 @@ export class OpenSecond {
       ...(this.#isScript ? { isScript: true } : {}),
       ...encodedSteps(this.#ownSteps),
       ...(this.#serverTiming.length === 0 ? {} : { serverTiming: this.#serverTiming }),
+      ...(this.#held && { held: this.#held }),
     }
   }
 
@@ -179,6 +185,7 @@ export class OpenSecond {
     second.#count({ ...saved.counts, errors: saved.errors, statuses: saved.statuses })
     second.#isScript = saved.isScript === true
     second.#due = saved.due
+    second.#held = saved.held
     second.#serverTiming = saved.serverTiming ?? []
     second.#answered = saved.completed
     second.#generators = saved.generators
@@ -194,7 +201,7 @@ export class OpenSecond {
   #addSteps(steps: Tally['steps'] = [], places: readonly number[] = []): void {
     const shown = steps
       .map((step, i) => ({ step, place: places[i] ?? i }))
-      .filter(({ step, place }) => place < MAX_STEPS_PER_POINT || step.requests > 0)
+      .filter(({ step, place }) => place < MAX_STEPS_PER_POINT || step.requests + step.failed > 0)
     this.#steps = shown.reduce((max, { place }) => Math.max(max, place + 1), this.#steps)
     addSteps(
       this.times.steps,
@@ -241,7 +248,9 @@ function percentilesOf(times: Histogram) {
 const IDLE = stepPointOf(newStepTotal())
 
 function stepsOfPoint(totals: readonly StepTotal[]): Pick<Point, 'steps' | 'moreSteps'> {
-  const steps = totals.map((total, i) => (i >= MAX_STEPS_PER_POINT && total.requests === 0 ? IDLE : stepPointOf(total)))
+  const steps = totals.map((total, i) =>
+    i >= MAX_STEPS_PER_POINT && total.requests + total.failed === 0 ? IDLE : stepPointOf(total),
+  )
   const later = steps.splice(MAX_STEPS_PER_POINT)
   return later.length === 0 ? { steps } : { steps, moreSteps: writeSteps(later, MAX_STEPS_PER_POINT) }
 }

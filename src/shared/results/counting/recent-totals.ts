@@ -4,6 +4,7 @@ import { Histogram, readCells, type Cells } from '../histogram.ts'
 import { timesOf, type MergedSecond } from './open-second.ts'
 import type { Point } from '../summary.ts'
 import { answeredInAll } from './answers.ts'
+import { heldOfSeconds } from './held-points.ts'
 import type { RecentFailures } from './recent-failures.ts'
 
 /** Results of a few closed seconds: counts are added, histograms merged. `open`: the run has a target rate. */
@@ -27,6 +28,7 @@ export function recentTotals(seconds: readonly MergedSecond[], open: boolean, fa
     ...timesOf(merged(seconds, 'response'), merged(seconds, 'service'), merged(seconds, 'lag')),
     inFlight: seconds.at(-1)?.point.inFlight ?? 0,
     bytesReceived: sum((point) => point.bytesReceived),
+    ...heldOfSeconds(seconds.map(({ point }) => point)),
   }
 }
 

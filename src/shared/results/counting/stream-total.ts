@@ -1,3 +1,4 @@
+import { roundedRate } from '../../format.ts'
 import type { StreamDistribution } from '../../task/thresholds/stream-threshold.ts'
 import type { StepFigures } from '../../task/thresholds/threshold.ts'
 import { Histogram, readCells, type Cells } from '../histogram.ts'
@@ -36,8 +37,11 @@ export class StreamTotal {
   chunks = 0
   /** Null until a response reports its tokens. */
   tokens: number | null = null
-  /** Null unless users hold connections. */
+  /** Null unless users hold connections. `open` means something only in the total of a single second. */
   held: HeldTally | null = null
+  /** Only in the total of a run, where `OpenConnections` sets them. They are neither merged nor encoded. */
+  mostOpen = 0
+  fromWarmup = 0
   readonly firstChunk = new Histogram('sparse')
   readonly gap = new Histogram('sparse')
   readonly firstText = new Histogram('sparse')
@@ -57,6 +61,12 @@ export class StreamTotal {
 
   recordHeld(what: keyof HeldTally, count = 1): void {
     ;(this.held ??= { opened: 0, lost: 0, open: 0 })[what] += count
+  }
+
+  setOpen(mostOpen: number, fromWarmup: number): void {
+    this.recordHeld('opened', 0)
+    this.mostOpen = mostOpen
+    this.fromWarmup = fromWarmup
   }
 
   add({ chunks, tokens, held, cells }: ReadStream): void {
@@ -94,8 +104,10 @@ export class StreamTotal {
     return tally
   }
 
-  result(): StreamResult {
-    const { chunks, tokens, firstChunk, gap, firstText, tokensPerSecond: speed } = this
+  /** @param seconds the duration of the run, without its warm-up. */
+  result(seconds: number): StreamResult {
+    const { chunks, tokens, firstChunk, gap, firstText, tokensPerSecond: speed, held, mostOpen, fromWarmup } = this
+    const messagesPerSecond = seconds > 0 ? roundedRate(chunks / seconds) : 0
     const { min, p50, mean, max } = distributionOf(speed)
     return {
       chunks,
@@ -104,6 +116,15 @@ export class StreamTotal {
       ...(firstText.count === 0 ? {} : { firstText: distributionOf(firstText), answers: firstText.count }),
       ...(tokens === null ? {} : { tokens }),
       ...(speed.count === 0 ? {} : { tokensPerSecond: { min, p5: shownMs(speed, 5), p50, mean, max } }),
+      ...(held && {
+        held: {
+          opened: held.opened,
+          ...(fromWarmup > 0 && { fromWarmup }),
+          lost: held.lost,
+          mostOpen,
+          messagesPerSecond,
+        },
+      }),
     }
   }
 

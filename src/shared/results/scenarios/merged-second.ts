@@ -1,4 +1,5 @@
 import { ErrorGroups } from '../counting/error-groups.ts'
+import { heldTogether } from '../counting/held-points.ts'
 import { heatOf } from '../heat.ts'
 import { Histogram } from '../histogram.ts'
 import { mostFrequent, mostRelevant, timesOf, type MergedSecond } from '../counting/open-second.ts'
@@ -61,6 +62,7 @@ export function mergeSeconds(
     steps: parts.map((part) => (part === undefined ? NO_STEP_POINT : rowOf(part.point))),
     ...stepsOfScenarios(parts),
     ...timingsOfPoint(points.flatMap(({ serverTiming = [] }) => serverTiming)),
+    ...heldTogether(points.map(({ held }) => held)),
   }
   return { point, response: response.encode(), service: service.encode(), lag: lag.encode() }
 }
@@ -86,8 +88,23 @@ function rowOf({
   max,
   serviceP99,
   heat,
+  held,
 }: Point): StepPoint {
-  return { planned, inFlight, completed, failed, p50, p90, p95, p99, p999, max, serviceP99, heat }
+  return {
+    planned,
+    inFlight,
+    completed,
+    failed,
+    p50,
+    p90,
+    p95,
+    p99,
+    p999,
+    max,
+    serviceP99,
+    heat,
+    ...(held && { held }),
+  }
 }
 
 function errorsOf(points: readonly Point[]): Point['errors'] {

@@ -5,6 +5,7 @@ import { ITERATION_DURATION } from '../counting/iterations.ts'
 import type { MeasuredPart } from '../counting/measured-parts.ts'
 import type { NodeTotal } from '../counting/node-total.ts'
 import { stepAt } from '../counting/step-total.ts'
+import { StreamTotal } from '../counting/stream-total.ts'
 import { addCounts, TallyTotal } from '../counting/tally-total.ts'
 import type { TimedCheck } from '../counting/without-delay.ts'
 import { causeKey, type HealthRange } from '../health-ranges.ts'
@@ -60,6 +61,7 @@ export function mergeTotals(runs: readonly Measured[], named: ReadonlySet<string
       if (place === 0) return
       to.response.merge(step.response)
       to.service.merge(step.service)
+      if (step.stream !== undefined) (to.stream ??= new StreamTotal()).merge(step.stream)
     })
   }
   return merged

@@ -45,6 +45,8 @@ import { logFrom, mergeLogs, type WithLog } from '../run-log.ts'
 import { mergeServers, type WithServers } from '../../environments/reached-servers.ts'
 import { ShownRates, type RunRates } from '../counting/shown-rates.ts'
 import { hasSentNothing } from '../counting/unsent-run.ts'
+import { heldOfRun } from '../counting/held-points.ts'
+import { OpenConnections, type SavedConnections } from '../counting/open-connections.ts'
 import { sumOfFailures } from '../counting/recent-failures.ts'
 
 /**
@@ -68,6 +70,7 @@ interface Saved extends SavedGauges {
   next: number
   failingSinceMs: (number | null)[]
   events: RunEvent[]
+  openConnections?: SavedConnections
 }
 
 const RECENT_SECONDS = 5
@@ -82,6 +85,7 @@ const RECENT_SECONDS = 5
 export class ScenarioResults implements MeasuredRun {
   readonly #spec: TaskSpec
   readonly gauges: RunGauges
+  readonly #openConnections: OpenConnections
   readonly #shown: ShownRates
   readonly #scenarios: readonly MeasuredScenario[]
   readonly #watch: ThresholdWatch
@@ -99,9 +103,10 @@ export class ScenarioResults implements MeasuredRun {
    * @param saved written by {@link save}. Throws AppError `bad-input` for another text.
    */
   constructor(spec: TaskSpec, scenarios: readonly MeasuredScenario[], saved?: string) {
-    const { next, failingSinceMs, events, ...gauges } = saved === undefined ? NEW : parsed(saved)
+    const { next, failingSinceMs, events, openConnections, ...gauges } = saved === undefined ? NEW : parsed(saved)
     this.#scenarios = scenarios
     this.#spec = spec
+    this.#openConnections = new OpenConnections(openConnections)
     this.#shown = new ShownRates(spec, () => this.#total.total)
     this.gauges = new RunGauges(spec, gauges)
     this.#named = namedInThresholds(spec)
@@ -141,6 +146,7 @@ export class ScenarioResults implements MeasuredRun {
       next: this.#next,
       failingSinceMs: this.#watch.save(),
       ...this.gauges.save(),
+      ...this.#openConnections.save(),
       events: this.#events,
     } satisfies Saved)
   }
@@ -233,6 +239,7 @@ export class ScenarioResults implements MeasuredRun {
       ...timesOf(times.response, times.service, times.lag),
       inFlight: this.#recent.at(-1)?.point.inFlight ?? 0,
       bytesReceived: counts.bytesReceived,
+      ...heldOfRun(this.stream(), this.ended ? undefined : this.#recent.at(-1)?.point),
     }
   }
 
@@ -285,19 +292,21 @@ export class ScenarioResults implements MeasuredRun {
   }
 
   stream(): Summary['stream'] | null {
-    return this.#total.total.stream?.result() ?? null
+    return this.#total.total.stream?.result(this.#judgedMs / 1000) ?? null
   }
 
   /** One row for each scenario, which counts its iterations. */
   steps(): StepResult[] {
     return this.#scenarios.map(({ name, aggregate }) => {
       const { completed, failed } = aggregate.ledger()
+      const stream = aggregate.stream()
       return {
         name,
         requests: completed,
         failed,
         responseTime: distributionOf(aggregate.time('response')),
         serviceTime: distributionOf(aggregate.time('service')),
+        ...(stream?.held && { stream }),
       }
     })
   }
@@ -425,8 +434,12 @@ export class ScenarioResults implements MeasuredRun {
   /** The measurements of all scenarios, merged again only when there are new samples. */
   get #total(): MergedTotal {
     const of = this.#all(({ samples }) => samples).join()
-    if (this.#merged?.of !== of) this.#merged = { of, total: mergeTotals(this.#ofScenarios(), this.#named) }
-    return this.#merged.total
+    if (this.#merged?.of === of) return this.#merged.total
+    const merged = mergeTotals(this.#ofScenarios(), this.#named)
+    this.#openConnections.follow(this.#all(({ openConnections }) => openConnections))
+    this.#openConnections.writeTo(merged.total, merged.parts)
+    this.#merged = { of, total: merged }
+    return merged
   }
 
   /** When the first scenario has begun and its warm-up is over, ms of the run. */
