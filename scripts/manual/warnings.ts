@@ -113,6 +113,10 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'More than a quarter of the refreshes were refused, so the target got more logins than it would from real users.',
     'Let the [refresh](steps.md#refresh-tokens) extract the new refresh token too.',
   ],
+  retried: [
+    'Steps with [`retry`](steps.md#retry) were refused and sent again (`requests.retries`). Users waited longer than the response times show.',
+    'To limit the refusals, add a threshold such as `requests{status:429} < 1%`.',
+  ],
   'extra-replies': [
     'More WebSocket messages matched `expect` than were waited for (`requests.extraReplies`), so broadcasts may have counted as replies.',
     '[Send a unique value and expect it](websocket-steps.md#replies-and-broadcasts).',

@@ -104,6 +104,8 @@ export interface TryStep extends Omit<TryResult, 'lane' | 'steps'> {
   code?: TriedCode
   /** In a flow: the path of the step, or of its parallel block, as in `visits`. */
   place?: string
+  /** The response is a refusal, and `retry` sends the request again after this wait. */
+  retryInMs?: number
 }
 
 /** What the code of a step has done. Its tests are among the checks of the step, and its values among the extracted ones. */

@@ -19,6 +19,7 @@ export const tableText = {
     'zh-CN': '因服务器已关闭连接或流而重发',
   },
   'rare.challenges': { en: 'Answered challenges (401)', 'zh-CN': '已应答的质询（401）' },
+  'rare.retries': { en: 'Retries', 'zh-CN': '重试' },
   'rare.relogins': { en: 'New logins', 'zh-CN': '重新登录' },
   'rare.refreshes': { en: 'Refreshed logins', 'zh-CN': '刷新登录' },
   'rare.refusedRefreshes': { en: 'Refused refreshes', 'zh-CN': '被拒绝的刷新' },

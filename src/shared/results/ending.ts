@@ -98,6 +98,7 @@ export type WarningKind =
   | 'load-raised'
   | 'header-not-sent'
   | 'refresh-refused'
+  | 'retried'
   | 'only-redirects'
   | 'threshold-not-measured'
   | 'threshold-incomplete'

@@ -8,6 +8,8 @@ export interface RareCounts {
   resent?: number
   /** Responses with the status 401 that Digest or NTLM has answered by sending the request again. */
   challenges?: number
+  /** Requests that `retry` has sent again after a refusal. */
+  retries?: number
   /** How often users have logged in again because of `relogin`. */
   relogins?: number
   /** How often the steps with `once: refresh` have renewed a login. */
@@ -50,6 +52,7 @@ export interface RareCounts {
 export const RARE_COUNT_NAMES = [
   'resent',
   'challenges',
+  'retries',
   'relogins',
   'refreshes',
   'refusedRefreshes',

@@ -281,6 +281,7 @@ const results = {
     perSecond: count,
     resent: count.optional(),
     challenges: count.optional(),
+    retries: count.optional(),
     relogins: count.optional(),
     refreshes: count.optional(),
     refusedRefreshes: count.optional(),

@@ -30,6 +30,7 @@ const WORDS = {
   },
   pageError: { en: 'The page says', 'zh-CN': '页面提示' },
   skipped: { en: 'skipped by its code', 'zh-CN': '已被代码跳过' },
+  retry: { en: 'Refused; sent again after', 'zh-CN': '被拒绝；重发前等待' },
   noResponse: { en: 'no response', 'zh-CN': '无响应' },
   passed: { en: 'PASSED', 'zh-CN': '通过' },
   failed: { en: 'FAILED', 'zh-CN': '未通过' },
@@ -75,6 +76,7 @@ function stepLines(step: TryStep, style: TryStyle): string[] {
       : withBody(response, body.includes('\0') ? binary(step.bodyBytes) : body)
   const results = [
     ...codeLines(step, style),
+    ...(step.retryInMs === undefined ? [] : [`${WORDS.retry[language]} ${step.retryInMs} ms`]),
     ...(page?.errors ?? []).map((text) => visible(`${WORDS.pageError[language]}: ${text}`)),
     ...Object.entries(extracted).map(([key, value]) => visible(`${key} = ${bodyLines(value, style).join(' ')}`)),
     ...checks.map((check) => {

@@ -38,6 +38,7 @@ import type { Iteration } from './iteration.ts'
 import type { Stop } from './parallel-steps.ts'
 import { MAX_AT_ONCE } from '../../../shared/task/running/connection-scope.ts'
 import { Relogin } from './relogin.ts'
+import { Retries } from './retries.ts'
 import { drawsByUser, UserDraws } from './user-draws.ts'
 import { DRAWN } from '../../../shared/task/expressions/template-text.ts'
 import type { Kept } from './virtual-user.ts'
@@ -134,6 +135,7 @@ export interface CompiledStep {
   drawnSecrets?: ((iteration: Iteration) => string[]) | undefined
   /** The rate limits at which the user waits before it. */
   limits?: readonly string[] | undefined
+  retries?: Retries | undefined
   /** Think time after the step in iteration n, ms. */
   thinkMs(n: number): number
   /** Only for a think time with variables. Must be called before `thinkMs`. */
@@ -323,6 +325,7 @@ function compileEachStep(
       awaits: optional.flatMap(({ needs }) => needs),
       ...serversOf(step, task, { ...others, ...values, seed: own ^ 0x27d4eb2f }, placeOf),
       limits: step.rateLimit === undefined ? undefined : limitsOf(step),
+      retries: step.retry && new Retries(step.retry, own ^ 0x165667b1),
       ...partsRead(checks, extractors, embedded, codeOfStep(spec, i, 'after').length > 0),
       embedded,
       ...afterFailure(step),
@@ -377,6 +380,7 @@ function withFlowCode(steps: readonly CompiledStep[], spec: TaskSpec): CompiledS
     hostHeader: undefined,
     link: undefined,
     limits: undefined,
+    retries: undefined,
     server: undefined,
     thinkMs: () => 0,
   }

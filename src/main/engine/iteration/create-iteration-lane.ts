@@ -66,7 +66,7 @@ export function prepareSteps(spec: TaskSpec & { steps: StepSpec[] }, sources: St
     entered: () => requests.present,
     enter: (iteration: Iteration) => requests.enter(iteration),
     ...(repeatsSteps && { seedNumber: () => requests.seedNumber() }),
-    ...(hasStepCode(spec) && {
+    ...((hasStepCode(spec) || spec.steps.some(({ retry }) => retry !== undefined)) && {
       uuid: (place: number) => ({ text: () => requests.generated(place, () => crypto.randomUUID()) }),
       now: () => requests.generated('now', Date.now),
     }),

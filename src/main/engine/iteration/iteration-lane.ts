@@ -14,6 +14,7 @@ import type { CodeOfLane, LaneOfCode } from './step-code.ts'
 import type { CodeRequest, IterationSink } from './iteration.ts'
 import { PageLoader } from './page-loader.ts'
 import { ParallelSteps, type Stop } from './parallel-steps.ts'
+import { awaitsRetry, beginRetry, planRetry } from './retries.ts'
 import { linkFailure, NO_SERVER, serverFailure } from './step-links.ts'
 import type { StepRequests } from './step-requests.ts'
 import { StepResponses, streamSinkOf } from './step-responses.ts'
@@ -311,8 +312,8 @@ export class IterationLane implements Lane {
     if (iteration.step === WAITING) return this.#parts.waits!.start(iteration, dueAt)
     const { compiled, waits, timers = SYSTEM_TIMERS } = this.#parts
     const limits = compiled.steps[iteration.step]?.limits
-    if (limits === undefined || waits === undefined || compiled.relogin?.resumesStep(iteration) === true)
-      return this.#begin(iteration, dueAt, now)
+    const hasHadTurn = compiled.relogin?.resumesStep(iteration) === true && !awaitsRetry(iteration)
+    if (limits === undefined || waits === undefined || hasHadTurn) return this.#begin(iteration, dueAt, now)
     waits.pass(iteration, limits, dueAt, (at) => {
       if (this.#mustStop(iteration, timers.now())) this.#cancelOrDrop(iteration)
       else this.#begin(iteration, at, timers.now())
@@ -321,6 +322,7 @@ export class IterationLane implements Lane {
 
   #begin(iteration: Iteration, dueAt: number, now: number): void {
     const { steps, program, relogin } = this.#parts.compiled
+    if (awaitsRetry(iteration)) return this.#sendAgain(iteration, dueAt)
     if (relogin?.replacesStep(iteration, now) === true) return this.#start(iteration, dueAt, now)
     relogin?.beforeStep(iteration, now)
     iteration.beginStep(dueAt)
@@ -375,7 +377,7 @@ export class IterationLane implements Lane {
   }
 
   #sendStep(iteration: Iteration, now: number): void {
-    const { step, values } = iteration
+    const { values } = iteration
     const { needs, awaits, link, server } = this.#stepOf(iteration)
     const missing =
       needs.find((place) => values.get(place) === null) ?? awaits.find((place) => values.problemOf(place) !== null)
@@ -385,8 +387,19 @@ export class IterationLane implements Lane {
     }
     const refusal = (link ?? server) === undefined ? null : this.#findServer(iteration)
     if (refusal !== null) return this.#refuse(iteration, refusal, now)
-    const { own } = iteration
-    this.#sendOn(own === null ? this.#stepLanes[step]! : this.#laneTo(own, step, true), iteration)
+    this.#stepOf(iteration).retries?.begin(iteration)
+    this.#sendTo(iteration.own, iteration)
+  }
+
+  #sendAgain(iteration: Iteration, dueAt: number): void {
+    beginRetry(iteration, dueAt)
+    this.#sendTo(iteration.redirect ?? iteration.own, iteration)
+  }
+
+  /** @param other null for the request of the step as the task has it. */
+  #sendTo(other: CompiledRequest | null, iteration: Iteration): void {
+    const { step } = iteration
+    this.#sendOn(other === null ? this.#stepLanes[step]! : this.#laneTo(other, step, true), iteration)
   }
 
   #refuse(iteration: Iteration, message: Text, now: number): void {
@@ -424,6 +437,8 @@ export class IterationLane implements Lane {
   #startNext(iteration: Iteration, dueAt: number, now: number): void {
     if (this.#mustStop(iteration, now)) this.#cancelOrDrop(iteration)
     else if (this.#isCutOff && !iteration.isLeaving) this.#giveUp(iteration)
+    // Pauses end early when users leave, but a server has asked for this one.
+    else if (dueAt < (iteration.attempts?.dueAt ?? 0)) this.#thinking.add(iteration.slot, iteration.attempts!.dueAt)
     else this.#start(iteration, dueAt, now)
   }
 
@@ -436,6 +451,8 @@ export class IterationLane implements Lane {
   #giveUp(iteration: Iteration): void {
     const now = (this.#parts.timers ?? SYSTEM_TIMERS).now()
     const { whole, sentAt } = iteration
+    // Its step has neither passed nor failed.
+    if (awaitsRetry(iteration)) return this.#cancelOrDrop(iteration)
     if (whole !== null) {
       whole.parallel!.givesUp = true
       return this.#afterStep(iteration, 0, true, now)
@@ -507,11 +524,17 @@ export class IterationLane implements Lane {
     if (failure?.hasNoResponse === true) this.#responses.extractNothing(iteration)
     this.#parts.sink.stepEnded(iteration, now)
     iteration.details.clear()
+    if (awaitsRetry(iteration)) {
+      this.#thinking.add(iteration.slot, planRetry(iteration, now))
+      return this.#parts.sink.idle(now)
+    }
+    const tookMs = now - iteration.stepDueAt + (iteration.attempts?.spentMs ?? 0)
+    if (iteration.attempts !== null) iteration.attempts = iteration.generated = null
     step.readPause?.(iteration)
     const pauseMs = iteration.isRefused ? 0 : step.thinkMs(iteration.seedNumber)
     const stops = failure !== null && endsIteration(failure, step.stopsIteration)
     if (failure !== null && step.failsIteration) (whole ?? iteration).fail(failure, iteration.stepDueAt)
-    if (whole !== null) whole.parallel!.longestMs = Math.max(whole.parallel!.longestMs, now - iteration.stepDueAt)
+    if (whole !== null) whole.parallel!.longestMs = Math.max(whole.parallel!.longestMs, tookMs)
     // What follows is due when the code has ended.
     this.#afterStep(iteration, pauseMs, stops, this.#code === null ? now : performance.now())
   }

@@ -201,6 +201,7 @@ class IterationRecorder implements IterationSink {
     this.#carryOver(iteration)
     tally.bytesReceived += received
     step.requests++
+    if ((iteration.attempts?.retries ?? 0) > 0) tally.retries++
     if (iteration.redirect !== null) this.#redirected(iteration, iteration.redirect)
     if (hasTime(failure)) {
       recordTimes(tally, stepDueAt, stepSentAt, now, iteration.stepStatus)

@@ -7,6 +7,7 @@ import type { FileCache } from './file-cache.ts'
 import type { FileRequest, PageLoad } from './page-load.ts'
 import type { ParallelStep, ParallelSteps, Stop } from './parallel-steps.ts'
 import { lacksResponse } from '../../../shared/results/counting/answers.ts'
+import type { Attempts } from './retries.ts'
 import type { UserValues } from './user-values.ts'
 import type { VirtualUser } from './virtual-user.ts'
 import type { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
@@ -165,6 +166,8 @@ export class Iteration {
   failure: StepFailure | null = null
   /** A new login follows. The step is repeated after it, unless it is a refresh. */
   isRefused = false
+  /** Only during a step with `retry`. */
+  attempts: Attempts | null = null
   /** Path of the request in flight. */
   path = ''
   /** The current request without the user's cookies. Null if it is stored in `text`. See {@link sentRequest}. */
@@ -173,7 +176,7 @@ export class Iteration {
   text = ''
   /** The request that code has made: instead of that of the step, or with `pm.sendRequest`. */
   own: CompiledRequest | null = null
-  /** Once code has seen the request: its times and UUIDs, which stay the same if it is built again. */
+  /** With `retry`, or once code has seen the request: its times and UUIDs, which stay the same if it is built again. */
   generated: Map<unknown, unknown> | null = null
   /** The response has arrived, but code may still fail the step. {@link onJudged} is called when it has ended. */
   awaitsCode = false
@@ -238,7 +241,7 @@ export class Iteration {
     this.isUnanswered = false
     this.isUnderway = false
     this.loopFailure = null
-    this.interruption = null
+    this.interruption = this.attempts = this.generated = null
     this.#rounds?.clear()
     this.relogins = this.refreshes = this.refusedRefreshes = this.#newSeeds = 0
     this.seedNumber = n
@@ -294,7 +297,7 @@ export class Iteration {
     this.step = step
     this.seedNumber = seedNumber
     this.file = file
-    this.ofCode = null
+    this.ofCode = this.attempts = null
   }
 
   /** The request in flight, without the added cookies. @param ofStep the request of the step, for its target. */
@@ -328,7 +331,7 @@ export class Iteration {
     this.isRefused = false
     this.request = null
     this.own = null
-    this.generated = null
+    this.generated = this.attempts = null
     this.redirect = null
     this.redirects = 0
     this.passed = NONE_PASSED

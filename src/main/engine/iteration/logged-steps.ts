@@ -41,7 +41,7 @@ export function loggedSteps(
         else if (request.sentAt > 0) request.url = origins[iteration.step]! + iteration.path
         else request.url = step.url || origins[iteration.step]! + step.request.path
         if (other !== undefined || step.request.source !== undefined) request.secrets = secretsOf(iteration)
-        if (iteration.redirect !== null) request.dueAt = respondedAt[slot] ?? request.dueAt
+        if (iteration.redirect !== null) request.dueAt = Math.max(respondedAt[slot] ?? 0, request.dueAt)
       },
       checked(request, slot, now) {
         const iteration = iterations[slot]!

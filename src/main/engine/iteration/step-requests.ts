@@ -32,7 +32,11 @@ export class StepRequests implements RequestSource {
   /** An extracted value of the iteration whose request is being built. */
   presentValue(place: number): string {
     this.#read?.push(place)
-    return this.#present?.values.get(place) ?? ''
+    const text = this.#present?.values.get(place) ?? ''
+    const sent = this.#present?.attempts?.values
+    if (sent == null) return text
+    if (!sent.has(place)) sent.set(place, text)
+    return sent.get(place)!
   }
 
   get present(): Iteration | null {
@@ -58,7 +62,7 @@ export class StepRequests implements RequestSource {
     this.#present = iteration
   }
 
-  /** A time or a UUID of the request being built. It is new each time, unless code has seen the request. */
+  /** A time or a UUID of the request being built. It is new each time, unless code has seen the request or it is a retry. */
   generated<T>(key: unknown, generate: () => T): T {
     const known = this.#present?.generated
     if (known == null) return generate()

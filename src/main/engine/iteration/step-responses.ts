@@ -59,6 +59,7 @@ export class StepResponses {
       this.#code !== null ||
       (compiled.cookies && compiled.mayContinue(iteration.step)) ||
       this.#stepOf(iteration).readsResponse ||
+      this.#stepOf(iteration).retries?.wantsHead(status) === true ||
       (compiled.follow && isRedirect(status) && this.#stepOf(iteration).followsRedirects) ||
       sink.wantsContent(iteration, status)
     )
@@ -96,8 +97,8 @@ export class StepResponses {
       iteration.stepStatus = status
       return iteration.ofCode.responded(exchange)
     }
-    if (isRefusal) {
-      compiled.relogin!.refused(iteration, status)
+    if (isRefusal || this.#stepOf(iteration).retries?.refuses(iteration, exchange) === true) {
+      if (isRefusal) compiled.relogin!.refused(iteration, status)
       sink.responded(iteration, exchange, now, iteration.failure)
       if (iteration.failure !== null) this.extractNothing(iteration)
       return

@@ -35,6 +35,8 @@ export interface Seen {
   /** Undefined if no request was sent. */
   sent: CompiledRequest | undefined
   ofCode: CodeOfStep | undefined
+  /** Set if the response is a refusal, after which the request is sent again. */
+  retryInMs: number | null
 }
 
 export type End = Pick<Iteration, 'failed' | 'loopFailure'>
@@ -155,6 +157,7 @@ export class StepWatcher implements IterationSink {
       failure,
       ...targetOf(this.#compiled, iteration),
       extracted,
+      retryInMs: iteration.attempts?.waitMs ?? null,
       ofCode: this.#code?.take(iteration, extracted),
       cookieNames: iteration.jar?.names ?? [],
       timings: { ...phases, firstByteMs: exchange === null ? null : stepHeadAt - stepSentAt, totalMs: now - stepDueAt },
@@ -165,9 +168,10 @@ export class StepWatcher implements IterationSink {
   }
 }
 
-/** Whether a response says that the login has expired. It is neither decoded nor checked then. */
+/** Whether a response leads to a new login or a retry. It is neither decoded nor checked then. */
 function isRefusal({ relogin }: CompiledSteps, iteration: Iteration, exchange: Exchange | null): boolean {
-  return exchange !== null && relogin?.isRefusal(iteration, exchange.status) === true
+  if (exchange === null) return false
+  return iteration.attempts?.values != null || relogin?.isRefusal(iteration, exchange.status) === true
 }
 
 function withConnection(phases: Phases, dnsMs: number, connectMs: number, tlsMs: number): Phases {

@@ -163,11 +163,9 @@ function atOnce(compiled: CompiledSteps, spec: TaskSpec & { steps: StepSpec[] })
   return each ? { ...compiled, steps, ...inSequence(executionOrder(spec.steps)) } : { ...compiled, steps }
 }
 
-function stepResultOf(
-  spec: TaskSpec & { steps: StepSpec[] },
-  { step, name, place, filled, values, exchange, failure, method, url, extracted, cookieNames, timings, ofCode }: Seen,
-  sent: TryStep['sent'],
-): TryStep {
+function stepResultOf(spec: TaskSpec & { steps: StepSpec[] }, seen: Seen, sent: TryStep['sent']): TryStep {
+  const { step, name, place, filled, values, exchange, failure, method, url, extracted, cookieNames, timings } = seen
+  const { ofCode, retryInMs } = seen
   const checks = exchange === null ? [] : judgeChecks(checksOf(stepTasks(spec)[step]!), exchange, filled)
   checks.push(...(ofCode?.tests ?? []))
   const isExplained = exchange !== null && ofCode?.code.thrownAt === undefined && checks.some(({ ok }) => !ok)
@@ -186,6 +184,7 @@ function stepResultOf(
     ...(sent && { sent }),
     ...(ofCode && { code: ofCode.code }),
     ...(place === undefined ? {} : { place }),
+    ...(retryInMs === null ? {} : { retryInMs: Math.round(retryInMs) }),
     ...(cookieNames.length === 0 ? {} : { cookieNames }),
     error: failure === null || isExplained ? null : { kind: failure.kind, ...texts({ message: failure.message }) },
   }

@@ -135,6 +135,11 @@ export const flow = {
     'Extract the value in an earlier step. At a rate, only a fixed number of users keeps it for the next iteration.',
   'awaited.afterLogin': 'The login is sent without the header {header}, because the flow sets step.{name} after it.',
   'awaited.notSent': 'No request was sent with {fields}, because no step and no code provided the value in time.',
+  'retry.tooLong': 'status {status} with a Retry-After of more than {most}, the longest wait for a retry',
+  'retry.hidden':
+    '{n} of {requests} requests were refused and sent again because of retry. These refusals are no errors, and the waits are in no response time.',
+  'retry.needsSteps': 'Only a step can have retry.',
+  'retry.writeSteps': 'Write the request as a step: "steps: [{ request: { url: … }, retry: true }]".',
   'refresh.needsRelogin': 'Nothing says when the login is refreshed.',
   'refresh.addRelogin': 'Add "relogin: { status: 401 }" to the task, or "relogin: { after: 5m }".',
   'refresh.inFlow': 'The step {name} runs when a login has expired, so it cannot be part of the flow.',

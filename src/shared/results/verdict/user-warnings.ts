@@ -88,6 +88,11 @@ export function refusedRefreshes({ spec, results: { requests } }: Ended): Messag
   return msg('refresh.oftenRefused', { n: count(refused), all: count(refreshes + refused) })
 }
 
+export function retriedRequests({ spec, results: { requests } }: Ended): Message | null {
+  if (spec.scenarios !== undefined || requests.retries === undefined) return null
+  return msg('retry.hidden', { n: count(requests.retries), requests: count(requests.sent) })
+}
+
 export function heldUsers({ spec, evidence }: Ended): Message | null {
   const { maxRate } = evidence.limits
   if (spec.scenarios !== undefined || maxRate === null) return null

@@ -1,4 +1,5 @@
 import { msg } from '../../messages/en/task.ts'
+import { msg as flowMsg } from '../../messages/en/flow.ts'
 import type { Text } from '../../messages/message.ts'
 import { problem } from '../../errors.ts'
 import { joinPath } from '../../plain-input.ts'
@@ -82,6 +83,8 @@ function wordsOf(issue: z.core.$ZodIssue, path: string, document: Text): { messa
 
 function unknownKey(path: string, key: string, keys: KnownKeys, document: Text): Problem {
   const at = joinPath(path, key)
+  if (key === 'retry' && 'steps.retry' in keys && (path === '' || path === 'request'))
+    return problem(at, flowMsg('retry.needsSteps'), flowMsg('retry.writeSteps'))
   const here = keys[path.replace(/\[\d+\]/g, '')] ?? keys[path.replace(/^(\w+)\..*/, '$1.*')] ?? []
   const inside =
     keys[joinPath(path.replace(/\[\d+\]/g, ''), 'request')]?.includes(key) === true && path !== ''

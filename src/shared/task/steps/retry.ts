@@ -1,5 +1,5 @@
 import { parseDuration } from '../../duration.ts'
-import type { RetrySpec } from '../task.ts'
+import type { RetrySpec, StepSpec } from '../task.ts'
 
 export const MAX_RETRIES = 10
 /** The longest wait before a retry. A back-off stops doubling here, and a longer `Retry-After` fails the step. */
@@ -16,4 +16,25 @@ export interface RetryRule {
 export function retryRule(retry: true | RetrySpec): RetryRule {
   const { status, times, backoff } = { ...DEFAULT_RETRY, ...(retry === true ? {} : retry) }
   return { statuses: [status].flat(), times, backoffMs: parseDuration(backoff) ?? 0 }
+}
+
+/**
+ * The wait after a response without `Retry-After`: from a half to one and a half times the doubled back-off, so that users
+ * who were refused together do not return together.
+ * @param retries how many have been sent. @param random from 0 to 1.
+ */
+export function backoffMs(rule: RetryRule, retries: number, random: number): number {
+  return Math.min(MAX_RETRY_WAIT_MS, rule.backoffMs * 2 ** retries * (0.5 + random))
+}
+
+/** How often a step can be sent again. */
+export function retriesOf({ retry }: Pick<StepSpec, 'retry'>): number {
+  return retry === undefined ? 0 : retryRule(retry).times
+}
+
+/** The longest sum of the back-offs of a step, ms. `Retry-After` can ask for more. */
+export function longestBackoffsMs({ retry }: Pick<StepSpec, 'retry'>): number {
+  if (retry === undefined) return 0
+  const rule = retryRule(retry)
+  return Array.from({ length: rule.times }, (_, i) => backoffMs(rule, i, 1)).reduce((sum, ms) => sum + ms, 0)
 }

@@ -6,6 +6,7 @@ import { withOwnAuth } from '../request/auth-texts.ts'
 import { hasVariables } from '../expressions/template-text.ts'
 import { codeValues } from './code-values.ts'
 import { sumOfFlow } from './flow.ts'
+import { longestBackoffsMs, MAX_RETRY_WAIT_MS, retriesOf } from './retry.ts'
 import { isClosed, totalIterations } from '../load/load.ts'
 import { scenarioOptions, type ScriptSpec } from '../script.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
@@ -148,7 +149,8 @@ export function iterationSpec(spec: TaskSpec): TaskSpec {
 
 /** Longest total pause within one iteration, ms. */
 export function longestThinkMs(spec: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>): number {
-  return highestSum(spec, longestPauseMs) + longestFlowPausesMs(spec.flow) + longestWaitsMs(spec.flow)
+  const ofSteps = highestSum(spec, (step) => longestPauseMs(step) + longestBackoffsMs(step))
+  return ofSteps + longestFlowPausesMs(spec.flow) + longestWaitsMs(spec.flow)
 }
 
 /** The defaults of k6 for `gracefulStop` and `maxDuration`. */
@@ -165,7 +167,8 @@ export function longestIterationMs(spec: TaskSpec): number {
   const requestMs = (parseDuration(spec.transport.timeout) ?? DEFAULT_TIMEOUT_MS) * (spec.transport.follow ? 2 : 1)
   if (spec.steps === undefined) return requestMs
   // Allows one request time each for the page, for its files, and for the files that those load.
-  const stepMs = ({ embedded }: StepSpec): number => (embedded === undefined ? 1 : 3) * requestMs
+  const stepMs = (step: StepSpec): number =>
+    (step.embedded === undefined ? 1 : 3) * requestMs + retriesOf(step) * (MAX_RETRY_WAIT_MS + requestMs)
   const ofSteps = highestSum(spec, (step) => stepMs(step) + longestPauseMs(step)) + longestFlowPausesMs(spec.flow)
   return ofSteps + longestWaitsMs(spec.flow) + (hasStepCode(spec) ? GRACEFUL_STOP_MS + longestCountedMs(spec.load) : 0)
 }
@@ -204,7 +207,7 @@ function longestPauseMs({ thinkTime = '0ms' }: Pick<StepSpec, 'thinkTime'>): num
 
 /** Maximum number of requests that one iteration sends, without redirects. A script has no such limit. */
 export function maxRequests(spec: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>): number {
-  return spec.steps === undefined ? 1 : highestSum(spec, () => 1)
+  return spec.steps === undefined ? 1 : highestSum(spec, (step) => 1 + retriesOf(step))
 }
 
 /** The highest sum of a cost over the steps that one iteration can execute. */

@@ -1,0 +1,120 @@
+import { formatDuration } from '../../../shared/duration.ts'
+import { msg } from '../../../shared/messages/en/flow.ts'
+import { MAX_RETRY_WAIT_MS, backoffMs, retryRule, type RetryRule } from '../../../shared/task/steps/retry.ts'
+import type { RetrySpec } from '../../../shared/task/task.ts'
+import type { Exchange } from '../measure/checks.ts'
+import { numberInTurn, seededRandom } from '../request/random-values.ts'
+import { headerValues } from '../transport/common/response-head.ts'
+import type { Iteration } from './iteration.ts'
+
+/** RESOURCE_EXHAUSTED and UNAVAILABLE. */
+const STATUS_OF_GRPC: Readonly<Record<number, number>> = { 8: 429, 14: 503 }
+
+/** The attempts of one execution of a step with `retry`. */
+export interface Attempts {
+  /** How many were refused before the current one. */
+  retries: number
+  /** Set from a refusal until the next attempt begins. */
+  waitMs: number | null
+  /** When that wait ends. */
+  dueAt: number
+  /** The response times of the refused attempts together. */
+  spentMs: number
+  /**
+   * The values that the first attempt has sent, by their place. A parallel step may change those of the user meanwhile.
+   * Null once the last attempt has its response.
+   */
+  values: Map<number, string> | null
+  /** That of the user before the step. */
+  mustPrepare: boolean
+}
+
+/** Whether the response was a refusal, and the request is yet to be sent again. */
+export function awaitsRetry({ attempts }: Pick<Iteration, 'attempts'>): boolean {
+  return attempts !== null && attempts.waitMs !== null
+}
+
+/**
+ * The `retry` of a step. A refused attempt counts as a request of the step, but is neither checked nor failed. The next one
+ * sends the same request: its `before` code is not executed again, and its random values, UUIDs and times stay.
+ */
+export class Retries {
+  readonly #rule: RetryRule
+  readonly #seed: number
+
+  constructor(retry: true | RetrySpec, seed: number) {
+    this.#rule = retryRule(retry)
+    this.#seed = seed
+  }
+
+  /** Called before the first attempt is sent. */
+  begin(iteration: Iteration): void {
+    const { mustPrepare } = iteration.user
+    iteration.generated ??= new Map()
+    iteration.attempts = { retries: 0, waitMs: null, dueAt: 0, spentMs: 0, values: new Map(), mustPrepare }
+  }
+
+  /** Whether the head of a response with this status may be needed. */
+  wantsHead(status: number): boolean {
+    return this.#rule.statuses.includes(status)
+  }
+
+  /**
+   * Returns false if the response is the last one, which is checked as usual. Otherwise it plans the next attempt, or fails
+   * the step if the server asks for too long a wait.
+   */
+  refuses(iteration: Iteration, { status: ofHttp, grpc, head }: Exchange): boolean {
+    const attempts = iteration.attempts!
+    const status = grpc == null ? ofHttp : (STATUS_OF_GRPC[grpc.code] ?? ofHttp)
+    if (attempts.retries >= this.#rule.times || !this.#rule.statuses.includes(status)) {
+      attempts.values = null
+      return false
+    }
+    const askedMs = head === null ? null : retryAfterMs(head.toString('latin1'), Date.now())
+    if (askedMs !== null && askedMs > MAX_RETRY_WAIT_MS) {
+      const message = msg('retry.tooLong', { status, most: formatDuration(MAX_RETRY_WAIT_MS) })
+      iteration.failure = { kind: 'check', status: ofHttp, message, hasNoResponse: false }
+      return true
+    }
+    // Steps of a sequence have the same seed number, but each has its own seed.
+    const random = seededRandom(this.#seed, numberInTurn(iteration.seedNumber, attempts.retries + 1))
+    attempts.waitMs = askedMs ?? backoffMs(this.#rule, attempts.retries, random)
+    return true
+  }
+}
+
+/** Called when a refused attempt has ended. Returns when the next one is due. */
+export function planRetry(iteration: Iteration, now: number): number {
+  const attempts = iteration.attempts!
+  attempts.spentMs += now - iteration.stepDueAt
+  // A refused WebSocket asks for a new login, which would open it again. The retry does that.
+  if (iteration.request?.message != null) iteration.user.mustPrepare = attempts.mustPrepare
+  return (attempts.dueAt = now + attempts.waitMs!)
+}
+
+/** After a redirect, it is the refused request that is sent again: the one before may have placed an order. */
+export function beginRetry(iteration: Iteration, dueAt: number): void {
+  const { attempts, own, generated, redirect, redirects, passed } = iteration
+  iteration.beginStep(dueAt)
+  Object.assign(iteration, { attempts, own, generated, redirect, redirects, passed })
+  attempts!.retries++
+  attempts!.waitMs = null
+}
+
+/**
+ * The wait that `Retry-After` asks for (RFC 9110 §10.2.3); null if it is missing or invalid. A date is compared with the
+ * `Date` of the response, because the clock of the server may differ from ours.
+ */
+export function retryAfterMs(head: string, now: number): number | null {
+  const written = headerValues(head, 'retry-after')[0]?.trim() ?? ''
+  if (/^\d+(?:\.\d+)?$/.test(written)) return Number(written) * 1000
+  const at = httpDate(written)
+  return at === null ? null : Math.max(0, at - (httpDate(headerValues(head, 'date')[0] ?? '') ?? now))
+}
+
+/** `Date.parse` alone would also accept texts such as `-1`, and read the form without a zone as local time. */
+function httpDate(text: string): number | null {
+  if (!/^[A-Za-z]{3}.*\d\d:\d\d:\d\d/.test(text)) return null
+  const at = Date.parse(/:\d\d \d{4}$/.test(text) ? `${text} GMT` : text)
+  return Number.isNaN(at) ? null : at
+}
