@@ -357,6 +357,7 @@ export const SAMPLES: Sample[] = [
     'step.metrics': step({ extract: { db: 'header x-db' }, metrics: { db: 'time' } }),
     'pm.metrics': as('pm.metrics', step({ after: "pm.metrics.counter('orders', 1)" })),
     'timing NAME': as('timing db', step({ extract: { db: 'timing db' } })),
+    'stream.open, stream.lost': as('stream.lost<1', request({ stream: 'sse' }, { thresholds: ['stream.lost<1'] })),
     'step.rateLimit': limit({ rate: 1 }),
     'block.rateLimit': as('rateLimits', block({ rateLimit: 'api' }, { rateLimits: { api: { rate: 1 } } })),
     'step.retry': step({ retry: true }),

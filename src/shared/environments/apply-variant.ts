@@ -7,7 +7,7 @@ import { durationInMs } from '../task/load/load.ts'
 import { hasScenarios, workloadsIn } from '../task/scenarios/scenarios.ts'
 import { scenarioName } from '../task/script.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../task/task.ts'
-import { metricNamed } from '../task/thresholds/metric-table.ts'
+import { metricOfThreshold } from '../task/thresholds/metric-table.ts'
 import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
 import { failsOnlyAtEnd, holds } from '../task/thresholds/threshold.ts'
 import { visitLength } from '../task/workload/visit-length.ts'
@@ -107,10 +107,10 @@ function needsOwnLoad(expression: string, { profile, scale = 1 }: LoadVariant): 
   if (!parsed.ok) return false
   const { threshold } = parsed
   if (threshold.metric === 'monitor' || !('unit' in threshold)) return false
-  const { metric, unit, operator, limit, status } = threshold
+  const { unit, operator, limit, status } = threshold
   const isLower = scale < 1 || profile === 'smoke'
   if (operator.startsWith('<')) {
-    const limitsLoad = metricNamed(metric)?.about === 'load' && status === undefined
+    const limitsLoad = metricOfThreshold(threshold)?.about === 'load' && status === undefined
     return limitsLoad && (scale > 1 || (profile !== undefined && profile !== 'smoke'))
   }
   // A share cannot be above 1, so this is the rate of a counter.

@@ -1,4 +1,4 @@
-import type { Ledger, StepResult, Summary } from './summary.ts'
+import type { HeldResult, Ledger, StepResult, Summary } from './summary.ts'
 
 /** Requests that have ended, and the failed ones among them. */
 export type RequestCounts = Pick<StepResult, 'requests' | 'failed'>
@@ -10,8 +10,19 @@ export function sumOfRequests(parts: readonly (RequestCounts & Pick<StepResult, 
   return { requests: sum('requests'), failed: sum('failed') }
 }
 
-export function endedRequestsOf(summary: Pick<Summary, 'steps' | 'scenarios'>): RequestCounts {
-  return sumOfRequests((summary.scenarios ?? [summary]).flatMap(({ steps }) => steps))
+export function endedRequestsOf(summary: Pick<Summary, 'steps' | 'scenarios' | 'stream'>): RequestCounts {
+  return withHeld(sumOfRequests((summary.scenarios ?? [summary]).flatMap(({ steps }) => steps)), summary.stream?.held)
+}
+
+/**
+ * A lost connection is a failure of the request that opened it. So the connections that were opened before the measured
+ * time count as requests of it.
+ */
+export function withHeld(
+  { requests, failed }: RequestCounts,
+  held: Partial<Pick<HeldResult, 'fromWarmup' | 'mostOpen'>> | null | undefined,
+): RequestCounts {
+  return { requests: Math.max(requests + (held?.fromWarmup ?? 0), held?.mostOpen ?? 0, failed), failed }
 }
 
 /** 0–1; null if no request has ended. */

@@ -4,7 +4,7 @@ import { isClosed } from '../../../shared/task/load/load.ts'
 import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { EACH_TRANSACTION, failsOnlyAtEnd, formatThreshold } from '../../../shared/task/thresholds/threshold.ts'
-import { metricNamed } from '../../../shared/task/thresholds/metric-table.ts'
+import { metricOfThreshold } from '../../../shared/task/thresholds/metric-table.ts'
 import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
 import { isRecord } from '../../../shared/records.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
@@ -54,7 +54,7 @@ function forScenario(expression: string, chosen: TaskSpec, names: readonly strin
   if (threshold.metric === 'rate' && isClosed(chosen.load)) return leftOut(msg('start.thresholdOfRate'))
   if (step === chosen.name) return [formatThreshold(threshold)]
   if (step === EACH_TRANSACTION) return mayHaveTransactions(chosen) ? [expression] : []
-  if (metricNamed(threshold.metric)?.about !== 'load') return [expression]
+  if (metricOfThreshold(threshold)?.about !== 'load') return [expression]
   // What limits a status in all scenarios together also limits it in one.
   if (threshold.status !== undefined && !failsOnlyAtEnd(threshold)) return [expression]
   return leftOut(msg('start.thresholdOfAll'))

@@ -110,6 +110,8 @@ export const expressions = {
   'threshold.over100': '{metric} cannot exceed 100 %.',
   'threshold.percentRange': 'Write a limit from 0% to 100%.',
   'threshold.countInvalid': '{value} is neither a number nor a rate.',
+  'threshold.openInvalid': '{value} is not a number of connections.',
+  'threshold.openExample': 'Write stream.open>=2000 for the most that are open at once.',
   'threshold.countExample': 'Write {metric}{operator}1000 for a total, or {metric}{operator}50/s for a rate.',
   'threshold.rateOfTarget': '{value} is not a percentage of the target rate.',
   'threshold.rateExample': 'To limit the rate itself, write iterations{operator}{limit}.',

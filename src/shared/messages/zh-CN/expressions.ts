@@ -105,6 +105,8 @@ export const expressions: Record<keyof typeof english, string> = {
   'threshold.over100': '{metric}不能超过 100%。',
   'threshold.percentRange': '请填写 0% 到 100% 之间的上限。',
   'threshold.countInvalid': '{value}既不是数量，也不是速率。',
+  'threshold.openInvalid': '{value}不是连接数。',
+  'threshold.openExample': '同时打开的最大连接数请写 stream.open>=2000。',
   'threshold.countExample': '总数请写{metric}{operator}1000，速率请写{metric}{operator}50/s。',
   'threshold.rateOfTarget': '{value}不是相对目标速率的百分比。',
   'threshold.rateExample': '要限制速率本身，请写 iterations{operator}{limit}。',

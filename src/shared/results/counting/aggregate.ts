@@ -347,9 +347,7 @@ export class RunAggregate implements MeasuredRun {
     const { requestRate, ...rates } = this.rates()
     return {
       ...rates,
-      ...(this.isSingleRequest
-        ? {}
-        : { requestRate, endedRequests: endedRequestsIn(this.#total.steps, this.#measured) }),
+      ...(this.isSingleRequest ? {} : { requestRate, endedRequests: endedRequestsIn(this.#total, this.#measured) }),
       planned,
       started,
       completed,

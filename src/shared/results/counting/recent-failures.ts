@@ -1,4 +1,4 @@
-import { sumOfRequests, type RequestCounts } from '../failed-requests.ts'
+import { sumOfRequests, withHeld, type RequestCounts } from '../failed-requests.ts'
 import type { MeasuredPart } from './measured-parts.ts'
 import type { TallyTotal } from './tally-total.ts'
 import { listSteps } from '../more-steps.ts'
@@ -31,12 +31,16 @@ export function recentFailures(
   // A step in a loop has several requests per iteration.
   const passed = steps.map(({ requests }, i) => requests / Math.max(1, (total.steps[i]?.requests ?? 0) / begun))
   const active = completed + (points.at(-1)?.inFlight ?? 0)
-  const iterations = Math.max(sum('started'), completed, Math.min(active, Math.round(Math.max(0, ...passed))))
+  const lost = points.reduce((all, { held }) => all + (held?.lost ?? 0), 0)
+  // Any connection that is still open could have been lost too.
+  const held = lost > 0 && 2 * lost >= failed ? lost + (points.at(-1)?.held?.open ?? 0) : 0
+  const iterations = Math.max(sum('started'), completed, Math.min(active, Math.round(Math.max(held, ...passed))))
   const isOutage = failed === completed && failed >= OUTAGE_SHARE * iterations
   return {
     iterations: isOutage ? failed : iterations,
     failed,
-    endedRequests: parts.length === 0 ? { requests: completed, failed } : sumOfRequests(steps),
+    endedRequests:
+      parts.length === 0 ? { requests: completed, failed } : withHeld(sumOfRequests(steps), { mostOpen: held }),
   }
 }
 

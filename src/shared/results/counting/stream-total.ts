@@ -140,7 +140,9 @@ export class StreamTotal {
 /** The values for thresholds; nothing if no response was streamed. */
 export function streamFigures(total: StreamTotal | null | undefined): Pick<StepFigures, 'stream'> {
   if (total == null) return {}
-  return { stream: { chunks: total.chunks, tokens: total.tokens, stat: (name, stat) => statMs(total[name], stat) } }
+  const { chunks, tokens, held, mostOpen } = total
+  const ofHeld = { open: held && mostOpen, lost: held && held.lost }
+  return { stream: { chunks, tokens, ...ofHeld, stat: (name, stat) => statMs(total[name], stat) } }
 }
 
 function thousandths(value: number): number {

@@ -25,7 +25,7 @@ import { isIncomplete } from './unreported.ts'
 import { streamFigures } from './stream-total.ts'
 import { SlowParts } from './slow-parts.ts'
 import type { TaskSpec } from '../../task/task.ts'
-import { failedShare, sumOfRequests, type RequestCounts } from '../failed-requests.ts'
+import { failedShare, sumOfRequests, withHeld, type RequestCounts } from '../failed-requests.ts'
 import { errorRateOf } from './recent-totals.ts'
 import { hasSeparateHttp } from '../../task/thresholds/http-metrics.ts'
 
@@ -157,7 +157,7 @@ export function figuresOf(
   const { counts, rare, carriedOver, times, steps, metrics, statuses, unreported, unanswered, stream } = total
   const { achieved, seconds = 0, hasSteps = false, isScript = false, inProgress = 0 } = rates
   const [completed, failed] = [counts.completed + carriedOver.completed, counts.failed + carriedOver.failed]
-  const endedRequests = endedRequestsIn(steps, parts)
+  const endedRequests = endedRequestsIn(total, parts)
   const empty = rare.emptyIterations ?? 0
   const figures: ThresholdFigures = {
     responseMs: (stat) => statMs(times.response, stat),
@@ -172,7 +172,8 @@ export function figuresOf(
     requests: counts.requests,
     ...streamFigures(stream),
     perSecond(count, per) {
-      if (completed === 0) return null
+      // Users who hold a connection may complete no iteration before the end.
+      if (completed === 0) return per === 'run' && stream?.held && seconds > 0 ? count / seconds : null
       const answered = Math.max(1, completed - unanswered - carriedOver.unanswered)
       // The time in which the last visits finish must not make a load of 600/h miss a goal of 600/h.
       if (per === 'succeeded') return ((rates.begun ?? achieved) * count) / answered
@@ -183,7 +184,7 @@ export function figuresOf(
     },
     isIncomplete: (threshold) => isIncomplete(threshold, unreported, figures),
     ofStatus(filter) {
-      const ended = parts.length === 0 ? counts.completed : endedRequests.requests
+      const ended = parts.length === 0 ? counts.completed : requestsIn(steps, parts).requests
       return statusFigures(filter, times.response, ended, statuses)
     },
     ...figuresOfParts(parts, (part, place) => stepFigures(steps[place] ?? NO_STEP, part, inProgress)),
@@ -219,7 +220,11 @@ function countReader(
   return (name) => all[name] ?? 0
 }
 
-export function endedRequestsIn(steps: readonly StepTotal[], parts: readonly MeasuredPart[]): RequestCounts {
+export function endedRequestsIn({ steps, stream }: TallyTotal, parts: readonly MeasuredPart[]): RequestCounts {
+  return withHeld(requestsIn(steps, parts), stream)
+}
+
+function requestsIn(steps: readonly StepTotal[], parts: readonly MeasuredPart[]): RequestCounts {
   return sumOfRequests(steps.filter((_, place) => parts[place]?.transaction !== true))
 }
 
@@ -233,14 +238,15 @@ function stepFigures(
   { transaction, includesPauses, maxRequests }: MeasuredPart,
   inProgress: number,
 ): StepFigures {
+  const ended = withHeld({ requests, failed }, stream).requests
   // Any iteration in progress may be inside a transaction of several requests, which ends early if it fails.
-  const begun = requests + (maxRequests > 1 ? inProgress : 0)
+  const begun = ended + (maxRequests > 1 ? inProgress : 0)
   return {
     responseMs: (stat) => statMs(response, stat),
     serviceMs: (stat) => statMs(service, stat),
-    errorRate: requests === 0 ? null : failed / begun,
+    errorRate: ended === 0 ? null : failed / begun,
     requests,
-    succeeded: requests - failed,
+    succeeded: ended - failed,
     ...(includesPauses && { includesPauses }),
     ...streamFigures(stream),
     ...(transaction ? {} : { ofStatus: (filter: string) => statusFigures(filter, response, requests) }),

@@ -166,7 +166,7 @@ function stepWithoutDelay(
     serviceMs: (stat) => lowestMs(service, stat, delays, fastestMs, maxRequests),
     errorRate: withFewerFailures(shown?.errorRate ?? null, failed, mayHavePassed),
     requests: withHeldBack(requests),
-    succeeded: withHeldBack(requests - Math.max(0, failed - mayHavePassed)),
+    succeeded: withHeldBack((shown?.succeeded ?? requests - failed) + Math.min(failed, mayHavePassed)),
     ...streamWithoutDelay(stream, delays),
   }
 }

@@ -225,11 +225,12 @@ export class ScenarioResults implements MeasuredRun {
 
   totals(): RunTotals {
     const { planned, started, completed, failed, dropped } = this.ledger()
-    const { times, counts, steps } = this.#total.total
+    const { total, parts } = this.#total
+    const { times, counts } = total
     const { requestRate, ...rates } = this.rates()
     return {
       ...rates,
-      ...(this.#isSingleRequest ? {} : { requestRate, endedRequests: endedRequestsIn(steps, this.#total.parts) }),
+      ...(this.#isSingleRequest ? {} : { requestRate, endedRequests: endedRequestsIn(total, parts) }),
       planned,
       started,
       completed,

@@ -4,7 +4,7 @@ import type { StepPlace } from '../more-steps.ts'
 import type { RunView } from '../run.ts'
 import type { Distribution, ScenarioSummary, StepResult, SummaryWithoutPoints } from '../summary.ts'
 import { mixedStatuses, type StatusShare } from './status-shares.ts'
-import { failureRate } from '../failed-requests.ts'
+import { failedShare, withHeld } from '../failed-requests.ts'
 
 /** The results of a step or a transaction. A scenario that is a single request has a row without `step`. */
 export interface StepRow {
@@ -98,6 +98,6 @@ function rowsOf(steps: readonly StepResult[]): StepRow[] {
 
 function figuresOf(result: Omit<StepResult, 'failed'> & { failed?: number }): Omit<StepRow, 'place'> {
   const { requests: count, failed = null, perSecond: rate = null, responseTime: times } = result
-  const errors = failed === null ? null : failureRate({ failed, completed: count })
+  const errors = failed === null ? null : failedShare(withHeld({ requests: count, failed }, result.stream?.held))
   return { count, rate, failed, errors, times, statuses: mixedStatuses(result) }
 }

@@ -1,4 +1,5 @@
 import { roundedRate, type RateUnit } from '../../format.ts'
+import { heldOfRun } from '../counting/held-points.ts'
 import { requestRateOf } from '../counting/iterations.ts'
 import { endedRequestsOf, failureRate } from '../failed-requests.ts'
 import type { RunTotals } from '../run.ts'
@@ -12,6 +13,7 @@ export function totalsOfSummary(summary: SummaryWithoutPoints | ScenarioSummary,
         ...totalsOf(summary),
         requestRate: roundedRate(requestRateOf(summary)),
         endedRequests: endedRequestsOf(summary),
+        ...heldOfRun(summary.stream),
       }
 }
 

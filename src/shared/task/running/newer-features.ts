@@ -196,6 +196,7 @@ export const TASK_FEATURES: Table<TaskSpec> = [
   each(workloads, [
     each(steps, [each(extractions, [['timing NAME', 5, 'worker', extraction(({ source }) => source === 'timing')]])]),
   ]),
+  each(thresholds, [['stream.open, stream.lost', 5, 'worker', threshold(isOnHeldConnections)]]),
   ['variable in a host or port', 5, 'worker', (spec) => workloads(spec).some(hasRunServers)],
   ['onFailure: next-iteration', 5, 'worker', (spec) => workloads(spec).some(startsNextIteration)],
   ['headers + extract + code', 5, 'worker', (spec) => workloads(spec).some(awaitsComputedName)],
@@ -249,6 +250,10 @@ function threshold(fits: (parsed: Threshold, text: string) => boolean): (text: s
     const parsed = parseThreshold(text)
     return parsed.ok && fits(parsed.threshold, text) ? text : null
   }
+}
+
+function isOnHeldConnections(one: Threshold): boolean {
+  return one.metric === 'stream' && (one.figure === 'open' || one.figure === 'lost')
 }
 
 function variablesInText(text: string): Variable[] {

@@ -162,6 +162,9 @@ export const METRIC_TABLE = {
   },
   'stream.chunks': { ...COUNT, ...STREAM, per: 'run', ofStream: 'chunks', about: 'other', initial: ['>', '10'] },
   'stream.tokens': { ...COUNT, ...STREAM, per: 'run', ofStream: 'tokens', about: 'other', initial: ['>', '10'] },
+  /** The most held connections that were open at once. It has no rate. */
+  'stream.open': { ...COUNT, ...STREAM, per: 'run', ofStream: 'open', about: 'load', initial: ['>=', '100'] },
+  'stream.lost': { ...COUNT, ...STREAM, per: 'run', ofStream: 'lost', about: 'failures', initial: ['<', '1'] },
 } as const satisfies Record<keyof typeof metricLabels, Row>
 
 export type MetricName = keyof typeof METRIC_TABLE

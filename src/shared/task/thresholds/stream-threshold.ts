@@ -3,5 +3,5 @@
 export const STREAM_TIMES = ['firstChunk', 'gap', 'firstText'] as const
 
 export type StreamTime = (typeof STREAM_TIMES)[number]
-export type StreamCount = 'chunks' | 'tokens'
+export type StreamCount = 'chunks' | 'tokens' | 'open' | 'lost'
 export type StreamDistribution = StreamTime | 'tokensPerSecond'

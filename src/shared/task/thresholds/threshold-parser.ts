@@ -173,6 +173,8 @@ function parseOfStream(name: string, operator: Bound, limit: string): ParsedThre
       : accept({ metric: 'stream', figure: metric.ofStream, stat: stat!, operator, limit: ms })
   }
   const number = parseDecimal(limit.replace(PER_TIME, ''))
+  if (metric.ofStream === 'open' && (number === null || unitOf(limit) !== ''))
+    return refuseThreshold(msg('threshold.openInvalid', { value: show(limit) }), msg('threshold.openExample'))
   const isWrongUnit = metric.kind === 'speed' && !['', '/s'].includes(unitOf(limit))
   if (isWrongUnit || number === null || number > MAX_COUNT) return refuseCount(name, operator, limit)
   const bound = { metric: 'stream', operator, limit: number } as const

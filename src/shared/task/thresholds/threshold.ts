@@ -29,7 +29,7 @@ export const EACH_TRANSACTION = 'each transaction'
  *     p99<200ms · p99.9<1s · min, mean, max · service.p99<100ms · firstByte.p99<50ms · lag.p99<2ms
  *     errors<1% · stopped<1% · failures<1 · rate>=95% · checks>99%
  *     requests>1000 · requests>=50/s · iterations>1000 · iterations>=50/s · dropped<10
- *     stream.firstText.p95<1s · stream.tokensPerSecond.p50>30 · stream.tokens>=500/s
+ *     stream.firstText.p95<1s · stream.tokensPerSecond.p50>30 · stream.tokens>=500/s · stream.open>=2000 · stream.lost<1
  *     login: p95<300ms · "Log in": errors<1% · p95(login)<300ms
  *     succeeded>1000 · order: succeeded>=600/h · each transaction: p95<1s
  *     p95{status:200}<300ms · requests{status:5xx}<10 · login: requests{status:429}<1%

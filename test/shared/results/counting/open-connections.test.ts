@@ -3,6 +3,7 @@ import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.
 import { ScenarioResults } from '../../../../src/shared/results/scenarios/scenario-results.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import type { TaskSpec } from '../../../../src/shared/task/task.ts'
+import { parseThreshold } from '../../../../src/shared/task/thresholds/threshold-parser.ts'
 import { heldSample, holdingTask } from '../../held-samples.ts'
 import { sample, spec, times } from '../../samples.ts'
 
@@ -62,5 +63,73 @@ describe('held connections', () => {
     const run = runOf(spec(LOAD))
     run.add('a', sample(0, { response: times(2, 5000) }))
     expect([run.closeSecond(0), run.totals(), run.recent()].filter((figures) => 'held' in figures)).toEqual([])
+  })
+})
+
+describe('thresholds on held connections', () => {
+  const valuesOf = (run: Pick<RunAggregate, 'thresholds'>) => run.thresholds().map(({ value, ok }) => [value, ok])
+
+  it('judge the run and a step, although no iteration has ended', () => {
+    const limits = ['stream.open>=100', 'stream.lost<1', 'stream.chunks>80/s', 'stream.gap.max<2s']
+    const run = runOf(holdingTask(LOAD, [...limits, ...limits.map((limit) => `feed: ${limit}`)]))
+    run.add('a', heldSample(0, { opened: 100, open: 100, messages: 100 }))
+    run.add('a', heldSample(1, { open: 100, messages: 100 }))
+    for (const second of [0, 1]) run.closeSecond(second)
+    const values = [100, 0, 100, 1000].map((value) => [value, true])
+    expect(valuesOf(run)).toEqual([...values, ...values])
+  })
+
+  it('judge a scenario, and a step in all scenarios together', () => {
+    const scenarios = ['a', 'b'].map((name) => ({ name, aggregate: runOf(holdingTask(LOAD)) }))
+    const limits = ['stream.open>=90', 'a: stream.open>=90', 'feed: stream.open>=90', 'feed: stream.lost<2']
+    const results = new ScenarioResults(spec(LOAD, limits), scenarios)
+    for (const { aggregate } of scenarios) {
+      aggregate.add('n', heldSample(0, { opened: 46, open: 45, lost: 1 }))
+      aggregate.closeSecond(0)
+      aggregate.end(1000)
+    }
+    expect(valuesOf(results)).toEqual([
+      [90, true],
+      [45, false],
+      [90, true],
+      [2, false],
+    ])
+  })
+
+  it('stop the run for a loss, but not while the users still arrive', () => {
+    const run = runOf({ ...holdingTask(LOAD, ['stream.open>=100', 'stream.lost<1']), abortOnFail: true })
+    run.add('a', heldSample(0, { opened: 10, open: 10 }))
+    run.closeSecond(0)
+    expect(run.failingThreshold).toBeNull()
+    run.add('a', heldSample(1, { opened: 10, open: 19, lost: 1 }))
+    run.closeSecond(1)
+    expect(run.failingThreshold).toBe('stream.lost<1')
+  })
+
+  it.each([
+    [0, true],
+    [2, false],
+    [100, false],
+  ])('count %i losses against the connections that were opened in the warm-up', (lost, ok) => {
+    const run = runOf(holdingTask({ ...LOAD, warmup: '1s' }, ['feed: errors<1%']))
+    run.add('a', heldSample(0, {}, { opened: 100, open: 100 }))
+    run.add('a', heldSample(1, { lost, open: 100 - lost }))
+    run.end(2000)
+    expect(valuesOf(run)).toEqual([[lost, ok]])
+  })
+
+  it('do not take a few losses for an outage, which would stop the run', () => {
+    const run = runOf(holdingTask(LOAD))
+    for (let second = 0; second < 8; second++) {
+      run.add('a', heldSample(second, second === 6 ? { lost: 2, opened: 2, open: 98 } : { open: 98 }))
+      run.closeSecond(second)
+    }
+    expect(run.recentErrorRate()).toBe(0.02)
+  })
+
+  it('refuse a rate of open connections', () => {
+    expect(parseThreshold('stream.open>=5/s')).toMatchObject({
+      problem: { message: expect.stringContaining('not a number of connections') },
+    })
   })
 })

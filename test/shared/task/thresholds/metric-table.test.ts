@@ -43,7 +43,8 @@ function summaryWith(thresholds: string[]): Summary {
   const load = compileLoad(task.load)
   const aggregate = new RunAggregate(task, load)
   const ms20 = histogramOf(times(10, 20_000)).encode()
-  const stream = { chunks: 30, tokens: 50, firstChunk: ms20, gap: ms20, firstText: ms20, tokensPerSecond: ms20 }
+  const held = { opened: 10, lost: 0, open: 10 }
+  const stream = { held, chunks: 30, tokens: 50, firstChunk: ms20, gap: ms20, firstText: ms20, tokensPerSecond: ms20 }
   const steps = [{ requests: 10, failed: 0, response: ms20, service: ms20, stream }]
   for (const second of [0, 1]) {
     const one = sample(second, { response: times(10, 20_000), steps })
