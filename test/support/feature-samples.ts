@@ -377,6 +377,7 @@ export const SAMPLES: Sample[] = [
     'onFailure: next-iteration': step({ onFailure: 'next-iteration' }),
     'mode: auto': data({ mode: 'auto' }),
     "require('zlib')": step({ before: "require('zlib')" }),
+    'steps: gRPC': sends({ method: 'POST', url: 'grpc://shop.test:50051/shop.Cart/Add' }),
     '--header + postman': step({ postman: { given: ['Accept'] } }),
     'headers + extract + code': step({ before: 'pm.variables.set(name, 1)' }, { headers: { a: '{{step.id}}' } }),
   }),

@@ -9,7 +9,7 @@ import type { Problem } from '../../shared/errors.ts'
 import { namedInThresholds } from '../../shared/results/counting/found-names.ts'
 import type { Sample, UserProgress } from '../../shared/results/sample.ts'
 import type { LoadProfile, LoadGrowth } from '../../shared/task/load/load.ts'
-import { protocolOf } from '../../shared/task/protocol.ts'
+import { callsGrpc } from '../../shared/task/protocol.ts'
 import { hasScript, hasSteps, iterationSpec, loadsFiles } from '../../shared/task/steps/steps.ts'
 import { hasCode, hasStepCode } from '../../shared/task/code.ts'
 import { withProfile } from '../../shared/task/workload/task-load.ts'
@@ -124,9 +124,8 @@ export function createThreadEngine(
 
 /** Leaves out the steps that run once per run. For gRPC without a descriptor, asks the server for one. */
 async function complete(spec: TaskSpec): Promise<TaskSpec> {
-  return protocolOf(spec.request.url) === 'grpc'
-    ? (await import('./request/reflection.ts')).withDescriptor(spec)
-    : iterationSpec(spec)
+  const repeated = iterationSpec(spec)
+  return callsGrpc(repeated) ? (await import('./request/reflection.ts')).withDescriptor(repeated) : repeated
 }
 
 /** Few tasks have steps, so the code for them is loaded on demand. */

@@ -7,7 +7,7 @@ import { decodeText } from '../../shared/task/data/encoding.ts'
 import type { ParseResult, TaskSpec } from '../../shared/task/task.ts'
 import { fileForMasks, missingSecretFile, readData } from '../data/read-data.ts'
 import { resolveWritten } from '../data/written-path.ts'
-import { readProto } from '../proto/read-proto.ts'
+import { readProto, type ReadProto } from '../proto/read-proto.ts'
 import { isReallyWithin } from '../script/load/project-folder.ts'
 import { readRequestFiles } from '../task-files/fields/request.ts'
 import { type Fields } from '../task-files/sources/task-source.ts'
@@ -159,11 +159,15 @@ export async function withRequestFiles(
   const task = mapRequests(written, (request) => ({ ...request }))
   if (uses.length === 0) return task
   const folder = dirname(join(root, path))
+  const protos = new Map<string, ReadProto>()
   for (const request of requestsOf(task)) {
     const { proto, protoPath, descriptor } = request
     if (typeof proto !== 'string' || descriptor !== undefined) continue
     const folders = [protoPath].flat().flatMap((one) => (typeof one === 'string' ? resolveWritten(folder, one) : []))
-    const read = await readProto(resolveWritten(folder, proto), folders, (one) => isReallyWithin(one, root))
+    const key = JSON.stringify([proto, folders])
+    const read =
+      protos.get(key) ?? (await readProto(resolveWritten(folder, proto), folders, (one) => isReallyWithin(one, root)))
+    protos.set(key, read)
     if (!read.ok) throw invalid(path, [read.problem])
     delete request['protoPath']
     Object.assign(request, { proto: posix.basename(proto), descriptor: read.descriptor })

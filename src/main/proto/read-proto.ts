@@ -56,6 +56,16 @@ export async function readProto(
   }
 }
 
+const beingRead = new Map<string, Promise<ReadProto>>()
+
+/** Like {@link readProto}. Steps are read at the same time, and those with the same file share the work. */
+export function readProtoOnce(path: string, folders: readonly string[]): Promise<ReadProto> {
+  const key = JSON.stringify([path, folders])
+  const read = beingRead.get(key) ?? readProto(path, folders).finally(() => beingRead.delete(key))
+  beingRead.set(key, read)
+  return read
+}
+
 /**
  * Like {@link readProto}, but takes the files' contents, in any order. Imports are matched by the end of their paths.
  */

@@ -30,6 +30,8 @@ export interface TryResult {
   /** With steps: the setup, the iteration and the teardown have passed, by the rules of a run. */
   ok: boolean
   status: number | null
+  /** Only for the response to a gRPC call, such as `5 NOT_FOUND`. */
+  grpcStatus?: string
   /** Unparsed response head. */
   head: string
   /** The first 64 KiB of the response body as text. */

@@ -17,6 +17,14 @@ export function protocolOf(url: string): Protocol {
   return PROTOCOLS.find((protocol) => SCHEMES[protocol].includes(scheme)) ?? 'http'
 }
 
+/** Whether the request or a step of a task without scenarios is a gRPC call. */
+export function callsGrpc(spec: {
+  request: { url: string }
+  steps?: readonly { request: { url: string } }[]
+}): boolean {
+  return (spec.steps ?? [spec]).some(({ request }) => protocolOf(request.url) === 'grpc')
+}
+
 /** Whether the URL uses TLS. */
 export function isSecureUrl(url: string): boolean {
   return SCHEMES[protocolOf(url)][1] === schemeOf(url)
@@ -46,6 +54,20 @@ export const GRPC_STATUSES = [
   'DATA_LOSS',
   'UNAUTHENTICATED',
 ] as const
+
+/** By gRPC status: the HTTP status with the same meaning (google/rpc/code.proto). */
+const AS_HTTP = [200, 499, 500, 400, 504, 404, 409, 403, 429, 400, 409, 400, 501, 500, 503, 500, 401]
+
+/** The HTTP status of a response. A gRPC call that fails has 200 too, so its own status is converted. */
+export function statusMeantBy({
+  status,
+  grpc,
+}: {
+  status: number
+  grpc?: { code: number } | null | undefined
+}): number {
+  return grpc == null || status !== 200 ? status : (AS_HTTP[grpc.code] ?? 500)
+}
 
 /** Converts a status name or number to its code; null if it is neither. */
 export function grpcStatusOf(text: string): number | null {

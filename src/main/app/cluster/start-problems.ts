@@ -1,5 +1,5 @@
 import type { Problem } from '../../../shared/errors.ts'
-import { protocolOf } from '../../../shared/task/protocol.ts'
+import { callsGrpc } from '../../../shared/task/protocol.ts'
 import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { selectorProblems } from '../../engine/request/selector-problems.ts'
@@ -14,7 +14,7 @@ export async function startProblems(task: TaskSpec): Promise<Problem[]> {
     ? scenarioTasks(task).map(({ name, spec }) => ({ at: `scenarios.${name}.`, spec }))
     : [{ at: '', spec: task }]
   const found = workloads
-    .filter(({ spec }) => protocolOf(spec.request.url) === 'grpc')
+    .filter(({ spec }) => callsGrpc(spec))
     .map(async ({ at, spec }) => {
       const { grpcProblems } = await import('../../engine/request/grpc-problems.ts')
       return (await grpcProblems(spec)).map((problem) => ({ ...problem, path: `${at}${problem.path}` }))

@@ -87,12 +87,16 @@ function withoutFileContents(spec: TaskSpec): TaskSpec {
   return { ...spec, data }
 }
 
-/** Replaces the gRPC descriptor, which is not readable, by its length. */
 function withReadableRequest<T extends Pick<ScenarioSpec, 'request' | 'steps'>>(workload: T): object {
   const { request, ...others } = workload
-  if (request === undefined || workload.steps !== undefined) return others
-  const { descriptor } = request
+  if (workload.steps !== undefined) return { ...others, steps: workload.steps.map(withShortDescriptor) }
+  return request === undefined ? others : withShortDescriptor({ ...workload, request })
+}
+
+/** Replaces the gRPC descriptor, which is not readable, by its length. */
+function withShortDescriptor(holder: Pick<TaskSpec, 'request'>): object {
+  const { descriptor } = holder.request
   return descriptor === undefined
-    ? workload
-    : { ...workload, request: { ...request, descriptor: `(${descriptor.length} characters)` } }
+    ? holder
+    : { ...holder, request: { ...holder.request, descriptor: `(${descriptor.length} characters)` } }
 }

@@ -64,7 +64,8 @@ export function resultLine(hasPassed: boolean, style: TryStyle): string {
 function stepLines(step: TryStep, style: TryStyle): string[] {
   const { name, method, url, ok, sent, head, body, page, timings, extracted, checks, error } = step
   const { language } = style
-  const title = [name || `${method} ${url}`, step.status, `${timings.totalMs.toFixed(1)} ms`].filter(Boolean).join('  ')
+  const status = step.grpcStatus === undefined ? step.status : `gRPC ${step.grpcStatus}`
+  const title = [name || `${method} ${url}`, status, `${timings.totalMs.toFixed(1)} ms`].filter(Boolean).join('  ')
   const withBody = (lines: string[], text: string): string[] =>
     text === '' ? lines : [...lines, ...(lines.length === 0 ? [] : ['']), ...bodyLines(text, style)]
   const binary = (bytes: number): string => `(${WORDS.binary[language]}, ${bytes} B)`

@@ -1,6 +1,7 @@
 import { expect } from 'chai'
 import type * as Sdk from 'postman-collection'
 import { english } from '../../../shared/messages/message.ts'
+import { GRPC_STATUSES } from '../../../shared/task/protocol.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { withBodyLimit } from '../measure/unread-body.ts'
 import { headerValues } from '../transport/common/response-head.ts'
@@ -13,12 +14,13 @@ const NO_BYTES = Buffer.alloc(0)
 
 /** Head and body of an exchange are valid only while the lane reports it. */
 export function copiedExchange(exchange: Exchange): Exchange {
-  const { head, body, unconverted = null } = exchange
+  const { head, body, unconverted = null, grpc = null } = exchange
   return {
     ...exchange,
     head: head && Buffer.from(head),
     body: body && Buffer.from(body),
     unconverted: unconverted && Buffer.from(unconverted),
+    grpc: grpc && { ...grpc },
   }
 }
 
@@ -43,21 +45,32 @@ export class CodeResponse {
 
   /** For the response of a step. */
   static watch(response: CodeResponse): StatusWatch {
-    return (response.#watch ??= new StatusWatch(response, response.#exchange.status))
+    const { grpc, status } = response.#exchange
+    return (response.#watch ??= new StatusWatch(response, grpc?.code ?? status))
   }
 
   static exchangeOf(response: CodeResponse): Exchange {
     return response.#exchange
   }
 
+  /** A gRPC call that fails has the HTTP status 200 too, so a test of this does not replace its default check. */
   get code(): number {
-    this.#watch?.read()
+    if (this.#exchange.grpc == null) this.#watch?.read()
     return this.#exchange.status
   }
 
+  /** The status of a gRPC call, under the name that it has in Postman. */
+  get statusCode(): number | undefined {
+    if (this.#exchange.grpc != null) this.#watch?.read()
+    return this.#exchange.grpc?.code
+  }
+
   get status(): string {
-    const { code } = this
-    const reason = STATUS_LINE.exec(this.#head)?.[1] || new sdk.Response({ code } as never).status
+    const { code, statusCode } = this
+    const reason =
+      statusCode === undefined
+        ? STATUS_LINE.exec(this.#head)?.[1] || new sdk.Response({ code } as never).status
+        : (GRPC_STATUSES[statusCode] ?? String(statusCode))
     if (this.#watch !== undefined) this.#watch.reason = reason
     return reason
   }

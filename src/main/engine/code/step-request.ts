@@ -9,6 +9,7 @@ import { originText, type CompiledRequest } from '../transport/common/compiled-r
 import type { Iteration } from '../iteration/iteration.ts'
 import type { StepRequests } from '../iteration/step-requests.ts'
 import { withoutCredentials } from '../iteration/step-links.ts'
+import { encodedCall, withJsonBody } from './grpc-request.ts'
 import { escapedTarget, LiveRequest, type BuiltRequest } from './live-request.ts'
 import { encodedRequest, withAuthApplied, type RequestRoute } from './request-parts.ts'
 import type { VariableScope } from './variable-scopes.ts'
@@ -86,7 +87,10 @@ class FilledRequest implements StepRequest, BuiltRequest {
 
   built(): CompiledRequest {
     if (this.#sent !== null) return this.#sent()
-    if (this.#last?.isStale() !== false) this.#last = this.#parts.requests.watched(this.#iteration)
+    if (this.#last?.isStale() !== false) {
+      this.#last = this.#parts.requests.watched(this.#iteration)
+      this.#last.request = withJsonBody(this.#last.request)
+    }
     this.#first ??= this.#last.request
     return this.#last.request
   }
@@ -128,10 +132,15 @@ class FilledRequest implements StepRequest, BuiltRequest {
     // A parallel step may change the values while this one waits for a connection.
     if (this.#live === null && this.#iteration.whole === null) return null
     // An access token may be new, although the values are the same.
-    const fresh = this.#parts.requests.builtFor(this.#iteration)
+    const fresh = withJsonBody(this.#parts.requests.builtFor(this.#iteration))
     const built = this.#last?.request.wire.equals(fresh.wire) === true ? this.#last.request : fresh
     this.#sent = () => built
     const parts = this.#live?.changed() ?? null
+    if (built.grpc !== undefined) {
+      const call = encodedCall(built, parts && withAuthApplied(parts))
+      refuseStaleHash(this.#parts.step.request, built, { ...call, body: call.json! })
+      return call
+    }
     // The lane of a WebSocket builds its messages itself.
     if (parts === null) return built.message === null ? built : null
     if (built.message !== null) throw new Error('code cannot change the request of a WebSocket; set a variable instead')
@@ -156,8 +165,9 @@ class FilledRequest implements StepRequest, BuiltRequest {
   }
 
   responded(sent: () => CompiledRequest): void {
-    let request = this.#iteration.own
-    this.#sent = () => (request ??= sent())
+    const { own } = this.#iteration
+    let request: CompiledRequest | undefined
+    this.#sent = () => (request ??= withJsonBody(own ?? sent()))
     this.#live = null
   }
 }

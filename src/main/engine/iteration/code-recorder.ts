@@ -2,7 +2,7 @@ import { decorated } from '../../../shared/decorated.ts'
 import { english, mapText, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { OTHER_NAMES, type FoundNames } from '../../../shared/results/counting/found-names.ts'
-import { DEFAULT_STATUS_CHECK } from '../../../shared/task/expressions/check.ts'
+import { DEFAULT_GRPC_CHECK, DEFAULT_STATUS_CHECK } from '../../../shared/task/expressions/check.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { codePart } from '../../../shared/task/steps/steps.ts'
 import { countCodeTime } from '../measure/code-time.ts'
@@ -107,11 +107,12 @@ class CodeRecorder {
     const { recorder, names, steps } = this.#parts
     // Shared code runs before the first step is due.
     const found = recorder.tallyFor(Math.max(dueAt, stepDueAt)).found!
-    const known = name === DEFAULT_STATUS_CHECK ? this.#defaultChecks[step] : this.#tests[step]!.get(name)
+    const isDefault = name === (steps[step]!.request.grpc === undefined ? DEFAULT_STATUS_CHECK : DEFAULT_GRPC_CHECK)
+    const known = isDefault ? this.#defaultChecks[step] : this.#tests[step]!.get(name)
     if (known !== undefined) return found.check(known, passed)
     this.#later(iteration, (secrets) => {
       const placeOf = (shown: string): number => names.placeOfCheck(`${steps[step]!.name}: ${shown}`)
-      if (name === DEFAULT_STATUS_CHECK) return found.check((this.#defaultChecks[step] = placeOf(name)), passed)
+      if (isDefault) return found.check((this.#defaultChecks[step] = placeOf(name)), passed)
       const create = (kept: Text): number => placeOf(this.#masked(english(kept), secrets))
       const text = shortened(user.codeSecrets?.maskIn(name) ?? name)
       found.check(this.#tests[step]!.add(text, create) ?? placeOf(OTHER_NAMES.checks), passed)

@@ -1,8 +1,9 @@
 import { parseDuration } from '../../../shared/duration.ts'
 import { msg } from '../../../shared/messages/en/flow.ts'
 import { parseCheck } from '../../../shared/task/expressions/check.ts'
+import { grpcStatusText, statusMeantBy } from '../../../shared/task/protocol.ts'
 import type { ReloginSpec, StepSpec } from '../../../shared/task/task.ts'
-import { Checks } from '../measure/checks.ts'
+import { Checks, type Exchange } from '../measure/checks.ts'
 import type { Interruption, Iteration } from './iteration.ts'
 import type { UserDraws } from './user-draws.ts'
 
@@ -56,19 +57,21 @@ export class Relogin {
     this.#draws?.count(iteration, 1)
   }
 
-  isRefusal({ step, file, ofCode, interruption }: Iteration, status: number): boolean {
-    if (file !== null || ofCode !== null || !this.#statuses[step]!.includes(status)) return false
+  isRefusal({ step, file, ofCode, interruption }: Iteration, status: number, grpc?: Exchange['grpc']): boolean {
+    if (file !== null || ofCode !== null || !this.#statuses[step]!.includes(statusMeantBy({ status, grpc })))
+      return false
     // Only Try once refreshes a login that has not expired. It must show a refusal as a failure.
     return interruption !== null || !this.#refreshes.includes(step)
   }
 
   /** Plans a refresh or a new login, or fails the step if it has just had one. */
-  refused(request: Iteration, status: number): void {
+  refused(request: Iteration, status: number, grpc?: Exchange['grpc']): void {
     const iteration = request.whole ?? request
     const { phase, refused, isRefreshed } = iteration.interruption ?? interrupt(iteration)
     if (phase === 'resumed') {
-      const message = msg(isRefreshed ? 'refresh.refusedAgain' : 'relogin.refusedAgain', { status })
-      request.failure = { kind: 'check', status, message, hasNoResponse: false }
+      const shown = grpc == null ? status : grpcStatusText(grpc.code)
+      const message = msg(isRefreshed ? 'refresh.refusedAgain' : 'relogin.refusedAgain', { status: shown })
+      request.failure = { kind: 'check', status: grpc == null ? status : 0, message, hasNoResponse: false }
       // Otherwise a user whose refreshes give useless tokens would never log in again.
       iteration.user.mustPrepare ||= isRefreshed
       return
@@ -122,6 +125,10 @@ function interrupt(iteration: Iteration): Interruption {
 function unexpectedBy({ checks = [] }: StepSpec, statuses: readonly number[]): number[] {
   const isExpected = (status: number, text: string): boolean => {
     const parsed = parseCheck(text)
+    if (parsed.ok && parsed.check.subject === 'grpc-status') {
+      const { operator, codes } = parsed.check
+      return operator !== '!=' && codes.some((code) => statusMeantBy({ status: 200, grpc: { code } }) === status)
+    }
     return (
       parsed.ok &&
       parsed.check.subject === 'status' &&

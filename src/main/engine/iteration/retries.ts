@@ -1,14 +1,12 @@
 import { formatDuration } from '../../../shared/duration.ts'
 import { msg } from '../../../shared/messages/en/flow.ts'
 import { MAX_RETRY_WAIT_MS, backoffMs, retryRule, type RetryRule } from '../../../shared/task/steps/retry.ts'
+import { statusMeantBy } from '../../../shared/task/protocol.ts'
 import type { RetrySpec } from '../../../shared/task/task.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { numberInTurn, seededRandom } from '../request/random-values.ts'
 import { headerValues } from '../transport/common/response-head.ts'
 import type { Iteration } from './iteration.ts'
-
-/** RESOURCE_EXHAUSTED and UNAVAILABLE. */
-const STATUS_OF_GRPC: Readonly<Record<number, number>> = { 8: 429, 14: 503 }
 
 /** The attempts of one execution of a step with `retry`. */
 export interface Attempts {
@@ -63,9 +61,10 @@ export class Retries {
    * Returns false if the response is the last one, which is checked as usual. Otherwise it plans the next attempt, or fails
    * the step if the server asks for too long a wait.
    */
-  refuses(iteration: Iteration, { status: ofHttp, grpc, head }: Exchange): boolean {
+  refuses(iteration: Iteration, exchange: Exchange): boolean {
+    const { status: ofHttp, head } = exchange
     const attempts = iteration.attempts!
-    const status = grpc == null ? ofHttp : (STATUS_OF_GRPC[grpc.code] ?? ofHttp)
+    const status = statusMeantBy(exchange)
     if (attempts.retries >= this.#rule.times || !this.#rule.statuses.includes(status)) {
       attempts.values = null
       return false

@@ -62,7 +62,7 @@ export function compileRequest(
     ...(uuid === undefined ? {} : { uuid }),
     ...(now === undefined ? {} : { now }),
   })
-  if (protocolOf(spec.request.url) === 'grpc') return compileGrpc(spec, sources)
+  if (protocolOf(spec.request.url) === 'grpc') return compileGrpc(spec, sources, leftOut)
   if (spec.request.socketio === undefined) return compileTemplate(spec, sources, leftOut)
   return compileSocketIo(spec.request, (request) => compileTemplate({ ...spec, request }, sources, leftOut))
 }

@@ -7,6 +7,7 @@ import type { AppError } from '../../../shared/errors.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
 import { isSecureUrl } from '../../../shared/task/protocol.ts'
 import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
+import { hasVariables, variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { urlHost } from '../../../shared/task/request/url-host.ts'
 import { decodeMessage } from '../../proto/decode-message.ts'
 import { MessageEncoder } from '../../proto/encode-message.ts'
@@ -18,30 +19,46 @@ import { WireError } from '../../proto/wire.ts'
 import type { CompiledRequest, GrpcCall, RequestSource } from '../transport/common/compiled-request.ts'
 import { LaneFailure } from '../transport/common/failure.ts'
 import { connectionOf } from './destination.ts'
+import { checkOutline } from './grpc-outline.ts'
 import { markVariables, RequestTemplate } from './request-template.ts'
 import type { ValueSources } from './variables.ts'
 
 const EMPTY = '{}'
 
+type EncodingCall = GrpcCall & Required<Pick<GrpcCall, 'encode'>>
+
 /**
  * Compiles a gRPC call. Its message is given as JSON. A constant message is encoded once; one with variables is encoded
- * in each iteration. Throws AppError `bad-input`, for example if the message does not match its type. That check is
- * skipped if the message needs extracted values or data files that are not open yet.
+ * in each iteration. Throws AppError `bad-input`, for example if the message does not match its type. Its variables are
+ * left out of that check in a step, and if they need data files that are not open yet.
+ * @param leftOut see `compileRequest`.
  */
-export function compileGrpc(spec: TaskSpec, sources: ValueSources): CompiledRequest {
+export function compileGrpc(
+  spec: TaskSpec,
+  sources: ValueSources,
+  leftOut: readonly (string | null)[],
+): CompiledRequest {
   const { schema, method } = methodOf(spec.request)
   const encoder = new MessageEncoder(method.input, schema)
   const text = spec.request.message ?? EMPTY
   const marked = markVariables({ ...withoutMessage(spec.request), body: text }, spec.auth)
-  const call: GrpcCall = { streams: method.streamsResponses, show: (message) => shown(message, method.output, schema) }
-  if (marked === null)
-    return { ...frameOf(spec, spec.request.headers), body: parsed(() => bytesOf(text, encoder)), grpc: call }
-  const pattern = { ...frameOf(spec, marked.request.headers), body: Buffer.from(marked.request.body ?? '', 'utf8') }
-  const source = new GrpcSource(pattern, new RequestTemplate(pattern, marked, sources), encoder)
-  const known = marked.variables.every(
-    (variable) => variable.kind !== 'step' && (variable.kind !== 'data' || sources.data.has(variable.data)),
-  )
-  return { ...pattern, body: known ? parsed(() => source.bodyFor(1)) : Buffer.alloc(PREFIX_BYTES), grpc: call, source }
+  const call: EncodingCall = {
+    streams: method.streamsResponses,
+    show: (message) => shown(message, method.output, schema),
+    encode: (json) => encoded(json, encoder),
+  }
+  const json = Buffer.from(text, 'utf8')
+  const constant = hasVariables(text) ? null : parsed(() => bytesOf(json, encoder))
+  if (marked === null) return { ...frameOf(spec, spec.request.headers), body: constant, json, grpc: call }
+  for (const name of leftOut) if (name !== null) delete marked.request.headers[name]
+  const frame = { ...frameOf(spec, marked.request.headers), json, grpc: call }
+  const template = new RequestTemplate({ ...frame, body: Buffer.from(marked.request.body ?? '') }, marked, sources)
+  const isKnown =
+    sources.step === undefined &&
+    variablesOf(text).every((one) => one.kind !== 'step' && (one.kind !== 'data' || sources.data.has(one.data)))
+  if (constant === null) parsed(() => (isKnown ? bytesOf(template.bodyFor(1), encoder) : checkOutline(text, encoder)))
+  const source = new GrpcSource({ ...frame, body: constant }, template)
+  return { ...frame, body: constant ?? Buffer.alloc(PREFIX_BYTES), source }
 }
 
 /** The headers of a call, for reflection requests. */
@@ -58,20 +75,25 @@ function withoutMessage({ message: _message, ...request }: TaskSpec['request']):
 
 /** Encodes the message of each iteration. */
 class GrpcSource implements RequestSource {
-  readonly #fixed: CompiledRequest
+  readonly #fixed: CompiledRequest & { grpc: EncodingCall }
   readonly #template: RequestTemplate
-  readonly #encoder: MessageEncoder
 
-  constructor(fixed: CompiledRequest, template: RequestTemplate, encoder: MessageEncoder) {
+  /** @param fixed has a body only if the message is always the same. */
+  constructor(fixed: CompiledRequest & { grpc: EncodingCall }, template: RequestTemplate) {
     this.#fixed = fixed
     this.#template = template
-    this.#encoder = encoder
   }
 
   /** Throws LaneFailure `other` when the values do not form a valid message. */
   requestFor(n: number): CompiledRequest {
-    const body = this.payloadFor(n)
-    return { ...this.#fixed, headers: this.#template.headersFor(n), body }
+    const request = this.unsignedFor(n)
+    request.body ??= this.#fixed.grpc.encode(request.json)
+    return request
+  }
+
+  unsignedFor(n: number): CompiledRequest & { json: Buffer } {
+    const json = this.#template.bodyFor(n)
+    return { ...this.#fixed, headers: this.#template.headersFor(n), json }
   }
 
   isHead(): boolean {
@@ -79,19 +101,7 @@ class GrpcSource implements RequestSource {
   }
 
   payloadFor(n: number): Buffer {
-    try {
-      return this.bodyFor(n)
-    } catch (error) {
-      throw new LaneFailure(
-        'other',
-        msg('grpc.messageInvalid', { reason: error instanceof MessageError ? placed(error) : errorReason(error) }),
-      )
-    }
-  }
-
-  /** Throws MessageError or SyntaxError. */
-  bodyFor(n: number): Buffer {
-    return bytesOf(this.#template.bodyFor(n).toString('utf8'), this.#encoder)
+    return this.requestFor(n).body!
   }
 
   textFor(): string {
@@ -100,12 +110,22 @@ class GrpcSource implements RequestSource {
 }
 
 /** Encodes a message, uncompressed, with its gRPC length prefix. */
-function bytesOf(json: string, encoder: MessageEncoder): Buffer {
+function bytesOf(json: Buffer, encoder: MessageEncoder): Buffer {
   // The JSON mapping of Protocol Buffers accepts numbers as strings, so long numbers keep all their digits.
-  return writePrefix(encoder.encode(parseExactly(json, String), PREFIX_BYTES))
+  return writePrefix(encoder.encode(parseExactly(json.toString('utf8'), String), PREFIX_BYTES))
 }
 
-function parsed(make: () => Buffer): Buffer {
+/** Like {@link bytesOf}, during the run. Throws LaneFailure `other`. */
+function encoded(json: Buffer, encoder: MessageEncoder): Buffer {
+  try {
+    return bytesOf(json, encoder)
+  } catch (error) {
+    const reason = error instanceof MessageError ? placed(error) : errorReason(error)
+    throw new LaneFailure('other', msg('grpc.messageInvalid', { reason }))
+  }
+}
+
+function parsed<T>(make: () => T): T {
   try {
     return make()
   } catch (error) {
@@ -137,7 +157,7 @@ function methodOf({ url, descriptor }: Pick<RequestSpec, 'url' | 'descriptor'>):
   if (descriptor === undefined) throw badInput('request.descriptor', msg('grpc.protoMissing'), msg('grpc.giveProto'))
   const [, service = '', name = ''] = new URL(url).pathname.split('/')
   try {
-    const schema = new Schema(Buffer.from(descriptor, 'base64'))
+    const schema = schemaOf(descriptor)
     const method = schema.method(service, name)
     if (method.streamsRequests)
       throw badInput('request.url', msg('grpc.clientStream', { service, method: name }), msg('grpc.unaryOnly'))
@@ -148,6 +168,15 @@ function methodOf({ url, descriptor }: Pick<RequestSpec, 'url' | 'descriptor'>):
       throw badInput('request.descriptor', messageOfField(error, 'message'), msg('grpc.giveWholeProto'))
     throw badInput('request.url', messageOfField(error, 'message'), didYouMean(error.sought, [...error.known]))
   }
+}
+
+let lastSchema: { descriptor: string; schema: Schema } | undefined
+
+/** The steps of a task mostly have the same descriptor, so they share what was read from it. */
+function schemaOf(descriptor: string): Schema {
+  if (lastSchema?.descriptor !== descriptor)
+    lastSchema = { descriptor, schema: new Schema(Buffer.from(descriptor, 'base64')) }
+  return lastSchema.schema
 }
 
 function badInput(path: string, message: Text, hint: Text): AppError {
@@ -169,6 +198,9 @@ export function frameOf(spec: TaskSpec, metadata: TaskSpec['request']['headers']
     headers: headersOf(spec, metadata, url),
     wire: Buffer.alloc(0),
     ...connectionOf(spec, secure, host, port),
+    // For the HTTP requests that the code of the step sends.
+    ...(spec.transport.followAsGet === true && { followAsGet: true }),
+    ...(spec.transport.rewriteCookies && { rewriteCookies: spec.transport.rewriteCookies }),
     http2: true,
     message: null,
   }

@@ -3,7 +3,10 @@ import { msg } from '../../../shared/messages/en/engine.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { AppError, problem } from '../../../shared/errors.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
+import { stepTasks } from '../../../shared/task/steps/steps.ts'
+import { valuesOfHeader } from '../../../shared/task/users/awaited-values.ts'
+import { valuesOfAuth } from '../../../shared/task/values/used-values.ts'
+import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { variablesUsed } from '../../../shared/task/values/template-problems.ts'
 import { urlHost } from '../../../shared/task/request/url-host.ts'
 import { openData } from '../../data/open-data.ts'
@@ -30,23 +33,70 @@ import { cursorsOf, type ValueSources } from './variables.ts'
 
 /** gRPC status codes. */
 const OK = 0
+const PERMISSION_DENIED = 7
 const UNIMPLEMENTED = 12
+const UNAUTHENTICATED = 16
 const LONGEST_MS = 5_000
 const HINT = msg('grpc.giveProto')
 const CALL: GrpcCall = { streams: true, show: (bytes) => bytes }
 
-/** Completes a task: for gRPC without a descriptor, the server is asked for one. Rejects with AppError. */
+/** Completes a task: for each gRPC call without a descriptor, the server is asked for one. Rejects with AppError. */
 export async function withDescriptor(spec: TaskSpec, token?: string): Promise<TaskSpec> {
-  if (protocolOf(spec.request.url) !== 'grpc' || spec.request.descriptor !== undefined) return spec
-  const target = { spec, headers: metadataOf(spec, await sourcesOf(spec, token)) }
-  const descriptor = await reflect(target)
-  return { ...spec, request: { ...spec.request, descriptor: descriptor.toString('base64') } }
+  const describe = describer(token)
+  if (spec.steps === undefined) return describe(spec)
+  const steps: StepSpec[] = []
+  for (const [i, task] of stepTasks(spec).entries()) {
+    const { request } = await describe(task).catch((error: unknown) => Promise.reject(inStep(error, i)))
+    steps.push({ ...spec.steps[i]!, request })
+  }
+  return { ...spec, steps, request: steps[0]!.request }
+}
+
+/** Returns a function like {@link withDescriptor} for single requests. It asks only once for each service. */
+export function describer(token?: string): (spec: TaskSpec) => Promise<TaskSpec> {
+  const known = new Map<string, Promise<string>>()
+  const ask = async (spec: TaskSpec): Promise<string> => {
+    const { task, lacksValues } = withoutValuesOfUsers(spec)
+    const headers = metadataOf(task, await sourcesOf(task, token))
+    return (await reflect({ spec, headers, lacksValues })).toString('base64')
+  }
+  return async (spec) => {
+    const { url, descriptor } = spec.request
+    if (protocolOf(url) !== 'grpc' || descriptor !== undefined) return spec
+    const service = url.slice(0, url.lastIndexOf('/'))
+    if (!known.has(service)) known.set(service, ask(spec))
+    return { ...spec, request: { ...spec.request, descriptor: await known.get(service)! } }
+  }
+}
+
+function inStep(error: unknown, step: number): unknown {
+  if (!(error instanceof AppError)) return error
+  const problems = error.problems.map((one) => ({ ...one, path: `steps[${step}].${one.path}` }))
+  return AppError.from({ ...error.toJSON(), problems })
+}
+
+/** The server is asked before any user has logged in. Of the extracted values, only those of the setup are known. */
+function withoutValuesOfUsers({ auth, ...spec }: TaskSpec): { task: TaskSpec; lacksValues: boolean } {
+  const areKnown = (names: readonly string[]): boolean => names.every((name) => spec.setupValues?.[name] != null)
+  const written = Object.entries(spec.request.headers)
+  const headers = written.filter(([, value]) => areKnown(valuesOfHeader(value)))
+  const hasAuth = areKnown(valuesOfAuth(auth))
+  return {
+    task: {
+      ...spec,
+      ...(hasAuth && auth && { auth }),
+      request: { ...spec.request, headers: Object.fromEntries(headers) },
+    },
+    lacksValues: !hasAuth || headers.length < written.length,
+  }
 }
 
 /** The target, and the metadata to send, because a service may require authentication. */
 interface Target {
   spec: TaskSpec
   headers: CompiledRequest['headers']
+  /** Some of the metadata of the call is left out, because it needs the values of a user. */
+  lacksValues: boolean
 }
 
 async function sourcesOf(
@@ -60,7 +110,8 @@ async function sourcesOf(
       : '')
   const used = variablesUsed({ request: { ...spec.request, message: '' }, ...(auth && { auth }) })
   const data = cursorsOf(used.some(({ kind }) => kind === 'data') ? await openData(spec) : [], 0)
-  return withDrawn(spec, { vars, env, seed: 0, data, token: () => fetched })
+  const step = (name: string) => (): string => spec.setupValues?.[name] ?? ''
+  return withDrawn(spec, { vars, env, seed: 0, data, token: () => fetched, step })
 }
 
 /** Returns the FileDescriptorSet of the service that a task calls. */
@@ -88,7 +139,11 @@ async function collect(target: Target, method: string, first: Buffer[]): Promise
 }
 
 /** Returns null when the server does not support this version of the reflection service. */
-async function fetchFiles({ spec, headers }: Target, method: string, body: Buffer): Promise<Buffer[] | null> {
+async function fetchFiles(
+  { spec, headers, lacksValues }: Target,
+  method: string,
+  body: Buffer,
+): Promise<Buffer[] | null> {
   const timeoutMs = Math.min(parseDuration(spec.transport.timeout) ?? LONGEST_MS, LONGEST_MS)
   const request = { ...frameOf(spec, {}), headers, path: method, body, grpc: CALL }
   const outcome = await exchangeOnce(await loadLane('grpc'), request, {
@@ -104,6 +159,10 @@ async function fetchFiles({ spec, headers }: Target, method: string, body: Buffe
     )
   const { grpc, body: response } = outcome.response
   if (grpc?.code === UNIMPLEMENTED) return null
+  if (lacksValues && (grpc?.code === UNAUTHENTICATED || grpc?.code === PERMISSION_DENIED))
+    throw new AppError('cannot-start', msg('grpc.reflectionLogin', { host: placeOf(spec), status: grpc.text }), {
+      hint: msg('grpc.protoInStep'),
+    })
   if (grpc?.code !== OK || response === null) throw unusable(spec, grpc?.text ?? msg('grpc.noResponse'))
   return filesIn(spec, response)
 }

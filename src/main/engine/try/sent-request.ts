@@ -49,18 +49,22 @@ export function withReports(create: CreateLane, report: (request: CompiledReques
 
 /** Describes a request as the lane has sent it. Secrets in the URL are masked if their names suggest them. */
 export function describeSent(request: CompiledRequest, lane: LaneName): SentRequest {
-  const { method, path, body } = request
+  const { method, path, body, json } = request
   return {
     method,
     url: sentUrl(request, path),
     headers: headersOf(request, lane),
-    ...sentBody(body, findHeader(request.headers, 'content-type')),
+    ...sentBody(json ?? body, findHeader(request.headers, 'content-type')),
   }
 }
 
-export function sentUrl({ secure, host, port, message }: Origin & Partial<CompiledRequest>, path: string): string {
+export function sentUrl(
+  { secure, host, port, message, grpc }: Origin & Partial<CompiledRequest>,
+  path: string,
+): string {
   const authority = `${host.includes(':') ? `[${host}]` : host}${port === (secure ? 443 : 80) ? '' : `:${port}`}`
-  return maskUrl(`${message == null ? 'http' : 'ws'}${secure ? 's' : ''}://${authority}${path}`)
+  const scheme = grpc !== undefined ? 'grpc' : message == null ? 'http' : 'ws'
+  return maskUrl(`${scheme}${secure ? 's' : ''}://${authority}${path}`)
 }
 
 function headersOf(request: CompiledRequest, lane: LaneName): CompiledRequest['headers'] {

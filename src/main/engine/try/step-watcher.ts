@@ -93,6 +93,7 @@ export class StepWatcher implements IterationSink {
   responded(iteration: Iteration, exchange: Exchange, now: number): void {
     const compiled = this.#compiled
     const shown = { ...exchange, head: copyOf(exchange.head), body: copyOf(exchange.body) }
+    shown.grpc &&= { ...shown.grpc }
     if (!compiled.steps[iteration.step]!.readsBody || isRefusal(compiled, iteration, exchange))
       this.#decoder.decode(shown)
     this.#see(iteration, withNeededBody(shown, compiled.maxBodyBytes), now)
@@ -171,7 +172,7 @@ export class StepWatcher implements IterationSink {
 /** Whether a response leads to a new login or a retry. It is neither decoded nor checked then. */
 function isRefusal({ relogin }: CompiledSteps, iteration: Iteration, exchange: Exchange | null): boolean {
   if (exchange === null) return false
-  return iteration.attempts?.values != null || relogin?.isRefusal(iteration, exchange.status) === true
+  return iteration.attempts?.values != null || relogin?.isRefusal(iteration, exchange.status, exchange.grpc) === true
 }
 
 function withConnection(phases: Phases, dnsMs: number, connectMs: number, tlsMs: number): Phases {
@@ -187,6 +188,7 @@ function targetOf(compiled: CompiledSteps, iteration: Iteration): { method: stri
   if (compiled.steps[step]!.isCode) return { method: '', url: '' }
   const target = request ?? own ?? compiled.steps[step]!.request
   if (request !== null || stepSentAt > 0) return { method: target.method, url: sentUrl(target, path || target.path) }
+  if (target.grpc !== undefined) return { method: target.method, url: sentUrl(target, target.path) }
   // Nothing was sent, so `path` is still that of an earlier step.
   compiled.values?.enter?.(iteration)
   return { method: target.method, url: sentUrl(target, (own ?? target.source?.requestFor(n) ?? target).path) }

@@ -26,7 +26,7 @@ import type { ExecutedOnce } from './once-messages.ts'
 import type { CodeOfStage } from './tried-code.ts'
 import { describeSent, withReports } from './sent-request.ts'
 import { shownValues, valuesOfRows } from './shown-values.ts'
-import { added, judgeChecks, shownResponseBody, PAGE_BYTES } from './try-report.ts'
+import { added, judgeChecks, shownGrpcStatus, shownResponseBody, PAGE_BYTES } from './try-report.ts'
 import type { IterationOptions } from '../iteration/iteration-lane.ts'
 import type { LogTarget } from '../measure/log/request-log.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
@@ -133,16 +133,16 @@ async function attempt(
   code?: CodeOfStage,
 ): Promise<Omit<ExecutedOnce, 'secrets'>> {
   const mayReach = mayReachFor(given, allowedHosts)
-  if (hasSteps(given))
+  const spec = await withDescriptor(given, token)
+  if (hasSteps(spec))
     return (await import('./try-steps.ts')).trySteps(
-      given,
+      spec,
       data,
       token,
       { mayReach, mayLoadFrom: mayLoadFor(given, allowedHosts), watch },
       code,
       items,
     )
-  const spec = await withDescriptor(given, token)
   const values = requestValues(spec, randomInt(2 ** 32), data)
   const request = compileRequest(spec, { ...values, token: () => token })
   const choice = await decideLane(spec, request)
@@ -175,6 +175,7 @@ async function attempt(
     lane: choice,
     ok: error === null && judged.every((check) => check.ok),
     status: exchange === null || exchange.status === 0 ? null : exchange.status,
+    ...shownGrpcStatus(exchange),
     head: exchange?.head?.toString('latin1') ?? '',
     ...shownResponseBody(exchange),
     ...shownValues(valuesOfRows(values.data, FIRST), exchange),

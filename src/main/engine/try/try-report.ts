@@ -5,6 +5,7 @@ import type { TryResult, TryStep } from '../../../shared/contract/contract.ts'
 import { examinesBody, formatCheck } from '../../../shared/task/expressions/check.ts'
 import type { Check } from '../../../shared/task/expressions/check.ts'
 import type { JsonPath } from '../../../shared/task/expressions/json-path.ts'
+import { grpcStatusText } from '../../../shared/task/protocol.ts'
 import { compileSelector } from '../../content/selectors.ts'
 import { JsonReader } from '../json/json-reader.ts'
 import { Checks, sizeOf } from '../measure/checks.ts'
@@ -38,7 +39,7 @@ export const NO_RESPONSE: Omit<TryResult, 'lane' | 'ok'> = {
 export function lastResponse(steps: readonly TryStep[]): typeof NO_RESPONSE {
   const last = steps.at(-1)
   if (last === undefined) return NO_RESPONSE
-  const { status, head, body, bodyBytes, truncated, timings, checks, error, sent, page, values } = last
+  const { status, head, body, bodyBytes, truncated, timings, checks, error, sent, page, values, grpcStatus } = last
   return {
     status,
     head,
@@ -48,6 +49,7 @@ export function lastResponse(steps: readonly TryStep[]): typeof NO_RESPONSE {
     timings,
     checks,
     error,
+    ...(grpcStatus && { grpcStatus }),
     ...(sent && { sent }),
     ...(page && { page }),
     ...(values && { values }),
@@ -57,6 +59,11 @@ export function lastResponse(steps: readonly TryStep[]): typeof NO_RESPONSE {
 /** Sums the durations of a connection phase, such as TLS, over several connections. Ignores NaN. */
 export function added(sum: number | null, ms: number): number | null {
   return Number.isNaN(ms) ? sum : (sum ?? 0) + ms
+}
+
+/** Without the text of the server, which is in the head and can contain secrets. */
+export function shownGrpcStatus(exchange: Exchange | null): Pick<TryResult, 'grpcStatus'> {
+  return exchange?.grpc == null ? {} : { grpcStatus: grpcStatusText(exchange.grpc.code) }
 }
 
 type ShownBody = Pick<TryResult, 'body' | 'bodyBytes' | 'truncated' | 'longBody'>

@@ -18,7 +18,7 @@ import { hasStepCode } from '../../../shared/task/code.ts'
 import type { ExecutedOnce } from './once-messages.ts'
 import { describeSent } from './sent-request.ts'
 import { shownValues } from './shown-values.ts'
-import { PAGE_BYTES, judgeChecks, shownResponseBody, lastResponse } from './try-report.ts'
+import { PAGE_BYTES, judgeChecks, shownGrpcStatus, shownResponseBody, lastResponse } from './try-report.ts'
 import { StepWatcher, type End, type Seen } from './step-watcher.ts'
 import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { withLists } from '../../../shared/task/steps/enabled-steps.ts'
@@ -175,6 +175,7 @@ function stepResultOf(spec: TaskSpec & { steps: StepSpec[] }, seen: Seen, sent: 
     url,
     ok: failure === null,
     status: exchange?.status ?? null,
+    ...shownGrpcStatus(exchange),
     head: exchange?.head?.toString('latin1') ?? '',
     ...shownResponseBody(exchange),
     ...shownValues(values, exchange),

@@ -304,12 +304,12 @@ async function readContent(path: string, at: string, problems: Problem[]): Promi
 async function withDescriptor(request: Fields, at: string, folder: string, problems: Problem[]): Promise<Fields> {
   const { proto, protoPath, ...rest } = request
   if (typeof proto !== 'string' || rest['descriptor'] !== undefined) return request
-  const { readProto } = await import('../../proto/read-proto.ts')
+  const { readProtoOnce } = await import('../../proto/read-proto.ts')
   const folders = [protoPath]
     .flat()
     .filter((path) => typeof path === 'string')
     .map((path) => resolveWritten(folder, path))
-  const read = await readProto(resolveWritten(folder, proto), folders)
+  const read = await readProtoOnce(resolveWritten(folder, proto), folders)
   if (read.ok) return { ...rest, proto: basename(proto), descriptor: read.descriptor }
   problems.push({ ...read.problem, path: at.startsWith('--') ? at : `${at}.proto` })
   return rest

@@ -83,6 +83,9 @@ export const engine = {
   'grpc.serverNoReflection': 'The server does not support reflection.',
   'grpc.descriptionTooLarge': 'it describes more than 500 files or 16 MiB',
   'grpc.reflectionFailed': 'Could not get a description of the services from {host}: {reason}.',
+  'grpc.reflectionLogin':
+    '{host} describes its services only after a login ({status}), but it is asked before any step has logged in.',
+  'grpc.protoInStep': 'Give each gRPC step its .proto file in request.proto.',
   'grpc.isRunning': 'Is it running? {hint}',
   'grpc.noResponse': 'it did not respond',
   'grpc.serviceUnknown': '{host} has no service {service}: {reason}.',

@@ -8,8 +8,8 @@ export const sockets = {
   'socketStep.anyReply': 'expect is the same for all users, so this step cannot tell its reply from a broadcast.',
   'socketStep.uniqueValue':
     'If the server sends broadcasts, use a variable such as {variable} in the message and in expect.',
-  'socketStep.protocol': 'A step must use HTTP or a WebSocket.',
-  'socketStep.schemes': 'Use http://, https://, ws:// or wss://. For other protocols, use a task without steps.',
+  'socketStep.protocol': 'A step must use HTTP, a WebSocket or gRPC.',
+  'socketStep.schemes': 'Use http://, https://, ws://, wss://, grpc:// or grpcs://. For TCP, use a task without steps.',
   'socketStep.only': '{field} works only in a step with a WebSocket.',
   'socketStep.useStep': 'Put the request under steps, with a ws:// or wss:// URL.',
   'socketStep.lost': 'the WebSocket was lost before this step: {reason}',

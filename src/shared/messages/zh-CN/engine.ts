@@ -78,6 +78,8 @@ export const engine: Record<keyof typeof english, string> = {
   'grpc.serverNoReflection': '服务器不支持反射。',
   'grpc.descriptionTooLarge': '描述超过 500 个文件或 16 MiB',
   'grpc.reflectionFailed': '无法向{host}询问其服务的消息结构：{reason}。',
+  'grpc.reflectionLogin': '{host} 只在登录后才提供服务描述（{status}），但获取描述时还没有任何步骤登录。',
+  'grpc.protoInStep': '请在 request.proto 中为每个 gRPC 步骤提供 .proto 文件。',
   'grpc.isRunning': '服务是否已启动？{hint}',
   'grpc.noResponse': '没有响应',
   'grpc.serviceUnknown': '{host}没有服务{service}：{reason}。',

@@ -1,4 +1,5 @@
-import { checksOf, DEFAULT_STATUS_CHECK, isDefaultCheck } from '../../task/expressions/check.ts'
+import { checksOf, DEFAULT_GRPC_CHECK, DEFAULT_STATUS_CHECK, isDefaultCheck } from '../../task/expressions/check.ts'
+import { callsGrpc } from '../../task/protocol.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { hasScript, stepTasks } from '../../task/steps/steps.ts'
 
@@ -19,9 +20,10 @@ export function defaultChecksOf(spec: TaskSpec): IsDefaultCheck {
   const declared = ofSteps.flat().map(isDefaultCheck)
   // After code, the default check is reported like a test.
   const afterCode = new Set(
-    spec.steps
-      ?.filter((_, i) => ofSteps[i]!.every(({ subject }) => subject !== 'status'))
-      .map(({ name }) => `${name}: ${DEFAULT_STATUS_CHECK}`),
+    spec.steps?.flatMap((step, i) => {
+      const [status, check] = callsGrpc(step) ? ['grpc-status', DEFAULT_GRPC_CHECK] : ['status', DEFAULT_STATUS_CHECK]
+      return ofSteps[i]!.some(({ subject }) => subject === status) ? [] : `${step.name}: ${check}`
+    }),
   )
   return (place, found) => declared[place] ?? afterCode.has(found[place - declared.length]!)
 }

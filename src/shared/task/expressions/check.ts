@@ -61,7 +61,7 @@ type Parsed<T> = { ok: true; check: T } | { ok: false; problem: Problem }
 /** Applies when a task has no check on the status. */
 export const DEFAULT_STATUS_CHECK = 'status < 400'
 /** Applies over gRPC, where the trailers of the response hold the status of the call. */
-const DEFAULT_GRPC_CHECK = 'grpc-status == OK'
+export const DEFAULT_GRPC_CHECK = 'grpc-status == OK'
 
 const SUBJECTS = ['status', 'body', 'header', 'size', 'duration', 'grpc-status', '$.path', 'css', 'xpath']
 const ONE_VARIABLE = /^\{\{[^{}]+\}\}$/
@@ -159,6 +159,10 @@ export function isDefaultCheck(check: Check): boolean {
 
 const STATUS_RULE = { subject: /^\s*status\b/i, expression: DEFAULT_STATUS_CHECK }
 const GRPC_RULE = { subject: /^\s*grpc-status\b/i, expression: DEFAULT_GRPC_CHECK }
+
+export function isGrpcCheck(expression: string): boolean {
+  return GRPC_RULE.subject.test(expression)
+}
 
 /** The default check of a protocol, and a pattern for the checks that replace it. Null for TCP, which has no status. */
 function ruleOf(request: { url: string } | undefined): { subject: RegExp; expression: string } | null {

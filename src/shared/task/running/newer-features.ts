@@ -12,7 +12,7 @@ import { hasVariables, parseTemplate, variablesOf, type Variable } from '../expr
 import { variantOf } from '../load/load-variant.ts'
 import { durationInMs, isClosed, type LoadPlan } from '../load/load.ts'
 import { rpsOf, startTimeOf } from '../load/script-load.ts'
-import { protocolOf } from '../protocol.ts'
+import { callsGrpc, protocolOf } from '../protocol.ts'
 import { authTexts, isChallengeAuth } from '../request/auth-texts.ts'
 import { contentTypeOf, sentCharset } from '../request/charset.ts'
 import { scenarioTasks } from '../scenarios/scenarios.ts'
@@ -121,7 +121,7 @@ export const TASK_FEATURES: Table<TaskSpec> = [
       (spec) => [...templates(spec), ...Object.values(drawTemplates(spec.draw))].some(hasHash),
     ],
     each(steps, [
-      ['steps: WebSocket', 2, 'worker', ({ request }) => protocolOf(request.url) !== 'http'],
+      ['steps: WebSocket', 2, 'worker', ({ request }) => protocolOf(request.url) === 'websocket'],
       ['steps: stream', 2, 'worker', ({ request }) => request.stream !== undefined],
       each(extractions, [
         ['variable in an extraction', 2, 'worker', (text) => /\{\{|\b(?:before|after) step\./.test(text) && text],
@@ -200,6 +200,7 @@ export const TASK_FEATURES: Table<TaskSpec> = [
   ['variable in a host or port', 5, 'worker', (spec) => workloads(spec).some(hasRunServers)],
   ['onFailure: next-iteration', 5, 'worker', (spec) => workloads(spec).some(startsNextIteration)],
   ['headers + extract + code', 5, 'worker', (spec) => workloads(spec).some(awaitsComputedName)],
+  ['steps: gRPC', 5, 'worker', (spec) => workloads(spec).some((one) => steps(one).some(callsGrpc))],
   ['--header + postman', 5, 'worker', (spec) => workloads(spec).some((one) => steps(one).some(hasGivenHeaders))],
 
   ['auth: none', 2, 'master', ({ scenarios = {} }) => Object.values(scenarios).some(({ auth }) => auth === 'none')],

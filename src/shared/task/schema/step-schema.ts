@@ -6,6 +6,7 @@ import { plainPattern } from '../expressions/quotes.ts'
 import { msg as flowMsg } from '../../messages/en/flow.ts'
 import { authField } from './auth-schema.ts'
 import { codeField, groupsField, postmanField } from './code-schema.ts'
+import { grpcStepProblems } from './grpc-step-problems.ts'
 import { checkList } from './expressions-schema.ts'
 import { formatExtraction, parseExtraction } from '../expressions/extraction.ts'
 import { hasVariables } from '../expressions/template-text.ts'
@@ -80,7 +81,7 @@ export const stepObject = z.strictObject({
     type: 'string',
     description: 'Name of the step, unique in the task.',
   }).optional(),
-  request: requestObject.meta({ description: 'What the step sends, over HTTP or a WebSocket.' }),
+  request: requestObject.meta({ description: 'What the step sends, over HTTP, a WebSocket or gRPC.' }),
   extract: field(readExtract, {
     type: 'object',
     additionalProperties: { type: 'string' },
@@ -161,7 +162,8 @@ export function defaultStepName(index: number): string {
  * Reports problems that concern several fields or steps.
  * @param spec canonical.
  */
-export function stepProblems({ steps, stepOrder, flow, cookies, load }: TaskSpec): Problem[] {
+export function stepProblems(spec: TaskSpec): Problem[] {
+  const { steps, stepOrder, flow, cookies, load } = spec
   if (steps === undefined) {
     return [
       ...(stepOrder === undefined ? [] : [problem('stepOrder', msg('step.orderWithoutSteps'), msg('step.addSteps'))]),
@@ -182,7 +184,7 @@ export function stepProblems({ steps, stepOrder, flow, cookies, load }: TaskSpec
     const twin = steps.findIndex(({ name }) => name === step.name)
     const problems: (Problem | false)[] = [
       twin < i && problem(`${at}.name`, msg('step.nameTwice', { name: show(step.name) }), msg('step.uniqueNames')),
-      !['http', 'websocket'].includes(protocolOf(step.request.url)) &&
+      protocolOf(step.request.url) === 'tcp' &&
         problem(`${at}.request.url`, socketMsg('socketStep.protocol'), socketMsg('socketStep.schemes')),
       typeof step.auth === 'object' &&
         step.auth.type === 'oauth2' &&
@@ -201,7 +203,7 @@ export function stepProblems({ steps, stepOrder, flow, cookies, load }: TaskSpec
     ]
     return problems.filter((problem) => problem !== false)
   })
-  return [...ofTask, ...ofSteps]
+  return [...ofTask, ...ofSteps, ...grpcStepProblems(spec, steps)]
 }
 
 function readExtract(value: unknown, refuse: Refuse): Record<string, string> | undefined {

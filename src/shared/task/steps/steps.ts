@@ -1,5 +1,5 @@
 import { codeOfStep, flowCode, hasStepCode } from '../code.ts'
-import { checksOf, formatCheck } from '../expressions/check.ts'
+import { checksOf, formatCheck, isGrpcCheck } from '../expressions/check.ts'
 import { parseDuration, formatDuration } from '../../duration.ts'
 import type { RateUnit } from '../../format.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
@@ -8,6 +8,7 @@ import { codeValues } from './code-values.ts'
 import { sumOfFlow } from './flow.ts'
 import { longestBackoffsMs, MAX_RETRY_WAIT_MS, retriesOf } from './retry.ts'
 import { isClosed, totalIterations } from '../load/load.ts'
+import { callsGrpc } from '../protocol.ts'
 import { scenarioOptions, type ScriptSpec } from '../script.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
 import { longestWaitsMs } from './with-others.ts'
@@ -65,9 +66,9 @@ export function rateUnit(spec: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>)
 }
 
 /**
- * Converts each step to a single-request task. The step's checks come before those of the task. Of its code, only the fact
- * remains that there is some after the response. A task without steps is
- * returned as the only element.
+ * Converts each step to a single-request task. The step's checks come before those of the task, whose checks of
+ * `grpc-status` are only for gRPC steps. Of its code, only the fact remains that there is some after the response. A task
+ * without steps is returned as the only element.
  */
 export function stepTasks(spec: TaskSpec): TaskSpec[] {
   const { steps, stepOrder: _, flow: __, code: ___, ...task } = spec
@@ -76,9 +77,9 @@ export function stepTasks(spec: TaskSpec): TaskSpec[] {
     : steps.map((step, i) => ({
         ...withOwnAuth(task, step.auth),
         request: step.request,
-        checks: [...(step.checks ?? []), ...spec.checks],
+        checks: [...(step.checks ?? []), ...spec.checks.filter((text) => callsGrpc(step) || !isGrpcCheck(text))],
         ...(codeOfStep(spec, i, 'after').length > 0 && { code: { after: '' } }),
-        ...(step.follow === false || step.request.stream !== undefined
+        ...(step.follow === false || step.request.stream !== undefined || callsGrpc(step)
           ? { transport: { ...spec.transport, follow: false } }
           : {}),
       }))

@@ -41,6 +41,8 @@ const ENTRY = 'large.parts'
 const NO_FILE = '(stored apart; a newer version of Stampede can run this task)'
 /** In characters. Smaller parts stay in the task. */
 const LARGE = 65_536
+/** The gRPC steps of a task mostly have the same descriptor, so much smaller ones are worth storing once. */
+const LARGE_IN_STEPS = 4096
 const FIELDS = [
   'body',
   'bodyBase64',
@@ -65,8 +67,12 @@ const FIELDS = [
  */
 export function lightSpec(spec: TaskSpec, keep: (text: string) => string): TaskSpec {
   const parts = { ...missingIn(spec)?.parts }
+  const steps = [spec, ...Object.values(spec.scenarios ?? {})].flatMap((part) => part.steps ?? [])
+  const repeated = new Set<unknown>(
+    steps.flatMap(({ request: { descriptor = '' } }) => (descriptor.length > LARGE_IN_STEPS ? descriptor : [])),
+  )
   const light = changed(spec, (fields, at) => {
-    const large = FIELDS.filter((name) => isLarge(fields[name]))
+    const large = FIELDS.filter((name) => isLarge(fields[name]) || repeated.has(fields[name]))
     if (large.length === 0) return fields
     for (const name of large) parts[`${at}.${name}`] = keep(JSON.stringify(fields[name]))
     return Object.fromEntries(Object.entries(fields).filter(([name]) => !large.includes(name)))

@@ -240,7 +240,7 @@ describe('a task with steps', () => {
       'a TCP step',
       { steps: [{ name: 'a', request: { url: 'tcp://a.test:1' } }] },
       'steps[0].request.url',
-      'A step must use HTTP or a WebSocket',
+      'A step must use HTTP, a WebSocket or gRPC',
     ],
     [
       'a field that HTTP does not support',

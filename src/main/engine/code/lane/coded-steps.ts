@@ -3,7 +3,7 @@ import { show } from '../../../../shared/suggest.ts'
 import { codeOfStep, codePlaces, flowCode, moduleCode, sharedCode } from '../../../../shared/task/code.ts'
 import { adaptersOf } from '../../../../shared/task/code/code-mentions.ts'
 import { habitsIn, type Habits } from '../../../../shared/task/code/habits.ts'
-import { DEFAULT_STATUS_CHECK, checksOf } from '../../../../shared/task/expressions/check.ts'
+import { DEFAULT_GRPC_CHECK, DEFAULT_STATUS_CHECK, checksOf } from '../../../../shared/task/expressions/check.ts'
 import {
   ARTILLERY_ADAPTER,
   BRUNO_ADAPTER,
@@ -153,6 +153,7 @@ class CodedSteps implements CodeOfLane {
     const ofTask = stepTasks(spec).map((task, i): CodedStep => {
       const step = spec.steps[i]!
       const habits = habitsOf(step)
+      const status = compiled.steps[i]!.request.grpc === undefined ? 'status' : 'grpc-status'
       return {
         spec: step,
         before: codeOfStep(spec, i, 'before').map((place) => code.compile(place)),
@@ -169,7 +170,7 @@ class CodedSteps implements CodeOfLane {
         habits,
         readPause: compiled.steps[i]!.readPause,
         checkDigits: digitsWarner(step.name, warn),
-        checksStatus: checksOf(task).every(({ subject }) => subject !== 'status'),
+        checksStatus: checksOf(task).every(({ subject }) => subject !== status),
       }
     })
     this.#steps = [...ofTask, ...stepsOfFlowCode(spec, code, this.#habits)]
@@ -352,9 +353,8 @@ class CodedSteps implements CodeOfLane {
     const isTested = run.statusWatch?.isExamined === true
     if (StatusWatch.latest === run.statusWatch) StatusWatch.latest = null
     if (this.#steps[iteration.step]!.checksStatus && (run.checksStatus ?? !isTested) && !isCancelled) {
-      const { status } = exchange
-      const problem = status < 400 ? null : statusText(status)
-      sink.tested?.(iteration, DEFAULT_STATUS_CHECK, problem)
+      const { check, status, problem } = defaultCheckOf(exchange)
+      sink.tested?.(iteration, check, problem)
       const { goesOn: _, ...others }: Partial<StepFailure> = iteration.failure ?? { isUntested: true }
       if (problem !== null)
         iteration.failure = { ...others, kind: 'check', status, message: problem, hasNoResponse: false }
@@ -405,6 +405,12 @@ class CodedSteps implements CodeOfLane {
   }
 }
 
+function defaultCheckOf({ status, grpc }: Exchange): { check: string; status: number; problem: string | null } {
+  return grpc == null
+    ? { check: DEFAULT_STATUS_CHECK, status, problem: status < 400 ? null : statusText(status) }
+    : { check: DEFAULT_GRPC_CHECK, status: 0, problem: grpc.code === 0 ? null : `grpc ${grpc.text}` }
+}
+
 function codeUserOf({ codeState }: VirtualUser): CodeUser | null {
   return codeState as CodeUser | null
 }
@@ -449,9 +455,9 @@ function routes({ code, transport }: TaskSpec, { steps }: CompiledSteps): (step:
     .map((pair) => pair.map((address) => address.replace(/\/+$/, '')) as Pair)
     .sort(([a], [b]) => b.length - a.length)
   return (step) => {
-    const { source: _, stream: __, signer: ___, ...like } = steps[step]!.request
+    const { source: _, stream: __, signer: ___, grpc: _grpc, json: _json, ...like } = steps[step]!.request
     return {
-      like: { ...like, message: null, login: undefined },
+      like: { ...like, http2: transport.protocol === 'http2', message: null, login: undefined },
       servers,
       keepAlive: transport.keepAlive,
       encodeUrl: urlEncoder(),
