@@ -86,8 +86,8 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     '[Upgrade that node](versions.md).',
   ],
   'names-grouped': [
-    'A script used more than 1,000 names for its requests, groups or checks, or the code of a step more than 100 for its tests.',
-    'Give requests of one kind the same tag `name`, and keep changing values out of the names of tests.',
+    'A script used more than 1,000 names for its requests, groups or checks, or the code of a step more than 100 for its tests. Or code made too many names for [metrics](metrics.md), or gave one name two types.',
+    'Give requests of one kind the same tag `name`, and keep changing values out of the names of tests and metrics.',
   ],
   'large-bundle': [
     'A file of a script has over 100 kB of code; its calls [cost more CPU](scripts.md#packages-from-npm) than in Node.',

@@ -163,7 +163,7 @@ export interface Tally extends RareCounts {
    * follow those that the task has `declared`.
    */
   names?: { steps: FoundStep[]; checks: string[]; declared?: DeclaredCounts }
-  /** Metrics that a script has recorded, each once. */
+  /** Custom metrics that a script, steps or code have recorded, each once. */
   metrics?: MetricTally[]
   /** Missing if there is nothing to report, and in samples of older nodes. */
   tracing?: TracingTally
@@ -180,8 +180,18 @@ export interface DeclaredCounts {
  */
 export type StatusTimes = number | Record<string, Uint8Array>
 
-/** The values of one metric of a script. */
-export type MetricTally = { name: string; /** The values are times in ms. */ isTime?: true } & (
+/** Why a metric may lack values. `names`: code has computed too many. `type`: it was also recorded with another one. */
+export type MetricGap = 'names' | 'type'
+
+/** The values of one custom metric. */
+export type MetricTally = {
+  name: string
+  /** The values are times in ms. */
+  isTime?: true
+  /** Code has computed its name. */
+  isComputed?: true
+  lacks?: MetricGap
+} & (
   | { type: 'counter'; sum: number }
   /** `atMs`: when the last value was recorded, in ms since the start of the run. */
   | { type: 'gauge'; last: number; atMs: number; min: number; max: number }

@@ -2,7 +2,7 @@ import type { RareCounts } from './rare-counts.ts'
 import type { MessageData, Translatable } from '../messages/message.ts'
 import type { ErrorKind } from '../errors.ts'
 import type { HealthRange } from './health-ranges.ts'
-import type { HealthKind, ErrorSample } from './sample.ts'
+import type { HealthKind, ErrorSample, MetricGap } from './sample.ts'
 import type { Ending } from './ending.ts'
 import type { WithLog } from './run-log.ts'
 import type { LoggedLines } from './logged-lines.ts'
@@ -298,14 +298,14 @@ export interface StepResult {
  * Result of a metric that a script has created, or of `iteration_duration`: the time of whole iterations with their
  * pauses. Values are null if nothing was recorded.
  */
-export type MetricResult = { name: string } & (
+export type MetricResult = { name: string; lacks?: MetricGap } & (
   | { type: 'counter'; count: number; perSecond: number }
   /** `value`: the latest one. */
   | { type: 'gauge'; value: number; min: number; max: number }
   /** `passed`: how many values were not 0. */
   | { type: 'rate'; passed: number; total: number }
   /**
-   * `histogram`: all values (`encode` in `value-histogram.ts`, as base64). Only for a script, to add the values
+   * `histogram`: all values (`encode` in `value-histogram.ts`, as base64). Only for a task with custom metrics, to add the values
    * of `setup()` and `teardown()` after the run, and to compute other percentiles.
    */
   | ({ type: 'trend'; unit: 'ms' | ''; count: number; histogram?: string } & Pick<

@@ -1,3 +1,4 @@
+import type { MetricKind } from '../results/counting/metric-totals.ts'
 import { usedByCode } from './code/code-mentions.ts'
 import { ANY } from './code/code-uses.ts'
 import type { ScenarioSpec, TaskSpec } from './task.ts'
@@ -19,9 +20,6 @@ import { EACH_TRANSACTION, type Threshold } from './thresholds/threshold.ts'
 /** A `time` is a trend in ms. */
 export const OWN_METRIC_TYPES = ['time', 'trend', 'counter', 'rate', 'gauge'] as const
 export type OwnMetricType = (typeof OWN_METRIC_TYPES)[number]
-
-/** Different names in a run, on all nodes together. */
-export const MAX_OWN_METRICS = 100
 
 export interface OwnMetric {
   name: string
@@ -48,6 +46,10 @@ export function metricUsesOf(task: WithMetrics): OwnMetric[] {
     return type === undefined ? [] : [{ name: use.slice(type.length + 1), type }]
   })
   return [...ofSteps, ...ofCode]
+}
+
+export function kindOfMetric({ name, type }: OwnMetric): MetricKind {
+  return { name, type: type === 'time' ? 'trend' : type, isTime: type === 'time' }
 }
 
 /** Whether code may record metrics whose names only the run shows. */

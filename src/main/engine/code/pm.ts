@@ -11,6 +11,8 @@ import type { StatusWatch } from './status-watch.ts'
 import type { UserVariables } from './user-variables.ts'
 import type { VariableScope } from './variable-scopes.ts'
 import type { FlowWaits } from '../iteration/flow-waits.ts'
+import type { OwnMetricType } from '../../../shared/task/own-metrics.ts'
+import { codeMetrics, type CodeMetrics } from './code-metrics.ts'
 import { codeQueues, type CodeQueues } from './code-queues.ts'
 import { CodeShared, type Sharing } from './code-shared.ts'
 
@@ -42,6 +44,8 @@ export interface ScriptContext {
   isGivenHeader(name: string): boolean
   /** @param error null if the test has passed. */
   tested(name: string, error: unknown): void
+  /** Records a value of a custom metric. Throws a TypeError if the name or the value cannot be used. */
+  measured(type: OwnMetricType, name: unknown, value: unknown): void
   /** `answer` is called later, unless the iteration is cancelled. */
   send(
     request: Sdk.Request,
@@ -90,6 +94,7 @@ export class Pm {
   readonly variables: VariableScope
   readonly #user: PmUser
   #shared: CodeShared | undefined
+  #metrics: CodeMetrics | undefined
   #test: ((name: unknown, check?: unknown) => Pm) | undefined
 
   constructor(user: PmUser) {
@@ -109,6 +114,15 @@ export class Pm {
   /** The name is free in Postman, so a collection may keep its own helpers there. */
   set shared(value: CodeShared) {
     this.#shared = value
+  }
+
+  get metrics(): CodeMetrics {
+    return (this.#metrics ??= codeMetrics((...given) => this.#user.running.context.measured(...given)))
+  }
+
+  /** Like `shared`. */
+  set metrics(value: CodeMetrics) {
+    this.#metrics = value
   }
 
   get expect(): typeof expect {

@@ -4,6 +4,7 @@ import { english, type Text } from '../../../shared/messages/message.ts'
 import { isGivenHeader } from '../../../shared/task/code.ts'
 import type { Habits } from '../../../shared/task/code/habits.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
+import type { OwnMetricType } from '../../../shared/task/own-metrics.ts'
 import type { StepSpec } from '../../../shared/task/task.ts'
 import type { Exchange } from '../measure/checks.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
@@ -182,6 +183,10 @@ export class StepRun implements ScriptContext, CallWatcher {
     if (problem === null) return
     // The failure is shown after the name of its step.
     this.fail(name === this.stepName ? problem : msg('code.testFailed', { name: cut(name), problem }))
+  }
+
+  measured(type: OwnMetricType, name: unknown, value: unknown): void {
+    this.#surroundings.sink.metrics?.ofCode(this.#iteration, type, name, value)
   }
 
   send(

@@ -47,6 +47,8 @@ export interface Extractor {
    * @param row number of the iteration, which selects its data row; `n` by default.
    */
   find(exchange: Exchange & Item, jar: CookieJar | null, n: number, row?: number): string | null
+  /** What `find` has last taken from a response; null if it has returned the fallback. */
+  lastFound(): string | null
 }
 
 /** Finds at most this many values. */
@@ -77,7 +79,7 @@ export function compileExtractors(
     const ownSeed = seed ^ Math.imul(i + 1, 0x27d4eb2f)
     const defined = fieldsDefined(extract, name)
     const fields = compileExtractors(defined, field, json, ~ownSeed, sources).filter((one) => one.name in defined)
-    const context: Context = { json, seed: ownSeed, sources, fields, last: { type: null } }
+    const context: Context = { json, seed: ownSeed, sources, fields, last: { type: null, found: null } }
     const variant = compileWithValues(extraction, mapExtraction, sources, (filled) => {
       const reader = new JsonReader()
       return reader.releasing(compileFind(filled, field, { ...context, json: reader }))
@@ -86,7 +88,7 @@ export function compileExtractors(
       variant === null
         ? compileFind(extraction, field, context)
         : (exchange, jar, n, row = n) => {
-            context.last.type = null
+            context.last.type = context.last.found = null
             return variant(row)?.(exchange, jar, n, row) ?? null
           }
     const notFound = msg('extract.notFound', { name, extraction: formatExtraction(extraction) })
@@ -97,6 +99,7 @@ export function compileExtractors(
       notFound,
       readsBody: IN_BODY.has(extraction.source),
       find,
+      lastFound: () => context.last.found,
     }
     const ofType = {
       ...ofValue,
@@ -116,7 +119,7 @@ interface Context {
   /** They make an object of each match. */
   fields: readonly Extractor[]
   /** The type of the value that was found last, see value-types.ts; null if none was found. */
-  last: { type: string | null }
+  last: { type: string | null; found: string | null }
 }
 
 /** Compiles an extraction whose variables are filled in. */
@@ -129,10 +132,11 @@ function compileFind(extraction: Extraction, path: string, context: Context): Ex
     context.last.type = VALUE_TYPES.unknown
     const found = find(exchange, jar, n, row)
     let value = extraction.isDecoded ? decode(found) : found
+    context.last.found = value
     // A part of a body shows neither that a value is missing nor which is the last.
     if (!readsBody || exchange.unread == null) value ??= extraction.otherwise ?? null
     else if (which === 'last' || which === 'all' || reachesEnd(found, exchange)) value = null
-    if (value === null) context.last.type = null
+    if (value === null) context.last.type = context.last.found = null
     return value
   }
 }

@@ -76,6 +76,8 @@ export async function createRecordedLane(
     program === undefined || transactions.length === 0
       ? new IterationRecorder(recorder, steps, log)
       : new TransactionRecorder(recorder, steps, log, program, groupDurationsOf(spec))
+  if (names !== undefined || spec.steps.some(({ metrics }) => metrics !== undefined))
+    sink.metrics = (await import('./metric-recorder.ts')).recordedMetrics(spec, recorder, (one) => sink.secretsOf(one))
   const withCode = names && (await import('./code-recorder.ts')).recordCode(sink, { spec, recorder, names, steps })
   const counter = steps.some(({ counted }) => counted !== undefined) ? await import('./counted-parts.ts') : null
   const waits = await waitsOf(
@@ -123,6 +125,7 @@ async function waitsOf(
  * step has its own counts and times. Error messages begin with the name of the step.
  */
 class IterationRecorder implements IterationSink {
+  metrics: IterationSink['metrics']
   /** Set if the task has code, whose messages vary and can hold its secrets. */
   messageOfCode: ((iteration: Iteration, failure: StepFailure) => Text) | null = null
   readonly #recorder: Recorder

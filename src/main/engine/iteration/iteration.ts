@@ -13,6 +13,7 @@ import type { VirtualUser } from './virtual-user.ts'
 import type { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 import { numberInTurn } from '../request/random-values.ts'
 import type { AnsweredChallenge } from '../transport/common/answered-challenge.ts'
+import type { MetricValues } from './metric-values.ts'
 import { isTimeout } from '../transport/common/failure.ts'
 import type { SetupScope } from '../../../shared/task/values/setup-variables.ts'
 import { ExchangeDetails } from '../transport/common/exchange-details.ts'
@@ -345,6 +346,8 @@ export class Iteration {
  * holds the current step, with the times when it was due and sent.
  */
 export interface IterationSink {
+  /** Takes the values of custom metrics. Missing if the task has neither code nor `metrics`. */
+  metrics?: MetricValues | undefined
   /** Called for a response that no step examines. Returns whether to collect it for an error sample. */
   wantsContent(iteration: Iteration, status: number): boolean
   /** A request is sent; `iteration.sentAt` is 0 for the first one. */

@@ -16,7 +16,12 @@ export function loggedSteps(
   log: RequestLog,
   rowSecrets: (n: number, iteration: Iteration) => string[],
 ): NonNullable<IterationOptions['watch']> {
-  return (sink, { iterations, compiled: { steps } }) => {
+  return (sink, { iterations, compiled: { steps }, sink: { metrics } }) => {
+    if (metrics !== undefined && log.hasMeasurements) {
+      const scenario = log.settings.scenario ?? 'default'
+      metrics.onValue = ({ step }, kind, value) =>
+        log.measured([[kind, value]], { group: '', name: steps[step]?.name ?? '', scenario }, performance.now())
+    }
     const origins = steps.map(({ request }) => originText(request, request.message === null ? 'http' : 'ws'))
     /** By slot: when the last response ended. A redirect is due then. */
     const respondedAt: number[] = []

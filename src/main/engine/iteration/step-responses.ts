@@ -111,7 +111,9 @@ export class StepResponses {
     }
     const wrong = sink.judge(iteration, exchange)
     const missing = this.#extract(iteration, exchange)
-    const failure = wrong ?? (missing === null ? null : { status: 0, message: missing })
+    const unfit = sink.metrics?.ofStep(iteration, this.#stepOf(iteration)) ?? null
+    const message = missing ?? unfit
+    const failure = wrong ?? (message === null ? null : { status: 0, message })
     if (failure !== null)
       iteration.failure = { kind: 'check', ...failure, hasNoResponse: false, lacksValue: missing !== null }
     if (this.#code === null) sink.responded(iteration, exchange, now, iteration.checkPause(readPause))

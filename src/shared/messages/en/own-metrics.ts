@@ -13,12 +13,21 @@ export const ownMetrics = {
   'metric.builtIn': '{name} is the name of a built-in metric.',
   'metric.nameOfPart': 'The metric {name} has the name of a step, transaction or scenario.',
   'metric.rename': 'Give each metric a name of its own, so that a threshold can name it.',
-  'metric.tooMany': 'A run can have at most {most} custom metrics.',
+  'metric.tooMany': 'A task can name at most {most} custom metrics.',
   'metric.fewerNames': 'Do not make names from ids or other values that change.',
   'metric.noFigure': '{name} is a metric of the type {type}, which does not have this figure.',
   'metric.thresholdExample': 'For example, write: {example}',
   'metric.notListed': '{name} is extracted, but is not a metric.',
   'metric.list': 'Add its type to the step, such as metrics: { {name}: {type} }',
+  'metric.needs.number': 'the metric {name} needs a number such as 1.5, but got {value}',
+  'metric.needs.time': 'the metric {name} needs a time such as 40, 40ms or 0.04s, but got {value}',
+  'metric.needs.counter': 'the counter {name} needs a number from 0 upwards, but got {value}',
+  'metric.needs.rate': 'the rate {name} needs true, false, 1 or 0, but got {value}',
+  'metric.otherText': 'another text',
+  'metric.namesLeftOut':
+    'Code made more than {most} names for metrics. Further ones were left out, and thresholds on such names fail. Do not make names from ids or other values that change.',
+  'metric.typesMixed':
+    'Code recorded {names} with different types. Only one type was kept, and thresholds on such a name fail.',
   'metric.timingInvalid': '{value} is not a name in Server-Timing.',
 } as const
 

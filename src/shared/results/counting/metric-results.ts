@@ -4,8 +4,12 @@ import type { MetricTotal } from './metric-totals.ts'
 import type { MetricResult } from '../summary.ts'
 import { K6_METRICS } from '../../task/thresholds/k6-metrics.ts'
 
-/** The result of a metric that a script has created. @param seconds duration of the run without the warm-up. */
+/** The result of a custom metric. @param seconds duration of the run without the warm-up. */
 export function metricResult(metric: MetricTotal, seconds: number): MetricResult {
+  return { ...resultOfValues(metric, seconds), ...(metric.lacks && { lacks: metric.lacks }) }
+}
+
+function resultOfValues(metric: MetricTotal, seconds: number): MetricResult {
   const { name, type, isTime, sum, last, min, max, passed, total } = metric
   switch (type) {
     case 'counter':
@@ -37,11 +41,13 @@ export function metricResult(metric: MetricTotal, seconds: number): MetricResult
   }
 }
 
-/** The unrounded values of a metric, for thresholds. */
+/** The unrounded values of a metric, for thresholds. One that lacks values has none. */
 export function metricFigures(metric: MetricTotal, seconds: number): MetricFigures {
-  const { type, isTime, sum, last, passed, total } = metric
+  const { type, isTime, sum, last, passed, total, lacks } = metric
+  const unit = type === 'trend' && isTime ? 'ms' : ''
+  if (lacks !== undefined) return { unit, stat: () => null, figure: () => null }
   return {
-    unit: type === 'trend' && isTime ? 'ms' : '',
+    unit,
     stat: (stat) => statOf(metric, stat),
     figure(name) {
       if (name === 'value') return type === 'gauge' ? last : null

@@ -1,12 +1,17 @@
 import type { Histogram } from '../histogram.ts'
-import type { MetricTally, Tally } from '../sample.ts'
+import type { MetricGap, MetricTally, Tally } from '../sample.ts'
 import { readValues, ValueHistogram } from '../value-histogram.ts'
 
-/** Identifies a metric that a script has created. Two metrics with the same name are the same metric. */
+/** How many custom metrics a task with steps can name, and how many more names its code can compute in a run. */
+export const MAX_OWN_METRICS = 100
+
+/** Identifies a custom metric. Two metrics with the same name are the same metric. */
 export interface MetricKind {
   name: string
   type: MetricTally['type']
   isTime: boolean
+  /** Code has computed its name. */
+  isComputed?: true | undefined
 }
 
 /** The values of one metric. Which fields are used depends on its type. */
@@ -24,18 +29,23 @@ export interface MetricTotal extends MetricKind {
   total: number
   /** For a trend: all its values. Null for the other types. */
   values: ValueHistogram | null
+  lacks?: MetricGap | undefined
 }
 
 /**
- * The metrics of a script, by name. Used to record them, and to add up what threads and nodes have recorded. Their
- * number needs no limit, because a script cannot create metrics in its iterations.
+ * Custom metrics, by name. Used to record them, and to add up what threads and nodes have recorded. Only computed names
+ * need a limit: a script cannot create metrics in its iterations.
  */
 export class MetricTotals {
   readonly #metrics = new Map<string, MetricTotal>()
+  #computed = 0
+  #hasRefused = false
 
   record(kind: MetricKind, value: number, atMs: number): void {
-    const metric = this.#metrics.get(kind.name) ?? this.#add(kind)
-    switch (metric.type) {
+    const metric = this.#totalFor(kind)
+    switch (metric?.type) {
+      case undefined:
+        return
       case 'counter':
         metric.sum += value
         return
@@ -53,8 +63,10 @@ export class MetricTotals {
   /** Adds the metrics of a tally. Call {@link verifyMetrics} first, if the tally was received. */
   addAll({ metrics = [] }: Pick<Tally, 'metrics'>): void {
     for (const tally of metrics) {
-      const metric = this.#metrics.get(tally.name) ?? this.#add({ ...tally, isTime: tally.isTime === true })
+      const metric = this.#totalFor({ ...tally, isTime: tally.isTime === true })
+      if (metric === null) continue
       addTally(metric, tally)
+      metric.lacks ??= tally.lacks
     }
   }
 
@@ -80,13 +92,33 @@ export class MetricTotals {
 
   clear(): void {
     this.#metrics.clear()
+    this.#computed = 0
+    this.#hasRefused = false
   }
 
-  #add({ name, type, isTime }: MetricKind): MetricTotal {
+  /** Null if values of this kind cannot be added. The metrics that may then lack values are marked. */
+  #totalFor(kind: MetricKind): MetricTotal | null {
+    const known = this.#metrics.get(kind.name)
+    if (known !== undefined) {
+      const isSameUnit = known.isTime === kind.isTime || (known.isComputed ?? kind.isComputed) === undefined
+      if (known.type === kind.type && isSameUnit) return known
+      known.lacks = 'type'
+      return null
+    }
+    if (kind.isComputed === undefined || this.#computed < MAX_OWN_METRICS) return this.#add(kind)
+    // Other threads and seconds keep other names, so each computed one can be affected.
+    if (!this.#hasRefused) for (const one of this.#metrics.values()) if (one.isComputed) one.lacks ??= 'names'
+    this.#hasRefused = true
+    return null
+  }
+
+  #add({ name, type, isTime, isComputed }: MetricKind): MetricTotal {
+    if (isComputed) this.#computed++
     const metric: MetricTotal = {
       name,
       type,
       isTime,
+      ...(isComputed && { isComputed }),
       sum: 0,
       last: 0,
       atMs: -Infinity,
@@ -131,8 +163,8 @@ function addGauge(metric: MetricTotal, { last, atMs, min, max }: Pick<MetricTota
   metric.max = Math.max(metric.max, max)
 }
 
-function encoded({ name, type, isTime, ...metric }: MetricTotal): MetricTally {
-  const common = { name, ...(isTime ? { isTime } : {}) }
+function encoded({ name, type, isTime, isComputed, lacks, ...metric }: MetricTotal): MetricTally {
+  const common = { name, ...(isTime ? { isTime } : {}), ...(isComputed && { isComputed }), ...(lacks && { lacks }) }
   switch (type) {
     case 'counter':
       return { ...common, type, sum: metric.sum }

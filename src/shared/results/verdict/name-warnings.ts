@@ -1,3 +1,5 @@
+import { msg as metricMsg } from '../../messages/en/own-metrics.ts'
+import { MAX_OWN_METRICS } from '../counting/metric-totals.ts'
 import { msg } from '../../messages/en/results.ts'
 import type { Message } from '../../messages/message.ts'
 import { OTHER_NAMES } from '../counting/found-names.ts'
@@ -52,4 +54,10 @@ export function slowPart(thresholds: readonly JudgedThreshold[], ofScenario?: st
       : msg('warning.slow-parts', { ...figures, n: others.length })
   }
   return null
+}
+
+export function incompleteMetrics({ metrics = [] }: Pick<Summary, 'metrics'>): Message | null {
+  if (metrics.some(({ lacks }) => lacks === 'names')) return metricMsg('metric.namesLeftOut', { most: MAX_OWN_METRICS })
+  const mixed = metrics.filter(({ lacks }) => lacks === 'type').map(({ name }) => name)
+  return mixed.length === 0 ? null : metricMsg('metric.typesMixed', { names: mixed.slice(0, 3).join(', ') })
 }

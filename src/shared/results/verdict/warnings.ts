@@ -14,7 +14,7 @@ import type { Summary } from '../summary.ts'
 import { isSuccess, warning } from './decide-ending.ts'
 import { fallsShort, type Evidence, type JudgedThreshold } from '../counting/evidence.ts'
 import type { MeasuredRun } from '../counting/measured-run.ts'
-import { groupedNames, incompleteThreshold, slowPart } from './name-warnings.ts'
+import { groupedNames, incompleteMetrics, incompleteThreshold, slowPart } from './name-warnings.ts'
 import { shownErrors, shownThreshold } from '../counting/threshold-value.ts'
 import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE, type LiveVerdict } from './verdict.ts'
 import { mostlyCutShort, outlastedStages } from './limit-warnings.ts'
@@ -79,6 +79,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['threshold-not-measured', followedRedirects],
   ['threshold-incomplete', ({ results }) => incompleteThreshold(results)],
   ['names-grouped', ({ spec, results }) => groupedNames(results, hasStepCode(spec))],
+  ['names-grouped', ({ results }) => incompleteMetrics(results)],
   ['empty-streams', emptyStreams],
   ['extra-replies', manyExtraReplies],
   ['failed-steps', continuedSteps],

@@ -1,14 +1,15 @@
 import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/own-metrics.ts'
+import type { Text } from '../../messages/message.ts'
 import { joinPath } from '../../plain-input.ts'
 import { isRecord } from '../../records.ts'
+import { MAX_OWN_METRICS } from '../../results/counting/metric-totals.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import { isField } from '../expressions/field-names.ts'
 import {
   hasFigure,
   isBuiltInMetric,
   isMetricName,
-  MAX_OWN_METRICS,
   metricUsesOf,
   OWN_METRIC_TYPES,
   ownMetricsOf,
@@ -133,10 +134,10 @@ export function metricProblems(spec: TaskSpec): Problem[] {
 }
 
 /** Why a metric cannot have this name; null if it can. @param parts see {@link partNamesOf}. */
-export function nameProblem(name: string, parts: readonly string[]): ReturnType<typeof msg> | null {
-  if (!isMetricName(name)) return msg('metric.nameInvalid', { name: show(name) })
-  if (isBuiltInMetric(name)) return msg('metric.builtIn', { name: show(name) })
-  return parts.includes(name) ? msg('metric.nameOfPart', { name: show(name) }) : null
+export function nameProblem(name: string, parts: readonly string[], shown: Text = show(name)): Text | null {
+  if (!isMetricName(name)) return msg('metric.nameInvalid', { name: shown })
+  if (isBuiltInMetric(name)) return msg('metric.builtIn', { name: shown })
+  return parts.includes(name) ? msg('metric.nameOfPart', { name: shown }) : null
 }
 
 const CONDITIONS = { time: 'p95<100ms', trend: 'p(95)<30', counter: 'count>100', rate: 'rate>0.95', gauge: 'value>0' }

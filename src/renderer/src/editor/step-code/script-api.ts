@@ -8,7 +8,7 @@ const HASHES = ['MD5', 'SHA1', 'SHA256', 'SHA512']
 /** By the object that has them; the empty text stands for the global names. */
 export const MEMBERS: Record<string, string> = {
   '': 'pm; console; require(name); CryptoJS; crypto; Buffer; _; tv4; xml2Json(text); atob(text); btoa(text); setTimeout(run, ms); JSON; Math; Date; Promise; URL; TextEncoder',
-  pm: 'environment; variables; collectionVariables; globals; iterationData; request; response; test(name, run); expect(value); sendRequest(request); execution; info; cookies; queues; shared; summary',
+  pm: 'environment; variables; collectionVariables; globals; iterationData; request; response; test(name, run); expect(value); sendRequest(request); execution; info; cookies; metrics; queues; shared; summary',
   'pm.environment': SCOPE,
   'pm.variables': SCOPE,
   'pm.collectionVariables': SCOPE,
@@ -28,6 +28,7 @@ export const MEMBERS: Record<string, string> = {
   'pm.response.to.be': 'ok; success; json; redirection; clientError; serverError; error; unauthorized; notFound',
   'pm.execution': 'skipRequest(); setNextRequest(name)',
   'pm.shared': 'get(name); set(name, value); update(name, change); has(name); unset(name); keys()',
+  'pm.metrics': 'time(name, ms); trend(name, value); counter(name, value); rate(name, isTrue); gauge(name, value)',
   'pm.queues': 'put(queue, value); take(queue, wait)',
   'pm.info': 'requestName; requestId; eventName; iteration; iterationCount; userNumber',
   'pm.cookies': 'get(name); has(name); toObject()',
