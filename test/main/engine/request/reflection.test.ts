@@ -4,13 +4,15 @@ import { withDescriptor } from '../../../../src/main/engine/request/reflection.t
 import { BYTES, VARINT, WireWriter } from '../../../../src/main/proto/wire.ts'
 import { AppError } from '../../../../src/shared/errors.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
+import { iterationSpec } from '../../../../src/shared/task/steps/steps.ts'
 import { closing, portOf } from '../../../support/closing.ts'
 
 /** Covers servers with incomplete or broken reflection: the task is refused with a clear reason. */
 
-type Answer = (path: string, question: Buffer) => { status?: string; message?: Buffer; http?: number } | null
+type Said = { status?: string; message?: Buffer; http?: number } | null
+type Answer = (path: string, question: Buffer, headers: http2.IncomingHttpHeaders) => Said
 
-async function asked(answer: Answer): Promise<unknown> {
+async function asked(answer: Answer, taskFor = (url: string): object => ({ request: { url } })): Promise<unknown> {
   const server = http2.createServer()
   const sessions = new Set<http2.ServerHttp2Session>()
   server.on('session', (session) => sessions.add(session))
@@ -20,7 +22,7 @@ async function asked(answer: Answer): Promise<unknown> {
       .on('error', () => {})
       .on('data', (chunk: Buffer) => chunks.push(chunk))
       .on('end', () => {
-        const said = answer(String(headers[':path']), Buffer.concat(chunks).subarray(5))
+        const said = answer(String(headers[':path']), Buffer.concat(chunks).subarray(5), headers)
         if (said === null) return stream.close(http2.constants.NGHTTP2_INTERNAL_ERROR)
         stream.respond({ ':status': said.http ?? 200, 'content-type': 'application/grpc' }, { waitForTrailers: true })
         stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': said.status ?? '0' }))
@@ -33,9 +35,8 @@ async function asked(answer: Answer): Promise<unknown> {
   })
   const port = await portOf(server)
   closing({ close: () => (sessions.forEach((session) => session.destroy()), server.close()) })
-  return withDescriptor(
-    requireTaskSpec({ load: { rate: 1, duration: '1s' }, request: { url: `grpc://127.0.0.1:${port}/shop.Cart/Add` } }),
-  ).catch((error: unknown) => error)
+  const task = { load: { users: 1, duration: '1s' }, ...taskFor(`grpc://127.0.0.1:${port}/shop.Cart/Add`) }
+  return withDescriptor(iterationSpec(requireTaskSpec(task))).catch((error: unknown) => error)
 }
 
 function lengthOf(message: Buffer): Buffer {
@@ -79,6 +80,35 @@ describe('gRPC reflection', () => {
       '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo',
       '/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo',
     ])
+  })
+
+  describe('for steps', () => {
+    const afterLogin = (login: object) => (url: string) => ({
+      auth: { type: 'bearer', token: '{{step.token}}' },
+      steps: [
+        { request: { url: 'http://a.test/' }, extract: { token: '$.token' }, ...login },
+        { request: { url } },
+        { request: { url: url.replace('Add', 'Remove') } },
+      ],
+    })
+
+    it('asks once for each service, with the token of the setup', async () => {
+      const tokens: unknown[] = []
+      const result = await asked(
+        (_, __, { authorization }) => (tokens.push(authorization), { message: files(file('a.proto')) }),
+        afterLogin({ once: 'setup', values: { token: 'abc' } }),
+      )
+      const described = { request: { descriptor: expect.any(String) } }
+      expect(result).toMatchObject({ steps: [described, described] })
+      expect(tokens).toEqual(['Bearer abc'])
+    })
+
+    it('asks for the .proto file if the server wants the token of a user', async () => {
+      expect(await asked(() => ({ status: '16' }), afterLogin({ once: 'user' }))).toMatchObject({
+        message: expect.stringContaining('only after a login (16 UNAUTHENTICATED)'),
+        hint: expect.stringContaining('request.proto'),
+      })
+    })
   })
 
   let count = 0

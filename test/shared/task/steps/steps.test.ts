@@ -93,6 +93,7 @@ describe('a task with steps', () => {
   })
 
   const plain = { name: 'a', request: { url: 'http://a.test/' } }
+  const call = { name: 'b', request: { url: 'grpc://a.test:1/shop.Cart/Add' } }
   it.each<[string, object, string, string]>([
     ['no request', {}, 'request', 'missing'],
     ['an empty list', { steps: [] }, 'steps', 'at least one'],
@@ -242,6 +243,20 @@ describe('a task with steps', () => {
       'steps[0].request.url',
       'A step must use HTTP, a WebSocket or gRPC',
     ],
+    ['files of a gRPC step', { steps: [{ ...call, embedded: true }] }, 'steps[0].embedded', 'have no embedded'],
+    [
+      'a key in the query of a gRPC step',
+      { auth: { type: 'api-key', name: 'key', value: 'a', in: 'query' }, steps: [plain, call] },
+      'steps[1].request.url',
+      'has no query',
+    ],
+    [
+      'a gRPC status of an HTTP step',
+      { steps: [{ ...plain, checks: ['grpc-status == OK'] }, call] },
+      'steps[0].checks[0]',
+      'Only a gRPC response',
+    ],
+    ['a gRPC status without a gRPC step', { steps: [plain], checks: ['grpc-status != 5'] }, 'checks[0]', 'Only a gRPC'],
     [
       'a field that HTTP does not support',
       { steps: [{ name: 'a', request: { url: 'http://a.test/', send: 'x' } }] },

@@ -39,6 +39,15 @@ test('the scenarios of a reduced task have the same load, and can be restored on
   expect(lightSpec(reduced, () => 'another')).toEqual(reduced)
 })
 
+test('the descriptor that gRPC steps share is stored once', () => {
+  const request = { method: 'POST', url: 'grpc://a.test:1/shop.Cart/Add', headers: {}, descriptor: 'A'.repeat(20_000) }
+  const whole = specOf({ request, steps: Array.from({ length: 10 }, (_, i) => ({ name: `call ${i}`, request })) })
+  const reduced = lightSpec(whole, (text) => String(text.length))
+  expect(JSON.stringify(reduced).length).toBeLessThan(4000)
+  expect(hashesIn(reduced)).toHaveLength(1)
+  expect(wholeSpec(reduced, () => JSON.stringify(request.descriptor))).toEqual(whole)
+})
+
 test('a task is not restored if one of its texts is missing', () => {
   const reduced = lightSpec(spec, () => 'gone')
   expect(wholeSpec(reduced, () => null)).toEqual(reduced)
