@@ -97,6 +97,21 @@ describe('a project folder', () => {
     ])
   })
 
+  test('names the .proto file again in an edited gRPC step, and in a new one', async () => {
+    const text = `load: { rate: 1, duration: 1s }
+steps:
+  - { name: a, request: { url: 'grpc://127.0.0.1:9/S/C', proto: api/s.proto } }
+`
+    const { get, save, read } = await openProject({
+      't.yaml': text,
+      'api/s.proto': 'syntax = "proto3"; message M { string id = 1; } service S { rpc C (M) returns (M); }',
+    })
+    const task = await get('t.yaml')
+    const request = { ...task.spec.request, message: '{"id":"1"}' }
+    await save(task, { request, steps: ['a', 'b'].map((name) => ({ name, request })) })
+    expect(read('t.yaml').match(/proto: api\/s\.proto|descriptor/g)).toEqual(Array(2).fill('proto: api/s.proto'))
+  })
+
   test('duplicates, deletes and restores files, and follows a renamed one', async () => {
     const { api, get, read, files, root, scan } = await openProject({ 'shop.yaml': SHOP })
     const { id } = await get('shop.yaml')
