@@ -106,7 +106,7 @@ function compareCounts({ aggregate }: Measured, { counts, planned, requests }: I
   same('completed, failed and cancelled', [completed, failed, cancelled], [counts.iterations, counts.failed, 0])
   if (planned !== undefined) same('completed and dropped', completed + dropped, planned)
   same('requests', aggregate.sent().requests, requests.length)
-  for (const name of ['relogins', 'refreshes', 'refusedRefreshes'] as const)
+  for (const name of ['relogins', 'refreshes', 'refusedRefreshes', 'retries'] as const)
     same(name, aggregate.sent()[name] ?? 0, counts[name])
   const { put = 0, taken = 0, givenUp = 0, stillWaiting = 0 } = aggregate.sent().queues?.[0] ?? {}
   same('queue', { put, taken, withoutValue: givenUp + stillWaiting }, countsOfQueue(counts.passed))

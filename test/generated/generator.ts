@@ -13,10 +13,12 @@ import { withUserValues } from './user-values.ts'
 
 export interface Step extends Pick<
   StepSpec,
-  'name' | 'once' | 'extract' | 'checks' | 'onFailure' | 'thinkTime' | 'rateLimit'
+  'name' | 'once' | 'extract' | 'checks' | 'onFailure' | 'thinkTime' | 'rateLimit' | 'retry'
 > {
   request: { method: 'POST'; url: string; headers?: { authorization: string } }
 }
+
+export const RETRIES = 1
 
 /** A scenario, or a task without any. */
 export interface Workload {
@@ -278,6 +280,7 @@ class WorkloadWriter {
       ofIteration &&
       once !== 'user' &&
       once !== 'refresh' && { authorization: 'Bearer {{step.token}}' }
-    this.#steps.push({ ...step, request: { method: 'POST', url, ...(headers && { headers }) } })
+    const retry = ofIteration && this.#steps.length % 2 === 1 && { retry: { times: RETRIES, backoff: '1ms' } }
+    this.#steps.push({ ...step, ...retry, request: { method: 'POST', url, ...(headers && { headers }) } })
   }
 }

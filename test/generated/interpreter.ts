@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { CodeAction } from '../../src/shared/task/code.ts'
 import type { FlowPart, Loop, Transaction } from '../../src/shared/task/task.ts'
-import { CODE_ENDINGS, CODES, type Step, type Workload } from './generator.ts'
+import { CODE_ENDINGS, CODES, RETRIES, type Step, type Workload } from './generator.ts'
 import type { Answer, Entry } from './server.ts'
 import { DrawnValues, keepsMark } from './user-values.ts'
 import { maySkipRows } from '../../src/shared/task/steps/loop-rows.ts'
@@ -18,6 +18,7 @@ export interface Counts {
   relogins: number
   refreshes: number
   refusedRefreshes: number
+  retries: number
   /** In the order of the iterations. A user who gives up takes undefined. */
   passed: ({ put: string } | { taken: string | undefined })[]
   /** The steps and transactions that were executed. */
@@ -66,6 +67,7 @@ export function interpret(workload: Workload, ledger: readonly Entry[], isTried:
     relogins: 0,
     refreshes: 0,
     refusedRefreshes: 0,
+    retries: 0,
     parts: {},
     pausedMs: {},
     passed: [],
@@ -306,8 +308,8 @@ class Iteration {
     return answer.status === 200 && [...found, ...checks].every(Boolean) ? 'passed' : 'failed'
   }
 
-  /** Takes the request of a step from the ledger, compares it, and follows redirects. */
-  #send(step: Step, group: readonly Step[], method: string, value: string | undefined, isRedirect = false): Answer {
+  /** Takes the request of a step from the ledger, compares it, and follows redirects and retries. */
+  #send(step: Step, group: readonly Step[], method: string, value: string | undefined, earlier: Entry[] = []): Answer {
     const { values, cookies } = this.#user
     // Only requests of the other parallel steps may have arrived first.
     const at = this.#left.findIndex((entry) => !group.some((other) => other !== step && other.name === entry.step))
@@ -316,7 +318,8 @@ class Iteration {
     const where = `of ${step.name} in ${this.#label}`
     const isLogin = step.once === 'user' || step.once === 'refresh'
     const sendsToken = this.#logins.length > 0 && !isLogin
-    if (!isRedirect) this.#user.drawn.compare(sent.query, where)
+    if (earlier.length === 0) this.#user.drawn.compare(sent.query, where)
+    else same(`repeated query ${where}`, sent.query, earlier[0]!.query)
     same(`header ${where}`, sent.mark, isLogin ? undefined : values['mark'])
     same(`method ${where}`, sent.method, method)
     same(`value ${where}`, sent.query.value, value)
@@ -324,8 +327,13 @@ class Iteration {
     same(`token ${where}`, sent.authorization, sendsToken ? `Bearer ${values['token']}` : undefined)
     same(`cookies ${where}`, sent.cookies, [...cookies].map((pair) => pair.join('=')).sort())
     if (answer.cookie !== undefined && this.#workload.cookies !== false) cookies.set(...answer.cookie)
-    if (answer.status === 302) return this.#send(step, group, 'GET', value, true)
-    return answer.status === 307 ? this.#send(step, group, method, value, true) : answer
+    const all = [...earlier, { ...sent, answer }]
+    const refusals = all.filter((entry) => entry.answer.status === 503).length
+    if (answer.status === 503 && step.retry !== undefined && refusals <= RETRIES) {
+      this.#count(step.name, false)
+      this.#counts.retries++
+    } else if (answer.status !== 302 && answer.status !== 307) return answer
+    return this.#send(step, group, answer.status === 302 ? 'GET' : method, value, all)
   }
 
   /** If the number of rounds varies, other users take rows in between. All requests of a round still have the same. */

@@ -39,7 +39,7 @@ type Request = http.IncomingMessage | http2.Http2ServerRequest
 type Response = http.ServerResponse | http2.Http2ServerResponse
 
 /** No fault is a timeout: on a busy machine, a short one would also hit requests that were answered. */
-const FAULTS = [500, 401, 401, 302, 307, 'empty', 'reset', 'cut'] as const
+const FAULTS = [500, 401, 401, 302, 307, 'empty', 'reset', 'cut', 503, 503] as const
 type Fault = (typeof FAULTS)[number]
 
 /** Starts the target of one task. An answer depends on the seed, the step, the iteration and how often it has asked. */

@@ -34,6 +34,14 @@ function only(module: unknown, names: string): object {
   return Object.fromEntries(names.split(/\s+/).map((name) => [name, Reflect.get(module as object, name)]))
 }
 
+/** A small response can unpack to gigabytes, which would end the thread with all its users. */
+const MAX_ZLIB_BYTES = 64 * 2 ** 20
+
+function bounded(convert: (input: unknown, options: object) => unknown): unknown {
+  return (input: unknown, options?: { maxOutputLength?: number }) =>
+    convert(input, { ...options, maxOutputLength: Math.min(options?.maxOutputLength ?? Infinity, MAX_ZLIB_BYTES) })
+}
+
 /** A script would end before a callback or a stream of zlib does. */
 function loadZlib(): object {
   const members = Object.entries(createRequire(import.meta.url)('node:zlib') as Record<string, unknown>)
@@ -41,10 +49,10 @@ function loadZlib(): object {
     throw new Error(`zlib.${name} is not available; use a function whose name ends with Sync, such as zlib.gzipSync`)
   }
   return Object.fromEntries(
-    members.map(([name, one]) => [
-      name,
-      typeof one !== 'function' || /Sync$|^crc32$/.test(name) ? one : refusing(name),
-    ]),
+    members.map(([name, one]) => {
+      if (typeof one !== 'function' || name === 'crc32') return [name, one]
+      return [name, name.endsWith('Sync') ? bounded(one as Parameters<typeof bounded>[0]) : refusing(name)]
+    }),
   )
 }
 

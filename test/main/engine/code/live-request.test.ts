@@ -7,6 +7,7 @@ import { afterAll, describe, expect, test } from 'vitest'
 import { SNIPPETS, snippetsFor } from '../../../../src/renderer/src/editor/step-code/snippets.ts'
 import { runCode } from '../../../support/code-run.ts'
 import { temporaryFolder } from '../../../support/folder.ts'
+import { manualExample } from '../../../support/manual-example.ts'
 import { responseOf, startRawServer } from '../../../support/raw-server.ts'
 
 const server = await startRawServer(() => responseOf('{"id":7,"token":"t"}'))
@@ -341,6 +342,20 @@ describe('what code sends', () => {
     expect(gunzipSync(Buffer.from(body, 'latin1')).toString()).toBe('tea')
     const { failure } = await sent({}, "await require('util').promisify(require('node:zlib').gzip)('tea')")
     expect(failure).toContain('zlib.gzipSync')
+  })
+
+  test('the recipe for gzip, whose bytes an AWS signature covers', async () => {
+    const [{ request, before }] = manualExample('code.md', 'gzipSync', server.url)['steps']
+    const auth = { type: 'aws', accessKeyId: 'a', secretAccessKey: 'secret', region: 'eu-west-1', service: 's3' }
+    const { wire, body } = await sent({ ...request, url: '/' }, before, { auth })
+    expect(gunzipSync(Buffer.from(body, 'latin1')).toString()).toMatch(/^{"id":"[\da-f-]{36}"}$/)
+    expect([headerOf(wire, 'content-encoding'), headerOf(wire, 'x-amz-content-sha256')]).toEqual(['gzip', sha(body)])
+  })
+
+  test('zlib does not unpack more than 64 MiB', async () => {
+    const before = `const { gzipSync, gunzipSync } = require('zlib')
+      gunzipSync(Buffer.concat(Array(65).fill(gzipSync(Buffer.alloc(2 ** 20)))), { maxOutputLength: 2 ** 30 })`
+    expect((await sent({}, before)).failure).toContain('67108864 bytes')
   })
 })
 
