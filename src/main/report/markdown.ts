@@ -1,6 +1,7 @@
 import '../../shared/locales/load-chinese.ts'
 import { translate, translateField } from '../../shared/locales/translate.ts'
 import { changeText, metricValue } from '../../shared/compare/change-text.ts'
+import { sparkline } from '../../shared/charts/sparkline.ts'
 import { comparedParts } from '../../shared/compare/cannot-tell.ts'
 import { metricRows, partRows } from '../../shared/compare/part-rows.ts'
 import type { Comparison } from '../../shared/compare/compare.ts'
@@ -25,6 +26,7 @@ import { testedText } from './page/tested.ts'
 import { endedRequestsOf, failedShare, failureRate } from '../../shared/results/failed-requests.ts'
 
 const MAX_FINDING_CHARS = 4000
+const CHART_CHARS = 40
 
 /** The run as a comment for a pull request: what the HTML report shows first, and then the details, folded. */
 export function markdownOf(
@@ -63,6 +65,7 @@ export function markdownOf(
     notes.map(({ text, isWarning }) => `- ${isWarning ? '⚠️ ' : ''}${plain(text)}`).join('\n'),
     facts.filter((fact) => fact !== '').join(', '),
     overview.figures.map(({ label, value, note }) => `- ${label}: **${value}**${note && ` (${note})`}`).join('\n'),
+    heldCharts(summary, words),
     goalRows(overview, words),
     slowestRows(overview, words),
     findingRows(overview, words),
@@ -211,4 +214,17 @@ function cellText({ text, mark, href }: Cell): string {
 
 function percentEncoded(char: string): string {
   return `%${char.charCodeAt(0).toString(16)}`
+}
+
+/** Markdown has no pictures, so the course is drawn with characters. Each shows the fewest open connections of its time. */
+function heldCharts({ points, run }: Summary, words: ReportWords): string {
+  const seconds = points.filter(({ atMs }) => atMs < run.durationMs).map(({ held }) => held ?? { open: 0, messages: 0 })
+  if (seconds.every(({ open }) => open === 0)) return ''
+  const parts = [...Map.groupBy(seconds, (_, i) => Math.floor((i * CHART_CHARS) / seconds.length)).values()]
+  const open = parts.map((part) => part.reduce((least, one) => Math.min(least, one.open), Infinity))
+  const messages = parts.map((part) => part.reduce((sum, one) => sum + one.messages, 0) / part.length)
+  return [
+    `- ${code(sparkline(open, CHART_CHARS))} ${words('chart.open')}`,
+    `- ${code(sparkline(messages, CHART_CHARS))} ${words('chart.messages')}`,
+  ].join('\n')
 }

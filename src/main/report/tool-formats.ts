@@ -43,12 +43,14 @@ export function csvOf({
   monitoring,
 }: Pick<Summary, 'points' | 'scenarios' | 'monitoring'>): string {
   const series = monitoring?.series ?? []
+  const ofHeld = points.some(({ held }) => held !== undefined) ? (['open', 'lost', 'messages'] as const) : []
   const heads = [
     ...COLUMNS,
     ...scenarios.flatMap(({ name }) => OF_SCENARIO.map((column) => quoted(column, name))),
     'responses',
     // With the prefix, no spreadsheet takes a name for a formula.
     ...series.map(({ name, monitor, subject }) => quoted(`monitor.${name}`, `${monitor} ${subject}`.trim())),
+    ...ofHeld.map((name) => `held.${name}`),
   ]
   const rows = points.map((point) => {
     // A point without a request count has one request per iteration.
@@ -59,6 +61,7 @@ export function csvOf({
       ...parts,
       responsesIn(point),
       ...series.map((_, i) => point.monitored?.[i]),
+      ...ofHeld.map((name) => point.held?.[name] ?? 0),
     ]
       .map((value) => value ?? '')
       .join(',')

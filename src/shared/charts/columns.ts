@@ -144,6 +144,19 @@ export function requestLine(
   return { x, ...columns, peak: highest * 1.1 }
 }
 
+const HELD = {
+  open: (point: ChartPoint) => point.held?.open ?? 0,
+  messages: (point: ChartPoint) => point.held?.messages ?? 0,
+}
+
+export function heldColumns(
+  points: readonly ChartPoint[],
+  spanMs: number,
+  maxValues: number,
+): Columns<keyof typeof HELD> {
+  return columnsOf(lineSteps(points, spanMs), maxValues, HELD)
+}
+
 /** Series of the target, by their indexes. A value between two gaps is as wide as its second, so that it is visible. */
 export function monitoredColumns(
   points: readonly MonitoredPoint[],

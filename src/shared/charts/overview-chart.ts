@@ -1,12 +1,14 @@
-import { count, percent, rate, shortTick, timeTick, periodOf, type ShownUnit } from '../format.ts'
+import { count, percent, rate, rateShort, shortTick, timeTick, periodOf, type ShownUnit } from '../format.ts'
+import { heldOfSeconds } from '../results/counting/held-points.ts'
 import { quantileIn, timingText, type Percentile, type Timing } from '../results/views/merged-times.ts'
+import type { RunTotals } from '../results/run.ts'
 import type { ThresholdResult } from '../results/summary.ts'
 import type { CountedPoint } from '../results/counting/second-counts.ts'
 import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
 import { formatStat } from '../task/thresholds/threshold.ts'
 import type { Band } from './bands.ts'
 import { periodText, spanText, type ChartWords } from './chart-words.ts'
-import { untilEnd, type Column } from './columns.ts'
+import { heldColumns, untilEnd, type Column } from './columns.ts'
 import type { LatencyScale } from './latency-scale.ts'
 import { latencySteps, lineSteps, type LineStep } from './line-steps.ts'
 import { meanRateLines, rateAxis } from '../results/counting/mean-rates.ts'
@@ -40,7 +42,7 @@ export interface OverviewChart {
 }
 
 export interface OverviewLane {
-  key: 'users' | 'rate' | 'time' | 'errors'
+  key: 'users' | 'rate' | 'open' | 'messages' | 'time' | 'errors'
   title: string
   /** Follows the title in smaller letters. May be empty. */
   sub: string
@@ -120,6 +122,7 @@ export function overviewChart(input: OverviewInput, words: ChartWords): Overview
     ...(isRate ? [rateLane(scene, hasTarget)] : [usersLane(scene)]),
     // The users are only a part of the load if other scenarios have a rate.
     ...(!isRate && (hasTarget || input.hasRates === true) ? [responsesLane(scene)] : []),
+    ...heldLanes(scene),
     timeLane(scene),
     errorLane(scene),
   ]
@@ -201,6 +204,44 @@ function responsesLane({ wide, widthMs, words }: Scene): Built {
   ]
 }
 
+/** Drawn from single seconds, because wide points would hide a short loss of all connections. */
+function heldLanes(scene: Scene): Built[] {
+  const { points, spanMs = 1000, range, endMs, words } = scene
+  if (!points.some(({ held }) => (held?.open ?? 0) > 0)) return []
+  // The end of the load closes all connections, which must not look like their loss.
+  const seen = pointsWithin(points, range.fromMs, range.toMs, spanMs).filter(({ atMs }) => atMs < (endMs ?? Infinity))
+  const { x, columns } = heldColumns(seen, spanMs, 4 * MAX_POINTS)
+  const lane = (key: 'open' | 'messages', sub: string): OverviewLane => {
+    const lines: OverviewLine[] = [{ name: '', colour: 'accent', style: 'area', x, values: columns[key] }]
+    const peak = highest(lines) || 1
+    const scale = { ...linear(1.1 * peak), ticks: [0, peak] }
+    return { key, title: words(`chart.${key}`), sub, weight: 2, scale, tickLabel: count, lines, goal: null }
+  }
+  return [
+    [
+      lane('open', ''),
+      (point) => [
+        { name: words('chart.open'), value: count(heldDuring(point, scene).open), colour: 'accent' },
+        { name: words('chart.lost'), value: count(heldDuring(point, scene).lost), colour: 'bad' },
+      ],
+    ],
+    [
+      lane('messages', words('chart.perSecond')),
+      (point) => {
+        const value = `${rateShort(heldDuring(point, scene).messagesPerSecond)}/s`
+        return [{ name: words('chart.messages'), value, colour: 'accent' }]
+      },
+    ],
+  ]
+}
+
+function heldDuring({ atMs, spanMs: lengthMs }: WidePoint, scene: Scene): NonNullable<RunTotals['held']> {
+  const fromMs = atMs - (lengthMs ?? scene.widthMs)
+  const near = pointsWithin(scene.points, fromMs, atMs, scene.spanMs)
+  const { held } = heldOfSeconds(near.filter((point) => point.atMs > fromMs && point.atMs <= atMs))
+  return held ?? { open: 0, lost: 0, messagesPerSecond: 0 }
+}
+
 function timeLane({ wide, widthMs, thresholds, words }: Scene): Built {
   const goal = goalOf(thresholds)
   const upper = goal === null || goal.stat === 50 ? 95 : goal.stat
@@ -278,7 +319,8 @@ function timeScale(lines: readonly OverviewLine[], limit?: number): LatencyScale
   return { log: true, min, max, ticks: ticks.filter((_, i) => ticks.length < 6 || i % 2 === 0) }
 }
 
-function errorLane({ wide, widthMs, endMs, words }: Scene): Built {
+function errorLane(scene: Scene): Built {
+  const { wide, widthMs, endMs, words } = scene
   // The last few responses after the end of the load would turn one failure into 100 %.
   const [before, last] = [wide.at(-2), wide.at(-1)]
   const ended = (point: WidePoint): number => endedIn(point, point.spanMs ?? widthMs)
@@ -286,7 +328,12 @@ function errorLane({ wide, widthMs, endMs, words }: Scene): Built {
   const shareIn = (point: WidePoint): number => {
     const lengthMs = point.spanMs ?? widthMs
     const failures = point.errors.reduce((sum, error) => sum + error.count, 0) / (lengthMs / 1000)
-    if (failures > 0) return failures / Math.max(failures, endedIn(point, lengthMs))
+    if (failures > 0) {
+      const { open, lost } = heldDuring(point, scene)
+      // Any connection that is still open could have been lost too.
+      const exposed = lost > 0 ? (lost + open) / (lengthMs / 1000) : 0
+      return failures / Math.max(failures, endedIn(point, lengthMs), exposed)
+    }
     // The points of a step or a scenario have no list of errors.
     return point.lagP99 === null && point.failed > 0 ? Math.min(1, failureRate(point) ?? 1) : 0
   }

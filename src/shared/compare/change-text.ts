@@ -28,7 +28,11 @@ export function metricName(metric: RowMetric, words: ComparisonWords): string {
 }
 
 export function timingName(timing: Timing, words: ComparisonWords): string {
-  return timing === 'firstText' || timing === 'iteration' ? words(`metric.${timing}`) : timing.slice('trend.'.length)
+  return isTrend(timing) ? timing.slice('trend.'.length) : words(`metric.${timing}`)
+}
+
+function isTrend(timing: Timing): timing is `trend.${string}` {
+  return timing.startsWith('trend.')
 }
 
 /** For example `112 ms`, `0.42%` or `11,964 req/s`. */

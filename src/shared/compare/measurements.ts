@@ -8,7 +8,7 @@ import { secondsOf, type Seconds } from './noise.ts'
 import type { PartName } from './part-name.ts'
 import { independent, type Ranks } from './rank-test.ts'
 import { measuredMs } from '../results/run-length.ts'
-import { failureRate } from '../results/failed-requests.ts'
+import { failedShare, failureRate, withHeld } from '../results/failed-requests.ts'
 
 /** What is needed to judge the figures of a run, a scenario or a step. */
 export interface Measurements {
@@ -67,6 +67,7 @@ export function stepMeasurementsOf(summary: Summary, parent: PartName = {}): Mea
   return summary.steps.flatMap((step, place): Measurements | [] => {
     const { name, transaction, includesPauses, requests, failed = 0, responseTime, percentiles = [] } = step
     if (requests === 0) return []
+    const errors = failedShare(withHeld({ requests, failed }, step.stream?.held))
     const seconds = secondsOf(place < held ? summary.points : [], place)
     // A request that failed may have no response time.
     const responses = Math.max(seconds.whole.responses, requests - failed)
@@ -74,7 +75,7 @@ export function stepMeasurementsOf(summary: Summary, parent: PartName = {}): Mea
     return {
       part: { ...parent, step: name, ...(transaction && { transaction }), ...(includesPauses && { includesPauses }) },
       model: summary.run.model,
-      value: (metric) => (metric === 'rate' ? null : metric === 'errors' ? failed / requests : responseTime[metric]),
+      value: (metric) => (metric === 'rate' ? null : metric === 'errors' ? errors : responseTime[metric]),
       delay: (metric) => delayOfStep(metric, step, summary),
       seconds,
       responses,

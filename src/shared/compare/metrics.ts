@@ -19,7 +19,7 @@ export type Metric = (typeof METRICS)[number]
 export const STEP_METRICS: readonly Metric[] = ['errors', 'p50', 'p95', 'p99']
 
 /** What is measured besides response times. `iteration`: the length of visits. `trend.NAME`: a trend of a script. */
-export type Timing = 'firstText' | 'iteration' | `trend.${string}`
+export type Timing = 'firstText' | 'firstMessage' | 'messageGap' | 'iteration' | `trend.${string}`
 export const TIMING_STATS = ['p50', 'p95'] as const
 
 /** What a row of a comparison is about, such as `p99` or `firstText.p95`. */

@@ -17,8 +17,8 @@ import { isSameLoad } from './obstacles.ts'
 import { independent } from './rank-test.ts'
 
 /**
- * Compares what a run measures besides response times: the time to the first text of a language model, the length of
- * visits, and the trends of a script. They are not stored by second, so they are judged by their ranks, like small steps.
+ * Compares what a run measures besides response times: the time to the first text of a language model, the times of
+ * messages, the length of visits, and the trends of a script. They are not stored by second, so they are judged by their ranks, like small steps.
  */
 
 /** One timing in each of the compared runs. */
@@ -49,7 +49,8 @@ export function matchTimings(
   if (summaries.some(({ scenarios }) => scenarios !== undefined)) return []
   const trends = new Map(summaries.flatMap((summary) => trendsOf(summary).map((trend) => [trend.name, trend] as const)))
   const hasText = summaries.some(({ stream }) => stream?.firstText !== undefined)
-  if (trends.size === 0 && !hasText) return []
+  const hasMessages = summaries.some(({ stream }) => stream?.held !== undefined && stream.chunks > 0)
+  if (trends.size === 0 && !hasText && !hasMessages) return []
   const wholes = summaries.map((summary) => measurementsOf(summary))
   const matched = (kind: Omit<MatchedTiming, 'measured'>, valuesOf: (run: number) => Values | undefined) => ({
     ...kind,
@@ -65,6 +66,15 @@ export function matchTimings(
   const limits = [...thresholds, ...summaries.flatMap((summary) => summary.thresholds)]
   return [
     ...(hasText ? [matched({ timing: 'firstText', unit: 'ms', worse: 'higher' }, firstText)] : []),
+    ...(hasMessages
+      ? [
+          matched({ timing: 'firstMessage', unit: 'ms', worse: 'higher' }, (run) =>
+            ofMessages(summaries[run]!, 'firstChunk'),
+          ),
+          // How often messages come is mostly up to their sender.
+          matched({ timing: 'messageGap', unit: 'ms', worse: null }, (run) => ofMessages(summaries[run]!, 'gap')),
+        ]
+      : []),
     ...[...trends.values()].map(({ name, unit }) =>
       matched(
         name === ITERATION_DURATION.name
@@ -109,7 +119,10 @@ function measured(
   const seconds = secondsOf([])
   const drift = driftOf(seconds, ranks, length)
   // A script can time any part of its iteration, with the delay of each request in it.
-  const requests = timing === 'firstText' ? 1 : Math.max(1, summary.requests.sent / (summary.ledger.completed || 1))
+  const requests =
+    timing === 'firstText' || timing === 'firstMessage'
+      ? 1
+      : Math.max(1, summary.requests.sent / (summary.ledger.completed || 1))
   return {
     part: { step: timing },
     model: whole.model,
@@ -132,6 +145,12 @@ function measured(
 function answersOf({ stream, steps, requests }: Summary): number {
   const executed = steps.map((step) => step.requests - step.failed).filter((count) => count > 0)
   return stream?.answers ?? Math.min(requests.succeeded, ...executed)
+}
+
+function ofMessages({ stream }: Summary, name: 'firstChunk' | 'gap'): Values | undefined {
+  if (stream?.held === undefined || stream[name].p50 === null) return undefined
+  const count = name === 'gap' ? stream.chunks : Math.min(stream.held.opened, stream.chunks)
+  return { ...stream[name], count: Math.max(1, count), grid: [] }
 }
 
 function trendsOf({ metrics = [] }: Summary): Trend[] {

@@ -34,6 +34,8 @@ export const comparisonText = {
 
   'metric.rate': { en: 'Achieved rate', 'zh-CN': '实际速率' },
   'metric.errors': { en: 'Errors', 'zh-CN': '错误率' },
+  'metric.firstMessage': { en: 'First message', 'zh-CN': '首条消息时间' },
+  'metric.messageGap': { en: 'Between messages', 'zh-CN': '消息间隔' },
   'metric.firstText': { en: 'First text', 'zh-CN': '首字时间' },
   'metric.iteration': { en: 'Visit length', 'zh-CN': '访问时长' },
   'metric.mean': { en: 'mean', 'zh-CN': '平均' },

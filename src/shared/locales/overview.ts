@@ -74,6 +74,9 @@ export const overviewText = {
 
   'result.goals': { en: 'Thresholds', 'zh-CN': '通过标准' },
   'result.usersLabel': { en: 'Users', 'zh-CN': '用户数' },
+  'result.openNow': { en: 'Open connections', 'zh-CN': '当前连接数' },
+  'result.mostOpen': { en: 'Connections, peak', 'zh-CN': '峰值连接数' },
+  'result.heldNote': { en: '{lost} lost · {rate} messages/s', 'zh-CN': '断开 {lost} 个 · 每秒 {rate} 条消息' },
   'result.peak': { en: 'at the peak', 'zh-CN': '峰值' },
   'result.transactions': { en: 'Transactions', 'zh-CN': '事务数' },
   'result.rate': { en: 'Rate', 'zh-CN': '速率' },

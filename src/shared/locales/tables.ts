@@ -87,6 +87,21 @@ export const tableText = {
   'streams.firstText': { en: 'To first text', 'zh-CN': '首字时间' },
   'streams.tokenSpeed': { en: 'Tokens/s per answer: {figures}', 'zh-CN': '单个回答 token/s：{figures}' },
 
+  'held.title': { en: 'Held connections', 'zh-CN': '保持的连接' },
+  'held.counts': {
+    en: '{opened} opened · at most {mostOpen} open · {lost} lost · {messages} messages',
+    'zh-CN': '建立 {opened} 个 · 最多同时 {mostOpen} 个 · 断开 {lost} 个 · {messages} 条消息',
+  },
+  'held.firstChunk': { en: 'To first message', 'zh-CN': '首条消息时间' },
+  'held.gap': { en: 'Between messages', 'zh-CN': '消息间隔' },
+  'held.parts': { en: 'Held connections by name', 'zh-CN': '各部分保持的连接' },
+  'held.name': { en: 'Name', 'zh-CN': '名称' },
+  'held.mostOpen': { en: 'Most open', 'zh-CN': '最多同时' },
+  'held.lost': { en: 'Lost', 'zh-CN': '断开' },
+  'held.messages': { en: 'Messages', 'zh-CN': '消息' },
+  'held.firstP95': { en: 'First p95', 'zh-CN': '首条 p95' },
+  'held.gapP95': { en: 'Between p95', 'zh-CN': '间隔 p95' },
+
   'metrics.title': { en: 'Metrics', 'zh-CN': '指标' },
   'metrics.metric': { en: 'Metric', 'zh-CN': '指标' },
   'metrics.result': { en: 'Result', 'zh-CN': '结果' },

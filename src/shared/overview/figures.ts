@@ -1,11 +1,11 @@
-import { count, latency, percent, rate, periodOf } from '../format.ts'
+import { count, latency, percent, rate, rateShort, periodOf } from '../format.ts'
 import type { OverviewWords } from '../locales/overview.ts'
 import { failedShare } from '../results/failed-requests.ts'
 import type { RunFacts } from './run-facts.ts'
 import { isBelowTarget } from './verdict.ts'
 
 export interface KeyFigure {
-  key: 'users' | 'transactions' | 'rate' | 'time' | 'errors'
+  key: 'users' | 'held' | 'transactions' | 'rate' | 'time' | 'errors'
   label: string
   value: string
   /** What the value means, or what to compare it with. May be empty. */
@@ -22,13 +22,30 @@ export function keyFigures(facts: RunFacts, words: OverviewWords): KeyFigure[] {
     value: latency(facts.shown.p95),
     note: words('result.p95'),
   }
-  if (users === null) return [targetRate(facts, words), time, errors(facts, words)]
+  if (users === null) return [targetRate(facts, words), ...connections(facts, words), time, errors(facts, words)]
   const note = users.varies ? words('result.peak') : ''
   return [
     { key: 'users', label: words('result.usersLabel'), value: count(users.amount), note },
+    ...connections(facts, words),
     workOfUsers(facts, words),
     time,
     errors(facts, words),
+  ]
+}
+
+/** The held connections: now during a run, otherwise at their peak. The losses are always those of the whole run. */
+function connections({ shown, totals }: RunFacts, words: OverviewWords): KeyFigure[] {
+  if (shown.held === undefined) return []
+  const { open, mostOpen, messagesPerSecond } = shown.held
+  const lost = Math.max(shown.held.lost, totals.held?.lost ?? 0)
+  return [
+    {
+      key: 'held',
+      label: words(mostOpen === undefined ? 'result.openNow' : 'result.mostOpen'),
+      value: count(mostOpen ?? open),
+      note: words('result.heldNote', { lost: count(lost), rate: rateShort(messagesPerSecond) }),
+      ...(lost > 0 && { tone: 'bad' }),
+    },
   ]
 }
 

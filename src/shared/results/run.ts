@@ -211,8 +211,8 @@ export interface RunTotals {
   lagP99: number | null
   inFlight: number
   bytesReceived: number
-  /** Only if users hold connections. `open`: now. */
-  held?: Record<'open' | 'lost' | 'messagesPerSecond', number>
+  /** Only if users hold connections. `open`: now. `mostOpen`: missing for the last seconds of a live run. */
+  held?: { open: number; mostOpen?: number; lost: number; messagesPerSecond: number }
 }
 
 /** How much a node has received of the large files that it lacked, bytes. */

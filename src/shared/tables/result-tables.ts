@@ -11,7 +11,7 @@ import {
   statusTable,
 } from './response-tables.ts'
 import type { Reader, Table, TableSource } from './table.ts'
-import { metricTable, percentileTable, phaseTable, streamTable } from './time-tables.ts'
+import { heldPartTable, metricTable, percentileTable, phaseTable, streamTable } from './time-tables.ts'
 import { serverTimingTable, slowestTable } from './tracing-tables.ts'
 
 /** The tables of a result. Every output has a place for each topic, so a table that is listed here appears in all. */
@@ -21,7 +21,7 @@ export const TABLES = {
   checks: [checkTable],
   errors: [errorTable],
   times: [percentileTable, phaseTable],
-  streams: [streamTable],
+  streams: [streamTable, heldPartTable],
   tracing: [serverTimingTable, slowestTable],
   metrics: [metricTable],
   scenarios: [scenarioTable],

@@ -7,7 +7,7 @@ import { wordsIn, type Words } from '../locales/words.ts'
 import type { Language, Translatable } from '../messages/message.ts'
 import type { RareCounts } from '../results/rare-counts.ts'
 import type { RunView } from '../results/run.ts'
-import type { Distribution, SummaryWithoutPoints } from '../results/summary.ts'
+import type { Distribution, StepResult, SummaryWithoutPoints } from '../results/summary.ts'
 import type { OfStep } from '../results/tracing.ts'
 import type { StatusCounts } from '../results/views/status-shares.ts'
 
@@ -49,6 +49,7 @@ export interface Cell {
 export interface TableSource
   extends StatusCounts, RareCounts, Pick<RunView, 'checks' | 'figures' | 'metrics' | 'stream' | 'tracing'> {
   scenarios?: readonly (StatusCounts & { name: string })[] | undefined
+  steps?: readonly StepResult[]
   /** Both are missing on the screen. */
   summary?: SummaryWithoutPoints
   measuredMs?: number

@@ -9,6 +9,8 @@ const MAX_RUNS = 50
 
 interface RunMetric extends Pick<MetricFamily, 'name' | 'help'> {
   value: (totals: RunTotals) => number | null
+  /** Only runs whose users hold connections have it. */
+  isRare?: true
 }
 
 const seconds = (ms: number | null): number | null => (ms === null ? null : ms / 1000)
@@ -29,6 +31,12 @@ export const RUN_COUNTERS: readonly RunMetric[] = [
     value: ({ dropped }) => dropped,
   },
   { name: 'received_bytes_total', help: 'Bytes received.', value: ({ bytesReceived }) => bytesReceived },
+  {
+    name: 'connections_lost_total',
+    help: 'Held connections that were lost.',
+    value: ({ held }) => held?.lost ?? null,
+    isRare: true,
+  },
 ]
 
 /** Values of the last 5 s. */
@@ -43,6 +51,18 @@ export const RUN_GAUGES: readonly RunMetric[] = [
     name: 'schedule_lag_p99_seconds',
     help: 'Time from the planned to the actual send, p99, last 5 s.',
     value: ({ lagP99 }) => seconds(lagP99),
+  },
+  {
+    name: 'connections_open',
+    help: 'Held connections that are open.',
+    value: ({ held }) => held?.open ?? null,
+    isRare: true,
+  },
+  {
+    name: 'message_rate',
+    help: 'Messages per second on held connections, last 5 s.',
+    value: ({ held }) => held?.messagesPerSecond ?? null,
+    isRare: true,
   },
 ]
 
@@ -72,9 +92,10 @@ export async function readRunMetrics(api: Pick<Api, 'app.capabilities' | 'run.li
 /** Returns counters for all given runs, and gauges for the runs that are still in progress. */
 export function runMetrics(views: readonly RunView[], version: string): MetricFamily[] {
   const live = views.filter(({ run }) => run.endedAt === null)
+  const isShown = ({ isRare }: RunMetric): boolean => !isRare || views.some(({ recent }) => recent.held)
   return [
     { name: 'info', type: 'gauge', help: 'Version of this server.', values: [{ labels: { version }, value: 1 }] },
-    ...RUN_COUNTERS.map(({ name, help, value }): MetricFamily => ({
+    ...RUN_COUNTERS.filter(isShown).map(({ name, help, value }): MetricFamily => ({
       name,
       help,
       type: 'counter',
@@ -86,7 +107,7 @@ export function runMetrics(views: readonly RunView[], version: string): MetricFa
       help: 'Iterations that have started, but not ended.',
       values: live.map((view) => ({ labels: labelsOf(view), value: view.totals.inFlight })),
     },
-    ...RUN_GAUGES.map(({ name, help, value }): MetricFamily => ({
+    ...RUN_GAUGES.filter(isShown).map(({ name, help, value }): MetricFamily => ({
       name,
       help,
       type: 'gauge',

@@ -2,7 +2,7 @@ import { translate } from '../../../shared/locales/translate.ts'
 import type { Language, MessageData } from '../../../shared/messages/message.ts'
 import type { Notice } from '../../../shared/contract/contract.ts'
 import { explanationOf, errorReason } from '../../../shared/errors.ts'
-import { count, elapsed, latency, percent, rate, type RatePeriod } from '../../../shared/format.ts'
+import { count, elapsed, latency, percent, rate, rateShort, type RatePeriod } from '../../../shared/format.ts'
 import { shareOfTarget } from '../../../shared/results/counting/iterations.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import { thresholdValue } from '../../../shared/results/views/labels.ts'
@@ -16,13 +16,14 @@ import { rateUnit } from '../../../shared/task/steps/steps.ts'
 import { KeyReader } from './keys.ts'
 import { LiveArea } from './live-area.ts'
 import { LABEL_WIDTH, liveScenarioLines, STATE_MARKS, STATE_STYLES } from './scenario-rows.ts'
-import { fit, fitName, pad, painter, progressBar, sparkline } from './terminal.ts'
+import { fit, fitName, pad, painter, progressBar } from './terminal.ts'
 import { causeOf, eventLine, isPrinted, words } from './words.ts'
 import { unitOfView } from '../../../shared/results/views/rate-units.ts'
 import { periodIn } from '../../../shared/task/load/rate-text.ts'
 import { loadSettingsOf } from '../../../shared/results/views/load-settings.ts'
 import { readWantedLoad } from '../input/wanted-load.ts'
 import type { WantedLoad } from '../../../shared/task/schema/load-change.ts'
+import { sparkline } from '../../../shared/charts/sparkline.ts'
 import { plannedUsersAt } from '../../../shared/charts/plan-line.ts'
 import { endedScenarios, plannedUsers } from '../../../shared/results/views/planned-users.ts'
 import { failedShare } from '../../../shared/results/failed-requests.ts'
@@ -155,6 +156,7 @@ export class LiveView {
         20,
       )}`,
       ` ${label(word('service'))}p50 ${latency(recent.serviceP50)}  p99 ${latency(recent.serviceP99)}`,
+      ...this.#heldLines(view, label),
       fit(
         ` ${label(word('errors'))}${errorShares(recent, word)}  ${count(view.totals.failed)}   ${groups}`,
         this.#columns() + 8,
@@ -173,6 +175,23 @@ export class LiveView {
             ` ${paint('dim', fit(eventLine(event, this.#options.language, this.#period), this.#columns() - 2))}`,
         ),
       paint('dim', ` ${this.#prompt(view)}`),
+    ]
+  }
+
+  /** The losses and the times are those of the whole run. */
+  #heldLines({ recent, totals, stream }: RunView, label: (text: string) => string): string[] {
+    if (recent.held === undefined) return []
+    const word = words(this.#options.language)
+    const line = (name: 'held' | 'messages', text: string, figure: 'open' | 'messages'): string => {
+      const values = this.#points.map(({ held }) => held?.[figure] ?? 0)
+      return ` ${label(word(name))}${pad(text, 44)} ${sparkline(values, 20)}`
+    }
+    const { open, lost, messagesPerSecond } = recent.held
+    const counts = { open: count(open), lost: count(Math.max(lost, totals.held?.lost ?? 0)) }
+    const times = { first: latency(stream?.firstChunk.p95 ?? null), gap: latency(stream?.gap.p95 ?? null) }
+    return [
+      line('held', word('openAndLost', counts), 'open'),
+      line('messages', `${rateShort(messagesPerSecond)}/s  ${word('messageTimes', times)}`, 'messages'),
     ]
   }
 

@@ -33,11 +33,12 @@ export function sendMetrics(address: string, settings: Omit<Collector, 'address'
     readers: [new PeriodicExportingMetricReader({ exporter, exportIntervalMillis: intervalMs })],
   })
   const meter = provider.getMeter('stampede', VERSION)
-  for (const { name, help, value } of RUN_COUNTERS)
+  for (const { name, help, value, isRare } of RUN_COUNTERS)
     meter
       .createObservableCounter(`${prefix}stampede.${name.replace(/_total$/, '')}`, { description: help })
       .addCallback((result) => {
-        for (const view of views.values()) result.observe(value(view.totals) ?? 0, labelsOf(view))
+        for (const view of views.values())
+          if (!isRare || value(view.totals) !== null) result.observe(value(view.totals) ?? 0, labelsOf(view))
       })
   const gauge = (
     name: string,

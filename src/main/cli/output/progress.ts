@@ -1,7 +1,7 @@
 import { translate } from '../../../shared/locales/translate.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import type { Notice } from '../../../shared/contract/contract.ts'
-import { elapsed, latency, percent, rate, type ShownUnit } from '../../../shared/format.ts'
+import { count, elapsed, latency, percent, rate, rateShort, type ShownUnit } from '../../../shared/format.ts'
 import type { RunTotals, RunView } from '../../../shared/results/run.ts'
 import type { Point, RunEvent } from '../../../shared/results/summary.ts'
 import type { LiveViewActions } from './live-view.ts'
@@ -92,6 +92,7 @@ export function plainLines(view: RunView, point: Pick<Point, 'atMs' | 'warmup'>)
  * If an iteration has several requests, the rate is written as `30/30 iter/s 90 req/s`.
  */
 function plainLine(atMs: number, state: string, recent: RunTotals, unit: ShownUnit): string {
+  const { held } = recent
   const goal = recent.targetRate === null ? '' : `/${rate(recent.targetRate, unit).replace(/ .*$/, '')}`
   return [
     elapsed(atMs),
@@ -102,5 +103,6 @@ function plainLine(atMs: number, state: string, recent: RunTotals, unit: ShownUn
     `p99 ${latency(recent.p99)}`,
     `err ${percent(recent.errorRate)}`,
     `lag p99 ${latency(recent.lagP99)}`,
+    ...(held ? [`open ${count(held.open)} lost ${count(held.lost)} msg ${rateShort(held.messagesPerSecond)}/s`] : []),
   ].join(' ')
 }

@@ -28,6 +28,8 @@ const LAYOUTS: Record<string, Layout> = {
   'scenario-codes': { label: '', widths: [12], list: 'lines' },
   phases: { label: 'phases', widths: [12] },
   streams: { label: 'stream', widths: [22], list: 'block' },
+  held: { label: 'connections', widths: [22], list: 'block' },
+  'held-parts': { label: '', widths: [12] },
   scenarios: { label: 'scenarios', widths: [12] },
   metrics: { label: 'metrics', widths: [12], list: 'block' },
   'server-timing': { label: 'serverTiming', corner: 'Server-Timing', widths: [12, 12, 9, 9, 9, 9] },

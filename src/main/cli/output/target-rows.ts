@@ -11,7 +11,8 @@ import { kneeText, curveLoadText, throughputText } from '../../../shared/results
 import { seriesFigures } from '../../../shared/results/views/series-figures.ts'
 import { meanAndMax, seriesRows } from '../../report/page/series-rows.ts'
 import { seriesValue } from '../../../shared/results/views/series-text.ts'
-import { displayWidth, fitName, pad, sparkline, visible, type painter } from './terminal.ts'
+import { sparkline } from '../../../shared/charts/sparkline.ts'
+import { displayWidth, fitName, pad, visible, type painter } from './terminal.ts'
 import { heldText } from '../../../shared/results/views/held-text.ts'
 import { runText } from '../../../shared/locales/run.ts'
 

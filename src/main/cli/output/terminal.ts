@@ -7,15 +7,6 @@ export function painter(stream: NodeJS.WriteStream, wanted: boolean): (style: St
   return (style, text) => (wanted ? styleText(style, text, { stream, validateStream: true }) : text)
 }
 
-const BARS = '▁▂▃▄▅▆▇█'
-
-/** One character for each of the last `width` values, scaled from 0 to the largest. A missing value is a space. */
-export function sparkline(values: readonly (number | null)[], width: number): string {
-  const shown = values.slice(-width)
-  const top = Math.max(...shown.map((value) => value ?? 0), Number.MIN_VALUE)
-  return shown.map((value) => (value === null ? ' ' : BARS[Math.min(7, Math.floor((value / top) * 7.999))])).join('')
-}
-
 /** `━━━━━━───` of the given width. The bar is empty if the total is unknown. */
 export function progressBar(done: number, whole: number | null, width: number): string {
   const filled = whole === null || whole <= 0 ? 0 : Math.round(Math.min(1, done / whole) * width)

@@ -9,7 +9,7 @@ import {
   type MeanCounts,
   type SecondCounts,
 } from '../../../shared/results/counting/second-counts.ts'
-import type { ErrorGroup, Point, ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
+import type { ErrorGroup, HeldPoint, Point, ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
 import { loadInResults, type ReachedLoad } from '../../../shared/overview/load.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { packStepSeries, type StepSeries } from './step-series.ts'
@@ -202,6 +202,8 @@ interface PackedSeconds {
    * difference from `handled`, which is mostly 0.
    */
   means?: Record<keyof MeanCounts, number[]>
+  /** Only if users hold connections. */
+  held?: Record<keyof HeldPoint, number[]>
   /** For each point: the first non-empty bin of `heat.ts`, then the count of each bin from there on. */
   heat: number[][]
   /** The errors of each point, as pairs: the index of an error group of the run, and its count. */
@@ -236,6 +238,7 @@ function packSeconds(points: readonly Point[], errors: readonly ErrorGroup[]): P
     figures,
     ...(spanMs === 1000 ? {} : { counts: { responses: differences(responsesIn), handled: differences(handledIn) } }),
     ...(spanMs === 1000 ? {} : { means: packMeans(points, spanMs) }),
+    ...(points.some(({ held }) => held) && { held: heldBy((name) => joined.map(({ held }) => held?.[name] ?? 0)) }),
     heat: joined.map(({ heat }) => packHeat(heat)),
     errors: joined.map((point) => point.errors.flatMap((error) => [indexes.get(errorKey(error)) ?? -1, error.count])),
     ...(moreErrors.length > 0 && { moreErrors }),
@@ -256,6 +259,7 @@ function unpackSeconds(packed: PackedSeconds, errors: readonly ErrorName[]): Poi
       Pick<Point, 'p50'>),
     ...unpackCounts(packed, index),
     ...unpackMeans(packed, index),
+    ...(packed.held && { held: heldBy((name) => packed.held?.[name][index] ?? 0) }),
     atMs,
     warmup: index < packed.warmup,
     heat: unpackHeat(packed.heat[index] ?? []),
@@ -317,12 +321,32 @@ function joinHalf(
     atMs,
     responses: extreme(group.map(responsesIn), highest) ?? 0,
     handled: extreme(group.map(handledIn), highest) ?? 0,
+    ...(group.some(({ held }) => held) && { held: joinedHeld(half, group, highest) }),
     heat: [...sumHeat(half)].sort(([a], [b]) => a - b).flat(),
     errors: half.flatMap(({ errors }) => errors),
     statuses: sumStatuses(half.map(({ statuses }) => statuses)),
     problems: [...new Set(half.flatMap(({ problems }) => problems))],
     nodes: [],
   }
+}
+
+/** Losses are added up, like errors. */
+function joinedHeld(half: readonly Point[], group: readonly Point[], highest: boolean): HeldPoint {
+  const lost = half.reduce((all, { held }) => all + (held?.lost ?? 0), 0)
+  return {
+    ...heldBy(
+      (name) =>
+        extreme(
+          group.map(({ held }) => held?.[name] ?? 0),
+          highest,
+        ) ?? 0,
+    ),
+    lost,
+  }
+}
+
+function heldBy<T>(valueOf: (name: keyof HeldPoint) => T): Record<keyof HeldPoint, T> {
+  return { open: valueOf('open'), lost: valueOf('lost'), messages: valueOf('messages') }
 }
 
 function peakOf(points: readonly Point[]): number {

@@ -1,6 +1,6 @@
 import { errorKey } from '../../../shared/results/counting/error-groups.ts'
 import type { HealthKind } from '../../../shared/results/sample.ts'
-import type { ChartPoint, StepPoint } from '../../../shared/results/summary.ts'
+import type { ChartPoint, HeldPoint, StepPoint } from '../../../shared/results/summary.ts'
 import type { MonitoredPoint } from '../../../shared/results/views/monitored.ts'
 import { responsesIn } from '../../../shared/results/counting/second-counts.ts'
 
@@ -57,6 +57,7 @@ class Block {
   readonly problems: HealthKind[][]
   readonly heat: NumberLists
   readonly monitored: SeriesBlock
+  readonly held: HeldBlock
   readonly #errors: NumberLists
   readonly #groups: Omit<Errors[number], 'count'>[] = []
 
@@ -76,6 +77,7 @@ class Block {
       : []
     this.heat = new NumberLists(points.map(({ heat }) => heat))
     this.monitored = new SeriesBlock(points)
+    this.held = new HeldBlock(points)
     const indexes = new Map<string, number>()
     this.#errors = new NumberLists(
       points.map(({ errors }) => errors.flatMap(({ count, ...group }) => [this.#indexOf(group, indexes), count])),
@@ -117,20 +119,39 @@ class Columns<Name extends string> {
   }
 }
 
+/** Takes no room in a run without held connections. */
+class HeldBlock {
+  readonly #figures: Columns<keyof HeldPoint> | null
+
+  constructor(seconds: readonly (Pick<ChartPoint, 'held'> | undefined)[]) {
+    const rows = seconds.map((second) => second?.held)
+    this.#figures = rows.some((row) => row !== undefined) ? new Columns(['open', 'lost', 'messages'], rows) : null
+  }
+
+  at(index: number): HeldPoint | undefined {
+    const of = (name: keyof HeldPoint): number | null => this.#figures?.at(name, index) ?? null
+    const open = of('open')
+    return open === null ? undefined : { open, lost: of('lost')!, messages: of('messages')! }
+  }
+}
+
 /** The results of one step for each second. Null for a second without results. */
 class StepBlock {
   readonly #figures: Columns<(typeof STEP_FIGURES)[number]>
   readonly #heat: NumberLists
+  readonly #held: HeldBlock
 
   constructor(seconds: readonly (StepPoint | undefined)[]) {
     this.#figures = new Columns(STEP_FIGURES, seconds)
     this.#heat = new NumberLists(seconds.map((second) => second?.heat ?? []))
+    this.#held = new HeldBlock(seconds)
   }
 
   at(index: number): StepPoint | null {
     const completed = this.#figures.at('completed', index)
     if (completed === null) return null
     const of = (name: (typeof STEP_FIGURES)[number]): number | null => this.#figures.at(name, index)
+    const held = this.#held.at(index)
     return {
       completed,
       failed: of('failed') ?? 0,
@@ -142,6 +163,7 @@ class StepBlock {
       max: of('max'),
       serviceP99: of('serviceP99'),
       ...(of('inFlight') !== null && { inFlight: of('inFlight')! }),
+      ...(held && { held }),
       heat: this.#heat.at(index),
     }
   }
@@ -266,6 +288,9 @@ class PackedSecond implements ChartPoint, MonitoredPoint {
   }
   get errors(): Errors {
     return this.#block.errorsOf(this.#index)
+  }
+  get held(): HeldPoint | undefined {
+    return this.#block.held.at(this.#index)
   }
   get moreSteps(): string | undefined {
     return this.#block.moreSteps[this.#index]

@@ -80,7 +80,7 @@ import { ShownRates, type RunRates } from './shown-rates.ts'
 import { recentFailures, type RecentFailures } from './recent-failures.ts'
 import { absencesAfter, NO_ABSENCES, type Absences } from './absent-users.ts'
 import { hasFailedUnsent } from './unsent-run.ts'
-import { heldOfRun } from './held-points.ts'
+import { heldOfRun, noneHeldNow } from './held-points.ts'
 import { OpenConnections, type SavedConnections } from './open-connections.ts'
 import { failureRate } from '../failed-requests.ts'
 
@@ -364,7 +364,8 @@ export class RunAggregate implements MeasuredRun {
   /** Results of the last 5 closed seconds, including the warm-up; after the end, those of the whole run. */
   recent(): RunTotals {
     if (this.#endedAtMs !== null || this.#recent.length === 0) return this.totals()
-    return this.#shown.recent(recentTotals(this.#recent, this.#load.model === 'open', this.recentFailures()))
+    const recent = recentTotals(this.#recent, this.#load.model === 'open', this.recentFailures())
+    return { ...noneHeldNow(this.#total), ...this.#shown.recent(recent) }
   }
 
   /** The failures of the last 5 closed seconds, as far as they are after `fromMs`. */

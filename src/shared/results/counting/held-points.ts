@@ -2,6 +2,7 @@ import { roundedRate } from '../../format.ts'
 import type { RunTotals } from '../run.ts'
 import type { Tally } from '../sample.ts'
 import type { HeldPoint, Point, StreamResult } from '../summary.ts'
+import type { TallyTotal } from './tally-total.ts'
 
 /** The held connections of one tally; undefined if it has none. */
 export function heldIn({ stream }: Tally): HeldPoint | undefined {
@@ -23,9 +24,14 @@ export function heldOfSeconds(points: readonly Pick<Point, 'held'>[]): Pick<RunT
   return { held: { open, lost: held.lost, messagesPerSecond: roundedRate(held.messages / points.length) } }
 }
 
+/** For seconds without any in a run that has had some, so that it does not stop showing them when all are lost. */
+export function noneHeldNow({ stream }: Pick<TallyTotal, 'stream'>): Pick<RunTotals, 'held'> {
+  return stream?.held ? { held: { open: 0, lost: 0, messagesPerSecond: 0 } } : {}
+}
+
 /** The held connections of a whole run. @param last its latest second, while it is going on. */
 export function heldOfRun(stream: StreamResult | null | undefined, last?: Point): Pick<RunTotals, 'held'> {
   if (stream?.held === undefined) return {}
-  const { lost, messagesPerSecond } = stream.held
-  return { held: { open: last?.held?.open ?? 0, lost, messagesPerSecond } }
+  const { mostOpen, lost, messagesPerSecond } = stream.held
+  return { held: { open: last?.held?.open ?? 0, mostOpen, lost, messagesPerSecond } }
 }

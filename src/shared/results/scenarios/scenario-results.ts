@@ -45,7 +45,7 @@ import { logFrom, mergeLogs, type WithLog } from '../run-log.ts'
 import { mergeServers, type WithServers } from '../../environments/reached-servers.ts'
 import { ShownRates, type RunRates } from '../counting/shown-rates.ts'
 import { hasSentNothing } from '../counting/unsent-run.ts'
-import { heldOfRun } from '../counting/held-points.ts'
+import { heldOfRun, noneHeldNow } from '../counting/held-points.ts'
 import { OpenConnections, type SavedConnections } from '../counting/open-connections.ts'
 import { sumOfFailures } from '../counting/recent-failures.ts'
 
@@ -247,7 +247,8 @@ export class ScenarioResults implements MeasuredRun {
   recent(): RunTotals {
     if (this.ended || this.#recent.length === 0) return this.totals()
     const failures = this.#all((aggregate) => aggregate.recentFailures(this.atMs - RECENT_SECONDS * 1000))
-    return this.#shown.recent(recentTotals(this.#recent, this.#hasTarget, sumOfFailures(failures)))
+    const recent = recentTotals(this.#recent, this.#hasTarget, sumOfFailures(failures))
+    return { ...noneHeldNow(this.#total.total), ...this.#shown.recent(recent) }
   }
 
   /** Iterations that waited for a connection at the end of the last closed second. */

@@ -1,6 +1,8 @@
 import { roundedRate, type RatePeriod } from '../../format.ts'
 import { answeredInAll } from '../counting/answers.ts'
 import { ErrorGroups } from '../counting/error-groups.ts'
+import { heldOfSeconds } from '../counting/held-points.ts'
+import type { RunTotals } from '../run.ts'
 import type { ChartPoint, ErrorGroup } from '../summary.ts'
 import { failureRate } from '../failed-requests.ts'
 import { mergedTimes } from './merged-times.ts'
@@ -8,7 +10,7 @@ import { mergedTimes } from './merged-times.ts'
 const SECOND_MS = 1000
 
 /** Results of a selected part of a run, from the points of the charts. Counts are exact, percentiles may be estimates. */
-export interface Stretch {
+export interface Stretch extends Pick<RunTotals, 'held'> {
   /** Start of the first and end of the last second, in ms since the start of the run. */
   fromMs: number
   toMs: number
@@ -45,7 +47,10 @@ export function stretchOf(points: readonly ChartPoint[], period?: RatePeriod): S
   const sum = (of: (point: ChartPoint) => number): number => points.reduce((total, point) => total + of(point), 0)
   const [completed, failed] = [sum((point) => point.completed), sum((point) => point.failed)]
   const { p50, p90, p95, p99, max, serviceP99, lagP99 } = mergedTimes(points)
+  const { held } = heldOfSeconds(points)
+  const mostOpen = points.reduce((most, point) => Math.max(most, point.held?.open ?? 0), 0)
   return {
+    ...(held && { held: { ...held, mostOpen } }),
     fromMs: first.atMs - SECOND_MS,
     toMs: last.atMs,
     exact: points.length === 1,

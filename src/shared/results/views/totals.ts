@@ -13,7 +13,6 @@ export function totalsOfSummary(summary: SummaryWithoutPoints | ScenarioSummary,
         ...totalsOf(summary),
         requestRate: roundedRate(requestRateOf(summary)),
         endedRequests: endedRequestsOf(summary),
-        ...heldOfRun(summary.stream),
       }
 }
 
@@ -24,6 +23,7 @@ function totalsOf({
   serviceTime,
   scheduleLag,
   bytes,
+  stream,
 }: SummaryWithoutPoints | ScenarioSummary): RunTotals {
   return {
     targetRate: rate.target,
@@ -46,5 +46,6 @@ function totalsOf({
     lagP99: scheduleLag.p99,
     inFlight: 0,
     bytesReceived: bytes.received,
+    ...heldOfRun(stream),
   }
 }

@@ -24,7 +24,8 @@ const shown = computed(() =>
 /** What a figure covers, unless that is the whole run. */
 function spanOf({ key }: KeyFigure): string | undefined {
   if (stretch.value !== null) return `${elapsed(stretch.value.fromMs)} – ${elapsed(stretch.value.toMs)}`
-  if (props.view.run.endedAt !== null || key === 'users' || key === 'transactions') return scenario.value?.name
+  if (props.view.run.endedAt !== null || key === 'users' || key === 'transactions' || key === 'held')
+    return scenario.value?.name
   const { rateSeconds } = props.view.recent
   return key === 'rate' && rateSeconds !== undefined
     ? t('tile.last', { time: formatDuration(rateSeconds * 1000) })
@@ -43,7 +44,7 @@ function stretchFigures(
 ): KeyFigure[] {
   const facts = factsOfView(view)
   const { fromMs, toMs, targetRate } = stretch
-  const { endedRequests, ...totals } = facts.totals
+  const { endedRequests, held: _, ...totals } = facts.totals
   const shown = { ...totals, ...stretch, planned: (targetRate * (toMs - fromMs)) / 1000 }
   const instants = [fromMs, toMs - 1, ...users.map(([ms]) => ms).filter((ms) => ms > fromMs && ms < toMs)]
   const amounts = users.length === 0 ? [] : instants.map((ms) => plannedUsersAt(users, ms))
@@ -51,7 +52,7 @@ function stretchFigures(
     users: amounts.length === 0 ? null : { amount: Math.max(...amounts), varies: new Set(amounts).size > 1 },
     rate: facts.load.rate,
   }
-  return keyFigures({ ...facts, shown, load, steps: [] }, words).map((figure) => {
+  return keyFigures({ ...facts, totals, shown, load, steps: [] }, words).map((figure) => {
     if (figure.key === 'time' && !stretch.exact) return { ...figure, value: latencyAbout(stretch.p95) }
     return figure.key === 'errors' && endedRequests ? { ...figure, label: words('tile.failedIterations') } : figure
   })
