@@ -24,6 +24,10 @@ import { findsServers } from '../../../shared/task/steps/followed-links.ts'
 import { loopData } from '../../../shared/task/steps/loop-rows.ts'
 import type { Rows } from '../request/variables.ts'
 import type { FlowWaits } from './flow-waits.ts'
+import { holdsConnections } from '../../../shared/task/steps/hold.ts'
+import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
+import type { HoldParts, Holds } from './holds.ts'
+import type { SocketLaneParts, SocketLanes } from './socket-lane.ts'
 
 /** The compiled steps of a task, and the builder of their requests. */
 export interface PreparedSteps {
@@ -53,6 +57,8 @@ export interface IterationLaneSettings {
   code?: CreateCode | undefined
   /** Required for `put`, `take`, `pauseUntil` and `rateLimit`. Without it, code has no queues. */
   waits?: FlowWaits | undefined
+  /** For a task whose users hold connections. */
+  holding?: Partial<Pick<HoldParts, 'seed' | 'counter' | 'longestWaitMs'>>
 }
 
 /** Throws AppError `bad-input` like {@link compileSteps}. */
@@ -93,12 +99,14 @@ export async function createIterationLane(
     sink,
     code,
     waits,
+    holding,
   }: IterationLaneSettings,
 ): Promise<IterationLane> {
   const compiled = { ...prepared, maxBodyBytes: Math.max(prepared.maxBodyBytes, minBodyBytes) }
   const pooled = compiled.steps.filter(({ request }) => request.message === null)
   const targets = dividesConnections ? new Set(pooled.map(({ request }) => stepTarget(request))).size : 1
-  const maxAtOnce = (step: number): number => (lanes[step] === 'http2' ? Infinity : MAX_AT_ONCE)
+  const maxAtOnce = (step: number): number =>
+    lanes[step] === 'http2' || lanes[step] === 'grpc' ? Infinity : MAX_AT_ONCE
   const files = filesAtOnce(compiled)
   // A user opens only what it needs. A limit for all would make users share connections while others are leaving.
   const perUser = connectionScope === 'shared' ? Math.max(files, maxParallel(compiled, maxAtOnce)) : Infinity
@@ -106,9 +114,8 @@ export async function createIterationLane(
   if (connectionScope !== 'shared') toSteps.connectionsOf = (slot) => iterations[slot]!.user.connections
   if (code !== undefined) toSteps.executesCode = true
   const toRedirects = withGuard(toSteps, guardOfRedirects(spec, options, code))
-  const sockets = lanes.includes('websocket')
-    ? (await import('./socket-lane.ts')).socketLanes({ specs, requests, iterations })
-    : null
+  const holds = await holdsOf({ spec, steps: compiled.steps, iterations, sink, seed: 0, ...holding })
+  const sockets = lanes.includes('websocket') ? await socketsOf({ specs, requests, iterations, holds: holds! }) : null
   const creators = await Promise.all(
     lanes.map(async (name) => (name === 'websocket' ? sockets!.create : loadLane(name))),
   )
@@ -130,6 +137,7 @@ export async function createIterationLane(
     createCode: code && ((send) => code({ spec, compiled, requests, sink, send, waits })),
     waits,
     links: findsServers(spec) ? requests : undefined,
+    holds,
     closeSockets: sockets?.iterationEnded,
     decoder: new ContentDecoder(compiled.maxBodyBytes),
     createLane: (request, laneSink, step, isRedirect) =>
@@ -138,6 +146,16 @@ export async function createIterationLane(
       files: { createLane: (request, laneSink) => create(createGuarded!, request, toFiles, laneSink) },
     }),
   })
+}
+
+async function socketsOf(parts: SocketLaneParts): Promise<SocketLanes> {
+  return (await import('./socket-lane.ts')).socketLanes(parts)
+}
+
+/** Few tasks hold connections, so the code for it is loaded on demand. */
+async function holdsOf(parts: Omit<HoldParts, 'timers'>): Promise<Holds | undefined> {
+  if (!holdsConnections(parts.spec)) return undefined
+  return new (await import('./holds.ts')).Holds({ ...parts, timers: SYSTEM_TIMERS })
 }
 
 /** @param withLogin creates the lanes of requests that have a login, instead of `usual`. */

@@ -25,6 +25,7 @@ import { LeavingUsers, type LeaveSteps } from './leaving-users.ts'
 import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { WAITING } from './flow-instructions.ts'
 import type { FlowWaits } from './flow-waits.ts'
+import type { Holds, Pauses } from './holds.ts'
 
 /**
  * Limits for all steps together. They may change, so they are read on each use. `maxBodyBytes` is left out because the
@@ -69,6 +70,7 @@ export interface IterationLaneParts {
   /** Only for a task with code. */
   createCode?: ((send: LaneOfCode['send']) => CodeOfLane) | undefined
   waits?: FlowWaits | undefined
+  holds?: Holds | undefined
   timers?: Timers
   /** Closes the WebSockets of an iteration that has ended or was cancelled. */
   closeSockets?: ((slot: number) => void) | undefined
@@ -81,6 +83,7 @@ export interface IterationLaneParts {
  */
 export class IterationLane implements Lane {
   readonly users: UserPool<VirtualUser>
+  readonly holds: Holds | undefined
   readonly #parts: IterationLaneParts
   readonly #laneSink: LaneSink
   /** One per step with a fixed server; several steps may share a lane. */
@@ -123,6 +126,8 @@ export class IterationLane implements Lane {
       giveUp: (iteration) => this.#giveUp(iteration),
       cutOff: (now) => this.#cutOff(now),
     })
+    this.holds = parts.holds
+    this.holds?.attach({ users: this.users, busyUsers: () => this.#active + this.#pausing })
     this.#responses = new StepResponses(parts, this.#loader, this.#code)
     this.#laneSink = parts.options.watch?.(this.#createLaneSink(), parts) ?? this.#createLaneSink()
     this.#stepLanes = parts.compiled.steps.map(({ request }, step) =>
@@ -187,6 +192,7 @@ export class IterationLane implements Lane {
     for (const lane of this.#lanes.values()) lane.tick(now)
     closeSurplus(this.#lanes, this.#stepLanes)
     this.#thinking.sweep(now)
+    this.holds?.tick(now)
     if (this.#leaving === null) return
     if (this.users.hasMoved) {
       this.#thinking.wakeEarly((slot) => this.users.mustStop(this.#parts.iterations[slot]!.user, now), now)
@@ -204,6 +210,7 @@ export class IterationLane implements Lane {
   close(): void {
     this.#closed = true
     this.#parts.waits?.endSkippedTurns()
+    this.holds?.close()
     this.users.close()
     this.#code?.close()
     for (const lane of this.#lanes.values()) lane.close()
@@ -278,12 +285,13 @@ export class IterationLane implements Lane {
       ...(this.#loader === null ? {} : { wantsBody: (slot) => iterations[slot]!.file?.canLoad !== false }),
       sent: (_, sentAt, bytes, slot) => reportSent(sink, iterations[slot]!, sentAt, bytes),
       ...streamSinkOf(sink, iterations),
+      holderFor: (slot) => this.holds?.holderFor(iterations[slot]!),
       detailsOf: (slot) => iterations[slot]!.details,
       resent: (_, bytes, slot, challenge) => sink.resent?.(iterations[slot]!, bytes, challenge),
-      done: (_, __, headAt, now, status, bytes, head, body, slot) => {
+      done: (_, __, headAt, now, status, bytes, head, body, slot, grpc) => {
         const iteration = iterations[slot]!
         this.#over.push(iteration)
-        this.#responses.read(iteration, { headAt, now, status, bytes, head, body })
+        this.#responses.read(iteration, { headAt, now, status, bytes, head, body, grpc })
       },
       failed: (_, __, ___, kind, message, bytes, slot) => this.#failed(iterations[slot]!, kind, message, bytes),
       cancelled: (_, __, slot) => this.#cancelOrDrop(iterations[slot]!),
@@ -326,6 +334,7 @@ export class IterationLane implements Lane {
     if (relogin?.replacesStep(iteration, now) === true) return this.#start(iteration, dueAt, now)
     relogin?.beforeStep(iteration, now)
     iteration.beginStep(dueAt)
+    this.holds?.beforeStep(iteration)
     const group = program?.groups[iteration.step - steps.length]
     if (group !== undefined) {
       const { maxAtOnce = () => Infinity } = this.#parts
@@ -436,10 +445,17 @@ export class IterationLane implements Lane {
   /** Starts a later step, or cancels the iteration if sending is no longer allowed. */
   #startNext(iteration: Iteration, dueAt: number, now: number): void {
     if (this.#mustStop(iteration, now)) this.#cancelOrDrop(iteration)
+    else if (iteration.lossStops !== false) this.#stopForLoss(iteration, now)
     else if (this.#isCutOff && !iteration.isLeaving) this.#giveUp(iteration)
     // Pauses end early when users leave, but a server has asked for this one.
     else if (dueAt < (iteration.attempts?.dueAt ?? 0)) this.#thinking.add(iteration.slot, iteration.attempts!.dueAt)
     else this.#start(iteration, dueAt, now)
+  }
+
+  /** The connection was lost in a pause. The user also waits out that of the step that is left out. */
+  #stopForLoss(iteration: Iteration, now: number): void {
+    const thinkMs = this.#parts.compiled.steps[iteration.step]?.thinkMs(iteration.seedNumber) ?? 0
+    this.#continue(iteration, thinkMs, iteration.lossStops, now)
   }
 
   #cutOff(now: number): void {
@@ -536,7 +552,15 @@ export class IterationLane implements Lane {
     if (failure !== null && step.failsIteration) (whole ?? iteration).fail(failure, iteration.stepDueAt)
     if (whole !== null) whole.parallel!.longestMs = Math.max(whole.parallel!.longestMs, tookMs)
     // What follows is due when the code has ended.
-    this.#afterStep(iteration, pauseMs, stops, this.#code === null ? now : performance.now())
+    const endedAt = this.#code === null ? now : performance.now()
+    if (this.holds === undefined || stops || iteration.isRefused) this.#afterStep(iteration, pauseMs, stops, endedAt)
+    else this.#hold(this.holds, iteration, pauseMs, endedAt)
+  }
+
+  #hold(holds: Holds, iteration: Iteration, pauseMs: number, now: number): void {
+    const goOn = (at: number): void => this.#afterStep(iteration, pauseMs, false, at)
+    if (holds.afterStep(iteration, now, goOn)) this.#parts.sink.idle(now)
+    else goOn(now)
   }
 
   #afterStep(iteration: Iteration, pauseMs: number, stops: Stop, now: number): void {
@@ -560,10 +584,11 @@ export class IterationLane implements Lane {
 
   /**
    * Continues after a step or a group of parallel steps.
-   * @param stops whether a failed step ends the iteration.
+   * @param stepStops whether a failed step ends the iteration.
    */
-  #continue(iteration: Iteration, pauseMs: number, stops: Stop, now: number, dueAt = now): void {
+  #continue(iteration: Iteration, pauseMs: number, stepStops: Stop, now: number, dueAt = now): void {
     const { compiled, sink } = this.#parts
+    const stops = stepStops || iteration.lossStops
     if (iteration.isLeaving) return this.#leaving!.continue(iteration, stops !== false, now)
     iteration.beginPause(dueAt, stops === 'at-once' ? 0 : pauseMs)
     const chosen = this.#code?.next(iteration)
@@ -580,19 +605,37 @@ export class IterationLane implements Lane {
   }
 
   #end(iteration: Iteration, now: number, thinkMs: number, stops: Stop = false): void {
-    const { sink, pausesUsers, compiled } = this.#parts
+    const { pausesUsers, compiled } = this.#parts
     const endsEarly = pausesUsers && stops !== 'at-once' && (stops || iteration.loopFailure !== null)
     const skippedMs = endsEarly ? (compiled.skippedPauses?.(iteration) ?? 0) : 0
     iteration.skippedTurns = endsEarly ? compiled.skippedTurns?.(iteration) : undefined
-    const hasTurns = (iteration.skippedTurns?.length ?? 0) > 0
     // Users who only execute code must not keep the thread busy.
     const leastMs = this.#code !== null && iteration.sentAt === 0 ? 1 : 0
     const pauseMs = Math.max(leastMs, thinkMs + skippedMs, compiled.pacing?.(iteration, now, thinkMs) ?? 0)
-    sink.ended(iteration, now, stops !== false)
+    if (this.holds === undefined || !pausesUsers) return this.#finish(iteration, now, now, pauseMs, stops)
+    this.#linger(this.holds, iteration, now, { thinkMs, pauseMs }, stops)
+  }
+
+  /** Ends the iteration of a user who may hold connections during its last pause. */
+  #linger(holds: Holds, iteration: Iteration, endedAt: number, pauses: Pauses, stops: Stop): void {
+    const finish = (now: number): void => {
+      const how = stops || iteration.lossStops
+      const leastMs = iteration.failed && how !== 'at-once' ? holds.reconnectMs : 0
+      this.#finish(iteration, endedAt, now, Math.max(leastMs, endedAt + pauses.pauseMs - now), how)
+    }
+    if (stops === false && holds.linger(iteration, pauses, finish)) this.#parts.sink.idle(endedAt)
+    else finish(endedAt)
+  }
+
+  /** @param endedAt when the last step has ended. @param pauseMs counts from `now`. */
+  #finish(iteration: Iteration, endedAt: number, now: number, pauseMs: number, stops: Stop): void {
+    const { sink, pausesUsers } = this.#parts
+    const hasTurns = (iteration.skippedTurns?.length ?? 0) > 0
+    sink.ended(iteration, endedAt, stops !== false)
     if (this.#parts.disconnects === true) iteration.user.connections.close()
     iteration.isActive = false
     this.#active--
-    this.#parts.closeSockets?.(iteration.slot)
+    this.#closeConnections(iteration)
     if (pausesUsers && (pauseMs > 0 || hasTurns) && !this.#closed && !this.users.hasNoneLeft(iteration.user)) {
       this.#pausing++
       this.#thinking.add(iteration.slot, now + pauseMs)
@@ -622,7 +665,7 @@ export class IterationLane implements Lane {
   #cancelOrDrop(iteration: Iteration): void {
     const { sink } = this.#parts
     const { whole } = iteration
-    if (!iteration.isActive) return
+    if (!iteration.isActive || this.holds?.cancel(iteration) === true) return
     if (iteration.file !== null) return this.#loader!.cancelled(iteration)
     if (iteration.ofCode !== null) {
       this.#freeRequest(iteration)
@@ -656,12 +699,18 @@ export class IterationLane implements Lane {
   #release(iteration: Iteration): void {
     iteration.isActive = false
     this.#active--
-    this.#parts.closeSockets?.(iteration.slot)
+    this.#closeConnections(iteration)
     this.#makeFree(iteration)
+  }
+
+  #closeConnections(iteration: Iteration): void {
+    this.holds?.iterationEnded(iteration)
+    this.#parts.closeSockets?.(iteration.slot)
   }
 
   #makeFree(iteration: Iteration): void {
     this.#free.push(iteration)
+    this.holds?.userFreed(iteration.user)
     this.users.release(iteration.user, iteration.n)
   }
 

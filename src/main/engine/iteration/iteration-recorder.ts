@@ -29,6 +29,9 @@ import { originText, type CompiledRequest } from '../transport/common/compiled-r
 import { worksWithOthers } from '../../../shared/task/steps/with-others.ts'
 import type { Limits, Queues } from '../queues/queue-messages.ts'
 import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
+import { holdsConnections } from '../../../shared/task/steps/hold.ts'
+import type { RunWaits } from '../schedule/run-time.ts'
+import type { Holds } from './holds.ts'
 import { WAITING } from './flow-instructions.ts'
 import type { FlowWaitParts, FlowWaits } from './flow-waits.ts'
 
@@ -52,10 +55,11 @@ export interface RecordedLaneParts {
 export async function createRecordedLane(
   spec: TaskSpec & { steps: StepSpec[] },
   { load, userPlan, seed, stepLanes, options, data, tokens, log, code, queues }: RecordedLaneParts,
-): Promise<{ lane: IterationLane; recorder: Recorder; users: LaneUsers; waits: FlowWaits | undefined }> {
+): Promise<{ lane: IterationLane; recorder: Recorder; users: LaneUsers; waits: RunWaits | undefined }> {
   const prepared = prepareSteps(spec, { seed, data, token: () => tokens()[0]! })
   const { steps, program } = prepared.compiled
   const transactions = program?.transactions ?? []
+  const holds = holdsConnections(spec)
   const names = hasStepCode(spec) ? new FoundNames() : undefined
   const recorder = new Recorder({
     ...(names && { names }),
@@ -67,7 +71,7 @@ export async function createRecordedLane(
     ],
     method: spec.request.method,
     url: spec.request.url,
-    streams: steps.some(({ request }) => request.stream !== undefined),
+    streams: holds || steps.some(({ request }) => request.stream !== undefined || request.grpc?.streams === true),
     warmupMs: load.warmupMs,
     scrub: scrubberOf(spec, tokens),
     rowSecrets: (n: number) => [...new Set([data, prepared.data].flatMap((rows) => secretsOfRows(spec, rows, n)))],
@@ -84,6 +88,7 @@ export async function createRecordedLane(
     { spec, program, queues, limits: queues, secretsOf: (one) => sink.heldSecrets(one) },
     recorder,
   )
+  const held = holds ? new (await import('./held-counter.ts')).RecordedHolds(recorder, spec.steps, steps) : undefined
   const lane = await createIterationLane(prepared, {
     lanes: stepLanes,
     options,
@@ -94,8 +99,26 @@ export async function createRecordedLane(
     sink: counter?.countOptionalParts(withCode ?? sink, recorder, steps) ?? withCode ?? sink,
     ...(code && { code }),
     waits,
+    holding: { seed, counter: held },
   })
-  return { lane, recorder, users: lane.users, waits }
+  held?.watch(lane.holds!.openCounts)
+  return { lane, recorder, users: lane.users, waits: withHolds(waits, lane.holds) }
+}
+
+function withHolds(waits: FlowWaits | undefined, holds: Holds | undefined): RunWaits | undefined {
+  if (holds === undefined) return waits
+  return {
+    tick(now, time) {
+      waits?.tick(now, time)
+      holds.follow(now, time)
+    },
+    get holdsUsers() {
+      return holds.holdsUsers || waits?.holdsUsers === true
+    },
+    get tooLate() {
+      return waits?.tooLate ?? 0
+    },
+  }
 }
 
 /** Code of the flow has no row in the results. */
@@ -217,6 +240,18 @@ class IterationRecorder implements IterationSink {
     if (failure.isUntested === true && failure.lacksValue !== true) tally.untested++
     tally.errors.count(failure.kind, failure.status, this.#messageOf(iteration, failure))
     if (failure.hasNoResponse) this.#sample(iteration, failure, now, now - stepDueAt, null, null)
+  }
+
+  lost(loss: Iteration, now: number): void {
+    const failure = loss.failure!
+    if (loss.whole !== null) this.heldUntil(loss, now)
+    this.#tallyFor(loss).failed++
+    this.#recorder.tallyFor(now).errors.count(failure.kind, 0, this.#messageOf(loss, failure))
+    this.#sample(loss, failure, now, 0, null, null)
+  }
+
+  heldUntil(step: Iteration, now: number): void {
+    this.#recorder.carryOver(step.whole ?? step, now)
   }
 
   flowCodeEnded(iteration: Iteration, _now: number): void {

@@ -143,6 +143,8 @@ export class Iteration {
   isUnderway = false
   /** Why a loop has stopped the iteration. */
   loopFailure: Text | null = null
+  /** How a lost connection ends the iteration, before its next step. */
+  lossStops: Stop = false
   interruption: Interruption | null = null
   relogins = 0
   refreshes = 0
@@ -218,6 +220,22 @@ export class Iteration {
     this.#reset(user, n, dueAt)
     user.lastIteration = n
     user.beginIteration()
+    if (user.hasLoss) this.failByLoss(dueAt)
+    user.hasLoss = false
+  }
+
+  /** Stands for the step that has opened a lost connection, while the iteration of its user may be at another one. */
+  static ofLoss(
+    user: VirtualUser,
+    whole: Iteration | null,
+    step: number,
+    failure: StepFailure,
+    now: number,
+  ): Iteration {
+    const loss = Object.assign(new Iteration(-1), { user, whole, step, n: user.lastIteration, dueAt: now })
+    loss.beginStep(now)
+    loss.failure = failure
+    return loss
   }
 
   /** The user keeps the values and cookies of its last iteration. */
@@ -232,6 +250,8 @@ export class Iteration {
   #reset(user: VirtualUser, n: number, dueAt: number): void {
     this.isLeaving = false
     this.user = user
+    user.slot = this.slot
+    this.lossStops = false
     this.isActive = true
     this.n = n
     this.dueAt = dueAt
@@ -254,6 +274,12 @@ export class Iteration {
     this.failed = true
     this.failureDueAt = Math.max(this.failureDueAt, dueAt)
     this.isUnanswered ||= lacksResponse(kind)
+  }
+
+  /** Unlike a request without a response, the target has answered. */
+  failByLoss(now: number): void {
+    this.failed = true
+    this.failureDueAt = now
   }
 
   /** @param pauseMs the think time of the step that has ended. */
@@ -367,6 +393,10 @@ export interface IterationSink {
    * there was no response.
    */
   stepEnded(iteration: Iteration, now: number): void
+  /** A held connection is lost. @param loss see `Iteration.ofLoss`. */
+  lost?(loss: Iteration, now: number): void
+  /** The step has waited on its connection until now. */
+  heldUntil?(iteration: Iteration, now: number): void
   /** The last step of the iteration has ended. */
   ended(iteration: Iteration, now: number, isStopped?: boolean): void
   /** Cancelled after it had begun, at the end of the grace period or because sending is no longer allowed. */

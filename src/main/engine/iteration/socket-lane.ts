@@ -9,6 +9,7 @@ import { SocketOpener } from '../transport/socket-opener.ts'
 import { UserSocket, type Exchange, type SocketOwner } from '../transport/websocket/user-socket.ts'
 import type { Refusal } from '../transport/websocket/websocket-client.ts'
 import { SWITCHING } from '../transport/websocket/websocket-upgrade.ts'
+import type { Holds } from './holds.ts'
 import type { Iteration } from './iteration.ts'
 import { frameOf, replyTest, socketPlans, type SocketKind, type SocketPlan } from './socket-plans.ts'
 import type { StepRequests } from './step-requests.ts'
@@ -18,6 +19,7 @@ export interface SocketLaneParts {
   specs: readonly StepSpec[]
   requests: StepRequests
   iterations: readonly Iteration[]
+  holds: Pick<Holds, 'holderFor'>
 }
 
 interface StepExchange extends Exchange {
@@ -35,7 +37,12 @@ type StepSocket = UserSocket<StepExchange>
 const PING_CHECK_MS = 1000
 
 /** Creates the WebSocket lanes of one task, and tells all of them when an iteration has ended. */
-export function socketLanes(parts: SocketLaneParts): { create: CreateLane; iterationEnded: (slot: number) => void } {
+export interface SocketLanes {
+  create: CreateLane
+  iterationEnded: (slot: number) => void
+}
+
+export function socketLanes(parts: SocketLaneParts): SocketLanes {
   const lanes: SocketLane[] = []
   return {
     create: (target, options, sink) => {
@@ -112,10 +119,9 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
       const socket = socketOf(user, kind)
       if (socket === undefined) continue
       socket.inbox?.clear()
-      if (!kind.lasts || (socket.isClosed && socket.unreportedLoss === null)) {
-        user.detach(kind)
-        socket.close()
-      } else if (socket.unreportedLoss !== null && !kind.isUsedAgain) user.mustPrepare = true
+      if (kind.lasts && !socket.isClosed) continue
+      user.detach(kind)
+      socket.close()
     }
   }
 
@@ -178,7 +184,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
   /** The user's WebSocket for a step. A new one is opened if there is none, or if its address has changed. */
   #socketFor(iteration: Iteration, { step, opener, kind, opensAnew }: SocketPlan): StepSocket {
     const known = socketOf(iteration.user, kind)
-    if (known?.unreportedLoss != null) return known
+    if (known?.unreportedLoss != null && !opensAnew) return known
     const isUsable = known !== undefined && !known.isClosed && !opensAnew
     if (isUsable && step !== opener) return known
     const request = this.#parts.requests.openingFor(iteration.slot, opener)
@@ -186,11 +192,12 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     known?.close()
     const socket = new UserSocket(request, kind.keepsMessages, this)
     iteration.user.attach(kind, socket)
-    this.#connect(socket)
+    this.#connect(socket, iteration)
     return socket
   }
 
-  #connect(socket: StepSocket): void {
+  #connect(socket: StepSocket, iteration: Iteration): void {
+    const holder = this.#parts.holds.holderFor(iteration)
     this.#opener.open().then(
       (connection) => {
         if (this.#options.maySend?.(performance.now()) === false)
@@ -198,7 +205,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
         if (socket.isClosed || this.#isClosed) return void connection.destroy()
         this.#open.add(socket)
         this.#sink.connected(...this.#phases)
-        socket.upgrade(connection, Math.max(SEARCHED_BODY_BYTES, this.#options.maxBodyBytes))
+        socket.upgrade(connection, Math.max(SEARCHED_BODY_BYTES, this.#options.maxBodyBytes), holder)
       },
       (error: LaneFailure) => socket.lose(error.failure),
     )
@@ -227,6 +234,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
       frame: frameOf(plan, message),
       accepts: replyTest(plan, message),
       closes: plan.closes,
+      mayBeLast: plan.mayBeLast,
     }
   }
 

@@ -1,4 +1,5 @@
 import type { StepSpec } from '../../../shared/task/task.ts'
+import { IN_BACKGROUND } from '../../../shared/task/steps/hold.ts'
 import { expectationOf, sendsMessage, socketUses, type SocketUse } from '../../../shared/task/steps/socket-steps.ts'
 import type { CompiledMessage } from '../transport/common/compiled-request.ts'
 import { NOTHING } from '../transport/common/message-socket.ts'
@@ -12,8 +13,6 @@ import type { CompiledStep } from './compile-steps.ts'
 export interface SocketKind {
   /** It is opened by a `once: user` step, and lasts over iterations. */
   lasts: boolean
-  /** A step of the iterations uses it, and so notices if it is lost. */
-  isUsedAgain: boolean
   /** A step waits for a message without sending one. */
   keepsMessages: boolean
 }
@@ -27,6 +26,8 @@ export interface SocketPlan extends SocketUse {
   /** The step replaces a WebSocket that is still open. */
   opensAnew: boolean
   closes: boolean
+  /** See `Exchange`. */
+  mayBeLast: boolean
   wantsAck: boolean
   event: string | undefined
 }
@@ -34,13 +35,14 @@ export interface SocketPlan extends SocketUse {
 /** The plans of the steps that use WebSockets, by the index of the step. */
 export function socketPlans(specs: readonly StepSpec[], steps: readonly CompiledStep[]): Map<number, SocketPlan> {
   const plans = new Map<number, SocketPlan>()
-  for (const use of socketUses(specs)) {
+  const uses = socketUses(specs)
+  for (const use of uses) {
+    const isHeld = uses.some(({ opener, step }) => opener === use.opener && specs[step]!.request.hold !== undefined)
     const { request, once } = specs[use.step]!
     const message = steps[use.step]!.request.message!
     const { socketIo }: SocketRequest = steps[use.joiner]!.request
-    const kind = plans.get(use.opener)?.kind ?? { lasts: once === 'user', isUsedAgain: false, keepsMessages: false }
+    const kind = plans.get(use.opener)?.kind ?? { lasts: once === 'user', keepsMessages: false }
     const waits = expectationOf(request) !== 'none'
-    kind.isUsedAgain ||= once === undefined
     kind.keepsMessages ||= waits && !sendsMessage(request)
     plans.set(use.step, {
       ...use,
@@ -49,7 +51,8 @@ export function socketPlans(specs: readonly StepSpec[], steps: readonly Compiled
       socketIo,
       soughtFor: soughtIn(message),
       opensAnew: use.step === use.opener && (kind.lasts || (!waits && !sendsMessage(request))),
-      closes: request.close === true,
+      closes: request.close === true && (request.hold ?? IN_BACKGROUND) === IN_BACKGROUND,
+      mayBeLast: !kind.lasts && !isHeld && (waits || sendsMessage(request)),
       wantsAck: request.socketio?.ack === true,
       event: request.socketio?.on,
     })

@@ -1,6 +1,6 @@
 import { binary, utf8Of } from '../request/variable-places.ts'
 import { wireOf } from '../transport/common/compiled-request.ts'
-import type { RequestSource, CompiledRequest, Login, Origin } from '../transport/common/compiled-request.ts'
+import type { RequestSource, CompiledRequest, GrpcCall, Login, Origin } from '../transport/common/compiled-request.ts'
 import type { CompiledStep } from './compile-steps.ts'
 import type { Cookie, CookieJar } from '../../../shared/cookies.ts'
 import type { RequestVariant } from './optional-parts.ts'
@@ -175,6 +175,10 @@ export class StepRequests implements RequestSource {
         ? undefined
         : streamPlanFor(stream, iteration.n)
     }
+  }
+
+  callFor(slot: number): GrpcCall {
+    return this.steps[this.#iterations[slot]!.step]!.request.grpc!
   }
 
   isHead(slot: number): boolean {

@@ -5,6 +5,7 @@ import type { ContentDecoder } from '../measure/content-decoder.ts'
 import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import { LaneFailure, timeoutsOf } from '../transport/common/failure.ts'
 import { headerValues } from '../transport/common/response-head.ts'
+import type { GrpcOutcome } from '../transport/common/response-reader.ts'
 import type { StreamSink } from '../transport/streams/stream-reader.ts'
 import type { CodeOfLane } from './step-code.ts'
 import type { CompiledStep, CompiledSteps } from './compile-steps.ts'
@@ -31,6 +32,7 @@ export interface StepResponse {
   bytes: number
   head: Buffer | null
   body: Buffer | null
+  grpc?: GrpcOutcome | null | undefined
 }
 
 type Redirect = Pick<StepResponse, 'status' | 'body'> & { head: Buffer }
@@ -65,7 +67,7 @@ export class StepResponses {
     )
   }
 
-  read(iteration: Iteration, { headAt, now, status, bytes, head, body }: StepResponse): void {
+  read(iteration: Iteration, { headAt, now, status, bytes, head, body, grpc = null }: StepResponse): void {
     const { compiled, sink } = this.#parts
     iteration.received += bytes
     iteration.stepHeadAt = headAt
@@ -85,6 +87,7 @@ export class StepResponses {
     exchange.status = status
     exchange.head = head
     exchange.body = body
+    exchange.grpc = grpc
     exchange.encodedBytes = exchange.unconverted = null
     exchange.bytesReceived = iteration.received
     exchange.responseTimeMs = now - iteration.stepDueAt

@@ -1,5 +1,6 @@
 import { CookieJar } from '../../../shared/cookies.ts'
 import type { CodeSecrets } from './code-secrets.ts'
+import type { HeldConnection } from './held-connection.ts'
 import { FileCache } from './file-cache.ts'
 import { TextValues, type UserValues, type ValueLayout } from './user-values.ts'
 import type { Drawing } from '../request/drawn-values.ts'
@@ -40,6 +41,8 @@ export interface Attachment {
   close(): void
 }
 
+const NONE_HELD: readonly HeldConnection[] = []
+
 /** One person who executes the steps of a task, one iteration at a time. */
 export class VirtualUser {
   /** From 1. It also selects the user's row in each data file with `mode: user`. */
@@ -56,6 +59,12 @@ export class VirtualUser {
   mustPrepare = false
   /** The number of its latest iteration. */
   lastIteration = 0
+  /** The slot of that iteration. */
+  slot = -1
+  /** Its open streams and WebSockets. The list is replaced, and never changed. */
+  held: readonly HeldConnection[] = NONE_HELD
+  /** It has lost one between two iterations, so the next one fails. */
+  hasLoss = false
   /** With `relogin`: when the last login or refresh began, `performance.now()` ms. */
   loggedInAt = 0
   /** With `pacing`: when the next iteration should begin. */

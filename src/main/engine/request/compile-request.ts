@@ -62,7 +62,8 @@ export function compileRequest(
     ...(uuid === undefined ? {} : { uuid }),
     ...(now === undefined ? {} : { now }),
   })
-  if (protocolOf(spec.request.url) === 'grpc') return compileGrpc(spec, sources, leftOut)
+  if (protocolOf(spec.request.url) === 'grpc')
+    return { ...compileGrpc(spec, sources, leftOut), ...streamOf(spec, sources) }
   if (spec.request.socketio === undefined) return compileTemplate(spec, sources, leftOut)
   return compileSocketIo(spec.request, (request) => compileTemplate({ ...spec, request }, sources, leftOut))
 }
@@ -86,8 +87,9 @@ function compileUnsigned(spec: TaskSpec, sources: ValueSources, leftOut: readonl
 
 function compileFixed(spec: TaskSpec, sources: ValueSources): CompiledRequest {
   const fixed = protocolOf(spec.request.url) === 'tcp' ? compileTcp(spec) : compileHttp(spec, sources.seed)
-  if (fixed.stream !== undefined) return { ...fixed, stream: withStreamValues(fixed.stream, sources) }
-  return fixed.message === null ? fixed : { ...fixed, message: withExpectedValues(fixed.message, sources) }
+  return fixed.message === null
+    ? { ...fixed, ...streamOf(spec, sources) }
+    : { ...fixed, message: withExpectedValues(fixed.message, sources) }
 }
 
 /** Compiles an HTTP request, or the upgrade request of a WebSocket. */
@@ -119,7 +121,6 @@ function compileHttp(spec: TaskSpec, seed: number): CompiledRequest {
     ...(spec.transport.rewriteCookies && { rewriteCookies: spec.transport.rewriteCookies }),
     http2: spec.transport.protocol === 'http2',
     message: protocolOf(url.href) === 'websocket' ? messageOf(spec) : null,
-    ...streamOf(spec),
   }
 }
 
@@ -128,11 +129,15 @@ export function pathOf({ pathname, search, href }: URL): string {
   return pathname + (search || (href.split('#', 1)[0]!.endsWith('?') ? '?' : ''))
 }
 
-function streamOf({ request }: TaskSpec): Pick<CompiledRequest, 'stream'> {
-  if (request.stream === undefined) return {}
-  const parsed = parseExpectation(request.expect ?? 'end')
+/** A gRPC call needs a plan only if it is not read to its end. */
+function streamOf({ request }: TaskSpec, sources: ValueSources): Pick<CompiledRequest, 'stream'> {
+  const expect = request.expect ?? (request.hold === undefined ? 'end' : 'any')
+  const mode = protocolOf(request.url) === 'grpc' && expect !== 'end' ? 'grpc' : request.stream
+  if (mode === undefined) return {}
+  const parsed = parseExpectation(expect)
   if (!parsed.ok) throw inputError([{ ...parsed.problem, path: 'request.expect' }])
-  return { stream: { mode: request.stream, expect: parsed.expectation } }
+  const plan: StreamPlan = { mode, expect: parsed.expectation, ...(request.hold !== undefined && { isHeld: true }) }
+  return { stream: withStreamValues(plan, sources) }
 }
 
 function targetOf(spec: TaskSpec): URL {
@@ -162,6 +167,8 @@ function implied(spec: TaskSpec, url: URL, body: RequestBody | null): Header[] {
   if (body !== null && body.contentType !== null) headers.push(['Content-Type', body.contentType])
   if (body !== null) headers.push(['Content-Length', String(sentLength(body.bytes))])
   else if (BODY_EXPECTED.has(spec.request.method)) headers.push(['Content-Length', '0'])
+  // As in a browser. Some servers refuse a subscriber without it.
+  if (spec.request.stream === 'sse' && spec.request.hold !== undefined) headers.push(['Accept', 'text/event-stream'])
   if (!spec.transport.keepAlive) headers.push(['Connection', 'close'])
   return headers
 }
@@ -281,12 +288,13 @@ function withExpectedValues(message: CompiledMessage, sources: ValueSources): Co
 }
 
 /** Like {@link withExpectedValues}, for a streamed response. */
-function withStreamValues({ mode, expect }: StreamPlan, sources: ValueSources): StreamPlan {
+function withStreamValues(plan: StreamPlan, sources: ValueSources): StreamPlan {
+  const { expect } = plan
   const planOf = (filled: StreamPlan['expect']): StreamPlan => ({
-    mode,
+    ...plan,
     expect: filled,
     ...(filled.answer === 'matches' ? { pattern: compilePattern(filled.text, 'request.expect') } : {}),
   })
   const withValues = compileWithValues(expect, mapExpectationTexts, sources, planOf)
-  return withValues === null ? planOf(expect) : { mode, expect, withValues }
+  return withValues === null ? planOf(expect) : { ...plan, withValues }
 }

@@ -5,7 +5,9 @@ import { parseDuration } from '../../../shared/duration.ts'
 import { inputError, problem, errorReason } from '../../../shared/errors.ts'
 import type { AppError } from '../../../shared/errors.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
-import { isSecureUrl } from '../../../shared/task/protocol.ts'
+import { msg as holdMsg } from '../../../shared/messages/en/holds.ts'
+import { parseCheck } from '../../../shared/task/expressions/check.ts'
+import { grpcStatusOf, isSecureUrl } from '../../../shared/task/protocol.ts'
 import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { hasVariables, variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { urlHost } from '../../../shared/task/request/url-host.ts'
@@ -47,6 +49,12 @@ export function compileGrpc(
     show: (message) => shown(message, method.output, schema),
     encode: (json) => encoded(json, encoder),
   }
+  if (mayExceedDeadline(spec)) call.mayExceedDeadline = true
+  const streamField = (['hold', 'expect'] as const).find((field) => spec.request[field] !== undefined)
+  if (streamField !== undefined && !call.streams) {
+    const message = holdMsg('hold.unary', { method: spec.request.url.split('/').at(-1)!, field: streamField })
+    throw badInput(`request.${streamField}`, message, holdMsg('hint.remove'))
+  }
   const json = Buffer.from(text, 'utf8')
   const constant = hasVariables(text) ? null : parsed(() => bytesOf(json, encoder))
   if (marked === null) return { ...frameOf(spec, spec.request.headers), body: constant, json, grpc: call }
@@ -59,6 +67,16 @@ export function compileGrpc(
   if (constant === null) parsed(() => (isKnown ? bytesOf(template.bodyFor(1), encoder) : checkOutline(text, encoder)))
   const source = new GrpcSource({ ...frame, body: constant }, template)
   return { ...frame, body: constant ?? Buffer.alloc(PREFIX_BYTES), source }
+}
+
+function mayExceedDeadline({ checks }: TaskSpec): boolean {
+  const ofStatus = checks
+    .map(parseCheck)
+    .flatMap((one) => (one.ok && one.check.subject === 'grpc-status' ? one.check : []))
+  const deadline = grpcStatusOf('DEADLINE_EXCEEDED')!
+  return (
+    ofStatus.length > 0 && ofStatus.every(({ operator, codes }) => codes.includes(deadline) === (operator !== '!='))
+  )
 }
 
 /** The headers of a call, for reflection requests. */
@@ -208,10 +226,10 @@ export function frameOf(spec: TaskSpec, metadata: TaskSpec['request']['headers']
 
 /**
  * Returns the headers in the order that the protocol specifies (github.com/grpc/grpc, doc/PROTOCOL-HTTP2.md).
- * `grpc-timeout` is the task's timeout.
+ * `grpc-timeout` is the task's timeout. A call that is held has no deadline.
  */
 function headersOf(
-  { transport }: TaskSpec,
+  { transport, request }: TaskSpec,
   metadata: TaskSpec['request']['headers'],
   { host }: URL,
 ): CompiledRequest['headers'] {
@@ -219,6 +237,7 @@ function headersOf(
     [value].flat().map((one): [string, string] => [name, one]),
   )
   const given = new Set(own.map(([name]) => name.toLowerCase()))
+  if (request.hold !== undefined) given.add('grpc-timeout')
   const implied: [string, string][] = [
     ['host', host],
     ['te', 'trailers'],

@@ -11,7 +11,7 @@ import { scrubberOf } from './scrubber.ts'
 import { cursorsOf } from './variables.ts'
 
 /** The fields that name the service and the method, and that contain the message. */
-const OF_CALL: ReadonlySet<string> = new Set(['request.url', 'request.message'])
+const OF_CALL: ReadonlySet<string> = new Set(['request.url', 'request.message', 'request.hold', 'request.expect'])
 
 /**
  * Compares the gRPC calls of a task with the definitions of their services. Other failures are left to the nodes that

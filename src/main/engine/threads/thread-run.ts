@@ -21,7 +21,7 @@ import type { ThreadPlan, ThreadSecond } from './thread-messages.ts'
 import { RunPauses } from './run-pauses.ts'
 import { UserLimit } from '../schedule/user-limit.ts'
 import { StartedNumbers } from '../schedule/started-numbers.ts'
-import type { RunTime } from '../schedule/run-time.ts'
+import type { RunWaits } from '../schedule/run-time.ts'
 import { courseOf, movedTo, startOf } from '../../../shared/task/load/held-load.ts'
 import { isSame } from '../../../shared/plain-input.ts'
 
@@ -41,10 +41,7 @@ export interface ThreadRunParts {
   plan: Pick<ThreadPlan, 'load' | 'share' | 'seed'>
   lane: Lane
   users?: LaneUsers | undefined
-  /** Only if users wait for values, moments or rate limits. It is told the time at the start, and with each housekeeping. */
-  waits?:
-    | { tick(now: number, time: RunTime): void; readonly holdsUsers?: boolean; readonly tooLate?: number }
-    | undefined
+  waits?: RunWaits | undefined
   /** The object from which the lane reads its limits. It is changed in place when the share changes. */
   limits: Limits
   /** Unlimited by default. */
@@ -289,6 +286,7 @@ export class ThreadRun {
       startedAt: this.#startedAt,
       endMs: this.#feed.endMs,
       stopMs: this.#stopMs,
+      startsNoMore: this.#overSinceMs < Infinity,
       joinedMs: Math.max(this.#joinedMs, startOf(this.#load)),
       loadStartMs: startOf(this.#load),
       activeUsers,

@@ -109,6 +109,11 @@ export class StepWatcher implements IterationSink {
     page.timings.totalMs = now - stepDueAt
   }
 
+  lost({ step, failure }: Iteration): void {
+    const opener = this.seen.findLast((one) => one.step === step)
+    if (opener !== undefined) opener.failure ??= failure
+  }
+
   skipped(iteration: Iteration, isPlaceholder: boolean): void {
     this.#code!.skip(iteration)
     this.#see(iteration, null, iteration.stepDueAt)

@@ -31,6 +31,8 @@ import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import { TriedQueues, type TriedItems } from './tried-queues.ts'
 
 const TICK_MS = 20
+/** Long enough to see a server that ends the connection at once. */
+const LONGEST_HOLD_MS = 1000
 
 type Path = Pick<TryResult, 'visits' | 'stoppedAfter'>
 
@@ -77,6 +79,7 @@ export async function trySteps(
       minBodyBytes: PAGE_BYTES,
       pausesUsers: true,
       sink,
+      holding: { longestWaitMs: LONGEST_HOLD_MS },
       waits: queues && triedWaits(spec, compiled, queues),
       code: settings && (await (await loadCodeRuntime())(spec, settings)),
     },

@@ -11,6 +11,7 @@ import { flow } from './flow.ts'
 import { imports } from './imports.ts'
 import { lanes } from './lanes.ts'
 import { monitors } from './monitors.ts'
+import { holds } from './holds.ts'
 import { ownMetrics } from './own-metrics.ts'
 import { project } from './project.ts'
 import { request } from './request.ts'
@@ -37,6 +38,7 @@ const AREAS = [
   imports,
   lanes,
   monitors,
+  holds,
   ownMetrics,
   project,
   request,

@@ -12,6 +12,7 @@ import { flow } from './flow.ts'
 import { imports } from './imports.ts'
 import { lanes } from './lanes.ts'
 import { monitors } from './monitors.ts'
+import { holds } from './holds.ts'
 import { ownMetrics } from './own-metrics.ts'
 import { project } from './project.ts'
 import { request } from './request.ts'
@@ -39,6 +40,7 @@ export const chinese: Record<MessageKey, string> = {
   ...imports,
   ...lanes,
   ...monitors,
+  ...holds,
   ...ownMetrics,
   ...project,
   ...request,

@@ -15,11 +15,11 @@ import { isQuoted, plainPattern, unquote, unquotePattern } from './quotes.ts'
  *     none           no response; the iteration is complete once everything is sent
  *     echo           the data that was sent
  *     pong           the data is sent as a ping, and its pong is awaited (WebSocket)
- *     contains "id"  a message (WebSocket) or an event (SSE) that contains this text; chunks up to this text
+ *     contains "id"  a message (WebSocket, gRPC) or an event (SSE) that contains this text; chunks up to this text
  *     until "\r\n"   all bytes up to and including this text (TCP)
  *     bytes 7        this number of bytes (TCP, streams)
  *     matches "^OK"  a message, an event or TCP data that matches the regular expression
- *     events 10      this number of events (SSE)
+ *     events 10      this number of events (SSE) or messages (gRPC)
  *     chunks 10      this number of chunks (chunks)
  *     end            the end of the response; the default for streams
  *
@@ -40,16 +40,16 @@ export type ResponseSource = Protocol | 'sse' | 'chunks'
 
 const SUPPORTED_BY: Record<Answer, readonly ResponseSource[]> = {
   any: ['websocket', 'tcp'],
-  none: ['websocket', 'tcp'],
+  none: ['websocket', 'tcp', 'grpc'],
   echo: ['websocket', 'tcp'],
   pong: ['websocket'],
-  contains: ['websocket', 'sse', 'chunks'],
+  contains: ['websocket', 'sse', 'chunks', 'grpc'],
   until: ['tcp'],
   bytes: ['tcp', 'sse', 'chunks'],
-  matches: ['websocket', 'tcp', 'sse'],
-  events: ['sse'],
+  matches: ['websocket', 'tcp', 'sse', 'grpc'],
+  events: ['sse', 'grpc'],
   chunks: ['chunks'],
-  end: ['sse', 'chunks'],
+  end: ['sse', 'chunks', 'grpc'],
 }
 const ANSWERS = Object.keys(SUPPORTED_BY) as Answer[]
 const EXAMPLES: Record<string, string> = {

@@ -40,12 +40,13 @@ export function knownUrl(url: string): string | null {
   return isHostKnown ? withServer(url, server.replace(/:\d*$/, '')) : null
 }
 
-/** Only steps can change their server, so a single request that does becomes one. @param task as written. */
+/** Only steps can change their server or hold a connection, so such a single request becomes one. @param task as written. */
 export function withRunServersAsSteps(task: unknown): unknown {
   if (!isRecord(task)) return task
   const { request, ...rest } = task
-  const url = isRecord(request) && task['steps'] === undefined ? request['url'] : null
-  const own = typeof url === 'string' && runServerOf(url.trim()) !== null ? { ...rest, steps: [{ request }] } : task
+  const { url, hold } = isRecord(request) && task['steps'] === undefined ? request : {}
+  const needsStep = hold !== undefined || (typeof url === 'string' && runServerOf(url.trim()) !== null)
+  const own = needsStep ? { ...rest, steps: [{ request }] } : task
   return isRecord(task['scenarios']) ? { ...own, scenarios: ofEach(task['scenarios'], withRunServersAsSteps) } : own
 }
 

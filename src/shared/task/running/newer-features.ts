@@ -132,6 +132,7 @@ export const TASK_FEATURES: Table<TaskSpec> = [
     ]),
     each(requests, [
       ['charset', 2, 'worker', otherCharset],
+      ['gRPC + expect', 5, 'worker', ({ url, expect }) => expect !== undefined && protocolOf(url) === 'grpc'],
       ['variable in expect', 2, 'worker', ({ expect = '' }) => hasVariables(expect) && expect],
       ['variable in a file name', 2, 'worker', (request) => fileNames(request).find(hasVariables)],
     ]),

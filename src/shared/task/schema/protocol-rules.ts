@@ -1,4 +1,5 @@
 import { msg } from '../../messages/en/request.ts'
+import { msg as holdMsg } from '../../messages/en/holds.ts'
 import { problem } from '../../errors.ts'
 import { authTexts, isChallengeAuth } from '../request/auth-texts.ts'
 import { parseCheck } from '../expressions/check.ts'
@@ -117,13 +118,13 @@ function grpcProblems(spec: TaskSpec, has: (name: string) => boolean, transport:
     )
     .map(([name]) => problem(`request.headers.${name}`, msg('grpc.binaryMetadata'), msg('base64.encode')))
   return [
-    ...[...SENT, ...BODIES, 'expect', 'stream']
+    ...[...SENT, ...BODIES, 'stream']
       .filter(has)
       .map((name) =>
         problem(
           `request.${name}`,
           msg('grpc.fieldUnsupported', { field: name }),
-          name === 'expect' || name === 'stream' ? msg('grpc.streamByMethod') : msg('grpc.useMessage'),
+          name === 'stream' ? msg('grpc.streamByMethod') : msg('grpc.useMessage'),
         ),
       ),
     ...(request.proto !== undefined && request.descriptor === undefined
@@ -137,6 +138,10 @@ function grpcProblems(spec: TaskSpec, has: (name: string) => boolean, transport:
       : []),
     ...own,
     ...binary,
+    ...expectProblems(spec, 'grpc', false),
+    ...(request.expect === 'none' && request.hold === undefined
+      ? [problem('request.expect', holdMsg('hold.noneUnheld'), holdMsg('hold.addHold'))]
+      : []),
     ...transportProblems('grpc', spec, transport),
   ]
 }
@@ -211,7 +216,7 @@ function authProblems({ auth, request }: TaskSpec): Problem[] {
   return varying.map(({ path }) => problem(path, msg('auth.variablesFixed', { reason: why }), msg('hint.useOne')))
 }
 
-function expectProblems({ request }: TaskSpec, protocol: 'websocket' | 'tcp', sends: boolean): Problem[] {
+function expectProblems({ request }: TaskSpec, protocol: Exclude<Protocol, 'http'>, sends: boolean): Problem[] {
   if (request.expect === undefined) return []
   const parsed = parseExpectation(request.expect)
   if (!parsed.ok) return []

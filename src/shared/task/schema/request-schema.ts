@@ -12,6 +12,7 @@ import { maskVariables, replaceVariables } from '../masking.ts'
 import { hasVariables, parseTemplate } from '../expressions/template-text.ts'
 import type { RequestSpec } from '../task.ts'
 import { defined, isRecord } from '../../records.ts'
+import { holdShape } from './hold-schema.ts'
 import { jsonTemplate } from './json-template.ts'
 import { socketShape } from './socket-schema.ts'
 import { linkInHost } from '../steps/followed-links.ts'
@@ -86,7 +87,7 @@ export const requestObject = z.strictObject({
     .optional(),
   expect: field(readExpect, {
     type: 'string',
-    description: 'With ws://, tcp:// and streams: the response that ends the iteration.',
+    description: 'With ws://, tcp://, streams and gRPC streams: the response that ends the iteration.',
     pattern:
       '^\\s*([aA][nN][yY]|[nN][oO][nN][eE]|[eE][cC][hH][oO]|[pP][oO][nN][gG]|[cC][oO][nN][tT][aA][iI][nN][sS]|[uU][nN][tT][iI][lL]|[bB][yY][tT][eE][sS]|[mM][aA][tT][cC][hH][eE][sS]|[eE][vV][eE][nN][tT][sS]|[cC][hH][uU][nN][kK][sS]|[eE][nN][dD])',
     examples: [
@@ -101,6 +102,7 @@ export const requestObject = z.strictObject({
       'end',
     ],
   }).optional(),
+  ...holdShape,
   ...socketShape,
   message: field(readMessage, {
     type: ['string', 'object'],

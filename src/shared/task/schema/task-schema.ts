@@ -15,6 +15,7 @@ import { namedValues } from './names-schema.ts'
 import { flowProblems } from '../steps/flow-problems.ts'
 import { isSame, plainInput } from '../../plain-input.ts'
 import { protocolOf } from '../protocol.ts'
+import { holdProblems } from './hold-schema.ts'
 import { protocolProblems } from './protocol-rules.ts'
 import { canonicalRequest, requestObject } from './request-schema.ts'
 import { poolProblems, userRowProblems, userRowWarnings, loopRowProblems } from '../users/row-problems.ts'
@@ -217,6 +218,7 @@ function inconsistencies(
       ...otherRequest(asWritten[i]!.spec, requests[i]),
       ...poolProblems(specs[i]!),
       ...stepProblems(specs[i]!),
+      ...holdProblems(specs[i]!),
       ...codeProblems(specs[i]!),
       ...pacingProblems(specs[i]!),
       ...limitUseProblems(specs[i]!),

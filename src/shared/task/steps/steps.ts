@@ -6,6 +6,7 @@ import { withOwnAuth } from '../request/auth-texts.ts'
 import { hasVariables } from '../expressions/template-text.ts'
 import { codeValues } from './code-values.ts'
 import { sumOfFlow } from './flow.ts'
+import { UNTIL_END } from './hold.ts'
 import { longestBackoffsMs, MAX_RETRY_WAIT_MS, retriesOf } from './retry.ts'
 import { isClosed, totalIterations } from '../load/load.ts'
 import { callsGrpc } from '../protocol.ts'
@@ -19,6 +20,7 @@ export const MAX_STEPS = 500
 /** Default load of an import with several steps; low, because nothing is known about the target. */
 export const FLOW_LOAD = { rate: 10, duration: '30s' }
 const DEFAULT_TIMEOUT_MS = 10_000
+const DAY_MS = 86_400_000
 
 /** Whether the task is a single request: it has no steps, no script and no scenarios. */
 export function isSingleRequest({
@@ -150,7 +152,7 @@ export function iterationSpec(spec: TaskSpec): TaskSpec {
 
 /** Longest total pause within one iteration, ms. */
 export function longestThinkMs(spec: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>): number {
-  const ofSteps = highestSum(spec, (step) => longestPauseMs(step) + longestBackoffsMs(step))
+  const ofSteps = highestSum(spec, (step) => longestPauseMs(step) + longestBackoffsMs(step) + holdMs(step, DAY_MS))
   return ofSteps + longestFlowPausesMs(spec.flow) + longestWaitsMs(spec.flow)
 }
 
@@ -170,7 +172,8 @@ export function longestIterationMs(spec: TaskSpec): number {
   // Allows one request time each for the page, for its files, and for the files that those load.
   const stepMs = (step: StepSpec): number =>
     (step.embedded === undefined ? 1 : 3) * requestMs + retriesOf(step) * (MAX_RETRY_WAIT_MS + requestMs)
-  const ofSteps = highestSum(spec, (step) => stepMs(step) + longestPauseMs(step)) + longestFlowPausesMs(spec.flow)
+  const ofSteps =
+    highestSum(spec, (step) => stepMs(step) + longestPauseMs(step) + holdMs(step, 0)) + longestFlowPausesMs(spec.flow)
   return ofSteps + longestWaitsMs(spec.flow) + (hasStepCode(spec) ? GRACEFUL_STOP_MS + longestCountedMs(spec.load) : 0)
 }
 
@@ -200,6 +203,11 @@ export function longestFlowPausesMs(flow: TaskSpec['flow'] = [], loops?: number)
     loops,
     (action) => ('pause' in action ? longestPauseMs({ thinkTime: action.pause }) : 0),
   )
+}
+
+/** @param untilEndMs what `hold: end` counts for. */
+function holdMs({ request: { hold = '0s' } }: StepSpec, untilEndMs: number): number {
+  return hold === UNTIL_END ? untilEndMs : (parseThinkTime(hold)?.maxMs ?? 0)
 }
 
 function longestPauseMs({ thinkTime = '0ms' }: Pick<StepSpec, 'thinkTime'>): number {

@@ -96,7 +96,7 @@ describe('WebSocket steps', () => {
     const steps = [ws('/', {}, ONCE), http('/page'), ...(isUsed ? [ws('/', { send: 'x' })] : [])]
     const result = await run({ steps }, 1, 4)
     expect(result).toMatchObject({ completed: 4, failed: 1 })
-    expect(result.samples).toMatch(/lost before this step[^"]*1012/)
+    expect(result.samples).toMatch(/connection lost[^"]*1012/)
     expect(app.count('connect')).toBe(2)
   })
 

@@ -96,7 +96,7 @@ describe('a gRPC task', () => {
     [{ url, body: 'x' }, {}, 'request.body', 'Use the message field instead.'],
     [{ url, send: 'x' }, {}, 'request.send', 'Use the message field instead.'],
     [{ url, stream: 'sse' }, {}, 'request.stream', 'the method determines'],
-    [{ url, expect: 'any' }, {}, 'request.expect', 'the method determines'],
+    [{ url, expect: 'any' }, {}, 'request.expect', 'events 10'],
     [{ url, proto: 'cart.proto' }, {}, 'request.proto', 'command line'],
     [{ url, method: 'GET' }, {}, 'request.method', 'Remove it.'],
     [{ url, headers: { 'grpc-timeout': '1S' } }, {}, 'request.headers.grpc-timeout', 'transport.timeout'],

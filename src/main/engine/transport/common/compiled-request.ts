@@ -78,8 +78,11 @@ export type Login = ChallengeAuthSpec
 
 /** How to read a streamed response. */
 export interface StreamPlan {
-  mode: 'sse' | 'chunks'
+  mode: 'sse' | 'chunks' | 'grpc'
+  /** For a stream that is held, `any` is the head of the response, and `none` the sending of the request. */
   expect: Expectation
+  /** It stays open after the expected content. */
+  isHeld?: true
   /** The compiled expression of `matches`. */
   pattern?: Pattern
   /** Set if `expect` has variables. Returns null if their values make it unusable; nothing matches then. */
@@ -102,6 +105,8 @@ export interface RequestSource {
   payloadFor(n: number): Buffer
   /** Set if only some responses are streams. Takes the place of `CompiledRequest.stream`. */
   readonly streamFor?: ((n: number) => StreamPlan | undefined) | undefined
+  /** Set if the gRPC method differs between requests. Takes the place of `CompiledRequest.grpc`. */
+  callFor?(n: number): GrpcCall
   /** Takes the place of `CompiledRequest.login`. */
   loginFor?(n: number): Login | undefined
   /** Stores the cookies that a challenge sets. Returns the new value of `Cookie`, or undefined if it stays. */
@@ -196,6 +201,8 @@ export function authorityOf({ host, port }: Pick<Origin, 'host' | 'port'>): stri
 export interface GrpcCall {
   /** The server streams its response messages. */
   streams: boolean
+  /** A check accepts `DEADLINE_EXCEEDED`, so the deadline ends the call with this status instead of a timeout. */
+  mayExceedDeadline?: boolean
   /** Converts a message to JSON, for checks. Throws when the bytes are not a message of the expected type. */
   show(message: Buffer): Buffer
   /** Encodes the message of a step, with its prefix. Throws LaneFailure if it does not fit its type. */

@@ -8,9 +8,9 @@ const MAX_LINGERING = 256
 
 /**
  * `draining`: finishes its current requests and accepts no new ones. `lingering`: unused, waits for the server to
- * close.
+ * close. `held`: carries a stream for its `Holder`, and nothing else.
  */
-export type Phase = 'connecting' | 'idle' | 'busy' | 'draining' | 'lingering' | 'closed'
+export type Phase = 'connecting' | 'idle' | 'busy' | 'draining' | 'lingering' | 'held' | 'closed'
 
 /** What the pool needs of a connection. */
 export interface Pooled extends Stackable, Watched {
@@ -25,10 +25,11 @@ export interface Pooled extends Stackable, Watched {
   destroy(): void
 }
 
-/** Tracks every connection of a lane in exactly one state: connecting, idle, busy, draining or lingering. */
+/** Tracks every connection of a lane in exactly one state, see {@link Phase}. */
 export class ConnectionPool<C extends Pooled & { above: C | null; below: C | null }> {
   /** Connections that are established and accept requests. */
   open = 0
+  held = 0
   onAssigned: ((connection: C, user: LaneUser<C>) => void) | null = null
 
   private readonly timeoutMs: number
@@ -127,8 +128,17 @@ export class ConnectionPool<C extends Pooled & { above: C | null; below: C | nul
     else this.wheel.reschedule(connection, now)
   }
 
+  /** A held connection counts for no limit, and has no deadline. */
+  hold(connection: C): void {
+    this.withdraw(connection)
+    this.held++
+    connection.phase = 'held'
+    connection.deadline = Infinity
+  }
+
   /** Closes a connection in any state. */
   discard(connection: C): void {
+    if (connection.phase === 'held') this.held--
     if (connection.phase === 'lingering') this.lingering--
     if (connection.phase !== 'connecting') this.withdraw(connection)
     this.wheel.remove(connection)

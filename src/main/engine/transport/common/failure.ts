@@ -6,6 +6,8 @@ import { type ErrorKind, TranslatableError } from '../../../../shared/errors.ts'
 export interface Failure {
   kind: ErrorKind
   message: Text
+  /** The server has closed a WebSocket on purpose, and has named no fault. */
+  isOrderly?: boolean
 }
 
 const BY_CODE: Record<string, [ErrorKind, Text]> = {

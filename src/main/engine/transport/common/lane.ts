@@ -9,6 +9,7 @@ import type { UserConnections } from './user-connections.ts'
 import type { ModelAnswer } from '../../../../shared/results/counting/stream-total.ts'
 import type { LaneName } from './lane-choice.ts'
 import type { ExchangeDetails } from './exchange-details.ts'
+import type { Holder } from './holder.ts'
 import type { Tracer } from './traceparent.ts'
 import type { TransportSpec } from '../../../../shared/task/task.ts'
 
@@ -112,6 +113,8 @@ export interface LaneSink {
    * piece for all others.
    */
   pieceReceived?(dueAt: number, first: boolean, ms: number, n?: number): void
+  /** Called when a request with `hold` is sent. Without a holder, its connection is closed after the response. */
+  holderFor?(n: number): Holder | undefined
   /** A language model has sent its first text, or has finished its answer. */
   answerMeasured?(dueAt: number, answer: ModelAnswer, n: number): void
   /** The iteration failed. `sentAt` is 0 when it was never sent (no connection); it still counts as started. */

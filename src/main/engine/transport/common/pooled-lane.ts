@@ -58,7 +58,7 @@ export abstract class PooledLane<C extends LaneConnection & { above: C | null; b
   }
 
   get connections(): number {
-    return this.pool.open
+    return this.pool.open + this.pool.held
   }
 
   get open(): number {

@@ -1,4 +1,5 @@
 import type { Failure } from './failure.ts'
+import type { Holder } from './holder.ts'
 
 /**
  * Inspects a response while it arrives, for protocols that need more than its end: gRPC messages, events of a stream.
@@ -11,10 +12,17 @@ export interface ResponseReader {
   readonly firstAt: number
   /** Result of a gRPC call, once the response has ended properly; null for every other protocol. */
   readonly outcome: GrpcOutcome | null
+  /** Set if the stream stays open after the expected content. The reader then goes on counting its messages. */
+  readonly holder: Holder | null
+  /** Such a stream expects no response at all. */
+  readonly opensWhenSent?: boolean
   /** A request is being sent. @param n see Lane.send. */
   start(dueAt: number, sentAt: number, n: number): void
-  /** The response head has arrived. @param kept the content will be checked or sampled. */
-  head(status: number, kept: boolean): void
+  /**
+   * The response head has arrived. Returns true if it is all that was expected.
+   * @param kept the content will be checked or sampled.
+   */
+  head(status: number, kept: boolean): boolean
   /**
    * Content has arrived. Returns true when the rest of the response does not matter: the expected content is there, or
    * the content is invalid (see {@link failure}).
@@ -23,17 +31,15 @@ export interface ResponseReader {
   receive(bytes: Uint8Array, start: number, end: number, now: number, begins: boolean): boolean
   /** Trailer fields, or the fields of a response that consists of a head only. */
   trailers(field: (name: string) => string | undefined): void
-  /** The response has ended. Returns what is wrong with it as a whole, or null. */
-  end(): Failure | null
+  /** The response has ended. Returns what is wrong with it as a whole, or null. A held stream must not end. */
+  end(isHeld?: boolean): Failure | null
+  /** Whether the server may have ended the response because its time was up. */
+  isOverdue?(now: number): boolean
+  /** The time is up. Returns the failure, or null if the response counts as complete. */
+  expire(timeout: Failure): Failure | null
   /** Returns the bytes that checks should see instead of the body, or null to use the body itself. */
   shown(): Buffer | null
 }
-
-/**
- * A piece (event, chunk or message) of a streamed response has arrived. `ms` counts from the request for the first
- * piece, and from the previous piece for all others.
- */
-export type PieceReceived = (dueAt: number, first: boolean, ms: number) => void
 
 /** Result of a gRPC call: its status from the trailers, and its messages. */
 export interface GrpcOutcome {

@@ -3,6 +3,7 @@ import { renewalAt } from './connector.ts'
 import type { Destination, Dial } from './dial.ts'
 import { isClosing } from './failure.ts'
 import type { Failure } from './failure.ts'
+import type { Holder } from './holder.ts'
 import { NOT_RESENT } from './iteration-queue.ts'
 import type { LaneOptions, LaneSink } from './lane.ts'
 import { PooledLane } from './pooled-lane.ts'
@@ -25,6 +26,8 @@ export interface SerialConnection extends Pooled {
   collector: ResponseCollector | null
   /** Set if the content of a complete response reports an error. The connection is still good. */
   readonly failure?: Failure | null
+  /** Set if the response goes on as a held stream. */
+  readonly holder?: Holder | null
   /** The beginning of a response has been read. */
   readonly hasResponse: boolean
   /**
@@ -42,6 +45,8 @@ export interface SerialConnection extends Pooled {
    * sent.
    */
   resume(lost: SerialConnection): number
+  /** Returns the failure for a response that has begun, and has not ended in time. */
+  overdue?(timeout: Failure): Failure
   /** Called when an exchange has ended. */
   describe?(details: ExchangeDetails | undefined): void
 }
@@ -157,8 +162,9 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
   }
 
   responded(connection: SerialConnection, now: number, status: number, reusable: boolean, endedAt: number): void {
-    const { collector, dueAt, sentAt, headAt, received, n, failure } = connection
+    const { collector, dueAt, sentAt, headAt, received, n, failure, holder } = connection
     this.inFlight--
+    if (holder != null) this.hold(connection, holder)
     connection.describe?.(this.sink.detailsOf?.(connection.n))
     if (failure != null) this.sink.failed(dueAt, sentAt, endedAt, failure.kind, failure.message, received, n)
     else if (collector === null) this.sink.done(dueAt, sentAt, headAt, endedAt, status, received, null, null, n)
@@ -167,7 +173,8 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
     this.readAt = now
     if (connection.responses > 1) this.reuse = 'works'
     const mayReuse = reusable && this.options.keepAlive && this.reuse !== 'fails' && !this.closed
-    if (mayReuse && connection.phase !== 'closed') this.free(connection)
+    if (holder != null) this.queue.mayOpen()
+    else if (mayReuse && connection.phase !== 'closed') this.free(connection)
     else if (connection.phase !== 'closed') this.retire(connection, now)
     this.sink.idle(now)
     this.readAt = 0
@@ -284,6 +291,11 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
     }
   }
 
+  private hold(connection: SerialConnection, holder: Holder): void {
+    this.pool.hold(connection)
+    holder.opened({ close: () => this.pool.discard(connection) })
+  }
+
   private renew(connection: SerialConnection): void {
     this.pool.discard(connection)
     this.queue.mayOpen()
@@ -312,7 +324,8 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
       this.pool.discard(connection)
     } else {
       const { response, wholeResponse } = this.queue.timeouts
-      this.broke(connection, performance.now(), connection.hasResponse ? wholeResponse : response)
+      const failure = connection.hasResponse ? (connection.overdue?.(wholeResponse) ?? wholeResponse) : response
+      this.broke(connection, performance.now(), failure)
     }
   }
 

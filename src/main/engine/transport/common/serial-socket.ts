@@ -1,3 +1,4 @@
+import { msg } from '../../../../shared/messages/en/lanes.ts'
 import { english } from '../../../../shared/messages/message.ts'
 import type { Socket } from 'node:net'
 import type { CertificateAnswer } from './certificate-answer.ts'
@@ -5,6 +6,7 @@ import type { Phase } from './connection-pool.ts'
 import type { Attempt, Dial, OpenSocket } from './dial.ts'
 import { describeSocketError, isClosing } from './failure.ts'
 import type { Failure } from './failure.ts'
+import type { Holder } from './holder.ts'
 import type { Address } from './resolver.ts'
 import type { ResponseCollector } from './response-collector.ts'
 import type { SerialConnection, SerialOwner } from './serial-lane.ts'
@@ -21,6 +23,7 @@ export abstract class SerialSocket implements SerialConnection {
   headAt = 0
   received = 0
   collector: ResponseCollector | null = null
+  holder: Holder | null = null
   wasIdle = false
   responses = 0
   renewAt = Infinity
@@ -132,6 +135,10 @@ export abstract class SerialSocket implements SerialConnection {
       this.readAt = performance.now()
       this.received += count
       this.receive(bytes, count)
+    } else if (this.phase === 'held') {
+      this.readAt = performance.now()
+      this.holder!.received(count, this.readAt)
+      this.receive(bytes, count)
     } else if (this.phase === 'idle') {
       this.owner.lost(this)
     }
@@ -148,7 +155,10 @@ export abstract class SerialSocket implements SerialConnection {
   protected broken(failure: Failure): void {
     if (this.phase === 'busy') this.owner.broke(this, this.readAt, failure)
     else if (this.phase === 'connecting') this.owner.notOpened(this, failure, new Error(english(failure.message)))
-    else if (this.phase !== 'closed') this.owner.lost(this)
+    else if (this.phase !== 'closed') {
+      this.owner.lost(this)
+      this.holder?.lost(failure)
+    }
   }
 
   private reached({ socket, connectMs, tlsMs, at, answer }: OpenSocket): void {
@@ -168,6 +178,7 @@ export abstract class SerialSocket implements SerialConnection {
     this.ended = true
     if (this.phase === 'closed') return
     if (this.phase === 'connecting') return this.fail(Object.assign(new Error('closed'), { code: 'ECONNRESET' }))
+    if (this.phase === 'held') return this.broken({ kind: 'eof', message: msg('connection.closed') })
     if (this.phase !== 'busy') return this.owner.lost(this)
     this.readAt = performance.now()
     const failure = this.ending()

@@ -83,6 +83,8 @@ export class Http1Connection extends SerialSocket implements ParserHandler {
   private readonly parser: Http1Parser
   private readonly reader: StreamReader | null
   private status = 0
+  /** The head is all that a held stream expects. */
+  private stopsAtHead = false
   /** When the expected content of a stream arrived; 0: not yet. The server may go on sending. */
   private stoppedAt = 0
   private endTimer: NodeJS.Timeout | undefined
@@ -110,7 +112,7 @@ export class Http1Connection extends SerialSocket implements ParserHandler {
   onStatus(status: number): boolean {
     this.collector = this.owner.collectorFor(status, this.n)
     this.status = status
-    this.reader?.head(status)
+    this.stopsAtHead = this.reader?.head(status) === true
     return this.collector !== null || this.reader !== null
   }
 
@@ -124,20 +126,26 @@ export class Http1Connection extends SerialSocket implements ParserHandler {
 
   onHead(): void {
     this.headAt = this.readAt
+    if (this.stopsAtHead) this.stoppedAt = this.readAt
   }
 
   onBody(bytes: Uint8Array, start: number, end: number, begins: boolean): void {
-    if (this.stoppedAt !== 0) return
-    this.collector?.addBody(bytes, start, end)
+    if (this.stoppedAt === 0) this.collector?.addBody(bytes, start, end)
+    else if (this.reader!.holder === null) return
     if (this.reader?.receive(bytes, start, end, this.readAt, begins) === true) this.stoppedAt = this.readAt
   }
 
   onResponse(status: number, reusable: boolean): void {
+    if (this.reader?.holder != null) return this.broken(this.reader.end()!)
     const isReusable =
       this.writer?.stop() !== false && reusable && (this.length < LARGE_WIRE_BYTES || this.socket.writableLength === 0)
     if (this.stoppedAt !== 0) return this.completeStream(isReusable)
     if (this.reader !== null) this.failure = this.reader.end()
     this.completed(status, isReusable)
+  }
+
+  overdue(timeout: Failure): Failure {
+    return this.reader?.expire(timeout) ?? timeout
   }
 
   describe(details: ExchangeDetails | undefined): void {
@@ -192,6 +200,11 @@ export class Http1Connection extends SerialSocket implements ParserHandler {
 
   /** The end of a stream may never come. It is awaited only after a last event, to keep the connection. */
   private awaitEnd(): void {
+    const { holder, failure } = this.reader!
+    if (holder !== null && failure === null) {
+      this.holder = holder
+      return this.completeStream(false)
+    }
     if (!this.reader!.isEnding) return this.abandonStream()
     this.endTimer ??= setTimeout(() => this.abandonStream(), STREAM_END_MS)
   }
@@ -219,7 +232,8 @@ export class Http1Connection extends SerialSocket implements ParserHandler {
 
   protected receive(bytes: Uint8Array, count: number): void {
     const isHttp = this.parser.push(bytes, 0, count)
-    if (this.stoppedAt !== 0) return this.awaitEnd()
+    if (this.phase === 'closed') return
+    if (this.stoppedAt !== 0 && (isHttp || this.reader!.holder === null)) return this.awaitEnd()
     if (isHttp) return
     const other = this.responses === 0 && this.received === count ? otherProtocolIn(bytes.subarray(0, count)) : null
     this.broken({ kind: 'protocol', message: other ?? this.parser.error ?? 'not HTTP' })

@@ -53,6 +53,8 @@ export interface Http2Owner {
   /** Returns where to collect the response; null: do not collect it. */
   collectorFor(status: number, n: number): ResponseCollector | null
   responded(connection: Http2Connection, stream: ActiveStream, now: number): void
+  /** Like {@link responded}, but the stream stays part of the connection. Its end is reported as a failure. */
+  held(connection: Http2Connection, stream: ActiveStream, now: number): void
   failed(connection: Http2Connection, stream: ActiveStream, now: number, failure: Failure): void
   /** The stream may be sent again: the server did not process it, or closed a reused connection without responding. */
   returned(stream: ActiveStream): void
@@ -143,6 +145,11 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
     this.outbox.add(resetFrame(stream.id, code))
   }
 
+  /** Whether a stream is in flight on it, or held. */
+  carries(stream: ActiveStream): boolean {
+    return this.streams.get(stream.id) === stream
+  }
+
   linger(until: number): void {
     this.phase = 'lingering'
     this.deadline = until
@@ -187,6 +194,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
     const stream = this.streams.get(id)
     if (stream === undefined) return this.strayData(id, length)
     stream.received += FRAME_HEAD_BYTES + length
+    stream.holder?.received(FRAME_HEAD_BYTES + length, this.readAt)
     stream.consumed += length
     stream.inFrame = false
     if (endStream) this.complete(stream)
@@ -293,14 +301,14 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
     stream.contentLength = head.contentLength
     stream.serverTiming = head.serverTiming
     stream.headAt = this.readAt
-    stream.collector = this.owner.collectorFor(head.status, stream.n)
+    stream.collector = stream.holder === null ? this.owner.collectorFor(head.status, stream.n) : null
     if (stream.collector !== null) {
       const text = head.text(block, start, end)
       if (text === null) return this.badHead(stream)
       stream.collector.addHeadLines(text, 0, text.length)
     }
-    stream.reader?.head(head.status, stream.collector !== null)
-    if (!endStream) return
+    const isEnough = stream.reader?.head(head.status, stream.collector !== null) === true
+    if (!endStream) return isEnough ? this.completeEarly(stream, stream.reader) : undefined
     if (stream.reader !== null && !this.readTrailers(stream, head.readFields(block, start, end), stream.reader)) return
     this.complete(stream)
   }
@@ -345,7 +353,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
   private complete(stream: ActiveStream): void {
     if (stream.status === 0) return this.malformed(stream, msg('http2Failure.headMissing'))
     if (!this.fits(stream)) return this.malformed(stream, msg('http2Failure.lengthWrong'))
-    const failure = stream.reader?.end() ?? null
+    const failure = stream.reader?.end(stream.holder !== null) ?? null
     if (stream.unsent > 0) this.abort(stream)
     else this.streams.delete(stream.id)
     this.strayBytes = 0
@@ -360,7 +368,8 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
   }
 
   /** Finishes a stream early: the rest of its response is not needed. */
-  private completeEarly(stream: ActiveStream, { failure }: ResponseReader): void {
+  private completeEarly(stream: ActiveStream, { failure, holder }: ResponseReader): void {
+    if (holder !== null && failure === null) return this.owner.held(this, stream, this.readAt)
     this.abort(stream)
     this.strayBytes = 0
     if (failure === null) this.owner.responded(this, stream, this.readAt)

@@ -1,3 +1,4 @@
+import { msg } from '../../../../shared/messages/en/lanes.ts'
 import type { CompiledRequest, RequestSource } from '../common/compiled-request.ts'
 import { renewalAt } from '../common/connector.ts'
 import type { Dial } from '../common/dial.ts'
@@ -7,7 +8,7 @@ import { NOT_RESENT } from '../common/iteration-queue.ts'
 import type { LaneOptions, LaneSink, Lane } from '../common/lane.ts'
 import { PooledLane } from '../common/pooled-lane.ts'
 import type { Address } from '../common/resolver.ts'
-import type { PieceReceived, ResponseReader } from '../common/response-reader.ts'
+import type { ResponseReader } from '../common/response-reader.ts'
 import { TimeoutWheel } from '../common/timeout-wheel.ts'
 import { Http2Connection } from './http2-connection.ts'
 import type { Http2Owner, Http2Traits, ActiveStream } from './http2-connection.ts'
@@ -39,9 +40,11 @@ export interface Http2LaneParts {
   newReader?: NewReader | null
 }
 
-type NewReader = (pieceReceived: PieceReceived) => ResponseReader
+type NewReader = () => ResponseReader
 
 type User = LaneUser<Http2Connection>
+
+const NOT_PROCESSED: Failure = { kind: 'reset', message: msg('http2Failure.reset', { code: 'REFUSED_STREAM' }) }
 
 class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   private readonly target: CompiledRequest
@@ -51,7 +54,6 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   private readonly unsendable: { dueAt: number; n: number; failure: Failure }[] = []
   private readonly source: RequestSource | null
   private readonly newReader: NewReader | null
-  private readonly pieceReceived: PieceReceived = (dueAt, first, ms) => this.sink.pieceReceived?.(dueAt, first, ms)
   private readonly traits: Http2Traits
   private readonly maxStreams: number
   /** Null if each user or request has a connection of its own, which spreads the load by itself. */
@@ -106,10 +108,12 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
       this.inFlight--
       this.sink.cancelled(dueAt, 0, n)
     }
-    for (const stream of this.wheel.items()) if (stream.deadline !== Infinity) this.cancelStream(stream)
+    const inFlight = this.wheel.items().filter(({ deadline }) => deadline !== Infinity)
+    const abandoned = new Set(inFlight.map(({ connection }) => connection))
+    for (const stream of inFlight) this.cancelStream(stream)
     for (const connection of this.pool.all()) {
       if (connection.phase === 'connecting') this.abandon(connection)
-      else if (connection.active > 0) this.pool.discard(connection)
+      else if (abandoned.has(connection)) this.pool.discard(connection)
     }
     this.queue.dropAll()
   }
@@ -160,6 +164,33 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     this.readAt = 0
   }
 
+  held(connection: Http2Connection, stream: ActiveStream, now: number): void {
+    const reader = stream.reader!
+    const holder = (stream.holder = reader.holder!)
+    stream.deadline = Infinity
+    this.inFlight--
+    this.describe(stream)
+    holder.opened({ close: () => this.closeHeld(connection, stream) })
+    this.read(stream, reader, now)
+    this.collectors.reclaim(stream)
+    this.serve()
+    this.sink.idle(now)
+  }
+
+  private closeHeld(connection: Http2Connection, stream: ActiveStream): void {
+    if (connection.carries(stream) && connection.phase !== 'closed') connection.abort(stream)
+    this.endHeld(connection, stream, performance.now())
+  }
+
+  /** The stream is not reused, because its reader may be in the middle of a frame. */
+  private endHeld(connection: Http2Connection, stream: ActiveStream, now: number): void {
+    stream.recycle()
+    stream.isDiscarded = true
+    this.wheel.remove(stream)
+    if (!this.options.keepAlive) this.closing(connection)
+    this.freed(connection, now)
+  }
+
   /** Reports a response that was inspected by a reader. Converting its content for checks may fail. */
   private read(
     { collector, dueAt, sentAt, headAt, status, received, n }: ActiveStream,
@@ -180,7 +211,14 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   }
 
   failed(connection: Http2Connection, stream: ActiveStream, now: number, failure: Failure): void {
-    const { dueAt, sentAt, received, n } = stream
+    if (stream.isDiscarded) return
+    const { dueAt, sentAt, received, n, holder } = stream
+    if (holder !== null) {
+      this.endHeld(connection, stream, now)
+      return holder.lost(failure)
+    }
+    if (failure.kind === 'reset' && stream.reader?.isOverdue?.(now) === true)
+      return this.timedOut(connection, stream, now, failure)
     this.inFlight--
     this.describe(stream)
     this.recycle(stream)
@@ -191,6 +229,8 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   }
 
   returned(stream: ActiveStream): void {
+    if (stream.isDiscarded) return
+    if (stream.holder !== null) return this.failed(stream.connection!, stream, performance.now(), NOT_PROCESSED)
     stream.returned++
     stream.connection = null
     this.collectors.reclaim(stream)
@@ -257,6 +297,19 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     this.offer(connection)
     this.spread?.check(now)
     this.sink.sent(dueAt, now, stream.request.totalBytes, n)
+    if (stream.reader?.opensWhenSent === true) this.holdSoon(connection, stream)
+  }
+
+  /** Not at once, because the caller would be asked for the next step from within `send`. */
+  private holdSoon(connection: Http2Connection, stream: ActiveStream): void {
+    const { id } = stream
+    setImmediate(() => {
+      if (stream.id !== id || stream.connection !== connection || stream.holder !== null) return
+      const now = (stream.headAt = performance.now())
+      if (stream.reader!.holder !== null) return this.held(connection, stream, now)
+      connection.abort(stream)
+      this.responded(connection, stream, now)
+    })
   }
 
   /** Returns null when no request can be built from the values of this iteration, which then fails. */
@@ -296,10 +349,11 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     connection.begin(stream)
     this.offer(connection)
     this.sink.resent?.(stream.dueAt, stream.request.totalBytes, stream.n)
+    if (stream.reader?.opensWhenSent === true) this.holdSoon(connection, stream)
   }
 
   private newStream(now: number): ActiveStream {
-    const stream: ActiveStream = new Http2Stream(this.request, this.newReader?.(this.pieceReceived) ?? null)
+    const stream: ActiveStream = new Http2Stream(this.request, this.newReader?.() ?? null)
     this.wheel.add(stream, now)
     return stream
   }
@@ -405,7 +459,14 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     // If the connection is completely silent, no new streams are sent on it. Those in flight may still wait.
     if (!connection.alive(stream.sentAt)) this.closing(connection)
     const { response, wholeResponse } = this.queue.timeouts
-    this.failed(connection, stream, now, hasResponse ? wholeResponse : response)
+    this.timedOut(connection, stream, now, hasResponse ? wholeResponse : response)
+  }
+
+  private timedOut(connection: Http2Connection, stream: ActiveStream, now: number, timeout: Failure): void {
+    const failure = stream.reader === null ? timeout : stream.reader.expire(timeout)
+    if (failure !== null) return this.failed(connection, stream, now, failure)
+    stream.headAt ||= now
+    this.responded(connection, stream, now)
   }
 
   /** Fails a stream that was returned by the server and found no other connection. */

@@ -2,6 +2,7 @@ import { msg } from '../../../../shared/messages/en/lanes.ts'
 import type { Text } from '../../../../shared/messages/message.ts'
 import type { CompiledRequest } from '../common/compiled-request.ts'
 import { withServerReason, type Failure } from '../common/failure.ts'
+import type { Holder } from '../common/holder.ts'
 import type { ResponseCollector } from '../common/response-collector.ts'
 import type { ResponseReader } from '../common/response-reader.ts'
 import type { Watched } from '../common/timeout-wheel.ts'
@@ -50,6 +51,10 @@ export class Http2Stream<Connection = unknown> implements Watched {
   collector: ResponseCollector | null = null
   /** Null if the response need not be inspected as it arrives. */
   readonly reader: ResponseReader | null
+  /** Set while it goes on as a held stream. Its iteration has its response then. */
+  holder: Holder | null = null
+  /** It was held, and is not used again. */
+  isDiscarded = false
   /** A DATA frame has begun and not ended. */
   inFrame = false
   /** Flow-control window of the server, and bytes of the body not sent yet. */
@@ -90,7 +95,7 @@ export class Http2Stream<Connection = unknown> implements Watched {
 
   /** Marks the stream as unused. */
   recycle(): void {
-    this.connection = null
+    this.connection = this.holder = null
     this.deadline = Infinity
   }
 }

@@ -1,18 +1,29 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
-import type { CompiledRequest, StreamPlan } from '../common/compiled-request.ts'
+import type { CompiledRequest, RequestSource, StreamPlan } from '../common/compiled-request.ts'
 import type { Failure } from '../common/failure.ts'
+import type { Holder } from '../common/holder.ts'
 import type { LaneSink } from '../common/lane.ts'
 import { DelimiterFinder, INCOMPLETE } from '../common/pattern.ts'
 import type { ResponseReader } from '../common/response-reader.ts'
 import { EventParser, MAX_DATA_BYTES } from './event-parser.ts'
 import { ModelEvents } from './model-events.ts'
 
-export type StreamSink = Pick<LaneSink, 'pieceReceived' | 'answerMeasured'>
+export type StreamSink = Pick<LaneSink, 'pieceReceived' | 'answerMeasured' | 'holderFor'>
 
 /** Returns a function that creates readers for the responses of a lane; null if none of them is a stream. */
-export function streamReaders({ stream, source }: CompiledRequest, sink: StreamSink): (() => StreamReader) | null {
-  const planFor = source?.streamFor ?? (stream === undefined ? undefined : (n: number) => streamPlanFor(stream, n))
+export function streamReaders(request: CompiledRequest, sink: StreamSink): (() => StreamReader) | null {
+  const planFor = streamPlans(request)
   return planFor === undefined ? null : () => new StreamReader(planFor, sink)
+}
+
+/** Undefined if no response of a lane is a stream. */
+export function streamPlans({ stream, source }: CompiledRequest): RequestSource['streamFor'] {
+  return source?.streamFor ?? (stream === undefined ? undefined : (n: number) => streamPlanFor(stream, n))
+}
+
+/** Whether an event or a message has the text that the plan expects. @param isCut only its beginning was kept. */
+export function hasExpectedText({ expect, pattern }: StreamPlan, text: string, isCut: boolean): boolean {
+  return expect.answer === 'contains' ? text.includes(expect.text) : pattern?.test(text, isCut) === true
 }
 
 /** The plan with the values of iteration `n`. */
@@ -37,6 +48,10 @@ export class StreamReader implements ResponseReader {
     return this.#response?.failure ?? null
   }
 
+  get holder(): Holder | null {
+    return this.#response?.holder ?? null
+  }
+
   /** The last event has arrived, so the server is about to end the response. */
   get isEnding(): boolean {
     return this.#response?.model.isOver === true || this.failure !== null
@@ -48,8 +63,9 @@ export class StreamReader implements ResponseReader {
   }
 
   /** Only a 2xx response is a stream; any other is read to its end. */
-  head(status: number): void {
+  head(status: number): boolean {
     if (status < 200 || status >= 300) this.#response = null
+    return this.#response?.head() === true
   }
 
   receive(bytes: Uint8Array, start: number, end: number, now: number, begins: boolean): boolean {
@@ -62,15 +78,24 @@ export class StreamReader implements ResponseReader {
     return this.#response?.end() ?? null
   }
 
+  expire(timeout: Failure): Failure {
+    return this.#response?.mayBeEndless === true ? withEndlessHint(timeout) : timeout
+  }
+
   shown(): Buffer | null {
     return null
   }
+}
+
+export function withEndlessHint({ kind, message }: Failure): Failure {
+  return { kind, message: msg('streamFailure.endless', { problem: message }) }
 }
 
 /** Records when the events or chunks of one response arrive, and whether the expected content is among them. */
 class StreamedResponse {
   failure: Failure | null = null
   readonly model: ModelEvents
+  readonly holder: Holder | null
   readonly #plan: StreamPlan
   readonly #sink: StreamSink
   readonly #dueAt: number
@@ -79,6 +104,7 @@ class StreamedResponse {
   /** Only for a text that is expected in chunks. */
   readonly #finder: DelimiterFinder | null
   #isSatisfied = false
+  #hasHead = false
   /** An event was too large to be read to its end, where it may say that the answer is finished. */
   #hasLongEvent = false
   #pieces = 0
@@ -89,6 +115,7 @@ class StreamedResponse {
   constructor(plan: StreamPlan, sink: StreamSink, dueAt: number, sentAt: number, n: number) {
     const { mode, expect } = plan
     this.model = new ModelEvents(sentAt)
+    this.holder = (plan.isHeld && sink.holderFor?.(n)) ?? null
     this.#plan = plan
     this.#sink = sink
     this.#dueAt = dueAt
@@ -102,11 +129,23 @@ class StreamedResponse {
       mode === 'chunks' && expect.answer === 'contains' ? new DelimiterFinder(Buffer.from(expect.text)) : null
   }
 
+  /** The answer of a language model has an end, however long it takes. */
+  get mayBeEndless(): boolean {
+    return this.#hasHead && this.#plan.expect.answer === 'end' && this.model.firstTextMs === null
+  }
+
+  head(): boolean {
+    this.#hasHead = true
+    return (this.#isSatisfied = this.#plan.expect.answer === 'any')
+  }
+
   receive(bytes: Uint8Array, start: number, end: number, now: number, begins: boolean): boolean {
     const { mode, expect } = this.#plan
+    const isHeld = this.#isSatisfied && this.holder !== null
     this.#now = now
     this.#bytes += end - start
     if (mode === 'chunks' && begins) this.#piece()
+    if (isHeld) return this.#count(bytes, start, end)
     this.#parser.push(bytes, start, end)
     if (this.#finder !== null && this.#finder.find(bytes, start, end) !== INCOMPLETE) this.#isSatisfied = true
     if (expect.answer === 'bytes') this.#isSatisfied = this.#bytes >= expect.count
@@ -115,9 +154,18 @@ class StreamedResponse {
   }
 
   end(): Failure | null {
+    if (this.holder !== null && this.#isSatisfied) return { kind: 'eof', message: msg('streamFailure.endedWhileHeld') }
     this.#finish(this.#plan.expect.answer === 'end')
     if (this.failure !== null || this.#plan.expect.answer === 'end') return this.failure
     return { kind: 'eof', message: msg('streamFailure.ended') }
+  }
+
+  /** Nobody reads the messages of a held stream. */
+  #count(bytes: Uint8Array, start: number, end: number): false {
+    if (this.#parser instanceof JsonLines) return false
+    this.#parser.keepsData = false
+    this.#parser.push(bytes, start, end)
+    return false
   }
 
   #finish(needsWholeAnswer: boolean): void {
@@ -132,26 +180,24 @@ class StreamedResponse {
 
   #piece(): void {
     const { expect } = this.#plan
-    this.#sink.pieceReceived?.(this.#dueAt, this.#pieces++ === 0, this.#now - this.#previousAt, this.#n)
+    const isFirst = this.#pieces++ === 0
+    if (this.holder !== null) this.holder.message(this.#now)
+    else this.#sink.pieceReceived?.(this.#dueAt, isFirst, this.#now - this.#previousAt, this.#n)
     this.#previousAt = this.#now
     if ((expect.answer === 'events' || expect.answer === 'chunks') && this.#pieces >= expect.count)
       this.#isSatisfied = true
   }
 
   #event(data: Buffer, name: string): boolean {
+    const isHeld = this.#isSatisfied && this.holder !== null
+    this.#piece()
+    if (isHeld) return false
     const text = data.toString('utf8')
     const isCut = data.length >= MAX_DATA_BYTES
     this.#hasLongEvent ||= isCut
-    this.#piece()
     this.#inspect(text, name === 'error')
-    this.#isSatisfied ||= this.#isExpected(text, isCut)
-    return this.#isSatisfied || this.failure !== null
-  }
-
-  #isExpected(text: string, isCut: boolean): boolean {
-    const plan = this.#plan
-    if (plan.expect.answer === 'contains') return text.includes(plan.expect.text)
-    return plan.pattern?.test(text, isCut) === true
+    this.#isSatisfied ||= hasExpectedText(this.#plan, text, isCut)
+    return (this.#isSatisfied && this.holder === null) || this.failure !== null
   }
 
   /** The first text is reported at once, so that it also counts if the stream times out later. */
@@ -163,7 +209,7 @@ class StreamedResponse {
       this.#sink.answerMeasured?.(this.#dueAt, { firstTextMs, tokens: null, tokensPerSecond: null }, this.#n)
     if (reason === null) return
     const { expect } = this.#plan
-    const isWanted = 'text' in expect && /error/i.test(expect.text) && this.#isExpected(text, false)
+    const isWanted = 'text' in expect && /error/i.test(expect.text) && hasExpectedText(this.#plan, text, false)
     if (!isWanted) this.failure ??= { kind: 'check', message: msg('streamFailure.error', { reason }) }
   }
 }

@@ -33,7 +33,7 @@ const [CONNECT, DISCONNECT, EVENT, ACK, CONNECT_ERROR, BINARY_ACK] = ['40', '41'
 const PACKET = /^(4[0-6])(?:(\d+)-)?(?:(\/[^,]*),?)?(\d*)/
 const EVENT_NAME = /^\[\s*("(?:[^"\\]|\\.){0,1000}"|\d+)\s*,?/
 const NOT_SOCKET_IO: Failure = { kind: 'protocol', message: msg('socketIo.notSocketIo') }
-const DISCONNECTED: Failure = { kind: 'eof', message: msg('socketIo.disconnected') }
+const DISCONNECTED: Failure = { kind: 'eof', message: msg('socketIo.disconnected'), isOrderly: true }
 
 /**
  * The client side of Socket.IO 3 and 4 on one WebSocket. The official client is not used, because it reconnects and

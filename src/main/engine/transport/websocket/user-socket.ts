@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net'
 import { msg } from '../../../../shared/messages/en/sockets.ts'
 import type { Failure } from '../common/failure.ts'
+import type { Holder } from '../common/holder.ts'
 import { NOTHING } from '../common/message-socket.ts'
 import { SocketIoSession, type Incoming, type SocketRequest } from './socket-io-session.ts'
 import { WebSocketClient, type Refusal } from './websocket-client.ts'
@@ -18,6 +19,8 @@ export interface Exchange {
   /** Recognizes the reply; null: none is expected. */
   readonly accepts: ((message: Incoming) => boolean) | null
   readonly closes: boolean
+  /** After it, the server may close the WebSocket in an orderly way. */
+  readonly mayBeLast: boolean
 }
 
 /** Receives the results. Apart from `sent`, nothing is called during {@link UserSocket.begin}. */
@@ -29,6 +32,9 @@ export interface SocketOwner<T> {
   extraReply(dueAt: number): void
   closed(socket: object): void
 }
+
+/** A step can close a WebSocket too, so its holder has to be told. */
+export type SocketHolder = Holder & { close(): void }
 
 /** An exchange waits for the WebSocket or for its namespace. */
 const NOT_STARTED = -1
@@ -48,6 +54,10 @@ export class UserSocket<T extends Exchange> {
   readonly joins = new Map<number, Exchange['join']>()
   readonly #owner: SocketOwner<T>
   readonly #session: SocketIoSession | null
+  /** Set when the WebSocket is open, and with Socket.IO when its first namespace is. */
+  #holder: SocketHolder | null = null
+  #newHolder: SocketHolder | null = null
+  #mayEnd = false
   /** Each with the first read that can contain its reply. */
   readonly #exchanges = new Map<T, number>()
   #client: WebSocketClient | null = null
@@ -66,14 +76,15 @@ export class UserSocket<T extends Exchange> {
         ? null
         : new SocketIoSession({
             write: (packet) => this.#client!.write(encodeFrame(TEXT, Buffer.from(packet))),
-            joined: () => this.#startAll(),
+            joined: () => this.#opened(),
             received: (message) => this.#received(message),
             lost: (failure) => this.lose(failure),
           })
   }
 
   /** Opens the WebSocket on a new connection. @param maxBytes longer messages are cut. */
-  upgrade(connection: Socket, maxBytes: number): void {
+  upgrade(connection: Socket, maxBytes: number, holder: SocketHolder): void {
+    this.#newHolder = holder
     const upgrade = new UpgradeTemplate(this.request).next()
     let bytes = upgrade.wire.length
     for (const exchange of this.#exchanges.keys()) {
@@ -83,7 +94,7 @@ export class UserSocket<T extends Exchange> {
     this.#client = new WebSocketClient(connection, upgrade, maxBytes, {
       opened: (head) => {
         this.#head = head
-        this.#startAll()
+        if (this.#session === null) this.#opened()
       },
       message: (body, isBinary) =>
         this.#session === null ? this.#received({ body }) : this.#session.read(body, isBinary, performance.now()),
@@ -120,7 +131,10 @@ export class UserSocket<T extends Exchange> {
     if (this.#exchanges.size === 0) this.unreportedLoss = failure
     const waiting = [...this.#exchanges.keys()]
     this.#exchanges.clear()
+    const holder = this.#mayEnd && failure.isOrderly === true && waiting.length === 0 ? null : this.#holder
+    if (holder !== null) this.#holder = null
     this.close()
+    holder?.lost(failure, waiting.length > 0)
     for (const exchange of waiting) this.#owner.failed(exchange, failure, refusal)
   }
 
@@ -132,8 +146,16 @@ export class UserSocket<T extends Exchange> {
     this.#session?.leave()
     this.#client?.close(NORMAL, closed)
     this.#owner.closed(this)
+    this.#holder?.close()
     for (const exchange of this.#exchanges.keys()) setImmediate(() => this.#owner.failed(exchange, CLOSED_BY_STEP))
     this.#exchanges.clear()
+  }
+
+  #opened(): void {
+    this.#newHolder?.opened(this)
+    this.#holder ??= this.#newHolder
+    this.#newHolder = null
+    this.#startAll()
   }
 
   #startAll(): void {
@@ -147,6 +169,7 @@ export class UserSocket<T extends Exchange> {
     const { frame, accepts, closes, since } = exchange
     const finishSoon = (body: Buffer = NOTHING): void => void setImmediate(() => this.#finish(exchange, body))
     this.#exchanges.set(exchange, NOT_WAITING)
+    this.#mayEnd = exchange.mayBeLast
     if (frame !== null) {
       // Messages that have already been read cannot be the reply.
       if (accepts !== null) this.#exchanges.set(exchange, client.reads + 1)
@@ -162,13 +185,16 @@ export class UserSocket<T extends Exchange> {
   }
 
   #received(message: Incoming): void {
+    const now = performance.now()
+    if (message.isPong !== true) this.#holder?.message(now)
+    if (this.#exchanges.size === 0) this.#holder?.received(this.takeReceived(), now)
     for (const [exchange, firstRead] of this.#exchanges) {
       if (firstRead === NOT_STARTED || firstRead > this.#client!.reads || !exchange.accepts!(message)) continue
       if (exchange.frame !== null) this.#answered = exchange
       return this.#finish(exchange, message.body)
     }
     const isExtra = this.#answered?.accepts!(message) === true
-    if (this.inbox !== null) this.inbox.add({ message, at: performance.now(), isExtra })
+    if (this.inbox !== null) this.inbox.add({ message, at: now, isExtra })
     else if (isExtra) this.#owner.extraReply(this.#answered!.since)
   }
 

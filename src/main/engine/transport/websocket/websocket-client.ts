@@ -2,7 +2,7 @@ import type { Socket } from 'node:net'
 import { msg } from '../../../../shared/messages/en/lanes.ts'
 import { describeSocketError, withServerReason, type Failure } from '../common/failure.ts'
 import { statusOf } from '../http1/http1-bytes.ts'
-import { CLOSE, MAX_BACKLOG, NORMAL, PONG, PROTOCOL_ERROR } from './websocket-frames.ts'
+import { CLOSE, MAX_BACKLOG, NO_STATUS, NORMAL, PONG, PROTOCOL_ERROR } from './websocket-frames.ts'
 import { WebSocketParser, closeName, closePayload, encodeFrame, type MessageHandler } from './websocket-frames.ts'
 import { splitHead, type Upgrade } from './websocket-upgrade.ts'
 
@@ -106,7 +106,11 @@ export class WebSocketClient implements MessageHandler {
 
   onClose(code: number, reason: string): void {
     const closed = msg('webSocketFailure.closed', { reason: closeName(code) })
-    this.#lose({ kind: 'eof', message: withServerReason(closed, reason) })
+    this.#lose({
+      kind: 'eof',
+      message: withServerReason(closed, reason),
+      isOrderly: code === NORMAL || code === NO_STATUS,
+    })
   }
 
   #read(bytes: Buffer): void {

@@ -14,6 +14,7 @@ export const PONG = 10
 /** Close codes (§7.4.1). */
 export const NORMAL = 1000
 export const PROTOCOL_ERROR = 1002
+export const NO_STATUS = 1005
 
 /** Limit of unsent bytes; pongs pile up only if the server does not read. */
 export const MAX_BACKLOG = 1_048_576
@@ -140,7 +141,6 @@ export interface MessageHandler {
 
 const CONTINUATION = 0
 const MAX_HEAD_BYTES = 10
-const NO_STATUS = 1005
 
 const HEAD = 0
 const CONTENT = 1

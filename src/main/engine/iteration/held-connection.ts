@@ -1,0 +1,79 @@
+import type { Failure } from '../transport/common/failure.ts'
+import type { Holder } from '../transport/common/holder.ts'
+import type { HoldPlan } from './hold-plans.ts'
+import type { VirtualUser } from './virtual-user.ts'
+
+/** Is told what happens to the held connections of a thread. */
+export interface HeldOwner {
+  opened(held: HeldConnection): void
+  /** @param ms since the request for the first message, and since the previous message for all others. */
+  message(held: HeldConnection, isFirst: boolean, ms: number, now: number): void
+  received(bytes: number, now: number): void
+  /** @param loss null if its user has closed it. */
+  ended(held: HeldConnection, loss: Failure | null, isReported: boolean): void
+}
+
+/** A stream or a WebSocket of one virtual user, from its request until it is closed or lost. */
+export class HeldConnection implements Holder {
+  readonly user: VirtualUser
+  /** The step that has opened it. */
+  readonly step: number
+  readonly #owner: HeldOwner
+  /** Null before it is open, and afterwards. */
+  #connection: { close(): void } | null = null
+  #hasMessage = false
+  #messageAt = performance.now()
+  #silence: HoldPlan['silence'] = null
+  #watchedSince = 0
+  #wasSilent = false
+
+  constructor(owner: HeldOwner, user: VirtualUser, step: number) {
+    this.#owner = owner
+    this.user = user
+    this.step = step
+  }
+
+  opened(connection: { close(): void }): void {
+    this.#connection = connection
+    this.#owner.opened(this)
+  }
+
+  message(now: number): void {
+    this.#owner.message(this, !this.#hasMessage, now - this.#messageAt, now)
+    this.#hasMessage = true
+    this.#messageAt = now
+  }
+
+  received(bytes: number, now: number): void {
+    this.#owner.received(bytes, now)
+  }
+
+  lost(failure: Failure, isReported = false): void {
+    if (this.#connection === null) return
+    this.#connection = null
+    this.#owner.ended(this, failure, isReported)
+  }
+
+  /** @param loss set if it counts as lost. */
+  close(loss: Failure | null = null): void {
+    const connection = this.#connection
+    if (connection === null) return
+    this.#connection = null
+    connection.close()
+    this.#owner.ended(this, loss, false)
+  }
+
+  /** A step that is repeated does not begin the time again. */
+  watch(silence: NonNullable<HoldPlan['silence']>, now: number): void {
+    if (this.#silence === null) this.#watchedSince = now
+    this.#silence = silence
+  }
+
+  /** It must be silent twice in a row. After a stall of this thread, the messages may only be unread. */
+  checkSilence(now: number): void {
+    const silence = this.#silence
+    const isSilent = silence !== null && now - Math.max(this.#messageAt, this.#watchedSince) > silence.ms
+    if (isSilent && this.#wasSilent) this.close(silence.failure)
+    this.#wasSilent = isSilent
+  }
+}

@@ -1,0 +1,290 @@
+import { msg } from '../../../shared/messages/en/holds.ts'
+import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import { endsByTime } from '../../../shared/task/steps/with-others.ts'
+import type { Timers } from '../schedule/pacer.ts'
+import type { RunTime } from '../schedule/run-time.ts'
+import type { Failure } from '../transport/common/failure.ts'
+import type { CompiledStep } from './compile-steps.ts'
+import { HeldConnection, type HeldOwner } from './held-connection.ts'
+import { holdPlans, type HoldPlan } from './hold-plans.ts'
+import { endsIteration, Iteration, type IterationSink, type StepFailure } from './iteration.ts'
+import type { VirtualUser } from './virtual-user.ts'
+
+/** Counts what happens on held connections, for the step that has opened them. */
+export interface HeldCounter {
+  count(step: number, what: 'opened' | 'lost', now: number): void
+  message(step: number, isFirst: boolean, ms: number, now: number): void
+  received(bytes: number, now: number): void
+}
+
+export interface HoldParts {
+  spec: TaskSpec & { steps: StepSpec[] }
+  steps: readonly CompiledStep[]
+  iterations: readonly Iteration[]
+  seed: number
+  sink: Pick<IterationSink, 'lost' | 'heldUntil'>
+  timers: Timers
+  counter?: HeldCounter | undefined
+  /** For Try once. */
+  longestWaitMs?: number | undefined
+}
+
+/** What the holds need of their lane. */
+export interface HoldingLane {
+  users: { readonly hasMoved: boolean; isMoved(user: VirtualUser): boolean }
+  /** How many users are in an iteration or a pause. */
+  busyUsers(): number
+}
+
+/** After the last step of an iteration. Connections that last for one iteration stay open only for `thinkMs`. */
+export interface Pauses {
+  thinkMs: number
+  pauseMs: number
+}
+
+interface Wait {
+  /** `step`: a step with `hold`. `pause`: the think time of the last step. `rest`: what remains until the next iteration. */
+  kind: 'step' | 'pause' | 'rest'
+  timer: unknown
+  then: (now: number) => void
+}
+
+/** After a failure, users connect again as clients do. Without a pause, a server that is down would be flooded. */
+const RECONNECT_MS = 1000
+const SILENCE_CHECK_MS = 50
+
+/**
+ * The connections that the users of a thread hold, and the iterations that wait on them. A loss is an error when it
+ * happens, and fails the iteration of its user as a failure of the opening step would.
+ */
+export class Holds implements HeldOwner {
+  /** By the step that has opened them. */
+  readonly openCounts: number[]
+  /** The shortest pause after a failed iteration, ms. */
+  readonly reconnectMs: number
+  readonly #parts: HoldParts
+  readonly #plans: readonly (HoldPlan | undefined)[]
+  readonly #firstOfLogin: number
+  readonly #open = new Set<HeldConnection>()
+  readonly #watched = new Set<HeldConnection>()
+  /** Oldest first. */
+  readonly #waits = new Map<Iteration, Wait>()
+  /** Users whom a falling load has removed, until they are free. */
+  readonly #removed = new Set<VirtualUser>()
+  #lane!: HoldingLane
+  #waitingSteps = 0
+  #checkedAt = 0
+  #isOver = false
+  #startsNoMore = false
+
+  constructor(parts: HoldParts) {
+    const { steps } = parts.spec
+    this.#parts = parts
+    this.#plans = holdPlans(steps, parts.seed)
+    this.#firstOfLogin = steps.findIndex(({ once }) => once === 'user')
+    this.openCounts = steps.map(() => 0)
+    this.reconnectMs = steps.some(({ request }) => request.hold !== undefined) ? RECONNECT_MS : 0
+  }
+
+  get holdsUsers(): boolean {
+    return this.#waitingSteps > 0
+  }
+
+  attach(lane: HoldingLane): void {
+    this.#lane = lane
+  }
+
+  /** For the connection that the current step opens. */
+  holderFor({ user, step }: Iteration): HeldConnection {
+    return new HeldConnection(this, user, this.#plans[step]!.opener)
+  }
+
+  /** A new login replaces all that the last one has opened, and a step replaces its own stream. */
+  beforeStep({ user, step }: Iteration): void {
+    if (step === this.#firstOfLogin) this.#closeOf(user, ({ lasts }) => lasts)
+    else this.#closeOf(user, ({ opener, isSocket }) => opener === step && !isSocket)
+  }
+
+  /** Called after a step that lets its iteration go on. Returns whether the user waits; `then` is called afterwards. */
+  afterStep(iteration: Iteration, now: number, then: (now: number) => void): boolean {
+    const plan = this.#plans[iteration.step]
+    const held = plan && iteration.user.held.find(({ step }) => step === plan.opener)
+    if (plan === undefined || held === undefined) return false
+    if (plan.silence !== null) {
+      held.watch(plan.silence, now)
+      this.#watched.add(held)
+    }
+    if (plan.waitMs === null) return false
+    const isOver =
+      this.#isOver || this.#removed.has(iteration.user) || (iteration.whole ?? iteration).lossStops !== false
+    const waitMs = isOver ? 0 : Math.min(plan.waitMs(iteration.seedNumber), this.#parts.longestWaitMs ?? Infinity)
+    this.#wait(iteration, 'step', waitMs, (endedAt) => {
+      if (plan.closesAfterWait) held.close()
+      this.#parts.sink.heldUntil?.(iteration, endedAt)
+      then(endedAt)
+    })
+    return true
+  }
+
+  /**
+   * A user keeps its connections in the pause after its last step, so a loss in that time fails the iteration. Returns
+   * whether it has any; `then` is called when the iteration is over.
+   */
+  linger(iteration: Iteration, { thinkMs, pauseMs }: Pauses, then: (now: number) => void): boolean {
+    const { user } = iteration
+    const untilAt = this.#parts.timers.now() + pauseMs
+    const rest = (now: number): boolean => {
+      this.#closeOf(user, ({ lasts }) => !lasts)
+      if (user.held.length === 0 || untilAt <= now || this.#startsNoMore || this.#isOver || iteration.failed)
+        return false
+      this.#wait(iteration, 'rest', untilAt - now, then)
+      return true
+    }
+    if (pauseMs === 0 || this.#isOver || user.held.length === 0) return false
+    if (thinkMs === 0 || user.held.every(({ step }) => this.#plans[step]!.lasts)) return rest(untilAt - pauseMs)
+    this.#wait(iteration, 'pause', thinkMs, (now) => (rest(now) ? undefined : then(now)))
+    return true
+  }
+
+  /** An iteration or one of its parallel steps is to be cancelled. Returns true if it has ended instead, in its last pause. */
+  cancel(iteration: Iteration): boolean {
+    const wait = this.#remove(iteration)
+    if (wait === undefined || wait.kind === 'step') return false
+    this.#startsNoMore = true
+    wait.then(this.#parts.timers.now())
+    return true
+  }
+
+  iterationEnded({ user }: Iteration): void {
+    this.#closeOf(user, ({ lasts }) => !lasts)
+  }
+
+  userFreed(user: VirtualUser): void {
+    this.#removed.delete(user)
+  }
+
+  /** Ends the holds with the load, and those of users whom the load no longer has here. */
+  follow(now: number, time: RunTime): void {
+    const isTimed = endsByTime(this.#parts.spec)
+    const [wasOver, startedNoMore] = [this.#isOver, this.#startsNoMore]
+    this.#isOver = now - time.startedAt >= (isTimed ? time.endMs : time.stopMs)
+    this.#startsNoMore = time.startsNoMore
+    if (this.#isOver) {
+      // Later steps still need a WebSocket that they share.
+      if (!wasOver) for (const held of this.#open) if (this.#plans[held.step]!.isAlone) held.close()
+      return this.#endWaits(() => true, now)
+    }
+    if (this.#startsNoMore && !startedNoMore) this.#endWaits((_, { kind }) => kind === 'rest', now)
+    if (isTimed && this.#waitingSteps > 0) this.#removeSurplus(now, time)
+  }
+
+  tick(now: number): void {
+    if (now - this.#checkedAt < SILENCE_CHECK_MS) return
+    this.#checkedAt = now
+    for (const held of this.#watched) held.checkSilence(now)
+  }
+
+  close(): void {
+    for (const iteration of this.#waits.keys()) this.#remove(iteration)
+    for (const held of this.#open) held.close()
+  }
+
+  opened(held: HeldConnection): void {
+    const { user, step } = held
+    const { lasts, isSocket } = this.#plans[step]!
+    this.#open.add(held)
+    // Unlike push(), concat() reserves no room for more, which adds up with many users.
+    user.held = user.held.concat(held)
+    if (lasts && !isSocket) user.attach(this.#plans[step], held)
+    this.openCounts[step]!++
+    this.#parts.counter?.count(step, 'opened', this.#parts.timers.now())
+  }
+
+  message({ step }: HeldConnection, isFirst: boolean, ms: number, now: number): void {
+    this.#parts.counter?.message(step, isFirst, ms, now)
+  }
+
+  received(bytes: number, now: number): void {
+    this.#parts.counter?.received(bytes, now)
+  }
+
+  ended(held: HeldConnection, loss: Failure | null, isReported: boolean): void {
+    const { user, step } = held
+    const now = this.#parts.timers.now()
+    this.#open.delete(held)
+    this.#watched.delete(held)
+    user.held = user.held.filter((other) => other !== held)
+    user.detach(this.#plans[step])
+    this.openCounts[step]!--
+    const current = this.#parts.iterations[user.slot]
+    const iteration = current?.user === user && current.isActive ? current : null
+    // A server may well end the connections of a user who logs out.
+    if (loss === null || (iteration?.isLeaving === true && !isReported)) return
+    this.#parts.counter?.count(step, 'lost', now)
+    user.mustPrepare ||= this.#plans[step]!.lasts
+    if (!isReported) this.#fail(held, iteration, loss, now)
+  }
+
+  /** @param iteration null if the user is between two. The next one fails then. */
+  #fail({ user, step }: HeldConnection, iteration: Iteration | null, { kind, message }: Failure, now: number): void {
+    const { stopsIteration, failsIteration } = this.#parts.steps[step]!
+    const failure: StepFailure = {
+      kind,
+      status: 0,
+      message: msg('hold.lost', { reason: message }),
+      hasNoResponse: true,
+    }
+    this.#parts.sink.lost?.(Iteration.ofLoss(user, iteration, step, failure, now), now)
+    if (iteration === null) return void (user.hasLoss ||= failsIteration)
+    if (failsIteration) iteration.failByLoss(now)
+    iteration.lossStops ||= endsIteration(failure, stopsIteration)
+    for (const waiting of iteration.parallel === null ? [iteration] : this.#parts.iterations) {
+      const wait = waiting.user === user ? this.#waits.get(waiting) : undefined
+      const isNeeded = wait?.kind !== 'step' || this.#plans[waiting.step]!.opener !== step
+      if (wait !== undefined && (iteration.lossStops !== false || !isNeeded)) this.#endSoon(waiting, wait)
+    }
+  }
+
+  #removeSurplus(now: number, time: RunTime): void {
+    const { users } = this.#lane
+    if (users.hasMoved) for (const { user } of this.#waits.keys()) if (users.isMoved(user)) this.#removed.add(user)
+    let surplus = this.#lane.busyUsers() - this.#removed.size - time.activeUsers(now)
+    if (surplus <= 0 && !users.hasMoved) return
+    for (const [{ user }, { kind }] of this.#waits)
+      if (surplus > 0 && kind === 'step' && !this.#removed.has(user)) {
+        this.#removed.add(user)
+        surplus--
+      }
+    this.#endWaits(({ user }) => this.#removed.has(user), now)
+  }
+
+  #wait(iteration: Iteration, kind: Wait['kind'], ms: number, then: Wait['then']): void {
+    const { timers } = this.#parts
+    const timer = ms === Infinity ? null : timers.set(() => this.#remove(iteration)!.then(timers.now()), ms)
+    this.#waits.set(iteration, { kind, timer, then })
+    if (kind === 'step') this.#waitingSteps++
+  }
+
+  /** Not at once, because the lane that has reported the loss may be in the middle of its work. */
+  #endSoon(iteration: Iteration, { kind, then }: Wait): void {
+    this.#remove(iteration)
+    this.#wait(iteration, kind, 0, then)
+  }
+
+  #endWaits(mustEnd: (iteration: Iteration, wait: Wait) => boolean, now: number): void {
+    for (const [iteration, wait] of [...this.#waits]) if (mustEnd(iteration, wait)) this.#remove(iteration)?.then(now)
+  }
+
+  #remove(iteration: Iteration): Wait | undefined {
+    const wait = this.#waits.get(iteration)
+    if (wait === undefined) return undefined
+    this.#waits.delete(iteration)
+    if (wait.timer !== null) this.#parts.timers.clear(wait.timer)
+    if (wait.kind === 'step') this.#waitingSteps--
+    return wait
+  }
+
+  #closeOf(user: VirtualUser, isMeant: (plan: HoldPlan) => boolean): void {
+    for (const held of user.held) if (isMeant(this.#plans[held.step]!)) held.close()
+  }
+}

@@ -1,0 +1,16 @@
+import type { Failure } from './failure.ts'
+
+/**
+ * Takes over a stream or a WebSocket that stays open after its request has ended. The number of that request may be
+ * used again by then, so the lane reports to this object instead of its sink.
+ */
+export interface Holder {
+  /** Called before the response is reported. After `connection.close()`, the lane reports nothing more. */
+  opened(connection: { close(): void }): void
+  /** A message has arrived, also before {@link opened}. */
+  message(now: number): void
+  /** Bytes that belong to no response. */
+  received(bytes: number, now: number): void
+  /** @param isReported a request fails for it, so it is no further error. */
+  lost(failure: Failure, isReported?: boolean): void
+}
