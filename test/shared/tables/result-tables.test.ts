@@ -28,6 +28,7 @@ const { run, summary: shop } = shopWithSteps(2, () => 20)
 const times = (ms: number) => ({ ...shop.responseTime, p50: ms, p95: ms, p99: ms, max: ms })
 const checks = [{ expression: 'cart is full', passed: 4321, failed: 12 }]
 const node = { share: 0.5, started: 50, completed: 50, cpuPercent: 30, loopLagMsP99: 1, lostAtMs: null }
+const held = { opened: 900, lost: 0, mostOpen: 822, messagesPerSecond: 1 }
 const request = { method: 'GET', url: '/slow', atMs: 1000, status: 200, traceId: 'ab'.repeat(16) }
 
 /** Has something for every table, each with figures of its own. */
@@ -44,6 +45,7 @@ const SUMMARY: Summary = {
   responseTime: { ...shop.responseTime, p90: 813 },
   phases: { ...shop.phases, tls: times(814) },
   stream: { chunks: 60, firstChunk: times(815), gap: times(5) },
+  steps: shop.steps.map((one) => ({ ...one, stream: { chunks: 823, firstChunk: times(824), gap: times(825), held } })),
   metrics: [{ name: 'basket', type: 'gauge', value: 816, min: 1, max: 900 }],
   checks,
   errors: [{ kind: 'reset', status: 0, message: 'hung up', count: 817, firstAtMs: 0, samples: [] }],
@@ -67,6 +69,7 @@ const LINES: Record<string, RegExp> = {
   percentiles: /p90.*813 ms/,
   phases: /TLS.*814 ms/,
   streams: /(first chunk|首块时间).*815 ms/,
+  'held-parts': /buy.*822.*0.*823.*824 ms.*825 ms/,
   'server-timing': /db.*818 ms/,
   'slowest-requests': /\/slow.*819 ms|819 ms.*\/slow/,
   metrics: /basket.*816 \(1 – 900\)/,

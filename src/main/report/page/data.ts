@@ -67,7 +67,7 @@ export interface ReportData extends Omit<ReportInput, 'summary' | 'planned'>, Pl
  * Limits that keep the file small enough for email: how many error groups have samples, how many samples each group
  * has, and the size of a sample.
  */
-const MAX_GROUPS = 20
+const MAX_GROUPS = 16
 const MAX_SAMPLES = 3
 const MAX_HEAD = 1024
 const MAX_BODY = 1024
