@@ -101,8 +101,12 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'A script with thresholds, or one scenario, got no response, or each of its iterations failed before its first request.',
     'Correct the error that the warning names, or [check the address](../guide/troubleshooting.md#requests-fail).',
   ],
+  'connections-lost': [
+    'The server or the network ended [connections that users held](held-connections.md), or they were silent for longer than `maxSilence`.',
+    'The errors name the reasons. To fail such a run, add `stream.lost < 1`.',
+  ],
   'empty-streams': [
-    'No streamed response contained anything.',
+    'No streamed response contained anything, or no message arrived on connections with `hold`.',
     'Check the kind of [`stream`](protocols.md#streamed-responses), and set `expect`.',
   ],
   'header-not-sent': [

@@ -106,6 +106,7 @@ export type WarningKind =
   | 'large-bundle'
   | 'nothing-sent'
   | 'no-response'
+  | 'connections-lost'
   | 'empty-streams'
   | 'extra-replies'
   | 'failed-steps'

@@ -1,13 +1,25 @@
 import type { Summary } from '../../results/summary.ts'
 import { plannedUsers } from '../../results/views/planned-users.ts'
 import type { TaskSpec } from '../../task/task.ts'
+import { workloadsIn } from '../../task/scenarios/scenarios.ts'
+import { IN_BACKGROUND } from '../../task/steps/hold.ts'
 import { rateUnit } from '../../task/steps/steps.ts'
 import { sum } from './statistics.ts'
 import type { LoadAxis } from './timeline.ts'
 import { ratePeriod } from '../../task/workload/visit-length.ts'
 
 /** What counts as the load of a run. If its scenarios have both virtual users and rates, the users count if they change, unless `byRates` is set. */
-export function loadAxisOf(spec: TaskSpec, { run, events, scenarios = [] }: Summary, byRates = false): LoadAxis {
+export function loadAxisOf(spec: TaskSpec, summary: Summary, byRates = false): LoadAxis {
+  return { ...axisOf(spec, summary, byRates), ...(waitsInHolds(spec) && { waitsInHolds: true }) }
+}
+
+/** Whether some users do nothing else while they hold a connection. */
+export function waitsInHolds(task: TaskSpec): boolean {
+  const requests = workloadsIn(task).flatMap(({ spec }) => spec.steps ?? [spec])
+  return requests.some(({ request: { hold } }) => hold !== undefined && hold !== IN_BACKGROUND)
+}
+
+function axisOf(spec: TaskSpec, { run, events, scenarios = [] }: Summary, byRates: boolean): LoadAxis {
   const shownPer = ratePeriod(spec)
   const ofRates = { unit: rateUnit(spec), ...(shownPer !== 's' && { shownPer }) }
   if (run.model === 'open') return { ...ofRates, loadOf: ({ target }) => target }

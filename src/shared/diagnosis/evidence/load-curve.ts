@@ -62,7 +62,7 @@ function hasLongIterations(seconds: readonly Second[]): boolean {
   const low = atLowLoad(seconds)
   return (
     seconds.some(({ steps }) => steps !== undefined) &&
-    sum(low.map(({ inFlight }) => inFlight)) > LONG_ITERATION_SECONDS * completedIn(low)
+    sum(low.map(({ inFlight, holding = 0 }) => inFlight + holding)) > LONG_ITERATION_SECONDS * completedIn(low)
   )
 }
 

@@ -36,6 +36,8 @@ export interface Second
     Pick<Point, 'atMs' | 'serviceP50' | 'dropped' | 'inFlight' | 'loopLagMs' | 'statuses' | 'monitored'> {
   /** The target rate, or the number of virtual users. */
   load: number
+  /** Iterations that only hold a connection. They wait for no response, and are no part of `inFlight`. */
+  holding?: number
   /** How many requests were sent beyond those that ended, if most of them did not. */
   unanswered?: number
   /** Failures that the generator's machine caused. */
@@ -54,6 +56,8 @@ export interface LoadAxis {
   unit: Timeline['unit']
   shownPer?: 'm' | 'h'
   loadOf: (point: Point) => number
+  /** Users do nothing else while they hold a connection. */
+  waitsInHolds?: boolean
 }
 
 /** With fewer responses in a second, p95 is just the slowest one. */
@@ -62,7 +66,7 @@ export const MIN_FOR_TAIL = 20
 /** Longer runs are sampled, and those with many steps sooner. That bounds the time that a diagnosis takes. */
 export const MAX_SECONDS = 3600
 
-export function timelineOf(summary: Summary, { loadOf, ...units }: LoadAxis): Timeline {
+export function timelineOf(summary: Summary, { loadOf, waitsInHolds = false, ...units }: LoadAxis): Timeline {
   const endMs = summary.events.find(({ kind, detail }) => kind === 'stop-requested' && !('scenario' in detail))?.atMs
   const points = summary.points.filter(({ warmup, atMs }) => !warmup && atMs <= (endMs ?? summary.run.durationMs))
   const middle = points[points.length >> 1]
@@ -70,7 +74,7 @@ export function timelineOf(summary: Summary, { loadOf, ...units }: LoadAxis): Ti
   const stride = Math.ceil((weight * points.length) / MAX_SECONDS)
   const seconds = points
     .filter((_, i) => i % stride === 0)
-    .map((point) => ({ ...secondOf(point, loadOf(point)), ...stepsOf(point, summary) }))
+    .map((point) => ({ ...secondOf(point, loadOf(point), waitsInHolds), ...stepsOf(point, summary) }))
   const { series = [], monitors = [] } = summary.monitoring ?? {}
   return {
     ...units,
@@ -111,17 +115,19 @@ function nameOf(scenario: string | undefined, step: string | undefined): string 
   return [scenario, step].filter((part) => part !== undefined).join(' › ')
 }
 
-function secondOf(point: Point, load: number): Second {
+function secondOf(point: Point, load: number, waitsInHolds: boolean): Second {
   const { atMs, serviceP50, dropped, inFlight, loopLagMs, statuses, monitored, serverTiming } = point
   const ownFaults = sum(point.errors.map(({ kind, count }) => (OWN_FAULTS.has(kind) ? count : 0)))
   const unanswered = unansweredIn(point)
+  const holding = waitsInHolds ? Math.min(inFlight, point.held?.open ?? 0) : 0
   return {
     atMs,
     load,
     ...responsesOf(point),
     serviceP50,
     dropped,
-    inFlight,
+    inFlight: inFlight - holding,
+    ...(holding > 0 && { holding }),
     loopLagMs,
     statuses,
     ...(timedIn(point) < MIN_FOR_TAIL && {
@@ -138,7 +144,8 @@ function secondOf(point: Point, load: number): Second {
 function responsesOf(point: StepPoint): Responses {
   const { completed, failed, p50, p95, serviceP99 } = point
   const mean = meanTimeIn(point)
-  return { completed, failed, p50, p95, serviceP99, ...(mean > 0 && { mean }) }
+  // A lost connection fails a request of an earlier second.
+  return { completed: Math.max(completed, failed), failed, p50, p95, serviceP99, ...(mean > 0 && { mean }) }
 }
 
 /** Leaves out transactions and scenarios with several steps, which only add up other steps. */

@@ -36,6 +36,12 @@ export const results = {
   'remark.unmeasured.one': 'Nothing was measured for the threshold {expression}.',
   'remark.continued':
     'Failed steps with onFailure: continue ({n}) do not count as errors. To fail the run, add the threshold “{threshold}” to their task or scenario.',
+  'warning.connections-lost': '{n} of {all} held connections were lost.',
+  'warning.connections-lost.reason': '{n} of {all} held connections were lost, most often with "{message}".',
+  'warning.no-messages': 'No message arrived on any held connection. To count this as an error, set maxSilence.',
+  'warning.no-messages.step':
+    'No message arrived on the connections of {name}. To count this as an error, set maxSilence.',
+  'remark.endless': 'Responses began, but did not end. If they are endless streams, set stream: sse and hold: end.',
   'remark.empty.sse': 'No response contained an event. To count this as an error, set expect to "events 1".',
   'remark.empty.chunks': 'No response contained a chunk. To count this as an error, set expect to "chunks 1".',
   'remark.empty.grpc': 'No response contained a message. To count this as an error, add the check "size > 0b".',

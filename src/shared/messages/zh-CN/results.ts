@@ -29,6 +29,11 @@ export const results: Record<keyof typeof english, string> = {
   'remark.unmeasured.one': '{expression} 没有任何测量值。',
   'remark.continued':
     '设置了 onFailure: continue 的步骤失败（{n} 次）不计为错误。要让运行失败，请在其任务或场景的通过标准中添加“{threshold}”。',
+  'warning.connections-lost': '保持的 {all} 个连接中有 {n} 个断开。',
+  'warning.connections-lost.reason': '保持的 {all} 个连接中有 {n} 个断开，最常见的是“{message}”。',
+  'warning.no-messages': '所有保持的连接都没有收到消息。要将其计为错误，请设置 maxSilence。',
+  'warning.no-messages.step': '{name} 的连接没有收到消息。要将其计为错误，请设置 maxSilence。',
+  'remark.endless': '响应已开始，但没有结束。若它们是不会结束的流，请设置 stream: sse 和 hold: end。',
   'remark.empty.sse': '所有响应都不含事件。要将其计为错误，请把 expect 设为“events 1”。',
   'remark.empty.chunks': '所有响应都不含数据块。要将其计为错误，请把 expect 设为“chunks 1”。',
   'remark.empty.grpc': '所有响应都不含消息。要将其计为错误，请添加检查“size > 0b”。',

@@ -8,6 +8,7 @@ import { judgedBy, warning, type Judged } from '../verdict/decide-ending.ts'
 import type { JudgedThreshold } from '../counting/evidence.ts'
 import { isByThresholds, type Headline, type LiveVerdict, type Tone } from '../verdict/verdict.ts'
 import { judgesErrors } from '../verdict/warnings.ts'
+import { isEndlessNote } from '../verdict/held-warnings.ts'
 import { isAbsenceNote } from '../verdict/absence-notes.ts'
 
 interface Scenario {
@@ -93,11 +94,11 @@ export function warningsOfWhole(
   return [...own.warnings, ...ofScenarios]
 }
 
-/** The remarks of the whole run, then those on absent users, which only scenarios know. */
+/** The remarks of the whole run, then those on absent users and endless responses, which only scenarios know. */
 export function remarksOfWhole(own: Judged, scenarios: readonly JudgedScenario[]): Remark[] {
   const ofScenarios = scenarios.flatMap(({ name, remarks = [] }) =>
     remarks
-      .filter(isAbsenceNote)
+      .filter((one) => isAbsenceNote(one) || isEndlessNote(one))
       .map((one) => texts({ text: msg('verdict.scenario', { name, sentence: messageOfField(one, 'text') }) })),
   )
   return [...(own.remarks ?? []), ...ofScenarios]

@@ -28,6 +28,7 @@ import { mergeServers } from '../../environments/reached-servers.ts'
 import { withStartWarnings } from './start-warnings.ts'
 import { variantOf } from '../../task/load/load-variant.ts'
 import { withSharedRows } from './user-warnings.ts'
+import { endlessResponses } from './held-warnings.ts'
 import { absenceNotes } from './absence-notes.ts'
 import { mainRequest } from '../../task/steps/main-request.ts'
 import { rareCounts, type RareCounts } from '../rare-counts.ts'
@@ -274,7 +275,11 @@ function judge(
         : [...queueWarnings(results), ...sharedWarnings(results), ...unusedParts(aggregate, results)]),
       ...ofMonitors.map((problem) => warning('monitor', problem)),
     ],
-    remarks: [...(delay === null ? [] : [texts({ text: delay })]), ...absent.remarks],
+    remarks: [
+      ...(delay === null ? [] : [texts({ text: delay })]),
+      ...absent.remarks,
+      ...endlessResponses({ spec: run.spec, results }),
+    ],
   }
 }
 

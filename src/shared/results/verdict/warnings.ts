@@ -5,6 +5,7 @@ import { msg as socketMsg } from '../../messages/en/sockets.ts'
 import type { Message } from '../../messages/message.ts'
 import { hasLargeBundle, hasTeardown } from '../../task/stored/large-texts.ts'
 import { hasStepCode } from '../../task/code.ts'
+import { holdsConnections } from '../../task/steps/hold.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { formatThreshold, holds, type Threshold } from '../../task/thresholds/threshold.ts'
@@ -18,6 +19,7 @@ import { groupedNames, incompleteMetrics, incompleteThreshold, slowPart } from '
 import { shownErrors, shownThreshold } from '../counting/threshold-value.ts'
 import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE, type LiveVerdict } from './verdict.ts'
 import { mostlyCutShort, outlastedStages } from './limit-warnings.ts'
+import { lostConnections, silentHolds } from './held-warnings.ts'
 import { slowLogin } from './slow-login.ts'
 import { pauseWarning } from '../counting/paused.ts'
 import { hasOnlyCode } from '../counting/unsent-run.ts'
@@ -52,6 +54,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['nothing-sent', nothingSent],
   ['nothing-sent', nothingSentByCode],
   ['no-response', unansweredScript],
+  ['connections-lost', lostConnections],
   ['errors', manyErrors],
   ['empty-iterations', dilutedErrors],
   ['slow-part', ({ results }) => slowPart(results.thresholds)],
@@ -81,6 +84,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['names-grouped', ({ spec, results }) => groupedNames(results, hasStepCode(spec))],
   ['names-grouped', ({ results }) => incompleteMetrics(results)],
   ['empty-streams', emptyStreams],
+  ['empty-streams', silentHolds],
   ['extra-replies', manyExtraReplies],
   ['failed-steps', continuedSteps],
   ['failed-steps', failedLogouts],
@@ -163,7 +167,8 @@ export function judgesErrors({ expression, value, ok }: JudgedThreshold): boolea
     if (!isUpperLimit) return threshold.unit === '%' && isMany(1 - value / 100)
     return /^[45]/.test(threshold.status) && (threshold.unit === '%' ? isMany(value / 100) : !ok)
   }
-  if (threshold.metric === 'failures') return isUpperLimit && !ok
+  if (threshold.metric === 'failures' || (threshold.metric === 'stream' && threshold.figure === 'lost'))
+    return isUpperLimit && !ok
   if (threshold.metric === 'checks') return isMany(1 - value / 100)
   if (threshold.metric !== 'custom' || threshold.figure === 'value') return false
   return threshold.figure === 'rate' ? isMany(isUpperLimit ? value : 1 - value) : isUpperLimit && !ok
@@ -229,8 +234,12 @@ export function unmeasuredThresholds(thresholds: readonly JudgedThreshold[]): Me
 /** By default, streams count as successful as soon as they end, even if they delivered nothing. */
 function emptyStreams({ spec, results: { stream, ledger } }: WarningInput): Message | null {
   if (spec.scenarios !== undefined || stream?.chunks !== 0 || ledger.completed === ledger.failed) return null
-  const mode = (spec.steps ?? [spec]).find(({ request }) => request.stream !== undefined)?.request.stream
-  return msg(`remark.empty.${mode ?? 'grpc'}`)
+  const ending = (spec.steps ?? [spec]).map(({ request }) => request).filter(({ hold }) => hold === undefined)
+  const mode = ending.find((request) => request.stream !== undefined)?.stream
+  // Held connections have their own warning.
+  return mode === undefined && (stream.held !== undefined || holdsConnections(spec))
+    ? null
+    : msg(`remark.empty.${mode ?? 'grpc'}`)
 }
 
 /** If more messages match than were waited for, it is unknown which of them were the replies. */

@@ -1,0 +1,61 @@
+import { count } from '../../format.ts'
+import { msg } from '../../messages/en/results.ts'
+import { messageOfField, texts, type Message, type MessageData } from '../../messages/message.ts'
+import { protocolOf } from '../../task/protocol.ts'
+import type { TaskSpec } from '../../task/task.ts'
+import type { Remark } from '../ending.ts'
+import type { ErrorGroup, Summary } from '../summary.ts'
+
+/** What the result says about connections that users hold, or should hold. Each scenario has its own. */
+
+interface Ended {
+  spec: TaskSpec
+  results: Pick<Summary, 'stream' | 'errors' | 'steps'>
+}
+
+const ENDLESS: Remark = texts({ text: msg('remark.endless') })
+
+export function lostConnections({ spec, results: { stream, errors } }: Ended): Message | null {
+  const { lost = 0, opened = 0, fromWarmup = 0 } = stream?.held ?? {}
+  if (spec.scenarios !== undefined || lost === 0) return null
+  const figures = { n: count(lost), all: count(Math.max(lost, opened + fromWarmup)) }
+  // The groups are ordered by their count.
+  const commonest = errors.find((group) => partOf(group, 'hold.lost') !== undefined)
+  return commonest === undefined
+    ? msg('warning.connections-lost', figures)
+    : msg('warning.connections-lost.reason', { ...figures, message: messageOfField(commonest, 'message') })
+}
+
+/** A WebSocket without `hold` may be there only for sending. */
+export function silentHolds({ spec, results: { stream, steps } }: Ended): Message | null {
+  const holding = new Set(spec.steps?.flatMap(({ name, request }) => (request.hold === undefined ? [] : name)))
+  const hasHold = holding.size > 0 || spec.request.hold !== undefined
+  if (spec.scenarios !== undefined || !hasHold || stream?.held === undefined) return null
+  if (stream.chunks === 0) return stream.held.opened + stream.held.mostOpen > 0 ? msg('warning.no-messages') : null
+  const silent = steps.find(({ name, stream: own }) => holding.has(name) && own?.chunks === 0 && own.held!.mostOpen > 0)
+  return silent === undefined ? null : msg('warning.no-messages.step', { name: silent.name })
+}
+
+/** A response that begins but hardly ever ends is probably a stream that was not declared as one. */
+export function endlessResponses({ spec, results: { errors, steps } }: Ended): Remark[] {
+  if (spec.scenarios !== undefined || spec.script !== undefined) return []
+  const isEndless = (group: ErrorGroup): boolean => {
+    if (partOf(group, 'failure.incomplete') === undefined) return false
+    const name = group.messages?.['message']?.params['step']
+    const { request } = spec.steps?.find((step) => step.name === name) ?? spec
+    const { requests = 0 } = steps.find((step) => name === undefined || step.name === name) ?? {}
+    return request.stream === undefined && protocolOf(request.url) === 'http' && 2 * group.count > requests
+  }
+  return errors.some(isEndless) ? [ENDLESS] : []
+}
+
+export function isEndlessNote({ text }: Remark): boolean {
+  return text === ENDLESS.text
+}
+
+/** The message with this key in the text of an error, which may begin with the name of its step. */
+function partOf({ messages }: Pick<MessageData, 'messages'>, key: string): MessageData | undefined {
+  return Object.values(messages ?? {})
+    .map((part) => (part.key === key ? part : partOf(part, key)))
+    .find((found) => found !== undefined)
+}
