@@ -22,7 +22,7 @@ export function loggedSteps(
       metrics.onValue = ({ step }, kind, value) =>
         log.measured([[kind, value]], { group: '', name: steps[step]?.name ?? '', scenario }, performance.now())
     }
-    const origins = steps.map(({ request }) => originText(request, request.message === null ? 'http' : 'ws'))
+    const origins = steps.map(({ request }) => originText(request, request.message === null ? undefined : 'ws'))
     /** By slot: when the last response ended. A redirect is due then. */
     const respondedAt: number[] = []
     const secretsOf = (iteration: Iteration): string[] =>

@@ -218,7 +218,8 @@ export class StepRequests implements RequestSource {
 }
 
 function cookiesFor({ jar, path }: { jar: CookieJar | null; path: string }, request: CompiledRequest): string {
-  if (jar === null || jar.isEmpty) return ''
+  // The clients of gRPC have no cookies.
+  if (jar === null || jar.isEmpty || request.grpc !== undefined) return ''
   const site = { secure: request.secure, host: request.host, path }
   if (request.rewriteCookies === undefined) return jar.headerFor(site)
   const written = request.rewriteCookies === true ? rewritten : unlessEmpty

@@ -71,9 +71,9 @@ export class StepResponses {
     const { compiled, sink } = this.#parts
     iteration.received += bytes
     iteration.stepHeadAt = headAt
-    if (head !== null && iteration.jar !== null)
+    if (head !== null && iteration.jar !== null && grpc === null)
       storeStepCookies(iteration, this.#stepOf(iteration), head.toString('latin1'))
-    const isRefusal = compiled.relogin?.isRefusal(iteration, status) === true
+    const isRefusal = compiled.relogin?.isRefusal(iteration, status, grpc) === true
     const follows =
       !isRefusal &&
       isRedirect(status) &&
@@ -101,7 +101,7 @@ export class StepResponses {
       return iteration.ofCode.responded(exchange)
     }
     if (isRefusal || this.#stepOf(iteration).retries?.refuses(iteration, exchange) === true) {
-      if (isRefusal) compiled.relogin!.refused(iteration, status)
+      if (isRefusal) compiled.relogin!.refused(iteration, status, grpc)
       sink.responded(iteration, exchange, now, iteration.failure)
       if (iteration.failure !== null) this.extractNothing(iteration)
       return
