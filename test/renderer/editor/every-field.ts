@@ -4,6 +4,7 @@ const url = 'https://shop.test/'
 const load = { rate: 5, duration: '10s' }
 const hash = '0'.repeat(64)
 const upload = { path: '/a.bin', bytes: 1e8, hash }
+const call = { url: 'grpc://shop.test:1/a.B/C', message: '{}', proto: 'a.proto', descriptor: 'AAAA' }
 const pem = (label: string): string => `-----BEGIN ${label}-----\nAAAA\n-----END ${label}-----\n`
 
 const steps = [
@@ -29,6 +30,7 @@ const steps = [
     thinkTime: '1s-2s',
     rateLimit: ['api', 'wave'],
     onFailure: 'continue',
+    retry: { status: [429, 502], times: 2, backoff: '2s' },
     embedded: { match: '.*', exclude: '.*gif', parallel: 2, onFailure: 'ignore', cache: 'user', revalidate: true },
   },
   { name: 'large', request: { url, upload, stream: 'sse', expect: 'events 2' } },
@@ -208,6 +210,17 @@ export const EVERY_FIELD: Record<string, object> = {
     },
   },
   steps: { ...shared, ...workload },
+  'calls, held connections and metrics': {
+    load: { connections: 2, duration: '10s' },
+    steps: [
+      { request: { url }, retry: true, extract: { db: 'timing db', n: '$.n' }, metrics: { db: 'time', n: 'counter' } },
+      { request: { url, stream: 'sse', hold: 'background', maxSilence: '5s' }, retry: { status: 503 } },
+      { request: { url: 'wss://shop.test/', hold: '2s-4s' } },
+      { request: { ...call, message: '{"n":{{step.n}}}', expect: 'events 2', hold: 'end' } },
+    ],
+    thresholds: ['db: p95<50ms', 'n: count>1', 'stream.open>=2', 'stream.lost<1'],
+  },
+  'held request': { load: { connections: 2, duration: '10s' }, request: { ...call, hold: 'end', maxSilence: '5s' } },
   weighted,
   'file of a row': { ...shared, load, request: { url, bodyFile: '{{events.a}}.png' } },
   scenarios: {
@@ -274,7 +287,7 @@ export const EVERY_FIELD: Record<string, object> = {
   text: { load: { stages: [{ duration: '5s', users: 9 }] }, request: { url: 'tcp://shop.test:1', send: 'PING\r\n' } },
   hex: { load: { users: 2, iterationsPerUser: 3 }, request: { url: 'tcp://shop.test:1', sendHex: '0d0a' } },
   base64: { load, request: { url: 'ws://shop.test/', sendBase64: 'AAAA' } },
-  grpc: { load, request: { url: 'grpc://shop.test:1/a.B/C', message: '{}', proto: 'a.proto', descriptor: 'AAAA' } },
+  grpc: { load, request: call },
   script: {
     script,
     monitors,

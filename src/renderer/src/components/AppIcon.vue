@@ -26,6 +26,7 @@ const PATHS = {
   redo: '<path d="m10.5 3 3 3-3 3"/><path d="M13.5 6H6a3.5 3.5 0 0 0 0 7h3"/>',
   code: '<path d="M5 4.5 1.5 8 5 11.5M11 4.5 14.5 8 11 11.5M9.2 3.5l-2.4 9"/>',
   gauge: '<path d="M3.2 12.5a6 6 0 1 1 9.6 0"/><path d="M8 9l2.6-3"/>',
+  link: '<circle cx="3.2" cy="8" r="1.7"/><circle cx="12.8" cy="8" r="1.7"/><path d="M5 8h6"/>',
   plus: '<path d="M8 3.5v9M3.5 8h9"/>',
 } as const
 

@@ -75,6 +75,7 @@ function isChecked(subject: CheckSubject): boolean {
       <ExtractRows
         v-if="i === 0 && draft.workload.stepwise"
         :key="draft.selected"
+        :task="draft.form"
         :steps="draft.workload.steps"
         :selected="draft.selected"
       />

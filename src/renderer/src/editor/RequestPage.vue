@@ -5,7 +5,8 @@ import { useText } from '../locales/use-text.ts'
 import { remember, remembered } from '../stores/remembered.ts'
 import PaneDivider from './fields/PaneDivider.vue'
 import type { Draft } from './draft.ts'
-import { addStep } from './steps/step-order.ts'
+import { setProtocol } from './steps/step-form.ts'
+import { addStep, canHaveSteps } from './steps/step-order.ts'
 import ResponsePane from './try/ResponsePane.vue'
 import type { Attempt } from './try/use-attempt.ts'
 import RequestTabs from './RequestTabs.vue'
@@ -18,9 +19,8 @@ import UrlBar from './request/UrlBar.vue'
 const props = defineProps<{ draft: Draft; attempt: Attempt | null; trying: boolean }>()
 const emit = defineEmits<{ import: [text: string]; try: []; jump: [path: string]; showCode: [error: CodeError] }>()
 const { t } = useText()
-/** Only HTTP requests can be steps. */
 const canAddStep = computed(
-  () => !props.draft.scenario && !props.draft.workload.stepwise && props.draft.protocol === 'http',
+  () => !props.draft.scenario && !props.draft.workload.stepwise && canHaveSteps(props.draft.workload),
 )
 
 /** The request's share of the height or the width, in percent. */
@@ -49,7 +49,14 @@ function add(): void {
 <template>
   <div class="request" :class="{ tried: attempt !== null, coding: draft.tab === 'code' }">
     <div class="address">
-      <div><UrlBar :request="draft.request" @import="$emit('import', $event)" @try="$emit('try')" /></div>
+      <div>
+        <UrlBar
+          :request="draft.request"
+          @choose="setProtocol(draft.step, $event)"
+          @import="$emit('import', $event)"
+          @try="$emit('try')"
+        />
+      </div>
       <button v-if="canAddStep" type="button" class="link" data-testid="add-step" :title="t('steps.none')" @click="add">
         {{ t('steps.add') }}
       </button>

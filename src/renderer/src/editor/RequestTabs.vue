@@ -13,6 +13,7 @@ import TabbedPane from './fields/TabbedPane.vue'
 import { firstTab, pathsOfTab, tabsOf, type TabName } from './tabs.ts'
 import BodyTab from './request/BodyTab.vue'
 import GrpcTab from './request/GrpcTab.vue'
+import HoldFields from './request/HoldFields.vue'
 import InheritedAuth from './InheritedAuth.vue'
 import MessageTab from './request/MessageTab.vue'
 import ResponseTab from './request/ResponseTab.vue'
@@ -123,7 +124,9 @@ function countOf(entries: readonly unknown[]): string {
       <template #code>
         <CodeTab :context="draft" @open="Object.assign(draft, { page: 'sharedCode', codePart: $event })" />
       </template>
-      <template #answer><ResponseTab :request="draft.request" /></template>
+      <template #answer>
+        <ResponseTab :request="draft.request"><HoldFields :form="draft.workload" :step="draft.step" /></ResponseTab>
+      </template>
       <template #step>
         <StepTab
           v-if="draft.workload.stepwise"
@@ -142,8 +145,11 @@ function countOf(entries: readonly unknown[]): string {
           :request="draft.request"
         />
         <MessageTab v-else :request="draft.request" :protocol="draft.protocol === 'tcp' ? 'tcp' : 'websocket'" />
+        <HoldFields v-if="draft.protocol === 'websocket'" class="held" :form="draft.workload" :step="draft.step" />
       </template>
-      <template #call><GrpcTab :request="draft.request" /></template>
+      <template #call>
+        <GrpcTab :request="draft.request"><HoldFields :form="draft.workload" :step="draft.step" /></GrpcTab>
+      </template>
     </TabbedPane>
   </section>
 </template>
@@ -153,5 +159,8 @@ function countOf(entries: readonly unknown[]): string {
   display: flex;
   min-width: 0;
   min-height: 0;
+}
+.held {
+  padding: 0 14px 14px;
 }
 </style>

@@ -5,7 +5,7 @@ import { useEnvironments } from '../stores/environments.ts'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 import ThresholdsCard from './checks/ThresholdsCard.vue'
-import { scopesOf, scopesOfRun } from './steps/threshold-scopes.ts'
+import { metricScopes, scopesOf, scopesOfRun } from './steps/threshold-scopes.ts'
 
 /** The thresholds of the task. With scenarios, one card for the selected scenario and one for the whole run. */
 const props = defineProps<{ draft: Draft }>()
@@ -21,7 +21,7 @@ const monitors = computed(() => [
   <ThresholdsCard
     v-model:abort-on-fail="draft.workload.abortOnFail"
     :thresholds="draft.workload.thresholds"
-    :scopes="draft.form.script ? null : scopesOf(draft.workload)"
+    :scopes="draft.form.script ? null : [...scopesOf(draft.workload), ...metricScopes(draft.form, draft.scenario)]"
     :title="t('editor.thresholds')"
     :sub="draft.scenario?.name ?? t('editor.thresholdsSub')"
     :monitors="draft.scenario ? [] : monitors"
@@ -31,7 +31,7 @@ const monitors = computed(() => [
     v-if="draft.scenario"
     v-model:abort-on-fail="draft.form.abortOnFail"
     :thresholds="draft.form.thresholds"
-    :scopes="draft.form.script ? null : scopesOfRun(draft.form.scenarios)"
+    :scopes="draft.form.script ? null : [...scopesOfRun(draft.form.scenarios), ...metricScopes(draft.form)]"
     :title="t('scenarios.thresholds')"
     :sub="t('scenarios.thresholdsSub')"
     :monitors="monitors"

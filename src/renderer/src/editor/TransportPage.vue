@@ -14,5 +14,5 @@ const scope = computed<'own' | 'shared'>({
 
 <template>
   <ScopeChoice v-if="draft.scenario" v-model="scope" :name="draft.scenario.name" />
-  <TransportTab :transport="draft.transport" :url="draft.request.url" />
+  <TransportTab :transport="draft.transport" :is-http="draft.workload.stepwise || draft.protocol === 'http'" />
 </template>

@@ -4,6 +4,7 @@ import { drawRows } from './data/draw-form.ts'
 import { pairsOf } from './fields/pairs.ts'
 import { socketIoForm } from './request/socket-io-form.ts'
 import { reloginForm } from './steps/relogin-form.ts'
+import { retryForm } from './steps/retry-form.ts'
 import type { ScenarioForm, WorkloadForm } from './scenarios/scenario-form.ts'
 import { embeddedForm } from './steps/embedded-form.ts'
 import type { StepForm, StepsForm } from './steps/step-form.ts'
@@ -21,12 +22,12 @@ export function upgradedDraft(draft: TaskForm): TaskForm {
   return { ...upgradedSteps(draft), tags: pairsOf(draft.tags), scenarios: scenarios.map(upgradedScenario) }
 }
 
-/** The tree had no sections for a refresh and for the steps of a user that leaves. */
+/** The tree had no sections for a refresh and for the steps of a user that leaves, and steps had no `retry`. */
 function withSections<Form extends WorkloadForm>(form: Form): Form {
   const flow = { ...form.flow }
   for (const section of SECTIONS)
     if (!Object.hasOwn(flow, section)) flow[section] = flowNode(section, { id: ++flow.lastId })
-  return { ...form, flow }
+  return { ...form, flow, steps: form.steps.map((step) => ({ retry: retryForm(), ...(step as object) }) as StepForm) }
 }
 
 function upgradedScenario({ rest = {}, ...scenario }: ScenarioForm & { rest?: Partial<ScenarioSpec> }): ScenarioForm {
@@ -69,6 +70,7 @@ function upgradedStep({ rest = {}, ...step }: StepForm & { rest?: Partial<StepSp
     request: { ...request, socketio: socketIoForm(socket?.socketio), close: socket?.close },
     auth: ownAuthForm(rest.auth),
     disabled: false,
+    retry: retryForm(),
     follow: rest.follow ?? true,
     embedded: embeddedForm(rest.embedded),
   }

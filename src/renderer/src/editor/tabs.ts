@@ -18,24 +18,19 @@ const PAGES = {
   yaml: [],
 } as const satisfies Record<string, readonly string[]>
 
+const OF_STREAM = ['request.expect', 'request.hold', 'request.maxSilence'] as const
+
 /** The tabs of the selected step, each with the parts of the step that it shows. */
 const TABS = {
   query: [],
   headers: ['request.headers', 'headers'],
   body: ['request.body', 'request.bodyBase64', 'request.bodyFile', 'request.form', 'request.multipart'],
-  answer: ['request.stream', 'request.expect'],
-  message: [
-    'request.send',
-    'request.sendHex',
-    'request.sendBase64',
-    'request.expect',
-    'request.socketio',
-    'request.close',
-  ],
-  call: ['request.message', 'request.proto', 'request.descriptor'],
-  checks: ['checks', 'extract'],
+  answer: ['request.stream', ...OF_STREAM],
+  message: ['request.send', 'request.sendHex', 'request.sendBase64', 'request.socketio', 'request.close', ...OF_STREAM],
+  call: ['request.message', 'request.proto', 'request.descriptor', ...OF_STREAM],
+  checks: ['checks', 'extract', 'metrics'],
   code: ['before', 'after', 'groups', 'postman'],
-  step: ['name', 'thinkTime', 'rateLimit', 'weight', 'onFailure', 'once', 'auth', 'follow', 'embedded'],
+  step: ['name', 'thinkTime', 'rateLimit', 'weight', 'onFailure', 'retry', 'once', 'auth', 'follow', 'embedded'],
 } as const satisfies Record<string, readonly string[]>
 
 export type PageName = keyof typeof PAGES
@@ -45,7 +40,7 @@ const REQUEST_TABS: Record<Protocol, readonly TabName[]> = {
   http: ['query', 'headers', 'body', 'checks', 'code', 'answer'],
   websocket: ['message', 'headers', 'checks', 'code'],
   tcp: ['message', 'checks'],
-  grpc: ['call', 'headers', 'checks'],
+  grpc: ['call', 'headers', 'checks', 'code'],
 }
 
 export function pagesOf(protocol: Protocol): PageName[] {

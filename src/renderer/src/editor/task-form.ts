@@ -2,6 +2,7 @@ import { watch } from 'vue'
 import { MASK } from '../../../shared/task/masking.ts'
 import type { Imported } from '../../../shared/contract/contract.ts'
 import { withNames } from '../../../shared/task/monitors/monitor-names.ts'
+import { ownMetricsOf } from '../../../shared/task/own-metrics.ts'
 import type { Protocol } from '../../../shared/task/protocol.ts'
 import { defaultTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
@@ -9,7 +10,7 @@ import { TASK_SCHEMA, type ScenarioSpec, type TaskSpec, type TransportSpec } fro
 import { COPIED } from '../composables/reimport.ts'
 import { checkRow, checkText } from './checks/check-form.ts'
 import type { SeriesParts } from './checks/series-row.ts'
-import { thresholdRow, thresholdText } from './checks/threshold-form.ts'
+import { thresholdRows, thresholdText } from './checks/threshold-form.ts'
 import { codeForm, codeInput } from './code/code-form.ts'
 import { withoutMasks, authForm, authInput, ownAuthForm, ownAuthInput } from './connection/auth-form.ts'
 import { dataInput, dataRows, type DataRow } from './data/data-form.ts'
@@ -87,6 +88,7 @@ export function taskForm(spec: TaskSpec): TaskForm {
 /** @param spec a task or a scenario. A scenario of a script has no request. */
 function workloadForm(spec: Pick<TaskSpec, 'load'> & Partial<Omit<TaskSpec, 'script' | 'auth'>>): WorkloadForm {
   const steps = spec.steps?.map(stepForm) ?? [soleStep(spec.request ?? { method: 'GET', url: '', headers: {} })]
+  const trends = ownMetricsOf(spec).flatMap(({ name, type }) => (type === 'trend' ? name : []))
   return {
     steps,
     stepwise: spec.steps !== undefined,
@@ -98,7 +100,7 @@ function workloadForm(spec: Pick<TaskSpec, 'load'> & Partial<Omit<TaskSpec, 'scr
     relogin: reloginForm(spec.relogin),
     load: loadForm(spec.load),
     checks: (spec.checks ?? []).map(checkRow),
-    thresholds: (spec.thresholds ?? []).map(thresholdRow),
+    thresholds: thresholdRows(spec.thresholds ?? [], trends),
     abortOnFail: spec.abortOnFail ?? false,
   }
 }

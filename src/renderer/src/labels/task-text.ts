@@ -39,13 +39,18 @@ export function targetText({ method, url }: Pick<RequestSpec, 'method' | 'url'>)
   }
 }
 
-/** Returns a short description of a task for lists. */
+/** Returns a short description of a task for lists: `3 steps · gRPC · stays connected`. */
 export function taskText(
   { request, steps, scenarios }: Pick<TaskSpec, 'request' | 'steps' | 'scenarios'>,
   t: Text['t'],
 ): string {
   if (scenarios !== undefined) return t('tasks.scenarios', { n: Object.keys(scenarios).length })
-  return steps === undefined ? targetText(request) : t('tasks.steps', { n: steps.length })
+  const requests = steps?.filter(({ disabled }) => disabled !== true).map((step) => step.request) ?? [request]
+  return [
+    steps === undefined ? targetText(request) : t('tasks.steps', { n: steps.length }),
+    ...(steps !== undefined && requests.some(({ url }) => protocolOf(url) === 'grpc') ? ['gRPC'] : []),
+    ...(requests.some(({ hold }) => hold !== undefined) ? [t('hold.task')] : []),
+  ].join(' · ')
 }
 
 /** Returns the tags of a run as `name=value`. */

@@ -163,6 +163,7 @@ export const taskFieldText = {
   'threshold.each': { en: 'Each transaction', 'zh-CN': '每个事务' },
   'threshold.eachGroup': { en: 'Apply to each group', 'zh-CN': '应用于每个分组' },
   'threshold.scenario': { en: 'Scenario: {name}', 'zh-CN': '场景：{name}' },
+  'threshold.value': { en: 'Metric: {name}', 'zh-CN': '指标：{name}' },
   'threshold.named': { en: 'Request, group or metric', 'zh-CN': '请求、分组或指标' },
   'threshold.figure': { en: 'Metric', 'zh-CN': '指标' },
   'threshold.stat': { en: 'Statistic', 'zh-CN': '统计量' },

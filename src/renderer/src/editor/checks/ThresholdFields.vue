@@ -1,11 +1,12 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import type { TextKey } from '../../locales/index.ts'
 import { useText } from '../../locales/use-text.ts'
 import SwitchField from '../../components/SwitchField.vue'
 import FieldGrid from '../fields/FieldGrid.vue'
 import SelectField from '../fields/SelectField.vue'
 import TextField from '../fields/TextField.vue'
-import { EACH, FIGURES, setMetric, takesStatus, type Scope } from './threshold-choices.ts'
+import { EACH, FIGURES, isOfValue, setMetric, takesStatus, type Scope } from './threshold-choices.ts'
 import { metricParts, type ThresholdRow } from './threshold-form.ts'
 
 /** What one threshold measures. `scopes` is null for a script, whose names are only known while it runs. */
@@ -18,7 +19,7 @@ const name = computed({ get: () => parts.value.name, set: (text) => setMetric(pr
 const ALL = ' '
 const choices = computed(() =>
   props.scopes
-    ?.map((one) => ({ value: one.name || ALL, label: t(`threshold.${one.kind}`, { name: one.name }) }))
+    ?.map((one) => ({ value: one.name || ALL, label: scopeLabel(one) }))
     // A file can name more than the menu offers, such as `http_req_failed`.
     .concat(scope.value.kind === 'named' ? [{ value: scope.value.name, label: scope.value.name }] : []),
 )
@@ -44,6 +45,10 @@ const status = computed({
   get: () => props.row.status ?? '',
   set: (text) => (text.trim() === '' ? delete props.row.status : (props.row.status = text)),
 })
+
+function scopeLabel(one: Scope): string {
+  return t(isOfValue(one) ? 'threshold.value' : (`threshold.${one.kind}` as TextKey), { name: one.name })
+}
 
 function scopeNamed(wanted: string): Scope {
   if (wanted === EACH.name) return EACH
@@ -78,6 +83,7 @@ function scopeNamed(wanted: string): Scope {
       @update:model-value="name = $event.trim()"
     />
     <SelectField
+      v-if="figures.length > 1 || figures[0]?.value !== parts.figure"
       :model-value="parts.figure"
       :options="figures"
       :label="t('threshold.figure')"

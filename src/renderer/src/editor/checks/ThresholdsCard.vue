@@ -7,8 +7,8 @@ import SwitchField from '../../components/SwitchField.vue'
 import type { TextKey } from '../../locales/index.ts'
 import { useText } from '../../locales/use-text.ts'
 import { useFieldProblems } from '../fields/field-problems.ts'
-import { newThreshold, thresholdRow, thresholdUnit, type ThresholdRow } from './threshold-form.ts'
-import { metricLabel, type Scope } from './threshold-choices.ts'
+import { metricParts, newThreshold, thresholdRow, thresholdUnit, type ThresholdRow } from './threshold-form.ts'
+import { isOfValue, metricLabel, type Scope } from './threshold-choices.ts'
 import { signalChoices } from '../monitors/signal-choices.ts'
 import type { MonitorChoice, SeriesParts } from './series-row.ts'
 import SeriesThresholdFields from './SeriesThresholdFields.vue'
@@ -40,12 +40,12 @@ const rows = computed(() =>
     const path = `${props.path}[${String(i)}]`
     const problem = problemAt(path)
     const status = row.status === undefined ? '' : ` (HTTP ${row.status})`
+    const scope = props.scopes?.find(({ name }) => name === metricParts(row.metric).name)
+    const metric = isOfValue(scope) ? row.metric : metricLabel(row.metric, t)
     return {
       path,
-      label: t(`bound.${row.operator}`, {
-        metric: row.monitored ? seriesLabel(row.monitored) : metricLabel(row.metric, t) + status,
-      }),
-      unit: `${thresholdUnit(row)}${row.metric === 'rate' ? ` ${t('metric.ofTarget')}` : ''}`,
+      label: t(`bound.${row.operator}`, { metric: row.monitored ? seriesLabel(row.monitored) : metric + status }),
+      unit: `${scope?.kind === 'trend' ? '' : thresholdUnit(row)}${row.metric === 'rate' ? ` ${t('metric.ofTarget')}` : ''}`,
       warning: messageText(warningAt(path)),
       problem: problem === undefined ? '' : messageText(problem),
     }

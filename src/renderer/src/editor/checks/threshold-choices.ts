@@ -7,6 +7,7 @@ import {
   type MetricName,
   type MetricScope,
 } from '../../../../shared/task/thresholds/metric-table.ts'
+import { OWN_METRIC_TYPES, type OwnMetricType } from '../../../../shared/task/own-metrics.ts'
 import { EACH_TRANSACTION, formatStepName } from '../../../../shared/task/thresholds/threshold.ts'
 import type { TextKey } from '../../locales/index.ts'
 import {
@@ -19,9 +20,9 @@ import {
   type ThresholdRow,
 } from './threshold-form.ts'
 
-/** What a threshold applies to. `named`: a request, group or metric of a script. */
+/** What a threshold applies to. `named`: a request, group or metric of a script. A metric that steps or code record has its type as its kind. */
 export interface Scope {
-  kind: 'all' | 'iteration' | 'step' | 'transaction' | 'each' | 'scenario' | 'named'
+  kind: 'all' | 'iteration' | 'step' | 'transaction' | 'each' | 'scenario' | 'named' | OwnMetricType
   name: string
 }
 
@@ -41,6 +42,15 @@ export const FIGURES: Record<Scope['kind'], readonly Figure[]> = {
   each: figuresIn('transaction'),
   scenario: figuresIn('step'),
   named: [...figuresIn('step'), ...(Object.keys(SCRIPT_FIGURES) as Figure[])],
+  time: ['response'],
+  trend: ['response'],
+  counter: ['count', 'rate'],
+  rate: ['rate'],
+  gauge: ['value'],
+}
+
+export function isOfValue(scope: Scope | undefined): boolean {
+  return OWN_METRIC_TYPES.some((kind) => kind === scope?.kind)
 }
 
 function figuresIn(scope: MetricScope): MetricName[] {
@@ -54,20 +64,21 @@ export function metricLabel(written: string, t: Words<TextKey>): string {
   const metric = metricOfParts(parts)
   const of = step === `${EACH.name}: ` ? `${t('threshold.each')}: ` : step
   if (name === 'max' || name === 'mean' || name === 'min') return `${of}${t(`metric.latency.${name}`)}`
+  if (name === 'stream.open' || name === 'stream.lost') return `${of}${t(`threshold.of.${name}`)}`
   const isComplete = needsStatistic(metric) ? /^(p[\d.]+|min|mean|max)$/.test(parts.stat) : name === metric?.name
   if (metric === undefined || 'ofStream' in metric || !isComplete) return `${of}${name}`
   return `${of}${t(`threshold.field.${metric.name}`, { stat: parts.stat })}`
 }
 
 export function takesStatus({ kind }: Scope, figure: string): boolean {
-  return !['transaction', 'each', 'iteration'].includes(kind) && hasScope(metricNamed(figure), 'status')
+  return ['all', 'step', 'scenario', 'named'].includes(kind) && hasScope(metricNamed(figure), 'status')
 }
 
 /** Changes what a threshold measures. Its limit stays, unless the figure changes. */
 export function setMetric(row: ThresholdRow, scope: Scope, change: Partial<Omit<MetricParts, 'name'>> = {}): void {
   const former = metricParts(row.metric)
   const wanted = { ...former, ...change }
-  const figure = FIGURES[scope.kind].find((one) => one === wanted.figure) ?? 'response'
+  const figure = FIGURES[scope.kind].find((one) => one === wanted.figure) ?? FIGURES[scope.kind][0]!
   const measured = needsStatistic(metricNamed(figure))
     ? `${figure}.${wanted.stat || 'p95'}`.replace(/^response\./, '')
     : figure

@@ -93,6 +93,15 @@ export function thresholdText(row: ThresholdRow): string {
   return `${metric}${formatStatusFilter(row.status?.trim())}${row.operator}${row.value.trim()}${thresholdUnit(row)}`
 }
 
+/** The limits of the `trends` are plain numbers, although their canonical form has a unit of time. */
+export function thresholdRows(expressions: readonly string[], trends: readonly string[]): ThresholdRow[] {
+  return expressions.map((expression) => {
+    const [row, parsed] = [thresholdRow(expression), parseThreshold(expression)]
+    const isPlain = parsed.ok && trends.includes(metricParts(row.metric).name)
+    return isPlain ? { ...row, value: String(parsed.threshold.limit) } : row
+  })
+}
+
 export function thresholdRow(expression: string): ThresholdRow {
   const parsed = parseThreshold(expression)
   if (!parsed.ok) return { metric: expression, operator: '<', value: '' }

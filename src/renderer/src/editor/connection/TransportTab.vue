@@ -1,6 +1,5 @@
 <script setup lang="ts">
 import { computed, type WritableComputedRef } from 'vue'
-import { protocolOf } from '../../../../shared/task/protocol.ts'
 import type { TransportSpec } from '../../../../shared/task/task.ts'
 import LabelledControl from '../../components/LabelledControl.vue'
 import SegmentedControl from '../../components/SegmentedControl.vue'
@@ -15,10 +14,9 @@ import PemField from './PemField.vue'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import FieldProblem from '../fields/FieldProblem.vue'
 
-/** Settings for protocol version, timeout, connections, proxy and TLS. The request's `url` decides which are shown. */
-const props = defineProps<{ transport: TransportSpec; url: string }>()
+/** Settings for protocol version, timeout, connections, proxy and TLS. `isHttp`: those of HTTP apply too. */
+const props = defineProps<{ transport: TransportSpec; isHttp: boolean }>()
 const { t } = useText()
-const isHttp = computed(() => protocolOf(props.url) === 'http')
 const versions = computed(() => [
   { value: 'auto' as const, label: t('editor.auto') },
   { value: 'http1' as const, label: 'HTTP/1.1' },

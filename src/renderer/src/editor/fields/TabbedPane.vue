@@ -46,7 +46,7 @@ const open = defineModel<Name>({ required: true })
   display: flex;
   flex-direction: column;
   padding: 0;
-  overflow: hidden;
+  overflow: hidden auto;
 }
 .content[data-state='inactive'] {
   display: none;

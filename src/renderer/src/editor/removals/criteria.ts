@@ -6,7 +6,7 @@ import { checkText, type CheckRow } from '../checks/check-form.ts'
 import { metricParts, splitMetric, thresholdRow, thresholdText, type ThresholdRow } from '../checks/threshold-form.ts'
 import type { MonitorForm } from '../monitors/monitor-form.ts'
 import type { ScenariosForm } from '../scenarios/scenario-form.ts'
-import { namesIn } from '../steps/step-order.ts'
+import { subjectNames } from '../steps/step-order.ts'
 
 /** What a run is judged by: the thresholds, checks and monitors of a form. */
 
@@ -94,7 +94,7 @@ export interface Subject {
 
 export function subjectsOf(form: JudgedForm): Subject[] {
   const namesOf = (workload: ScenariosForm | ScenariosForm['scenarios'][number]): string[] =>
-    workload.stepwise && form.script === null ? namesIn(workload).filter((name) => name !== '') : []
+    workload.stepwise && form.script === null ? subjectNames(workload).filter((name) => name !== '') : []
   if (form.scenarios.length === 0) return namesOf(form).map((name) => ({ name }))
   return form.scenarios.flatMap((one) => [
     { name: one.name },

@@ -8,12 +8,16 @@ import { useText } from '../../locales/use-text.ts'
 import FieldProblem from '../fields/FieldProblem.vue'
 import TextField from '../fields/TextField.vue'
 import { answersFor, expectFields, expectText, newExpectation, takesText, type Answer } from './expect-form.ts'
-import type { RequestForm } from './request-form.ts'
+import { holdOf, type RequestForm } from './request-form.ts'
 
 /** Selects the condition that ends an iteration, and its value. The options depend on the protocol or stream type. */
 const props = defineProps<{ request: RequestForm; source: ResponseSource }>()
 const { t } = useText()
-const answers = computed(() => answersFor(props.source).map((value) => ({ value, label: t(`expect.${value}`) })))
+const answers = computed(() =>
+  answersFor(props.source)
+    .filter((value) => value !== 'end' || !isHeld.value || answer.value === value)
+    .map((value) => ({ value, label: t(`expect.${value}`) })),
+)
 const fields = computed(() => expectFields(props.request.expect))
 const answer = computed<Answer>({
   get: () => fields.value.answer,
@@ -32,16 +36,19 @@ const value = computed({
     props.request.expect = textOf(text)
   },
 })
+const isHeld = computed(() => holdOf(props.request) !== undefined)
+const title = computed(() => t(isHeld.value ? 'expect.titleHeld' : 'expect.title'))
 const note = computed(() => {
-  const isStream = props.source === 'sse' || props.source === 'chunks'
-  return t(isStream && answer.value === 'auto' ? 'expect.note.end' : (`expect.note.${answer.value}` as TextKey))
+  const isStream = props.source !== 'websocket' && props.source !== 'tcp'
+  if (isStream && answer.value === 'auto') return t(isHeld.value ? 'expect.note.open' : 'expect.note.end')
+  return t(`expect.note.${answer.value}` as TextKey)
 })
 </script>
 
 <template>
   <div class="row">
-    <LabelledControl class="answer" :label="t('expect.title')">
-      <ChoiceSelect v-model="answer" :options="answers" :label="t('expect.title')" data-testid="expect-answer" />
+    <LabelledControl class="answer" :label="title">
+      <ChoiceSelect v-model="answer" :options="answers" :label="title" data-testid="expect-answer" />
     </LabelledControl>
     <TextField
       v-if="takesText(answer)"

@@ -1,5 +1,10 @@
+<script lang="ts">
+/** The methods of the files that were chosen, for all steps that use them. */
+const methodsByDescriptor = shallowReactive(new Map<string, string[]>())
+</script>
+
 <script setup lang="ts">
-import { computed, ref, useTemplateRef, watch } from 'vue'
+import { computed, ref, shallowReactive, useTemplateRef, watch } from 'vue'
 import { asAppError, useBridge } from '../../stores/bridge.ts'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import FilePicker from '../../components/FilePicker.vue'
@@ -7,12 +12,14 @@ import { useText } from '../../locales/use-text.ts'
 import CodeEditor from '../code/CodeEditor.vue'
 import FieldProblem from '../fields/FieldProblem.vue'
 import { formatJson, jsonFault } from '../fields/json-text.ts'
+import MoreFields from '../fields/MoreFields.vue'
+import ExpectFields from './ExpectFields.vue'
 import { calledMethod, withMethod, type RequestForm } from './request-form.ts'
 import { createReads } from '../../stores/reads.ts'
 
 /**
  * Edits a gRPC call: the service definition, and the message as JSON. The definition comes from server reflection, or
- * from .proto files that are stored in the task.
+ * from .proto files that are stored in the task. The slot holds further fields of a stream.
  */
 const props = defineProps<{ request: RequestForm }>()
 const bridge = useBridge()
@@ -21,8 +28,7 @@ const fault = computed(() => jsonFault(props.request.message))
 
 const picker = useTemplateRef<{ open: () => void }>('picker')
 const hasDefinition = computed(() => props.request.descriptor !== '')
-/** The methods of the chosen files. */
-const methods = ref<string[]>([])
+const methods = computed(() => methodsByDescriptor.get(props.request.descriptor) ?? [])
 /** Why the chosen files cannot be used. */
 const problem = ref('')
 const reads = createReads()
@@ -30,7 +36,6 @@ watch(
   () => props.request,
   () => {
     reads.outdate()
-    methods.value = []
     problem.value = ''
   },
 )
@@ -47,7 +52,7 @@ async function read(chosen: File[]): Promise<void> {
   await reads.read(
     texts.then((files) => bridge.invoke('proto.read', { files })),
     (found) => {
-      methods.value = found.methods
+      methodsByDescriptor.set(found.descriptor, found.methods)
       props.request.proto = chosen.map(({ name }) => name).join(', ')
       props.request.descriptor = found.descriptor
       if (!found.methods.includes(method.value)) method.value = found.methods[0] ?? method.value
@@ -60,7 +65,6 @@ async function read(chosen: File[]): Promise<void> {
 function useReflection(): void {
   reads.outdate()
   props.request.proto = props.request.descriptor = ''
-  methods.value = []
 }
 </script>
 
@@ -108,6 +112,10 @@ function useReflection(): void {
     </template>
   </footer>
   <FieldProblem class="problem" path="request.message" />
+  <MoreFields class="stream" :title="t('call.stream')" :in-use="request.expect !== '' || request.hold !== undefined">
+    <ExpectFields :request="request" source="grpc" />
+    <div class="held"><slot /></div>
+  </MoreFields>
 </template>
 
 <style scoped>
@@ -141,6 +149,14 @@ footer {
   padding: 6px 14px;
   border-top: 1px solid var(--border);
   font-size: 12px;
+}
+.stream {
+  flex: none;
+  padding: 2px 14px;
+  border-top: 1px solid var(--border);
+}
+.held {
+  margin: 10px 0;
 }
 .problem {
   margin: 0;

@@ -7,7 +7,7 @@ import FieldProblem from '../fields/FieldProblem.vue'
 import ExpectFields from './ExpectFields.vue'
 import type { RequestForm } from './request-form.ts'
 
-/** How an HTTP response is read: as a whole, or as a stream that is measured event by event or chunk by chunk. */
+/** How an HTTP response is read: as a whole, or as a stream that is measured event by event or chunk by chunk. The slot holds further fields of a stream. */
 const props = defineProps<{ request: RequestForm }>()
 const { t } = useText()
 const kinds = computed(() =>
@@ -29,7 +29,10 @@ const kind = computed({
     </LabelledControl>
     <p class="dim">{{ t(`stream.note.${kind}`) }}</p>
     <FieldProblem path="request.stream" />
-    <ExpectFields v-if="request.stream" :request="request" :source="request.stream" />
+    <template v-if="request.stream">
+      <ExpectFields :request="request" :source="request.stream" />
+      <slot />
+    </template>
   </div>
 </template>
 

@@ -8,15 +8,15 @@ import { isImportable } from '../../composables/use-paste.ts'
 import { useText } from '../../locales/use-text.ts'
 import { useFieldProblems } from '../fields/field-problems.ts'
 import FieldProblem from '../fields/FieldProblem.vue'
-import { withProtocol, type RequestForm } from './request-form.ts'
+import type { RequestForm } from './request-form.ts'
 import { beginsWithVariable, protocolOfForm } from './request-protocol.ts'
 
 /**
- * Protocol, method and URL. Changing the protocol changes the scheme of the URL, so the two always agree. Enter emits
+ * Protocol, method and URL. The protocol is that of the URL, and the parent changes both when one is chosen. Enter emits
  * `try`, which sends a test request. Pasting a command or an export emits `import`, which fills in the whole form.
  */
 const props = defineProps<{ request: RequestForm }>()
-const emit = defineEmits<{ import: [text: string]; try: [] }>()
+const emit = defineEmits<{ import: [text: string]; try: []; choose: [protocol: Protocol] }>()
 const { problemAt, touch } = useFieldProblems()
 const { t } = useText()
 /** Protocol names are the same in every language. */
@@ -36,10 +36,7 @@ const methods = computed(() =>
 )
 const protocol = computed<Protocol>({
   get: () => protocolOfForm(props.request),
-  set: (chosen) => {
-    if (beginsWithVariable(props.request.url)) props.request.variableProtocol = chosen
-    else props.request.url = withProtocol(props.request.url, chosen)
-  },
+  set: (chosen) => emit('choose', chosen),
 })
 const isWrong = computed(() => problemAt('request.url') !== undefined)
 

@@ -1,13 +1,15 @@
+import type { ResponseSource } from '../../../../shared/task/expressions/expect.ts'
 import { isSecureUrl, protocolOf, SCHEMES, type Protocol } from '../../../../shared/task/protocol.ts'
 import type { RequestSpec } from '../../../../shared/task/task.ts'
 import { filled } from '../fields/filled.ts'
 import { pairsOf, type Pair } from '../fields/pairs.ts'
 import { defined } from '../../../../shared/records.ts'
+import { holdInput, type HoldForm } from './hold-form.ts'
 import { socketIoForm, socketIoInput, type SocketIoForm } from './socket-io-form.ts'
 import { addressOf, protocolOfForm, type FormAddress } from './request-protocol.ts'
 
 /** One request as typed. Fields of the protocols that are not selected are kept, but not sent to the parser. */
-export interface RequestForm extends FormAddress {
+export interface RequestForm extends FormAddress, HoldForm {
   method: string
   headers: Pair[]
   bodyKind: BodyKind
@@ -60,7 +62,8 @@ export type SendAs = 'text' | 'hex' | 'base64'
 
 export function requestForm(spec: RequestSpec): RequestForm {
   return {
-    method: spec.method,
+    // The POST of a gRPC call is not the user's choice.
+    method: protocolOf(spec.url) === 'grpc' ? 'GET' : spec.method,
     ...addressOf(spec),
     headers: pairsOf(spec.headers),
     bodyKind: bodyKindOf(spec),
@@ -87,6 +90,8 @@ export function requestForm(spec: RequestSpec): RequestForm {
     socketio: socketIoForm(spec.socketio),
     close: spec.close,
     stream: spec.stream ?? '',
+    hold: spec.hold,
+    maxSilence: spec.maxSilence,
     message: spec.message ?? '',
     proto: spec.proto ?? '',
     descriptor: spec.descriptor ?? '',
@@ -112,7 +117,7 @@ export function requestInput(form: RequestForm): Record<string, unknown> {
         url,
         headers,
         ...bodyOf(form),
-        ...(form.stream === '' ? {} : { stream: form.stream, ...expect }),
+        ...(form.stream === '' ? {} : { stream: form.stream, ...expect, ...holdInput(form) }),
       }
     case 'grpc':
       return {
@@ -123,6 +128,8 @@ export function requestInput(form: RequestForm): Record<string, unknown> {
           proto: form.descriptor === '' ? '' : form.proto,
           descriptor: form.descriptor,
         }),
+        ...expect,
+        ...holdInput(form),
       }
     case 'websocket':
       return {
@@ -131,12 +138,24 @@ export function requestInput(form: RequestForm): Record<string, unknown> {
         ...(form.socketio.isOn ? { socketio: socketIoInput(form.socketio) } : sentOf(form)),
         ...expect,
         ...defined<object>({ close: form.close }),
+        ...holdInput(form),
       }
     case 'tcp':
       return { url, ...sentOf(form), ...expect }
     default:
       return protocol satisfies never
   }
+}
+
+/** The `hold` that is in use. Only streams, WebSockets and gRPC calls can have one. */
+export function holdOf(form: RequestForm): string | undefined {
+  const source = responseSource(form)
+  return source === 'http' || source === 'tcp' ? undefined : form.hold
+}
+
+export function responseSource(form: RequestForm): ResponseSource {
+  const protocol = protocolOfForm(form)
+  return protocol === 'http' ? form.stream || protocol : protocol
 }
 
 function sentForm({ send, sendHex, sendBase64 }: RequestSpec): Pick<RequestForm, 'send' | 'sendAs' | 'lineEnds'> {
@@ -239,10 +258,10 @@ export function withProtocol(url: string, protocol: Protocol): string {
 
 /** Returns the method in a gRPC URL, such as `shop.v1.Cart/Add`, or '' if there is none. */
 export function calledMethod(url: string): string {
-  return /^grpcs?:\/\/[^/]*\/([\w.]+\/\w+)$/i.exec(url)?.[1] ?? ''
+  return /^(?:grpcs?:\/\/|\{\{)[^/]*\/([\w.]+\/\w+)$/i.exec(url)?.[1] ?? ''
 }
 
 /** Replaces the method in a gRPC URL. */
 export function withMethod(url: string, method: string): string {
-  return `${/^[a-z]+:\/\/[^/?#]*/i.exec(url)?.[0] ?? 'grpc://127.0.0.1:50051'}/${method}`
+  return `${/^(?:[a-z]+:\/\/|\{\{)[^/?#]*/i.exec(url)?.[0] ?? 'grpc://127.0.0.1:50051'}/${method}`
 }

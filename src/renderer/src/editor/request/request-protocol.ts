@@ -17,9 +17,9 @@ export function protocolOfForm({ url, variableProtocol = 'http' }: FormAddress):
 
 /** Chooses a protocol whose form keeps all fields of the request. That of WebSocket also has those of TCP. */
 export function addressOf(request: RequestSpec): FormAddress {
-  const { url, message, descriptor, send, sendHex, sendBase64, socketio, close, expect, stream } = request
+  const { url, message, descriptor, send, sendHex, sendBase64, socketio, close, expect, stream, hold } = request
   if (!beginsWithVariable(url) || stream !== undefined) return { url }
   if ((message ?? descriptor) !== undefined) return { url, variableProtocol: 'grpc' }
-  const isSocket = (send ?? sendHex ?? sendBase64 ?? socketio ?? close ?? expect) !== undefined
+  const isSocket = (send ?? sendHex ?? sendBase64 ?? socketio ?? close ?? expect ?? hold) !== undefined
   return isSocket ? { url, variableProtocol: 'websocket' } : { url }
 }

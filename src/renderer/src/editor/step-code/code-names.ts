@@ -1,6 +1,7 @@
 import type { Environment } from '../../../../shared/environments/environment.ts'
 import type { Problem } from '../../../../shared/errors.ts'
-import { namesSetBy } from '../../../../shared/task/code/code-mentions.ts'
+import { namesSetBy, usedByCode } from '../../../../shared/task/code/code-mentions.ts'
+import { OWN_METRIC_TYPES, type OwnMetric } from '../../../../shared/task/own-metrics.ts'
 import { codeFor } from '../code/code-form.ts'
 import type { DataRow } from '../data/data-form.ts'
 import type { Pair } from '../fields/pairs.ts'
@@ -27,6 +28,15 @@ export function namesOfCode(task: ScenariosForm, scenario: ScenarioForm | undefi
   const initial = Object.values(variables).flatMap((rows) => rows.map(({ name }) => name))
   const { steps, flow } = scenario ?? task
   return [...new Set([...namesSetBy({ code, steps, flow: codeNodes(flow) }), ...initial])].filter((name) => name !== '')
+}
+
+/** The metrics that code records under a literal name. */
+export function metricsOfCode(task: ScenariosForm, scenario: ScenarioForm | undefined): OwnMetric[] {
+  const { variables: _, ...code } = codeFor(task, scenario)
+  const { steps, flow } = scenario ?? task
+  return usedByCode({ code, steps, flow: codeNodes(flow) }, 'metrics').flatMap((use) =>
+    OWN_METRIC_TYPES.flatMap((type) => (use.startsWith(`${type} `) ? { type, name: use.slice(type.length + 1) } : [])),
+  )
 }
 
 /** The names that a script may want to read or set. */

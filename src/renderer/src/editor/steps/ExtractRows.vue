@@ -1,14 +1,18 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { joinPath } from '../../../../shared/plain-input.ts'
+import { OWN_METRIC_TYPES } from '../../../../shared/task/own-metrics.ts'
+import { metricParts } from '../checks/threshold-form.ts'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import IconButton from '../../components/IconButton.vue'
 import { useText } from '../../locales/use-text.ts'
 import SectionTitle from '../fields/SectionTitle.vue'
 import TextField from '../fields/TextField.vue'
 import VariableName from '../fields/VariableName.vue'
-import { EXTRACT_SOURCES, addField, fieldSource, usedName } from './extract-form.ts'
+import { EXTRACT_SOURCES, addField, fieldSource, usedName, type ExtractRow } from './extract-form.ts'
 import { nameFor, type StepForm } from './step-form.ts'
+import { removeValue, renameValue, thresholdsOf, type MeasuredForm } from './value-metrics.ts'
+import FieldProblem from '../fields/FieldProblem.vue'
 import { isSelector } from '../checks/selector-form.ts'
 import { QUERY_EXAMPLES } from '../checks/selector-syntax.ts'
 import ExtractOptionFields from './ExtractOptionFields.vue'
@@ -17,12 +21,13 @@ import SelectorProblem from '../checks/SelectorProblem.vue'
 import { isField } from '../../../../shared/task/expressions/field-names.ts'
 import { focusAdded } from '../fields/focus-added.ts'
 
-/** Values that the selected step extracts from its response for later steps. */
-const props = defineProps<{ steps: StepForm[]; selected: number }>()
+/** Values that the selected step extracts from its response for later steps, and as metrics. */
+const props = defineProps<{ task: MeasuredForm; steps: StepForm[]; selected: number }>()
 const { t } = useText()
 const EXAMPLES = {
   ...QUERY_EXAMPLES,
   header: 'location',
+  timing: 'db',
   cookie: 'session',
   body: String.raw`token=(\w+)`,
   group: '1',
@@ -45,6 +50,15 @@ function keyOf(row: object): symbol {
   return keys.get(row)!
 }
 
+/** Without a type, a value is still recorded as a time if a threshold limits a statistic of it. */
+function metricChoices(row: ExtractRow) {
+  const isImplied = thresholdsOf(props.task, row).some(({ metric }) => metricParts(metric).stat !== '')
+  return [
+    { value: 'none' as const, label: t(isImplied ? 'extract.metric.implied' : 'extract.metric.none') },
+    ...OWN_METRIC_TYPES.map((value) => ({ value, label: t(`extract.metric.${value}`) })),
+  ]
+}
+
 function add(): void {
   rows.value.push({ name: nameFor('$.token', props.steps), source: 'json', where: '', pattern: '' })
 }
@@ -54,19 +68,20 @@ function add(): void {
   <section>
     <SectionTitle :title="title" :note="t('extract.note')" />
     <div
-      v-for="(row, i) in rows"
+      v-for="row in rows"
       :key="keyOf(row)"
       class="row"
       :class="{ member: isField(row.name) }"
       data-testid="extract-row"
     >
       <TextField
-        v-model="row.name"
+        :model-value="row.name"
         hide-label
         mono
         :path="`${pathOf(row.name)}.name`"
         :label="t('vars.name')"
         :placeholder="t('vars.name')"
+        @update:model-value="renameValue(task, row, $event)"
       />
       <ChoiceSelect
         v-model="row.source"
@@ -84,8 +99,16 @@ function add(): void {
         :placeholder="EXAMPLES[row.source]"
       />
       <span v-else />
+      <span v-if="isField(row.name) && row.metric === undefined" />
+      <ChoiceSelect
+        v-else
+        :model-value="row.metric ?? 'none'"
+        :options="metricChoices(row)"
+        :label="t('extract.metric')"
+        @update:model-value="row.metric = $event === 'none' ? undefined : $event"
+      />
       <span class="use"><VariableName :name="`step.${usedName(row, rows)}`" /></span>
-      <IconButton icon="close" :label="t('editor.remove')" @click="rows.splice(i, 1)" />
+      <IconButton icon="close" :label="t('editor.remove')" @click="removeValue(task, steps[selected]!, row)" />
       <div v-if="row.source === 'header'" class="pattern">
         <TextField
           v-model="row.pattern"
@@ -105,6 +128,7 @@ function add(): void {
         :query="row.where"
         :path="pathOf(row.name)"
       />
+      <FieldProblem class="more" :path="joinPath(`steps[${selected}].metrics`, row.name.trim())" />
       <SelectorProblem v-if="row.source === 'json'" class="more" language="json" :query="row.where" />
       <ExtractOptionFields
         v-if="row.source !== 'text' && row.source !== 'status'"
@@ -136,14 +160,14 @@ section {
 }
 .row {
   display: grid;
-  grid-template-columns: minmax(90px, 20%) 120px minmax(0, 1fr) minmax(90px, 22%) 28px;
+  grid-template-columns: minmax(90px, 16%) 130px minmax(0, 1fr) 124px minmax(90px, 19%) 28px;
   gap: 2px 8px;
   align-items: start;
 }
 /* In a narrow card, the variable moves to a line of its own. */
-@container (max-width: 560px) {
+@container (max-width: 640px) {
   .row {
-    grid-template-columns: minmax(80px, 24%) 120px minmax(0, 1fr) 28px;
+    grid-template-columns: minmax(70px, 20%) minmax(0, 130px) minmax(60px, 1fr) minmax(0, 124px) 28px;
   }
   .use {
     grid-column: 1 / -1;

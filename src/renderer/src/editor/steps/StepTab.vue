@@ -3,10 +3,12 @@ import { computed } from 'vue'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import LabelledControl from '../../components/LabelledControl.vue'
 import { useText } from '../../locales/use-text.ts'
+import SelectField from '../fields/SelectField.vue'
 import TextField from '../fields/TextField.vue'
 import { renameStep, type StepsForm } from './step-form.ts'
 import { setOnce } from './step-order.ts'
 import { ON_FAILURE } from '../../../../shared/task/code.ts'
+import { DEFAULT_RETRY } from '../../../../shared/task/steps/retry.ts'
 
 /** Name of a step, and when it is executed. */
 const props = defineProps<{ form: StepsForm; index: number }>()
@@ -20,6 +22,7 @@ const times = computed(() =>
     label: t(`steps.once.${value}`),
   })),
 )
+const retries = computed(() => (['off', 'on'] as const).map((value) => ({ value, label: t(`retry.${value}`) })))
 
 function rename(name: string): void {
   emit('renaming', name)
@@ -48,6 +51,36 @@ function rename(name: string): void {
     <LabelledControl :label="t('steps.onFailure')">
       <ChoiceSelect v-model="step.onFailure" :options="failures" :label="t('steps.onFailure')" />
     </LabelledControl>
+    <SelectField
+      :model-value="step.retry.isOn ? 'on' : 'off'"
+      :options="retries"
+      :label="t('retry.title')"
+      @update:model-value="step.retry.isOn = $event === 'on'"
+    />
+    <template v-if="step.retry.isOn">
+      <TextField
+        v-model="step.retry.status"
+        mono
+        :path="`steps[${index}].retry.status`"
+        :label="t('retry.status')"
+        :placeholder="DEFAULT_RETRY.status.join(', ')"
+      />
+      <TextField
+        v-model="step.retry.times"
+        mono
+        :path="`steps[${index}].retry.times`"
+        :label="t('retry.times')"
+        :placeholder="String(DEFAULT_RETRY.times)"
+      />
+      <TextField
+        v-model="step.retry.backoff"
+        mono
+        :path="`steps[${index}].retry.backoff`"
+        :label="t('retry.backoff')"
+        :title="t('retry.backoffHint')"
+        :placeholder="DEFAULT_RETRY.backoff"
+      />
+    </template>
     <TextField
       v-if="step.once !== 'leave' || step.thinkTime !== ''"
       v-model="step.thinkTime"

@@ -6,6 +6,7 @@ import {
   type Near,
 } from '../../../../shared/task/expressions/extraction.ts'
 import { formatJsonPath } from '../../../../shared/task/expressions/json-path.ts'
+import type { OwnMetricType } from '../../../../shared/task/own-metrics.ts'
 import { selectorDetail, selectorText } from '../checks/selector-form.ts'
 import { isField, fieldOwner } from '../../../../shared/task/expressions/field-names.ts'
 
@@ -14,6 +15,7 @@ export const EXTRACT_SOURCES = [
   'css',
   'xpath',
   'header',
+  'timing',
   'cookie',
   'body',
   'group',
@@ -35,6 +37,8 @@ export interface ExtractRow {
   pattern: string
   /** Those that differ from {@link DEFAULT_OPTIONS}. Options that the source lacks are not sent to the parser. */
   options?: Partial<ExtractOptions>
+  /** Set if the value is recorded as a metric of its name. */
+  metric?: OwnMetricType | undefined
 }
 type Fields = Omit<ExtractRow, 'name'>
 
@@ -67,8 +71,7 @@ export function optionsOf(row: Fields): ExtractOptions {
 
 /** Empty if the source has only one value. */
 export function matchChoices({ source, pattern }: Fields): ExtractOptions['which'][] {
-  if (source === 'cookie' || source === 'group' || source === 'status' || (source === 'header' && pattern === ''))
-    return []
+  if (['cookie', 'group', 'timing', 'status'].includes(source) || (source === 'header' && pattern === '')) return []
   return ['first', 'last', 'random', 'all', 'number', ...(source === 'body' ? (['before', 'after'] as const) : [])]
 }
 
@@ -126,6 +129,7 @@ function sourceFields(extraction: Extraction): Fields {
     case 'input':
     case 'meta':
     case 'group':
+    case 'timing':
     case 'cookie':
       return { source: extraction.source, where: extraction.name, pattern: '' }
     case 'status':
@@ -179,6 +183,7 @@ function sourceText({ source, where, pattern }: Fields): string {
     case 'meta':
       return formatExtraction({ source, name: where, which: 1 })
     case 'cookie':
+    case 'timing':
     case 'group':
       return formatExtraction({ source, name: where })
     case 'status':

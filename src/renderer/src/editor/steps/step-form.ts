@@ -1,4 +1,5 @@
 import { defined } from '../../../../shared/records.ts'
+import type { Protocol } from '../../../../shared/task/protocol.ts'
 import { limitsOf } from '../../../../shared/task/steps/rate-limits.ts'
 import { limitNames } from '../load/rate-limit-form.ts'
 import type { RequestSpec, StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
@@ -8,9 +9,12 @@ import { hasScripts, stepCodeInput } from '../code/code-form.ts'
 import { deepCopy } from '../fields/deep-copy.ts'
 import { filled } from '../fields/filled.ts'
 import { transactionNames, type FlowForm } from './flow-form.ts'
-import { requestForm, requestInput, type RequestForm } from '../request/request-form.ts'
+import { answersFor, expectFields } from '../request/expect-form.ts'
+import { requestForm, requestInput, responseSource, withProtocol, type RequestForm } from '../request/request-form.ts'
+import { beginsWithVariable } from '../request/request-protocol.ts'
 import { ownAuthForm, ownAuthInput, type AuthForm } from '../connection/auth-form.ts'
 import type { ReloginForm } from './relogin-form.ts'
+import { retryForm, retryInput, type RetryForm } from './retry-form.ts'
 import { embeddedForm, embeddedInput, type EmbeddedForm } from './embedded-form.ts'
 import { extractFields, extractText, type ExtractRow } from './extract-form.ts'
 
@@ -25,6 +29,7 @@ export interface StepForm extends Pick<StepSpec, 'before' | 'after' | 'groups' |
   rateLimit?: string
   weight: string
   onFailure: NonNullable<StepSpec['onFailure']>
+  retry: RetryForm
   /** `iterations`: the step is executed in every iteration. */
   once: 'iterations' | NonNullable<StepSpec['once']>
   /** Null: the step inherits the authentication of its scenario or task. */
@@ -74,19 +79,21 @@ export interface StepsForm {
 
 export function stepForm(step: StepSpec): StepForm {
   const { name, request, extract, checks, thinkTime, weight, onFailure, once, auth, follow, embedded } = step
-  const { before, after, groups, postman } = step
+  const { before, after, groups, postman, metrics = {} } = step
   return {
     name,
     request: requestForm(request),
     extract: Object.entries(extract ?? {}).map(([saved, expression]) => ({
       name: saved,
       ...extractFields(expression),
+      ...(Object.hasOwn(metrics, saved) && { metric: metrics[saved] }),
     })),
     checks: (checks ?? []).map(checkRow),
     thinkTime: thinkTime ?? '',
     rateLimit: limitsOf(step).join(', '),
     weight: weight === undefined ? '' : String(weight),
     onFailure: onFailure ?? 'stop',
+    retry: retryForm(step.retry),
     once: once ?? 'iterations',
     auth: ownAuthForm(auth),
     follow: follow ?? true,
@@ -105,12 +112,14 @@ export function stepInput(step: StepForm, weighted: boolean): Record<string, unk
   const extract = step.extract.filter(
     ({ name, where, source }) => name.trim() !== '' || (where !== '' && source !== 'status'),
   )
+  const metrics = extract.flatMap(({ name, metric }) => (metric === undefined ? [] : [[name.trim(), metric] as const]))
   return {
     ...filled({ name: step.name }),
     request: requestInput(step.request),
     ...(extract.length === 0
       ? {}
       : { extract: Object.fromEntries(extract.map((row) => [row.name.trim(), extractText(row)])) }),
+    ...(metrics.length > 0 && { metrics: Object.fromEntries(metrics) }),
     ...(step.checks.length === 0 ? {} : { checks: step.checks.map(checkText) }),
     ...stepCodeInput(step),
     ...(step.groups?.length ? { groups: step.groups } : {}),
@@ -118,12 +127,24 @@ export function stepInput(step: StepForm, weighted: boolean): Record<string, unk
     ...filled({ thinkTime: step.thinkTime, weight: weighted ? step.weight : '' }),
     ...(limitNames(step.rateLimit).length > 0 && { rateLimit: limitNames(step.rateLimit) }),
     ...(step.onFailure === 'stop' ? {} : { onFailure: step.onFailure }),
+    ...retryInput(step.retry),
     ...(step.once === 'iterations' ? {} : { once: step.once }),
     ...ownAuthInput(step.auth),
     ...(step.follow ? {} : { follow: false }),
     ...embeddedInput(step.embedded),
     ...(step.disabled && { disabled: true }),
   }
+}
+
+/** Changes the scheme of the URL, and switches off what the new protocol would refuse. */
+export function setProtocol(step: StepForm, protocol: Protocol): void {
+  const { request } = step
+  if (beginsWithVariable(request.url)) request.variableProtocol = protocol
+  else request.url = withProtocol(request.url, protocol)
+  if (!answersFor(responseSource(request)).includes(expectFields(request.expect).answer)) request.expect = ''
+  if (protocol === 'http') return
+  step.follow = true
+  step.embedded.isOn = false
 }
 
 /** Returns an unused name for the value at a path: `$.data.token` → `token`. */
@@ -176,6 +197,9 @@ function needsStep(step: StepForm): boolean {
     auth !== null ||
     !follow ||
     embedded.isOn ||
+    step.retry.isOn ||
+    step.extract.some(({ metric }) => metric !== undefined) ||
+    request.hold !== undefined ||
     request.socketio.isOn ||
     request.close === true
   )

@@ -14,6 +14,7 @@ import {
 import { soleStep, type StepForm, type StepsForm } from './step-form.ts'
 import { protocolOfForm } from '../request/request-protocol.ts'
 import { usedName } from './extract-form.ts'
+import { metricsOf } from './value-metrics.ts'
 
 /** Keeps the steps of a form, and the way in which their order is written, in agreement with its tree. */
 
@@ -66,9 +67,9 @@ export function weightOf(typed: string): number {
   return Number(typed) || 1
 }
 
-/** Only HTTP and WebSocket requests can be steps. */
+/** A TCP request cannot be a step. */
 export function canHaveSteps({ stepwise, steps }: StepsForm): boolean {
-  return stepwise || ['http', 'websocket'].includes(protocolOfForm(steps[0]!.request))
+  return stepwise || protocolOfForm(steps[0]!.request) !== 'tcp'
 }
 
 /** Turns a single request into the first step. */
@@ -82,10 +83,18 @@ export function namesIn({ steps, flow }: StepsForm): string[] {
   return [...steps.map(({ name }) => name), ...transactionNames(flow)]
 }
 
-/** A request without a name, to the host of another one. */
+/** The names that thresholds can have: those of steps, transactions and recorded values. */
+export function subjectNames(form: StepsForm): string[] {
+  return [...namesIn(form), ...metricsOf(form, form.thresholds).keys()]
+}
+
+/** A request without a name, to the host of another one. A gRPC call also gets its .proto files. */
 export function stepBeside(other: StepForm | undefined): StepForm {
   const origin = /^(?:[a-z][a-z0-9+.-]*:\/\/|\{\{)[^/?#]*/i.exec(other?.request.url ?? '')?.[0]
-  return soleStep({ method: 'GET', url: origin === undefined ? '' : `${origin}/`, headers: {} })
+  const step = soleStep({ method: 'GET', url: origin === undefined ? '' : `${origin}/`, headers: {} })
+  if (other !== undefined && protocolOfForm(step.request) === 'grpc')
+    Object.assign(step.request, { proto: other.request.proto, descriptor: other.request.descriptor })
+  return step
 }
 
 /** Adds a step with the host of the last one; by default, at the end of the iteration. Returns its node. */

@@ -4,7 +4,8 @@ import type { Problem } from '../../../../shared/errors.ts'
 import AppIcon from '../../components/AppIcon.vue'
 import type { Text } from '../../locales/use-text.ts'
 import { isSection } from '../steps/flow-form.ts'
-import { lackText, rowText, shareText, triedText } from './row-text.ts'
+import { holdOf } from '../request/request-form.ts'
+import { holdText, lackText, rowText, shareText, triedText } from './row-text.ts'
 import { isOff, switchOf, type TreeRow } from './tree-rows.ts'
 import type { TriedRow } from './tried-path.ts'
 import { meanMs } from '../../../../shared/task/workload/visit-length.ts'
@@ -26,6 +27,7 @@ const label = computed(() => rowText(props.row, props.text.t))
 const nameParts = computed(() => label.value.name.split(/(?<=[^/\s][/?&])/))
 const step = computed(() => props.row.form.steps[props.row.node.step])
 const pauseMs = computed(() => (step.value?.once === 'leave' ? 0 : meanMs(step.value?.thinkTime.trim())))
+const hold = computed(() => step.value && holdOf(step.value.request))
 const tooltip = computed(() =>
   props.row.kind === 'transaction' ? props.text.t('tree.transaction') : step.value?.request.url,
 )
@@ -73,6 +75,14 @@ const tooltip = computed(() =>
         :aria-label="text.t('tree.limited', { names: step.rateLimit })"
         :title="text.t('tree.limited', { names: step.rateLimit })"
         ><AppIcon name="gauge" :size="13"
+      /></span>
+      <span
+        v-if="hold !== undefined"
+        class="sign"
+        role="img"
+        :aria-label="holdText(hold, text.t)"
+        :title="holdText(hold, text.t)"
+        ><AppIcon name="link" :size="13"
       /></span>
       <span v-if="step && pauseMs > 0" class="think" :title="text.t('pauses.after', { time: step.thinkTime })">{{
         aboutTime(pauseMs)

@@ -16,7 +16,15 @@ import {
   type NodeKind,
 } from '../steps/flow-form.ts'
 import type { StepForm, StepsForm } from '../steps/step-form.ts'
-import { canHaveSteps, followTree, makeStepwise, namesIn, stepBeside, namesKnownAt } from '../steps/step-order.ts'
+import {
+  canHaveSteps,
+  followTree,
+  makeStepwise,
+  namesIn,
+  stepBeside,
+  namesKnownAt,
+  subjectNames,
+} from '../steps/step-order.ts'
 
 /** Edits of the blocks and steps in the tree. Those that add or move nodes return them. */
 
@@ -137,12 +145,12 @@ export function cut(...ranges: NodeRange[]): CopiedNodes {
   return { ...copied, thresholds }
 }
 
-/** Returns the thresholds that the change has left without their step or transaction. */
+/** Returns the thresholds that the change has left without their step, transaction or recorded value. */
 function withoutLostThresholds(form: StepsForm, change: () => void): ThresholdRow[] {
-  const before = namesIn(form)
+  const before = subjectNames(form)
   change()
   followTree(form)
-  const after = new Set(namesIn(form))
+  const after = new Set(subjectNames(form))
   const lost = before.filter((name) => !after.has(name)).flatMap((name) => [name, `${name} (files)`])
   const removed = form.thresholds.filter((row) => isAboutOneOf(lost, row))
   form.thresholds = form.thresholds.filter((row) => !removed.includes(row))

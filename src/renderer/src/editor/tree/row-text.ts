@@ -1,8 +1,10 @@
 import { targetText } from '../../labels/task-text.ts'
 import type { Text } from '../../locales/use-text.ts'
+import { holdKind } from '../request/hold-form.ts'
 import { conditionText } from '../steps/condition-form.ts'
 import { isActionKind, stepName } from '../steps/flow-form.ts'
 import { weightOf } from '../steps/step-order.ts'
+import { statusText } from '../try/tried-response.ts'
 import type { TreeRow } from './tree-rows.ts'
 import type { TriedRow } from './tried-path.ts'
 import type { Problem } from '../../../../shared/errors.ts'
@@ -29,6 +31,11 @@ export function rowText(row: TreeRow, t: Text['t']): { kind: string; name: strin
   return { kind: t(`tree.${kind}`), name: node.condition?.subject ? conditionText(node.condition) : '' }
 }
 
+export function holdText(hold: string, t: Text['t']): string {
+  const kind = holdKind({ hold })
+  return t('hold.row', { time: kind === 'time' ? hold : t(`hold.${kind}`) })
+}
+
 /** How likely a choice is, or a step in the weighted order; empty for other rows. */
 export function shareText({ kind, form, node, parent, path }: TreeRow): string {
   if (kind !== 'choice' && !(kind === 'step' && path !== '' && form.stepOrder === 'weighted')) return ''
@@ -53,5 +60,5 @@ export function triedText({ kind }: TreeRow, { reached, passes, hasFailed, respo
   if (kind === 'if')
     return failure + (reached > 1 ? t('tree.trueOf', { passes, reached }) : t(passes > 0 ? 'tree.true' : 'tree.false'))
   if (/^(repeat|until|while|forEach)$/.test(kind)) return `${failure}×${String(passes)}`
-  return `${failure}${String(response?.status ?? (hasFailed ? '' : '✓'))}${reached > 1 ? ` ×${String(reached)}` : ''}`
+  return `${failure}${(response && statusText(response)) ?? (hasFailed ? '' : '✓')}${reached > 1 ? ` ×${String(reached)}` : ''}`
 }

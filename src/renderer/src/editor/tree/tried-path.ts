@@ -2,6 +2,7 @@ import type { TryResult, TryStep } from '../../../../shared/contract/contract.ts
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { enabledSteps, writtenPath, type WrittenPaths } from '../../../../shared/task/steps/enabled-steps.ts'
 import { isSection, stepName, type FlowNode } from '../steps/flow-form.ts'
+import { isFailure } from '../try/tried-response.ts'
 import { withParents, type TreeRow } from './tree-rows.ts'
 
 /** What "Try once" did at a row. */
@@ -13,7 +14,7 @@ export interface TriedRow {
   /** A step in or below the row has failed. */
   hasFailed: boolean
   /** For a step or code: its first failure here, or else its last response. */
-  response: Pick<TryStep, 'ok' | 'status' | 'extracted' | 'code' | 'checks' | 'error'> | undefined
+  response: Pick<TryStep, 'ok' | 'status' | 'grpcStatus' | 'extracted' | 'code' | 'checks' | 'error'> | undefined
 }
 
 /**
@@ -48,7 +49,7 @@ export function pathReader(
           : (byName.get(name) ?? []).filter(
               ({ place = '' }) => sent.flow === undefined || writtenPath(place, paths) === at,
             )
-      const response = responses.find(({ ok }) => !ok) ?? responses.at(-1)
+      const response = responses.find(isFailure) ?? responses.at(-1)
       const passes = visits.get(`${row.path}.do`) ?? 0
       const reached = row.kind === 'step' ? responses.length : (visits.get(row.path) ?? passes)
       tried.set(row.node, { reached, passes, hasFailed: false, response })

@@ -19,6 +19,7 @@ import ResponseBody from './ResponseBody.vue'
 import { cookiesIn, cookieValue, headersIn, headerValue, type ResponseValue } from './response-value.ts'
 import ResponsePairs from './ResponsePairs.vue'
 import SentRequest from './SentRequest.vue'
+import { firstShown, statusText } from './tried-response.ts'
 import { failedStep, resultsOf, type Attempt } from './use-attempt.ts'
 import ValueBar from './ValueBar.vue'
 
@@ -38,7 +39,7 @@ const result = computed(() => props.attempt?.result ?? null)
 const responses = computed(() =>
   result.value === null ? [] : resultsOf(result.value, props.form.steps, selected.value),
 )
-/** Which execution of the step is shown, if a flow has repeated it. */
+/** Which execution of the step is shown, if a flow or `retry` has repeated it. */
 const turn = ref('0')
 const turns = computed(() =>
   responses.value.map((_, i) => ({ value: String(i), label: t('try.turn', { n: i + 1, of: responses.value.length }) })),
@@ -49,17 +50,7 @@ const failed = computed(() => (result.value === null ? -1 : failedStep(result.va
 type Tab = `response-${'body' | 'headers' | 'cookies' | 'checks' | 'log' | 'sent'}`
 const tab = ref<Tab>('response-body')
 const chosen = ref<ResponseValue | null>(null)
-watch(
-  [() => props.attempt, selected],
-  () =>
-    (turn.value = String(
-      Math.max(
-        responses.value.findIndex(({ ok }) => !ok),
-        0,
-      ),
-    )),
-  { immediate: true },
-)
+watch([() => props.attempt, selected], () => (turn.value = String(firstShown(responses.value))), { immediate: true })
 watch([response, tab], () => (chosen.value = null))
 
 const headers = computed(() => headersIn(response.value?.head ?? ''))
@@ -120,9 +111,11 @@ const phases = computed(() => {
   ] as const
   return known.flatMap(([name, ms]) => (ms == null ? [] : [`${name} ${latency(ms)}`])).join(' · ')
 })
-/** Only HTTP responses can pass values on to later steps. */
+/** Only HTTP and gRPC responses can pass values on to later steps. */
 const shownValue = computed(() =>
-  chosen.value === null || props.protocol === 'http' ? chosen.value : { ...chosen.value, extract: null },
+  chosen.value === null || props.protocol === 'http' || props.protocol === 'grpc'
+    ? chosen.value
+    : { ...chosen.value, extract: null },
 )
 </script>
 
@@ -135,7 +128,9 @@ const shownValue = computed(() =>
       }}</b>
       <template v-else-if="response">
         <span class="status" data-testid="try-status"
-          ><b :class="response.ok ? 'ok' : 'bad'">{{ response.status ?? t(response.ok ? 'try.ok' : 'try.failed') }}</b>
+          ><b :class="response.ok ? 'ok' : 'bad'">{{
+            statusText(response) ?? t(response.ok ? 'try.ok' : 'try.failed')
+          }}</b>
           {{ latency(response.timings.totalMs) }}</span
         >
         <span class="dim">{{ bytes(response.bodyBytes) }}</span>
@@ -170,6 +165,9 @@ const shownValue = computed(() =>
     <template v-else>
       <p v-if="response.url" class="url mono truncate" :title="response.url">
         {{ response.method }} {{ response.url }}
+      </p>
+      <p v-if="response.retryInMs !== undefined" class="url">
+        {{ t('try.retried', { time: latency(response.retryInMs) }) }}
       </p>
       <p v-if="response.error" class="error bad">
         {{ fieldText(response.error, 'message') }}

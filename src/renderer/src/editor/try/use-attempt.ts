@@ -7,6 +7,7 @@ import { asAppError } from '../../stores/bridge.ts'
 import { useTasks } from '../../stores/tasks.ts'
 import { createReads } from '../../stores/reads.ts'
 import type { StepForm } from '../steps/step-form.ts'
+import { isFailure } from './tried-response.ts'
 
 /** The result of a test iteration, or why there is none. */
 export interface Attempt {
@@ -71,7 +72,7 @@ export function useAttempt() {
 
 /** A response to one request. `name`, `method`, `url`, `extracted` and `code` are known for steps. */
 export type TriedResponse = Omit<TryResult, 'lane' | 'steps'> &
-  Partial<Pick<TryStep, 'name' | 'method' | 'url' | 'extracted' | 'code'>>
+  Partial<Pick<TryStep, 'name' | 'method' | 'url' | 'extracted' | 'code' | 'retryInMs'>>
 
 /**
  * Returns the responses of the step at an index. A flow can execute a step several times, or not at all. A step that
@@ -88,6 +89,6 @@ export function resultsOf(result: TryResult, steps: readonly StepForm[], index: 
 
 /** Returns the index of the first step that failed; -1 if there is none. */
 export function failedStep(result: TryResult, steps: readonly StepForm[]): number {
-  const failed = result.steps?.find((step) => !step.ok && !step.code?.isOfFlow)
+  const failed = result.steps?.find((step) => isFailure(step) && !step.code?.isOfFlow)
   return failed === undefined ? -1 : steps.findIndex((step) => step.name === failed.name)
 }
