@@ -2,6 +2,7 @@ import { decideStepLanes } from '../../src/main/engine/iteration/choose-step-lan
 import { prepareCode } from '../../src/main/engine/code/lane/coded-steps.ts'
 import { createIterationLane, prepareSteps } from '../../src/main/engine/iteration/create-iteration-lane.ts'
 import type { IterationSink } from '../../src/main/engine/iteration/iteration.ts'
+import { MetricValues } from '../../src/main/engine/iteration/metric-values.ts'
 import { mayReachFor } from '../../src/main/engine/request/destination.ts'
 import { cursorsOf } from '../../src/main/engine/request/variables.ts'
 import { openData } from '../../src/main/data/open-data.ts'
@@ -21,6 +22,8 @@ export interface CodeRun {
   skipped: string[]
   log: string[]
   thrown: [path: string, line: number | null][]
+  /** The values of custom metrics. Missing if there are none. */
+  recorded?: [name: string, value: number][]
   /** Whether each iteration has passed, or why a loop has stopped it. */
   iterations: (boolean | string)[]
 }
@@ -39,6 +42,7 @@ export async function runCode(
   const run: CodeRun = { steps: [], tests: [], flowCode: [], skipped: [], log: [], thrown: [], iterations: [] }
   let ended = () => {}
   const sink: IterationSink = {
+    metrics: new MetricValues(spec, { record: (_, { name }, value) => void (run.recorded ??= []).push([name, value]) }),
     wantsContent: () => false,
     sent: () => {},
     judge: ({ step }, exchange) => {

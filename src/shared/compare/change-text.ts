@@ -3,7 +3,7 @@ import type { ComparisonTextKey } from '../locales/comparison.ts'
 import type { Words } from '../locales/words.ts'
 import type { ComparedFigure, ComparedMetric, ComparedRun, Comparison } from './compare.ts'
 import type { MessageData } from '../messages/message.ts'
-import { timingOf, type RowMetric, type Timing } from './metrics.ts'
+import { otherMetricOf, timingOf, type RowMetric, type Timing } from './metrics.ts'
 import type { PartName } from './part-name.ts'
 import { RUN_LETTERS } from './run-colours.ts'
 
@@ -23,7 +23,7 @@ export function metricName(metric: RowMetric, words: ComparisonWords): string {
     case 'max':
       return words(`metric.${metric}`)
     default:
-      return metric
+      return otherMetricOf(metric) ?? metric
   }
 }
 

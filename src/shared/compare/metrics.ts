@@ -18,12 +18,20 @@ export type Metric = (typeof METRICS)[number]
 /** The figures of steps and transactions that are compared. */
 export const STEP_METRICS: readonly Metric[] = ['errors', 'p50', 'p95', 'p99']
 
-/** What is measured besides response times. `iteration`: the length of visits. `trend.NAME`: a trend of a script. */
+/** What is measured besides response times. `iteration`: the length of visits. `trend.NAME`: a custom trend. */
 export type Timing = 'firstText' | 'firstMessage' | 'messageGap' | 'iteration' | `trend.${string}`
 export const TIMING_STATS = ['p50', 'p95'] as const
 
 /** What a row of a comparison is about, such as `p99` or `firstText.p95`. */
-export type RowMetric = Metric | `${Timing}.${(typeof TIMING_STATS)[number]}`
+export type RowMetric =
+  | Metric
+  | `${Timing}.${(typeof TIMING_STATS)[number]}`
+  | `${'counter' | 'rate' | 'gauge'}.${string}.value`
+
+/** The name of the custom counter, rate or gauge of a row; undefined for other rows. */
+export function otherMetricOf(metric: RowMetric): string | undefined {
+  return /^(?:counter|rate|gauge)\.(.*)\.value$/s.exec(metric)?.[1]
+}
 
 /** Null for a figure of the requests. */
 export function timingOf(metric: RowMetric): { timing: Timing; stat: Metric } | null {

@@ -1,3 +1,4 @@
+import type { OwnMetric } from '../task/own-metrics.ts'
 import type { Text, Translatable } from '../messages/message.ts'
 import type { WithLog } from '../results/run-log.ts'
 import type { Preparation } from '../task/preparation.ts'
@@ -100,6 +101,8 @@ export interface TryStep extends Omit<TryResult, 'lane' | 'steps'> {
   url: string
   /** Extracted values by name. */
   extracted: Record<string, string>
+  /** The values of custom metrics, in their order. A time is in ms, and a rate is 0 or 1. Missing if there are none. */
+  recorded?: RecordedValue[]
   /** Names of the cookies that the iteration has after this step. Missing if there are none. */
   cookieNames?: string[]
   /** Only in a task with code. */
@@ -108,6 +111,10 @@ export interface TryStep extends Omit<TryResult, 'lane' | 'steps'> {
   place?: string
   /** The response is a refusal, and `retry` sends the request again after this wait. */
   retryInMs?: number
+}
+
+export interface RecordedValue extends OwnMetric {
+  value: number
 }
 
 /** What the code of a step has done. Its tests are among the checks of the step, and its values among the extracted ones. */

@@ -5,7 +5,13 @@ import { FORBIDDEN_KEYS } from '../plain-input.ts'
 import { parseTaskSpec } from '../task/schema/task-schema.ts'
 import type { Run } from './run.ts'
 import type { Summary } from './summary.ts'
-import { endingSchema, heldPointSchema, monitoredSchema, monitoringSchema } from './summary-schema.ts'
+import {
+  endingSchema,
+  heldPointSchema,
+  metricPointsSchema,
+  monitoredSchema,
+  monitoringSchema,
+} from './summary-schema.ts'
 import { archivedSpec } from '../task/secrets/mask-spec.ts'
 import { withoutLog } from './run-log.ts'
 
@@ -51,6 +57,7 @@ const point = z.looseObject({
   heat: z.array(count).max(4096),
   monitored: monitoredSchema.optional(),
   held: heldPointSchema.optional(),
+  metrics: metricPointsSchema.optional(),
   problems: z.array(z.string()).max(100),
   nodes: z.array(z.looseObject({ id: text, started: count, completed: count })).max(1000),
 })

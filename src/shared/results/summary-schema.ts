@@ -46,6 +46,16 @@ const sample = z.looseObject({
 })
 const group = z.looseObject({ kind, status: number, message: text, count, firstAtMs: number, samples: z.array(sample) })
 export const monitoredSchema: z.ZodType = z.array(number.nullable())
+export const metricPointsSchema: z.ZodType = z
+  .array(
+    z.looseObject({
+      name: text,
+      type: z.enum(['time', 'trend', 'counter', 'rate', 'gauge']),
+      value: number,
+      p95: number.optional(),
+    }),
+  )
+  .max(100)
 export const heldPointSchema: z.ZodType = z.looseObject({ open: count, lost: count, messages: count })
 const stream = z.looseObject({
   chunks: count,
@@ -114,6 +124,7 @@ const point = z.looseObject({
   moreSteps: z.string().optional(),
   monitored: monitoredSchema.optional(),
   serverTiming: serverTimingSchema.optional(),
+  metrics: metricPointsSchema.optional(),
   held: heldPointSchema.optional(),
 })
 const event = z.looseObject({

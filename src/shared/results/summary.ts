@@ -1,5 +1,6 @@
 import type { RareCounts } from './rare-counts.ts'
 import type { MessageData, Translatable } from '../messages/message.ts'
+import type { OwnMetric } from '../task/own-metrics.ts'
 import type { ErrorKind } from '../errors.ts'
 import type { HealthRange } from './health-ranges.ts'
 import type { HealthKind, ErrorSample, MetricGap } from './sample.ts'
@@ -145,6 +146,15 @@ export interface Point {
   serverTiming?: ServerTimingPoint[] | undefined
   /** Missing in a second without held connections. */
   held?: HeldPoint | undefined
+  /** The custom metrics that got values in this second; at most 20. Missing if there are none. */
+  metrics?: MetricPoint[] | undefined
+}
+
+/** A custom metric in one second. */
+export interface MetricPoint extends OwnMetric {
+  /** The median of a time or trend, the sum of a counter, the share of a rate (0–1), or the last value of a gauge. */
+  value: number
+  p95?: number
 }
 
 /** Results of one step in one second. Times are measured from the instant at which the step was due. */
@@ -187,6 +197,7 @@ export type ChartPoint = Pick<
   | 'steps'
   | 'moreSteps'
   | 'held'
+  | 'metrics'
 > & { heat: ArrayLike<number> }
 
 /** Something that happened during a run and that charts and reports mark. */

@@ -52,6 +52,11 @@ export function kindOfMetric({ name, type }: OwnMetric): MetricKind {
   return { name, type: type === 'time' ? 'trend' : type, isTime: type === 'time' }
 }
 
+/** For example `backend: 40 ms (time)`. The same in every language. */
+export function recordedText({ name, type, value }: OwnMetric & { value: number }): string {
+  return `${name}: ${type === 'rate' ? value === 1 : value}${type === 'time' ? ' ms' : ''} (${type})`
+}
+
 /** Whether code may record metrics whose names only the run shows. */
 export function computesMetricNames(task: WithMetrics): boolean {
   return usedByCode(task, 'metrics').includes(ANY)

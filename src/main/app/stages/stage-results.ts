@@ -18,6 +18,7 @@ import { byThresholds, isByThresholds } from '../../../shared/results/verdict/ve
 import type { StageResults } from '../../engine/script/call-script.ts'
 import { decideEnding, judgedBy, warning, type Judged } from '../../../shared/results/verdict/decide-ending.ts'
 import { unmeasuredThresholds } from '../../../shared/results/verdict/warnings.ts'
+import { incompleteMetrics } from '../../../shared/results/verdict/name-warnings.ts'
 import { addRequestMetrics, requestTimes } from '../../../shared/results/counting/request-metrics.ts'
 import { hasSeparateHttp } from '../../../shared/task/thresholds/http-metrics.ts'
 
@@ -64,7 +65,7 @@ export function withStageResults(summary: Summary, stages: Stages): Summary {
     thresholds,
     ...(metrics.size === 0 ? {} : { metrics: [...metrics.values()] }),
     ...(requests === null ? {} : { requestMetrics: requests }),
-    ...decideEnding(judgedWith(summary, thresholds)),
+    ...decideEnding(judgedWith({ ...summary, metrics: [...metrics.values()] }, thresholds)),
   }
 }
 
@@ -85,7 +86,8 @@ function mergedMetrics(summary: Summary, { setup, teardown }: Stages): MetricTot
 /** The values of a metric in the run. Null if the values from `setup()` and `teardown()` must not be added to them. */
 function talliesOf(summary: Summary, name: string): MetricTally[] | null {
   const metric = summary.metrics?.find((one) => one.name === name)
-  if (metric !== undefined) return asTallies(metric)
+  if (metric !== undefined)
+    return asTallies(metric)?.map((tally) => ({ ...tally, ...(metric.lacks && { lacks: metric.lacks }) })) ?? null
   return name === FAILED_REQUESTS && !hasSeparateHttp(summary.metrics) ? failedRequests(summary) : []
 }
 
@@ -172,7 +174,10 @@ function judgedWith(summary: Summary, thresholds: readonly ThresholdResult[]): J
   const scenarios = (summary.scenarios ?? []).map(judgedScenario)
   const all = [...thresholds, ...decisiveThresholds(scenarios)]
   const unmeasured = unmeasuredThresholds(all)
+  const gap = incompleteMetrics(summary)
+  const isNewGap = gap !== null && !before.warnings.some(({ kind }) => kind === 'names-grouped')
   const warnings = [
+    ...(isNewGap ? [warning('names-grouped', gap)] : []),
     ...before.warnings.filter(({ kind }) => kind !== 'threshold-not-measured'),
     ...(unmeasured === null ? [] : [warning('threshold-not-measured', unmeasured)]),
   ]

@@ -8,6 +8,9 @@ import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import { secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
 import { hasSteps, setupValues } from '../../../shared/task/steps/steps.ts'
 import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import { kindOfMetric, ownMetricsOf } from '../../../shared/task/own-metrics.ts'
+import { MetricTotals } from '../../../shared/results/counting/metric-totals.ts'
+import type { MetricTally } from '../../../shared/results/sample.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { stepNamesOf, withThrownPath } from '../../../shared/contract/thrown-paths.ts'
@@ -69,6 +72,8 @@ interface Part {
   read?: string[] | undefined
   /** What the code has logged. */
   logs: Partial<Record<Stage, WithLog>>
+  /** The values of custom metrics. */
+  metrics: Partial<Record<Stage, MetricTally[]>>
   /** The first failure of a step with `onFailure: continue`. */
   tolerated: Partial<Record<Stage, Text>>
 }
@@ -122,6 +127,7 @@ export class StepStages {
             scenario: name,
             shared,
             logs: {},
+            metrics: {},
             tolerated: {},
           }),
         )
@@ -167,17 +173,17 @@ export class StepStages {
     return unseen.length === 0 ? null : codeMsg('shared.teardown', { names: namesText(unseen) })
   }
 
-  /** What the code of the setup and the teardown has logged, in the form of a script's results; null if nothing. */
+  /** What the setup and the teardown have logged and recorded, in the form of a script's results; null if nothing. */
   resultsOf(runId: string): Stages | null {
     const { parts = [] } = this.#runs.get(runId) ?? {}
-    const [setup, teardown] = [logOf(parts, 'setup'), logOf(parts, 'teardown')]
-    if ((setup.scriptLog ?? teardown.scriptLog) === undefined) return null
-    return {
-      setup: { ...NO_RESULTS, ...setup },
-      teardown: { ...NO_RESULTS, ...teardown },
-      ofScenario: [],
-      ofScript: [],
-    }
+    const resultsOf = (stage: Stage): Stages[Stage] => ({
+      ...NO_RESULTS,
+      ...logOf(parts, stage),
+      metrics: parts.flatMap(({ metrics }) => metrics[stage] ?? []),
+    })
+    const [setup, teardown] = [resultsOf('setup'), resultsOf('teardown')]
+    const isEmpty = [setup, teardown].every(({ scriptLog, metrics }) => scriptLog === undefined && metrics.length === 0)
+    return isEmpty ? null : { setup, teardown, ofScenario: [], ofScript: [] }
   }
 
   async #setUp(part: Part): Promise<Part> {
@@ -239,6 +245,7 @@ export class StepStages {
     const scrub = scrubberFor(() => secrets)
     this.#options.listener?.({ stage, scenario, result: { ...result, steps: results }, scrub })
     part.logs[stage] = keptLogOf(results, spec, secrets)
+    part.metrics[stage] = recordedIn(results, spec, secrets)
     for (const failed of results.filter(({ ok }) => !ok)) {
       const name = scenario === undefined ? failed.name : `${failed.name} (${scenario})`
       const reason = mapText(reasonFor(failed), scrubberOf(spec, undefined, secrets))
@@ -280,6 +287,18 @@ function keptLogOf(results: readonly TryStep[], spec: TaskSpec, secrets: readonl
   for (const { level, text } of results.flatMap(({ code }) => code?.log ?? []))
     if (level !== 'debug') kept.add(level, text)
   return kept.drain()
+}
+
+function recordedIn(results: readonly TryStep[], spec: TaskSpec, secrets: readonly string[]): MetricTally[] {
+  const values = results.flatMap(({ recorded = [] }) => recorded)
+  if (values.length === 0) return []
+  const [written, scrub] = [ownMetricsOf(spec).map(({ name }) => name), scrubberOf(spec, undefined, secrets)]
+  const totals = new MetricTotals()
+  for (const { value, ...metric } of values) {
+    const computed = !written.includes(metric.name) && { name: scrub(metric.name), isComputed: true as const }
+    totals.record({ ...kindOfMetric(metric), ...computed }, value, 0)
+  }
+  return totals.encoded().metrics ?? []
 }
 
 function logOf(parts: readonly Part[], stage: Stage): WithLog {

@@ -1,3 +1,4 @@
+import { recordedText } from '../../../shared/task/own-metrics.ts'
 import type { TryStep } from '../../../shared/contract/contract.ts'
 import type { TryEvent } from '../../../shared/contract/try-event.ts'
 import { translateField } from '../../../shared/locales/translate.ts'
@@ -28,6 +29,7 @@ const WORDS = {
     en: '(text of the HTML page; --full shows its source)',
     'zh-CN': '（HTML 页面的文本；--full 显示其源码）',
   },
+  recorded: { en: 'metric', 'zh-CN': '指标' },
   pageError: { en: 'The page says', 'zh-CN': '页面提示' },
   skipped: { en: 'skipped by its code', 'zh-CN': '已被代码跳过' },
   retry: { en: 'Refused; sent again after', 'zh-CN': '被拒绝；重发前等待' },
@@ -80,6 +82,7 @@ function stepLines(step: TryStep, style: TryStyle): string[] {
     ...(step.retryInMs === undefined ? [] : [`${WORDS.retry[language]} ${step.retryInMs} ms`]),
     ...(page?.errors ?? []).map((text) => visible(`${WORDS.pageError[language]}: ${text}`)),
     ...Object.entries(extracted).map(([key, value]) => visible(`${key} = ${bodyLines(value, style).join(' ')}`)),
+    ...(step.recorded ?? []).map((one) => visible(`${WORDS.recorded[language]} ${recordedText(one)}`)),
     ...checks.map((check) => {
       const actual = translateField(language, check, 'actual')
       const found = check.isTest ? `: ${actual}` : ` (${WORDS.found[language]}: ${actual})`

@@ -239,6 +239,7 @@ export function stepWithoutSecrets(step: TryStep, scrub: Scrub): TryStep {
   return {
     ...withoutSecretsIn(step, scrub),
     url: scrub(step.url),
+    ...(step.recorded && { recorded: step.recorded.map((one) => ({ ...one, name: scrub(one.name) })) }),
     extracted: Object.fromEntries(Object.entries(step.extracted).map(([name, value]) => [name, scrub(value)])),
     ...(step.code && {
       checks: withoutSecretsIn(step, scrub).checks.map((check) => ({ ...check, expression: scrub(check.expression) })),

@@ -3,6 +3,8 @@ import type { Check } from '../../../shared/task/expressions/check.ts'
 import type { CompiledSteps } from '../iteration/compile-steps.ts'
 import type { PreparedSteps } from '../iteration/create-iteration-lane.ts'
 import type { Iteration, IterationSink, StepFailure } from '../iteration/iteration.ts'
+import { MetricValues } from '../iteration/metric-values.ts'
+import type { RecordedValue } from '../../../shared/contract/try-event.ts'
 import type { CheckFailure, Exchange } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
@@ -30,6 +32,7 @@ export interface Seen {
   url: string
   method: string
   extracted: Record<string, string>
+  recorded: RecordedValue[] | undefined
   cookieNames: string[]
   timings: TryResult['timings']
   /** Undefined if no request was sent. */
@@ -48,12 +51,14 @@ interface Underway {
   filled?: Seen['filled']
   values?: Seen['values']
   phases?: Phases
+  recorded?: RecordedValue[]
 }
 
 /** Stores all results. Head and body are copied, because they are valid only during the call. */
 export class StepWatcher implements IterationSink {
   readonly seen: Seen[] = []
   readonly over: PromiseWithResolvers<End> = Promise.withResolvers()
+  readonly metrics: MetricValues
   /** Tells the place in the flow. */
   trace: { place?: string } | undefined
   readonly #specs: PreparedSteps['specs']
@@ -64,10 +69,14 @@ export class StepWatcher implements IterationSink {
   readonly #underway: (Underway | undefined)[] = []
   #phases = NO_PHASES
 
-  constructor({ specs, compiled, requests }: PreparedSteps, code: CodeWatcher | undefined) {
+  constructor({ spec, specs, compiled, requests }: PreparedSteps, code: CodeWatcher | undefined) {
     this.#specs = specs
     this.#compiled = compiled
     this.#code = code
+    this.metrics = new MetricValues(spec, {
+      record: ({ slot }, { name, type, isTime }, value) =>
+        void ((this.#underway[slot] ??= {}).recorded ??= []).push({ name, type: isTime ? 'time' : type, value }),
+    })
     Object.assign(this, code?.sink)
     watchRequests(requests, (slot, parts) => ((this.#underway[slot] ??= {}).built = parts))
   }
@@ -150,7 +159,7 @@ export class StepWatcher implements IterationSink {
 
   #see(iteration: Iteration, exchange: Exchange | null, now: number): void {
     const { slot, step, failure, stepSentAt, stepHeadAt, stepDueAt } = iteration
-    const { sent, filled = [], values = [], phases = this.#phases } = this.#underway[slot] ?? {}
+    const { sent, filled = [], values = [], phases = this.#phases, recorded } = this.#underway[slot] ?? {}
     const extracted = isRefusal(this.#compiled, iteration, exchange) ? {} : extractedBy(this.#compiled, iteration)
     this.seen.push({
       filled,
@@ -164,6 +173,7 @@ export class StepWatcher implements IterationSink {
       ...targetOf(this.#compiled, iteration),
       extracted,
       retryInMs: iteration.attempts?.waitMs ?? null,
+      recorded,
       ofCode: this.#code?.take(iteration, extracted),
       cookieNames: iteration.jar?.names ?? [],
       timings: { ...phases, firstByteMs: exchange === null ? null : stepHeadAt - stepSentAt, totalMs: now - stepDueAt },

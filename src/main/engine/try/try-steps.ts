@@ -185,6 +185,7 @@ function stepResultOf(spec: TaskSpec & { steps: StepSpec[] }, seen: Seen, sent: 
     timings,
     checks,
     extracted: valuesOf(spec, [...(ofCode?.variables ?? []), ...Object.entries(extracted)]),
+    ...(seen.recorded && { recorded: seen.recorded }),
     ...(sent && { sent }),
     ...(ofCode && { code: ofCode.code }),
     ...(place === undefined ? {} : { place }),

@@ -8,6 +8,7 @@ import { handledIn, responsesIn } from '../../../shared/results/counting/second-
 import { html } from '../page/markup.ts'
 import { chartOfRun } from '../page/overview-chart.ts'
 import type { ReportView } from '../page/view.ts'
+import { valuesOfMetric } from '../page/metric-charts.ts'
 import { valuesOfChart } from '../page/monitored.ts'
 import { failureRate } from '../../../shared/results/failed-requests.ts'
 
@@ -158,7 +159,7 @@ export class Crosshair {
       [words('chart.inFlight'), range('inFlight', count)],
       [words('chart.lagP99'), range('lagP99', latency)],
     ] as const
-    const ofTarget = valuesOfChart(this.#view(), chart, point.atMs)
+    const ofTarget = [valuesOfChart, valuesOfMetric].flatMap((valuesOf) => valuesOf(this.#view(), chart, point.atMs))
     const rows = ofTarget.length === 0 ? ofLoad : [...ofTarget, ofLoad[0], ['p95', range('p95', latency)] as const]
     const from = (pair[0]?.atMs ?? point.atMs) - spanMs
     const when =

@@ -9,7 +9,7 @@ import { loadCurveCard } from './load-curve.ts'
 import { fold, html, type Markup, type Part } from './markup.ts'
 import { errors, responses, tableCards } from './results.ts'
 import { steps } from './steps.ts'
-import { latencySection, overTime, targetOverTime } from './times.ts'
+import { latencySection, metricsOverTime, overTime, targetOverTime } from './times.ts'
 import type { ReportView } from './view.ts'
 
 /**
@@ -33,6 +33,7 @@ function folds(view: ReportView): Part {
   const { matters, limit } = overview
   const curve = loadCurveCard(view)
   const series = targetOverTime(view)
+  const metrics = metricsOverTime(view)
   const zoom = html`<p class="js note">${words('report.zoomHint')} <button type="button" data-reset="" hidden="">${words('report.resetZoom')}</button></p>`
   return [
     fold('steps', words('stepTable.title'), [steps(view)]),
@@ -53,7 +54,10 @@ function folds(view: ReportView): Part {
       matters.serviceTime || matters.lag,
     ),
     fold('responses', words('report.responsesAndChecks'), responses(view)),
-    fold('metrics', words('report.metrics'), tableCards(view, 'metrics')),
+    fold('metrics', words('report.metrics'), [
+      ...tableCards(view, 'metrics'),
+      metrics && html`<div id="metrics-over-time">${metrics}</div>`,
+    ]),
     fold('generators', words('report.generatorsAndEvents'), [generators(view), events(view)], matters.generator),
     fold('task', words('report.taskAndData'), [task(view), about(view)]),
   ]

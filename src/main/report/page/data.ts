@@ -11,6 +11,8 @@ import {
 } from '../../../shared/results/counting/second-counts.ts'
 import type { ErrorGroup, HeldPoint, Point, ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
 import { loadInResults, type ReachedLoad } from '../../../shared/overview/load.ts'
+import { asMonitored, metricCharts, metricsIn } from '../../../shared/charts/metric-charts.ts'
+import type { OwnMetric } from '../../../shared/task/own-metrics.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { packStepSeries, type StepSeries } from './step-series.ts'
 import { seriesFigures, type SeriesFigures } from '../../../shared/results/views/series-figures.ts'
@@ -61,6 +63,8 @@ export interface ReportData extends Omit<ReportInput, 'summary' | 'planned'>, Pl
   stepSeries: StepSeries
   /** Only with series of the target. The figures are computed from all seconds. */
   monitored?: PackedSeries & { figures: (SeriesFigures | null)[] }
+  /** Only with custom metrics. The columns are the lines of their charts. */
+  metricSeries?: PackedSeries & { metrics: OwnMetric[] }
 }
 
 /**
@@ -100,6 +104,7 @@ export function packReport(
     seconds,
     ...(meanRates && { meanRates }),
     stepSeries: packStepSeries(summary),
+    ...packMetrics(points, seconds.spanMs),
     ...(indexes.length > 0 && {
       monitored: {
         ...packSeries(points, indexes, seconds.spanMs),
@@ -107,6 +112,19 @@ export function packReport(
       },
     }),
   }
+}
+
+function packMetrics(points: readonly Point[], spanMs: number): Pick<ReportData, 'metricSeries'> {
+  const metrics = metricsIn(points)
+  if (metrics.length === 0) return {}
+  const indexes = metricCharts(metrics).flatMap(({ lines }) => lines.map(({ index }) => index))
+  const packed = packSeries(
+    points.map((point) => asMonitored(point, metrics)),
+    indexes,
+    spanMs,
+  )
+  const columns = Array.from({ length: indexes.at(-1)! + 1 }, (_, i) => packed.columns[indexes.indexOf(i)] ?? [])
+  return { metricSeries: { spanMs: packed.spanMs, columns, metrics } }
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { Point } from '../../../shared/results/summary.ts'
+import { monitoredIn, type MonitoredPoint } from '../../../shared/results/views/monitored.ts'
 
 /** Series of the target in a report. Value `i` of a column is that of the period which ends at `(i + 1) * spanMs`. */
 export interface PackedSeries {
@@ -7,14 +7,12 @@ export interface PackedSeries {
   columns: (number | null)[][]
 }
 
-type Second = Pick<Point, 'atMs' | 'monitored'>
-
 /** Limit for all series together, which keeps the file small enough for email. */
 const MAX_VALUES = 40_000
 
 /** @param pointMs length of the report's other points. The periods are a multiple of it. */
 export function packSeries(
-  points: readonly Second[],
+  points: readonly MonitoredPoint[],
   indexes: readonly number[],
   pointMs: number,
   maxValues = MAX_VALUES,
@@ -24,7 +22,7 @@ export function packSeries(
   const periods = Map.groupBy(points, ({ atMs }) => periodOf(atMs, spanMs))
   const columns = indexes.map((index) => {
     const known = Array.from({ length: Math.ceil(endMs / spanMs) }, (_, i) =>
-      (periods.get(i) ?? []).map(({ monitored }) => monitored?.[index] ?? null).filter((value) => value !== null),
+      (periods.get(i) ?? []).map((point) => monitoredIn(point, index)).filter((value) => value !== null),
     )
     return known.map((own, i) => {
       if (own.length === 0) return null

@@ -9,6 +9,7 @@ import { errorChart, rateChart, requestChart } from './rate-charts.ts'
 import { tableCards } from './results.ts'
 import { hasEstimates } from '../../../shared/charts/wide-points.ts'
 import { sceneOf, widened, type ReportView } from './view.ts'
+import { metricSection } from './metric-charts.ts'
 import { monitoredSection } from './monitored.ts'
 import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 
@@ -38,6 +39,11 @@ export function overTime(view: ReportView, window?: Band): Markup {
 /** The series of the target, on the same time axis. */
 export function targetOverTime(view: ReportView, window?: Band, showsAll = false): Markup | null {
   return view.seconds.length === 0 ? null : monitoredSection(view, sceneOf(view, window), showsAll)
+}
+
+/** The custom metrics, on the same time axis. */
+export function metricsOverTime(view: ReportView, window?: Band): Markup | null {
+  return view.seconds.length === 0 ? null : metricSection(view, sceneOf(view, window))
 }
 
 /** Returns a function that looks up a node's name, because events contain only its id. */

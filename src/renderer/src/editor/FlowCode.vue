@@ -7,6 +7,7 @@ import SectionTitle from './fields/SectionTitle.vue'
 import VariableName from './fields/VariableName.vue'
 import type { TreeRow } from './tree/tree-rows.ts'
 import type { TriedRow } from './tree/tried-path.ts'
+import RecordedValues from './try/RecordedValues.vue'
 import CodeLog from './try/CodeLog.vue'
 import type { CodeContext } from './step-code/code-names.ts'
 import ScriptEditor from './step-code/ScriptEditor.vue'
@@ -45,6 +46,7 @@ const onFailure = computed({
     <p v-for="(value, name) in tried.extracted" :key="name" class="mono">
       <VariableName :name="`step.${name}`" /> = {{ value }}
     </p>
+    <RecordedValues v-if="tried.recorded" :values="tried.recorded" />
     <CodeLog :code="tried.code" />
   </section>
   <LabelledControl class="failure" :label="t('steps.onFailure')">

@@ -17,6 +17,9 @@ export const runScreenText = {
   'fold.times': { en: 'Response times and rates', 'zh-CN': '响应时间与速率' },
   'fold.timesHold': { en: 'Percentiles, heat map, slowest requests', 'zh-CN': '分位数、热力图、最慢的请求' },
   'fold.target': { en: 'Load curve and target metrics', 'zh-CN': '负载曲线与目标指标' },
+  'fold.metrics': { en: 'Custom metrics', 'zh-CN': '自定义指标' },
+  'metrics.overTime': { en: 'Over time', 'zh-CN': '随时间变化' },
+  'metrics.ofAllScenarios': { en: 'Over time, all scenarios', 'zh-CN': '随时间变化（所有场景）' },
   'fold.script': { en: 'Script metrics and log', 'zh-CN': '脚本指标与日志' },
   'fold.monitorProblem': { en: '{name} could not always be read', 'zh-CN': '{name} 有时无法读取' },
 

@@ -2,6 +2,8 @@ import { errorKey } from '../../../shared/results/counting/error-groups.ts'
 import type { HealthKind } from '../../../shared/results/sample.ts'
 import type { ChartPoint, HeldPoint, StepPoint } from '../../../shared/results/summary.ts'
 import type { MonitoredPoint } from '../../../shared/results/views/monitored.ts'
+import type { MeasuredPoint, MetricLine } from '../../../shared/charts/metric-charts.ts'
+import { PackedMetrics } from './packed-metrics.ts'
 import { responsesIn } from '../../../shared/results/counting/second-counts.ts'
 
 /**
@@ -57,6 +59,7 @@ class Block {
   readonly problems: HealthKind[][]
   readonly heat: NumberLists
   readonly monitored: SeriesBlock
+  readonly metrics: PackedMetrics
   readonly held: HeldBlock
   readonly #errors: NumberLists
   readonly #groups: Omit<Errors[number], 'count'>[] = []
@@ -77,6 +80,7 @@ class Block {
       : []
     this.heat = new NumberLists(points.map(({ heat }) => heat))
     this.monitored = new SeriesBlock(points)
+    this.metrics = new PackedMetrics(points)
     this.held = new HeldBlock(points)
     const indexes = new Map<string, number>()
     this.#errors = new NumberLists(
@@ -220,7 +224,7 @@ function greatest(list: ArrayLike<number>): number {
 }
 
 /** One second of a block, with the same properties as the point that was packed. */
-class PackedSecond implements ChartPoint, MonitoredPoint {
+class PackedSecond implements ChartPoint, MonitoredPoint, MeasuredPoint {
   readonly #block: Block
   readonly #index: number
 
@@ -298,6 +302,14 @@ class PackedSecond implements ChartPoint, MonitoredPoint {
   get steps(): StepPoint[] | undefined {
     const steps = this.#block.steps.flatMap((step) => step.at(this.#index) ?? [])
     return steps.length === 0 ? undefined : steps
+  }
+
+  get packedMetrics(): PackedMetrics {
+    return this.#block.metrics
+  }
+
+  metricAt(name: string, line: MetricLine): number | null {
+    return this.#block.metrics.at(name, line, this.#index)
   }
 
   monitoredAt(series: number): number | null {

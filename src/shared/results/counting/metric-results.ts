@@ -2,7 +2,7 @@ import { significant } from '../../format.ts'
 import type { MetricFigures, Stat } from '../../task/thresholds/threshold.ts'
 import type { MetricTotal } from './metric-totals.ts'
 import type { MetricResult } from '../summary.ts'
-import { K6_METRICS } from '../../task/thresholds/k6-metrics.ts'
+import { isOfK6 } from '../../task/thresholds/k6-metrics.ts'
 
 /** The result of a custom metric. @param seconds duration of the run without the warm-up. */
 export function metricResult(metric: MetricTotal, seconds: number): MetricResult {
@@ -71,7 +71,7 @@ export function shownStat(metric: Pick<MetricTotal, 'name' | 'isTime' | 'values'
 function statOf({ name, values }: Pick<MetricTotal, 'name' | 'values'>, stat: Stat): number | null {
   if (values === null || values.count === 0) return null
   if (typeof stat !== 'number') return values[stat]
-  if ((K6_METRICS as readonly string[]).includes(name.split('{')[0]!)) return values.percentile(stat)
+  if (isOfK6(name)) return values.percentile(stat)
   const place = (stat / 100) * (values.count - 1)
   const at = (index: number): number => values.percentile(((index + 1) * 100) / values.count)!
   const below = at(Math.floor(place))

@@ -9,12 +9,14 @@ import { MAX_NODES_PER_POINT, MAX_STEPS_PER_POINT, type HeldPoint, type Point, t
 import { addCounts, addStatuses, noCounts, type Counts } from './tally-total.ts'
 import { answeredIn } from './answers.ts'
 import { heldIn, heldTogether } from './held-points.ts'
+import { addCharted, metricsOfPoint } from './metric-points.ts'
+import { MetricTotals } from './metric-totals.ts'
 import { writeSteps } from '../more-steps.ts'
 import { joinTimings, timingsIn, timingsOfPoint } from './server-timings.ts'
 import type { ServerTimingPoint } from '../tracing.ts'
 
 /** A closed second: the point for the charts, and the histograms for the results of the last few seconds. */
-export interface MergedSecond extends SavedTimes {
+export interface MergedSecond extends SavedTimes, Pick<Tally, 'metrics'> {
   point: Point
 }
 
@@ -41,7 +43,7 @@ interface SavedTimes {
 }
 
 /** Saved form: plain data except for byte arrays. */
-export interface SavedSecond extends SavedTimes {
+export interface SavedSecond extends SavedTimes, Pick<Tally, 'metrics'> {
   counts: Counts
   due: number
   /** Only the answered iterations. */
@@ -81,6 +83,7 @@ export class OpenSecond {
   readonly #errors = new Map<string, ErrorTally>()
   readonly #statuses: Record<string, number> = {}
   readonly #nodes: Row[] = []
+  readonly #metrics = new MetricTotals()
   #generators: Generators = { inFlight: 0, queued: 0, connections: 0, cpuPercent: 0, loopLagMs: 0, problems: [] }
   #serverTiming: ServerTimingPoint[] = []
   #held: HeldPoint | undefined
@@ -122,6 +125,7 @@ export class OpenSecond {
     }
     for (const part of warmup === null ? [tally] : [tally, warmup]) {
       this.#count(part)
+      addCharted(this.#metrics, part)
       if (part.stream?.held !== undefined) this.#held = heldTogether([this.#held, heldIn(part)]).held
       if (part.tracing !== undefined)
         this.#serverTiming = joinTimings([...this.#serverTiming, ...timingsIn(part.tracing)])
@@ -154,12 +158,13 @@ export class OpenSecond {
       heat: heatOf(response),
       nodes: mostRelevant(this.#nodes),
       ...timingsOfPoint(this.#serverTiming),
+      ...metricsOfPoint(this.#metrics),
       ...(this.#held && { held: this.#held }),
       ...(this.#steps === 0 && !this.#isScript
         ? {}
         : { requests: this.#counts.requests, ...stepsOfPoint(this.#ownSteps) }),
     }
-    return { point, ...encoded(this.times) }
+    return { point, ...encoded(this.times), ...this.#metrics.encoded() }
   }
 
   save(): SavedSecond {
@@ -174,6 +179,7 @@ export class OpenSecond {
       nodes: mostRelevant(this.#nodes),
       ...(this.#isScript ? { isScript: true } : {}),
       ...encodedSteps(this.#ownSteps),
+      ...this.#metrics.encoded(),
       ...(this.#serverTiming.length === 0 ? {} : { serverTiming: this.#serverTiming }),
       ...(this.#held && { held: this.#held }),
     }
@@ -185,6 +191,7 @@ export class OpenSecond {
     second.#count({ ...saved.counts, errors: saved.errors, statuses: saved.statuses })
     second.#isScript = saved.isScript === true
     second.#due = saved.due
+    second.#metrics.addAll(saved)
     second.#held = saved.held
     second.#serverTiming = saved.serverTiming ?? []
     second.#answered = saved.completed

@@ -2,6 +2,7 @@ import { ErrorGroups } from '../counting/error-groups.ts'
 import { heldTogether } from '../counting/held-points.ts'
 import { heatOf } from '../heat.ts'
 import { Histogram } from '../histogram.ts'
+import { mergedMetrics } from '../counting/metric-points.ts'
 import { mostFrequent, mostRelevant, timesOf, type MergedSecond } from '../counting/open-second.ts'
 import { NO_STEP_POINT } from '../views/step-seconds.ts'
 import { MAX_NODES_PER_POINT, type Point, type StepPoint } from '../summary.ts'
@@ -61,6 +62,7 @@ export function mergeSeconds(
     nodes: nodesOf(points),
     steps: parts.map((part) => (part === undefined ? NO_STEP_POINT : rowOf(part.point))),
     ...stepsOfScenarios(parts),
+    ...mergedMetrics(known),
     ...timingsOfPoint(points.flatMap(({ serverTiming = [] }) => serverTiming)),
     ...heldTogether(points.map(({ held }) => held)),
   }

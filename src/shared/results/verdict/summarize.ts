@@ -3,6 +3,8 @@ import { MASK, maskUrl } from '../../task/masking.ts'
 import { msg } from '../../messages/en/results.ts'
 import { wasStopped } from '../run-length.ts'
 import { answersOf } from '../counting/answers.ts'
+import { isOfK6 } from '../../task/thresholds/k6-metrics.ts'
+import type { MetricResult } from '../summary.ts'
 import { toBase64 } from '../../base64.ts'
 import type { Run } from '../run.ts'
 import { distributionOf, statMs } from '../counting/figures.ts'
@@ -127,7 +129,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
     checks: aggregate.checks(),
     thresholds: aggregate.thresholds(),
     ...streamOf(aggregate),
-    ...(aggregate.isScript ? metricsWithValues(aggregate, run.spec) : metricsOf(aggregate)),
+    ...(aggregate.isScript ? metricsWithValues(aggregate, run.spec) : metricsOf(aggregate, true)),
     steps: isSingleRequest(run.spec)
       ? [
           {
@@ -387,23 +389,27 @@ function streamOf(aggregate: MeasuredRun): Pick<Summary, 'stream'> {
   return stream == null ? {} : { stream }
 }
 
-/** The metrics of a script, if it has any. */
-export function metricsOf(aggregate: MeasuredRun): Pick<Summary, 'metrics'> {
-  const metrics = aggregate.metrics()
+/** @param withValues custom trends keep their histograms, to which the values of the setup and the teardown are added. */
+export function metricsOf(aggregate: MeasuredRun, withValues = false): Pick<Summary, 'metrics'> {
+  const metrics = aggregate
+    .metrics()
+    .map((one) => (withValues && !isOfK6(one.name) ? withHistogram(one, aggregate) : one))
   return metrics.length === 0 ? {} : { metrics }
 }
 
 /** A script keeps its histograms, for the values of `setup()` and `teardown()` and for the percentiles of its summary. */
 function metricsWithValues(aggregate: MeasuredRun, spec: TaskSpec): Pick<Summary, 'metrics' | 'requestMetrics'> {
   const { total, parts } = aggregate.measured()
-  const metrics = aggregate.metrics().map((metric) => {
-    const values = total.metrics.get(metric.name)?.values
-    return values == null ? metric : { ...metric, histogram: toBase64(values.encode()) }
-  })
+  const metrics = aggregate.metrics().map((metric) => withHistogram(metric, aggregate))
   return {
     ...(metrics.length === 0 ? {} : { metrics }),
     requestMetrics: requestMetricsOf(total, parts, namedInThresholds(spec)),
   }
+}
+
+function withHistogram(metric: MetricResult, aggregate: MeasuredRun): MetricResult {
+  const values = aggregate.measured().total.metrics.get(metric.name)?.values
+  return metric.type !== 'trend' || values == null ? metric : { ...metric, histogram: toBase64(values.encode()) }
 }
 
 function nodesOf(aggregate: MeasuredRun, { nodes }: SummaryMeta): Summary['nodes'] {

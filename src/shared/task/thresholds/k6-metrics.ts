@@ -38,6 +38,11 @@ export function isK6Metric(name: string): boolean {
   return name !== ITERATION_DURATION && (K6_METRICS as readonly string[]).includes(name)
 }
 
+/** Whether a metric of the results is one that k6 has built in, also with tags. */
+export function isOfK6(name: string): boolean {
+  return (K6_METRICS as readonly string[]).includes(name.split('{')[0]!)
+}
+
 const COUNTER =
   /^(http_reqs|(dropped_)?iterations|data_sent|data_received|ws_sessions|grpc_streams|\w+_msgs_(sent|received))$/
 

@@ -1,5 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { metricsIn } from '../../../../shared/charts/metric-charts.ts'
+import { isOfK6 } from '../../../../shared/task/thresholds/k6-metrics.ts'
 import { bytes, count } from '../../../../shared/format.ts'
 import type { RunView } from '../../../../shared/results/run.ts'
 import { kneeText } from '../../../../shared/results/views/knee-text.ts'
@@ -13,6 +15,7 @@ import CurveCard from '../findings/CurveCard.vue'
 import type { Evidence } from '../findings/evidence.ts'
 import type { GeneratorRow } from '../common/generators.ts'
 import GeneratorsCard from './GeneratorsCard.vue'
+import MetricsCard from './MetricsCard.vue'
 import LogCard from './LogCard.vue'
 import VerdictCard from '../overview/VerdictCard.vue'
 import ScenariosCard from '../scenarios/ScenariosCard.vue'
@@ -36,12 +39,17 @@ const props = defineProps<{
   folds: Folds
 }>()
 defineEmits<{ charted: [] }>()
-const { scenario } = useRunCharts()
+const { scenario, seconds } = useRunCharts()
 const { t } = useText()
 const steps = computed(() => stepRowsOfView(props.view))
 const curve = computed(() => props.view.diagnosis?.curve)
 const isAnswered = computed(() => !gotNoResponse(props.shown))
 const isScript = computed(() => props.view.run.spec.script !== undefined)
+const charted = computed(() => metricsIn(seconds.value))
+/** Without custom metrics, the table has only the duration of iterations, which stands beside the other times. */
+const hasMetrics = computed(
+  () => charted.value.length > 0 || (props.shown.metrics ?? []).some(({ name }) => !isOfK6(name)),
+)
 const errors = computed(() => {
   const n = props.shown.errors.reduce((sum, group) => sum + group.count, 0)
   if (n > 0) return { summary: t('fold.errorCount', { n, count: count(n) }), tone: 'bad' }
@@ -100,7 +108,13 @@ const target = computed(() => {
           </TableCards>
         </div>
       </div>
-      <TableCards :view="shown" :topics="isScript ? ['tracing'] : ['metrics', 'tracing']" />
+      <TableCards :view="shown" :topics="isScript || hasMetrics ? ['tracing'] : ['metrics', 'tracing']" />
+    </FoldSection>
+    <FoldSection v-if="hasMetrics && !isScript" :folds="folds" name="metrics" :title="t('fold.metrics')">
+      <div class="columns">
+        <div v-if="charted.length > 0"><MetricsCard :metrics="charted" /></div>
+        <div v-if="shown.metrics"><TableCards :view="shown" :topics="['metrics']" /></div>
+      </div>
     </FoldSection>
     <FoldSection v-if="view.monitoring || curve" :folds="folds" name="target" v-bind="target">
       <div class="columns">
@@ -113,12 +127,13 @@ const target = computed(() => {
       </div>
     </FoldSection>
     <FoldSection
-      v-if="(isScript && shown.metrics) || view.scriptLog"
+      v-if="(isScript && (shown.metrics || hasMetrics)) || view.scriptLog"
       :folds="folds"
       name="script"
       :title="t(isScript ? 'fold.script' : 'editor.code')"
     >
       <TableCards v-if="isScript" :view="shown" :topics="['metrics']" />
+      <MetricsCard v-if="isScript && charted.length > 0" :metrics="charted" />
       <LogCard :view="view" />
     </FoldSection>
     <FoldSection

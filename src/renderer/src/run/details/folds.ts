@@ -1,9 +1,10 @@
 import { reactive, watch } from 'vue'
 import type { RunView } from '../../../../shared/results/run.ts'
 import type { Matters } from '../../../../shared/overview/generator.ts'
+import { ownMetricsOf } from '../../../../shared/task/own-metrics.ts'
 import { remember, rememberedNames } from '../../stores/remembered.ts'
 
-const FOLDS = ['scenarios', 'steps', 'errors', 'times', 'target', 'script', 'generators'] as const
+const FOLDS = ['scenarios', 'steps', 'errors', 'times', 'metrics', 'target', 'script', 'generators'] as const
 export type FoldName = (typeof FOLDS)[number]
 
 export interface Folds {
@@ -50,6 +51,7 @@ export function matteringFolds(view: RunView, matters: Matters): FoldName[] {
     scenarios: view.run.endedAt === null,
     errors: view.errors.length > 0,
     times: view.stream !== undefined,
+    metrics: ownMetricsOf(view.run.spec).length > 0,
     generators: matters.generator,
   }
   return FOLDS.filter((name) => reasons[name])

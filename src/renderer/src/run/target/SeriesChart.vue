@@ -5,7 +5,8 @@ import { pointAt, TIME_INSET, xWithin, type PlotBox } from '../../../../shared/c
 import { seriesRange, type SeriesChart } from '../../../../shared/charts/series-charts.ts'
 import { signedTicks } from '../../../../shared/ticks.ts'
 import { elapsed } from '../../../../shared/format.ts'
-import { monitoredIn } from '../../../../shared/results/views/monitored.ts'
+import type { ChartPoint } from '../../../../shared/results/summary.ts'
+import { monitoredIn, type MonitoredPoint } from '../../../../shared/results/views/monitored.ts'
 import { seriesSource, seriesTick, seriesValue } from '../../../../shared/results/views/series-text.ts'
 import ChartSurface from '../../charts/ChartSurface.vue'
 import type { LinePlot } from '../../charts/line-plot.ts'
@@ -19,6 +20,8 @@ const props = defineProps<{
   chart: SeriesChart
   /** The time range of the finding that refers to this chart. */
   marked: TimeRange | null
+  /** For lines that are not series of a monitor. */
+  read?: (point: ChartPoint) => MonitoredPoint
 }>()
 const INSET = { ...TIME_INSET, top: 6 }
 const COLOURS = ['p50', 'p95', 'p99']
@@ -30,7 +33,7 @@ const hasFocus = ref(false)
 
 const data = computed(() =>
   monitoredColumns(
-    isInSight.value ? charts.allInView.value : [],
+    isInSight.value ? (props.read ? charts.allInView.value.map(props.read) : charts.allInView.value) : [],
     props.chart.lines.map(({ index }) => index),
     1000,
     MAX_COLUMNS,
@@ -68,7 +71,7 @@ const second = computed(() => {
 })
 
 function valueOf({ index, max, isLimit }: (typeof lines.value)[number]): string {
-  const shown = second.value === null ? max : monitoredIn(second.value, index)
+  const shown = second.value === null ? max : monitoredIn(props.read?.(second.value) ?? second.value, index)
   // Packed seconds have seven exact digits.
   const value = seriesValue(shown && Number(shown.toPrecision(7)), props.chart.unit, language.value)
   return second.value !== null || isLimit || max === -Infinity ? value : t('monitored.max', { value })
