@@ -106,9 +106,8 @@ function recorderOf(visits: Visits, { steps }: TaskSpec): Recorder {
 }
 
 /** The load of a search, judged by the code of the master. `levels` has the load of each second. */
-function simulatedLoad(spec: TaskSpec, visits: Visits) {
+export function simulatedLoad(spec: TaskSpec, visits: Pick<Visits, 'now' | 'run'>, recorder: Recorder) {
   const meta = { version: '', lane: '', nodes: [], events: [], run: newRun({ id: 'task', spec }, 'level', 0) }
-  const recorder = recorderOf(visits, spec)
   const levels: number[] = []
   let { load } = taskLoad(spec)
   async function measure(changes, isOver) {
@@ -146,7 +145,8 @@ export async function simulateSearch(
   const plan = searchPlan(requireTaskSpec(task), by)
   const about = { by, planned: plan.level, unit: 'iter/s', holdMs: 20_000 }
   const spec = { ...plan.spec, load: { ...plan.spec.load, duration: '15s' }, tags: { [SEARCH_TAG]: '' } }
-  const load = simulatedLoad(spec, new Visits(spec, server, random))
+  const visits = new Visits(spec, server, random)
+  const load = simulatedLoad(spec, visits, recorderOf(visits, spec))
   const views = []
   const view = await new Search({
     plan,

@@ -6,6 +6,8 @@ import { msg } from '../../shared/messages/en/capacity.ts'
 import type { CapacityView } from '../../shared/results/capacity.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { searchPlan, withLoads, type SearchPlan } from '../../shared/task/running/search-plan.ts'
+import { isClosed } from '../../shared/task/load/load.ts'
+import { mayStay } from '../../shared/task/running/held-users.ts'
 import { goalsOf } from '../../shared/task/running/search-preview.ts'
 import { enabledSpec } from '../../shared/task/scenarios/enabled-spec.ts'
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
@@ -103,6 +105,8 @@ function planOf(id: string, task: TaskSpec, { by, holdMs = DEFAULT_HOLD_MS }: Ca
   if (workloadsIn(task).some(({ spec }) => momentsIn(spec.flow).length > 0))
     throw new AppError('bad-input', flowMsg('moment.inSearch'), { hint: flowMsg('moment.disable') })
   const plan = searchPlan(task, by)
+  if (workloadsIn(plan.spec).some(({ spec }) => mayStay(spec) && !isClosed(spec.load)))
+    throw new AppError('bad-input', msg('capacity.staysAtRate'))
   const duration = formatDuration(Math.max(FIRST_LEVEL_WITHIN_MS, holdMs))
   const spec = withLoads(named(plan.spec, id), (own) => ({ ...own, load: { ...own.load, duration } }))
   const problems = userRowProblems(

@@ -6,6 +6,7 @@ import type { CapacityHold, CapacityView, OwnLimit } from '../results/capacity.t
 import { partName, shownResult } from '../results/counting/threshold-value.ts'
 import type { Summary } from '../results/summary.ts'
 import { isClosed, totalIterations } from '../task/load/load.ts'
+import { mayStay, onlyStays } from '../task/running/held-users.ts'
 import type { SearchPlan } from '../task/running/search-plan.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../task/task.ts'
@@ -43,6 +44,10 @@ export function limitText(limit: OwnLimit | 'ceiling', data: string): Message {
   return msg(`capacity.limit.${limit}`, { data })
 }
 
+export function unconnectedText(users: number): Message {
+  return msg('capacity.unconnected', { n: count(users) })
+}
+
 /** The result of a search that was stopped early. */
 export function stoppedText(view: CapacityView): Message {
   const { holds } = view.bounds
@@ -52,11 +57,15 @@ export function stoppedText(view: CapacityView): Message {
 function heldText(view: CapacityView, level: number): Text {
   const { by, planned, counted, unit, shownPer = 's' } = view
   const seconds = PERIOD_SECONDS[shownPer]
-  const n = rateNumber(Number(((holdAt(view, level)?.throughput ?? 0) * seconds).toPrecision(2)))
+  const { throughput = 0, connections } = holdAt(view, level) ?? {}
+  const n = rateNumber(Number((throughput * seconds).toPrecision(2)))
   const what =
     counted === undefined ? msg(`capacity.count.${unit}`, { n }) : msg('capacity.count.named', { n, counted })
   const plain = levelText(view, level)
-  const load = by === 'users' || counted !== undefined ? msg(`capacity.per.${shownPer}`, { load: plain, what }) : plain
+  const held =
+    connections === undefined ? plain : msg('capacity.withConnections', { load: plain, n: count(connections) })
+  const hasVisits = (by === 'users' || counted !== undefined) && (throughput > 0 || connections === undefined)
+  const load = hasVisits ? msg(`capacity.per.${shownPer}`, { load: held, what }) : held
   if (planned === undefined) return load
   if (level === planned) return msg('capacity.asPlanned', { load })
   // Rounded down, so that a load just below the planned one does not seem to reach it.
@@ -66,7 +75,9 @@ function heldText(view: CapacityView, level: number): Text {
 
 function missText(view: CapacityView, level: number): Message {
   const at = levelText(view, level)
-  const result = holdAt(view, level)?.thresholds?.find(({ ok }) => !ok)
+  const { thresholds, onlyConnected } = holdAt(view, level) ?? {}
+  if (onlyConnected !== undefined) return msg('capacity.miss.unconnected', { at, n: count(onlyConnected) })
+  const result = thresholds?.find(({ ok }) => !ok)
   const threshold = result && thresholdOf(result)
   if (result === undefined || threshold == null) return msg('capacity.miss.errors', { at })
   const { step, ...plain } = threshold
@@ -88,6 +99,10 @@ export function notesOnPlan(task: TaskSpec, { by, spec }: SearchPlan): Message[]
     .flatMap((one) => (one.thresholds ?? []).flatMap((expression) => thresholdOf({ expression }) ?? []))
     .map(formatThreshold)
     .filter((expression) => !thresholds.includes(expression))
+  const stays = onlyStays(spec)
+  const watchesMessages =
+    thresholds.some((expression) => expression.includes('stream.gap')) ||
+    workloadsIn(spec).some((one) => one.spec.steps?.some(({ request }) => request.maxSilence !== undefined))
   const keepsLogins = workloadsIn(task).some(
     ({ spec: { load, steps = [] } }) => isClosed(load) && steps.some(({ once }) => once === 'user'),
   )
@@ -95,7 +110,8 @@ export function notesOnPlan(task: TaskSpec, { by, spec }: SearchPlan): Message[]
     loads.length > 1 &&
       loads.some((load) => load.after ?? load.startAfter ?? totalIterations(load)) &&
       msg('capacity.note.together'),
-    by === 'users' && !hasTimeGoal && msg('capacity.note.noTimeGoal'),
+    by === 'users' && !hasTimeGoal && !stays && msg('capacity.note.noTimeGoal'),
+    stays && !watchesMessages && msg('capacity.note.noMessageGoal'),
     by === 'rate' && keepsLogins && msg('capacity.note.logins'),
     leftOut.length > 0 && msg('capacity.note.leftOut', { thresholds: leftOut.join(', ') }),
   ].filter((note) => note !== false)
@@ -107,7 +123,9 @@ export function visitTexts(task: TaskSpec): Message[] {
     const visit = visitLength(spec)
     if (visit === null) return []
     const steps = count(spec.steps?.filter(({ once }) => once === undefined).length ?? 1)
-    const text = msg('capacity.visit', { steps, time: aboutTime(visit.ms) })
+    const text = mayStay(spec)
+      ? msg('capacity.visit.stays')
+      : msg('capacity.visit', { steps, time: aboutTime(visit.ms) })
     return name === '' ? text : msg('text.placed', { place: name, problem: text })
   })
 }
@@ -130,6 +148,8 @@ export function notesOnAnswer(view: CapacityView, level: number, spec: TaskSpec)
   return [
     ...(isBrief ? [msg('capacity.note.brief', { load: levelText(view, level) })] : []),
     ...thresholds.flatMap(({ expression, value, unit, missedBy: [slowest] = [] }) => {
+      // Users who stay complete a visit only by failing.
+      if (value === null && onlyStays(spec) && thresholdOf({ expression })?.metric === 'errors') return []
       if (value === null) return msg('capacity.note.unmeasured', { expression })
       if (slowest === undefined) return []
       const time = shownResult({ expression, value: slowest.value, unit })

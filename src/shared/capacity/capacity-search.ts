@@ -11,7 +11,8 @@ import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import { limitingData } from '../task/workload/task-load.ts'
 import { timelineOf } from '../diagnosis/evidence/timeline.ts'
 import { diagnoseSearch, type TestedRate } from '../diagnosis/search.ts'
-import { answer, levelText, limitText, notesOnAnswer, notesOnQuota, stoppedText } from './answer.ts'
+import { answer, levelText, limitText, notesOnAnswer, notesOnQuota, stoppedText, unconnectedText } from './answer.ts'
+import { connectedLevel } from './connected-users.ts'
 import { unmeasuredSeries } from './failed-hold.ts'
 import { LevelLoads } from './level-loads.ts'
 import { figuresOf, hasHitErrorLimit, isSlightMiss, reachedLimit, sentenceOf } from './level-result.ts'
@@ -59,7 +60,7 @@ export class CapacitySearch {
     this.#parts = parts
     this.#loads = new LevelLoads(plan)
     this.#range = this.#loads.range(from, ceiling, about.shownPer)
-    this.#levels = new LevelSearch(this.#range, (held, failed) => predictedLimit(this.#summaries, held, failed))
+    this.#levels = new LevelSearch(this.#range, (held, failed) => this.#predicted(held, failed))
     this.#test = new LevelTest(load, this.#loads, about.holdMs, (phase, ms) => this.#showProgress(phase, ms))
     this.#estimate = this.#lengthText()
     this.#awaitsVisit = !this.#loads.knowsVisits
@@ -94,6 +95,15 @@ export class CapacitySearch {
       await this.#parts.save(this.#ended(end))
     }
     return (this.#view = this.#ended(end))
+  }
+
+  #predicted(held: number, failed: number | null): number | undefined {
+    const summary = failed === null ? undefined : this.#summaries.get(failed)
+    if (summary === undefined) return predictedLimit(this.#summaries, held, null)
+    const connected = connectedLevel(failed!, this.#loads.connectedUsers(summary)) ?? 0
+    if (connected >= held) return connected
+    // Users who stay have no throughput.
+    return this.#loads.onlyStays ? undefined : predictedLimit(this.#summaries, held, failed)
   }
 
   #ended(end: Pick<CapacityView, 'status' | 'sentence'>): CapacityView {
@@ -134,7 +144,9 @@ export class CapacitySearch {
     const period = await this.#test.test(level, this.#levels.mayBeBrief && !isReference)
     const summary = await load.keep(period, this.#loads.specAt(level, period.summary.run.durationMs))
     const series = this.#levels.bounds.holds === null ? unmeasuredSeries(summary) : undefined
-    const limit = series === undefined ? this.#withRows(reachedLimit(period, plan.spec), level, summary) : 'target'
+    const { connected, missing } = this.#loads.connectedUsers(summary)
+    const reached = series === undefined ? this.#withRows(reachedLimit(period, plan.spec), level, summary) : 'target'
+    const limit = reached ?? (missing > 0 ? 'target' : null)
     const runId = summary.run.id
     this.#summaries.set(level, summary)
     if (period.localCpu != null)
@@ -152,6 +164,8 @@ export class CapacitySearch {
       runId,
       ...figuresOf(summary, this.#view),
       ...this.#outcomeOf(limit),
+      ...(limit === 'target' && missing > 0 && { onlyConnected: connected }),
+      ...(reached === null && missing > 0 && { sentence: unconnectedText(missing) }),
       ...(isBrief && { isBrief }),
     }
     // Only now is it known whether the visits of a script are slow.
@@ -184,11 +198,16 @@ export class CapacitySearch {
     const summary = this.#summaries.get(failed)!
     // Users wait for their responses, so their queue shrinks with their number. If that has not helped, more is wrong.
     const isLower = this.#levels.next! < failed && this.#view.holds.at(-2)?.outcome !== 'failed'
-    if (isLower && (summary.scenarios ?? [summary]).every(({ run }) => run.model === 'closed') && isSlightMiss(summary))
+    const mayGoStraight = isLower && !this.#loads.onlyStays
+    if (
+      mayGoStraight &&
+      (summary.scenarios ?? [summary]).every(({ run }) => run.model === 'closed') &&
+      isSlightMiss(summary)
+    )
       return true
     const { holds } = this.#levels.bounds
     // An overload leaves users with pauses in groups. So most of them go, and come back evenly spread.
-    const part = this.#loads.rampMs > SHORT_VISIT_MS ? 1 / 8 : 1 / 2
+    const part = this.#loads.rampMs > SHORT_VISIT_MS && !this.#loads.onlyStays ? 1 / 8 : 1 / 2
     const hasRecovered = await this.#test.recover((holds ?? 0) * part, this.#range.lowest, hasHitErrorLimit(summary))
     // The overload has made visits longer. Users who arrive over that time would not be spread evenly.
     if (holds !== null) this.#loads.learn(this.#summaries.get(holds)!)

@@ -3,6 +3,7 @@ import { ITERATION_DURATION } from '../results/counting/iterations.ts'
 import type { Summary } from '../results/summary.ts'
 import { k6DurationMs } from '../task/k6-duration.ts'
 import { isClosed } from '../task/load/load.ts'
+import { mayStay, onlyStays } from '../task/running/held-users.ts'
 import { withLoads, type SearchPlan } from '../task/running/search-plan.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import { MAX_USERS } from '../task/schema/load-schema.ts'
@@ -12,17 +13,25 @@ import { meanMs as meanPauseMs, visitLength } from '../task/workload/visit-lengt
 import { PERIOD_SECONDS, type RatePeriod } from '../format.ts'
 import { dividedUsers } from '../task/scenarios/scenario-users.ts'
 import { missingAccounts } from '../task/scenarios/user-numbers.ts'
+import { connectedUsers, type ConnectedUsers } from './connected-users.ts'
 import type { LevelRange } from './level-search.ts'
 import { peakOf, scaledLimit } from '../task/load/scaled-load.ts'
 import { scaledLimits } from '../task/variants/scale.ts'
 
 /** Users come and go over at least this time, so that they do not all connect at once, ms. */
 const SHORTEST_RAMP_MS = 1000
+/**
+ * Users who stay connected come over at least `leastMs`, and at most one in `eachMs`. Otherwise a search would find how
+ * many can connect at once.
+ */
+const STAYING_RAMP = { leastMs: 3000, eachMs: 1 }
 /** Visits are searched down to this part of the first rate, even if that is less than one per second. */
 const LOWEST_PART = 1 / 8
 
 /** The load of each scenario at the levels of a search, and what the search has learned about the length of its visits. */
 export class LevelLoads {
+  /** See `onlyStays`. */
+  readonly onlyStays: boolean
   readonly #plan: SearchPlan
   readonly #workloads: { name: string; spec: TaskSpec }[]
   /** By scenario: the mean time from the start of a visit to that of the next one, and the length of long visits, ms. */
@@ -30,10 +39,11 @@ export class LevelLoads {
 
   constructor(plan: SearchPlan) {
     this.#plan = plan
+    this.onlyStays = onlyStays(plan.spec)
     this.#workloads = workloadsIn(plan.spec)
     this.#visits = this.#workloads.map(({ spec }) => {
       const { ms = 0, isGuess = true } = visitLength(spec) ?? {}
-      return { meanMs: ms, longMs: ms, isKnown: !isGuess }
+      return { meanMs: ms, longMs: ms, isKnown: !isGuess || mayStay(spec) }
     })
   }
 
@@ -51,7 +61,12 @@ export class LevelLoads {
 
   /** The time that a gradual change takes, ms. */
   get rampMs(): number {
-    return Math.max(...Object.values(this.changesTo(0, true)).map(({ overMs = 0 }) => overMs))
+    return this.rampMsTo(0)
+  }
+
+  /** The same for a certain level, which matters only for users who stay connected. */
+  rampMsTo(level: number): number {
+    return Math.max(...Object.values(this.changesTo(level, true)).map(({ overMs = 0 }) => overMs))
   }
 
   /** False until each script, and each flow that depends on responses, has completed a visit. */
@@ -81,6 +96,10 @@ export class LevelLoads {
     return { first: Math.max(lowest, Math.round(first)), lowest, highest, highestBy, isWhole: true }
   }
 
+  connectedUsers(summary: Summary): ConnectedUsers {
+    return connectedUsers(summary, this.#plan.spec)
+  }
+
   missingAccounts(level: number): ReturnType<typeof missingAccounts> {
     return missingAccounts(
       this.#workloads.map(({ spec }) => spec),
@@ -98,11 +117,15 @@ export class LevelLoads {
   changesTo(level: number, isGradual: boolean): Record<string, LoadChange> {
     const users = this.#usersAt(level)
     return Object.fromEntries(
-      this.#workloads.map(({ name, spec: { load } }, i): [string, LoadChange] => {
+      this.#workloads.map(({ name, spec }, i): [string, LoadChange] => {
+        const { load } = spec
         if (!isClosed(load))
           return [name, { rate: level * (peakOf(load) / this.#plan.level), limitScale: this.#limitScale(level) }]
         const visitMs = Math.max(1, this.#visits[i]!.meanMs)
-        const overMs = Math.round(visitMs * Math.ceil(SHORTEST_RAMP_MS / visitMs))
+        const leastMs = mayStay(spec)
+          ? Math.max(STAYING_RAMP.leastMs, STAYING_RAMP.eachMs * users[i]!)
+          : SHORTEST_RAMP_MS
+        const overMs = Math.round(visitMs * Math.ceil(leastMs / visitMs))
         return [name, { users: users[i]!, ...(isGradual && { overMs }) }]
       }),
     )
@@ -125,7 +148,8 @@ export class LevelLoads {
   learn(summary: Summary): void {
     this.#workloads.forEach(({ spec }, i) => {
       const { ledger, metrics, responseTime } = summary.scenarios?.[i] ?? summary
-      if (ledger.completed === 0) return
+      // A user who stays completes a visit only by failing.
+      if (ledger.completed === 0 || mayStay(spec)) return
       const found = metrics?.find(({ name }) => name === ITERATION_DURATION.name)
       const { mean, p90 } = found?.type === 'trend' ? found : responseTime
       const plannedMs =

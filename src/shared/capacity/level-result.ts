@@ -79,7 +79,7 @@ export function shareOfEnough(summary: Summary): number {
 export function countedIn(task: TaskSpec): Pick<CapacityView, 'counted' | 'shownPer'> {
   const minimums = [task, ...Object.values(task.scenarios ?? {})]
     .flatMap(({ thresholds = [] }) => thresholds.flatMap((expression) => thresholdOf({ expression }) ?? []))
-    .filter((one) => failsOnlyAtEnd(one) && one.metric !== 'custom' && one.step !== EACH_TRANSACTION)
+    .filter((one) => failsOnlyAtEnd(one) && !['custom', 'stream'].includes(one.metric) && one.step !== EACH_TRANSACTION)
   const goal = minimums.find(({ step }) => step !== undefined) ?? minimums[0]
   const period = (['m', 'h'] as const).find((one) => goal !== undefined && 'unit' in goal && goal.unit === `/${one}`)
   return { ...(goal?.step !== undefined && { counted: goal.step }), shownPer: period ?? ratePeriod(task) }
@@ -102,6 +102,7 @@ export function figuresOf(
     ...(endedWithoutResponse(summary) && { noResponse: true }),
     achievedRate: rate.achieved,
     throughput: roundedRate((1000 * successes) / run.durationMs, rate.shownPer ?? shownPer),
+    ...(summary.stream?.held && { connections: summary.stream.held.mostOpen }),
     p50: responseTime.p50,
     p95: responseTime.p95,
     p99: responseTime.p99,

@@ -49,6 +49,8 @@ const PATIENCE = 3
 const FEWEST_RESPONSES = 5
 /** How long to wait for those, or for the end of a first visit, ms. */
 const LONGEST_WAIT_MS = 3_600_000
+/** When users who stay have arrived, they get at least this long to connect, ms. */
+const CONNECT_WITHIN_MS = 10_000
 /** A target gets this long to recover, or this many measurements' time if that is more. Meanwhile its load can fall further. */
 const RECOVERY = { ms: 120_000, measurements: 5, leastPart: 1 / 16 }
 
@@ -130,14 +132,20 @@ export class LevelTest {
 
   /** @param mayBeBrief the level only shows the way, so it ends as soon as it seems to pass. */
   async test(level: number, mayBeBrief: boolean): Promise<TestedLevel> {
+    if (this.#loads.onlyStays) return this.#testStaying(level, mayBeBrief)
     const stretch = STRETCH[this.#levels++ === 0 ? 'first' : mayBeBrief ? 'brief' : 'full']
     const mostMs = this.#loads.knowsVisits ? stretch * this.#phases(mayBeBrief).settleMs : LONGEST_WAIT_MS
-    const { rampMs } = this.#loads
+    const rampMs = this.#loads.rampMsTo(level)
     const settling = await this.#period(level, true, (summary, ms) => {
       const { settleMs, measureMs } = this.#phases(mayBeBrief)
       const leftMs = Math.max(rampMs, Math.min(mostMs, settleMs)) - ms
       this.#onProgress('settling', Math.max(0, leftMs) + measureMs)
-      return (leftMs <= 0 && this.#loads.knowsVisits) || ms >= mostMs || isDown(summary) || hasHitErrorLimit(summary)
+      return (
+        (leftMs <= 0 && this.#loads.knowsVisits) ||
+        ms >= Math.max(rampMs, mostMs) ||
+        isDown(summary) ||
+        hasHitErrorLimit(summary)
+      )
     })
     const mayBeInStep = this.#wasOverloaded && rampMs > SETTLE_MS
     this.#wasOverloaded = false
@@ -152,6 +160,33 @@ export class LevelTest {
         return ms >= restMs || hasHitErrorLimit(summary)
       })
     return this.#measure(level, mayBeBrief)
+  }
+
+  /**
+   * Users who stay connected send their requests only when they arrive. So their arrival is measured too, and then the time
+   * in which all of them are connected.
+   */
+  async #testStaying(level: number, mayBeBrief: boolean): Promise<TestedLevel> {
+    const { loginMs, visitMs } = this.#loads
+    const arrivalMs = this.#loads.rampMsTo(level) + loginMs + visitMs
+    const briefMs = Math.max(Math.min(SETTLE_MS, this.#holdMs), BRIEF_PART * this.#holdMs)
+    let [connectedMs, isBrief] = [Infinity, false]
+    const measured = await this.#period(level, true, (summary, ms) => {
+      if (ms >= arrivalMs && this.#loads.connectedUsers(summary).missing === 0) connectedMs = Math.min(connectedMs, ms)
+      const isMet = allThresholds(summary).every(({ ok }) => ok)
+      const isConnected = connectedMs !== Infinity
+      const wantedMs = mayBeBrief && isMet ? briefMs : this.#holdMs
+      const endMs = isConnected ? connectedMs + wantedMs : arrivalMs + Math.max(CONNECT_WITHIN_MS, this.#holdMs)
+      this.#onProgress(
+        isConnected ? 'measuring' : 'settling',
+        Math.max(0, (ms < arrivalMs ? arrivalMs + wantedMs : endMs) - ms),
+      )
+      isBrief = isConnected && wantedMs < this.#holdMs
+      const hasFailed =
+        ms >= arrivalMs && hasClearlyFailed(summary, arrivalMs + this.#holdMs, ms >= arrivalMs + briefMs)
+      return ms >= endMs || hasFailed || hasHitErrorLimit(summary)
+    })
+    return { ...measured, isBrief }
   }
 
   async #measure(level: number, mayBeBrief: boolean): Promise<TestedLevel> {
@@ -197,7 +232,8 @@ export class LevelTest {
     for (let [spentMs, load] = [0, level]; level > 0; load = Math.max(least, load / 2)) {
       const { summary } = await this.#period(load, false, (sofar, ms) => {
         this.#onProgress('recovering', Math.max(0, checkMs - ms) + this.levelMs())
-        return ms >= checkMs && (responsesOf(sofar) >= FEWEST_RESPONSES || ms >= PATIENCE * this.#measureMs)
+        const hasEnough = this.#loads.onlyStays || responsesOf(sofar) >= FEWEST_RESPONSES
+        return ms >= checkMs && (hasEnough || ms >= PATIENCE * this.#measureMs)
       })
       if (allThresholds(summary).every(({ ok, withoutDelay }) => ok || withoutDelay !== undefined)) break
       spentMs += summary.run.durationMs

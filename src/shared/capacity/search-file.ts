@@ -21,6 +21,7 @@ const level = z.looseObject({
   sentence: message.nullable(),
   achievedRate: figure,
   throughput: z.number().optional(),
+  connections: z.number().optional(),
   p95: figure.optional(),
   p99: figure,
   errorRate: figure,

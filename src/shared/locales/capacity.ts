@@ -16,6 +16,7 @@ export const searchText = {
   'capacity.stopped': { en: 'Stopped', 'zh-CN': '已停止' },
   'capacity.why': { en: 'Reason', 'zh-CN': '原因' },
   'capacity.throughput': { en: 'Throughput', 'zh-CN': '吞吐量' },
+  'capacity.connections': { en: 'Open connections', 'zh-CN': '打开的连接' },
   'capacity.throughputOf': { en: 'Successful "{name}"', 'zh-CN': '成功的“{name}”' },
   'capacity.errors': { en: 'Errors', 'zh-CN': '错误率' },
   'capacity.failedVisits': { en: 'Failed visits', 'zh-CN': '失败的访问' },

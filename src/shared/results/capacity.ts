@@ -48,6 +48,10 @@ export interface CapacityHold {
   achievedRate: number | null
   /** Successful iterations per second, or successes of `CapacityView.counted`. */
   throughput?: number
+  /** The most held connections that were open at once. */
+  connections?: number
+  /** If it has failed and some users got no connection: how many had one. */
+  onlyConnected?: number
   /** Percentiles of the response time, ms. */
   p50: number | null
   p95?: number | null

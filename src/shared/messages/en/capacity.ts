@@ -30,6 +30,8 @@ export const capacity = {
   'capacity.failed': 'The search ended: {reason}',
   'capacity.needsUsers':
     'The users of this task have accounts. Search by users (--by users), or give the rate a pool of users.',
+  'capacity.staysAtRate':
+    'With "hold: end", a rate adds connections without an end. Search by users (--by users), and give each scenario with that step users.',
   'capacity.nothingMeasured': 'No request was sent within an hour.',
   'capacity.noSeries': 'The monitors have no data for {expression}.',
   'capacity.starting': 'Starting.',
@@ -42,6 +44,7 @@ export const capacity = {
   'capacity.count.req/s': '{n} requests',
   'capacity.count.iter/s': '{n} visits',
   'capacity.count.named': '{n} × "{counted}"',
+  'capacity.withConnections': '{load} with {n} open connections',
   'capacity.per.s': '{load} ({what} per second)',
   'capacity.per.m': '{load} ({what} per minute)',
   'capacity.per.h': '{load} ({what} per hour)',
@@ -55,6 +58,8 @@ export const capacity = {
   'capacity.miss': 'At {at}, {goal} is missed ({value}).',
   'capacity.miss.named': 'At {at}, "{name}" misses {goal} ({value}).',
   'capacity.miss.errors': 'At {at}, the test fails.',
+  'capacity.miss.unconnected': 'At {at}, only {n} got a connection.',
+  'capacity.unconnected': 'Users without a connection: {n}.',
   'capacity.limit.ceiling': 'That is the ceiling of this search.',
   'capacity.limit.generator': 'The load generator is at its limit, not the target. Add workers.',
   'capacity.limit.pool':
@@ -71,6 +76,9 @@ export const capacity = {
     'The task has no threshold for response times, so a slow target passes until requests fail. Add one, such as p95<1s.',
   'capacity.note.leftOut': 'Not judged, because it applies only to the planned load: {thresholds}.',
   'capacity.visit': 'Each user repeats a visit with about {time} of pauses (steps: {steps}).',
+  'capacity.visit.stays': 'Each user connects and stays connected.',
+  'capacity.note.noMessageGoal':
+    'A connection passes as long as it is open, even without messages. To demand them, add maxSilence, or a threshold such as stream.gap.p95<2s.',
   'capacity.note.logins': 'At a rate, each visit is a new user who logs in. Search by users to keep them logged in.',
   'capacity.note.unmeasured':
     '{expression} is left out: it had no values once the load had settled, as is usual for logins.',

@@ -24,6 +24,8 @@ export const capacity: Record<keyof typeof english, string> = {
   'capacity.stopped.none': '已停止，此前没有任何负载满足通过标准。',
   'capacity.failed': '查找已结束：{reason}',
   'capacity.needsUsers': '此任务的用户各有账号。请按用户数搜索（--by users），或为速率设置用户池。',
+  'capacity.staysAtRate':
+    '使用“hold: end”时，按速率施压会让连接无限增加。请按用户数查找（--by users），并为包含该步骤的每个场景设置用户数。',
   'capacity.nothingMeasured': '一小时内没有发出任何请求。',
   'capacity.noSeries': '监控没有 {expression} 所需的数据。',
   'capacity.starting': '正在启动。',
@@ -36,6 +38,7 @@ export const capacity: Record<keyof typeof english, string> = {
   'capacity.count.req/s': '{n} 个请求',
   'capacity.count.iter/s': '{n} 次访问',
   'capacity.count.named': '{n} 次“{counted}”',
+  'capacity.withConnections': '{load}、{n}个打开的连接',
   'capacity.per.s': '{load}（每秒 {what}）',
   'capacity.per.m': '{load}（每分钟 {what}）',
   'capacity.per.h': '{load}（每小时 {what}）',
@@ -49,6 +52,8 @@ export const capacity: Record<keyof typeof english, string> = {
   'capacity.miss': '负载为 {at} 时，未满足 {goal}（{value}）。',
   'capacity.miss.named': '负载为 {at} 时，“{name}”未满足 {goal}（{value}）。',
   'capacity.miss.errors': '负载为 {at} 时，测试未通过。',
+  'capacity.miss.unconnected': '在{at}时，只有{n}个用户连上。',
+  'capacity.unconnected': '没有连上的用户：{n}。',
   'capacity.limit.ceiling': '这是本次搜索的上限。',
   'capacity.limit.generator': '达到上限的是负载生成器，而不是被测服务。请添加工作节点。',
   'capacity.limit.pool': '虚拟用户池成了瓶颈。请为该速率增加用户，或调高 maxInFlight 或 maxVUs。',
@@ -62,6 +67,9 @@ export const capacity: Record<keyof typeof english, string> = {
     '任务没有针对响应时间的通过标准，因此只要请求不失败，再慢也会通过。请添加一个，例如 p95<1s。',
   'capacity.note.leftOut': '以下通过标准只适用于计划负载，因此未作判定：{thresholds}。',
   'capacity.visit': '每个用户重复同一次访问：{steps} 个步骤，共停顿约 {time}。',
+  'capacity.visit.stays': '每个用户建立连接后一直保持。',
+  'capacity.note.noMessageGoal':
+    '只要连接还开着，即使没有消息也算通过。如果要求有消息，请添加 maxSilence，或 stream.gap.p95<2s 这样的通过标准。',
   'capacity.note.logins': '按速率运行时，每次访问都是一个需要登录的新用户。按用户数搜索可让用户保持登录。',
   'capacity.note.unmeasured': '{expression} 被略去：负载稳定后它没有任何数据，登录通常如此。',
   'capacity.note.slowPart':

@@ -1,4 +1,5 @@
 import { sumOfLimits } from '../limit-counts.ts'
+import { mayStay } from '../../task/running/held-users.ts'
 import type { RareCounts } from '../rare-counts.ts'
 import { msg } from '../../messages/en/results.ts'
 import { bytesFromJson } from '../../base64.ts'
@@ -325,7 +326,10 @@ export class RunAggregate implements MeasuredRun {
   /** Iterations of the ledger that have begun, and may still end. */
   get inProgress(): number {
     const { started, completed, cancelled } = this.ledger()
-    return this.ended ? 0 : Math.max(0, started - completed - cancelled)
+    // Users who stay connected have mostly begun before a period of a search.
+    const staying =
+      this.load.isSteady === true && mayStay(this.#spec) ? (this.#recent.at(-1)?.point.held?.open ?? 0) : 0
+    return this.ended ? 0 : Math.max(staying, started - completed - cancelled)
   }
 
   get hasFailedUnsent(): boolean {

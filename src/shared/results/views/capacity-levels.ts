@@ -94,7 +94,7 @@ export function levelReason({ outcome, sentence, isBrief }: CapacityHold, langua
   return outcome === 'held' || sentence === null ? '' : translate(language, sentence)
 }
 
-/** The throughput, the figure of the deciding goal, and then a response time and the errors unless that is one of them. */
+/** The connections or the throughput, the figure of the deciding goal, and then a response time and the errors unless that is one of them. */
 export function levelFigures(view: CapacityView, words: SearchWords): LevelFigure[] {
   const results = view.holds.findLast(({ thresholds }) => thresholds !== undefined)?.thresholds ?? []
   const [slowest] = results
@@ -104,9 +104,22 @@ export function levelFigures(view: CapacityView, words: SearchWords): LevelFigur
   const failed = view.holds.findLast((hold) => hold.rate === view.bounds.failsAt && hold.outcome === 'failed')
   const missed = failed?.thresholds?.find(({ ok }) => !ok)
   const goal = missed === undefined ? time : goalFigure(missed)
-  const [throughput, errors] = [throughputFigure(view, words), errorFigure(view, words)]
-  if (goal.name === 'errors') return [throughput, { ...goal, name: errors.name }, time]
-  return [throughput, goal, ...(goal.isTime === true ? [] : [time]), errors]
+  const [[amount, ...more], errors] = [amountFigures(view, words), errorFigure(view, words)]
+  if (goal.name === 'errors') return [amount, { ...goal, name: errors.name }, time, ...more]
+  return [amount, goal, ...(goal.isTime === true ? [] : [time]), errors, ...more]
+}
+
+/** Users who stay connected have no throughput. */
+function amountFigures(view: CapacityView, words: SearchWords): [LevelFigure, ...LevelFigure[]] {
+  const throughput = throughputFigure(view, words)
+  if (view.holds.every(({ connections }) => connections === undefined)) return [throughput]
+  const open: LevelFigure = {
+    name: words('capacity.connections'),
+    valueAt: ({ connections = null }) => connections,
+    text: count,
+    tick: shortTick,
+  }
+  return view.holds.some((hold) => (hold.throughput ?? 0) > 0) ? [open, throughput] : [open]
 }
 
 function throughputFigure({ counted, unit, shownPer = 's' }: CapacityView, words: SearchWords): LevelFigure {

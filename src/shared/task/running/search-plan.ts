@@ -11,6 +11,7 @@ import { failsOnlyAtEnd, formatThreshold, type Threshold } from '../thresholds/t
 import { userRowProblems } from '../users/row-problems.ts'
 import { visitLength, ratePeriod } from '../workload/visit-length.ts'
 import { peakOf } from '../load/scaled-load.ts'
+import { hasHold, mayStay } from './held-users.ts'
 
 /** What a capacity search makes of a task: its peak load as a constant one, and the thresholds that limit a load. */
 
@@ -35,9 +36,10 @@ export function ownTerms(spec: TaskSpec): SearchBy {
   return workloadsIn(spec).some((one) => isClosed(one.spec.load)) ? 'users' : 'rate'
 }
 
-/** A single load is searched by rate, unless its users have accounts, which a rate would make them share. */
+/** A single load is searched by rate, unless its users hold connections, or have accounts that a rate would make them share. */
 export function defaultTerms(task: TaskSpec): SearchBy {
   if (hasScenarios(task)) return ownTerms(task)
+  if (mayStay(task) || (hasHold(task) && isClosed(task.load))) return 'users'
   const { spec } = searchPlan(task, 'rate')
   return userRowProblems(spec, [spec]).length > 0 ? 'users' : 'rate'
 }
@@ -66,7 +68,7 @@ export function searchPlan(task: TaskSpec, by: SearchBy = defaultTerms(task)): S
     spec: {
       ...rest,
       ...(pacing !== undefined && !hasScenarios(task) && { pacing }),
-      thresholds: capacityThresholds(task.thresholds, hasRate),
+      thresholds: [...capacityThresholds(task.thresholds, hasRate), ...limitOfLosses(task)],
     },
     level: counted.reduce((sum, { load }) => sum + peakOf(load), 0),
     isGuess: loads.some(({ isGuess }) => isGuess === true),
@@ -126,6 +128,14 @@ export function capacityThresholds(expressions: readonly string[], hasRate = tru
     ...(has('errors') ? [] : ['errors<1%']),
     ...(has('rate') || !hasRate ? [] : ['rate>=95%']),
   ]
+}
+
+/** Losses are a small share of the errors if users also make many visits. */
+function limitOfLosses(task: TaskSpec): string[] {
+  const hasOwn = [task, ...Object.values(task.scenarios ?? {})]
+    .flatMap(({ thresholds = [] }) => loadLimits(thresholds, false))
+    .some((one) => one.metric === 'stream' && one.figure === 'lost')
+  return hasHold(task) && !hasOwn ? ['stream.lost<1'] : []
 }
 
 /**
