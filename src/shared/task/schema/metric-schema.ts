@@ -89,7 +89,7 @@ function limitedNames({ thresholds = [] }: { thresholds?: string[] }, written: u
     const threshold = thresholdOf({ expression })
     if (threshold?.step === undefined || !hasFigure('trend', threshold)) return []
     const text = texts[i] ?? expression
-    const isPlain = /\d\s*$/.test(isRecord(text) ? Object.values(text).join() : String(text))
+    const isPlain = /\d\s*$/.test((isRecord(text) ? Object.values(text) : [text]).join())
     return [{ name: threshold.step, type: isPlain ? 'trend' : 'time' }]
   })
 }
