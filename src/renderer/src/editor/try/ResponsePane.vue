@@ -18,6 +18,7 @@ import CodeLog from './CodeLog.vue'
 import ResponseBody from './ResponseBody.vue'
 import { cookiesIn, cookieValue, headersIn, headerValue, type ResponseValue } from './response-value.ts'
 import ResponsePairs from './ResponsePairs.vue'
+import RecordedValues from './RecordedValues.vue'
 import SentRequest from './SentRequest.vue'
 import { firstShown, statusText } from './tried-response.ts'
 import { failedStep, resultsOf, type Attempt } from './use-attempt.ts'
@@ -208,6 +209,7 @@ const shownValue = computed(() =>
               </li>
             </ul>
           </section>
+          <RecordedValues v-if="response.recorded" class="extracted" :values="response.recorded" />
         </template>
         <template #response-log><CodeLog v-if="response.code" :code="response.code" /></template>
         <template #response-sent><SentRequest v-if="response.sent" :sent="response.sent" /></template>
