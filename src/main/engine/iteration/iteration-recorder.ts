@@ -1,4 +1,4 @@
-import type { Text } from '../../../shared/messages/message.ts'
+import { english, mapText, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { FoundNames } from '../../../shared/results/counting/found-names.ts'
 import { addToLimit } from '../../../shared/results/limit-counts.ts'
@@ -10,7 +10,7 @@ import { Checks } from '../measure/checks.ts'
 import type { Exchange, CheckFailure } from '../measure/checks.ts'
 import { Recorder, micros, recordTimes } from '../measure/recorder.ts'
 import type { LiveStepTally, LiveTally } from '../measure/tally.ts'
-import { secretsOfRows, scrubberOf, secretsOfValues, secretsOfHeaders } from '../request/scrubber.ts'
+import { secretsOfRows, scrubberFor, scrubberOf, secretsOfValues, secretsOfHeaders } from '../request/scrubber.ts'
 import type { DataCursor } from '../request/variables.ts'
 import type { LaneUsers, UserPlan } from '../schedule/user-pool.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
@@ -391,7 +391,8 @@ class IterationRecorder implements IterationSink {
 
   #messageOf(iteration: Iteration, failure: StepFailure): Text {
     if (this.messageOfCode !== null) return this.messageOfCode(iteration, failure)
-    const [{ step }, { message: problem }] = [iteration, failure]
+    const [{ step }, { message }] = [iteration, failure]
+    const problem = this.#steps[step]!.request.grpc ? withoutSecrets(message, this.secretsOf(iteration)) : message
     const last = this.#lastMessages[step]!
     if (last.problem !== problem) {
       last.problem = problem
@@ -419,6 +420,16 @@ class IterationRecorder implements IterationSink {
       { written: this.#written(iteration), details: iteration.details, secrets: () => this.secretsOf(iteration) },
     )
   }
+}
+
+/** The error of a gRPC call has a text of its server, or a value of its message. Both may be shortened. */
+function withoutSecrets(message: Text, secrets: readonly string[]): Text {
+  const whole = english(message)
+  // Building a scrubber for each failure would be slow.
+  const likely = secrets.filter((secret) => whole.includes(secret.slice(0, 4)))
+  if (likely.length === 0) return message
+  const scrub = scrubberFor(() => likely)
+  return mapText(message, (text) => scrub(text).replace(/[^…]+(?=…)/g, (cut) => scrub(cut, true)))
 }
 
 function countLogins(tally: LiveTally, { relogins, refreshes, refusedRefreshes }: Iteration): void {
