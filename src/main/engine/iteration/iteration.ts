@@ -7,7 +7,6 @@ import type { FileCache } from './file-cache.ts'
 import type { FileRequest, PageLoad } from './page-load.ts'
 import type { ParallelStep, ParallelSteps, Stop } from './parallel-steps.ts'
 import { lacksResponse } from '../../../shared/results/counting/answers.ts'
-import type { Attempts } from './retries.ts'
 import type { UserValues } from './user-values.ts'
 import type { VirtualUser } from './virtual-user.ts'
 import type { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
@@ -93,6 +92,25 @@ export interface Interruption {
   isRefreshed: boolean
   /** The requests to send again; empty if the login was too old before any was sent. */
   refused: ParallelStep[]
+}
+
+/** The attempts of one execution of a step with `retry`. */
+export interface Attempts {
+  /** How many were refused before the current one. */
+  retries: number
+  /** Set from a refusal until the next attempt begins. */
+  waitMs: number | null
+  /** When that wait ends. */
+  dueAt: number
+  /** The response times of the refused attempts together. */
+  spentMs: number
+  /**
+   * The values that the first attempt has sent, by their place. A parallel step may change those of the user meanwhile.
+   * Null once the last attempt has its response.
+   */
+  values: Map<number, string> | null
+  /** That of the user before the step. */
+  mustPrepare: boolean
 }
 
 /** A redirect, with its body decoded. */

@@ -8,25 +8,6 @@ import { numberInTurn, seededRandom } from '../request/random-values.ts'
 import { headerValues } from '../transport/common/response-head.ts'
 import type { Iteration } from './iteration.ts'
 
-/** The attempts of one execution of a step with `retry`. */
-export interface Attempts {
-  /** How many were refused before the current one. */
-  retries: number
-  /** Set from a refusal until the next attempt begins. */
-  waitMs: number | null
-  /** When that wait ends. */
-  dueAt: number
-  /** The response times of the refused attempts together. */
-  spentMs: number
-  /**
-   * The values that the first attempt has sent, by their place. A parallel step may change those of the user meanwhile.
-   * Null once the last attempt has its response.
-   */
-  values: Map<number, string> | null
-  /** That of the user before the step. */
-  mustPrepare: boolean
-}
-
 /** Whether the response was a refusal, and the request is yet to be sent again. */
 export function awaitsRetry({ attempts }: Pick<Iteration, 'attempts'>): boolean {
   return attempts !== null && attempts.waitMs !== null
