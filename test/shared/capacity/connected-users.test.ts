@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { Checks } from '../../../src/main/engine/measure/checks.ts'
 import { Recorder, recordTimes } from '../../../src/main/engine/measure/recorder.ts'
 import { CapacitySearch } from '../../../src/shared/capacity/capacity-search.ts'
+import { LevelLoads } from '../../../src/shared/capacity/level-loads.ts'
 import { searchText } from '../../../src/shared/locales/capacity.ts'
 import { translate } from '../../../src/shared/locales/translate.ts'
 import { wordsIn } from '../../../src/shared/locales/words.ts'
@@ -112,6 +113,11 @@ test('finds no limit if there is none, although no visit ends', async () => {
 test('losses that the task tolerates are a share of all users, not only of the new ones', async () => {
   const { bounds } = await search('accepts', ['stream.lost<100', 'errors<25%'], 1)
   expect(bounds.limitedBy).toBe('ceiling')
+})
+
+test('users who hold their connection for a time are spread over that time', () => {
+  const plan = searchPlan(requireTaskSpec({ load, request: { ...request, hold: '20s-40s' } }))
+  expect([plan.by, new LevelLoads(plan).rampMs]).toEqual(['users', 30_000])
 })
 
 test.each([

@@ -9,7 +9,7 @@ import { SLOW_RATE } from '../load/rate-text.ts'
 export interface VisitLength {
   /** Mean time from the start of a user's visit to the start of its next one: `busyMs`, or the pacing if that is longer. */
   ms: number
-  /** Mean time of the pauses and the assumed responses. */
+  /** Mean time of the pauses, of holding connections for a time, and of the assumed responses. */
   busyMs: number
   pausesMs: number
   /** The pacing determines `ms`. */
@@ -28,7 +28,8 @@ export type Visit = Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow' | 'pacing'> & 
 export function visitLength(visit: Visit, responseMs = 0): VisitLength | null {
   if (visit.script !== undefined) return null
   const pauses = meanPauses(visit)
-  const busyMs = pauses.sum + responseMs * (visit.steps === undefined ? 1 : meanOfVisit(visit, () => 1).sum)
+  const heldMs = meanOfVisit(visit, ({ request }) => meanMs(request.hold)).sum
+  const busyMs = pauses.sum + heldMs + responseMs * (visit.steps === undefined ? 1 : meanOfVisit(visit, () => 1).sum)
   const { minMs, maxMs } = parseThinkTime(visit.pacing ?? '') ?? { minMs: 0, maxMs: 0 }
   // With a range, a visit waits only if the pacing that it draws is longer than itself.
   const waitMs =
