@@ -10,7 +10,7 @@ import { Checks } from '../measure/checks.ts'
 import type { Exchange, CheckFailure } from '../measure/checks.ts'
 import { Recorder, micros, recordTimes } from '../measure/recorder.ts'
 import type { LiveStepTally, LiveTally } from '../measure/tally.ts'
-import { secretsOfRows, scrubberFor, scrubberOf, secretsOfValues, secretsOfHeaders } from '../request/scrubber.ts'
+import { secretsOfRows, scrubberOf, scrubberOfValues, secretsOfValues, secretsOfHeaders } from '../request/scrubber.ts'
 import type { DataCursor } from '../request/variables.ts'
 import type { LaneUsers, UserPlan } from '../schedule/user-pool.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
@@ -422,14 +422,12 @@ class IterationRecorder implements IterationSink {
   }
 }
 
-/** The error of a gRPC call has a text of its server, or a value of its message. Both may be shortened. */
+/** The error of a gRPC call has a text of its server, or a value of its message. */
 function withoutSecrets(message: Text, secrets: readonly string[]): Text {
   const whole = english(message)
   // Building a scrubber for each failure would be slow.
   const likely = secrets.filter((secret) => whole.includes(secret.slice(0, 4)))
-  if (likely.length === 0) return message
-  const scrub = scrubberFor(() => likely)
-  return mapText(message, (text) => scrub(text).replace(/[^…]+(?=…)/g, (cut) => scrub(cut, true)))
+  return likely.length === 0 ? message : mapText(message, scrubberOfValues(likely))
 }
 
 function countLogins(tally: LiveTally, { relogins, refreshes, refusedRefreshes }: Iteration): void {

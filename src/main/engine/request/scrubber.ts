@@ -130,7 +130,12 @@ export function scrubberFor(secrets: () => string[], tokens = (): readonly strin
     if (tokens().some((token, i) => token !== present.texts[i]))
       present = { texts: [...tokens()], spellings: spellingsOf(tokens()) }
     const readable = text.replace(ECHO_IN_HEX, `$1${MASK}`)
-    return [...known, ...present.spellings].reduce((clean, spellings) => spellings.maskIn(clean, isCut), readable)
+    const all = [...known, ...present.spellings]
+    const masked = (part: string, mayBeCut: boolean): string =>
+      all.reduce((clean, spellings) => spellings.maskIn(clean, mayBeCut), part)
+    // Messages shorten long values, such as the text of a gRPC status.
+    const parts = masked(readable, isCut).split('…')
+    return parts.map((part, i) => (i < parts.length - 1 ? masked(part, true) : part)).join('…')
   }
 }
 
