@@ -1,7 +1,7 @@
 import { MAX_METRICS_PER_POINT } from '../results/counting/metric-points.ts'
 import type { MetricPoint, Point } from '../results/summary.ts'
 import type { MonitoredPoint } from '../results/views/monitored.ts'
-import type { OwnMetric, OwnMetricType } from '../task/own-metrics.ts'
+import type { OwnMetric, OwnMetricType } from '../task/metric-types.ts'
 import type { SeriesUnit } from '../task/signals.ts'
 import type { SeriesChart } from './series-charts.ts'
 

@@ -1,4 +1,4 @@
-import type { OwnMetric } from '../task/own-metrics.ts'
+import type { OwnMetric } from '../task/metric-types.ts'
 import type { Text, Translatable } from '../messages/message.ts'
 import type { WithLog } from '../results/run-log.ts'
 import type { Preparation } from '../task/preparation.ts'

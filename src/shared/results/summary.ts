@@ -1,6 +1,6 @@
 import type { RareCounts } from './rare-counts.ts'
 import type { MessageData, Translatable } from '../messages/message.ts'
-import type { OwnMetric } from '../task/own-metrics.ts'
+import type { OwnMetric } from '../task/metric-types.ts'
 import type { ErrorKind } from '../errors.ts'
 import type { HealthRange } from './health-ranges.ts'
 import type { HealthKind, ErrorSample, MetricGap } from './sample.ts'

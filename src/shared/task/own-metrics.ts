@@ -1,6 +1,7 @@
 import type { MetricKind } from '../results/counting/metric-totals.ts'
 import { usedByCode } from './code/code-mentions.ts'
 import { ANY } from './code/code-uses.ts'
+import { OWN_METRIC_TYPES, type OwnMetric, type OwnMetricType } from './metric-types.ts'
 import type { ScenarioSpec, TaskSpec } from './task.ts'
 import { K6_METRICS } from './thresholds/k6-metrics.ts'
 import { metricNamed } from './thresholds/metric-table.ts'
@@ -16,15 +17,6 @@ import { EACH_TRANSACTION, type Threshold } from './thresholds/threshold.ts'
  *     rate     cached: rate>0.95                                  (0–1)
  *     gauge    stock: value>0
  */
-
-/** A `time` is a trend in ms. */
-export const OWN_METRIC_TYPES = ['time', 'trend', 'counter', 'rate', 'gauge'] as const
-export type OwnMetricType = (typeof OWN_METRIC_TYPES)[number]
-
-export interface OwnMetric {
-  name: string
-  type: OwnMetricType
-}
 
 type Workload = Pick<ScenarioSpec, 'steps' | 'flow' | 'code'>
 /** A task or a scenario. */

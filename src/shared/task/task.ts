@@ -8,7 +8,7 @@ import type { Problem } from '../errors.ts'
 import type { ScriptSpec } from './script.ts'
 import type { SocketIoSpec } from './socket-io.ts'
 import type { MonitorSpec, TracingSpec } from './monitor.ts'
-import type { OwnMetricType } from './own-metrics.ts'
+import type { OwnMetricType } from './metric-types.ts'
 import type { Preparation } from './preparation.ts'
 
 /**

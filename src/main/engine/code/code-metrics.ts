@@ -1,4 +1,4 @@
-import { OWN_METRIC_TYPES, type OwnMetricType } from '../../../shared/task/own-metrics.ts'
+import { OWN_METRIC_TYPES, type OwnMetricType } from '../../../shared/task/metric-types.ts'
 
 /** `pm.metrics`: records a value of a custom metric. Postman does not have it. */
 export type CodeMetrics = Record<OwnMetricType, (name: unknown, ...value: unknown[]) => void>

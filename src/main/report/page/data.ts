@@ -12,7 +12,7 @@ import {
 import type { ErrorGroup, HeldPoint, Point, ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
 import { loadInResults, type ReachedLoad } from '../../../shared/overview/load.ts'
 import { asMonitored, metricCharts, metricsIn } from '../../../shared/charts/metric-charts.ts'
-import type { OwnMetric } from '../../../shared/task/own-metrics.ts'
+import type { OwnMetric } from '../../../shared/task/metric-types.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { packStepSeries, type StepSeries } from './step-series.ts'
 import { seriesFigures, type SeriesFigures } from '../../../shared/results/views/series-figures.ts'

@@ -1,5 +1,5 @@
 import { metricsIn, type MeasuredPoint, type MetricLine } from '../../../shared/charts/metric-charts.ts'
-import type { OwnMetric } from '../../../shared/task/own-metrics.ts'
+import type { OwnMetric } from '../../../shared/task/metric-types.ts'
 
 /** The custom metrics of a block of seconds, in columns. */
 export class PackedMetrics {

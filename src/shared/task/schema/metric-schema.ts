@@ -6,15 +6,13 @@ import { isRecord } from '../../records.ts'
 import { MAX_OWN_METRICS } from '../../results/counting/metric-totals.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import { isField } from '../expressions/field-names.ts'
+import { OWN_METRIC_TYPES, type OwnMetric, type OwnMetricType } from '../metric-types.ts'
 import {
   hasFigure,
   isBuiltInMetric,
   isMetricName,
   metricUsesOf,
-  OWN_METRIC_TYPES,
   ownMetricsOf,
-  type OwnMetric,
-  type OwnMetricType,
   type WithMetrics,
 } from '../own-metrics.ts'
 import { transactionsIn } from '../steps/flow.ts'

@@ -6,7 +6,7 @@ import { snapshotOf } from '../../../../src/renderer/src/editor/form-history.ts'
 import { watchRemovals } from '../../../../src/renderer/src/editor/removals/removals.ts'
 import { metricScopes } from '../../../../src/renderer/src/editor/steps/threshold-scopes.ts'
 import { removeValue, renameValue } from '../../../../src/renderer/src/editor/steps/value-metrics.ts'
-import { OWN_METRIC_TYPES } from '../../../../src/shared/task/own-metrics.ts'
+import { OWN_METRIC_TYPES } from '../../../../src/shared/task/metric-types.ts'
 import { editedTree, load, step } from '../tree/edited-tree.ts'
 
 const measuring = step('buy', { extract: { db: 'timing db', id: '$.id' }, metrics: { db: 'time' } })

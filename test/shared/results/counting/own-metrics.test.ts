@@ -5,7 +5,8 @@ import { mergedMetrics } from '../../../../src/shared/results/counting/metric-po
 import { metricFigures, metricResult } from '../../../../src/shared/results/counting/metric-results.ts'
 import { MetricTotals } from '../../../../src/shared/results/counting/metric-totals.ts'
 import { incompleteMetrics } from '../../../../src/shared/results/verdict/name-warnings.ts'
-import { kindOfMetric, type OwnMetricType } from '../../../../src/shared/task/own-metrics.ts'
+import type { OwnMetricType } from '../../../../src/shared/task/metric-types.ts'
+import { kindOfMetric } from '../../../../src/shared/task/own-metrics.ts'
 
 type Value = [name: string, type: OwnMetricType, value: number]
 

@@ -7,7 +7,7 @@ import {
   type MetricName,
   type MetricScope,
 } from '../../../../shared/task/thresholds/metric-table.ts'
-import { OWN_METRIC_TYPES, type OwnMetricType } from '../../../../shared/task/own-metrics.ts'
+import { OWN_METRIC_TYPES, type OwnMetricType } from '../../../../shared/task/metric-types.ts'
 import { EACH_TRANSACTION, formatStepName } from '../../../../shared/task/thresholds/threshold.ts'
 import type { TextKey } from '../../locales/index.ts'
 import {

@@ -1,7 +1,7 @@
 import type { Environment } from '../../../../shared/environments/environment.ts'
 import type { Problem } from '../../../../shared/errors.ts'
 import { namesSetBy, usedByCode } from '../../../../shared/task/code/code-mentions.ts'
-import { OWN_METRIC_TYPES, type OwnMetric } from '../../../../shared/task/own-metrics.ts'
+import { OWN_METRIC_TYPES, type OwnMetric } from '../../../../shared/task/metric-types.ts'
 import { codeFor } from '../code/code-form.ts'
 import type { DataRow } from '../data/data-form.ts'
 import type { Pair } from '../fields/pairs.ts'

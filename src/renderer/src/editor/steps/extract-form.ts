@@ -6,7 +6,7 @@ import {
   type Near,
 } from '../../../../shared/task/expressions/extraction.ts'
 import { formatJsonPath } from '../../../../shared/task/expressions/json-path.ts'
-import type { OwnMetricType } from '../../../../shared/task/own-metrics.ts'
+import type { OwnMetricType } from '../../../../shared/task/metric-types.ts'
 import { selectorDetail, selectorText } from '../checks/selector-form.ts'
 import { isField, fieldOwner } from '../../../../shared/task/expressions/field-names.ts'
 

@@ -1,5 +1,5 @@
 import { toRaw } from 'vue'
-import type { OwnMetricType } from '../../../../shared/task/own-metrics.ts'
+import type { OwnMetricType } from '../../../../shared/task/metric-types.ts'
 import { metricParts, renameInThresholds, type ThresholdRow } from '../checks/threshold-form.ts'
 import { transactionNames } from './flow-form.ts'
 import type { ExtractRow } from './extract-form.ts'

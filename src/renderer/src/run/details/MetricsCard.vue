@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { asMonitored, metricCharts, type MeasuredPoint } from '../../../../shared/charts/metric-charts.ts'
 import { elapsed } from '../../../../shared/format.ts'
-import type { OwnMetric } from '../../../../shared/task/own-metrics.ts'
+import type { OwnMetric } from '../../../../shared/task/metric-types.ts'
 import { useRunCharts } from '../../charts/run-charts.ts'
 import CardBox from '../../components/CardBox.vue'
 import { useText } from '../../locales/use-text.ts'
