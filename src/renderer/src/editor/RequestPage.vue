@@ -23,6 +23,15 @@ const canAddStep = computed(
   () => !props.draft.scenario && !props.draft.workload.stepwise && canHaveSteps(props.draft.workload),
 )
 
+/** Two editors need more room, and so do the fields of a stream. */
+const isTall = computed(() => {
+  const { tab, protocol, request } = props.draft
+  if (tab === 'call') return request.expect !== '' || request.hold !== undefined
+  return (
+    tab === 'code' || (tab === 'message' && protocol === 'websocket') || (tab === 'answer' && request.stream !== '')
+  )
+})
+
 /** The request's share of the height or the width, in percent. */
 const [height, width] = [ref<number | null>(null), ref<number | null>(null)]
 const sizes = computed(() => ({
@@ -47,7 +56,7 @@ function add(): void {
 </script>
 
 <template>
-  <div class="request" :class="{ tried: attempt !== null, coding: draft.tab === 'code' }">
+  <div class="request" :class="{ tried: attempt !== null, tall: isTall }">
     <div class="address">
       <div>
         <UrlBar
@@ -137,8 +146,7 @@ function add(): void {
 .tried .panes {
   grid-template-rows: var(--height, 39%) auto minmax(0, 1fr);
 }
-/* Two editors need more room. */
-:where(.coding).tried .panes {
+:where(.tall).tried .panes {
   grid-template-rows: var(--height, 58%) auto minmax(0, 1fr);
 }
 .tried .panes.large {

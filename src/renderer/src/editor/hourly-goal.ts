@@ -40,7 +40,9 @@ export function proposalsFor(visit: Visit, { perSecond, counted, users }: Hourly
   const pauses = new Map(visit.steps?.map(({ name, thinkTime = '' }) => [name, parseThinkTime(thinkTime)?.maxMs]))
   const pausesMs =
     sumOfFlow(flowOfVisit(visit), 'max', (name) => pauses.get(name) ?? 0, 1) + longestFlowPausesMs(visit.flow, 1)
-  const responsesMs = sumOfFlow(flowOfVisit(visit), 'max', () => RESPONSE_MS, 1)
+  // The time for which a connection is held cannot be shortened like a pause.
+  const holds = new Map(visit.steps?.map(({ name, request }) => [name, parseThinkTime(request.hold ?? '')?.maxMs]))
+  const responsesMs = sumOfFlow(flowOfVisit(visit), 'max', (name) => RESPONSE_MS + (holds.get(name) ?? 0), 1)
   const proposal = (n: number, pauseFactor = 1): Proposal => ({
     users: n,
     pacingMs: Math.round(Number((n * intervalMs).toPrecision(4))),

@@ -39,7 +39,7 @@ export function targetText({ method, url }: Pick<RequestSpec, 'method' | 'url'>)
   }
 }
 
-/** Returns a short description of a task for lists: `3 steps · gRPC · stays connected`. */
+/** Returns a short description of a task for lists: `3 steps · gRPC · holds`. */
 export function taskText(
   { request, steps, scenarios }: Pick<TaskSpec, 'request' | 'steps' | 'scenarios'>,
   t: Text['t'],

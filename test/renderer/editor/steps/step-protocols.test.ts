@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { proposalsFor } from '../../../../src/renderer/src/editor/hourly-goal.ts'
 import { setHoldKind } from '../../../../src/renderer/src/editor/request/hold-form.ts'
 import { setProtocol } from '../../../../src/renderer/src/editor/steps/step-form.ts'
 import { addStep } from '../../../../src/renderer/src/editor/steps/step-order.ts'
@@ -47,9 +48,17 @@ test.each([
   expect(saved().steps).toEqual(opened.steps!.slice(0, 1))
 })
 
+test('a plan for a target per hour has enough users for the time that they stay connected', () => {
+  const { opened } = editedTree({ load, steps: [{ request: { ...call, hold: '30s-59s' } }] })
+  expect(proposalsFor(opened, { perSecond: 1, counted: null, users: 10 })).toMatchObject([
+    { users: 60, pauseFactor: 1 },
+  ])
+})
+
 test('Try once opens the response that decided a step, and names the status of a gRPC call', () => {
   const refused = { ok: false, retryInMs: 1000 }
   expect(firstShown([refused, { ok: true }, { ok: true }])).toBe(1)
   expect(firstShown([refused, { ok: true }, { ok: false }])).toBe(2)
-  expect(statusText({ status: 200, grpcStatus: '5 NOT_FOUND' })).toBe('NOT_FOUND')
+  expect(statusText({ ok: false, status: 200, grpcStatus: '5 NOT_FOUND' })).toBe('NOT_FOUND')
+  expect(statusText({ ok: false, status: 200, grpcStatus: '0 OK' })).toBeUndefined()
 })

@@ -122,7 +122,8 @@ function useReflection(): void {
 .definition {
   display: flex;
   flex: none;
-  gap: 12px;
+  flex-wrap: wrap;
+  gap: 4px 12px;
   align-items: center;
   position: relative;
   padding: 6px 14px;
@@ -130,7 +131,7 @@ function useReflection(): void {
   font-size: 12px;
 }
 .definition > span {
-  flex: 1;
+  flex: 1 1 180px;
   min-width: 0;
 }
 .definition button {

@@ -5,7 +5,7 @@ import { useText } from '../../locales/use-text.ts'
 import CodeEditor from '../code/CodeEditor.vue'
 import FieldProblem from '../fields/FieldProblem.vue'
 import ExpectFields from './ExpectFields.vue'
-import { sentText, type RequestForm, type SendAs } from './request-form.ts'
+import { holdOf, sentText, type RequestForm, type SendAs } from './request-form.ts'
 
 /** WebSocket and TCP: what an iteration sends, and what ends it. */
 const props = defineProps<{ request: RequestForm; protocol: 'websocket' | 'tcp' }>()
@@ -49,7 +49,7 @@ const preview = computed(() => {
     v-model="request.send"
     :path="path"
     :label="t('message.send')"
-    :placeholder="t('message.example')"
+    :placeholder="t(holdOf(request) === undefined ? 'message.example' : 'message.exampleHeld')"
     testid="send-input"
   />
   <p v-if="preview" class="preview dim mono truncate">{{ preview }}</p>

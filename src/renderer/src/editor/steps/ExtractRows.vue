@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { joinPath } from '../../../../shared/plain-input.ts'
-import { OWN_METRIC_TYPES } from '../../../../shared/task/own-metrics.ts'
+import { OWN_METRIC_TYPES } from '../../../../shared/task/metric-types.ts'
 import { metricParts } from '../checks/threshold-form.ts'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import IconButton from '../../components/IconButton.vue'
@@ -99,14 +99,6 @@ function add(): void {
         :placeholder="EXAMPLES[row.source]"
       />
       <span v-else />
-      <span v-if="isField(row.name) && row.metric === undefined" />
-      <ChoiceSelect
-        v-else
-        :model-value="row.metric ?? 'none'"
-        :options="metricChoices(row)"
-        :label="t('extract.metric')"
-        @update:model-value="row.metric = $event === 'none' ? undefined : $event"
-      />
       <span class="use"><VariableName :name="`step.${usedName(row, rows)}`" /></span>
       <IconButton icon="close" :label="t('editor.remove')" @click="removeValue(task, steps[selected]!, row)" />
       <div v-if="row.source === 'header'" class="pattern">
@@ -128,14 +120,24 @@ function add(): void {
         :query="row.where"
         :path="pathOf(row.name)"
       />
-      <FieldProblem class="more" :path="joinPath(`steps[${selected}].metrics`, row.name.trim())" />
       <SelectorProblem v-if="row.source === 'json'" class="more" language="json" :query="row.where" />
-      <ExtractOptionFields
-        v-if="row.source !== 'text' && row.source !== 'status'"
-        class="more"
-        :row="row"
-        :path="pathOf(row.name)"
-      />
+      <div class="more choices">
+        <ExtractOptionFields
+          v-if="row.source !== 'text' && row.source !== 'status'"
+          :row="row"
+          :path="pathOf(row.name)"
+        />
+        <ChoiceSelect
+          v-if="!isField(row.name) || row.metric !== undefined"
+          :model-value="row.metric ?? 'none'"
+          plain
+          :class="{ recorded: row.metric !== undefined }"
+          :options="metricChoices(row)"
+          :label="t('extract.metric')"
+          @update:model-value="row.metric = $event === 'none' ? undefined : $event"
+        />
+      </div>
+      <FieldProblem class="more" :path="joinPath(`steps[${selected}].metrics`, row.name.trim())" />
       <button v-if="fieldSource(row)" type="button" class="link more" @click="focusAdded(() => addField(rows, row))">
         {{ t('extract.addField') }}
       </button>
@@ -160,14 +162,14 @@ section {
 }
 .row {
   display: grid;
-  grid-template-columns: minmax(90px, 16%) 130px minmax(0, 1fr) 124px minmax(90px, 19%) 28px;
+  grid-template-columns: minmax(90px, 20%) 132px minmax(0, 1fr) minmax(90px, 22%) 28px;
   gap: 2px 8px;
   align-items: start;
 }
 /* In a narrow card, the variable moves to a line of its own. */
-@container (max-width: 640px) {
+@container (max-width: 560px) {
   .row {
-    grid-template-columns: minmax(70px, 20%) minmax(0, 130px) minmax(60px, 1fr) minmax(0, 124px) 28px;
+    grid-template-columns: minmax(80px, 24%) 132px minmax(0, 1fr) 28px;
   }
   .use {
     grid-column: 1 / -1;
@@ -178,6 +180,25 @@ section {
 .more {
   grid-column: 1 / -1;
   order: 2;
+}
+.choices {
+  display: flex;
+  align-items: start;
+  gap: 8px;
+}
+.choices > details {
+  flex: 1;
+  min-width: 0;
+}
+.choices > :deep(.trigger) {
+  flex: none;
+  height: 24px;
+  margin-left: auto;
+  font-size: 12px;
+}
+.choices > :deep(.trigger:not(.recorded)) {
+  color: var(--text-2);
+  font-weight: 400;
 }
 .member {
   padding-left: 12px;

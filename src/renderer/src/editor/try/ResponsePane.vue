@@ -165,7 +165,7 @@ const shownValue = computed(() =>
     </div>
     <template v-else>
       <p v-if="response.url" class="url mono truncate" :title="response.url">
-        {{ response.method }} {{ response.url }}
+        {{ protocol === 'grpc' ? '' : response.method }} {{ response.url }}
       </p>
       <p v-if="response.retryInMs !== undefined" class="url">
         {{ t('try.retried', { time: latency(response.retryInMs) }) }}

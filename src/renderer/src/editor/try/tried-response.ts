@@ -18,7 +18,12 @@ export function firstShown(responses: readonly Attempted[]): number {
     : failed
 }
 
-/** For a gRPC call the name of its status, because its HTTP status is 200 even if it fails. */
-export function statusText({ status, grpcStatus }: Pick<TryStep, 'status' | 'grpcStatus'>): string | undefined {
-  return grpcStatus?.replace(/^\d+ /, '') ?? status?.toString()
+/** For a gRPC call the name of its status, because its HTTP status is 200 even if it fails. A failure is never called OK. */
+export function statusText({
+  ok,
+  status,
+  grpcStatus,
+}: Pick<TryStep, 'ok' | 'status' | 'grpcStatus'>): string | undefined {
+  const text = grpcStatus?.replace(/^\d+ /, '') ?? status?.toString()
+  return text === 'OK' && !ok ? undefined : text
 }
