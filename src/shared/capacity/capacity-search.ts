@@ -9,6 +9,7 @@ import { ratePeriod } from '../task/workload/visit-length.ts'
 import type { SearchPlan } from '../task/running/search-plan.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import { limitingData } from '../task/workload/task-load.ts'
+import { waitsInHolds } from '../diagnosis/evidence/load-axis.ts'
 import { timelineOf } from '../diagnosis/evidence/timeline.ts'
 import { diagnoseSearch, type TestedRate } from '../diagnosis/search.ts'
 import { answer, levelText, limitText, notesOnAnswer, notesOnQuota, stoppedText, unconnectedText } from './answer.ts'
@@ -157,7 +158,8 @@ export class CapacitySearch {
     if (limit === null || limit === 'target' || limit === 'generator') {
       const { unit, shownPer = 's' } = this.#view
       const units = plan.by === 'users' ? { unit: 'users' as const } : { unit, ...(shownPer !== 's' && { shownPer }) }
-      this.#timelines.push({ runId, rate: level, ...timelineOf(summary, { ...units, loadOf: () => level }) })
+      const axis = { ...units, loadOf: () => level, waitsInHolds: waitsInHolds(plan.spec) }
+      this.#timelines.push({ runId, rate: level, ...timelineOf(summary, axis) })
     }
     const hold = {
       rate: level,

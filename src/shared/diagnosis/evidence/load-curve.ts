@@ -37,7 +37,12 @@ export function atLowLoad(seconds: readonly Second[]): Second[] {
  * @param isRamp neighbours are also joined if their load lasted too briefly to be measured.
  * @param step limits the curve to the requests of this step.
  */
-export function curveOf({ unit, shownPer, seconds: all }: Timeline, isRamp: boolean, step?: string): LoadCurve {
+export function curveOf({ unit, shownPer, seconds: every }: Timeline, isRamp: boolean, step?: string): LoadCurve {
+  // When all users hold their connections, the lack of requests is no fall of the throughput.
+  const busy = every.filter(
+    ({ holding, inFlight, steps }) => holding === undefined || inFlight > 0 || steps !== undefined,
+  )
+  const all = busy.length > 0 ? busy : every
   const countsRequests = step !== undefined || hasLongIterations(all)
   const counted = (second: Second): Second => (step === undefined ? withRequestCounts(second) : onlyStep(second, step))
   const seconds = countsRequests ? all.map(counted) : all

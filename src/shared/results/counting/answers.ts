@@ -1,10 +1,12 @@
 import type { ErrorKind } from '../../errors.ts'
+import type { Translatable } from '../../messages/message.ts'
+import { isLoss } from './error-causes.ts'
 
 /**
  * Returns the number of iterations that received a response, successful or not.
  *
  * Normally these are the completed iterations, minus those with errors such as a timeout or a refused connection.
- * Failed checks and script errors are not subtracted. Counting statuses would not be enough, because TCP responses have
+ * Failed checks, script errors and lost connections are not subtracted. Counting statuses would not be enough, because TCP responses have
  * none.
  *
  * The statuses are needed in two cases: when iterations with steps continue after a failure and so fail several times,
@@ -12,10 +14,10 @@ import type { ErrorKind } from '../../errors.ts'
  */
 export function answersOf(
   { completed, failed }: { completed: number; failed: number },
-  errors: readonly { kind: ErrorKind; count: number }[],
+  errors: readonly (Translatable & { kind: ErrorKind; count: number })[],
   statuses: Readonly<Record<string, number>>,
 ): number {
-  const left = completed - unansweredRequests(errors)
+  const left = completed - unansweredRequests(errors.filter((error) => !isLoss(error)))
   const answered = Object.values(statuses).reduce((sum, count) => sum + count, 0)
   const failures = errors.reduce((sum, { count }) => sum + count, 0)
   if (completed === 0) return answered

@@ -11,12 +11,13 @@ import type { Summary } from '../summary.ts'
 export const ITERATION_DURATION: MetricKind = { name: NAME, type: 'trend', isTime: true }
 
 /** The unit of the rates in a summary: `iter/s` if an iteration can send several requests. */
-export function rateUnitOf({ steps, metrics = [], scenarios }: RateFacts): RateUnit {
+export function rateUnitOf({ steps, metrics = [], stream, scenarios }: RateFacts): RateUnit {
   if (scenarios !== undefined) return scenarios.some((one) => rateUnitOf(one) === 'iter/s') ? 'iter/s' : 'req/s'
+  if (stream?.held !== undefined) return 'iter/s'
   return steps.length > 1 || metrics.some(({ name }) => name === ITERATION_DURATION.name) ? 'iter/s' : 'req/s'
 }
 
-interface RateFacts extends Pick<Summary, 'steps' | 'metrics'> {
+interface RateFacts extends Pick<Summary, 'steps' | 'metrics' | 'stream'> {
   scenarios?: readonly RateFacts[]
 }
 

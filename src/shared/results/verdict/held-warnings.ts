@@ -1,8 +1,9 @@
 import { count } from '../../format.ts'
 import { msg } from '../../messages/en/results.ts'
-import { messageOfField, texts, type Message, type MessageData } from '../../messages/message.ts'
+import { messageOfField, texts, type Message } from '../../messages/message.ts'
 import { protocolOf } from '../../task/protocol.ts'
 import type { TaskSpec } from '../../task/task.ts'
+import { isLoss, isUnfinished } from '../counting/error-causes.ts'
 import type { Remark } from '../ending.ts'
 import type { ErrorGroup, Summary } from '../summary.ts'
 
@@ -20,7 +21,7 @@ export function lostConnections({ spec, results: { stream, errors } }: Ended): M
   if (spec.scenarios !== undefined || lost === 0) return null
   const figures = { n: count(lost), all: count(Math.max(lost, opened + fromWarmup)) }
   // The groups are ordered by their count.
-  const commonest = errors.find((group) => partOf(group, 'hold.lost') !== undefined)
+  const commonest = errors.find(isLoss)
   return commonest === undefined
     ? msg('warning.connections-lost', figures)
     : msg('warning.connections-lost.reason', { ...figures, message: messageOfField(commonest, 'message') })
@@ -40,7 +41,7 @@ export function silentHolds({ spec, results: { stream, steps } }: Ended): Messag
 export function endlessResponses({ spec, results: { errors, steps } }: Ended): Remark[] {
   if (spec.scenarios !== undefined || spec.script !== undefined) return []
   const isEndless = (group: ErrorGroup): boolean => {
-    if (partOf(group, 'failure.incomplete') === undefined) return false
+    if (!isUnfinished(group)) return false
     const name = group.messages?.['message']?.params['step']
     const { request } = spec.steps?.find((step) => step.name === name) ?? spec
     const { requests = 0 } = steps.find((step) => name === undefined || step.name === name) ?? {}
@@ -51,11 +52,4 @@ export function endlessResponses({ spec, results: { errors, steps } }: Ended): R
 
 export function isEndlessNote({ text }: Remark): boolean {
   return text === ENDLESS.text
-}
-
-/** The message with this key in the text of an error, which may begin with the name of its step. */
-function partOf({ messages }: Pick<MessageData, 'messages'>, key: string): MessageData | undefined {
-  return Object.values(messages ?? {})
-    .map((part) => (part.key === key ? part : partOf(part, key)))
-    .find((found) => found !== undefined)
 }

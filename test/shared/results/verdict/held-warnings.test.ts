@@ -3,7 +3,8 @@ import { withDiagnosis } from '../../../../src/shared/diagnosis/diagnose.ts'
 import { msg } from '../../../../src/shared/messages/en/lanes.ts'
 import { texts } from '../../../../src/shared/messages/message.ts'
 import type { Summary } from '../../../../src/shared/results/summary.ts'
-import { heldSummary, holdingTask, hundredHeld } from '../../held-samples.ts'
+import { statusShares } from '../../../../src/shared/results/views/status-shares.ts'
+import { heldSample, heldSummary, holdingTask, hundredHeld } from '../../held-samples.ts'
 import { sample, spec, times } from '../../samples.ts'
 
 const TASK = holdingTask({ connections: 100, duration: '20s' })
@@ -17,6 +18,16 @@ test('a single lost connection is a warning with its reason', () => {
   expect(warningsOf(heldSummary(TASK, hundredHeld(1)))).toEqual([
     '1 of 101 held connections were lost, most often with "feed: connection lost: reset".',
   ])
+})
+
+test('connections that are all lost after the warm-up did get their responses', () => {
+  const task = holdingTask({ connections: 100, warmup: '1s', duration: '1s' })
+  const losses = heldSample(1, { lost: 100, messages: 5 })
+  const carriedOver = { started: 100, completed: 100, failed: 100, unanswered: 100, cancelled: 0 }
+  Object.assign(losses.tally, { completed: 0, failed: 0, carriedOver })
+  const summary = heldSummary(task, [heldSample(0, {}, { opened: 100, open: 100 }), losses])
+  expect(summary.ending).toMatchObject({ outcome: 'finished-with-warnings' })
+  expect(statusShares({ ...summary, totals: summary.ledger })).toEqual([])
 })
 
 test('the lack of any message is a warning with hold, but not for a WebSocket without it', () => {
@@ -58,6 +69,8 @@ test('the end of the requests after a ramp is no sign that the target hangs', ()
     return withDiagnosis(heldSummary(task, seconds), { ...task, steps }).diagnosis?.findings
   }
   expect(findingsWith('end')).toEqual([])
+  const { levels } = withDiagnosis(heldSummary(task, seconds.slice(0, -1)), task).diagnosis!.curve!
+  expect(new Set(levels.map(({ throughput }) => throughput))).toEqual(new Set([10]))
   // These users have later steps, which have stopped.
   expect(findingsWith('background')).toHaveLength(1)
 })
