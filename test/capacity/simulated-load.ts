@@ -106,7 +106,11 @@ function recorderOf(visits: Visits, { steps }: TaskSpec): Recorder {
 }
 
 /** The load of a search, judged by the code of the master. `levels` has the load of each second. */
-export function simulatedLoad(spec: TaskSpec, visits: Pick<Visits, 'now' | 'run'>, recorder: Recorder) {
+export function simulatedLoad(
+  spec: TaskSpec,
+  visits: Pick<Visits, 'now' | 'run'> & { activeUsers?: number },
+  recorder: Recorder,
+) {
   const meta = { version: '', lane: '', nodes: [], events: [], run: newRun({ id: 'task', spec }, 'level', 0) }
   const levels: number[] = []
   let { load } = taskLoad(spec)
@@ -118,7 +122,7 @@ export function simulatedLoad(spec: TaskSpec, visits: Pick<Visits, 'now' | 'run'
       const [from, to] = [amountAt(load, visits.now), amountAt(load, visits.now + 999)]
       visits.run(1000, (now) => (from === to ? to : amountAt(load, now)))
       levels.push(to)
-      period.add('node', sample(second, {}, recorder.drain()))
+      period.add('node', { ...sample(second, {}, recorder.drain()), activeUsers: visits.activeUsers })
       period.closeSecond(second, 1)
       period.judge(meta, Infinity)
     } while (period.view === undefined || !isOver(period.view))

@@ -55,8 +55,10 @@ function stayingUsers(beyond: Beyond, dropsEachSecond: number) {
   }
   const users = {
     now: 0,
+    activeUsers: 0,
     run(ms: number, levelAt: (now: number) => number): void {
       const level = Math.round(levelAt((users.now += ms) - 1))
+      users.activeUsers = level
       waiting = Math.min(waiting, Math.max(0, level - open))
       open = Math.min(open, level)
       for (let due = level - open - waiting; due > 0; due--) connect()
@@ -72,15 +74,20 @@ function stayingUsers(beyond: Beyond, dropsEachSecond: number) {
   return { users, recorder }
 }
 
-async function search(beyond: Beyond, thresholds: string[] = [], dropsEachSecond = 0) {
+function simulated(beyond: Beyond, thresholds: string[] = [], dropsEachSecond = 0) {
   const plan = searchPlan(requireTaskSpec({ load, request, thresholds }))
   const spec = { ...plan.spec, load: { ...plan.spec.load, duration: '15s' }, tags: { [SEARCH_TAG]: '' } }
   const { users, recorder } = stayingUsers(beyond, dropsEachSecond)
+  return { plan, users, sent: simulatedLoad(spec, users, recorder) }
+}
+
+async function search(...target: Parameters<typeof simulated>) {
+  const { plan, users, sent } = simulated(...target)
   const view = await new CapacitySearch({
     plan,
     ceiling: 2000,
     about: { by: plan.by, unit: 'iter/s', holdMs: 20_000, thresholds: [] },
-    load: simulatedLoad(spec, users, recorder),
+    load: sent,
     save: async () => {},
     onChange: () => {},
   }).run()
@@ -105,9 +112,17 @@ test.each<[Beyond, string[], RegExp]>([
 test('finds no limit if there is none, although no visit ends', async () => {
   const view = await search('accepts', ['p95<1s'])
   expect(view.bounds).toEqual({ holds: 2000, failsAt: null, limitedBy: 'ceiling' })
-  expect([view.notes, view.diagnosis?.findings ?? []]).toEqual([undefined, []])
+  expect(view.notes).toBeUndefined()
+  expect(new Set(view.holds.map(({ outcome }) => outcome))).toEqual(new Set(['held']))
   const [first] = levelFigures(view, wordsIn('en', searchText))
   expect([first.name, view.holds.map(first.valueAt)]).toEqual(['Open connections', view.holds.map(({ rate }) => rate)])
+})
+
+test('a period passes although all its users have connected before it, as after a change of master', async () => {
+  const { sent } = simulated('accepts')
+  const measure = () => sent.measure({ '': { users: 50 } }, ({ summary }) => summary.run.durationMs >= 3000)
+  await measure()
+  expect((await measure()).summary).toMatchObject({ verdict: 'passed', requests: { sent: 0 } })
 })
 
 test('losses that the task tolerates are a share of all users, not only of the new ones', async () => {

@@ -1,7 +1,7 @@
 import type { RunPeriodView, RunView } from '../../../shared/results/run.ts'
 import type { Sample } from '../../../shared/results/sample.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
-import type { LoadPlan } from '../../../shared/task/load/load.ts'
+import { usersAt, type LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { RunAggregate } from '../../../shared/results/counting/aggregate.ts'
 import type { RunGauges } from '../../../shared/results/counting/run-gauges.ts'
@@ -35,7 +35,7 @@ export class RunPeriod {
     const { period = 0, atMs } = load.change!
     this.number = period
     this.fromMs = Math.max(firstMs, Math.ceil(atMs / 1000) * 1000)
-    this.aggregate = new RunAggregate(spec, steadyLoad(load))
+    this.aggregate = new RunAggregate(spec, steadyLoad(load, this.fromMs))
     this.aggregate.gauges.borrowMonitors(gauges, this.fromMs)
   }
 
@@ -109,11 +109,16 @@ function reached(limits: HoldingLimits): string[] {
   return Object.entries(limits).flatMap(([name, limit]) => (limit == null ? [] : name))
 }
 
-function steadyLoad(load: LoadPlan): LoadPlan {
-  const { users = 0, rate = 0 } = load.change!
+function steadyLoad(load: LoadPlan, fromMs: number): LoadPlan {
+  const { users = 0, rate = 0, atMs, overMs = 0 } = load.change!
   const steady = { warmupMs: 0, isSteady: true } as const
-  if (load.model === 'closed')
-    return { model: 'closed', connections: users, durationMs: ENDLESS_MS, requests: null, ...steady }
+  if (load.model === 'closed') {
+    // Users who are yet to arrive are not missing.
+    const [startRate, durationMs] = [usersAt(load, fromMs), atMs + overMs - fromMs]
+    const ramp = durationMs > 0 &&
+      startRate < users && { users: { startRate, pieces: [{ durationMs, target: users }] } }
+    return { model: 'closed', connections: users, ...ramp, durationMs: ENDLESS_MS, requests: null, ...steady }
+  }
   // As with random arrivals, it is not known in which second of the period each one is due.
   const profile = { startRate: rate, pieces: [{ durationMs: ENDLESS_MS, target: rate }] }
   return { ...load, profile, arrivals: 'poisson', ...steady }

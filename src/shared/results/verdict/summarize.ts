@@ -297,7 +297,10 @@ function evidenceOf(
     queued: 0,
     thresholds: [...aggregate.thresholds(), ...scenarioThresholds],
     errors,
-    responses: hasFailedUnsent ? 0 : answersOf(totals, errors, aggregate.statusCodes()),
+    // An open connection has got its response, even if that was before the measured time.
+    responses: hasFailedUnsent
+      ? 0
+      : Math.max(answersOf(totals, errors, aggregate.statusCodes()), totals.held?.open ?? 0),
     hasFailedUnsent,
     health: aggregate.health().map((range) => ({ ...range, node: nameOf(nodes, range.node) })),
     fromMs: aggregate.load.warmupMs,
