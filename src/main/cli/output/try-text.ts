@@ -1,4 +1,4 @@
-import { recordedText } from '../../../shared/task/own-metrics.ts'
+import { recordedText } from '../../../shared/task/thresholds/own-metrics.ts'
 import type { TryStep } from '../../../shared/contract/contract.ts'
 import type { TryEvent } from '../../../shared/contract/try-event.ts'
 import { translateField } from '../../../shared/locales/translate.ts'

@@ -12,7 +12,9 @@ import type { VirtualUser } from './virtual-user.ts'
 import type { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 import { numberInTurn } from '../request/random-values.ts'
 import type { AnsweredChallenge } from '../transport/common/answered-challenge.ts'
-import type { MetricValues } from './metric-values.ts'
+import type { MetricKind } from '../../../shared/results/counting/metric-totals.ts'
+import type { OwnMetricType } from '../../../shared/task/metric-types.ts'
+import type { Extractor } from './extractor.ts'
 import { isTimeout } from '../transport/common/failure.ts'
 import type { SetupScope } from '../../../shared/task/values/setup-variables.ts'
 import { ExchangeDetails } from '../transport/common/exchange-details.ts'
@@ -391,7 +393,7 @@ export class Iteration {
  */
 export interface IterationSink {
   /** Takes the values of custom metrics. Missing if the task has neither code nor `metrics`. */
-  metrics?: MetricValues | undefined
+  metrics?: MetricSink | undefined
   /** Called for a response that no step examines. Returns whether to collect it for an error sample. */
   wantsContent(iteration: Iteration, status: number): boolean
   /** A request is sent; `iteration.sentAt` is 0 for the first one. */
@@ -475,4 +477,14 @@ export function reportSent(sink: IterationSink, iteration: Iteration, sentAt: nu
   if (whole === null) return
   whole.sentAt = iteration.sentAt
   if (whole.stepSentAt === 0) whole.stepSentAt = sentAt
+}
+
+/** Takes what steps extract, and what code passes to `pm.metrics`. */
+export interface MetricSink {
+  /** Called for each value; set by the request log. */
+  onValue: ((iteration: Iteration, kind: MetricKind, value: number) => void) | null
+  /** Records what these extractors of the step have just found. Returns the message for the first wrong value, or null. */
+  ofStep(iteration: Iteration, extracts: readonly { extractor: Extractor }[]): Text | null
+  /** Throws a TypeError for a name or a value that cannot be used. */
+  ofCode(iteration: Iteration, type: OwnMetricType, name: unknown, value: unknown): void
 }

@@ -1,13 +1,13 @@
 import { msg } from '../../../shared/messages/en/own-metrics.ts'
 import { english, type Text } from '../../../shared/messages/message.ts'
-import type { MetricKind } from '../../../shared/results/counting/metric-totals.ts'
+import { kindOfMetric, type MetricKind } from '../../../shared/results/counting/metric-totals.ts'
 import { show } from '../../../shared/suggest.ts'
 import type { OwnMetricType } from '../../../shared/task/metric-types.ts'
-import { kindOfMetric, ownMetricsOf } from '../../../shared/task/own-metrics.ts'
+import { ownMetricsOf } from '../../../shared/task/thresholds/own-metrics.ts'
 import { nameProblem, partNamesOf } from '../../../shared/task/schema/metric-schema.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import type { CompiledStep } from './compile-steps.ts'
-import type { Iteration } from './iteration.ts'
+import type { Extractor } from './extractor.ts'
+import type { Iteration, MetricSink } from './iteration.ts'
 
 /** Where the values of custom metrics go. */
 export interface MetricTarget {
@@ -25,9 +25,8 @@ const MAX_SHOWN_VALUES = 3
 const MAX_CACHED_NAMES = 1000
 
 /** Turns what steps extract and what code passes to `pm.metrics` into values of metrics. */
-export class MetricValues {
-  /** Called for each value; set by the request log. */
-  onValue: MetricTarget['record'] | null = null
+export class MetricValues implements MetricSink {
+  onValue: MetricSink['onValue'] = null
   readonly #target: MetricTarget
   readonly #steps: NonNullable<TaskSpec['steps']>
   readonly #parts: readonly string[]
@@ -44,8 +43,7 @@ export class MetricValues {
     this.#written = new Map(ownMetricsOf(spec).map((one) => [one.name, { type: one.type, kind: kindOfMetric(one) }]))
   }
 
-  /** Records what the extractors of the step have just found. Returns the message for the first wrong value, or null. */
-  ofStep(iteration: Iteration, { extracts }: CompiledStep): Text | null {
+  ofStep(iteration: Iteration, extracts: readonly { extractor: Extractor }[]): Text | null {
     const metrics = this.#steps[iteration.step]?.metrics
     if (metrics === undefined) return null
     let failure: Text | null = null
@@ -63,7 +61,6 @@ export class MetricValues {
     return failure
   }
 
-  /** Throws a TypeError for a name or a value that cannot be used. */
   ofCode(iteration: Iteration, type: OwnMetricType, name: unknown, value: unknown): void {
     if (typeof name !== 'string') throw new TypeError(english(msg('metric.nameInvalid', { name: show(name) })))
     const written = this.#written.get(name)

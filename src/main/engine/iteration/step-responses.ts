@@ -114,7 +114,7 @@ export class StepResponses {
     }
     const wrong = sink.judge(iteration, exchange)
     const missing = this.#extract(iteration, exchange)
-    const unfit = sink.metrics?.ofStep(iteration, this.#stepOf(iteration)) ?? null
+    const unfit = sink.metrics?.ofStep(iteration, this.#stepOf(iteration).extracts) ?? null
     const message = missing ?? unfit
     const failure = wrong ?? (message === null ? null : { status: 0, message })
     if (failure !== null)

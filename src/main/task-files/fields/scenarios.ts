@@ -5,6 +5,7 @@ import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios/scen
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { EACH_TRANSACTION, failsOnlyAtEnd, formatThreshold } from '../../../shared/task/thresholds/threshold.ts'
 import { metricOfThreshold } from '../../../shared/task/thresholds/metric-table.ts'
+import { ownMetricsOf } from '../../../shared/task/thresholds/own-metrics.ts'
 import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
 import { isRecord } from '../../../shared/records.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
@@ -28,8 +29,10 @@ export function chosenScenario(spec: TaskSpec, name: string | undefined, notes: 
   if (chosen === undefined)
     throw new AppError('bad-input', `The task has no scenario ${name}.`, { hint: didYouMean(name, names) })
   const { after: _after, startAfter: _, ...load } = chosen.spec.load
+  const own = ownMetricsOf(chosen.spec).map((metric) => metric.name)
+  const ofOthers = ownMetricsOf(spec).flatMap((metric) => (own.includes(metric.name) ? [] : metric.name))
   const ofTask = spec.thresholds.flatMap((expression) =>
-    forScenario(expression, { ...chosen.spec, name, load }, names, notes),
+    forScenario(expression, { ...chosen.spec, name, load }, [...names, ...ofOthers], notes),
   )
   const alone = {
     ...chosen.spec,
@@ -41,7 +44,10 @@ export function chosenScenario(spec: TaskSpec, name: string | undefined, notes: 
   return requireParsed(parseWrittenTask({ ...alone, ...(alone.script && { script }) }))
 }
 
-/** Adapts a task-level threshold to a run of just one scenario. Returns an empty list if it does not apply. */
+/**
+ * Adapts a task-level threshold to a run of just one scenario. Returns an empty list if it does not apply.
+ * @param names of all scenarios, and of the metrics that only others record.
+ */
 function forScenario(expression: string, chosen: TaskSpec, names: readonly string[], notes: Problem[]): string[] {
   const parsed = parseThreshold(expression)
   if (!parsed.ok) return []

@@ -1,9 +1,7 @@
+import { MAX_OWN_METRICS, type OwnMetric } from '../../task/metric-types.ts'
 import type { Histogram } from '../histogram.ts'
 import type { MetricGap, MetricTally, Tally } from '../sample.ts'
 import { readValues, ValueHistogram } from '../value-histogram.ts'
-
-/** How many custom metrics a task with steps can name, and how many more names its code can compute in a run. */
-export const MAX_OWN_METRICS = 100
 
 /** Identifies a custom metric. Two metrics with the same name are the same metric. */
 export interface MetricKind {
@@ -12,6 +10,10 @@ export interface MetricKind {
   isTime: boolean
   /** Code has computed its name. */
   isComputed?: true | undefined
+}
+
+export function kindOfMetric({ name, type }: OwnMetric): MetricKind {
+  return { name, type: type === 'time' ? 'trend' : type, isTime: type === 'time' }
 }
 
 /** The values of one metric. Which fields are used depends on its type. */

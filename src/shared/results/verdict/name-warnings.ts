@@ -1,5 +1,5 @@
 import { msg as metricMsg } from '../../messages/en/own-metrics.ts'
-import { MAX_OWN_METRICS } from '../counting/metric-totals.ts'
+import { MAX_OWN_METRICS } from '../../task/metric-types.ts'
 import { msg } from '../../messages/en/results.ts'
 import type { Message } from '../../messages/message.ts'
 import { OTHER_NAMES } from '../counting/found-names.ts'

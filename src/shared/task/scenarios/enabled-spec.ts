@@ -1,7 +1,7 @@
 import { joinPath } from '../../plain-input.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../task.ts'
 import { partNamedBy } from '../thresholds/group-duration.ts'
-import { ownMetricsOf, type WithMetrics } from '../own-metrics.ts'
+import { ownMetricsOf, type WithMetrics } from '../thresholds/own-metrics.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { enabledSteps, hasDisabledSteps, type WrittenPaths } from '../steps/enabled-steps.ts'
 import { mayHaveTransactions, transactionsIn } from '../steps/flow.ts'

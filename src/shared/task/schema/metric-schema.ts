@@ -3,10 +3,9 @@ import { msg } from '../../messages/en/own-metrics.ts'
 import type { Text } from '../../messages/message.ts'
 import { joinPath } from '../../plain-input.ts'
 import { isRecord } from '../../records.ts'
-import { MAX_OWN_METRICS } from '../../results/counting/metric-totals.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import { isField } from '../expressions/field-names.ts'
-import { OWN_METRIC_TYPES, type OwnMetric, type OwnMetricType } from '../metric-types.ts'
+import { MAX_OWN_METRICS, OWN_METRIC_TYPES, type OwnMetric, type OwnMetricType } from '../metric-types.ts'
 import {
   hasFigure,
   isBuiltInMetric,
@@ -14,7 +13,7 @@ import {
   metricUsesOf,
   ownMetricsOf,
   type WithMetrics,
-} from '../own-metrics.ts'
+} from '../thresholds/own-metrics.ts'
 import { transactionsIn } from '../steps/flow.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
 import { thresholdOf } from '../thresholds/threshold-parser.ts'

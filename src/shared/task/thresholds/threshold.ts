@@ -1,5 +1,6 @@
 import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/expressions.ts'
+import { msg as metricMsg } from '../../messages/en/own-metrics.ts'
 import type { Text } from '../../messages/message.ts'
 import { exact, formatTime } from '../../quantity.ts'
 import type { CountUnit, Judgement, Part } from './judgement.ts'
@@ -235,7 +236,11 @@ export function limitToStep(
     ? { ok: true, threshold: { step, ...threshold } }
     : refuseThreshold(
         msg('threshold.wholeRunOnly', { metric }),
-        msg('threshold.stepExample', { name: formatStepName(step) }),
+        threshold.metric === 'rate'
+          ? metricMsg('metric.rateExample', {
+              example: `${formatStepName(step)}: rate${threshold.operator}${exact(threshold.limit / 100)}`,
+            })
+          : msg('threshold.stepExample', { name: formatStepName(step) }),
       )
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ownMetricsOf } from '../../../../src/shared/task/own-metrics.ts'
+import { ownMetricsOf } from '../../../../src/shared/task/thresholds/own-metrics.ts'
 import { enabledSpec } from '../../../../src/shared/task/scenarios/enabled-spec.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import type { RecordedValue } from '../../../../shared/contract/try-event.ts'
-import { recordedText } from '../../../../shared/task/own-metrics.ts'
+import { recordedText } from '../../../../shared/task/thresholds/own-metrics.ts'
 import SectionTitle from '../fields/SectionTitle.vue'
 import { useText } from '../../locales/use-text.ts'
 

@@ -1,7 +1,7 @@
 import { reactive, watch } from 'vue'
 import type { RunView } from '../../../../shared/results/run.ts'
 import type { Matters } from '../../../../shared/overview/generator.ts'
-import { ownMetricsOf } from '../../../../shared/task/own-metrics.ts'
+import { ownMetricsOf } from '../../../../shared/task/thresholds/own-metrics.ts'
 import { remember, rememberedNames } from '../../stores/remembered.ts'
 
 const FOLDS = ['scenarios', 'steps', 'errors', 'times', 'metrics', 'target', 'script', 'generators'] as const

@@ -3,10 +3,9 @@ import { asMonitored, metricCharts, metricsIn } from '../../../../src/shared/cha
 import { compareOtherMetrics } from '../../../../src/shared/compare/other-metrics.ts'
 import { mergedMetrics } from '../../../../src/shared/results/counting/metric-points.ts'
 import { metricFigures, metricResult } from '../../../../src/shared/results/counting/metric-results.ts'
-import { MetricTotals } from '../../../../src/shared/results/counting/metric-totals.ts'
+import { kindOfMetric, MetricTotals } from '../../../../src/shared/results/counting/metric-totals.ts'
 import { incompleteMetrics } from '../../../../src/shared/results/verdict/name-warnings.ts'
 import type { OwnMetricType } from '../../../../src/shared/task/metric-types.ts'
-import { kindOfMetric } from '../../../../src/shared/task/own-metrics.ts'
 
 type Value = [name: string, type: OwnMetricType, value: number]
 

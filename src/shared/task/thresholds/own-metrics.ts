@@ -1,11 +1,10 @@
-import type { MetricKind } from '../results/counting/metric-totals.ts'
-import { usedByCode } from './code/code-mentions.ts'
-import { ANY } from './code/code-uses.ts'
-import { OWN_METRIC_TYPES, type OwnMetric, type OwnMetricType } from './metric-types.ts'
-import type { ScenarioSpec, TaskSpec } from './task.ts'
-import { K6_METRICS } from './thresholds/k6-metrics.ts'
-import { metricNamed } from './thresholds/metric-table.ts'
-import { EACH_TRANSACTION, type Threshold } from './thresholds/threshold.ts'
+import { usedByCode } from '../code/code-mentions.ts'
+import { ANY } from '../code/code-uses.ts'
+import { OWN_METRIC_TYPES, type OwnMetric, type OwnMetricType } from '../metric-types.ts'
+import type { ScenarioSpec, TaskSpec } from '../task.ts'
+import { K6_METRICS } from './k6-metrics.ts'
+import { metricNamed } from './metric-table.ts'
+import { EACH_TRANSACTION, type Threshold } from './threshold.ts'
 
 /**
  * The custom metrics of a task with steps. A step records the values of its `extract` that `metrics` lists, and code calls
@@ -38,10 +37,6 @@ export function metricUsesOf(task: WithMetrics): OwnMetric[] {
     return type === undefined ? [] : [{ name: use.slice(type.length + 1), type }]
   })
   return [...ofSteps, ...ofCode]
-}
-
-export function kindOfMetric({ name, type }: OwnMetric): MetricKind {
-  return { name, type: type === 'time' ? 'trend' : type, isTime: type === 'time' }
 }
 
 /** For example `backend: 40 ms (time)`. The same in every language. */
