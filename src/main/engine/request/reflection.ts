@@ -46,7 +46,9 @@ export async function withDescriptor(spec: TaskSpec, token?: string): Promise<Ta
   if (spec.steps === undefined) return describe(spec)
   const steps: StepSpec[] = []
   for (const [i, task] of stepTasks(spec).entries()) {
-    const { request } = await describe(task).catch((error: unknown) => Promise.reject(inStep(error, i)))
+    const { request } = await describe(task).catch((error: unknown) => {
+      throw inStep(error, i)
+    })
     steps.push({ ...spec.steps[i]!, request })
   }
   return { ...spec, steps, request: steps[0]!.request }
@@ -161,7 +163,7 @@ async function fetchFiles(
   if (grpc?.code === UNIMPLEMENTED) return null
   if (lacksValues && (grpc?.code === UNAUTHENTICATED || grpc?.code === PERMISSION_DENIED))
     throw new AppError('cannot-start', msg('grpc.reflectionLogin', { host: placeOf(spec), status: grpc.text }), {
-      hint: msg('grpc.protoInStep'),
+      hint: HINT,
     })
   if (grpc?.code !== OK || response === null) throw unusable(spec, grpc?.text ?? msg('grpc.noResponse'))
   return filesIn(spec, response)

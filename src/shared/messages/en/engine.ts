@@ -72,7 +72,7 @@ export const engine = {
   'token.notInResponse': 'the response contains no access_token',
   'token.typeWrong': 'the token has the type {type}, not Bearer',
   'grpc.protoMissing': 'The description of the gRPC service is missing.',
-  'grpc.giveProto': 'Give its .proto file: --proto FILE, or request.proto.',
+  'grpc.giveProto': 'Give its .proto file: request.proto, or --proto FILE for a single request.',
   'grpc.clientStream': '{service}/{method} expects a stream of messages.',
   'grpc.unaryOnly': 'Call a method that accepts one message. Its response may be a stream.',
   'grpc.giveWholeProto': 'Give the whole .proto file.',
@@ -85,7 +85,6 @@ export const engine = {
   'grpc.reflectionFailed': 'Could not get a description of the services from {host}: {reason}.',
   'grpc.reflectionLogin':
     '{host} describes its services only after a login ({status}), but it is asked before any step has logged in.',
-  'grpc.protoInStep': 'Give each gRPC step its .proto file in request.proto.',
   'grpc.isRunning': 'Is it running? {hint}',
   'grpc.noResponse': 'it did not respond',
   'grpc.serviceUnknown': '{host} has no service {service}: {reason}.',
