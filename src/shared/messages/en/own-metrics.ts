@@ -17,7 +17,7 @@ export const ownMetrics = {
   'metric.fewerNames': 'Do not make names from ids or other values that change.',
   'metric.noFigure': '{name} is a metric of the type {type}, which does not have this figure.',
   'metric.thresholdExample': 'For example, write: {example}',
-  'metric.rateExample': 'For a custom metric of the type rate, write {example}.',
+  'metric.rateExample': 'For a step, write {name}: errors<1%. For a custom metric, write {name}: rate{condition}.',
   'metric.notListed': '{name} is extracted, but is not a metric.',
   'metric.list': 'Add its type to the step, such as metrics: { {name}: {type} }',
   'metric.needs.number': 'the metric {name} needs a number such as 1.5, but got {value}',

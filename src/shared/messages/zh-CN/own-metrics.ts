@@ -14,7 +14,7 @@ export const ownMetrics: Record<keyof typeof english, string> = {
   'metric.fewerNames': '请勿用 ID 等会变化的值生成名称。',
   'metric.noFigure': '{name}是 {type} 类型的指标，没有这项数值。',
   'metric.thresholdExample': '例如：{example}',
-  'metric.rateExample': '对于 rate 类型的自定义指标，请写作 {example}。',
+  'metric.rateExample': '对于步骤，请写作 {name}: errors<1%；对于自定义指标，请写作 {name}: rate{condition}。',
   'metric.notListed': '{name}是提取的值，但不是指标。',
   'metric.list': '请在步骤中写明它的类型，例如 metrics: { {name}: {type} }',
   'metric.needs.number': '指标 {name} 需要 1.5 这样的数字，但得到 {value}',

@@ -238,7 +238,8 @@ export function limitToStep(
         msg('threshold.wholeRunOnly', { metric }),
         threshold.metric === 'rate'
           ? metricMsg('metric.rateExample', {
-              example: `${formatStepName(step)}: rate${threshold.operator}${exact(threshold.limit / 100)}`,
+              name: formatStepName(step),
+              condition: `${threshold.operator}${exact(threshold.limit / 100)}`,
             })
           : msg('threshold.stepExample', { name: formatStepName(step) }),
       )
