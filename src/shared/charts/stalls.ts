@@ -47,9 +47,9 @@ export function stallParts(points: readonly CountedPoint[], spanMs: number, widt
   return parts
 }
 
-/** An iteration with several requests is also in flight while its user pauses. */
-function hasSent({ requests, inFlight }: CountedPoint): boolean {
-  return inFlight > 0 && (requests === undefined || requests > 0)
+/** An iteration with several requests is also in flight while its user pauses or holds a connection. */
+function hasSent({ requests, inFlight, held }: CountedPoint): boolean {
+  return requests === undefined ? inFlight > (held?.open ?? 0) : inFlight > 0 && requests > 0
 }
 
 /** For each period of `size` points, the time from which a response is very slow. A lasting change is no stall. */

@@ -6,6 +6,7 @@ import { joinSeconds, packReport, secondsIn } from '../../../src/main/report/pag
 import { csvOf } from '../../../src/main/report/tool-formats.ts'
 import { packSeconds } from '../../../src/renderer/src/stores/packed-seconds.ts'
 import { overviewChart } from '../../../src/shared/charts/overview-chart.ts'
+import { stallParts } from '../../../src/shared/charts/stalls.ts'
 import { compareRuns } from '../../../src/shared/compare/compare.ts'
 import { chartText } from '../../../src/shared/locales/charts.ts'
 import { wordsIn } from '../../../src/shared/locales/words.ts'
@@ -35,6 +36,11 @@ test('the chart shows a loss of one second, as a share of all connections', () =
   const rows = Object.fromEntries(chart.readingAt(9500)!.rows.map(({ name, value }) => [name, value]))
   expect(rows).toMatchObject({ 'Open connections': '60', Lost: '40', Messages: '100/s', Errors: '40%' })
   expect(chart.stalls).toEqual([])
+})
+
+test('the chart of a report, whose seconds have no count of requests, shows no stall while users hold', () => {
+  const points = summary.points.map(({ requests: _, ...point }) => point)
+  expect(stallParts(points, 1000, 1000)).not.toContain('silent')
 })
 
 test('the seconds keep them in a result file, in a report, on the screen and in CSV', () => {

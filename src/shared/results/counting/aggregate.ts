@@ -329,7 +329,11 @@ export class RunAggregate implements MeasuredRun {
     // Users who stay connected have mostly begun before a period of a search.
     const staying =
       this.load.isSteady === true && mayStay(this.#spec) ? (this.#recent.at(-1)?.point.held?.open ?? 0) : 0
-    return this.ended ? 0 : Math.max(staying, started - completed - cancelled)
+    const counted = Math.max(0, started - completed - cancelled)
+    // An iteration that has held its connection since the warm-up enters the ledger only when that ends.
+    const sinceWarmup = (this.#total.stream?.fromWarmup ?? 0) - this.carriedOver
+    const holding = Math.min(counted + sinceWarmup, this.#recent.at(-1)?.point.inFlight ?? 0)
+    return this.ended ? 0 : Math.max(staying, counted, holding)
   }
 
   get hasFailedUnsent(): boolean {

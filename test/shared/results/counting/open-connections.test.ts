@@ -118,6 +118,18 @@ describe('thresholds on held connections', () => {
     expect(valuesOf(run)).toEqual([[lost, ok]])
   })
 
+  it('count a loss during the run against the iterations that have held their connection since the warm-up', () => {
+    const run = runOf(holdingTask({ ...LOAD, warmup: '1s' }, ['errors<5%']))
+    const loss = heldSample(1, { lost: 1, open: 99 })
+    const carriedOver = { started: 1, completed: 1, failed: 1, unanswered: 1, cancelled: 0 }
+    Object.assign(loss.tally, { completed: 0, failed: 0, carriedOver })
+    for (const one of [heldSample(0, {}, { opened: 100, open: 100 }), loss]) {
+      run.add('a', one)
+      run.closeSecond(one.second)
+    }
+    expect(valuesOf(run)).toEqual([[1, true]])
+  })
+
   it('do not take a few losses for an outage, which would stop the run', () => {
     const run = runOf(holdingTask(LOAD))
     for (let second = 0; second < 8; second++) {
