@@ -41,6 +41,6 @@ export function valuesOfMetric(
   const chart = metricCharts(metricSeries?.metrics ?? []).find((one) => idOf(one) === id)
   return (chart?.lines ?? []).map(({ index, name }) => {
     const values = rangeAt(metricSeries!, index, atMs).map((value) => seriesValue(value, chart!.unit, language))
-    return [name, values.join(' – ') || '–']
+    return [chart!.lines.length > 1 ? `${chart!.title} ${name}` : name, values.join(' – ') || '–']
   })
 }

@@ -111,10 +111,8 @@ const target = computed(() => {
       <TableCards :view="shown" :topics="isScript || hasMetrics ? ['tracing'] : ['metrics', 'tracing']" />
     </FoldSection>
     <FoldSection v-if="hasMetrics && !isScript" :folds="folds" name="metrics" :title="t('fold.metrics')">
-      <div class="columns">
-        <div v-if="charted.length > 0"><MetricsCard :metrics="charted" /></div>
-        <div v-if="shown.metrics"><TableCards :view="shown" :topics="['metrics']" /></div>
-      </div>
+      <TableCards :view="shown" :topics="['metrics']" />
+      <MetricsCard v-if="charted.length > 0" :metrics="charted" />
     </FoldSection>
     <FoldSection v-if="view.monitoring || curve" :folds="folds" name="target" v-bind="target">
       <div class="columns">
