@@ -5,7 +5,8 @@ import { useEnvironments } from '../stores/environments.ts'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 import ThresholdsCard from './checks/ThresholdsCard.vue'
-import { metricScopes, scopesOf, scopesOfRun } from './steps/threshold-scopes.ts'
+import { metricScopes } from './metric-scopes.ts'
+import { scopesOf, scopesOfRun } from './steps/threshold-scopes.ts'
 
 /** The thresholds of the task. With scenarios, one card for the selected scenario and one for the whole run. */
 const props = defineProps<{ draft: Draft }>()

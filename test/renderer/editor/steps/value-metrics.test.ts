@@ -4,7 +4,7 @@ import { FIGURES, setMetric } from '../../../../src/renderer/src/editor/checks/t
 import { newThreshold, thresholdText } from '../../../../src/renderer/src/editor/checks/threshold-form.ts'
 import { snapshotOf } from '../../../../src/renderer/src/editor/form-history.ts'
 import { watchRemovals } from '../../../../src/renderer/src/editor/removals/removals.ts'
-import { metricScopes } from '../../../../src/renderer/src/editor/steps/threshold-scopes.ts'
+import { metricScopes } from '../../../../src/renderer/src/editor/metric-scopes.ts'
 import { removeValue, renameValue } from '../../../../src/renderer/src/editor/steps/value-metrics.ts'
 import { OWN_METRIC_TYPES } from '../../../../src/shared/task/metric-types.ts'
 import { editedTree, load, step } from '../tree/edited-tree.ts'

@@ -1,5 +1,5 @@
+import type { StepSpec } from '../../../../shared/task/task.ts'
 import { filled } from '../fields/filled.ts'
-import type { Section } from '../steps/flow-form.ts'
 
 /** How long a request keeps its connection open, as typed. Without `hold`, it does not. */
 export interface HoldForm {
@@ -16,7 +16,7 @@ export function holdKind({ hold }: HoldForm): HoldKind {
 }
 
 /** The choices of a step in this section. A login that lasted until the end would leave no time for the other steps. */
-export function holdKindsOf(section: Section): HoldKind[] {
+export function holdKindsOf(section: StepSpec['once'] | 'iterations'): HoldKind[] {
   if (section === 'iterations') return ['off', 'time', 'end', 'background']
   return section === 'user' ? ['off', 'time', 'background'] : ['off']
 }

@@ -11,7 +11,7 @@ import TextField from '../fields/TextField.vue'
 import VariableName from '../fields/VariableName.vue'
 import { EXTRACT_SOURCES, addField, fieldSource, usedName, type ExtractRow } from './extract-form.ts'
 import { nameFor, type StepForm } from './step-form.ts'
-import { removeValue, renameValue, thresholdsOf, type MeasuredForm } from './value-metrics.ts'
+import { removeValue, renameValue, thresholdsOfValue, type MeasuredForm } from './value-metrics.ts'
 import FieldProblem from '../fields/FieldProblem.vue'
 import { isSelector } from '../checks/selector-form.ts'
 import { QUERY_EXAMPLES } from '../checks/selector-syntax.ts'
@@ -52,7 +52,7 @@ function keyOf(row: object): symbol {
 
 /** Without a type, a value is still recorded as a time if a threshold limits a statistic of it. */
 function metricChoices(row: ExtractRow) {
-  const isImplied = thresholdsOf(props.task, row).some(({ metric }) => metricParts(metric).stat !== '')
+  const isImplied = thresholdsOfValue(props.task, row).some(({ metric }) => metricParts(metric).stat !== '')
   return [
     { value: 'none' as const, label: t(isImplied ? 'extract.metric.implied' : 'extract.metric.none') },
     ...OWN_METRIC_TYPES.map((value) => ({ value, label: t(`extract.metric.${value}`) })),

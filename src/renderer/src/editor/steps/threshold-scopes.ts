@@ -2,9 +2,6 @@ import { ITERATION_DURATION } from '../../../../shared/task/thresholds/k6-metric
 import { fileParts } from '../../../../shared/task/steps/steps.ts'
 import { transactionNames } from './flow-form.ts'
 import type { StepsForm } from './step-form.ts'
-import { metricsOf } from './value-metrics.ts'
-import type { ScenarioForm, ScenariosForm } from '../scenarios/scenario-form.ts'
-import { metricsOfCode } from '../step-code/code-names.ts'
 import { EACH, EVERYTHING, type Scope } from '../checks/threshold-choices.ts'
 
 /** The scopes of a task or scenario. This works even while the form is incomplete. */
@@ -39,16 +36,4 @@ export function scopesOf({ steps, stepwise, flow }: StepsForm): Scope[] {
 export function scopesOfRun(scenarios: readonly (StepsForm & { name: string })[]): Scope[] {
   const each = scenarios.some((scenario) => scopesOf(scenario).includes(EACH)) ? [EACH] : []
   return [EVERYTHING, ...each, ...scenarios.map(({ name }): Scope => ({ kind: 'scenario', name }))]
-}
-
-/** The metrics that the steps and the code of a scenario record. Without one, those of the whole task. */
-export function metricScopes(task: ScenariosForm, scenario?: ScenarioForm): Scope[] {
-  const workloads = scenario === undefined && task.scenarios.length > 0 ? task.scenarios : [scenario]
-  const metrics = new Map(
-    workloads.flatMap((one) => [
-      ...metricsOf(one ?? task, (scenario ?? task).thresholds),
-      ...metricsOfCode(task, one).map(({ name, type }) => [name, type] as const),
-    ]),
-  )
-  return [...metrics].map(([name, kind]) => ({ kind, name }))
 }

@@ -25,7 +25,7 @@ export function metricsOf(workload: StepsForm, thresholds: readonly ThresholdRow
 const remembered = new WeakMap<ExtractRow, ThresholdRow[]>()
 
 export function renameValue(task: MeasuredForm, row: ExtractRow, name: string): void {
-  const own = thresholdsOf(task, row)
+  const own = thresholdsOfValue(task, row)
   renameInThresholds(own, row.name.trim(), name.trim())
   remembered.set(toRaw(row), own.map(toRaw))
   row.name = name
@@ -33,7 +33,7 @@ export function renameValue(task: MeasuredForm, row: ExtractRow, name: string): 
 
 /** Its thresholds go with it. Their lists are replaced, so that the editor asks the user about them. */
 export function removeValue(task: MeasuredForm, step: StepForm, row: ExtractRow): void {
-  const own = thresholdsOf(task, row)
+  const own = thresholdsOfValue(task, row)
   for (const holder of [task, ...task.scenarios])
     if (holder.thresholds.some((one) => own.includes(one)))
       holder.thresholds = holder.thresholds.filter((one) => !own.includes(one))
@@ -41,7 +41,7 @@ export function removeValue(task: MeasuredForm, step: StepForm, row: ExtractRow)
 }
 
 /** Those of the value's scenario and of the task that name it, and can mean nothing else. */
-export function thresholdsOf(task: MeasuredForm, row: ExtractRow): ThresholdRow[] {
+export function thresholdsOfValue(task: MeasuredForm, row: ExtractRow): ThresholdRow[] {
   const name = row.name.trim()
   const isRival = (other: ExtractRow): boolean => other.metric !== undefined || row.metric === undefined
   const workloads = task.scenarios.length === 0 ? [task] : task.scenarios

@@ -14,7 +14,9 @@ export interface TriedRow {
   /** A step in or below the row has failed. */
   hasFailed: boolean
   /** For a step or code: its first failure here, or else its last response. */
-  response: Pick<TryStep, 'ok' | 'status' | 'grpcStatus' | 'extracted' | 'code' | 'checks' | 'error'> | undefined
+  response:
+    | Pick<TryStep, 'ok' | 'status' | 'grpcStatus' | 'extracted' | 'recorded' | 'code' | 'checks' | 'error'>
+    | undefined
 }
 
 /**

@@ -72,7 +72,7 @@ export function useAttempt() {
 
 /** A response to one request. `name`, `method`, `url`, `extracted` and `code` are known for steps. */
 export type TriedResponse = Omit<TryResult, 'lane' | 'steps'> &
-  Partial<Pick<TryStep, 'name' | 'method' | 'url' | 'extracted' | 'code' | 'retryInMs'>>
+  Partial<Pick<TryStep, 'name' | 'method' | 'url' | 'extracted' | 'recorded' | 'code' | 'retryInMs'>>
 
 /**
  * Returns the responses of the step at an index. A flow can execute a step several times, or not at all. A step that

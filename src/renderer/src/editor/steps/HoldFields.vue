@@ -4,9 +4,9 @@ import { useText } from '../../locales/use-text.ts'
 import FieldProblem from '../fields/FieldProblem.vue'
 import SelectField from '../fields/SelectField.vue'
 import TextField from '../fields/TextField.vue'
-import type { StepForm, StepsForm } from '../steps/step-form.ts'
-import { makeStepwise } from '../steps/step-order.ts'
-import { holdKind, holdKindsOf, setHoldKind, type HoldKind } from './hold-form.ts'
+import type { StepForm, StepsForm } from './step-form.ts'
+import { makeStepwise } from './step-order.ts'
+import { holdKind, holdKindsOf, setHoldKind, type HoldKind } from '../request/hold-form.ts'
 
 /** Whether a stream or a WebSocket stays open after its response, and for how long. A single request becomes a step for it. */
 const props = defineProps<{ form: StepsForm; step: StepForm }>()
