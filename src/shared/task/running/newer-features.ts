@@ -195,7 +195,7 @@ export const TASK_FEATURES: Table<TaskSpec> = [
   ["require('zlib')", 5, 'worker', (spec) => usedByCode(spec, 'names').some((name) => /^(?:node:)?zlib$/.test(name))],
   ['pm.metrics', 5, 'worker', (spec) => usedByCode(spec, 'metrics').length > 0],
   each(workloads, [
-    each(steps, [each(extractions, [['timing NAME', 5, 'worker', extraction(({ source }) => source === 'timing')]])]),
+    each(steps, [each(extractions, [['timing NAME', 5, 'worker', (text) => text.startsWith('timing ') && text]])]),
   ]),
   each(thresholds, [['stream.open, stream.lost', 5, 'worker', threshold(isOnHeldConnections)]]),
   ['variable in a host or port', 5, 'worker', (spec) => workloads(spec).some(hasRunServers)],
