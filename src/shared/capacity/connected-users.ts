@@ -26,7 +26,10 @@ export function connectedUsers(summary: Summary, task: TaskSpec): ConnectedUsers
   return all
 }
 
-/** The level whose users would all have been connected; undefined if those of the failed level were. */
-export function connectedLevel(failed: number, { users, connected }: ConnectedUsers): number | undefined {
-  return connected < users ? (failed * connected) / users : undefined
+/**
+ * The level whose users would all have been connected; undefined if none was missing. A server that drops connections has
+ * had more than it can keep.
+ */
+export function connectedLevel(failed: number, { users, connected, missing }: ConnectedUsers): number | undefined {
+  return missing > 0 ? (failed * connected) / users : undefined
 }

@@ -106,9 +106,15 @@ export function figuresOf(
     p50: responseTime.p50,
     p95: responseTime.p95,
     p99: responseTime.p99,
-    errorRate: failureRate(ledger),
+    errorRate: summary.stream?.held === undefined ? failureRate(ledger) : judgedErrorRate(summary),
     thresholds: allThresholds(summary),
   }
+}
+
+/** Unlike the ledger, the threshold counts the visits of users who still hold their connections. Every search has it. */
+function judgedErrorRate({ thresholds }: Summary): number {
+  const isOfAll = (one: ReturnType<typeof thresholdOf>): boolean => one?.metric === 'errors' && one.step === undefined
+  return (thresholds.find((result) => isOfAll(thresholdOf(result)))?.value ?? 0) / 100
 }
 
 /** The headline of a result, followed by the warning that explains why the load was not reached. */

@@ -126,8 +126,9 @@ test('a period passes although all its users have connected before it, as after 
 })
 
 test('losses that the task tolerates are a share of all users, not only of the new ones', async () => {
-  const { bounds } = await search('accepts', ['stream.lost<100', 'errors<25%'], 1)
+  const { bounds, holds } = await search('accepts', ['stream.lost<100', 'errors<25%'], 1)
   expect(bounds.limitedBy).toBe('ceiling')
+  expect(holds.at(-1)!.errorRate).toBeCloseTo(23 / 2023, 2)
 })
 
 test('users who hold their connection for a time are spread over that time', () => {
