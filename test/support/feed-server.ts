@@ -58,6 +58,7 @@ export class FeedServer {
   }
 
   readonly #answer = async (request, response): Promise<void> => {
+    if (request.url === '/moved') return response.writeHead(302, { location: '/login' }).end()
     if (!request.url.startsWith('/feed')) {
       this.visits.push(request.url)
       await this.onVisit(request.url)

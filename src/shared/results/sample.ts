@@ -232,6 +232,8 @@ export interface HeldTally {
   lost: number
   /** At the end of the second. It can be added up over threads and nodes, but not over seconds. */
   open: number
+  /** The most that one thread had open at once. Connections may come and go within a second. */
+  most?: number
 }
 
 /** Results of one step. */

@@ -10,6 +10,7 @@ import { routeTo, type Route } from '../task/running/route.ts'
 import { mentions } from '../task/script.ts'
 import type { StepSpec, TaskSpec } from '../task/task.ts'
 import { blocksIn } from '../task/steps/flow.ts'
+import { IN_BACKGROUND } from '../task/steps/hold.ts'
 import { meanOfVisit } from '../task/workload/visit-length.ts'
 
 /** What only the run shows. Without these, the case with the fewest connections is taken. */
@@ -42,7 +43,8 @@ export function userSockets(written: TaskSpec, assumed: Assumed): UserSockets[] 
     const protocol = protocolOf(origin)
     const isHttp2 = usesHttp2(origin, spec, assumed)
     const heldFor = holderOf(origin, spec)
-    const atOnce = isHttp2 ? 1 : requestsAtOnce(spec, steps)
+    const streams = steps.filter(({ request }) => request.stream !== undefined && request.hold === IN_BACKGROUND).length
+    const atOnce = isHttp2 ? 1 : streams + (streams > 0 && streams === steps.length ? 0 : requestsAtOnce(spec, steps))
     const perVisit = steps.length === 0 ? 1 : meanOfVisit(spec, (step) => Number(steps.includes(step))).sum
     const sharers = servers.size * (isHttp2 && spec.transport.keepAlive ? STREAMS_PER_CONNECTION : 1)
     const connections = { user: atOnce, iteration: atOnce * Math.min(1, perVisit), request: 1 / sharers }[heldFor]

@@ -1,4 +1,5 @@
 import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
+import { sum } from '../../../shared/sum.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { StepSpec } from '../../../shared/task/task.ts'
 import type { Recorder } from '../measure/recorder.ts'
@@ -20,10 +21,15 @@ export class RecordedHolds implements HeldCounter {
     )
   }
 
-  count(step: number, what: 'opened' | 'lost' | 'open', now: number, amount = 1): void {
+  opened(step: number, counts: readonly number[], now: number): void {
     const tally = this.#recorder.tallyFor(now)
-    tally.pieces!.recordHeld(what, amount)
-    ;(tally.steps[step]!.pieces ??= new StreamTotal()).recordHeld(what, amount)
+    this.#count(step, 'opened', now)
+    tally.pieces!.noteOpen(sum(counts))
+    tally.steps[step]!.pieces!.noteOpen(counts[step]!)
+  }
+
+  lost(step: number, now: number): void {
+    this.#count(step, 'lost', now)
   }
 
   message(step: number, isFirst: boolean, ms: number, now: number): void {
@@ -42,7 +48,13 @@ export class RecordedHolds implements HeldCounter {
     this.#recorder.beforeDrain = () => {
       earlier?.()
       const now = performance.now()
-      counts.forEach((open, step) => open > 0 && this.count(step, 'open', now, open))
+      counts.forEach((open, step) => open > 0 && this.#count(step, 'open', now, open))
     }
+  }
+
+  #count(step: number, what: 'opened' | 'lost' | 'open', now: number, amount = 1): void {
+    const tally = this.#recorder.tallyFor(now)
+    tally.pieces!.recordHeld(what, amount)
+    ;(tally.steps[step]!.pieces ??= new StreamTotal()).recordHeld(what, amount)
   }
 }

@@ -12,6 +12,7 @@ export interface HoldPlan {
   /** The step that opens the connection. Only a WebSocket can be that of another step. */
   opener: number
   isSocket: boolean
+  hasHold: boolean
   /** No other step uses the connection. */
   isAlone: boolean
   /** It outlasts the iteration. */
@@ -34,6 +35,7 @@ export function holdPlans(specs: readonly StepSpec[], seed: number): (HoldPlan |
     return {
       opener,
       isSocket: socket !== undefined,
+      hasHold: hold !== undefined,
       isAlone,
       lasts: specs[opener]!.once === 'user',
       waitMs,

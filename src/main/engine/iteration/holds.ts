@@ -1,7 +1,9 @@
 import { msg } from '../../../shared/messages/en/holds.ts'
 import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import { isClosed } from '../../../shared/task/load/load.ts'
 import { endsByTime } from '../../../shared/task/steps/with-others.ts'
 import type { Timers } from '../schedule/pacer.ts'
+import type { UserPool } from '../schedule/user-pool.ts'
 import type { RunTime } from '../schedule/run-time.ts'
 import type { Failure } from '../transport/common/failure.ts'
 import type { CompiledStep } from './compile-steps.ts'
@@ -12,7 +14,9 @@ import type { VirtualUser } from './virtual-user.ts'
 
 /** Counts what happens on held connections, for the step that has opened them. */
 export interface HeldCounter {
-  count(step: number, what: 'opened' | 'lost', now: number): void
+  /** @param counts how many are open now, by step. */
+  opened(step: number, counts: readonly number[], now: number): void
+  lost(step: number, now: number): void
   message(step: number, isFirst: boolean, ms: number, now: number): void
   received(bytes: number, now: number): void
 }
@@ -31,7 +35,7 @@ export interface HoldParts {
 
 /** What the holds need of their lane. */
 export interface HoldingLane {
-  users: { readonly hasMoved: boolean; isMoved(user: VirtualUser): boolean }
+  users: Pick<UserPool<VirtualUser>, 'hasMoved' | 'isMoved' | 'mustStop' | 'hasNoneLeft'>
   /** How many users are in an iteration or a pause. */
   busyUsers(): number
 }
@@ -60,11 +64,10 @@ const SILENCE_CHECK_MS = 50
 export class Holds implements HeldOwner {
   /** By the step that has opened them. */
   readonly openCounts: number[]
-  /** The shortest pause after a failed iteration, ms. */
-  readonly reconnectMs: number
   readonly #parts: HoldParts
   readonly #plans: readonly (HoldPlan | undefined)[]
   readonly #firstOfLogin: number
+  readonly #hasHold: boolean
   readonly #open = new Set<HeldConnection>()
   readonly #watched = new Set<HeldConnection>()
   /** Oldest first. */
@@ -83,7 +86,7 @@ export class Holds implements HeldOwner {
     this.#plans = holdPlans(steps, parts.seed)
     this.#firstOfLogin = steps.findIndex(({ once }) => once === 'user')
     this.openCounts = steps.map(() => 0)
-    this.reconnectMs = steps.some(({ request }) => request.hold !== undefined) ? RECONNECT_MS : 0
+    this.#hasHold = this.#plans.some((plan) => plan?.hasHold)
   }
 
   get holdsUsers(): boolean {
@@ -108,8 +111,12 @@ export class Holds implements HeldOwner {
   /** Called after a step that lets its iteration go on. Returns whether the user waits; `then` is called afterwards. */
   afterStep(iteration: Iteration, now: number, then: (now: number) => void): boolean {
     const plan = this.#plans[iteration.step]
-    const held = plan && iteration.user.held.find(({ step }) => step === plan.opener)
-    if (plan === undefined || held === undefined) return false
+    if (plan === undefined) return false
+    const held = iteration.user.held.find(({ step }) => step === plan.opener) as HeldConnection | undefined
+    if (held === undefined) {
+      ;(iteration.whole ?? iteration).lacksConnection ||= plan.hasHold
+      return false
+    }
     if (plan.silence !== null) {
       held.watch(plan.silence, now)
       this.#watched.add(held)
@@ -134,9 +141,9 @@ export class Holds implements HeldOwner {
     const { user } = iteration
     const untilAt = this.#parts.timers.now() + pauseMs
     const rest = (now: number): boolean => {
+      const isLast = this.#startsNoMore || this.#isOver || this.#lane.users.hasNoneLeft(user)
       this.#closeOf(user, ({ lasts }) => !lasts)
-      if (user.held.length === 0 || untilAt <= now || this.#startsNoMore || this.#isOver || iteration.failed)
-        return false
+      if (user.held.length === 0 || untilAt <= now || isLast || iteration.failed) return false
       this.#wait(iteration, 'rest', untilAt - now, then)
       return true
     }
@@ -153,6 +160,11 @@ export class Holds implements HeldOwner {
     this.#startsNoMore = true
     wait.then(this.#parts.timers.now())
     return true
+  }
+
+  /** The shortest pause after an iteration, ms. */
+  reconnectMs({ failed, lacksConnection }: Iteration): number {
+    return this.#hasHold && (failed || lacksConnection) ? RECONNECT_MS : 0
   }
 
   iterationEnded({ user }: Iteration): void {
@@ -197,7 +209,7 @@ export class Holds implements HeldOwner {
     user.held = user.held.concat(held)
     if (lasts && !isSocket) user.attach(this.#plans[step], held)
     this.openCounts[step]!++
-    this.#parts.counter?.count(step, 'opened', this.#parts.timers.now())
+    this.#parts.counter?.opened(step, this.openCounts, this.#parts.timers.now())
   }
 
   message({ step }: HeldConnection, isFirst: boolean, ms: number, now: number): void {
@@ -220,7 +232,7 @@ export class Holds implements HeldOwner {
     const iteration = current?.user === user && current.isActive ? current : null
     // A server may well end the connections of a user who logs out.
     if (loss === null || (iteration?.isLeaving === true && !isReported)) return
-    this.#parts.counter?.count(step, 'lost', now)
+    this.#parts.counter?.lost(step, now)
     user.mustPrepare ||= this.#plans[step]!.lasts
     if (!isReported) this.#fail(held, iteration, loss, now)
   }
@@ -237,6 +249,7 @@ export class Holds implements HeldOwner {
     this.#parts.sink.lost?.(Iteration.ofLoss(user, iteration, step, failure, now), now)
     if (iteration === null) return void (user.hasLoss ||= failsIteration)
     if (failsIteration) iteration.failByLoss(now)
+    iteration.lacksConnection = true
     iteration.lossStops ||= endsIteration(failure, stopsIteration)
     for (const waiting of iteration.parallel === null ? [iteration] : this.#parts.iterations) {
       const wait = waiting.user === user ? this.#waits.get(waiting) : undefined
@@ -247,9 +260,12 @@ export class Holds implements HeldOwner {
 
   #removeSurplus(now: number, time: RunTime): void {
     const { users } = this.#lane
-    if (users.hasMoved) for (const { user } of this.#waits.keys()) if (users.isMoved(user)) this.#removed.add(user)
+    // At a rate, no other node opens the connection again, so it stays unless the user's row is needed there.
+    const mustLeave = (user: VirtualUser): boolean =>
+      isClosed(this.#parts.spec.load) ? users.isMoved(user) : users.mustStop(user, now)
+    if (users.hasMoved) for (const { user } of this.#waits.keys()) if (mustLeave(user)) this.#removed.add(user)
     let surplus = this.#lane.busyUsers() - this.#removed.size - time.activeUsers(now)
-    if (surplus <= 0 && !users.hasMoved) return
+    if (surplus <= 0 && this.#removed.size === 0) return
     for (const [{ user }, { kind }] of this.#waits)
       if (surplus > 0 && kind === 'step' && !this.#removed.has(user)) {
         this.#removed.add(user)

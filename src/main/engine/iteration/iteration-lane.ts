@@ -620,7 +620,7 @@ export class IterationLane implements Lane {
   #linger(holds: Holds, iteration: Iteration, endedAt: number, pauses: Pauses, stops: Stop): void {
     const finish = (now: number): void => {
       const how = stops || iteration.lossStops
-      const leastMs = iteration.failed && how !== 'at-once' ? holds.reconnectMs : 0
+      const leastMs = how === 'at-once' ? 0 : holds.reconnectMs(iteration)
       this.#finish(iteration, endedAt, now, Math.max(leastMs, endedAt + pauses.pauseMs - now), how)
     }
     if (stops === false && holds.linger(iteration, pauses, finish)) this.#parts.sink.idle(endedAt)

@@ -165,6 +165,8 @@ export class Iteration {
   loopFailure: Text | null = null
   /** How a lost connection ends the iteration, before its next step. */
   lossStops: Stop = false
+  /** A connection was lost, or a step with `hold` has got none, even if that has not failed the iteration. */
+  lacksConnection = false
   interruption: Interruption | null = null
   relogins = 0
   refreshes = 0
@@ -271,7 +273,7 @@ export class Iteration {
     this.isLeaving = false
     this.user = user
     user.slot = this.slot
-    this.lossStops = false
+    this.lossStops = this.lacksConnection = false
     this.isActive = true
     this.n = n
     this.dueAt = dueAt

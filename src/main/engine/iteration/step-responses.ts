@@ -1,3 +1,4 @@
+import { msg } from '../../../shared/messages/en/holds.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { withBodyLimit } from '../measure/unread-body.ts'
@@ -115,7 +116,9 @@ export class StepResponses {
     const wrong = sink.judge(iteration, exchange)
     const missing = this.#extract(iteration, exchange)
     const unfit = sink.metrics?.ofStep(iteration, this.#stepOf(iteration).extracts) ?? null
-    const message = missing ?? unfit
+    // The default check accepts a redirect, such as one to the login page.
+    const isNotOpened = status >= 300 && status < 400 && this.#stepOf(iteration).request.stream?.isHeld === true
+    const message = isNotOpened ? msg('hold.redirected', { status }) : (missing ?? unfit)
     const failure = wrong ?? (message === null ? null : { status: 0, message })
     if (failure !== null)
       iteration.failure = { kind: 'check', ...failure, hasNoResponse: false, lacksValue: missing !== null }

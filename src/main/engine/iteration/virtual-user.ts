@@ -1,6 +1,5 @@
 import { CookieJar } from '../../../shared/cookies.ts'
 import type { CodeSecrets } from './code-secrets.ts'
-import type { HeldConnection } from './held-connection.ts'
 import { FileCache } from './file-cache.ts'
 import { TextValues, type UserValues, type ValueLayout } from './user-values.ts'
 import type { Drawing } from '../request/drawn-values.ts'
@@ -41,7 +40,10 @@ export interface Attachment {
   close(): void
 }
 
-const NONE_HELD: readonly HeldConnection[] = []
+/** A `HeldConnection`, with the step that has opened it. */
+type Held = Attachment & { readonly step: number }
+
+const NONE_HELD: readonly Held[] = []
 
 /** One person who executes the steps of a task, one iteration at a time. */
 export class VirtualUser {
@@ -62,7 +64,7 @@ export class VirtualUser {
   /** The slot of that iteration. */
   slot = -1
   /** Its open streams and WebSockets. The list is replaced, and never changed. */
-  held: readonly HeldConnection[] = NONE_HELD
+  held: readonly Held[] = NONE_HELD
   /** It has lost one between two iterations, so the next one fails. */
   hasLoss = false
   /** With `relogin`: when the last login or refresh began, `performance.now()` ms. */

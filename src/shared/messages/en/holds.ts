@@ -5,6 +5,7 @@ import { common } from './common.ts'
 export const holds = {
   'hold.lost': 'connection lost: {reason}',
   'hold.silent': 'no message for {time}',
+  'hold.redirected': 'status {status} instead of a stream, which follows no redirects',
   'hold.invalid': '{value} is not a time, end or background.',
   'hold.example': 'Write a time such as 30s or 20s-40s, end (until the load ends) or background (during later steps).',
   'hold.noStream': 'Only a stream or a WebSocket can be held.',

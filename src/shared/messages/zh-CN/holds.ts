@@ -3,6 +3,7 @@ import type { holds as english } from '../en/holds.ts'
 export const holds: Record<keyof typeof english, string> = {
   'hold.lost': '连接丢失：{reason}',
   'hold.silent': '{time} 内没有消息',
+  'hold.redirected': '得到状态 {status} 而不是流，流不跟随重定向',
   'hold.invalid': '{value}不是时长、end 或 background。',
   'hold.example': '请写时长（如 30s 或 20s-40s）、end（直到负载结束）或 background（在后续步骤期间）。',
   'hold.noStream': '只有流或 WebSocket 可以保持。',

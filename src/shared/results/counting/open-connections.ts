@@ -1,4 +1,4 @@
-import type { Sample, Tally } from '../sample.ts'
+import type { HeldTally, Sample, Tally } from '../sample.ts'
 import type { MeasuredPart } from './measured-parts.ts'
 import { stepAt } from './step-total.ts'
 import { StreamTotal } from './stream-total.ts'
@@ -46,6 +46,7 @@ export class OpenConnections {
     const sums = this.#seconds.get(second) ?? new Map<string, number>()
     this.#seconds.set(second, sums)
     this.#raise(addTo(sums, open))
+    this.#raise(new Map(countsIn(tally, 'most', parts)))
     for (const kept of this.#seconds.keys()) if (kept <= second - KEPT_SECONDS) this.#seconds.delete(kept)
   }
 
@@ -84,14 +85,14 @@ export class OpenConnections {
   }
 }
 
-function countsIn(tally: Tally | null, what: 'open' | 'opened', parts: readonly MeasuredPart[]): Entries {
+function countsIn(tally: Tally | null, what: keyof HeldTally, parts: readonly MeasuredPart[]): Entries {
   const all = tally?.stream?.held
   if (all === undefined) return []
   const ofSteps = parts.flatMap(({ name }, place): Entries => {
     const held = tally?.steps?.[place]?.stream?.held
-    return held === undefined ? [] : [[name, held[what]]]
+    return held === undefined ? [] : [[name, held[what] ?? 0]]
   })
-  return [[ALL, all[what]], ...ofSteps]
+  return [[ALL, all[what] ?? 0], ...ofSteps]
 }
 
 function addTo(sums: ByStep, counts: Iterable<[string, number]>): ByStep {

@@ -59,8 +59,13 @@ export class StreamTotal {
     this.#addTokens(tokens)
   }
 
-  recordHeld(what: keyof HeldTally, count = 1): void {
+  recordHeld(what: 'opened' | 'lost' | 'open', count = 1): void {
     ;(this.held ??= { opened: 0, lost: 0, open: 0 })[what] += count
+  }
+
+  noteOpen(count: number): void {
+    this.recordHeld('open', 0)
+    this.held!.most = Math.max(this.held!.most ?? 0, count)
   }
 
   setOpen(mostOpen: number, fromWarmup: number): void {
@@ -130,6 +135,7 @@ export class StreamTotal {
 
   #addHeld(held: HeldTally | null): void {
     if (held !== null) for (const what of ['opened', 'lost', 'open'] as const) this.recordHeld(what, held[what])
+    if (held?.most !== undefined) this.noteOpen(held.most)
   }
 
   #addTokens(tokens: number | null): void {

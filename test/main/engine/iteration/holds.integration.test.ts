@@ -93,7 +93,7 @@ describe.each(KINDS)('a held connection over %s', (kind) => {
     server.onVisit = () => closes(server)
     const steps = [feed(server, { hold: '10ms-20ms' }), visit(server, 'after')]
     const result = await run(server, { load: { users: 1, iterations: 2 }, steps })
-    expect(result).toMatchObject({ completed: 2, failed: 0, held: { opened: 2, lost: 0 } })
+    expect(result).toMatchObject({ completed: 2, failed: 0, held: { opened: 2, lost: 0, mostOpen: 1 } })
     expect(server.visits).toHaveLength(2)
   })
 
@@ -159,6 +159,13 @@ describe('users who hold connections', () => {
     expect(Object.keys(waiting.errors)).toEqual([expect.stringContaining('add expect: none')])
     const result = await run(server, { load, steps: [feed(server, { hold: '1ms', expect: 'none' })] })
     expect(result).toMatchObject({ completed: 1, failed: 0, held: { opened: 1, lost: 0 } })
+  })
+
+  it('fail if a redirect comes instead of the stream', async () => {
+    const server = await feedServer('sse')
+    const steps = [feed(server, { url: `${server.url}/moved`, hold: '1h' })]
+    const { errors } = await run(server, { load: { users: 1, iterations: 1 }, steps })
+    expect(errors).toEqual({ 'feed: status 302 instead of a stream, which follows no redirects': 1 })
   })
 
   it('go on after a loss with onFailure: continue', async () => {
