@@ -62,7 +62,7 @@ export interface HeldResult {
   /** Opened in the warm-up, and still open after it. Missing if there were none. */
   fromWarmup?: number
   lost: number
-  /** The most that were open at the end of a second. */
+  /** The most that were open at the end of a second, or at any time in one thread. */
   mostOpen: number
   messagesPerSecond: number
 }
