@@ -5,6 +5,7 @@ import { buildsOf } from './builds.ts'
 import { code } from './groups/code.ts'
 import { cpu } from './groups/cpu.ts'
 import { fleet } from './groups/fleet.ts'
+import { held } from './groups/held.ts'
 import { idle } from './groups/idle.ts'
 import { k6 } from './groups/k6.ts'
 import { lag } from './groups/lag.ts'
@@ -34,6 +35,7 @@ import { startNginx } from './targets/nginx.ts'
 const MEASURE: Record<GroupName, (bench: Bench) => Promise<Row[]>> = {
   k6,
   users,
+  held,
   cpu,
   open,
   pace,
@@ -63,7 +65,7 @@ async function main(argv: string[]): Promise<number> {
   }
   if (process.platform !== 'linux') throw new Error('The benchmarks read /proc and pin to cores: they need Linux.')
   haveNeeded(options.peers)
-  if (options.groups.some((group) => ['k6', 'users', 'code'].includes(group))) installK6(say)
+  if (options.groups.some((group) => ['k6', 'users', 'held', 'code'].includes(group))) installK6(say)
   endAllAtExit()
   const results = await measureAll(options)
   write(options, results)

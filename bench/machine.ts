@@ -17,7 +17,7 @@ export function describeMachine(
   { groups, against, electron }: Pick<Options, 'groups' | 'against' | 'electron'> = NO_OPTIONS,
 ): [string, string][] {
   const peers: [string, string][] = []
-  if (groups.includes('k6') || groups.includes('users'))
+  if (groups.includes('k6') || groups.includes('users') || groups.includes('held'))
     peers.push(['k6', firstLine(findK6() ?? 'k6', ['version']).replace(/^k6 v?(\S+).*$/, '$1')])
   if (groups.includes('cpu')) peers.push(['autocannon', autocannonVersion()])
   return [

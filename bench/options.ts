@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util'
 export const GROUPS = [
   'k6',
   'users',
+  'held',
   'cpu',
   'open',
   'pace',
@@ -58,7 +59,7 @@ export interface Options {
   rounds: number | null
   /** Measures memory over 10 minutes instead of one. */
   long: boolean
-  /** Length of the runs of the group `long`. Null: its own default. */
+  /** Length of the runs of the groups `long` and `held`. Null: their own defaults. */
   minutes: number | null
   /** Also measures tools without a goal, and installs those that Debian has. */
   peers: boolean
@@ -77,7 +78,7 @@ export const HELP = `npm run bench -- [groups] [flags]
   --quick   short rounds, to see that everything works
   --rounds N  rounds per measurement; use 15 or more if a ratio is within 10 % of its goal
   --long    memory over 10 minutes
-  --minutes N  length of the runs of the group long (default 6)
+  --minutes N  length of the runs of the groups long (default 6) and held (default 3)
   --peers   also measure hey, ab, h2load, siege, bombardier, vegeta; installs those that Debian has
   --bare    the groups k6 and users also measure a Node program that only sends and reads
   --against DIR  the groups k6, users, cpu, long and release also measure another built checkout, in the same rounds

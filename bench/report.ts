@@ -11,6 +11,7 @@ export interface GroupResult {
 const TITLES: Record<GroupName, string> = {
   k6: 'Compared with k6',
   users: 'Users who log in and pause',
+  held: '10,000 held connections, compared with k6; `--minutes 10` sets their time',
   cpu: 'CPU per request, closed loop over 50 connections',
   open: 'CPU per request at a constant rate, start-up excluded',
   pace: 'Constant rate, measured at the target',
@@ -179,6 +180,14 @@ const NOTES: Partial<Record<GroupName, string[]>> = {
     'pause of 4 to 8 s after each. Tasks finish their iterations, which takes up to 8 s more. The client may use both cores.',
     'CPU time covers the whole run, and memory is read every 7 s. The lag includes connecting. In tasks and in bare Node, it',
     'also includes a pause that ends late; in scripts it does not. k6 reports no lag.',
+  ],
+  held: [
+    '',
+    'Each connection gets a JSON message of 100 bytes every 5 s, without TLS, and no tool reads its content. The connections',
+    'open within the first tenth of the time. "task" holds WebSockets with `hold: end`. "k6" has a VU for each, with `k6/ws`;',
+    'with 100 per VU it uses `k6/experimental/websockets`. All runs take place once and at the same time, each with its own',
+    'server. PSS per connection is the difference from a run with 100 connections, at the end. A run gives no result unless',
+    'its server has had exactly these connections all the time, and the tool counts its messages to within 1 %.',
   ],
   cpu: ['', '"Start-up excluded" is the difference between two instants of the same run.'],
   lanes: ['', 'Lanes are measured for two seconds, after a warm-up of two seconds; of h2load, the whole run counts.'],

@@ -38,13 +38,19 @@ export async function treePeak(
 ): Promise<TreePeak> {
   const peak = { mb: 0, processes: 0 }
   while (!ended.aborted) {
-    // A process whose parent is just ending can be listed under two parents.
-    const maps = (await Promise.all([...new Set(descendantsOf(pid))].map(mapsOf))).filter((text) => text !== '')
-    peak.mb = Math.max(peak.mb, parsePss(maps))
-    peak.processes = Math.max(peak.processes, maps.length)
+    const { mb, processes } = await treeMemory(pid)
+    peak.mb = Math.max(peak.mb, mb)
+    peak.processes = Math.max(peak.processes, processes)
     await sleep(everyMs, undefined, { signal: ended }).catch(() => undefined)
   }
   return peak
+}
+
+/** The present values of such a command. */
+export async function treeMemory(pid: number): Promise<TreePeak> {
+  // A process whose parent is just ending can be listed under two parents.
+  const maps = (await Promise.all([...new Set(descendantsOf(pid))].map(mapsOf))).filter((text) => text !== '')
+  return { mb: parsePss(maps), processes: maps.length }
 }
 
 function descendantsOf(pid: number): number[] {

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { stripTypeScriptTypes } from 'node:module'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { nodeCommand } from '../../scripts/node-snapshot.mjs'
 import type { Summary } from '../../src/shared/results/summary.ts'
 import { inRepository, type Bench, type Build } from '../bench-context.ts'
@@ -70,7 +70,7 @@ export function inK6({ folder, nginx }: Bench, script: string): Command {
   const program = findK6()
   if (program === null)
     throw new Error('k6 is not on PATH, the variable K6 does not name it, and micromamba did not install it')
-  const summary = join(folder, 'k6-summary.json')
+  const summary = join(folder, `${basename(script)}.summary.json`)
   const flags = ['-q', '--no-usage-report', '--address', '', '--summary-export', summary]
   return {
     name: 'k6',
