@@ -100,10 +100,12 @@ function flags(url: string, peerUrl: string): string[] {
     `--initial-cluster=default=${peerUrl}`,
     // The lowest cost, so that thousands of users can log in.
     '--bcrypt-cost=4',
+    // A restart would end etcd's simple tokens, and users with `hold: end` keep theirs.
+    '--auth-token=jwt,sign-method=HS256,priv-key=token.key,ttl=1h',
   ]
 }
 
-/** @param options with `login`, calls need a token. Keys and users outlast a restart. */
+/** @param options with `login`, calls need a token. Keys, users and tokens outlast a restart. */
 export async function startEtcd({ login = false } = {}): Promise<Etcd> {
   if (!haveTestTools({ etcd: 'etcd-server' })) throw new Error('These cases need etcd.')
   const [port, peerPort] = [await freePort(), await freePort()]
@@ -111,6 +113,7 @@ export async function startEtcd({ login = false } = {}): Promise<Etcd> {
   const program = await startProgram({
     command: which('etcd')!,
     args: flags(url, `http://127.0.0.1:${peerPort}`),
+    files: { 'token.key': 'the-key-of-the-tests' },
     port,
     ready: () => until('etcd', () => ask(`${url}/health`)),
   })
