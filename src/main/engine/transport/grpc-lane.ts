@@ -198,7 +198,8 @@ class GrpcReader implements ResponseReader {
     const isRead = this.isWanted && !this.isSatisfied
     this.prefixLength = 0
     if (isRead) this.last = this.parts.length === 1 ? this.parts[0]! : Buffer.concat(this.parts)
-    this.parts = []
+    // A new array would live until the next message, and end up as garbage in the old generation.
+    this.parts.length = 0
     const first = this.firstAt === 0
     if (first) this.firstAt = now
     if (this.holder !== null) this.holder.message(now)

@@ -37,7 +37,7 @@ export class EventParser {
   private afterCR = false
   /** How many bytes of an initial byte order mark were read; −1: the start of the stream has been passed. */
   private mark = 0
-  private parts: Buffer[] = []
+  private readonly parts: Buffer[] = []
   private collected = 0
 
   /** @param onEvent returns true to stop parsing. Lines of the data are joined by LF. */
@@ -147,7 +147,8 @@ export class EventParser {
   private forget(): void {
     this.name = ''
     this.hasData = false
-    this.parts = []
+    // A new array would live until the next event, and end up as garbage in the old generation.
+    this.parts.length = 0
     this.collected = 0
   }
 }

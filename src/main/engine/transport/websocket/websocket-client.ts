@@ -35,7 +35,7 @@ export class WebSocketClient implements MessageHandler {
   readonly #maxBytes: number
   readonly #parser = new WebSocketParser(this)
   #handshake: { upgrade: Upgrade; received: Buffer } | null
-  #parts: Uint8Array[] = []
+  readonly #parts: Uint8Array[] = []
   #length = 0
   #isBinary = false
   #isClosed = false
@@ -91,7 +91,8 @@ export class WebSocketClient implements MessageHandler {
 
   onMessageEnd(): void {
     const data = Buffer.concat(this.#parts)
-    this.#parts = []
+    // A new array would live until the next message, and end up as garbage in the old generation, with that message.
+    this.#parts.length = 0
     this.#events.message(data, this.#isBinary)
   }
 
