@@ -29,7 +29,8 @@ export function parseDecimal(text: string): number | null {
  * or above 100 days.
  */
 export function parseTime(text: string): number | null {
-  const ms = withUnit(text, TIME_UNITS)
+  // The limit of a custom trend is written as a time too, and can be as small as 0.0004.
+  const ms = withUnit(text, TIME_UNITS, 1e6)
   return ms === null || ms > MAX_TIME_MS ? null : ms
 }
 
@@ -64,9 +65,9 @@ export function exact(value: number): number {
   return Math.round(value * 1e6) / 1e6
 }
 
-function withUnit(text: string, units: Record<string, number>): number | null {
+function withUnit(text: string, units: Record<string, number>, precision = 1000): number | null {
   const match = /^(\d{1,12}(?:\.\d{1,12})?|\.\d{1,12})\s*([a-zµμ]+)$/i.exec(text.trim())
   const unit = match?.[2]?.toLowerCase() ?? ''
   if (!Object.hasOwn(units, unit)) return null
-  return Math.round(Number(match?.[1]) * (units[unit] ?? 0) * 1000) / 1000
+  return Math.round(Number(match?.[1]) * (units[unit] ?? 0) * precision) / precision
 }

@@ -66,6 +66,14 @@ function checkHealth({ request }: ServerUnaryCall<Buffer, Buffer>, reply: sendUn
   else reply({ code: status.NOT_FOUND, details: 'unknown service' })
 }
 
+/** The metadata `trailer-NAME` of a call comes back as the trailer NAME. */
+function askedTrailers(metadata: Metadata): Metadata {
+  const trailers = new Metadata()
+  for (const [name, value] of Object.entries(metadata.getMap()))
+    if (name.startsWith('trailer-')) trailers.set(name.slice('trailer-'.length), value)
+  return trailers
+}
+
 /** Starts a gRPC service with grpc-js and proto-loader, as an independent implementation. */
 export async function startGrpcServer({
   reflection = false,
@@ -96,7 +104,7 @@ export async function startGrpcServer({
   const add: Unary = (call, reply) => {
     if (!lets(call.metadata, call.request)) return reply({ code: status.UNAUTHENTICATED, details: 'not you' })
     const id = note('Add', call)
-    const trailers = new Metadata()
+    const trailers = askedTrailers(call.metadata)
     trailers.set('x-id', String(id))
     call.sendMetadata(((head) => (head.set('x-head', 'yes'), head))(new Metadata()))
     reply(null, { id, item: call.request, ok: true }, trailers)
@@ -112,7 +120,7 @@ export async function startGrpcServer({
   }
   const fail: Unary = (call, reply) => {
     note('Fail', call)
-    reply({ code: call.request.count, details: call.request.sku })
+    reply({ code: call.request.count, details: call.request.sku, metadata: askedTrailers(call.metadata) })
   }
   const wait: Unary = (call, reply) => {
     note('Wait', call)

@@ -154,7 +154,7 @@ async function copyRequestFiles(changes: Changes, root: string, { path, written 
   }
   for (const one of paths) {
     const text = statOf(inside(root, one))!.size > MAX_BODY_BYTES ? '' : String(readInside(root, one))
-    const hasSecrets = !one.endsWith('.proto') && secretNamesIn(text).length > 0
+    const hasSecrets = !/\.proto(?:set)?$/.test(one) && secretNamesIn(text).length > 0
     await changes.copy(one, inside(root, one), hasSecrets || isPrivate(root, one))
   }
 }

@@ -6,6 +6,7 @@ import { mapScripts, scriptsIn, textOfCode, unreadFileOf } from '../../shared/ta
 import { decodeText } from '../../shared/task/data/encoding.ts'
 import { hasMaskedRows, hasSecretColumns } from '../../shared/task/secrets/secret-columns.ts'
 import type { DataSpec, TaskSpec } from '../../shared/task/task.ts'
+import { PROTOSET } from '../proto/read-proto.ts'
 import { isReallyWithin } from '../script/load/project-folder.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'
 import type { Changes } from './changes.ts'
@@ -114,13 +115,27 @@ export class LinkedFiles {
   /** The task with paths. Edited rows go into their file, and new data into a file beside the task. */
   withPaths(spec: TaskSpec): Fields {
     const withCode = mapScripts(spec, (code) => this.#code(code))
-    const task = mapRequests(withCode, (request) => ({
+    const named = mapRequests(withCode, (request) => ({
       ...this.#named(request, 'bodyFile'),
       ...('multipart' in request && {
         multipart: objectsInList(request['multipart']).map((part) => this.#named(part, 'file')),
       }),
     }))
+    const task = mapRequests(named, (request) => this.#withProtoset(request, named))
     return spec.data === undefined ? task : { ...task, data: ofEach(spec.data, (one, name) => this.#data(one, name)) }
+  }
+
+  /** The editor has only the descriptor of chosen .proto files. When it would be repeated, it goes into a file. */
+  #withProtoset(request: Fields, named: Fields): Fields {
+    const { descriptor, proto } = request
+    if (typeof descriptor !== 'string') return request
+    const uses = (task: object): number =>
+      requestsOf(withoutRepeats(task)).filter((one) => one['descriptor'] === descriptor).length
+    if (uses(named) <= Math.max(1, uses(this.#file?.written ?? {}))) return request
+    const stem = fileNameOf(typeof proto === 'string' ? posix.parse(proto.split(',')[0]!).name : 'service')
+    const wanted = posix.join(posix.dirname(this.#path), stem + PROTOSET)
+    const path = this.#changes.add(wanted, Buffer.from(descriptor, 'base64'))
+    return { ...without(request, 'descriptor'), proto: posix.basename(path) }
   }
 
   /** @param field names a file here: in a request, or in a part of its form. */

@@ -13,6 +13,9 @@ import { WireWriter, VARINT, BYTES } from './wire.ts'
 const MAX_FILES = 1000
 const MAX_BYTES = 32 * 1024 * 1024
 
+/** The extension of a compiled FileDescriptorSet, as `protoc --descriptor_set_out` writes it and grpcurl reads it. */
+export const PROTOSET = '.protoset'
+
 export type ReadProto = { ok: true; descriptor: string } | { ok: false; problem: Problem }
 
 /** A .proto file to be parsed. `place` distinguishes files with the same name. */
@@ -41,6 +44,7 @@ export async function readProto(
   const first = resolve(path)
   const describe = await loadDescribeProto()
   try {
+    if (first.endsWith(PROTOSET)) return { ok: true, descriptor: readFileSync(first).toString('base64') }
     const source = { place: first, name: basename(path), text: decodeText(readFileSync(first)) }
     return describe(
       [source],

@@ -96,7 +96,7 @@ export function figuresOf(
   const successes =
     counted === undefined
       ? Math.max(0, ledger.completed - ledger.failed - givenUp)
-      : steps.reduce((sum, { requests, failed }) => sum + requests - failed, 0)
+      : steps.reduce((sum, { requests, failed, retried = 0 }) => sum + requests - failed - retried, 0)
   return {
     sentence: sentenceOf(summary),
     ...(endedWithoutResponse(summary) && { noResponse: true }),

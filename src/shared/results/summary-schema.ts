@@ -355,6 +355,7 @@ const results = {
       perSecond: count.optional(),
       percentiles: z.array(number).optional(),
       requests: count,
+      retried: count.optional(),
       statusCodes: counts.optional(),
       responseTimeByStatus: z.record(text, times).optional(),
       responseTime: times,

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import iconv from 'iconv-lite'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { prepareTarget } from '../../../src/main/app/single-run/prepare-target.ts'
+import { readProto } from '../../../src/main/proto/read-proto.ts'
 import { MASK } from '../../../src/shared/task/masking.ts'
 import { serve } from '../../support/answering-server.ts'
 import { runCli } from '../../support/cli.ts'
@@ -110,6 +111,23 @@ steps:
     const request = { ...task.spec.request, message: '{"id":"1"}' }
     await save(task, { request, steps: ['a', 'b'].map((name) => ({ name, request })) })
     expect(read('t.yaml').match(/proto: api\/s\.proto|descriptor/g)).toEqual(Array(2).fill('proto: api/s.proto'))
+  })
+
+  test('writes the chosen .proto files of several gRPC steps once, beside the task', async () => {
+    const { get, save, read, files, root } = await openProject({
+      't.yaml': 'load: { rate: 1, duration: 1s }\nrequest: { url: http://127.0.0.1:9/ }\n',
+      's.proto': 'syntax = "proto3"; message M { string id = 1; } service S { rpc C (M) returns (M); }',
+    })
+    const { descriptor } = await readProto(join(root, 's.proto'))
+    const request = { url: 'grpc://127.0.0.1:9/S/C', proto: 'shop.proto, types.proto', descriptor }
+    for (const names of ['a', 'ab', 'ac', 'abc']) {
+      await save(await get('t.yaml'), { request, steps: [...names].map((name) => ({ name, request })) })
+      expect(read('t.yaml').match(/shop\.protoset|descriptor/g)).toEqual(
+        names === 'a' ? ['descriptor'] : Array(names.length).fill('shop.protoset'),
+      )
+    }
+    expect(files().filter((name) => name.endsWith('.protoset'))).toEqual(['shop.protoset'])
+    expect((await get('t.yaml')).spec.steps!.map((step) => step.request.descriptor)).toEqual(Array(3).fill(descriptor))
   })
 
   test('duplicates, deletes and restores files, and follows a renamed one', async () => {

@@ -32,6 +32,7 @@ import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import { holdsConnections } from '../../../shared/task/steps/hold.ts'
 import type { RunWaits } from '../schedule/run-time.ts'
 import type { Holds } from './holds.ts'
+import { awaitsRetry } from './retries.ts'
 import { WAITING } from './flow-instructions.ts'
 import type { FlowWaitParts, FlowWaits } from './flow-waits.ts'
 
@@ -228,6 +229,7 @@ class IterationRecorder implements IterationSink {
     tally.bytesReceived += received
     step.requests++
     if ((iteration.attempts?.retries ?? 0) > 0) tally.retries++
+    if (awaitsRetry(iteration)) step.retried++
     if (iteration.redirect !== null) this.#redirected(iteration, iteration.redirect)
     if (hasTime(failure)) {
       recordTimes(tally, stepDueAt, stepSentAt, now, iteration.stepStatus)

@@ -5,6 +5,7 @@ import { statusMeantBy } from '../../../shared/task/protocol.ts'
 import type { RetrySpec } from '../../../shared/task/task.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { numberInTurn, seededRandom } from '../request/random-values.ts'
+import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { headerValues } from '../transport/common/response-head.ts'
 import type { Iteration } from './iteration.ts'
 
@@ -33,9 +34,9 @@ export class Retries {
     iteration.attempts = { retries: 0, waitMs: null, dueAt: 0, spentMs: 0, values: new Map(), mustPrepare }
   }
 
-  /** Whether the head of a response with this status may be needed. */
-  wantsHead(status: number): boolean {
-    return this.#rule.statuses.includes(status)
+  /** Whether the head of a response with this status may be needed. A refused gRPC call has the status 200. */
+  wantsHead(status: number, { grpc }: CompiledRequest): boolean {
+    return grpc !== undefined || this.#rule.statuses.includes(status)
   }
 
   /**

@@ -62,7 +62,7 @@ export class StepResponses {
       this.#code !== null ||
       (compiled.cookies && compiled.mayContinue(iteration.step)) ||
       this.#stepOf(iteration).readsResponse ||
-      this.#stepOf(iteration).retries?.wantsHead(status) === true ||
+      this.#stepOf(iteration).retries?.wantsHead(status, this.#stepOf(iteration).request) === true ||
       (compiled.follow && isRedirect(status) && this.#stepOf(iteration).followsRedirects) ||
       sink.wantsContent(iteration, status)
     )

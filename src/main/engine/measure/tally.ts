@@ -203,6 +203,7 @@ export class LiveTally {
 export class LiveStepTally {
   requests = 0
   failed = 0
+  retried = 0
   /** The counters of this step's checks. They share their memory with the counters of the whole tally. */
   readonly checksPassed: Float64Array
   readonly checksFailed: Float64Array
@@ -217,11 +218,12 @@ export class LiveStepTally {
   }
 
   drain(): StepTally {
-    const { requests, failed } = this
-    this.requests = this.failed = 0
+    const { requests, failed, retried } = this
+    this.requests = this.failed = this.retried = 0
     return {
       requests,
       failed,
+      ...(retried > 0 && { retried }),
       ...drainResponses(this.response),
       service: drain(this.service),
       ...(this.pieces === null ? {} : { stream: this.pieces.drain() }),

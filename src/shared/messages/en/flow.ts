@@ -10,6 +10,8 @@ export const flow = {
   'amount.noPauses': '{users} without pauses. The rate depends on how fast the target responds.',
   'amount.script': '{users}. The script decides how long a visit takes, so only a run shows the visits per hour.',
   'amount.limited': '{users}. Rate limits decide how long a visit takes, so only a run shows the visits per hour.',
+  'amount.usersStay': '{users}, who can stay connected until the load ends.',
+  'amount.visitsStay': '{visits} visits per hour, whose users can stay connected until the load ends.',
   'amount.requests': '{visits} requests per hour.',
   'amount.visits': '{visits} visits per hour.',
   'amount.rate': '{visits} visits per hour, a visit takes about {time}, about {users} at a time.',

@@ -8,6 +8,8 @@ export const flow: Record<keyof typeof english, string> = {
   'amount.noPauses': '{users}，没有停顿。速率取决于被测服务的响应速度。',
   'amount.script': '{users}。访问时长由脚本决定，运行后才能得知每小时的访问次数。',
   'amount.limited': '{users}。访问时长由速率限制决定，运行后才能得知每小时的访问次数。',
+  'amount.usersStay': '{users}，可保持连接直到负载结束。',
+  'amount.visitsStay': '每小时 {visits} 次访问，其用户可保持连接直到负载结束。',
   'amount.requests': '每小时 {visits} 个请求。',
   'amount.visits': '每小时 {visits} 次访问。',
   'amount.rate': '每小时 {visits} 次访问，一次访问约 {time}，同时约有 {users}。',

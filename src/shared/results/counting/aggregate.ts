@@ -1,5 +1,5 @@
 import { sumOfLimits } from '../limit-counts.ts'
-import { mayStay } from '../../task/running/held-users.ts'
+import { mayStay } from '../../task/steps/hold.ts'
 import type { RareCounts } from '../rare-counts.ts'
 import { msg } from '../../messages/en/results.ts'
 import { bytesFromJson } from '../../base64.ts'
@@ -440,7 +440,7 @@ export class RunAggregate implements MeasuredRun {
     const shown = this.#measured.slice(0, (this.#parts?.length ?? 0) + this.#total.names.steps.length)
     return shown.map(({ name, transaction, includesPauses, within }, i) => {
       const step = this.#total.steps[i] ?? NO_STEP
-      const { requests, failed, response } = step
+      const { requests, failed, retried, response } = step
       const { times, statuses } = figuresOfStep(step)
       return {
         name,
@@ -448,6 +448,7 @@ export class RunAggregate implements MeasuredRun {
         ...(includesPauses && { includesPauses }),
         ...(within === undefined ? {} : { within }),
         requests,
+        ...(retried > 0 && { retried }),
         failed,
         ...times,
         ...(this.ended || this.#load.isSteady ? { percentiles: percentileGrid(response) } : {}),

@@ -7,6 +7,7 @@ import { readStream, StreamTotal, type ReadStream } from './stream-total.ts'
 export interface StepTotal {
   requests: number
   failed: number
+  retried: number
   readonly response: ResponseTimes
   readonly service: Histogram
   stream?: StreamTotal | undefined
@@ -14,6 +15,7 @@ export interface StepTotal {
 
 /** A step tally with decoded histograms. */
 export type ReadStep = Pick<StepTally, 'requests' | 'failed'> & {
+  retried: number
   response: Cells
   statuses: StatusCells
   service: Cells
@@ -22,9 +24,10 @@ export type ReadStep = Pick<StepTally, 'requests' | 'failed'> & {
 
 /** Throws AppError `bad-input` for a damaged histogram. */
 export function readSteps(steps: readonly StepTally[] | undefined): ReadStep[] {
-  return (steps ?? []).map(({ requests, failed, response, statusTimes, service, stream }) => ({
+  return (steps ?? []).map(({ requests, failed, retried = 0, response, statusTimes, service, stream }) => ({
     requests,
     failed,
+    retried,
     response: readCells(response),
     statuses: readStatuses(statusTimes),
     service: readCells(service),
@@ -37,10 +40,11 @@ export function readSteps(steps: readonly StepTally[] | undefined): ReadStep[] {
  * @param places indexes of the totals. Default: the order of the steps.
  */
 export function addSteps(to: StepTotal[], steps: readonly ReadStep[], places?: readonly number[]): void {
-  steps.forEach(({ requests, failed, response, statuses, service, stream }, i) => {
+  steps.forEach(({ requests, failed, retried, response, statuses, service, stream }, i) => {
     const total = stepAt(to, places?.[i] ?? i)
     total.requests += requests
     total.failed += failed
+    total.retried += retried
     total.response.mergeCells(response, statuses)
     total.service.mergeCells(service)
     if (stream !== undefined) (total.stream ??= new StreamTotal()).add(stream)
@@ -48,7 +52,7 @@ export function addSteps(to: StepTotal[], steps: readonly ReadStep[], places?: r
 }
 
 export function newStepTotal(): StepTotal {
-  return { requests: 0, failed: 0, response: new ResponseTimes('sparse'), service: new Histogram('sparse') }
+  return { requests: 0, failed: 0, retried: 0, response: new ResponseTimes('sparse'), service: new Histogram('sparse') }
 }
 
 /** Returns the total at an index, and creates it and those before it if they are missing. */
@@ -62,9 +66,10 @@ export function encodedSteps(steps: readonly StepTotal[]): Pick<Tally, 'steps'> 
   return steps.length === 0
     ? {}
     : {
-        steps: steps.map(({ requests, failed, response, service, stream }) => ({
+        steps: steps.map(({ requests, failed, retried, response, service, stream }) => ({
           requests,
           failed,
+          ...(retried > 0 && { retried }),
           response: response.encode(),
           statusTimes: response.encodeStatuses(),
           service: service.encode(),
@@ -76,7 +81,7 @@ export function encodedSteps(steps: readonly StepTotal[]): Pick<Tally, 'steps'> 
 /** Resets the totals. The histograms are reused, because creating them takes longer than filling them. */
 export function clearSteps(steps: readonly StepTotal[]): void {
   for (const step of steps) {
-    step.requests = step.failed = 0
+    step.requests = step.failed = step.retried = 0
     if (step.response.count > 0) step.response.clear()
     if (step.service.count > 0) step.service.clear()
     step.stream = undefined

@@ -234,11 +234,11 @@ function failedRequests({ requests: all, failed }: RequestCounts): MetricFigures
 }
 
 function stepFigures(
-  { requests, failed, response, service, stream }: StepTotal,
+  { requests, failed, retried, response, service, stream }: StepTotal,
   { transaction, includesPauses, maxRequests }: MeasuredPart,
   inProgress: number,
 ): StepFigures {
-  const ended = withHeld({ requests, failed }, stream).requests
+  const ended = withHeld({ requests: requests - retried, failed }, stream).requests
   // Any iteration in progress may be inside a transaction of several requests, which ends early if it fails.
   const begun = ended + (maxRequests > 1 ? inProgress : 0)
   return {

@@ -59,6 +59,7 @@ export function mergeTotals(runs: readonly Measured[], named: ReadonlySet<string
       if (isCounted) to.requests += step.requests
       if (isCounted) to.failed += step.failed
       if (place === 0) return
+      to.retried += step.retried
       to.response.merge(step.response)
       to.service.merge(step.service)
       if (step.stream !== undefined) (to.stream ??= new StreamTotal()).merge(step.stream)

@@ -164,6 +164,11 @@ export function isGrpcCheck(expression: string): boolean {
   return GRPC_RULE.subject.test(expression)
 }
 
+/** @param expression canonical. */
+export function alwaysHoldsOverHttp(expression: string): boolean {
+  return expression.startsWith('grpc-status !=')
+}
+
 /** The default check of a protocol, and a pattern for the checks that replace it. Null for TCP, which has no status. */
 function ruleOf(request: { url: string } | undefined): { subject: RegExp; expression: string } | null {
   const protocol = request === undefined ? 'http' : protocolOf(request.url)

@@ -1,23 +1,16 @@
 import { isClosed } from '../load/load.ts'
 import { workloadsIn } from '../scenarios/scenarios.ts'
-import { IN_BACKGROUND, UNTIL_END } from '../steps/hold.ts'
-import type { StepSpec, TaskSpec } from '../task.ts'
+import { IN_BACKGROUND, mayStay, UNTIL_END } from '../steps/hold.ts'
+import type { TaskSpec } from '../task.ts'
 import { meanOfVisit } from '../workload/visit-length.ts'
 
 /** What `hold` means for the users of a capacity search. */
-
-const holdsUntilEnd = ({ request }: StepSpec): boolean => request.hold === UNTIL_END
 
 export function hasHold(task: TaskSpec): boolean {
   return workloadsIn(task).some(({ spec }) => spec.steps?.some(({ request }) => request.hold !== undefined))
 }
 
-/** Whether users can reach a step with `hold: end`, after which they complete no visit. @param spec without scenarios. */
-export function mayStay({ steps = [] }: Pick<TaskSpec, 'steps'>): boolean {
-  return steps.some(holdsUntilEnd)
-}
-
-/** Whether that goes for all scenarios with users. A level then has no more requests once its users have arrived. */
+/** Whether {@link mayStay} goes for all scenarios with users. A level then has no more requests once its users have arrived. */
 export function onlyStays(task: TaskSpec): boolean {
   const withUsers = workloadsIn(task).filter(({ spec }) => isClosed(spec.load))
   return withUsers.length > 0 && withUsers.every(({ spec }) => mayStay(spec))
@@ -27,6 +20,6 @@ export function onlyStays(task: TaskSpec): boolean {
 export function connectsEachUser(spec: TaskSpec): boolean {
   if (!isClosed(spec.load)) return false
   if (spec.steps?.some(({ once, request }) => once === 'user' && request.hold === IN_BACKGROUND)) return true
-  const { sum, isGuess } = meanOfVisit(spec, (step) => Number(holdsUntilEnd(step)))
+  const { sum, isGuess } = meanOfVisit(spec, ({ request }) => Number(request.hold === UNTIL_END))
   return sum >= 1 && !isGuess
 }

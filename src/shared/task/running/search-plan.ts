@@ -11,7 +11,8 @@ import { failsOnlyAtEnd, formatThreshold, type Threshold } from '../thresholds/t
 import { userRowProblems } from '../users/row-problems.ts'
 import { visitLength, ratePeriod } from '../workload/visit-length.ts'
 import { peakOf } from '../load/scaled-load.ts'
-import { hasHold, mayStay } from './held-users.ts'
+import { mayStay } from '../steps/hold.ts'
+import { hasHold } from './held-users.ts'
 
 /** What a capacity search makes of a task: its peak load as a constant one, and the thresholds that limit a load. */
 

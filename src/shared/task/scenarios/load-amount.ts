@@ -5,6 +5,7 @@ import type { Message } from '../../messages/message.ts'
 import { enabledSpec } from './enabled-spec.ts'
 import { workloadsIn } from './scenarios.ts'
 import type { TaskSpec } from '../task.ts'
+import { mayStay } from '../steps/hold.ts'
 import { usedLimits } from '../steps/rate-limits.ts'
 import { isSingleRequest } from '../steps/steps.ts'
 import { lastPauseMs, visitLength } from '../workload/visit-length.ts'
@@ -43,6 +44,7 @@ export function loadAmount(task: TaskSpec): { lines: Message[]; notes: Message[]
 function ofUsers(spec: TaskSpec): Amount {
   const peak = mostWrittenUsers(spec.load)
   const [users, visit] = [usersText(peak), visitLength(spec)]
+  if (mayStay(spec)) return { text: msg('amount.usersStay', { users }), perSecond: null, notes: [] }
   if (usedLimits(spec).length > 0) return { text: msg('amount.limited', { users }), perSecond: null, notes: [] }
   if (visit === null || visit.ms === 0)
     return { text: msg(visit === null ? 'amount.script' : 'amount.noPauses', { users }), perSecond: null, notes: [] }
@@ -70,6 +72,7 @@ function ofRate(spec: TaskSpec): Amount {
   const { rate, userPool = Infinity } = spec.load
   const perSecond = rate ?? Math.max(...rateStages(spec.load).map(({ target }) => target))
   const [visits, visit] = [rateNumber(perSecond, 'h'), visitLength(spec)]
+  if (mayStay(spec)) return { text: msg('amount.visitsStay', { visits }), perSecond, notes: [] }
   const ms = visit === null ? 0 : visit.pausesMs - lastPauseMs(spec)
   if (visit === null || ms < 1 || usedLimits(spec).length > 0)
     return { text: msg(isSingleRequest(spec) ? 'amount.requests' : 'amount.visits', { visits }), perSecond, notes: [] }

@@ -70,14 +70,15 @@ function readCheck(value: unknown, refuse: Refuse): string | undefined {
 }
 
 function readThreshold(value: unknown, refuse: Refuse): string | undefined {
-  const text = typeof value === 'string' ? value : textOfPair(value)
+  const text = textOfThreshold(value)
   if (text === null) return refuse(msg('threshold.notText'), msg('threshold.quotedExample'))
   const parsed = parseThreshold(text)
   return parsed.ok ? formatThreshold(parsed.threshold) : refuseAs(refuse, parsed.problem)
 }
 
-/** In YAML, `- login: p95 < 300ms` without quotes is an object with one key. Null for any other value. */
-function textOfPair(value: unknown): string | null {
+/** In YAML, `- login: p95 < 300ms` without quotes is an object with one key. Null for what is neither that nor text. */
+export function textOfThreshold(value: unknown): string | null {
+  if (typeof value === 'string') return value
   const [pair, ...others] = Array.isArray(value) ? [] : Object.entries(Object(value) as Record<string, unknown>)
   if (pair === undefined || others.length > 0 || typeof pair[1] !== 'string') return null
   const [name, condition] = pair

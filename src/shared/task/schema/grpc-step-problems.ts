@@ -1,17 +1,26 @@
 import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/request.ts'
-import { isGrpcCheck } from '../expressions/check.ts'
+import { alwaysHoldsOverHttp, isGrpcCheck } from '../expressions/check.ts'
 import { callsGrpc } from '../protocol.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
 
 /** Reports what only a gRPC step can have, and what it cannot have. The fields of its request are checked elsewhere. */
 export function grpcStepProblems(spec: TaskSpec, steps: readonly StepSpec[]): Problem[] {
-  const ofSteps = steps.flatMap((step, i) => {
+  if (!steps.some(callsGrpc)) return statusChecks(spec.checks, '', (text) => !alwaysHoldsOverHttp(text))
+  return steps.flatMap((step, i) => {
     const at = `steps[${i}].`
-    return callsGrpc(step) ? callProblems(spec, step, at) : statusChecks(step.checks ?? [], at)
+    return callsGrpc(step) ? callProblems(spec, step, at) : statusChecks(step.checks, at)
   })
-  return [...(steps.some(callsGrpc) ? [] : statusChecks(spec.checks, '')), ...ofSteps]
+}
+
+/** Version 0.4 accepted these checks in a task without gRPC, and its run could pass. */
+export function grpcCheckWarnings({ steps, checks }: TaskSpec): Problem[] {
+  if (steps === undefined || steps.some(callsGrpc)) return []
+  return [
+    ...statusChecks(checks, '', alwaysHoldsOverHttp),
+    ...steps.flatMap((step, i) => statusChecks(step.checks, `steps[${i}].`)),
+  ]
 }
 
 /** The `auth` of a step is mostly that of its task, so its problems are named at the URL. */
@@ -27,8 +36,10 @@ function callProblems(spec: TaskSpec, step: StepSpec, at: string): Problem[] {
   ].filter((found) => found !== false)
 }
 
-function statusChecks(checks: readonly string[], at: string): Problem[] {
-  return checks.flatMap((text, i) =>
-    isGrpcCheck(text) ? problem(`${at}checks[${i}]`, msg('protocol.grpcStatusOnly'), msg('protocol.checkStatus')) : [],
+function statusChecks(checks: readonly string[] | undefined, at: string, fits = (_: string) => true): Problem[] {
+  return (checks ?? []).flatMap((text, i) =>
+    isGrpcCheck(text) && fits(text)
+      ? problem(`${at}checks[${i}]`, msg('protocol.grpcStatusOnly'), msg('protocol.checkStatus'))
+      : [],
   )
 }

@@ -35,6 +35,7 @@ import { scriptConflicts, scriptField, scriptPartObject, scriptRequest, withoutS
 import { withStepPrefixes } from './short-names.ts'
 import { stepTasks } from '../steps/steps.ts'
 import { withK6Names } from './k6-names.ts'
+import { parseWithMetricLimits } from './metric-limits.ts'
 import { metricProblems, withLimitedValues } from './metric-schema.ts'
 import { thresholdProblems } from './threshold-problems.ts'
 import { TASK_SCHEMA } from '../task.ts'
@@ -149,7 +150,7 @@ export function parseTaskSpec(input: unknown): ParseResult<TaskSpec> {
   if (!plain.ok) return { ok: false, problems: [plain.problem], warnings: [] }
   const { task, writtenPaths } = withCanonicalLoads(withStepPrefixes(plain.value))
   const own = withoutFirstScenario(withoutScriptRequest(task))
-  const result = parseFields(withRunServersAsSteps(own))
+  const result = parseWithMetricLimits(withRunServersAsSteps(own), parseFields)
   const asWritten = (found: Problem): Problem => ({
     ...found,
     path: writtenPaths.get(found.path) ?? pathInSingleRequest(found.path, own),

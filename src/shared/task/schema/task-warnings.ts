@@ -13,6 +13,7 @@ import { taskLoad, type LimitingData } from '../workload/task-load.ts'
 import { maskVariables } from '../masking.ts'
 import type { RequestSpec, TaskSpec } from '../task.ts'
 import { broadcastWarnings } from './socket-schema.ts'
+import { grpcCheckWarnings } from './grpc-step-problems.ts'
 import { newUserWarnings } from './code-problems.ts'
 import { variableWarnings } from './variable-warnings.ts'
 import { msg as expressionMsg } from '../../messages/en/expressions.ts'
@@ -46,6 +47,7 @@ export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Prob
     ...broadcastWarnings(spec),
     ...variableWarnings(spec),
     ...newUserWarnings(spec),
+    ...grpcCheckWarnings(spec),
   ]
 }
 

@@ -14,3 +14,8 @@ export const [UNTIL_END, IN_BACKGROUND] = ['end', 'background']
 export function holdsConnections({ steps = [] }: Pick<TaskSpec, 'steps'>): boolean {
   return steps.some(({ request }) => request.hold !== undefined || protocolOf(request.url) === 'websocket')
 }
+
+/** Whether users can reach a step with `hold: end`, after which they complete no visit. @param spec without scenarios. */
+export function mayStay({ steps = [] }: Pick<TaskSpec, 'steps'>): boolean {
+  return steps.some(({ request }) => request.hold === UNTIL_END)
+}

@@ -1,5 +1,5 @@
 import { codeOfStep, flowCode, hasStepCode } from '../code.ts'
-import { checksOf, formatCheck, isGrpcCheck } from '../expressions/check.ts'
+import { alwaysHoldsOverHttp, checksOf, formatCheck, isGrpcCheck } from '../expressions/check.ts'
 import { parseDuration, formatDuration } from '../../duration.ts'
 import type { RateUnit } from '../../format.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
@@ -74,12 +74,15 @@ export function rateUnit(spec: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>)
  */
 export function stepTasks(spec: TaskSpec): TaskSpec[] {
   const { steps, stepOrder: _, flow: __, code: ___, ...task } = spec
+  // Older nodes count such a check. The setup and the teardown are left out, as they are in the task that nodes execute.
+  const hasCalls = steps?.some((step) => callsGrpc(step) && step.once !== 'setup' && step.once !== 'teardown') === true
+  const ofHttp = spec.checks.filter((text) => !isGrpcCheck(text) || (!hasCalls && alwaysHoldsOverHttp(text)))
   return steps === undefined
     ? [spec]
     : steps.map((step, i) => ({
         ...withOwnAuth(task, step.auth),
         request: step.request,
-        checks: [...(step.checks ?? []), ...spec.checks.filter((text) => callsGrpc(step) || !isGrpcCheck(text))],
+        checks: [...(step.checks ?? []), ...(callsGrpc(step) ? spec.checks : ofHttp)],
         ...(codeOfStep(spec, i, 'after').length > 0 && { code: { after: '' } }),
         ...(step.follow === false || step.request.stream !== undefined || callsGrpc(step)
           ? { transport: { ...spec.transport, follow: false } }

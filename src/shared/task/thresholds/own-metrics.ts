@@ -11,9 +11,9 @@ import { EACH_TRANSACTION, type Threshold } from './threshold.ts'
  * `pm.metrics`. Their thresholds are those of a k6 script's metrics:
  *
  *     time     backend: p95<100ms · backend: mean<40ms
- *     trend    items: p(95)<30 · items: avg>2 · items: min>-20    (the canonical form of these also ends in `ms`)
+ *     trend    items: p95<30 · items: avg>2 · items: min>-20      (the canonical form of these also ends in `ms`)
  *     counter  orders: count>100 · orders: rate>5                 (per second)
- *     rate     cached: rate>0.95                                  (0–1)
+ *     rate     cached: rate>0.95 · cached: rate>95%
  *     gauge    stock: value>0
  */
 

@@ -79,6 +79,18 @@ describe('gRPC steps', () => {
     ])
   })
 
+  it('record a time from Server-Timing in the trailers', async () => {
+    const step = call(await grpcServer(), 'Add', {}, { extract: { db: 'timing db' }, metrics: { db: 'time' } })
+    const run = await runCode({ headers: { 'trailer-server-timing': 'app;dur=9, db;dur=12.5' }, steps: [step] })
+    expect(run.recorded).toEqual([['db', 12.5]])
+  })
+
+  it('with retry read the Retry-After of a refusal, although nothing else reads the response', async () => {
+    const step = call(await grpcServer(), 'Fail', { count: 8 }, { retry: { backoff: '1ms' } })
+    const run = await runCode({ headers: { 'trailer-retry-after': '121' }, steps: [step] })
+    expect(failures(run)).toEqual([expect.stringContaining('status 429 with a Retry-After of more than 2m')])
+  })
+
   it('run in parallel, each with its own method', async () => {
     const server = await grpcServer()
     const steps = [

@@ -36,6 +36,14 @@ test('waits for Retry-After, sends the same request, and checks only the last re
   expect(warning?.params).toEqual({ n: '2', requests: '4' })
 })
 
+test('a refused attempt is no success of its step', async () => {
+  const thresholds = ['a: succeeded > 1', 'a: errors < 30%', 'a: requests > 1']
+  const task = { load: { users: 1, iterations: 2 }, steps: [step('a', { retry: true })], thresholds }
+  const { aggregate } = await runUsers(task, inTurn({ a: Array(5).fill(after('0')) }))
+  expect(aggregate.thresholds().map(({ value }) => value)).toEqual([1, 50, 6])
+  expect(aggregate.steps()).toMatchObject([{ requests: 6, failed: 1, retried: 4 }])
+})
+
 test('each execution of a step has UUIDs of its own', async () => {
   const steps = [step('a', { retry: true }, '&key={{uuid}}')]
   const { seen } = await runUsers({ load: ONCE, steps, flow: [{ repeat: 3, do: ['a'] }] })

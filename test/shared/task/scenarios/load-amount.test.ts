@@ -11,6 +11,7 @@ const [a, b] = [
   { name: 'b', request, thinkTime: '15s' },
 ]
 const steps = [a, b]
+const held = { ...request, stream: 'sse', hold: 'end' }
 const script = { file: 'a.js', modules: { 'a.js': 'export default () => {}' } }
 
 test.each([
@@ -52,6 +53,13 @@ test.each([
     'too short to measure this rate. All users start together',
   ],
   [{ load, request }, 'req/s', 'The rate depends on how fast the target responds.'],
+  [{ load, request: held }, 'iter/s', '20 users, who can stay connected until the load ends.'],
+  [{ load, steps: [a, { request: held }] }, 'iter/h', '20 users, who can stay connected until the load ends.'],
+  [
+    { load: { ...load, rate: 1 }, steps: [a, { request: held }] },
+    'iter/s',
+    '3,600 visits per hour, whose users can stay',
+  ],
   [{ load, script }, 'iter/s', 'only a run shows'],
   [
     { steps, scenarios: { read: { load }, buy: { load, pacing: '2m' }, off: { load, disabled: true } } },

@@ -256,7 +256,7 @@ describe('a task with steps', () => {
       'steps[0].checks[0]',
       'Only a gRPC response',
     ],
-    ['a gRPC status without a gRPC step', { steps: [plain], checks: ['grpc-status != 5'] }, 'checks[0]', 'Only a gRPC'],
+    ['a gRPC status without a gRPC step', { steps: [plain], checks: ['grpc-status == 5'] }, 'checks[0]', 'Only a gRPC'],
     [
       'a field that HTTP does not support',
       { steps: [{ name: 'a', request: { url: 'http://a.test/', send: 'x' } }] },
