@@ -11,15 +11,17 @@ export type Kind = (typeof KINDS)[number]
 
 export interface Subscriber {
   headers: http.IncomingHttpHeaders
-  send(): void
+  /** @param event only for SSE. */
+  send(event?: string): void
   /** Ends the stream as a server does that has a fault. */
-  end(closeCode?: number): void
+  end(closeCode?: number, reason?: string): void
 }
 
 /** A server whose streams never end by themselves, over one kind of connection. */
 export class FeedServer {
   readonly open = new Set<Subscriber>()
   opened = 0
+  closed = 0
   /** Messages. */
   sent = 0
   /** Paths of ordinary requests. */
@@ -68,7 +70,7 @@ export class FeedServer {
     this.#add(
       response,
       request.headers,
-      () => response.write('data: news\n\n'),
+      (event = 'data: news\n\n') => response.write(event),
       () => response.end(),
     )
   }
@@ -80,7 +82,7 @@ export class FeedServer {
         socket,
         headers,
         () => socket.send('news'),
-        (code = 1011) => socket.close(code),
+        (code = 1011, reason) => socket.close(code, reason),
       ),
     )
     return server
@@ -108,16 +110,21 @@ export class FeedServer {
   ): void {
     const subscriber: Subscriber = {
       headers,
-      send: () => {
+      send: (event) => {
         this.sent++
-        send()
+        send(event)
       },
-      end: (code) => {
+      end: (...how) => {
         this.open.delete(subscriber)
-        end(code)
+        end(...how)
       },
     }
-    connection.on('error', () => {}).on('close', () => this.open.delete(subscriber))
+    connection
+      .on('error', () => {})
+      .on('close', () => {
+        this.open.delete(subscriber)
+        this.closed++
+      })
     this.open.add(subscriber)
     this.opened++
     this.onOpen(subscriber)

@@ -3,7 +3,8 @@ const NAMES = ['started', 'completed', 'failed', 'unanswered', 'cancelled'] as c
 /**
  * Iterations that began in the warm-up and had a request after it. They count as started with that request, and as
  * failed only for what happened from then on. They are kept apart from the iterations that the load plans after the
- * warm-up, whose number is checked.
+ * warm-up, whose number is checked. A connection that is lost between two iterations of its user counts as a failed one
+ * here too.
  */
 export type CarriedOver = Record<(typeof NAMES)[number], number>
 

@@ -1,6 +1,7 @@
 import type { Failure } from '../transport/common/failure.ts'
-import type { Holder } from '../transport/common/holder.ts'
+import type { Holder, OpenConnection } from '../transport/common/holder.ts'
 import type { HoldPlan } from './hold-plans.ts'
+import type { Iteration } from './iteration.ts'
 import type { VirtualUser } from './virtual-user.ts'
 
 /** Is told what happens to the held connections of a thread. */
@@ -18,13 +19,20 @@ export class HeldConnection implements Holder {
   readonly user: VirtualUser
   /** The step that has opened it. */
   readonly step: number
+  /** A step sends on it, or waits for its reply. */
+  isInUse = true
+  /** The iteration, or the parallel step, that has last waited on it. */
+  waiter: Iteration | null = null
+  /** See `Iteration`. The user may have other ones by the time of a loss. */
+  sentSecrets: Iteration['sentSecrets'] | null = null
   readonly #owner: HeldOwner
   /** Null before it is open, and afterwards. */
-  #connection: { close(): void } | null = null
+  #connection: OpenConnection | null = null
   #hasMessage = false
   #messageAt = performance.now()
   #silence: HoldPlan['silence'] = null
   #watchedSince = 0
+  #longestMs = 0
   #wasSilent = false
 
   constructor(owner: HeldOwner, user: VirtualUser, step: number) {
@@ -33,13 +41,14 @@ export class HeldConnection implements Holder {
     this.step = step
   }
 
-  opened(connection: { close(): void }): void {
+  opened(connection: OpenConnection): void {
     this.#connection = connection
     this.#owner.opened(this)
   }
 
   message(now: number): void {
     this.#owner.message(this, !this.#hasMessage, now - this.#messageAt, now)
+    this.#longestMs = Math.max(this.#longestMs, now - this.#messageAt)
     this.#hasMessage = true
     this.#messageAt = now
   }
@@ -63,6 +72,11 @@ export class HeldConnection implements Holder {
     this.#owner.ended(this, loss, false)
   }
 
+  /** The time since the last message, if it is longer than any wait for a message so far. */
+  unusualSilenceMs(now: number): number | null {
+    return this.#hasMessage && now - this.#messageAt > this.#longestMs ? now - this.#messageAt : null
+  }
+
   /** A step that is repeated does not begin the time again. */
   watch(silence: NonNullable<HoldPlan['silence']>, now: number): void {
     if (this.#silence === null) this.#watchedSince = now
@@ -73,7 +87,10 @@ export class HeldConnection implements Holder {
   checkSilence(now: number): void {
     const silence = this.#silence
     const isSilent = silence !== null && now - Math.max(this.#messageAt, this.#watchedSince) > silence.ms
-    if (isSilent && this.#wasSilent) this.close(silence.failure)
+    if (isSilent && this.#wasSilent) {
+      this.#connection?.lose?.(silence.failure)
+      this.close(silence.failure)
+    }
     this.#wasSilent = isSilent
   }
 }

@@ -38,6 +38,12 @@ export class RecordedHolds implements HeldCounter {
     ;(tally.steps[step]!.pieces ??= new StreamTotal()).recordPiece(isFirst, ms)
   }
 
+  silence(step: number, ms: number, now: number): void {
+    const tally = this.#recorder.tallyFor(now)
+    if (this.#isOfRun[step]!) tally.pieces!.recordGap(ms)
+    ;(tally.steps[step]!.pieces ??= new StreamTotal()).recordGap(ms)
+  }
+
   received(bytes: number, now: number): void {
     this.#recorder.tallyFor(now).bytesReceived += bytes
   }

@@ -1,7 +1,7 @@
 import { parseDuration } from '../../../shared/duration.ts'
 import { msg } from '../../../shared/messages/en/holds.ts'
 import { IN_BACKGROUND, UNTIL_END } from '../../../shared/task/steps/hold.ts'
-import { socketUses } from '../../../shared/task/steps/socket-steps.ts'
+import { isListenedTo, socketUses } from '../../../shared/task/steps/socket-steps.ts'
 import { parseThinkTime } from '../../../shared/task/steps/steps.ts'
 import type { StepSpec } from '../../../shared/task/task.ts'
 import { seededRandom } from '../request/random-values.ts'
@@ -15,6 +15,8 @@ export interface HoldPlan {
   hasHold: boolean
   /** No other step uses the connection. */
   isAlone: boolean
+  /** The task only makes sense if it stays open, see `isListenedTo`. */
+  isListenedTo: boolean
   /** It outlasts the iteration. */
   lasts: boolean
   /** How long the user waits in iteration `n`, ms; Infinity: until the load ends. Null if it goes on at once. */
@@ -37,6 +39,7 @@ export function holdPlans(specs: readonly StepSpec[], seed: number): (HoldPlan |
       isSocket: socket !== undefined,
       hasHold: hold !== undefined,
       isAlone,
+      isListenedTo: isListenedTo(specs, sockets, opener),
       lasts: specs[opener]!.once === 'user',
       waitMs,
       closesAfterWait: isAlone || close === true,

@@ -7,9 +7,10 @@ import type { UserPool } from '../schedule/user-pool.ts'
 import type { RunTime } from '../schedule/run-time.ts'
 import type { Failure } from '../transport/common/failure.ts'
 import type { CompiledStep } from './compile-steps.ts'
+import type { FlowProgram } from './flow-program.ts'
 import { HeldConnection, type HeldOwner } from './held-connection.ts'
 import { holdPlans, type HoldPlan } from './hold-plans.ts'
-import { endsIteration, Iteration, type IterationSink, type StepFailure } from './iteration.ts'
+import { endsIteration, Iteration, type IterationSink } from './iteration.ts'
 import type { VirtualUser } from './virtual-user.ts'
 
 /** Counts what happens on held connections, for the step that has opened them. */
@@ -18,6 +19,8 @@ export interface HeldCounter {
   opened(step: number, counts: readonly number[], now: number): void
   lost(step: number, now: number): void
   message(step: number, isFirst: boolean, ms: number, now: number): void
+  /** A connection has ended in a silence. Otherwise a feed that stops for good would pass every limit on its gaps. */
+  silence(step: number, ms: number, now: number): void
   received(bytes: number, now: number): void
 }
 
@@ -102,21 +105,31 @@ export class Holds implements HeldOwner {
     return new HeldConnection(this, user, this.#plans[step]!.opener)
   }
 
+  /** Whether the next step would only open a connection to close it at once. In a loop, that would flood the server. */
+  isTooLate({ user, step, whole }: Iteration, program: FlowProgram | undefined): boolean {
+    if (whole !== null || !(this.#isOver || this.#removed.has(user))) return false
+    const steps = program?.groups[step - this.#parts.steps.length] ?? [step]
+    return steps.some((one) => this.#plans[one]?.waitMs != null)
+  }
+
   /** A new login replaces all that the last one has opened, and a step replaces its own stream. */
   beforeStep({ user, step }: Iteration): void {
     if (step === this.#firstOfLogin) this.#closeOf(user, ({ lasts }) => lasts)
     else this.#closeOf(user, ({ opener, isSocket }) => opener === step && !isSocket)
+    for (const held of heldBy(user)) held.isInUse ||= held.step === step
   }
 
   /** Called after a step that lets its iteration go on. Returns whether the user waits; `then` is called afterwards. */
   afterStep(iteration: Iteration, now: number, then: (now: number) => void): boolean {
     const plan = this.#plans[iteration.step]
     if (plan === undefined) return false
-    const held = iteration.user.held.find(({ step }) => step === plan.opener) as HeldConnection | undefined
+    const held = heldBy(iteration.user).find(({ step }) => step === plan.opener)
     if (held === undefined) {
       ;(iteration.whole ?? iteration).lacksConnection ||= plan.hasHold
       return false
     }
+    held.isInUse = false
+    if (iteration.sentSecrets.length > 0) held.sentSecrets ??= [...iteration.sentSecrets]
     if (plan.silence !== null) {
       held.watch(plan.silence, now)
       this.#watched.add(held)
@@ -125,9 +138,9 @@ export class Holds implements HeldOwner {
     const isOver =
       this.#isOver || this.#removed.has(iteration.user) || (iteration.whole ?? iteration).lossStops !== false
     const waitMs = isOver ? 0 : Math.min(plan.waitMs(iteration.seedNumber), this.#parts.longestWaitMs ?? Infinity)
+    held.waiter = iteration
     this.#wait(iteration, 'step', waitMs, (endedAt) => {
       if (plan.closesAfterWait) held.close()
-      this.#parts.sink.heldUntil?.(iteration, endedAt)
       then(endedAt)
     })
     return true
@@ -141,14 +154,13 @@ export class Holds implements HeldOwner {
     const { user } = iteration
     const untilAt = this.#parts.timers.now() + pauseMs
     const rest = (now: number): boolean => {
-      const isLast = this.#startsNoMore || this.#isOver || this.#lane.users.hasNoneLeft(user)
       this.#closeOf(user, ({ lasts }) => !lasts)
-      if (user.held.length === 0 || untilAt <= now || isLast || iteration.failed) return false
+      if (untilAt <= now || iteration.failed || !this.#lingers(user, 'rest')) return false
       this.#wait(iteration, 'rest', untilAt - now, then)
       return true
     }
-    if (pauseMs === 0 || this.#isOver || user.held.length === 0) return false
-    if (thinkMs === 0 || user.held.every(({ step }) => this.#plans[step]!.lasts)) return rest(untilAt - pauseMs)
+    if (pauseMs === 0) return false
+    if (thinkMs === 0 || !this.#lingers(user, 'pause')) return rest(untilAt - pauseMs)
     this.#wait(iteration, 'pause', thinkMs, (now) => (rest(now) ? undefined : then(now)))
     return true
   }
@@ -162,9 +174,10 @@ export class Holds implements HeldOwner {
     return true
   }
 
-  /** The shortest pause after an iteration, ms. */
-  reconnectMs({ failed, lacksConnection }: Iteration): number {
-    return this.#hasHold && (failed || lacksConnection) ? RECONNECT_MS : 0
+  /** The pause after an iteration, ms. @param leftMs of the one that the task has. */
+  pauseAfter({ user, failed, lacksConnection }: Iteration, leftMs: number): number {
+    if (this.#removed.has(user)) return 0
+    return Math.max(leftMs, this.#hasHold && (failed || lacksConnection) ? RECONNECT_MS : 0)
   }
 
   iterationEnded({ user }: Iteration): void {
@@ -182,12 +195,12 @@ export class Holds implements HeldOwner {
     this.#isOver = now - time.startedAt >= (isTimed ? time.endMs : time.stopMs)
     this.#startsNoMore = time.startsNoMore
     if (this.#isOver) {
-      // Later steps still need a WebSocket that they share.
-      if (!wasOver) for (const held of this.#open) if (this.#plans[held.step]!.isAlone) held.close()
+      if (!wasOver) for (const held of this.#open) if (this.#endsWithLoad(held)) held.close()
       return this.#endWaits(() => true, now)
     }
-    if (this.#startsNoMore && !startedNoMore) this.#endWaits((_, { kind }) => kind === 'rest', now)
-    if (isTimed && this.#waitingSteps > 0) this.#removeSurplus(now, time)
+    if (this.#startsNoMore && !startedNoMore)
+      this.#endWaits(({ user }, { kind }) => kind !== 'step' && !this.#lingers(user, kind), now)
+    if (isTimed && this.#hasHold && this.#waits.size > 0) this.#removeSurplus(now, time)
   }
 
   tick(now: number): void {
@@ -228,34 +241,49 @@ export class Holds implements HeldOwner {
     user.held = user.held.filter((other) => other !== held)
     user.detach(this.#plans[step])
     this.openCounts[step]!--
+    const silenceMs = this.#plans[step]!.isListenedTo ? held.unusualSilenceMs(now) : null
+    if (silenceMs !== null) this.#parts.counter?.silence(step, silenceMs, now)
     const current = this.#parts.iterations[user.slot]
     const iteration = current?.user === user && current.isActive ? current : null
     // A server may well end the connections of a user who logs out.
     if (loss === null || (iteration?.isLeaving === true && !isReported)) return
     this.#parts.counter?.lost(step, now)
-    user.mustPrepare ||= this.#plans[step]!.lasts
     if (!isReported) this.#fail(held, iteration, loss, now)
+    user.mustPrepare ||= this.#plans[step]!.lasts
   }
 
-  /** @param iteration null if the user is between two. The next one fails then. */
-  #fail({ user, step }: HeldConnection, iteration: Iteration | null, { kind, message }: Failure, now: number): void {
+  /** @param iteration null if the user is between two. */
+  #fail(held: HeldConnection, iteration: Iteration | null, { kind, message }: Failure, now: number): void {
+    const { user, step } = held
     const { stopsIteration, failsIteration } = this.#parts.steps[step]!
-    const failure: StepFailure = {
-      kind,
-      status: 0,
-      message: msg('hold.lost', { reason: message }),
-      hasNoResponse: true,
-    }
-    this.#parts.sink.lost?.(Iteration.ofLoss(user, iteration, step, failure, now), now)
-    if (iteration === null) return void (user.hasLoss ||= failsIteration)
+    const failure = { kind, status: 0, message: msg('hold.lost', { reason: message }), hasNoResponse: true }
+    const loss = Iteration.ofLoss(user, iteration, step, failure, now)
+    loss.sentSecrets.push(...(held.sentSecrets ?? []))
+    // A user who has to log in again has had its failure.
+    this.#parts.sink.lost?.(loss, now, iteration === null && failsIteration && !user.mustPrepare)
+    if (iteration === null) return
     if (failsIteration) iteration.failByLoss(now)
     iteration.lacksConnection = true
     iteration.lossStops ||= endsIteration(failure, stopsIteration)
-    for (const waiting of iteration.parallel === null ? [iteration] : this.#parts.iterations) {
+    for (const waiting of new Set([iteration, ...[held, ...heldBy(user)].flatMap(({ waiter }) => waiter ?? [])])) {
       const wait = waiting.user === user ? this.#waits.get(waiting) : undefined
       const isNeeded = wait?.kind !== 'step' || this.#plans[waiting.step]!.opener !== step
       if (wait !== undefined && (iteration.lossStops !== false || !isNeeded)) this.#endSoon(waiting, wait)
     }
+  }
+
+  /** The last pause of a user is left out, unless it is how the task listens. */
+  #lingers(user: VirtualUser, kind: 'pause' | 'rest'): boolean {
+    if (this.#isOver || this.#removed.has(user)) return false
+    const isLast = this.#startsNoMore || this.#lane.users.hasNoneLeft(user)
+    if (kind === 'rest') return !isLast && user.held.length > 0
+    return user.held.some(({ step }) => !this.#plans[step]!.lasts && (!isLast || this.#plans[step]!.isListenedTo))
+  }
+
+  /** Iterations in progress are completed, so their steps keep the WebSockets that they need. */
+  #endsWithLoad({ step, isInUse }: HeldConnection): boolean {
+    const { isSocket, isAlone, hasHold } = this.#plans[step]!
+    return !isSocket || (isAlone && hasHold && !isInUse)
   }
 
   #removeSurplus(now: number, time: RunTime): void {
@@ -266,8 +294,8 @@ export class Holds implements HeldOwner {
     if (users.hasMoved) for (const { user } of this.#waits.keys()) if (mustLeave(user)) this.#removed.add(user)
     let surplus = this.#lane.busyUsers() - this.#removed.size - time.activeUsers(now)
     if (surplus <= 0 && this.#removed.size === 0) return
-    for (const [{ user }, { kind }] of this.#waits)
-      if (surplus > 0 && kind === 'step' && !this.#removed.has(user)) {
+    for (const { user } of this.#waits.keys())
+      if (surplus > 0 && !this.#removed.has(user)) {
         this.#removed.add(user)
         surplus--
       }
@@ -276,7 +304,7 @@ export class Holds implements HeldOwner {
 
   #wait(iteration: Iteration, kind: Wait['kind'], ms: number, then: Wait['then']): void {
     const { timers } = this.#parts
-    const timer = ms === Infinity ? null : timers.set(() => this.#remove(iteration)!.then(timers.now()), ms)
+    const timer = ms === Infinity ? null : timers.set(() => this.#end(iteration, timers.now()), ms)
     this.#waits.set(iteration, { kind, timer, then })
     if (kind === 'step') this.#waitingSteps++
   }
@@ -288,7 +316,13 @@ export class Holds implements HeldOwner {
   }
 
   #endWaits(mustEnd: (iteration: Iteration, wait: Wait) => boolean, now: number): void {
-    for (const [iteration, wait] of [...this.#waits]) if (mustEnd(iteration, wait)) this.#remove(iteration)?.then(now)
+    for (const [iteration, wait] of [...this.#waits]) if (mustEnd(iteration, wait)) this.#end(iteration, now)
+  }
+
+  #end(iteration: Iteration, now: number): void {
+    const wait = this.#remove(iteration)
+    if (wait !== undefined) this.#parts.sink.heldUntil?.(iteration, now)
+    wait?.then(now)
   }
 
   #remove(iteration: Iteration): Wait | undefined {
@@ -303,4 +337,8 @@ export class Holds implements HeldOwner {
   #closeOf(user: VirtualUser, isMeant: (plan: HoldPlan) => boolean): void {
     for (const held of user.held) if (isMeant(this.#plans[held.step]!)) held.close()
   }
+}
+
+function heldBy({ held }: VirtualUser): readonly HeldConnection[] {
+  return held as readonly HeldConnection[]
 }

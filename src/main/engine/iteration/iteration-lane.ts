@@ -446,6 +446,7 @@ export class IterationLane implements Lane {
   #startNext(iteration: Iteration, dueAt: number, now: number): void {
     if (this.#mustStop(iteration, now)) this.#cancelOrDrop(iteration)
     else if (iteration.lossStops !== false) this.#stopForLoss(iteration, now)
+    else if (this.holds?.isTooLate(iteration, this.#parts.compiled.program) === true) this.#endEarly(iteration, now)
     else if (this.#isCutOff && !iteration.isLeaving) this.#giveUp(iteration)
     // Pauses end early when users leave, but a server has asked for this one.
     else if (dueAt < (iteration.attempts?.dueAt ?? 0)) this.#thinking.add(iteration.slot, iteration.attempts!.dueAt)
@@ -456,6 +457,12 @@ export class IterationLane implements Lane {
   #stopForLoss(iteration: Iteration, now: number): void {
     const thinkMs = this.#parts.compiled.steps[iteration.step]?.thinkMs(iteration.seedNumber) ?? 0
     this.#continue(iteration, thinkMs, iteration.lossStops, now)
+  }
+
+  /** The iteration counts with what it has done, but without the transactions that it has not finished. */
+  #endEarly(iteration: Iteration, now: number): void {
+    iteration.step = WAITING
+    this.#end(iteration, now, 0)
   }
 
   #cutOff(now: number): void {
@@ -474,9 +481,8 @@ export class IterationLane implements Lane {
       return this.#afterStep(iteration, 0, true, now)
     }
     if (iteration.failed || (sentAt > 0 && this.#parts.waits!.endsByTime)) {
-      iteration.step = WAITING
       this.#parts.waits!.countCutShort(iteration)
-      return this.#end(iteration, now, 0)
+      return this.#endEarly(iteration, now)
     }
     iteration.isUnderway = true
     this.#cancelOrDrop(iteration)
@@ -619,9 +625,8 @@ export class IterationLane implements Lane {
   /** Ends the iteration of a user who may hold connections during its last pause. */
   #linger(holds: Holds, iteration: Iteration, endedAt: number, pauses: Pauses, stops: Stop): void {
     const finish = (now: number): void => {
-      const how = stops || iteration.lossStops
-      const leastMs = how === 'at-once' ? 0 : holds.reconnectMs(iteration)
-      this.#finish(iteration, endedAt, now, Math.max(leastMs, endedAt + pauses.pauseMs - now), how)
+      const pauseMs = holds.pauseAfter(iteration, endedAt + pauses.pauseMs - now)
+      this.#finish(iteration, endedAt, now, pauseMs, stops || iteration.lossStops)
     }
     if (stops === false && holds.linger(iteration, pauses, finish)) this.#parts.sink.idle(endedAt)
     else finish(endedAt)

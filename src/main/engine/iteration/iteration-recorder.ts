@@ -244,8 +244,10 @@ class IterationRecorder implements IterationSink {
     if (failure.hasNoResponse) this.#sample(iteration, failure, now, now - stepDueAt, null, null)
   }
 
-  lost(loss: Iteration, now: number): void {
+  lost(loss: Iteration, now: number, countsAsIteration: boolean): void {
     const failure = loss.failure!
+    if (countsAsIteration)
+      for (const what of ['started', 'completed', 'failed'] as const) this.#recorder.tallyFor(now).carriedOver[what]++
     if (loss.whole !== null) this.heldUntil(loss, now)
     this.#tallyFor(loss).failed++
     this.#recorder.tallyFor(now).errors.count(failure.kind, 0, this.#messageOf(loss, failure))
@@ -394,7 +396,9 @@ class IterationRecorder implements IterationSink {
   #messageOf(iteration: Iteration, failure: StepFailure): Text {
     if (this.messageOfCode !== null) return this.messageOfCode(iteration, failure)
     const [{ step }, { message }] = [iteration, failure]
-    const problem = this.#steps[step]!.request.grpc ? withoutSecrets(message, this.secretsOf(iteration)) : message
+    const { grpc, message: overSocket } = this.#steps[step]!.request
+    // These servers give reasons in their own words.
+    const problem = (grpc ?? overSocket) ? withoutSecrets(message, this.secretsOf(iteration)) : message
     const last = this.#lastMessages[step]!
     if (last.problem !== problem) {
       last.problem = problem

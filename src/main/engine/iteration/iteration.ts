@@ -242,8 +242,6 @@ export class Iteration {
     this.#reset(user, n, dueAt)
     user.lastIteration = n
     user.beginIteration()
-    if (user.hasLoss) this.failByLoss(dueAt)
-    user.hasLoss = false
   }
 
   /** Stands for the step that has opened a lost connection, while the iteration of its user may be at another one. */
@@ -415,8 +413,11 @@ export interface IterationSink {
    * there was no response.
    */
   stepEnded(iteration: Iteration, now: number): void
-  /** A held connection is lost. @param loss see `Iteration.ofLoss`. */
-  lost?(loss: Iteration, now: number): void
+  /**
+   * A held connection is lost.
+   * @param loss see `Iteration.ofLoss`. @param countsAsIteration its user is between two, so none fails for it.
+   */
+  lost?(loss: Iteration, now: number, countsAsIteration: boolean): void
   /** The step has waited on its connection until now. */
   heldUntil?(iteration: Iteration, now: number): void
   /** The last step of the iteration has ended. */

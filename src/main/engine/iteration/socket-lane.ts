@@ -190,7 +190,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     const request = this.#parts.requests.openingFor(iteration.slot, opener)
     if (isUsable && request.path === known.request.path) return known
     known?.close()
-    const socket = new UserSocket(request, kind.keepsMessages, this)
+    const socket = new UserSocket(request, kind, this)
     iteration.user.attach(kind, socket)
     this.#connect(socket, iteration)
     return socket
@@ -234,7 +234,6 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
       frame: frameOf(plan, message),
       accepts: replyTest(plan, message),
       closes: plan.closes,
-      mayBeLast: plan.mayBeLast,
     }
   }
 

@@ -1,6 +1,11 @@
 import type { StepSpec } from '../../../shared/task/task.ts'
-import { IN_BACKGROUND } from '../../../shared/task/steps/hold.ts'
-import { expectationOf, sendsMessage, socketUses, type SocketUse } from '../../../shared/task/steps/socket-steps.ts'
+import {
+  expectationOf,
+  isListenedTo,
+  sendsMessage,
+  socketUses,
+  type SocketUse,
+} from '../../../shared/task/steps/socket-steps.ts'
 import type { CompiledMessage } from '../transport/common/compiled-request.ts'
 import { NOTHING } from '../transport/common/message-socket.ts'
 import { isFound, soughtIn, type Sought } from '../transport/common/sought.ts'
@@ -13,6 +18,8 @@ import type { CompiledStep } from './compile-steps.ts'
 export interface SocketKind {
   /** It is opened by a `once: user` step, and lasts over iterations. */
   lasts: boolean
+  /** The server may close it in an orderly way. That fails only a later step that uses it. */
+  mayEnd: boolean
   /** A step waits for a message without sending one. */
   keepsMessages: boolean
 }
@@ -26,8 +33,6 @@ export interface SocketPlan extends SocketUse {
   /** The step replaces a WebSocket that is still open. */
   opensAnew: boolean
   closes: boolean
-  /** See `Exchange`. */
-  mayBeLast: boolean
   wantsAck: boolean
   event: string | undefined
 }
@@ -37,11 +42,14 @@ export function socketPlans(specs: readonly StepSpec[], steps: readonly Compiled
   const plans = new Map<number, SocketPlan>()
   const uses = socketUses(specs)
   for (const use of uses) {
-    const isHeld = uses.some(({ opener, step }) => opener === use.opener && specs[step]!.request.hold !== undefined)
     const { request, once } = specs[use.step]!
     const message = steps[use.step]!.request.message!
     const { socketIo }: SocketRequest = steps[use.joiner]!.request
-    const kind = plans.get(use.opener)?.kind ?? { lasts: once === 'user', keepsMessages: false }
+    const kind = plans.get(use.opener)?.kind ?? {
+      lasts: once === 'user',
+      mayEnd: once !== 'user' && !isListenedTo(specs, uses, use.opener),
+      keepsMessages: false,
+    }
     const waits = expectationOf(request) !== 'none'
     kind.keepsMessages ||= waits && !sendsMessage(request)
     plans.set(use.step, {
@@ -51,8 +59,7 @@ export function socketPlans(specs: readonly StepSpec[], steps: readonly Compiled
       socketIo,
       soughtFor: soughtIn(message),
       opensAnew: use.step === use.opener && (kind.lasts || (!waits && !sendsMessage(request))),
-      closes: request.close === true && (request.hold ?? IN_BACKGROUND) === IN_BACKGROUND,
-      mayBeLast: !kind.lasts && !isHeld && (waits || sendsMessage(request)),
+      closes: request.close === true && request.hold === undefined,
       wantsAck: request.socketio?.ack === true,
       event: request.socketio?.on,
     })

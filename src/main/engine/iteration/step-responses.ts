@@ -62,6 +62,7 @@ export class StepResponses {
       this.#code !== null ||
       (compiled.cookies && compiled.mayContinue(iteration.step)) ||
       this.#stepOf(iteration).readsResponse ||
+      this.#stepOf(iteration).request.stream?.isHeld === true ||
       this.#stepOf(iteration).retries?.wantsHead(status, this.#stepOf(iteration).request) === true ||
       (compiled.follow && isRedirect(status) && this.#stepOf(iteration).followsRedirects) ||
       sink.wantsContent(iteration, status)
@@ -116,9 +117,8 @@ export class StepResponses {
     const wrong = sink.judge(iteration, exchange)
     const missing = this.#extract(iteration, exchange)
     const unfit = sink.metrics?.ofStep(iteration, this.#stepOf(iteration).extracts) ?? null
-    // The default check accepts a redirect, such as one to the login page.
-    const isNotOpened = status >= 300 && status < 400 && this.#stepOf(iteration).request.stream?.isHeld === true
-    const message = isNotOpened ? msg('hold.redirected', { status }) : (missing ?? unfit)
+    const isHeld = this.#stepOf(iteration).request.stream?.isHeld === true
+    const message = (isHeld ? unfitToHold(exchange) : null) ?? missing ?? unfit
     const failure = wrong ?? (message === null ? null : { status: 0, message })
     if (failure !== null)
       iteration.failure = { kind: 'check', ...failure, hasNoResponse: false, lacksValue: missing !== null }
@@ -186,6 +186,13 @@ export class StepResponses {
   #stepOf({ step }: Iteration): CompiledStep {
     return this.#parts.compiled.steps[step]!
   }
+}
+
+/** The default check accepts a redirect, such as one to the login page. The events of a compressed stream go unnoticed. */
+function unfitToHold({ status, head }: Exchange): Text | null {
+  if (status >= 300) return status < 400 ? msg('hold.redirected', { status }) : null
+  const encoding = headerValues(head?.toString('latin1') ?? '', 'content-encoding').find((one) => one !== 'identity')
+  return encoding === undefined ? null : msg('hold.compressed', { encoding: encoding.slice(0, 20) })
 }
 
 /** Records what lanes measure of streams, for the step that reads them. */

@@ -65,8 +65,6 @@ export class VirtualUser {
   slot = -1
   /** Its open streams and WebSockets. The list is replaced, and never changed. */
   held: readonly Held[] = NONE_HELD
-  /** It has lost one between two iterations, so the next one fails. */
-  hasLoss = false
   /** With `relogin`: when the last login or refresh began, `performance.now()` ms. */
   loggedInAt = 0
   /** With `pacing`: when the next iteration should begin. */

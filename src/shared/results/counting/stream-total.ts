@@ -50,7 +50,11 @@ export class StreamTotal {
   recordPiece(first: boolean, ms: number): void {
     this.chunks++
     if (first) this.firstChunk.record(thousandths(ms))
-    else this.gap.record(thousandths(ms))
+    else this.recordGap(ms)
+  }
+
+  recordGap(ms: number): void {
+    this.gap.record(thousandths(ms))
   }
 
   recordAnswer({ firstTextMs, tokens, tokensPerSecond }: ModelAnswer): void {

@@ -1,6 +1,7 @@
 import { hasStepCode } from '../../task/code.ts'
 import { habitsIn } from '../../task/code/habits.ts'
 import type { TaskSpec } from '../../task/task.ts'
+import { isLoss } from './error-causes.ts'
 import type { MeasuredRun } from './measured-run.ts'
 
 type Counted = Pick<MeasuredRun, 'sent' | 'statusCodes' | 'ledger' | 'errors' | 'isScript' | 'steps'>
@@ -18,6 +19,7 @@ export function hasFailedUnsent(spec: TaskSpec, run: Counted): boolean {
   const mayOnlyTest = run.isScript || hasOnlyCode(spec)
   const failures = run
     .errors()
+    .filter((error) => !isLoss(error))
     .reduce((sum, { kind, count }) => (mayOnlyTest && kind === 'check' ? sum : sum + count), 0)
   // A step with `onFailure: continue` does not fail its iteration.
   const hasAllFailed = failed === completed || (failed === 0 && run.sent().emptyIterations === undefined)

@@ -300,7 +300,7 @@ function evidenceOf(
     // An open connection has got its response, even if that was before the measured time.
     responses: hasFailedUnsent
       ? 0
-      : Math.max(answersOf(totals, errors, aggregate.statusCodes()), totals.held?.open ?? 0),
+      : Math.max(answersOf(totals, errors, aggregate.statusCodes()), totals.held?.mostOpen ?? totals.held?.open ?? 0),
     hasFailedUnsent,
     health: aggregate.health().map((range) => ({ ...range, node: nameOf(nodes, range.node) })),
     fromMs: aggregate.load.warmupMs,

@@ -1,3 +1,4 @@
+import { parseDuration } from '../../duration.ts'
 import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/holds.ts'
 import { show } from '../../suggest.ts'
@@ -6,6 +7,8 @@ import { parseExtraction } from '../expressions/extraction.ts'
 import { isClosed } from '../load/load.ts'
 import { protocolOf } from '../protocol.ts'
 import { IN_BACKGROUND, UNTIL_END } from '../steps/hold.ts'
+import { stepsIn } from '../steps/flow.ts'
+import { socketUses } from '../steps/socket-steps.ts'
 import { formatThinkTime, parseThinkTime } from '../steps/steps.ts'
 import { endsByTime } from '../steps/with-others.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
@@ -57,7 +60,7 @@ function problemsOfStep(spec: TaskSpec, step: StepSpec, at: string): Problem[] {
   const path = `${at}.request.hold`
   if (protocol === 'tcp' || (protocol === 'http' && request.stream === undefined))
     return [problem(path, msg('hold.noStream'), msg('hold.addStream'))]
-  const readsBody = request.expect === undefined && protocol !== 'websocket' ? readerOfBody(step) : undefined
+  const readsBody = request.expect === undefined && protocol !== 'websocket' ? readerOfBody(step, spec) : undefined
   return [
     request.expect === 'end' && problem(`${at}.request.expect`, msg('hold.expectsEnd'), msg('hint.remove')),
     hold === UNTIL_END && !endsByTime(spec) && problem(path, msg('hold.noDuration'), msg('hold.addDuration')),
@@ -67,6 +70,13 @@ function problemsOfStep(spec: TaskSpec, step: StepSpec, at: string): Problem[] {
     hold === IN_BACKGROUND &&
       endsIteration(spec, step) &&
       problem(path, msg('hold.nothingFollows'), msg('hold.useTime')),
+    hold === IN_BACKGROUND &&
+      request.close === true &&
+      problem(`${at}.request.close`, msg('hold.closed'), msg('hint.remove')),
+    hold === UNTIL_END &&
+      stepsAfter(spec, step).some((later) => (later.request.hold ?? IN_BACKGROUND) !== IN_BACKGROUND) &&
+      problem(path, msg('hold.neverReached'), msg('hold.useBackground')),
+    silenceProblem(spec, step, `${at}.request.maxSilence`),
     readsBody !== undefined &&
       problem(
         path,
@@ -74,6 +84,34 @@ function problemsOfStep(spec: TaskSpec, step: StepSpec, at: string): Problem[] {
         msg('hold.expectMessage', { expect: request.stream === 'chunks' ? 'chunks 1' : 'events 1' }),
       ),
   ].filter((found) => found !== false)
+}
+
+function silenceProblem({ steps = [] }: TaskSpec, step: StepSpec, path: string): Problem | false {
+  const { hold = '', maxSilence } = step.request
+  if (maxSilence === undefined) return false
+  const uses = socketUses(steps)
+  const opener = uses.find((use) => steps[use.step] === step)?.opener
+  const onSocket = uses.filter((use) => use.opener === opener)
+  if (new Set(onSocket.map(({ joiner }) => steps[joiner]!.request.socketio?.namespace ?? '/')).size > 1)
+    return problem(path, msg('hold.namespaces'), msg('hold.ownSocket'))
+  const isTooLong = onSocket.length < 2 && (parseThinkTime(hold)?.maxMs ?? Infinity) <= parseDuration(maxSilence)!
+  return isTooLong && problem(path, msg('hold.silenceTooLong', { hold }), msg('hint.shorten'))
+}
+
+/** Warns of steps that a user would only reach after the load. */
+export function holdWarnings(spec: TaskSpec): Problem[] {
+  return (spec.steps ?? []).flatMap((step, i) => {
+    const [later] = step.request.hold === UNTIL_END ? stepsAfter(spec, step) : []
+    if (later === undefined) return []
+    return problem(`steps[${i}].request.hold`, msg('hold.afterEnd', { step: later.name }), msg('hold.useBackground'))
+  })
+}
+
+/** The steps that follow a step in its iteration, unless it is inside a block of the flow. */
+function stepsAfter({ steps = [], flow, stepOrder }: TaskSpec, step: StepSpec): StepSpec[] {
+  const order = flow ?? (stepOrder === 'weighted' ? [] : steps.flatMap(({ name, once }) => (once ? [] : name)))
+  const later = order.includes(step.name) ? stepsIn(order.slice(order.indexOf(step.name) + 1)) : []
+  return steps.filter(({ name }) => later.includes(name))
 }
 
 /** With a rate, a pause after the last step is skipped. */
@@ -84,8 +122,8 @@ function endsIteration({ steps = [], flow, stepOrder, load }: TaskSpec, step: St
 }
 
 /** The first check or extraction that needs a message. */
-function readerOfBody({ checks = [], extract = {} }: StepSpec): string | undefined {
-  const ofCheck = checks.find((text) => {
+function readerOfBody({ checks = [], extract = {} }: StepSpec, task: TaskSpec): string | undefined {
+  const ofCheck = [...checks, ...task.checks].find((text) => {
     const parsed = parseCheck(text)
     return parsed.ok && ['body', 'json', 'markup'].includes(parsed.check.subject)
   })

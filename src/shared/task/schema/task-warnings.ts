@@ -12,6 +12,7 @@ import { readTaskUrl } from '../request/target-url.ts'
 import { taskLoad, type LimitingData } from '../workload/task-load.ts'
 import { maskVariables } from '../masking.ts'
 import type { RequestSpec, TaskSpec } from '../task.ts'
+import { holdWarnings } from './hold-schema.ts'
 import { broadcastWarnings } from './socket-schema.ts'
 import { grpcCheckWarnings } from './grpc-step-problems.ts'
 import { newUserWarnings } from './code-problems.ts'
@@ -45,6 +46,7 @@ export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Prob
     ...repeatedOnceWarnings(spec),
     ...movedOnceWarnings(spec),
     ...broadcastWarnings(spec),
+    ...holdWarnings(spec),
     ...variableWarnings(spec),
     ...newUserWarnings(spec),
     ...grpcCheckWarnings(spec),

@@ -42,6 +42,17 @@ function continues(request: RequestSpec, opening: RequestSpec): boolean {
   )
 }
 
+/**
+ * Whether the connection that a step opens is there to stay open: a step on it has `hold`, or the iteration ends by
+ * opening it. Any other WebSocket is a conversation, which may be over before its iteration.
+ */
+export function isListenedTo(steps: readonly StepSpec[], uses: readonly SocketUse[], opener: number): boolean {
+  const { request } = steps[opener]!
+  const hasHold = uses.some((use) => use.opener === opener && steps[use.step]!.request.hold !== undefined)
+  const onlyOpens = !sendsMessage(request) && expectationOf(request) === 'none'
+  return hasHold || request.hold !== undefined || (onlyOpens && opener === steps.findLastIndex(({ once }) => !once))
+}
+
 export function sendsMessage({ send, sendHex, sendBase64, socketio }: RequestSpec): boolean {
   return (send ?? sendHex ?? sendBase64 ?? socketio?.emit) !== undefined
 }

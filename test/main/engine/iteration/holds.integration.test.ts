@@ -6,7 +6,7 @@ import { feedServer, KINDS, type FeedServer } from '../../../support/feed-server
 import { runFlow } from '../../../support/flow-run.ts'
 import { grpcServer } from '../../../support/grpc-server.ts'
 import { manualExample } from '../../../support/manual-example.ts'
-import { until } from '../../../support/until.ts'
+import { until, wait } from '../../../support/until.ts'
 
 const feed = (server: FeedServer, request: object, more: object = {}): object => ({
   name: 'feed',
@@ -166,6 +166,92 @@ describe('users who hold connections', () => {
     const steps = [feed(server, { url: `${server.url}/moved`, hold: '1h' })]
     const { errors } = await run(server, { load: { users: 1, iterations: 1 }, steps })
     expect(errors).toEqual({ 'feed: status 302 instead of a stream, which follows no redirects': 1 })
+  })
+
+  it('get the reply that they wait for when the load ends', async () => {
+    const server = await feedServer('websocket')
+    const result = await run(
+      server,
+      { load: { users: 2, ...LONG }, steps: [feed(server, { expect: 'any' })] },
+      async () => {
+        await opens(server, 2)
+        setTimeout(() => server.publish(), 200)
+      },
+    )
+    expect(result).toMatchObject({ failed: 0, cancelled: 0 })
+  })
+
+  it('leave a loop of holds when the load ends', async () => {
+    const server = await feedServer('sse')
+    const task = { steps: [feed(server, { hold: '1h' })], flow: [{ repeat: 100, do: ['feed'] }] }
+    const result = await run(server, { load: { users: 2, ...LONG }, ...task }, () => opens(server, 2))
+    expect(result).toMatchObject({ completed: 2, failed: 0, held: { opened: 2 } })
+  })
+
+  it('count a loss between two iterations as a failed one, without their token', async () => {
+    const server = await feedServer('websocket')
+    const steps = [
+      visit(server, 'login', { once: 'user', extract: { token: '$.token' } }),
+      feed(server, { hold: 'background', headers: { authorization: '{{step.token}}' } }, { once: 'user' }),
+      visit(server, 'page'),
+    ]
+    const result = await run(
+      server,
+      {
+        load: {
+          stages: [
+            { duration: '0s', target: 10 },
+            { duration: '100ms', target: 10 },
+            { duration: '0s', target: 0 },
+            { duration: '1h', target: 0 },
+          ],
+          users: 1,
+        },
+        steps,
+      },
+      async () => {
+        await until('the page is loaded', async () => server.visits.includes('/page'))
+        await wait(100)
+        for (const subscriber of server.open) subscriber.end(1011, subscriber.headers.authorization)
+        await until('it is closed', async () => server.closed === 1)
+      },
+    )
+    expect(result).toMatchObject({ failed: 1, held: { lost: 1 } })
+    expect(JSON.stringify(result.errors)).not.toContain('secret-')
+  })
+
+  it('count a silence once, if a step waits on that WebSocket', async () => {
+    const server = await feedServer('websocket')
+    const steps = [
+      feed(server, { hold: 'background', maxSilence: '100ms' }),
+      { ...feed(server, { expect: 'any' }), name: 'wait' },
+    ]
+    const result = await run(server, { load: { users: 1, iterations: 1 }, steps })
+    expect(result).toMatchObject({ failed: 1, held: { lost: 1 } })
+    expect(Object.entries(result.errors)).toEqual([[expect.stringContaining('no message for 100ms'), 1]])
+  })
+
+  it('leave out their last pause after a conversation, as without a WebSocket', async () => {
+    const server = await feedServer('websocket')
+    const steps = [feed(server, { send: 'hi', expect: 'none' }, { thinkTime: '10m' })]
+    expect(await run(server, { load: { users: 2, iterations: 2 }, steps })).toMatchObject({ completed: 2, failed: 0 })
+  })
+
+  it.each(['sse', 'sse over HTTP/2'] as const)('lose a stream with an error event (%s)', async (kind) => {
+    const server = await feedServer(kind)
+    server.onVisit = () => [...server.open][0]!.send('event: error\ndata: {"error":"token expired"}\n\n')
+    const steps = [feed(server, { hold: 'background' }), visit(server, 'page', { thinkTime: '10m' })]
+    const { errors } = await run(server, { load: { users: 1, iterations: 1 }, steps })
+    expect(errors).toEqual({ 'feed: connection lost: error event in the stream: token expired': 1 })
+  })
+
+  it('count the silence at the end of a feed as a gap', async () => {
+    const server = await feedServer('sse')
+    server.onOpen = (subscriber) => subscriber.send()
+    const steps = [feed(server, { hold: '1s', expect: 'events 1' })]
+    const { chunks, firstChunk, gap } = await run(server, { load: { users: 1, iterations: 1 }, steps })
+    expect(chunks).toBe(1)
+    expect(Math.max(firstChunk!.max!, gap!.max ?? 0)).toBeGreaterThan(900)
   })
 
   it('go on after a loss with onFailure: continue', async () => {

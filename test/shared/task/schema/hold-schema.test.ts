@@ -3,9 +3,15 @@ import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/sche
 
 const load = { users: 2, duration: '1m' }
 const sse = { url: 'http://shop.test/feed', stream: 'sse' }
+const socket = (request: object): object => ({ request: { url: 'ws://shop.test', ...request } })
 const page = { request: { url: 'http://shop.test/' } }
 
 describe('hold', () => {
+  it('warns of steps that would be sent only after the load', () => {
+    const { warnings } = parseTaskSpec({ load, steps: [{ request: { ...sse, hold: 'end' } }, page] })
+    expect(warnings).toMatchObject([{ path: 'steps[0].request.hold', message: expect.stringContaining('"step 2"') }])
+  })
+
   it.each([
     [90, '1m30s'],
     [' End ', 'end'],
@@ -27,6 +33,15 @@ describe('hold', () => {
     [{ steps: [{ request: { ...sse, hold: 'end' }, once: 'user' }, page] }, 'steps[0].request.hold', 'background'],
     [{ steps: [{ request: { ...sse, hold: '1s' }, once: 'setup' }, page] }, 'steps[0].request.hold', 'Remove'],
     [{ steps: [{ request: { ...sse, hold: '1s' }, extract: { id: '$.id' } }] }, 'steps[0].request.hold', 'events 1'],
+    [{ request: { ...sse, hold: '1s' }, checks: ['$.id == 1'] }, 'request.hold', 'events 1'],
+    [{ request: { ...sse, hold: '1s', maxSilence: '2s' } }, 'request.maxSilence', 'Shorten'],
+    [{ steps: [1, 2].map(() => ({ request: { ...sse, hold: 'end' } })) }, 'steps[0].request.hold', 'background'],
+    [{ steps: [socket({ hold: 'background', close: true }), page] }, 'steps[0].request.close', 'Remove'],
+    [
+      { steps: [socket({ socketio: {} }), socket({ socketio: { namespace: '/b' }, hold: 'end', maxSilence: '1s' })] },
+      'steps[1].request.maxSilence',
+      'of its own',
+    ],
     [{ request: { url: 'grpc://shop.test:1/a.B/C', expect: 'none' } }, 'request.expect', 'Add hold'],
   ])('is refused with what to write: %j', (task, path, hint) => {
     const parsed = parseTaskSpec({ load, ...task })

@@ -1,12 +1,19 @@
 import type { Failure } from './failure.ts'
 
+export interface OpenConnection {
+  /** The lane reports nothing more afterwards. */
+  close(): void
+  /** Only for a WebSocket: closes it as lost, which also fails the steps that wait on it. */
+  lose?(failure: Failure): void
+}
+
 /**
  * Takes over a stream or a WebSocket that stays open after its request has ended. The number of that request may be
  * used again by then, so the lane reports to this object instead of its sink.
  */
 export interface Holder {
-  /** Called before the response is reported. After `connection.close()`, the lane reports nothing more. */
-  opened(connection: { close(): void }): void
+  /** Called before the response is reported. */
+  opened(connection: OpenConnection): void
   /** A message has arrived, also before {@link opened}. */
   message(now: number): void
   /** Bytes that belong to no response. */

@@ -45,6 +45,8 @@ export interface Lane {
   readonly queued: number
   /** Open connections. */
   readonly connections: number
+  /** Streams that stay open for their `Holder`. */
+  readonly held?: number
   /** Number of virtual users that are pausing between iterations; undefined means none. */
   readonly pausing?: number
   /** While all users pause and nothing is in flight: when the first pause ends. Until then, ticks may be rare. */

@@ -107,6 +107,10 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
     return this.unfinished.length
   }
 
+  get held(): number {
+    return this.pool.held
+  }
+
   get doubtsReuse(): boolean {
     return this.reuse === 'fails'
   }

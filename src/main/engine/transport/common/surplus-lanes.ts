@@ -12,7 +12,7 @@ export function closeSurplus<Key>(lanes: Map<Key, Lane>, kept: readonly (Lane | 
   const closed: Key[] = []
   for (const [key, lane] of lanes) {
     if (lanes.size <= MAX_LANES) break
-    if (lane.inFlight > 0 || lane.queued > 0 || kept.includes(lane)) continue
+    if (lane.inFlight > 0 || lane.queued > 0 || (lane.held ?? 0) > 0 || kept.includes(lane)) continue
     lane.close()
     lanes.delete(key)
     closed.push(key)

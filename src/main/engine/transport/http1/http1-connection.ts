@@ -233,6 +233,7 @@ export class Http1Connection extends SerialSocket implements ParserHandler {
   protected receive(bytes: Uint8Array, count: number): void {
     const isHttp = this.parser.push(bytes, 0, count)
     if (this.phase === 'closed') return
+    if (this.phase === 'held' && this.reader!.failure !== null) return this.broken(this.reader!.failure)
     if (this.stoppedAt !== 0 && (isHttp || this.reader!.holder === null)) return this.awaitEnd()
     if (isHttp) return
     const other = this.responses === 0 && this.received === count ? otherProtocolIn(bytes.subarray(0, count)) : null

@@ -54,7 +54,7 @@ export interface Http2Owner {
   collectorFor(status: number, n: number): ResponseCollector | null
   responded(connection: Http2Connection, stream: ActiveStream, now: number): void
   /** Like {@link responded}, but the stream stays part of the connection. Its end is reported as a failure. */
-  held(connection: Http2Connection, stream: ActiveStream, now: number): void
+  hold(connection: Http2Connection, stream: ActiveStream, now: number): void
   failed(connection: Http2Connection, stream: ActiveStream, now: number, failure: Failure): void
   /** The stream may be sent again: the server did not process it, or closed a reused connection without responding. */
   returned(stream: ActiveStream): void
@@ -369,7 +369,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
 
   /** Finishes a stream early: the rest of its response is not needed. */
   private completeEarly(stream: ActiveStream, { failure, holder }: ResponseReader): void {
-    if (holder !== null && failure === null) return this.owner.held(this, stream, this.readAt)
+    if (holder !== null && failure === null) return this.owner.hold(this, stream, this.readAt)
     this.abort(stream)
     this.strayBytes = 0
     if (failure === null) this.owner.responded(this, stream, this.readAt)

@@ -47,6 +47,7 @@ type User = LaneUser<Http2Connection>
 const NOT_PROCESSED: Failure = { kind: 'reset', message: msg('http2Failure.reset', { code: 'REFUSED_STREAM' }) }
 
 class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
+  held = 0
   private readonly target: CompiledRequest
   private readonly request: Http2Request
   private readonly encoder = new Http2RequestEncoder()
@@ -164,11 +165,12 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     this.readAt = 0
   }
 
-  held(connection: Http2Connection, stream: ActiveStream, now: number): void {
+  hold(connection: Http2Connection, stream: ActiveStream, now: number): void {
     const reader = stream.reader!
     const holder = (stream.holder = reader.holder!)
     stream.deadline = Infinity
     this.inFlight--
+    this.held++
     this.describe(stream)
     holder.opened({ close: () => this.closeHeld(connection, stream) })
     this.read(stream, reader, now)
@@ -186,6 +188,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   private endHeld(connection: Http2Connection, stream: ActiveStream, now: number): void {
     stream.recycle()
     stream.isDiscarded = true
+    this.held--
     this.wheel.remove(stream)
     if (!this.options.keepAlive) this.closing(connection)
     this.freed(connection, now)
@@ -306,7 +309,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     setImmediate(() => {
       if (stream.id !== id || stream.connection !== connection || stream.holder !== null) return
       const now = (stream.headAt = performance.now())
-      if (stream.reader!.holder !== null) return this.held(connection, stream, now)
+      if (stream.reader!.holder !== null) return this.hold(connection, stream, now)
       connection.abort(stream)
       this.responded(connection, stream, now)
     })

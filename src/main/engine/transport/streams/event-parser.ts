@@ -25,7 +25,7 @@ const IGNORED = 4
  * that may be cut anywhere. Only blocks with data count as events; comments, which keep connections alive, do not.
  */
 export class EventParser {
-  /** False: events are only counted, and reported without their data. */
+  /** False: only events named `error` are reported with their data. */
   keepsData = true
   private readonly onEvent: (data: Buffer, name: string) => boolean
   private state = LINE_START
@@ -139,7 +139,7 @@ export class EventParser {
 
   private collect(bytes: Uint8Array, start: number, end: number): void {
     const length = Math.min(end - start, MAX_DATA_BYTES - this.collected)
-    if (length <= 0 || !this.keepsData) return
+    if (length <= 0 || (!this.keepsData && this.name !== 'error')) return
     this.parts.push(Buffer.from(bytes.subarray(start, start + length)))
     this.collected += length
   }

@@ -160,12 +160,12 @@ class StreamedResponse {
     return { kind: 'eof', message: msg('streamFailure.ended') }
   }
 
-  /** Nobody reads the messages of a held stream. */
-  #count(bytes: Uint8Array, start: number, end: number): false {
+  /** Nobody reads the messages of a held stream. Returns true after an error event. */
+  #count(bytes: Uint8Array, start: number, end: number): boolean {
     if (this.#parser instanceof JsonLines) return false
     this.#parser.keepsData = false
     this.#parser.push(bytes, start, end)
-    return false
+    return this.failure !== null
   }
 
   #finish(needsWholeAnswer: boolean): void {
@@ -191,7 +191,7 @@ class StreamedResponse {
   #event(data: Buffer, name: string): boolean {
     const isHeld = this.#isSatisfied && this.holder !== null
     this.#piece()
-    if (isHeld) return false
+    if (isHeld && name !== 'error') return false
     const text = data.toString('utf8')
     const isCut = data.length >= MAX_DATA_BYTES
     this.#hasLongEvent ||= isCut

@@ -19,8 +19,6 @@ export interface Exchange {
   /** Recognizes the reply; null: none is expected. */
   readonly accepts: ((message: Incoming) => boolean) | null
   readonly closes: boolean
-  /** After it, the server may close the WebSocket in an orderly way. */
-  readonly mayBeLast: boolean
 }
 
 /** Receives the results. Apart from `sent`, nothing is called during {@link UserSocket.begin}. */
@@ -57,7 +55,7 @@ export class UserSocket<T extends Exchange> {
   /** Set when the WebSocket is open, and with Socket.IO when its first namespace is. */
   #holder: SocketHolder | null = null
   #newHolder: SocketHolder | null = null
-  #mayEnd = false
+  readonly #mayEnd: boolean
   /** Each with the first read that can contain its reply. */
   readonly #exchanges = new Map<T, number>()
   #client: WebSocketClient | null = null
@@ -67,10 +65,12 @@ export class UserSocket<T extends Exchange> {
   /** The last exchange that sent a message and got a reply. */
   #answered: T | null = null
 
-  constructor(request: SocketRequest, keepsMessages: boolean, owner: SocketOwner<T>) {
+  /** @param kind see `SocketKind`. */
+  constructor(request: SocketRequest, kind: { keepsMessages: boolean; mayEnd: boolean }, owner: SocketOwner<T>) {
+    this.#mayEnd = kind.mayEnd
     this.request = request
     this.#owner = owner
-    this.inbox = keepsMessages ? new Inbox(() => owner.extraReply(this.#answered!.since)) : null
+    this.inbox = kind.keepsMessages ? new Inbox(() => owner.extraReply(this.#answered!.since)) : null
     this.#session =
       request.socketIo === undefined
         ? null
@@ -169,7 +169,6 @@ export class UserSocket<T extends Exchange> {
     const { frame, accepts, closes, since } = exchange
     const finishSoon = (body: Buffer = NOTHING): void => void setImmediate(() => this.#finish(exchange, body))
     this.#exchanges.set(exchange, NOT_WAITING)
-    this.#mayEnd = exchange.mayBeLast
     if (frame !== null) {
       // Messages that have already been read cannot be the reply.
       if (accepts !== null) this.#exchanges.set(exchange, client.reads + 1)
