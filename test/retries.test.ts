@@ -14,5 +14,8 @@ test('no project and no command repeats failed tests', () => {
 test('no test repeats itself', () => {
   const paths = globSync('**/*.ts', { cwd: import.meta.dirname })
   expect(paths.length).toBeGreaterThan(1000)
-  expect(paths.filter((path) => /[{,]\s*retry: *[\dA-Z{]/.test(read(path)))).toEqual([])
+  // The options of a test stand between its title and its function. A step of a task has a field of that name too.
+  const inOptions = /['`],\s*\{[^{}]*\bretry:(?:[^{}]|\{[^{}]*\})*\},\s*(?:async\s*)?\(/
+  expect(`it('x', { ${'retry'}: 2 }, () => {})`).toMatch(inOptions)
+  expect(paths.filter((path) => inOptions.test(read(path)))).toEqual([])
 })
