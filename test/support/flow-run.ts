@@ -9,6 +9,7 @@ import { certificates } from './certificates.ts'
 import { entries, PATIENT } from './entries.ts'
 
 const engine = createEngine(entries)
+type Prepared = Awaited<ReturnType<typeof engine.prepare>>
 
 /**
  * Runs a task with the whole engine, including its threads, and merges the results like a master.
@@ -19,7 +20,7 @@ export async function runFlow(
   {
     threads = 1,
     stop,
-  }: { threads?: number; stop?: { atMs: number; graceMs: number; after?: () => Promise<unknown> } } = {},
+  }: { threads?: number; stop?: { atMs: number; graceMs: number; after?: (run: Prepared) => Promise<unknown> } } = {},
 ): Promise<{ aggregate: RunAggregate; lane: LaneChoice; samples: Sample[] }> {
   const secure = JSON.stringify(task).includes('"https://')
   const spec = requireTaskSpec({
@@ -38,7 +39,7 @@ export async function runFlow(
   if (stop !== undefined && stop.after === undefined && stop.atMs > 0) run.stop(stop.atMs, stop.graceMs)
   const startedAt = steadyNow()
   run.begin(startedAt)
-  await stop?.after?.()
+  await stop?.after?.(run)
   const stoppedAt = Math.max(stop?.atMs ?? 0, stop?.after === undefined ? 0 : Math.ceil(steadyNow() - startedAt))
   if (stop !== undefined) run.stop(stoppedAt, stop.graceMs)
   const samples: Sample[] = []

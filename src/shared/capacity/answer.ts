@@ -101,9 +101,9 @@ export function notesOnPlan(task: TaskSpec, { by, spec }: SearchPlan): Message[]
     .map(formatThreshold)
     .filter((expression) => !thresholds.includes(expression))
   const stays = onlyStays(spec)
-  const watchesMessages =
-    thresholds.some((expression) => expression.includes('stream.gap')) ||
-    workloadsIn(spec).some((one) => one.spec.steps?.some(({ request }) => request.maxSilence !== undefined))
+  const watchesMessages = workloadsIn(spec).some((one) =>
+    one.spec.steps?.some(({ request }) => request.maxSilence !== undefined),
+  )
   const keepsLogins = workloadsIn(task).some(
     ({ spec: { load, steps = [] } }) => isClosed(load) && steps.some(({ once }) => once === 'user'),
   )

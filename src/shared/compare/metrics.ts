@@ -22,9 +22,17 @@ export const STEP_METRICS: readonly Metric[] = ['errors', 'p50', 'p95', 'p99']
 export type Timing = 'firstText' | 'firstMessage' | 'messageGap' | 'iteration' | `trend.${string}`
 export const TIMING_STATS = ['p50', 'p95'] as const
 
+export const HELD_METRICS = ['openConnections', 'lostConnections', 'messagesPerSecond'] as const
+export type HeldMetric = (typeof HELD_METRICS)[number]
+
+export function isHeldMetric(metric: RowMetric): metric is HeldMetric {
+  return HELD_METRICS.some((one) => one === metric)
+}
+
 /** What a row of a comparison is about, such as `p99` or `firstText.p95`. */
 export type RowMetric =
   | Metric
+  | HeldMetric
   | `${Timing}.${(typeof TIMING_STATS)[number]}`
   | `${'counter' | 'rate' | 'gauge'}.${string}.value`
 

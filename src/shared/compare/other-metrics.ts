@@ -2,6 +2,7 @@ import type { MetricResult, Summary } from '../results/summary.ts'
 import { isOfK6 } from '../task/thresholds/k6-metrics.ts'
 import type { ComparedFigure, ComparedMetric } from './comparison.ts'
 import { notJudged } from './judge.ts'
+import { HELD_METRICS, type RowMetric } from './metrics.ts'
 
 type Other = Exclude<MetricResult, { type: 'trend' }>
 
@@ -19,16 +20,42 @@ export function compareOtherMetrics(summaries: readonly Summary[]): ComparedMetr
           .map((one) => [`${one.type}.${one.name}.value` as const, one]),
       ),
   )
-  return [...new Map(runs.flatMap((run) => [...run]))].map(([metric, { type }]) => {
-    const values = runs.map((run) => valueOf(run.get(metric)))
-    const [base = null] = values
-    const figures = values.map((value, i): ComparedFigure => {
-      if (i === 0 || base === null || value === null) return notJudged(value)
-      const change = type === 'rate' ? value - base : base > 0 && value >= 0 ? value / base - 1 : null
-      return { ...notJudged(value, change), unrated: true }
-    })
-    return { metric, unit: type === 'rate' ? 'share' : '', figures }
+  return [...new Map(runs.flatMap((run) => [...run]))].map(([metric, { type }]) =>
+    unratedRow(
+      metric,
+      type === 'rate' ? 'share' : '',
+      runs.map((run) => valueOf(run.get(metric))),
+    ),
+  )
+}
+
+const OF_HELD = {
+  openConnections: 'mostOpen',
+  lostConnections: 'lost',
+  messagesPerSecond: 'messagesPerSecond',
+} as const
+
+/** Rows for held connections. Losses are judged as part of the errors. */
+export function compareHeld(summaries: readonly Summary[]): ComparedMetric[] {
+  const runs = summaries.map(({ stream }) => stream?.held)
+  if (runs.every((held) => held === undefined)) return []
+  return HELD_METRICS.map((metric) =>
+    unratedRow(
+      metric,
+      '',
+      runs.map((held) => held?.[OF_HELD[metric]] ?? null),
+    ),
+  )
+}
+
+function unratedRow(metric: RowMetric, unit: 'share' | '', values: readonly (number | null)[]): ComparedMetric {
+  const [base = null] = values
+  const figures = values.map((value, i): ComparedFigure => {
+    if (i === 0 || base === null || value === null) return notJudged(value)
+    const change = unit === 'share' ? value - base : base > 0 && value >= 0 ? value / base - 1 : null
+    return { ...notJudged(value, change), unrated: true }
   })
+  return { metric, unit, figures }
 }
 
 function valueOf(metric: Other | undefined): number | null {

@@ -8,6 +8,8 @@ export interface RareCounts {
   resent?: number
   /** Responses with the status 401 that Digest or NTLM has answered by sending the request again. */
   challenges?: number
+  /** Responses after which `retry` was to send the request again. The end of the run may have prevented that. */
+  refusals?: number
   /** Requests that `retry` has sent again after a refusal. */
   retries?: number
   /** How often users have logged in again because of `relogin`. */
@@ -30,6 +32,8 @@ export interface RareCounts {
   unstartedUsers?: number
   /** Users of a script that lack their variables of an earlier scenario, which ran on another thread or node. */
   restartedUsers?: number
+  /** How often a user of a task with `hold` has moved to another node, for which it closes its connections. */
+  movedUsers?: number
   /** Users that a rate has needed beyond `preAllocatedVUs`. */
   unplannedUsers?: number
   /** WebSocket messages that matched `expect` although the request already had its reply. */
@@ -52,6 +56,7 @@ export interface RareCounts {
 export const RARE_COUNT_NAMES = [
   'resent',
   'challenges',
+  'refusals',
   'retries',
   'relogins',
   'refreshes',
@@ -62,6 +67,7 @@ export const RARE_COUNT_NAMES = [
   'skippedSteps',
   'unstartedUsers',
   'restartedUsers',
+  'movedUsers',
   'unplannedUsers',
   'pausesSkipped',
   'extraReplies',

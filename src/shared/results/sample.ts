@@ -241,7 +241,7 @@ export interface StepTally {
   /** Requests of this step that ended with a response or an error. Redirects are not counted separately. */
   requests: number
   failed: number
-  /** Requests that were refused, so that `retry` sends them again. They have neither failed nor succeeded. */
+  /** Requests that were refused, so that `retry` or `relogin` repeats them. They have neither failed nor succeeded. */
   retried?: number
   /**
    * From the instant at which the step was due to the last byte. The first step is due with its iteration, the others

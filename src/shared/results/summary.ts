@@ -291,7 +291,7 @@ export interface StepResult {
   perSecond?: number
   /** Includes lost connections, so it can exceed `requests` if they were opened in the warm-up. */
   failed: number
-  /** Requests that were refused, so that `retry` sends them again. They have neither failed nor succeeded. */
+  /** Requests that were refused, so that `retry` or `relogin` repeats them. They have neither failed nor succeeded. */
   retried?: number
   /** Measured from the instant at which the step was due. */
   responseTime: Distribution

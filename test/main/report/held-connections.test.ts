@@ -71,6 +71,16 @@ test('a comparison has the times of messages', () => {
   )
 })
 
+test('a comparison shows the connections and their messages', () => {
+  const { metrics } = compareRuns(
+    [hundredHeld(), hundredHeld(7, 50)].map((held) => ({ summary: heldSummary(TASK, held), spec: TASK })),
+  )
+  expect(
+    Object.fromEntries(metrics.map(({ metric, figures }) => [metric, figures.map(({ value }) => value)])),
+  ).toMatchObject({ openConnections: [100, 100], lostConnections: [0, 7], messagesPerSecond: [100, 50] })
+  expect(metrics.find(({ metric }) => metric === 'errors')!.figures[1]!.value).toBeGreaterThan(0)
+})
+
 test('Prometheus gets their metrics only from a run that holds some', () => {
   const textOf = (task: typeof TASK, result: Summary): string =>
     metricsText(runMetrics([viewOfEnded(newRun({ id: 'T1', spec: task }, 'R1', 0), result)], '1'))

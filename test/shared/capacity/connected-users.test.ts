@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { Checks } from '../../../src/main/engine/measure/checks.ts'
 import { Recorder, recordTimes } from '../../../src/main/engine/measure/recorder.ts'
+import { notesOnPlan } from '../../../src/shared/capacity/answer.ts'
 import { CapacitySearch } from '../../../src/shared/capacity/capacity-search.ts'
 import { LevelLoads } from '../../../src/shared/capacity/level-loads.ts'
 import { searchText } from '../../../src/shared/locales/capacity.ts'
@@ -107,6 +108,15 @@ test.each<[Beyond, string[], RegExp]>([
   expect(text).toContain(`up to ${bounds.holds} users with ${bounds.holds} open connections.`)
   expect(text).toMatch(why)
   expect(tookMs).toBeLessThan(300_000)
+})
+
+test('a threshold on gaps does not replace maxSilence', () => {
+  const notesOf = (more: object): string[] => {
+    const task = requireTaskSpec({ load, request: { ...request, ...more }, thresholds: ['stream.gap.p95<2s'] })
+    return notesOnPlan(task, searchPlan(task)).map((note) => translate('en', note))
+  }
+  expect(notesOf({})).toEqual([expect.stringMatching(/add maxSilence\.$/)])
+  expect(notesOf({ maxSilence: '5s' })).toEqual([])
 })
 
 test('finds no limit if there is none, although no visit ends', async () => {

@@ -1,7 +1,7 @@
 import { comparedParts } from '../../../shared/compare/cannot-tell.ts'
 import { changeFigure, metricValue, noiseFigure } from '../../../shared/compare/change-text.ts'
 import type { Change, ComparedFigure, ComparedMetric, Comparison } from '../../../shared/compare/compare.ts'
-import { otherMetricOf, timingOf, type RowMetric } from '../../../shared/compare/metrics.ts'
+import { isHeldMetric, otherMetricOf, timingOf, type RowMetric } from '../../../shared/compare/metrics.ts'
 import { metricRows, partRows, type FigureRow } from '../../../shared/compare/part-rows.ts'
 import { elapsed } from '../../../shared/format.ts'
 import type { DifferenceWords } from '../../../shared/locales/difference.ts'
@@ -101,7 +101,11 @@ function figureRows(comparison: Comparison, language: Language, paint: Paint): s
     ` ${paint('bold', visible(name))}`,
     ...metricRows(metrics, words)
       .filter(
-        ({ metric }) => OF_SCENARIO.has(metric) || timingOf(metric) !== null || otherMetricOf(metric) !== undefined,
+        ({ metric }) =>
+          OF_SCENARIO.has(metric) ||
+          isHeldMetric(metric) ||
+          timingOf(metric) !== null ||
+          otherMetricOf(metric) !== undefined,
       )
       .map(rowOf),
   ])

@@ -48,6 +48,10 @@ export class RecordedHolds implements HeldCounter {
     this.#recorder.tallyFor(now).bytesReceived += bytes
   }
 
+  moved(users: number, now: number): void {
+    this.#recorder.tallyFor(now).movedUsers += users
+  }
+
   /** Adds the open connections to each second. @param counts by step; they change. */
   watch(counts: readonly number[]): void {
     const earlier = this.#recorder.beforeDrain

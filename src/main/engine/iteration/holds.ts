@@ -22,6 +22,8 @@ export interface HeldCounter {
   /** A connection has ended in a silence. Otherwise a feed that stops for good would pass every limit on its gaps. */
   silence(step: number, ms: number, now: number): void
   received(bytes: number, now: number): void
+  /** Users close their connections, because another node continues them. */
+  moved(users: number, now: number): void
 }
 
 export interface HoldParts {
@@ -59,6 +61,8 @@ interface Wait {
 /** After a failure, users connect again as clients do. Without a pause, a server that is down would be flooded. */
 const RECONNECT_MS = 1000
 const SILENCE_CHECK_MS = 50
+/** The number of users follows a new share within this time. */
+const SHARE_DELAY_MS = 250
 
 /**
  * The connections that the users of a thread hold, and the iterations that wait on them. A loss is an error when it
@@ -80,6 +84,8 @@ export class Holds implements HeldOwner {
   #lane!: HoldingLane
   #waitingSteps = 0
   #checkedAt = 0
+  /** The latest change of the thread's share, and how many connected users it has taken away. */
+  #move = { joinedMs: 0, at: -Infinity, users: 0 }
   #isOver = false
   #startsNoMore = false
 
@@ -198,6 +204,7 @@ export class Holds implements HeldOwner {
       if (!wasOver) for (const held of this.#open) if (this.#endsWithLoad(held)) held.close()
       return this.#endWaits(() => true, now)
     }
+    if (this.#hasHold && isClosed(this.#parts.spec.load)) this.#countMoved(now, time)
     if (this.#startsNoMore && !startedNoMore)
       this.#endWaits(({ user }, { kind }) => kind !== 'step' && !this.#lingers(user, kind), now)
     if (isTimed && this.#hasHold && this.#waits.size > 0) this.#removeSurplus(now, time)
@@ -284,6 +291,18 @@ export class Holds implements HeldOwner {
   #endsWithLoad({ step, isInUse }: HeldConnection): boolean {
     const { isSocket, isAlone, hasHold } = this.#plans[step]!
     return !isSocket || (isAlone && hasHold && !isInUse)
+  }
+
+  #countMoved(now: number, time: RunTime): void {
+    if (time.joinedMs !== this.#move.joinedMs) this.#move = { joinedMs: time.joinedMs, at: now, users: 0 }
+    if (now > this.#move.at + SHARE_DELAY_MS) return
+    const connected = [...new Set([...this.#open].map(({ user }) => user))]
+    // Users without a number are not moved one by one: the thread just has fewer.
+    const moved = connected.filter((user) => this.#lane.users.isMoved(user)).length
+    const more = Math.max(moved, connected.length - time.activeUsers(now)) - this.#move.users
+    if (more <= 0) return
+    this.#move.users += more
+    this.#parts.counter?.moved(more, now)
   }
 
   #removeSurplus(now: number, time: RunTime): void {

@@ -111,6 +111,7 @@ export class IterationLane implements Lane {
   #pausing = 0
   #closed = false
   #isCutOff = false
+  #retriesEndAt = Infinity
 
   constructor(parts: IterationLaneParts) {
     this.#parts = parts
@@ -205,6 +206,15 @@ export class IterationLane implements Lane {
     this.#parts.waits?.endSkippedTurns()
     for (const lane of this.#lanes.values()) lane.cancel(now)
     this.#cancelAll()
+  }
+
+  cancelRetriesAfter(at: number, now: number): void {
+    this.#retriesEndAt = at
+    this.#thinking.wakeEarly((slot) => this.#isRetryTooLate(this.#parts.iterations[slot]!), now)
+  }
+
+  #isRetryTooLate(iteration: Iteration): boolean {
+    return awaitsRetry(iteration) && !iteration.isLeaving && iteration.attempts!.dueAt > this.#retriesEndAt
   }
 
   close(): void {
@@ -444,7 +454,7 @@ export class IterationLane implements Lane {
 
   /** Starts a later step, or cancels the iteration if sending is no longer allowed. */
   #startNext(iteration: Iteration, dueAt: number, now: number): void {
-    if (this.#mustStop(iteration, now)) this.#cancelOrDrop(iteration)
+    if (this.#mustStop(iteration, now) || this.#isRetryTooLate(iteration)) this.#cancelOrDrop(iteration)
     else if (iteration.lossStops !== false) this.#stopForLoss(iteration, now)
     else if (this.holds?.isTooLate(iteration, this.#parts.compiled.program) === true) this.#endEarly(iteration, now)
     else if (this.#isCutOff && !iteration.isLeaving) this.#giveUp(iteration)

@@ -32,7 +32,7 @@ import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import { holdsConnections } from '../../../shared/task/steps/hold.ts'
 import type { RunWaits } from '../schedule/run-time.ts'
 import type { Holds } from './holds.ts'
-import { awaitsRetry } from './retries.ts'
+import { awaitsRetry, withRetries } from './retries.ts'
 import { WAITING } from './flow-instructions.ts'
 import type { FlowWaitParts, FlowWaits } from './flow-waits.ts'
 
@@ -103,7 +103,12 @@ export async function createRecordedLane(
     holding: { seed, counter: held },
   })
   held?.watch(lane.holds!.openCounts)
-  return { lane, recorder, users: lane.users, waits: withHolds(waits, lane.holds) }
+  return {
+    lane,
+    recorder,
+    users: lane.users,
+    waits: withRetries(withHolds(waits, lane.holds), spec, lane, options.timeoutMs),
+  }
 }
 
 function withHolds(waits: FlowWaits | undefined, holds: Holds | undefined): RunWaits | undefined {
@@ -229,7 +234,8 @@ class IterationRecorder implements IterationSink {
     tally.bytesReceived += received
     step.requests++
     if ((iteration.attempts?.retries ?? 0) > 0) tally.retries++
-    if (awaitsRetry(iteration)) step.retried++
+    if (awaitsRetry(iteration)) tally.refusals++
+    if (awaitsRetry(iteration) || iteration.isRefused) step.retried++
     if (iteration.redirect !== null) this.#redirected(iteration, iteration.redirect)
     if (hasTime(failure)) {
       recordTimes(tally, stepDueAt, stepSentAt, now, iteration.stepStatus)

@@ -2,9 +2,11 @@ import { formatDuration } from '../../../shared/duration.ts'
 import { msg } from '../../../shared/messages/en/flow.ts'
 import { MAX_RETRY_WAIT_MS, backoffMs, retryRule, type RetryRule } from '../../../shared/task/steps/retry.ts'
 import { statusMeantBy } from '../../../shared/task/protocol.ts'
-import type { RetrySpec } from '../../../shared/task/task.ts'
+import { endsByTime } from '../../../shared/task/steps/with-others.ts'
+import type { RetrySpec, TaskSpec } from '../../../shared/task/task.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { numberInTurn, seededRandom } from '../request/random-values.ts'
+import type { RunWaits } from '../schedule/run-time.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { headerValues } from '../transport/common/response-head.ts'
 import type { Iteration } from './iteration.ts'
@@ -71,6 +73,32 @@ export function planRetry(iteration: Iteration, now: number): number {
   // A refused WebSocket asks for a new login, which would open it again. The retry does that.
   if (iteration.request?.message != null) iteration.user.mustPrepare = attempts.mustPrepare
   return (attempts.dueAt = now + attempts.waitMs!)
+}
+
+/**
+ * Once the load has ended, only retries that are due within the timeout of a request are sent. Until then users wait, or
+ * they would begin their next iteration earlier than the server has asked.
+ */
+export function withRetries(
+  waits: RunWaits | undefined,
+  spec: TaskSpec,
+  lane: { cancelRetriesAfter(at: number, now: number): void },
+  timeoutMs: number,
+): RunWaits | undefined {
+  if (spec.steps?.some(({ retry }) => retry) !== true) return waits
+  return {
+    tick(now, time) {
+      waits?.tick(now, time)
+      const endsAt = time.startedAt + (endsByTime(spec) ? Math.min(time.endMs, time.stopMs) : time.stopMs)
+      if (now >= endsAt) lane.cancelRetriesAfter(endsAt + timeoutMs, now)
+    },
+    get holdsUsers() {
+      return waits?.holdsUsers === true
+    },
+    get tooLate() {
+      return waits?.tooLate ?? 0
+    },
+  }
 }
 
 /** After a redirect, it is the refused request that is sent again: the one before may have placed an order. */

@@ -312,7 +312,8 @@ export class Recorder implements LaneSink {
     tally.completed++
     tally.failed++
     tally.bytesReceived += bytes
-    tally.unanswered++
+    // An error event in a stream is an answer.
+    if (kind !== 'check' || sentAt === 0) tally.unanswered++
     if (isTimeout({ kind, message })) {
       recordTimes(tally, dueAt, sentAt, now, 0)
       if (tally.tracing.record(0, '', now - dueAt, this.#details))

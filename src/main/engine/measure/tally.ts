@@ -41,6 +41,7 @@ export class LiveTally {
   requests = 0
   resent = 0
   challenges = 0
+  refusals = 0
   retries = 0
   relogins = 0
   refreshes = 0
@@ -52,6 +53,7 @@ export class LiveTally {
   skippedSteps = 0
   unstartedUsers = 0
   restartedUsers = 0
+  movedUsers = 0
   unplannedUsers = 0
   pausesSkipped = 0
   extraReplies = 0
@@ -183,7 +185,7 @@ export class LiveTally {
 
   #clear(): void {
     this.planned = this.started = this.dropped = this.completed = this.failed = this.cancelled = 0
-    this.failedAtEnd = this.emptyIterations = this.skippedSteps = this.retries = 0
+    this.failedAtEnd = this.emptyIterations = this.skippedSteps = this.refusals = this.retries = this.movedUsers = 0
     this.restartedUsers = this.unplannedUsers = this.refreshes = this.refusedRefreshes = this.challenges = 0
     this.sentWith = this.rateLimits = undefined
     this.punctualUsers = this.lateUsers = this.unsentAtEnd = this.cutShort = 0

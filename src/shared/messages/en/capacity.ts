@@ -78,7 +78,7 @@ export const capacity = {
   'capacity.visit': 'Each user repeats a visit with about {time} of pauses (steps: {steps}).',
   'capacity.visit.stays': 'Each user connects and stays connected.',
   'capacity.note.noMessageGoal':
-    'A connection passes as long as it is open, even without messages. To demand them, add maxSilence, or a threshold such as stream.gap.p95<2s.',
+    'A connection passes as long as it is open, even without messages. To demand them, add maxSilence.',
   'capacity.note.logins': 'At a rate, each visit is a new user who logs in. Search by users to keep them logged in.',
   'capacity.note.unmeasured':
     '{expression} is left out: it had no values once the load had settled, as is usual for logins.',

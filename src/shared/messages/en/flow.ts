@@ -140,6 +140,8 @@ export const flow = {
   'retry.tooLong': 'status {status} with a Retry-After of more than {most}, the longest wait for a retry',
   'retry.hidden':
     '{n} of {requests} requests were refused and sent again because of retry. These refusals are no errors, and the waits are in no response time.',
+  'retry.unsent':
+    '{n} of {requests} requests were refused, and {left} of them still waited for their retry at the end. These refusals are no errors, and the waits are in no response time.',
   'retry.needsSteps': 'Only a step can have retry.',
   'retry.writeSteps': 'Write the request as a step: "steps: [{ request: { url: … }, retry: true }]".',
   'refresh.needsRelogin': 'Nothing says when the login is refreshed.',

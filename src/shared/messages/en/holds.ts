@@ -10,6 +10,8 @@ export const holds = {
   'hold.example': 'Write a time such as 30s or 20s-40s, end (until the load ends) or background (during later steps).',
   'hold.noStream': 'Only a stream or a WebSocket can be held.',
   'hold.addStream': 'Over HTTP, add stream: sse or stream: chunks.',
+  'hold.otherOpener': 'The step {name} uses the WebSocket that {opener} opens, and its figures count for that step.',
+  'hold.nameOpener': 'Write "{threshold}".',
   'hold.silenceAlone': 'maxSilence works only with hold.',
   'hold.addHold': 'Add hold: end, hold: background or a time such as hold: 30s.',
   'hold.expectsEnd': 'A stream that is held must not end.',

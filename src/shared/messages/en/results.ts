@@ -29,6 +29,8 @@ export const results = {
   'verdict.script-ended': 'The script ended the run: {reason}',
   'verdict.script-failed': 'The script marked the run as failed: {reason}',
   'verdict.only-warmup': 'The run ended during its warm-up, so nothing was measured.',
+  'verdict.only-warmup.idle':
+    'No iteration began or sent a request after the warm-up, so nothing was measured. Run the test for longer than its users pause.',
   'verdict.only-warmup.rows':
     'The warm-up used all rows of {data}, so nothing was measured. Add rows, or shorten the warm-up.',
   'verdict.remark': '{sentence} {remark}',
@@ -38,6 +40,13 @@ export const results = {
     'Failed steps with onFailure: continue ({n}) do not count as errors. To fail the run, add the threshold “{threshold}” to their task or scenario.',
   'warning.connections-lost': '{n} of {all} held connections were lost.',
   'warning.connections-lost.reason': '{n} of {all} held connections were lost, most often with "{message}".',
+  'warning.lost-in-warmup': '{n} held connections were lost in the warm-up, and at most {open} were open after it.',
+  'warning.lost-in-warmup.all': '{n} held connections were lost in the warm-up, and none was open after it.',
+  'warning.none-open': 'The task has hold, but no connection was held in the measured time.',
+  'warning.users-moved':
+    '{n} users moved to another node. They closed their connections for that, so the target had fewer for a while.',
+  'warning.no-messages.watched': 'No message arrived on any held connection.',
+  'warning.no-messages.step.watched': 'No message arrived on the connections of {name}.',
   'warning.no-messages': 'No message arrived on any held connection. To count this as an error, set maxSilence.',
   'warning.no-messages.step':
     'No message arrived on the connections of {name}. To count this as an error, set maxSilence.',
@@ -68,6 +77,9 @@ export const results = {
   'verdict.lost': 'Not trustworthy: {part} of the load, {n} iterations, was never sent.',
   'verdict.lost.nodes':
     'Not trustworthy: {part} of the load, {n} iterations, was never sent, because {nodes} stopped responding.',
+  'verdict.lost.users': 'Not trustworthy: the connections of {n} users broke off, because {nodes} stopped responding.',
+  'live.lost.users':
+    'Not trustworthy so far: the connections of {n} users broke off, because {nodes} stopped responding.',
   'verdict.lost.full':
     'Not trustworthy: the results of {part} of the load are missing, because Redis was full. Raise its maxmemory.',
   'live.lost.full':

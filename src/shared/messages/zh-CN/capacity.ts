@@ -68,8 +68,7 @@ export const capacity: Record<keyof typeof english, string> = {
   'capacity.note.leftOut': '以下通过标准只适用于计划负载，因此未作判定：{thresholds}。',
   'capacity.visit': '每个用户重复同一次访问：{steps} 个步骤，共停顿约 {time}。',
   'capacity.visit.stays': '每个用户建立连接后一直保持。',
-  'capacity.note.noMessageGoal':
-    '只要连接还开着，即使没有消息也算通过。如果要求有消息，请添加 maxSilence，或 stream.gap.p95<2s 这样的通过标准。',
+  'capacity.note.noMessageGoal': '只要连接还开着，即使没有消息也算通过。如果要求有消息，请添加 maxSilence。',
   'capacity.note.logins': '按速率运行时，每次访问都是一个需要登录的新用户。按用户数搜索可让用户保持登录。',
   'capacity.note.unmeasured': '{expression} 被略去：负载稳定后它没有任何数据，登录通常如此。',
   'capacity.note.slowPart':

@@ -125,6 +125,8 @@ export const flow: Record<keyof typeof english, string> = {
   'awaited.notSent': '没有任何请求带上 {fields}，因为步骤和代码都没有及时提供它的值。',
   'retry.tooLong': '状态码为{status}，且 Retry-After 超过了重试的最长等待时间{most}',
   'retry.hidden': '{requests}个请求中有{n}个被拒绝，并因 retry 而重发。这些拒绝不算错误，等待也不计入响应时间。',
+  'retry.unsent':
+    '{requests}个请求中有{n}个被拒绝，其中{left}个在结束时仍在等待重试。这些拒绝不算错误，等待也不计入响应时间。',
   'retry.needsSteps': '只有步骤可以使用 retry。',
   'retry.writeSteps': '请把请求写成步骤：“steps: [{ request: { url: … }, retry: true }]”。',
   'refresh.needsRelogin': '没有指定何时刷新登录。',

@@ -8,6 +8,8 @@ export const holds: Record<keyof typeof english, string> = {
   'hold.example': '请写时长（如 30s 或 20s-40s）、end（直到负载结束）或 background（在后续步骤期间）。',
   'hold.noStream': '只有流或 WebSocket 可以保持。',
   'hold.addStream': '使用 HTTP 时，请添加 stream: sse 或 stream: chunks。',
+  'hold.otherOpener': '步骤 {name} 使用的是 {opener} 打开的 WebSocket，其数据计入后者。',
+  'hold.nameOpener': '请写成“{threshold}”。',
   'hold.silenceAlone': 'maxSilence 只能与 hold 一起使用。',
   'hold.addHold': '请添加 hold: end、hold: background 或时长（如 hold: 30s）。',
   'hold.expectsEnd': '保持的流不能结束。',

@@ -233,6 +233,7 @@ export class RunAggregate implements MeasuredRun {
     this.#next = Math.max(this.#next, second + 1)
     this.#closed.push(merged)
     this.gauges.closeSecond(merged.point)
+    this.openConnections.closeSecond(merged.point)
     this.#shown.add(merged.point)
     this.#dropClosed()
     if (!warmup) this.#events.push(...this.#watch.judge(this.#figures(), merged.point.atMs))

@@ -35,7 +35,9 @@ export interface Evidence {
   keptUp: boolean
   /** The highest target rate so far, per second. Missing for virtual users. */
   peakRate?: number | undefined
-  /** Set if the run ended in its warm-up. `data`: name of the data whose unique rows ran out, if that was the reason. */
+  /** Missing for several scenarios together. */
+  heldInWarmup?: { lost: number; mostOpen: number } | undefined
+  /** Set if all iterations began in the warm-up. `data`: name of the data whose unique rows ran out, if that was the reason. */
   endedInWarmup: { data: string | null } | null
   /**
    * Set if the run was stopped because too many iterations failed, otherwise null. Holds the error rate of the last
@@ -80,6 +82,8 @@ export interface Lost {
   capped: boolean
   /** Whether results are missing because Redis was full. */
   wasRedisFull?: boolean
+  /** Each is an iteration that a user who holds connections had begun. */
+  areConnectedUsers?: boolean
 }
 
 /** Whether the target completed clearly less than was requested. */

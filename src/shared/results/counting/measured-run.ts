@@ -1,3 +1,4 @@
+import type { HeldInWarmup } from './open-connections.ts'
 import type { RareCounts } from '../rare-counts.ts'
 import type { LoadPlan } from '../../task/load/load.ts'
 import type { HealthRange } from '../health-ranges.ts'
@@ -43,6 +44,7 @@ export interface MeasuredRun {
   readonly hasFailedUnsent: boolean
   /** Whether iterations were due in the warm-up, but none after it. */
   readonly hasOnlyWarmup: boolean
+  readonly openConnections?: { inWarmup: HeldInWarmup }
   /** Results of the whole run so far, without the warm-up. */
   totals(): RunTotals
   /** Results of the last 5 closed seconds, including the warm-up; after the end, those of the whole run. */

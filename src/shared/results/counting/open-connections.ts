@@ -1,4 +1,5 @@
 import type { HeldTally, Sample, Tally } from '../sample.ts'
+import type { Point } from '../summary.ts'
 import type { MeasuredPart } from './measured-parts.ts'
 import { stepAt } from './step-total.ts'
 import { StreamTotal } from './stream-total.ts'
@@ -17,6 +18,12 @@ export interface SavedConnections {
   seconds: [number, Entries][]
   most: Entries
   fromWarmup: Entries
+  inWarmup?: HeldInWarmup
+}
+
+export interface HeldInWarmup {
+  lost: number
+  mostOpen: number
 }
 
 /**
@@ -28,9 +35,11 @@ export class OpenConnections {
   readonly #most: ByStep
   /** Connections that were opened in the warm-up, and were still open after it. */
   #fromWarmup: ByStep
+  readonly inWarmup: HeldInWarmup
 
   constructor(saved?: SavedConnections) {
     this.#seconds = new Map(saved?.seconds.map(([second, open]) => [second, new Map(open)]))
+    this.inWarmup = { lost: 0, mostOpen: 0, ...saved?.inWarmup }
     this.#most = new Map(saved?.most)
     this.#fromWarmup = new Map(saved?.fromWarmup)
   }
@@ -38,6 +47,7 @@ export class OpenConnections {
   /** @param parts the steps of the task, in the order of the tallies. */
   add({ second, tally, warmup }: Sample, parts: readonly MeasuredPart[], warmupMs: number): void {
     const open = [...countsIn(tally, 'open', parts), ...countsIn(warmup, 'open', parts)]
+    this.inWarmup.lost += warmup?.stream?.held?.lost ?? 0
     const firstMeasured = Math.floor(warmupMs / 1000)
     if (second === firstMeasured - 1) addTo(this.#fromWarmup, open)
     if (second < firstMeasured) return
@@ -48,6 +58,10 @@ export class OpenConnections {
     this.#raise(addTo(sums, open))
     this.#raise(new Map(countsIn(tally, 'most', parts)))
     for (const kept of this.#seconds.keys()) if (kept <= second - KEPT_SECONDS) this.#seconds.delete(kept)
+  }
+
+  closeSecond({ warmup, held }: Point): void {
+    if (warmup) this.inWarmup.mostOpen = Math.max(this.inWarmup.mostOpen, held?.open ?? 0)
   }
 
   /** For a run with scenarios: adds up their latest seconds. Call it at least once a minute. */
@@ -75,9 +89,11 @@ export class OpenConnections {
 
   /** Nothing for a run without held connections. */
   save(): { openConnections?: SavedConnections } {
-    if (this.#most.size + this.#fromWarmup.size === 0) return {}
+    if (this.#most.size + this.#fromWarmup.size + this.inWarmup.lost + this.inWarmup.mostOpen === 0) return {}
     const seconds = [...this.#seconds].map(([second, open]): [number, Entries] => [second, [...open]])
-    return { openConnections: { seconds, most: [...this.#most], fromWarmup: [...this.#fromWarmup] } }
+    return {
+      openConnections: { seconds, most: [...this.#most], fromWarmup: [...this.#fromWarmup], inWarmup: this.inWarmup },
+    }
   }
 
   #raise(open: ByStep): void {

@@ -2,8 +2,10 @@ import { count } from '../../format.ts'
 import { msg } from '../../messages/en/results.ts'
 import { messageOfField, texts, type Message } from '../../messages/message.ts'
 import { protocolOf } from '../../task/protocol.ts'
+import { hasHold, IN_BACKGROUND, UNTIL_END } from '../../task/steps/hold.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { isLoss, isUnfinished } from '../counting/error-causes.ts'
+import type { Evidence } from '../counting/evidence.ts'
 import type { Remark } from '../ending.ts'
 import type { ErrorGroup, Summary } from '../summary.ts'
 
@@ -11,7 +13,8 @@ import type { ErrorGroup, Summary } from '../summary.ts'
 
 interface Ended {
   spec: TaskSpec
-  results: Pick<Summary, 'stream' | 'errors' | 'steps'>
+  results: Pick<Summary, 'stream' | 'errors' | 'steps' | 'run' | 'requests'>
+  evidence: Pick<Evidence, 'responses' | 'heldInWarmup'>
 }
 
 const ENDLESS: Remark = texts({ text: msg('remark.endless') })
@@ -27,18 +30,43 @@ export function lostConnections({ spec, results: { stream, errors } }: Ended): M
     : msg('warning.connections-lost.reason', { ...figures, message: messageOfField(commonest, 'message') })
 }
 
+/** The figures leave out the warm-up, so nothing else shows that its losses have lowered the measured load. */
+export function missingConnections({ spec, evidence, results: { stream, run } }: Ended): Message | null {
+  if (spec.scenarios !== undefined || !hasHold(spec)) return null
+  const { opened = 0, mostOpen = 0 } = stream?.held ?? {}
+  const { lost: lostEarlier = 0, mostOpen: mostEarlier = 0 } = evidence.heldInWarmup ?? {}
+  // Users who hold for some time connect again in each iteration, and need not all be connected at once.
+  const stay = spec.steps?.some(({ request: { hold } }) => hold === UNTIL_END || hold === IN_BACKGROUND) === true
+  const expected = stay ? Math.max(1, mostEarlier, run.users ?? 0) : 1
+  if (lostEarlier > 0 && mostOpen < expected)
+    return msg(`warning.lost-in-warmup${mostOpen === 0 ? '.all' : ''}`, {
+      n: count(lostEarlier),
+      open: count(mostOpen),
+    })
+  return mostOpen + opened === 0 && evidence.responses > 0 ? msg('warning.none-open') : null
+}
+
+export function movedUsers({ spec, results: { requests } }: Ended): Message | null {
+  if (spec.scenarios !== undefined || requests.movedUsers === undefined) return null
+  return msg('warning.users-moved', { n: count(requests.movedUsers) })
+}
+
 /** A WebSocket without `hold` may be there only for sending. */
 export function silentHolds({ spec, results: { stream, steps } }: Ended): Message | null {
   const holding = new Set(spec.steps?.flatMap(({ name, request }) => (request.hold === undefined ? [] : name)))
-  const hasHold = holding.size > 0 || spec.request.hold !== undefined
-  if (spec.scenarios !== undefined || !hasHold || stream?.held === undefined) return null
-  if (stream.chunks === 0) return stream.held.opened + stream.held.mostOpen > 0 ? msg('warning.no-messages') : null
+  if (spec.scenarios !== undefined || !hasHold(spec) || stream?.held === undefined) return null
+  const advice = (only?: string): '' | '.watched' => {
+    const meant = spec.steps?.filter(({ name }) => (only === undefined ? holding.has(name) : name === only)) ?? [spec]
+    return meant.every(({ request }) => request.maxSilence !== undefined) ? '.watched' : ''
+  }
+  if (stream.chunks === 0)
+    return stream.held.opened + stream.held.mostOpen > 0 ? msg(`warning.no-messages${advice()}`) : null
   const silent = steps.find(({ name, stream: own }) => holding.has(name) && own?.chunks === 0 && own.held!.mostOpen > 0)
-  return silent === undefined ? null : msg('warning.no-messages.step', { name: silent.name })
+  return silent === undefined ? null : msg(`warning.no-messages.step${advice(silent.name)}`, { name: silent.name })
 }
 
 /** A response that begins but hardly ever ends is probably a stream that was not declared as one. */
-export function endlessResponses({ spec, results: { errors, steps } }: Ended): Remark[] {
+export function endlessResponses({ spec, results: { errors, steps } }: Omit<Ended, 'evidence'>): Remark[] {
   if (spec.scenarios !== undefined || spec.script !== undefined) return []
   const isEndless = (group: ErrorGroup): boolean => {
     if (!isUnfinished(group)) return false

@@ -11,7 +11,7 @@ import { distributionOf, statMs } from '../counting/figures.ts'
 import { roundedRate, significant } from '../../format.ts'
 import { english, texts, type Text } from '../../messages/message.ts'
 import { hasScenarios } from '../../task/scenarios/scenarios.ts'
-import { arrivalsBetween, levelsOf, peakRate, peakUsers } from '../../task/load/load.ts'
+import { arrivalsBetween, levelsOf, peakRate, peakUsers, plannedIterations } from '../../task/load/load.ts'
 import { isSingleRequest } from '../../task/steps/steps.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { statusTimesOf } from '../counting/status-results.ts'
@@ -312,11 +312,14 @@ function evidenceOf(
       ],
       capped: events.some(({ kind, detail }) => kind === 'deficit' && detail['perSecond'] !== 0),
       wasRedisFull: hasLostResultsToRedis(events),
+      areConnectedUsers:
+        totals.held !== undefined && aggregate.load.model === 'closed' && plannedIterations(aggregate.load) === null,
     },
     overload: aggregate.overload,
     missingUsers: aggregate.missingUsers,
     keptUp: aggregate.keptUp,
     peakRate: aggregate.load.model === 'open' ? peakRate(aggregate.load.profile, 0, aggregate.atMs) : undefined,
+    heldInWarmup: aggregate.openConnections?.inWarmup,
     endedInWarmup: aggregate.hasOnlyWarmup ? { data: exhaustedData(events) } : null,
     errorLimit: errorLimitOf(events),
     isScript: aggregate.isScript,

@@ -89,8 +89,11 @@ export function refusedRefreshes({ spec, results: { requests } }: Ended): Messag
 }
 
 export function retriedRequests({ spec, results: { requests } }: Ended): Message | null {
-  if (spec.scenarios !== undefined || requests.retries === undefined) return null
-  return msg('retry.hidden', { n: count(requests.retries), requests: count(requests.sent) })
+  const { refusals = 0, retries = 0, sent } = requests
+  if (spec.scenarios !== undefined || refusals + retries === 0) return null
+  return refusals > retries
+    ? msg('retry.unsent', { n: count(refusals), requests: count(sent), left: count(refusals - retries) })
+    : msg('retry.hidden', { n: count(retries), requests: count(sent) })
 }
 
 export function heldUsers({ spec, evidence }: Ended): Message | null {

@@ -209,7 +209,11 @@ function loadDeviation(when: 'verdict' | 'live', evidence: Evidence): Message | 
   if (paused !== null) return paused
   if (totals.planned === 0 || lost.count <= SIGNIFICANT_SHARE * totals.planned) return missingUsers(when, evidence)
   const figures = { part: percent(lost.count / totals.planned), n: count(lost.count) }
-  if (lost.nodes.length > 0) return msg(`${when}.lost.nodes`, { ...figures, nodes: namesOf(lost.nodes) })
+  if (lost.nodes.length > 0)
+    return msg(`${when}.lost.${lost.areConnectedUsers === true ? 'users' : 'nodes'}`, {
+      ...figures,
+      nodes: namesOf(lost.nodes),
+    })
   return msg(lost.capped ? `${when}.lost.caps` : `${when}.lost`, figures)
 }
 
@@ -242,7 +246,8 @@ export function noResponse(evidence: Evidence): Message | null {
       : msg('verdict.no-response.rate-limit', { name: waitedAt.name })
   if (n === 0 && endedInWarmup !== null) {
     const { data } = endedInWarmup
-    return data === null ? msg('verdict.only-warmup') : msg('verdict.only-warmup.rows', { data })
+    if (data !== null) return msg('verdict.only-warmup.rows', { data })
+    return msg(evidence.toMs > evidence.fromMs ? 'verdict.only-warmup.idle' : 'verdict.only-warmup')
   }
   if (n === 0) return msg('verdict.nothing-sent')
   const error = errors.find((one) => !isRemainder(one)) ?? errors[0]

@@ -19,7 +19,7 @@ import { groupedNames, incompleteMetrics, incompleteThreshold, slowPart } from '
 import { shownErrors, shownThreshold } from '../counting/threshold-value.ts'
 import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE, type LiveVerdict } from './verdict.ts'
 import { mostlyCutShort, outlastedStages } from './limit-warnings.ts'
-import { lostConnections, silentHolds } from './held-warnings.ts'
+import { lostConnections, missingConnections, movedUsers, silentHolds } from './held-warnings.ts'
 import { slowLogin } from './slow-login.ts'
 import { pauseWarning } from '../counting/paused.ts'
 import { hasOnlyCode } from '../counting/unsent-run.ts'
@@ -55,6 +55,8 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['nothing-sent', nothingSentByCode],
   ['no-response', unansweredScript],
   ['connections-lost', lostConnections],
+  ['connections-lost', missingConnections],
+  ['connections-lost', movedUsers],
   ['errors', manyErrors],
   ['empty-iterations', dilutedErrors],
   ['slow-part', ({ results }) => slowPart(results.thresholds)],

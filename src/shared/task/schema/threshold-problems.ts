@@ -1,4 +1,5 @@
 import { msg as expressionMsg } from '../../messages/en/expressions.ts'
+import { msg as holdMsg } from '../../messages/en/holds.ts'
 import { msg } from '../../messages/en/task.ts'
 import { msg as metricMsg } from '../../messages/en/own-metrics.ts'
 import { OWN_METRIC_TYPES } from '../metric-types.ts'
@@ -8,13 +9,14 @@ import { problem, type Problem } from '../../errors.ts'
 import { mayHaveTransactions, transactionsIn } from '../steps/flow.ts'
 import { FAILED_REQUESTS, ITERATION_DURATION, K6_METRICS } from '../thresholds/k6-metrics.ts'
 import { isClosed } from '../load/load.ts'
+import { socketUses } from '../steps/socket-steps.ts'
 import { codeParts, fileParts } from '../steps/steps.ts'
 import { didYouMean, nearest, show } from '../../suggest.ts'
 import type { TaskSpec } from '../task.ts'
 import { groupPathIn } from '../thresholds/group-duration.ts'
 import { hasScope, metricOfThreshold } from '../thresholds/metric-table.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
-import { EACH_TRANSACTION, type Threshold } from '../thresholds/threshold.ts'
+import { EACH_TRANSACTION, formatThreshold, type Threshold } from '../thresholds/threshold.ts'
 
 /** Checks the thresholds of a task against its steps or scenarios, and its load. */
 export function thresholdProblems(spec: TaskSpec): Problem[] {
@@ -47,11 +49,26 @@ export function thresholdProblems(spec: TaskSpec): Problem[] {
           expressionMsg('threshold.nameStep'),
         ),
       ]
+    const opener = metric === 'stream' && step !== undefined ? otherOpener(spec, step) : undefined
+    if (opener !== undefined)
+      return [
+        problem(
+          path,
+          holdMsg('hold.otherOpener', { name: show(step!), opener: show(opener) }),
+          holdMsg('hold.nameOpener', { threshold: formatThreshold({ ...parsed.threshold, step: opener }) }),
+        ),
+      ]
     // In the closed model there is no target rate to compare with.
     return metric === 'rate' && isAllClosed
       ? [problem(path, msg('threshold.needsRate', { threshold: expression }), msg('threshold.addRate'))]
       : []
   })
+}
+
+/** The figures of a WebSocket belong to the step that opens it. */
+function otherOpener({ steps = [] }: TaskSpec, name: string): string | undefined {
+  const use = socketUses(steps).find(({ step }) => steps[step]!.name === name)
+  return use === undefined || use.opener === use.step ? undefined : steps[use.opener]!.name
 }
 
 /** For a threshold whose name is none of the `parts` of the task. */

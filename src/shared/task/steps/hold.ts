@@ -15,6 +15,10 @@ export function holdsConnections({ steps = [] }: Pick<TaskSpec, 'steps'>): boole
   return steps.some(({ request }) => request.hold !== undefined || protocolOf(request.url) === 'websocket')
 }
 
+export function hasHold(spec: Pick<TaskSpec, 'request' | 'steps'>): boolean {
+  return (spec.steps ?? [spec]).some(({ request }) => request.hold !== undefined)
+}
+
 /** Whether users can reach a step with `hold: end`, after which they complete no visit. @param spec without scenarios. */
 export function mayStay({ steps = [] }: Pick<TaskSpec, 'steps'>): boolean {
   return steps.some(({ request }) => request.hold === UNTIL_END)

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
+import type { Share } from '../../../../src/shared/cluster/cluster.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { PATIENT } from '../../../support/entries.ts'
 import { feedServer, KINDS, type FeedServer } from '../../../support/feed-server.ts'
@@ -29,6 +30,19 @@ async function run(server: FeedServer, task: object, meanwhile?: () => Promise<u
   const errors = Object.fromEntries(aggregate.errors().map(({ message, count }) => [message, count]))
   return { ...aggregate.ledger(), ...aggregate.stream(), errors, steps: aggregate.steps() }
 }
+
+it('counts the connected users that move to another node', async () => {
+  const server = await feedServer('sse')
+  const task = { load: { users: 4, duration: '1h' }, request: { ...server.request, hold: 'end' } }
+  const after = async (node: { setShare(share: Share, fromMs: number): void }): Promise<void> => {
+    await opens(server, 4)
+    await wait(100)
+    node.setShare([{ from: 0, to: 0.5 }], 1000)
+    await until('two have left', async () => server.open.size === 2)
+  }
+  const { aggregate } = await runFlow(task, { stop: { atMs: 0, graceMs: 60_000, after } })
+  expect(aggregate.sent().movedUsers).toBe(2)
+})
 
 const ENDINGS = {
   sse: 'the server ended the stream',

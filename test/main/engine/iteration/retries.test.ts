@@ -98,6 +98,27 @@ test('an iteration that the end of the load cuts off while it waits is cancelled
   expect(aggregate.ledger()).toMatchObject({ completed: 0, cancelled: 1 })
 })
 
+test.each([
+  ['30', ['a 0'], { refusals: 1 }],
+  ['8', ['a 0', 'a 8010'], { refusals: 2, retries: 1 }],
+])('after the load, a Retry-After of %s s is only waited for within the timeout', async (wait, requests, counts) => {
+  const task = { load: { users: 1, duration: '3s' }, steps: [step('a', { retry: true })] }
+  const { seen, aggregate, samples } = await runUsers(task, () => after(wait))
+  expect(sent(seen)).toEqual(requests)
+  expect(samples.length).toBeLessThan(10)
+  expect(aggregate.ledger()).toMatchObject({ started: 1, completed: 0, cancelled: 1 })
+  expect(aggregate.sent()).toMatchObject(counts)
+  const warning = retriedRequests({ spec: {}, results: { requests: { ...aggregate.sent(), sent: seen.length } } })
+  expect(warning?.params).toMatchObject({ n: String(seen.length), left: '1' })
+})
+
+test('a request that calls for a new login is no success of its step', async () => {
+  const steps = [step('login', { once: 'user' }), step('a')]
+  const task = { load: ONCE, steps, relogin: { status: 401 }, thresholds: ['a: succeeded > 0', 'a: errors < 60%'] }
+  const { aggregate } = await runUsers(task, (seen) => (seen.step === 'a' ? { status: 401 } : {}))
+  expect(aggregate.thresholds().map(({ value }) => value)).toEqual([0, 100])
+})
+
 test('a logout waits as long as the server asks', async () => {
   const steps = [step('a'), step('out', { once: 'leave', retry: true })]
   const { seen } = await runUsers({ load: ONCE, steps }, inTurn({ out: [after('3')] }))

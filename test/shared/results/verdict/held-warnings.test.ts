@@ -2,6 +2,10 @@ import { expect, test } from 'vitest'
 import { withDiagnosis } from '../../../../src/shared/diagnosis/diagnose.ts'
 import { msg } from '../../../../src/shared/messages/en/lanes.ts'
 import { texts } from '../../../../src/shared/messages/message.ts'
+import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
+import { summarize } from '../../../../src/shared/results/verdict/summarize.ts'
+import { newRun } from '../../../../src/shared/results/views/run-view.ts'
+import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import type { Summary } from '../../../../src/shared/results/summary.ts'
 import { statusShares } from '../../../../src/shared/results/views/status-shares.ts'
 import { heldSample, heldSummary, holdingTask, hundredHeld } from '../../held-samples.ts'
@@ -28,6 +32,59 @@ test('connections that are all lost after the warm-up did get their responses', 
   const summary = heldSummary(task, [heldSample(0, {}, { opened: 100, open: 100 }), losses])
   expect(summary.ending).toMatchObject({ outcome: 'finished-with-warnings' })
   expect(statusShares({ ...summary, totals: summary.ledger })).toEqual([])
+})
+
+test.each([
+  [0, ['100 held connections were lost in the warm-up, and none was open after it.']],
+  [60, ['100 held connections were lost in the warm-up, and at most 60 were open after it.']],
+  [100, []],
+])('losses in the warm-up are a warning if they are missing afterwards: %i are open', (open, warnings) => {
+  const task = holdingTask({ connections: 100, warmup: '1s', duration: '1s' })
+  const seconds = [heldSample(0, {}, { opened: 100, lost: 100 }), { opened: open, open, messages: open, closed: open }]
+  expect(warningsOf(heldSummary(task, seconds)).filter((text) => text.includes('lost in'))).toEqual(warnings)
+})
+
+test('a task with hold that has held nothing gets a warning', () => {
+  expect(warningsOf(heldSummary(TASK, [{ closed: 100 }]))).toContain(
+    'The task has hold, but no connection was held in the measured time.',
+  )
+})
+
+test('a run that outlasts its warm-up is not said to have ended in it', () => {
+  const task = holdingTask({ connections: 100, warmup: '1s', duration: '1s' }, ['errors<1%'])
+  const { sentence } = heldSummary(task, [heldSample(0, {}, { opened: 100, lost: 100 }), {}])
+  expect(sentence).toMatchObject({ key: 'verdict.only-warmup.idle' })
+})
+
+test('the users of a lost node are said to have lost their connections', () => {
+  const aggregate = new RunAggregate(TASK, compileLoad(TASK.load))
+  aggregate.add('a', heldSample(0, { opened: 100, open: 100 }))
+  aggregate.closeSecond(0)
+  aggregate.loseNode('a', 1000)
+  aggregate.end(2000)
+  const events = [{ atMs: 1000, kind: 'node-lost' as const, detail: { node: 'w2' } }]
+  const run = newRun({ id: 'T1', spec: TASK }, 'R1', 0)
+  const meta = { version: '1.0.0', run, lane: 'http1', status: 'finished' as const, nodes: [], events, points: [] }
+  expect(summarize(aggregate, meta).sentence).toMatchObject({
+    key: 'verdict.lost.users',
+    params: { n: '100', nodes: 'w2' },
+  })
+})
+
+test('users who have moved are a warning', () => {
+  const moving = heldSample(20, {})
+  moving.tally.movedUsers = 10
+  expect(warningsOf(heldSummary(TASK, [...hundredHeld(), moving]))).toContainEqual(
+    expect.stringContaining('10 users moved to another node'),
+  )
+})
+
+test('maxSilence is not advised if it is set', () => {
+  const task = {
+    ...TASK,
+    steps: TASK.steps!.map((step) => ({ ...step, request: { ...step.request, maxSilence: '1m' } })),
+  }
+  expect(warningsOf(heldSummary(task, hundredHeld(0, 0)))).toEqual(['No message arrived on any held connection.'])
 })
 
 test('the lack of any message is a warning with hold, but not for a WebSocket without it', () => {

@@ -7,6 +7,16 @@ const socket = (request: object): object => ({ request: { url: 'ws://shop.test',
 const page = { request: { url: 'http://shop.test/' } }
 
 describe('hold', () => {
+  it('names the step that opens a WebSocket for a threshold on its figures', () => {
+    const steps = [
+      { name: 'a', ...socket({}) },
+      { name: 'b', ...socket({ hold: '5s' }) },
+    ]
+    expect(
+      parseTaskSpec({ load, steps, thresholds: ['a: stream.lost<1', 'b: p95<1s', 'b: stream.lost<1'] }),
+    ).toMatchObject({ problems: [{ path: 'thresholds[2]', hint: 'Write "a: stream.lost<1".' }] })
+  })
+
   it('warns of steps that would be sent only after the load', () => {
     const { warnings } = parseTaskSpec({ load, steps: [{ request: { ...sse, hold: 'end' } }, page] })
     expect(warnings).toMatchObject([{ path: 'steps[0].request.hold', message: expect.stringContaining('"step 2"') }])

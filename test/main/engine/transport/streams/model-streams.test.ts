@@ -122,6 +122,7 @@ describe.for(['http1', 'http2'])('over %s', (protocol) => {
         .flatMap(({ tally }) => tally.errors)
         .flatMap(({ message, count }) => Array(count).fill(message))
       expect(errors).toEqual(Array(4).fill('error event in the stream: out of memory'))
+      expect(samples.filter(({ tally }) => tally.unanswered)).toEqual([])
       expect(ports.size).toBe(1)
     },
   )
