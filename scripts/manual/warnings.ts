@@ -103,7 +103,7 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
   ],
   'connections-lost': [
     'The server or the network ended [connections that users held](held-connections.md), or they were silent for longer than `maxSilence`.',
-    'The errors name the reasons. To fail such a run, add `stream.lost < 1`.',
+    'The errors name the reasons. To fail such a run, add `stream.lost < 1`. That does not cover the other causes of this warning: losses in the warm-up, a measured time without any connection, and users who closed theirs to move to another node (`requests.movedUsers`). For the first two, add a minimum for `stream.open`.',
   ],
   'empty-streams': [
     'No streamed response contained anything, or no message arrived on connections with `hold`.',
@@ -118,7 +118,7 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'Let the [refresh](steps.md#refresh-tokens) extract the new refresh token too.',
   ],
   retried: [
-    'Steps with [`retry`](steps.md#retry) were refused and sent again (`requests.retries`). Users waited longer than the response times show.',
+    'Steps with [`retry`](steps.md#retry) were refused (`requests.refusals`), and sent again unless the run ended first. Users waited longer than the response times show.',
     'To limit the refusals, add a threshold such as `requests{status:429} < 1%`.',
   ],
   'extra-replies': [
