@@ -1,3 +1,4 @@
+import { needsStep } from '../../shared/task/request/run-server.ts'
 import { mapParts, objectFields } from '../../shared/environments/task-urls.ts'
 import { defined, isRecord } from '../../shared/records.ts'
 import { mapScripts } from '../../shared/task/code-parts.ts'
@@ -22,9 +23,10 @@ export function editedTask(text: string, format: TextFormat, former: TaskSpec, e
   const [before, after] = [mapScripts(former, fitForBlock), mapScripts(edited, fitForBlock)]
   return changedText(text, format, (file) => {
     const written = withLongCode(file as Fields)
+    const asInFile = (task: TaskSpec): Fields => withRequestsLike(writtenTask(task) as Fields, written)
     const merged = repeatsRequest(written)
       ? mergeChanges(written, ...spelledLike(written, before, after))
-      : mergeChanges(unshared(written, before, after), ...spelledLike(written, writtenTask(before), writtenTask(after)))
+      : mergeChanges(unshared(written, before, after), ...spelledLike(written, asInFile(before), asInFile(after)))
     return withCodeLike(withImplied(merged as Fields, after), file as Fields)
   })
 }
@@ -52,6 +54,19 @@ function withCodeLike(task: Fields, file: Fields): Fields {
     return isShortCode(code) && shared !== undefined && Object.keys(others).length === 0
       ? { ...part, code: shared }
       : part
+  })
+}
+
+/** The parser makes some single requests a step. The file keeps its form as long as that step has nothing else. */
+function withRequestsLike(task: Fields, file: Fields): Fields {
+  return mapParts(task, (part, [scenario]) => {
+    const inFile =
+      scenario === undefined ? file : withSharedFields(file, objectFields(objectFields(file['scenarios'])[scenario]))
+    const { steps, ...others } = part
+    if (inFile['steps'] !== undefined || !Array.isArray(steps) || steps.length !== 1) return part
+    const { name = defaultStepName(0), request, ...more } = objectFields(steps[0])
+    const isPlain = name === defaultStepName(0) && Object.keys(more).length === 0
+    return isPlain && needsStep(request) ? { ...others, request } : part
   })
 }
 

@@ -40,17 +40,21 @@ export function knownUrl(url: string): string | null {
   return isHostKnown ? withServer(url, server.replace(/:\d*$/, '')) : null
 }
 
-/** Only steps can change their server or hold a connection, so such a single request becomes one. @param task as written. */
-export function withRunServersAsSteps(task: unknown): unknown {
-  if (!isRecord(task)) return task
-  const { request, ...rest } = task
-  const { url, hold } = isRecord(request) && task['steps'] === undefined ? request : {}
-  const needsStep = hold !== undefined || (typeof url === 'string' && runServerOf(url.trim()) !== null)
-  const own = needsStep ? { ...rest, steps: [{ request }] } : task
-  return isRecord(task['scenarios']) ? { ...own, scenarios: ofEach(task['scenarios'], withRunServersAsSteps) } : own
+/** Only steps can change their server or hold a connection. @param request as written. */
+export function needsStep(request: unknown): boolean {
+  const { url, hold } = isRecord(request) ? request : {}
+  return hold !== undefined || (typeof url === 'string' && runServerOf(url.trim()) !== null)
 }
 
-/** Where a field of the result of {@link withRunServersAsSteps} is written in the task. */
+/** Makes such a single request a step. @param task as written. */
+export function withNeededSteps(task: unknown): unknown {
+  if (!isRecord(task)) return task
+  const { request, ...rest } = task
+  const own = task['steps'] === undefined && needsStep(request) ? { ...rest, steps: [{ request }] } : task
+  return isRecord(task['scenarios']) ? { ...own, scenarios: ofEach(task['scenarios'], withNeededSteps) } : own
+}
+
+/** Where a field of the result of {@link withNeededSteps} is written in the task. */
 export function pathInSingleRequest(path: string, task: unknown): string {
   const [, at, rest] = /^(.*?)steps\[0\]\.(request.*)$/s.exec(path) ?? []
   if (at === undefined || !isRecord(task)) return path

@@ -77,7 +77,7 @@ import { sameNumberWarnings, userDrawProblems } from '../users/drawn-uses.ts'
 import { withCommonHeaders } from '../users/common-headers.ts'
 import { phaseOf } from '../load/script-load.ts'
 import { mainRequest, nameOfUrl } from '../steps/main-request.ts'
-import { pathInSingleRequest, withRunServersAsSteps } from '../request/run-server.ts'
+import { pathInSingleRequest, withNeededSteps } from '../request/run-server.ts'
 
 /**
  * Validates tasks from files, screens and scripts. The result is a canonical {@link TaskSpec}, or a list of all
@@ -150,7 +150,7 @@ export function parseTaskSpec(input: unknown): ParseResult<TaskSpec> {
   if (!plain.ok) return { ok: false, problems: [plain.problem], warnings: [] }
   const { task, writtenPaths } = withCanonicalLoads(withStepPrefixes(plain.value))
   const own = withoutFirstScenario(withoutScriptRequest(task))
-  const result = parseWithMetricLimits(withRunServersAsSteps(own), parseFields)
+  const result = parseWithMetricLimits(withNeededSteps(own), parseFields)
   const asWritten = (found: Problem): Problem => ({
     ...found,
     path: writtenPaths.get(found.path) ?? pathInSingleRequest(found.path, own),
