@@ -19,12 +19,22 @@ import { pace } from './groups/pace.ts'
 import { record } from './groups/record.ts'
 import { release } from './groups/release.ts'
 import { scripts } from './groups/scripts.ts'
+import { small } from './groups/small.ts'
 import { stall } from './groups/stall.ts'
 import { start } from './groups/start.ts'
+import { threads } from './groups/threads.ts'
 import { users } from './groups/users.ts'
 import { chooseCores, describeMachine, idleNoise } from './machine.ts'
 import { formatNoise } from './noise.ts'
-import { HELP, isComplete, parseOptions, shownCommand, type GroupName, type Options } from './options.ts'
+import {
+  GROUPS_WITH_K6,
+  HELP,
+  isComplete,
+  parseOptions,
+  shownCommand,
+  type GroupName,
+  type Options,
+} from './options.ts'
 import { haveNeeded, installK6 } from './peers/programs.ts'
 import { markdownOf, rowLine, type GroupResult } from './report.ts'
 import { emptyRow, outcomeOf, type Outcome, type Row } from './row.ts'
@@ -35,6 +45,8 @@ import { startNginx } from './targets/nginx.ts'
 const MEASURE: Record<GroupName, (bench: Bench) => Promise<Row[]>> = {
   k6,
   users,
+  small,
+  threads,
   held,
   cpu,
   open,
@@ -65,7 +77,7 @@ async function main(argv: string[]): Promise<number> {
   }
   if (process.platform !== 'linux') throw new Error('The benchmarks read /proc and pin to cores: they need Linux.')
   haveNeeded(options.peers)
-  if (options.groups.some((group) => ['k6', 'users', 'held', 'code'].includes(group))) installK6(say)
+  if (options.groups.some((group) => GROUPS_WITH_K6.includes(group))) installK6(say)
   endAllAtExit()
   const results = await measureAll(options)
   write(options, results)

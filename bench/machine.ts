@@ -5,7 +5,7 @@ import { nodeCommand } from '../scripts/node-snapshot.mjs'
 import { installedElectron } from '../scripts/test-electron.mjs'
 import { inRepository } from './bench-context.ts'
 import { isLoud, watchNoise, type Noise } from './noise.ts'
-import type { Options } from './options.ts'
+import { GROUPS_WITH_K6, type Options } from './options.ts'
 import { findK6 } from './peers/programs.ts'
 import { setTimeout as sleep } from 'node:timers/promises'
 
@@ -17,7 +17,7 @@ export function describeMachine(
   { groups, against, electron }: Pick<Options, 'groups' | 'against' | 'electron'> = NO_OPTIONS,
 ): [string, string][] {
   const peers: [string, string][] = []
-  if (groups.includes('k6') || groups.includes('users') || groups.includes('held'))
+  if (groups.some((group) => GROUPS_WITH_K6.includes(group)))
     peers.push(['k6', firstLine(findK6() ?? 'k6', ['version']).replace(/^k6 v?(\S+).*$/, '$1')])
   if (groups.includes('cpu')) peers.push(['autocannon', autocannonVersion()])
   return [

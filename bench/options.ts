@@ -3,6 +3,8 @@ import { parseArgs } from 'node:util'
 export const GROUPS = [
   'k6',
   'users',
+  'small',
+  'threads',
   'held',
   'cpu',
   'open',
@@ -47,10 +49,25 @@ const USUAL_WORKLOADS = [
 export const WORKLOADS = [...USUAL_WORKLOADS, 'x25519', 'resumed'] as const
 export type WorkloadName = (typeof WORKLOADS)[number]
 
+/** The parts of the other groups that have several. */
+const CASES = {
+  code: ['signed', 'signed-log', 'shop', 'shop-log', 'newman', 'pausing'],
+  small: ['requests', 'few'],
+  threads: ['loop', 'check', 'idle', 'heavy'],
+} as const
+export type CaseName<Group extends keyof typeof CASES> = (typeof CASES)[Group][number]
+
+/** The groups that run k6. */
+export const GROUPS_WITH_K6: readonly GroupName[] = ['k6', 'users', 'small', 'threads', 'held', 'code']
+
 export interface Options {
   /** In the order of {@link GROUPS}. */
   groups: GroupName[]
   workloads: WorkloadName[]
+  /** Null: all cases of the groups. */
+  cases: string[] | null
+  /** Length of the load in the groups `code`, `small` and `threads`, and after the ramp in `users`. Null: their own. */
+  seconds: number | null
   /** The sizes of the group `users`. */
   users: number[]
   /** One or two short rounds, to check that everything works; the figures are not reliable. */
@@ -63,9 +80,9 @@ export interface Options {
   minutes: number | null
   /** Also measures tools without a goal, and installs those that Debian has. */
   peers: boolean
-  /** The groups `k6` and `users` also measure a bare Node program, which shows the least that a workload can cost on Node. */
+  /** The group `k6` also measures a bare Node program, which shows the least that a workload can cost on Node. */
   bare: boolean
-  /** Another built checkout, which the groups `k6`, `users`, `cpu`, `long` and `release` measure in the same rounds. */
+  /** Another built checkout, which the groups that compare tools or builds measure in the same rounds. */
   against: string | null
   /** Runs Stampede on the Node of Electron, as the desktop app does. */
   electron: boolean
@@ -74,18 +91,22 @@ export interface Options {
 }
 
 export const HELP = `npm run bench -- [groups] [flags]
-  groups    ${GROUPS.join(' ')}  (default: all, 60 to 90 minutes)
+  groups    ${GROUPS.join(' ')}  (default: all, about two and a half hours)
   --quick   short rounds, to see that everything works
   --rounds N  rounds per measurement; use 15 or more if a ratio is within 10 % of its goal
   --long    memory over 10 minutes
   --minutes N  length of the runs of the groups long (default 6) and held (default 3)
   --peers   also measure hey, ab, h2load, siege, bombardier, vegeta; installs those that Debian has
-  --bare    the groups k6 and users also measure a Node program that only sends and reads
-  --against DIR  the groups k6, users, cpu, long and release also measure another built checkout, in the same rounds
+  --bare    the group k6 also measures a Node program that only sends and reads
+  --against DIR  the groups k6, users, small, threads, code, cpu, long and release also measure another built checkout, in the same rounds
   --electron  runs Stampede on Electron's Node; not for ${GROUPS_OF_SOURCES.join(', ')}
   --out F   where the table goes
   --workloads A,B  parts of the group k6: ${WORKLOADS.join(' ')}  (default: all but the last two)
-  --users N,M  sizes of the group users (default: 15,1500,15000)
+  --users N,M  sizes of the group users (default: 1500,15000)
+  --cases A,B  parts of other groups. ${Object.entries(CASES)
+    .map(([group, names]) => `${group}: ${names.join(' ')}`)
+    .join('; ')}
+  --seconds N  length of the load in the groups code, small and threads, and after the ramp in users
 Environment: K6, VEGETA, BOMBARDIER, GST (go-stress-testing), WRK2 name programs that are not on PATH;
 SERVER_CORE, CLIENT_CORE (default 0 and 1) name the cores.`
 
@@ -105,7 +126,9 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
       electron: { type: 'boolean' },
       out: { type: 'string' },
       workloads: { type: 'string' },
-      users: { type: 'string', default: '15,1500,15000' },
+      users: { type: 'string', default: '1500,15000' },
+      cases: { type: 'string' },
+      seconds: { type: 'string' },
       help: { type: 'boolean', short: 'h' },
     },
   })
@@ -130,6 +153,8 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
     electron,
     out: values.out ?? null,
     workloads: parseWorkloads(values.workloads),
+    cases: parseCases(values.cases, groups),
+    seconds: countOf('seconds', values.seconds),
     users: values.users.split(',').map((count) => countOf('users', count)!),
     help: values.help === true,
   }
@@ -150,14 +175,32 @@ function parseWorkloads(list: string | undefined): WorkloadName[] {
   })
 }
 
+function parseCases(list: string | undefined, groups: readonly string[]): string[] | null {
+  if (list === undefined) return null
+  const known: string[] = Object.entries(CASES).flatMap(([group, names]) => (groups.includes(group) ? names : []))
+  const unknown = list.split(',').find((name) => !known.includes(name))
+  if (unknown === undefined) return list.split(',')
+  throw new Error(`These groups have no case "${unknown}". Known: ${known.join(', ') || 'none'}.`)
+}
+
+export function chosenCases<Group extends keyof typeof CASES>({ cases }: Options, group: Group): CaseName<Group>[] {
+  const all: readonly CaseName<Group>[] = CASES[group]
+  return all.filter((name) => cases?.includes(name) ?? true)
+}
+
+/** How long a load takes: the number from `--seconds`, otherwise `usual`, or `ifQuick` with `--quick`. */
+export function secondsOf({ seconds, quick }: Options, usual: number, ifQuick: number): number {
+  return seconds ?? (quick ? ifQuick : usual)
+}
+
 /** How many rounds to measure: the number from `--rounds`, otherwise `usual`, or `ifQuick` with `--quick`. */
 export function roundCount({ rounds, quick }: Options, usual: number, ifQuick = 1): number {
   return rounds ?? (quick ? ifQuick : usual)
 }
 
 /** Without `--out`, only a complete run of this build alone replaces docs/internals/benchmarks.md. */
-export function isComplete({ groups, quick, against }: Options): boolean {
-  return groups.length === GROUPS.length && !quick && against === null
+export function isComplete({ groups, quick, against, cases, seconds }: Options): boolean {
+  return groups.length === GROUPS.length && !quick && against === null && cases === null && seconds === null
 }
 
 /** The command as the page of results shows it. Absolute paths differ between machines, so only their last part is kept. */

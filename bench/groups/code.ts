@@ -1,122 +1,98 @@
 import { join } from 'node:path'
 import { installPackages } from '../../test/peers/programs.ts'
 import { CONNECTIONS, inRepository, type Bench } from '../bench-context.ts'
-import { inK6, inStampede, race, written, type Command, type TreeRun } from '../k6/runs.ts'
-import { costOf } from '../probes.ts'
+import { tablesOf } from '../cases.ts'
+import { shop, signed, type CodeWork } from '../code/collections.ts'
+import { checkedRun, inK6, inStampede, race, written, type Command, type TreeRun } from '../k6/runs.ts'
+import { COSTS, PERIODS } from '../k6/workload-rows.ts'
+import { chosenCases, secondsOf } from '../options.ts'
 import { formatFigure } from '../report.ts'
 import type { Rounds } from '../rounds.ts'
 import { rowOf, type Row } from '../row.ts'
 import { median } from '../statistics.ts'
 
-/** A Postman collection that signs its request and tests its response, in Stampede and in newman, and the same in k6. */
-
-const BEFORE = `const time = Date.now().toString()
-const body = pm.variables.replaceIn(pm.request.body.raw)
-const text = [pm.request.method, pm.request.url.getPath(), time, body].join('\\n')
-const signature = CryptoJS.HmacSHA256(text, pm.variables.get('secret')).toString(CryptoJS.enc.Base64)
-pm.request.headers.upsert({ key: 'X-Time', value: time })
-pm.request.headers.upsert({ key: 'X-Signature', value: signature })`
-
-const AFTER = `const answer = pm.response.json()
-pm.test('ok', () => pm.response.to.have.status(200))
-pm.test('has a token', () => pm.expect(answer).to.have.property('token').that.is.a('string'))
-pm.test('is Ada', () => pm.expect(answer.user.name).to.eql('Ada'))
-pm.collectionVariables.set('token', answer.token)`
-
 /** The first pause spreads the users. */
 const PAUSE = 'setTimeout(() => {}, pm.info.iteration === 0 ? 6000 * Math.random() : 4000 + 4000 * Math.random())'
 
-const BODY = '{"previous":"{{token}}","lines":[{"sku":"tea-1","count":2},{"sku":"cup-4","count":1}]}'
-
 const CROWD = 2000
-const GOALS = { newman: 1 / 30, k6: 1, crowdMb: 400 }
+const GOALS = { newman: 1 / 30, k6: 0.8, crowdMb: 400 }
 
-function collectionOf(url: string, before: string): object {
-  const variables = { base: url, secret: 'only-for-this-benchmark', token: 'none' }
-  const event = Object.entries({ prerequest: before, test: AFTER }).map(([listen, exec]) => ({
-    listen,
-    script: { exec },
-  }))
-  const header = [{ key: 'Content-Type', value: 'application/json' }]
-  return {
-    info: { name: 'Signed', schema: 'https://schema.getpostman.com/json/collection/v2.1.0/collection.json' },
-    variable: Object.entries(variables).map(([key, value]) => ({ key, value })),
-    item: [
-      {
-        name: 'Order',
-        event,
-        request: { method: 'POST', url: '{{base}}/login', header, body: { mode: 'raw', raw: BODY } },
-      },
-    ],
-  }
-}
-
-/** With k6's own HMAC and checks, which are written in Go. */
-function k6Script(url: string, seconds: number): string {
-  return `import http from 'k6/http'
-import { check } from 'k6'
-import { hmac } from 'k6/crypto'
-export const options = { vus: ${CONNECTIONS}, duration: '${seconds}s' }
-let token = 'none'
-export default function () {
-  const time = Date.now().toString()
-  const body = ${JSON.stringify(BODY)}.replace('{{token}}', token)
-  const signature = hmac('sha256', 'only-for-this-benchmark', ['POST', '/login', time, body].join('\\n'), 'base64')
-  const headers = { 'Content-Type': 'application/json', 'X-Time': time, 'X-Signature': signature }
-  const response = http.post('${url}/login', body, { headers })
-  const answer = response.json()
-  check(response, {
-    ok: ({ status }) => status === 200,
-    'has a token': () => typeof answer.token === 'string',
-    'is Ada': () => answer.user.name === 'Ada',
-  })
-  token = answer.token
-}`
-}
-
-/** newman has no duration. It ends with an error if a test fails. */
-function inNewman(collection: string, iterations: number): Command {
-  const program = join(installPackages(inRepository('test/peers/postman/newman')), 'newman', 'bin', 'newman.js')
-  const argv = [process.execPath, program, 'run', collection, '--silent', '-n', String(iterations)]
-  return { name: 'newman', argv, parse: () => ({ done: iterations, failed: 0 }) }
+/** Postman collections with scripts, in Stampede and in newman, and the same work in k6. */
+export function code(bench: Bench): Promise<Row[]> {
+  const { url } = bench.nginx
+  const seconds = secondsOf(bench.options, 10, 4)
+  const beside = (work: CodeWork) => [work.title, () => besideK6(bench, work, seconds)] as const
+  const cases = {
+    signed: beside(signed(url, false)),
+    'signed-log': beside(signed(url, true)),
+    shop: beside(shop(url, false)),
+    'shop-log': beside(shop(url, true)),
+    newman: ['a signed request, compared with newman', () => besideNewman(bench, seconds)],
+    pausing: ['2,000 users who pause', () => pausing(bench, 3 * seconds)],
+  } as const
+  return tablesOf(
+    bench,
+    chosenCases(bench.options, 'code').map((name) => cases[name]),
+  )
 }
 
 /** Returns the path of the collection. */
 export function signedCollection(bench: Bench): string {
-  return written(bench, 'signed.postman.json', collectionOf(bench.nginx.url, BEFORE))
+  return written(bench, 'signed.postman.json', signed(bench.nginx.url, false).collection)
 }
 
-export async function code(bench: Bench): Promise<Row[]> {
-  const { nginx: server, builds, options } = bench
-  const seconds = options.quick ? 4 : 10
-  const inOurs = (file: string, users: number, duration: number): Command =>
-    inStampede(bench, builds[0], 'collection', file, ['--users', String(users), '--duration', `${duration}s`])
-  const signed = signedCollection(bench)
-  const k6 = inK6(bench, written(bench, 'signed.js', k6Script(server.url, seconds)))
-  const costs = await race(bench, [inOurs(signed, CONNECTIONS, seconds), inNewman(signed, 200 * seconds), k6], {
-    server,
-    seconds,
-  })
-  const pausing = written(bench, 'pausing.postman.json', collectionOf(server.url, `${BEFORE}\n${PAUSE}`))
-  const crowd = await race(bench, [inOurs(pausing, CROWD, 3 * seconds)], { server })
-  return [
-    ratioRow('newman', costs, 1),
-    ratioRow('k6', costs, 2),
-    rowOf('memory of all processes with 2,000 users who pause', 'MB', GOALS.crowdMb, crowd, ([run]) => run!.peak.mb),
-  ]
-}
-
-function ratioRow(name: 'newman' | 'k6', rounds: Rounds<TreeRun>, other: number): Row {
-  const cost = (round: TreeRun[], at: number): number => costOf({ probed: round[at]!.steady })
-  const note = [0, other]
-    .map((at) => `${formatFigure(median(rounds.kept.map((round) => cost(round, at))))} µs`)
-    .join(' / ')
-  return rowOf(
-    `CPU per signed and tested request: Stampede / ${name}`,
-    '×',
-    GOALS[name],
-    rounds,
-    (round) => cost(round, 0) / cost(round, other),
-    note,
+async function besideK6(bench: Bench, work: CodeWork, seconds: number): Promise<Row[]> {
+  const { nginx: server, builds } = bench
+  const file = written(bench, 'work.postman.json', work.collection)
+  const inBuilds = (load: string[]): Command[] => builds.map((one) => inStampede(bench, one, 'collection', file, load))
+  // Fills the code cache of each build.
+  for (const command of inBuilds(['--users', '2', '-n', '2'])) await checkedRun(bench, command, { server })
+  const script = written(bench, 'work.js', work.script({ vus: CONNECTIONS, duration: `${seconds}s` }))
+  const commands = [...inBuilds(loadOf(CONNECTIONS, seconds)), inK6(bench, script)]
+  const rounds = await race(bench, commands.map(withoutLog), { server, seconds })
+  return (['steady', 'whole'] as const).flatMap((period) =>
+    builds.map((_, i) => ratioRow(commands, rounds, i, period, i === 0 && period === 'steady' ? GOALS.k6 : null)),
   )
+}
+
+/** newman has no duration. It ends with an error if a test fails. */
+async function besideNewman(bench: Bench, seconds: number): Promise<Row[]> {
+  const [file, iterations] = [signedCollection(bench), 200 * seconds]
+  const program = join(installPackages(inRepository('test/peers/postman/newman')), 'newman', 'bin', 'newman.js')
+  const argv = [process.execPath, program, 'run', file, '--silent', '-n', String(iterations)]
+  const commands = [
+    inStampede(bench, bench.builds[0], 'collection', file, loadOf(CONNECTIONS, seconds)),
+    { name: 'newman', argv, parse: () => ({ done: iterations, failed: 0 }) },
+  ]
+  return [ratioRow(commands, await race(bench, commands, { server: bench.nginx, seconds }), 0, 'steady', GOALS.newman)]
+}
+
+async function pausing(bench: Bench, seconds: number): Promise<Row[]> {
+  const file = written(bench, 'pausing.postman.json', signed(bench.nginx.url, false, PAUSE).collection)
+  const command = inStampede(bench, bench.builds[0], 'collection', file, loadOf(CROWD, seconds))
+  const rounds = await race(bench, [command], { server: bench.nginx })
+  return [rowOf('memory of all processes', 'MB', GOALS.crowdMb, rounds, ([run]) => run!.peak.mb)]
+}
+
+function loadOf(users: number, seconds: number): string[] {
+  return ['--users', String(users), '--duration', `${seconds}s`]
+}
+
+/** A pipe would make the tool wait for this program, which would also take CPU time from it. */
+function withoutLog(command: Command): Command {
+  return { ...command, argv: ['sh', '-c', 'exec "$@" 2>/dev/null', 'sh', ...command.argv] }
+}
+
+/** Compares the command at an index with the last one. */
+function ratioRow(
+  commands: readonly Command[],
+  rounds: Rounds<TreeRun>,
+  index: number,
+  period: keyof typeof COSTS,
+  goal: number | null,
+): Row {
+  const cost = (round: TreeRun[], at: number): number => COSTS[period](round.at(at)!)
+  const note = [index, -1].map((at) => `${formatFigure(median(rounds.kept.map((round) => cost(round, at))))} µs`)
+  const what = `${PERIODS[period]}: ${commands[index]!.name} / ${commands.at(-1)!.name}`
+  return rowOf(what, '×', goal, rounds, (round) => cost(round, index) / cost(round, -1), note.join(' / '))
 }

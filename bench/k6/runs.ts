@@ -12,6 +12,7 @@ import type { ReportedRequests } from '../peers/contestants.ts'
 import { findK6 } from '../peers/programs.ts'
 import { steadyBetween, type Steady } from '../probes.ts'
 import { interleave, type Rounds } from '../rounds.ts'
+import { rowOf, type Row } from '../row.ts'
 import { trusting } from '../targets/certificates.ts'
 import type { Counted } from '../targets/counted.ts'
 import { treePeak, withOrphans, type TreePeak } from './process-tree.ts'
@@ -26,6 +27,8 @@ export interface Command {
 export interface TreeRun extends Omit<Measured<unknown>, 'probed'> {
   /** Requests that the server has counted. */
   served: number
+  /** Requests that the tool has counted. */
+  done: number
   failed: number
   peak: TreePeak
   steady: Steady
@@ -35,6 +38,8 @@ export interface Course {
   server: Counted
   /** The duration of the load. Without it, no steady state is measured. */
   seconds?: number
+  /** When the steady state begins, in seconds after the first request. Default: after a part of the duration. */
+  steadyFrom?: number
   /** The client may also use the core of the server. */
   onBothCores?: boolean
   memoryEveryMs?: number
@@ -100,9 +105,12 @@ export function parseOurs(stdout: string): ReportedRequests {
 
 /** k6 does not count exceptions. They show as requests without a passed check. */
 export function parseK6(summary: string): ReportedRequests {
-  const { metrics } = JSON.parse(summary) as { metrics: Partial<Record<string, { count?: number; passes?: number }>> }
+  const { metrics } = JSON.parse(summary) as {
+    metrics: Partial<Record<string, { count?: number; passes?: number; fails?: number }>>
+  }
   const done = (metrics['ws_msgs_received'] ?? metrics['http_reqs'])?.count ?? 0
-  return { done, failed: Math.max(metrics['http_req_failed']?.passes ?? 0, done - (metrics['checks']?.passes ?? 0)) }
+  const { passes = 0, fails = 0 } = metrics['checks'] ?? {}
+  return { done, failed: Math.max(metrics['http_req_failed']?.passes ?? 0, done - passes, fails) }
 }
 
 /** Throws unless all requests have succeeded and arrived. Up to 1 % may be in flight when a tool stops counting. */
@@ -129,12 +137,12 @@ export async function checkedRun({ cores }: Bench, { name, argv, parse }: Comman
   const reported = parse(run.stdout)
   if (course.mayOverload !== true || reported.failed === 0) checkRequests(name, reported, served)
   const [peak, steady] = probed
-  return { ...run, served, failed: reported.failed, peak, steady }
+  return { ...run, served, done: reported.done, failed: reported.failed, peak, steady }
 }
 
-function steadyOf({ server, seconds }: Course): Probe<Steady> {
+function steadyOf({ server, seconds, steadyFrom }: Course): Probe<Steady> {
   if (seconds === undefined) return async () => null
-  return steadyBetween(seconds * STEADY.fromPart, seconds - STEADY.marginSeconds, server.requests)
+  return steadyBetween(steadyFrom ?? seconds * STEADY.fromPart, seconds - STEADY.marginSeconds, server.requests)
 }
 
 /** Disturbed rounds are not repeated, so that the group takes a known time. */
@@ -144,4 +152,18 @@ export function race(bench: Bench, commands: readonly Command[], course: Course)
     commands.map((command) => () => checkedRun(bench, command, course)),
     { rounds, most: rounds, say: bench.say },
   )
+}
+
+/** Goals by the name of a command. */
+type Goals = Partial<Record<string, number>>
+
+/** Returns a function that makes a row for each command. Commands without a value get one only if they have a goal. */
+export function commandRows<T>(
+  commands: readonly Pick<Command, 'name'>[],
+  rounds: Rounds<T>,
+): (what: string, unit: string, of: (run: T, round: T[]) => number, goals?: Goals) => Row[] {
+  return (what, unit, of, goals = {}) =>
+    commands
+      .map(({ name }, i) => rowOf(`${what}: ${name}`, unit, goals[name] ?? null, rounds, (all) => of(all[i]!, all)))
+      .filter(({ spread, goal }) => spread.n > 0 || goal !== null)
 }

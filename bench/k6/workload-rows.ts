@@ -8,12 +8,9 @@ import type { Entrant } from './entrants.ts'
 import type { TreeRun } from './runs.ts'
 import type { Workload } from './workloads.ts'
 
-export const TABLES = {
-  steady: 'CPU per request in the steady state',
-  whole: 'CPU per request in the whole run',
-  memory: 'Memory of all processes (PSS)',
-  start: 'Start-up',
-}
+export const PERIODS = { steady: 'CPU per request in the steady state', whole: 'CPU per request in the whole run' }
+
+export const TABLES = { ...PERIODS, memory: 'Memory of all processes (PSS)', start: 'Start-up' }
 
 /** For a script with 50 users. */
 const MEMORY_GOAL_MB = 170
@@ -27,7 +24,7 @@ type Measurement = Pick<TreeRun, 'cpuSeconds' | 'served' | 'steady' | 'peak'>
 type Named = Pick<Entrant, 'name' | 'kind' | 'build'>
 
 /** µs per request. */
-const COSTS: Record<Period, (run: Measurement) => number> = {
+export const COSTS: Record<Period, (run: Measurement) => number> = {
   steady: ({ steady }) => costOf({ probed: steady }),
   whole: ({ cpuSeconds, served }) => (cpuSeconds / served) * 1e6,
 }
