@@ -1,4 +1,4 @@
-// Preloaded into Stampede, which then starts the threads that it would start on eight cores. A run that is pinned to one
+// Preloaded into Stampede, which then takes the threads that it would take on eight cores. A run that is pinned to one
 // core always gets one thread, which would hide what the others cost.
 const fs = process.getBuiltinModule('node:fs')
 

@@ -3,7 +3,7 @@ import { tryTask } from '../../src/main/app/stages/try-task.ts'
 import { steadyNow } from '../../src/shared/clock.ts'
 import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
 import { executedParts, partId } from '../../src/shared/task/scenarios/scenario-parts.ts'
-import { createThreadEngine } from '../../src/main/engine/engine.ts'
+import { createThreadEngine, machineOf } from '../../src/main/engine/engine.ts'
 import type { Engine, EnginePlan } from '../../src/main/engine/plan.ts'
 import { createProcessEngine } from '../../src/main/engine/process-engine.ts'
 import { hasCode } from '../../src/shared/task/code.ts'
@@ -29,7 +29,9 @@ const ignore = (): void => {}
 
 /** Its runs share threads as scenarios do, because starting a thread costs more than a generated task. */
 export function sharingEngine(): Engine {
-  const inThreads = createThreadEngine(new SharedThreads(new ThreadSupply(entries), 1), noHosts)
+  const inThreads = createThreadEngine(new SharedThreads(new ThreadSupply(entries), 1), noHosts, () =>
+    machineOf(1, () => 0),
+  )
   const inProcesses = createProcessEngine(entries, noHosts)
   return withQueues({
     prepare: (plan, ...more) => (hasCode(plan.spec) ? inProcesses : inThreads).prepare(plan, ...more),

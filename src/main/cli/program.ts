@@ -383,7 +383,7 @@ function addMembers(program: Command, entries: Entries, done: (code: number) => 
         .description('join a cluster as a load generator')
         .option('--may-lead', 'allow this node to become master')
         .addOption(logOption())
-        .option('--threads <n>', 'number of engine threads (default: depends on load and cores)')
+        .option('--threads <n>', 'fixed number of engine threads (default: more are added while cores are idle)')
         .option('--data-dir <folder>', 'folder where this node stores its id'),
     ),
   ).action(async (flags: Named<WorkerFlags>) =>

@@ -3,7 +3,7 @@ import { msg } from '../../shared/messages/en/engine.ts'
 import type { ScriptHost } from '../script/host.ts'
 import { connectToParent } from '../system/parent-link.ts'
 import { threadRights } from '../system/rights.ts'
-import { createThreadEngine } from './engine.ts'
+import { createThreadEngine, machineOf } from './engine.ts'
 import type { Engine, EnginePlan, EngineRun } from './plan.ts'
 import { clockLead } from './process-messages.ts'
 import type { ProcessCommand, ProcessInput, ProcessReport, ScriptCommand, ScriptReport } from './process-messages.ts'
@@ -18,7 +18,7 @@ import { shareRunningSteps } from '../system/running-step.ts'
 import { CommonParts } from './threads/common-parts.ts'
 import { SharedThreads, UNSHARED_THREADS } from './threads/shared-threads.ts'
 import { threadHeapMb } from './threads/thread-heaps.ts'
-import { threadsFor } from './thread-plans.ts'
+import { initialThreads } from './thread-count.ts'
 import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import type { OfRun } from './threads/thread-messages.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
@@ -71,7 +71,6 @@ async function executeRun(plan: EnginePlan, given: ProcessInput, index: OfRun['r
     const { script } = plan.spec
     memoryWatch ??= limitMemory(given.memoryMb)
     if (script !== undefined) await (compiling ??= compile(script))
-    plan.threads = threadsFor(plan, script && (await compiledOf(script)).work, given.cores)
     engine ??= engineOf(given, plan)
     if (given.requestLog !== undefined)
       plan.requestLog = { settings: given.requestLog, write: (lines) => send({ type: 'requests', lines }) }
@@ -100,7 +99,10 @@ function engineOf(given: ProcessInput, first: EnginePlan): Engine {
   askForFineClock(given.clockAddon)
   const entries = { thread: new URL(given.thread), ticker: new URL(given.ticker) }
   const cores = Math.ceil(given.cores)
-  const threads = Math.max(first.threads, wholeOf(first.runId) === null ? 1 : Math.min(cores, UNSHARED_THREADS))
+  const threads = Math.max(
+    initialThreads(first, given.cores),
+    wholeOf(first.runId) === null ? 1 : Math.min(cores, UNSHARED_THREADS),
+  )
   const supply = new ThreadSupply(entries, {
     execArgv: threadRights(entries.thread, given.readable),
     heapMb: threadHeapMb(given.heapsMb, threads),
@@ -109,8 +111,7 @@ function engineOf(given: ProcessInput, first: EnginePlan): Engine {
   return createThreadEngine(
     new SharedThreads(supply, cores),
     async () => given.allowedHosts,
-    given.cores,
-    () => siblingsPercent,
+    () => machineOf(given.cores, () => siblingsPercent),
   )
 }
 

@@ -61,6 +61,8 @@ const port = parentPort!
 Object.defineProperty(globalThis, 'performance', { value: performance, writable: true })
 
 const KEPT_TOKENS = 4
+/** Users of a script that an added thread creates before its first arrival. */
+const FIRST_USERS = 4
 
 /** One run in this thread. */
 interface Hosted {
@@ -75,6 +77,8 @@ interface Hosted {
   timeOrigin: number
   requestLog?: ThreadLog | undefined
   queues?: ThreadQueues
+  /** Only for a script in a thread that is added to its run: creates users until the load comes. */
+  createUsers?: (count: number, untilAt: number) => void
   /** Missing until it is ready. */
   run?: ThreadRun
 }
@@ -145,7 +149,8 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
   })
   // These lanes need one unused connection to find out whether the server sends a greeting first.
   const fewest = plan.lane === 'tcp' || plan.lane === 'websocket' ? 1 : 0
-  await Promise.all([ticker?.ready, atMost(WARM_LIMIT_MS, lane.warm(Math.max(fewest, warmConnections(plan))))])
+  const connections = plan.isAdded === true && plan.load.model === 'closed' ? 0 : warmConnections(plan)
+  await Promise.all([ticker?.ready, atMost(WARM_LIMIT_MS, lane.warm(Math.max(fewest, connections)))])
   return run
 }
 
@@ -306,8 +311,9 @@ async function laneForScript(
   spec: TaskSpec & { script: ScriptSpec },
   plan: ThreadPlan,
   options: CommonOptions,
-  { send, requestLog, numberings }: Hosted,
+  hosted: Hosted,
 ): Promise<RecordedLane> {
+  const { send, requestLog, numberings } = hosted
   const { load, share, script, allowedHosts } = plan
   const { createInitialUsers } = await import('./initial-users.ts')
   const { createScriptLane } = await import('./script/create-script-lane.ts')
@@ -333,13 +339,19 @@ async function laneForScript(
     log,
   })
   recorded.recorder.log = kept
+  if (plan.isAdded === true) {
+    // The numbers of its users are not known yet. If their init code fails, so will their iterations.
+    hosted.createUsers = (count, untilAt) =>
+      void recorded.lane.createUsers(count, () => performance.now() < untilAt).catch(() => {})
+    return recorded
+  }
   const warning = await createInitialUsers(recorded.lane, plan, (created) => send({ type: 'users', created }))
   if (warning !== null) send(logReport(warning))
   return recorded
 }
 
 function execute(
-  { run, lease, timeOrigin, tokens, numberings, queues }: Hosted,
+  { run, lease, timeOrigin, tokens, numberings, queues, send, createUsers }: Hosted,
   command: Exclude<ThreadCommand, { type: 'plan' | 'ticker' }>,
 ): void {
   if (command.type === 'lease') return lease.receive(command.end)
@@ -353,7 +365,17 @@ function execute(
       for (const entry of Object.entries(command.growth.numberings ?? {})) numberings.set(...entry)
       return run.setProfile(command.profile, command, command.growth)
     case 'share':
-      return run.setShare(command.share, command.fromMs, command, command.progress)
+      return run.setShare(command.share, command.fromMs, command, command.progress, command.listed)
+    case 'handOver':
+      return send({ type: 'handover', handover: run.handOver(command.fraction, command.fromMs) })
+    case 'takeOver':
+      run.takeOver(command.at - timeOrigin, command, command)
+      return createUsers?.(
+        Math.min(command.maxInFlight, FIRST_USERS),
+        command.at - timeOrigin + command.shares[0]!.fromMs,
+      )
+    case 'limits':
+      return run.setLimits(command)
     case 'userLimit':
       return run.limitUsers(command.turns)
     case 'taken':

@@ -19,7 +19,7 @@ export interface EnginePlan {
   load: LoadPlan
   /** Which arrivals (open model) or virtual users (closed model) this engine executes. */
   share: Share
-  /** Number of engine threads; 0: chosen by work and cores. */
+  /** Number of engine threads; 0: as many as the run turns out to need. */
   threads: number
   /** Limit of waiting and in-flight iterations on this node, whatever the task allows (open model); none by default. */
   maxInFlight?: number | null
@@ -45,6 +45,7 @@ export interface Engine {
 
 export interface EngineRun {
   readonly lane: LaneChoice
+  /** It can rise during the run. */
   readonly threads: number
   /**
    * Starts the run at `startAt` on the monotonic clock (`clock.ts`), or now if that time has passed.

@@ -83,6 +83,7 @@ export class ProcessRun implements EngineRun {
       this.#link.onChange()
     } else if (report.type === 'sample') {
       this.#stream.push(report.sample)
+      this.threads = Math.max(this.threads, report.sample.vitals.threads)
       this.cpuPercent = report.sample.vitals.processCpuPercent
       if (report.sample.last) this.phase = 'over'
       this.#link.onChange()

@@ -1,15 +1,14 @@
 import type { Share } from '../../shared/cluster/cluster.ts'
 import { common, union, without } from '../../shared/cluster/share.ts'
 import { measure, subdivide, split } from '../../shared/cluster/split.ts'
-import { reportsProgress, userCount } from '../../shared/cluster/user-progress.ts'
+import { reportsProgress } from '../../shared/cluster/user-progress.ts'
 import type { Sample } from '../../shared/results/sample.ts'
 import { hasUserRows } from '../../shared/task/users/user-rows.ts'
 import type { ClosedLoad, OpenLoad, LoadPlan } from '../../shared/task/load/load.ts'
-import type { ScriptWork } from '../script/compile/compiled-script.ts'
-import { BUSY_USERS, expectedWork, heaviestWork } from './expected-work.ts'
 import type { EnginePlan } from './plan.ts'
 import { ActiveUsers } from '../../shared/cluster/active-users.ts'
 import { ownedUpTo } from './schedule/virtual-users.ts'
+import type { Part } from './schedule/thread-parts.ts'
 import type { Limits } from './threads/share-limits.ts'
 import type { ThreadPlan } from './threads/thread-messages.ts'
 import type { LaneName } from './transport/common/lane-choice.ts'
@@ -19,44 +18,10 @@ import { shareRequestLimit } from './schedule/request-limit.ts'
 import { addedUsers, plannedIn } from '../../shared/cluster/added-users.ts'
 import { lastMsOf } from '../../shared/results/counting/missing-users.ts'
 
-/** Up to this many users stay on one thread if a scenario with a rate has them too, because it finds only those. */
-const USERS_WITH_RATE = 500
-/** So little work beyond the full threads gets no further one. */
-const SMALL_EXCESS = 0.01
-
 /** Open model: expected service time, used to estimate how many connections to open before the start. */
 const EXPECTED_SERVICE_SECONDS = 0.02
 /** Opening thousands of connections in advance needs much memory, and overflows the backlog of small servers. */
 const MAX_WARM_CONNECTIONS = 200
-
-/**
- * Number of engine threads for a plan: as requested, or as many as its work needs, leaving one core free; never more
- * than connections.
- */
-export function threadsFor(
-  plan: Pick<EnginePlan, 'threads' | 'spec' | 'load' | 'share' | 'maxInFlight'>,
-  script: ScriptWork | undefined,
-  cores: number,
-): number {
-  const { threads, spec, load, share, maxInFlight } = plan
-  const pool = spec.load.userPool
-  const pooled = pool === undefined ? Infinity : Math.floor(pool * measure(share))
-  const reuse = reuseOf(load)
-  const connections = Math.max(
-    1,
-    load.model === 'closed'
-      ? (reuse?.groupUsers ?? userCount(load, share))
-      : Math.min(load.maxConnections, load.maxInFlight, maxInFlight ?? Infinity, pooled),
-  )
-  if (threads > 0) return Math.min(threads, connections)
-  const within = (needed: number): number =>
-    Math.max(1, Math.min(Math.floor(cores) - 1, Math.ceil(needed - SMALL_EXCESS), connections))
-  if (load.model === 'open' && load.isSearch) return within(connections / BUSY_USERS)
-  if (reuse?.groupHasRate === true && reuse.groupUsers <= USERS_WITH_RATE) return 1
-  if (load.model === 'open') return within(expectedLoad(plan, script))
-  const work = reuse === undefined ? expectedWork(spec, script) : heaviestWork(spec, script)
-  return within(connections * work.loadOfUser)
-}
 
 /** The part of a plan that differs between threads. */
 export type ThreadPart = Omit<
@@ -69,17 +34,17 @@ export function threadPlans(
   { runId, spec, load, share, seed, maxInFlight }: EnginePlan,
   threads: number,
   lane: LaneName,
-  shares: Share[] = subdivide(share, threads),
+  parts: readonly Part[] = subdivide(share, threads).map((part) => ({ share: part })),
 ): ThreadPart[] {
-  // The users of a pool stay on their threads, whose shares can therefore differ in size.
-  const weights = shares.map((part) => (spec.load.userPool === undefined ? 1 : measure(part)))
+  // Where users stay on their threads, the shares can differ in size.
+  const weights = parts.map((part) => (spec.load.userPool === undefined && !part.listed ? 1 : measure(part.share)))
   const limits =
     load.model === 'closed'
-      ? userLimits(load, shares, maxInFlight ?? Infinity)
+      ? userLimits(load, parts, maxInFlight ?? Infinity)
       : arrivalLimits(load, measure(share), weights, maxInFlight ?? Infinity)
   // Threads that are running see a change of this limit at once.
   const requestLimit = shareRequestLimit({ runId, spec, load }, share)
-  return shares.map((part, i) => ({ spec, load, share: part, seed, lane, requestLimit, ...limits[i]! }))
+  return parts.map((part, i) => ({ spec, load, share: part.share, seed, lane, requestLimit, ...limits[i]! }))
 }
 
 /** Whether a thread knows something about its users that another would not: their progress, or their login. */
@@ -134,18 +99,6 @@ export function plannedUsersOf({ spec, load, share }: Pick<ThreadPart, 'spec' | 
   return Math.ceil((spec.load.userPool ?? preAllocatedOf(spec, load) ?? 0) * measure(share))
 }
 
-/** How many threads a share of a load is expected to keep busy. */
-export function expectedLoad(
-  { spec, load, share }: Pick<ThreadPart, 'spec' | 'load' | 'share'>,
-  script: ScriptWork | undefined,
-): number {
-  if (load.isSearch) return 1
-  const work = expectedWork(spec, script)
-  return load.model === 'closed'
-    ? userCount(load, share) * work.loadOfUser
-    : (peakRate(load) * measure(share) * work.cpuMs) / 1000
-}
-
 /**
  * Returns the node's own limit of iterations if that limit caused the drops or missing users in this sample. If less than
  * half of the limit is in use, the drops have another cause.
@@ -164,11 +117,12 @@ export function reachedLimit({ load, share, maxInFlight }: EnginePlan, sample: S
 }
 
 /** Each virtual user has one connection and one iteration. Users are added in order, until the node has `max`. */
-function userLimits(load: ClosedLoad, shares: readonly Share[], max: number): Limits[] {
-  const share = union(shares)
+function userLimits(load: ClosedLoad, parts: readonly Part[], max: number): Limits[] {
+  const share = union(parts.map((part) => part.share))
   const firstRefused = addedUsers(load, share)[Math.max(0, max - plannedIn(load, share))] ?? Infinity
-  return shares.map((part) => {
-    const users = Math.max(1, plannedIn(load, part) + addedUsers(load, part).filter((id) => id < firstRefused).length)
+  return parts.map(({ share: part, listed }) => {
+    const own = { ...load, listed }
+    const users = Math.max(1, plannedIn(own, part) + addedUsers(own, part).filter((id) => id < firstRefused).length)
     return { maxConnections: users, maxInFlight: users }
   })
 }

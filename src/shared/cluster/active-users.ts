@@ -1,5 +1,5 @@
 import { usersAt, type ClosedLoad } from '../task/load/load.ts'
-import { addedUsers, plannedCount, plannedIn } from './added-users.ts'
+import { addedUsers, plannedCount, plannedIn, type ListedUsers } from './added-users.ts'
 import type { Share } from './cluster.ts'
 import { positionOf } from './split.ts'
 import { usersOfShare } from './user-progress.ts'
@@ -19,13 +19,15 @@ export class ActiveUsers {
   /** The number of active users in the whole load for which `#count` was computed. */
   #of: number
 
-  constructor(load: ClosedLoad, share: Share) {
+  constructor(load: ClosedLoad, share: Share, listed?: ListedUsers) {
     this.#load = load
     const planned = plannedCount(load)
+    const later = (): number[] => addedUsers(load, share).filter((id) => id > (listed?.upTo ?? 0))
     this.#own = Float64Array.from(
-      load.users === undefined ? [] : [...usersOf(share, planned), ...addedUsers(load, share)],
+      load.users === undefined ? [] : [...(listed?.ranks ?? ranksOf(share, planned)), ...later()],
     )
-    this.planned = this.#count = plannedIn(load, share)
+    this.planned = plannedIn({ ...load, listed }, share)
+    this.#count = listed?.ranks.filter((rank) => rank <= planned).length ?? this.planned
     this.#of = planned
   }
 
@@ -51,7 +53,7 @@ export class ActiveUsers {
 const USER_RANGE = 2 ** 20
 
 /** The numbers (1, 2, …) of a share's users. A share owns ranges of the list of all users, sorted by `positionOf`. */
-function usersOf(share: Share, users: number): Float64Array {
+export function ranksOf(share: Share, users: number): Float64Array {
   const places = Float64Array.from({ length: users }, (_, i) => positionOf(i + 1) * 2 ** 32 * USER_RANGE + i + 1).sort()
   const own = usersOfShare(share, users).flatMap(({ first, end }) => [...places.slice(first, end)])
   return Float64Array.from(own, (place) => place % USER_RANGE).sort()

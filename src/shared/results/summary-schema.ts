@@ -101,7 +101,15 @@ const point = z.looseObject({
   loopLagMs: count,
   problems: z.array(healthKind),
   nodes: z.array(
-    z.looseObject({ id: text, started: count, completed: count, cpuPercent: number, loopLagMs: number, lagP99: ms }),
+    z.looseObject({
+      id: text,
+      started: count,
+      completed: count,
+      cpuPercent: number,
+      loopLagMs: number,
+      lagP99: ms,
+      threads: count.optional(),
+    }),
   ),
   steps: z
     .array(

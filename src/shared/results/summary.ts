@@ -132,6 +132,8 @@ export interface Point {
     cpuPercent: number
     loopLagMs: number
     lagP99: number | null
+    /** Engine threads; with several scenarios, the most that one of them has. Missing in older results. */
+    threads?: number
   }[]
   /**
    * One element per step in the order of the task, at most {@link MAX_STEPS_PER_POINT}; missing for a task without

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { threadsFor } from '../../../src/main/engine/thread-plans.ts'
+import { initialThreads } from '../../../src/main/engine/thread-count.ts'
 import { Container } from '../../../src/main/system/container.ts'
 import { createVitals } from '../../../src/main/system/vitals.ts'
 import { constant } from '../../support/profiles.ts'
@@ -114,7 +114,7 @@ test('a node in a container reports the cores, memory and CPU usage of the conta
   vitals.close()
 })
 
-test('engine threads leave one core free, but there is at least one thread', () => {
+test('the first engine threads leave one core free, but there is at least one thread', () => {
   const plan = {
     threads: 0,
     load: {
@@ -128,7 +128,5 @@ test('engine threads leave one core free, but there is at least one thread', () 
     share: [{ from: 0, to: 1 }],
   }
   const spec = { request: { url: 'http://shop/' }, checks: [], load: {}, transport: { keepAlive: true } }
-  expect([0.5, 1.5, 2.5, 3.9, 8].map((cores) => threadsFor({ ...plan, spec }, undefined, cores))).toEqual([
-    1, 1, 1, 2, 7,
-  ])
+  expect([0.5, 1.5, 2.5, 3.9, 8].map((cores) => initialThreads({ ...plan, spec }, cores))).toEqual([1, 1, 1, 2, 7])
 })

@@ -79,7 +79,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     { flags: '--arrivals <spacing>', text: 'spacing of the iterations: uniform or poisson' },
     { flags: '--max-in-flight <n>', text: 'maximum iterations waiting or in flight; the rest are dropped and counted' },
     { flags: '--user-pool <n>', text: 'with a rate: the same as --users', isHidden: true },
-    { flags: '--threads <n>', text: 'number of engine threads (default: depends on load and cores)' },
+    { flags: '--threads <n>', text: 'fixed number of engine threads (default: more are added while cores are idle)' },
   ],
   'Request body:': [
     { flags: '--data-file <file>', text: 'request body from a file' },

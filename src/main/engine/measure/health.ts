@@ -13,8 +13,8 @@ export interface SecondFigures {
   errors: ErrorTally[]
   /** CPU used by other programs, % of the whole machine; null where it is unknown. */
   othersPercent?: number | null
-  /** The cores of the machine, and the CPU of this process, % of one core. */
-  cpu?: { cores: number; ownPercent: number }
+  /** The cores that this process may use, and how many of them nothing has used. */
+  cpu?: { cores: number; idleCores: number }
   pause?: Pause | undefined
 }
 
@@ -108,7 +108,8 @@ function cpuProblem(threads: ThreadVitals[], figures: SecondFigures): HealthProb
   const cpu = greatest(threads.map(({ cpuPercent }) => cpuPercent))
   if (cpu > (figures.dropped > 0 ? CPU_PERCENT_WITH_DROPS : CPU_PERCENT)) {
     const [percent, more] = [Math.round(cpu), possibleThreads(figures)]
-    if (more === null) return { kind: 'cpu', ...texts({ detail: msg('health.thread', { percent }) }) }
+    const noCore = figures.cpu === undefined ? 'health.thread' : 'health.threadWithoutCores'
+    if (more === null) return { kind: 'cpu', ...texts({ detail: msg(noCore, { percent }) }) }
     return { kind: 'cpu', ...texts({ detail: msg('health.threadWithCores', { percent, threads: more }) }) }
   }
   const busy = greatest(threads.map(({ busyPercent }) => busyPercent))
@@ -117,11 +118,10 @@ function cpuProblem(threads: ThreadVitals[], figures: SecondFigures): HealthProb
   return null
 }
 
-/** How many threads the idle cores allow, leaving one free. Null if that is no more than there are. */
-function possibleThreads({ threads, cpu, othersPercent }: SecondFigures): number | null {
+/** How many threads the idle cores allow. Null if that is no more than there are. */
+function possibleThreads({ threads, cpu }: SecondFigures): number | null {
   if (cpu === undefined) return null
-  const idle = Math.round(cpu.cores * (1 - (othersPercent ?? 0) / 100) - cpu.ownPercent / 100) - 1
-  const possible = Math.min(Math.floor(cpu.cores) - 1, threads.length + idle)
+  const possible = Math.min(Math.ceil(cpu.cores), threads.length + Math.round(cpu.idleCores))
   return possible > threads.length ? possible : null
 }
 

@@ -16,6 +16,8 @@ import { ActiveUsers } from '../../../shared/cluster/active-users.ts'
 import type { UserIterations } from './user-iterations.ts'
 import { withUsers } from '../../../shared/task/workload/changed-load.ts'
 import type { UserLimit } from './user-limit.ts'
+import type { ListedUsers } from '../../../shared/cluster/added-users.ts'
+import type { Part } from './thread-parts.ts'
 import type { StartedNumbers } from './started-numbers.ts'
 
 /** Starts an iteration. Returns false if it was dropped. @param n its number, counted over all nodes from 1. */
@@ -36,7 +38,7 @@ export interface Feed {
   /** Drops everything due before `ms` that has not been started. */
   skip(ms: number): void
   /** Changes the share of the load from `fromMs` on. `progress`: how far its virtual users have got elsewhere. */
-  setShare(share: Share, fromMs: number, progress?: readonly UserProgress[]): void
+  setShare(share: Share, fromMs: number, progress?: readonly UserProgress[], listed?: ListedUsers): void
 }
 
 /** Receives the arrivals that an {@link OpenFeed} drops together. */
@@ -166,6 +168,7 @@ export class ClosedFeed implements Feed {
   #stopMs = Infinity
   #fromMs = 0
   #share: Share
+  #listed: ListedUsers | undefined
   #shareFromMs = 0
   /** Shares that will apply later, ordered by their instants. */
   #pendingShares: ShareChange[] = []
@@ -234,7 +237,7 @@ export class ClosedFeed implements Feed {
   /** Changes the number of users over time, and returns the new load. */
   setUsers(users: LoadProfile): ClosedLoad {
     this.#load = withUsers(this.#load, users)
-    this.#active = new ActiveUsers(this.#load, this.#share)
+    this.#active = new ActiveUsers(this.#load, this.#share, this.#listed)
     this.#endMs = Math.min(this.#stopMs, this.#load.durationMs ?? Infinity)
     return this.#load
   }
@@ -245,10 +248,23 @@ export class ClosedFeed implements Feed {
     if (!this.#hasStarted) this.#turns.setShare(this.#share, this.#assumedProgress(this.#share, ms))
   }
 
-  setShare(share: Share, fromMs: number, progress: readonly UserProgress[] = []): void {
+  setShare(share: Share, fromMs: number, progress: readonly UserProgress[] = [], listed?: ListedUsers): void {
     const earlier = this.#pendingShares.filter((pending) => pending.fromMs < fromMs)
     const replaced = this.#pendingShares.slice(earlier.length).flatMap((pending) => pending.progress)
-    this.#pendingShares = [...earlier, { fromMs, share, progress: [...replaced, ...progress] }]
+    this.#pendingShares = [...earlier, { fromMs, share, listed, progress: [...replaced, ...progress] }]
+  }
+
+  /** What another thread of the node needs to go on with some of the users. */
+  get state(): { progress: UserProgress[]; shareFromMs: number } {
+    const ofUsers = this.userIterations?.progress ?? []
+    const progress = this.#perUser === null ? [...this.#turns.progress, ...ofUsers] : ofUsers
+    return { progress: mergeProgress(progress), shareFromMs: this.#shareFromMs }
+  }
+
+  /** Changes to a part of the node's load at once. No user that has started comes or goes by that. */
+  setPart(part: Part, { progress, shareFromMs }: ClosedFeed['state']): void {
+    this.#shareFromMs = shareFromMs
+    this.#changeTo(part, progress, [])
   }
 
   /**
@@ -318,15 +334,19 @@ export class ClosedFeed implements Feed {
   /** Changes to each new share whose time has come. Users that leave start no further iteration here. */
   #changeShares(nowMs: number): void {
     while (nowMs >= (this.#pendingShares[0]?.fromMs ?? Infinity)) {
-      const { fromMs, share, progress } = this.#pendingShares.shift()!
-      this.#share = share
+      const { fromMs, progress, ...part } = this.#pendingShares.shift()!
       this.#shareFromMs = fromMs
       this.#mostUsers = 0
-      this.#active = new ActiveUsers(this.#load, share)
-      this.userIterations?.setShare(share, progress)
-      const turns = progress.map(({ begun: _, ...turn }) => turn)
-      this.#turns.setShare(share, [...turns, ...this.#assumedProgress(share, Math.max(fromMs, this.#fromMs))])
+      this.#changeTo(part, progress, this.#assumedProgress(part.share, Math.max(fromMs, this.#fromMs)))
     }
+  }
+
+  #changeTo({ share, listed }: Part, progress: readonly UserProgress[], assumed: readonly UserProgress[]): void {
+    this.#share = share
+    this.#listed = listed
+    this.#active = new ActiveUsers(this.#load, share, listed)
+    this.userIterations?.setShare(share, progress)
+    this.#turns.setShare(share, [...progress.map(({ begun: _, ...turn }) => turn), ...assumed])
   }
 
   /**
@@ -338,8 +358,7 @@ export class ClosedFeed implements Feed {
   }
 }
 
-interface ShareChange {
+interface ShareChange extends Part {
   fromMs: number
-  share: Share
   progress: readonly UserProgress[]
 }

@@ -119,6 +119,11 @@ export class UserIterations {
     this.#moved = without([{ from: 0, to: 1 }], hasBegun ? without(share, this.#moved) : share)
   }
 
+  /** The users whose counts are known here. */
+  get counted(): Share {
+    return without([{ from: 0, to: 1 }], this.#moved)
+  }
+
   #hasUnknownCount(id: number): boolean {
     const load = this.#load
     if (load.model === 'open') return owns(this.#moved, id)

@@ -3,7 +3,7 @@ import { without } from '../../../shared/cluster/share.ts'
 import { userCount } from '../../../shared/cluster/user-progress.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
 import { ownedUpTo, UserIds } from './virtual-users.ts'
-import { addedUsers, plannedIn } from '../../../shared/cluster/added-users.ts'
+import { addedUsers, plannedIn, type ListedUsers } from '../../../shared/cluster/added-users.ts'
 import type { UserIterations } from './user-iterations.ts'
 import { FreeUsers } from './free-users.ts'
 import { scaledLimit } from '../../../shared/task/load/scaled-load.ts'
@@ -70,6 +70,8 @@ export class UserPool<User extends PooledUser = PooledUser> {
   takenFor = 0
   /** With {@link iterations}: how many that user had begun before. */
   begunBefore = 0
+  /** The highest number of a user that has begun an iteration. */
+  highestTaken = 0
   logouts: Logouts<User> | undefined
   /** Is told of each user that now belongs to another thread or node. */
   onMoved: (user: User) => void = () => {}
@@ -88,6 +90,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
   /** How many of the pre-allocated users belong to this thread. */
   readonly #preAllocated: number
   #share: Share
+  #listed: ListedUsers | undefined
   #limit: number
   /** While set, no user is added, because it may still be active elsewhere. */
   #arriveAt: number | null = null
@@ -142,6 +145,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
     const user = this.#takesTurns ? this.#nextInTurn() : this.#nextOnDemand()
     if (user === undefined) return undefined
     const { iterations } = this
+    if (user.number > this.highestTaken) this.highestTaken = user.number
     this.begunBefore = iterations?.begin(user.number, n, user.isNewHere === true) ?? 0
     this.takenFor = iterations?.numberInRun(user.number, this.begunBefore, n) ?? n
     if (this.hasNoneLeft(user)) this.#own.delete(user)
@@ -189,6 +193,14 @@ export class UserPool<User extends PooledUser = PooledUser> {
     return this.#moved.size > 0
   }
 
+  /** With a rate: whether a user that has just been added is more than the pre-allocated ones. */
+  isUnplanned({ number }: User): boolean {
+    const { preAllocated = Infinity } = this.#plan ?? {}
+    if (this.#listed === undefined || preAllocated === Infinity) return number > preAllocated
+    // A thread that was added during the run has only users with higher numbers.
+    return this.#own.size > ownedUpTo(preAllocated, this.#share)
+  }
+
   /** Whether a busy user now belongs to another thread or node. */
   isMoved(user: User): boolean {
     return this.#moved.has(user)
@@ -207,11 +219,12 @@ export class UserPool<User extends PooledUser = PooledUser> {
   }
 
   /** @param at when the share changes, on all nodes. */
-  setShare(share: Share, at: number, hasBegun: boolean): void {
+  setShare(share: Share, at: number, hasBegun: boolean, listed?: ListedUsers): void {
     if (hasBegun && without(share, this.#share).length > 0) this.expectMoved(at)
     this.#share = share
+    this.#listed = listed
     this.#limit = this.#limitOfShare()
-    this.#ids?.setShare(share)
+    this.#ids?.setShare(share, listed)
     for (const user of this.#own) {
       if (this.#ids?.owns(user.number) !== false) continue
       this.#own.delete(user)
@@ -296,7 +309,10 @@ export class UserPool<User extends PooledUser = PooledUser> {
 
   #limitOfShare(): number {
     const { load, userPool } = this.#plan ?? {}
-    if (load?.model === 'closed') return plannedIn(load, this.#share) + addedUsers(load, this.#share).length
+    if (load?.model === 'closed') {
+      const places = { ...load, listed: this.#listed }
+      return plannedIn(places, this.#share) + addedUsers(places, this.#share).length
+    }
     if (userPool === undefined) return Infinity
     const pool = { connections: userPool }
     return userCount(pool, this.#share) + addedUsers(pool, this.#share, scaledLimit(userPool, load?.limitScale)).length
@@ -306,5 +322,5 @@ export class UserPool<User extends PooledUser = PooledUser> {
 /** What a run needs to know of the users of its lane. */
 export type LaneUsers = Pick<
   UserPool,
-  'available' | 'setWaiting' | 'iterations' | 'setShare' | 'setLoad' | 'expectMoved' | 'tick'
+  'available' | 'setWaiting' | 'iterations' | 'setShare' | 'setLoad' | 'expectMoved' | 'tick' | 'own' | 'highestTaken'
 >

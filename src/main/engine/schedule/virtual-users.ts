@@ -2,7 +2,7 @@ import type { Share } from '../../../shared/cluster/cluster.ts'
 import { owns } from '../../../shared/cluster/split.ts'
 import { usersOfShare, type UserRange } from '../../../shared/cluster/user-progress.ts'
 import { plannedUserCount, type LoadPlan } from '../../../shared/task/load/load.ts'
-import { ownsUser } from '../../../shared/cluster/added-users.ts'
+import { isListed, ownsUser, type ListedUsers } from '../../../shared/cluster/added-users.ts'
 
 /** The numbers of the virtual users that belong to a thread. */
 
@@ -23,6 +23,7 @@ export class UserIds {
   readonly #used = new Set<number>()
   #share: Share
   #ranges: UserRange[]
+  #listed: ListedUsers | undefined
   #last = 0
 
   /** @param userPool the number of users of a load with a rate, if it is fixed. */
@@ -43,11 +44,13 @@ export class UserIds {
 
   /** False if another thread may use the id now. */
   owns(id: number): boolean {
+    if (this.#listed !== undefined && id <= this.#listed.upTo) return isListed(this.#listed, id)
     if (this.#load.model === 'closed') return ownsUser(this.#load, this.#ranges, id)
     return this.#users === 0 ? owns(this.#share, id) : ownsUser({ connections: this.#users }, this.#ranges, id)
   }
 
-  setShare(share: Share): void {
+  setShare(share: Share, listed?: ListedUsers): void {
+    this.#listed = listed
     this.#share = share
     this.#ranges = usersOfShare(share, this.#users)
     this.#last = 0

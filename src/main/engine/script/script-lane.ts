@@ -195,7 +195,7 @@ export class ScriptLane implements Lane {
   #countNew(user: ScriptUser): void {
     const { numbering, userPlan } = this.#parts
     if (numbering !== undefined && wasElsewhere(user, numbering)) user.tally.restartedUsers++
-    if (user.id > (userPlan.preAllocated ?? Infinity) && !userPlan.load.isSearch) user.tally.unplannedUsers++
+    if (this.users.isUnplanned(user) && !userPlan.load.isSearch) user.tally.unplannedUsers++
   }
 
   /** Executes the init code, or takes the program over from its previous host. */

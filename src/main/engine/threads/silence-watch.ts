@@ -31,6 +31,7 @@ export class SilenceWatch {
       if (at < now) this.#reportedAt[thread] = Math.min(now, at + gapMs)
   }
 
+  /** Also for a thread that is added. One that has not reported yet is not watched. */
   reported(thread: number, now: number, isLast: boolean): void {
     this.#reportedAt[thread] = isLast ? Infinity : now
   }

@@ -14,13 +14,16 @@ import type { TimeName } from '../../../shared/results/counting/tally-total.ts'
 import { busyCodeOf, problemsOf } from '../measure/health.ts'
 import { errorKey } from '../../../shared/results/counting/error-groups.ts'
 import { SampleQuota } from '../measure/tally.ts'
+import type { MeasuredSecond } from './thread-demand.ts'
 import type { ThreadSecond } from './thread-messages.ts'
 import { mergeLogs } from '../../../shared/results/run-log.ts'
 import { mergeServers } from '../../../shared/environments/reached-servers.ts'
 import { sum } from '../../../shared/sum.ts'
 
 export interface Machine {
+  /** Those that this process may use, and all that the machine has. */
   cores: number
+  hostCores?: () => number
   /** CPU of other programs since the last call, % of the machine. */
   othersCpu: () => number | null
 }
@@ -31,12 +34,17 @@ export class ThreadMerger {
   /** For each thread, the reported seconds that the other threads have not all reported yet. */
   readonly #waiting: ThreadSecond[][]
   readonly #ended: boolean[]
+  /** The first second of each thread that was added during the run. */
+  readonly #firstSeconds: number[] = []
   readonly #quota = new SampleQuota()
   readonly #processCpu: () => number
   readonly #machine: Machine
   readonly #scratch = new Histogram()
   readonly #named: ReadonlySet<string>
+  /** Is told what the threads have used in each second. */
+  onMeasured: (second: MeasuredSecond) => void = () => {}
   #next = 0
+  #hostCores: number | undefined
   /** Includes the virtual users of threads that have ended. */
   #progress: UserProgress[] = []
 
@@ -64,6 +72,14 @@ export class ThreadMerger {
     this.#next = second
   }
 
+  /** A thread will report from this second on. It must be announced before that second is complete. */
+  expect(thread: number, second: number): void {
+    // Threads that have never got any load count as ended.
+    for (let i = this.#waiting.length; i <= thread; i++) [this.#waiting[i], this.#ended[i]] = [[], true]
+    this.#ended[thread] = false
+    this.#firstSeconds[thread] = Math.min(second, this.#firstSeconds[thread] ?? Infinity)
+  }
+
   /** Adds a second of one thread and returns the samples that are now complete. */
   add(thread: number, second: ThreadSecond): Sample[] {
     this.#waiting[thread]!.push(second)
@@ -76,12 +92,19 @@ export class ThreadMerger {
   #complete(): boolean {
     return (
       this.#waiting.some((seconds) => seconds.length > 0) &&
-      this.#waiting.every((seconds, thread) => seconds.length > 0 || this.#ended[thread])
+      this.#waiting.every((seconds, thread) => seconds.length > 0 || this.#ended[thread]! || !this.#hasBegun(thread))
     )
   }
 
+  #hasBegun(thread: number): boolean {
+    return (this.#firstSeconds[thread] ?? 0) <= this.#next
+  }
+
   #mergeNext(): Sample {
-    const parts = this.#waiting.flatMap((seconds) => seconds.splice(0, 1))
+    // All earlier threads may have ended before the first second of a new one.
+    if (this.#waiting.every((seconds, thread) => seconds.length === 0 || !this.#hasBegun(thread)))
+      this.#firstSeconds.length = 0
+    const parts = this.#waiting.flatMap((seconds, thread) => (this.#hasBegun(thread) ? seconds.splice(0, 1) : []))
     const last = this.#ended.every((ended) => ended) && this.#waiting.every((seconds) => seconds.length === 0)
     const tally = mergeTallies(
       parts.map((part) => part.tally),
@@ -92,6 +115,9 @@ export class ThreadMerger {
     const failure = parts.find((part) => part.failure !== undefined)?.failure
     const sleptMs = parts.find((part) => part.sleptMs !== undefined)?.sleptMs
     const vitals = this.#vitals(parts)
+    const othersPercent = this.#machine.othersCpu()
+    const idleCores = this.#idleCores(vitals, othersPercent ?? 0)
+    if (!last) this.onMeasured(measured(parts, [tally, warmup ?? []].flat(), idleCores))
     return {
       runId: this.#runId,
       second: this.#next++,
@@ -107,8 +133,8 @@ export class ThreadMerger {
         // Virtual users only drop iterations that the end of the load cut off, which does not indicate overload.
         dropped: parts.some(({ users }) => users !== undefined) ? 0 : tally.dropped + (warmup?.dropped ?? 0),
         errors: [...tally.errors, ...(warmup?.errors ?? [])],
-        othersPercent: this.#machine.othersCpu(),
-        cpu: { cores: this.#machine.cores, ownPercent: vitals.processCpuPercent },
+        othersPercent,
+        cpu: { cores: this.#machine.cores, idleCores },
         pause: parts.find((part) => part.pause !== undefined)?.pause,
       }),
       ...(failure === undefined ? {} : { failure }),
@@ -123,6 +149,13 @@ export class ThreadMerger {
       errorSamples: parts.flatMap(({ errorSamples }) => errorSamples).filter((sample) => this.#admits(sample)),
       last,
     }
+  }
+
+  /** Other programs may also use cores that a container's limit does not give to this one. */
+  #idleCores({ processCpuPercent }: GeneratorVitals, othersPercent: number): number {
+    const { cores } = this.#machine
+    this.#hostCores ??= Math.max(cores, this.#machine.hostCores?.() ?? 0)
+    return Math.min(cores, this.#hostCores * (1 - othersPercent / 100)) - processCpuPercent / 100
   }
 
   #users(parts: ThreadSecond[]): Pick<Sample, 'users'> {
@@ -155,6 +188,16 @@ export class ThreadMerger {
   /** Applies the node's limit on error samples, in addition to the limit that each thread applies. */
   #admits({ kind, status, message, atMs }: ErrorSample): boolean {
     return this.#quota.use(errorKey({ kind, status, message }), atMs)
+  }
+}
+
+function measured(parts: ThreadSecond[], tallies: Tally[], idleCores: number): MeasuredSecond {
+  const [planned, completed] = (['planned', 'completed'] as const).map((name) => sum(tallies.map((one) => one[name])))
+  const hasUsers = parts.some(({ activeUsers, users }) => (activeUsers ?? users) !== undefined)
+  return {
+    threads: parts.map(({ vitals }) => vitals),
+    iterations: hasUsers ? null : { planned: planned!, completed: completed! },
+    idleCores,
   }
 }
 

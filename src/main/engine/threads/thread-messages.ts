@@ -21,6 +21,8 @@ import type { TickerLink } from './ticker.ts'
 import type { LogSettings } from '../measure/log/request-log.ts'
 import type { WithLog } from '../../../shared/results/run-log.ts'
 import type { WithServers } from '../../../shared/environments/reached-servers.ts'
+import type { ListedUsers } from '../../../shared/cluster/added-users.ts'
+import type { Division, Part } from '../schedule/thread-parts.ts'
 import type { QueueAnswer, ThreadRequest } from '../queues/queue-messages.ts'
 
 /** Messages between the engine and its threads. */
@@ -54,6 +56,26 @@ export interface ThreadPlan {
   /** See request-limit.ts. */
   requestLimit?: SharedArrayBuffer | undefined
   requestLog?: LogSettings | undefined
+  /** The run has begun. The thread waits for a {@link TakeOver}, and `share` is only provisional. */
+  isAdded?: boolean
+}
+
+/** A thread has given up a part of its load. */
+export interface Handover extends Division {
+  /** ms of the run. */
+  fromMs: number
+  progress: UserProgress[]
+  /** See `UserIterations.counted`. */
+  counted: Share
+  /** See `UsersSample`. */
+  shareFromMs: number
+}
+
+/** A new thread gets what others have given up. */
+export interface TakeOver extends Pick<Handover, 'progress' | 'counted' | 'shareFromMs'> {
+  part: Part
+  /** The others give up their arrivals at different instants. In order; the last share is that of `part`. */
+  shares: { fromMs: number; share: Share }[]
 }
 
 /** Where several runs share a thread or a process, each message has the number of its run. */
@@ -79,11 +101,17 @@ export type ThreadCommand =
   | {
       type: 'share'
       share: Share
+      listed: ListedUsers | undefined
       fromMs: number
       progress: UserProgress[]
       maxConnections: number
       maxInFlight: number
     }
+  /** Asks for a fraction of the thread's load, not before `fromMs`. */
+  | { type: 'handOver'; fraction: number; fromMs: number }
+  /** Takes the place of `begin`. */
+  | ({ type: 'takeOver'; at: number; maxConnections: number; maxInFlight: number } & TakeOver)
+  | { type: 'limits'; maxConnections: number; maxInFlight: number }
   | { type: 'userLimit'; turns: SharedArrayBuffer | null | undefined }
   | { type: 'taken'; answers: QueueAnswer[] }
   | { type: 'stop'; atMs: number; graceMs: number }
@@ -97,6 +125,8 @@ export type ThreadReport =
   /** Lines of the request log. */
   | { type: 'requests'; lines: string }
   | { type: 'queue'; requests: ThreadRequest[] }
+  /** Null if the thread has nothing to give. */
+  | { type: 'handover'; handover: Handover | null }
   | { type: 'refused'; error: WireError }
   | { type: 'second'; second: ThreadSecond }
   /** A script has written a line to its log. */

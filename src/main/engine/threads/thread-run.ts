@@ -17,7 +17,9 @@ import type { Lane } from '../transport/common/lane.ts'
 import { ENDLESS } from './run-lease.ts'
 import type { Lease } from './run-lease.ts'
 import { ShareLimits, type Limits } from './share-limits.ts'
-import type { ThreadPlan, ThreadSecond } from './thread-messages.ts'
+import type { ListedUsers } from '../../../shared/cluster/added-users.ts'
+import { divideArrivals, divideUsers, type Part } from '../schedule/thread-parts.ts'
+import type { Handover, TakeOver, ThreadPlan, ThreadSecond } from './thread-messages.ts'
 import { RunPauses } from './run-pauses.ts'
 import { UserLimit } from '../schedule/user-limit.ts'
 import { StartedNumbers } from '../schedule/started-numbers.ts'
@@ -84,12 +86,13 @@ export class ThreadRun {
   readonly #pauses: RunPauses
   readonly #limits: ShareLimits
   #share: Share
+  #listed: ListedUsers | undefined
   /** With the changes of its start and of the number of users. */
   #load: ThreadPlan['load']
   /** Number of arrivals in a batch; 0 if the current second is sent without batches. */
   #batchSize = 0
   /** Limits that will apply later, ordered by their instants. */
-  #pendingLimits: { fromMs: number; limits: Limits; share: Share }[] = []
+  #pendingLimits: ({ fromMs: number; limits: Limits } & Part)[] = []
   /** The start of the run on the thread's clock; Infinity before {@link begin}. Each pause makes it earlier. */
   #startedAt = Infinity
   #second = 0
@@ -138,18 +141,81 @@ export class ThreadRun {
   /** Starts the run at `at` on the thread's clock, as it was before any pause. Arrivals due before `fromMs` are skipped. */
   begin(at: number, fromMs = 0): void {
     if (this.#ended || this.#startedAt !== Infinity) return
-    this.#startedAt = at
-    this.#pauses.ignoreSleep()
-    this.#second = Math.floor(fromMs / SECOND_MS)
     if (fromMs > 0) {
       this.#feed.skip(fromMs)
       this.#parts.users?.expectMoved(at + fromMs)
       this.#parts.users?.iterations?.noteShare([], true)
     }
+    this.#joinedMs = fromMs
+    this.#start(at, fromMs)
+  }
+
+  /** Gives up a fraction of the load for a new thread: arrivals from `fromMs` on, and users who have not started. */
+  handOver(fraction: number, fromMs: number): Handover | null {
+    const [feed, load, { users }] = [this.#feed, this.#load, this.#parts]
+    const nowMs = this.#timers.now() - this.#startedAt
+    if (this.#ended || feed.ended(nowMs) || this.#pendingLimits.length > 0) return null
+    const own = { share: this.#share, listed: this.#listed }
+    const counted = users?.iterations?.counted ?? []
+    if (!(feed instanceof ClosedFeed) || load.model === 'open') {
+      const division = divideArrivals(
+        own,
+        fraction,
+        [...(users?.own ?? [])].map(({ number }) => number),
+      )
+      // A batch may have started arrivals early.
+      const changeMs = Math.max(fromMs, nowMs + 2 * BATCH_MS)
+      if (changeMs >= feed.endMs) return null
+      feed.setShare(division.kept.share, changeMs)
+      this.#setPart(division.kept)
+      return { ...division, fromMs: changeMs, progress: [], counted, shareFromMs: 0 }
+    }
+    if (load.change !== undefined && users?.iterations?.isPerUser === true) return null
+    const division = divideUsers(load, own, fraction, {
+      active: feed.activeAt(nowMs),
+      highestId: users?.highestTaken ?? 0,
+    })
+    if (division === null) return null
+    const { state } = feed
+    feed.setPart(division.kept, { ...state, progress: [] })
+    this.#setPart(division.kept)
+    return { ...division, ...state, fromMs: nowMs, counted }
+  }
+
+  /** Like {@link begin}, for a thread that is added to a run. */
+  takeOver(at: number, taken: TakeOver, limits: Limits): void {
+    const [feed, { fromMs }] = [this.#feed, taken.shares[0]!]
+    if (feed instanceof ClosedFeed) feed.setPart(taken.part, taken)
+    else {
+      for (const [i, one] of taken.shares.entries()) feed.setShare(one.share, i === 0 ? 0 : one.fromMs)
+      feed.skip(fromMs)
+    }
+    this.#setPart(taken.part)
+    this.#parts.users?.iterations?.noteShare(taken.counted, false)
+    this.#limits.change(limits)
+    this.#start(at, fromMs)
+  }
+
+  /** For the most recent share. */
+  setLimits(limits: Limits): void {
+    const pending = this.#pendingLimits.at(-1)
+    if (pending === undefined) this.#limits.change(limits)
+    else pending.limits = limits
+  }
+
+  #setPart({ share, listed }: Part): void {
+    this.#share = share
+    this.#listed = listed
+    this.#parts.users?.setShare(share, this.#timers.now(), false, listed)
+  }
+
+  #start(at: number, fromMs: number): void {
+    this.#startedAt = at
+    this.#pauses.ignoreSleep()
+    this.#second = Math.floor(fromMs / SECOND_MS)
     this.#passAt = this.#timers.now()
     this.#parts.recorder.begin(at)
     this.#parts.lane.setLoadStart?.(at + startOf(this.#load))
-    this.#joinedMs = fromMs
     this.#tellTime(this.#passAt)
     this.#tune(0, 0)
     this.#pacer.start()
@@ -157,7 +223,7 @@ export class ThreadRun {
 
   /** @param limits new limits for the most recent share. A higher rate can raise them. */
   setProfile(profile: LoadProfile, limits?: Limits, growth?: LoadGrowth): void {
-    if (limits !== undefined) this.#setLatestLimits(limits)
+    if (limits !== undefined) this.setLimits(limits)
     const isOnlyMoved = this.#moveTo(profile.waitMs) && isSame(courseOf(this.#load), profile)
     if (this.#feed instanceof OpenFeed) this.#feed.schedule.setProfile(profile)
     if (this.#feed instanceof ClosedFeed) this.#load = this.#feed.setUsers(profile)
@@ -177,11 +243,12 @@ export class ThreadRun {
     return true
   }
 
-  setShare(share: Share, fromMs: number, limits: Limits, progress?: UserProgress[]): void {
+  setShare(share: Share, fromMs: number, limits: Limits, progress?: UserProgress[], listed?: ListedUsers): void {
     this.#share = share
-    const pending = { fromMs, limits, share }
+    this.#listed = listed
+    const pending = { fromMs, limits, share, listed }
     this.#pendingLimits = [...this.#pendingLimits.filter((earlier) => earlier.fromMs < fromMs), pending]
-    this.#feed.setShare(share, fromMs, progress)
+    this.#feed.setShare(share, fromMs, progress, listed)
     this.#replan()
   }
 
@@ -394,19 +461,13 @@ export class ThreadRun {
    */
   #applyLimits(nowMs: number, mayStart: boolean): void {
     while (Math.min(nowMs, this.#secondEndMs()) >= (this.#pendingLimits[0]?.fromMs ?? Infinity)) {
-      const { fromMs, limits, share } = this.#pendingLimits.shift()!
+      const { fromMs, limits, share, listed } = this.#pendingLimits.shift()!
       if (mayStart) this.#feed.startDue(nowMs, fromMs)
       this.#limits.change(limits)
       this.#joinedMs = Math.max(this.#joinedMs, fromMs)
-      this.#parts.users?.setShare(share, this.#startedAt + fromMs, fromMs > 0)
+      this.#parts.users?.setShare(share, this.#startedAt + fromMs, fromMs > 0, listed)
       this.#parts.users?.iterations?.noteShare(share, fromMs > 0 || this.#second > 0)
     }
-  }
-
-  #setLatestLimits(limits: Limits): void {
-    const pending = this.#pendingLimits.at(-1)
-    if (pending === undefined) this.#limits.change(limits)
-    else pending.limits = limits
   }
 
   #secondEndMs(): number {

@@ -38,7 +38,7 @@ export interface RunThread extends Pick<Worker, 'threadId' | 'resourceLimits'> {
 
 export interface ThreadNeed {
   runId: string
-  /** The share of a thread that the run is expected to use. */
+  /** The share of a thread that the run is taken to use, see `initialLoad`. */
   load: number
   /** How many users it will have there. */
   users?: number

@@ -2,7 +2,6 @@ import type { CompiledScript, ScriptSource } from './compiled-script.ts'
 import { missingExports } from './link-modules.ts'
 import { globalVariables } from './print-globals.ts'
 import { printModule, type Positions } from './print-module.ts'
-import { scriptWork } from './script-work.ts'
 import { computesRequire, loadModules } from './source-module.ts'
 import { unreadRequests } from './unread-bodies.ts'
 import { findWaits } from './waits.ts'
@@ -25,6 +24,5 @@ export function compileScript(entry: string, source: ScriptSource): CompiledScri
     unloadable: Object.fromEntries(unloadable),
     computesRequire: modules.some(computesRequire),
     missingExports: missingExports(modules),
-    work: scriptWork(modules),
   }
 }

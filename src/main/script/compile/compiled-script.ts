@@ -22,30 +22,6 @@ export interface CompiledScript {
   computesRequire?: boolean
   /** Imports of names that their module does not export. */
   missingExports?: { used: Problem[]; unused: Problem[] }
-  /** Missing if the text of the script does not show it. */
-  work?: ScriptWork | undefined
-}
-
-/** What one execution of some code is expected to do. `computeMs` is its CPU time besides that of the requests. */
-export interface CodeWork {
-  requests: number
-  computeMs: number
-  pauseMs: number
-}
-
-/** The `computeMs` of parsing an HTML page. */
-export const PAGE_MS = 5
-
-/** See `script-work.ts`. Null stands for work without a visible bound. */
-export interface ScriptWork {
-  /** By the name of their export. */
-  functions: Record<string, CodeWork | null>
-  /** CPU time of the init code of one user. */
-  initMs: number | null
-  /** Whether the init code of each user opens files. */
-  opensFiles: boolean
-  /** The figures hold only if these environment variables are not set. */
-  variables: string[]
 }
 
 export interface CompiledModule {

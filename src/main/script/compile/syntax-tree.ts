@@ -89,7 +89,7 @@ export function lineBreaksIn(text: string): string {
 }
 
 /** Calls the function for the direct children of a node, in the order of the text. */
-export function forEachChild(node: AnyNode, visit: (child: AnyNode) => void): void {
+function forEachChild(node: AnyNode, visit: (child: AnyNode) => void): void {
   // Much faster than Object.entries().
   for (const key in node) {
     const value: unknown = node[key as keyof AnyNode]

@@ -183,8 +183,8 @@ export const shellText = {
   'limits.none': { en: 'no limit', 'zh-CN': '不限' },
   'limits.threads': { en: 'Threads', 'zh-CN': '线程数' },
   'limits.threadsNote': {
-    en: 'Threads that send the load of a run. Set this if a run reports an overloaded thread while cores are idle.',
-    'zh-CN': '单次运行中发送负载的线程数。若运行提示线程过载而仍有核心空闲，请设置此项。',
+    en: 'A run adds threads by itself. Set a fixed number if a run reports an overloaded thread while cores are idle.',
+    'zh-CN': '运行会自动增加线程。若运行提示线程过载而仍有核心空闲，请设置固定的线程数。',
   },
   'limits.threadsWrong': { en: 'Enter a whole number from 1 to 256.', 'zh-CN': '请输入 1 到 256 的整数。' },
   'limits.automatic': { en: 'automatic', 'zh-CN': '自动' },

@@ -299,6 +299,7 @@ function rowOf(id: string, { tally, warmup, vitals }: Sample, lag: Cells): Row {
     cpuPercent: vitals.threadCpuPercent,
     loopLagMs: vitals.loopLagMs,
     lagP99: shownMs(nodeLag, 99),
+    threads: vitals.threads,
   }
 }
 

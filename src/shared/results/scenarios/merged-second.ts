@@ -140,6 +140,7 @@ function nodesOf(points: readonly Point[]): Point['nodes'] {
         cpuPercent: Math.max(...parts.map(({ cpuPercent }) => cpuPercent)),
         loopLagMs: Math.max(...parts.map(({ loopLagMs }) => loopLagMs)),
         lagP99: highest(parts.map(({ lagP99 }) => lagP99)),
+        threads: Math.max(...parts.map(({ threads = 1 }) => threads)),
       })),
   )
 }

@@ -29,15 +29,16 @@ describe('problemsOf', () => {
     ).toEqual([])
   })
 
-  it('names the number of threads that idle cores allow', () => {
+  it('says whether threads or cores were the limit', () => {
     const thread = { windowMs: 1000, cpuPercent: 99, busyPercent: 100, loopLagMs: 0, latenessMs: 0 }
     const figures = { threads: [thread], medianResponseMs: 1, dropped: 0, errors: [] }
-    const adviceOf = (cores: number, ownPercent: number, othersPercent: number) =>
-      /--threads \d+/.exec(problemsOf({ ...figures, cpu: { cores, ownPercent }, othersPercent })[0].detail)?.[0]
-    expect(adviceOf(8, 110, 2)).toBe('--threads 7')
-    expect(adviceOf(8, 110, 40)).toBe('--threads 4')
-    expect(adviceOf(8, 700, 2)).toBeUndefined()
-    expect(adviceOf(2, 100, 0)).toBeUndefined()
+    const detailOf = (cores: number, idleCores: number) =>
+      problemsOf({ ...figures, cpu: { cores, idleCores } })[0].detail
+    expect(detailOf(8, 6.7)).toContain('--threads 8')
+    expect(detailOf(8, 3.2)).toContain('--threads 4')
+    expect(detailOf(2, 0.9)).toContain('--threads 2')
+    expect(detailOf(8, 0.2)).toBe('engine thread at 99 % of a core, and no core idle for another one')
+    expect(detailOf(1, 0.6)).toContain('no core idle')
   })
 
   it('reports an engine thread that uses more than 90 % of a core or is always busy', () => {
