@@ -59,7 +59,7 @@ runs:
         cd "$GITHUB_ACTION_PATH"
         npm pack --no-ignore-scripts --pack-destination "$RUNNER_TEMP"
         npm install --prefix "$PROGRAM" --no-audit --no-fund "$RUNNER_TEMP"/stampede-*.tgz
-        "$PROGRAM/node_modules/.bin/stampede" --version
+        node scripts/release/ship-code-cache.ts node "$PROGRAM/node_modules/stampede/out/main/cli.js"
 
     # Saved at once, because the next run needs it also if this test fails.
     - if: steps.installed.outputs.cache-hit != 'true'

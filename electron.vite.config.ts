@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import vue from '@vitejs/plugin-vue'
 import { defineConfig } from 'electron-vite'
 import type { Plugin } from 'vite'
 import { cachedChunks } from './scripts/cached-chunks.ts'
 import { inlineScript } from './scripts/inline-script.mjs'
+import { lazyPackages } from './scripts/lazy-packages.ts'
 import { startChunks } from './scripts/start-chunks.ts'
 
 /**
@@ -42,36 +43,13 @@ const moduleType: Plugin = {
 }
 
 /**
- * Bundles the packages that the source loads at their first use, with `createRequire(import.meta.url)('name')`. The
- * bundler only recognises a plain `require`, which ES modules lack when they run without a build.
- *
- * A module that is loaded in this way, as `'./name.ts'`, gets a file of its own, which only tasks that need it read.
- */
-const requiredPackages: Plugin = {
-  name: 'required-packages',
-  transform: {
-    filter: { id: /[\\/]src[\\/]main[\\/]/, code: 'createRequire(import.meta.url)(' },
-    handler(code, id) {
-      const loading = /createRequire\(import\.meta\.url\)\((?:["']\.\/([\w-]+)\.ts["'])?/g
-      const replaced = code.replace(loading, (call, name?: string) => {
-        if (name === undefined) return 'require('
-        const module = resolve(dirname(id), `${name}.ts`)
-        this.emitFile({ type: 'chunk', id: module, fileName: `chunks/${name}.js`, preserveSignature: 'strict' })
-        return call.replace('.ts', '.js')
-      })
-      return { code: replaced, map: null }
-    },
-  },
-}
-
-/**
  * Everything is bundled into out/, so that the package needs no node_modules. Threads are separate entries, because the
  * bundler does not follow `new Worker(url)` and the composition root needs to know their paths in out/main. Dynamic
  * imports stay separate chunks, so that the command line reaches its first request without loading them.
  */
 export default defineConfig({
   main: {
-    plugins: [inlineScript(), moduleType, withoutLicence, requiredPackages, cachedChunks()],
+    plugins: [inlineScript(), moduleType, withoutLicence, lazyPackages(), cachedChunks()],
     // Bruno's parser requires it, and would get an ES module that has `grammar` only within its default export.
     resolve: { alias: [{ find: /^ohm-js$/, replacement: 'ohm-js/index.js' }] },
     build: {

@@ -1,7 +1,8 @@
 // The hook of electron-builder that completes the unpacked app, before it is signed and put into an installer.
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
+import { Arch } from 'electron-builder'
 import { onStderr, root, say, which } from './process.mjs'
 
 export const COMPILER = 'x86_64-w64-mingw32-gcc'
@@ -9,8 +10,19 @@ export const COMPILER = 'x86_64-w64-mingw32-gcc'
 /** Installers before 0.4 had these too, and the uninstaller of a later one removes them in an upgrade. */
 const FORMER_FILES = ['resources\\bin\\path.ps1', 'resources\\elevate.exe']
 
-export async function afterPack({ electronPlatformName, appOutDir, packager }) {
-  if (electronPlatformName === 'darwin') signWithoutIdentity(join(appOutDir, `${packager.appInfo.productFilename}.app`))
+export async function afterPack({ electronPlatformName, arch, appOutDir, packager }) {
+  const name = packager.appInfo.productFilename
+  const bundle = electronPlatformName === 'darwin' ? join(appOutDir, `${name}.app`) : null
+  if (bundle !== null) signWithoutIdentity(bundle)
+  if (electronPlatformName === process.platform && Arch[arch] === process.arch) {
+    const programs = {
+      darwin: `${name}.app/Contents/MacOS/${name}`,
+      win32: `${name}.exe`,
+      linux: packager.executableName,
+    }
+    shipCodeCache(join(appOutDir, programs[electronPlatformName]), packager.getResourcesDir(appOutDir))
+    if (bundle !== null) signWithoutIdentity(bundle)
+  } else say('This machine cannot start the packed app, so the package gets no code cache.')
   if (electronPlatformName !== 'win32') return
   buildLauncher(appOutDir)
   // electron-builder would sign neither. Where Windows allows only signed code, it would then refuse both.
@@ -19,6 +31,13 @@ export async function afterPack({ electronPlatformName, appOutDir, packager }) {
   const list = join(packager.projectDir, 'node_modules', '.cache', 'installed-files.nsh')
   mkdirSync(dirname(list), { recursive: true })
   writeFileSync(list, installedFilesScript(appOutDir))
+}
+
+function shipCodeCache(program, resources) {
+  const cli = join(resources, 'app.asar', 'out', 'main', 'cli.js')
+  const script = join(root, 'scripts', 'release', 'ship-code-cache.ts')
+  if (spawnSync(process.execPath, [script, program, cli], onStderr).status !== 0)
+    say('The packed app has failed to run a test here, so the package gets no code cache.')
 }
 
 /** Packing breaks the signature of Electron, and macOS calls such an app damaged. A certificate replaces this one later. */

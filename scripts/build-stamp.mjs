@@ -14,6 +14,7 @@ export function hashOfProduct() {
     'scripts/cached-chunks.ts',
     'scripts/inline-script.mjs',
     'scripts/kit-types.mjs',
+    'scripts/lazy-packages.ts',
     'scripts/start-chunks.ts',
     'package.json',
     'package-lock.json',

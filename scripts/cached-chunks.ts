@@ -5,15 +5,21 @@ import { basename } from 'node:path'
 import { parse, type Identifier, type ImportDeclaration, type Literal, type Program } from 'acorn'
 import { analyze } from 'eslint-scope'
 import MagicString from 'magic-string'
-import type { Plugin } from 'vite'
+import type { Plugin, Rolldown } from 'vite'
 import { visitAll } from '../src/main/script/compile/syntax-tree.ts'
 
 /** See `start-chunks.ts`. */
-const START_CHUNK = /^chunks\/(engine|process|command|app|user|script|reading)-parts-/
+const START_CHUNK = /^chunks\/(engine|process|command|app|user|script|starting|reading|summary)-parts-/
 
 /** The files with these modules are loaded only for task files or for steps, but then at the start. */
 const START_MODULE =
   /[\\/](?:yaml[\\/]dist[\\/]public-api\.js|(?:compile-steps|iteration-lane|iteration-recorder)\.ts)$/
+
+/** What a thread for code loads: these modules with their imports, and the packages of `lazy-packages.ts`. */
+const CODE_MODULE = /[\\/]coded-steps\.ts$|^\0lazy-package:/
+
+/** A smaller file compiles as fast as its cache is read. */
+const MIN_CHARS = 16_000
 
 /** Functions of modules that take up to 10 ms to load, and that many threads never call. */
 const LOADED_AT_FIRST_CALL = /^node:(?:crypto\.(?:create|random)|v8\.get|stream\/consumers\.)/
@@ -22,11 +28,13 @@ export function cachedChunks(): Plugin {
   return {
     name: 'cached-chunks',
     generateBundle(_, bundle) {
-      for (const chunk of Object.values(bundle)) {
-        if (chunk.type !== 'chunk') continue
-        if (!START_CHUNK.test(chunk.fileName) && !chunk.moduleIds.some((id) => START_MODULE.test(id))) continue
+      const chunks = Object.values(bundle).filter((file) => file.type === 'chunk')
+      const forCode = chunksForCode(chunks)
+      for (const chunk of chunks) {
+        const isEarly = START_CHUNK.test(chunk.fileName) || chunk.moduleIds.some((id) => START_MODULE.test(id))
+        if (!isEarly && !(forCode.has(chunk.fileName) && chunk.code.length >= MIN_CHARS)) continue
         const fileName = chunk.fileName.replace(/\.js$/, '.cjs')
-        const { module, script } = splitModule(chunk.code, basename(fileName), '../code-cache.js')
+        const { module, script } = splitModule(chunk.code, basename(fileName), '../code-cache.js', isEarly)
         chunk.code = module
         this.emitFile({ type: 'asset', fileName, source: script })
       }
@@ -34,20 +42,34 @@ export function cachedChunks(): Plugin {
   }
 }
 
+function chunksForCode(chunks: Rolldown.OutputChunk[]): Set<string> {
+  const roots = chunks.filter(({ moduleIds }) => moduleIds.some((id) => CODE_MODULE.test(id)))
+  const names = new Set(roots.map(({ fileName }) => fileName))
+  for (const name of names)
+    for (const imported of chunks.find(({ fileName }) => fileName === name)?.imports ?? []) names.add(imported)
+  return names
+}
+
 /**
  * Splits a module as the bundler writes it: with imports, and one list of exports. Throws if it changes an exported
  * variable, because other modules would keep the old value.
  * @param scriptName the file name under which `script` is saved, in the folder of the module.
  * @param loader how the module imports `code-cache.ts`.
+ * @param isEarly whether it is always loaded before a thread is prepared for users' code. See {@link builtinImport}.
  */
-export function splitModule(code: string, scriptName: string, loader: string): { module: string; script: string } {
+export function splitModule(
+  code: string,
+  scriptName: string,
+  loader: string,
+  isEarly: boolean = true,
+): { module: string; script: string } {
   const program = parse(code, { ecmaVersion: 'latest', sourceType: 'module', ranges: true })
   const body = new MagicString(code)
   const imports: string[] = []
   const imported: string[] = []
   const exported: { local: string; name: string }[] = []
   for (const node of program.body) {
-    if (node.type === 'ImportDeclaration' && String(node.source.value).startsWith('node:'))
+    if (node.type === 'ImportDeclaration' && isEarly && String(node.source.value).startsWith('node:'))
       body.overwrite(node.start, node.end, builtinImport(node))
     else if (node.type === 'ImportDeclaration') {
       imports.push(code.slice(node.start, node.end))

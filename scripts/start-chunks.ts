@@ -48,13 +48,11 @@ const FILES: Record<string, string[]> = {
     'script/load/required-modules.ts',
     'script/load/shared-traces.ts',
   ],
+  // What the node needs for a restricted process. Tasks with code must not load the files for scripts with it.
+  'starting-parts': ['engine/process-engine.ts'],
   // What the node needs for a script.
-  'reading-parts': [
-    'task-files/scripts/script.ts',
-    'engine/process-engine.ts',
-    'report/k6-data.ts',
-    'cli/output/script-summary.ts',
-  ],
+  'reading-parts': ['task-files/scripts/script.ts', 'report/k6-data.ts', 'cli/output/script-summary.ts'],
+  'summary-parts': ['cli/output/summary.ts'],
 }
 
 const FOR_SCRIPTS = [OWN_FILES, 'script-parts']

@@ -62,7 +62,8 @@ async function compare(bench: Bench, forms: Forms, goals: Partial<typeof GOALS>)
     rmSync(coldFolder, { recursive: true, force: true })
     return checkedRun(bench, command, { server })
   }
-  for (const command of warm) await run(command)
+  // The libraries for code are cached by the second run.
+  for (const command of [...warm, ...warm]) await run(command)
   const most = roundCount(options, 3)
   const contestants = [...commands.map((command) => () => run(command)), () => emptyNode(bench)]
   const rounds = await interleave(contestants, { rounds: most, most, say })

@@ -11,7 +11,8 @@ mkdirSync(folder, { recursive: true })
 const outputs = {
   folder,
   program: join(RUNNER_TEMP, 'stampede-program'),
-  version: hashOfProduct() + hashOfManual(),
+  // The installed program contains compiled code, which fits only this Node.
+  version: `${process.arch}-${process.version}-${hashOfProduct()}${hashOfManual()}`,
   baseline: `stampede-baseline-${name}`,
   'default-branch': testsDefaultBranch(GITHUB_REF, JSON.parse(readFileSync(GITHUB_EVENT_PATH, 'utf8'))),
 }

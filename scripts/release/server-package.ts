@@ -1,4 +1,4 @@
-// `npm run dist -- server`: packs the built out/, the Node that runs this script and the unit files as a deb.
+// `npm run dist -- server`: packs the built out/, the Node that runs this script, a code cache and the unit files as a deb.
 import { execFileSync } from 'node:child_process'
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -30,6 +30,8 @@ export function packServer(folder: string, compression = 'xz'): string {
   try {
     for (const [to, from] of Object.entries(contents()))
       cpSync(from, join(tree, to), { recursive: true, dereference: true, filter: isShipped })
+    const command = ['bin/node', 'out/main/cli.js'].map((path) => join(tree, HOME, path))
+    execFileSync(process.execPath, [join(import.meta.dirname, 'ship-code-cache.ts'), ...command], { stdio: 'pipe' })
     writeFileSync(join(tree, 'DEBIAN', 'control'), controlFile(architecture, kibibytesOf(tree)))
     // The rights must not depend on the umask or the file system of the checkout.
     execFileSync('chmod', ['-R', 'u=rwX,go=rX,a-s', tree])

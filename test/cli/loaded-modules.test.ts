@@ -118,8 +118,35 @@ test('a run saves the code that its threads have compiled, and the next run reus
     'engine.main: load run',
     'engine.thread: load closed',
     'process.main: load run',
+    'summary.main: load run',
   ])
   expect(second).toEqual(first)
+})
+
+test('the second run with code caches its libraries, which the restricted process cannot do', async () => {
+  const target = await holdRefusingPort()
+  const [cache, task] = [join(folder.path, 'code-cache'), join(folder.path, 'code.json')]
+  const steps = [{ request: { url: target.url }, before: 'CryptoJS.MD5("a")' }]
+  writeFileSync(task, JSON.stringify({ load: { connections: 1, requests: 1 }, steps }))
+  const launch = async (): Promise<string[]> => {
+    await runCli(['run', task], { dataDir: folder.path, env: { NODE_COMPILE_CACHE: cache } })
+    const files = readdirSync(cache, { recursive: true, encoding: 'utf8' })
+    return files
+      .filter((file) => /package-crypto-js|chai-/.test(file))
+      .map((file) => `${statSync(join(cache, file)).ino}`)
+  }
+  const [first, second, third] = [await launch(), await launch(), await launch()]
+  await target.release()
+  expect([first.length, second.length]).toEqual([0, 2])
+  expect(third).toEqual(second)
+})
+
+test('a thread for code loads neither rare libraries nor the tables of HTML, and none of the command line', () => {
+  const files = readdirSync(CHUNKS)
+    .filter((file) => /^(coded-steps|iteration-recorder)-.*\.js$/.test(file))
+    .flatMap(importedBy)
+  expect(files.join()).toContain('chai-')
+  expect(files.filter((file) => /^(package-|decode-|(command|app|summary)-parts-)/.test(file))).toEqual([])
 })
 
 test('the threads of a script do not load the compiler, and those of steps nothing for scripts', () => {

@@ -86,6 +86,15 @@ test('the installed command runs a load test without a display', () => {
   })
 })
 
+test('the installed command starts from the code cache of the package', () => {
+  const folder = temporaryFolder()
+  onTestFinished(() => folder.remove())
+  const env = { ...process.env, NODE_COMPILE_CACHE: folder.path }
+  execFileSync(join(packed.folder, 'resources', 'bin', 'stampede'), ['--version'], { env })
+  // It would have saved each file that the shipped cache lacks.
+  expect(readdirSync(folder.path, { recursive: true }).join()).toMatch(/^(?!.*\.cjs).*stampede/)
+})
+
 test('the installed command prints its version, and refuses unknown flags', () => {
   const folder = temporaryFolder()
   expect(installed(['--version'], folder.path)).toMatchObject({

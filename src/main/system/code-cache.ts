@@ -6,6 +6,8 @@ import type { Script } from 'node:vm'
  * before a file runs, so it lacks nearly all functions, because V8 compiles a function only at its first call. This
  * cache is written again after a run, which saves later starts a fifth of their CPU time. `scripts/cached-chunks.ts`
  * prepares the files.
+ *
+ * Each user has a cache. A package that brings its own Node also ships one, which is only read (ADR 17).
  */
 
 // Not `import`, which would also load the optional parts of these modules in each thread.
@@ -21,17 +23,18 @@ const EXPORT = 'module.exports = '
 const loaded: CachedFile[] = []
 
 /** A restricted process reads the cache of the program that has started it. It cannot write to it. */
-const givenFolder = process.permission === undefined ? undefined : process.env['STAMPEDE_CODE_CACHE']
+const isRestricted = process.permission !== undefined
+const givenFolder = isRestricted ? process.env['STAMPEDE_CODE_CACHE'] : undefined
 
 // Before version 13, V8 refuses code from a process with another heap limit. Without the flag, the limit stays in force.
-if (givenFolder !== undefined && Number.parseInt(process.versions.v8) < 13 && process.execArgv.some(isHeapLimit))
+if (isRestricted && Number.parseInt(process.versions.v8) < 13 && process.execArgv.some(isHeapLimit))
   process.getBuiltinModule('node:v8').setFlagsFromString('--max-old-space-size=0')
 
 function isHeapLimit(flag: string): boolean {
   return flag.startsWith('--max-old-space-size=')
 }
 
-/** The folder that holds this cache and nothing else, or undefined if there is no cache. */
+/** The folder that holds the user's cache and nothing else, or undefined if there is none. */
 export function codeCacheFolder(): string | undefined {
   const parent = getCompileCacheDir()
   if (parent === undefined) return givenFolder
@@ -44,14 +47,28 @@ export function codeCacheFolder(): string | undefined {
   }
 }
 
+/**
+ * Where a package has its cache. That of the desktop app lies beside the archive, because the packed app creates it.
+ * @param chunks the folder `out/main/chunks`.
+ */
+export function shippedCacheFolder(chunks: string): string {
+  const archive = /^.*?\.asar(?=[\\/])/.exec(chunks)?.[0]
+  return paths.join(paths.dirname(archive ?? chunks), 'compiled')
+}
+
 /** Returns the function that a CommonJS file exports. The file must consist of `module.exports = (function …)`. */
 export function loadWithCache(path: string): unknown {
-  const folder = codeCacheFolder()
+  const [own, shipped] = [codeCacheFolder(), shippedCacheFolder(paths.dirname(path))]
+  const isOff = process.env['NODE_DISABLE_COMPILE_CACHE'] !== undefined || (own === undefined && !existsSync(shipped))
   // Jest runs modules in a context of its own, which only its `require` can reach.
-  if (folder === undefined || vm.runInThisContext('globalThis') !== globalThis) return createRequire(path)(path)
-  const base = paths.join(folder, paths.basename(path))
-  const isOfThread = !isMainThread && (givenFolder === undefined || existsSync(`${base}.thread`))
-  const file = new CachedFile(path, `${base}.${isOfThread ? 'thread' : 'main'}`)
+  if (isOff || vm.runInThisContext('globalThis') !== globalThis) return createRequire(path)(path)
+  // A thread calls other functions than a main thread, but the code of that one is better than none.
+  const names = (isMainThread ? ['main'] : ['thread', 'main']).map((kind) => `${paths.basename(path)}.${kind}`)
+  const within = (folder?: string): string[] =>
+    folder === undefined ? [] : names.map((name) => paths.join(folder, name))
+  const file = isRestricted
+    ? new CachedFile(path, undefined, [...within(own), ...within(shipped)])
+    : new CachedFile(path, within(own)[0], within(shipped))
   loaded.push(file)
   return file.run()
 }
@@ -65,22 +82,43 @@ export function saveCompiledCode(purpose: string): void {
   for (const file of loaded) file.save(purpose)
 }
 
+/**
+ * Whether this is the second launch of this build that asks, and no shipped cache fits. The user's cache then outlives
+ * launches, which it does not in a pipeline, so it is worth filling with extra work.
+ */
+export function isSecondLaunchFor(purpose: string): boolean {
+  const cachePath = loaded[0]?.cachePath
+  if (cachePath === undefined) return false
+  const isNew = (launch: number): boolean => {
+    try {
+      writeFileSync(`${cachePath}.${purpose}-${launch}`, '', { flag: 'wx' })
+      return true
+    } catch {
+      return false
+    }
+  }
+  return !isNew(1) && isNew(2)
+}
+
 /** A cache file has a line of text with a checksum and the saved purposes, followed by the data of V8. */
 export class CachedFile {
   readonly isFromCache: boolean
+  /** Where its code is saved. Undefined if it is not. */
+  readonly cachePath: string | undefined
   readonly #script: Script
-  readonly #cachePath: string
   readonly #sourceChecksum: number
   #purposes: string[] = []
   #savedBytes = 0
 
-  constructor(path: string, cachePath: string) {
+  /** @param readOnly caches of which the first intact one is tried, if `cachePath` has none. If it fits, nothing is saved. */
+  constructor(path: string, cachePath: string | undefined, readOnly: readonly string[] = []) {
     const source = readFileSync(path)
-    this.#cachePath = cachePath
     this.#sourceChecksum = crc32(source)
-    const cache = this.#read()
+    const own = cachePath === undefined ? null : this.#read(cachePath)
+    const cache = readOnly.reduce((found, other) => found ?? this.#read(other), own)
     this.#script = new vm.Script(source.toString('utf8', EXPORT.length), { filename: path, cachedData: cache?.data })
     this.isFromCache = this.#script.cachedDataRejected === false
+    this.cachePath = this.isFromCache && own === null ? undefined : cachePath
     if (cache === null || !this.isFromCache) return
     this.#purposes = cache.purposes
     this.#savedBytes = cache.data.length
@@ -92,13 +130,16 @@ export class CachedFile {
   }
 
   save(purpose: string): void {
-    if (givenFolder !== undefined || this.#purposes.includes(purpose)) return
+    if (this.cachePath === undefined || this.#purposes.includes(purpose)) return
     const data = this.#script.createCachedData()
     // In a long run, V8 discards the start-up code. Keep the larger cache, which still contains that code.
     if (data.length < this.#savedBytes) return
     this.#purposes.push(purpose)
     this.#savedBytes = data.length
-    this.#write(Buffer.concat([Buffer.from(`${this.#checksumOf(data)} ${this.#purposes.join(' ')}\n`), data]))
+    this.#write(
+      this.cachePath,
+      Buffer.concat([Buffer.from(`${this.#checksumOf(data)} ${this.#purposes.join(' ')}\n`), data]),
+    )
   }
 
   /** A checksum of both source and data, because V8 checks only the source's length and can crash on damaged data. */
@@ -106,9 +147,9 @@ export class CachedFile {
     return String(crc32(data, this.#sourceChecksum))
   }
 
-  #read(): { purposes: string[]; data: Buffer } | null {
+  #read(cachePath: string): { purposes: string[]; data: Buffer } | null {
     try {
-      const bytes = readFileSync(this.#cachePath)
+      const bytes = readFileSync(cachePath)
       const lineEnd = bytes.indexOf('\n')
       const [checksum, ...purposes] = bytes.toString('latin1', 0, lineEnd).split(' ')
       const data = bytes.subarray(lineEnd + 1)
@@ -119,12 +160,12 @@ export class CachedFile {
   }
 
   /** Writes the cache file atomically. Errors are ignored, because the program also works without the cache. */
-  #write(bytes: Buffer): void {
-    const draft = `${this.#cachePath}.${process.pid}-${threadId}`
+  #write(cachePath: string, bytes: Buffer): void {
+    const draft = `${cachePath}.${process.pid}-${threadId}`
     try {
       try {
         writeFileSync(draft, bytes, { mode: 0o600, flag: 'wx' })
-        renameSync(draft, this.#cachePath)
+        renameSync(draft, cachePath)
       } finally {
         rmSync(draft, { force: true })
       }

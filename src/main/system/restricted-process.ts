@@ -52,7 +52,7 @@ export interface RestrictedProcess<Sent, Received> {
 
 /** Variables that contain paths. The child process gets absolute ones, because it runs in a different folder. */
 const PATH_VARIABLES = ['SSL_CERT_FILE', 'SSL_CERT_DIR', 'NODE_EXTRA_CA_CERTS']
-/** Variables for time zone, language, certificates and name resolution, and those that Windows needs for networking. */
+/** Variables for time zone, language, certificates, name resolution and the code cache, and those that Windows needs for networking. */
 const PASSED_ON = [
   'TZ',
   'LANG',
@@ -61,6 +61,7 @@ const PASSED_ON = [
   'RES_OPTIONS',
   'LOCALDOMAIN',
   'UV_THREADPOOL_SIZE',
+  'NODE_DISABLE_COMPILE_CACHE',
   'SYSTEMROOT',
   'WINDIR',
 ]

@@ -36,8 +36,6 @@ interface Embedding extends Pick<AppOptions, 'memoryStore' | 'requestLog' | 'cal
   silent?: boolean
   /** Receives the warnings about the task that depend on its machines. By default they are printed. */
   onStartWarning?: (text: Text) => void
-  /** A script runs in a process of its own, so no engine threads are started for it. */
-  isScript?: boolean
   /** The user has not typed the task, so it gets no permission for its hosts. */
   isStored?: boolean
 }
@@ -51,23 +49,16 @@ export async function withApp<R>(
   entries: Entries,
   read: () => Promise<PreparedTask>,
   use: (app: App, task: PreparedTask) => Promise<R>,
-  {
-    env = process.env,
-    signal,
-    silent = false,
-    isScript = false,
-    isStored = false,
-    onStartWarning,
-    ...storage
-  }: Embedding = {},
+  { env = process.env, signal, silent = false, isStored = false, onStartWarning, ...storage }: Embedding = {},
 ): Promise<R> {
   const threads = parseThreads(flags.threads)
   const required = await requiredNodesOf(flags)
   const { startAhead } = await import('../../ahead.ts')
-  const ahead = isScript ? null : startAhead(entries, flags.rate !== undefined)
+  const task = await read()
+  const hasRate = workloadsIn(task.spec).some(({ spec }) => !isClosed(spec.load))
+  // Code runs in a restricted process, which starts its own threads.
+  const ahead = hasCode(task.spec) ? null : startAhead(entries, hasRate)
   try {
-    const task = await read()
-    if (!hasCode(task.spec) && workloadsIn(task.spec).some(({ spec }) => !isClosed(spec.load))) ahead?.startAhead(true)
     const warn = silent ? (): void => undefined : warningPrinter(flags)
     const [place, { createApp }] = [await clusterOptionsOf(flags, env), await import('../app.ts')]
     const app = await createApp({

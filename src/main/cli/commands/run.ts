@@ -5,7 +5,7 @@ import { english, type Language } from '../../../shared/messages/message.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { hasScript } from '../../../shared/task/steps/steps.ts'
 import type { App } from '../../app/app.ts'
-import { saveCompiledCode } from '../../system/code-cache.ts'
+import { saveCodeOfRun } from '../../app/single-run/save-code.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { isScript as namesScript } from '../../task-files/sources/task-source.ts'
 import { EXIT, exitCodeOf, exitCodeOfSignal } from '../output/exit-codes.ts'
@@ -61,7 +61,7 @@ export async function execute(
         async () => announced(await prepare(flags), flags),
         async (app, prepared) =>
           follow(app, { id: id ?? (await app.store(prepared, target)), prepared, isStored }, flags, outputs),
-        { isScript, isStored, requestLog, callsSummary: true },
+        { isStored, requestLog, callsSummary: true },
       ),
     )
   } finally {
@@ -109,7 +109,7 @@ async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outp
       const isWritten = await outputs.summary({ summary, spec, run, baseline }, language, flags.color, printed)
       if (printed !== null) await printProblems(summary, spec, language)
       gate?.explain()
-      saveCompiledCode(hasScript(spec) ? 'script' : spec.steps === undefined ? 'run' : 'steps')
+      await saveCodeOfRun(spec)
       const exitCode = exitCodeOf(summary, signal)
       return exitCode === EXIT.passed && !isWritten ? EXIT.outputFailed : exitCode
     } finally {

@@ -123,6 +123,11 @@ export function preloadLibraries(texts: readonly string[]): void {
   if (texts.some((text) => /(?<![\w$.])_\./.test(text))) LIBRARY_GLOBALS['_']!()
 }
 
+/** Loads Faker if a text names one of the variables for which Postman needs it. */
+export function preloadRandomValues(text: string): void {
+  if (/\$random(?!Int\b|UUID\b)[A-Z]/.test(text)) sdk.Property.replaceSubstitutions('{{$randomWord}}', [] as never)
+}
+
 /** As in Postman, `parse` skips a byte order mark, which some servers send. */
 const LENIENT_JSON: unknown = Object.create(JSON, {
   parse: {

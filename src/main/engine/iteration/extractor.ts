@@ -1,4 +1,4 @@
-import { decodeHTMLAttribute } from 'entities'
+import { decodeAttribute } from '../../content/html-entities.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { inputError, problem } from '../../../shared/errors.ts'
@@ -343,7 +343,7 @@ const CONTROLS: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' }
 /** Decodes HTML character references, JavaScript and JSON escapes, and percent-encoding. */
 function decodedText(text: string | null): string | null {
   if (text === null || !/[&\\%]/.test(text)) return text
-  const plain = decodeHTMLAttribute(text).replace(
+  const plain = decodeAttribute(text).replace(
     /\\(?:u([\da-f]{4})|x([\da-f]{2})|([^]))/gi,
     (_, unicode?: string, byte?: string, sign: string = '') =>
       unicode === undefined && byte === undefined

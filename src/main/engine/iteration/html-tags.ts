@@ -1,4 +1,4 @@
-import { decodeHTMLAttribute } from 'entities'
+import { decodeAttribute } from '../../content/html-entities.ts'
 
 /**
  * Reads start tags and their attributes from HTML. Recognises tags as the HTML standard does, so text in comments,
@@ -79,7 +79,7 @@ function readAttributes(html: string, from: number, into: Map<string, string>): 
       at = end + 1
     }
     const name = match[1]!.toLowerCase()
-    if (!into.has(name)) into.set(name, decodeHTMLAttribute(value))
+    if (!into.has(name)) into.set(name, decodeAttribute(value))
   }
 }
 

@@ -1,4 +1,4 @@
-import { encodeHTML } from 'entities'
+import { encodeHtml } from '../../content/html-entities.ts'
 import { hexPattern } from '../../../shared/task/secrets/secret-spellings.ts'
 
 /** Finds texts in HTML, scripts, JSON and URLs, where special characters can be encoded in several ways at once. */
@@ -54,7 +54,7 @@ const SPACE = String.raw`(?:\s|\\+[nrt]|\+|%(?:25)*(?:20|0[AaDd])|&(?:amp;)*(?:n
 function signPattern(sign: string): string {
   const code = sign.codePointAt(0)!
   const units = sign.split('').map((unit) => String.raw`\\+u${hexPattern(unit.charCodeAt(0), 4)}`)
-  const name = encodeHTML(sign).replace(/^&|;$/g, '')
+  const name = encodeHtml(sign).replace(/^&|;$/g, '')
   const bytes = [...Buffer.from(sign, 'utf8')].map((byte) => `%(?:25)*${hexPattern(byte, 2)}`)
   return `(?:${[
     // Within a script, a quote can have several backslashes.

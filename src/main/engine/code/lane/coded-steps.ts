@@ -24,7 +24,7 @@ import { CodeResponse, copiedExchange } from '../code-response.ts'
 import { codeConsole, CodeUser, type CodeLog, type CodeSurroundings } from '../code-user.ts'
 import { TaskCode, type CompiledCode } from '../compiled-code.ts'
 import { addSugar } from '../sugar.ts'
-import { preloadLibraries, extendLikePostman } from '../libraries.ts'
+import { preloadLibraries, preloadRandomValues, extendLikePostman } from '../libraries.ts'
 import { LoadedModules } from '../loaded-modules.ts'
 import { compilePostmanRequest } from '../postman-request.ts'
 import { urlEncoder, type Pair, type RequestRoute } from '../request-parts.ts'
@@ -66,6 +66,7 @@ interface CodedStepsParts extends CodeSettings, LaneOfCode {
 /** Loads what the scripts name, also the adapters for other tools. The product calls this only through `loadCodeRuntime`. */
 export async function prepareCode(spec: TaskSpec, settings: CodeSettings): Promise<CreateCode> {
   preloadLibraries(codePlaces(spec).map(({ text }) => text))
+  preloadRandomValues(JSON.stringify(spec))
   extendLikePostman()
   if (spec.steps?.map(habitsIn(spec)).some(({ hasSugar }) => hasSugar)) addSugar()
   watchAssertions()
