@@ -49,6 +49,8 @@ export interface Course {
 
 /** A run is killed if it takes this much longer than its load. */
 const SPARE_SECONDS = 120
+/** The exit code of a run whose overloaded worker has lost load, even with `--allow-saturated`. */
+const NOT_TRUSTWORTHY = 98
 /** The steady state begins after this part of the duration, and ends this long before the load does. */
 const STEADY = { fromPart: 0.4, marginSeconds: 0.5 }
 
@@ -132,7 +134,8 @@ export async function checkedRun({ cores }: Bench, { name, argv, parse }: Comman
     limitSeconds: seconds + SPARE_SECONDS,
     probe: (...program) => Promise.all([treePeak(...program, course.memoryEveryMs), steadyOf(course)(...program)]),
   })
-  if (run.code !== 0) throw new Error(`${name} ended with ${run.code}: ${run.stderr.slice(-300)}`)
+  const hasLostLoad = course.mayOverload === true && run.code === NOT_TRUSTWORTHY
+  if (run.code !== 0 && !hasLostLoad) throw new Error(`${name} ended with ${run.code}: ${run.stderr.slice(-300)}`)
   const served = (await server.requests()) - before
   const reported = parse(run.stdout)
   if (course.mayOverload !== true || reported.failed === 0) checkRequests(name, reported, served)
