@@ -2,9 +2,8 @@ import type { ReportBatch } from '../../../shared/cluster/cluster.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import { textOfState } from '../../../shared/changes/edition.ts'
 import type { AggregateCommit, LiveRun, Poll, Snapshot } from '../cluster-state.ts'
+import { KeptPoints } from './kept-points.ts'
 
-/** Points kept per run: two hours. The task store has all of them. */
-const KEPT_POINTS = 7200
 /** Maximum number of samples that one poll returns. */
 const SAMPLES_AT_ONCE = 200
 
@@ -20,7 +19,7 @@ export class MemoryResults {
   /** Last accepted sample number per run, by `node#boot`. */
   readonly #accepted = new Map<string, Map<string, number>>()
   /** The last commit of each run, with the points and events of all commits. */
-  readonly #aggregates = new Map<string, AggregateCommit>()
+  readonly #aggregates = new Map<string, Omit<AggregateCommit, 'points'> & { points: KeptPoints }>()
   readonly #now: () => number
   #lastId = 0
 
@@ -84,9 +83,8 @@ export class MemoryResults {
   commit(commit: AggregateCommit): 'done' | 'conflict' {
     const known = this.#aggregates.get(commit.runId)
     if ((known?.revision ?? 0) !== commit.expectRevision) return 'conflict'
-    const points = known?.points ?? []
-    points.push(...commit.points)
-    if (points.length > KEPT_POINTS) points.splice(0, points.length - KEPT_POINTS)
+    const points = known?.points ?? new KeptPoints()
+    points.add(commit.points)
     const events = known === undefined ? commit.events : known.events.concat(commit.events)
     this.#aggregates.set(commit.runId, { ...commit, points, events })
     this.#trim(commit.runId, Number(commit.cursor))
@@ -96,8 +94,7 @@ export class MemoryResults {
   live(runId: string, afterMs: number, limit: number = Infinity): LiveRun | null {
     const run = this.#aggregates.get(runId)
     if (run === undefined) return null
-    const first = run.points.findLastIndex(({ atMs }) => atMs <= afterMs) + 1
-    return { points: run.points.slice(first, first + limit), events: run.events, view: run.view, summary: run.summary }
+    return { points: run.points.after(afterMs, limit), events: run.events, view: run.view, summary: run.summary }
   }
 
   views(): RunView[] {
