@@ -113,6 +113,10 @@ export const overviewText = {
     en: 'Requests waited to be sent: p99 is {response} with that wait, and {service} without it.',
     'zh-CN': '请求在发送前有等待：计入等待时 p99 为 {response}，不计时为 {service}。',
   },
+  'result.ownLag': {
+    en: "At most {own} of the schedule lag is the generator's own delay. It also includes connecting, and the wait for a free connection.",
+    'zh-CN': '发送延迟中最多有 {own} 来自发压端自身。它还包含建立连接和等待空闲连接的时间。',
+  },
   'result.generator.kept-up': {
     en: 'The load generators kept up, so these figures describe the target.',
     'zh-CN': '发压端运行正常，因此这些数据反映的是被测服务。',

@@ -115,8 +115,8 @@ export const runText = {
   'node.loopLagTitle': { en: 'Event-loop delay of the engine threads, p99', 'zh-CN': '引擎线程事件循环延迟 p99' },
   'node.lag': { en: 'Lag p99', 'zh-CN': '发送延迟' },
   'node.lagTitle': {
-    en: 'Schedule lag: how long after their planned time requests are sent, p99',
-    'zh-CN': '发送延迟：请求实际发送时刻晚于计划时刻的时长，p99',
+    en: 'Schedule lag: how long after their planned time requests are sent, p99. It includes connecting',
+    'zh-CN': '发送延迟：请求实际发送时刻晚于计划时刻的时长，p99。包含建立连接的耗时',
   },
   'node.master': { en: 'master', 'zh-CN': '主节点' },
   'node.ok': { en: 'OK', 'zh-CN': '正常' },

@@ -1,10 +1,12 @@
 import { latency } from '../format.ts'
 import type { RunTotals } from '../results/run.ts'
 import type { OverviewWords } from '../locales/overview.ts'
+import type { Words } from '../locales/words.ts'
 import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
 import type { Cause } from '../results/ending.ts'
 import { isPauseEvent } from '../results/pauses.ts'
 import { causeOfLoad } from '../results/outcome.ts'
+import type { Summary } from '../results/summary.ts'
 import type { RunFacts } from './run-facts.ts'
 
 /** A wait before sending matters from this length and this share of the response time. */
@@ -59,6 +61,16 @@ export function waitingText({ totals }: RunFacts, words: OverviewWords): string 
   return hasWaited(totals)
     ? words('result.waiting', { response: latency(totals.p99), service: latency(totals.serviceP99) })
     : ''
+}
+
+/** Explains a long schedule lag that is mostly not the generator's. Otherwise empty, as in results that do not tell. */
+export function ownLagText(
+  { scheduleLag, generatorDelay }: Pick<Summary, 'scheduleLag' | 'generatorDelay'>,
+  words: Words<'result.ownLag'>,
+): string {
+  // Delays below 1 ms are not counted.
+  const [lagMs, ownMs] = [scheduleLag.p99 ?? 0, Math.max(1, generatorDelay?.p99 ?? Infinity)]
+  return lagMs >= WAIT.ms && ownMs < lagMs / 2 ? words('result.ownLag', { own: latency(ownMs) }) : ''
 }
 
 function hasWaited(totals: RunTotals): boolean {

@@ -209,6 +209,8 @@ export interface RunTotals {
   serviceP50: number | null
   serviceP99: number | null
   lagP99: number | null
+  /** The highest `Point.ownLagMs`. Only for the last seconds of a live run, and not from an older master. */
+  ownLagMs?: number | undefined
   inFlight: number
   bytesReceived: number
   /** Only if users hold connections. `open`: now. `mostOpen`: missing for the last seconds of a live run. */

@@ -99,6 +99,8 @@ const point = z.looseObject({
   heat: z.array(count),
   cpuPercent: count,
   loopLagMs: count,
+  ownLagMs: count.optional(),
+  connectMs: count.optional(),
   problems: z.array(healthKind),
   nodes: z.array(
     z.looseObject({
@@ -109,6 +111,7 @@ const point = z.looseObject({
       loopLagMs: number,
       lagP99: ms,
       threads: count.optional(),
+      ownLagMs: count.optional(),
     }),
   ),
   steps: z

@@ -119,6 +119,13 @@ export interface Point {
   cpuPercent: number
   /** 99th percentile of the event-loop delay on the worst node, ms. */
   loopLagMs: number
+  /**
+   * 99th percentile of the delay that the worst node caused itself, ms. Unlike `lagP99`, it does not include connecting or
+   * the wait for a free connection. Missing in older results.
+   */
+  ownLagMs?: number | undefined
+  /** 95th percentile of the time to connect, with TLS, on the worst node, ms. Missing without new connections. */
+  connectMs?: number | undefined
   /** Kinds of generator problems in this second. Charts hatch the periods in which there are any. */
   problems: HealthKind[]
   /**
@@ -134,6 +141,7 @@ export interface Point {
     lagP99: number | null
     /** Engine threads; with several scenarios, the most that one of them has. Missing in older results. */
     threads?: number
+    ownLagMs?: number | undefined
   }[]
   /**
    * One element per step in the order of the task, at most {@link MAX_STEPS_PER_POINT}; missing for a task without

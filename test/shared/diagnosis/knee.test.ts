@@ -133,6 +133,20 @@ describe('the knee', () => {
       findings: [{ rule: 'generator' }],
     })
   })
+
+  it('belongs to the target if requests wait for its handshakes, unless the generator is late with them', () => {
+    const connecting = (i: number) => ({ ...queueing(i), serviceP50: 50, connectMs: (queueing(i).p50 ?? 55) - 50 })
+    const { curve, findings } = diagnose(ramp(connecting))
+    expect(curve?.knee).not.toBeNull()
+    expect(findings[0]?.text).toContain('The time is spent on connecting, which took')
+    expect(rulesOf(ramp((i) => ({ ...connecting(i), loopLagMs: queueing(i).p50 ?? 1 })))).toEqual(['generator'])
+    expect(rulesOf(ramp((i) => ({ ...connecting(i), connectMs: 20 })))).toEqual(['generator'])
+  })
+
+  it('and a stall of the handshakes is one of the target', () => {
+    const stall = { p50: 3000, serviceP99: 60, connectMs: 2950 }
+    expect(rulesOf(ramp((i) => ({ load: 50, ...(i % 10 === 5 && stall) })))).toEqual(['unknown'])
+  })
 })
 
 describe('the load curve', () => {

@@ -155,13 +155,13 @@ export class LiveView {
         this.#points.map((point) => point.p99),
         20,
       )}`,
-      ` ${label(word('service'))}p50 ${latency(recent.serviceP50)}  p99 ${latency(recent.serviceP99)}`,
+      ` ${label(word('service'))}p50 ${latency(recent.serviceP50)}  p99 ${latency(recent.serviceP99)}   ${word('lag')} p99 ${latency(recent.lagP99)}`,
       ...this.#heldLines(view, label),
       fit(
         ` ${label(word('errors'))}${errorShares(recent, word)}  ${count(view.totals.failed)}   ${groups}`,
         this.#columns() + 8,
       ),
-      ` ${label(word('generator'))}${word('lag')} p99 ${latency(recent.lagP99)}   ${word('inFlight')} ${count(recent.inFlight)}`,
+      ` ${label(word('generator'))}${word('ownLag')} p99 ${latency(recent.ownLagMs ?? null)}   ${word('inFlight')} ${count(recent.inFlight)}`,
       ...liveScenarioLines(view.scenarios ?? [], word('scenario'), paint),
       ...this.#nodeLines(view, paint),
       '',
@@ -215,7 +215,7 @@ export class LiveView {
           ? paint('red', `✕ ${word('nodeLost')} ${elapsed(lostAtMs)}`)
           : now === undefined
             ? '–'
-            : `${rate(now.started, rateUnit(view.run.spec))}  cpu ${Math.round(now.cpuPercent)}%  ${word('lag')} ${latency(now.lagP99)}`
+            : `${rate(now.started, rateUnit(view.run.spec))}  cpu ${Math.round(now.cpuPercent)}%  ${word('ownLag')} ${latency(now.ownLagMs ?? null)}`
       return ` ${paint('dim', pad(index === 0 ? word('node') : '', LABEL_WIDTH))}${pad(fitName(name, 16), 18)}${pad(percent(share), 7)}${state}`
     })
     const more =

@@ -2,10 +2,12 @@ import { changeText, metricValue } from '../../../shared/compare/change-text.ts'
 import type { Comparison } from '../../../shared/compare/compare.ts'
 import { bytes, bytesPerSecond, count, elapsed, latency, percent, rate } from '../../../shared/format.ts'
 import { comparisonText, type ComparisonTextKey } from '../../../shared/locales/comparison.ts'
+import { overviewText } from '../../../shared/locales/overview.ts'
 import { runText } from '../../../shared/locales/run.ts'
 import { translate, translateField } from '../../../shared/locales/translate.ts'
 import { wordsIn, type Words } from '../../../shared/locales/words.ts'
 import type { Language } from '../../../shared/messages/message.ts'
+import { ownLagText } from '../../../shared/overview/generator.ts'
 import type { Overview } from '../../../shared/overview/overview.ts'
 import { rateUnitOf, requestRateOf, shareOfTarget, unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 import { furtherServers } from '../../../shared/environments/reached-servers.ts'
@@ -242,6 +244,7 @@ function generatorLines(
   const cpu = summary.points.reduce((most, { cpuPercent }) => Math.max(most, cpuPercent), 0)
   const isLate = generator.state === 'late' || generator.state === 'paused'
   const own = summary.generatorDelay?.p99 ?? 0
+  const ofLag = ownLagText(summary, wordsIn(language, overviewText))
   // The same kind of problem can occur in several periods of the run. Only the longest one is shown.
   const longestFirst = summary.health.problems.toSorted((a, b) => b.untilMs - b.atMs - (a.untilMs - a.atMs))
   const problems = [...Map.groupBy(longestFirst, ({ kind, paused }) => paused ?? kind).values()]
@@ -251,7 +254,7 @@ function generatorLines(
   return [
     ...(generator.text === '' ? [] : [isLate ? paint('yellow', `▲ ${generator.text}`) : generator.text]),
     `  ${word('lag')} p99 ${latency(summary.scheduleLag.p99)}, ${word('cpuMax')} ${Math.round(cpu)}%`,
-    ...(own > 0 ? [`  ${word('ownDelay')} ${latency(own)}`] : []),
+    ...(ofLag !== '' ? [`  ${ofLag}`] : own > 0 ? [`  ${word('ownDelay')} ${latency(own)}`] : []),
     ...problems.map(
       (one) => `  ${elapsed(one.atMs)}–${elapsed(one.untilMs)} ${translateField(language, one, 'detail')}`,
     ),

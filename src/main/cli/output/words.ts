@@ -21,6 +21,7 @@ const WORDS = {
   ofRequests: { en: '{share} of requests', 'zh-CN': '占请求的 {share}' },
   firstFailure: { en: 'example', 'zh-CN': '失败示例' },
   generator: { en: 'generator', 'zh-CN': '发压端' },
+  ownLag: { en: 'own delay', 'zh-CN': '自身延迟' },
   lag: { en: 'schedule lag', 'zh-CN': '发送延迟' },
   inFlight: { en: 'in flight', 'zh-CN': '在途' },
   requests: { en: 'requests', 'zh-CN': '请求' },

@@ -1,6 +1,7 @@
 import { flagText } from '../../../shared/charts/chart-words.ts'
 import { flagsOf } from '../../../shared/charts/flag-marks.ts'
 import { bytes, bytesPerSecond, count, elapsed, latency } from '../../../shared/format.ts'
+import { ownLagText } from '../../../shared/overview/generator.ts'
 import { eventText } from '../../../shared/results/views/labels.ts'
 import { measuredMs } from '../../../shared/results/run-length.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
@@ -44,7 +45,8 @@ function trust({ data: { summary }, seconds, overview, words, fieldText }: Repor
   const { state, text } = overview.generator
   if (state === 'unknown') return html`${list}`
   const statement = state === 'late' || state === 'paused' ? html`<b class="warn">▲ ${text}</b>` : text
-  return html`<p class="trust">${statement} ${words('report.busiest', { lag: latency(scheduleLag.p99), cpu: `${cpu}%` })}</p>${list}`
+  const figures = words('report.busiest', { lag: latency(scheduleLag.p99), cpu: `${cpu}%` })
+  return html`<p class="trust">${statement} ${`${figures} ${ownLagText(summary, words)}`.trimEnd()}</p>${list}`
 }
 
 const LEDGER = ['planned', 'started', 'dropped', 'lost', 'completed', 'failed', 'cancelled'] as const

@@ -103,7 +103,8 @@ function isOwnDelay(episode: readonly Second[], { ms, serviceMs }: Delay): boole
   const isLasting = episode.length * 1000 > 2 * ms
   const lagMs = (isLasting ? median : highest)(episode.map(({ loopLagMs }) => loopLagMs))
   const isSaturated = shareOf(episode, ({ saturated }) => saturated === true) >= 0.5
-  return lagMs > ms / 3 || (isSaturated && ms < MIN_DELAY_MS.short) || serviceMs < Math.min(ms / 2, MIN_DELAY_MS.short)
+  const atTargetMs = Math.max(serviceMs, ...episode.map(({ connectMs = 0 }) => connectMs))
+  return lagMs > ms / 3 || (isSaturated && ms < MIN_DELAY_MS.short) || atTargetMs < Math.min(ms / 2, MIN_DELAY_MS.short)
 }
 
 /** A busy machine has a short delay now and then. It takes a pattern, or a long delay, to be worth a finding. */

@@ -33,7 +33,7 @@ export interface Responses extends Pick<Point, 'completed' | 'failed' | 'p50' | 
 export interface Second
   extends
     Responses,
-    Pick<Point, 'atMs' | 'serviceP50' | 'dropped' | 'inFlight' | 'loopLagMs' | 'statuses' | 'monitored'> {
+    Pick<Point, 'atMs' | 'serviceP50' | 'dropped' | 'inFlight' | 'loopLagMs' | 'connectMs' | 'statuses' | 'monitored'> {
   /** The target rate, or the number of virtual users. */
   load: number
   /** Iterations that only hold a connection. They wait for no response, and are no part of `inFlight`. */
@@ -129,6 +129,7 @@ function secondOf(point: Point, load: number, waitsInHolds: boolean): Second {
     inFlight: inFlight - holding,
     ...(holding > 0 && { holding }),
     loopLagMs,
+    ...(point.connectMs !== undefined && { connectMs: point.connectMs }),
     statuses,
     ...(timedIn(point) < MIN_FOR_TAIL && {
       times: timesIn(point).flatMap(({ ms, count }) => Array<number>(count).fill(ms)),

@@ -1,7 +1,7 @@
 import { msg } from '../../messages/en/findings.ts'
 import type { Message } from '../../messages/message.ts'
 import { roseTo, type Overload } from '../evidence/overload.ts'
-import { shareOf, sum } from '../evidence/statistics.ts'
+import { median, shareOf, sum } from '../evidence/statistics.ts'
 import { responsesIn } from '../evidence/symptoms.ts'
 import type { Second } from '../evidence/timeline.ts'
 
@@ -21,7 +21,13 @@ export function generatorProblem(overload: Overload): Message | null {
   const waited = waitedBeforeSending(overload)
   if (hasLagged || (isSaturated && (waited || addedMs < 20 + 5 * lag.early))) return msg('finding.generator.cpu')
   const isNotAccepting = overload.all('host.listen_drops', 'server.refused').some((drops) => roseTo(drops, 1))
-  return waited && !isNotAccepting ? msg('finding.generator.waited') : null
+  return waited && !isNotAccepting && slowConnectMs(overload) === null ? msg('finding.generator.waited') : null
+}
+
+/** The time to connect, if it explains most of the slowdown: requests have waited for the target before they were sent. */
+export function slowConnectMs(overload: Overload): number | null {
+  const ms = median(overload.slowdown.after.map(({ connectMs = 0 }) => connectMs))
+  return ms > overload.addedMs / 2 && waitedBeforeSending(overload) ? ms : null
 }
 
 /** Whether the time from the actual send stayed about as it was. */

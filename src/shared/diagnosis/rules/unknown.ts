@@ -5,6 +5,7 @@ import type { Signal } from '../../task/signals.ts'
 import type { Change, Overload, Watched } from '../evidence/overload.ts'
 import type { Unaffected } from '../evidence/place.ts'
 import { known, median } from '../evidence/statistics.ts'
+import { slowConnectMs } from './generator.ts'
 import { joined, type Rule } from './rule.ts'
 import { TOTAL_TIME } from './server-timing.ts'
 
@@ -94,6 +95,8 @@ function listed(key: `finding.${'ruledOut' | 'notRuledOut' | 'watchNext'}`, area
 }
 
 function placeOfDelay(overload: Overload, unaffected: readonly Unaffected[]): Message[] {
+  const connectMs = slowConnectMs(overload)
+  if (connectMs !== null) return [msg('finding.connecting', { time: latency(connectMs) })]
   const times = [...overload.timings().filter(({ name }) => TOTAL_TIME.test(name)), ...overload.all('server.time')]
   const slow = times.find((time) => overload.explains(time))
   if (slow !== undefined) return [msg('finding.inside', { before: latency(slow.before), after: latency(slow.after) })]

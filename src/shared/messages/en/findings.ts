@@ -90,6 +90,7 @@ export const findings = {
   'finding.outage': 'They got no response, as when a service is down or restarts.',
   'finding.unknown': 'The cause is unknown.',
   'finding.inside': 'The time is spent inside the service, which measured {after}, up from {before}.',
+  'finding.connecting': 'The time is spent on connecting, which took {time}.',
   'finding.outside': 'The service itself measured only {time}, so requests wait before it handles them.',
   'finding.ruledOut': 'Ruled out, as far as monitored: {list}.',
   'finding.notRuledOut': 'Not ruled out: {list}.',

@@ -85,6 +85,7 @@ export const findings: Record<keyof typeof english, string> = {
   'finding.outage': '这些请求没有得到响应，如同服务停止或重启。',
   'finding.unknown': '原因未知。',
   'finding.inside': '时间消耗在服务内部：它自己测得的耗时从 {before} 升至 {after}。',
+  'finding.connecting': '时间消耗在建立连接上，耗时 {time}。',
   'finding.outside': '服务自己测得的耗时仅为 {time}，因此请求是在被处理之前等待。',
   'finding.ruledOut': '在监控范围内已排除：{list}。',
   'finding.notRuledOut': '未能排除：{list}。',

@@ -11,6 +11,7 @@ import { answeredIn } from './answers.ts'
 import { heldIn, heldTogether } from './held-points.ts'
 import { addCharted, metricsOfPoint } from './metric-points.ts'
 import { MetricTotals } from './metric-totals.ts'
+import { connectMsOf, highestField, ownLagOf } from './own-lag.ts'
 import { writeSteps } from '../more-steps.ts'
 import { joinTimings, timingsIn, timingsOfPoint } from './server-timings.ts'
 import type { ServerTimingPoint } from '../tracing.ts'
@@ -60,9 +61,12 @@ export interface SavedSecond extends SavedTimes, Pick<Tally, 'metrics'> {
 
 /**
  * State of the generators at the end of the second: the sum over all nodes for numbers of iterations and connections,
- * the highest value for CPU and event-loop delay.
+ * the highest value for CPU and delays.
  */
-type Generators = Pick<Point, 'inFlight' | 'queued' | 'connections' | 'cpuPercent' | 'loopLagMs' | 'problems'>
+type Generators = Pick<
+  Point,
+  'inFlight' | 'queued' | 'connections' | 'cpuPercent' | 'loopLagMs' | 'ownLagMs' | 'connectMs' | 'problems'
+>
 type Row = Point['nodes'][number]
 
 /** Limit for groups of failures per second. The groups of the whole run have a higher limit. */
@@ -133,7 +137,7 @@ export class OpenSecond {
     }
     this.#isScript ||= tally.names !== undefined
     this.#answered += answeredIn(tally)
-    this.#generators = withSample(this.#generators, sample)
+    this.#generators = withSample(this.#generators, sample, connectMsOf(sample))
     this.#nodes.push(rowOf(nodeId, sample, cells.lag))
   }
 
@@ -276,7 +280,11 @@ function encoded({ response, service, lag }: SecondTimes): SavedTimes {
   return { response: response.encode(), service: service.encode(), lag: lag.encode() }
 }
 
-function withSample(sum: Generators, { inFlight, queued, connections, vitals, problems }: Sample): Generators {
+function withSample(
+  sum: Generators,
+  { inFlight, queued, connections, vitals, problems }: Sample,
+  connectMs: number | undefined,
+): Generators {
   const kinds: HealthKind[] = problems.map(({ kind }) => kind).filter((kind) => !sum.problems.includes(kind))
   return {
     inFlight: sum.inFlight + inFlight,
@@ -284,6 +292,8 @@ function withSample(sum: Generators, { inFlight, queued, connections, vitals, pr
     connections: sum.connections + connections,
     cpuPercent: Math.max(sum.cpuPercent, vitals.threadCpuPercent),
     loopLagMs: Math.max(sum.loopLagMs, vitals.loopLagMs),
+    ownLagMs: Math.max(sum.ownLagMs ?? 0, ownLagOf(vitals)),
+    ...highestField('connectMs', [sum, { connectMs }]),
     problems: kinds.length === 0 ? sum.problems : [...sum.problems, ...new Set(kinds)],
   }
 }
@@ -300,6 +310,7 @@ function rowOf(id: string, { tally, warmup, vitals }: Sample, lag: Cells): Row {
     loopLagMs: vitals.loopLagMs,
     lagP99: shownMs(nodeLag, 99),
     threads: vitals.threads,
+    ownLagMs: ownLagOf(vitals),
   }
 }
 
@@ -316,8 +327,8 @@ export function mostFrequent(errors: readonly ErrorTally[]): ErrorTally[] {
  */
 export function mostRelevant(nodes: readonly Row[]): Row[] {
   if (nodes.length <= MAX_NODES_PER_POINT) return [...nodes]
-  const trouble = ({ cpuPercent, loopLagMs, lagP99 }: Row): boolean =>
-    cpuPercent > NOTABLE_ABOVE.cpuPercent || loopLagMs > NOTABLE_ABOVE.loopLagMs || (lagP99 ?? 0) > NOTABLE_ABOVE.lagMs
+  const trouble = ({ cpuPercent, loopLagMs, ownLagMs = 0 }: Row): boolean =>
+    cpuPercent > NOTABLE_ABOVE.cpuPercent || loopLagMs > NOTABLE_ABOVE.loopLagMs || ownLagMs > NOTABLE_ABOVE.lagMs
   return nodes
     .toSorted((a, b) => Number(trouble(b)) - Number(trouble(a)) || (a.id < b.id ? -1 : 1))
     .slice(0, MAX_NODES_PER_POINT)

@@ -5,6 +5,7 @@ import { timesOf, type MergedSecond } from './open-second.ts'
 import type { Point } from '../summary.ts'
 import { answeredInAll } from './answers.ts'
 import { heldOfSeconds } from './held-points.ts'
+import { highestField } from './own-lag.ts'
 import type { RecentFailures } from './recent-failures.ts'
 
 /** Results of a few closed seconds: counts are added, histograms merged. `open`: the run has a target rate. */
@@ -26,6 +27,10 @@ export function recentTotals(seconds: readonly MergedSecond[], open: boolean, fa
     dropped: sum((point) => point.dropped),
     ...errorRateOf({ completed, failed }, failures.iterations - completed),
     ...timesOf(merged(seconds, 'response'), merged(seconds, 'service'), merged(seconds, 'lag')),
+    ...highestField(
+      'ownLagMs',
+      seconds.map(({ point }) => point),
+    ),
     inFlight: seconds.at(-1)?.point.inFlight ?? 0,
     bytesReceived: sum((point) => point.bytesReceived),
     ...heldOfSeconds(seconds.map(({ point }) => point)),

@@ -1,3 +1,4 @@
+import { highestField } from '../counting/own-lag.ts'
 import { ErrorGroups } from '../counting/error-groups.ts'
 import { heldTogether } from '../counting/held-points.ts'
 import { heatOf } from '../heat.ts'
@@ -55,6 +56,8 @@ export function mergeSeconds(
       : { requests: points.reduce((all, { requests, started }) => all + (requests ?? started), 0) }),
     cpuPercent: highestOf('cpuPercent'),
     loopLagMs: highestOf('loopLagMs'),
+    ...highestField('ownLagMs', points),
+    ...highestField('connectMs', points),
     problems: [...new Set(points.flatMap(({ problems }) => problems))],
     errors: errorsOf(points),
     statuses: statusesOf(points),
@@ -141,6 +144,7 @@ function nodesOf(points: readonly Point[]): Point['nodes'] {
         loopLagMs: Math.max(...parts.map(({ loopLagMs }) => loopLagMs)),
         lagP99: highest(parts.map(({ lagP99 }) => lagP99)),
         threads: Math.max(...parts.map(({ threads = 1 }) => threads)),
+        ...highestField('ownLagMs', parts),
       })),
   )
 }

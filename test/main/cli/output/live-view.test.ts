@@ -122,3 +122,10 @@ test('only Ctrl-C is offered if the input is no terminal', async () => {
   const { screen } = openView({ keyboard: Object.assign(newKeyboard(), { isTTY: false }) })
   expect((await screen()).split('\n').at(-1)).toBe(' Ctrl-C stop')
 })
+
+test('the generator is shown with its own delay, and not with the time to connect', async () => {
+  const view = runView(0)
+  const { screen } = openView({ view: { ...view, recent: { ...view.recent, lagP99: 308, ownLagMs: 1.5 } } })
+  expect(await screen()).toMatch(/generator +own delay p99 1\.50 ms/)
+  expect(await screen()).toMatch(/service .* schedule lag p99 308 ms/)
+})

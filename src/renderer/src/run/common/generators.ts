@@ -98,9 +98,9 @@ function figuresOf(id: string, recent: readonly Point[]): Figures {
     hot: {
       cpu: last.cpuPercent > OVERLOAD.cpuPercent,
       loop: last.loopLagMs > OVERLOAD.loopLagMs,
-      // A slow target that keeps all connections busy also causes lag. The engine reports `schedule-lag` only if the
-      // generator is the cause.
-      lag: (last.lagP99 ?? 0) > OVERLOAD.scheduleLagMs && problems?.includes('schedule-lag') === true,
+      // A slow target also causes lag, with its handshakes or by keeping all connections busy. Older results have no
+      // `ownLagMs`, but the engine reports `schedule-lag` only if a generator is the cause.
+      lag: (last.ownLagMs ?? last.lagP99 ?? 0) > OVERLOAD.scheduleLagMs && problems?.includes('schedule-lag') === true,
     },
   }
 }
