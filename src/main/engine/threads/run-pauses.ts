@@ -12,6 +12,16 @@ export class RunPauses {
     return this.#waiting.length > 0
   }
 
+  /** How long the monotonic clock has stood still since the start of the run. */
+  get sleptMs(): number {
+    return this.#sleptMs
+  }
+
+  /** For a thread that is added: the sleep that the others have seen. */
+  set sleptMs(ms: number) {
+    this.#sleptMs = ms
+  }
+
   add(pause: ClockPause): void {
     this.#waiting.push(pause)
   }

@@ -72,6 +72,7 @@ export function takeOvers(handovers: readonly Handover[], threads: number): Take
       progress: mergeProgress(inOrder.flatMap(({ progress }) => progress)),
       counted: union(inOrder.map(({ counted }) => counted)),
       shareFromMs: Math.max(...inOrder.map(({ shareFromMs }) => shareFromMs)),
+      sleptMs: Math.max(...inOrder.map(({ sleptMs }) => sleptMs)),
     }
   })
 }

@@ -69,10 +69,12 @@ export interface Handover extends Division {
   counted: Share
   /** See `UsersSample`. */
   shareFromMs: number
+  /** The run is this far ahead of the monotonic clock. */
+  sleptMs: number
 }
 
 /** A new thread gets what others have given up. */
-export interface TakeOver extends Pick<Handover, 'progress' | 'counted' | 'shareFromMs'> {
+export interface TakeOver extends Pick<Handover, 'progress' | 'counted' | 'shareFromMs' | 'sleptMs'> {
   part: Part
   /** The others give up their arrivals at different instants. In order; the last share is that of `part`. */
   shares: { fromMs: number; share: Share }[]

@@ -91,8 +91,8 @@ export class ThreadRun {
   #load: ThreadPlan['load']
   /** Number of arrivals in a batch; 0 if the current second is sent without batches. */
   #batchSize = 0
-  /** Limits that will apply later, ordered by their instants. */
-  #pendingLimits: ({ fromMs: number; limits: Limits } & Part)[] = []
+  /** Limits that will apply later, ordered by their instants. Without a part, no users come or go. */
+  #pendingLimits: { fromMs: number; limits: Limits; part?: Part }[] = []
   /** The start of the run on the thread's clock; Infinity before {@link begin}. Each pause makes it earlier. */
   #startedAt = Infinity
   #second = 0
@@ -152,7 +152,8 @@ export class ThreadRun {
 
   /** Gives up a fraction of the load for a new thread: arrivals from `fromMs` on, and users who have not started. */
   handOver(fraction: number, fromMs: number): Handover | null {
-    const [feed, load, { users }] = [this.#feed, this.#load, this.#parts]
+    if (this.#pauses.isWaiting && !this.#ended) this.#resume(this.#timers.now())
+    const [feed, load, { users, limits }, { sleptMs }] = [this.#feed, this.#load, this.#parts, this.#pauses]
     const nowMs = this.#timers.now() - this.#startedAt
     if (this.#ended || feed.ended(nowMs) || this.#pendingLimits.length > 0) return null
     const own = { share: this.#share, listed: this.#listed }
@@ -164,11 +165,16 @@ export class ThreadRun {
         [...(users?.own ?? [])].map(({ number }) => number),
       )
       // A batch may have started arrivals early.
-      const changeMs = Math.max(fromMs, nowMs + 2 * BATCH_MS)
+      const changeMs = Math.max(fromMs + sleptMs, nowMs + 2 * BATCH_MS)
       if (changeMs >= feed.endMs) return null
       feed.setShare(division.kept.share, changeMs)
       this.#setPart(division.kept)
-      return { ...division, fromMs: changeMs, progress: [], counted, shareFromMs: 0 }
+      // Until then, the thread needs its whole limits.
+      this.#pendingLimits.push({
+        fromMs: changeMs,
+        limits: { maxConnections: limits.maxConnections, maxInFlight: limits.maxInFlight },
+      })
+      return { ...division, fromMs: changeMs, progress: [], counted, shareFromMs: 0, sleptMs }
     }
     if (load.change !== undefined && users?.iterations?.isPerUser === true) return null
     const division = divideUsers(load, own, fraction, {
@@ -179,7 +185,7 @@ export class ThreadRun {
     const { state } = feed
     feed.setPart(division.kept, { ...state, progress: [] })
     this.#setPart(division.kept)
-    return { ...division, ...state, fromMs: nowMs, counted }
+    return { ...division, ...state, fromMs: nowMs, counted, sleptMs }
   }
 
   /** Like {@link begin}, for a thread that is added to a run. */
@@ -193,7 +199,8 @@ export class ThreadRun {
     this.#setPart(taken.part)
     this.#parts.users?.iterations?.noteShare(taken.counted, false)
     this.#limits.change(limits)
-    this.#start(at, fromMs)
+    this.#pauses.sleptMs = taken.sleptMs
+    this.#start(at - taken.sleptMs, fromMs)
   }
 
   /** For the most recent share. */
@@ -246,7 +253,7 @@ export class ThreadRun {
   setShare(share: Share, fromMs: number, limits: Limits, progress?: UserProgress[], listed?: ListedUsers): void {
     this.#share = share
     this.#listed = listed
-    const pending = { fromMs, limits, share, listed }
+    const pending = { fromMs, limits, part: { share, listed } }
     this.#pendingLimits = [...this.#pendingLimits.filter((earlier) => earlier.fromMs < fromMs), pending]
     this.#feed.setShare(share, fromMs, progress, listed)
     this.#replan()
@@ -461,9 +468,11 @@ export class ThreadRun {
    */
   #applyLimits(nowMs: number, mayStart: boolean): void {
     while (Math.min(nowMs, this.#secondEndMs()) >= (this.#pendingLimits[0]?.fromMs ?? Infinity)) {
-      const { fromMs, limits, share, listed } = this.#pendingLimits.shift()!
+      const { fromMs, limits, part } = this.#pendingLimits.shift()!
       if (mayStart) this.#feed.startDue(nowMs, fromMs)
       this.#limits.change(limits)
+      if (part === undefined) continue
+      const { share, listed } = part
       this.#joinedMs = Math.max(this.#joinedMs, fromMs)
       this.#parts.users?.setShare(share, this.#startedAt + fromMs, fromMs > 0, listed)
       this.#parts.users?.iterations?.noteShare(share, fromMs > 0 || this.#second > 0)
