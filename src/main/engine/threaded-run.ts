@@ -18,6 +18,7 @@ import type { TokenRenewer } from './request/access-token.ts'
 import type { RequestLimit } from './schedule/request-limit.ts'
 import { withShares, type Part } from './schedule/thread-parts.ts'
 import { turnsOfRun } from './schedule/user-limit.ts'
+import { ARRIVE_MS } from './schedule/user-pool.ts'
 import { canAddThreads, hasLoadToMove, initialLoad, initialThreads, mostThreads } from './thread-count.ts'
 import { initialUserCount, keepingUsers, plannedUsersOf, reachedLimit, threadPlans } from './thread-plans.ts'
 import { usersStayOnThreads, type ThreadPart } from './thread-plans.ts'
@@ -38,7 +39,7 @@ const START_DELAY_MS = 5
 /** Arrivals move to a new thread after this time, in which it hears of them. */
 const HANDOVER_MS = 150
 /** No thread is added for this long after the node's share has changed, while its users may still be moving. */
-const SETTLING_MS = 1000
+const SETTLING_MS = ARRIVE_MS
 
 /** The lane of the task, and of each of its steps. */
 export interface Lanes {

@@ -2,8 +2,8 @@ import { addedUsers, ownsUser, plannedCount, type ListedUsers } from '../../../s
 import { ranksOf } from '../../../shared/cluster/active-users.ts'
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { common, cut, union, without } from '../../../shared/cluster/share.ts'
-import { measure, owns } from '../../../shared/cluster/split.ts'
-import { usersOfShare } from '../../../shared/cluster/user-progress.ts'
+import { measure, owns, subdivide } from '../../../shared/cluster/split.ts'
+import { reportsProgress, userCount, usersOfShare } from '../../../shared/cluster/user-progress.ts'
 import { peakUsers, plannedUserCount, type ClosedLoad, type LoadPlan } from '../../../shared/task/load/load.ts'
 
 /**
@@ -47,17 +47,30 @@ export function divideUsers(
   const { upTo, ids, ranks } = listOf(load, part)
   const staying = Math.max(started.active, ids.filter((id) => id <= started.highestId).length)
   const count = Math.min(ids.length - staying, Math.round(ids.length * fraction))
+  const planned = ids.filter((id) => id <= plannedCount(load)).length
   const places = usersOfShare(part.share, plannedUserCount(load)).flatMap(({ first, end }) => range(first, end))
   // A thread numbers its iterations by its places. They go with the planned users, or else a fraction of them goes.
-  const hasAdded = (ids.at(-1) ?? 0) > plannedCount(load)
-  const givenPlaces = Math.min(places.length - 1, hasAdded ? Math.round(places.length * fraction) : count)
+  const givenPlaces = Math.min(places.length - 1, ids.length > planned ? Math.round(places.length * fraction) : count)
   if (count < 1 || givenPlaces < 1) return null
   const given = common(part.share, [{ from: places.at(-givenPlaces)! / plannedUserCount(load), to: 1 }])
-  const lists = deal(ranks.slice(staying), [ranks.slice(0, staying), []], [ids.length - count, count])
+  const givenPlanned = Math.max(0, Math.min(planned - staying, Math.round(planned * fraction)))
+  const ofPlanned = dealOut(ranks.slice(0, planned), staying, givenPlanned)
+  const added = dealOut(ids.slice(planned), Math.max(0, staying - planned), count - givenPlanned)
+  const border = planned - givenPlanned
   return {
-    kept: { share: without(part.share, given), listed: { upTo, ids: ids.slice(0, -count), ranks: lists[0]! } },
-    given: { share: given, listed: { upTo, ids: ids.slice(-count), ranks: lists[1]! } },
+    kept: { share: without(part.share, given), listed: listing(upTo, ids.slice(0, border), ofPlanned[0]!, added[0]!) },
+    given: { share: given, listed: listing(upTo, ids.slice(border, planned), ofPlanned[1]!, added[1]!) },
   }
+}
+
+/** The rank of an added user is its id, so a thread has the users for its ranks wherever a later change ends the rise. */
+function listing(upTo: number, planned: number[], ranks: number[], added: number[]): ListedUsers {
+  return { upTo, ids: [...planned, ...added], ranks: [...ranks, ...added] }
+}
+
+/** Divides ranks into those that are kept, which include the first `staying`, and `count` others. */
+function dealOut(ranks: readonly number[], staying: number, count: number): number[][] {
+  return deal(ranks.slice(staying), [ranks.slice(0, staying), []], [ranks.length - count, count])
 }
 
 /** What a new thread has got from several others. */
@@ -73,31 +86,47 @@ export function joinParts(parts: readonly Part[]): Part {
  */
 export function withShares(load: LoadPlan, parts: readonly Part[], shares: readonly Share[]): Part[] {
   if (parts.every(({ listed }) => listed === undefined)) return shares.map((share) => ({ share }))
+  if (load.model === 'closed') return withUserShares(load, parts, shares)
   const whole = union(shares)
-  if (load.model === 'open')
-    return parts.map(({ listed }, i) => ({
-      share: shares[i]!,
-      listed: listed && { ...listed, ids: listed.ids.filter((id) => owns(whole, id)) },
-    }))
+  return parts.map(({ listed }, i) => ({
+    share: shares[i]!,
+    listed: listed && { ...listed, ids: listed.ids.filter((id) => owns(whole, id)) },
+  }))
+}
+
+function withUserShares(load: ClosedLoad, parts: readonly Part[], wanted: readonly Share[]): Part[] {
+  const whole = union(wanted)
+  const hasPlaces = (share: Share): boolean => userCount(load, share) > 0
   const before = parts.map((part) => listOf(load, part))
   const upTo = Math.max(...before.map((listed) => listed.upTo))
   const ofNode = listOf(load, { share: whole }, upTo)
-  const [isOfNode, wasHere] = [new Set(ofNode.ids), new Set(before.flatMap(({ ids }) => ids))]
-  const ids = before.map((listed, i) => {
+  const isOfNode = new Set(ofNode.ids)
+  const remaining = before.map(({ ids }) => ids.filter((id) => isOfNode.has(id)))
+  // A thread without places cannot number iterations, so its users must leave it. Unless progress matters, places move instead.
+  const suits = (some: readonly Share[]): boolean =>
+    remaining.every((ids, i) => ids.length === 0 || hasPlaces(some[i]!))
+  const shares = [wanted, ...(reportsProgress(load) ? [] : [subdivide(whole, wanted.length)])].find(suits) ?? wanted
+  const staying = remaining.map((ids, i) => (hasPlaces(shares[i]!) ? ids : []))
+  const stays = new Set(staying.flat())
+  const ids = staying.map((own, i) => {
     const ranges = usersOfShare(shares[i]!, plannedUserCount(load))
-    const gained = ofNode.ids.filter((id) => !wasHere.has(id) && ownsUser(load, ranges, id))
-    return ascending([...listed.ids.filter((id) => isOfNode.has(id)), ...gained])
+    return ascending([...own, ...ofNode.ids.filter((id) => !stays.has(id) && ownsUser(load, ranges, id))])
   })
-  const ranksOfNode = new Set(ofNode.ranks)
-  const kept = before.map(({ ranks }, i) => ranks.filter((rank) => ranksOfNode.has(rank)).slice(0, ids[i]!.length))
+  const isPlanned = (id: number): boolean => id <= plannedCount(load)
+  const planned = ids.map((own) => own.filter(isPlanned))
+  const ranksOfNode = new Set(ofNode.ranks.filter(isPlanned))
+  const kept = before.map(({ ranks }, i) => ranks.filter((rank) => ranksOfNode.has(rank)).slice(0, planned[i]!.length))
   const isKept = new Set(kept.flat())
-  const free = ofNode.ranks.filter((rank) => !isKept.has(rank))
+  const free = [...ranksOfNode].filter((rank) => !isKept.has(rank))
   const ranks = deal(
     free,
     kept,
-    ids.map(({ length }) => length),
+    planned.map(({ length }) => length),
   )
-  return shares.map((share, i) => ({ share, listed: { upTo, ids: ids[i]!, ranks: ranks[i]! } }))
+  return shares.map((share, i) => ({
+    share,
+    listed: listing(upTo, planned[i]!, ranks[i]!, ids[i]!.slice(planned[i]!.length)),
+  }))
 }
 
 /** All users of a part that the load has by now. */

@@ -196,7 +196,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
   /** With a rate: whether a user that has just been added is more than the pre-allocated ones. */
   isUnplanned({ number }: User): boolean {
     const { preAllocated = Infinity } = this.#plan ?? {}
-    if (this.#listed === undefined || preAllocated === Infinity) return number > preAllocated
+    if (this.#listed === undefined || number <= preAllocated) return number > preAllocated
     // A thread that was added during the run has only users with higher numbers.
     return this.#own.size > ownedUpTo(preAllocated, this.#share)
   }
@@ -220,7 +220,8 @@ export class UserPool<User extends PooledUser = PooledUser> {
 
   /** @param at when the share changes, on all nodes. */
   setShare(share: Share, at: number, hasBegun: boolean, listed?: ListedUsers): void {
-    if (hasBegun && without(share, this.#share).length > 0) this.expectMoved(at)
+    const gains = without(share, this.#share).length > 0 || listed?.ids.some((id) => this.#ids?.owns(id) === false)
+    if (hasBegun && gains === true) this.expectMoved(at)
     this.#share = share
     this.#listed = listed
     this.#limit = this.#limitOfShare()

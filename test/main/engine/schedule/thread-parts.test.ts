@@ -10,6 +10,7 @@ import { UserIds } from '../../../../src/main/engine/schedule/virtual-users.ts'
 import { keepingUsers } from '../../../../src/main/engine/thread-plans.ts'
 import { ActiveUsers } from '../../../../src/shared/cluster/active-users.ts'
 import { union } from '../../../../src/shared/cluster/share.ts'
+import { userCount } from '../../../../src/shared/cluster/user-progress.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 
 const WHOLE = [{ from: 0, to: 1 }]
@@ -91,6 +92,47 @@ describe('the users of a ramp', () => {
         }
         for (const ms of [RAMP_MS / 3, RAMP_MS])
           expect(activeInAll(load, after, ms)).toBe(activeIn(load, { share: next }, ms))
+      }),
+    )
+  })
+})
+
+describe('users that a change of the load adds', () => {
+  const raised = (planned: number, last: number, more = {}) => ({
+    ...compileLoad({ connections: planned, duration: '200s' }),
+    users: { startRate: planned, pieces: [{ durationMs: RAMP_MS, target: last }] },
+    ...more,
+  })
+  const planned = fc.integer({ min: 2, max: 40 })
+
+  it('can all start if the load is changed again before it has reached them', () => {
+    fc.assert(
+      fc.property(planned, users, users, instants, (first, added, fewer, times) => {
+        const parts = grown(raised(first, first + added + fewer), WHOLE, first + added + fewer, times)
+        const load = raised(first, first + added)
+        for (const part of parts) expect(idsOf(load, part, first + added)).toHaveLength(activeIn(load, part, RAMP_MS))
+      }),
+    )
+  })
+
+  it.each([false, true])('can all go on when the share of the node changes (keepsNumbers: %s)', (keepsNumbers) => {
+    const nextShares = fc.constantFrom([{ from: 0, to: 0.5 }], [{ from: 0.5, to: 1 }])
+    fc.assert(
+      fc.property(planned, users, nextShares, instants, (first, added, next, times) => {
+        const [load, last] = [raised(first, first + added, { keepsNumbers }), first + added]
+        const before = grown(load, WHOLE, last, times)
+        const own = before.map((part) => part.share)
+        const after = withShares(load, before, keepingUsers(own, next, []))
+        const ofNode = idsOf(load, { share: next }, last)
+        expect(allIds(load, after, last)).toEqual(ofNode)
+        expect(union(after.map((part) => part.share))).toEqual(next)
+        // A thread numbers its iterations by its planned users.
+        const numbering = after.filter((part) => userCount(load, part.share) > 0)
+        expect(activeInAll(load, numbering, RAMP_MS)).toBe(ofNode.length)
+        expect(activeInAll(load, after, RAMP_MS / 3)).toBe(activeIn(load, { share: next }, RAMP_MS / 3))
+        if (keepsNumbers || userCount(load, next) < after.length) return
+        for (const [i, part] of before.entries())
+          expect(idsOf(load, after[i], last)).toEqual(idsOf(load, part, last).filter((id) => ofNode.includes(id)))
       }),
     )
   })

@@ -18,6 +18,24 @@ function poolOf(share: Share, load: LoadSpec = { connections: 4 }, hasRows = tru
 }
 
 describe('UserPool', () => {
+  it('does not take pre-allocated users for unplanned ones after a thread was added', () => {
+    const plan = { load: compileLoad({ rate: 10, duration: '1m' }), share: WHOLE, preAllocated: 10 }
+    const pool = new UserPool((number) => ({ number, disconnect: () => {} }), plan)
+    const ids = [...pool.addInAdvance(10)].map(({ number }) => number)
+    pool.setShare(LOW, 0, false, { upTo: 10, ids, ranks: [] })
+    const unplanned = Array.from({ length: 11 }, (_, i) => pool.isUnplanned(pool.take(i + 1)!))
+    expect(unplanned).toEqual([...Array(10).fill(false), true])
+  })
+
+  it('waits for listed users that come from another thread, also if its share does not grow', () => {
+    const { pool, numbers } = poolOf(LOW)
+    pool.setShare(LOW, 0, false, { upTo: 4, ids: [1], ranks: [1] })
+    pool.setShare(LOW, 0, true, { upTo: 4, ids: [1, 2], ranks: [1, 2] })
+    expect(pool.available).toBe(0)
+    pool.tick(ARRIVE_MS)
+    expect(numbers()).toEqual([1, 2])
+  })
+
   it('stops a moved user at its old place before it begins at the new one', () => {
     const [from, to] = [poolOf(LOW), poolOf(HIGH)]
     const [busy, idle] = from.takeAll()
