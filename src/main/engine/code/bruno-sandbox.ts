@@ -5,6 +5,7 @@ import { findCodeModule, isRelativeModule } from '../../../shared/task/code-modu
 import { axiosOf, sendLikeAxios, type AxiosConfig, type AxiosResponse } from './bruno-axios.ts'
 import { nanoid } from './bruno-variables.ts'
 import type { CodeUser } from './code-user.ts'
+import { expect } from './chai-chains.ts'
 import { requireLibrary } from './libraries.ts'
 import { OLDER_GLOBALS } from './older-api.ts'
 import type { RunningScript } from './pm.ts'
@@ -47,7 +48,7 @@ const LIBRARIES: Readonly<Record<string, (sandbox: BrunoSandbox) => unknown>> = 
 } satisfies Record<(typeof BRUNO_LIBRARIES)[number], (sandbox: BrunoSandbox) => unknown>
 
 const GLOBALS: Readonly<Record<string, (sandbox: BrunoSandbox) => unknown>> = {
-  expect: () => chai.expect,
+  expect: () => expect,
   assert: () => chai.assert,
   require: (sandbox) => (name: unknown) => sandbox.require(String(name), ''),
   globalThis: ({ scope }) => globalObjectOf(scope),

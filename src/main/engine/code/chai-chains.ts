@@ -1,4 +1,4 @@
-import { Assertion, config, util } from 'chai'
+import { Assertion, config, expect as expectOfChai, util } from 'chai'
 
 /**
  * Makes the chains of Chai cheap, and leaves its assertions and messages as they are. For each word of a chain, Chai
@@ -6,11 +6,13 @@ import { Assertion, config, util } from 'chai'
  * until its next full collection, which holds up all users of the thread.
  */
 
-interface Link {
+/** What each word of a chain returns: an `Assertion`. */
+export interface Link {
   __flags: Record<string, unknown>
+  assert(holds: boolean): void
 }
 
-interface ChainableMethod {
+export interface ChainableMethod {
   method: (this: Link, ...values: unknown[]) => unknown
   chainingBehavior: (this: Link) => void
 }
@@ -20,10 +22,35 @@ const LANGUAGE_CHAINS = 'to be been is and has have with that which at of same b
 
 const prototype = Assertion.prototype as unknown as { __methods: Record<string, ChainableMethod> }
 
-/** Changes Chai for the whole thread. */
-export function speedUpChains(): void {
+/** Makes an `Assertion`. Chai's constructor is many times slower, because it defines its field by reflection. */
+const NewLink = function (this: Link, flags: Link['__flags']): void {
+  this.__flags = flags
+} as unknown as new (flags: Link['__flags']) => Link
+NewLink.prototype = prototype
+
+/** Chai's `expect`. */
+export const expect = Object.assign(function expect(object: unknown, message?: string): unknown {
+  if (config.useProxy) return expectOfChai(object, message)
+  const eql = config.deepEqual ?? util.eql
+  return new NewLink({ ssfi: Assertion, lockSsfi: undefined, object, message, eql })
+}, expectOfChai) as typeof expectOfChai
+// A plugin may add to Chai's function.
+Object.setPrototypeOf(expect, expectOfChai)
+
+/** For a plugin whose words each create several assertions about a value. */
+export function withCheapAssertions(plugin: Chai.ChaiPlugin): Chai.ChaiPlugin {
+  function CheapAssertion(object: unknown): unknown {
+    return expect(object)
+  }
+  CheapAssertion.prototype = prototype
+  Object.setPrototypeOf(CheapAssertion, Assertion)
+  return (chai, utils) => plugin({ ...chai, Assertion: CheapAssertion as never }, utils)
+}
+
+/** Changes Chai for the whole thread. Returns false if that was done before. */
+export function speedUpChains(): boolean {
   // The library outlives this module if that is loaded again.
-  if (!config.useProxy) return
+  if (!config.useProxy) return false
   for (const word of LANGUAGE_CHAINS) defineWord(word, nextLink)
   for (const [word, behaviour] of Object.entries(prototype.__methods)) defineWord(word, chainable(word, behaviour))
   // Otherwise each new link would look for a setter in the proxy below.
@@ -36,9 +63,10 @@ export function speedUpChains(): void {
     Assertion[name] = (word, method) => withProxies(() => define(word, method))
   }
   config.useProxy = false
+  return true
 }
 
-function defineWord(word: string, follow: (link: Link) => unknown): void {
+export function defineWord(word: string, follow: (link: Link) => unknown): void {
   Object.defineProperty(prototype, word, {
     get(this: Link) {
       return follow(this)
@@ -46,10 +74,15 @@ function defineWord(word: string, follow: (link: Link) => unknown): void {
   })
 }
 
-function nextLink({ __flags }: Link): Link {
-  const link = Object.create(prototype) as Link
-  link.__flags = { ...__flags }
-  return link
+export function nextLink({ __flags }: Link): Link {
+  return new NewLink({ ...__flags })
+}
+
+/** Replaces a method. Like Chai's own, it refuses `equal.true` and `equal.length`. */
+export function defineMethod(word: string, method: ChainableMethod['method']): void {
+  util.addLengthGuard(method, word, false)
+  const guarded = withProxies(() => util.proxify(method, word))
+  Reflect.set(prototype, word, guarded)
 }
 
 /** A word that can be called, as in `include('a')`, or continued, as in `include.keys('a')`. */
@@ -60,16 +93,36 @@ function chainable(word: string, behaviour: ChainableMethod): (link: Link) => un
     return result === undefined ? nextLink(this) : result
   }
   util.addLengthGuard(call, word, true)
-  const ofFunction = new Set<PropertyKey>(['call', 'apply', 'length', 'name', 'prototype'])
   return (link) => {
     behaviour.chainingBehavior.call(link)
-    const next = nextLink(link)
-    return new Proxy(call, {
-      get: (_, key) => Reflect.get(ofFunction.has(key) ? call : next, key) as unknown,
-      set: (_, key, value) => Reflect.set(next, key, value),
-      has: (_, key) => ofFunction.has(key) || key in next,
-      getPrototypeOf: () => prototype,
-    })
+    return new Proxy(call, new ContinuedWord(nextLink(link)))
+  }
+}
+
+const OF_FUNCTION = new Set<PropertyKey>(['call', 'apply', 'length', 'name', 'prototype'])
+
+/** Lets the function of a word stand for the next link. */
+class ContinuedWord implements ProxyHandler<object> {
+  readonly #next: Link
+
+  constructor(next: Link) {
+    this.#next = next
+  }
+
+  get(call: object, key: string | symbol): unknown {
+    return Reflect.get(OF_FUNCTION.has(key) ? call : this.#next, key)
+  }
+
+  set(_: object, key: string | symbol, value: unknown): boolean {
+    return Reflect.set(this.#next, key, value)
+  }
+
+  has(_: object, key: string | symbol): boolean {
+    return OF_FUNCTION.has(key) || key in this.#next
+  }
+
+  getPrototypeOf(): object {
+    return prototype
   }
 }
 

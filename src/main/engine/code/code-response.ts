@@ -1,12 +1,13 @@
-import { expect } from 'chai'
 import type * as Sdk from 'postman-collection'
 import { english } from '../../../shared/messages/message.ts'
 import { GRPC_STATUSES } from '../../../shared/task/protocol.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { withBodyLimit } from '../measure/unread-body.ts'
 import { headerValues } from '../transport/common/response-head.ts'
+import { expect } from './chai-chains.ts'
 import { sdk } from './libraries.ts'
-import { postmanHeaders, type Pair } from './request-parts.ts'
+import { postmanHeaders } from './postman-objects.ts'
+import type { Pair } from './request-parts.ts'
 import { StatusWatch } from './status-watch.ts'
 
 const STATUS_LINE = /^\S+ \d+ ?([^\r\n]*)/

@@ -1,7 +1,8 @@
 import { compileFunction } from 'node:vm'
 import type { CodePlace } from '../../../shared/task/code.ts'
+import { ANY } from '../../../shared/task/code/code-uses.ts'
 import { parsedCode } from '../../../shared/task/code/parsed-code.ts'
-import { watchedText } from './watched-text.ts'
+import { WATCH, watchedText } from './watched-text.ts'
 
 /**
  * Compiles the scripts of a task, once per thread. Each is a function within `with (scope)`, where `scope` belongs to
@@ -21,19 +22,28 @@ export interface CodeLine {
   line: number | null
 }
 
-type Bound = (share: unknown) => (this: object) => unknown
+type Bound = (share: unknown) => (this: object) => (...constants: unknown[]) => (this: object) => unknown
 
 /** What `eval` gets may start promises too. */
 const OF_PROMISES = ['await', 'then', 'Promise', 'eval', 'Function']
+/** Each use of a name through `with` calls the scope three times. So a script gets these as parameters, if it can. */
+const COMMON_NAMES =
+  `${WATCH} pm console require CryptoJS JSON Math Date Object Array String Number Boolean RegExp Error
+  Promise Buffer parseInt parseFloat isNaN encodeURIComponent atob btoa undefined`.split(/\s+/)
+/** With these words, a script can assign a global name without writing it. */
+const OF_GLOBAL_OBJECT = ['this', 'globalThis', 'global', 'eval', 'Function', 'constructor']
 const FRAME = /^\s+at (?:async )?(.+):(\d+):\d+\)?$/gm
 
 export class TaskCode {
   readonly usesPromises: boolean
   readonly #byLabel: ReadonlyMap<string, CodePlace>
+  /** The common names that no script of the task can change. */
+  readonly #constants: readonly string[]
   readonly #byPath = new Map<string, CompiledCode>()
 
   constructor(places: readonly CodePlace[]) {
     this.usesPromises = places.some(usesPromises)
+    this.#constants = constantNames(places)
     this.#byLabel = new Map(places.map((place) => [place.label, place]))
   }
 
@@ -42,7 +52,7 @@ export class TaskCode {
     const compiled = this.#byPath.get(place.path) ?? {
       ...place,
       usesPromises: usesPromises(place),
-      run: functionOf(place, isShared),
+      run: functionOf(place, isShared, this.#constants),
     }
     this.#byPath.set(place.path, compiled)
     return compiled
@@ -68,15 +78,28 @@ function usesPromises({ text }: CodePlace): boolean {
   return OF_PROMISES.some((word) => parsedCode(text).uses.words.has(word))
 }
 
-function functionOf({ text, label }: CodePlace, isShared: boolean): CompiledCode['run'] {
+function constantNames(places: readonly CodePlace[]): string[] {
+  const scripts = places.map(({ text }) => parsedCode(text))
+  if (scripts.some(({ changed, uses }) => changed.has(ANY) || OF_GLOBAL_OBJECT.some((word) => uses.words.has(word))))
+    return []
+  return COMMON_NAMES.filter((name) => !scripts.some(({ changed }) => changed.has(name)))
+}
+
+function functionOf({ text, label }: CodePlace, isShared: boolean, constants: readonly string[]): CompiledCode['run'] {
   // An async function would cost every script a promise, and would turn its exceptions into rejections.
-  const { isAsync, declared, uses } = parsedCode(text)
+  const { isAsync, declared, uses, watched } = parsedCode(text)
   const body = `${isShared ? sharing(declared) : ''}${watchedText(text)}`
-  const source = `return function () { with (this) return ${isAsync ? 'async' : ''} function () {${body}\n} }`
+  const names = constants.filter((name) => (name === WATCH ? watched.length > 0 : uses.words.has(name)))
+  const script = `${isAsync ? 'async' : ''} function () {${body}\n}`
+  const source = `return function () { with (this) return (${names.join(', ')}) => ${script} }`
   const hasThis = uses.words.has('this') || uses.words.has('eval')
   try {
     const bound = compileFunction(source, [SHARE], { filename: label }) as Bound
-    return (scope, global, share) => (bound(share).call(scope) as () => unknown).call(hasThis ? global() : scope)
+    return (scope, global, share) => {
+      const values = names.map((name) => (scope as Record<string, unknown>)[name])
+      const run = bound(share).call(scope)(...values)
+      return run.call(hasThis ? global() : scope)
+    }
   } catch (error) {
     return () => {
       throw error

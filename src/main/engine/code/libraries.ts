@@ -1,8 +1,9 @@
 import { createRequire } from 'node:module'
 import * as chai from 'chai'
 import type * as Sdk from 'postman-collection'
-import { speedUpChains } from './chai-chains.ts'
+import { expect, speedUpChains, withCheapAssertions } from './chai-chains.ts'
 import { loadCryptoJs } from './crypto-js.ts'
+import { passWithoutChai } from './passing-assertions.ts'
 import { bytesIn } from './sent-values.ts'
 import type { CODE_MODULES } from '../../../shared/task/code-modules.ts'
 
@@ -230,14 +231,14 @@ export function extendLikePostman(): void {
   if (isExtended) return
   isExtended = true
   const plugin = createRequire(import.meta.url)('chai-postman') as (...parts: unknown[]) => Chai.ChaiPlugin
-  chai.use(plugin(sdk, requireLibrary('lodash'), SchemaCheck))
-  speedUpChains()
+  chai.use(withCheapAssertions(plugin(sdk, requireLibrary('lodash'), SchemaCheck)))
+  if (speedUpChains()) passWithoutChai(sdk.Response)
   speedUpHeaders()
   extendBodies()
   for (const { prototype } of [sdk.Request, sdk.Response])
     Object.defineProperty(prototype, 'to', {
       get(this: object) {
-        return chai.expect(this).to
+        return expect(this).to
       },
       // The library outlives this module if that is loaded again.
       configurable: true,

@@ -6,7 +6,8 @@ import { originText, type CompiledRequest } from '../transport/common/compiled-r
 import { sdk } from './libraries.ts'
 import { LiveBody, type BodyOwner } from './live-body.ts'
 import { FieldList } from './live-fields.ts'
-import { authOfParts, postmanHeaders, type Pair, type RequestParts } from './request-parts.ts'
+import { postmanHeaders } from './postman-objects.ts'
+import { authOfParts, type Pair, type RequestParts } from './request-parts.ts'
 import { sentText, tagOf } from './sent-values.ts'
 
 /** Escapes what a path or a query cannot contain. What a step has built stays as it is. */

@@ -30,7 +30,10 @@ class PostmanRequest implements StepRequest {
   readonly #origin: PostmanOrigin
   readonly #step: Pick<StepRequestParts, 'step' | 'habits' | 'warn'>
   readonly #written: () => RequestParts
+  /** What the model was made from. */
   #parts: RequestParts | null = null
+  /** Set once the request is sent. Few scripts look at it then. */
+  #shown: (() => RequestParts) | null = null
   #model: Sdk.Request | null = null
 
   constructor({ route, step, habits, warn }: StepRequestParts, written: () => RequestParts) {
@@ -42,7 +45,7 @@ class PostmanRequest implements StepRequest {
 
   get model(): Sdk.Request {
     if (this.#model !== null) return this.#model
-    if (this.#parts !== null) return (this.#model = postmanRequest(this.#parts))
+    if (this.#shown !== null) return (this.#model = postmanRequest((this.#parts = this.#shown())))
     const written = (this.#parts = this.#written())
     return (this.#model = postmanRequest({ ...written, headers: written.headers.filter((one) => !this.#isAdded(one)) }))
   }
@@ -61,14 +64,8 @@ class PostmanRequest implements StepRequest {
     const encoded = encodedRequest({ ...parts, headers: sent, body }, this.#route)
     for (const name of this.#origin.given ?? [])
       if (!isSentAsWritten(name, written, encoded)) this.#step.warn(msg('code.givenHeaderChanged', { name }))
-    // Not Host and Content-Length, which would be wrong in a changed copy that a script sends.
-    // newman does not show the type of a form either.
-    const added = body?.mode === 'urlencoded' ? ['Host', 'Content-Type'] : ['Host']
-    const headers = encoded.headers.filter(
-      ([name]) => name !== 'Content-Length' && (!added.includes(name) || parts.headers.some(([own]) => own === name)),
-    )
     this.#model = null
-    this.#parts = { ...parts, url: originText(encoded) + encoded.path, headers }
+    this.#shown = () => shownParts(parts, encoded, body)
     return encoded
   }
 
@@ -101,6 +98,17 @@ class PostmanRequest implements StepRequest {
   }
 }
 
+/** The request as code sees it after it was sent. */
+function shownParts(parts: RequestParts, sent: CompiledRequest, body: PartsBody | null): RequestParts {
+  // Not Host and Content-Length, which would be wrong in a changed copy that a script sends.
+  // newman does not show the type of a form either.
+  const added = body?.mode === 'urlencoded' ? ['Host', 'Content-Type'] : ['Host']
+  const headers = sent.headers.filter(
+    ([name]) => name !== 'Content-Length' && (!added.includes(name) || parts.headers.some(([own]) => own === name)),
+  )
+  return { ...parts, url: originText(sent) + sent.path, headers }
+}
+
 /** Any text can stand for a variable, since some have a new value each time. */
 function isSentAsWritten(name: string, written: RequestParts, sent: CompiledRequest): boolean {
   const wanted = name.toLowerCase()
@@ -126,8 +134,11 @@ function sentBody(
   if (habits.prunesBodies && BODILESS_IN_POSTMAN.has(method) && writtenBody(written) === null) return null
   if (body?.mode !== 'raw') return body
   const type = findHeader(headers, 'content-type')
-  const isTypeOff = written.body !== undefined && findHeader(pairsOf(written.headers), 'content-type') === undefined
-  if (type === undefined && isTypeOff) return { mode: 'file', bytes: Buffer.from(body.raw) }
+  const isTypeOff =
+    type === undefined &&
+    written.body !== undefined &&
+    findHeader(pairsOf(written.headers), 'content-type') === undefined
+  if (isTypeOff) return { mode: 'file', bytes: Buffer.from(body.raw) }
   const isJson = body.language === 'json' || /^application\/(?:\S+\+)?json/.test(type ?? '')
   return isJson && /\/[/*]/.test(body.raw) ? { ...body, raw: stripJsonComments(body.raw, { whitespace: false }) } : body
 }

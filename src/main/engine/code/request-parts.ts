@@ -10,7 +10,8 @@ import { awsSigner } from '../request/signed-request.ts'
 import { basicOf, wireOf, type CompiledRequest, type Login, type Signer } from '../transport/common/compiled-request.ts'
 import { sentLength } from '../transport/common/upload.ts'
 import { requestTarget } from '../iteration/redirects.ts'
-import { plainHeader, sdk } from './libraries.ts'
+import { sdk } from './libraries.ts'
+import { postmanAuth, postmanHeaders, postmanText, postmanUrl } from './postman-objects.ts'
 import { bytesIn } from './sent-values.ts'
 import { refusePromise } from './variable-scopes.ts'
 import { codeText } from './variable-texts.ts'
@@ -54,34 +55,23 @@ export const RAW_TYPES: Readonly<Record<string, string>> = {
 
 const listOf = (pairs: readonly Pair[]): object[] => pairs.map(([key, value]) => ({ key, value }))
 
-/**
- * Equal to what `new sdk.Request` returns. That builds the URL and the headers twice, and searches the definition of
- * each part for metadata.
- */
+/** Equal to what `new sdk.Request` returns, which builds the URL and the headers twice. */
 export function postmanRequest({ method, url, headers, body, auth }: RequestParts): Sdk.Request {
   const request = Object.create(sdk.Request.prototype) as Sdk.Request
-  request.url = new sdk.Url(url)
+  request.url = postmanUrl(url)
   request.headers = postmanHeaders(request, headers)
   request.method = method.toUpperCase()
-  if (body !== null) {
+  if (body?.mode === 'raw') request.body = postmanText(body.raw, body.language)
+  else if (body !== null) {
     request.body = new sdk.RequestBody(undefined)
     request.body.update(postmanBodyOf(body))
   }
-  if (auth !== null)
-    request.auth = new sdk.RequestAuth({ type: auth.type, [auth.type]: listOf(Object.entries(auth.values)) })
+  if (auth !== null) request.auth = postmanAuth(auth.type, auth.values)
   return request
 }
 
-export function postmanHeaders(parent: object, pairs: readonly Pair[]): Sdk.HeaderList {
-  const list = new sdk.HeaderList(parent, undefined as never)
-  for (const [key, value] of pairs) list.append(plainHeader(key, value))
-  return list
-}
-
-function postmanBodyOf(body: PartsBody): object {
+function postmanBodyOf(body: Exclude<PartsBody, { mode: 'raw' }>): object {
   switch (body.mode) {
-    case 'raw':
-      return { mode: 'raw', raw: body.raw, ...(body.language && { options: { raw: { language: body.language } } }) }
     case 'graphql':
       return body
     case 'urlencoded':
@@ -172,7 +162,7 @@ export function withPartTexts(
   { method, url, headers, body, auth }: RequestParts,
   change: (text: string) => string,
 ): RequestParts {
-  const each = (pairs: readonly Pair[]): Pair[] => pairs.map(([name, value]) => [change(name), change(value)])
+  const each = (pairs: readonly Pair[]): Pair[] => pairs.map((pair) => [change(pair[0]), change(pair[1])])
   const part = (one: PartSpec): PartSpec => ({
     ...one,
     name: change(one.name),
@@ -180,7 +170,7 @@ export function withPartTexts(
   })
   const changed = (): PartsBody | null => {
     if (body?.mode === 'raw') return { ...body, raw: change(body.raw) }
-    if (body?.mode === 'graphql') return { ...body, graphql: Object.fromEntries(each(Object.entries(body.graphql))) }
+    if (body?.mode === 'graphql') return { ...body, graphql: withTexts(body.graphql, change) }
     if (body?.mode === 'urlencoded') return { ...body, fields: each(body.fields) }
     return body?.mode === 'formdata' ? { ...body, parts: body.parts.map(part) } : body
   }
@@ -189,8 +179,14 @@ export function withPartTexts(
     url: change(url),
     headers: each(headers),
     body: changed(),
-    auth: auth && { ...auth, values: Object.fromEntries(each(Object.entries(auth.values))) },
+    auth: auth && { type: auth.type, values: withTexts(auth.values, change) },
   }
+}
+
+function withTexts(values: Readonly<Record<string, string>>, change: (text: string) => string): Record<string, string> {
+  const changed: Record<string, string> = {}
+  for (const name of Object.keys(values)) changed[change(name)] = change(values[name]!)
+  return changed
 }
 
 /** As in Postman, it replaces a header of the same name, and an empty token is not sent. */
@@ -255,18 +251,48 @@ export interface RequestRoute {
 }
 
 interface EncodedUrl {
+  /** It may lack the path. */
   url: Readonly<URL> | null
   path: string | null
 }
 
-/** Remembers the last URL, which in many steps is always the same. */
+/** An origin, and a path with a query that Postman sends as they are. */
+const USUAL_URL = /^(https?:\/\/[\w.-]+(?::\d+)?)(\/[\w/.~:@!$&()*+,;=%-]*(?:\?[\w/.~:@!$&()*+,;=%?-]+)?)$/
+
+/** Remembers the last URL, or its origin, which in most steps is always the same. */
 export function urlEncoder(): RequestRoute['encodeUrl'] {
   let last: (EncodedUrl & { text: string }) | undefined
-  return (text) => {
+  const encode = (text: string): EncodedUrl => {
     if (last?.text === text) return last
     const { href, path } = encoder.toNodeUrl(text)
-    return (last = { text, url: URL.parse(href), path })
+    last = { text, url: URL.parse(href), path }
+    return last
   }
+  return (text) => {
+    const usual = USUAL_URL.exec(text)
+    return usual === null ? encode(text) : { url: encode(usual[1]!).url, path: usual[2]! }
+  }
+}
+
+/** What the requests to one URL have in common. */
+interface Server {
+  like: CompiledRequest
+  target: CompiledRequest
+  host: string
+  hasUser: boolean
+}
+
+const knownServers = new WeakMap<Readonly<URL>, Server>()
+
+/** Null unless requests can go there. */
+function serverOf(url: Readonly<URL> | null, like: CompiledRequest): Server | null {
+  if (url === null) return null
+  const known = knownServers.get(url)
+  if (known?.like === like) return known
+  if (!/^https?:$/.test(url.protocol) || url.hostname.includes('{')) return null
+  const server = { like, target: requestTarget(like, url), host: url.host, hasUser: url.username + url.password !== '' }
+  knownServers.set(url, server)
+  return server
 }
 
 /**
@@ -276,44 +302,51 @@ export function urlEncoder(): RequestRoute['encodeUrl'] {
 export function encodedRequest(parts: RequestParts, route: RequestRoute, built: readonly Pair[] = []): CompiledRequest {
   const { like, servers, keepAlive, encodeUrl } = route
   const { url, path } = encodeUrl(movedAddress(parts.url, servers))
-  if (url === null || !/^https?:$/.test(url.protocol) || url.hostname.includes('{'))
+  const server = serverOf(url, like)
+  if (server === null)
     throw new Error(`"${parts.url.replace(/[?#].*|(?<=\/\/)[^/]*@/gs, '')}" is no valid HTTP address`)
   const { method } = parts
   if (!TOKEN.test(method)) throw new Error(`${JSON.stringify(method)} is no valid method`)
-  const own = parts.headers.filter(([name]) => name !== '' && !/^(?:content-length|transfer-encoding)$/i.test(name))
-  const content = contentOfParts(parts.body, own)
+  const content = contentOfParts(parts.body, parts.headers)
   const body = content?.bytes ?? null
-  const headers = parts.body?.mode === 'formdata' ? own.filter(([name]) => !/^content-type$/i.test(name)) : own
-  const add = (name: string, value: string | null | undefined): void => {
-    if (value != null && findHeader(headers, name.toLowerCase()) === undefined) headers.push([name, value])
+  const headers: Pair[] = []
+  const names: string[] = []
+  for (const header of parts.headers) {
+    const name = header[0].toLowerCase()
+    if (name === '' || name === 'content-length' || name === 'transfer-encoding') continue
+    if (name === 'content-type' && parts.body?.mode === 'formdata') continue
+    headers.push(header)
+    names.push(name)
   }
-  if (findHeader(headers, 'host') === undefined) headers.unshift(['Host', url.host])
-  add('User-Agent', 'stampede')
+  if (!names.includes('host')) headers.unshift(['Host', server.host])
+  if (!names.includes('user-agent')) headers.push(['User-Agent', 'stampede'])
   const login = loginOfParts(parts.auth)
-  if (url.username + url.password !== '' && login === null) add('Authorization', basicOf(url))
-  add('Content-Type', content?.contentType)
+  if (server.hasUser && login === null && !names.includes('authorization'))
+    headers.push(['Authorization', basicOf(url!)])
+  if (content?.contentType != null && !names.includes('content-type'))
+    headers.push(['Content-Type', content.contentType])
   if (body !== null || BODY_EXPECTED.has(method)) addLength(headers, sentLength(body ?? ''), built)
-  if (!keepAlive) add('Connection', 'close')
-  for (const [name, value] of headers) {
-    refusePromise(value, `the header ${name}`)
-    if (!TOKEN.test(name)) throw new Error(`${JSON.stringify(name)} is no valid name of a header`)
-    if (FORBIDDEN_IN_VALUE.test(value))
-      throw new Error(`the header ${name} contains a line break or a control character`)
-  }
-  const target = path ?? '/'
-  return {
-    ...requestTarget(like, url),
-    login: login === null ? undefined : () => login,
-    method,
-    path: target,
-    headers,
-    body,
-    wire: wireOf(method, target, headers, body),
-    ...(parts.auth?.type === 'awsv4' && { signer: signerOf(parts.auth) }),
-  }
+  if (!keepAlive && !names.includes('connection')) headers.push(['Connection', 'close'])
+  for (const header of headers) refuseBadHeader(header[0], header[1])
+  const request = { ...server.target }
+  request.login = login === null ? undefined : () => login
+  request.method = method
+  request.path = path ?? '/'
+  request.headers = headers
+  request.body = body
+  request.wire = wireOf(method, request.path, headers, body)
+  if (parts.auth?.type === 'awsv4') request.signer = signerOf(parts.auth)
+  return request
+}
+
+function refuseBadHeader(name: string, value: string): void {
+  refusePromise(value, `the header ${name}`)
+  if (!TOKEN.test(name)) throw new Error(`${JSON.stringify(name)} is no valid name of a header`)
+  if (FORBIDDEN_IN_VALUE.test(value)) throw new Error(`the header ${name} contains a line break or a control character`)
 }
 
 function addLength(headers: Pair[], length: number, built: readonly Pair[]): void {
+  if (built.length === 0) return void headers.push(['Content-Length', `${length}`])
   const was = built.findIndex(([name]) => /^content-length$/i.test(name))
   const next = headers.findIndex(([name]) => name === built[was + 1]?.[0])
   headers.splice(was < 0 ? headers.length : next < 0 ? was : next, 0, [

@@ -1,5 +1,6 @@
-import { Assertion, util } from 'chai'
+import { Assertion } from 'chai'
 import type { StatusUse } from '../../../shared/task/code/watched-places.ts'
+import type { Link } from './chai-chains.ts'
 
 /** The counts of a watch before an expression. */
 export interface StatusMark {
@@ -88,7 +89,8 @@ export class StatusWatch {
   asserted(subject: unknown): void {
     if (this.isExamined || this.#openTests === 0) return
     const isStatus =
-      subject === this.#status || (typeof subject === 'string' && [String(this.#status), this.reason].includes(subject))
+      subject === this.#status ||
+      (typeof subject === 'string' && (subject === this.reason || subject === String(this.#status)))
     if (isStatus || typeof subject === 'boolean') this.#conditions++
     this.isExamined =
       subject === this.#response
@@ -102,8 +104,8 @@ export function watchAssertions(): void {
   const prototype = Assertion.prototype as unknown as { assert: (...values: unknown[]) => void }
   // The library outlives this module if that is loaded again.
   const assert = (Reflect.get(prototype.assert, 'ofChai') ?? prototype.assert) as typeof prototype.assert
-  function watched(this: object, ...values: unknown[]): void {
-    StatusWatch.latest?.asserted(util.flag(this, 'object'))
+  function watched(this: Link, ...values: unknown[]): void {
+    StatusWatch.latest?.asserted(this.__flags['object'])
     assert.apply(this, values)
   }
   prototype.assert = Object.assign(watched, { ofChai: assert })

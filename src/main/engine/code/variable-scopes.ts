@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { inspect } from 'node:util'
 import { isRecord } from '../../../shared/records.ts'
 import type { Habits } from '../../../shared/task/code/habits.ts'
@@ -183,9 +184,10 @@ export class VariableScope {
    * @param reportsObjects the owner learns how all objects are now.
    */
   endScript(asJson: boolean, reportsObjects: boolean): void {
-    for (const [variable, given] of this.#used ?? [])
-      if (asJson) passAsJson(variable, given, this.#outer.length > 0)
-      else delete variable.saved
+    if (this.#used !== null)
+      for (const [variable, given] of this.#used)
+        if (asJson) passAsJson(variable, given, this.#outer.length > 0)
+        else delete variable.saved
     this.#used = null
     if (!reportsObjects || asJson) return
     for (const [name, variable] of this.#own ?? []) {
@@ -259,17 +261,21 @@ export class VariableScope {
     let text = template
     for (let round = 0; round < MAX_ROUNDS && text.includes('{{'); round++) {
       const before = text
-      text = text.replace(IN_BRACES, (written, name: string) => {
-        const variable = (this.#find(name) ?? this.#find(WITH_PREFIX.exec(name)?.[1] ?? name))?.variable
-        if (variable === undefined) return name.startsWith('$') ? dynamicValue(written) : written
-        if (variable.isNotInserted) return written
-        const value = valueOf(variable)
-        if (value === undefined) return ''
-        return this.#owner.habits.passesAsJson ? codeText(value) : (textOfVariable(value) ?? 'null')
-      })
+      const pieces = piecesOf(before, round === 0)
+      text = pieces[0]!
+      for (let i = 1; i < pieces.length; i += 2) text += this.#textOf(pieces[i]!) + pieces[i + 1]!
       if (text === before) break
     }
     return text
+  }
+
+  #textOf(name: string): string {
+    const variable = (this.#find(name) ?? this.#find(WITH_PREFIX.exec(name)?.[1] ?? name))?.variable
+    if (variable === undefined) return name.startsWith('$') ? dynamicValue(name) : `{{${name}}}`
+    if (variable.isNotInserted) return `{{${name}}}`
+    const value = valueOf(variable)
+    if (value === undefined) return ''
+    return this.#owner.habits.passesAsJson ? codeText(value) : (textOfVariable(value) ?? 'null')
   }
 
   #find(name: string): ReturnType<typeof VariableScope.find> {
@@ -293,9 +299,25 @@ export class VariableScope {
   }
 }
 
-/** Such as `{{$guid}}` or `{{$randomCity}}`. */
-function dynamicValue(written: string): string {
-  return sdk.Property.replaceSubstitutions(written, [] as never)
+/** Scripts can make any number of texts. */
+const KEPT = { texts: 2000, characters: 4096 }
+const knownPieces = new Map<string, readonly string[]>()
+
+/** The texts between the braces, with the names at the odd places. @param recurs it is likely to be filled again. */
+function piecesOf(text: string, recurs: boolean): readonly string[] {
+  if (!recurs || text.length > KEPT.characters) return text.split(IN_BRACES)
+  let pieces = knownPieces.get(text)
+  if (pieces === undefined) {
+    if (knownPieces.size >= KEPT.texts) knownPieces.clear()
+    knownPieces.set(text, (pieces = text.split(IN_BRACES)))
+  }
+  return pieces
+}
+
+/** Such as `$guid` or `$randomCity`. */
+function dynamicValue(name: string): string {
+  if (name === '$guid' || name === '$randomUUID') return randomUUID()
+  return sdk.Property.replaceSubstitutions(`{{${name}}}`, [] as never)
 }
 
 /** A forgotten `await` would otherwise be sent as `{}` or `[object Promise]`. */

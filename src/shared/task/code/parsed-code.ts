@@ -13,6 +13,8 @@ interface ParsedCode {
   uses: Uses
   /** The names that it declares at its top level. */
   declared: string[]
+  /** The names that it declares, assigns or deletes anywhere. */
+  changed: Set<string>
   parts: Statement[]
   /** The calls of `require` with a text, except within a `try`, which expects that the module may be missing. */
   required: { name: string; start: number; isAlways: boolean }[]
@@ -54,12 +56,14 @@ export function parsedCode(text: string | undefined): ParsedCode {
 }
 
 function emptyCode(): ParsedCode {
-  return { error: null, isAsync: false, uses: newUses(), declared: [], parts: [], required: [], watched: [] }
+  const lists = { declared: [], parts: [], required: [], watched: [] }
+  return { error: null, isAsync: false, uses: newUses(), changed: new Set(), ...lists }
 }
 
 function unknownCode(): ParsedCode {
   const parsed = emptyCode()
   for (const kind of ['columns', 'variables', 'sets'] as const) parsed.uses[kind].add(ANY)
+  parsed.changed.add(ANY)
   return parsed
 }
 
@@ -71,6 +75,7 @@ function read(text: string): ParsedCode {
   walk(program, [], (node, path) => {
     const scope = path.findLast(isFunction) ?? program
     for (const name of boundBy(node)) own.set(scope, (own.get(scope) ?? new Set<string>()).add(name))
+    for (const name of changedBy(node)) parsed.changed.add(name)
     if ('params' in node) own.set(node, new Set(node.params.flatMap(namesOfPattern)))
   })
   for (const statement of program.body) {
@@ -108,6 +113,14 @@ function programOf(text: string, parsed: ParsedCode): Program | null {
 
 function declaredBy(statement: AnyNode): string[] {
   return statement.type === 'VariableDeclaration' ? statement.declarations.flatMap(boundBy) : boundBy(statement)
+}
+
+function changedBy(node: AnyNode): string[] {
+  if (node.type === 'ForInStatement' || node.type === 'ForOfStatement')
+    return node.left.type === 'VariableDeclaration' ? [] : namesOfPattern(node.left)
+  if (node.type === 'UpdateExpression' || (node.type === 'UnaryExpression' && node.operator === 'delete'))
+    return node.argument.type === 'Identifier' ? [node.argument.name] : []
+  return boundBy(node)
 }
 
 /** `sign` for `sign = …`, and for `helpers.sign = …`. */

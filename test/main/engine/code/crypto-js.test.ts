@@ -1,3 +1,4 @@
+import { createHmac } from 'node:crypto'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { requireLibrary } from '../../../../src/main/engine/code/libraries.ts'
@@ -20,6 +21,19 @@ test.each(['MD5', 'SHA1', 'SHA224', 'SHA256', 'SHA384', 'SHA512'])(
     fc.assert(property, { numRuns: 25 })
   },
 )
+
+test.each(['MD5', 'SHA256', 'SHA384'])('Hmac%s is right around the size of a block, and for long texts', (name) => {
+  for (const key of [1, 32, 33, 64, 65, 128, 129].flatMap((length) => ['k'.repeat(length), 'ü'.repeat(length)]))
+    for (const text of ['', 'a', '€'.repeat(1024), '€'.repeat(1025)])
+      expect(CryptoJS[`Hmac${name}`](text, key).toString()).toBe(createHmac(name, key).update(text).digest('hex'))
+})
+
+test('Base64 and Hex encode only the significant bytes, and Base64 follows a changed alphabet', () => {
+  const { Base64, Hex } = CryptoJS.enc
+  const words = () => CryptoJS.lib.WordArray.create([0xfbff0102, 0x03040506], 5)
+  expect([Base64.stringify(words()), Hex.stringify(words())]).toEqual(['+/8BAgM=', 'fbff010203'])
+  expect({ ...Base64, _map: Base64._map.replace('+/', '-_') }.stringify(words())).toBe('-_8BAgM=')
+})
 
 test('a missing key is an error that says so', () => {
   expect(() => CryptoJS.HmacSHA256('a', undefined)).toThrow('the key for CryptoJS is undefined')

@@ -1,7 +1,15 @@
+import { createRequire } from 'node:module'
 import { inspect } from 'node:util'
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { extendLikePostman, sdk } from '../../../../src/main/engine/code/libraries.ts'
-import { postmanRequest, type Pair, type RequestParts } from '../../../../src/main/engine/code/request-parts.ts'
+import { postmanUrl } from '../../../../src/main/engine/code/postman-objects.ts'
+import {
+  postmanRequest,
+  urlEncoder,
+  type Pair,
+  type RequestParts,
+} from '../../../../src/main/engine/code/request-parts.ts'
 
 const shown = (value: unknown): string => inspect(value, { showHidden: true, depth: 6 })
 
@@ -19,6 +27,8 @@ test.each([
 
 test.each<[string, Partial<RequestParts>, object]>([
   ['no body', {}, {}],
+  ['a text without a language', { body: { mode: 'raw', raw: 'a' } }, { body: { mode: 'raw', raw: 'a' } }],
+  ['no login', { auth: { type: 'noauth', values: {} } }, { auth: { type: 'noauth', noauth: [] } }],
   [
     'a text',
     { body: { mode: 'raw', raw: '{}', language: 'json' } },
@@ -37,10 +47,45 @@ test.each<[string, Partial<RequestParts>, object]>([
   const headers: Pair[] = [
     ['Accept', 'a'],
     ['accept', ''],
+    ['ACCEPT', 'c'],
+    ['constructor', 'd'],
     ['', 'nameless'],
   ]
   const header = headers.map(([key, value]) => ({ key, value }))
   expect(shown(postmanRequest({ ...line, headers, body: null, auth: null, ...parts }))).toBe(
     shown(new sdk.Request({ ...line, header, ...definition } as never)),
   )
+})
+
+const urls = fc
+  .tuple(
+    fc.constantFrom('http://a.test', 'https://A_b.test:8443', 'http://1.2.3.4:99999', 'http://u:p@a', '{{base}}', ''),
+    fc.array(fc.constantFrom(...'//??&&==aab.~:@!$()*+,;%-_#\'" ü\\'.split(''), '..', '%20', '{{x}}'), {
+      maxLength: 9,
+    }),
+  )
+  .map(([origin, signs]) => `${origin}/${signs.join('')}`)
+
+test('a URL equals the one that Postman builds, whatever code has done to an earlier one', () => {
+  const property = fc.property(urls, (text) => {
+    const earlier = postmanUrl(text)
+    earlier.path?.push('x')
+    earlier.host?.push('x')
+    earlier.query.each((one) => void (one.value = 'x'))
+    expect(inspect(postmanUrl(text), { showHidden: true, depth: 3 })).toBe(
+      inspect(new sdk.Url(text), { showHidden: true, depth: 3 }),
+    )
+  })
+  fc.assert(property, { numRuns: 60, seed: 95 })
+})
+
+test('a URL is sent as Postman encodes it', () => {
+  const { toNodeUrl } = createRequire(import.meta.url)('postman-url-encoder')
+  const encodeUrl = urlEncoder()
+  const serverOf = (url) => url && [url.origin, url.username, url.password]
+  const property = fc.property(urls, (text) => {
+    const [{ url, path }, wanted] = [encodeUrl(text), toNodeUrl(text)]
+    expect([serverOf(url), path]).toEqual([serverOf(URL.parse(wanted.href)), wanted.path])
+  })
+  fc.assert(property, { numRuns: 2000, seed: 95 })
 })

@@ -1,0 +1,161 @@
+import { Assertion, util } from 'chai'
+import { defineMethod, defineWord, nextLink, type ChainableMethod, type Link } from './chai-chains.ts'
+
+/**
+ * Lets common assertions pass without Chai, which writes the message of a failure even for one that passes. A rule here
+ * can only make an assertion pass: Chai repeats one that fails, or whose values are unusual, and so gives its own message.
+ */
+
+type Flags = Link['__flags']
+/** Whether the assertion holds, without regard to `not`. Undefined if only Chai knows. */
+type Rule = (flags: Flags, given: unknown) => boolean | undefined
+type Method = ChainableMethod['method']
+
+const prototype = Assertion.prototype as unknown as Record<'assert' | 'property' | 'eql', Method> & {
+  __methods: Record<string, ChainableMethod>
+}
+
+const isPrimitive = (value: unknown): boolean =>
+  value === null || (typeof value !== 'object' && typeof value !== 'function')
+const isList = (value: unknown): value is unknown[] => Array.isArray(value) && !(Symbol.toStringTag in value)
+const hasLength = (value: unknown): value is string | unknown[] => typeof value === 'string' || isList(value)
+
+function typeOf(value: unknown): string | undefined {
+  if (isPrimitive(value)) return value === null ? 'null' : typeof value
+  if (isList(value)) return 'array'
+  return Object.getPrototypeOf(value) === Object.prototype &&
+    Object.prototype.toString.call(value) === '[object Object]'
+    ? 'object'
+    : undefined
+}
+
+const TYPES = new Set<unknown>(['string', 'number', 'boolean', 'array', 'object', 'null', 'undefined'])
+
+const deeplyEqual: Rule = ({ object, eql }, other) =>
+  eql === util.eql && isPrimitive(object) && isPrimitive(other) ? Object.is(object, other) : undefined
+
+function comparing(compare: (actual: number, limit: number) => boolean): Rule {
+  return ({ object, doLength }, limit) => {
+    const actual = !doLength ? object : hasLength(object) ? object.length : undefined
+    return typeof actual === 'number' && typeof limit === 'number' ? compare(actual, limit) : undefined
+  }
+}
+
+/** Words such as `to.be.true`. */
+const PROPERTIES: Readonly<Record<string, Rule>> = {
+  true: ({ object }) => object === true,
+  false: ({ object }) => object === false,
+  null: ({ object }) => object === null,
+  undefined: ({ object }) => object === undefined,
+  'exist exists': ({ object }) => object != null,
+  empty: ({ object }) => (hasLength(object) ? object.length === 0 : undefined),
+  ok: ({ object }) => (isPrimitive(object) ? Boolean(object) : undefined),
+}
+
+/** Words that take a value and a message. */
+const METHODS: Readonly<Record<string, Rule>> = {
+  'equal equals eq': (flags, other) => (flags['deep'] ? deeplyEqual(flags, other) : flags['object'] === other),
+  'eql eqls': deeplyEqual,
+  'above gt greaterThan': comparing((actual, limit) => actual > limit),
+  'below lt lessThan': comparing((actual, limit) => actual < limit),
+  'least gte greaterThanOrEqual': comparing((actual, limit) => actual >= limit),
+  'most lte lessThanOrEqual': comparing((actual, limit) => actual <= limit),
+  oneOf: ({ object, contains, deep }, list) =>
+    isList(list) && !contains && !deep ? list.indexOf(object) >= 0 : undefined,
+}
+
+/** Like {@link METHODS}, but a chain can also go on after them. */
+const CHAINABLE: Readonly<Record<string, Rule>> = {
+  'a an': ({ object }, wanted) => {
+    const type = TYPES.has(wanted) ? typeOf(object) : undefined
+    return type === undefined ? undefined : type === wanted
+  },
+  'include includes contain contains': ({ object, deep }, part) => {
+    if (typeof object === 'string') return typeof part === 'string' ? object.includes(part) : undefined
+    return isList(object) && !deep && isPrimitive(part) ? object.indexOf(part) >= 0 : undefined
+  },
+  'length lengthOf': ({ object }, length) =>
+    hasLength(object) && typeof length === 'number' ? object.length === length : undefined,
+}
+
+/** The words that Chai's assertions use themselves. Once a plugin has changed one, the rules no longer hold. */
+let basics: Record<'assert' | 'property' | 'eql' | 'a' | 'an', Method>
+
+function hasPlugin(): boolean {
+  const { assert, property, eql, __methods: methods } = prototype
+  return (
+    // See `watchAssertions`.
+    ((assert as { ofChai?: Method }).ofChai ?? assert) !== basics.assert ||
+    property !== basics.property ||
+    eql !== basics.eql ||
+    methods['a']!.method !== basics.a ||
+    methods['an']!.method !== basics.an
+  )
+}
+
+const isUsualMessage = (message: unknown): boolean => message === undefined || typeof message === 'string'
+
+function passes(flags: Flags, holds: boolean | undefined, message?: unknown): boolean {
+  return holds === !flags['negate'] && isUsualMessage(message) && isUsualMessage(flags['message']) && !hasPlugin()
+}
+
+function passed(link: Link, message?: unknown): Link {
+  if (message) link.__flags['message'] = message
+  // For the watch of the status.
+  link.assert(!link.__flags['negate'])
+  return nextLink(link)
+}
+
+function withRule(rule: Rule, ofChai: Method): Method {
+  return function (this: Link, ...values: unknown[]): unknown {
+    const flags = this.__flags
+    return passes(flags, rule(flags, values[0]), values[1]) ? passed(this, values[1]) : ofChai.apply(this, values)
+  }
+}
+
+/** The chain goes on with the value of the property. */
+function withPropertyRule(ofChai: Method): Method {
+  return function (this: Link, ...values: unknown[]): unknown {
+    const flags = this.__flags
+    const { object, nested, own, deep } = flags
+    const name = values[0]
+    if (typeof object !== 'object' || object === null || typeof name !== 'string' || nested || own || deep)
+      return ofChai.apply(this, values)
+    const holds = values.length === 1 ? name in object : hasValue(object, name, values[1])
+    if (!passes(flags, holds, values[2])) return ofChai.apply(this, values)
+    // As in Chai, it is read before the assertion, which lets the watch see `property('code')`.
+    const value = (object as Record<string, unknown>)[name]
+    const next = passed(this, values[2])
+    flags['object'] = next.__flags['object'] = value
+    return next
+  }
+}
+
+/** A getter is left to Chai, so that it is called only once. */
+function hasValue(object: object, name: string, wanted: unknown): boolean | undefined {
+  const field = Object.getOwnPropertyDescriptor(object, name)
+  return field !== undefined && 'value' in field ? field.value === wanted : undefined
+}
+
+function byWord(rules: Readonly<Record<string, Rule>>): [word: string, Rule][] {
+  return Object.entries(rules).flatMap(([words, rule]) => words.split(' ').map((word): [string, Rule] => [word, rule]))
+}
+
+/** Changes Chai for the whole thread. To be called once, after Postman's plugin and `speedUpChains`. */
+export function passWithoutChai(Response: abstract new (...values: never[]) => object): void {
+  for (const [word, flag] of Object.entries({ not: 'negate', deep: 'deep' }))
+    defineWord(word, (link) => {
+      link.__flags[flag] = true
+      return nextLink(link)
+    })
+  const isResponse: Rule = ({ object }) => object instanceof Response || undefined
+  for (const [word, rule] of byWord({ ...PROPERTIES, 'postmanResponse postmanRequestOrResponse': isResponse })) {
+    const { get } = Object.getOwnPropertyDescriptor(prototype, word) as { get: Method }
+    defineWord(word, (link) => (passes(link.__flags, rule(link.__flags, undefined)) ? passed(link) : get.call(link)))
+  }
+  for (const [word, rule] of byWord(METHODS)) defineMethod(word, withRule(rule, Reflect.get(prototype, word) as Method))
+  defineMethod('property', withPropertyRule(prototype.property))
+  const { assert, property, eql, __methods: methods } = prototype
+  for (const [word, rule] of byWord(CHAINABLE)) methods[word]!.method = withRule(rule, methods[word]!.method)
+  basics = { assert, property, eql, a: methods['a']!.method, an: methods['an']!.method }
+}
