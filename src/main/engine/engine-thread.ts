@@ -292,7 +292,11 @@ async function laneForSteps(
     tokens: () => tokens,
     log: (text) => send(logReport(text)),
     queues: queuesOf(hosted),
-    code: code && (await (await codeRuntime!)(spec, { log: (level, text) => code.log(level, text, 'console') })),
+    code:
+      code &&
+      (await (
+        await codeRuntime!
+      )(spec, { log: (level, text) => code.log(level, text, 'console'), admits: code.admits })),
   })
   recorded.recorder.log = code?.kept
   return recorded

@@ -10,7 +10,7 @@ import { threadId } from 'node:worker_threads'
 /** Receives an entry, which untrusted code may have forged. The pipe is not read while a returned promise is pending. */
 export type LogReader = (entry: unknown) => Promise<void> | undefined
 
-/** Set in a process whose parent reads the pipe. */
+/** Set in a process whose parent reads the pipe: to `all` if it wants every line of code under load too. */
 export const LOG_PIPE_VARIABLE = 'STAMPEDE_LOG_PIPE'
 /** Threads share the pipe, and only small writes are atomic. So an entry is sent in pieces, each with its thread. */
 const PIECE_BYTES = 2000
@@ -27,8 +27,8 @@ export function currentLogPipes(): LogPipes | null {
 }
 
 /** Reads the logs of all restricted processes that `work` starts, to their ends. */
-export async function withLogPipes<T>(reader: LogReader, work: () => Promise<T>): Promise<T> {
-  const pipes = (current = new LogPipes(reader))
+export async function withLogPipes<T>(reader: LogReader, work: () => Promise<T>, wantsAll = false): Promise<T> {
+  const pipes = (current = new LogPipes(reader, wantsAll))
   try {
     return await work()
   } finally {
@@ -38,12 +38,14 @@ export async function withLogPipes<T>(reader: LogReader, work: () => Promise<T>)
 }
 
 export class LogPipes {
+  readonly wantsAll: boolean
   readonly #reader: LogReader
   readonly #open = new Set<Readable>()
   #chunks = 0
   #waiting: Promise<unknown> | undefined
 
-  constructor(reader: LogReader) {
+  constructor(reader: LogReader, wantsAll = false) {
+    this.wantsAll = wantsAll
     this.#reader = reader
   }
 
@@ -115,6 +117,11 @@ export function logEntryPieces(entry: object, thread: number): Buffer[] {
 /** In a restricted process: whether the parent reads the pipe. */
 export function hasLogPipe(): boolean {
   return process.env[LOG_PIPE_VARIABLE] !== undefined
+}
+
+/** In a restricted process: whether the command was asked for every line. */
+export function wantsAllLines(): boolean {
+  return process.env[LOG_PIPE_VARIABLE] === 'all'
 }
 
 /** In a restricted process: sends an entry. Blocks the thread while the pipe is full. */

@@ -97,7 +97,7 @@ class NodeProcess<Sent, Received> implements RestrictedProcess<Sent, Received> {
         ...env,
         STAMPEDE_CODE_CACHE: codeCacheFolder(),
         STAMPEDE_LOCAL_IPS: localIps(),
-        ...(logs && { [LOG_PIPE_VARIABLE]: '1' }),
+        ...(logs && { [LOG_PIPE_VARIABLE]: logs.wantsAll ? 'all' : '1' }),
         ELECTRON_RUN_AS_NODE: '1',
       },
       stdio: ['ignore', logs === null ? 'ignore' : 'pipe', 'pipe', 'ipc'],

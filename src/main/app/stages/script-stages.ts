@@ -1,3 +1,4 @@
+import { visibleLines } from '../../../shared/control-characters.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { AppError, errorReason } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
@@ -125,7 +126,7 @@ export class ScriptStages {
       refuseFailed('teardown', called)
     } catch (thrown) {
       error = thrown as Error
-      if (this.#parts.onLog === undefined) process.stderr.write(`${error.message}\n`)
+      if (this.#parts.onLog === undefined) process.stderr.write(`${visibleLines(error.message)}\n`)
       else this.#parts.listener?.({ type: 'error', message: errorReason(error) })
     }
     if (setup === NO_RESULTS && teardown === NO_RESULTS) return { stages: null, error }

@@ -1,3 +1,4 @@
+import { visibleLines } from '../../../shared/control-characters.ts'
 import { AppError, errorReason } from '../../../shared/errors.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
@@ -177,7 +178,7 @@ async function runOnce(app: App, task: SingleTask, flags: RunFlags, outputs: Out
   } catch (error) {
     // Stopped before a master had opened the run.
     if (signals.received() === null || !(error instanceof AppError) || error.code !== 'cannot-start') throw error
-    process.stderr.write(`${english(errorReason(error))}\n`)
+    process.stderr.write(`${visibleLines(english(errorReason(error)))}\n`)
     return exitCodeOfSignal(signals.received())
   } finally {
     watch.close()
@@ -202,7 +203,7 @@ async function summaryOfScript(app: App, script: ScriptSpec, runId: string, summ
           localPartsOf(script)?.project,
         )
   } catch (error) {
-    process.stderr.write(`${english(errorReason(error))}\n`)
+    process.stderr.write(`${visibleLines(english(errorReason(error)))}\n`)
     return null
   }
 }

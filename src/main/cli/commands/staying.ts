@@ -1,3 +1,4 @@
+import { visibleLines } from '../../../shared/control-characters.ts'
 import type { NodeNotice } from '../../app/app.ts'
 import type { Member } from '../../app/nodes/member.ts'
 import { EXIT } from '../output/exit-codes.ts'
@@ -60,7 +61,7 @@ export async function closeInTime(close: () => Promise<void>): Promise<number> {
 
 /** Prints a message for the user on stderr. */
 export function printNotice({ level, text }: Pick<NodeNotice, 'level' | 'text'>): void {
-  process.stderr.write(`${clock()} ${level === 'info' ? '' : 'warning: '}${english(text)}\n`)
+  process.stderr.write(`${clock()} ${level === 'info' ? '' : 'warning: '}${visibleLines(english(text))}\n`)
 }
 
 /** Repeats a step, never two at once. A failed step is ignored and tried again in the next round. */

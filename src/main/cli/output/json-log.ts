@@ -1,3 +1,4 @@
+import { visibleLines } from '../../../shared/control-characters.ts'
 import { AppError } from '../../../shared/errors.ts'
 
 /** `--log json`: messages as JSON, one object on each line, for programs that collect logs. */
@@ -21,7 +22,7 @@ export function setLogFormat(format: string, command: string): void {
 
 /** Prints why the command failed. */
 export function printFailure(text: string): void {
-  process.stderr.write(isJson ? `error: ${text}` : text)
+  process.stderr.write(isJson ? `error: ${text}` : visibleLines(text))
 }
 
 /** Turns each write to the stream into one JSON object. This works because every message is a single write. */

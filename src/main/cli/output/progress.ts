@@ -1,3 +1,4 @@
+import { visibleLines } from '../../../shared/control-characters.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import type { Notice } from '../../../shared/contract/contract.ts'
@@ -61,7 +62,7 @@ function plainProgress(language: Language): Progress {
       )
         return
       startShownAt = performance.now()
-      process.stderr.write(`${translate(language, view.sentence)}\n`)
+      process.stderr.write(`${visibleLines(translate(language, view.sentence))}\n`)
     },
     point(point, events) {
       for (const event of events)
@@ -69,7 +70,7 @@ function plainProgress(language: Language): Progress {
       if (view !== null && point.atMs % 5000 === 0)
         for (const line of plainLines(view, point)) process.stderr.write(`${line}\n`)
     },
-    notice: (notice) => process.stderr.write(`${translate(language, notice.sentence)}\n`),
+    notice: (notice) => process.stderr.write(`${visibleLines(translate(language, notice.sentence))}\n`),
     close() {},
   }
 }

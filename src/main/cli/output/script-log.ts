@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { closeSync, openSync, writeFileSync } from 'node:fs'
 import type { LoggedTraffic, LogLine } from '../../../shared/contract/script-log.ts'
+import { visibleLines } from '../../../shared/control-characters.ts'
 import { unwritable } from './result-file.ts'
 import { eventLines, type TryStyle } from './try-text.ts'
 
@@ -129,8 +130,10 @@ export class ScriptLog {
 
 function streamPlace(stream: NodeJS.WriteStream, format: Format): Place {
   let drained: Promise<void> | undefined
+  // Whoever has chosen a format and pipes it into a program gets the text as it is.
+  const isForPeople = stream.isTTY || format === readable
   return (line) => {
-    stream.write(`${format(line)}\n`)
+    stream.write(`${isForPeople ? visibleLines(format(line)) : format(line)}\n`)
     if (!stream.writableNeedDrain) return undefined
     // Unlike the event `drain`, the callback also comes if the reader has gone.
     return (drained ??= new Promise((resolve) => stream.write('', () => resolve((drained = undefined)))))

@@ -1,3 +1,4 @@
+import { visibleLines } from '../../../shared/control-characters.ts'
 import { recordedText } from '../../../shared/task/thresholds/own-metrics.ts'
 import type { TryStep } from '../../../shared/contract/contract.ts'
 import type { TryEvent } from '../../../shared/contract/try-event.ts'
@@ -53,7 +54,7 @@ export function eventLines(event: TryEvent, style: TryStyle): string[] {
     case 'message':
       return prefixed(event.isSent ? '>' : '<', bodyLines(style.showsTokens ? event.text : maskBody(event.text), style))
     case 'note':
-      return ['', translateField(language, texts({ message: event.message }), 'message')]
+      return ['', visibleLines(translateField(language, texts({ message: event.message }), 'message'))]
     case 'error':
       return ['', marked(false, translateField(language, texts({ message: event.message }), 'message'), style)]
   }

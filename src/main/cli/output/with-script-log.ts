@@ -20,8 +20,9 @@ export async function withScriptLog(flags: RunFlags, command: () => Promise<numb
     verbose: valueOf('verbose') === 'true',
   }
   const log = new ScriptLog(options, terminalLanguage(flags.lang))
+  const wantsAll = options.verbose || options.consoleOutput !== undefined || /^file=/.test(options.logOutput ?? '')
   try {
-    const code = await withLogPipes((entry) => log.write(entry), command)
+    const code = await withLogPipes((entry) => log.write(entry), command, wantsAll)
     return log.hasFailed && code === EXIT.passed ? EXIT.outputFailed : code
   } finally {
     log.close()

@@ -1,3 +1,4 @@
+import { visibleLines } from '../../../shared/control-characters.ts'
 import { translateField } from '../../../shared/locales/translate.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import { elapsed, type RatePeriod } from '../../../shared/format.ts'
@@ -120,7 +121,8 @@ export function eventLine(event: RunEvent, language: Language, period?: RatePeri
   const { atMs, detail, messages } = event
   const line = `${elapsed(atMs)} ${eventText(event, wordsIn(language, runText), (id) => id, period)}`
   if (typeof detail['reason'] !== 'string') return line
-  return `${line}: ${translateField(language, { reason: detail['reason'], ...(messages && { messages }) }, 'reason')}`
+  const reason = translateField(language, { reason: detail['reason'], ...(messages && { messages }) }, 'reason')
+  return `${line}: ${visibleLines(reason)}`
 }
 
 /** Whether the event is printed. Problems of the generator and thresholds are shown elsewhere. */

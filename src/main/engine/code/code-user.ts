@@ -1,4 +1,5 @@
 import { format } from 'node:util'
+import type { LogLevel } from '../../../shared/contract/script-log.ts'
 import type { Iteration } from '../iteration/iteration.ts'
 import { SHARE, userFunction, type CompiledCode, type TaskCode } from './compiled-code.ts'
 import { insomniaOf } from './insomnia.ts'
@@ -9,16 +10,18 @@ import { Pm, type RunningScript, type ScriptContext } from './pm.ts'
 import { ScriptCall, type CallWatcher } from './script-call.ts'
 import type { StatusWatch } from './status-watch.ts'
 import type { UserVariables } from './user-variables.ts'
-import { UnknownName, WATCH, watchOf } from './watched-text.ts'
+import { UnknownName, Watch, WATCH } from './watched-text.ts'
 import type { FlowWaits } from '../iteration/flow-waits.ts'
 import type { Sharing } from './code-shared.ts'
 
-export type CodeLog = (level: 'debug' | 'info' | 'warn' | 'error', text: string) => void
+export type CodeLog = (level: LogLevel, text: string) => void
+/** The text of a line is made only if the line is wanted, because that can cost more than the rest of a step. */
+type LazyLog = (level: LogLevel, text: string | (() => string)) => void
 
 /** What the code of all users of a thread has in common. */
 export interface CodeSurroundings {
   code: TaskCode
-  log(iteration: Iteration, ...line: Parameters<CodeLog>): void
+  log(iteration: Iteration, ...line: Parameters<LazyLog>): void
   modules: LoadedModules
   /** What `require` gives for the adapters that scripts name. */
   adapters: ReadonlyMap<string, (user: CodeUser) => unknown>
@@ -39,11 +42,7 @@ const OWN_GLOBALS: Readonly<Record<string, (user: CodeUser) => unknown>> = {
   insomnia: ({ pm }) => insomniaOf(pm),
   globalThis: (user) => user.globalObject(),
   global: (user) => user.globalObject(),
-  [WATCH]: (user) =>
-    watchOf(
-      () => user.statusWatch,
-      () => user.variables.markRows(),
-    ),
+  [WATCH]: (user) => new Watch(user),
   setTimeout: (user) => timerFunction(user, false),
   setInterval: (user) => timerFunction(user, true),
   setImmediate:
@@ -236,11 +235,11 @@ function webCrypto(user: CodeUser): object {
 
 const SILENT_CONSOLE: object = Object.fromEntries(Object.keys(console).map((name) => [name, () => {}]))
 
-export function codeConsole(log: CodeLog): object {
+export function codeConsole(log: LazyLog): object {
   const writer =
-    (level: Parameters<CodeLog>[0]) =>
+    (level: LogLevel) =>
     (...values: unknown[]): void =>
-      log(level, format(...values))
+      log(level, () => format(...values))
   const info = writer('info')
   const written = {
     log: info,

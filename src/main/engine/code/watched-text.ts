@@ -57,35 +57,50 @@ const MAX_SOURCES = 100
 /** Collections pass the same libraries to `eval` before each request. */
 const sources = new Map<string, string>()
 
+interface WatchedUser {
+  readonly statusWatch: StatusWatch | undefined
+  readonly variables: { markRows(): () => unknown }
+}
+
 /** The object `$watch` of a user. */
-export function watchOf(status: () => StatusWatch | undefined, markRows: () => () => unknown): object {
-  return {
-    typeOf(read: () => string): string {
-      try {
-        return read()
-      } catch (error) {
-        if (error instanceof UnknownName) return 'undefined'
-        throw error
-      }
-    },
-    source(text: unknown): unknown {
-      if (typeof text !== 'string') return text
-      if (sources.size >= MAX_SOURCES) sources.clear()
-      return sources.get(text) ?? sources.set(text, watchedText(text)).get(text)
-    },
-    mark: (): StatusMark | undefined => status()?.mark(),
-    used(use: StatusUse, mark: StatusMark | undefined, value: unknown, reads: string[], stores: string[]): unknown {
-      mark?.watch.used(use, mark, value, reads, stores)
-      return value
-    },
-    /** A row that is only logged does not count as read. */
-    logged(log: () => unknown): unknown {
-      const releaseRows = markRows()
-      try {
-        return log()
-      } finally {
-        releaseRows()
-      }
-    },
+export class Watch {
+  readonly #user: WatchedUser
+
+  constructor(user: WatchedUser) {
+    this.#user = user
+  }
+
+  typeOf(read: () => string): string {
+    try {
+      return read()
+    } catch (error) {
+      if (error instanceof UnknownName) return 'undefined'
+      throw error
+    }
+  }
+
+  source(text: unknown): unknown {
+    if (typeof text !== 'string') return text
+    if (sources.size >= MAX_SOURCES) sources.clear()
+    return sources.get(text) ?? sources.set(text, watchedText(text)).get(text)
+  }
+
+  mark(): StatusMark | undefined {
+    return this.#user.statusWatch?.mark()
+  }
+
+  used(use: StatusUse, mark: StatusMark | undefined, value: unknown, reads: string[], stores: string[]): unknown {
+    mark?.watch.used(use, mark, value, reads, stores)
+    return value
+  }
+
+  /** A row that is only logged does not count as read. */
+  logged(log: () => unknown): unknown {
+    const releaseRows = this.#user.variables.markRows()
+    try {
+      return log()
+    } finally {
+      releaseRows()
+    }
   }
 }

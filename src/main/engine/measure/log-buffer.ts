@@ -7,13 +7,16 @@ const MAX_CHARACTERS = 2000
 /** Collects what a script logs. Once it is full, lines are only counted, so that much logging stays cheap. */
 export class LogBuffer {
   readonly #scrub: Scrub
+  readonly #takeLeftOut: () => number
   #lines: RunLogLine[] = []
   #dropped = 0
   /** Warnings and errors have their own room, so that other lines cannot crowd them out. */
   #used = { problems: 0, others: 0 }
 
-  constructor(scrub: Scrub) {
+  /** @param takeLeftOut counts the lines that have not got this far since its last call. */
+  constructor(scrub: Scrub, takeLeftOut = (): number => 0) {
     this.#scrub = scrub
+    this.#takeLeftOut = takeLeftOut
   }
 
   add(level: RunLogLine['level'], text: string): void {
@@ -27,7 +30,8 @@ export class LogBuffer {
 
   /** Returns the lines since the last call. */
   drain(): WithLog {
-    if (this.#lines.length === 0) return {}
+    this.#dropped += this.#takeLeftOut()
+    if (this.#lines.length + this.#dropped === 0) return {}
     const scriptLog = { lines: this.#lines, dropped: this.#dropped }
     this.#lines = []
     this.#dropped = 0

@@ -1,4 +1,9 @@
+import type { LogLevel } from '../../../shared/contract/script-log.ts'
+import { msg } from '../../../shared/messages/en/code.ts'
+import { english } from '../../../shared/messages/message.ts'
 import type { ScriptHost } from '../../script/host.ts'
+import { wantsAllLines } from '../../system/log-pipe.ts'
+import { LineLimit, LINES_PER_SECOND } from '../measure/line-limit.ts'
 import type { Scrub } from '../request/scrubber.ts'
 import { LogBuffer } from '../measure/log-buffer.ts'
 import { maskLog } from '../measure/mask-log.ts'
@@ -21,12 +26,27 @@ export function limitedLog(scrub: Scrub, write: (text: string) => void): ScriptH
   }
 }
 
-/** Returns a log that also keeps lines for the run screen. Exceptions are left out, because the results count them. */
-export function keptLog(scrub: Scrub, write: ScriptHost['log']): { log: ScriptHost['log']; kept: LogBuffer } {
-  const kept = new LogBuffer(scrub)
+export interface KeptLog {
+  log: ScriptHost['log']
+  /** Code under load asks this before it makes the text of a line. */
+  admits: (level: LogLevel) => boolean
+  kept: LogBuffer
+}
+
+/**
+ * Returns a log that also keeps lines for the run screen. Exceptions are left out, because the results count them. Each
+ * time the kept lines are taken, it says how many were not admitted.
+ */
+export function keptLog(scrub: Scrub, write: ScriptHost['log']): KeptLog {
+  const limit = wantsAllLines() ? null : new LineLimit()
+  const kept = new LogBuffer(scrub, () => {
+    const count = limit?.takeLeftOut() ?? 0
+    if (count > 0) write('warn', english(msg('code.linesLeftOut', { count, most: LINES_PER_SECOND })), 'console')
+    return count
+  })
   const log: ScriptHost['log'] = (level, text, source) => {
     if (level !== 'debug' && source !== 'stacktrace') kept.add(level, text)
     write(level, text, source)
   }
-  return { log, kept }
+  return { log, admits: (level) => limit?.admits(level) ?? true, kept }
 }

@@ -31,9 +31,12 @@ export async function applyFlags(
   warnings.push(...emptySecrets(raw, flags))
 }
 
-/** Refuses the flags of k6 unless the task is a script. `--config` is also allowed for Artillery. */
-export function misplacedK6Flags({ script }: RawTask, { k6 = {} }: RunFlags): Problem[] {
-  return K6_SETTINGS.filter(({ name }) => typeof script !== 'string' && name in k6 && name !== 'config').map(
+const OF_LOG = ['verbose', 'consoleOutput', 'logFormat', 'logOutput']
+
+/** Refuses the flags of k6 unless the task is a script. `--config` is also for Artillery, and the log for code in steps. */
+export function misplacedK6Flags({ script, steps, scenarios }: RawTask, { k6 = {} }: RunFlags): Problem[] {
+  const allowed = ['config', ...((steps ?? scenarios) === undefined ? [] : OF_LOG)]
+  return K6_SETTINGS.filter(({ name }) => typeof script !== 'string' && name in k6 && !allowed.includes(name)).map(
     ({ flags = '' }) => ({
       path: longFlag(flags),
       message: 'This flag applies only to a k6 script file.',

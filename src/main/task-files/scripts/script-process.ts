@@ -10,6 +10,7 @@ import { limitWork } from '../../system/work-clock.ts'
 import { shareCompiled } from '../../engine/share-compiled.ts'
 import type { KeptProcess, ScriptProcess } from './kept-process.ts'
 import type { LogLevel } from '../../../shared/contract/script-log.ts'
+import { visibleLines } from '../../../shared/control-characters.ts'
 
 /** How often the time limit is checked, ms. */
 const CHECK_MS = 50
@@ -111,5 +112,5 @@ function whenAwakeFor(ms: number, expire: () => void): NodeJS.Timeout {
 
 /** Prints a script's `console` output to stderr, so that programs can still parse the result on stdout. */
 export function printLog(level: string, text: string): void {
-  process.stderr.write(level === 'info' ? `${text}\n` : `${level}: ${text}\n`)
+  process.stderr.write(visibleLines(level === 'info' ? `${text}\n` : `${level}: ${text}\n`))
 }

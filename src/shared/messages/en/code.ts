@@ -53,6 +53,8 @@ export const code = {
   'code.passedAsJson':
     'The variable {name} is a {kind}, but virtual users get it as JSON. Set a number, text, list or plain object.',
   'code.noText': 'step.{name} cannot be sent: {problem}',
+  'code.linesLeftOut':
+    'Lines left out: {count}. Under load, code logs {most} lines per second and thread; --verbose or --console-output FILE keeps all.',
   'code.keepsRow':
     'Code has read {name} during the login, so each user keeps its row. For a new row in each iteration, give the file mode: sequential.',
   'code.fixedValue':

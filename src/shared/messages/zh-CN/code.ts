@@ -47,6 +47,8 @@ export const code: Record<keyof typeof english, string> = {
   'code.waitsLong': '{place} 已等待 {seconds} 秒。它是否从未调用回调，或有 Promise 从未完成？',
   'code.passedAsJson': '变量 {name} 是 {kind}，但虚拟用户得到的是 JSON。请设置数字、文本、列表或普通对象。',
   'code.noText': '无法发送 step.{name}：{problem}',
+  'code.linesLeftOut':
+    '已省略的行数：{count}。施加负载时，代码每个线程每秒记录 {most} 行；--verbose 或 --console-output FILE 会保留全部。',
   'code.keepsRow':
     '代码在登录期间读取了 {name}，因此每个用户保留自己的一行。如需每次迭代换一行，请为该文件设置 mode: sequential。',
   'code.fixedValue': '代码设置了 {name}，但 {fixed} 在整个运行期间保持不变。如需发送代码设置的值，请写 {own}。',

@@ -1,3 +1,4 @@
+import type { LogLevel } from '../../../../shared/contract/script-log.ts'
 import { msg } from '../../../../shared/messages/en/code.ts'
 import { show } from '../../../../shared/suggest.ts'
 import { codeOfStep, codePlaces, flowCode, moduleCode, sharedCode } from '../../../../shared/task/code.ts'
@@ -17,7 +18,7 @@ import type { Exchange } from '../../measure/checks.ts'
 import { splitRequest } from '../../transport/common/compiled-request.ts'
 import { statusText } from '../../transport/common/response-head.ts'
 import type { CompiledSteps } from '../../iteration/compile-steps.ts'
-import type { Iteration, IterationSink, StepFailure } from '../../iteration/iteration.ts'
+import type { Iteration, StepFailure } from '../../iteration/iteration.ts'
 import type { CodeOfLane, CreateCode, LaneOfCode } from '../../iteration/step-code.ts'
 import type { VirtualUser } from '../../iteration/virtual-user.ts'
 import { CodeResponse, copiedExchange } from '../code-response.ts'
@@ -41,6 +42,8 @@ import { SharedStore } from '../../shared-values/shared-store.ts'
 
 export interface CodeSettings {
   log?: CodeLog | undefined
+  /** Whether a line that code logs is wanted. Default: all are. */
+  admits?: ((level: LogLevel) => boolean) | undefined
   /** Holds `pm.shared`. Default: that of the process. */
   store?: SharedStore | undefined
   /** Becomes `pm.summary`. */
@@ -131,7 +134,7 @@ class CodedSteps implements CodeOfLane {
     const routeOf = routes(spec, compiled)
     const { name: taskName } = spec
     const iterationCount = iterationsOfUser(spec)
-    const masked = maskedLog(sink, log)
+    const masked = maskedLog(parts, log)
     const modules = modulesOf(spec, this.#variables, masked, this.#habits)
     this.#surroundings = {
       code,
@@ -432,9 +435,13 @@ function sharingOf({ store = SharedStore.ofProcess(), spec, sink }: CodedStepsPa
   return { store, scrub: scrubberOf(spec), secretsOf: (iteration) => sink.heldSecrets?.(iteration) ?? [] }
 }
 
-function maskedLog(sink: IterationSink, log: CodeLog): CodeSurroundings['log'] {
-  return (iteration, level, text) =>
-    sink.logged === undefined ? log(level, text) : sink.logged(iteration, text, (masked) => log(level, masked))
+function maskedLog({ sink, admits }: CodedStepsParts, log: CodeLog): CodeSurroundings['log'] {
+  return (iteration, level, line) => {
+    if (admits?.(level) === false) return
+    const text = typeof line === 'string' ? line : line()
+    if (sink.logged === undefined) log(level, text)
+    else sink.logged(iteration, text, (masked) => log(level, masked))
+  }
 }
 
 function modulesOf(
