@@ -24,7 +24,7 @@ const FILES: Record<string, string[]> = {
     '../shared/messages/en/script.ts',
     '../shared/task/thresholds/threshold-parser.ts',
   ],
-  'command-parts': ['cli/program.ts', 'cli/commands/run.ts', 'ahead.ts'],
+  'command-parts': ['cli/program.ts', 'cli/commands/run.ts', 'ahead.ts', '../shared/results/manual-links.ts'],
   'app-parts': ['app/app.ts', 'cli/output/progress.ts'],
   // Tasks with Digest or NTLM share these with scripts, and must not load the file for scripts.
   'auth-parts': ['auth/digest-nonce.ts', 'auth/md4.ts'],
