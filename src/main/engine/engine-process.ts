@@ -17,7 +17,7 @@ import { useLocalIps } from '../system/local-ips.ts'
 import { shareRunningSteps } from '../system/running-step.ts'
 import { CommonParts } from './threads/common-parts.ts'
 import { SharedThreads, UNSHARED_THREADS } from './threads/shared-threads.ts'
-import { threadHeapMb } from './threads/thread-heaps.ts'
+import { threadHeapMb, USER_WITH_CODE_MB } from './threads/thread-heaps.ts'
 import { initialThreads } from './thread-count.ts'
 import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import type { OfRun } from './threads/thread-messages.ts'
@@ -107,6 +107,7 @@ function engineOf(given: ProcessInput, first: EnginePlan): Engine {
     execArgv: threadRights(entries.thread, given.readable),
     heapMb: threadHeapMb(given.heapsMb, threads),
     youngMb: YOUNG_GENERATION_MB,
+    userMb: USER_WITH_CODE_MB,
   })
   return createThreadEngine(
     new SharedThreads(supply, cores),

@@ -18,24 +18,30 @@ export function threadHeapMb(heapsMb: number, threads: number): number {
   return Math.min(MAX_HEAP_MB, Math.round(heapsMb / threads))
 }
 
-/** A little more than a user with its connection keeps in a script. In a task, it is half as much. */
+/** Twice what a user with its connection keeps in a task. */
 const USER_MB = 0.012
+/**
+ * With code or a script, a user keeps about 9 kB, and leaves more garbage in the old generation: whatever has outlived a
+ * pause. After a first full collection, V8 would let the heap grow about as far.
+ */
+export const USER_WITH_CODE_MB = 0.03
 /** V8 lets the heap of fewer users grow in one or two steps, which are short. */
 const FEWEST_USERS = 1000
 /** The program itself, and what it leaves behind at its start. */
 const EMPTY_MB = 20
 
 /** Up to which size a heap may grow before its first full collection; 0 leaves that to V8. */
-export function initialHeapMb(users: number, limitMb: number): number {
-  return users < FEWEST_USERS ? 0 : Math.round(Math.min(EMPTY_MB + users * USER_MB, limitMb / 2))
+export function initialHeapMb(users: number, limitMb: number, userMb = USER_MB): number {
+  return users < FEWEST_USERS ? 0 : Math.round(Math.min(EMPTY_MB + users * userMb, limitMb / 2))
 }
 
 /** For each flag, the number of starting threads that need it. */
 const flagUsers = new Map<string, number>()
 
 /**
- * Starts a thread without two kinds of full collections, each of which holds up all its users for 5 to 20 ms. In a ramp, V8
- * collects whenever the heap has grown by 40 %, and finds no garbage. After 8 s of a light load, it collects to save memory.
+ * Starts a thread without two kinds of full collections, each of which holds up all its users for 5 to 20 ms, and
+ * for hundreds of ms if no core is idle while a large heap is marked. In a ramp, V8 collects whenever the heap has grown by
+ * 40 %, and finds little garbage. After 8 s of a light load, it collects to save memory.
  *
  * Only flags of the process prevent these. A thread reads them as it starts. Then they are taken back, because V8 refuses
  * cached code while the first is set, and before version 13 also with the second. A flag that the process was started with

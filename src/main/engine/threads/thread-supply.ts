@@ -20,6 +20,8 @@ export interface ThreadOptions {
   heapMb?: number
   /** Size of the thread's young generation, MB. */
   youngMb?: number
+  /** How far the heap may grow for each user before its first full collection, MB. */
+  userMb?: number
 }
 
 /** A thread that has loaded its script and waits for its plan. */
@@ -88,7 +90,7 @@ export class ThreadSupply {
 
   /** Returns the spare thread, or a new one. The heap of the spare thread is too small for a crowd. */
   provide(withTicker: boolean, { users = 0 }: Pick<ThreadNeed, 'users'> = {}): EngineThread {
-    const initialMb = initialHeapMb(users, this.#options.heapMb ?? HEAP_MB)
+    const initialMb = initialHeapMb(users, this.#options.heapMb ?? HEAP_MB, this.#options.userMb)
     if (initialMb > 0) this.close()
     const spare = this.#spare
     if (spare === null) return this.#start(withTicker, initialMb)
@@ -108,7 +110,7 @@ export class ThreadSupply {
 
   #start(withTicker: boolean, initialMb = 0): EngineThread {
     const ticker = withTicker ? this.startTicker() : null
-    const { heapMb = HEAP_MB, youngMb = YOUNG_GENERATION_MB, ...flags } = this.#options
+    const { heapMb = HEAP_MB, youngMb = YOUNG_GENERATION_MB, userMb: _, ...flags } = this.#options
     const resourceLimits = { maxOldGenerationSizeMb: heapMb, maxYoungGenerationSizeMb: youngMb }
     const options = { env: threadEnvironment(), resourceLimits, ...flags }
     const worker = withFewerCollections(initialMb, () => new Worker(this.#entries.thread, options))

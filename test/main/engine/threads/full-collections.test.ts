@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
-import { initialHeapMb } from '../../../../src/main/engine/threads/thread-heaps.ts'
+import { initialHeapMb, USER_WITH_CODE_MB } from '../../../../src/main/engine/threads/thread-heaps.ts'
 
 const supplyUrl = new URL('../../../../src/main/engine/threads/thread-supply.ts', import.meta.url)
 
@@ -38,4 +38,5 @@ test('the heap of a crowd grows without full collections, and cached code is acc
 
 test('the first full collection comes at half of the limit at the latest', () => {
   expect([999, 15_000, 100_000].map((users) => initialHeapMb(users, 512))).toEqual([0, 200, 256])
+  expect([512, 2048].map((limitMb) => initialHeapMb(15_000, limitMb, USER_WITH_CODE_MB))).toEqual([256, 470])
 })
