@@ -129,6 +129,5 @@ function goalsOf(most: number): Record<string, number> {
 /** Empty for k6, and zeros for a build whose results do not have the number. */
 function threadsEachSecond({ stdout }: TreeRun): number[] {
   const points = stdout.startsWith('{') ? (JSON.parse(stdout) as Summary).points : []
-  const countOf = (node: { id: string; threads?: number }): number => node.threads ?? 0
-  return points.map(({ nodes }) => Math.max(0, ...nodes.map(countOf)))
+  return points.map(({ nodes }) => Math.max(0, ...nodes.map(({ threads: count = 0 }) => count)))
 }
