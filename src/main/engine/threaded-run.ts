@@ -154,7 +154,8 @@ export class ThreadedRun implements EngineRun {
   }
 
   setProfile(profile: LoadProfile, growth: LoadGrowth = {}): void {
-    if (this.#deferred !== null) return void this.#deferred.push(() => this.setProfile(profile, growth))
+    // It waits only behind a change of the share. A late change would move the arrivals at the border of a handover.
+    if (this.#deferred?.length) return void this.#deferred.push(() => this.setProfile(profile, growth))
     const { spec } = this.#plan
     const load = { ...this.#plan.load, ...growth }
     this.#plan = {
@@ -247,6 +248,7 @@ export class ThreadedRun implements EngineRun {
         const { index, ready } = this.#start({ ...own, isAdded: true }, threads, this.#threads.length)
         return { index, ready: ready.promise }
       },
+      hasEnded: (index) => this.#threads[index]!.hasEnded,
       askForParts: (added) => this.#askForParts(added),
       finish: (parts) => this.#finishHandover(parts),
     })
@@ -261,7 +263,7 @@ export class ThreadedRun implements EngineRun {
   }
 
   async #askForParts(added: readonly number[]): Promise<Handover[]> {
-    const working = this.#working
+    const [plan, working] = [this.#plan, this.#working]
     const fraction = added.length / (working.length + added.length)
     const fromMs = steadyNow() - this.#startAt! + HANDOVER_MS
     this.#deferred = []
@@ -279,7 +281,7 @@ export class ThreadedRun implements EngineRun {
       return promise
     })
     const handovers = (await Promise.all(answers)).flat()
-    if (handovers.length === 0) this.#indivisible = this.#plan
+    if (handovers.length === 0) this.#indivisible = plan
     if (this.#plan.load.model === 'open')
       this.#handedOverMs = Math.max(this.#handedOverMs, ...handovers.map((one) => one.fromMs))
     return handovers
@@ -433,7 +435,7 @@ export class ThreadedRun implements EngineRun {
   #failThread(thread: Thread, message: Text, options: { hint?: Text } = {}): void {
     if (thread.hasEnded) return
     const error = new AppError(this.#prepared ? 'internal' : 'cannot-start', message, options)
-    if (thread.part === null && this.#deferred === null) thread.ready.reject(error)
+    if (thread.part === null && this.#deferred === null) void this.#end(thread)
     else this.#fail(error)
   }
 

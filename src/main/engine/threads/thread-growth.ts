@@ -11,7 +11,8 @@ export interface GrowingRun {
   room(): number
   /** Starts a thread without load. Rejects if it cannot start. */
   startThread(): { index: number; ready: Promise<void> }
-  /** Asks each working thread for a part of its load. Changes of the load wait until {@link finish}. */
+  hasEnded(index: number): boolean
+  /** Asks each working thread for a part of its load. Changes of the share wait until {@link finish}. */
   askForParts(added: readonly number[]): Promise<Handover[]>
   /** Gives the new threads their parts. Those without one end. */
   finish(parts: ReadonlyMap<number, TakeOver | null>): void
@@ -49,7 +50,10 @@ export class ThreadGrowth {
   async #add(count: number): Promise<void> {
     const started = Array.from({ length: count }, () => this.#run.startThread())
     const outcomes = await Promise.allSettled(started.map(({ ready }) => ready))
-    const ready = started.filter((_, i) => outcomes[i]!.status === 'fulfilled').map(({ index }) => index)
+    // A thread can fail while it waits for the others.
+    const ready = started
+      .filter(({ index }, i) => outcomes[i]!.status === 'fulfilled' && !this.#run.hasEnded(index))
+      .map(({ index }) => index)
     const handovers = ready.length > 0 && this.#run.room() > 0 ? await this.#run.askForParts(ready) : []
     const parts = takeOvers(handovers, ready.length)
     this.#run.finish(new Map(started.map(({ index }) => [index, parts[ready.indexOf(index)] ?? null])))
