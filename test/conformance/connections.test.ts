@@ -282,6 +282,16 @@ describe('HTTP/1.1 lane', () => {
     expect(driver.imbalance).toBe(0)
   })
 
+  it('closes the connections beyond a limit that has fallen', async () => {
+    const driver = drive({ maxConnections: 6 })
+    server.behave(GOOD)
+    const sendMany = () => Promise.all(Array.from({ length: 20 }, () => driver.send()))
+    await driver.lane.warm(6)
+    driver.options.maxConnections = 2
+    expect((await sendMany()).every(({ result }) => result === 200)).toBe(true)
+    expect([driver.connected.length, driver.lane.connections, driver.imbalance]).toEqual([6, 2, 0])
+  })
+
   it('refuses requests beyond maxInFlight', async () => {
     const driver = drive({ maxInFlight: 3, timeoutMs: 150 })
     server.behave([])

@@ -91,12 +91,14 @@ export class LaneDriver {
   readonly #timer: NodeJS.Timeout
   #lastDue = 0
 
+  readonly options: LaneOptions
+
   constructor(name: LaneName | LaneMaker, target: Target, options: Partial<LaneOptions> = {}) {
     useRunningClock()
     const request = compileRequest(specOf(target))
     this.lane = (typeof name === 'string' ? MAKERS[name] : name)(
       request,
-      { ...OPTIONS, keepAlive: target.transport?.keepAlive ?? true, ...options },
+      (this.options = { ...OPTIONS, keepAlive: target.transport?.keepAlive ?? true, ...options }),
       this.#sink(),
     )
     this.#timer = setInterval(() => this.lane.tick(performance.now()), TICK_MS)

@@ -88,6 +88,11 @@ export class IterationQueue implements ConnectorOwner {
     return this.owner.open + this.needed > this.maxOpen
   }
 
+  /** True if more connections are open than the limit allows, which falls when another thread or node takes load. */
+  get hasSurplus(): boolean {
+    return this.owner.open > this.maxOpen
+  }
+
   /** Whether the limit keeps a user from getting a new connection. */
   mustShare(user: LaneUser): boolean {
     return this.isWaiting(user) && this.perConnection > 1

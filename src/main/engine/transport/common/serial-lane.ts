@@ -249,6 +249,7 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
   }
 
   private free(connection: SerialConnection): void {
+    if (this.userOf === null && this.queue.hasSurplus) return this.renew(connection)
     if (this.queue.size === 0 && connection.renewAt > 0) return this.pool.release(connection)
     const now = this.clock()
     if (connection.renewAt <= now) return this.renew(connection)
