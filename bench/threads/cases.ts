@@ -13,11 +13,14 @@ export interface Work {
 }
 
 const LAST = ARTICLES.catalogue - 1
-/** About 10 ms in V8. Each round depends on the one before, so no compiler can leave any out. */
-const HASH = `function (text) {
-  let hash = text.length
-  for (let i = 0; i < 4e6; i++) hash = Math.imul(hash ^ (hash >>> 15), 2246822519) + i | 0
-  return hash
+/**
+ * About 10 ms in V8. Each round depends on the one before, so no compiler can leave any out. A loop over whole numbers would
+ * take three times as long in one of V8's compilers as in the other.
+ */
+const ROOTS = `function (text) {
+  let root = text.length
+  for (let i = 0; i < 2e6; i++) root = Math.sqrt(root + i)
+  return root
 }`
 
 export const BUSY: Record<Exclude<CaseName<'threads'>, 'idle'>, Work> = {
@@ -38,8 +41,8 @@ export const BUSY: Record<Exclude<CaseName<'threads'>, 'idle'>, Work> = {
   heavy: {
     title: 'code that calculates for about 10 ms',
     path: '/',
-    step: { after: `pm.test('hash', () => pm.expect((${HASH})(pm.response.text())).to.be.a('number'))` },
-    test: `Number.isInteger((${HASH})(response.body))`,
+    step: { after: `pm.test('root', () => pm.expect((${ROOTS})(pm.response.text())).to.be.a('number'))` },
+    test: `Number.isFinite((${ROOTS})(response.body))`,
   },
 }
 

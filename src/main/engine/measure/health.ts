@@ -1,4 +1,4 @@
-import { messageOfField, texts } from '../../../shared/messages/message.ts'
+import { messageOfField, texts, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import type { ErrorKind } from '../../../shared/errors.ts'
 import type { ErrorTally, HealthProblem, HealthKind, Pause } from '../../../shared/results/sample.ts'
@@ -13,8 +13,14 @@ export interface SecondFigures {
   errors: ErrorTally[]
   /** CPU used by other programs, % of the whole machine; null where it is unknown. */
   othersPercent?: number | null
-  /** The cores that this process may use, and how many of them nothing has used. */
-  cpu?: { cores: number; idleCores: number }
+  cpu?: {
+    /** Those that this process may use, and how many of them nothing has used. */
+    cores: number
+    idleCores: number
+    /** The threads of the run, also those that have ended, and whether some were added a moment ago. */
+    threads: number
+    hasGrown: boolean
+  }
   pause?: Pause | undefined
 }
 
@@ -106,23 +112,21 @@ function byOthers(problems: HealthProblem[], threads: ThreadVitals[], othersPerc
 
 function cpuProblem(threads: ThreadVitals[], figures: SecondFigures): HealthProblem | null {
   const cpu = greatest(threads.map(({ cpuPercent }) => cpuPercent))
-  if (cpu > (figures.dropped > 0 ? CPU_PERCENT_WITH_DROPS : CPU_PERCENT)) {
-    const [percent, more] = [Math.round(cpu), possibleThreads(figures)]
-    const noCore = figures.cpu === undefined ? 'health.thread' : 'health.threadWithoutCores'
-    if (more === null) return { kind: 'cpu', ...texts({ detail: msg(noCore, { percent }) }) }
-    return { kind: 'cpu', ...texts({ detail: msg('health.threadWithCores', { percent, threads: more }) }) }
-  }
+  if (cpu > (figures.dropped > 0 ? CPU_PERCENT_WITH_DROPS : CPU_PERCENT))
+    return { kind: 'cpu', ...texts({ detail: limitOfBusyThread(Math.round(cpu), figures) }) }
   const busy = greatest(threads.map(({ busyPercent }) => busyPercent))
   if (busy > BUSY_PERCENT)
     return { kind: 'cpu', ...texts({ detail: msg('health.threadLimited', { percent: Math.round(cpu) }) }) }
   return null
 }
 
-/** How many threads the idle cores allow. Null if that is no more than there are. */
-function possibleThreads({ threads, cpu }: SecondFigures): number | null {
-  if (cpu === undefined) return null
+/** Says whether threads or cores were the limit. */
+function limitOfBusyThread(percent: number, { threads, cpu }: SecondFigures): Text {
+  if (cpu === undefined) return msg('health.thread', { percent })
   const possible = Math.min(Math.ceil(cpu.cores), threads.length + Math.round(cpu.idleCores))
-  return possible > threads.length ? possible : null
+  if (possible > cpu.threads) return msg('health.threadWithCores', { percent, threads: possible })
+  if (cpu.hasGrown) return msg('health.threadsAdded', { percent, threads: cpu.threads })
+  return msg('health.threadWithoutCores', { percent })
 }
 
 function loopProblem(threads: ThreadVitals[]): HealthProblem | null {

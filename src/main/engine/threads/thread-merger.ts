@@ -20,6 +20,9 @@ import { mergeLogs } from '../../../shared/results/run-log.ts'
 import { mergeServers } from '../../../shared/environments/reached-servers.ts'
 import { sum } from '../../../shared/sum.ts'
 
+/** For this long after a thread was added, the others may still work off what they could not do before. */
+const CATCHING_UP_SECONDS = 10
+
 export interface Machine {
   /** Those that this process may use, and all that the machine has. */
   cores: number
@@ -44,6 +47,7 @@ export class ThreadMerger {
   /** Is told what the threads have used in each second. */
   onMeasured: (second: MeasuredSecond) => void = () => {}
   #next = 0
+  #mostThreads = 0
   #hostCores: number | undefined
   /** Includes the virtual users of threads that have ended. */
   #progress: UserProgress[] = []
@@ -134,7 +138,7 @@ export class ThreadMerger {
         dropped: parts.some(({ users }) => users !== undefined) ? 0 : tally.dropped + (warmup?.dropped ?? 0),
         errors: [...tally.errors, ...(warmup?.errors ?? [])],
         othersPercent,
-        cpu: { cores: this.#machine.cores, idleCores },
+        cpu: { cores: this.#machine.cores, idleCores, ...this.#threadCount(parts.length) },
         pause: parts.find((part) => part.pause !== undefined)?.pause,
       }),
       ...(failure === undefined ? {} : { failure }),
@@ -149,6 +153,12 @@ export class ThreadMerger {
       errorSamples: parts.flatMap(({ errorSamples }) => errorSamples).filter((sample) => this.#admits(sample)),
       last,
     }
+  }
+
+  #threadCount(reporting: number): { threads: number; hasGrown: boolean } {
+    this.#mostThreads = Math.max(this.#mostThreads, reporting)
+    const hasGrown = this.#firstSeconds.some((second) => this.#next <= second + CATCHING_UP_SECONDS)
+    return { threads: this.#mostThreads, hasGrown }
   }
 
   /** Other programs may also use cores that a container's limit does not give to this one. */

@@ -60,6 +60,8 @@ export const engine = {
   'health.thread': 'engine thread at {percent} % of a core',
   'health.threadWithCores':
     'engine thread at {percent} % of a core, while others are idle; try --threads {threads}, or Threads in the app’s settings',
+  'health.threadsAdded':
+    'engine thread at {percent} % of a core, until threads were added; start with --threads {threads}, or Threads in the app’s settings',
   'health.threadWithoutCores': 'engine thread at {percent} % of a core, and no core idle for another one',
   'health.threadLimited': 'engine thread always busy, but with only {percent} % of a core',
   'health.loopLag': 'event loop late by {ms} ms (p99)',

@@ -56,6 +56,8 @@ export const engine: Record<keyof typeof english, string> = {
   'health.thread': '引擎线程占用单核的{percent}%',
   'health.threadWithCores':
     '引擎线程占用单核的{percent}%，其他核心仍空闲；可尝试 --threads {threads}，或应用设置中的“线程数”',
+  'health.threadsAdded':
+    '增加线程之前，引擎线程占用单核的{percent}%；可一开始就使用 --threads {threads}，或应用设置中的“线程数”',
   'health.threadWithoutCores': '引擎线程占用单核的{percent}%，且没有空闲核心可运行其他线程',
   'health.threadLimited': '引擎线程从未空闲，却只分到单核的{percent}%',
   'health.loopLag': '事件循环延迟{ms} ms（p99）',

@@ -32,13 +32,16 @@ describe('problemsOf', () => {
   it('says whether threads or cores were the limit', () => {
     const thread = { windowMs: 1000, cpuPercent: 99, busyPercent: 100, loopLagMs: 0, latenessMs: 0 }
     const figures = { threads: [thread], medianResponseMs: 1, dropped: 0, errors: [] }
-    const detailOf = (cores: number, idleCores: number) =>
-      problemsOf({ ...figures, cpu: { cores, idleCores } })[0].detail
+    const detailOf = (cores: number, idleCores: number, more = {}) =>
+      problemsOf({ ...figures, cpu: { cores, idleCores, threads: 1, hasGrown: false, ...more } })[0].detail
     expect(detailOf(8, 6.7)).toContain('--threads 8')
     expect(detailOf(8, 3.2)).toContain('--threads 4')
     expect(detailOf(2, 0.9)).toContain('--threads 2')
     expect(detailOf(8, 0.2)).toBe('engine thread at 99 % of a core, and no core idle for another one')
     expect(detailOf(1, 0.6)).toContain('no core idle')
+    expect(detailOf(2, 0, { threads: 2, hasGrown: true })).toContain('until threads were added; start with --threads 2')
+    // The other thread has already ended.
+    expect(detailOf(2, 1, { threads: 2 })).not.toContain('--threads')
   })
 
   it('reports an engine thread that uses more than 90 % of a core or is always busy', () => {
