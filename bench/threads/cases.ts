@@ -14,12 +14,16 @@ export interface Work {
 
 const LAST = ARTICLES.catalogue - 1
 /**
- * About 10 ms in V8. Each round depends on the one before, so no compiler can leave any out. A loop over whole numbers would
- * take three times as long in one of V8's compilers as in the other.
+ * About 10 ms in V8. Each round depends on the one before, so no compiler can leave any out. The inner function is called so
+ * often that it is fully optimized at once. One long loop would change its speed after some hundred calls.
  */
 const ROOTS = `function (text) {
+  const rounds = (root) => {
+    for (let i = 0; i < 1000; i++) root = Math.sqrt(root + i)
+    return root
+  }
   let root = text.length
-  for (let i = 0; i < 2e6; i++) root = Math.sqrt(root + i)
+  for (let i = 0; i < 2000; i++) root = rounds(root)
   return root
 }`
 
