@@ -13,19 +13,8 @@ export interface Work {
 }
 
 const LAST = ARTICLES.catalogue - 1
-/**
- * About 10 ms in V8. Each round depends on the one before, so no compiler can leave any out. The inner function is called so
- * often that it is fully optimized at once. One long loop would change its speed after some hundred calls.
- */
-const ROOTS = `function (text) {
-  const rounds = (root) => {
-    for (let i = 0; i < 1000; i++) root = Math.sqrt(root + i)
-    return root
-  }
-  let root = text.length
-  for (let i = 0; i < 2000; i++) root = rounds(root)
-  return root
-}`
+/** About 10 ms in native code. The cost of a loop in JavaScript changes by half when V8 compiles it again. */
+const POWER = `Number(7n ** 500000n % 1000n)`
 
 export const BUSY: Record<Exclude<CaseName<'threads'>, 'idle'>, Work> = {
   loop: {
@@ -45,8 +34,8 @@ export const BUSY: Record<Exclude<CaseName<'threads'>, 'idle'>, Work> = {
   heavy: {
     title: 'code that calculates for about 10 ms',
     path: '/',
-    step: { after: `pm.test('root', () => pm.expect((${ROOTS})(pm.response.text())).to.be.a('number'))` },
-    test: `Number.isFinite((${ROOTS})(response.body))`,
+    step: { after: `pm.test('power', () => pm.expect(${POWER}).to.be.a('number'))` },
+    test: `Number.isFinite(${POWER})`,
   },
 }
 
