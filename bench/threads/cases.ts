@@ -14,7 +14,7 @@ export interface Work {
 
 const LAST = ARTICLES.catalogue - 1
 /** About 10 ms in native code. The cost of a loop in JavaScript changes by half when V8 compiles it again. */
-const POWER = `Number(7n ** 500000n % 1000n)`
+const powerOf = (status: string): string => `Number(BigInt(${status}) ** 180000n % 1000n)`
 
 export const BUSY: Record<Exclude<CaseName<'threads'>, 'idle'>, Work> = {
   loop: {
@@ -34,8 +34,8 @@ export const BUSY: Record<Exclude<CaseName<'threads'>, 'idle'>, Work> = {
   heavy: {
     title: 'code that calculates for about 10 ms',
     path: '/',
-    step: { after: `pm.test('power', () => pm.expect(${POWER}).to.be.a('number'))` },
-    test: `Number.isFinite(${POWER})`,
+    step: { after: `pm.test('power', () => pm.expect(${powerOf('pm.response.code')}).to.be.a('number'))` },
+    test: `Number.isFinite(${powerOf('response.status')})`,
   },
 }
 
