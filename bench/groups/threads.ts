@@ -118,7 +118,8 @@ function rowsOf(contestants: readonly Contestant[], rounds: Rounds<TreeRun>, mos
     ...rows('failed requests', '', ({ failed }) => failed).filter(({ spread }) => spread.max > 0),
     ...rows(PERIODS.steady, 'µs', COSTS.steady),
     ...rows(PERIODS.whole, 'µs', COSTS.whole),
-    ...rows('threads', '', threadCount, mostThreads === null ? {} : goalsOf(mostThreads)),
+    // A script gets a thread for every 1,000 users, whose memory is not known before they are created.
+    ...rows('threads', '', threadCount, mostThreads === null ? {} : { task: mostThreads, worker: mostThreads }),
   ]
 }
 
