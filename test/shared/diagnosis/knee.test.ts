@@ -147,6 +147,32 @@ describe('the knee', () => {
     const stall = { p50: 3000, serviceP99: 60, connectMs: 2950 }
     expect(rulesOf(ramp((i) => ({ load: 50, ...(i % 10 === 5 && stall) })))).toEqual(['unknown'])
   })
+
+  it("is the generator's if requests wait for it, and handshakes take as long as they always did", () => {
+    const far = (waitMs: number) => ({ p50: 1250 + waitMs, serviceP50: 50, serviceP99: 50, connectMs: 1200 })
+    expect(rulesOf(ramp((i) => far(i < KNEE ? 0 : 2000)))).toEqual(['generator'])
+    expect(rulesOf(ramp((i) => ({ load: 50, ...far(i % 10 === 5 ? 5000 : 0) })))).toEqual([])
+  })
+
+  describe('of a generator whose code keeps its threads busy', () => {
+    // It reads responses and handshakes late too, so these seem slow.
+    const seen = { serviceP50: 1000, serviceP99: 2100, connectMs: 2000, loopLagMs: 1900, saturated: true } as const
+    const backlog = { p50: 11_000, ...seen }
+
+    it('is its own', () => {
+      expect(rulesOf(ramp((i) => i >= KNEE && backlog))).toEqual(['generator'])
+    })
+
+    it.each([2100, 4400])('and so are its stalls, with a service time of %i ms', (serviceP99) => {
+      expect(rulesOf(ramp((i) => ({ load: 50, ...(i % 10 === 5 && { ...backlog, serviceP99 }) })))).toEqual([])
+    })
+
+    it('but not the knee or the stalls of the target', () => {
+      const stall = { ...backlog, serviceP50: 11_000, serviceP99: 11_000 }
+      expect(rulesOf(ramp((i) => i >= KNEE && stall))).toEqual(['unknown'])
+      expect(rulesOf(ramp((i) => ({ load: 50, ...(i % 10 === 5 && stall) })))).toEqual(['unknown'])
+    })
+  })
 })
 
 describe('the load curve', () => {

@@ -2,7 +2,7 @@ import { MIN_BASELINE } from './load-curve.ts'
 import type { Slowdown } from './slowdown.ts'
 import { highest, median, quantile, shareOf, sum } from './statistics.ts'
 import { errors, responsesIn, slowMedian, slowTail } from './symptoms.ts'
-import { errorShareOf, stepResponsesOfSecond, type Second, type Timeline } from './timeline.ts'
+import { errorShareOf, stepResponsesOfSecond, usualWaitMs, type Second, type Timeline } from './timeline.ts'
 import { inProgress, isComplete, meanOf, slowestStep, usualTimes, waitingIn, type UsualTimes } from './waiting.ts'
 
 /** The usual value is this quantile of all seconds, so that the slow ones may be the majority. */
@@ -46,10 +46,11 @@ function slowEpisodes({ seconds, unit }: Timeline): Slowdown | null {
   const isBad = seconds.map(({ load }, i) => atOnce[i]! >= leastAt(load) || ended[i]! >= leastAt(load))
   const healthy = seconds.filter((_, i) => !isBad[i] && isBad[i - 1] !== true && isBad[i + 1] !== true)
   const tails = usualTimes(healthy, (all) => median(all.map(({ p95 }) => p95)))
+  const waitMs = usualWaitMs(healthy)
   const measured = runsOf(seconds, isBad).flatMap((episode) => {
     const delay = delayIn(episode, usual, tails)
     const least = unit === 'users' ? Math.min(MIN_DELAYED, 0.7 * episode[0]!.load) : MIN_DELAYED
-    return delay.count >= least && !isOwnDelay(episode, delay) && !isCommon(delay, healthy, episode)
+    return delay.count >= least && !isOwnDelay(episode, delay, waitMs) && !isCommon(delay, healthy, episode)
       ? [{ episode, ...delay }]
       : []
   })
@@ -98,13 +99,15 @@ function isCommon({ ms, count }: Delay, healthy: readonly Second[], episode: rea
   return count < (MIN_DELAYED_SHARE * responses) / steps || (count < responses / 2 && shareOf(healthy, isSlow) > 0.1)
 }
 
-/** Whether the generator stood still, or sent late. */
-function isOwnDelay(episode: readonly Second[], { ms, serviceMs }: Delay): boolean {
+/** Whether the generator stood still, or sent late. @param waitMs see {@link usualWaitMs}. */
+function isOwnDelay(episode: readonly Second[], { ms, serviceMs }: Delay, waitMs: number): boolean {
   const isLasting = episode.length * 1000 > 2 * ms
   const lagMs = (isLasting ? median : highest)(episode.map(({ loopLagMs }) => loopLagMs))
   const isSaturated = shareOf(episode, ({ saturated }) => saturated === true) >= 0.5
-  const atTargetMs = Math.max(serviceMs, ...episode.map(({ connectMs = 0 }) => connectMs))
-  return lagMs > ms / 3 || (isSaturated && ms < MIN_DELAY_MS.short) || atTargetMs < Math.min(ms / 2, MIN_DELAY_MS.short)
+  const atTargetMs = Math.max(serviceMs, ...episode.map(({ connectMs = 0 }) => connectMs - waitMs))
+  // A busy thread also notices responses and handshakes late, so the target must explain most of the delay without that.
+  if (isSaturated && (ms < MIN_DELAY_MS.short || atTargetMs - lagMs < ms / 2)) return true
+  return lagMs > ms / 3 || atTargetMs < Math.min(ms / 2, MIN_DELAY_MS.short)
 }
 
 /** A busy machine has a short delay now and then. It takes a pattern, or a long delay, to be worth a finding. */

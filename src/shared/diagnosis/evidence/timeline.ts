@@ -4,7 +4,7 @@ import type { SeriesInfo } from '../../results/monitoring.ts'
 import { MAX_STEPS_PER_POINT, type Point, type StepPoint, type Summary } from '../../results/summary.ts'
 import { failureRate } from '../../results/failed-requests.ts'
 import { stepsIn } from '../../results/views/step-seconds.ts'
-import { lowest, sum } from './statistics.ts'
+import { lowest, median, sum } from './statistics.ts'
 import { meanTimeIn, timedIn, timesIn, unansweredIn } from '../../results/counting/second-times.ts'
 
 /** All that a diagnosis reads of a run. */
@@ -164,6 +164,11 @@ function stepsOf(point: Point, { steps, scenarios }: Summary): Pick<Second, 'ste
 /** Successful iterations per second. */
 export function throughputOf(seconds: readonly Responses[]): number {
   return sum(seconds.map(({ completed, failed }) => completed - failed)) / seconds.length
+}
+
+/** How long a request usually took before it was sent, ms. Without keep-alive, that includes connecting. */
+export function usualWaitMs(seconds: readonly Second[]): number {
+  return median(seconds.map(({ p50, serviceP50 }) => (p50 ?? NaN) - (serviceP50 ?? NaN))) || 0
 }
 
 export function errorShareOf(seconds: readonly Responses[]): number {

@@ -1,9 +1,9 @@
 import { msg } from '../../messages/en/findings.ts'
 import type { Message } from '../../messages/message.ts'
-import { roseTo, type Overload } from '../evidence/overload.ts'
+import { roseTo, type Change, type Overload } from '../evidence/overload.ts'
 import { median, shareOf, sum } from '../evidence/statistics.ts'
 import { responsesIn } from '../evidence/symptoms.ts'
-import type { Second } from '../evidence/timeline.ts'
+import { usualWaitMs, type Second } from '../evidence/timeline.ts'
 
 /** Why the knee is the generator's and not the target's; null if it is the target's. */
 export function generatorProblem(overload: Overload): Message | null {
@@ -19,23 +19,32 @@ export function generatorProblem(overload: Overload): Message | null {
   const isSaturated = shareOf(early, ({ saturated }) => saturated === true) >= 0.5
   const hasLagged = lag.early - lag.before > addedMs / 2 && lag.after - lag.before > overload.addedMs / 2
   const waited = waitedBeforeSending(overload)
-  if (hasLagged || (isSaturated && (waited || addedMs < 20 + 5 * lag.early))) return msg('finding.generator.cpu')
+  // A busy thread also notices responses late, so their service time rises with its backlog.
+  const service = serviceTime(overload)
+  const hasBacklog = waited || service.early - service.before - lag.early < addedMs / 2
+  if (hasLagged || (isSaturated && (hasBacklog || addedMs < 20 + 5 * lag.early))) return msg('finding.generator.cpu')
   const isNotAccepting = overload.all('host.listen_drops', 'server.refused').some((drops) => roseTo(drops, 1))
   return waited && !isNotAccepting && slowConnectMs(overload) === null ? msg('finding.generator.waited') : null
 }
 
 /** The time to connect, if it explains most of the slowdown: requests have waited for the target before they were sent. */
 export function slowConnectMs(overload: Overload): number | null {
-  const ms = median(overload.slowdown.after.map(({ connectMs = 0 }) => connectMs))
-  return ms > overload.addedMs / 2 && waitedBeforeSending(overload) ? ms : null
+  const { before, after } = overload.slowdown
+  const ms = median(after.map(({ connectMs = 0 }) => connectMs))
+  return ms - usualWaitMs(before) > overload.addedMs / 2 && waitedBeforeSending(overload) ? ms : null
 }
 
-/** Whether the time from the actual send stayed about as it was. */
-function waitedBeforeSending(overload: Overload): boolean {
+/** The time from the actual send. */
+function serviceTime(overload: Overload): Change {
   const { kind, step } = overload.slowdown.symptom
-  const service = overload.change((second) =>
+  return overload.change((second) =>
     kind === 'p50' && step === undefined ? second.serviceP50 : responsesIn(second, step)?.serviceP99,
   )
+}
+
+/** Whether the service time stayed about as it was. */
+function waitedBeforeSending(overload: Overload): boolean {
+  const service = serviceTime(overload)
   return service.after < 2 * service.before + 10 && service.after < overload.time.after - overload.addedMs / 2
 }
 
