@@ -74,12 +74,8 @@ export class ThreadSupply {
     this.#options = canInherit ? options : { execArgv: [], ...options }
   }
 
-  /** Starts one thread, which does not keep the process alive. A later call can add its ticker. */
-  startAhead(withTicker = true): void {
-    if (this.#spare !== null) {
-      if (withTicker) this.#spare.ticker ??= this.startTicker()
-      return
-    }
+  /** Starts one thread, which does not keep the process alive. */
+  startAhead(withTicker: boolean): void {
     const spare = this.#start(withTicker)
     this.#spare = spare
     spare.worker.unref()

@@ -1,12 +1,11 @@
 import { once } from 'node:events'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { ThreadSupply } from '../../../../src/main/engine/threads/thread-supply.ts'
 import { entries } from '../../../support/entries.ts'
 
 test('ThreadSupply returns the prepared thread first, and only once', async () => {
   const supply = new ThreadSupply(entries)
-  supply.startAhead()
-  supply.startAhead()
+  supply.startAhead(true)
   const first = supply.provide(true)
   const second = supply.provide(true)
   expect(first.worker.threadId).not.toBe(second.worker.threadId)
@@ -17,7 +16,7 @@ test('ThreadSupply returns the prepared thread first, and only once', async () =
 
 test('a prepared thread has no ticker when the run needs none', async () => {
   const supply = new ThreadSupply(entries)
-  supply.startAhead()
+  supply.startAhead(true)
   const { worker, ticker } = supply.provide(false)
   expect(ticker).toBeNull()
   await worker.terminate()
@@ -31,20 +30,9 @@ test('a thread prepared without a ticker gets one when the run needs it', async 
   await Promise.all([worker.terminate(), ticker!.worker.terminate()])
 })
 
-test('the ticker of a prepared thread can be started later, and only once', () => {
-  const supply = new ThreadSupply(entries)
-  const startTicker = vi.spyOn(supply, 'startTicker')
-  const started = [false, true, true].map((withTicker) => {
-    supply.startAhead(withTicker)
-    return startTicker.mock.calls.length
-  })
-  supply.close()
-  expect(started).toEqual([0, 1, 1])
-})
-
 test('a closed ThreadSupply still returns a new thread', async () => {
   const supply = new ThreadSupply(entries)
-  supply.startAhead()
+  supply.startAhead(true)
   supply.close()
   const { worker } = supply.provide(false)
   const ended = once(worker, 'exit')
