@@ -1,4 +1,4 @@
-import { decodeAttribute } from '../../content/html-entities.ts'
+import { decodeAttribute, loadDecoding, loadEncoding } from '../../content/html-entities.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { inputError, problem } from '../../../shared/errors.ts'
@@ -75,6 +75,7 @@ export function compileExtractors(
     const parsed = parseExtraction(expression)
     if (!parsed.ok) throw inputError([{ ...parsed.problem, path: field }])
     const { extraction } = parsed
+    loadTablesFor(extraction)
     const i = randomSequenceOf(extraction, expressions) ?? place
     const ownSeed = seed ^ Math.imul(i + 1, 0x27d4eb2f)
     const defined = fieldsDefined(extract, name)
@@ -110,6 +111,11 @@ export function compileExtractors(
     }
     return sources.stepNames?.includes(ofType.name) === true ? [ofValue, ofType] : [ofValue]
   })
+}
+
+function loadTablesFor(extraction: Extraction): void {
+  if (extraction.isDecoded || extraction.source === 'input' || extraction.source === 'meta') loadDecoding()
+  if (extraction.source === 'body' && extraction.near !== undefined) loadEncoding()
 }
 
 interface Context {

@@ -7,6 +7,7 @@ import type { Lane } from '../transport/common/lane.ts'
 import { headerValues, statusText } from '../transport/common/response-head.ts'
 import type { EmbeddedFiles } from './compile-steps.ts'
 import type { Iteration, IterationSink, StepFailure } from './iteration.ts'
+import { loadDecoding } from '../../content/html-entities.ts'
 import { filesOfPage, filesOfStyle, type PageFile } from './page-files.ts'
 import { PageLoad, type FileRequest } from './page-load.ts'
 
@@ -38,6 +39,7 @@ export class PageLoader {
 
   constructor(parts: PageLoaderParts) {
     this.#parts = parts
+    loadDecoding()
   }
 
   /** Finds the files of a page. Returns null if there are none. */
