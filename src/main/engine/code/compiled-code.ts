@@ -30,8 +30,6 @@ const OF_PROMISES = ['await', 'then', 'Promise', 'eval', 'Function']
 const COMMON_NAMES =
   `${WATCH} pm console require CryptoJS JSON Math Date Object Array String Number Boolean RegExp Error
   Promise Buffer parseInt parseFloat isNaN encodeURIComponent atob btoa undefined`.split(/\s+/)
-/** With these words, a script can assign a global name without writing it. */
-const OF_GLOBAL_OBJECT = ['this', 'globalThis', 'global', 'eval', 'Function', 'constructor']
 const FRAME = /^\s+at (?:async )?(.+):(\d+):\d+\)?$/gm
 
 export class TaskCode {
@@ -80,8 +78,7 @@ function usesPromises({ text }: CodePlace): boolean {
 
 function constantNames(places: readonly CodePlace[]): string[] {
   const scripts = places.map(({ text }) => parsedCode(text))
-  if (scripts.some(({ changed, uses }) => changed.has(ANY) || OF_GLOBAL_OBJECT.some((word) => uses.words.has(word))))
-    return []
+  if (scripts.some(({ changed }) => changed.has(ANY))) return []
   return COMMON_NAMES.filter((name) => !scripts.some(({ changed }) => changed.has(name)))
 }
 

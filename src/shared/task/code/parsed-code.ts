@@ -1,4 +1,5 @@
 import { parse, type AnyNode, type Program } from 'acorn'
+import { changedBy } from './changed-names.ts'
 import { ANY, newUses, noteUses, type Uses } from './code-uses.ts'
 import { boundBy, isFunction, literalText, nameOf, namesOfPattern, walk } from './syntax-tree.ts'
 import { watchedPlaces, type WatchedPlace } from './watched-places.ts'
@@ -13,7 +14,7 @@ interface ParsedCode {
   uses: Uses
   /** The names that it declares at its top level. */
   declared: string[]
-  /** The names that it declares, assigns or deletes anywhere. */
+  /** The names that it may declare, assign or delete anywhere. */
   changed: Set<string>
   parts: Statement[]
   /** The calls of `require` with a text, except within a `try`, which expects that the module may be missing. */
@@ -75,7 +76,7 @@ function read(text: string): ParsedCode {
   walk(program, [], (node, path) => {
     const scope = path.findLast(isFunction) ?? program
     for (const name of boundBy(node)) own.set(scope, (own.get(scope) ?? new Set<string>()).add(name))
-    for (const name of changedBy(node)) parsed.changed.add(name)
+    for (const name of changedBy(node, path)) parsed.changed.add(name)
     if ('params' in node) own.set(node, new Set(node.params.flatMap(namesOfPattern)))
   })
   for (const statement of program.body) {
@@ -113,14 +114,6 @@ function programOf(text: string, parsed: ParsedCode): Program | null {
 
 function declaredBy(statement: AnyNode): string[] {
   return statement.type === 'VariableDeclaration' ? statement.declarations.flatMap(boundBy) : boundBy(statement)
-}
-
-function changedBy(node: AnyNode): string[] {
-  if (node.type === 'ForInStatement' || node.type === 'ForOfStatement')
-    return node.left.type === 'VariableDeclaration' ? [] : namesOfPattern(node.left)
-  if (node.type === 'UpdateExpression' || (node.type === 'UnaryExpression' && node.operator === 'delete'))
-    return node.argument.type === 'Identifier' ? [node.argument.name] : []
-  return boundBy(node)
 }
 
 /** `sign` for `sign = …`, and for `helpers.sign = …`. */

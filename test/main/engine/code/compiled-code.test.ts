@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest'
+import { ANY } from '../../../../src/shared/task/code/code-uses.ts'
+import { parsedCode } from '../../../../src/shared/task/code/parsed-code.ts'
 import { runCode } from '../../../support/code-run.ts'
 import { serve } from '../../../support/answering-server.ts'
 
@@ -9,6 +11,14 @@ test.each([
   'for (Math of [7]);',
   'globalThis["Ma" + "th"] = 7',
   'Object.assign(this, { Math: 7 })',
+  'this.Math = 7',
+  'global["Math"] = 7',
+  'this.globalThis.Math = 7',
+  'Object.assign(this.global, { Math: 7 })',
+  'Object.assign({ globalThis }.globalThis, { Math: 7 })',
+  'set = function () { this.Math = 7 }; set()',
+  'self = function () { return this }; self().Math = 7',
+  'this.Function("Math = 7")()',
   'eval("Math = 7")',
   'Function("Math = 7")()',
 ])('a function of another script sees a global name change by %s', async (change) => {
@@ -25,4 +35,16 @@ test('a name that shared code declares hides the global one, and a parameter hid
   const before = 'console.log(JSON, ((Math) => Math)(1), Math.abs(-2), arguments.length)'
   const { log } = await runCode({ code: 'const JSON = "own"', steps: [{ name: 'a', request: { url }, before }] })
   expect(log).toEqual(['own 1 2 0'])
+})
+
+test.each([
+  ['class Cart { constructor() { this.items = [] } add(one) { this.items.push(one) } }', false],
+  ['a.constructor.name; a.constructor === Array; a instanceof Function', false],
+  ['globalThis.token = { global: true }', false],
+  ['this[name] = 1', true],
+  ['a.constructor(text)()', true],
+  ['a.constructor.call(null, text)()', true],
+  ['const { constructor: compile } = a', true],
+])('%s may change any global name: %s', (text, mayChangeAny) => {
+  expect(parsedCode(text).changed.has(ANY)).toBe(mayChangeAny)
 })
