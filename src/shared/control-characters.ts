@@ -1,4 +1,25 @@
-/** Replaces the control characters with which a response could move the cursor of a terminal. Lines and tabs stay. */
-export function visibleLines(text: string): string {
+/** The escape sequences that set a colour or a style. */
+const COLOURS = /(\x1b\[[\d;:]*m)/
+
+function replaced(text: string): string {
   return text.replace(/(?![\t\n]|\r\n)\p{Cc}/gu, '\ufffd')
+}
+
+/**
+ * Replaces the control characters with which a response could move the cursor of a terminal. Lines and tabs stay.
+ * Colours are dropped: scripts log them on purpose, but they could also hide the text that follows.
+ */
+export function visibleLines(text: string): string {
+  return text
+    .split(COLOURS)
+    .map((part, i) => (i % 2 === 0 ? replaced(part) : ''))
+    .join('')
+}
+
+/** Like {@link visibleLines}, for a text that is already painted. */
+export function visibleWithColours(text: string): string {
+  return text
+    .split(COLOURS)
+    .map((part, i) => (i % 2 === 0 ? replaced(part) : part))
+    .join('')
 }

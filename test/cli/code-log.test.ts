@@ -54,3 +54,8 @@ test.each<[string, string, (url: string) => string | object]>([
     expect(stdout + stderr).not.toMatch(/(?![\n\t])\p{Cc}/u)
   }
 })
+
+test('colours that a script logs are dropped, and leave no trace', async () => {
+  const script = String.raw`export default () => console.log('\x1b[1;31mred\x1b[m and \x1b[38:5:2mgreen\x1b[0m')`
+  expect((await stampede('run', 'colours.js', script)).stderr).toMatch(/^red and green$/m)
+})

@@ -61,3 +61,9 @@ test('a worker that waits for Redis logs a warning', async () => {
   await silent.release()
   expect([code, entriesIn(stderr)[0]?.level]).toEqual([0, 'warn'])
 })
+
+test('the control characters that JSON allows are escaped too, since a terminal acts on them', async () => {
+  const { stderr } = await runCli(['run', 'a\u009b2J\x7f.yaml', '--log', 'json'], options)
+  expect(stderr.trimEnd()).not.toMatch(/\p{Cc}/u)
+  expect(entriesIn(stderr)[0].message).toContain('a\u009b2J\x7f.yaml')
+})

@@ -32,8 +32,13 @@ function logAsJson(stream: NodeJS.WriteStream): void {
   stream.write = (chunk: string | Uint8Array, ...rest: unknown[]): boolean => {
     const text = typeof chunk === 'string' ? chunk : Buffer.from(chunk).toString()
     const done = rest.find((one) => typeof one === 'function') as (() => void) | undefined
-    return write(text.trim() === '' ? '' : `${JSON.stringify(entryOf(text))}\n`, done)
+    return write(text.trim() === '' ? '' : `${jsonOf(entryOf(text))}\n`, done)
   }
+}
+
+/** `JSON.stringify` leaves the control characters from U+007F on, and a terminal acts on some of them. */
+function jsonOf(entry: LogEntry): string {
+  return JSON.stringify(entry).replace(/\p{Cc}/gu, (one) => `\\u00${one.charCodeAt(0).toString(16)}`)
 }
 
 interface LogEntry {

@@ -1,3 +1,5 @@
+import { visibleWithColours } from '../../../shared/control-characters.ts'
+
 /** One row for the cursor, and one for the latest output above the area. */
 const SPARE_ROWS = 2
 /** Escape sequences that switch the terminal's wrapping of long lines off and on. */
@@ -36,7 +38,7 @@ export class LiveArea {
   /** Each line must take exactly one row of the screen. Otherwise `#erase` would leave parts of the area behind. */
   draw(lines: string[]): void {
     const rows = withinRows(lines, (this.#out.rows || Infinity) - SPARE_ROWS).map((line) =>
-      line.replace(/[\r\n]+/g, ' '),
+      visibleWithColours(line.replace(/[\r\n]+/g, ' ')),
     )
     this.#erase()
     this.#write(`${NO_WRAP}${rows.join('\n')}\n${WRAP}`)

@@ -1,3 +1,4 @@
+import { visibleLines } from '../../../shared/control-characters.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import type { Language, MessageData } from '../../../shared/messages/message.ts'
 import type { Notice } from '../../../shared/contract/contract.ts'
@@ -110,7 +111,7 @@ export class LiveView {
 
   /** Prints above the view, where the text stays after the run. */
   #print(text: MessageData | string): void {
-    this.#out.write(`${typeof text === 'string' ? text : translate(this.#options.language, text)}\n`)
+    this.#out.write(`${visibleLines(typeof text === 'string' ? text : translate(this.#options.language, text))}\n`)
   }
 
   #draw(): void {

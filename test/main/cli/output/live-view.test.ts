@@ -129,3 +129,11 @@ test('the generator is shown with its own delay, and not with the time to connec
   expect(await screen()).toMatch(/generator +own delay p99 1\.50 ms/)
   expect(await screen()).toMatch(/service .* schedule lag p99 308 ms/)
 })
+
+test('control characters in a notice or in the view do not reach the terminal', () => {
+  const text = 'MARK\x1b]0;title\x07\u009b2J'
+  const view = runView(0)
+  const { live, output } = openView({ view: { ...view, run: { ...view.run, taskName: text } } })
+  live.notice({ sentence: text } as never)
+  expect(output().match(/MARK.{13}/g)).toEqual(Array(2).fill('MARK\ufffd]0;title\ufffd\ufffd2J'))
+})
