@@ -1,3 +1,4 @@
+import { types } from 'node:util'
 import { Assertion, util } from 'chai'
 import { defineMethod, defineWord, nextLink, type ChainableMethod, type Link } from './chai-chains.ts'
 
@@ -131,8 +132,9 @@ function withPropertyRule(ofChai: Method): Method {
   }
 }
 
-/** A getter is left to Chai, so that it is called only once. */
+/** Left to Chai are a getter, which must be called only once, and a proxy, which may not give the value it describes. */
 function hasValue(object: object, name: string, wanted: unknown): boolean | undefined {
+  if (types.isProxy(object)) return undefined
   const field = Object.getOwnPropertyDescriptor(object, name)
   return field !== undefined && 'value' in field ? field.value === wanted : undefined
 }

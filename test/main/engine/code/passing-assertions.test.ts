@@ -62,6 +62,8 @@ test('random chains have the verdicts, messages and flags of an unchanged Chai, 
     'const one = expect({ a: 1 }); one.property("a"); one.equal(1)',
     'const one = expect(1); one.not; one.equal(2)',
     'expect(1).to.be.above.length',
+    'expect(new Proxy({ a: 1 }, { get: () => 2 })).to.have.property("a", 1)',
+    'expect(new Proxy({ a: 1 }, { get: () => 2 })).to.not.have.property("a", 2)',
     'chai.config.deepEqual = () => false; try { expect(1).to.eql(1) } finally { chai.config.deepEqual = null }',
     `const { prototype } = chai.Assertion, { assert } = prototype
      prototype.assert = (_, message) => { throw new Error(message) }
