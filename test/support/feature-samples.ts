@@ -378,7 +378,7 @@ export const SAMPLES: Sample[] = [
     'mode: auto': data({ mode: 'auto' }),
     "require('zlib')": step({ before: "require('zlib')" }),
     'request.hold': sends({ stream: 'sse', hold: '1s' }),
-    'request.maxSilence': as('hold', sends({ stream: 'sse', hold: '1s', maxSilence: '1s' })),
+    'request.maxSilence': as('hold', sends({ stream: 'sse', hold: '2s', maxSilence: '1s' })),
     'gRPC + expect': request({ method: 'POST', url: 'grpc://shop.test:50051/shop.Cart/Watch', expect: 'events 1' }),
     'steps: gRPC': sends({ method: 'POST', url: 'grpc://shop.test:50051/shop.Cart/Add' }),
     '--header + postman': step({ postman: { given: ['Accept'] } }),

@@ -15,6 +15,7 @@ import { localIps } from '../system/local-ips.ts'
 import type { EnginePlan, EngineRun } from './plan.ts'
 import type { QueueAnswer } from './queues/queue-messages.ts'
 import type { TokenRenewer } from './request/access-token.ts'
+import { newNodeCounter, type NodeCounter } from './schedule/node-turns.ts'
 import type { RequestLimit } from './schedule/request-limit.ts'
 import { withShares, type Part } from './schedule/thread-parts.ts'
 import { turnsOfRun } from './schedule/user-limit.ts'
@@ -94,6 +95,7 @@ export class ThreadedRun implements EngineRun {
   #watch: { silence: SilenceWatch; timer: NodeJS.Timeout } | null = null
   #startAt: number | null = null
   #turns: RequestLimit | undefined
+  #counter: NodeCounter | undefined
   #prepared = false
   #isStopped = false
   #over = false
@@ -117,6 +119,7 @@ export class ThreadedRun implements EngineRun {
     this.#divide = (share) => sharesOfThreads(plan.load, share, threads)
     const shares = this.#divide(plan.share)
     const parts = [...shares.values()].map((share) => ({ share }))
+    if (parts.length > 1 || canAddThreads(plan)) this.#counter = newNodeCounter(plan.share)
     this.#merger = new ThreadMerger(plan.runId, parts.length, processCpuMeter(), machine, namedInThresholds(plan.spec))
     for (const [i, own] of threadPlans(plan, parts.length, this.lane.lane, parts).entries()) {
       this.#users.wanted += initialUserCount(own)
@@ -175,6 +178,7 @@ export class ThreadedRun implements EngineRun {
 
   setShare(share: Share, wantedMs: number, progress: UserProgress[] = []): void {
     if (this.#deferred !== null) return void this.#deferred.push(() => this.setShare(share, wantedMs, progress))
+    this.#counter = undefined
     const working = this.#working
     const parts = working.map(({ part }) => part!)
     const usersStay = this.#startAt !== null && (usersStayOnThreads(this.#plan) || parts.some(({ listed }) => listed))
@@ -362,6 +366,7 @@ export class ThreadedRun implements EngineRun {
       token: this.#tokens?.text ?? '',
       ticker: ticker?.link ?? null,
       lease: this.#lease,
+      counter: this.#counter,
       localIps: { list: localIps(), thread: Math.min(index, threads - 1), threads },
       requestLog: this.#plan.requestLog?.settings,
     }

@@ -23,7 +23,7 @@ export function editedTask(text: string, format: TextFormat, former: TaskSpec, e
   const [before, after] = [mapScripts(former, fitForBlock), mapScripts(edited, fitForBlock)]
   return changedText(text, format, (file) => {
     const written = withLongCode(file as Fields)
-    const asInFile = (task: TaskSpec): Fields => withRequestsLike(writtenTask(task) as Fields, written)
+    const asInFile = (task: TaskSpec): Fields => withRequestsLike(writtenTask(task), written)
     const merged = repeatsRequest(written)
       ? mergeChanges(written, ...spelledLike(written, before, after))
       : mergeChanges(unshared(written, before, after), ...spelledLike(written, asInFile(before), asInFile(after)))

@@ -145,7 +145,7 @@ describe('a run whose threads are busy', () => {
       expect(valuesOf(own, 'visit').map(Number)).toEqual(upTo(own.length))
       expect(new Set(own.map(({ headers }) => headers.cookie))).toEqual(new Set([`of=${user}`]))
     }
-    expect(new Set(valuesOf(seen, 'seq')).size).toBe(visits.length)
+    expect(numbersOf(seen, 'seq')).toEqual(upTo(visits.length))
     expect(numbersOf(seen, 'ticket')).toEqual(upTo(visits.length))
     expect(run.sum('requests')).toBe(seen.length)
   })

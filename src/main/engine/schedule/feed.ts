@@ -17,6 +17,7 @@ import type { UserIterations } from './user-iterations.ts'
 import { withUsers } from '../../../shared/task/workload/changed-load.ts'
 import type { UserLimit } from './user-limit.ts'
 import type { ListedUsers } from '../../../shared/cluster/added-users.ts'
+import type { NodeCounter } from './node-turns.ts'
 import type { Part } from './thread-parts.ts'
 import type { StartedNumbers } from './started-numbers.ts'
 
@@ -83,7 +84,7 @@ export class OpenFeed implements Feed {
     let drops = 0
     while (schedule.next <= nowMs && schedule.next < beforeMs) {
       const due = schedule.next
-      const n = this.numbers?.offer(schedule.n, schedule.share) ?? schedule.n
+      const n = this.numbers?.offer(schedule.n, schedule.share, due) ?? schedule.n
       schedule.markStarted()
       if (this.#startIteration(due, n)) {
         drops = 0
@@ -174,13 +175,20 @@ export class ClosedFeed implements Feed {
   #pendingShares: ShareChange[] = []
 
   /** @param lastRow the number of unique data rows. Iteration n uses row n, so higher numbers are not started. */
-  constructor(load: ClosedLoad, share: Share, outstanding: () => number, start: StartIteration, lastRow?: number) {
+  constructor(
+    load: ClosedLoad,
+    share: Share,
+    outstanding: () => number,
+    start: StartIteration,
+    lastRow?: number,
+    counter?: NodeCounter,
+  ) {
     this.#load = load
     this.#outstanding = outstanding
     this.#startIteration = start
     this.#share = share
     this.#active = new ActiveUsers(load, share)
-    this.#turns = new UserTurns(load, share, lastRow)
+    this.#turns = new UserTurns(load, share, lastRow, counter)
     this.#endMs = load.durationMs ?? Infinity
   }
 
@@ -197,9 +205,11 @@ export class ClosedFeed implements Feed {
     const places = wanted + this.keepUsers(wanted) - (this.#perUser?.finished ?? 0)
     let free = Math.min(places - this.#outstanding(), this.laneUsers?.available ?? Infinity)
     for (; free > 0 && this.#hasNext && this.#admits(free, nowMs); free--) {
+      const n = this.#perUser === null ? this.#turns.next() : null
+      if (n === 0) break
       this.#hasStarted = true
       if (wanted > this.#mostUsers) this.#mostUsers = wanted
-      this.#startIteration(nowMs, this.#perUser === null ? this.#turns.next() : 0)
+      this.#startIteration(nowMs, n ?? 0)
     }
     if (this.userLimit === undefined) return
     const waiting = this.#hasNext ? Math.max(0, free) : 0
@@ -264,7 +274,8 @@ export class ClosedFeed implements Feed {
   /** Changes to a part of the node's load at once. No user that has started comes or goes by that. */
   setPart(part: Part, { progress, shareFromMs }: ClosedFeed['state']): void {
     this.#shareFromMs = shareFromMs
-    this.#changeTo(part, progress, [])
+    this.#changeTo(part, progress)
+    this.#turns.setPart(part.share, turnsIn(progress))
   }
 
   /**
@@ -337,16 +348,17 @@ export class ClosedFeed implements Feed {
       const { fromMs, progress, ...part } = this.#pendingShares.shift()!
       this.#shareFromMs = fromMs
       this.#mostUsers = 0
-      this.#changeTo(part, progress, this.#assumedProgress(part.share, Math.max(fromMs, this.#fromMs)))
+      this.#changeTo(part, progress)
+      const assumed = this.#assumedProgress(part.share, Math.max(fromMs, this.#fromMs))
+      this.#turns.setShare(part.share, [...turnsIn(progress), ...assumed])
     }
   }
 
-  #changeTo({ share, listed }: Part, progress: readonly UserProgress[], assumed: readonly UserProgress[]): void {
+  #changeTo({ share, listed }: Part, progress: readonly UserProgress[]): void {
     this.#share = share
     this.#listed = listed
     this.#active = new ActiveUsers(this.#load, share, listed)
     this.userIterations?.setShare(share, progress)
-    this.#turns.setShare(share, [...progress.map(({ begun: _, ...turn }) => turn), ...assumed])
   }
 
   /**
@@ -356,6 +368,10 @@ export class ClosedFeed implements Feed {
   #assumedProgress(share: Share, atMs: number): UserProgress[] {
     return reportsProgress(this.#load) ? [] : unknownProgress(this.#load, share, atMs)
   }
+}
+
+function turnsIn(progress: readonly UserProgress[]): UserProgress[] {
+  return progress.map(({ begun: _, ...turn }) => turn)
 }
 
 interface ShareChange extends Part {

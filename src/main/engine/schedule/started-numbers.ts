@@ -3,14 +3,31 @@ import { owns } from '../../../shared/cluster/split.ts'
 
 /**
  * Numbers the iterations that start at a rate, so that a dropped one uses up no number. Each gets the lowest unused number
- * among the arrivals of this thread, which no other thread can have.
+ * among the arrivals of this thread, which no other thread can have. Without other nodes, the threads count together instead.
  */
 export class StartedNumbers {
   #share: Share | null = null
   #next = 0
+  #count: BigInt64Array | null = null
+  #togetherUntilMs = 0
+  /** A number from the common count that no iteration has used yet; 0 if there is none. */
+  #taken = 0
+
+  /** @param memory see `NodeCounter`. */
+  countTogether(memory: SharedArrayBuffer): void {
+    this.#count = new BigInt64Array(memory)
+    this.#togetherUntilMs = Infinity
+  }
+
+  /** Arrivals from then on have higher numbers than the count can reach before. */
+  countAloneFrom(ms: number): void {
+    this.#togetherUntilMs = Math.min(this.#togetherUntilMs, ms)
+  }
 
   /** The number for arrival `n`. @param share the one to which it belongs; null if it comes out of order. */
-  offer(n: number, share: Share | null): number {
+  offer(n: number, share: Share | null, dueMs: number): number {
+    if (dueMs < this.#togetherUntilMs) return (this.#taken ||= Number(Atomics.add(this.#count!, 0, 1n)) + 1)
+    this.#taken = 0
     if (share === null || share !== this.#share) this.#next = n
     this.#share = share
     return this.#next
@@ -18,8 +35,10 @@ export class StartedNumbers {
 
   /** The iteration has started with the number that was offered. */
   use(): void {
-    do this.#next++
-    while (this.#share !== null && !owns(this.#share, this.#next))
+    if (this.#taken > 0) this.#taken = 0
+    else
+      do this.#next++
+      while (this.#share !== null && !owns(this.#share, this.#next))
   }
 
   /** Gives up the unused numbers, because other threads may have executed arrivals of this share. */

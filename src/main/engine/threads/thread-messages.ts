@@ -22,6 +22,7 @@ import type { LogSettings } from '../measure/log/request-log.ts'
 import type { WithLog } from '../../../shared/results/run-log.ts'
 import type { WithServers } from '../../../shared/environments/reached-servers.ts'
 import type { ListedUsers } from '../../../shared/cluster/added-users.ts'
+import type { NodeCounter } from '../schedule/node-turns.ts'
 import type { Division, Part } from '../schedule/thread-parts.ts'
 import type { QueueAnswer, ThreadRequest } from '../queues/queue-messages.ts'
 
@@ -56,6 +57,8 @@ export interface ThreadPlan {
   /** See request-limit.ts. */
   requestLimit?: SharedArrayBuffer | undefined
   requestLog?: LogSettings | undefined
+  /** Missing if the run has only this thread, or the share of its node has changed. */
+  counter?: NodeCounter | undefined
   /** The run has begun. The thread waits for a {@link TakeOver}, and `share` is only provisional. */
   isAdded?: boolean
 }

@@ -40,7 +40,7 @@ const SUSPENDED_AFTER_MS = 1500
 const LEAVE_WITHIN_MS = 30_000
 
 export interface ThreadRunParts {
-  plan: Pick<ThreadPlan, 'load' | 'share' | 'seed'>
+  plan: Pick<ThreadPlan, 'load' | 'share' | 'seed' | 'counter'>
   lane: Lane
   users?: LaneUsers | undefined
   waits?: RunWaits | undefined
@@ -217,6 +217,15 @@ export class ThreadRun {
   }
 
   #start(at: number, fromMs: number): void {
+    const { counter } = this.#parts.plan
+    // In a cluster, other nodes may send the arrivals of a thread that was suspended, with the numbers of these.
+    if (
+      this.#feed instanceof OpenFeed &&
+      counter !== undefined &&
+      !this.#lease.isLimited &&
+      measure(counter.share) === 1
+    )
+      this.#feed.numbers?.countTogether(counter.memory)
     this.#startedAt = at
     this.#pauses.ignoreSleep()
     this.#second = Math.floor(fromMs / SECOND_MS)
@@ -256,6 +265,7 @@ export class ThreadRun {
     const pending = { fromMs, limits, part: { share, listed } }
     this.#pendingLimits = [...this.#pendingLimits.filter((earlier) => earlier.fromMs < fromMs), pending]
     this.#feed.setShare(share, fromMs, progress, listed)
+    if (this.#feed instanceof OpenFeed) this.#feed.numbers?.countAloneFrom(fromMs)
     this.#replan()
   }
 
@@ -285,7 +295,7 @@ export class ThreadRun {
     this.#housekeep()
   }
 
-  #feedOf({ load, share, seed }: ThreadRunParts['plan']): Feed {
+  #feedOf({ load, share, seed, counter }: ThreadRunParts['plan']): Feed {
     const start = (dueMs: number, n: number): boolean => this.#startIteration(dueMs, n)
     if (load.model === 'closed')
       return new ClosedFeed(
@@ -294,6 +304,7 @@ export class ThreadRun {
         () => this.#parts.recorder.outstanding + (this.#parts.lane.pausing ?? 0),
         start,
         this.#parts.lastRow,
+        counter,
       )
     return new OpenFeed(new Schedule({ profile: load.profile, arrivals: load.arrivals, share, seed }), start, {
       warmupMs: () => this.#load.warmupMs,
