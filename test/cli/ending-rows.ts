@@ -339,7 +339,7 @@ export const BY_WARNING: Record<string, Row> = {
   },
   'users-idle': {
     ...warned,
-    task: { load: { users: 2, iterations: 2, ramp: '12s' } },
+    task: { load: { users: 2, iterations: 2, ramp: '12s', warmup: '1ms' } },
     flags: ['--threads', '2'],
     says: /1 of the users sat idle/,
   },

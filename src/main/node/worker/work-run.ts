@@ -389,8 +389,9 @@ export class WorkRun {
     }
     if (!this.#begun) {
       const progress = this.#users.begin(wanted, this.#deps.now() - this.#deps.toLocal(wanted.startAt))
-      if (share !== this.#inForce.share || progress.length > 0)
-        engine.setShare(wanted.share, wanted.shareFromMs, progress)
+      // Without a change of the share, the threads can count their iterations together.
+      const hasRun = progress.some(({ round, begun = 0 }) => wanted.shareFromMs + round + begun > 0)
+      if (share !== this.#inForce.share || hasRun) engine.setShare(wanted.share, wanted.shareFromMs, progress)
     } else if (share !== this.#inForce.share && !this.#complete)
       engine.setShare(wanted.share, wanted.shareFromMs, this.#users.change(wanted, previous))
     this.#noteInForce(wanted)
