@@ -89,7 +89,10 @@ export class OpenFeed implements Feed {
       if (this.#startIteration(due, n)) {
         drops = 0
         this.numbers?.use()
-      } else if (++drops % MAX_SINGLE_DROPS === 0) this.#dropBefore(Math.min(nowMs, beforeMs))
+      } else {
+        this.numbers?.giveBack()
+        if (++drops % MAX_SINGLE_DROPS === 0) this.#dropBefore(Math.min(nowMs, beforeMs))
+      }
     }
   }
 
@@ -165,6 +168,8 @@ export class ClosedFeed implements Feed {
   #isCutOff = false
   /** The highest number of users at the start of an iteration, since the share has changed. */
   #mostUsers = 0
+  /** The number of users when iterations were last due. */
+  #wanted = 0
   #endMs: number
   #stopMs = Infinity
   #fromMs = 0
@@ -201,7 +206,7 @@ export class ClosedFeed implements Feed {
     this.#changeShares(nowMs)
     if (nowMs >= this.#load.warmupMs) this.#turns.startCounting()
     if (this.#perUser !== null) this.#perUser.isCounting = nowMs >= this.#load.warmupMs
-    const wanted = this.#usersAt(nowMs)
+    const wanted = (this.#wanted = this.#usersAt(nowMs))
     const places = wanted + this.keepUsers(wanted) - (this.#perUser?.finished ?? 0)
     let free = Math.min(places - this.#outstanding(), this.laneUsers?.available ?? Infinity)
     for (; free > 0 && this.#hasNext && this.#admits(free, nowMs); free--) {
@@ -255,7 +260,9 @@ export class ClosedFeed implements Feed {
   /** Virtual users do not catch up: they continue at `ms`. */
   skip(ms: number): void {
     this.#fromMs = Math.max(this.#fromMs, ms)
-    if (!this.#hasStarted) this.#turns.setShare(this.#share, this.#assumedProgress(this.#share, ms))
+    if (this.#hasStarted || this.#turns.countsTogether) return
+    const assumed = this.#assumedProgress(this.#share, ms)
+    if (assumed.length > 0) this.#turns.setShare(this.#share, assumed)
   }
 
   setShare(share: Share, fromMs: number, progress: readonly UserProgress[] = [], listed?: ListedUsers): void {
@@ -292,7 +299,10 @@ export class ClosedFeed implements Feed {
 
   /** How many users a ramp had not started yet when the last iteration of the load began. */
   get unstartedUsers(): number {
-    return this.#hasNext || this.#mostUsers === 0 ? 0 : Math.max(0, this.#active.planned - this.#mostUsers)
+    if (this.#hasNext) return 0
+    if (this.#mostUsers > 0) return Math.max(0, this.#active.planned - this.#mostUsers)
+    // The other threads of the node may have taken all iterations.
+    return this.#turns.countsTogether ? Math.max(0, this.#active.planned - this.#wanted) : 0
   }
 
   /**

@@ -50,6 +50,11 @@ export class NodeTurns {
     this.#lastNumber = lastNumber
   }
 
+  /** Whether a thread has taken a number, and the counter is not closed. */
+  get isInUse(): boolean {
+    return Atomics.load(this.#count, 0) > 0
+  }
+
   /** Null if the counter is closed. */
   get hasNext(): boolean | null {
     const count = Atomics.load(this.#count, 0)

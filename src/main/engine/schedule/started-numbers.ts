@@ -41,6 +41,13 @@ export class StartedNumbers {
       while (this.#share !== null && !owns(this.#share, this.#next))
   }
 
+  /** The iteration was dropped. If another thread has taken a higher number meanwhile, this one keeps it for its next. */
+  giveBack(): void {
+    if (this.#taken === 0) return
+    const taken = BigInt(this.#taken)
+    if (Atomics.compareExchange(this.#count!, 0, taken, taken - 1n) === taken) this.#taken = 0
+  }
+
   /** Gives up the unused numbers, because other threads may have executed arrivals of this share. */
   reset(): void {
     this.#share = null

@@ -42,6 +42,11 @@ export class UserTurns {
     return this.#queue.length > 0
   }
 
+  /** Whether the threads of the node have begun to count together, and still do. */
+  get countsTogether(): boolean {
+    return this.#ofNode?.isInUse === true
+  }
+
   /** The iterations that the users of this thread have not started yet. No other thread can take them afterwards. */
   get left(): number {
     this.#leaveNode()

@@ -1,6 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { ClosedFeed, OpenFeed } from '../../../../src/main/engine/schedule/feed.ts'
 import { newNodeCounter } from '../../../../src/main/engine/schedule/node-turns.ts'
+import { Schedule } from '../../../../src/main/engine/schedule/schedule.ts'
 import { StartedNumbers } from '../../../../src/main/engine/schedule/started-numbers.ts'
 import { UserTurns } from '../../../../src/main/engine/schedule/user-turns.ts'
 import { subdivide } from '../../../../src/shared/cluster/split.ts'
@@ -74,7 +76,77 @@ describe('the threads of a node', () => {
   })
 })
 
+describe('a thread whose user has not begun', () => {
+  /** Two threads with a user each, in the order of a ramp. An iteration lasts until the next call. */
+  function feedsOf(spec) {
+    const [load, counter, numbers] = [compileLoad({ connections: 2, ...spec }), newNodeCounter(WHOLE), []]
+    const feeds = subdivide(WHOLE, 2).map((part) => {
+      let running = 0
+      const start = (_: number, n: number): boolean => numbers.push(n) > 0 && ++running > 0
+      const feed = new ClosedFeed(load, part, () => running, start, undefined, counter)
+      const runAt = (ms: number): void => {
+        running = 0
+        feed.startDue(ms, Infinity)
+      }
+      return { feed, runAt }
+    })
+    return { feeds: feeds.toReversed(), numbers }
+  }
+
+  it.each([
+    [{ ramp: '12s' }, 1],
+    [{}, 0],
+  ])('counts it as not started only if a ramp was too slow: %j', (ramp, unstarted) => {
+    const { feeds, numbers } = feedsOf({ requests: 2, ...ramp })
+    for (const ms of [6001, 6002]) feeds[0].runAt(ms)
+    feeds[1].runAt(6003)
+    expect(numbers).toEqual([1, 2])
+    expect(feeds.map(({ feed }) => feed.unstartedUsers)).toEqual([0, unstarted])
+  })
+
+  it.each([{ requests: 4 }, { duration: '1m' }])('keeps the common count after a sleep: %j', (end) => {
+    const { feeds, numbers } = feedsOf({ ...end, ramp: '12s' })
+    feeds[0].runAt(6001)
+    for (const { feed } of feeds) feed.skip(8000)
+    for (const ms of [8000, 8001]) feeds[0].runAt(ms)
+    feeds[1].runAt(30_000)
+    expect(numbers).toEqual([1, 2, 3, 4])
+  })
+
+  it('keeps the common count of a number of iterations if the node begins late', () => {
+    const { feeds, numbers } = feedsOf({ requests: 4, ramp: '12s' })
+    for (const { feed } of feeds) feed.skip(2000)
+    for (const ms of [6001, 6002, 6003]) feeds[0].runAt(ms)
+    expect(numbers).toEqual([1, 2, 3])
+  })
+
+  it('skips the numbers that another node may have used if its own begins late', () => {
+    const { feeds, numbers } = feedsOf({ duration: '1m' })
+    for (const { feed, runAt } of feeds) {
+      feed.skip(2000)
+      runAt(2000)
+    }
+    expect(numbers).toEqual([256_002, 256_001])
+  })
+})
+
 describe('at a rate', () => {
+  it('a thread that drops all its arrivals keeps no number from the others', () => {
+    const { memory } = newNodeCounter(WHOLE)
+    const { profile, arrivals } = compileLoad({ rate: 10, duration: '1s' })
+    const started = []
+    const feeds = subdivide(WHOLE, 2).map((share, i) => {
+      const start = (_: number, n: number): boolean => i === 1 && started.push(n) > 0
+      const schedule = new Schedule({ profile, arrivals, share, seed: 1 })
+      const feed = new OpenFeed(schedule, start, { warmupMs: () => 0, dropped: () => {} })
+      feed.numbers = new StartedNumbers()
+      feed.numbers.countTogether(memory)
+      return feed
+    })
+    for (const feed of feeds) feed.startDue(1000, Infinity)
+    expect(started).toEqual([1, 2, 3, 4, 5])
+  })
+
   it('no thread leaves a gap for the arrivals that it drops', () => {
     const { memory } = newNodeCounter(WHOLE)
     const [busy, free] = [new StartedNumbers(), new StartedNumbers()]
