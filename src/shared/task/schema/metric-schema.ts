@@ -1,20 +1,12 @@
 import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/own-metrics.ts'
-import type { Text } from '../../messages/message.ts'
 import { joinPath } from '../../plain-input.ts'
 import { isRecord } from '../../records.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import { isField } from '../expressions/field-names.ts'
 import { MAX_OWN_METRICS, OWN_METRIC_TYPES, type OwnMetric, type OwnMetricType } from '../metric-types.ts'
-import {
-  hasFigure,
-  isBuiltInMetric,
-  isMetricName,
-  metricUsesOf,
-  ownMetricsOf,
-  type WithMetrics,
-} from '../thresholds/own-metrics.ts'
-import { transactionsIn } from '../steps/flow.ts'
+import { hasFigure, isBuiltInMetric, metricUsesOf, ownMetricsOf, type WithMetrics } from '../thresholds/own-metrics.ts'
+import { nameProblem, partNamesOf } from '../steps/metric-names.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
 import { thresholdOf } from '../thresholds/threshold-parser.ts'
 import { formatStepName, type Threshold } from '../thresholds/threshold.ts'
@@ -39,17 +31,6 @@ function readMetrics(value: unknown, refuse: Refuse): Record<string, OwnMetricTy
     return [name, type!] as const
   })
   return entries.length === 0 ? undefined : Object.fromEntries(entries)
-}
-
-/** The names that a threshold takes for a part of the task. */
-export function partNamesOf(task: WithMetrics): string[] {
-  return [
-    ...Object.keys(task.scenarios ?? {}),
-    ...[task, ...Object.values(task.scenarios ?? {})].flatMap(({ steps = [], flow = [] }) => [
-      ...steps.map(({ name }) => name),
-      ...transactionsIn(flow),
-    ]),
-  ]
 }
 
 /**
@@ -128,13 +109,6 @@ export function metricProblems(spec: TaskSpec): Problem[] {
   })
   const tooMany = problem('', msg('metric.tooMany', { most: MAX_OWN_METRICS }), msg('metric.fewerNames'))
   return [...unextracted, ...ofNames, ...(metrics.length > MAX_OWN_METRICS ? [tooMany] : [])]
-}
-
-/** Why a metric cannot have this name; null if it can. @param parts see {@link partNamesOf}. */
-export function nameProblem(name: string, parts: readonly string[], shown: Text = show(name)): Text | null {
-  if (!isMetricName(name)) return msg('metric.nameInvalid', { name: shown })
-  if (isBuiltInMetric(name)) return msg('metric.builtIn', { name: shown })
-  return parts.includes(name) ? msg('metric.nameOfPart', { name: shown }) : null
 }
 
 const CONDITIONS = { time: 'p95<100ms', trend: 'p(95)<30', counter: 'count>100', rate: 'rate>0.95', gauge: 'value>0' }
