@@ -186,8 +186,9 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     const known = socketOf(iteration.user, kind)
     if (known?.unreportedLoss != null && !opensAnew) return known
     const isUsable = known !== undefined && !known.isClosed && !opensAnew
-    if (isUsable && step !== opener) return known
-    const request = this.#parts.requests.openingFor(iteration.slot, opener)
+    const { requests } = this.#parts
+    if (isUsable && (step !== opener || requests.fixedPathFor(iteration) === known.request.path)) return known
+    const request = requests.openingFor(iteration.slot, opener)
     if (isUsable && request.path === known.request.path) return known
     known?.close()
     const socket = new UserSocket(request, kind, this)

@@ -195,6 +195,13 @@ export class StepRequests implements RequestSource {
     return (message?.binary === false ? source?.payloadFor(iteration.n) : null) ?? message?.payload ?? Buffer.alloc(0)
   }
 
+  /** The path of the step's request, if it is known without building that. */
+  fixedPathFor(iteration: Iteration): string | undefined {
+    if ((iteration.redirect ?? iteration.own) !== null) return undefined
+    const { path, source } = this.#stepOf(iteration).request
+    return source === undefined ? path : source.fixedPath
+  }
+
   /** The request that opens a WebSocket. `opener` can be an earlier step, if the WebSocket has been closed since. */
   openingFor(slot: number, opener: number): CompiledRequest {
     const iteration = this.#iterations[slot]!

@@ -138,6 +138,7 @@ class TemplateText {
 
 /** Builds the request of each iteration. It creates no closures, and no buffers except the request itself. */
 export class RequestTemplate implements RequestSource {
+  readonly fixedPath: string | undefined
   readonly #fixed: CompiledRequest
   readonly #path: TemplateText
   readonly #headers: { name: string; value: TemplateText; isLength: boolean }[]
@@ -167,6 +168,7 @@ export class RequestTemplate implements RequestSource {
     const contentType = type.isFixed ? type.render(1) : writtenType
     this.#fixed = fixed
     this.#path = read(fixed.path, () => inUrl)
+    this.fixedPath = this.#path.isFixed ? this.#path.render(1) : undefined
     this.#headers = fixed.headers.map(([name, value]) => ({
       name,
       value: read(value, (before) => placeInHeader(name.toLowerCase(), before)),

@@ -60,6 +60,15 @@ describe('WebSocket steps', () => {
     await until('all are closed', async () => app.closeCodes.length === 6)
   })
 
+  it.each([
+    ['/news', 1],
+    ['/news?id={{uuid}}', 3],
+  ])('open a new WebSocket in a loop only if the address changes: %s', async (path, handshakes) => {
+    const steps = [ws(path, { send: 'hello {{uuid}}' }, { name: 'say' })]
+    expect(await run({ steps, flow: [{ repeat: 3, do: ['say'] }] }, 1, 1)).toMatchObject({ completed: 1, failed: 0 })
+    expect([app.handshakes.length, app.count('message')]).toEqual([handshakes, 3])
+  })
+
   it('skip broadcasts, and pass values of a reply to the next step', async () => {
     app.answer = (socket, text) => ['{"to":"bob","id":1}', `{"to":"${text}","id":7}`].forEach((one) => socket.send(one))
     const steps = await tried([

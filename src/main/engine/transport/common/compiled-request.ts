@@ -97,6 +97,8 @@ export interface RequestSource {
   textFor(n: number): string
   /** The request in parts, for lanes that encode it themselves, such as HTTP/2. */
   requestFor(n: number): CompiledRequest
+  /** Set if all requests have this path. */
+  readonly fixedPath?: string | undefined
   /** The request before it is signed, or before its gRPC message is encoded. */
   unsignedFor?(n: number): CompiledRequest
   /** True for a HEAD request: its response has no body. */
