@@ -1,7 +1,8 @@
 import { contextBridge, ipcRenderer, webUtils, type IpcRendererEvent } from 'electron'
+import type { CommandId } from '../shared/app-commands.ts'
 import type { Opened } from '../shared/contract/deep-link.ts'
 import type { CommandName, EventName } from '../shared/contract/contract.ts'
-import { CHANNELS, type MenuAction, type Reply } from '../shared/contract/desktop-channels.ts'
+import { CHANNELS, type Reply } from '../shared/contract/desktop-channels.ts'
 
 const askedFor = new Set<EventName>()
 
@@ -44,8 +45,8 @@ contextBridge.exposeInMainWorld('stampede', {
   async save(name: string, content: ArrayBuffer): Promise<string | null> {
     return (await ipcRenderer.invoke(CHANNELS.save, { name, content })) as string | null
   },
-  onMenu(listener: (action: MenuAction) => void): () => void {
-    return listen(CHANNELS.menu, (action) => listener(action as MenuAction))
+  onMenu(listener: (id: CommandId) => void): () => void {
+    return listen(CHANNELS.menu, (id) => listener(id as CommandId))
   },
 })
 

@@ -160,10 +160,10 @@ test('a demo target that starts late does not take the focus from a choice on th
   const late = await holdAnswer(page, 'demo.target')
   await page.reload()
   await late.executed
-  await page.getByTestId('open-file').focus()
+  await page.getByTestId('import').focus()
   await deliver(late)
   await expect.poll(() => field.inputValue(), TIMEOUT).not.toBe('')
-  expect(await page.evaluate(() => document.activeElement?.getAttribute('data-testid'))).toBe('open-file')
+  expect(await page.evaluate(() => document.activeElement?.getAttribute('data-testid'))).toBe('import')
 })
 
 test('a new task does not begin with the draft of one that is still being saved', async () => {

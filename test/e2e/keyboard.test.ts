@@ -140,7 +140,9 @@ describe('with only the keyboard', () => {
     await page.getByTestId('run-button').waitFor(TIMEOUT)
 
     // A recording of another tool becomes a task.
-    await tabTo(page, '[data-testid="open-file"]')
+    await tabTo(page, '[data-testid="import"]')
+    await page.keyboard.press('Enter')
+    await page.locator('[data-testid="open-file"]:focus').waitFor(TIMEOUT)
     await chooseFile(page, dialogs, 'shop.postman_collection.json', collectionOf(url))
     await expect.poll(() => page.getByTestId('url-input').inputValue(), TIMEOUT).toBe(url)
 

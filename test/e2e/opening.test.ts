@@ -83,7 +83,11 @@ test.each(HOSTS)(
     const { page, app } = host
     const openShop = async (): Promise<void> => {
       if (app === null) await page.getByTestId('import-folder').setInputFiles(folder)
-      else await answer(app, folder)
+      else {
+        await page.getByTestId('import').click()
+        await page.getByTestId('open-collection').click()
+        await answer(app, folder)
+      }
       await page.getByTestId('collection').first().waitFor()
       await expect
         .poll(() => page.getByTestId('collection').allInnerTexts())
@@ -91,7 +95,6 @@ test.each(HOSTS)(
       await page.getByTestId('collection').last().click()
     }
     await page.getByTestId('run-button').waitFor(TIMEOUT)
-    if (app !== null) await page.getByTestId('open-collection').click()
     await openShop()
     await expect
       .poll(() => page.getByTestId('import-strip').innerText(), TIMEOUT)
@@ -104,9 +107,6 @@ test.each(HOSTS)(
 
     await save('collections/Shop/orders.request.yaml', request('changed'))
     await page.getByRole('navigation').getByRole('link', { name: 'Tasks' }).click()
-    await page.getByTestId('import-menu').getByRole('button').click()
-    if (app === null) await page.keyboard.press('Escape')
-    else await page.getByRole('menuitem', { name: 'The folder of a collection' }).click()
     await openShop()
     await page.getByTestId('import-update').click()
     await expect.poll(() => page.getByTestId('url-input').inputValue(), TIMEOUT).toMatch(/\/changed$/)

@@ -148,6 +148,7 @@ async function importFile({ walker, folder, run }: Way): Promise<void> {
   await record(async (base) => {
     const file = join(folder, 'shop.postman_collection.json')
     writeFileSync(file, JSON.stringify(collectionFor(base)))
+    await walker.click('import')
     await walker.chooseFile('open-file', file)
     await walker.see('editor', 'import-strip')
     await walker.click('try-button')

@@ -1,5 +1,7 @@
-import { BrowserWindow, Menu, type MenuItemConstructorOptions } from 'electron'
-import { CHANNELS, type MenuAction } from '../../shared/contract/desktop-channels.ts'
+import { Menu, webContents, type BaseWindow, type MenuItemConstructorOptions } from 'electron'
+import { APP_COMMANDS, type CommandId } from '../../shared/app-commands.ts'
+import { CHANNELS } from '../../shared/contract/desktop-channels.ts'
+import { mainWindow } from './window.ts'
 import type { Words } from './words.ts'
 
 type Item = MenuItemConstructorOptions
@@ -10,8 +12,6 @@ const SEPARATOR: Item = { type: 'separator' }
 interface SystemActions {
   /** Lets the user choose files, and opens them. */
   openFiles: () => void
-  /** Lets the user choose the folder of a collection. */
-  importFolder: () => void
   openFolder: () => void
   closeFolder: () => void
   showData: () => void
@@ -37,9 +37,9 @@ export function menusOf(text: Words, system: SystemActions, mac: boolean): Item[
       role: 'help',
       label: text.help,
       submenu: [
-        { id: 'manual', label: text.manual, accelerator: 'F1', click: system.showManual },
-        action(text.shortcuts, undefined, 'shortcuts'),
-        { id: 'show-data', label: text.dataFolder, click: system.showData },
+        command(text, 'manual', system.showManual),
+        command(text, 'shortcuts'),
+        command(text, 'show-data', system.showData),
         ...(mac ? [] : [SEPARATOR, role(text, 'about')]),
       ],
     },
@@ -52,7 +52,7 @@ function appMenu(text: Words, { installCommand }: SystemActions): Item {
     submenu: [
       role(text, 'about'),
       SEPARATOR,
-      action(text.settings, 'Cmd+,', 'settings'),
+      command(text, 'settings'),
       { id: 'install-command', label: text.installCommand, click: installCommand },
       SEPARATOR,
       role(text, 'services'),
@@ -66,26 +66,23 @@ function appMenu(text: Words, { installCommand }: SystemActions): Item {
   }
 }
 
-function fileMenu(
-  text: Words,
-  { openFiles, importFolder, openFolder, closeFolder }: SystemActions,
-  mac: boolean,
-): Item {
+function fileMenu(text: Words, { openFiles, openFolder, closeFolder }: SystemActions, mac: boolean): Item {
   const own: Item[] = [
-    action(text.newTask, 'CmdOrCtrl+N', 'new-task'),
-    action(text.newFromClipboard, 'CmdOrCtrl+Shift+V', 'new-from-clipboard'),
-    action(text.record, undefined, 'record'),
-    { id: 'open-files', label: text.openFile, accelerator: 'CmdOrCtrl+O', click: openFiles },
-    { id: 'import-folder', label: text.importFolder, click: importFolder },
-    { id: 'open-folder', label: text.openFolder, accelerator: 'CmdOrCtrl+Shift+O', click: openFolder },
-    { id: 'close-folder', label: text.closeFolder, click: closeFolder },
+    command(text, 'new-task'),
+    command(text, 'new-from-clipboard'),
+    command(text, 'record'),
+    command(text, 'open-files', openFiles),
+    command(text, 'import'),
+    command(text, 'open-folder', openFolder),
+    command(text, 'close-folder', closeFolder),
     SEPARATOR,
-    action(text.report, 'CmdOrCtrl+E', 'report'),
+    command(text, 'hand-over'),
+    command(text, 'report'),
     SEPARATOR,
   ]
   const rest: Item[] = mac
     ? [role(text, 'close')]
-    : [action(text.settings, 'Ctrl+,', 'settings'), SEPARATOR, role(text, 'close'), role(text, 'quit')]
+    : [command(text, 'settings'), SEPARATOR, role(text, 'close'), role(text, 'quit')]
   return { label: text.file, submenu: [...own, ...rest] }
 }
 
@@ -93,15 +90,15 @@ function editMenu(text: Words): Item {
   return {
     label: text.edit,
     submenu: [
-      role(text, 'undo'),
-      role(text, 'redo'),
+      command(text, 'undo'),
+      command(text, 'redo'),
       SEPARATOR,
       role(text, 'cut'),
       role(text, 'copy'),
       role(text, 'paste'),
       role(text, 'selectAll'),
       SEPARATOR,
-      action(text.find, 'CmdOrCtrl+F', 'find'),
+      command(text, 'find'),
     ],
   }
 }
@@ -110,14 +107,15 @@ function runMenu(text: Words): Item {
   return {
     label: text.run,
     submenu: [
-      action(text.start, 'CmdOrCtrl+Enter', 'run'),
-      action(text.tryOnce, 'CmdOrCtrl+Shift+Enter', 'try-once'),
+      command(text, 'run'),
+      command(text, 'try-once'),
       SEPARATOR,
-      action(text.changeRate, undefined, 'change-rate'),
-      action(text.stop, 'CmdOrCtrl+.', 'stop'),
-      action(text.stopAll, 'CmdOrCtrl+Shift+.', 'stop-all'),
+      command(text, 'change-rate'),
+      command(text, 'stop'),
+      command(text, 'stop-all'),
       SEPARATOR,
-      action(text.baseline, 'CmdOrCtrl+B', 'baseline'),
+      command(text, 'compare'),
+      command(text, 'baseline'),
     ],
   }
 }
@@ -126,14 +124,14 @@ function viewMenu(text: Words): Item {
   return {
     label: text.view,
     submenu: [
-      action(text.tasks, 'CmdOrCtrl+1', 'tasks'),
-      action(text.nodes, 'CmdOrCtrl+2', 'nodes'),
-      action(text.history, 'CmdOrCtrl+3', 'history'),
-      action(text.capacity, 'CmdOrCtrl+4', 'capacity'),
-      action(text.palette, 'CmdOrCtrl+K', 'palette'),
+      command(text, 'tasks'),
+      command(text, 'nodes'),
+      command(text, 'history'),
+      command(text, 'capacity'),
+      command(text, 'palette'),
       SEPARATOR,
-      action(text.span, undefined, 'span'),
-      action(text.scale, undefined, 'scale'),
+      command(text, 'span'),
+      command(text, 'scale'),
       SEPARATOR,
       role(text, 'resetZoom'),
       role(text, 'zoomIn'),
@@ -154,13 +152,23 @@ function role(text: Words, name: keyof Words['roles']): Item {
   return { role: name, label: text.roles[name] }
 }
 
-/**
- * A menu item that sends an action to the page. Its shortcut is shown but not registered, because the page handles the
- * keys itself.
- */
-function action(label: string, accelerator: string | undefined, name: MenuAction): Item {
-  const click: Item['click'] = (_item, window) => {
-    if (window instanceof BrowserWindow) window.webContents.send(CHANNELS.menu, name)
+/** Without `click`, the page carries the command out, and handles its key itself. */
+function command({ language }: Words, id: CommandId, click?: () => void): Item {
+  const { [language]: label, keys: [combo = ''] = [], isKeyOfMenu = false } = APP_COMMANDS[id]
+  const accelerator = combo.replace(/\b[a-z]/g, (letter) => letter.toUpperCase()).replace('Mod', 'CmdOrCtrl')
+  return {
+    id,
+    label: label.replace(/(?<= )(?!(?:a|as|or|the)\b|cURL)[a-z]/g, (letter) => letter.toUpperCase()),
+    click: click ?? ((_item, window) => send(id, window)),
+    registerAccelerator: isKeyOfMenu,
+    // macOS would take a single key away from text fields.
+    ...(combo.length > 1 && { accelerator }),
   }
-  return { id: name, label, click, registerAccelerator: false, ...(accelerator === undefined ? {} : { accelerator }) }
+}
+
+function send(id: CommandId, focused: BaseWindow | undefined): void {
+  const main = mainWindow()
+  if ((focused ?? main) === main) main?.webContents.send(CHANNELS.menu, id)
+  // On macOS, the window of a recording has this menu too.
+  else if (id === 'undo' || id === 'redo') webContents.getFocusedWebContents()?.[id]()
 }

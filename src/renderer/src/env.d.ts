@@ -1,12 +1,12 @@
 import type { Opened } from '../../shared/contract/deep-link.ts'
-import type { MenuAction } from '../../shared/contract/desktop-channels.ts'
+import type { CommandId } from '../../shared/app-commands.ts'
 import type { Bridge } from '../../shared/contract/rpc.ts'
 
 declare global {
   interface Window {
     /** Set by the preload script of the desktop app. Missing in a browser. */
     stampede?: Bridge & {
-      onMenu(listener: (action: MenuAction) => void): () => void
+      onMenu(listener: (id: CommandId) => void): () => void
       /** The path of a file that the user has dropped or picked; undefined if it is not on the disk. */
       pathOf(file: File): string | undefined
       /** Asks where to save a file. Resolves with its path, or with null if it was not saved. */

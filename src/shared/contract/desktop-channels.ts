@@ -6,7 +6,7 @@ export const CHANNELS = {
   listen: 'stampede:listen',
   /** (event, data), sent to the window. */
   fact: 'stampede:fact',
-  /** (action), sent to the window when a menu item was chosen. */
+  /** (id of the command), sent to the window when a menu item was chosen. */
   menu: 'stampede:menu',
   /** () → Opened[]. Also sent to the window without data when there are new items to fetch. */
   opened: 'stampede:opened',
@@ -22,26 +22,3 @@ export const CHANNELS = {
 
 /** Electron's IPC keeps only the message of an Error, so errors are sent as data. */
 export type Reply = { ok: true; value: unknown } | { ok: false; error: unknown }
-
-/** Actions that a menu item can trigger on the screens. */
-export type MenuAction =
-  | 'new-task'
-  | 'new-from-clipboard'
-  | 'record'
-  | 'find'
-  | 'run'
-  | 'try-once'
-  | 'change-rate'
-  | 'span'
-  | 'scale'
-  | 'stop'
-  | 'stop-all'
-  | 'report'
-  | 'baseline'
-  | 'tasks'
-  | 'nodes'
-  | 'history'
-  | 'capacity'
-  | 'settings'
-  | 'palette'
-  | 'shortcuts'

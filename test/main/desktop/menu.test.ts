@@ -3,17 +3,14 @@ import { CHANNELS } from '../../../src/shared/contract/desktop-channels.ts'
 import { menusOf } from '../../../src/main/desktop/menu.ts'
 import { words } from '../../../src/main/desktop/words.ts'
 
-const { Window } = vi.hoisted(() => ({
-  Window: class {
-    webContents = { send: vi.fn() }
-  },
-}))
-vi.mock('electron', () => ({ BrowserWindow: Window, Menu: {} }))
+const { main, site } = vi.hoisted(() => ({ main: { webContents: { send: vi.fn() } }, site: { undo: vi.fn() } }))
+vi.mock('electron', () => ({ Menu: {}, webContents: { getFocusedWebContents: () => site } }))
+vi.mock('../../../src/main/desktop/window.ts', () => ({ mainWindow: () => main }))
 
 type Item = ReturnType<typeof menusOf>[number]
 const system = {
   openFiles: vi.fn(),
-  importFolder: vi.fn(),
+  showManual: vi.fn(),
   openFolder: vi.fn(),
   closeFolder: vi.fn(),
   showData: vi.fn(),
@@ -23,24 +20,35 @@ const itemsOf = (menus: readonly Item[]): Item[] =>
   menus.flatMap((item) => [item, ...(Array.isArray(item.submenu) ? itemsOf(item.submenu) : [])])
 
 test.each([
-  ['en', 'Export Report…', 'Set as Baseline'],
-  ['zh-CN', '导出报告…', '设为基线'],
+  ['en', 'Export Report…', 'Set or Remove the Baseline'],
+  ['zh-CN', '导出报告…', '设为或取消基线'],
 ] as const)('the menu in %s sends the command for the open or selected run', (language, report, baseline) => {
   const items = itemsOf(menusOf(words(language), system, false))
-  const window = new Window()
   for (const [id, label] of [
     ['report', report],
     ['baseline', baseline],
     ['record', undefined],
+    ['import', undefined],
+    ['undo', undefined],
+    ['redo', undefined],
     ['change-rate', undefined],
     ['span', undefined],
     ['scale', undefined],
   ] as const) {
     const item = items.find((one) => one.id === id)
     if (label !== undefined) expect(item?.label).toBe(label)
-    item?.click?.({} as never, window as unknown as Parameters<NonNullable<Item['click']>>[1], {})
-    expect(window.webContents.send).toHaveBeenLastCalledWith(CHANNELS.menu, id)
+    item?.click?.({} as never, main as never, {})
+    expect(main.webContents.send).toHaveBeenLastCalledWith(CHANNELS.menu, id)
   }
+})
+
+test('Undo in the window of a recording belongs to the site', () => {
+  main.webContents.send.mockClear()
+  const undo = itemsOf(menusOf(words('en'), system, true)).find(({ id }) => id === 'undo')!
+  expect(undo.accelerator).toBe('CmdOrCtrl+Z')
+  undo.click!({} as never, {} as never, {})
+  expect(site.undo).toHaveBeenCalledOnce()
+  expect(main.webContents.send).not.toHaveBeenCalled()
 })
 
 test('each shortcut is unique and handled by the page, except those for opening files, folders and the manual', () => {

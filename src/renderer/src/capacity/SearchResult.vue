@@ -6,7 +6,7 @@ import type { CapacityView } from '../../../shared/results/capacity.ts'
 import { answerNotes, answerTone, levelName, timeLeft } from '../../../shared/results/views/capacity-levels.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
-import { useShortcuts } from '../composables/use-keys.ts'
+import { useCommands } from '../composables/use-commands.ts'
 import { evidenceQuery, type Evidence } from '../run/findings/evidence.ts'
 import FindingsCard from '../run/findings/FindingsCard.vue'
 import { useText } from '../locales/use-text.ts'
@@ -54,7 +54,7 @@ function showEvidence(finding: Evidence): void {
 function share(): void {
   if (hasResult.value) saveReport(props.search.id)
 }
-useShortcuts({ 'mod+e': share })
+useCommands({ report: { run: share, when: () => hasResult.value } })
 
 async function save(level: number): Promise<void> {
   const { taskId, taskName, by = 'rate' } = props.search

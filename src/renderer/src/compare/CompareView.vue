@@ -13,6 +13,7 @@ import EmptyState from '../components/EmptyState.vue'
 import { tagTexts } from '../labels/task-text.ts'
 import { moment } from '../labels/time-text.ts'
 import FoldSection from '../run/details/FoldSection.vue'
+import { useCommands } from '../composables/use-commands.ts'
 import { useText } from '../locales/use-text.ts'
 import ShareDialog from '../run/ShareDialog.vue'
 import CdfCard from './CdfCard.vue'
@@ -85,6 +86,7 @@ async function load(): Promise<void> {
 function showProblem(error: unknown): void {
   problem.value = fieldText(asAppError(error), 'message')
 }
+useCommands({ share: { run: () => (sharing.value = true), when: () => comparison.value !== null && !problem.value } })
 onMounted(load)
 watch(() => props.ids.join(), load)
 </script>

@@ -8,10 +8,15 @@ export function keys(key: string, shift = false): string {
   return MAC ? `⌘${shift ? '⇧' : ''}${name}` : `Ctrl+${shift ? 'Shift+' : ''}${name}`
 }
 
-/** The shortcut for a new task. In a browser it is plain N, because browsers reserve Ctrl+N for a new window. */
-export function newTaskKeys(): string {
-  return window.stampede === undefined ? 'N' : keys('N')
+/** Formats a combination as `comboOf` writes it. */
+export function comboText(combo: string): string {
+  const parts = combo.split('+')
+  const key = parts.at(-1)!.replace(/^[a-z]$/, (letter) => letter.toUpperCase())
+  return parts.includes('mod') ? keys(key, parts.includes('shift')) : key
 }
+
+/** A text field has its own undo. */
+const OF_FIELDS = ['mod+z', 'mod+shift+z', 'mod+y']
 
 /** Actions by key combination: `mod+Enter`, `mod+shift+Enter`, `r`, `?`. Single keys work only outside text fields. */
 export type Shortcuts = Record<string, () => void>
@@ -25,12 +30,11 @@ export function useShortcuts(shortcuts: Shortcuts): void {
     const action = shortcuts[comboOf(event)]
     if (action === undefined || event.defaultPrevented) return false
     event.preventDefault()
-    // Shortcuts with Enter send requests. In a dialog, the user means the dialog and not the screen behind it.
-    if (event.key === 'Enter' && document.querySelector('[role="dialog"]') !== null) return true
-    action()
+    if (!isBehindDialog(comboOf(event))) action()
     return true
   }
   function onCombination(event: KeyboardEvent): void {
+    if (OF_FIELDS.includes(comboOf(event)) && isTyping(event.target)) return
     if (isCombined(event) && act(event)) event.stopPropagation()
   }
   function onSingleKey(event: KeyboardEvent): void {
@@ -44,6 +48,11 @@ export function useShortcuts(shortcuts: Shortcuts): void {
     window.removeEventListener('keydown', onCombination, true)
     window.removeEventListener('keydown', onSingleKey)
   })
+}
+
+/** Shortcuts with Enter send requests. In a dialog, the user means the dialog and not the screen behind it. */
+export function isBehindDialog(combo: string): boolean {
+  return combo.endsWith('Enter') && document.querySelector('[role="dialog"]') !== null
 }
 
 /**

@@ -4,7 +4,7 @@ import { useBridge } from '../stores/bridge.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useRuns } from '../stores/runs.ts'
 import { useSave } from './export-text.ts'
-import { useShortcuts } from './use-keys.ts'
+import { useCommands } from './use-commands.ts'
 
 /** Commands for the open or selected run once it has ended. Buttons, shortcuts and the menu share them. */
 export function useRunCommands(of: () => Run | undefined): { save: () => void; toggleBaseline: () => void } {
@@ -20,7 +20,8 @@ export function useRunCommands(of: () => Run | undefined): { save: () => void; t
     const run = ended()
     if (run !== undefined) void runs.setBaseline(run, run.baseline !== true).catch(notices.showError)
   }
-  useShortcuts({ 'mod+e': save, 'mod+b': toggleBaseline })
+  const when = (): boolean => ended() !== undefined
+  useCommands({ report: { run: save, when }, baseline: { run: toggleBaseline, when } })
   return { save, toggleBaseline }
 }
 

@@ -4,7 +4,7 @@ import { useRoute, useRouter } from 'vue-router'
 import { asAppError } from '../stores/bridge.ts'
 import AppButton from '../components/AppButton.vue'
 import EmptyState from '../components/EmptyState.vue'
-import { useShortcuts } from '../composables/use-keys.ts'
+import { useCommands } from '../composables/use-commands.ts'
 import { useReadRecording } from '../composables/use-read-recording.ts'
 import { useStart } from '../composables/use-start.ts'
 import { codeErrorInQuery, type CodeError } from '../labels/code-error.ts'
@@ -123,11 +123,11 @@ watch(
   },
 )
 onBeforeUnmount(() => void draft.leave())
-useShortcuts({
-  'mod+Enter': () => void whenOpen(run),
-  'mod+shift+Enter': () => void whenOpen(sendOnce),
-  'mod+.': stopStarting,
-  'mod+l': () => void whenOpen(() => jumpTo('request.url')),
+useCommands({
+  run: () => void whenOpen(run),
+  'try-once': () => void whenOpen(sendOnce),
+  stop: stopStarting,
+  'edit-url': () => void whenOpen(() => jumpTo('request.url')),
 })
 
 /** A key can be pressed before the task has arrived. */

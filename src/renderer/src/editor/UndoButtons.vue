@@ -1,7 +1,6 @@
 <script setup lang="ts">
-import { onBeforeUnmount, onMounted } from 'vue'
 import IconButton from '../components/IconButton.vue'
-import { comboOf, isTyping } from '../composables/use-keys.ts'
+import { useCommands } from '../composables/use-commands.ts'
 import { useText } from '../locales/use-text.ts'
 import type { Undo } from './use-undo.ts'
 
@@ -10,14 +9,7 @@ const props = defineProps<{ history: Undo }>()
 const { t } = useText()
 const { canUndo, canRedo, undo, redo } = props.history
 
-function onKey(event: KeyboardEvent): void {
-  const action = { 'mod+z': undo, 'mod+shift+z': redo, 'mod+y': redo }[comboOf(event)]
-  if (action === undefined || isTyping(event.target)) return
-  event.preventDefault()
-  action()
-}
-onMounted(() => window.addEventListener('keydown', onKey))
-onBeforeUnmount(() => window.removeEventListener('keydown', onKey))
+useCommands({ undo: { run: undo, when: () => canUndo.value }, redo: { run: redo, when: () => canRedo.value } })
 </script>
 
 <template>

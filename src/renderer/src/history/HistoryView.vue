@@ -9,7 +9,7 @@ import ChoiceSelect from '../components/ChoiceSelect.vue'
 import EmptyState from '../components/EmptyState.vue'
 import PageHeader from '../components/PageHeader.vue'
 import SearchField from '../components/SearchField.vue'
-import { keys, useShortcuts } from '../composables/use-keys.ts'
+import { commandKeys, useCommands } from '../composables/use-commands.ts'
 import { useRowsAsSeen } from '../composables/use-rows-as-seen.ts'
 import { useRunCommands } from '../composables/use-run-commands.ts'
 import { useSelection } from '../composables/use-selection.ts'
@@ -58,7 +58,10 @@ onMounted(load)
 watch(filter, load)
 // With several runs selected, the commands would be ambiguous.
 useRunCommands(() => (chosen.value.length === 1 ? chosen.value[0] : undefined))
-useShortcuts({ 'mod+f': () => search.value?.focus() })
+useCommands({
+  find: { run: () => search.value?.focus(), when: () => count.value === 0 },
+  compare: { run: compare, when: () => canCompare.value },
+})
 
 /** Compares the selected runs against the baseline if it is among them, or else against the oldest. */
 function compare(): void {
@@ -97,7 +100,7 @@ function remove(removed: readonly Run[]): void {
         {{ t('history.compare', { count }) }}
       </AppButton>
     </template>
-    <SearchField v-else ref="search" v-model="text" :label="t('history.search')" :keys="keys('F')" />
+    <SearchField v-else ref="search" v-model="text" :label="t('history.search')" :keys="commandKeys('find')" />
   </PageHeader>
   <div class="filters">
     <ChoiceSelect

@@ -16,8 +16,6 @@ export const listText = {
   },
   'first.or': { en: 'or', 'zh-CN': '或' },
   'first.paste': { en: 'Paste a URL or cURL', 'zh-CN': '粘贴 URL 或 cURL' },
-  'first.open': { en: 'Import a file', 'zh-CN': '导入文件' },
-  'first.openCollection': { en: 'Import the folder of a collection', 'zh-CN': '导入集合文件夹' },
   'first.blank': { en: 'Start with an empty task', 'zh-CN': '从空白任务开始' },
   'first.examples': { en: 'Examples', 'zh-CN': '示例' },
   'first.noEnvironment': {
@@ -33,8 +31,6 @@ export const listText = {
 
   'tasks.filter': { en: 'Filter', 'zh-CN': '筛选' },
   'tasks.import': { en: 'Import…', 'zh-CN': '导入…' },
-  'tasks.importFile': { en: 'A file…', 'zh-CN': '文件…' },
-  'tasks.importFolder': { en: 'The folder of a collection…', 'zh-CN': '集合文件夹…' },
   'tasks.paste': { en: 'Paste cURL', 'zh-CN': '粘贴 cURL' },
   'tasks.new': { en: 'New', 'zh-CN': '新建' },
   'tasks.none': { en: 'No task matches “{text}”', 'zh-CN': '没有与“{text}”匹配的任务' },

@@ -2,7 +2,7 @@
 import { onMounted, ref, useTemplateRef } from 'vue'
 import AppButton from '../components/AppButton.vue'
 import StatePill from '../components/StatePill.vue'
-import { keys, useShortcuts } from '../composables/use-keys.ts'
+import { commandKeys, useCommands } from '../composables/use-commands.ts'
 import { useText } from '../locales/use-text.ts'
 import { useRecording } from '../stores/recording.ts'
 import { useRecordingCommands } from './use-recording-commands.ts'
@@ -21,7 +21,7 @@ async function stop(): Promise<void> {
   await attempt(recording.stop)
   stopping.value = false
 }
-useShortcuts({ 'mod+.': () => void stop() })
+useCommands({ stop })
 </script>
 
 <template>
@@ -30,7 +30,14 @@ useShortcuts({ 'mod+.': () => void stop() })
     <h2>{{ t('record.visit') }}</h2>
     <p>{{ t('record.visitHow') }}</p>
     <p>{{ t('record.visitEnd') }}</p>
-    <AppButton ref="button" kind="stop" :keys="keys('.')" :disabled="stopping" data-testid="record-stop" @click="stop">
+    <AppButton
+      ref="button"
+      kind="stop"
+      :keys="commandKeys('stop')"
+      :disabled="stopping"
+      data-testid="record-stop"
+      @click="stop"
+    >
       {{ t('record.stop') }}
     </AppButton>
   </section>

@@ -8,10 +8,11 @@ import AppButton from '../components/AppButton.vue'
 import StatePill from '../components/StatePill.vue'
 import { viewState } from '../labels/run-state.ts'
 import { useJustEnded } from '../composables/use-just-ended.ts'
-import { keys, useShortcuts } from '../composables/use-keys.ts'
+import { commandKeys, useCommands } from '../composables/use-commands.ts'
 import { useRunCommands } from '../composables/use-run-commands.ts'
 import { useRerun } from '../composables/use-start.ts'
 import { useText } from '../locales/use-text.ts'
+import { useHandOver } from '../stores/hand-over.ts'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useRuns } from '../stores/runs.ts'
 import { useTasks } from '../stores/tasks.ts'
@@ -26,7 +27,7 @@ import { mainRequest } from '../../../shared/task/steps/main-request.ts'
 
 /** The name, state and progress of the run, and its actions. */
 const props = defineProps<{ view: RunView }>()
-const [tasks, runs] = [useTasks(), useRuns()]
+const [tasks, runs, handOver] = [useTasks(), useRuns(), useHandOver()]
 const notices = useNotices()
 const router = useRouter()
 const repeat = useRerun()
@@ -71,7 +72,16 @@ async function compare(): Promise<void> {
     notices.showError(error)
   }
 }
-useShortcuts({ 'mod+Enter': () => void (live.value ? undefined : rerun()) })
+const edit = (): unknown => router.push({ name: 'task', params: { id: run.value.taskId } })
+const hasEnded = (): boolean => !live.value
+const hasTask = (): boolean => !isTaskGone.value
+useCommands({
+  run: { run: rerun, when: () => hasEnded() && hasTask() },
+  compare: { run: compare, when: hasEnded },
+  share: { run: () => (sharing.value = true), when: hasEnded },
+  'edit-task': { run: edit, when: hasTask },
+  'hand-over': { run: () => (handOver.taskId = run.value.taskId), when: hasTask },
+})
 </script>
 
 <template>
@@ -111,16 +121,16 @@ useShortcuts({ 'mod+Enter': () => void (live.value ? undefined : rerun()) })
       <AppButton
         data-testid="baseline-button"
         :aria-pressed="run.baseline === true"
-        :title="run.baseline ? t('history.unsetBaseline') : keys('B')"
+        :title="run.baseline ? t('history.unsetBaseline') : commandKeys('baseline')"
         @click="toggleBaseline"
       >
         {{ run.baseline ? `★ ${t('history.baseline')}` : t('history.setBaseline') }}
       </AppButton>
-      <AppButton v-bind="forTask" @click="router.push({ name: 'task', params: { id: run.taskId } })">
+      <AppButton v-bind="forTask" @click="edit">
         {{ t('run.edit') }}
       </AppButton>
       <EnvironmentSelect v-if="!isTaskGone" />
-      <AppButton v-bind="forTask" kind="go" :keys="keys('Enter')" data-testid="rerun-button" @click="rerun">
+      <AppButton v-bind="forTask" kind="go" :keys="commandKeys('run')" data-testid="rerun-button" @click="rerun">
         {{ t('run.rerun') }}
       </AppButton>
     </template>

@@ -7,6 +7,7 @@ import { rateUnit } from '../../../shared/task/steps/steps.ts'
 import { provideRunCharts } from '../charts/run-charts.ts'
 import ClusterBanner from '../components/ClusterBanner.vue'
 import EmptyState from '../components/EmptyState.vue'
+import { useCommands } from '../composables/use-commands.ts'
 import { useShortcuts } from '../composables/use-keys.ts'
 import { failedToStart, gotNoResponse } from '../labels/run-state.ts'
 import { viewOfScenario } from '../labels/scenario-view.ts'
@@ -85,16 +86,18 @@ async function showEvidence(finding: Evidence): Promise<void> {
   else (await scrollTo('.curve'))?.focus()
 }
 
-useShortcuts({
-  l: () => {
+useCommands({
+  scale: () => {
     charts.scale.value = charts.scale.value === 'log' ? 'linear' : 'log'
     if (screen.value?.querySelector('.latency') === null) folds.reveal('times')
     void scrollTo('.latency')
   },
-  w: () => {
+  span: () => {
     charts.zoom.value = null
     charts.span.value = charts.span.value === 'whole' ? 'recent' : 'whole'
   },
+})
+useShortcuts({
   Escape: () => {
     if (charts.second.value !== null) charts.second.value = null
     else if (charts.zoom.value === null) charts.step.value = null

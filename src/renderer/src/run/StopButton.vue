@@ -2,7 +2,7 @@
 import { computed, ref, watch } from 'vue'
 import type { RunView } from '../../../shared/results/run.ts'
 import AppButton from '../components/AppButton.vue'
-import { keys, useShortcuts } from '../composables/use-keys.ts'
+import { commandKeys, useCommands } from '../composables/use-commands.ts'
 import { useText } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
 import { useNotices } from '../stores/notices.ts'
@@ -65,14 +65,14 @@ async function stop(): Promise<void> {
 function markLost(id: string): void {
   void cluster.markLost(id).catch(notices.showError)
 }
-useShortcuts({ 'mod+.': () => void stop() })
+useCommands({ stop })
 </script>
 
 <template>
   <div class="wrap">
     <AppButton
       kind="stop"
-      :keys="stopping ? '' : keys('.')"
+      :keys="stopping ? '' : commandKeys('stop')"
       :disabled="stopping"
       data-testid="stop-button"
       :data-queued="queued || undefined"

@@ -2,9 +2,8 @@
 import { computed, defineAsyncComponent, onBeforeUnmount, onMounted, ref, watchEffect } from 'vue'
 import { useRouter } from 'vue-router'
 import BannerLine from '../components/BannerLine.vue'
-import { useShortcuts } from '../composables/use-keys.ts'
+import { useCommands } from '../composables/use-commands.ts'
 import { useOpenFiles } from '../composables/use-open-files.ts'
-import { usePaste } from '../composables/use-paste.ts'
 import { timeOfDay } from '../labels/time-text.ts'
 import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
@@ -18,11 +17,13 @@ import { useTasks } from '../stores/tasks.ts'
 import AppSidebar from './AppSidebar.vue'
 import CommandPalette from './CommandPalette.vue'
 import DropTarget from './DropTarget.vue'
+import ImportDialog from './ImportDialog.vue'
 import NoticeStack from './NoticeStack.vue'
 import OpeningDialog from './OpeningDialog.vue'
 import { usePalette } from './palette.ts'
 import ShortcutSheet from './ShortcutSheet.vue'
 import { useDesktop } from './use-desktop.ts'
+import { useShellCommands } from './use-shell-commands.ts'
 import { useOpenCollection } from '../composables/use-open-collection.ts'
 import CollectionsDialog from './CollectionsDialog.vue'
 import ReimportDialog from './ReimportDialog.vue'
@@ -38,15 +39,15 @@ const HandOverDialog = defineAsyncComponent(() => import('../project/HandOverDia
 const MovedDialog = defineAsyncComponent(() => import('../project/MovedDialog.vue'))
 const router = useRouter()
 const bridge = useBridge()
-const { fromClipboard } = usePaste()
 const { openFiles } = useOpenFiles()
 const { openDropped } = useOpenCollection()
 const isSheetOpen = ref(false)
+const isImportOpen = ref(false)
 const isPaletteOpen = ref(false)
 const { t, language } = useText()
 /** How old the shown values are while the connection to the server is lost. */
 const asOf = computed(() => t('connection.asOf', { time: timeOfDay(connection.lostAt, language.value) }))
-const entries = usePalette({ newTask, paste: () => void fromClipboard(), stopAll, shortcuts: openSheet })
+const entries = usePalette()
 
 const stops: (() => void)[] = []
 onMounted(() => {
@@ -75,17 +76,6 @@ async function loadAll(): Promise<void> {
     notices.showError(error)
   }
 }
-/** If a new task is already open, the query `again` makes the editor start another one. */
-function newTask(): void {
-  const again = router.currentRoute.value.name === 'new-task' ? { query: { again: String(Date.now()) } } : {}
-  void router.push({ name: 'new-task', ...again })
-}
-function stopAll(): void {
-  void bridge.invoke('run.stopAll', {}).catch(notices.showError)
-}
-function openSheet(): void {
-  isSheetOpen.value = true
-}
 /** The palette shares the run list with the history, so on other screens the list is reloaded without a filter. */
 function openPalette(): void {
   isPaletteOpen.value = true
@@ -100,25 +90,17 @@ watchEffect(() => {
   document.title = task === undefined ? 'Stampede' : `● ${load}${task.spec.name}`
 })
 useDesktop()
-useShortcuts({
-  'mod+1': () => void router.push({ name: 'tasks' }),
-  'mod+2': () => void router.push({ name: 'nodes' }),
-  'mod+3': () => void router.push({ name: 'history' }),
-  'mod+4': () => void router.push({ name: 'capacity' }),
-  'mod+,': () => void router.push({ name: 'settings' }),
-  'mod+n': newTask,
-  n: newTask,
-  'mod+shift+v': () => void fromClipboard(),
-  'mod+shift+.': stopAll,
-  'mod+shift+>': stopAll,
-  'mod+k': openPalette,
-  '?': openSheet,
+useShellCommands()
+useCommands({
+  palette: openPalette,
+  shortcuts: () => (isSheetOpen.value = true),
+  import: () => (isImportOpen.value = true),
 })
 </script>
 
 <template>
   <div class="app">
-    <AppSidebar @shortcuts="openSheet" />
+    <AppSidebar @shortcuts="isSheetOpen = true" />
     <main :class="{ stale: connection.state !== 'open' }">
       <BannerLine
         v-if="connection.state === 'signed-out'"
@@ -144,7 +126,8 @@ useShortcuts({
       <RouterView />
     </main>
     <NoticeStack />
-    <DropTarget @files="openFiles" @folder="openDropped" />
+    <DropTarget @files="openFiles" @folder="openDropped" @enter="isImportOpen = false" />
+    <ImportDialog v-model:open="isImportOpen" />
     <OpeningDialog />
     <CollectionsDialog />
     <ReimportDialog />

@@ -30,9 +30,15 @@ const groups = computed(() =>
 )
 watch(open, () => (typed.value = ''))
 
+let chosen: PaletteEntry | null = null
 function choose(entry: PaletteEntry): void {
+  chosen = entry
   open.value = false
-  entry.run()
+}
+/** A command may move the focus, so it waits until the palette has given the focus back. */
+function closed(): void {
+  if (chosen !== null) queueMicrotask(chosen.run)
+  chosen = null
 }
 </script>
 
@@ -40,7 +46,7 @@ function choose(entry: PaletteEntry): void {
   <DialogRoot v-model:open="open">
     <DialogPortal>
       <DialogOverlay class="palette-veil" />
-      <DialogContent class="palette" :aria-describedby="undefined">
+      <DialogContent class="palette" :aria-describedby="undefined" @close-auto-focus="closed">
         <DialogTitle class="sr-only">{{ t('palette.title') }}</DialogTitle>
         <!-- The highlight is lost when the list shrinks from under the pointer. Restore it, or Enter does nothing. -->
         <ListboxRoot ref="list" highlight-on-hover @leave="list?.highlightFirstItem()">

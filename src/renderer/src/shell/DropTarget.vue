@@ -6,7 +6,11 @@ import { useText } from '../locales/use-text.ts'
  * Accepts files and folders dropped anywhere on the window, and shows a hint while they are dragged over it. An element that
  * handles dropped files itself opts out by calling `preventDefault`.
  */
-const emit = defineEmits<{ files: [files: File[]]; folder: [entry: FileSystemDirectoryEntry, file: File | null] }>()
+const emit = defineEmits<{
+  enter: []
+  files: [files: File[]]
+  folder: [entry: FileSystemDirectoryEntry, file: File | null]
+}>()
 const { t } = useText()
 const above = ref(false)
 const hasFiles = (event: DragEvent): boolean => event.dataTransfer?.types.includes('Files') === true
@@ -14,6 +18,7 @@ const hasFiles = (event: DragEvent): boolean => event.dataTransfer?.types.includ
 function over(event: DragEvent): void {
   if (!hasFiles(event) || event.defaultPrevented) return
   event.preventDefault()
+  if (!above.value) emit('enter')
   above.value = true
 }
 function leave(event: DragEvent): void {

@@ -1,35 +1,25 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { keys, newTaskKeys } from '../composables/use-keys.ts'
+import { APP_COMMANDS, COMMAND_IDS } from '../../../shared/app-commands.ts'
+import { commandKeys } from '../composables/use-commands.ts'
 import { useText } from '../locales/use-text.ts'
 import DialogBox from '../components/DialogBox.vue'
 import { TREE_SHORTCUTS } from '../editor/tree/tree-commands.ts'
 
 const open = defineModel<boolean>('open', { required: true })
-const { t } = useText()
-const rows = computed(() => [
-  [keys('Enter'), t('keys.run')],
-  [keys('Enter', true), t('keys.try')],
-  [keys('.'), t('keys.stop')],
-  [keys('.', true), t('keys.stopAll')],
-  [keys('E'), t('keys.report')],
-  [keys('B'), t('keys.baseline')],
-  [keys('K'), t('keys.palette')],
-  ['R', t('keys.rate')],
-  ['W', t('keys.span')],
-  ['L', t('keys.scale')],
+const { t, language } = useText()
+const rows = computed(() =>
+  COMMAND_IDS.map((id) => [commandKeys(id), APP_COMMANDS[id][language.value].replace('…', '')]).filter(
+    ([keys]) => keys !== '',
+  ),
+)
+const chartRows = computed(() => [
   ['← →', t('keys.cursor')],
   ['Enter', t('keys.mark')],
   ['Esc', t('keys.zoom')],
-  [newTaskKeys(), t('keys.new')],
-  [keys('V', true), t('tasks.paste')],
-  [keys('F'), t('keys.find')],
-  [`${keys('1')} – 4`, t('keys.places')],
-  [keys(','), t('keys.settings')],
-  ['?', t('keys.sheet')],
 ])
 const groups = computed(() => [
-  { title: t('tree.keys.general'), rows: rows.value },
+  { title: t('tree.keys.general'), rows: [...rows.value, ...chartRows.value] },
   { title: t('tree.title'), rows: TREE_SHORTCUTS.map(([key, label]) => [key, t(label)]) },
 ])
 </script>

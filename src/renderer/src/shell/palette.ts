@@ -2,7 +2,7 @@ import { computed, type ComputedRef } from 'vue'
 import { useRouter } from 'vue-router'
 import type { NodeRow, TaskRow } from '../../../shared/contract/contract.ts'
 import type { Run } from '../../../shared/results/run.ts'
-import { keys, newTaskKeys } from '../composables/use-keys.ts'
+import { offeredItems, type CommandItem } from '../composables/use-commands.ts'
 import { useStart } from '../composables/use-start.ts'
 import { taskText } from '../labels/task-text.ts'
 import { moment } from '../labels/time-text.ts'
@@ -10,19 +10,14 @@ import type { TextKey } from '../locales/index.ts'
 import { useText, type Text } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
 import { useRuns } from '../stores/runs.ts'
-import { useSettings } from '../stores/settings.ts'
 import { useTasks } from '../stores/tasks.ts'
-import { manualUrl } from '../../../shared/results/manual-links.ts'
 
 /** One entry of the command palette. */
-export interface PaletteEntry {
+export interface PaletteEntry extends CommandItem {
   id: string
   group: 'actions' | 'tasks' | 'runs' | 'nodes'
-  label: string
   /** Shown beside the label, and also searched. */
   detail: string
-  keys?: string
-  run: () => void
 }
 
 /** In display order. */
@@ -33,58 +28,18 @@ export const GROUPS: readonly [PaletteEntry['group'], TextKey][] = [
   ['nodes', 'shell.nodes'],
 ]
 
-/** Actions of the shell, for the palette and for shortcuts. */
-export interface ShellActions {
-  newTask: () => void
-  paste: () => void
-  stopAll: () => void
-  shortcuts: () => void
-}
-
 /** Returns all entries of the command palette. */
-export function usePalette({ newTask, paste, stopAll, shortcuts }: ShellActions): ComputedRef<PaletteEntry[]> {
-  const [tasks, runs, cluster, settings, router, { start }] = [
-    useTasks(),
-    useRuns(),
-    useCluster(),
-    useSettings(),
-    useRouter(),
-    useStart(),
-  ]
+export function usePalette(): ComputedRef<PaletteEntry[]> {
+  const [tasks, runs, cluster, router, { start }] = [useTasks(), useRuns(), useCluster(), useRouter(), useStart()]
   const text = useText()
-  const { t } = text
   const go = (name: string, params: Record<string, string> = {}): void => void router.push({ name, params })
-  const action = (id: string, label: string, run: () => void, shortcut?: string): PaletteEntry => ({
-    id,
-    group: 'actions',
-    label,
-    detail: '',
-    run,
-    ...(shortcut === undefined ? {} : { keys: shortcut }),
-  })
   return computed(() => [
-    action('new', t('keys.new'), newTask, newTaskKeys()),
-    action('record', t('record.title'), () => go('record')),
-    action('paste', t('tasks.paste'), paste, keys('V', true)),
-    action('tasks', t('shell.tasks'), () => go('tasks'), keys('1')),
-    action('nodes', t('shell.nodes'), () => go('nodes'), keys('2')),
-    action('history', t('shell.history'), () => go('history'), keys('3')),
-    action('capacity', t('shell.capacity'), () => go('capacity'), keys('4')),
-    action('environments', t('shell.environments'), () => go('environments')),
-    action('settings', t('shell.settings'), () => go('settings'), keys(',')),
-    action('stop-all', t('palette.stopAll'), stopAll, keys('.', true)),
-    action(
-      'theme',
-      t('palette.theme'),
-      () => void settings.change({ theme: settings.theme === 'dark' ? 'light' : 'dark' }),
-    ),
-    action(
-      'language',
-      t('palette.language'),
-      () => void settings.change({ language: text.language.value === 'en' ? 'zh-CN' : 'en' }),
-    ),
-    action('manual', t('shell.manual'), () => void window.open(manualUrl(), '_blank', 'noopener')),
-    action('shortcuts', t('shell.shortcuts'), shortcuts, '?'),
+    ...offeredItems(text.language.value).map((item, i): PaletteEntry => ({
+      ...item,
+      id: `action-${i}`,
+      group: 'actions',
+      detail: '',
+    })),
     ...itemEntries(
       { tasks: tasks.rows, runs: runs.list, nodes: cluster.nodes },
       text,
@@ -138,15 +93,16 @@ function itemEntries(
 const MAX_PER_GROUP = 8
 
 /**
- * Returns the entries that contain every typed word, at most {@link MAX_PER_GROUP} per group. Entries that start with
- * the first word are at the top of their group.
+ * Returns the entries that contain every typed word, at most {@link MAX_PER_GROUP} per group, but every action that
+ * was searched for. Entries that start with the first word are at the top of their group, then those with it in the label.
  */
 export function matching(entries: readonly PaletteEntry[], typed: string): PaletteEntry[] {
   const words = typed.toLowerCase().split(/\s+/).filter(Boolean)
-  const rank = ({ label, detail }: PaletteEntry): number => {
-    const text = `${label} ${detail}`.toLowerCase()
+  const rank = ({ label, detail, words: further = '' }: PaletteEntry): number => {
+    const text = `${label} ${detail} ${further}`.toLowerCase()
     if (!words.every((word) => text.includes(word))) return -1
-    return words[0] !== undefined && label.toLowerCase().startsWith(words[0]) ? 1 : 0
+    const at = label.toLowerCase().indexOf(words[0] ?? '')
+    return at === 0 ? 2 : Number(at > 0)
   }
   const ranked = entries
     .map((entry) => ({ entry, rank: rank(entry) }))
@@ -155,7 +111,7 @@ export function matching(entries: readonly PaletteEntry[], typed: string): Palet
   return GROUPS.flatMap(([group]) =>
     ranked
       .filter(({ entry }) => entry.group === group)
-      .slice(0, MAX_PER_GROUP)
+      .slice(0, group === 'actions' && words.length > 0 ? undefined : MAX_PER_GROUP)
       .map(({ entry }) => entry),
   )
 }

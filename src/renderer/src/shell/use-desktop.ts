@@ -1,38 +1,27 @@
 import { onBeforeUnmount, onMounted } from 'vue'
 import { useRouter } from 'vue-router'
 import type { DeepLink, Opened } from '../../../shared/contract/deep-link.ts'
-import type { MenuAction } from '../../../shared/contract/desktop-channels.ts'
+import { APP_COMMANDS, type CommandId } from '../../../shared/app-commands.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
+import { runCommand } from '../composables/use-commands.ts'
+import { isBehindDialog, isTyping } from '../composables/use-keys.ts'
 import { useOpenCollection } from '../composables/use-open-collection.ts'
 import { useOpenFiles } from '../composables/use-open-files.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
 import { useTasks } from '../stores/tasks.ts'
 
-/**
- * The shortcut behind each menu item. The menu sends it as a key press, so that the current screen decides what to do.
- */
-const SHORTCUTS: Record<Exclude<MenuAction, 'record'>, { key: string; ctrlKey?: true; shiftKey?: true }> = {
-  'new-task': { key: 'n', ctrlKey: true },
-  'new-from-clipboard': { key: 'v', ctrlKey: true, shiftKey: true },
-  find: { key: 'f', ctrlKey: true },
-  run: { key: 'Enter', ctrlKey: true },
-  'try-once': { key: 'Enter', ctrlKey: true, shiftKey: true },
-  'change-rate': { key: 'r' },
-  span: { key: 'w' },
-  scale: { key: 'l' },
-  stop: { key: '.', ctrlKey: true },
-  'stop-all': { key: '.', ctrlKey: true, shiftKey: true },
-  report: { key: 'e', ctrlKey: true },
-  baseline: { key: 'b', ctrlKey: true },
-  tasks: { key: '1', ctrlKey: true },
-  history: { key: '3', ctrlKey: true },
-  nodes: { key: '2', ctrlKey: true },
-  capacity: { key: '4', ctrlKey: true },
-  settings: { key: ',', ctrlKey: true },
-  palette: { key: 'k', ctrlKey: true },
-  shortcuts: { key: '?' },
+/** Does what the key of the command does. */
+function chooseInMenu(id: CommandId): void {
+  const field = document.activeElement
+  if ((id === 'undo' || id === 'redo') && field !== null && isTyping(field)) {
+    // A code editor has its own history, and cancels this event.
+    const inputType = id === 'undo' ? 'historyUndo' : 'historyRedo'
+    // Only `execCommand` reaches the history of a text field.
+    if (field.dispatchEvent(new InputEvent('beforeinput', { inputType, bubbles: true, cancelable: true })))
+      document.execCommand(id)
+  } else if (!isBehindDialog(APP_COMMANDS[id].keys?.[0] ?? '')) runCommand(id)
 }
 
 /**
@@ -45,10 +34,7 @@ export function useDesktop(): void {
   const stops: ((() => void) | undefined)[] = []
   onMounted(() => {
     stops.push(
-      window.stampede?.onMenu((action) => {
-        if (action === 'record') void router.push({ name: 'record' })
-        else window.dispatchEvent(new KeyboardEvent('keydown', SHORTCUTS[action]))
-      }),
+      window.stampede?.onMenu(chooseInMenu),
       window.stampede?.onOpened((opened) => void open(opened)),
     )
   })

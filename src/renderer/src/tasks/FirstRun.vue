@@ -8,9 +8,8 @@ import { baseNameOf } from '../../../shared/task/data/uploads.ts'
 import { useBridge } from '../stores/bridge.ts'
 import AppButton from '../components/AppButton.vue'
 import ChoiceSelect from '../components/ChoiceSelect.vue'
-import OpenFilePicker from '../components/OpenFilePicker.vue'
 import { useAppearance } from '../composables/use-appearance.ts'
-import { keys, useShortcuts } from '../composables/use-keys.ts'
+import { commandKeys, runCommand, useCommands } from '../composables/use-commands.ts'
 import { isCommand, usePaste } from '../composables/use-paste.ts'
 import { useExamples } from '../composables/use-examples.ts'
 import { useStart } from '../composables/use-start.ts'
@@ -36,7 +35,6 @@ const examples = useExamples()
 const guide = computed(() =>
   manualUrl({ page: settings.language === 'zh-CN' ? 'guide/first-test.zh-CN' : 'guide/app', anchor: '' }),
 )
-const picker = useTemplateRef<{ open: () => void; openFolder: () => void }>('picker')
 const button = useTemplateRef<{ $el: HTMLElement }>('button')
 const demoUrl = ref('')
 const url = ref('')
@@ -85,7 +83,7 @@ onMounted(() =>
   reads.read(bridge.invoke('demo.target', {}), (demo) => (url.value = demoUrl.value = demo.url), notices.showError),
 )
 watch(demoUrl, focusRun)
-useShortcuts({ 'mod+Enter': () => void run() })
+useCommands({ run })
 </script>
 
 <template>
@@ -140,15 +138,11 @@ useShortcuts({ 'mod+Enter': () => void run() })
       <footer>
         {{ t('first.or') }}
         <button type="button" class="link" @click="fromClipboard">
-          {{ t('first.paste') }} <kbd>{{ keys('V', true) }}</kbd>
+          {{ t('first.paste') }} <kbd>{{ commandKeys('new-from-clipboard') }}</kbd>
         </button>
-        <button type="button" class="link" data-testid="open-file" @click="picker?.open()">
-          {{ t('first.open') }}
+        <button type="button" class="link" data-testid="import" @click="runCommand('import')">
+          {{ t('tasks.import') }}
         </button>
-        <button type="button" class="link" data-testid="open-collection" @click="picker?.openFolder()">
-          {{ t('first.openCollection') }}
-        </button>
-        <OpenFilePicker ref="picker" />
         <button type="button" class="link" data-testid="record" @click="router.push({ name: 'record' })">
           {{ t('record.title') }}
         </button>

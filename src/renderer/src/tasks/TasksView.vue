@@ -6,10 +6,9 @@ import ActionMenu, { type MenuItem } from '../components/ActionMenu.vue'
 import { useExamples } from '../composables/use-examples.ts'
 import AppButton from '../components/AppButton.vue'
 import EmptyState from '../components/EmptyState.vue'
-import OpenFilePicker from '../components/OpenFilePicker.vue'
 import PageHeader from '../components/PageHeader.vue'
 import SearchField from '../components/SearchField.vue'
-import { keys, newTaskKeys, useShortcuts } from '../composables/use-keys.ts'
+import { commandKeys, runCommand, useCommands } from '../composables/use-commands.ts'
 import { usePaste } from '../composables/use-paste.ts'
 import { useRowsAsSeen } from '../composables/use-rows-as-seen.ts'
 import { useSelection } from '../composables/use-selection.ts'
@@ -40,11 +39,6 @@ const { t } = useText()
 const { fromClipboard } = usePaste()
 const filter = ref('')
 const examples = useExamples()
-const picker = useTemplateRef<{ open: () => void; openFolder: () => void }>('picker')
-const imports = (): MenuItem[] => [
-  { label: t('tasks.importFile'), run: () => picker.value?.open() },
-  { label: t('tasks.importFolder'), run: () => picker.value?.openFolder() },
-]
 const folderItems = (): MenuItem[] => [
   ...(tasks.project.recent ?? []).map((path) => ({ label: path, run: () => project.openRecent(path) })),
   { label: t('folder.other'), run: project.open },
@@ -87,7 +81,7 @@ async function moveTo(folder: string): Promise<void> {
   await folders.move(moved.value, folder)
   clear()
 }
-useShortcuts({ 'mod+f': () => search.value?.focus() })
+useCommands({ find: { run: () => search.value?.focus(), when: () => search.value !== null } })
 </script>
 
 <template>
@@ -115,7 +109,7 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
         </AppButton>
       </template>
       <template v-else>
-        <SearchField ref="search" v-model="filter" :label="t('tasks.filter')" :keys="keys('F')" />
+        <SearchField ref="search" v-model="filter" :label="t('tasks.filter')" :keys="commandKeys('find')" />
         <div><ActionMenu opener="text" :label="t('first.examples')" :items="() => examples" /></div>
         <div v-if="tasks.project.recent" data-testid="recent-folders">
           <ActionMenu opener="text" :label="t('folder.open')" :items="folderItems" />
@@ -123,11 +117,15 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
         <AppButton v-else-if="tasks.project.canChoose" data-testid="open-folder" @click="project.open">{{
           t('folder.open')
         }}</AppButton>
-        <div data-testid="import-menu"><ActionMenu opener="text" :label="t('tasks.import')" :items="imports" /></div>
-        <OpenFilePicker ref="picker" />
+        <AppButton data-testid="import" @click="runCommand('import')">{{ t('tasks.import') }}</AppButton>
         <AppButton @click="fromClipboard">{{ t('tasks.paste') }}</AppButton>
         <AppButton data-testid="record" @click="router.push({ name: 'record' })">{{ t('record.record') }}</AppButton>
-        <AppButton kind="go" :keys="newTaskKeys()" data-testid="new-task" @click="router.push({ name: 'new-task' })">
+        <AppButton
+          kind="go"
+          :keys="commandKeys('new-task')"
+          data-testid="new-task"
+          @click="router.push({ name: 'new-task' })"
+        >
           {{ t('tasks.new') }}
         </AppButton>
       </template>

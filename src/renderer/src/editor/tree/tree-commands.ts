@@ -71,8 +71,6 @@ export function keysOf({ combos: [combo = ''] = [] }: TreeCommand): string {
 }
 
 export const TREE_SHORTCUTS: [keys: string, label: TextKey][] = [
-  [keys('Z'), 'tree.undo'],
-  [keys('Z', true), 'tree.redo'],
   ['↑ ↓ ← →', 'tree.keys.arrows'],
   [`Shift+↑ ↓, ${keys('A')}`, 'tree.keys.several'],
   ['Enter, Esc', 'tree.keys.form'],

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, useTemplateRef } from 'vue'
 import type { RunView } from '../../../../shared/results/run.ts'
-import { useShortcuts } from '../../composables/use-keys.ts'
+import { useCommands } from '../../composables/use-commands.ts'
 import { useText } from '../../locales/use-text.ts'
 import LoadField from './LoadField.vue'
 import { useLoad } from './use-load.ts'
@@ -49,7 +49,7 @@ const note = computed(() => {
 })
 
 const step = (sign: number, event: MouseEvent): void => void stepBy(sign * (event.shiftKey ? 0.01 : 0.1))
-useShortcuts({ r: () => field.value?.focus() })
+useCommands({ 'change-rate': { run: () => field.value?.focus(), when: () => field.value !== null } })
 </script>
 
 <template>

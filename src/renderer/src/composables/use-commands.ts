@@ -1,0 +1,81 @@
+import { onScopeDispose, shallowReactive } from 'vue'
+import { APP_COMMANDS, COMMAND_IDS, type CommandId } from '../../../shared/app-commands.ts'
+import type { Language } from '../../../shared/messages/message.ts'
+import { useText } from '../locales/use-text.ts'
+import { comboText, useShortcuts } from './use-keys.ts'
+
+/** What a command does. With `when`, it is offered only while that is true. */
+export type Offer = (() => unknown) | { run: () => unknown; when: () => boolean }
+export type Offers = Partial<Record<CommandId, Offer>>
+
+/** A command as a line of the palette or of an `ActionMenu`. */
+export interface CommandItem {
+  label: string
+  /** Further words by which the palette finds it. */
+  words?: string
+  /** As they are shown. */
+  keys?: string
+  disabled?: boolean
+  run: () => void
+}
+
+/** In the order of their components, so a screen comes after the shell. */
+const offered = shallowReactive(new Set<Offers>())
+const menus = shallowReactive(new Set<() => readonly CommandItem[]>())
+
+/**
+ * Offers commands of `APP_COMMANDS` to their keys, the desktop menu and the palette, while the component lives. The offer
+ * of a screen replaces that of the shell.
+ */
+export function useCommands(offers: Offers): void {
+  offered.add(offers)
+  onScopeDispose(() => offered.delete(offers))
+  const combos = COMMAND_IDS.filter((id) => id in offers && !APP_COMMANDS[id].isKeyOfMenu).flatMap((id) =>
+    (APP_COMMANDS[id].keys ?? []).map((combo) => [combo, () => runCommand(id)] as const),
+  )
+  useShortcuts(Object.fromEntries(combos))
+}
+
+/** Lists the items of a menu in the palette while the component lives. For items that depend on data, such as examples. */
+export function useCommandItems(items: () => readonly CommandItem[]): void {
+  menus.add(items)
+  onScopeDispose(() => menus.delete(items))
+}
+
+function handlerOf(id: CommandId): (() => unknown) | undefined {
+  for (const { [id]: offer } of [...offered].reverse()) {
+    if (typeof offer === 'function') return offer
+    if (offer?.when()) return offer.run
+  }
+  return undefined
+}
+
+/** Does nothing if the command is not offered. */
+export function runCommand(id: CommandId): void {
+  handlerOf(id)?.()
+}
+
+/** The key of a command as it is shown, or an empty text. */
+export function commandKeys(id: CommandId): string {
+  const { keys = [], isKeyOfMenu } = APP_COMMANDS[id]
+  // Browsers reserve Ctrl+N for a new window.
+  const [combo] = window.stampede === undefined ? keys.filter((one) => !isKeyOfMenu && one !== 'mod+n') : keys
+  return combo === undefined ? '' : comboText(combo)
+}
+
+function itemOf(id: CommandId, language: Language): CommandItem {
+  const { [language]: label, en, words = '' } = APP_COMMANDS[id]
+  return { label, words: `${en} ${words}`, keys: commandKeys(id), disabled: !handlerOf(id), run: () => runCommand(id) }
+}
+
+/** All that can be done now, with the items of the screen's menus last. */
+export function offeredItems(language: Language): CommandItem[] {
+  const listed = COMMAND_IDS.filter((id) => id !== 'palette').map((id) => itemOf(id, language))
+  return [...listed, ...[...menus].flatMap((items) => items())].filter(({ disabled }) => disabled !== true)
+}
+
+/** Returns a function that gives a command for a button or an `ActionMenu`. */
+export function useCommandItem(): (id: CommandId) => CommandItem {
+  const { language } = useText()
+  return (id) => itemOf(id, language.value)
+}
