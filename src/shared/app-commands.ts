@@ -48,6 +48,11 @@ const LIST = {
   'hand-over': { en: 'Hand over…', 'zh-CN': '移交…', words: 'export pipeline ci colleague 导出 流水线 同事' },
 
   'edit-task': { en: 'Edit the task', 'zh-CN': '编辑任务' },
+  'restore-task': {
+    en: 'Restore the task of this run',
+    'zh-CN': '恢复此次运行的任务',
+    words: 'earlier version 早先 版本',
+  },
   'change-rate': { en: 'Change the load', 'zh-CN': '调整负载', words: 'rate users 速率 用户', keys: ['r'] },
   span: { en: 'Whole run / last 2 min', 'zh-CN': '全程 / 最近 2 分钟', words: 'chart 图表', keys: ['w'] },
   scale: { en: 'Logarithmic / linear scale', 'zh-CN': '对数 / 线性坐标', words: 'chart 图表', keys: ['l'] },

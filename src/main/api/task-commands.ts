@@ -1,13 +1,13 @@
 import { endedScenarios } from '../../shared/results/views/planned-users.ts'
 import type { NodeInfo } from '../../shared/cluster/cluster.ts'
 import { msg } from '../../shared/messages/en/api.ts'
-import type { Api, Input, TaskRow } from '../../shared/contract/contract.ts'
+import type { Api, Input, Output, TaskRow } from '../../shared/contract/contract.ts'
 import { scriptVariables } from '../../shared/environments/variables.ts'
 import { isMeantFor } from '../../shared/cluster/load-nodes.ts'
 import { NEXT_HEARTBEAT_MS } from '../../shared/cluster/timings.ts'
 import { AppError, type Problem } from '../../shared/errors.ts'
 import { endedWithoutResponse, outcomeOf } from '../../shared/results/outcome.ts'
-import { masked, maskProblems, maskStored, unmasked } from '../../shared/task/secrets/mask-spec.ts'
+import { masked, maskProblems, maskSpec, maskStored, unmasked } from '../../shared/task/secrets/mask-spec.ts'
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
 import { rateChangeOf } from '../../shared/task/scenarios/scenario-rates.ts'
 import { hasScenarios, workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
@@ -64,7 +64,7 @@ export function taskCommands(
       return {}
     },
     'task.restore': async ({ id }) => masked(await tasks.restore(id)),
-    'task.prepare': async (input) => previewOf(await runner.place(await prepareStored(tasks, runner, input))),
+    'task.prepare': async (input) => shownPreview(await runner.place(await prepareStored(tasks, runner, input)), input),
     'task.start': async (input) => runner.start(input.id, await prepareStored(tasks, runner, input)),
     'task.stop': ({ id }) => stops.stop(id),
     'task.setRate': async ({ id, rate, scenario }) => {
@@ -105,6 +105,10 @@ export async function prepareStored(
   { id, environment, profile, scale, duration }: Input<'task.start'>,
 ): Promise<PreparedTask> {
   return prepare({ fields: (await existing(tasks, id)).spec }, environment, { profile, scale, duration })
+}
+
+export function shownPreview(prepared: PreparedTask, { withSpec }: Input<'task.prepare'>): Output<'task.prepare'> {
+  return { ...previewOf(prepared), ...(withSpec === true && { spec: maskSpec(prepared.spec) }) }
 }
 
 async function clone(tasks: TaskStore, id: string): Promise<Task> {

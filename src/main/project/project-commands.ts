@@ -8,7 +8,7 @@ import { isLive } from '../../shared/task/running/transition.ts'
 import { maskSpec } from '../../shared/task/secrets/mask-spec.ts'
 import type { Task, TaskSpec, UploadSpec } from '../../shared/task/task.ts'
 import { withStoredSecrets } from '../api/monitor-commands.ts'
-import { existing } from '../api/task-commands.ts'
+import { existing, shownPreview } from '../api/task-commands.ts'
 import { idleTask, type TaskStore } from '../backend/task-store.ts'
 import type { Entry } from './folder-index.ts'
 import type { ProjectMemory } from './project-memory.ts'
@@ -16,7 +16,7 @@ import type { FileTask, TaskFolder } from './task-folder.ts'
 import { objectFields } from '../../shared/environments/task-urls.ts'
 import { msg } from '../../shared/messages/en/project.ts'
 import { nextName } from '../../shared/task/next-name.ts'
-import { previewOf, type PreparedTask, type WrittenTask } from '../../shared/task/running/prepared-task.ts'
+import type { PreparedTask, WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import type { EnvironmentStore } from '../api/environment-commands.ts'
 import type { ApiParts, Runner } from '../api/parts.ts'
 import { storeCopy } from './stored-copy.ts'
@@ -78,7 +78,7 @@ export class ProjectCommands {
       'task.restore': ofFile(stored['task.restore'], (folder, { id }) => folder.restore(id)),
       'task.prepare': async (input) =>
         project.memory.isOfFile(input.id)
-          ? previewOf(await this.#runner.place(await this.#prepare(input)))
+          ? shownPreview(await this.#runner.place(await this.#prepare(input)), input)
           : stored['task.prepare'](input),
       'task.start': async (input) =>
         project.memory.isOfFile(input.id)

@@ -49,8 +49,10 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, HandOverApi, Enviro
   'task.delete'(input: { id: string }): Promise<Empty>
   /** Brings a deleted task back. */
   'task.restore'(input: { id: string }): Promise<Task>
-  /** The servers, load and warnings that a start would have. Sends nothing. */
-  'task.prepare'(input: { id: string; environment?: string } & LoadVariant): Promise<Preview>
+  /** The servers, load and warnings that a start would have. Sends nothing. `withSpec` adds the task as it would be executed. */
+  'task.prepare'(
+    input: { id: string; environment?: string; withSpec?: boolean } & LoadVariant,
+  ): Promise<Preview & { spec?: TaskSpec }>
   /** Starts a run. The environment, profile and factor apply to this run. The stored task stays as it is. */
   'task.start'(input: { id: string; environment?: string } & LoadVariant): Promise<{ runId: string }>
   /** Stops its run. `queued`: the cluster cannot be reached at the moment; the stop is sent as soon as it can. */

@@ -71,6 +71,10 @@ export const overviewText = {
   'result.worse': { en: 'The run {at} did worse than before. {change}.', 'zh-CN': '{at}，结果比之前差。{change}。' },
   'result.live.met': { en: 'The thresholds are met so far, now {at}.', 'zh-CN': '目前全部达标，当前{at}。' },
   'result.live.noGoals': { en: 'Running {at}; no thresholds are set.', 'zh-CN': '运行中，{at}；未设置通过标准。' },
+  'result.ending.met': { en: '{waiting}. The thresholds are met so far.', 'zh-CN': '{waiting}。目前全部达标。' },
+  'result.ending.noGoals': { en: '{waiting}. No thresholds are set.', 'zh-CN': '{waiting}。未设置通过标准。' },
+  'result.awaited.visits': { en: 'Waiting for the last visits', 'zh-CN': '正在等待最后的访问结束' },
+  'result.awaited.responses': { en: 'Waiting for the last responses', 'zh-CN': '正在等待最后的响应' },
 
   'result.goals': { en: 'Thresholds', 'zh-CN': '通过标准' },
   'result.usersLabel': { en: 'Users', 'zh-CN': '用户数' },

@@ -15,8 +15,10 @@ import type { ReachedLoad } from './load.ts'
 
 /** What the overview needs to know of a run. The screen takes it from its view; reports take it from the summary. */
 export interface RunFacts {
-  /** How it ended, or how it stands while it continues. */
-  state: { ended: EndedRun } | { live: { cause: Cause | undefined; tone: RunView['tone'] } }
+  /** How it ended, or how it stands while it continues. For `awaited`, see `awaitedAtEnd`. */
+  state:
+    | { ended: EndedRun }
+    | { live: { cause: Cause | undefined; tone: RunView['tone']; awaited: 'visits' | 'responses' | null } }
   sentence: MessageData
   elapsedMs: number
   load: ReachedLoad

@@ -33,11 +33,19 @@ export function verdictSentence(facts: RunFacts, change: BaselineChange | null, 
 }
 
 function liveSentence(facts: RunFacts, words: OverviewWords): string | null {
-  const { cause, tone } = 'live' in facts.state ? facts.state.live : {}
+  const { cause, tone, awaited } = 'live' in facts.state ? facts.state.live : {}
   const at = atLoad(facts, words)
   if (at === '' || !facts.isAnswered) return null
-  if (cause === 'thresholds-met' && tone === 'ok') return words('result.live.met', { at })
-  return cause === 'no-thresholds' && tone === 'plain' ? words('result.live.noGoals', { at }) : null
+  const kind =
+    cause === 'thresholds-met' && tone === 'ok'
+      ? 'met'
+      : cause === 'no-thresholds' && tone === 'plain'
+        ? 'noGoals'
+        : null
+  if (kind === null) return null
+  return awaited
+    ? words(`result.ending.${kind}`, { waiting: words(`result.awaited.${awaited}`) })
+    : words(`result.live.${kind}`, { at })
 }
 
 function endedSentence(

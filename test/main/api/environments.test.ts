@@ -35,6 +35,17 @@ test('the host guard sees the replaced address, and users see the saved task dur
   expect(JSON.stringify(await tasks.pending())).toContain('127.0.0.1:2')
 })
 
+test('a preview has the executed task only on request, and without its secrets', async () => {
+  const commands = commandsWith({ tasks: openStore() })
+  const request = { url: 'http://shop.test/' }
+  const spec = { load: { rate: 1, duration: '1s' }, request, headers: { 'X-Team': 'a' }, env: { KEY: 'hunter2' } }
+  const { id } = await commands['task.create']({ spec })
+  expect(await commands['task.prepare']({ id })).not.toHaveProperty('spec')
+  const preview = await commands['task.prepare']({ id, withSpec: true })
+  expect(preview.spec?.request.headers).toEqual({ 'X-Team': 'a' })
+  expect(JSON.stringify(preview)).not.toContain('hunter2')
+})
+
 test('each environment has its own baseline and trend', async () => {
   const tasks = openStore()
   const api = resultCommands({ tasks, live: { summary: () => null, view: () => null } } as never)

@@ -9,7 +9,7 @@ test('typing in one field is one edit until the user pauses, and a new edit ends
   const history = createEditHistory(
     form,
     () => 'field',
-    () => () => {},
+    () => null,
   )
   for (const pauseMs of [0, 100, 5000, 100]) {
     vi.advanceTimersByTime(pauseMs)

@@ -111,6 +111,17 @@ describe('the verdict', () => {
       verdict: 'The thresholds are met so far, now at 150 req/s.',
     })
   })
+
+  test('of a run after its planned end names what it waits for, instead of a load', () => {
+    const run = twoRates(400, ['p95<1s'])
+    const late = { ...viewOfEnded(run.run, run.end()), run: run.run, plannedMs: 60_000, elapsedMs: 68_000 }
+    const steps = [{ name: 'a', request: run.run.spec.request }]
+    const withSteps = { ...late, run: { ...run.run, spec: { ...run.run.spec, steps } } }
+    expect([late, withSteps].map((view) => overviewOf(factsOfView(view), null, wording('en')).verdict)).toEqual([
+      'Waiting for the last responses. The thresholds are met so far.',
+      'Waiting for the last visits. The thresholds are met so far.',
+    ])
+  })
 })
 
 test('a ramp that is stopped has reached only a part of its users', () => {

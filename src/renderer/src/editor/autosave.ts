@@ -1,4 +1,4 @@
-import { nextTick, onScopeDispose, ref, watch, type Ref } from 'vue'
+import { nextTick, onScopeDispose, ref, shallowRef, watch, type Ref } from 'vue'
 import type { AppError } from '../../../shared/errors.ts'
 import { SerialQueue } from '../../../shared/serial-queue.ts'
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
@@ -8,6 +8,7 @@ import { loadDraft, removeDraft, setDraftAside, storeDraft } from './draft-stora
 import { emptyForm, taskForm, type TaskForm } from './task-form.ts'
 import { createEditedFile, type EditedFile } from './edited-file.ts'
 import { snapshotOf } from './form-history.ts'
+import { useTaskEdits, type TaskEdits } from './task-edits.ts'
 import { createReads } from '../stores/reads.ts'
 
 const SAVE_AFTER_MS = 600
@@ -29,7 +30,8 @@ export function createAutosave(
 ) {
   const file = createEditedFile()
   const saving = createSaving(form, spec, file)
-  const { id, state, saveError, known, keepDraft, saveSoon, flush } = saving
+  const { id, state, saveError, known, edits, keepDraft, saveSoon, flush } = saving
+  const taskEdits = useTaskEdits()
   let isOpening = false
   /** The form shows a draft of an earlier version of the task, and the user has not changed it since. */
   let isOldDraft = false
@@ -45,18 +47,19 @@ export function createAutosave(
     },
   )
 
-  const showNewer = (task: Task): void => show(task, null, true)
-  followOtherChanges(saving, file, showNewer)
+  followOtherChanges(saving, file, (task) => show(task, null, 'outside'))
   saveOnReconnect(saving, leave)
 
-  function show(task: Task | null, draft: TaskForm | null, isSame = false): void {
+  /** @param change where the open task was changed, if this is a newer version of it. */
+  function show(task: Task | null, draft: TaskForm | null, change?: 'outside' | 'here'): void {
+    edits.value = taskEdits.follow(task, draft, change !== 'here')
     isOldDraft = !file.follow(task, draft !== null)
     id.value = task?.id ?? null
     known.value = JSON.stringify(task?.spec ?? null)
     saveError.value = null
     isOpening = true
     Object.assign(form, { removed: [] }, draft ?? (task === null ? emptyForm() : taskForm(task.spec)))
-    onOpen(isSame)
+    onOpen(change !== undefined)
     void nextTick(() => (isOpening = false))
     state.value = draft !== null ? 'edited' : task === null ? 'new' : 'saved'
     // At once, while the task is still known to be unchanged.
@@ -75,9 +78,9 @@ export function createAutosave(
     if (lastSaves.get(taskId) === saved) lastSaves.delete(taskId)
   }
 
-  const ofFile = { ...file.shown, ...fileActions(saving, file, spec, showNewer) }
+  const ofFile = { ...file.shown, ...fileActions(saving, file, spec, (task) => show(task, null, 'here')) }
   const opening = createOpening(saving, leave, show)
-  return { ...ofFile, ...opening, id, state, saveError, leave, flush, keepDraft }
+  return { ...ofFile, ...opening, id, state, saveError, edits, leave, flush, keepDraft }
 }
 
 type Saving = ReturnType<typeof createSaving>
@@ -209,6 +212,9 @@ function createSaving(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>, file
   let timer: ReturnType<typeof setTimeout> | undefined
   /** The task as it was opened or last saved here, as JSON. */
   const known = ref('')
+  /** For Undo. Null until a task is opened. */
+  const edits = shallowRef<TaskEdits | null>(null)
+  const taskEdits = useTaskEdits()
 
   const cancelSave = (): void => clearTimeout(timer)
 
@@ -238,7 +244,7 @@ function createSaving(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>, file
   async function store(): Promise<Task | null> {
     const complete = spec.value
     if (complete === null) return null
-    const former = id.value
+    const [former, own] = [id.value, edits.value]
     state.value = 'saving'
     try {
       const task =
@@ -248,6 +254,7 @@ function createSaving(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>, file
               ? tasks.update(former, complete)
               : file.save(former, { spec: complete }))
       file.follow(task)
+      if (own !== null) taskEdits.saved(own, task)
       removeDraft(former)
       id.value = task.id
       known.value = JSON.stringify(task.spec)
@@ -262,5 +269,5 @@ function createSaving(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>, file
     }
   }
 
-  return { id, state, saveError, known, queue: saving, keepDraft, saveSoon, cancelSave, flush }
+  return { id, state, saveError, known, edits, queue: saving, keepDraft, saveSoon, cancelSave, flush }
 }

@@ -13,6 +13,7 @@ import StateMark from '../components/StateMark.vue'
 import { moment } from '../labels/time-text.ts'
 import { runState } from '../labels/run-state.ts'
 import { tagTexts } from '../labels/task-text.ts'
+import { canRestoreTask, useRestoreTask } from '../composables/use-restore-task.ts'
 import { useReport } from '../composables/use-run-commands.ts'
 import { useText } from '../locales/use-text.ts'
 import { useNotices } from '../stores/notices.ts'
@@ -25,7 +26,7 @@ const props = defineProps<{ run: Run; selected: boolean }>()
 const emit = defineEmits<{ select: [on: boolean]; remove: []; share: [] }>()
 const [runs, notices, router] = [useRuns(), useNotices(), useRouter()]
 const { t, sentenceText, language } = useText()
-const save = useReport()
+const [save, restoreTask] = [useReport(), useRestoreTask()]
 const state = computed(() => runState(props.run))
 const noting = ref(false)
 const ended = computed(() => props.run.endedAt !== null)
@@ -53,6 +54,7 @@ const menu = computed<MenuItem[]>(() => [
     label: t(props.run.pinned === true ? 'history.unpin' : 'history.pin'),
     run: () => reportErrors(runs.annotate(props.run.id, { pinned: props.run.pinned !== true })),
   },
+  { label: t('restore.command'), disabled: !canRestoreTask(props.run), run: () => void restoreTask(props.run) },
   { label: t('history.note'), focuses: true, run: () => (noting.value = true) },
   { label: t('history.delete'), danger: true, disabled: !ended.value, run: () => emit('remove') },
 ])

@@ -33,6 +33,10 @@ export const editorText = {
   'editor.name': { en: 'Task name', 'zh-CN': '任务名称' },
   'editor.namePlaceholder': { en: 'Task name', 'zh-CN': '任务名称' },
   'editor.new': { en: 'new task', 'zh-CN': '新任务' },
+  'editor.undoneOutside': {
+    en: 'You have undone a change that was made outside the editor. Redo brings it back.',
+    'zh-CN': '已撤销一项在编辑器之外所做的更改。可用“重做”恢复。',
+  },
   'editor.saved': { en: 'saved', 'zh-CN': '已保存' },
   'editor.saving': { en: 'saving…', 'zh-CN': '正在保存…' },
   'editor.edited': { en: 'edited', 'zh-CN': '已修改' },

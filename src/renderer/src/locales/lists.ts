@@ -165,6 +165,46 @@ export const listText = {
   'history.pin': { en: 'Keep permanently', 'zh-CN': '永久保留' },
   'history.unpin': { en: 'Stop keeping permanently', 'zh-CN': '取消永久保留' },
   'history.pinned': { en: 'kept', 'zh-CN': '保留' },
+  'restore.command': { en: 'Restore task', 'zh-CN': '恢复任务' },
+  'restore.title': { en: 'Open the task as it was in this run', 'zh-CN': '按此次运行时的内容打开任务' },
+  'restore.done': {
+    en: 'The task was restored from the run. Undo takes that back.',
+    'zh-CN': '已按该次运行恢复任务。可用“撤销”取消。',
+  },
+  'restore.new': {
+    en: 'The task of this run does not exist here, so it was restored as a new one.',
+    'zh-CN': '此次运行的任务不在这里，已恢复为新任务。',
+  },
+  'restore.disabled': {
+    en: 'Runs store no disabled parts, so deleted ones do not come back.',
+    'zh-CN': '运行不保存已禁用的部分，删除后无法找回。',
+  },
+  'restore.same': { en: 'The task is still as it was in this run.', 'zh-CN': '任务与此次运行时相同。' },
+  'restore.secrets': { en: 'Secrets keep their present values.', 'zh-CN': '机密保持当前的值。' },
+  'restore.missing': {
+    en: 'Runs store no secrets. Enter these again: {paths}.',
+    'zh-CN': '运行不保存机密。请重新输入：{paths}。',
+  },
+  'restore.kept': {
+    en: 'These were not restored, because the run lacks their secrets or files: {paths}.',
+    'zh-CN': '该次运行缺少相应的机密或文件，以下内容未恢复：{paths}。',
+  },
+  'restore.load': {
+    en: 'Check the load: the run stored only its own ({name}), not that of the task.',
+    'zh-CN': '请检查负载：该次运行只保存了自己的负载（{name}），而不是任务的负载。',
+  },
+  'restore.blocks': {
+    en: 'Runs store no disabled blocks, so only their steps have stayed.',
+    'zh-CN': '运行不保存已禁用的块，因此只保留了其中的步骤。',
+  },
+  'restore.environment': {
+    en: 'Restored parts can contain servers and values of the environment "{name}".',
+    'zh-CN': '恢复的部分可能包含环境“{name}”的服务器和值。',
+  },
+  'restore.incomplete': {
+    en: 'The task cannot be restored, because its large bodies or files are no longer stored with this run.',
+    'zh-CN': '无法恢复任务：此次运行已不再保存其较大的请求体或文件。',
+  },
   'history.note': { en: 'Note and tags', 'zh-CN': '备注与标签' },
   'history.noteText': { en: 'Note', 'zh-CN': '备注' },
   'history.noteTags': { en: 'Tags: name=value, separated by commas', 'zh-CN': '标签：name=value，以逗号分隔' },

@@ -3,7 +3,7 @@ import { useRouter } from 'vue-router'
 import type { Task } from '../../../shared/task/task.ts'
 import { useStart } from '../composables/use-start.ts'
 import { loadDraft, removeDraft } from '../editor/draft-storage.ts'
-import { rememberEdit } from '../editor/outside-edit.ts'
+import { useTaskEdits } from '../editor/task-edits.ts'
 import { taskForm } from '../editor/task-form.ts'
 import { useText } from '../locales/use-text.ts'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
@@ -19,6 +19,7 @@ export type Next = 'run' | 'edit' | 'record'
 export function useFinish(outcome: Outcome) {
   const [recording, tasks, notices, router] = [useRecording(), useTasks(), useNotices(), useRouter()]
   const [{ start }, { t }] = [useStart(), useText()]
+  const taskEdits = useTaskEdits()
   const saving = ref(false)
 
   /** Null if a field has a problem, which the review shows. */
@@ -35,8 +36,7 @@ export function useFinish(outcome: Outcome) {
     }
     const saved = await recording.save(input)
     if (before !== null) {
-      const stored = taskForm(before.spec)
-      rememberEdit(saved, loadDraft(before.id, stored) ?? stored)
+      taskEdits.follow(before, loadDraft(before.id, taskForm(before.spec)))
       removeDraft(before.id)
     }
     return saved

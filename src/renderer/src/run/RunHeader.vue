@@ -9,6 +9,7 @@ import StatePill from '../components/StatePill.vue'
 import { viewState } from '../labels/run-state.ts'
 import { useJustEnded } from '../composables/use-just-ended.ts'
 import { commandKeys, useCommands } from '../composables/use-commands.ts'
+import { canRestoreTask, useRestoreTask } from '../composables/use-restore-task.ts'
 import { useRunCommands } from '../composables/use-run-commands.ts'
 import { useRerun } from '../composables/use-start.ts'
 import { useText } from '../locales/use-text.ts'
@@ -31,6 +32,7 @@ const [tasks, runs, handOver] = [useTasks(), useRuns(), useHandOver()]
 const notices = useNotices()
 const router = useRouter()
 const repeat = useRerun()
+const restoreTask = useRestoreTask()
 const { t, sentenceText, language } = useText()
 
 const run = computed(() => props.view.run)
@@ -80,6 +82,7 @@ useCommands({
   compare: { run: compare, when: hasEnded },
   share: { run: () => (sharing.value = true), when: hasEnded },
   'edit-task': { run: edit, when: hasTask },
+  'restore-task': { run: () => restoreTask(run.value), when: () => hasEnded() && canRestoreTask(run.value) },
   'hand-over': { run: () => (handOver.taskId = run.value.taskId), when: hasTask },
 })
 </script>
@@ -128,6 +131,14 @@ useCommands({
       </AppButton>
       <AppButton v-bind="forTask" @click="edit">
         {{ t('run.edit') }}
+      </AppButton>
+      <AppButton
+        v-if="canRestoreTask(run)"
+        :title="t('restore.title')"
+        data-testid="restore-task"
+        @click="restoreTask(run)"
+      >
+        {{ t('restore.command') }}
       </AppButton>
       <EnvironmentSelect v-if="!isTaskGone" />
       <AppButton v-bind="forTask" kind="go" :keys="commandKeys('run')" data-testid="rerun-button" @click="rerun">

@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { elapsed } from '../../../shared/format.ts'
 import type { RunView } from '../../../shared/results/run.ts'
+import { awaitedAtEnd } from '../../../shared/results/views/last-iterations.ts'
 import { SEARCH_TAG } from '../../../shared/task/workload/task-load.ts'
 import { useText } from '../locales/use-text.ts'
 import { useNow } from '../composables/use-now.ts'
@@ -28,6 +29,7 @@ const elapsedMs = computed(() => {
 const part = computed(() =>
   plannedMs.value === null ? 0 : Math.round(BAR_PX * Math.min(elapsedMs.value / plannedMs.value, 1)) / BAR_PX,
 )
+const awaited = computed(() => awaitedAtEnd(props.view))
 const passed = computed(() => elapsed(elapsedMs.value))
 const left = computed(() => (plannedMs.value === null ? '' : elapsed(Math.max(plannedMs.value - elapsedMs.value, 0))))
 </script>
@@ -36,9 +38,10 @@ const left = computed(() => (plannedMs.value === null ? '' : elapsed(Math.max(pl
   <div class="progress">
     <span>
       <b>{{ passed }}</b>
-      <template v-if="plannedMs !== null">{{ ` ${t('run.of')} ${elapsed(plannedMs)}` }}</template>
+      <template v-if="plannedMs !== null && awaited === null">{{ ` ${t('run.of')} ${elapsed(plannedMs)}` }}</template>
     </span>
-    <span v-if="plannedMs !== null" class="left">{{ t('run.left', { time: left }) }}</span>
+    <span v-if="awaited" class="left">{{ t(`result.awaited.${awaited}`) }}</span>
+    <span v-else-if="plannedMs !== null" class="left">{{ t('run.left', { time: left }) }}</span>
     <div
       class="bar"
       role="progressbar"

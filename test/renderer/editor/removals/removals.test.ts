@@ -29,7 +29,8 @@ function watched(task: object) {
   const history = createEditHistory(
     form,
     () => null,
-    () => removals.skip,
+    () => null,
+    removals.skip,
   )
   const after = async (edit: (() => unknown) | null): Promise<string[]> => {
     edit!()

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft-storage.ts'
 import {
   addScenario,
@@ -180,4 +180,41 @@ test('a scenario keeps waiting when the other is renamed or removed, and cannot 
   expect(afters()).toEqual([undefined, ['first'], ['b']])
   removeScenario(form, 1)
   expect(afters()).toEqual([undefined, ['first']])
+})
+
+describe('removing a scenario keeps what the other needs:', () => {
+  const load = { connections: 2, duration: '1m' }
+  const read = { name: 'read', request: { url: 'http://h/{{users.id}}/{{vars.lang}}' }, rateLimit: 'pages' }
+  const measuring = (name: string) => ({ extract: { [name]: 'header x-n' }, metrics: { [name]: 'gauge' } })
+  const shared = {
+    vars: { lang: 'en' },
+    data: { users: { csv: 'users.csv', content: 'id\n1\n' } },
+    rateLimits: { pages: { rate: 5, per: 'scenario' } },
+  }
+  const readers = { load, steps: [{ ...read, ...measuring('stock') }], flow: [{ transaction: 'Read', do: ['read'] }] }
+  const authors = { load, steps: [{ ...read, ...measuring('drafts') }] }
+  function without(index: number, thresholds: string[], own: object = {}) {
+    const task = requireTaskSpec({ ...shared, thresholds, scenarios: { readers: { ...readers, ...own }, authors } })
+    const form = taskForm(task)
+    removeScenario(form, index)
+    return { task, left: requireTaskSpec(specInput(form)) }
+  }
+
+  test('thresholds for all, variables, data and rate limits', () => {
+    const kept = ['each transaction: p95<8s', 'iteration_duration: p95<20s', 'stock: value>0', 'errors<1%']
+    const { task, left } = without(1, [...kept, 'drafts: value>0', 'authors: p95<1s'])
+    const { vars, data, rateLimits } = task
+    expect(left).toMatchObject({ vars, data, rateLimits, thresholds: task.thresholds.slice(0, kept.length) })
+    expect(left.scenarios).toBeUndefined()
+  })
+
+  test('not a threshold that has nothing left to judge', () => {
+    expect(without(0, ['each transaction: p95<8s', 'errors<1%']).left.thresholds).toEqual(['errors<1%'])
+  })
+
+  test('a threshold with its name, and its later start', () => {
+    expect(without(1, ['readers: p95<1s']).left.thresholds).toEqual(['readers: p95<1s'])
+    const { left } = without(1, [], { load: { ...load, after: 'authors', startAfter: '10s' } })
+    expect(left.scenarios?.['readers']?.load).toEqual({ ...load, startAfter: '10s' })
+  })
 })

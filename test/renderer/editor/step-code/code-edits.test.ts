@@ -28,7 +28,7 @@ describe('a single request', () => {
     const history = createEditHistory(
       form,
       () => null,
-      () => () => {},
+      () => null,
     )
     setScript(form, form.steps[0]!, 'after', 'done()')
     expect(saved().steps).toMatchObject([{ name: 'step 1', request, after: 'done()' }])

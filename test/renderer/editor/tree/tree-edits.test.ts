@@ -211,7 +211,7 @@ describe('the tree of a task', () => {
       createEditHistory(
         form,
         () => null,
-        () => () => {},
+        () => null,
       ),
     ]
     let drawn = 0

@@ -1,5 +1,11 @@
 import type { TransportSpec } from '../../../../shared/task/task.ts'
-import { metricParts, renameInThresholds, splitMetric, type ThresholdRow } from '../checks/threshold-form.ts'
+import {
+  metricParts,
+  renameInThresholds,
+  splitMetric,
+  thresholdText,
+  type ThresholdRow,
+} from '../checks/threshold-form.ts'
 import { codeFor, hasScripts, type CodeForm } from '../code/code-form.ts'
 import type { AuthForm } from '../connection/auth-form.ts'
 import type { LoadForm } from '../load/load-form.ts'
@@ -10,8 +16,10 @@ import type { DrawRow } from '../data/draw-form.ts'
 import { reloginForm } from '../steps/relogin-form.ts'
 import { deepCopy } from '../fields/deep-copy.ts'
 import { freeName } from '../fields/free-name.ts'
-import { flowForm } from '../steps/flow-form.ts'
+import { flowForm, transactionNames } from '../steps/flow-form.ts'
 import { canHaveSteps, makeStepwise, stepBeside } from '../steps/step-order.ts'
+import { metricsOf } from '../steps/value-metrics.ts'
+import { EACH_TRANSACTION } from '../../../../shared/task/thresholds/threshold.ts'
 import { awaitedBy } from '../../../../shared/task/load/scenario-order.ts'
 
 /** The requests and the load of a task, or of one of its scenarios. */
@@ -117,14 +125,16 @@ export function insertScenario(form: ScenariosForm, index: number, scenario: Sce
 export function removeScenario(form: ScenariosForm, index: number): void {
   const [removed] = form.scenarios.splice(index, 1)
   if (removed !== undefined && !namesOf(form).includes(removed.name)) replaceAwaited(form, removed.name, removed.after)
-  form.thresholds = form.thresholds.filter(({ metric }) => metricParts(metric).name !== (removed?.name || null))
+  const [lost, left] = [new Set(removed && judgedIn(removed)), new Set(form.scenarios.flatMap(judgedIn))]
+  form.thresholds = form.thresholds.filter((row) => !lost.has(nameIn(row)) || left.has(nameIn(row)))
   const [last] = form.scenarios
-  if (form.scenarios.length !== 1 || last === undefined || last.disabled || needsScenario(last)) return
+  if (form.scenarios.length !== 1 || last === undefined || last.disabled || needsScenario(last, form)) return
+  const own = last.thresholds.map(thresholdText)
   const { auth, transport } = last
   Object.assign(form, {
     ...workloadOf(last),
     checks: [...last.checks, ...form.checks],
-    thresholds: [...last.thresholds, ...form.thresholds.filter((row) => !isOfStep(row))],
+    thresholds: [...last.thresholds, ...form.thresholds.filter((row) => !own.includes(thresholdText(row)))],
     abortOnFail: last.abortOnFail || form.abortOnFail,
     ...(auth === null ? {} : { auth }),
     ...(transport === null ? {} : { transport }),
@@ -155,8 +165,24 @@ export function awaitableBy({ scenarios }: ScenariosForm, { name }: ScenarioForm
   return scenarios.map((one) => one.name).filter((other) => other !== name && !awaitedBy(other, afterOf).has(name))
 }
 
-function needsScenario({ headers, vars, draw, tags, script }: ScenarioForm): boolean {
-  return script.exec.trim() !== '' || [headers, vars, draw, tags, script.env].some((rows) => rows.length > 0)
+/** Whether the last scenario has something that an ordinary task cannot say in the same way. */
+function needsScenario(scenario: ScenarioForm, task: ScenariosForm): boolean {
+  const { name, startAfter, headers, vars, draw, tags, script } = scenario
+  return (
+    [script.exec, startAfter].some((text) => text.trim() !== '') ||
+    [headers, vars, draw, tags, script.env].some((rows) => rows.length > 0) ||
+    (name !== '' && task.thresholds.some((row) => nameIn(row) === name))
+  )
+}
+
+/** The names by which thresholds of the task can refer to a scenario or to what it measures. */
+function judgedIn(scenario: ScenarioForm): string[] {
+  const each = transactionNames(scenario.flow).length > 0 ? [EACH_TRANSACTION] : []
+  return [scenario.name, ...each, ...metricsOf(scenario, []).keys()].filter((name) => name !== '')
+}
+
+function nameIn({ metric }: ThresholdRow): string {
+  return metricParts(metric).name
 }
 
 /** Returns the index of the first scenario that repeats an earlier name; -1 if there is none. */
