@@ -9,6 +9,7 @@ import { visitNotes } from '../support/notes-visit.ts'
 import { refusingUrl } from '../support/refusing-port.ts'
 import { STANDARD, violations } from './axe.ts'
 import { dropFiles } from './drop.ts'
+import { openTab } from './editor-places.ts'
 import { open, type Host } from './host.ts'
 import { paste } from './paste.ts'
 import { touchingWords } from './touching-words.ts'
@@ -38,7 +39,7 @@ async function expectAccessible(page: Page, screen: string): Promise<void> {
 }
 
 async function expectTabAccessible(page: Page, tab: string): Promise<void> {
-  await page.locator(`[data-tab="${tab}"]`).click()
+  await openTab(page, tab)
   await expectAccessible(page, `the tab ${tab} of the editor`)
 }
 
@@ -90,7 +91,7 @@ test('every tab of the editor meets WCAG 2.2 AA for all protocols in both themes
   await page.keyboard.press('ControlOrMeta+n')
   await page.getByTestId('protocol-select').waitFor(TIMEOUT)
   await page.getByTestId('url-input').fill('http://127.0.0.1:9/')
-  await page.locator('[data-tab="data"]').click()
+  await openTab(page, 'data')
   await page
     .getByTestId('data-file')
     .setInputFiles({ name: 'users.csv', mimeType: 'text/csv', buffer: Buffer.from('id,name\n1,Ada\n') })

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import type { Locator, Page } from 'playwright-core'
+import { addToTree, openTab } from './editor-places.ts'
 import type { Host } from './host.ts'
 import { answer } from './native.ts'
 import { startRecording } from './recording.ts'
@@ -25,7 +26,6 @@ export const ACCOUNTS = ['ann', 'bob', 'cyd', 'dee']
 
 const row = (page: Page, name: string | RegExp): Locator => page.getByRole('treeitem', { name }).first()
 const field = (page: Page, path: string): Locator => page.locator(`[data-path="${path}"]`)
-const openTab = (page: Page, name: string): Promise<void> => page.locator(`[data-tab="${name}"]`).click()
 const goTo = (page: Page, name: string): Promise<void> =>
   page.getByRole('navigation').getByRole('link', { name }).first().click()
 
@@ -36,6 +36,7 @@ async function choose(select: Locator, name: string): Promise<void> {
 
 async function wrap(page: Page, name: string, block: string): Promise<void> {
   await row(page, name).click()
+  await page.getByTestId('tree-more').click()
   await page.getByTestId('tree-wrap').click()
   await page.getByRole('menuitem', { name: block, exact: true }).click()
 }
@@ -89,7 +90,7 @@ export async function addLoopAndCondition({ host: { page }, onScreen }: Assignme
 
 /** Its address has a typing error. */
 export async function addScenario({ host: { page }, url }: Assignment): Promise<void> {
-  await page.getByTestId('add-scenario').click()
+  await addToTree(page, 'scenario')
   await page.getByLabel('Scenario name').fill('readers')
   await page.getByTestId('step-row').last().click()
   await page.getByTestId('url-input').fill(new URL('/fed.php', url).href)

@@ -5,6 +5,7 @@ import { startNotesApp } from '../support/notes-app.ts'
 import { visitNotes } from '../support/notes-visit.ts'
 import { refusingUrl } from '../support/refusing-port.ts'
 import { dropFiles } from './drop.ts'
+import { openTab, tabsOf } from './editor-places.ts'
 import { open, type Host } from './host.ts'
 import { paste } from './paste.ts'
 import { openSections } from './sections.ts'
@@ -77,16 +78,10 @@ function clippedOn(page: Page): Promise<string[]> {
   )
 }
 
-/** The names of all tabs of the editor: its pages, and the parts of the request. */
-function tabsOf(page: Page): Promise<string[]> {
-  return page.getByRole('tab').evaluateAll((tabs) => tabs.map((tab) => (tab as HTMLElement).dataset['tab'] ?? ''))
-}
-
-async function openTab(page: Page, name: string): Promise<void> {
-  const tab = page.locator(`[data-tab="${name}"]`)
-  // The tabs of the request are on a page of their own.
-  if ((await tab.count()) === 0) await page.locator('[data-tab="request"]').click()
-  await tab.click()
+/** The tabs of the request are on a page of their own. */
+async function openAnyTab(page: Page, name: string): Promise<void> {
+  if (!(await tabsOf(page)).includes(name)) await openTab(page, 'request')
+  await openTab(page, name)
 }
 
 async function expectChinese(page: Page, screen: string): Promise<void> {
@@ -118,7 +113,7 @@ describe('Chinese', () => {
     await page.keyboard.press('ControlOrMeta+n')
     await page.getByTestId('url-input').waitFor(TIMEOUT)
     for (const tab of await tabsOf(page)) {
-      await openTab(page, tab)
+      await openAnyTab(page, tab)
       await expectChinese(page, `the editor, ${tab}`)
     }
     await page.getByTestId('url-input').fill(await refusingUrl())
@@ -213,7 +208,7 @@ describe('Chinese', () => {
     }
     await page.getByTestId('url-input').fill(`https://${address}/`)
     for (const tab of await tabsOf(page)) {
-      await openTab(page, tab)
+      await openAnyTab(page, tab)
       // Typing into one field can hide others or add an empty row.
       const inputs = page.locator('[role="tabpanel"] input[type="text"]:visible, [role="tabpanel"] textarea:visible')
       const before = await inputs.count()

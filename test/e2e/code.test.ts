@@ -7,6 +7,7 @@ import { startCountingTarget } from '../support/counting-target.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
 import { dropFiles } from './drop.ts'
+import { openTab } from './editor-places.ts'
 import { fillCode } from './fill-code.ts'
 import { desktopTest, open, type Host } from './host.ts'
 import { holdAnswer } from './held-answer.ts'
@@ -51,7 +52,7 @@ test('a task can be edited as YAML, and importing its file again offers to updat
   await page.getByTestId('import-strip').waitFor(TIMEOUT)
   const loaded = await page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name))
   expect(loaded.join()).not.toContain('code-view')
-  await page.getByRole('tab', { name: 'YAML' }).click()
+  await openTab(page, 'yaml')
   const editor = page.getByTestId('task-text')
   await fillCode(editor, yaml('fast'))
   await page.getByRole('tab', { name: /^Load/ }).click()
@@ -123,7 +124,7 @@ desktopTest('the YAML view of a project edits the text of the file, with its com
   onTestFinished(() => desktop.close())
   const { page } = desktop
   await page.getByTestId('task-row').click()
-  await page.getByRole('tab', { name: 'YAML' }).click()
+  await openTab(page, 'yaml')
   await page.getByTestId('task-text').press('ControlOrMeta+End')
   await page.keyboard.type('x')
   await page.getByTestId('text-problems').getByRole('button', { name: 'Line 5' }).click()

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { dropFiles } from './drop.ts'
+import { openTab } from './editor-places.ts'
 import { open, type Host } from './host.ts'
 import { TIMEOUT } from '../support/until.ts'
 
@@ -25,7 +26,7 @@ test('the value of a new secret is typed into its own field, and is kept after n
   const { page } = host
   await page.goto(`${origin}/#/tasks/new`)
   await url().fill('http://127.0.0.1:1/{{users.id}}')
-  await page.getByRole('tab', { name: 'Variables' }).click()
+  await openTab(page, 'variables')
   for (const [name, key] of [
     ['ONE', 'Tab'],
     ['TWO', 'Enter'],
@@ -37,7 +38,7 @@ test('the value of a new secret is typed into its own field, and is kept after n
   }
   await goTo('History')
   await page.goBack()
-  await page.getByRole('tab', { name: 'Variables' }).click()
+  await openTab(page, 'variables')
   await expect.poll(() => page.locator('[data-path="env.ONE"]').getAttribute('placeholder')).toMatch(/^set/)
 })
 
@@ -79,6 +80,6 @@ test('an exported task asks for the secrets that the export has masked', async (
   }
   await dropFiles(host.page, { 'task.json': JSON.stringify(task) })
   await host.page.getByText('Imported from a task file.').waitFor(TIMEOUT)
-  await host.page.getByRole('tab', { name: 'Variables' }).click()
+  await openTab(host.page, 'variables')
   await expect.poll(() => host.page.locator('.secret .warn').innerText()).toBe('KEY')
 })

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net'
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { refusingUrl } from '../support/refusing-port.ts'
+import { openTab, tabsOf } from './editor-places.ts'
 import { open } from './host.ts'
 import { paste } from './paste.ts'
 import { TIMEOUT } from '../support/until.ts'
@@ -92,7 +93,9 @@ test('an extracted value and a column of a data file are used in the next reques
 
     await page.getByTestId('use-value').press('Enter')
     await expect.poll(() => page.getByRole('treeitem', { selected: true }).innerText()).toContain('step 2')
-    await page.locator('[data-tab="data"]').press('Enter')
+    await page.locator('[data-tabs~="data"]').press('Enter')
+    await page.getByRole('menuitem', { name: 'Data' }).press('Enter')
+    await page.locator('[data-tab="data"]:focus').waitFor(TIMEOUT)
     await page
       .getByTestId('data-file')
       .setInputFiles({ name: 'users.csv', mimeType: 'text/csv', buffer: Buffer.from('name\nada\n') })
@@ -168,9 +171,9 @@ test('nothing in the editor has to be scrolled sideways in a small window, in bo
       await expect.poll(() => summary.innerText()).toContain('123 ms')
       expect(await summary.locator('span').evaluateAll(areCutOff), locale).toBe(false)
       for (const place of ['one request', 'several steps']) {
-        const tabs = await page.getByRole('tab').evaluateAll((all) => all.map((tab) => tab.dataset['tab'] ?? ''))
+        const tabs = await tabsOf(page)
         for (const tab of tabs.reverse()) {
-          await page.locator(`[data-tab="${tab}"]`).click()
+          await openTab(page, tab)
           expect.soft(await wideIn(page), `${place}, ${tab}, ${locale}`).toEqual([])
         }
         if (place === 'one request') await page.getByTestId('add-step').click()

@@ -5,6 +5,7 @@ import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { SHOP_PROTO, startGrpcServer, type GrpcServer } from '../support/grpc-server.ts'
 import { TIMEOUT } from '../support/until.ts'
+import { addToTree, openTab } from './editor-places.ts'
 import { HOSTS, open, type Host } from './host.ts'
 import { openSections } from './sections.ts'
 
@@ -89,9 +90,9 @@ test('a user logs in, calls gRPC with the token and holds a stream; a number fro
   await page.getByLabel('Name 1', { exact: true }).fill('x-token')
   await page.getByLabel('Value of x-token').fill('{{step.token}}')
 
-  await page.getByTestId('add-step').click()
+  await addToTree(page, 'step')
   await page.getByTestId('url-input').fill(`${url}/feed`)
-  await tab(/^Streaming/).click()
+  await openTab(page, 'answer')
   await page.getByRole('radio', { name: 'SSE' }).click()
   await choose('Stay connected', 'until the load ends')
   await steps.last().getByRole('img', { name: 'Stays connected: until the load ends' }).waitFor()

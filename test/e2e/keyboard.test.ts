@@ -82,6 +82,13 @@ function collectionOf(address: string): string {
   })
 }
 
+/** Of the menu whose button has the focus. */
+async function chooseFirstItem(page: Page): Promise<void> {
+  await page.keyboard.press('Enter')
+  await page.locator('[role="menuitem"]:focus').waitFor(TIMEOUT)
+  await page.keyboard.press('Enter')
+}
+
 const textOf = (page: Page, id: string): Promise<string> => page.getByTestId(id).first().innerText()
 
 describe('with only the keyboard', () => {
@@ -157,23 +164,25 @@ describe('with only the keyboard', () => {
     await page.keyboard.press('ArrowRight')
     await tabTo(page, '[data-path="load.duration"]')
     await page.keyboard.type('1s')
-    await tabTo(page, '[data-tab="load"]', 'Shift+Tab')
-    await page.keyboard.press('ArrowRight')
+    // Data is the first page in the menu.
+    await tabTo(page, '[data-tabs~="data"]', 'Shift+Tab')
+    await chooseFirstItem(page)
+    await page.locator('[data-tab="data"]:focus').waitFor(TIMEOUT)
     await tabTo(page, '[data-testid="attach-data"]')
     await chooseFile(page, dialogs, 'users.csv', 'id,name\n1,Ada\n2,Bob\n')
     await page.getByTestId('data-entry').waitFor(TIMEOUT)
     await tabTo(page, '[data-tab="data"]', 'Shift+Tab')
     await page.keyboard.press('Home')
-    for (const path of ['orders/{{users.id}}', 'logout']) {
-      await tabTo(page, '[data-testid="add-step"]')
-      await page.keyboard.press('Enter')
-      await page.keyboard.type(path)
-    }
+    await tabTo(page, '[data-testid="add-step"]')
+    await page.keyboard.press('Enter')
+    await page.keyboard.type('orders/{{users.id}}')
+    await tabTo(page, '[data-testid="tree-add"]', 'Shift+Tab')
+    await chooseFirstItem(page)
+    await page.locator('[data-testid="url-input"]:focus').waitFor(TIMEOUT)
+    await page.keyboard.type('logout')
     // Rename is the first item of the menu. What is typed replaces the name.
     await tabTo(page, '[data-testid="tree-more"]', 'Shift+Tab')
-    await page.keyboard.press('Enter')
-    await page.getByRole('menuitem').first().waitFor(TIMEOUT)
-    await page.keyboard.press('Enter')
+    await chooseFirstItem(page)
     await expect
       .poll(() => page.evaluate(() => document.activeElement?.getAttribute('data-path')), TIMEOUT)
       .toBe('steps[2].name')

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { SHOP_PROTO, startGrpcServer, type GrpcServer } from '../support/grpc-server.ts'
 import { startNginx, type Nginx } from '../support/nginx.ts'
 import { startRedis, type RedisServer } from '../support/redis.ts'
+import { openTab } from './editor-places.ts'
 import { open, type Host } from './host.ts'
 import { openSections } from './sections.ts'
 import { TIMEOUT } from '../support/until.ts'
@@ -120,7 +121,7 @@ test('TCP: sends PING to Redis with the selected line ending', async () => {
 test('HTTP/2 over TLS: accepts a self-signed certificate if selected', async () => {
   await newTask()
   await page.getByTestId('url-input').fill(nginx.http2Url)
-  await tab(/^Transport/)
+  await openTab(page, 'transport')
   await page.getByRole('radio', { name: 'HTTP/2' }).click()
   await page.getByRole('switch', { name: /Accept any certificate/ }).click()
   const before = await nginx.requests()
@@ -133,7 +134,7 @@ test('HTTP/2 over TLS: accepts a self-signed certificate if selected', async () 
 test('data file without a header: its columns can be named, and its encoding is reported', async () => {
   await newTask()
   await page.getByTestId('url-input').fill(`http://127.0.0.1:${String(portOf(shop))}/{{users.user}}`)
-  await tab(/^Data/)
+  await openTab(page, 'data')
   await page
     .getByTestId('data-file')
     .setInputFiles({ name: 'users.csv', mimeType: 'text/csv', buffer: Buffer.from('jörg,pw1\nbob,pw2\n', 'latin1') })
@@ -152,7 +153,7 @@ test('data file without a header: its columns can be named, and its encoding is 
 test('data rows, a secret and a check created from a value of the response', async () => {
   await newTask()
   await page.getByTestId('url-input').fill(`http://127.0.0.1:${String(portOf(shop))}/`)
-  await tab(/^Data/)
+  await openTab(page, 'data')
   const rows = Array.from({ length: TOTAL }, (_, i) => `${String(i + 1)};user ${String(i + 1)}`).join('\r\n')
   await page
     .getByTestId('data-file')
@@ -171,7 +172,7 @@ test('data rows, a secret and a check created from a value of the response', asy
   await tab(/^Headers/)
   await page.getByLabel('Header 1', { exact: true }).fill('authorization')
   await page.getByLabel('Value of authorization').fill('Bearer {{env.TOKEN}}')
-  await tab(/^Variables/)
+  await openTab(page, 'variables')
   await page.getByRole('button', { name: 'Set value' }).click()
   await page.getByLabel('Value of TOKEN').fill('s3cret-token')
   await page.getByLabel('Value of TOKEN').blur()

@@ -139,7 +139,7 @@ test(
     await page.getByRole('navigation').getByRole('link', { name: 'Tasks' }).click()
     await page.getByTestId('task-row').click()
     await page.getByRole('treeitem', { name: 'Writers' }).click()
-    await page.getByTestId('tree-record').click()
+    await page.getByTestId('tree-more').click()
     await page.getByRole('menuitem', { name: 'Record again' }).click()
     await expect.poll(() => page.getByTestId('record-url').inputValue()).toBe(`${tracker.url}/`)
     await tester.record(5, (site) => tester.write(site, { title: 'The lamp is broken', priority: '1', severity: '3' }))

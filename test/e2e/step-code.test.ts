@@ -10,6 +10,7 @@ import { temporaryFolder } from '../support/folder.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
 import { dropFiles } from './drop.ts'
+import { addToTree } from './editor-places.ts'
 import { fillCode } from './fill-code.ts'
 import { desktopTest, open } from './host.ts'
 import { openSections } from './sections.ts'
@@ -59,6 +60,8 @@ test('a request gets code in its tab, Try once shows what that does, and the fil
   await insertSnippet(page, 'before', 'Get a token once')
   await insertSnippet(page, 'before', 'Sign with HMAC')
   await page.getByTestId('step-row').getByRole('img', { name: 'Has code' }).waitFor()
+  await page.getByRole('radio', { name: 'Before the request •' }).waitFor()
+  await page.getByRole('radio', { name: 'After the response' }).click()
   await editorOf(page, 'after').pressSequentially('console.log(pm.response.co')
   await page.getByRole('option', { name: 'code' }).click()
   await page.getByTestId('script-problems').getByText('Syntax error').waitFor()
@@ -67,7 +70,7 @@ test('a request gets code in its tab, Try once shows what that does, and the fil
   await insertSnippet(page, 'after', 'Test the response')
   await page.getByTestId('script-problems').waitFor({ state: 'detached' })
 
-  await page.getByTestId('add-step').click()
+  await addToTree(page, 'step')
   await page.keyboard.type('books/{{step.i')
   await page.getByRole('option', { name: /^step\.id/ }).click()
   await page.getByRole('button', { name: 'Add to a group' }).click()

@@ -5,6 +5,7 @@ import type { Locator } from 'playwright-core'
 import { expect, onTestFinished, test } from 'vitest'
 import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
+import { addToTree } from './editor-places.ts'
 import { open } from './host.ts'
 
 test('a flow is built in the tree by keyboard and mouse, and a try and a run follow it', async () => {
@@ -67,7 +68,7 @@ test('a flow is built in the tree by keyboard and mouse, and a try and a run fol
   const tried = paths.splice(0)
   expect(tried.join(' ')).toBe('/login /list /item /list /item /pay')
 
-  await page.getByTestId('add-scenario').click()
+  await addToTree(page, 'scenario')
   await row('scenario 2').click()
   await press('d', 'ControlOrMeta+Enter')
   await page.getByTestId('rerun-button').waitFor(TIMEOUT)

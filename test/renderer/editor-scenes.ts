@@ -221,10 +221,11 @@ export function editorScenes(now: number, withTasks: () => Script): Record<strin
 }
 
 function tab(name: string): NonNullable<Scene['act']> {
-  return (page) =>
-    page
-      .querySelector<HTMLElement>(`[role="tab"][data-tab="${name}"]`)
-      ?.dispatchEvent(new MouseEvent('mousedown', { bubbles: true }))
+  return (page) => {
+    page.querySelector(`[data-tab="${name}"]`)?.dispatchEvent(new MouseEvent('mousedown', { bubbles: true }))
+    page.querySelector<HTMLElement>(`[data-tabs~="${name}"]`)?.click()
+    setTimeout(() => page.querySelector<HTMLElement>(`[data-testid="open-${name}-tab"]`)?.click(), 50)
+  }
 }
 
 /** Sends a test request, then selects a value of the response. */

@@ -1,7 +1,9 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { hasStages } from '../../../shared/task/steps/steps.ts'
+import ActionMenu, { type MenuItem } from '../components/ActionMenu.vue'
 import AppButton from '../components/AppButton.vue'
+import AppIcon from '../components/AppIcon.vue'
 import { keys } from '../composables/use-keys.ts'
 import { joinedLoad } from '../labels/scenario-load.ts'
 import { durationLabel, durationText } from '../labels/task-text.ts'
@@ -15,7 +17,7 @@ import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 
 /** The folder and the name of the task, whether it is saved, and the buttons that try and run it. */
 const props = defineProps<{ draft: Draft; trying: boolean; starting: boolean }>()
-defineEmits<{ try: []; run: []; runAs: []; handOver: []; stop: [] }>()
+const emit = defineEmits<{ try: []; run: []; runAs: []; handOver: []; stop: [] }>()
 const { t, fieldText } = useText()
 const { names: folders } = useFolders()
 const tagged = computed(() => ({
@@ -27,6 +29,10 @@ const isMoving = ref(false)
 function moveTo(name: string): void {
   props.draft.form.tags = pairsOf(tagsIn(name, tagged.value))
 }
+const actions = (): MenuItem[] => [
+  { label: t('handOver.open'), run: () => emit('handOver') },
+  { label: t('folders.moveTo'), run: () => (isMoving.value = true) },
+]
 const runLabel = computed(() => {
   const { spec, load, scenario } = props.draft
   if (scenario === undefined) return load === null ? t('tasks.run') : t('editor.run', { duration: durationLabel(load) })
@@ -51,13 +57,13 @@ const saved = computed(() => {
 <template>
   <header>
     <h1 class="sr-only">{{ draft.form.name || t('editor.new') }}</h1>
-    <template v-if="folder || folders.length > 0">
+    <template v-if="folder">
       <button type="button" class="folder truncate" :title="t('folders.title')" @click="isMoving = true">
-        {{ folder || t('folders.none') }}
+        {{ folder }}
       </button>
       <span class="dim" aria-hidden="true">/</span>
-      <FolderDialog v-model:open="isMoving" :folders="folders" :current="folder" @choose="moveTo" />
     </template>
+    <FolderDialog v-model:open="isMoving" :folders="folders" :current="folder" @choose="moveTo" />
     <input
       v-model="draft.form.name"
       class="name"
@@ -79,15 +85,7 @@ const saved = computed(() => {
     </span>
     <div class="grow" />
     <slot />
-    <button
-      type="button"
-      class="link hand-over"
-      aria-haspopup="dialog"
-      data-testid="hand-over-button"
-      @click="$emit('handOver')"
-    >
-      {{ t('handOver.open') }}
-    </button>
+    <ActionMenu :label="t('editor.actions')" :items="actions" />
     <EnvironmentSelect />
     <AppButton :keys="keys('Enter', true)" :aria-disabled="trying" data-testid="try-button" @click="$emit('try')">
       {{ t(trying ? 'editor.trying' : 'editor.tryOnce') }}
@@ -95,12 +93,22 @@ const saved = computed(() => {
     <AppButton v-if="isInSetup" kind="stop" :keys="keys('.')" data-testid="stop-setup" @click="$emit('stop')">
       {{ t('run.stop') }}
     </AppButton>
-    <AppButton v-else aria-haspopup="dialog" data-testid="run-as" @click="$emit('runAs')">{{
-      t('runAs.open')
-    }}</AppButton>
-    <AppButton kind="go" :keys="keys('Enter')" :disabled="starting" data-testid="run-button" @click="$emit('run')">
-      {{ runLabel }}
-    </AppButton>
+    <div class="run">
+      <AppButton kind="go" :keys="keys('Enter')" :disabled="starting" data-testid="run-button" @click="$emit('run')">
+        {{ runLabel }}
+      </AppButton>
+      <AppButton
+        kind="go"
+        aria-haspopup="dialog"
+        :aria-label="t('runAs.open')"
+        :title="t('runAs.open')"
+        :disabled="isInSetup"
+        data-testid="run-as"
+        @click="$emit('runAs')"
+      >
+        <AppIcon name="chevron" :size="14" />
+      </AppButton>
+    </div>
   </header>
 </template>
 
@@ -144,9 +152,18 @@ header {
 .folder:hover {
   color: var(--text);
 }
-.hand-over {
-  flex: none;
-  margin: 0 4px;
+.run {
+  display: flex;
+  gap: 1px;
+}
+.run > :first-child {
+  border-start-end-radius: 0;
+  border-end-end-radius: 0;
+}
+.run > :last-child {
+  padding: 0 6px;
+  border-start-start-radius: 0;
+  border-end-start-radius: 0;
 }
 .saved {
   color: var(--text-3);

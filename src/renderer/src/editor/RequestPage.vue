@@ -23,13 +23,11 @@ const canAddStep = computed(
   () => !props.draft.scenario && !props.draft.workload.stepwise && canHaveSteps(props.draft.workload),
 )
 
-/** Two editors need more room, and so do the fields of a stream. */
+/** The fields of a stream need more room. */
 const isTall = computed(() => {
   const { tab, protocol, request } = props.draft
   if (tab === 'call') return request.expect !== '' || request.hold !== undefined
-  return (
-    tab === 'code' || (tab === 'message' && protocol === 'websocket') || (tab === 'answer' && request.stream !== '')
-  )
+  return (tab === 'message' && protocol === 'websocket') || (tab === 'answer' && request.stream !== '')
 })
 
 /** The request's share of the height or the width, in percent. */
@@ -56,7 +54,7 @@ function add(): void {
 </script>
 
 <template>
-  <div class="request" :class="{ tried: attempt !== null, tall: isTall }">
+  <div class="request" :class="{ tried: attempt !== null, tall: isTall, coding: draft.tab === 'code' }">
     <div class="address">
       <div>
         <UrlBar
@@ -149,8 +147,12 @@ function add(): void {
 :where(.tall).tried .panes {
   grid-template-rows: var(--height, 58%) auto minmax(0, 1fr);
 }
+/* 15 lines of code, if the response keeps a few. */
+:where(.coding).tried .panes {
+  grid-template-rows: var(--height, max(58%, min(372px, 100% - 170px))) auto minmax(0, 1fr);
+}
 .tried .panes.large {
-  grid-template-rows: 39px auto minmax(0, 1fr);
+  grid-template-rows: 34px auto minmax(0, 1fr);
 }
 .large > :first-child {
   overflow: clip;

@@ -14,6 +14,7 @@ import { firstTab, pathsOfTab, tabsOf, type TabName } from './tabs.ts'
 import BodyTab from './request/BodyTab.vue'
 import GrpcTab from './request/GrpcTab.vue'
 import HoldFields from './steps/HoldFields.vue'
+import { isTabInUse } from './in-use.ts'
 import InheritedAuth from './InheritedAuth.vue'
 import MessageTab from './request/MessageTab.vue'
 import ResponseTab from './request/ResponseTab.vue'
@@ -38,6 +39,7 @@ const tabs = computed(() =>
     note: noteOf(name),
     hasProblem: pathsOf(name).some((path) => props.draft.problemAt(path) !== undefined),
     hasWarning: pathsOf(name).some((path) => props.draft.warningsAt(path).length > 0),
+    isUnused: !isTabInUse(name, props.draft.request),
   })),
 )
 watch([names, () => props.draft.protocol], (_, [, former]) => {
@@ -122,7 +124,11 @@ function countOf(entries: readonly unknown[]): string {
       <template #body><BodyTab :request="draft.request" /></template>
       <template #checks><ChecksTab :draft="draft" /></template>
       <template #code>
-        <CodeTab :context="draft" @open="Object.assign(draft, { page: 'sharedCode', codePart: $event })" />
+        <CodeTab
+          v-model:side="draft.codeSide"
+          :context="draft"
+          @open="Object.assign(draft, { page: 'sharedCode', codePart: $event })"
+        />
       </template>
       <template #answer>
         <ResponseTab :request="draft.request"><HoldFields :form="draft.workload" :step="draft.step" /></ResponseTab>

@@ -12,6 +12,7 @@ import { codeFor, isWritten } from './code/code-form.ts'
 import DataTab from './data/DataTab.vue'
 import VariablesTab from './data/VariablesTab.vue'
 import type { Draft } from './draft.ts'
+import { isPageInUse } from './in-use.ts'
 import LoadSettings from './LoadSettings.vue'
 import RateLimits from './load/RateLimits.vue'
 import CardBox from '../components/CardBox.vue'
@@ -39,6 +40,7 @@ const tabs = computed(() =>
     isWarning: name === 'transport',
     hasProblem: pathsOf(name).some((path) => props.draft.problemAt(path) !== undefined),
     hasWarning: warnedPages.value.includes(name),
+    isUnused: !isPageInUse(name, props.draft.form),
   })),
 )
 /** Of all scenarios. */
@@ -101,7 +103,7 @@ function countOf(entries: readonly unknown[]): string {
 
 <template>
   <TabsRoot v-model="page" class="pages">
-    <TabBar class="bar" :tabs="tabs" :label="t('editor.task')" />
+    <TabBar v-model="page" class="bar" :tabs="tabs" :label="t('editor.task')" />
     <ScenarioSelect
       v-if="draft.scenario && ['load', 'variables', 'sharedCode', 'auth', 'transport'].includes(page)"
       :model-value="draft.place"
@@ -162,7 +164,7 @@ function countOf(entries: readonly unknown[]): string {
   flex-direction: column;
   gap: var(--gap);
 }
-.bar {
+.pages > .bar {
   margin: -10px -16px 0;
   padding: 0 16px;
 }

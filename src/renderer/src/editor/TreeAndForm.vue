@@ -5,7 +5,7 @@ import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 import PaneDivider from './fields/PaneDivider.vue'
 import PauseSum from './PauseSum.vue'
-import RecordMenu from './RecordMenu.vue'
+import RecordItems from './RecordItems.vue'
 import UserSettings from './UserSettings.vue'
 import RowForm from './tree/RowForm.vue'
 import TaskTree from './tree/TaskTree.vue'
@@ -70,8 +70,8 @@ function backToTree(event: KeyboardEvent): void {
       :tried="tried"
       @open="open"
     >
-      <template v-if="draft.form.script === null" #menus>
-        <RecordMenu :draft="draft" :row="row" @jump="emit('jump', $event)" />
+      <template v-if="draft.form.script === null" #items="{ menu }">
+        <RecordItems :menu="menu" :draft="draft" :row="row" @jump="emit('jump', $event)" />
       </template>
       <p v-if="stoppedAfter" class="stopped warn" role="status">
         {{ sentenceText(msg('flow.tryStopped', { count: stoppedAfter })) }}

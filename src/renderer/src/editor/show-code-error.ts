@@ -9,7 +9,7 @@ import { enabledSteps, writtenPath, type WrittenPaths } from '../../../shared/ta
 import { treeRows } from './tree/tree-rows.ts'
 
 type Shown = Pick<Draft, 'form' | 'place' | 'scenario' | 'workload' | 'selected' | 'page' | 'tab' | 'selectScenario'> &
-  Pick<Draft, 'codePart' | 'markedLine'>
+  Pick<Draft, 'codePart' | 'codeSide' | 'markedLine'>
 
 /** Opens the script of an error, and marks its line. Returns false if the task no longer has that script. */
 export function showCodeError(draft: Shown, error: CodeError): boolean {
@@ -18,7 +18,7 @@ export function showCodeError(draft: Shown, error: CodeError): boolean {
   const moduleName = nameInPart(codePartAt(error.path), 'modules')
   const field = moduleName ?? error.path.replace(/^.*\./s, '')
   const holder = error.path.startsWith('steps')
-    ? openStep(draft, error.step)
+    ? openStep(draft, error.step, field)
     : error.path.startsWith('flow')
       ? openBlock(draft, error.path)
       : openPart(draft, error.path, field)
@@ -29,10 +29,10 @@ export function showCodeError(draft: Shown, error: CodeError): boolean {
   return true
 }
 
-function openStep(draft: Shown, name: string | undefined): object | undefined {
+function openStep(draft: Shown, name: string | undefined, codeSide: string): object | undefined {
   const { steps } = draft.workload
   const index = steps.findIndex((_, i) => stepName(steps, i) === name)
-  if (index >= 0) Object.assign(draft, { selected: index, page: 'request', tab: 'code' })
+  if (index >= 0) Object.assign(draft, { selected: index, page: 'request', tab: 'code', codeSide })
   return steps[index]
 }
 

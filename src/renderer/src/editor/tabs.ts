@@ -1,4 +1,4 @@
-import { computed, ref } from 'vue'
+import { computed, ref, watch } from 'vue'
 import type { Protocol } from '../../../shared/task/protocol.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
 import type { TaskForm } from './task-form.ts'
@@ -115,6 +115,9 @@ function selectionIn(form: TaskForm) {
   const page = ref<PageName>('request')
   const tab = ref<TabName>('headers')
 
+  const code = createCodeSelection()
+  watch(selected, () => (code.codeSide.value = null), { flush: 'sync' })
+
   /** Counts the tasks that were loaded into the form. */
   const openings = ref(0)
 
@@ -134,6 +137,7 @@ function selectionIn(form: TaskForm) {
   function selectScenario(index: number): void {
     place.value = form.scenarios[index] === undefined ? 0 : index
     selected.value = 0
+    code.codeSide.value = null
     tab.value = firstTab(protocol.value, request.value.bodyKind !== 'text' || request.value.body !== '')
   }
 
@@ -151,7 +155,7 @@ function selectionIn(form: TaskForm) {
     page,
     tab,
     openings,
-    ...createCodeSelection(),
+    ...code,
     showFirst,
     showAgain,
     selectScenario,
@@ -193,6 +197,7 @@ function fieldPaths(form: TaskForm, selection: ReturnType<typeof selectionIn>) {
     if (shown !== null) page.value = shown
     if (shown === 'sharedCode') codePart.value = { key: codePartAt(inStep), isOwn: taskPath.startsWith('scenarios') }
     if (shown === 'request') tab.value = tabOf(inStep, protocol.value) ?? tab.value
+    if (field === 'before' || field === 'after') selection.codeSide.value = field
     if (shown === 'sharedCode') return `task.${taskPath}`
     return field?.startsWith('request') === true ? field : path
   }

@@ -27,6 +27,8 @@ export const editorText = {
     en: 'Does the target get worse over time? Holds the load for an hour or more.',
     'zh-CN': '目标是否随时间变差？保持负载一小时或更久。',
   },
+  'editor.actions': { en: 'Actions for this task', 'zh-CN': '此任务的操作' },
+  'editor.otherTabs': { en: 'Other tabs', 'zh-CN': '其他标签页' },
   'editor.tryOnce': { en: 'Try once', 'zh-CN': '试发一次' },
   'editor.trying': { en: 'Trying…', 'zh-CN': '正在试发…' },
   'editor.missing': { en: 'This task cannot be opened', 'zh-CN': '无法打开此任务' },

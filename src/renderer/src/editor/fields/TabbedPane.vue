@@ -3,17 +3,18 @@ import { TabsContent, TabsRoot } from 'reka-ui'
 import TabBar, { type Tab } from './TabBar.vue'
 
 /**
- * A tab bar and the content of the open tab, which fills the rest of a card. Each tab has a slot with its name.
+ * A tab bar and the content of the open tab, which fills the rest of a card. Each tab has a slot with its name, and
+ * the slot `beside` is in the bar.
  * `whole`: the names of the tabs whose content has no margin and scrolls by itself.
  */
 defineProps<{ tabs: readonly Tab<Name>[]; label: string; whole: readonly Name[] }>()
-defineSlots<{ [N in Name]?: () => unknown }>()
+defineSlots<{ [N in Name | 'beside']?: () => unknown }>()
 const open = defineModel<Name>({ required: true })
 </script>
 
 <template>
   <TabsRoot v-model="open" class="tabs">
-    <TabBar :tabs="tabs" :label="label" />
+    <TabBar v-model="open" :tabs="tabs" :label="label"><slot name="beside" /></TabBar>
     <TabsContent
       v-for="{ name } in tabs"
       :key="name"
@@ -29,6 +30,7 @@ const open = defineModel<Name>({ required: true })
 
 <style scoped>
 .tabs {
+  --tab-height: 32px;
   display: flex;
   flex: 1;
   flex-direction: column;

@@ -1,23 +1,42 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, watchEffect } from 'vue'
 import ActionMenu, { type MenuItem } from '../../components/ActionMenu.vue'
 import IconButton from '../../components/IconButton.vue'
+import SegmentedControl from '../../components/SegmentedControl.vue'
 import { useText } from '../../locales/use-text.ts'
 import { codeFor, isWritten, SIDES, type CodeForm } from '../code/code-form.ts'
+import { useFieldProblems } from '../fields/field-problems.ts'
 import FieldProblem from '../fields/FieldProblem.vue'
 import { addGroup, ownerOf, setInGroup } from './code-edits.ts'
 import type { CodeContext } from './code-names.ts'
-import type { CodePart } from './code-selection.ts'
+import type { CodePart, Side } from './code-selection.ts'
 import ScriptEditor from './ScriptEditor.vue'
 import { focusAdded } from '../fields/focus-added.ts'
 
-/** The scripts of the selected step, and links to the other code that applies to it. */
+/** One of the two scripts of the selected step, and links to the other code that applies to it. */
 const props = defineProps<{ context: CodeContext }>()
 const emit = defineEmits<{ open: [part: CodePart] }>()
+const chosen = defineModel<Side | null>('side', { required: true })
 const { t } = useText()
+const { problemsAt } = useFieldProblems()
 const code = computed(() => codeFor(props.context.form, props.context.scenario))
 const path = computed(() => `steps[${String(props.context.selected)}]`)
-const everySide = computed(() => SIDES.find((side) => isWritten(code.value[side])))
+const everySide = computed(() => SIDES.find((one) => isWritten(code.value[one])))
+const hasOthers = computed(
+  () => isWritten(code.value.shared) || everySide.value !== undefined || (props.context.step.groups ?? []).length > 0,
+)
+const side = computed({
+  get: () => chosen.value ?? SIDES.find((one) => isWritten(props.context.step[one])) ?? 'before',
+  set: (one) => (chosen.value = one),
+})
+// The script stays open when its text is deleted.
+watchEffect(() => (chosen.value ??= side.value))
+const sides = computed(() => SIDES.map((value) => ({ value, label: t(`stepCode.${value}`) + markOf(value) })))
+
+function markOf(one: Side): string {
+  if (problemsAt(`${path.value}.${one}`).length > 0) return ' ▲'
+  return isWritten(props.context.step[one]) ? ' •' : ''
+}
 
 function open(key: CodePart['key'], field: keyof CodeForm): void {
   const { form, scenario } = props.context
@@ -42,20 +61,20 @@ function groups(): MenuItem[] {
 <template>
   <div class="tab">
     <ScriptEditor
-      v-for="side in SIDES"
-      :key="`${context.place} ${path}.${side}`"
+      :key="`${context.place} ${path}`"
       :context="context"
       :holder="context.step"
       :field="side"
       :path="`${path}.${side}`"
       :title="t(`stepCode.${side}`)"
       :placeholder="t(`stepCode.about.${side}`)"
-    />
+    >
+      <template #title><SegmentedControl v-model="side" :options="sides" :label="t('editor.code')" /></template>
+      <ActionMenu opener="text" :label="t('stepCode.joinGroup')" :items="groups" />
+    </ScriptEditor>
   </div>
-  <footer data-testid="other-code">
-    <span v-if="isWritten(code.shared) || everySide || context.step.groups?.length" class="dim">{{
-      t('stepCode.also')
-    }}</span>
+  <footer v-if="hasOthers" data-testid="other-code">
+    <span class="dim">{{ t('stepCode.also') }}</span>
     <button v-if="isWritten(code.shared)" type="button" class="link" @click="open('shared', 'shared')">
       {{ t('stepCode.part.shared') }}
     </button>
@@ -70,7 +89,6 @@ function groups(): MenuItem[] {
         @click="setInGroup(context.step, name, false)"
       />
     </span>
-    <span class="add"><ActionMenu opener="text" :label="t('stepCode.joinGroup')" :items="groups" /></span>
     <FieldProblem class="problem" :path="`${path}.groups`" />
   </footer>
 </template>
@@ -103,9 +121,6 @@ footer :deep(button) {
 .group > :last-child {
   width: 24px;
   height: 24px;
-}
-.add {
-  margin-left: auto;
 }
 footer .problem {
   width: 100%;

@@ -56,6 +56,10 @@ watch([text, isChoosing], () => {
   clearTimeout(timer)
   if (!isChoosing.value) timer = setTimeout(() => (syntaxError.value = syntaxErrorIn(text.value)), CHECK_AFTER_MS)
 })
+watch(
+  () => props.field,
+  () => (syntaxError.value = syntaxErrorIn(text.value)),
+)
 onBeforeUnmount(() => clearTimeout(timer))
 
 const marked = computed(() => {
@@ -98,7 +102,7 @@ function leaveFile(): void {
 <template>
   <section class="script" :style="{ flexGrow: lineCount + 2 }" :data-testid="`script-${field}`">
     <header>
-      <SectionTitle :title="title" />
+      <slot name="title"><SectionTitle :title="title" /></slot>
       <span v-if="file" class="file mono truncate" :title="file.file" data-testid="script-file">{{ file.file }}</span>
       <span class="actions">
         <slot />
@@ -109,6 +113,7 @@ function leaveFile(): void {
       </span>
     </header>
     <CodeEditor
+      :key="field"
       ref="editor"
       v-model="text"
       language="javascript"
@@ -140,12 +145,14 @@ function leaveFile(): void {
 header {
   display: flex;
   flex: none;
+  flex-wrap: wrap;
   align-items: center;
-  gap: 10px;
+  gap: 0 10px;
   padding: 5px 14px 3px;
   white-space: nowrap;
 }
 .file {
+  flex: 1 1 0px;
   color: var(--text-2);
 }
 .actions {

@@ -1,4 +1,7 @@
 import { ref, shallowRef } from 'vue'
+import type { SIDES } from '../code/code-form.ts'
+
+export type Side = (typeof SIDES)[number]
 
 /** What the page for shared code shows. */
 export interface CodePart {
@@ -19,7 +22,12 @@ export interface MarkedLine {
 }
 
 export function createCodeSelection() {
-  return { codePart: ref<CodePart>({ key: 'shared', isOwn: false }), markedLine: shallowRef<MarkedLine | null>(null) }
+  return {
+    /** Which script of the selected step is shown. Null until its tab or the user has chosen. */
+    codeSide: ref<Side | null>(null),
+    codePart: ref<CodePart>({ key: 'shared', isOwn: false }),
+    markedLine: shallowRef<MarkedLine | null>(null),
+  }
 }
 
 const IN_NAMED_PART = /^code\.(groups|modules)(?:\[("(?:[^"\\]|\\.)*")\]|\.(.*?)(?:\.(?:before|after))?$)/s

@@ -4,7 +4,7 @@ import type { Problem } from '../../../../shared/errors.ts'
 import { comboOf } from '../../composables/use-keys.ts'
 import { useText } from '../../locales/use-text.ts'
 import { navigate, useTreeDrag } from './tree-input.ts'
-import { ADD_SCENARIO, ADD_STEP, commandFor, MENU_KEYS, type MenuName, type TreeCommand } from './tree-commands.ts'
+import { commandFor, MENU_KEYS, type MenuName, type TreeCommand } from './tree-commands.ts'
 import { TreeEdits } from './tree-edits.ts'
 import { withParents, type TreeRow } from './tree-rows.ts'
 import type { TreeState } from './tree-state.ts'
@@ -63,6 +63,10 @@ function focus(): void {
 }
 
 function run(command: TreeCommand | null): void {
+  if (command?.menu !== undefined) {
+    menu.value = command.menu
+    return
+  }
   menuAt.value = null
   const edit = command?.edit(edits)
   if (command && edit) {
@@ -124,15 +128,16 @@ function problemOf(
   <section class="card" :aria-label="t('tree.title')">
     <header>
       <TreeMenu
-        v-for="name in menus"
+        v-for="name in ['add', 'more'] as const"
         :key="name"
         v-model="menu"
         :name="name"
         :edits="edits"
         :at="menuAt"
         @closed="run"
-      />
-      <slot name="menus" />
+      >
+        <slot name="items" :menu="name" />
+      </TreeMenu>
     </header>
     <div
       ref="list"
@@ -170,14 +175,6 @@ function problemOf(
     </div>
     <p class="sr-only" aria-live="polite">{{ announcement }}</p>
     <slot />
-    <footer>
-      <button v-if="edits.addStep()" type="button" class="link" data-testid="add-step" @click="run(ADD_STEP)">
-        {{ t('steps.add') }}
-      </button>
-      <button type="button" class="link" data-testid="add-scenario" @click="run(ADD_SCENARIO)">
-        {{ t('scenarios.add') }}
-      </button>
-    </footer>
   </section>
 </template>
 
@@ -191,7 +188,7 @@ section {
 header {
   display: flex;
   flex: none;
-  flex-wrap: wrap;
+  justify-content: space-between;
   padding: 5px 6px;
   border-bottom: 1px solid var(--border);
 }
@@ -210,15 +207,9 @@ header :deep(.opener:is(:hover, [data-state='open'])) {
   color: var(--text);
 }
 .rows {
+  flex: 1 1 auto;
   min-height: 0;
   padding: 6px;
   overflow-y: auto;
-}
-footer {
-  display: flex;
-  flex: none;
-  justify-content: space-between;
-  padding: 8px 14px;
-  border-top: 1px solid var(--border);
 }
 </style>

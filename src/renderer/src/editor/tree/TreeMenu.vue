@@ -14,14 +14,14 @@ import type { TreeEdits } from './tree-edits.ts'
 
 /**
  * A menu of the tree, below its button or at the element `at`. The command is reported when the menu has closed, so
- * that it can move the focus.
+ * that it can move the focus. The blocks to wrap in have no button of their own. The slot holds further items.
  */
-const props = defineProps<{ name: MenuName; edits: TreeEdits; at: Element | null }>()
+const props = defineProps<{ name: 'add' | 'more'; edits: TreeEdits; at: Element | null }>()
 const opened = defineModel<MenuName | null>({ required: true })
 const emit = defineEmits<{ closed: [command: TreeCommand | null] }>()
 const { t } = useText()
 const isOpen = computed({
-  get: () => opened.value === props.name,
+  get: () => (opened.value === 'wrap' ? 'more' : opened.value) === props.name,
   set: (open) => (opened.value = open ? props.name : null),
 })
 let chosen: TreeCommand | null = null
@@ -39,8 +39,14 @@ function closed(event: Event): void {
 
 <template>
   <DropdownMenuRoot v-model:open="isOpen">
-    <DropdownMenuTrigger class="opener" :data-testid="`tree-${name}`">
-      {{ t(`tree.menu.${name}`) }}<AppIcon name="chevron" :size="12" />
+    <DropdownMenuTrigger
+      class="opener"
+      :data-testid="`tree-${name}`"
+      :aria-label="t(`tree.menu.${name}`)"
+      :title="t(`tree.menu.${name}`)"
+    >
+      <template v-if="name === 'add'">{{ t('tree.menu.add') }}<AppIcon name="chevron" :size="12" /></template>
+      <AppIcon v-else name="more" :size="14" />
     </DropdownMenuTrigger>
     <DropdownMenuPortal v-if="isOpen">
       <DropdownMenuContent
@@ -52,14 +58,16 @@ function closed(event: Event): void {
         @close-auto-focus="closed"
       >
         <DropdownMenuItem
-          v-for="command in MENUS[name]"
+          v-for="command in MENUS[opened ?? name]"
           :key="command.label"
           class="item"
+          :data-testid="command.testId"
           :disabled="command.edit(edits) === null"
           @select="choose(command)"
         >
           {{ t(command.label) }}<span class="keys" aria-hidden="true">{{ keysOf(command) }}</span>
         </DropdownMenuItem>
+        <slot v-if="opened === name" />
       </DropdownMenuContent>
     </DropdownMenuPortal>
   </DropdownMenuRoot>

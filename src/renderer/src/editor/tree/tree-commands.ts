@@ -12,6 +12,9 @@ export interface TreeCommand {
   combos?: string[]
   /** The user goes on in the form of the row. */
   opens?: 'form' | 'name'
+  /** It only leads to this menu. */
+  menu?: MenuName
+  testId?: string
 }
 
 export type MenuName = 'add' | 'wrap' | 'more'
@@ -20,10 +23,16 @@ export const ADD_STEP: TreeCommand = {
   label: 'steps.add',
   edit: (edits) => edits.addStep(),
   combos: ['s'],
+  testId: 'add-step',
   opens: 'form',
 }
 
-export const ADD_SCENARIO: TreeCommand = { label: 'tree.scenario', edit: (edits) => edits.addScenario(), opens: 'form' }
+export const ADD_SCENARIO: TreeCommand = {
+  label: 'tree.scenario',
+  edit: (edits) => edits.addScenario(),
+  opens: 'form',
+  testId: 'add-scenario',
+}
 
 export const MENUS: Record<MenuName, TreeCommand[]> = {
   add: [
@@ -51,6 +60,12 @@ export const MENUS: Record<MenuName, TreeCommand[]> = {
     { label: 'steps.down', edit: (edits) => edits.move('down'), combos: ['alt+ArrowDown'] },
     { label: 'tree.in', edit: (edits) => edits.move('in'), combos: ['alt+ArrowRight'] },
     { label: 'tree.out', edit: (edits) => edits.move('out'), combos: ['alt+ArrowLeft'] },
+    {
+      label: 'tree.wrap',
+      edit: (edits) => BLOCKS.map((kind) => edits.wrap(kind)).find(Boolean) ?? null,
+      menu: 'wrap',
+      testId: 'tree-wrap',
+    },
     { label: 'tree.unwrap', edit: (edits) => edits.unwrap(), combos: ['u'] },
     { label: 'editor.remove', edit: (edits) => edits.remove(), combos: ['Delete', 'Backspace'] },
   ],

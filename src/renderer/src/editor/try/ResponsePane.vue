@@ -67,10 +67,10 @@ const cookieRows = computed(() =>
   })),
 )
 const tabs = computed(() => {
-  const { checks = [], extracted = {}, code } = response.value ?? {}
+  const { checks = [], extracted = {}, code, recorded } = response.value ?? {}
   const passed = checks.filter(({ ok }) => ok).length
   const countOf = (rows: readonly unknown[]): string => (rows.length === 0 ? '' : String(rows.length))
-  return [
+  const all = [
     { name: 'response-body' as const, label: t('try.body') },
     { name: 'response-headers' as const, label: t('try.headers'), note: countOf(headers.value) },
     { name: 'response-cookies' as const, label: t('try.cookies'), note: countOf(cookieRows.value) },
@@ -85,6 +85,13 @@ const tabs = computed(() => {
       : [{ name: 'response-log' as const, label: t('stepCode.log'), note: countOf([...code.log, ...code.requests]) }]),
     ...(response.value?.sent === undefined ? [] : [{ name: 'response-sent' as const, label: t('try.sent') }]),
   ]
+  // An empty tab is left out, unless it is open.
+  return all.filter(
+    (one) =>
+      !('note' in one && one.note === '') ||
+      one.name === tab.value ||
+      (one.name === 'response-checks' && recorded !== undefined),
+  )
 })
 
 watch(tabs, (now) => {
@@ -164,9 +171,6 @@ const shownValue = computed(() =>
       </AppButton>
     </div>
     <template v-else>
-      <p v-if="response.url" class="url mono truncate" :title="response.url">
-        {{ protocol === 'grpc' ? '' : response.method }} {{ response.url }}
-      </p>
       <p v-if="response.retryInMs !== undefined" class="url">
         {{ t('try.retried', { time: latency(response.retryInMs) }) }}
       </p>
@@ -181,6 +185,11 @@ const shownValue = computed(() =>
         </button>
       </p>
       <TabbedPane v-model="tab" :tabs="tabs" :label="t('try.title')" :whole="['response-body']">
+        <template #beside>
+          <p v-if="response.url" class="address mono truncate" :title="response.url">
+            {{ protocol === 'grpc' ? '' : response.method }} {{ response.url }}
+          </p>
+        </template>
         <template #response-body>
           <ResponseBody v-if="response.body" v-model="chosen" :response="response" />
           <p v-else class="hint">{{ t('try.noBody') }}</p>
@@ -242,8 +251,8 @@ header {
   align-items: center;
   gap: 2px 12px;
   flex: none;
-  min-height: 34px;
-  padding: 5px 40px 1px 14px;
+  min-height: 30px;
+  padding: 5px 40px 0 14px;
   font-size: 12px;
   white-space: nowrap;
 }
@@ -289,6 +298,11 @@ h2 {
 .url {
   padding-bottom: 0;
   color: var(--text-3);
+}
+.address {
+  flex: 1 1 0px;
+  color: var(--text-3);
+  text-align: right;
 }
 .results li {
   line-height: 22px;

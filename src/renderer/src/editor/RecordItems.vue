@@ -1,14 +1,6 @@
 <script setup lang="ts">
-import {
-  DropdownMenuContent,
-  DropdownMenuItem,
-  DropdownMenuPortal,
-  DropdownMenuRoot,
-  DropdownMenuTrigger,
-} from 'reka-ui'
-import { ref } from 'vue'
+import { DropdownMenuItem } from 'reka-ui'
 import { useRouter } from 'vue-router'
-import AppIcon from '../components/AppIcon.vue'
 import { useText } from '../locales/use-text.ts'
 import { AT_START, recordRoute, type TargetKind } from '../stores/record-target.ts'
 import { useNotices } from '../stores/notices.ts'
@@ -16,16 +8,17 @@ import type { Draft } from './draft.ts'
 import { nodesIn } from './steps/flow-form.ts'
 import { withParents, type TreeRow } from './tree/tree-rows.ts'
 
-/** Starts a recording that goes into this task. `jump` asks the parent to focus a field with a problem. */
-const props = defineProps<{ draft: Draft; row: TreeRow }>()
+/** Items for a menu of the tree, which start a recording that goes into this task. `jump` asks the parent to focus a field with a problem. */
+const props = defineProps<{ draft: Draft; row: TreeRow; menu: 'add' | 'more' }>()
 const emit = defineEmits<{ jump: [path: string] }>()
 const [router, notices, { t }] = [useRouter(), useNotices(), useText()]
-const isOpen = ref(false)
-const ITEMS = [
-  ['version', 'record.again'],
-  ['steps', 'record.stepsHere'],
-  ['scenario', 'record.scenario'],
-] as const
+const ITEMS = {
+  add: [
+    ['steps', 'record.stepsHere'],
+    ['scenario', 'record.scenario'],
+  ],
+  more: [['version', 'record.again']],
+} as const
 
 /** The transaction or step of the selected row. New steps cannot go between those of a transaction. */
 function placeOf(row: TreeRow): string {
@@ -52,16 +45,7 @@ async function record(as: TargetKind): Promise<void> {
 </script>
 
 <template>
-  <DropdownMenuRoot v-model:open="isOpen">
-    <DropdownMenuTrigger class="opener" data-testid="tree-record">
-      {{ t('record.record') }}<AppIcon name="chevron" :size="12" />
-    </DropdownMenuTrigger>
-    <DropdownMenuPortal v-if="isOpen">
-      <DropdownMenuContent class="popup" align="start" :side-offset="4">
-        <DropdownMenuItem v-for="[as, label] in ITEMS" :key="as" class="item" @select="record(as)">
-          {{ t(label) }}
-        </DropdownMenuItem>
-      </DropdownMenuContent>
-    </DropdownMenuPortal>
-  </DropdownMenuRoot>
+  <DropdownMenuItem v-for="[as, label] in ITEMS[menu]" :key="as" class="item" @select="record(as)">
+    {{ t(label) }}
+  </DropdownMenuItem>
 </template>
