@@ -4,6 +4,7 @@ import { hasStages } from '../../../shared/task/steps/steps.ts'
 import ActionMenu, { type MenuItem } from '../components/ActionMenu.vue'
 import AppButton from '../components/AppButton.vue'
 import AppIcon from '../components/AppIcon.vue'
+import { useCommandItem, useCommandItems } from '../composables/use-commands.ts'
 import { keys } from '../composables/use-keys.ts'
 import { joinedLoad } from '../labels/scenario-load.ts'
 import { durationLabel, durationText } from '../labels/task-text.ts'
@@ -17,7 +18,7 @@ import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 
 /** The folder and the name of the task, whether it is saved, and the buttons that try and run it. */
 const props = defineProps<{ draft: Draft; trying: boolean; starting: boolean }>()
-const emit = defineEmits<{ try: []; run: []; runAs: []; handOver: []; stop: [] }>()
+defineEmits<{ try: []; run: []; runAs: []; stop: [] }>()
 const { t, fieldText } = useText()
 const { names: folders } = useFolders()
 const tagged = computed(() => ({
@@ -29,10 +30,10 @@ const isMoving = ref(false)
 function moveTo(name: string): void {
   props.draft.form.tags = pairsOf(tagsIn(name, tagged.value))
 }
-const actions = (): MenuItem[] => [
-  { label: t('handOver.open'), run: () => emit('handOver') },
-  { label: t('folders.moveTo'), run: () => (isMoving.value = true) },
-]
+const commandItem = useCommandItem()
+const moving = (): MenuItem => ({ label: t('folders.moveTo'), run: () => (isMoving.value = true) })
+const actions = (): MenuItem[] => [commandItem('hand-over'), moving()]
+useCommandItems(() => [moving()])
 const runLabel = computed(() => {
   const { spec, load, scenario } = props.draft
   if (scenario === undefined) return load === null ? t('tasks.run') : t('editor.run', { duration: durationLabel(load) })

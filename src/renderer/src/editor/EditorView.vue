@@ -32,6 +32,7 @@ import { useTree } from './use-tree.ts'
 import ScriptCard from './script/ScriptCard.vue'
 import ScriptOptions from './ScriptOptions.vue'
 import ScriptVariablesCard from './script/ScriptVariablesCard.vue'
+import { usePartCommands } from './use-part-commands.ts'
 import { useScript } from './use-script.ts'
 import { variableNames } from './task-form.ts'
 import TaskPages from './TaskPages.vue'
@@ -126,9 +127,12 @@ onBeforeUnmount(() => void draft.leave())
 useCommands({
   run: () => void whenOpen(run),
   'try-once': () => void whenOpen(sendOnce),
+  'run-as': () => void whenOpen(chooseLoad),
+  'hand-over': () => void whenOpen(() => whenSaved(handOver)),
   stop: stopStarting,
-  'edit-url': () => void whenOpen(() => jumpTo('request.url')),
+  'edit-url': () => void whenOpen(() => jumpTo(draft.taskPath('request.url'))),
 })
+usePartCommands(draft, tree, jumpTo)
 
 /** A key can be pressed before the task has arrived. */
 async function whenOpen(action: () => Promise<void>): Promise<void> {
@@ -182,6 +186,10 @@ function run(variant: LoadVariant = {}): Promise<void> {
   return whenSaved((id) =>
     start(id, draft.workload.steps[0]?.request.url ?? '', { ...environments.choice, ...variant }),
   )
+}
+
+function chooseLoad(): Promise<void> {
+  return whenSaved(() => (isChoosingLoad.value = true))
 }
 
 async function whenSaved(action: (id: string) => unknown): Promise<void> {
@@ -286,8 +294,7 @@ async function drop(event: DragEvent): Promise<void> {
       :starting="starting"
       @try="sendOnce"
       @run="run()"
-      @run-as="whenSaved(() => (isChoosingLoad = true))"
-      @hand-over="whenSaved(handOver)"
+      @run-as="chooseLoad"
       @stop="stopStarting"
       ><UndoButtons :history="history"
     /></EditorHeader>

@@ -44,7 +44,7 @@ watch(isLarge, (now) => remember(LARGE, String(now)))
 /** Selects the next step, which can use a value extracted by this one. */
 function goOn(): void {
   props.draft.selected++
-  emit('jump', 'request.url')
+  emit('jump', props.draft.taskPath('request.url'))
 }
 
 function add(): void {

@@ -1,11 +1,12 @@
 <script setup lang="ts">
+import { DropdownMenuItem } from 'reka-ui'
 import { computed, defineAsyncComponent, nextTick, ref, useTemplateRef } from 'vue'
 import { msg } from '../../../shared/messages/en/flow.ts'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 import PaneDivider from './fields/PaneDivider.vue'
 import PauseSum from './PauseSum.vue'
-import RecordItems from './RecordItems.vue'
+import { useRecordItems } from './use-record-items.ts'
 import UserSettings from './UserSettings.vue'
 import RowForm from './tree/RowForm.vue'
 import TaskTree from './tree/TaskTree.vue'
@@ -32,6 +33,7 @@ const { sentenceText } = useText()
 const root = useTemplateRef<HTMLElement>('root')
 const list = useTemplateRef<{ focus: () => void }>('list')
 const row = props.tree.current
+const recordItems = useRecordItems(props.draft, props.tree, (path) => emit('jump', path))
 /** The tree's share of the width, in percent. */
 const width = ref<number | null>(null)
 const variables = computed(() => {
@@ -46,9 +48,12 @@ const variables = computed(() => {
 
 async function open(what: 'form' | 'name'): Promise<void> {
   await nextTick()
-  const { selected, workload } = props.draft
+  const { selected, workload, taskPath } = props.draft
   if (row.value?.kind === 'step')
-    return emit('jump', what === 'name' && workload.stepwise ? `steps[${String(selected)}].name` : 'request.url')
+    return emit(
+      'jump',
+      taskPath(what === 'name' && workload.stepwise ? `steps[${String(selected)}].name` : 'request.url'),
+    )
   const field = root.value?.querySelector<HTMLElement>('[data-row-form] :is(input, button)')
   ;(field ?? list.value)?.focus()
   if (field instanceof HTMLInputElement) field.select()
@@ -70,8 +75,10 @@ function backToTree(event: KeyboardEvent): void {
       :tried="tried"
       @open="open"
     >
-      <template v-if="draft.form.script === null" #items="{ menu }">
-        <RecordItems :menu="menu" :draft="draft" :row="row" @jump="emit('jump', $event)" />
+      <template #items="{ menu }">
+        <DropdownMenuItem v-for="item in recordItems(menu)" :key="item.label" class="item" @select="item.run">
+          {{ item.label }}
+        </DropdownMenuItem>
       </template>
       <p v-if="stoppedAfter" class="stopped warn" role="status">
         {{ sentenceText(msg('flow.tryStopped', { count: stoppedAfter })) }}

@@ -172,6 +172,7 @@ export const treeText = {
   'tree.false': { en: 'false', 'zh-CN': '不成立' },
   'tree.trueOf': { en: 'true {passes} of {reached}', 'zh-CN': '{reached} 次中 {passes} 次成立' },
   'tree.menu.add': { en: 'Add', 'zh-CN': '添加' },
+  'tree.menu.wrap': { en: 'Wrap in', 'zh-CN': '放入块' },
   'tree.wrap': { en: 'Wrap in…', 'zh-CN': '放入块…' },
   'tree.menu.more': { en: 'Edit', 'zh-CN': '编辑' },
   'tree.toggle': { en: 'Disable or enable', 'zh-CN': '禁用或启用' },

@@ -113,7 +113,9 @@ function seriesLabel({ monitor, series, stat, subject }: SeriesParts): string {
           :path="path"
         />
       </div>
-      <button type="button" class="link add" @click="add(newThreshold('p95'))">{{ t('editor.addThreshold') }}</button>
+      <button type="button" class="link add" :data-path="path" @click="add(newThreshold('p95'))">
+        {{ t('editor.addThreshold') }}
+      </button>
       <button
         v-if="monitors.length > 0"
         type="button"

@@ -24,6 +24,7 @@ import {
 } from 'reka-ui'
 import { computed, nextTick, ref, shallowReactive, useTemplateRef, watch } from 'vue'
 import AppIcon from '../../components/AppIcon.vue'
+import { useCommandItems } from '../../composables/use-commands.ts'
 import { useText } from '../../locales/use-text.ts'
 
 /**
@@ -43,6 +44,9 @@ const hidden = computed(() =>
 const shown = computed(() => props.tabs.filter((tab) => !hidden.value.includes(tab)))
 const isChoosing = ref(false)
 let isChosen = false
+useCommandItems(() =>
+  props.tabs.map(({ name, label }) => ({ label: `${props.label}: ${label}`, run: () => (open.value = name) })),
+)
 
 function choose(name: Name): void {
   isChosen = true

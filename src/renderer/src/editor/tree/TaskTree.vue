@@ -1,10 +1,19 @@
 <script setup lang="ts">
 import { computed, nextTick, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import type { Problem } from '../../../../shared/errors.ts'
+import { useCommandItems } from '../../composables/use-commands.ts'
 import { comboOf } from '../../composables/use-keys.ts'
 import { useText } from '../../locales/use-text.ts'
 import { navigate, useTreeDrag } from './tree-input.ts'
-import { commandFor, MENU_KEYS, type MenuName, type TreeCommand } from './tree-commands.ts'
+import {
+  ADD_SCENARIO,
+  ADD_STEP,
+  commandFor,
+  MENU_KEYS,
+  MENUS,
+  type MenuName,
+  type TreeCommand,
+} from './tree-commands.ts'
 import { TreeEdits } from './tree-edits.ts'
 import { withParents, type TreeRow } from './tree-rows.ts'
 import type { TreeState } from './tree-state.ts'
@@ -57,6 +66,18 @@ watch(arrivals, (all) => {
   const isComplete = all.every(({ outcome }) => outcome === 'added' || outcome === 'renamed')
   notices.show({ level: isComplete ? 'info' : 'warn', text: arrivalText(all, text) }, isComplete ? UNDO_MS : undefined)
 })
+
+useCommandItems(() =>
+  menus.value.flatMap((name) =>
+    MENUS[name]
+      .filter((command) => command.menu === undefined && command !== ADD_SCENARIO && command.edit !== ADD_STEP.edit)
+      .map((command) => ({
+        label: `${t(`tree.menu.${name}`)}: ${t(command.label)}`,
+        disabled: command.edit(edits) === null,
+        run: () => run(command),
+      })),
+  ),
+)
 
 function focus(): void {
   currentElement()?.focus()

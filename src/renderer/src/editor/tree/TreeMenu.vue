@@ -2,6 +2,7 @@
 import {
   DropdownMenuContent,
   DropdownMenuItem,
+  DropdownMenuLabel,
   DropdownMenuPortal,
   DropdownMenuRoot,
   DropdownMenuTrigger,
@@ -57,6 +58,7 @@ function closed(event: Event): void {
         :style="{ maxHeight: 'var(--reka-dropdown-menu-content-available-height)' }"
         @close-auto-focus="closed"
       >
+        <DropdownMenuLabel v-if="opened === 'wrap'" class="title dim">{{ t('tree.menu.wrap') }}</DropdownMenuLabel>
         <DropdownMenuItem
           v-for="command in MENUS[opened ?? name]"
           :key="command.label"
@@ -74,6 +76,10 @@ function closed(event: Event): void {
 </template>
 
 <style scoped>
+.title {
+  padding: 4px 8px;
+  font-size: 12px;
+}
 .keys {
   margin-left: auto;
   padding-left: 20px;
