@@ -8,7 +8,7 @@ import { startCodeCluster } from '../support/code-cluster.ts'
 import { startCountingTarget } from '../support/counting-target.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { command } from './command.ts'
-import { HOSTS, open } from './host.ts'
+import { desktopTest, HOSTS, open } from './host.ts'
 import { enterCode, joinByCode, runByMouse } from './join-by-code.ts'
 
 test('a tester pastes the join code, runs two scenarios with a worker, and leaves', async () => {
@@ -26,6 +26,8 @@ test('a tester pastes the join code, runs two scenarios with a worker, and leave
 
   await joinByCode(page, cluster.code, ['worker-1'])
   await expect.poll(() => page.getByTestId('join-command').innerText()).toBe('sudo stampede cluster join --worker')
+  await page.getByRole('switch', { name: 'Workers may run code' }).click()
+  await expect.poll(() => page.getByTestId('join-command').innerText()).toMatch(/join --worker --allow-scripts$/)
   expect((await runCli(['nodes'], { dataDir })).stdout).toContain('worker-1')
 
   const scenario = (name: string) => ({
@@ -53,3 +55,36 @@ test('a tester pastes the join code, runs two scenarios with a worker, and leave
   await page.locator('[data-testid=cluster-chip][data-state=local]').waitFor(TIMEOUT)
   expect(existsSync(join(dataDir, 'join-code'))).toBe(false)
 })
+
+desktopTest(
+  'the app runs its own code in a cluster, says why a worker stays out, and can keep a run here',
+  async () => {
+    const [cluster, target] = [await startCodeCluster(), await startCountingTarget()]
+    onTestFinished(async () => void (await Promise.all([cluster.stop(), target.stop()])))
+    const [host] = await Promise.all([open('desktop', { locale: 'en' }), cluster.addWorker('worker-1')])
+    onTestFinished(() => host.close())
+    const { page } = host
+    await joinByCode(page, cluster.code, ['worker-1'])
+
+    const steps = [{ request: { url: `${target.url}/?coded` }, after: 'pm.test("ran", () => true)' }]
+    const spec = { name: 'coded', load: { rate: 10, requests: 20 }, steps }
+    const summary = await runByMouse(page, spec)
+    expect(summary.ledger.started).toBeGreaterThan(0)
+    await page.getByTestId('verdict').waitFor()
+    for (const more of await page.getByTestId('more-warnings').all()) await more.click()
+    await page
+      .getByTestId('warnings')
+      .filter({ hasText: /worker-1 rejects the task: .*code/ })
+      .waitFor()
+
+    await page.getByRole('navigation').getByRole('link', { name: 'Tasks' }).click()
+    await page.getByTestId('task-row').filter({ hasText: spec.name }).click()
+    await page.getByTestId('run-as').click()
+    await page.getByRole('switch', { name: 'Only on this machine' }).click()
+    await page.getByTestId('run-plan').filter({ hasText: 'only this machine sends the load' }).waitFor()
+    await page.getByTestId('run-as-start').click()
+    await page.getByTestId('baseline-button').waitFor()
+    const [kept] = await command(page, 'run.list', {})
+    expect(kept).toMatchObject({ status: 'finished', machine: expect.any(String) })
+  },
+)

@@ -170,6 +170,7 @@ function scriptedApi(script: Script, send: ScriptedBridge['send']): Api {
       recording: script.canRecord,
       ...(script.sharing === undefined ? {} : { sharing: script.sharing }),
       measuredRate: script.measuredRate,
+      requestRate: script.measuredRate,
       data: { folder: '/home/ada/.local/share/stampede', bytes: 18_400_000 },
     }),
     ...WITHOUT_PROJECT,

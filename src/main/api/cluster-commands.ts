@@ -1,17 +1,12 @@
 import { msg } from '../../shared/messages/en/api.ts'
-import { isShortOfTarget } from '../../shared/results/counting/iterations.ts'
-import type { Run } from '../../shared/results/run.ts'
-import type { Api, Capabilities, ElectionView, NodeRow } from '../../shared/contract/contract.ts'
+import type { Api, ElectionView, NodeRow } from '../../shared/contract/contract.ts'
 import type { Intent } from '../../shared/cluster/cluster.ts'
 import { AppError } from '../../shared/errors.ts'
 import type { ElectionRecord } from '../backend/cluster-state.ts'
 import type { ClusterWatch } from './cluster-watch.ts'
+import { measuredRates } from './measured-rates.ts'
 import type { ApiParts } from './parts.ts'
 import type { Stops } from './stops.ts'
-import { causeOfLoad } from '../../shared/results/outcome.ts'
-
-/** How many recent runs are searched for the highest rate of this machine. */
-const LOOK_BACK_RUNS = 50
 
 type Parts = Pick<
   ApiParts,
@@ -127,28 +122,4 @@ function inNames(
     reason: reason ?? null,
     ...(messages === undefined ? {} : { messages }),
   }
-}
-
-/**
- * Returns the highest rate that recent runs reached on this machine (`measuredRate`), and the highest rate of a run
- * that was limited by the CPU (`mostRate`).
- */
-async function measuredRates({ tasks, thisNode }: Parts): Promise<Pick<Capabilities, 'measuredRate' | 'mostRate'>> {
-  // Without a cluster, ids are not compared, because the app and the command line can have different ones.
-  const ranOnlyHere = ({ onlyNodeId }: Run): boolean =>
-    thisNode.mode === 'local' ? onlyNodeId !== null : onlyNodeId === thisNode.id
-  const runs = (await tasks.runs({ limit: LOOK_BACK_RUNS })).filter(ranOnlyHere)
-  const highest = (which: (run: Run) => boolean): number | null =>
-    runs.reduce<number | null>(
-      (max, run) => (run.headline === null || !which(run) ? max : Math.max(max ?? 0, run.headline.achievedRate)),
-      null,
-    )
-  const measuredRate = highest(({ verdict }) => verdict !== 'not-trustworthy')
-  const mostRate = highest(wasCpuBound)
-  return { measuredRate, mostRate: mostRate !== null && mostRate >= (measuredRate ?? 0) ? mostRate : null }
-}
-
-/** Whether the run missed its rate because the generator used all of the CPU, not because other programs did. */
-function wasCpuBound(run: Run): boolean {
-  return run.headline !== null && causeOfLoad(run) === 'generator-cpu' && isShortOfTarget(run.headline)
 }

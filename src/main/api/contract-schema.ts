@@ -76,6 +76,7 @@ const variant = z.strictObject({
   scale: z.number().min(MIN_SCALE).max(MAX_SCALE).meta({ description: 'Factor for all users and rates.' }).optional(),
   duration: z.string().max(MAX_NAME).meta({ description: 'Length of the profile, such as 30m.' }).optional(),
 })
+const onThisMachine = z.boolean().meta({ description: 'In a cluster, the other machines send nothing.' }).optional()
 const shortText = z.string().max(MAX_NAME)
 const recordingInput = z.strictObject({
   plan: z
@@ -118,8 +119,9 @@ export const inputSchemas = {
   'task.clone': () => byId,
   'task.delete': () => byId,
   'task.restore': () => byId,
-  'task.prepare': () => z.strictObject({ id: idText, environment, ...variant.shape, withSpec: z.boolean().optional() }),
-  'task.start': () => z.strictObject({ id: idText, environment, ...variant.shape }),
+  'task.prepare': () =>
+    z.strictObject({ id: idText, environment, ...variant.shape, onThisMachine, withSpec: z.boolean().optional() }),
+  'task.start': () => z.strictObject({ id: idText, environment, ...variant.shape, onThisMachine }),
   'task.stop': () => byId,
   'task.setRate': () => z.strictObject({ id: idText, rate: perSecond, scenario: changedScenario }),
   'task.setLoad': () =>

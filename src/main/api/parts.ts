@@ -62,7 +62,7 @@ export interface ApiParts {
   place: TaskRunner['place']
   cluster: Pick<ClusterState, 'node' | 'nodes' | 'master' | 'request' | 'stop' | 'sentinels' | 'views'>
   live: Pick<LiveRuns, 'view' | 'views' | 'summary' | 'points'>
-  capabilities: Omit<Capabilities, 'measuredRate' | 'mostRate' | 'data' | 'recording'>
+  capabilities: Omit<Capabilities, 'measuredRate' | 'mostRate' | 'requestRate' | 'requestLimit' | 'data' | 'recording'>
   /** The current state of the data folder. */
   data: () => Capabilities['data']
   thisNode: ThisNode

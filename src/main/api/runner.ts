@@ -38,7 +38,7 @@ export function taskRunner(
     place,
     async start(id, given) {
       const prepared = await place(given)
-      const { environment, starter } = prepared
+      const { environment, starter, hasForeignCode } = prepared
       const task = await existing(tasks, id)
       await admit(prepared.spec)
       const spec = await forMaster(cluster, prepared)
@@ -46,7 +46,8 @@ export function taskRunner(
       if (problems.length > 0) throw invalidTask(problems)
       const [runId, preparation] = [newId(), preparationOf(prepared)]
       const origin = { ...(environment && { environment }), ...(starter && { starter }) }
-      const start: Start = { type: 'start', runId, spec, preparation, ...origin }
+      const foreign = hasForeignCode && { hasForeignCode }
+      const start: Start = { type: 'start', runId, spec, preparation, ...origin, ...foreign }
       // Throws if the task is running already, so that the setup is not executed in that case.
       const started = transition(task, start, 0)
       const begin = async (): Promise<void> => void (await tasks.change(id, start))

@@ -5,6 +5,7 @@ import type { Api, Input, Output, TaskRow } from '../../shared/contract/contract
 import { scriptVariables } from '../../shared/environments/variables.ts'
 import { isMeantFor } from '../../shared/cluster/load-nodes.ts'
 import { NEXT_HEARTBEAT_MS } from '../../shared/cluster/timings.ts'
+import { hasCode } from '../../shared/task/code.ts'
 import { AppError, type Problem } from '../../shared/errors.ts'
 import { endedWithoutResponse, outcomeOf } from '../../shared/results/outcome.ts'
 import { masked, maskProblems, maskSpec, maskStored, unmasked } from '../../shared/task/secrets/mask-spec.ts'
@@ -102,9 +103,12 @@ export function taskCommands(
 export async function prepareStored(
   tasks: TaskStore,
   { prepare }: Pick<TaskRunner, 'prepare'>,
-  { id, environment, profile, scale, duration }: Input<'task.start'>,
+  { id, environment, profile, scale, duration, onThisMachine }: Input<'task.start'>,
 ): Promise<PreparedTask> {
-  return prepare({ fields: (await existing(tasks, id)).spec }, environment, { profile, scale, duration })
+  const task = await existing(tasks, id)
+  const prepared = await prepare({ fields: task.spec }, environment, { profile, scale, duration })
+  const hasForeignCode = hasCode(prepared.spec) && (await tasks.isSavedHere?.(task)) === false
+  return { ...prepared, ...(hasForeignCode && { hasForeignCode }), ...(onThisMachine && { onThisMachine }) }
 }
 
 export function shownPreview(prepared: PreparedTask, { withSpec }: Input<'task.prepare'>): Output<'task.prepare'> {

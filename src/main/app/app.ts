@@ -3,6 +3,7 @@ import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import { texts } from '../../shared/messages/message.ts'
 import type { RunView } from '../../shared/results/run.ts'
+import { hasCode } from '../../shared/task/code.ts'
 import { createApi } from '../api/api.ts'
 import type { NoticeSender, On } from '../api/events.ts'
 import { withChangeListener, feedCluster, feedRuns, feedTasks } from '../api/feeds.ts'
@@ -71,7 +72,7 @@ export async function createApp(options: AppOptions): Promise<App> {
   const limits = new Limits(
     config,
     options.stays === true ? await context.settings() : null,
-    backend.mode === 'local' || options.allowForOwnRuns?.scripts === true,
+    backend.mode === 'local' || options.host === 'desktop' || options.allowForOwnRuns?.scripts === true,
     (settings) => backend.mode === 'redis' && sendsOwnRunsOnly(options, settings),
   )
   const node = await startNodeOf(context, limits)
@@ -148,10 +149,12 @@ function sendsOwnRunsOnly({ stays, host, cluster }: AppOptions, settings: Settin
 
 function admission({ options, ownRuns, allowedHosts }: Context, limits: Limits): OwnNodeParts['admit'] {
   return async (spec, runId) => {
+    const allowScripts = options.cluster?.node.allowScripts === true
     if (!ownRuns.has(runId)) {
       if (limits.ownRunsOnly) throw new AppError('conflict', msg('admission.ownRunsOnly'))
-      checkScriptsAllowed({ allowScripts: options.cluster?.node.allowScripts === true }, spec)
-    }
+      checkScriptsAllowed({ allowScripts }, spec)
+    } else if (!allowScripts && ownRuns.hasForeignCode(runId) && hasCode(spec))
+      throw new AppError('conflict', msg('admission.foreignCode'), { hint: msg('admission.duplicate') })
     await nodeGuard(() => allowedHosts(runId))(spec)
   }
 }

@@ -12,6 +12,7 @@ import type { TaskStore } from '../backend/task-store.ts'
  */
 export class OwnRuns {
   readonly #starters = new Map<string, Starter | undefined>()
+  readonly #withForeignCode = new Set<string>()
   /** Stored with the start of each run, so that every master applies them. */
   readonly #conditions: { stopAtErrors?: number; requiredWorkers?: RequiredWorkers; allowSaturated: boolean }
   #isClosed = false
@@ -32,7 +33,9 @@ export class OwnRuns {
         if (event.type !== 'start') return store.change(id, event)
         if (this.#isClosed) throw new AppError('conflict', msg('run.notBegun'))
         this.#starters.set(event.runId, event.starter)
-        return store.change(id, { ...event, ...this.#conditions })
+        const { hasForeignCode, ...start } = event
+        if (hasForeignCode) this.#withForeignCode.add(event.runId)
+        return store.change(id, { ...start, ...this.#conditions })
       },
     })
   }
@@ -48,6 +51,11 @@ export class OwnRuns {
   /** @param runId of a run, or of one of its scenarios. */
   has(runId: string): boolean {
     return this.#starters.has(wholeOf(runId)?.id ?? runId)
+  }
+
+  /** Whether the run was started here, but with code that someone else has saved in the cluster. */
+  hasForeignCode(runId: string): boolean {
+    return this.#withForeignCode.has(wholeOf(runId)?.id ?? runId)
   }
 
   /** Undefined for the runs of others, and outside a cluster. */

@@ -199,9 +199,17 @@ export class ProjectCommands {
   }
 
   /** The folder is not held meanwhile, because the init code of a script can take long. */
-  async #prepare({ id, environment, profile, scale, duration }: Input<'task.start'>): Promise<PreparedTask> {
+  async #prepare({
+    id,
+    environment,
+    profile,
+    scale,
+    duration,
+    onThisMachine,
+  }: Input<'task.start'>): Promise<PreparedTask> {
     const written = await this.#project.use((folder) => this.#written(folder, id))
-    return this.#runner.prepare(written, environment, { profile, scale, duration })
+    const prepared = await this.#runner.prepare(written, environment, { profile, scale, duration })
+    return { ...prepared, ...(onThisMachine && { onThisMachine }) }
   }
 
   async #runnable(input: Input<'task.start'>): Promise<PreparedTask> {

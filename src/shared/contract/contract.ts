@@ -51,10 +51,10 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, HandOverApi, Enviro
   'task.restore'(input: { id: string }): Promise<Task>
   /** The servers, load and warnings that a start would have. Sends nothing. `withSpec` adds the task as it would be executed. */
   'task.prepare'(
-    input: { id: string; environment?: string; withSpec?: boolean } & LoadVariant,
+    input: { id: string; environment?: string; withSpec?: boolean } & RunChoice,
   ): Promise<Preview & { spec?: TaskSpec }>
   /** Starts a run. The environment, profile and factor apply to this run. The stored task stays as it is. */
-  'task.start'(input: { id: string; environment?: string } & LoadVariant): Promise<{ runId: string }>
+  'task.start'(input: { id: string; environment?: string } & RunChoice): Promise<{ runId: string }>
   /** Stops its run. `queued`: the cluster cannot be reached at the moment; the stop is sent as soon as it can. */
   'task.stop'(input: { id: string }): Promise<{ queued: boolean }>
   /**
@@ -300,11 +300,21 @@ export interface Capabilities {
    * Highest rate reached in a run that used all available CPU, in iterations per second; null if there was no such run.
    */
   mostRate?: number | null
+  /** The most requests per second of a recent run that this machine has sent alone; null before the first run. */
+  requestRate?: number | null
+  /** The requests per second at which its CPU was the limit; null if it never was, or a later run was faster. */
+  requestLimit?: number | null
   /**
    * Where this machine stores tasks, runs and settings, and their size in bytes. Null: nothing is stored after the
    * process ends.
    */
   data: { folder: string; bytes: number } | null
+}
+
+/** What can be chosen for a single run, besides its environment. */
+export interface RunChoice extends LoadVariant {
+  /** In a cluster, the other machines send nothing. */
+  onThisMachine?: boolean
 }
 
 export interface TaskRow {

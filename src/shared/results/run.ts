@@ -29,6 +29,8 @@ export interface Run {
   headline: {
     targetRate: number | null
     achievedRate: number
+    /** Requests per second; the two rates above count iterations. Missing in runs of older versions. */
+    requestRate?: number
     shownPer?: 'm' | 'h'
     /** The highest number of virtual users, if it had any. This and `time` are missing in runs of older versions. */
     users?: number

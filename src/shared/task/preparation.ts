@@ -44,6 +44,7 @@ const URGENT_ADVICE = [
   'start.valuesMove',
   'start.valuesStay',
   'start.staysHere',
+  'start.keptHere',
   'start.loopbackNamed',
   'start.loopbackMonitor',
   'start.redisHere',

@@ -675,6 +675,8 @@ export type TaskEvent =
       requiredWorkers?: RequiredWorkers
       starter?: Starter
       allowSaturated?: boolean
+      /** As in `PreparedTask`. Only for the starting process; it is not stored. */
+      hasForeignCode?: true
       /** What to execute. Default: the saved spec. */
       spec?: TaskSpec
       environment?: string

@@ -10,7 +10,7 @@ import { nodeOf } from '../../contract/fixtures.ts'
 
 let cluster: MemoryClusterState
 let commands: ReturnType<typeof clusterCommands>
-let runs: Pick<Run, 'verdict' | 'sentence' | 'headline' | 'onlyNodeId'>[]
+let runs: Pick<Run, 'verdict' | 'sentence' | 'headline' | 'onlyNodeId' | 'spec'>[]
 
 beforeEach(async () => {
   cluster = new MemoryClusterState()
@@ -110,6 +110,7 @@ test('cluster.elections lists elections, newest first, with node names and reaso
 test('app.capabilities reports the highest rate only from runs that were limited by the CPU of this machine', async () => {
   const runWith = (achievedRate: number, targetRate: number, key: string | null): (typeof runs)[number] => ({
     onlyNodeId: 'desk',
+    spec: {} as Run['spec'],
     verdict: key === null ? 'passed' : 'not-trustworthy',
     sentence: { key: key ?? 'verdict.passed', params: {} },
     headline: { targetRate, achievedRate, p99: 1, errorRate: 0, durationMs: 10_000 },
@@ -132,4 +133,26 @@ test('app.capabilities reports the highest rate only from runs that were limited
   expect(await reportedRates()).toEqual([40_000, null])
   runs = [...runs, ...['w1', null, undefined].map((onlyNodeId) => ({ ...runWith(80_000, 80_000, null), onlyNodeId }))]
   expect(await reportedRates()).toEqual([40_000, null])
+})
+
+test('app.capabilities counts requests, and reports a limit only if the CPU of this machine was one', async () => {
+  const runWith = (headline: object, key = 'verdict.passed', spec: object = { steps: [] }): (typeof runs)[number] => ({
+    onlyNodeId: 'desk',
+    spec: spec as Run['spec'],
+    verdict: key === 'verdict.passed' ? 'passed' : 'not-trustworthy',
+    sentence: { key, params: {} },
+    headline: { targetRate: null, achievedRate: 0.54, p99: 1, errorRate: 0, durationMs: 10_000, ...headline },
+  })
+  const after = async (run: (typeof runs)[number]) => {
+    runs = [...runs, run]
+    const { requestRate, requestLimit } = await commands['app.capabilities']({})
+    return [requestRate, requestLimit]
+  }
+  // Older versions have stored only iterations, which are requests in a task without steps.
+  expect(await after(runWith({}))).toEqual([null, null])
+  expect(await after(runWith({ achievedRate: 2 }, 'verdict.passed', {}))).toEqual([2, null])
+  expect(await after(runWith({ requestRate: 3.89 }))).toEqual([3.89, null])
+  expect(await after(runWith({ requestRate: 20 }, 'verdict.generator.others'))).toEqual([20, null])
+  expect(await after(runWith({ requestRate: 9000 }, 'verdict.generator.cpu'))).toEqual([9000, 9000])
+  expect(await after(runWith({ requestRate: 12_000 }))).toEqual([12_000, null])
 })

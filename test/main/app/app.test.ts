@@ -93,6 +93,19 @@ describe('a run', () => {
     expect((await again.api['app.capabilities']({})).measuredRate).toBeCloseTo(summary.rate.achieved, 3)
   })
 
+  test('with scenarios and steps gives this machine its rate in requests', async () => {
+    const app = await open()
+    const { request, transport } = spec({}) as { request: object; transport: object }
+    const scenario = { load: { rate: 10, duration: '1s' }, steps: [{ request }, { request }, { request }] }
+    const { id } = await app.api['task.create']({ spec: { transport, scenarios: { read: scenario, write: scenario } } })
+    const ended = firstView(app, ({ run }) => run.endedAt !== null)
+    const { runId } = await app.api['task.start']({ id })
+    await ended
+    const { requests, rate } = await app.api['run.summary']({ id: runId })
+    expect(requests.perSecond).toBeGreaterThan(rate.achieved)
+    expect((await app.api['app.capabilities']({})).requestRate).toBe(requests.perSecond)
+  })
+
   test('can be changed in rate and stopped, and is shown unchanged after a restart', async () => {
     const app = await open()
     const task = await app.api['task.create']({ spec: spec({ rate: 50, duration: '30s' }) })

@@ -10,6 +10,8 @@ import { createChangeableApp } from '../../../src/main/app/changeable.ts'
 import { waitForWorkers } from '../../../src/main/app/single-run/workers.ts'
 import type { Events } from '../../../src/shared/contract/contract.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
+import { notesOf } from '../../../src/shared/results/outcome.ts'
+import { isLive } from '../../../src/shared/task/running/transition.ts'
 import { entries, PATIENT } from '../../support/entries.ts'
 import { startRedis, type RedisServer } from '../../support/redis.ts'
 import { holdRefusingPort, type RefusingPort } from '../../support/refusing-port.ts'
@@ -207,6 +209,64 @@ describe.concurrent('two apps in one cluster', () => {
     })
     expect(ledger.planned).toBe(10)
     expectCounted(place.served, ledger)
+  })
+
+  describe('on the desktop, with code in a step', () => {
+    const coded = (url: string, text = 'pm.test("ran", () => true)') => ({
+      load: { rate: 10, requests: 4 },
+      steps: [{ request: { url }, after: text }],
+      transport: { timeout: PATIENT },
+    })
+    const run = async (app: App, id: string, choice: { onThisMachine?: boolean } = {}): Promise<Summary> => {
+      const { runId } = await app.api['task.start']({ id, ...choice })
+      await isOver(app, runId)
+      await until('the task is idle', async () => !isLive((await app.api['task.get']({ id })).status))
+      await app.tearDown(runId)
+      return app.api['run.summary']({ id: runId })
+    }
+    const sendersOf = ({ nodes }: Summary): string[] =>
+      nodes.filter(({ started }) => started > 0).map(({ name }) => name)
+    const bothOf = async (place: Place): Promise<[App, App]> => {
+      const [desk, other] = [
+        await place.joined('desk', { host: 'desktop' }),
+        await place.joined('other', { host: 'desktop' }),
+      ]
+      await until('both are listed', async () => (await desk.api['node.list']({})).length === 2)
+      return [desk, other]
+    }
+
+    test('execute their own code, but not that of a run which another has started', async ({ place }) => {
+      const [desk] = await bothOf(place)
+      const { id } = await desk.api['task.create']({ spec: coded(place.url) })
+      const first = await run(desk, id)
+      expect(sendersOf(first)).toEqual(['desk'])
+      expect(first.events.find(({ kind }) => kind === 'node-lost')).toMatchObject({
+        atMs: 0,
+        detail: { node: 'other', reason: expect.stringContaining('code') },
+      })
+      expect((await desk.api['app.capabilities']({})).requestRate).toBe(first.requests.perSecond)
+
+      const second = await run(desk, id, { onThisMachine: true })
+      expect(sendersOf(second)).toEqual(['desk'])
+      expect(second.run.machine).toBe('desk')
+      expect(notesOf(second).map(({ text }) => text)).toContain(
+        'As chosen for this run, only this machine sends the load.',
+      )
+    })
+
+    test('execute no code that another has saved, until the task is duplicated', async ({ place }) => {
+      const [desk, other] = await bothOf(place)
+      const theirs = await other.api['task.create']({ spec: coded(place.url) })
+      const edited = await desk.api['task.create']({ spec: coded(place.url) })
+      await other.api['task.update']({ id: edited.id, spec: coded(place.url, 'pm.test("other", () => true)') })
+      for (const { id } of [theirs, edited, edited])
+        expect(await run(desk, id, { onThisMachine: true })).toMatchObject({
+          status: 'failed',
+          reason: expect.stringContaining('last saved on another machine'),
+        })
+      expect(place.served).toBe(0)
+      expect(sendersOf(await run(desk, (await desk.api['task.clone']({ id: edited.id })).id))).toEqual(['desk'])
+    })
   })
 
   test(

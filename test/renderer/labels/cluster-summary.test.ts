@@ -5,11 +5,21 @@ import type { ClusterView } from '../../../src/shared/contract/contract.ts'
 import { ALONE } from '../scripted-bridge.ts'
 
 const { global } = createTexts('en')
-const summaryText = (working: number, view: ClusterView, measured: number | null = null): string =>
-  clusterSummary(working, view, measured, {
-    language: 'en',
-    t: (key, params = {}) => (typeof params.n === 'number' ? global.t(key, params, params.n) : global.t(key, params)),
-  })
+const summaryText = (
+  working: number,
+  view: ClusterView,
+  highest: number | null = null,
+  limit: number | null = null,
+): string =>
+  clusterSummary(
+    working,
+    view,
+    { highest, limit },
+    {
+      language: 'en',
+      t: (key, params = {}) => (typeof params.n === 'number' ? global.t(key, params, params.n) : global.t(key, params)),
+    },
+  )
     .filter(Boolean)
     .join(' ')
 const LED: ClusterView = {
@@ -19,16 +29,19 @@ const LED: ClusterView = {
   sentinels: { alive: 3, registered: 3, quorum: 2 },
 }
 
-test('describes a single machine by its highest rate, or how to measure it', () => {
-  expect(summaryText(1, ALONE)).toBe('Only this machine. Add workers to generate more load than this machine can.')
-  expect(summaryText(1, ALONE, 21_300)).toBe(
-    'Only this machine. It has sustained up to 21,300 req/s. Add workers to go higher.',
+test('describes a single machine by its highest rate, and advises workers only if it was the limit', () => {
+  expect(summaryText(1, ALONE)).toBe('Only this machine.')
+  expect(summaryText(1, ALONE, 3.89)).toBe(
+    'Only this machine. The fastest recent run on this machine alone averaged 3.89 req/s.',
+  )
+  expect(summaryText(1, ALONE, 21_300, 21_300)).toBe(
+    'Only this machine. The CPU of this machine was the limit at 21,300 req/s. Add workers to go higher.',
   )
 })
 
 test('describes a cluster with its master, lease and sentinels', () => {
   expect(summaryText(4, LED, 46_000)).toBe(
-    '4 nodes. This machine alone has sustained 46,000 req/s. desk is master (epoch 7, lease renewed 0.8 s ago). 3 sentinels, quorum 2.',
+    '4 nodes. The fastest recent run on this machine alone averaged 46,000 req/s. desk is master (epoch 7, lease renewed 0.8 s ago). 3 sentinels, quorum 2.',
   )
   expect(summaryText(1, { ...LED, sentinels: { alive: 2, registered: 3, quorum: 2 } })).toContain(
     '2 of 3 sentinels are online, quorum 2.',

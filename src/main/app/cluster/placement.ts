@@ -5,8 +5,9 @@ import { namesText } from '../../../shared/cluster/node-names.ts'
 import { isLoopback, parseRedisAddress } from '../../../shared/cluster/redis-address.ts'
 import type { NodeRow } from '../../../shared/contract/contract.ts'
 import { loopbackAmong, loopbackHosts } from '../../../shared/environments/loopback-hosts.ts'
-import { changingResult, problem, type Problem } from '../../../shared/errors.ts'
+import { AppError, changingResult, problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
+import type { Message } from '../../../shared/messages/message.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import { monitoredHosts } from '../../../shared/task/monitors/filled-monitors.ts'
 import { isIpAddress, isLoopbackAddress, type Resolve } from '../../../shared/task/request/allowed-hosts.ts'
@@ -64,15 +65,14 @@ export async function placed(
   const senders = nodes.filter((node) => !node.drained && isMeantFor(node, { nodeId }))
   const remote = senders.filter((node) => !isHere(node))
   const loopback = await loopbackHosts(task.spec, machine.resolve)
-  const staysHere =
-    mayStayHere &&
-    loopback.hosts.length > 0 &&
-    loopback.isCertain &&
-    senders.some((node) => node.machine === machine.id) &&
-    (master?.protocol.minor ?? KEEPS_ON_MACHINE) >= KEEPS_ON_MACHINE
+  const obstacle = whyNotOnlyHere(senders, master, machine)
+  if (task.onThisMachine && obstacle !== null) throw new AppError('cannot-start', obstacle)
+  const isForLoopback = mayStayHere && loopback.hosts.length > 0 && loopback.isCertain
+  const staysHere = obstacle === null && (task.onThisMachine ?? isForLoopback)
   const about = { hosts: loopback.hosts.join(', '), names: namesText(remote) }
   const warnings: Problem[] = []
-  if (remote.length > 0 && loopback.hosts.length > 0) {
+  if (task.onThisMachine) warnings.push(problem('', msg('start.keptHere')))
+  else if (remote.length > 0 && loopback.hosts.length > 0) {
     if (staysHere) warnings.push(problem('', msg('start.staysHere', about)))
     else if (loopback.isCertain) warnings.push(changingResult(problem('', msg('start.loopbackTarget', about))))
     else warnings.push(problem('', msg('start.loopbackNamed', about)))
@@ -87,6 +87,12 @@ export async function placed(
   if (!staysHere) return { ...warned, starter: { nodeId } }
   const name = nodes.find(({ id }) => id === nodeId)?.name ?? machine.name
   return { ...warned, starter: { nodeId, onlyMachine: machine.id }, machine: name }
+}
+
+function whyNotOnlyHere(senders: readonly NodeInfo[], master: NodeInfo | undefined, { id }: Machine): Message | null {
+  if (!senders.some(({ machine }) => machine === id)) return msg('start.noNodeHere')
+  const isOlder = master !== undefined && master.protocol.minor < KEEPS_ON_MACHINE
+  return isOlder ? msg('start.cannotKeepHere', { name: master.name }) : null
 }
 
 /** These nodes can execute the task, so they are not left out. But they may send other requests, or miss a failure. */

@@ -5,6 +5,7 @@ import type { Text } from '../../../shared/messages/message.ts'
 import type { ClusterTaskStore, LocalTaskStore, TaskStore } from '../task-store.ts'
 import { CombinedRuns } from './combined-runs.ts'
 import { CombinedTasks } from './combined-tasks.ts'
+import { isSavedHere } from './task-sync.ts'
 import { nullIfUnavailable } from '../../../shared/null-if.ts'
 
 interface CombinedParts {
@@ -30,7 +31,8 @@ export function clusterKeyOf(label: string, namespace: string): string {
 }
 
 export function combineStores({ local, cluster, clusterKey, onNotice }: CombinedParts): CombinedStore {
-  const tasks = new CombinedTasks({ local, cluster, records: local.sync.tasks(clusterKey), onNotice })
+  const sides = { local, cluster, records: local.sync.tasks(clusterKey), onNotice }
+  const tasks = new CombinedTasks(sides)
   const runs = new CombinedRuns(local, cluster)
   const store = decorated<TaskStore>(cluster, {
     tasks: () => tasks.list(),
@@ -39,6 +41,7 @@ export function combineStores({ local, cluster, clusterKey, onNotice }: Combined
     update: (id, spec) => tasks.update(id, spec),
     delete: (id) => tasks.delete(id),
     restore: (id) => tasks.restore(id),
+    isSavedHere: (task) => isSavedHere(sides, task),
     putBack: (task) => local.putBack(task),
     change: async (id, event) => {
       const task = await tasks.change(id, event)

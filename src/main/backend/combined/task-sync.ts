@@ -44,6 +44,7 @@ export async function syncTask(sides: TaskSides, id: string): Promise<void> {
   const ours = specHashOf(own.spec)
   if (ours !== theirs && !isEditedThere) return keepTask(sides, await cluster.update(id, own.spec), record.origin)
   if (ours !== theirs && ours !== record.specHash) await setAside(sides, own.spec)
+  if (ours !== theirs) records.set(id, { ...record, foreignHash: theirs })
   await keepTask(sides, shared, record.origin)
 }
 
@@ -78,6 +79,7 @@ export async function keepTask(sides: TaskSides, shared: Task, origin: TaskSync[
     records.set(id, {
       origin: record?.origin ?? origin,
       specHash,
+      ...(record?.foreignHash !== undefined && { foreignHash: record.foreignHash }),
       localRevision,
       clusterRevision: shared.revision,
       runId,
@@ -85,6 +87,12 @@ export async function keepTask(sides: TaskSides, shared: Task, origin: TaskSync[
   } catch (error) {
     sides.onNotice(msg('store.taskNotCopied', { name: spec.name, reason: errorReason(error) }))
   }
+}
+
+/** Whether this version of a task was saved on this machine, and did not merely come from the cluster. */
+export async function isSavedHere({ local, records }: TaskSides, { id, spec }: Task): Promise<boolean> {
+  const [own, hash] = [await local.task(id), specHashOf(spec)]
+  return own !== null && specHashOf(own.spec) === hash && records.get(id)?.foreignHash !== hash
 }
 
 async function setAside({ local, onNotice }: TaskSides, spec: TaskSpec): Promise<void> {

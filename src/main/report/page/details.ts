@@ -2,7 +2,7 @@ import { flagText } from '../../../shared/charts/chart-words.ts'
 import { flagsOf } from '../../../shared/charts/flag-marks.ts'
 import { bytes, bytesPerSecond, count, elapsed, latency } from '../../../shared/format.ts'
 import { ownLagText } from '../../../shared/overview/generator.ts'
-import { eventText } from '../../../shared/results/views/labels.ts'
+import { eventText, withReason } from '../../../shared/results/views/labels.ts'
 import { measuredMs } from '../../../shared/results/run-length.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { card, html, table, type Markup, type Part } from './markup.ts'
@@ -65,7 +65,11 @@ export function events(view: ReportView): Markup {
   const rows = flagsOf(summary.events).map(({ number, event, ...flag }) => [
     html`<b class="number">${number}</b>`,
     { shown: elapsed(event.atMs), by: event.atMs },
-    flagText(flag, eventText(event, words, nameIn(view), view.data.summary.rate.shownPer), words),
+    flagText(
+      flag,
+      withReason(eventText(event, words, nameIn(view), summary.rate.shownPer), event, view.fieldText),
+      words,
+    ),
   ])
   return card(
     'events',

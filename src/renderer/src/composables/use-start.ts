@@ -8,9 +8,11 @@ import { useTasks } from '../stores/tasks.ts'
 import { refusedHost, useAllowHost } from './use-allow-host.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import { useEnvironments } from '../stores/environments.ts'
-import { variantOf, type LoadVariant } from '../../../shared/task/load/load-variant.ts'
+import { variantOf } from '../../../shared/task/load/load-variant.ts'
+import type { RunChoice } from '../../../shared/contract/contract.ts'
+import { wasKeptHere } from '../../../shared/results/views/run-placement.ts'
 
-type Choice = { environment?: string } & LoadVariant
+type Choice = { environment?: string } & RunChoice
 
 interface Startable {
   id: string
@@ -80,7 +82,7 @@ export function useStart() {
  * Returns the function that repeats a run. A command can have run the file of a project with `--target`, which the file
  * does not remember. So if the load would now go elsewhere in the same environment, a notification asks first.
  */
-export function useRerun(): (run: Run) => Promise<void> {
+export function useRerun(): (run: Run, onThisMachine?: boolean) => Promise<void> {
   const [{ start }, tasks, notices, environments, bridge] = [
     useStart(),
     useTasks(),
@@ -89,8 +91,9 @@ export function useRerun(): (run: Run) => Promise<void> {
     useBridge(),
   ]
   const { t } = useText()
-  return async ({ taskId: id, spec, servers: before = [], environment }) => {
-    const choice = { ...environments.choice, ...variantOf(spec) }
+  return async (earlier, onThisMachine = wasKeptHere(earlier)) => {
+    const { taskId: id, spec, servers: before = [], environment } = earlier
+    const choice = { ...environments.choice, ...variantOf(spec), ...(onThisMachine && { onThisMachine }) }
     const run = (): Promise<void> => start(id, spec.request.url, choice)
     const isFile = tasks.rows.some(({ task }) => task.id === id && task.file !== undefined)
     if (!isFile || before.length === 0 || environment !== choice.environment) return run()

@@ -1,40 +1,44 @@
 <script setup lang="ts">
 import { computed, ref, shallowRef, watch } from 'vue'
+import type { RunChoice } from '../../../shared/contract/contract.ts'
 import type { AppError } from '../../../shared/errors.ts'
-import { PROFILES, variantName, type LoadVariant, type ProfileName } from '../../../shared/task/load/load-variant.ts'
+import { PROFILES, variantName, type ProfileName } from '../../../shared/task/load/load-variant.ts'
 import type { Preview } from '../../../shared/task/preparation.ts'
 import { readVariant } from '../../../shared/task/schema/variant-fields.ts'
 import AppButton from '../components/AppButton.vue'
 import DialogBox from '../components/DialogBox.vue'
 import FieldFrame from '../components/FieldFrame.vue'
 import SegmentedControl from '../components/SegmentedControl.vue'
+import SwitchField from '../components/SwitchField.vue'
 import { useText } from '../locales/use-text.ts'
 import { asAppError, useBridge } from '../stores/bridge.ts'
+import { useCluster } from '../stores/cluster.ts'
 import { useEnvironments } from '../stores/environments.ts'
 import { createReads } from '../stores/reads.ts'
 
-/** Asks for the profile and the factor of one run of a saved task, and shows the resulting plan. */
+/** Asks for the profile, the factor and the machines of one run of a saved task, and shows the resulting plan. */
 const props = defineProps<{ id: string }>()
-const emit = defineEmits<{ run: [variant: LoadVariant]; close: [] }>()
+const emit = defineEmits<{ run: [variant: RunChoice]; close: [] }>()
 /** Preparing a script executes its init code, so several keystrokes are waited for. */
 const READ_AFTER_MS = 200
-const [bridge, environments, reads] = [useBridge(), useEnvironments(), createReads()]
+const [bridge, cluster, environments, reads] = [useBridge(), useCluster(), useEnvironments(), createReads()]
 const { t, sentenceText, fieldText, messageText } = useText()
 const kind = ref<ProfileName | 'own'>('own')
 const scale = ref('1')
 const duration = ref('')
+const onThisMachine = ref(false)
 const kinds = computed(() =>
   [undefined, ...PROFILES].map((profile) => ({
     value: profile ?? ('own' as const),
     label: sentenceText(variantName({ profile })),
   })),
 )
-const shown = shallowRef<(Preview & { variant: LoadVariant }) | null>(null)
+const shown = shallowRef<(Preview & { variant: RunChoice }) | null>(null)
 const refusal = shallowRef<AppError | null>(null)
 const isOutdated = ref(true)
 
 watch(
-  [kind, scale, duration],
+  [kind, scale, duration, onThisMachine],
   (_is, _was, onCleanup) => {
     reads.outdate()
     isOutdated.value = true
@@ -53,10 +57,11 @@ watch(
 )
 
 async function prepare(): Promise<typeof shown.value> {
-  const variant = readVariant({
+  const load = readVariant({
     scale: scale.value.trim() || undefined,
     ...(kind.value !== 'own' && { profile: kind.value, duration: duration.value.trim() || undefined }),
   })
+  const variant = { ...load, ...(onThisMachine.value && { onThisMachine: true }) }
   return { ...(await bridge.invoke('task.prepare', { id: props.id, ...environments.choice, ...variant })), variant }
 }
 
@@ -86,6 +91,7 @@ function run(): void {
           <input v-model="duration" autocomplete="off" :placeholder="t('runAs.automatic')" data-testid="run-length" />
         </FieldFrame>
       </div>
+      <SwitchField v-if="cluster.view?.mode === 'redis'" v-model="onThisMachine" :label="t('runAs.here')" />
       <div class="plan" :class="{ dim: isOutdated }" role="status" :aria-busy="isOutdated" data-testid="run-plan">
         <p v-for="(line, i) in shown?.plan" :key="i" :class="{ title: i === 0 }">{{ fieldText(line, 'text') }}</p>
         <p v-for="warning in shown?.warnings" :key="warning.text">

@@ -74,25 +74,24 @@ interface Words {
   language: Language
 }
 
+/** In requests per second. `limit` is null unless the CPU of this machine has held a run back. */
+interface MeasuredRate {
+  highest: number | null
+  limit: number | null
+}
+
 /** Describes the cluster in a few sentences: number of workers, highest measured rate, master and sentinels. */
 export function clusterSummary(
   working: number,
   view: ClusterView | null,
-  measuredRate: number | null,
+  { highest, limit }: MeasuredRate,
   { t, language }: Words,
 ): string[] {
   if (view === null) return []
-  if (view.mode === 'local')
-    return [
-      t('nodes.alone'),
-      measuredRate === null ? t('nodes.aloneHint') : t('nodes.aloneMeasured', { rate: rate(measuredRate) }),
-    ]
-  return [
-    t('nodes.many', { n: working }),
-    measuredRate === null ? '' : t('nodes.measured', { rate: rate(measuredRate) }),
-    leadership(view, { t, language }),
-    watchers(view, t),
-  ]
+  const measured = highest === null ? '' : t('nodes.measured', { rate: rate(highest) })
+  const reached = limit === null ? measured : t('nodes.limit', { rate: rate(limit) })
+  if (view.mode === 'local') return [t('nodes.alone'), reached, limit === null ? '' : t('nodes.addWorkers')]
+  return [t('nodes.many', { n: working }), reached, leadership(view, { t, language }), watchers(view, t)]
 }
 
 function leadership({ master, connected, masterlessMs }: ClusterView, { t, language }: Words): string {

@@ -3,6 +3,8 @@ export const editorText = {
   'editor.run': { en: 'Run {duration}', 'zh-CN': '运行 {duration}' },
   'runAs.open': { en: 'Run as…', 'zh-CN': '运行方式…' },
   'runAs.title': { en: 'Run with another load', 'zh-CN': '以其他负载运行' },
+  'runAs.here': { en: 'Only on this machine', 'zh-CN': '仅在本机运行' },
+  'runAs.runHere': { en: 'Run on this machine', 'zh-CN': '在本机运行' },
   'runAs.kind': { en: 'Kind of test', 'zh-CN': '测试类型' },
   'runAs.scale': { en: 'Load factor', 'zh-CN': '负载倍数' },
   'runAs.duration': { en: 'Duration', 'zh-CN': '时长' },

@@ -2,15 +2,15 @@
 export const nodeText = {
   'nodes.title': { en: 'Nodes', 'zh-CN': '节点' },
   'nodes.alone': { en: 'Only this machine.', 'zh-CN': '仅本机。' },
-  'nodes.aloneHint': {
-    en: 'Add workers to generate more load than this machine can.',
-    'zh-CN': '如需超出本机能力的负载，请添加工作节点。',
+  'nodes.measured': {
+    en: 'The fastest recent run on this machine alone averaged {rate}.',
+    'zh-CN': '本机最近单独完成的运行中，最快的一次平均为 {rate}。',
   },
-  'nodes.aloneMeasured': {
-    en: 'It has sustained up to {rate}. Add workers to go higher.',
-    'zh-CN': '目前最高可持续 {rate}，如需更高请添加工作节点。',
+  'nodes.limit': {
+    en: 'The CPU of this machine was the limit at {rate}.',
+    'zh-CN': '本机的 CPU 在 {rate} 时达到上限。',
   },
-  'nodes.measured': { en: 'This machine alone has sustained {rate}.', 'zh-CN': '本机单独运行时最高可持续 {rate}。' },
+  'nodes.addWorkers': { en: 'Add workers to go higher.', 'zh-CN': '如需更高请添加工作节点。' },
   'nodes.many': {
     en: 'No working nodes. | 1 node. | {n} nodes.',
     'zh-CN': '没有可用节点。 | 1 个节点。 | {n} 个节点。',
@@ -170,6 +170,11 @@ export const nodeText = {
   'election.fewer': { en: 'Show fewer', 'zh-CN': '收起' },
 
   'join.title': { en: 'Add a worker', 'zh-CN': '添加工作节点' },
+  'join.mayRunCode': { en: 'Workers may run code', 'zh-CN': '允许工作节点运行代码' },
+  'join.mayRunCodeNote': {
+    en: 'Needed for code in steps and k6 scripts. Everyone in the cluster can then run code on them.',
+    'zh-CN': '步骤中的代码和 k6 脚本需要此权限。开启后，集群中的所有人都能在这些节点上运行代码。',
+  },
   'join.worker': { en: 'Run this on the other machine:', 'zh-CN': '在另一台机器上运行：' },
   'join.sentinels': {
     en: 'Recommended: three sentinels, on three machines if possible. They elect a new master if the current one fails:',
@@ -188,7 +193,7 @@ export const nodeText = {
     'zh-CN': '在装有 Stampede 的 Linux 服务器上建立集群，命令会输出加入码：',
   },
   'join.further': {
-    en: 'On each further server, add a worker. It asks for the code:',
+    en: 'On each further server, add a worker. It asks for the join code:',
     'zh-CN': '在其他每台服务器上添加工作节点，命令会询问加入码：',
   },
   'join.code': { en: 'Paste the join code here:', 'zh-CN': '在此粘贴加入码：' },
@@ -205,7 +210,7 @@ export const nodeText = {
   'join.commandsToo': { en: '“stampede run” uses it too.', 'zh-CN': '“stampede run”也会使用它。' },
   'join.leave': { en: 'Leave', 'zh-CN': '离开' },
   'join.showCode': {
-    en: 'On the first server, “sudo stampede cluster code” shows the code again.',
+    en: 'On the first server, “sudo stampede cluster code” shows the join code again.',
     'zh-CN': '在第一台服务器上执行“sudo stampede cluster code”可再次显示加入码。',
   },
   'join.enterCode': { en: 'Enter a join code', 'zh-CN': '输入加入码' },

@@ -1,10 +1,11 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useRouter } from 'vue-router'
-import { INIT_CLUSTER, JOIN_WORKER } from '../../../shared/cluster/host-commands.ts'
+import { INIT_CLUSTER, JOIN_WORKER, workerCommand } from '../../../shared/cluster/host-commands.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
 import CopyField from '../components/CopyField.vue'
+import SwitchField from '../components/SwitchField.vue'
 import { useMembership } from '../composables/use-membership.ts'
 import { isLocalAddress } from '../labels/cluster-state.ts'
 import { useText } from '../locales/use-text.ts'
@@ -24,6 +25,8 @@ const notes = computed(() => [
   ...(command.value?.includes('--secret-file') ? [t('join.secret')] : []),
   ...(isLocalAddress(cluster.view?.address ?? null) ? [t('join.localOnly')] : []),
 ])
+const mayRunCode = ref(false)
+const allowing = (text: string): string => workerCommand(text, mayRunCode.value)
 const wantsField = ref(false)
 const mayNeedCode = computed(() => joined.value?.inUse === false || cluster.view?.connected === false)
 
@@ -36,15 +39,16 @@ async function joinAgain(code: string): Promise<void> {
 <template>
   <CardBox :title="t('join.title')">
     <div v-if="membership" class="body">
+      <JoinedCluster v-if="joined" :joined="joined" :leave="leave" />
+      <SwitchField v-model="mayRunCode" :label="t('join.mayRunCode')" :note="t('join.mayRunCodeNote')" />
       <template v-if="joined || command === JOIN_WORKER">
-        <JoinedCluster v-if="joined" :joined="joined" :leave="leave" />
         <p>{{ t('join.further') }}</p>
-        <CopyField :text="JOIN_WORKER" :label="t('join.further')" testid="join-command" />
+        <CopyField :text="allowing(JOIN_WORKER)" :label="t('join.further')" testid="join-command" />
         <p class="dim">{{ t('join.showCode') }}</p>
       </template>
       <template v-else-if="command">
         <p>{{ t('join.worker') }}</p>
-        <CopyField :text="command" :label="t('join.worker')" testid="join-command" />
+        <CopyField :text="allowing(command)" :label="t('join.worker')" testid="join-command" />
         <template v-if="needsSentinels && cluster.view?.sentinelCommand">
           <p>{{ t('join.sentinels') }}</p>
           <CopyField :text="cluster.view.sentinelCommand" :label="t('join.sentinels')" testid="sentinel-command" />
@@ -55,11 +59,11 @@ async function joinAgain(code: string): Promise<void> {
         <ol>
           <li>
             <p>{{ t('join.first') }}</p>
-            <CopyField :text="INIT_CLUSTER" :label="t('join.first')" />
+            <CopyField :text="allowing(INIT_CLUSTER)" :label="t('join.first')" />
           </li>
           <li>
             <p>{{ t('join.further') }}</p>
-            <CopyField :text="JOIN_WORKER" :label="t('join.further')" />
+            <CopyField :text="allowing(JOIN_WORKER)" :label="t('join.further')" />
           </li>
           <li><JoinCodeField :label="t('join.code')" :join="join" /></li>
         </ol>

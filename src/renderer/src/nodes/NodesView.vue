@@ -4,18 +4,18 @@ import { useRoute } from 'vue-router'
 import ClusterBanner from '../components/ClusterBanner.vue'
 import PageHeader from '../components/PageHeader.vue'
 import { clusterSummary, troubleOf } from '../labels/cluster-state.ts'
+import { useMeasuredRate } from '../composables/use-measured-rate.ts'
 import { useClusterClock, useNow } from '../composables/use-now.ts'
 import { useText } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
 import { useNotices } from '../stores/notices.ts'
-import { useSettings } from '../stores/settings.ts'
 import ElectionLog from './ElectionLog.vue'
 import JoinCard from './JoinCard.vue'
 import NodeTable from './NodeTable.vue'
 import SuccessorBanner from '../components/SuccessorBanner.vue'
 
 /** The nodes, their master and their health. */
-const [cluster, settings, notices] = [useCluster(), useSettings(), useNotices()]
+const [cluster, measured, notices] = [useCluster(), useMeasuredRate(), useNotices()]
 const { t, sentences, language } = useText()
 const clock = useClusterClock()
 const route = useRoute()
@@ -28,16 +28,10 @@ const view = computed(() => {
   return seen?.master ? { ...seen, master: { ...seen.master, renewedMs: clock.grown(seen.master.renewedMs) } } : seen
 })
 const sentence = computed(() =>
-  sentences(
-    clusterSummary(cluster.working, view.value, settings.capabilities?.measuredRate ?? null, {
-      t,
-      language: language.value,
-    }),
-  ),
+  sentences(clusterSummary(cluster.working, view.value, measured.value, { t, language: language.value })),
 )
 
-const load = (): Promise<unknown> =>
-  Promise.all([cluster.load(), settings.refreshCapabilities(), cluster.loadElections()]).catch(notices.showError)
+const load = (): Promise<unknown> => Promise.all([cluster.load(), cluster.loadElections()]).catch(notices.showError)
 onMounted(() => void load())
 // An idle machine without a cluster sends few updates, so the page asks for them.
 const now = useNow(1000, () => alone.value)

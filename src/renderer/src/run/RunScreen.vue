@@ -6,7 +6,6 @@ import { DEMO_NAME } from '../../../shared/task/demo-task.ts'
 import { rateUnit } from '../../../shared/task/steps/steps.ts'
 import { provideRunCharts } from '../charts/run-charts.ts'
 import ClusterBanner from '../components/ClusterBanner.vue'
-import EmptyState from '../components/EmptyState.vue'
 import { useCommands } from '../composables/use-commands.ts'
 import { useShortcuts } from '../composables/use-keys.ts'
 import { failedToStart, gotNoResponse } from '../labels/run-state.ts'
@@ -29,6 +28,7 @@ import OverviewCard from './overview/OverviewCard.vue'
 import SlowestCard from './overview/SlowestCard.vue'
 import { followBaseline, useOverview } from './overview/use-overview.ts'
 import VerdictCard from './overview/VerdictCard.vue'
+import NotStarted from './NotStarted.vue'
 import RunBanners from './RunBanners.vue'
 import RunHeader from './RunHeader.vue'
 import RunHints from './RunHints.vue'
@@ -113,7 +113,7 @@ useShortcuts({
       <ClusterBanner v-if="live" live />
       <VerdictCard :view="view" :overview="overview" :label="t('run.verdict')" />
       <template v-if="failedToStart(view)">
-        <EmptyState :title="t('run.notStarted')" :text="t('run.notStartedAdvice')" />
+        <NotStarted :run="view.run" />
         <LogCard :view="view" />
       </template>
       <template v-else>

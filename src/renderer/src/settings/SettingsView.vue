@@ -1,11 +1,12 @@
 <script setup lang="ts">
-import { computed, nextTick, onMounted } from 'vue'
+import { nextTick, onMounted } from 'vue'
 import { useRoute } from 'vue-router'
 import { rate } from '../../../shared/format.ts'
 import AppButton from '../components/AppButton.vue'
 import BannerLine from '../components/BannerLine.vue'
 import CardBox from '../components/CardBox.vue'
 import PageHeader from '../components/PageHeader.vue'
+import { useMeasuredRate } from '../composables/use-measured-rate.ts'
 import { useText } from '../locales/use-text.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
@@ -19,7 +20,7 @@ import SettingRow from './SettingRow.vue'
 /** All settings on one page. Changes are saved at once. */
 const [store, notices, route] = [useSettings(), useNotices(), useRoute()]
 const { t } = useText()
-const measured = computed(() => store.capabilities?.measuredRate ?? null)
+const measured = useMeasuredRate()
 /** Fills in the cluster settings from the join link that the user has opened. */
 async function acceptOffer(): Promise<void> {
   const { offer } = store
@@ -27,7 +28,6 @@ async function acceptOffer(): Promise<void> {
   await store.change({ cluster: { mode: 'redis', ...offer } }).then(() => (store.offer = null), notices.showError)
 }
 onMounted(async () => {
-  void store.refreshCapabilities().catch(notices.showError)
   await nextTick()
   if (route.query.section === 'cluster') document.getElementById('cluster')?.scrollIntoView({ block: 'start' })
 })
@@ -57,7 +57,7 @@ onMounted(async () => {
         <b>{{ store.capabilities?.version ?? '–' }}</b>
       </SettingRow>
       <SettingRow :label="t('settings.measured')">
-        <b>{{ measured === null ? t('settings.notMeasured') : rate(measured) }}</b>
+        <b>{{ measured.highest === null ? t('settings.notMeasured') : rate(measured.highest) }}</b>
       </SettingRow>
     </CardBox>
   </div>

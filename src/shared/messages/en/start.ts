@@ -81,6 +81,10 @@ export const start = {
     'With a rate, each iteration is a new user, without cookies or cached files. It also executes the steps with "once: user".',
   'start.usePool': 'To keep users logged in, set their number with --users.',
   'start.thresholdOfAll': 'This threshold counts all scenarios together, so it is left out.',
+  'start.keptHere': 'As chosen for this run, only this machine sends the load.',
+  'start.noNodeHere': 'This machine cannot send the load alone, because its node is drained or not connected.',
+  'start.cannotKeepHere':
+    'The master {name} has an older version, which cannot keep a run on one machine. Update it, or make another node master.',
   'start.thresholdOfRate': 'This threshold is left out, because virtual users have no target rate.',
   'start.staysHere':
     'Only this machine sends the load, because {names} cannot reach it at {hosts}. To use the workers, name an address that they can reach, with --target or an environment.',

@@ -74,6 +74,9 @@ export const start: Record<keyof typeof english, string> = {
   'start.newLogins': '按速率运行时，每次迭代都是新用户，没有 Cookie 和缓存文件，并且会执行带有“once: user”的步骤。',
   'start.usePool': '要让用户保持登录，请用 --users 设置用户数。',
   'start.thresholdOfAll': '此通过标准统计的是所有场景的总和，因此被略去。',
+  'start.keptHere': '按本次运行的选择，仅由本机发送负载。',
+  'start.noNodeHere': '本机的节点已排空或未连接，因此无法单独发送负载。',
+  'start.cannotKeepHere': '主节点 {name} 的版本较旧，无法把运行限制在一台机器上。请更新它，或改由其他节点担任主节点。',
   'start.thresholdOfRate': '虚拟用户没有目标速率，因此此通过标准被略去。',
   'start.staysHere':
     '仅由本机发送负载，因为 {names} 无法通过 {hosts} 访问本机。如需使用工作节点，请用 --target 或环境指定它们能访问的地址。',

@@ -13,6 +13,7 @@ import {
   type Threshold,
 } from '../../task/thresholds/threshold.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
+import type { Translatable } from '../../messages/message.ts'
 import { pauseLength } from '../pauses.ts'
 
 const PLAIN_LIMIT = /(?:\)|\b(?:avg|min|max))[<>!]=?-?[\d.]+$/
@@ -101,6 +102,17 @@ export function eventText(
 ): string {
   const { scenario } = event.detail
   return `${typeof scenario === 'string' ? `${scenario}: ` : ''}${plainEventText(event, t, nameOf, period)}`
+}
+
+/** Adds its reason to the text of an event about a node. A refusal names the node itself, so it replaces the text. */
+export function withReason(
+  text: string,
+  { kind, detail, messages }: RunEvent,
+  fieldText: (object: Translatable & { reason: string }, field: 'reason') => string,
+): string {
+  if (kind !== 'node-lost' || typeof detail['reason'] !== 'string') return text
+  const reason = fieldText({ reason: detail['reason'], ...(messages && { messages }) }, 'reason')
+  return messages?.['reason']?.key === 'node.refuses' ? reason : `${text}: ${reason}`
 }
 
 function plainEventText(

@@ -53,6 +53,8 @@ export function newRun(
 
 /** Updates the record of a run with its final results. */
 export function endedRun({ stoppedBy: _, preparation: __, ...run }: Run, summary: SummaryWithoutPoints): Run {
+  // A node that has refused the run is listed too.
+  const senders = summary.nodes.filter(({ started, lostAtMs }) => started > 0 || lostAtMs !== 0)
   return {
     ...run,
     ...(summary.run.servers && { servers: summary.run.servers }),
@@ -64,7 +66,7 @@ export function endedRun({ stoppedBy: _, preparation: __, ...run }: Run, summary
     startedAt: Date.parse(summary.run.startedAt),
     endedAt: Date.parse(summary.run.endedAt),
     headline: headlineOf(run.spec, summary),
-    onlyNodeId: summary.nodes.length === 1 ? summary.nodes[0]!.id : null,
+    onlyNodeId: senders.length === 1 ? senders[0]!.id : null,
   }
 }
 
@@ -80,6 +82,7 @@ function headlineOf(spec: TaskSpec, summary: SummaryWithoutPoints): NonNullable<
     time: listedTime(summary),
     targetRate: rate.target,
     achievedRate: rate.achieved,
+    requestRate: summary.requests.perSecond,
     ...(rate.shownPer && { shownPer: rate.shownPer }),
     p99: responseTime.p99,
     // Stored as a number. Read it with `headlineFailureRate`.

@@ -42,6 +42,10 @@ export interface PreparedTask extends Omit<Preparation, 'warnings'> {
   searchPeak?: TaskSpec
   /** `warnings` has those about the machines that send the task too. */
   isPlaced?: true
+  /** Its code was saved on another machine of the cluster, so starting it here does not allow that code. */
+  hasForeignCode?: true
+  /** The user has chosen to leave out the other machines of the cluster. */
+  onThisMachine?: true
   /** Set once the task is placed in a cluster. */
   starter?: Starter
   /** With code: the names of all steps, also the disabled ones, by scenario. '' stands for a task without scenarios. */

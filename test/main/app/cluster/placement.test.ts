@@ -58,6 +58,25 @@ describe('a node of 0.4.0', () => {
   })
 })
 
+describe('a run that the user keeps on this machine', () => {
+  const keep = async (rows: NodeRow[]) => {
+    const task = await prepared({ request: { url: 'http://10.0.0.7/' }, load: { rate: 1, duration: '1s' } })
+    const starting = { nodeId: 'me', address: 'redis://10.0.0.9:6379', mayStayHere: false, isPersonal: true }
+    return placed({ ...task, onThisMachine: true }, rows, starting, machine)
+  }
+
+  test('leaves out the other machines, and says so', async () => {
+    const task = await keep([own, remote])
+    expect(task.starter).toEqual({ nodeId: 'me', onlyMachine: 'here' })
+    expect(earlyWarnings(preparationOf(task))).toMatchObject([{ text: expect.stringContaining('only this machine') }])
+  })
+
+  test('is refused rather than given to the workers', async () => {
+    await expect(keep([rowOf('me', { machine: 'here', drained: true }), remote])).rejects.toThrow('drained')
+    await expect(keep([own, oldWorker('w1', { isMaster: true })])).rejects.toThrow('master w1 has an older version')
+  })
+})
+
 describe('a target on 127.0.0.1', () => {
   const URL = 'http://127.0.0.1:8080/'
 

@@ -17,8 +17,8 @@ import {
   type LoadPlan,
 } from '../../../../shared/task/load/load.ts'
 import { useElementSize } from '../../composables/use-drawing.ts'
+import { useMeasuredRate } from '../../composables/use-measured-rate.ts'
 import { useText } from '../../locales/use-text.ts'
-import { useSettings } from '../../stores/settings.ts'
 
 /**
  * A preview of the rate or the number of virtual users over time. For a rate, it also shows the total number of
@@ -26,7 +26,7 @@ import { useSettings } from '../../stores/settings.ts'
  */
 const props = defineProps<{ plan: LoadPlan | null; unit: RateUnit; period: RatePeriod }>()
 const [LEFT, TOP, HEIGHT, FOOT] = [34, 8, 66, 22]
-const settings = useSettings()
+const reached = useMeasuredRate()
 const { t, sentences } = useText()
 const box = useTemplateRef<HTMLElement>('box')
 const { width } = useElementSize(box)
@@ -49,8 +49,9 @@ const course = computed(() => {
     ),
   }
 })
-const measured = computed(() => settings.capabilities?.measuredRate ?? null)
-const maxRate = computed(() => settings.capabilities?.mostRate ?? null)
+const measured = computed(() => reached.value.highest)
+const maxRate = computed(() => reached.value.limit)
+/** The plan counts iterations, and each sends at least one request. */
 const tooMuch = computed(
   () => props.plan?.model === 'open' && maxRate.value !== null && peakRate(props.plan.profile) > maxRate.value * 1.05,
 )

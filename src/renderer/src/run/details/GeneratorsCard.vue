@@ -34,7 +34,9 @@ const live = computed(() => props.view.run.endedAt === null)
 const isMaster = ({ id }: GeneratorRow): boolean =>
   live.value && props.rows.length > 1 && cluster.view?.master?.nodeId === id
 const wordOf = ({ state, lostAtMs }: GeneratorRow): string =>
-  state === 'lost' ? t('node.lostAt', { time: elapsed(lostAtMs) }) : t(`node.${state}`)
+  state === 'lost'
+    ? t(lostAtMs === 0 ? 'node.tookNoPart' : 'node.lostAt', { time: elapsed(lostAtMs) })
+    : t(`node.${state}`)
 /** The note beside a node's name: its state, or "master". The states `ok` and `hot` are shown only as a symbol. */
 const noteOf = (row: GeneratorRow): string =>
   row.state === 'ok' || row.state === 'hot' ? (isMaster(row) ? t('node.master') : '') : wordOf(row)

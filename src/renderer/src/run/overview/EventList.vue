@@ -7,12 +7,12 @@ import { isFrequent } from '../../../../shared/charts/flag-marks.ts'
 import { isStriped, useRunCharts } from '../../charts/run-charts.ts'
 import { useText } from '../../locales/use-text.ts'
 import { useCluster } from '../../stores/cluster.ts'
-import { eventText } from '../../../../shared/results/views/labels.ts'
+import { eventText, withReason } from '../../../../shared/results/views/labels.ts'
 
 /** Lists the numbered events beside the chart. It shows the newest that fit; a click shows all of them. */
 const charts = useRunCharts()
 const cluster = useCluster()
-const { t } = useText()
+const { t, fieldText } = useText()
 const SHOWN = 2
 const events = computed(() =>
   charts.flags.value.map(({ number, event, ...flag }) => ({
@@ -21,7 +21,7 @@ const events = computed(() =>
     frequent: isFrequent(event),
     striped: isStriped(event),
     time: elapsed(event.atMs),
-    text: flagText(flag, eventText(event, t, cluster.nameOf, charts.period.value), t),
+    text: flagText(flag, withReason(eventText(event, t, cluster.nameOf, charts.period.value), event, fieldText), t),
   })),
 )
 /** The newest events. Those that occur every few seconds are shown only if there is room. */

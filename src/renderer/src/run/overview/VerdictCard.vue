@@ -4,6 +4,8 @@ import { earlyWarnings } from '../../../../shared/task/preparation.ts'
 import type { RunView } from '../../../../shared/results/run.ts'
 import type { Goal, Overview } from '../../../../shared/overview/overview.ts'
 import AppIcon, { type IconName } from '../../components/AppIcon.vue'
+import { eventText, withReason } from '../../../../shared/results/views/labels.ts'
+import { stayedOut } from '../../../../shared/results/views/run-placement.ts'
 import { useText } from '../../locales/use-text.ts'
 import ManualLink from '../../components/ManualLink.vue'
 import { linkOfWarning, OUTCOME_LINKS } from '../../../../shared/results/manual-links.ts'
@@ -36,7 +38,7 @@ const goals = computed(() => {
   return showsGoals.value ? all : all.filter((goal) => urgent.includes(goal))
 })
 /** Until the run has ended, the warnings from before its start. */
-const notes = computed(() => {
+const ofRun = computed(() => {
   const { endedAt, preparation } = props.view.run
   if (endedAt !== null) return props.overview.notes
   const early = preparation === undefined ? [] : earlyWarnings(preparation)
@@ -45,6 +47,18 @@ const notes = computed(() => {
     isWarning: warning.changesResult === true,
     link: linkOfWarning('task'),
   }))
+})
+const absences = computed(() =>
+  stayedOut(props.view).map((event) => ({
+    text: withReason(eventText(event, t, String), event, fieldText),
+    isWarning: false,
+    link: undefined,
+  })),
+)
+/** Only the first note is open, so a node that has stayed out comes before other advice, but after the warnings. */
+const notes = computed(() => {
+  const at = ofRun.value.findLastIndex(({ isWarning }) => isWarning) + 1
+  return [...ofRun.value.slice(0, at), ...absences.value, ...ofRun.value.slice(at)]
 })
 const advice = computed(() => props.view.run.ending && OUTCOME_LINKS[props.view.run.ending.outcome])
 /** While all is well, the sentence follows the load of a ramp, which a screen reader should not announce every second. */
