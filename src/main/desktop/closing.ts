@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { app, BrowserWindow } from 'electron'
 import type { Api, NodeRow } from '../../shared/contract/contract.ts'
 import { isSuccessor, lacksSuccessor } from '../../shared/contract/successors.ts'
-import { translate } from '../../shared/locales/translate.ts'
+import { onScreen } from '../../shared/locales/screen-texts.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import type { CapacityView } from '../../shared/results/capacity.ts'
 import type { On } from '../api/events.ts'
@@ -165,6 +165,6 @@ function questionAbout(names: string[], nodes: readonly NodeRow[] | null, text: 
   if (nodes === null) return { message, detail: text.clusterUnreachable, buttons: { leave: text.quit, hide } }
   if (nodes.some(isSuccessor))
     return { message, detail: text.othersGoOn, buttons: { stop, leave: text.quitWithoutStopping, hide } }
-  const detail = lacksSuccessor(nodes) ? `${translate(text.language, msg('run.noSuccessor'))} ${text.needsMaster}` : ''
+  const detail = lacksSuccessor(nodes) ? `${onScreen(text.language, msg('run.noSuccessor'))} ${text.needsMaster}` : ''
   return { message, detail, buttons: { stop, hide } }
 }

@@ -3,7 +3,7 @@ import { dirname, extname, join } from 'node:path'
 import { app, dialog, type BrowserWindow, type OpenDialogOptions } from 'electron'
 import { AppError, explanationOf, errorReason } from '../../shared/errors.ts'
 import { OPENABLE } from '../../shared/imports/openable-files.ts'
-import { translate } from '../../shared/locales/translate.ts'
+import { onScreen } from '../../shared/locales/screen-texts.ts'
 import { msg } from '../../shared/messages/en/common.ts'
 import type { Words } from './words.ts'
 
@@ -52,7 +52,7 @@ export class Dialogs {
 
   showError(error: unknown): Promise<void> {
     const text = error instanceof AppError ? explanationOf(error) : errorReason(error)
-    return this.tell('error', translate(this.#words().language, msg('notice.text', { text })))
+    return this.tell('error', onScreen(this.#words().language, msg('notice.text', { text })))
   }
 
   chooseFiles(): Promise<string[]> {

@@ -1,6 +1,5 @@
-import '../../shared/locales/load-chinese.ts'
-import { translate, translateField } from '../../shared/locales/translate.ts'
-import type { Language } from '../../shared/messages/message.ts'
+import { onScreen } from '../../shared/locales/screen-texts.ts'
+import { messageOfField, type Language } from '../../shared/messages/message.ts'
 import { join } from 'node:path'
 import type { BrowserWindow } from 'electron'
 import { app, Menu, nativeImage, Notification, powerSaveBlocker, Tray, type MenuItemConstructorOptions } from 'electron'
@@ -83,9 +82,11 @@ function notify({ run, sentence, elapsedMs }: RunView, language: Language): void
   if ((isWatched && elapsedMs <= LONG_RUN_MS) || !Notification.isSupported()) return
   // The teardown has only just begun.
   const warnings = run.ending?.warnings.filter(({ kind }) => kind !== 'teardown-missing') ?? []
-  const lines = [translate(language, sentence), ...warnings.map((warning) => translateField(language, warning, 'text'))]
+  const lines = [sentence, ...warnings.map((one) => messageOfField(one, 'text'))].map((text) =>
+    onScreen(language, text),
+  )
   // The verdict on all levels of a search together means nothing.
-  const body = SEARCH_TAG in run.tags ? translate(language, msg('capacity.ended')) : lines.join('\n')
+  const body = SEARCH_TAG in run.tags ? onScreen(language, msg('capacity.ended')) : lines.join('\n')
   const notification = new Notification({ title: run.taskName, body })
   notification.on('click', showMainWindow)
   // macOS refuses the notifications of an app that is not signed.

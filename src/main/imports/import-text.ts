@@ -12,7 +12,10 @@ import { requestFileOf } from './collection-kinds.ts'
 import { refusal, type Found, type ImportOptions, type ReadFile } from './common/notes.ts'
 import { readDocument } from './common/read-document.ts'
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
-import type { Environment } from '../../shared/environments/environment.ts'
+import { valuesOf, type Environment } from '../../shared/environments/environment.ts'
+import { objectFields } from '../../shared/environments/task-urls.ts'
+import { undefinedVariables, withValues } from '../../shared/environments/variables.ts'
+import { MASK } from '../../shared/task/masking.ts'
 
 /**
  * Entry point of all imports: converts text to a task, and reports what was taken over and left out. The size is
@@ -77,19 +80,29 @@ export async function importText(
   const written = await readDocument(content, asked?.read === 'document' ? asked.name : msg('import.anyFormat'))
   const document = config === undefined ? written : await withConfig(written, config)
   // Task files are accepted as well, so that one command can open any file that is dropped on a window.
-  if (early === null && isTaskFile(document))
-    return {
-      spec: requireParsed(parseWrittenTask(document, ownEnvironments)),
-      whole: true,
-      taken: [{ key: 'imports.taken.task', params: {} }],
-      skipped: [],
-    }
+  if (early === null && isTaskFile(document)) return importTaskFile(document, ownEnvironments)
   const known = formatOfDocument(document, early)
   const reader = FORMATS[known]
   if (reader.read === 'text') throw refusal(msg('import.notDocument'), msg('import.giveText'))
   if (known === 'postman' && readData !== undefined) options.dataFiles = [await readData()]
   // Only in an OpenAPI document can a server be chosen by a part of its name.
   return importedOf(known, await reader.parse(document, known === 'openapi' ? options : withBaseUrl(options)))
+}
+
+/**
+ * A task file often takes its secrets from the variables of a shell, which a screen does not have. They get masks, as in
+ * an exported task, so the editor asks for them, and the task cannot run without them.
+ * @param environments those of the app; undefined on the command line.
+ */
+function importTaskFile(document: unknown, environments: Environment[] | undefined): Imported {
+  const found = { whole: true, taken: [{ key: 'imports.taken.task', params: {} }], skipped: [] }
+  const parsed = parseWrittenTask(document, environments)
+  if (parsed.ok || environments === undefined) return { ...found, spec: requireParsed(parsed) }
+  const written = objectFields(document)
+  const known = environments.flatMap((one) => [...Object.keys(valuesOf(one)), ...(one.secrets ?? [])])
+  const missing = undefinedVariables(written).filter(([kind, name]) => kind === 'env' && !known.includes(name))
+  const env = Object.fromEntries(missing.map(([, name]) => [name, MASK]))
+  return { ...found, spec: requireParsed(parseWrittenTask(withValues(written, { env }), environments)) }
 }
 
 /** Imports a folder, or a file that belongs to a collection or is one. Null for any other file. */

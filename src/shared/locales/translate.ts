@@ -25,7 +25,13 @@ export function translateField<K extends string>(
 ): string {
   const text = object[field] ?? ''
   const message = object.messages?.[field]
-  return message === undefined || language === 'en' ? text : translate(language, message, text)
+  if (message === undefined || (language === 'en' && !isReworded(message))) return text
+  return translate(language, message, text)
+}
+
+/** Whether the English text of a message differs from the one that is stored with it, as it can on a screen. */
+function isReworded(message: MessageData): boolean {
+  return catalogs.en !== english && keysOf(message).some((key) => catalogs.en[key] !== (english as Catalog)[key])
 }
 
 /** The catalog entries for these messages in every language, to embed in a report that can switch its language. */

@@ -45,6 +45,11 @@ export function asksForValue(key: string): boolean {
   )
 }
 
+/** Whether a note with this key says that a made-up server stands for one that the file does not name. */
+export function asksForServer(key: string): boolean {
+  return /\.(?:(?:no|unknown|variable)-host|host-value)$/.test(key)
+}
+
 /** Whether a note with this key says that an assertion is left out, so that a failure can go unnoticed. */
 export function isUnchecked(key: string): boolean {
   return /\.(?:check|unchecked|unchecked-script)$/.test(key)

@@ -5,6 +5,7 @@ import { importText } from '../../../src/main/imports/import-text.ts'
 import { importInThread } from '../../../src/main/imports/in-thread.ts'
 import { AppError } from '../../../src/shared/errors.ts'
 import { imports } from '../../../src/shared/messages/en/imports.ts'
+import { MASK } from '../../../src/shared/task/masking.ts'
 import { parseTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { entries } from '../../support/entries.ts'
 import { corpus, imported } from './imported.ts'
@@ -101,6 +102,14 @@ it.each(['k6', 'har'] as const)('a Postman environment is refused even if the fo
   await expect(imported('{"values":[{"key":"host","value":"a.test"}]}', { format })).rejects.toMatchObject({
     message: expect.stringContaining('Postman'),
   })
+})
+
+it('a task file opens on a screen without its secrets, but the command line refuses it', async () => {
+  const url = 'http://127.0.0.1:9/?key={{env.KEY}}&user={{env.NAME}}'
+  const text = JSON.stringify({ schema: 'stampede.task/1', load: { rate: 1, duration: '1s' }, request: { url } })
+  const ownEnvironments = [{ name: 'staging', variables: { NAME: 'ada' } }]
+  expect((await importText({ format: 'auto', text, ownEnvironments })).spec.env).toEqual({ KEY: MASK })
+  await expect(importText({ format: 'auto', text })).rejects.toMatchObject({ code: 'bad-input' })
 })
 
 it('a task file is imported unchanged', async () => {

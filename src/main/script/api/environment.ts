@@ -89,7 +89,7 @@ function withheldGuard(withheld: string): EnvWatcher {
       if (Object.hasOwn(user.shared.env, name) || !cached(known, name, () => hashes.includes(hashOf(salt, name))))
         return
       user.abort(
-        `The variable ${name} was set when the task was created, but is not part of it. Pass it with -e ${name}=VALUE.`,
+        `The variable ${name} was set when the task was created, but is not part of it. Pass it with -e ${name}=VALUE. In the app, add it under Variables.`,
       )
     },
     listed(user) {
@@ -97,7 +97,7 @@ function withheldGuard(withheld: string): EnvWatcher {
       hasWarned = true
       user.host.log(
         'warn',
-        'The script copies or lists __ENV, which has only the variables of the task here. Pass others with -e.',
+        'The script copies or lists __ENV, which has only the variables of the task here. Pass others with -e. In the app, add them under Variables.',
       )
     },
   }

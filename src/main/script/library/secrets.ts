@@ -19,7 +19,7 @@ export const createSecrets: ModuleFactory = ({ env }) => {
       throw new Error(
         hasSources
           ? `The secret "${key}" is missing in the source "${from}" of --secret-source.`
-          : `The secret "${key}" is missing. Give it as an environment variable: -e ${key}=VALUE`,
+          : `The secret "${key}" is missing. Give it as an environment variable: -e ${key}=VALUE. In the app, add it under Variables.`,
       )
     },
   })

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, shallowRef, watch } from 'vue'
 import { texts } from '../../../shared/messages/message.ts'
-import { earlyWarnings, type Preview } from '../../../shared/task/preparation.ts'
+import { earlyWarnings, type Preview, type StartWarning } from '../../../shared/task/preparation.ts'
 import { serversText } from '../../../shared/task/running/servers-text.ts'
 import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
@@ -10,7 +10,11 @@ import { createReads } from '../stores/reads.ts'
 import { useTasks } from '../stores/tasks.ts'
 
 /** Where a saved task would send its load in the selected environment, and the warnings to know before its start. */
-const props = defineProps<{ id: string | null }>()
+const props = defineProps<{
+  id: string | null
+  /** Leaves out the warnings that the screen shows elsewhere. */
+  isShown?: (warning: StartWarning) => boolean
+}>()
 const emit = defineEmits<{ read: [preview: Preview | null] }>()
 /** Preparing a script executes its init code, so several changes are waited for. */
 const READ_AFTER_MS = 400
@@ -23,9 +27,13 @@ const servers = computed(() =>
     ? ''
     : fieldText(texts({ text: serversText(found.value, task.value?.spec.script !== undefined) }), 'text'),
 )
-const warnings = computed(() => (found.value === null ? [] : earlyWarnings(found.value)))
+const preview = computed(
+  () =>
+    found.value && { ...found.value, warnings: found.value.warnings.filter((one) => props.isShown?.(one) !== true) },
+)
+const warnings = computed(() => (preview.value === null ? [] : earlyWarnings(preview.value)))
 
-watch(found, (preview) => emit('read', preview))
+watch(preview, (now) => emit('read', now))
 watch([() => props.id, () => environments.selected], () => (found.value = null))
 watch(
   [

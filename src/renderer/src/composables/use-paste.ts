@@ -7,6 +7,7 @@ import { isForeignPlan } from '../../../shared/imports/foreign-plan.ts'
 import { isK6Script } from '../../../shared/imports/k6-script.ts'
 import { isPostmanEnvironmentText } from '../../../shared/imports/postman-environment.ts'
 import { hasResponses } from '../../../shared/imports/recording-filter.ts'
+import { asksForServer, asksForValue } from '../../../shared/task/import-record.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { defaultTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import { readTaskUrl } from '../../../shared/task/request/target-url.ts'
@@ -55,8 +56,19 @@ interface Source {
   signal?: AbortSignal
 }
 
-function hasChoice({ requests = [], servers = [], namedEnvironments = [] }: Imported): boolean {
+export function hasChoice({ requests = [], servers = [], namedEnvironments = [] }: Imported): boolean {
   return requests.length > 1 || servers.length > 1 || namedEnvironments.length > 0
+}
+
+export function lacksServer({ skipped }: Imported): boolean {
+  return skipped.some(({ sentence }) => asksForServer(sentence.key))
+}
+
+/** Whether a collection lacks values that an exported environment would bring. */
+export function lacksEnvironment(imported: Imported): boolean {
+  const { format, skipped } = imported
+  const lacksValues = lacksServer(imported) || skipped.some(({ sentence }) => asksForValue(sentence.key))
+  return lacksValues && (format === 'postman' || format === 'postman-yaml')
 }
 
 /**
@@ -137,7 +149,9 @@ function useParsing() {
       .invoke('import.parse', { format: 'auto', text, ...known, ...withStartsOf(beside) })
       .catch(nullIfUnknownFormat)
     if (imported?.format === 'postman') tasks.collection = text
-    return imported !== null && hasChoice(imported) ? { ...imported, text, ...known } : imported
+    if (imported === null) return null
+    const mayChange = hasChoice(imported) || lacksServer(imported) || lacksEnvironment(imported)
+    return mayChange ? { ...imported, text, ...known } : imported
   }
 
   /** Keeps a Postman environment for later collections, and imports the last collection again with it. */

@@ -298,7 +298,12 @@ async function drop(event: DragEvent): Promise<void> {
       @stop="stopStarting"
       ><UndoButtons :history="history"
     /></EditorHeader>
-    <LoadedServers :id="script.problems.length > 0 ? null : draft.id" class="servers" @read="preview = $event" />
+    <LoadedServers
+      :id="script.problems.length > 0 ? null : draft.id"
+      class="servers"
+      :is-shown="imports.notes.include"
+      @read="preview = $event"
+    />
     <RunOptions v-if="isChoosingLoad && draft.id" :id="draft.id" @run="run" @close="isChoosingLoad = false" />
     <SuccessorBanner />
     <FileConflict :draft="draft" />
@@ -306,6 +311,8 @@ async function drop(event: DragEvent): Promise<void> {
       v-if="imports.reported.value"
       :imported="imports.reported.value"
       :can-undo="imports.canUndo.value"
+      :notes="imports.notes"
+      :kept-thresholds="imports.keptThresholds.value"
       @replace="imports.replace"
       @undo="imports.undo"
       @close="imports.close"

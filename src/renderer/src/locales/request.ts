@@ -22,6 +22,17 @@ export const requestText = {
     'zh-CN': '已选 {chosen}/{of}。多个请求将成为步骤。',
   },
   'import.tooMany': { en: 'A task can have at most {most} requests.', 'zh-CN': '一个任务最多包含 {most} 个请求。' },
+  'import.serverOfAll': { en: 'Server for all requests', 'zh-CN': '服务器（用于所有请求）' },
+  'import.useServer': { en: 'Use this server', 'zh-CN': '使用此服务器' },
+  'import.addEnvironment': { en: 'Add its environment…', 'zh-CN': '添加其环境文件…' },
+  'import.notEnvironment': {
+    en: '{name} is not an environment. In Postman, export one under Environments.',
+    'zh-CN': '{name} 不是环境文件。请在 Postman 的 Environments 中导出。',
+  },
+  'import.keptThresholds': {
+    en: 'No thresholds were imported. The task starts with {thresholds}; change them under “Load and thresholds”.',
+    'zh-CN': '未导入通过标准。任务暂用 {thresholds}；可在“负载与通过标准”中修改。',
+  },
   'import.replaces': {
     en: 'This replaces the changes that you have made since the import. Undo restores them.',
     'zh-CN': '导入后所做的修改将被替换，点击“撤销”可恢复。',

@@ -28,6 +28,8 @@ export interface Pasted extends Imported {
   updates?: string
   /** The Postman environments that were used for the import. */
   environments?: string[]
+  /** What the user has chosen for this import. It stays when something else is chosen. */
+  choice?: Pick<ImportInput, 'select' | 'server' | 'environment'>
   /** A HAR file with responses, in which the dynamic values can be found. */
   recording?: File
   /** Data files that were opened together with the imported file. */

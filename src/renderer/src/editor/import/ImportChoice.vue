@@ -1,15 +1,13 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
-import { asAppError, useBridge } from '../../stores/bridge.ts'
 import AppButton from '../../components/AppButton.vue'
-import { withFiles, withStartsOf } from '../../composables/with-files.ts'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import DialogBox from '../../components/DialogBox.vue'
 import SearchField from '../../components/SearchField.vue'
 import { useText } from '../../locales/use-text.ts'
 import type { Pasted } from '../../stores/tasks.ts'
 import { AS_WRITTEN, ELSEWHERE, MAX_TAKEN, NO_ENVIRONMENT, inputOf } from './use-import.ts'
-import { createReads } from '../../stores/reads.ts'
+import { useImportAgain } from './use-import-again.ts'
 
 /**
  * A dialog for choosing which requests of a file to import, and the server to send them to. Nothing changes until the
@@ -20,10 +18,13 @@ import { createReads } from '../../stores/reads.ts'
 const props = defineProps<{ imported: Pasted; format: string; isEdited: boolean }>()
 const open = defineModel<boolean>('open', { required: true })
 const emit = defineEmits<{ choose: [imported: Pasted] }>()
-const bridge = useBridge()
-const { t, messageText } = useText()
+const { t } = useText()
+const { importAgain, problem, reading, cancel } = useImportAgain((imported) => {
+  emit('choose', imported)
+  open.value = false
+})
 
-const [server, address, typed, problem, reading] = [ref(AS_WRITTEN), ref(''), ref(''), ref(''), ref(false)]
+const [server, address, typed] = [ref(AS_WRITTEN), ref(''), ref('')]
 const environment = ref<string>()
 const chosen = ref<ReadonlySet<string>>(new Set())
 const requests = computed(() => props.imported.requests ?? [])
@@ -40,12 +41,15 @@ const environments = computed(() => [
   ...(props.imported.namedEnvironments ?? []).map((name) => ({ value: name, label: name })),
 ])
 const tooMany = computed(() => chosen.value.size > MAX_TAKEN)
-const reads = createReads()
 
 watch(
   open,
   (now) => {
-    if (!now) return reads.outdate()
+    if (!now) return cancel()
+    // The server can also have been entered in the strip.
+    const to = props.imported.choice?.server
+    const isListed = to === undefined || props.imported.servers?.includes(to) === true
+    ;[server.value, address.value] = isListed ? [to ?? AS_WRITTEN, ''] : [ELSEWHERE, to]
     chosen.value = new Set(props.imported.chosen ?? requests.value)
     ;[typed.value, problem.value] = ['', '']
   },
@@ -61,37 +65,9 @@ function mark(marked: readonly string[], on: boolean): void {
   chosen.value = next
 }
 
-async function confirm(): Promise<void> {
-  reading.value = true
-  const { text = '', environments, recording, path, folder, beside = [] } = props.imported
-  const source = path === undefined ? {} : { path }
-  const answer = bridge.invoke('import.parse', {
-    ...inputOf(props.imported, {
-      chosen: chosen.value,
-      server: server.value,
-      address: address.value,
-      environment: environment.value,
-    }),
-    ...withStartsOf(beside),
-    ...source,
-    ...folder,
-  })
-  await reads.read(
-    answer,
-    (imported) => {
-      emit('choose', {
-        ...withFiles(imported, beside),
-        ...source,
-        text,
-        ...(folder === undefined ? {} : { folder }),
-        ...(environments === undefined ? {} : { environments }),
-        ...(recording === undefined ? {} : { recording }),
-      })
-      open.value = false
-    },
-    (error) => (problem.value = messageText(asAppError(error))),
-  )
-  reading.value = false
+function confirm(): Promise<void> {
+  const choice = { chosen: chosen.value, server: server.value, address: address.value, environment: environment.value }
+  return importAgain(props.imported, inputOf(props.imported, choice))
 }
 </script>
 

@@ -1,50 +1,55 @@
 <script setup lang="ts">
-import { computed, ref, watch } from 'vue'
-import { notesByReason } from '../../../../shared/imports/notes-by-reason.ts'
+import { computed, ref } from 'vue'
 import IconButton from '../../components/IconButton.vue'
+import { hasChoice, lacksEnvironment, lacksServer } from '../../composables/use-paste.ts'
 import { useText } from '../../locales/use-text.ts'
 import { useRecording } from '../../stores/recording.ts'
 import type { Pasted } from '../../stores/tasks.ts'
 import ImportChoice from './ImportChoice.vue'
+import MissingParts from './MissingParts.vue'
+import type { Imports } from './use-import.ts'
 
 /** Lists what was imported, what was left out, and why. */
-const props = defineProps<{ imported: Pasted; canUndo: boolean }>()
+const props = defineProps<{ imported: Pasted; canUndo: boolean; notes: Imports['notes']; keptThresholds: string[] }>()
 defineEmits<{ close: []; undo: []; replace: [imported: Pasted]; findValues: [recording: File] }>()
 const recording = useRecording()
 const { t, sentenceText, language } = useText()
-const FEW = 4
 const format = computed(() => {
   const { format: known, whole } = props.imported
   return sentenceText({ key: `imports.format.${known ?? (whole === true ? 'task' : 'curl')}`, params: {} })
 })
 const taken = computed(() => props.imported.taken.map(sentenceText).join(language.value === 'en' ? ', ' : '、'))
-const skipped = computed(() => notesByReason(props.imported.skipped, language.value))
-const showAll = ref(false)
-const shown = computed(() => (showAll.value ? skipped.value : skipped.value.slice(0, FEW)))
-const hidden = computed(() => skipped.value.length - shown.value.length)
+const hasNotes = computed(() => props.notes.shown.length > 0)
 const choosing = ref(false)
-watch(
-  () => props.imported,
-  () => (showAll.value = false),
-)
 </script>
 
 <template>
-  <div class="strip" role="status" data-testid="import-strip">
-    <i aria-hidden="true">✓</i>
-    <div class="text">
-      <p>
-        {{ taken === format ? t('editor.filledWhole') : t('editor.filled', { what: taken, from: format }) }}
-        {{ skipped.length > 0 ? t('editor.skipped') : '' }}
+  <div class="strip" :class="{ 'with-notes': hasNotes }" role="status" data-testid="import-strip">
+    <i aria-hidden="true">{{ hasNotes ? '▲' : '✓' }}</i>
+    <div class="content">
+      <div class="text">
+        <p>
+          {{ taken === format ? t('editor.filledWhole') : t('editor.filled', { what: taken, from: format }) }}
+          {{ hasNotes ? t('editor.skipped') : '' }}
+        </p>
+        <ul v-if="hasNotes">
+          <li v-for="({ what, sentence }, i) in notes.shown" :key="i"><b>{{ what }}</b> – {{ sentence }}</li>
+          <li v-if="notes.hidden > 0">
+            <button type="button" class="link" @click="notes.unfold">
+              {{ t('editor.moreSkipped', { n: notes.hidden }) }}
+            </button>
+          </li>
+        </ul>
+      </div>
+      <MissingParts
+        v-if="imported.text !== undefined && (lacksServer(imported) || lacksEnvironment(imported))"
+        :imported="imported"
+        :is-edited="!canUndo"
+        @replace="$emit('replace', $event)"
+      />
+      <p v-if="keptThresholds.length > 0">
+        {{ t('import.keptThresholds', { thresholds: keptThresholds.join(', ') }) }}
       </p>
-      <ul v-if="skipped.length > 0">
-        <li v-for="({ what, sentence }, i) in shown" :key="i"><b>{{ what }}</b> – {{ sentence }}</li>
-        <li v-if="hidden > 0">
-          <button type="button" class="link" @click="showAll = true">
-            {{ t('editor.moreSkipped', { n: hidden }) }}
-          </button>
-        </li>
-      </ul>
     </div>
     <button
       v-if="imported.recording"
@@ -57,7 +62,7 @@ watch(
     >
       {{ t(recording.reading ? 'record.reading' : 'import.findValues') }}
     </button>
-    <template v-if="imported.text !== undefined">
+    <template v-if="imported.text !== undefined && (imported.folder || imported.choice?.select || hasChoice(imported))">
       <button type="button" class="link" data-testid="choose-requests" @click="choosing = true">
         {{ t('import.choose') }}
       </button>
@@ -86,10 +91,16 @@ watch(
   border-radius: var(--radius-banner);
   background: var(--ok-bg);
 }
-.text {
+.with-notes {
+  background: var(--warn-bg);
+}
+.content {
   flex: 1;
-  max-height: 160px;
+  min-width: 0;
   padding: 4px 0;
+}
+.text {
+  max-height: 160px;
   overflow: auto;
 }
 ul {
@@ -101,6 +112,9 @@ i {
   font-style: normal;
   font-weight: 700;
   color: var(--ok);
+}
+.with-notes i {
+  color: var(--warn);
 }
 b {
   font-weight: 600;

@@ -1,10 +1,21 @@
-import { ref, shallowRef, watch } from 'vue'
+import { computed, reactive, ref, shallowRef, watch, type Ref } from 'vue'
 import type { ImportInput } from '../../../../shared/contract/contract.ts'
 import { isCollectionFormat } from '../../../../shared/imports/collection-formats.ts'
+import { notesByReason } from '../../../../shared/imports/notes-by-reason.ts'
+import { containsMessage, type MessageData } from '../../../../shared/messages/message.ts'
+import { asksForServer, asksForValue } from '../../../../shared/task/import-record.ts'
+import type { StartWarning } from '../../../../shared/task/preparation.ts'
+import { useText } from '../../locales/use-text.ts'
+import { thresholdText, type ThresholdRow } from '../checks/threshold-form.ts'
 import { usePaste } from '../../composables/use-paste.ts'
 import { useNotices } from '../../stores/notices.ts'
 import type { Pasted } from '../../stores/tasks.ts'
 import { createReads } from '../../stores/reads.ts'
+
+interface Form {
+  thresholds: ThresholdRow[]
+  env: { name: string; value: string }[]
+}
 
 /**
  * Applies imports to the editor's form, and lets the user undo the last one.
@@ -12,7 +23,7 @@ import { createReads } from '../../stores/reads.ts'
  * @param isNew whether the task is new and has no content of its own.
  * @param fill fills the form, and returns a function that undoes this.
  */
-export function useImport(form: object, isNew: () => boolean, fill: (imported: Pasted, wasNew: boolean) => () => void) {
+export function useImport(form: Form, isNew: () => boolean, fill: (imported: Pasted, wasNew: boolean) => () => void) {
   const { parseText } = usePaste()
   const notices = useNotices()
   const reads = createReads()
@@ -20,6 +31,8 @@ export function useImport(form: object, isNew: () => boolean, fill: (imported: P
   const reported = shallowRef<Pasted | null>(null)
   /** False once the user has changed the task, because Undo would discard those changes too. */
   const canUndo = ref(true)
+  /** The thresholds that a new task has although the import has brought none. */
+  const keptThresholds = ref<string[]>([])
   let wasNew = false
   let restore = (): void => undefined
   /** A copy of the form with the user's edits, made before `replace` discards them. Undo restores it. */
@@ -42,6 +55,8 @@ export function useImport(form: object, isNew: () => boolean, fill: (imported: P
   function fillAndReport(imported: Pasted): void {
     restore = fill(imported, wasNew)
     reported.value = imported.taken.length + imported.skipped.length === 0 ? null : imported
+    const isKept = wasNew && imported.whole !== true && imported.spec.thresholds.length === 0
+    keptThresholds.value = isKept ? form.thresholds.map(thresholdText) : []
     canUndo.value = true
     stopWatching()
     stopWatching = watch(form, () => edited(imported), { deep: true, once: true })
@@ -74,7 +89,38 @@ export function useImport(form: object, isNew: () => boolean, fill: (imported: P
     close()
   }
 
-  return { reported, canUndo, accept, replace, undo, close, forget, paste, intoNewTask: () => wasNew }
+  const state = { reported, canUndo, keptThresholds, notes: useNotes(reported, form), intoNewTask: () => wasNew }
+  return { ...state, accept, replace, undo, close, forget, paste }
+}
+
+export type Imports = ReturnType<typeof useImport>
+
+const FEW_NOTES = 4
+
+/** What the import has left out or changed. A made-up server comes first, so that it is never folded away. */
+function useNotes(reported: Readonly<Ref<Pasted | null>>, form: Form) {
+  const { language } = useText()
+  const isUnfolded = ref(false)
+  watch(reported, () => (isUnfolded.value = false))
+  const isAnswered = ({ key, params }: MessageData): boolean =>
+    asksForValue(key) && form.env.some(({ name, value }) => name === params['name'] && value !== '')
+  const open = computed(() => (reported.value?.skipped ?? []).filter(({ sentence }) => !isAnswered(sentence)))
+  const all = computed(() =>
+    notesByReason(open.value, language.value).toSorted(
+      (a, b) => Number(asksForServer(b.message.key)) - Number(asksForServer(a.message.key)),
+    ),
+  )
+  const shown = computed(() => (isUnfolded.value ? all.value : all.value.slice(0, FEW_NOTES)))
+  return reactive({
+    shown,
+    hidden: computed(() => all.value.length - shown.value.length),
+    unfold: () => (isUnfolded.value = true),
+    /** Whether a warning of the saved task repeats a note that is shown. */
+    include: ({ messages }: StartWarning): boolean =>
+      shown.value.some(
+        ({ message }) => messages?.['text'] !== undefined && containsMessage(messages['text'], message.key),
+      ),
+  })
 }
 
 /** Maximum number of requests that one task can import. */

@@ -1,6 +1,6 @@
 import type { ScriptField } from '../code/code-form.ts'
 
-const NEEDS_KEY = `if (!pm.variables.get('key')) throw new Error('The variable key has no value. Add it under Variables, or use -e key=VALUE.')`
+const NEEDS_KEY = `if (!pm.variables.get('key')) throw new Error('The variable key has no value. Add it under Variables.')`
 
 /** Examples that the user can insert, each with the scripts in which it is of use. */
 export const SNIPPETS = {

@@ -1,0 +1,68 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { TIMEOUT } from '../support/until.ts'
+import { violations } from './axe.ts'
+import { dropFiles } from './drop.ts'
+import { openTab } from './editor-places.ts'
+import { open } from './host.ts'
+
+async function openWith(files: Record<string, string>) {
+  const host = await open('console', { locale: 'en' })
+  onTestFinished(() => host.close())
+  await host.page.getByTestId('run-button').waitFor(TIMEOUT)
+  await dropFiles(host.page, files)
+  await host.page.getByTestId('import-strip').waitFor(TIMEOUT)
+  return host.page
+}
+
+const file = (name: string, content: object) => ({
+  name,
+  mimeType: 'application/json',
+  buffer: Buffer.from(JSON.stringify(content)),
+})
+
+test('a collection without its environment warns once, and takes a server and an environment in the strip', async () => {
+  const collection = {
+    info: { name: 'Blog', schema: 'https://schema.getpostman.com/json/collection/v2.1.0/collection.json' },
+    auth: { type: 'bearer', bearer: [{ key: 'token', value: '{{token}}' }] },
+    item: [{ name: 'Read', request: { method: 'GET', url: '{{baseUrl}}/posts' } }],
+  }
+  const page = await openWith({ 'blog.postman_collection.json': JSON.stringify(collection) })
+  const strip = page.getByTestId('import-strip')
+  // The warnings of the saved task arrive with its servers.
+  await page.getByTestId('loaded-servers').getByText('Requests go to').waitFor(TIMEOUT)
+  const shown = await page.locator('main').innerText()
+  expect(shown.match(/Its host has no value|This secret has no value/g)).toEqual([
+    'Its host has no value',
+    'This secret has no value',
+  ])
+  expect(shown).not.toMatch(/--[a-z]/)
+  expect(await strip.innerText()).toMatch(/^▲[^✓]*The task starts with p99<200ms, errors<1%/)
+  expect(await violations(page)).toEqual([])
+
+  await page.getByTestId('missing-server').fill('nowhere at all')
+  await page.keyboard.press('Enter')
+  await strip.getByRole('alert').waitFor(TIMEOUT)
+  await page.getByTestId('missing-server').fill('http://127.0.0.1:9')
+  await page.keyboard.press('Enter')
+  await expect.poll(() => page.getByTestId('url-input').inputValue(), TIMEOUT).toBe('http://127.0.0.1:9/posts')
+  await page.getByTestId('missing-server').waitFor({ ...TIMEOUT, state: 'detached' })
+
+  await page.getByTestId('missing-environment').setInputFiles(file('other.json', collection))
+  await strip.getByText('other.json is not an environment.').waitFor(TIMEOUT)
+  const environment = { name: 'Local', values: [{ key: 'token', value: 't-1' }] }
+  await page.getByTestId('missing-environment').setInputFiles(file('local.json', environment))
+  await expect.poll(() => strip.innerText(), TIMEOUT).toMatch(/^✓/)
+  expect(await page.getByTestId('url-input').inputValue()).toBe('http://127.0.0.1:9/posts')
+})
+
+test('a task file that takes a secret from the shell opens, and the editor asks for the secret', async () => {
+  const page = await openWith({
+    'shop.yaml': `schema: stampede.task/1
+load: { rate: 1, duration: 1s }
+request: { url: 'http://127.0.0.1:9/?key={{env.KEY}}' }`,
+  })
+  await page.getByTestId('run-button').click()
+  await page.getByText('Give KEY a value under “Variables”').first().waitFor(TIMEOUT)
+  await openTab(page, 'variables')
+  await page.getByRole('button', { name: 'Set value' }).waitFor(TIMEOUT)
+})
