@@ -333,11 +333,12 @@ describe('source code', () => {
     expect(having(/\{ type: 'start', runId/)).toEqual(['main/api/runner.ts'])
     const importers = (file: string): string[] =>
       imports.filter(({ to, typeOnly }) => to === file && !typeOnly).map(({ from }) => from)
+    // A recording has no files or flags, and its replay must reach the recorded servers, whatever the environment is.
     expect(
       importers('main/engine/try/try-once.ts').filter(
         (path) => !/^main\/(?:engine|app\/stages\/(?:try-|step-stages))/.test(path),
       ),
-    ).toEqual([])
+    ).toEqual(['main/record/finished-replay.ts'])
     expect(having(/export async function try\w+\(\s*[^,]*: TaskSpec/).filter((path) => partOf(path) === 'app')).toEqual(
       [],
     )

@@ -36,7 +36,7 @@ test('a dropped HAR file becomes a task that runs as several users, by keyboard 
     await expect.poll(() => title.innerText(), TIMEOUT).toBe('As recorded')
     expect(await page.content()).not.toMatch(/lovelace|builder/)
 
-    await page.keyboard.press('ControlOrMeta+Enter')
+    await page.getByTestId('record-open').press('Enter')
     await page.getByText('The task that was imported without dynamic values was deleted.').waitFor(TIMEOUT)
     await page.getByRole('tab', { name: /Data/ }).click()
     await expect.poll(() => page.getByTestId('data-entry').innerText(), TIMEOUT).toMatch(/ada[^]*bob/)

@@ -55,8 +55,8 @@ function testerOf({ app, page }: Desktop) {
       const windowAt = (start: string) =>
         until(start, async () => app.windows().find((one) => one.url().startsWith(start)))
       const [site, toolbar] = [await windowAt('http'), await windowAt('data:')]
-      await tester.type(site.locator('[name=user]'), 'ada')
-      await tester.type(site.locator('[name=password]'), 'secret-ada')
+      await tester.type(site.locator('[name=user]'), 'user1')
+      await tester.type(site.locator('[name=password]'), 'secret-user1')
       await tester.follow(site, 'Sign In')
       await visit(site)
       await toolbar.getByText(`${steps} steps`).waitFor()
@@ -118,10 +118,10 @@ test(
     await expect.poll(() => page.getByTestId('record-users').innerText()).toMatch(/^The 20 accounts of the task[^\n]*$/)
     expect(await page.getByRole('main').evaluate((main) => main.scrollHeight - main.clientHeight)).toBe(0)
     tracker.logins.length = tracker.issues.length = tracker.searches.length = 0
-    await tester.click('record-run')
+    await page.keyboard.press('ControlOrMeta+Enter')
     await page.getByTestId('rerun-button').waitFor({ timeout: 90_000 })
 
-    expect(tester.clicks).toBe(28)
+    expect(tester.clicks).toBe(27)
     expect(tracker.logins.toSorted()).toEqual(ACCOUNTS.toSorted())
     expect(new Set(tracker.searches)).toEqual(new Set(['lamp']))
     expect(new Set(tracker.issues.map((issue) => issue.get('priority')))).toEqual(new Set(['high']))

@@ -33,5 +33,6 @@ test('a visit in a browser that the console opens becomes a task', async () => {
   await page.getByTestId('record-open').click()
   await page.waitForURL(/#\/tasks\/./)
   await page.getByTestId('record-open').waitFor({ state: 'detached' })
-  expect(site.notes().map(({ user }) => user)).toEqual(['ada', 'ada'])
+  // The visit, its replay, and two iterations of the finished task.
+  expect(site.notes().map(({ user }) => user)).toEqual(['ada', 'ada', 'ada', 'ada'])
 })

@@ -23,6 +23,7 @@ import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { ProbeOptions } from '../backend/redis/probe.ts'
+import type { Reloads } from '../../shared/task/upkeep/login-values.ts'
 import type { RecordedResponses } from '../../shared/task/upkeep/merge-types.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import type { Reading } from '../monitor/readings.ts'
@@ -163,6 +164,8 @@ export interface Visit {
   readonly view: RecordingView
   /** Addresses of the servers to which `correlate` sends requests. */
   readonly origins: readonly string[]
+  /** What the replay of the finished task has shown. */
+  readonly reloads: Reloads
   /** Ends the recording and closes its browser. */
   stop(): Promise<void>
   /** Starts replaying the recorded requests. Throws `conflict` unless the state is `recorded` or `ready`. */

@@ -18,16 +18,15 @@ export function outcomeOfRecording(
   stored: TaskSpec | null,
   environments: readonly Environment[] = [],
 ): Merged {
-  const recorded = plannedTask(visit.task(), plan)
+  const recorded = plannedTask(visit.task(), plan, visit.reloads)
   if (into === undefined || stored === null) return { task: recorded, notes: [] }
   const { destination } = into
   const hasOwnAccounts = visit.view.result?.hasOwnAccounts === true
   const parse = (task: unknown): ParseResult<TaskSpec> => parseWrittenTask(task, environments)
   const options = { responses: visit.responses(), parse }
-  if (destination.as === 'scenario')
-    return mergeRecording(stored, recorded, { ...destination, sharesAccounts: !hasOwnAccounts }, options)
   const merged = mergeRecording(stored, recorded, destination, options)
-  return hasOwnAccounts ? withOtherAccounts(merged, stored, destination.scenario, recorded, parse) : merged
+  if (destination.as === 'scenario' || !hasOwnAccounts) return merged
+  return withOtherAccounts(merged, stored, destination.scenario, recorded, parse)
 }
 
 export function previewOfRecording(

@@ -2,6 +2,7 @@ import { formatExtraction, type Extraction } from '../../shared/task/expressions
 import { ALL } from '../../shared/task/expressions/json-path.ts'
 import { namesLogout } from '../../shared/task/users/logout.ts'
 import { escaped } from '../imports/common/extractions.ts'
+import { listPrefix } from './clicked-list.ts'
 import { leavesIn, type JsonKey, type Leaf } from './json-leaves.ts'
 import { isNamedLike } from './json-sources.ts'
 import type { PlaceValue, Step } from './recorded-step.ts'
@@ -19,6 +20,8 @@ export interface ItemList {
   fields: { suffix: string; value: string; fits: (value: PlaceValue) => boolean }[]
   /** Texts by which responses can name the recorded item. */
   titles: string[]
+  /** The values of all items in the recording. */
+  offered: string[]
 }
 
 /** @param step the one that sends the value. @param from the earlier one whose response is searched. */
@@ -34,14 +37,14 @@ export function itemListIn(from: Step, value: PlaceValue, step: Step): ItemList 
   return null
 }
 
-/** The different values of an extraction; null unless the recording and the replay both have several. */
-function choicesIn({ request, live }: Step, extraction: Extraction, recorded: string): string[] | null {
+/** The different values of an extraction in the recording and in the replay; null unless both have several. */
+function choicesIn({ request, live }: Step, extraction: Extraction, recorded: string): [string[], string[]] | null {
   const [before, now] = [request.response, live!].map((answer) => {
     const all = extracted(answer, formatExtraction({ ...extraction, which: 'all' } as Extraction)) ?? '[]'
     return [...new Set(leavesIn(JSON.parse(all)).map(({ value }) => String(value)))]
   })
   const isListed = before!.includes(recorded) || extraction.source === 'json'
-  return isListed && before!.length > 1 && now!.length > 1 ? [...before!, ...now!] : null
+  return isListed && before!.length > 1 && now!.length > 1 ? [before!, now!] : null
 }
 
 /** Fields that a request sends along with the id of an item. Others, such as a quantity, can be equal by chance. */
@@ -66,7 +69,8 @@ function jsonList(from: Step, place: Place): ItemList | null {
   const countOf = (path: readonly JsonKey[]): number =>
     from.live!.json.leaves.filter((one) => one.value !== null && isSamePlace(one.path, path)).length
   const id = leaf.path.slice(element.length)
-  if (!/^(?:\.[\w-]+)*$/.test(suffixOf(id)) || choicesIn(from, anyOf(leaf.path), place.value) === null) return null
+  const choices = /^(?:\.[\w-]+)*$/.test(suffixOf(id)) ? choicesIn(from, anyOf(leaf.path), place.value) : null
+  if (choices === null) return null
   const own = leavesIn(json.valueAt(element)).filter(({ path }) => path.length === 1 && path[0] !== id.join('.'))
   const others = own.filter(({ path }) => /^[\w-]+$/.test(String(path[0]))).slice(0, MAX_FIELDS)
   return {
@@ -84,6 +88,7 @@ function jsonList(from: Step, place: Place): ItemList | null {
       })),
     ],
     titles: own.flatMap(({ value }) => (typeof value === 'string' ? [value] : [])),
+    offered: choices[0],
   }
 }
 
@@ -102,9 +107,9 @@ function withField(extraction: Extraction, field: readonly JsonKey[]): Extractio
 /** Each row of the page has a form with the id, such as "Add to cart". */
 function fieldList(from: Step, { name, value }: Place): ItemList | null {
   const extraction = { source: 'input', name, which: 'random' } as const
-  return choicesIn(from, extraction, value) === null
-    ? null
-    : { extract: [['', formatExtraction(extraction)]], fields: [{ suffix: '', value, fits: () => false }], titles: [] }
+  const [offered] = choicesIn(from, extraction, value) ?? []
+  const fields = [{ suffix: '', value, fits: () => false }]
+  return offered === undefined ? null : { extract: [['', formatExtraction(extraction)]], fields, titles: [], offered }
 }
 
 /** The parts of an address that can differ between its links: the value alone, or with a neighbour, as in `/t/a-trip/12`. */
@@ -129,24 +134,26 @@ function linkList(from: Step, varying: readonly Place[], step: Step): ItemList |
       linkPattern(step, (one) =>
         !varying.includes(one) ? null : groups.includes(one) ? `(${shapeOf(one)})` : shapeOf(one),
       )
-    const extraction = { source: 'body', pattern: patternWith([place]), which: 'random', ...decoding } as const
+    const prefix = listPrefix(from.request.response.body, patternWith([place]), place.raw, neighbour === undefined)
+    const extraction = { source: 'body', pattern: prefix + patternWith([place]), which: 'random', ...decoding } as const
     const choices = choicesIn(from, extraction, place.value)
-    if (choices === null || choices.some((one) => COMMAND.test(one) || namesLogout(one))) continue
+    if (choices === null || choices.flat().some((one) => COMMAND.test(one) || namesLogout(one))) continue
     const recorded = linkPattern(step, (one) => (varying.includes(one) ? escaped(one.raw) : null))
     const [, title = ''] =
       new RegExp(`${recorded}[^<>]*>(?:\\s*<[^<>]*>){0,5}([^<>]*)`).exec(from.request.response.body) ?? []
-    const titles = [title.trim()]
+    const [titles, [offered]] = [[title.trim()], choices]
     if (neighbour === undefined)
       return {
         extract: [['', formatExtraction(extraction)]],
         fields: [{ suffix: '', value: place.value, fits: () => false }],
         titles,
+        offered,
       }
     const inOrder = step.places.places.filter((one) => varying.includes(one))
     const suffixOf = (one: Place): string => (one === place ? '.id' : isNumber(one) ? '.number' : '.slug')
     return {
       extract: [
-        ['', formatExtraction({ source: 'body', pattern: patternWith(varying), which: 'random' })],
+        ['', formatExtraction({ source: 'body', pattern: prefix + patternWith(varying), which: 'random' })],
         ...inOrder.map((one, i): [string, string] => [
           suffixOf(one),
           `group ${i + 1}${isNumber(one) ? '' : ' decoded'}`,
@@ -158,6 +165,7 @@ function linkList(from: Step, varying: readonly Place[], step: Step): ItemList |
         fits: (other) => other.place.where === 'path' && other.place.before === one.before,
       })),
       titles,
+      offered,
     }
   }
   return null

@@ -20,6 +20,8 @@ export interface ListedItem {
   variables: Map<PlaceValue, string>
   /** The recorded id and texts of the item. */
   texts: string[]
+  /** The values of all items in the recording. */
+  offered: string[]
 }
 
 /** Limits of the search for a list: earlier steps, the length of their responses, and values. */
@@ -56,7 +58,7 @@ export function listedItems(rounds: readonly (readonly Step[])[], own: OwnObject
       names.add(name)
       const extract = found.extract.map(([suffix, expression]): [string, string] => [name + suffix, expression])
       const texts = [...new Set([...variables.keys()].map(({ place }) => place.value)), ...found.titles]
-      items.push({ list: found.list, clicked, step, extract, variables, texts })
+      items.push({ list: found.list, clicked, step, extract, variables, texts, offered: found.offered })
     }
   return items
 }

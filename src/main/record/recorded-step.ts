@@ -177,6 +177,11 @@ function isSameStatus(one: number, other: number): boolean {
   return one === other || (isSaved(one) && isSaved(other))
 }
 
+/** Whether the recording lacks a body that the replay has got. It may have ended before the browser had read it. */
+export function lacksBody({ request: { response }, live }: Step): boolean {
+  return response.status === 200 && response.body === '' && live?.status === 200 && live.body !== ''
+}
+
 /** A site can refuse a form with a page that says why, instead of the redirect to the next page. */
 export function showsPageInstead({ request: { response }, live }: Step): boolean {
   return live?.status === 200 && response.status >= 300 && response.status < 400

@@ -26,6 +26,7 @@ export interface Reviewed {
 export const OF_USERS: readonly string[] = ['name', 'password']
 const MAX_SHOWN = 500
 const MAX_ITEMS = 1000
+const MAX_EXAMPLES = 3
 
 /**
  * @param choices by id of the item. The items and their ids do not depend on the choices.
@@ -70,6 +71,9 @@ export function reviewOf(
         ? {}
         : { from: { step: steps.indexOf(value.from.step) + 1, expression: value.from.expression } }),
       ...(list && { listStep: steps.indexOf(list) + 1 }),
+      ...(clicked && {
+        listItems: { count: clicked.offered.length, examples: clicked.offered.slice(0, MAX_EXAMPLES) },
+      }),
       places: places.map(({ value: { place }, step, label }) => ({
         step,
         place: `${label}${place.name === '' ? '' : `: ${place.name}`}`,

@@ -2,7 +2,7 @@ import type { ReviewStep, Unproven } from '../../shared/contract/recording.ts'
 import { escaped } from '../imports/common/extractions.ts'
 import type { DrawnValues } from './drawn-values.ts'
 import type { Proposal } from './proposed-checks.ts'
-import { isAsRecorded, type Step } from './recorded-step.ts'
+import { isAsRecorded, lacksBody, type Step } from './recorded-step.ts'
 import { addedAt, placesOfRecorded, shownText, type ShownText, type UniqueText } from './shown-text.ts'
 import { written, type Piece } from './text.ts'
 import { drawnNames, isDraft, isOfSession, isWrite, type OwnObjects } from './writes.ts'
@@ -26,6 +26,8 @@ export interface SavedText extends UniqueText {
   ending: string
   /** A later response showed it in the recording, but none did in the replay. */
   isMissing: boolean
+  /** A later response showed it in the replay, but the recording lacks its body. */
+  isUnrecorded: boolean
 }
 
 export interface SavedCheck extends Proposal {
@@ -94,7 +96,8 @@ function savedTexts(steps: readonly Step[], drawn: DrawnValues, taken: Set<strin
     const isMissing =
       reads.every((step) => step.live?.body.includes(digits) !== true) &&
       reads.some(({ request }) => request.response.body.includes(recorded))
-    return [{ ...text, name, write, mark: marks.get(field)!, ending: free(`${name}_digits`), isMissing }]
+    const isUnrecorded = reads.some((step) => lacksBody(step) && step.live!.body.includes(digits))
+    return [{ ...text, name, write, mark: marks.get(field)!, ending: free(`${name}_digits`), isMissing, isUnrecorded }]
   })
 }
 
@@ -255,5 +258,6 @@ export function whyUnproven(
   )
   if (proofs.some(({ isOn }) => isOn)) return undefined
   if (proofs.length > 0) return 'checkOff'
+  if (texts.some(({ isUnrecorded }) => isUnrecorded)) return 'notRecorded'
   return texts.some(({ isMissing }) => isMissing) ? 'notInReplay' : 'notShown'
 }

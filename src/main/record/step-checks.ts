@@ -1,7 +1,7 @@
 import type { ReviewStep } from '../../shared/contract/recording.ts'
 import { forAnyItem, type ListedItem } from './listed-items.ts'
 import type { Proposal } from './proposed-checks.ts'
-import type { Step } from './recorded-step.ts'
+import { lacksBody, type Step } from './recorded-step.ts'
 import { whyUnproven, type Saved } from './saved-texts.ts'
 
 /** What the user has chosen in the review, as far as checks depend on it. */
@@ -19,7 +19,7 @@ export interface CheckChoices {
 export function chosenChecks(
   { steps, proposals, saved }: { steps: readonly Step[]; proposals: readonly Proposal[][]; saved: Saved },
   { checksOff, checksOn, used, anyItems }: CheckChoices,
-): Pick<ReviewStep, 'checks' | 'unproven'>[] {
+): Pick<ReviewStep, 'checks' | 'unproven' | 'lacksBody'>[] {
   const chosen = steps.map((_, i) => {
     const items = anyItems.filter(({ step }) => steps.indexOf(step) <= i)
     const all = [
@@ -36,6 +36,6 @@ export function chosenChecks(
   })
   return steps.map((step, i) => {
     const unproven = whyUnproven(step, saved, chosen, used)
-    return { ...chosen[i]!, ...(unproven && { unproven }) }
+    return { ...chosen[i]!, ...(unproven && { unproven }), ...(lacksBody(step) && { lacksBody: true as const }) }
   })
 }

@@ -6,11 +6,12 @@ import { msg } from '../../shared/messages/en/imports.ts'
 import { MAX_STEPS } from '../../shared/task/steps/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { RecordedResponses } from '../../shared/task/upkeep/merge-types.ts'
-import { repeatedLogin } from '../../shared/task/upkeep/login-once.ts'
+import { NO_REPLAY, type Reloads } from '../../shared/task/upkeep/login-values.ts'
 import { proposedTimes } from '../../shared/task/upkeep/test-plan.ts'
 import { readAccounts, type Credentials } from './credentials.ts'
 import type { Recorder } from './browser/recorder.ts'
 import { MAX_SENT } from './fewer-steps.ts'
+import { loginOutcome, replayFinished, type FinishedReplay } from './finished-replay.ts'
 import { createPlayer } from './player.ts'
 import { recordSite, type RecordedBrowser } from './record-site.ts'
 import { recordedEntries, sentEntries } from './recorded-request.ts'
@@ -34,6 +35,7 @@ export class Visit {
   #view: RecordingView
   #recording: Recording | null = null
   #correlated: Correlated | null = null
+  #replay: FinishedReplay = NO_REPLAY
   #siteName: string | undefined
   #thinkTime = true
   readonly #choices = new Map<string, ValueChoice>()
@@ -59,6 +61,10 @@ export class Visit {
   /** Addresses of the servers to which `correlate` sends requests. */
   get origins(): string[] {
     return [...new Set(this.#recording?.requests.map(({ url }) => url.origin))]
+  }
+
+  get reloads(): Reloads {
+    return this.#replay
   }
 
   /**
@@ -146,7 +152,7 @@ export class Visit {
   async #send(recording: Recording, credentials: Credentials | null): Promise<void> {
     const { signal } = this.#closing
     try {
-      this.#correlated = await correlateRecording(recording, {
+      const correlated = await correlateRecording(recording, {
         credentials,
         play: createPlayer({ insecure: this.#insecure }),
         onStep: (sent) => {
@@ -154,6 +160,15 @@ export class Visit {
           this.#update({ sent })
         },
       })
+      this.#replay = await replayFinished(correlated, {
+        insecure: this.#insecure,
+        signal,
+        onStart: () => this.#update({ sent: this.#view.requests.length, isReplayingTask: true }),
+      }).finally(() => {
+        const { isReplayingTask: _, ...view } = this.#view
+        this.#view = view
+      })
+      this.#correlated = correlated
       this.#showResult()
     } catch (error) {
       if (!signal.aborted) this.#update({ state: 'recorded', problem: problemOf(error) })
@@ -223,6 +238,7 @@ export class Visit {
 
   #showResult(): void {
     const { spec, users, data: _, responses: __, ...result } = this.#task()
+    const loginOnce = loginOutcome(spec, this.#replay)
     this.#update({
       state: 'ready',
       sent: this.#view.requests.length,
@@ -230,7 +246,8 @@ export class Visit {
         ...result,
         steps: spec.steps?.length ?? 0,
         users: users.map(({ name }) => name),
-        canLogInOnce: repeatedLogin(spec) !== null,
+        canLogInOnce: loginOnce !== undefined,
+        ...(loginOnce && { loginOnce }),
         proposedTimes: proposedTimes(spec),
         ...(this.#accounts.length > 0 && { hasOwnAccounts: true }),
         ...(this.#siteName !== undefined && { siteName: this.#siteName }),

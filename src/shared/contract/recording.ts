@@ -1,5 +1,6 @@
 import type { Translatable } from '../messages/message.ts'
 import type { Destination, MergeNote, TransactionChange } from '../task/upkeep/merge-types.ts'
+import type { ReusedValue } from '../task/upkeep/login-values.ts'
 import type { AccountUse } from '../task/upkeep/scenario-accounts.ts'
 import type { TestPlan } from '../task/upkeep/test-plan.ts'
 
@@ -27,6 +28,8 @@ export interface RecordingView {
   user: string | null
   /** How many of the requests have been replayed so far. */
   sent: number
+  /** The requests have been replayed, and the finished task now runs for two iterations of one user. */
+  isReplayingTask?: boolean
   /** Why the recording or the last `record.correlate` has failed. */
   problem?: { message: string; hint?: string } & Translatable
   result?: RecordingResult
@@ -61,12 +64,23 @@ export interface RecordingResult {
   hasOwnAccounts?: boolean
   /** The login can be told apart from the rest of the visit. */
   canLogInOnce?: boolean
+  /** What logging in once does to the task. */
+  loginOnce?: LoginOutcome
   /** For a run with virtual users. */
   proposedTimes?: { ramp: string; duration: string }
   /** What the site calls itself in the titles of its pages. */
   siteName?: string
   /** The steps of the task, in order. */
   outline?: ReviewStep[]
+}
+
+export interface LoginOutcome {
+  /** The pages after the login that each iteration loads again, because later steps need new values from them. */
+  repeatedPages: string[]
+  /** The values of the login that the writes of each iteration send again. */
+  reusedValues: ReusedValue[]
+  /** The first step that failed when the finished task was replayed. `status` is null without a response. */
+  failure?: { step: string; iteration: number; status: number | null }
 }
 
 export interface ReviewStep {
@@ -77,15 +91,18 @@ export interface ReviewStep {
   checks: ProposedCheck[]
   /** Set if the step saves something, and the run would pass although the site lost it. */
   unproven?: Unproven
+  /** The recording lacks the body of the response, so no check could be proposed for it. */
+  lacksBody?: true
 }
 
 /**
  * - `noText`: the step sends no unique text by which its data could be recognized.
  * - `notShown`: no later response shows its text.
+ * - `notRecorded`: a later response showed its text in the replay, but the recording lacks the body of that response.
  * - `notInReplay`: a later response showed its text in the recording, but not in the replay.
  * - `checkOff`: the checks that would find its text are off.
  */
-export type Unproven = 'noText' | 'notShown' | 'notInReplay' | 'checkOff'
+export type Unproven = 'noText' | 'notShown' | 'notRecorded' | 'notInReplay' | 'checkOff'
 
 /** A check of success that follows from the recorded response. */
 export interface ProposedCheck {
@@ -182,6 +199,8 @@ export interface ReviewItem {
   from?: { step: number; expression: string }
   /** If the value can come from any item of a list: the number of the step whose response has that list. */
   listStep?: number
+  /** How many items that list had in the recording, and the first of them. */
+  listItems?: { count: number; examples: string[] }
   /** Where the value is sent. `step` counts from 1; `place` names request and field, such as `POST /login: token`. */
   places: { step: number; place: string }[]
   /** How it is written in the task. */

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest'
 import { executeOnce } from '../../../src/main/engine/try/try-once.ts'
 import { createPlayer } from '../../../src/main/record/player.ts'
+import { answerOf } from '../../../src/main/record/recorded-request.ts'
 import { correlateRecording, readRecording, taskOf } from '../../../src/main/record/recorded-task.ts'
+import { extracted } from '../../../src/main/record/sources.ts'
 import { startSite } from '../../support/site.ts'
 import { Visitor } from '../../support/visitor.ts'
 
@@ -71,4 +73,25 @@ test('no other item is offered if the visit opens a part of the recorded one', a
   for (const page of ['/', '/items/3', '/items/3/photos/81']) await visitor.send('GET', `${site}${page}`)
   const { review } = taskOf(await correlateRecording(readRecording(visitor.har), { play: createPlayer() }))
   expect(review.flatMap(({ choices }) => choices)).not.toContain('any')
+})
+
+const inList = (ids: number[], link: (id: number) => string) => ids.map(link).join('\n')
+const plain = (id: number) => `<li><a href="/posts/${id}">Post ${id}</a>`
+const sidebar = `<div id="sidebar"><ul>${inList([7, 3, 8], plain)}</ul></div>`
+const results = `<div id="results"><ul>${inList([2, 3], plain)}</ul></div>`
+const headings = inList([2, 3], (id) => `<h2 class="title"><a href="/posts/${id}">Post ${id}</a></h2>`)
+
+test.each([
+  ['other markup', `${sidebar}<main>${headings}</main>`],
+  ['the same markup before it', sidebar + results],
+  ['the same markup after it', results + sidebar],
+])('any item comes only from the clicked list, beside a sidebar with %s', async (_, html) => {
+  const site = await startSite(({ path }) => ({ html: path === '/' ? html : 'Post' }))
+  const visitor = new Visitor()
+  for (const page of ['/', '/posts/3']) await visitor.send('GET', `${site}${page}`)
+  const correlated = await correlateRecording(readRecording(visitor.har), { play: createPlayer() })
+  const { id, listItems } = taskOf(correlated).review.find(({ choices }) => choices.includes('any'))!
+  expect(listItems).toEqual({ count: 2, examples: ['2', '3'] })
+  const [expression] = Object.values(taskOf(correlated, { choices: new Map([[id, 'any']]) }).spec.steps![0]!.extract!)
+  expect(extracted(answerOf(200, [], html), expression!.replace(/random$/, 'all'))).toBe('["2","3"]')
 })

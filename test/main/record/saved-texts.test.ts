@@ -144,3 +144,19 @@ test('JSON is checked in the response to the write and in the next read, and no 
   expect(recorded.spec.steps![1]!.extract).toEqual({ type: '$.data.nodes[0].type' })
   expect(await passes(recorded.spec)).toBe(true)
 })
+
+test('says so if the body of the page that shows the text was not recorded', async () => {
+  let title = ''
+  const site = await startSite(({ asked, form }) => {
+    if (asked !== 'POST /save') return { html: `<h1>${title}</h1>` }
+    title = form.get('title')!
+    return { to: '/note' }
+  })
+  const visitor = new Visitor()
+  await visitor.send('GET', `${site}/new`)
+  await visitor.send('POST', `${site}/save`, { form: { title: visitor.type('title', 'A walk in the rain') } })
+  await visitor.send('GET', `${site}/note`)
+  Object.assign((visitor.entries[2] as { response: object }).response, { content: { mimeType: 'text/html' } })
+  const { outline } = taskOf(await replay(visitor))
+  expect(outline.map(({ unproven, lacksBody }) => unproven ?? lacksBody)).toEqual([undefined, 'notRecorded', true])
+})

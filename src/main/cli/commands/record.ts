@@ -2,7 +2,13 @@ import { existsSync, openAsBlob } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { setFlagsFromString } from 'node:v8'
-import { canSave, type LeftOutRequest, type ReviewItem, type Unproven } from '../../../shared/contract/recording.ts'
+import {
+  canSave,
+  type LeftOutRequest,
+  type LoginOutcome,
+  type ReviewItem,
+  type Unproven,
+} from '../../../shared/contract/recording.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
@@ -10,6 +16,7 @@ import { quoteForAnyShell } from '../../../shared/shell-command.ts'
 import { MAX_STEPS } from '../../../shared/task/steps/steps.ts'
 import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import { aboutTime } from '../../../shared/task/scenarios/load-amount.ts'
+import { NO_REPLAY, reusedText } from '../../../shared/task/upkeep/login-values.ts'
 import { plannedTask, withTimesOf } from '../../../shared/task/upkeep/test-plan.ts'
 import { writtenUsers } from '../../../shared/task/load/load.ts'
 import { sendsPassword } from '../../../shared/task/users/logout.ts'
@@ -119,10 +126,12 @@ function collectGarbageEarly(): void {
 }
 
 async function writeRecorded(recording: unknown, credentials: Credentials | null, flags: ReplayFlags): Promise<number> {
-  const [{ correlateRecording, readRecording, taskOf }, { createPlayer }] = await Promise.all([
-    import('../../record/recorded-task.ts'),
-    import('../../record/player.ts'),
-  ])
+  const [{ correlateRecording, readRecording, taskOf }, { createPlayer }, { loginOutcome, replayFinished }] =
+    await Promise.all([
+      import('../../record/recorded-task.ts'),
+      import('../../record/player.ts'),
+      import('../../record/finished-replay.ts'),
+    ])
   const read = readRecording(recording)
   const hasLogin = read.typed.password !== null
   if (credentials !== null && !hasLogin)
@@ -137,9 +146,15 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
   const file =
     into !== undefined && hasOwnLoad ? await (await import('../../project/single-file.ts')).openSingleFile(into) : null
   const plan = withTimesOf(file?.spec.load ?? {}, planOfFlags(flags))
-  const recorded = hasOwnLoad ? { ...asRecorded, spec: plannedTask(asRecorded.spec, plan) } : asRecorded
+  const logsInOnce = hasOwnLoad && plan.loginOnce === true
+  const onStart = (): void =>
+    print(`Running the finished task for two iterations of one user${as}. This changes data two more times.`)
+  const replay = logsInOnce ? await replayFinished(correlated, { insecure, onStart }) : NO_REPLAY
+  const login = logsInOnce ? loginOutcome(asRecorded.spec, replay) : undefined
+  const recorded = hasOwnLoad ? { ...asRecorded, spec: plannedTask(asRecorded.spec, plan, replay) } : asRecorded
   if (into !== undefined) {
     printReview(recorded)
+    if (login !== undefined) printLogin(login)
     await (await import('./record-into.ts')).recordInto(recorded, { ...flags, into }, writeUsers)
     return 0
   }
@@ -148,6 +163,7 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
   if (flags.output === undefined) process.stdout.write(task)
   else await writeTaskFile(flags.output, task, 'Choose another name, e.g. -o other.yaml')
   printReview(recorded)
+  if (login !== undefined) printLogin(login)
   if (read.ignored > 0) print(`Images, scripts and other files of the pages that are left out: ${read.ignored}.`)
   printNextSteps(recorded, users, flags.output)
   return 0
@@ -267,6 +283,19 @@ function printReview(recorded: RecordedTask): void {
   )
 }
 
+function printLogin({ repeatedPages, reusedValues, failure }: LoginOutcome): void {
+  if (repeatedPages.length > 0)
+    print(`Each iteration loads these again, because its writes need new values: ${repeatedPages.join(', ')}.`)
+  if (reusedValues.length > 0)
+    print(
+      `The writes of each iteration send these values of the login again: ${reusedText(reusedValues)}. If one must be new each time, use --login-each-time.`,
+    )
+  if (failure !== undefined)
+    print(
+      `WARNING: ${failure.step} failed in iteration ${failure.iteration} of a user who logs in once (status ${failure.status ?? '–'}). Check that step, or use --login-each-time.`,
+    )
+}
+
 function printNextSteps({ spec, users: accounts }: RecordedTask, users: string | null, output?: string): void {
   const { pausesMs } = visitLength(spec)!
   if (pausesMs > 0)
@@ -296,6 +325,10 @@ function printOutline({ outline }: RecordedTask): void {
   )
   printList('Checks of success; delete those that do not fit from the task:', listed)
   printList(
+    'The body of these responses was not recorded, so only their status is checked:',
+    lines.filter((_, i) => outline[i]!.lacksBody).map((line) => line.trimEnd()),
+  )
+  printList(
     'A run would not notice if the site lost what these requests save:',
     outline.flatMap(({ unproven }, i) => (unproven === undefined ? [] : [`${lines[i]}  ${UNPROVEN[unproven]}`])),
   )
@@ -304,6 +337,7 @@ function printOutline({ outline }: RecordedTask): void {
 const UNPROVEN: Record<Unproven, string> = {
   noText: 'it sends no text that could be found again',
   notShown: 'no later response shows its text; open the saved item while you record',
+  notRecorded: 'the body of the response that shows its text was not recorded; record again',
   notInReplay: 'its text was not shown in the replay; see whether the site has saved it',
   checkOff: 'only a growing list shows its text; open the saved item while you record',
 }

@@ -57,7 +57,8 @@ interface Underway {
 /** Stores all results. Head and body are copied, because they are valid only during the call. */
 export class StepWatcher implements IterationSink {
   readonly seen: Seen[] = []
-  readonly over: PromiseWithResolvers<End> = Promise.withResolvers()
+  /** The end of the current iteration. */
+  over: PromiseWithResolvers<End> = Promise.withResolvers()
   readonly metrics: MetricValues
   /** Tells the place in the flow. */
   trace: { place?: string } | undefined

@@ -32,6 +32,10 @@ import type { LogTarget } from '../measure/log/request-log.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
 import { rowsPerIteration } from '../../../shared/task/steps/loop-rows.ts'
 import { countersIn, MAX_LOOP_LIMIT } from '../../../shared/task/steps/flow.ts'
+import type { TryStep } from '../../../shared/contract/try-event.ts'
+import { WHOLE } from '../../../shared/cluster/share.ts'
+import { compileLoad } from '../../../shared/task/load/load.ts'
+import type { Iterations } from './try-steps.ts'
 import type { TriedItems } from './tried-queues.ts'
 import { secretsOfShared } from '../../../shared/task/values/shared-values.ts'
 
@@ -103,6 +107,24 @@ export async function executeOnce(
     ...result,
     secrets: [token, ...secretsOfRows(spec, data, FIRST), ...secretsOfShared(result.shared?.entries)],
   }
+}
+
+/**
+ * The steps that one user sends in several iterations, without think times. For Stampede's own use, with a task that has
+ * neither code nor OAuth: secrets are not removed from the result.
+ */
+export async function executeIterations(
+  spec: TaskSpec,
+  { count, signal }: Omit<Iterations, 'userPlan'>,
+): Promise<TryStep[]> {
+  const { trySteps } = await import('./try-steps.ts')
+  const userOfIteration = new Map<number, number>()
+  const data = cursorsOf(await openData(spec), 0, userOfIteration)
+  const userPlan = { load: compileLoad({ connections: 1, requests: count }), share: WHOLE, userOfIteration }
+  const iterations = { count, signal, userPlan }
+  const guards = { mayReach: mayReachFor(spec, []), mayLoadFrom: mayLoadFor(spec, []) }
+  const { steps } = await trySteps({ ...spec, steps: spec.steps! }, data, '', guards, undefined, [], iterations)
+  return steps!
 }
 
 function secretsOfAllRounds(spec: TaskSpec, rows: ValueSources['data']): string[] {

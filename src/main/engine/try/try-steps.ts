@@ -8,7 +8,7 @@ import { executionOrder, MAX_STEPS, stepTasks } from '../../../shared/task/steps
 import type { FlowPart, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { decideStepLanes } from '../iteration/choose-step-lanes.ts'
 import { inSequence, type CompiledSteps } from '../iteration/compile-steps.ts'
-import { prepareSteps, createIterationLane } from '../iteration/create-iteration-lane.ts'
+import { prepareSteps, createIterationLane, type IterationLaneSettings } from '../iteration/create-iteration-lane.ts'
 import type { IterationLane, IterationOptions } from '../iteration/iteration-lane.ts'
 import type { Iteration } from '../iteration/iteration.ts'
 import type { ValueSources } from '../request/variables.ts'
@@ -36,6 +36,15 @@ const LONGEST_HOLD_MS = 1000
 
 type Path = Pick<TryResult, 'visits' | 'stoppedAfter'>
 
+/** Several iterations of the same user. They end with the first that fails. */
+export interface Iterations {
+  count: number
+  /** No further request is sent after it. */
+  signal?: AbortSignal | undefined
+  /** Without a plan of virtual users, the user logs out after each iteration. */
+  userPlan?: IterationLaneSettings['userPlan']
+}
+
 /**
  * Executes one iteration without think times. If a run would execute only one of the steps (weighted order), all are
  * executed. A flow is followed as in the first iteration of a run, up to `MAX_STEPS` requests. The result is `ok` unless
@@ -50,6 +59,7 @@ export async function trySteps(
   guards: Pick<IterationOptions, 'mayReach' | 'mayLoadFrom' | 'watch'>,
   stage?: CodeOfStage,
   items?: TriedItems,
+  { count, signal, userPlan }: Iterations = { count: 1 },
 ): Promise<Omit<ExecutedOnce, 'secrets'>> {
   const lanes = await decideStepLanes(spec)
   const traced = { ...spec, ...(spec.flow && { flow: tracedFlow(spec.flow) }) }
@@ -57,8 +67,8 @@ export async function trySteps(
   const compiled = atOnce(prepared.compiled, spec)
   const code = hasStepCode(spec) ? new CodeWatcher(spec, stage) : undefined
   const sink = new StepWatcher({ ...prepared, compiled }, code)
-  const { seen, over } = sink
-  const isFull = (): boolean => stage === undefined && seen.length >= MAX_STEPS
+  const { seen } = sink
+  const isFull = (): boolean => signal?.aborted === true || (stage === undefined && seen.length >= MAX_STEPS * count)
   const trace = (sink.trace = compiled.program && traceOf(compiled.program, isFull))
   const path: Path = trace ? { visits: trace.visits } : {}
   const isStopped = (): boolean => {
@@ -78,15 +88,15 @@ export async function trySteps(
       options: { ...optionsOfSteps(spec), ...guards },
       minBodyBytes: PAGE_BYTES,
       pausesUsers: true,
+      userPlan,
       sink,
       holding: { longestWaitMs: LONGEST_HOLD_MS },
       waits: queues && triedWaits(spec, compiled, queues),
       code: settings && (await (await loadCodeRuntime())(spec, settings)),
     },
   )
-  await iterateOnce(lane, over.promise)
+  const { failed, loopFailure } = await iterate(lane, sink, count)
   const steps = seen.map((one) => stepResultOf(spec, one, one.sent && describeSent(one.sent, lanes.steps[one.step]!)))
-  const { failed, loopFailure } = await over.promise
   const hasLeft = prepared.iterations.every((one) => !one.isLeaving || !one.failed)
   const result = {
     lane: lanes.choice,
@@ -127,13 +137,18 @@ function optionsOfSteps(spec: TaskSpec): IterationOptions {
   }
 }
 
-async function iterateOnce(lane: IterationLane, over: Promise<End>): Promise<void> {
+async function iterate(lane: IterationLane, sink: StepWatcher, count: number): Promise<End> {
   const timer = setInterval(() => lane.tick(performance.now()), TICK_MS)
   try {
-    lane.send(performance.now(), 1)
-    await over
+    let end: End = { failed: false, loopFailure: null }
+    for (let n = 1; n <= count && !end.failed; n++) {
+      if (n > 1) sink.over = Promise.withResolvers()
+      if (!lane.send(performance.now(), n) && n > 1) sink.cancelled()
+      end = await sink.over.promise
+    }
     lane.dismiss(performance.now())
     while ((lane.leaving ?? 0) > 0) await sleep(TICK_MS)
+    return end
   } finally {
     clearInterval(timer)
     lane.close()

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { logInOnce, repeatedLogin } from '../../../shared/task/upkeep/login-once.ts'
+import { reusedText } from '../../../shared/task/upkeep/login-values.ts'
 import { useText } from '../locales/use-text.ts'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import type { Draft } from './draft.ts'
@@ -17,11 +18,15 @@ const isOffered = computed(() => {
 })
 
 function accept(): void {
-  const { task, movedThresholds } = logInOnce(draft.spec!, scenario.value)!
+  const { task, movedThresholds, repeatedPages, reusedValues } = logInOnce(draft.spec!, scenario.value)!
   Object.assign(draft.form, taskForm(task))
   draft.selectScenario(draft.place)
-  for (const { transaction, steps } of movedThresholds)
-    notices.show({ level: 'info', text: t('login.moved', { transaction, steps: steps.join(', ') }) }, UNDO_MS)
+  const notes = [
+    ...movedThresholds.map(({ transaction, steps }) => t('login.moved', { transaction, steps: steps.join(', ') })),
+    ...(repeatedPages.length > 0 ? [`${t('review.repeatedPages')} ${repeatedPages.join(', ')}`] : []),
+    ...(reusedValues.length > 0 ? [`${t('review.reusedValues')} ${reusedText(reusedValues)}`] : []),
+  ]
+  for (const text of notes) notices.show({ level: 'info', text }, UNDO_MS)
 }
 </script>
 

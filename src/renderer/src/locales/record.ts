@@ -66,6 +66,11 @@ export const recordText = {
     en: 'Anything these requests save, such as an order, is saved a second time.',
     'zh-CN': '这些请求写入的数据会再次写入，例如重复下单。',
   },
+  'record.savedThrice': {
+    en: 'Anything these requests save, such as an order, is saved up to three more times: the finished task is then tried for two iterations.',
+    'zh-CN': '这些请求写入的数据最多会再写入三次，例如重复下单：随后还会试运行最终任务的两次迭代。',
+  },
+  'record.replayingTask': { en: 'Trying the finished task twice', 'zh-CN': '正在试运行最终任务的两次迭代' },
   'record.otherUser': { en: 'Log in as another user', 'zh-CN': '以其他用户登录' },
   'record.otherUserNote': {
     en: 'Finds more values, such as user ids. You recorded as {user}.',
@@ -177,6 +182,19 @@ export const recordText = {
   'review.as.time': { en: 'The current time', 'zh-CN': '当前时间' },
   'review.as.account': { en: 'From the accounts', 'zh-CN': '取自账号' },
   'review.example': { en: 'e.g. {value}', 'zh-CN': '例如 {value}' },
+  'review.listItems': { en: 'One of {n}, e.g.', 'zh-CN': '{n} 项之一，例如' },
+  'review.repeatedPages': {
+    en: 'Each iteration loads these again, because later steps need new values from them:',
+    'zh-CN': '后续步骤需要其中的新值，因此每次迭代都会重新加载：',
+  },
+  'review.reusedValues': {
+    en: 'The writes of each iteration send these values of the login again. If one must be new each time, log in each time:',
+    'zh-CN': '每次迭代的写入请求都会再次发送登录时得到的这些值。如果其中有值必须每次更新，请改为每次都登录：',
+  },
+  'review.replayFailed': {
+    en: 'This step failed in iteration {iteration} of the finished task (status {status}). Check it, or log in each time:',
+    'zh-CN': '此步骤在最终任务的第 {iteration} 次迭代中失败（状态码 {status}）。请检查它，或改为每次都登录：',
+  },
   'review.as.data': { en: 'From the data', 'zh-CN': '取自数据' },
   'review.choice': { en: '"{name}" in the load test', 'zh-CN': '压测中的 "{name}"' },
   'review.showFixed': {
@@ -254,6 +272,10 @@ export const recordText = {
     en: 'A lost save is not noticed: no later page shows the text. Open the saved item while you record.',
     'zh-CN': '无法发现保存丢失：之后的页面都没有显示该文本。请在录制时打开已保存的条目。',
   },
+  'review.unproven.notRecorded': {
+    en: 'A lost save is not noticed: the body of the page that shows the text was not recorded. Record again, and let that page load before you stop.',
+    'zh-CN': '无法发现保存丢失：显示该文本的页面内容没有录制下来。请重新录制，并等该页面加载完再停止。',
+  },
   'review.unproven.notInReplay': {
     en: 'The text was not shown when it was sent again. See whether the site has saved it; a run would not notice.',
     'zh-CN': '再次发送后没有显示该文本。请确认网站是否已保存，压测无法发现这一点。',
@@ -267,6 +289,7 @@ export const recordText = {
   'review.pattern.loggedIn': { en: 'The page asks for no password', 'zh-CN': '页面没有要求输入密码' },
   'review.pattern.other': { en: 'The response has the expected form', 'zh-CN': '响应的形式符合预期' },
   'review.statusOnly': { en: 'Status only', 'zh-CN': '仅状态码' },
+  'review.lacksBody': { en: 'Status only: the body was not recorded', 'zh-CN': '仅状态码：响应内容没有录制下来' },
   'review.failedInReplay': { en: 'Failed when the request was sent again.', 'zh-CN': '再次发送请求时未通过。' },
   'review.socketMessages': {
     en: 'The page sent these messages over a WebSocket. They are not part of the task, so the data that they create will be missing.',

@@ -34,12 +34,15 @@ async function send(): Promise<void> {
     <h2 ref="heading" tabindex="-1">{{ t(isSending ? 'record.sending' : 'record.find') }}</h2>
     <div v-if="isSending" class="progress" data-testid="record-progress">
       <progress :value="view.sent" :max="view.requests.length" :aria-label="t('record.sending')" />
-      <span>{{ t('record.sent', { sent: view.sent, of: view.requests.length }) }}</span>
+      <span v-if="view.isReplayingTask">{{ t('record.replayingTask') }}</span>
+      <span v-else>{{ t('record.sent', { sent: view.sent, of: view.requests.length }) }}</span>
     </div>
     <form v-else @submit.prevent="send">
       <p v-if="view.problem" class="problem" role="alert">{{ messageText(view.problem) }}</p>
       <p v-else>{{ t('record.findHow') }}</p>
-      <p class="again"><AppIcon name="warn" /> {{ t('record.savedAgain') }}</p>
+      <p class="again">
+        <AppIcon name="warn" /> {{ t(view.user === null ? 'record.savedAgain' : 'record.savedThrice') }}
+      </p>
       <template v-if="view.user !== null">
         <SwitchField
           v-model="asOther"

@@ -8,6 +8,7 @@ import { useText } from '../locales/use-text.ts'
 import { useRecording } from '../stores/recording.ts'
 import AccountFields from './AccountFields.vue'
 import DiscardButton from './DiscardButton.vue'
+import LoginNotes from './LoginNotes.vue'
 import MergeNotes from './MergeNotes.vue'
 import PlanFields from './PlanFields.vue'
 import ReviewList from './ReviewList.vue'
@@ -24,7 +25,7 @@ const { attempt } = useRecordingCommands()
 const { t } = useText()
 const outcome = useOutcome(() => props.result)
 const { saving, finish } = useFinish(outcome)
-useShortcuts({ 'mod+Enter': () => void finish('edit') })
+useShortcuts({ 'mod+Enter': () => void finish('run') })
 </script>
 
 <template>
@@ -33,11 +34,11 @@ useShortcuts({ 'mod+Enter': () => void finish('edit') })
     <AppButton :disabled="saving" data-testid="record-another" @click="finish('record')">
       {{ t('finish.another') }}
     </AppButton>
-    <AppButton :keys="keys('Enter')" :disabled="saving" data-testid="record-open" @click="finish('edit')">
+    <AppButton :disabled="saving" data-testid="record-open" @click="finish('edit')">
       {{ t('review.open') }}
     </AppButton>
     <EnvironmentSelect />
-    <AppButton kind="go" :disabled="saving" data-testid="record-run" @click="finish('run')">
+    <AppButton kind="go" :keys="keys('Enter')" :disabled="saving" data-testid="record-run" @click="finish('run')">
       {{ t('finish.run') }}
     </AppButton>
   </PageHeader>
@@ -49,6 +50,7 @@ useShortcuts({ 'mod+Enter': () => void finish('edit') })
     </section>
     <div class="review" role="region" tabindex="0" :aria-label="t('review.title')">
       <MergeNotes :outcome="outcome" />
+      <LoginNotes v-if="result.loginOnce && outcome.hasPlan && outcome.form.loginOnce" :login="result.loginOnce" />
       <TransactionChanges
         v-if="outcome.preview?.changes"
         v-model="recording.transactionChoices"

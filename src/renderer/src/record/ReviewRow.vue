@@ -75,6 +75,10 @@ const chosen = computed({ get: () => props.item.as, set: (as) => emit('choose', 
       <span v-if="item.example && item.as === 'found'" class="example" data-testid="review-example">
         {{ t('review.example', { value: shortExample }) }}
       </span>
+      <span v-if="item.listItems && item.as === 'any'" class="example" data-testid="review-list-items">
+        {{ t('review.listItems', { n: item.listItems.count }) }}
+        <code>{{ item.listItems.examples.join(', ') }}</code>
+      </span>
     </td>
   </tr>
 </template>

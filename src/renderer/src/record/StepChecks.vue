@@ -41,7 +41,7 @@ function toggle({ id }: ProposedCheck, event: Event): Promise<void> {
         </tr>
       </thead>
       <tbody v-for="[transaction, steps] in transactions" :key="transaction">
-        <tr v-for="({ name, number, checks, unproven }, i) in steps" :key="name">
+        <tr v-for="({ name, number, checks, unproven, lacksBody }, i) in steps" :key="name">
           <th v-if="i === 0" scope="rowgroup" :rowspan="steps.length" data-testid="record-transaction">
             {{ transaction || '–' }}
           </th>
@@ -66,7 +66,9 @@ function toggle({ id }: ProposedCheck, event: Event): Promise<void> {
                 <span v-if="check.canFailUnderLoad" class="caution">{{ t('review.canFailUnderLoad') }}</span>
               </div>
             </div>
-            <span v-if="checks.length === 0" class="line none">{{ t('review.statusOnly') }}</span>
+            <span v-if="checks.length === 0" class="line none">{{
+              t(lacksBody ? 'review.lacksBody' : 'review.statusOnly')
+            }}</span>
             <span
               v-if="unproven"
               :class="unproven === 'noText' ? 'none' : 'warn'"

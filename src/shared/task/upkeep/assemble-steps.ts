@@ -6,7 +6,7 @@ import { keepsUsers } from '../users/user-rows.ts'
 import { defined } from '../../records.ts'
 import type { Adapted } from './adapted-recording.ts'
 import { blockAt, insertBeside, placesOfPart, withoutSteps, withPartNames } from './flow-places.ts'
-import { repeatedLogin } from './login-once.ts'
+import { pagesOfIteration, repeatedLogin } from './login-once.ts'
 import type { PlacedStep, Visit } from './placed-steps.ts'
 import { extractedBy, stepValueNames } from './value-names.ts'
 
@@ -204,8 +204,9 @@ class Assembly {
 /** A new login or logout runs once if that of the task does. */
 function sessionSection({ workload, visit, news, recordedFlow }: Adapted, { step }: PlacedStep): StepSpec['once'] {
   if (!visit.steps.some((own) => own.once === 'user' && sendsPassword(own))) return undefined
-  const found = repeatedLogin({ load: workload.load, steps: news.map((one) => one.step), flow: recordedFlow })
-  if (found === null) return undefined
+  const steps = news.map((one) => one.step)
+  const found = repeatedLogin({ load: workload.load, steps, flow: recordedFlow })
+  if (found === null || pagesOfIteration(steps, found).includes(step.name)) return undefined
   if (stepsIn(found.login).includes(step.name)) return 'user'
   const logsOutEachTime = visit.steps.some((own) => own.once === undefined && logsOut(own))
   return !logsOutEachTime && stepsIn(found.logout).includes(step.name) ? 'leave' : undefined

@@ -14,20 +14,14 @@ import { withoutLikeValues, withValueNames } from './value-names.ts'
 const COMMON_PATHS = 2
 
 /** The result is not validated. */
-export function withFurtherScenario(
-  task: TaskSpec,
-  recorded: TaskSpec,
-  name: string,
-  firstName: string,
-  sharesAccounts = false,
-): Merged {
+export function withFurtherScenario(task: TaskSpec, recorded: TaskSpec, name: string, firstName: string): Merged {
   const { task: whole, notes } = task.scenarios === undefined ? asScenario(task, firstName) : { task, notes: [] }
   const others = Object.entries(whole.scenarios!)
   if (others.some(([other]) => other.toLowerCase() === name.toLowerCase()))
     throw new AppError('bad-input', msg('merge.scenarioTaken', { name }), { hint: msg('merge.otherName') })
   const own = others.flatMap(([, { steps = [] }]) => steps)
   const servers = withServersOf(own, recorded.steps ?? [], surroundingsOf(whole), COMMON_PATHS)
-  const accounts = accountsOfScenario(whole, recorded, sharesAccounts)
+  const accounts = accountsOfScenario(whole, recorded)
   const { load, flow, cookies, pacing, relogin, auth, headers, checks, transport } = recorded
   // A copy would be missed twice, and would keep its limit when that of the task is changed.
   const thresholds = recorded.thresholds.filter((one) => !(isOfTask(one) && whole.thresholds.includes(one)))

@@ -10,6 +10,7 @@ import { drawnAtLogin, variesByIteration } from '../users/drawn-uses.ts'
 import { blocksIn, stepsIn, transactionsIn } from '../steps/flow.ts'
 import { logsOut, namesLogout, sendsPassword } from '../users/logout.ts'
 import { visitLength } from '../workload/visit-length.ts'
+import { NO_REPLAY, pagesToRepeat, reusedValues, type Reloads, type ReusedValue } from './login-values.ts'
 
 /** A recorded visit logs in each time. This finds its login and logout, and lets each user do them once. */
 
@@ -26,6 +27,9 @@ export interface LoggedInOnce {
    * steps.
    */
   movedThresholds: { transaction: string; steps: string[] }[]
+  /** The pages after the login that stay in the iteration. */
+  repeatedPages: string[]
+  reusedValues: ReusedValue[]
 }
 
 /** The time for each response, when the size of a pool is chosen. */
@@ -36,16 +40,16 @@ const RESPONSE_MS = 1000
  * it gets one that is large enough.
  * @param scenario the name of the scenario to change, if the task has any.
  */
-export function logInOnce(task: TaskSpec, scenario?: string): LoggedInOnce | null {
+export function logInOnce(task: TaskSpec, scenario?: string, reloads = NO_REPLAY): LoggedInOnce | null {
   const visit = scenario === undefined ? task : task.scenarios?.[scenario]
   const found = visit === undefined ? null : repeatedLogin(visit)
   if (visit === undefined || found === null) return null
   const moved = [...found.login, ...found.logout]
-  const lists = listsOfLogin(visit.steps!, stepsIn(found.login))
+  const repeatedPages = pagesOfIteration(visit.steps!, found, reloads)
   const flow = visit.flow?.flatMap((part) =>
-    moved.includes(part) ? stepsIn([part]).filter((name) => lists.includes(name)) : [part],
+    moved.includes(part) ? stepsIn([part]).filter((name) => repeatedPages.includes(name)) : [part],
   )
-  const first = stepsIn(found.login).filter((name) => !lists.includes(name))
+  const first = stepsIn(found.login).filter((name) => !repeatedPages.includes(name))
   const steps = withOnce(visit.steps!, first, stepsIn(found.logout))
   const { thresholds, movedThresholds } = thresholdsAfter(visit, moved, flow ?? [])
   const changes = {
@@ -63,7 +67,22 @@ export function logInOnce(task: TaskSpec, scenario?: string): LoggedInOnce | nul
     return { ...task, scenarios, load, request }
   }
   const kept = drawnOfUser(changed({}), scenario)
-  return { task: changed(Object.keys(kept).length === 0 ? {} : { draw: { ...visit.draw, ...kept } }), movedThresholds }
+  return {
+    task: changed(Object.keys(kept).length === 0 ? {} : { draw: { ...visit.draw, ...kept } }),
+    movedThresholds,
+    repeatedPages,
+    reusedValues: reusedValues(steps, reloads),
+  }
+}
+
+/** The names of the steps of a login that cannot run only once, see {@link pagesToRepeat}. */
+export function pagesOfIteration(steps: readonly StepSpec[], { login, logout }: Login, reloads?: Reloads): string[] {
+  const moved = stepsIn([...login, ...logout])
+  return pagesToRepeat(
+    stepsIn(login).map((name) => steps.find((step) => step.name === name)!),
+    steps.filter(({ name, once, disabled }) => !moved.includes(name) && once === undefined && disabled !== true),
+    reloads,
+  ).map(({ name }) => name)
 }
 
 /** Null if no step sends a password, or the login cannot be told apart from the rest of the visit. */
@@ -134,15 +153,6 @@ function canRunOnce(parts: readonly FlowPart[], flow: readonly FlowPart[]): bool
     blocksIn(parts).every((block) => ('transaction' in block || 'parallel' in block) && block.disabled !== true) &&
     stepsIn(flow).filter((name) => names.has(name)).length === names.size
   )
-}
-
-/** The pages after the login from which a random item is taken. They stay in the iteration, or a user would keep its item. */
-function listsOfLogin(steps: readonly StepSpec[], login: readonly string[]): string[] {
-  const own = login.map((name) => steps.find((step) => step.name === name)!)
-  const after = own.slice(own.findLastIndex(sendsPassword) + 1)
-  const picks = ({ request, extract = {} }: StepSpec): boolean =>
-    request.method === 'GET' && Object.values(extract).some((one) => / random(?: decoded)?$/.test(one))
-  return after.flatMap((step, i) => (picks(step) && !needs(after.slice(i + 1), [step]) ? [step.name] : []))
 }
 
 /** Steps with `once` are executed in the order in which they are written. */

@@ -79,13 +79,7 @@ export function mergeRecording(
     return validated(
       parse,
       task,
-      withFurtherScenario(
-        task,
-        recorded,
-        destination.name,
-        destination.firstName ?? FIRST_SCENARIO,
-        destination.sharesAccounts,
-      ),
+      withFurtherScenario(task, recorded, destination.name, destination.firstName ?? FIRST_SCENARIO),
     )
   const target = targetIn(task, destination.scenario)
   if (destination.as === 'steps') {

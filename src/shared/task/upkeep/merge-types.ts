@@ -3,11 +3,8 @@ import type { TaskSpec } from '../task.ts'
 
 /** Where in a task a recording goes. `scenario` is left out for a task without scenarios. */
 export type Destination =
-  /**
-   * A further scenario with the load of the recorded task. `firstName` is for the steps of a task without scenarios. With
-   * `sharesAccounts` it takes the task's accounts, whoever has recorded it.
-   */
-  | { as: 'scenario'; name: string; firstName?: string; sharesAccounts?: boolean }
+  /** A further scenario with the load of the recorded task. `firstName` is for the steps of a task without scenarios. */
+  | { as: 'scenario'; name: string; firstName?: string }
   /** Further steps after one of `placesIn`. Null: at the start. Default: at the end. */
   | { as: 'steps'; scenario?: string; after?: string | null }
   /** The new version of the steps. A transaction without a choice gets its `choice`. */

@@ -39,12 +39,12 @@ export interface ScenarioAccounts {
  * A further kind of user shares the task's accounts if it was recorded with one of them. A run then gives the users of
  * each scenario rows of their own. Other accounts may have other rights, so they stay in a file of their own.
  */
-export function accountsOfScenario(task: TaskSpec, recorded: TaskSpec, isAlwaysShared = false): ScenarioAccounts {
+export function accountsOfScenario(task: TaskSpec, recorded: TaskSpec): ScenarioAccounts {
   const { data = {} } = recorded
   const own = loginValues(recorded.steps ?? [], recorded.auth)
   const file = own === null ? undefined : data[groupOf(own.name)]
   if (own === null || file === undefined) return { names: new Map(), data, notes: [] }
-  const given = isAlwaysShared ? null : columnOf(file, own.name)
+  const given = columnOf(file, own.name)
   for (const { steps = [], auth } of [task, ...Object.values(task.scenarios ?? {})]) {
     const login = loginValues(steps, auth)
     const shared = login === null ? undefined : task.data?.[groupOf(login.name)]

@@ -7,6 +7,7 @@ import type { LoadSpec, TaskSpec } from '../task.ts'
 import { dataUsed } from '../stored/large-texts.ts'
 import { visitLength } from '../workload/visit-length.ts'
 import { logInOnce } from './login-once.ts'
+import type { Reloads } from './login-values.ts'
 
 /** What a tester decides about a recorded visit, to make it a load test. What is left out stays as it is. */
 export interface TestPlan {
@@ -28,7 +29,7 @@ const MINUTE_MS = 60_000
 const RESPONSE_MS = 500
 
 /** Throws AppError `bad-input`, whose problems have the paths of a task, such as `load.ramp`. */
-export function plannedTask(recorded: TaskSpec, plan: TestPlan): TaskSpec {
+export function plannedTask(recorded: TaskSpec, plan: TestPlan, reloads?: Reloads): TaskSpec {
   const { name = recorded.name, thresholds = [], loginOnce = false } = plan
   const task = requireTaskSpec({
     ...recorded,
@@ -36,7 +37,7 @@ export function plannedTask(recorded: TaskSpec, plan: TestPlan): TaskSpec {
     load: loadOf(recorded, plan),
     thresholds: [...new Set([...thresholds, ...recorded.thresholds])],
   })
-  return (loginOnce ? logInOnce(task)?.task : undefined) ?? task
+  return (loginOnce ? logInOnce(task, undefined, reloads)?.task : undefined) ?? task
 }
 
 /** A further scenario runs as long as the task, unless the plan says otherwise. Else the mix would change during a run. */

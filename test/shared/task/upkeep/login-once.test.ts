@@ -113,3 +113,34 @@ test.each([
     Array.from({ length: count }, () => expect.stringMatching(/^steps\[2\] .*once: leave/)),
   )
 })
+
+/** A login, the steps that follow it in its transaction, and a transaction that saves. */
+function afterLogin(pages: { name: string }[], work: { name: string }[]) {
+  const post = { ...sending('post', { p: '{{vars.password}}' }), extract: { bearer: '$.token' } }
+  const flow = [
+    { transaction: 'Sign In', do: ['post', ...pages.map(({ name }) => name)] },
+    { transaction: 'Save', do: work.map(({ name }) => name) },
+  ]
+  const { repeatedPages, reusedValues } = changed({ load: visit.load, steps: [post, ...pages, ...work], flow })
+  return [repeatedPages, reusedValues.map(({ name }) => name)]
+}
+const getting = (name: string, query: string, value?: string) =>
+  step(name, { request: { url: `http://localhost/${name}?${query}` }, ...(value && { extract: { [value]: '$.a' } }) })
+const desk = getting('desk', '', 'draft')
+const save = (value: string) => sending('save', { value: `{{step.${value}}}` })
+
+test.each([
+  ['a page stays if a write sends its value', [desk, step('news')], [save('draft')], [['desk'], []]],
+  ['not if only a read does', [desk], [getting('show', 'id={{step.draft}}')], [[], []]],
+  ['also by way of a read', [desk], [getting('edit', 'id={{step.draft}}', 'rev'), save('rev')], [['desk'], []]],
+  [
+    'the pages that need its value follow it',
+    [desk, getting('edit', 'id={{step.draft}}')],
+    [save('draft')],
+    [['desk', 'edit'], []],
+  ],
+  ['a value of the login itself is named', [step('home')], [save('bearer')], [[], ['bearer']]],
+  ['a one-time code is not sent again', [getting('back', 'code={{step.bearer}}', 'key')], [save('key')], [[], ['key']]],
+])('without a replay, %s', (_, pages, work, expected) => {
+  expect(afterLogin(pages, work)).toEqual(expected)
+})
