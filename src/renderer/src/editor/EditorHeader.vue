@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { hasStages } from '../../../shared/task/steps/steps.ts'
-import ActionMenu, { type MenuItem } from '../components/ActionMenu.vue'
+import ActionMenu from '../components/ActionMenu.vue'
 import AppButton from '../components/AppButton.vue'
 import AppIcon from '../components/AppIcon.vue'
-import { useCommandItem, useCommandItems } from '../composables/use-commands.ts'
+import { useCommandItem, useCommandItems, type CommandItem } from '../composables/use-commands.ts'
 import { keys } from '../composables/use-keys.ts'
 import { joinedLoad } from '../labels/scenario-load.ts'
 import { durationLabel, durationText } from '../labels/task-text.ts'
@@ -31,8 +31,8 @@ function moveTo(name: string): void {
   props.draft.form.tags = pairsOf(tagsIn(name, tagged.value))
 }
 const commandItem = useCommandItem()
-const moving = (): MenuItem => ({ label: t('folders.moveTo'), run: () => (isMoving.value = true) })
-const actions = (): MenuItem[] => [commandItem('hand-over'), moving()]
+const moving = (): CommandItem => ({ label: t('folders.moveTo'), run: () => (isMoving.value = true) })
+const actions = (): CommandItem[] => [commandItem('hand-over'), moving()]
 useCommandItems(() => [moving()])
 const runLabel = computed(() => {
   const { spec, load, scenario } = props.draft

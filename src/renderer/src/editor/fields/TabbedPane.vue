@@ -8,7 +8,7 @@ import TabBar, { type Tab } from './TabBar.vue'
  * `whole`: the names of the tabs whose content has no margin and scrolls by itself.
  */
 defineProps<{ tabs: readonly Tab<Name>[]; label: string; whole: readonly Name[] }>()
-defineSlots<{ [N in Name | 'beside']?: () => unknown }>()
+defineSlots<{ [N in Name]?: () => unknown } & { beside?: () => unknown }>()
 const open = defineModel<Name>({ required: true })
 </script>
 
