@@ -1,7 +1,6 @@
 import { enclosingTransactions, maxRequestsOf, transactionBlocks, transactionsIn } from '../../task/steps/flow.ts'
 import { fileParts } from '../../task/steps/steps.ts'
 import type { TaskSpec } from '../../task/task.ts'
-import { sendsPassword } from '../../task/users/logout.ts'
 import { newStepTotal, type StepTotal } from './step-total.ts'
 import type { TallyTotal } from './tally-total.ts'
 import type { StepFigures, ThresholdFigures } from '../../task/thresholds/threshold.ts'
@@ -11,8 +10,6 @@ export interface MeasuredPart {
   name: string
   transaction?: true
   includesPauses?: true
-  /** A step that sends the password, once for each user. */
-  isLogin?: true
   /** The innermost transaction around it, if that is always the same one. */
   within?: string
   /** Maximum number of requests of one execution: 1 unless it is a transaction. */
@@ -31,12 +28,7 @@ export function measuredParts({ steps = [], flow = [] }: TaskSpec): MeasuredPart
   }
   const withPauses = new Set(transactionBlocks(flow).flatMap((one) => (one.includePauses ? one.transaction : [])))
   return [
-    ...steps.map((step) => ({
-      name: step.name,
-      ...(step.once === 'user' && sendsPassword(step) && { isLogin: true as const }),
-      ...around(step.name),
-      maxRequests: 1,
-    })),
+    ...steps.map(({ name }) => ({ name, ...around(name), maxRequests: 1 })),
     ...transactionsIn(flow).map((name) => ({
       name,
       transaction: true as const,
@@ -77,15 +69,7 @@ export function figuresOfParts(
     },
     parts: () =>
       parts.flatMap((part, place) =>
-        part.transaction || part.isLogin
-          ? [
-              {
-                part: { transaction: part.name },
-                figures: figuresAt(part, place),
-                ...(part.isLogin && { isLogin: part.isLogin }),
-              },
-            ]
-          : [],
+        part.transaction ? [{ part: { transaction: part.name }, figures: figuresAt(part, place) }] : [],
       ),
   }
 }

@@ -2,14 +2,9 @@ import { roundedFigure } from './figures.ts'
 import type { ThresholdResult } from '../summary.ts'
 import { partName } from './threshold-value.ts'
 import type { TaskSpec } from '../../task/task.ts'
-import {
-  EACH_TRANSACTION,
-  isTimeLimit,
-  judgeParts,
-  type Threshold,
-  type ThresholdFigures,
-} from '../../task/thresholds/threshold.ts'
+import { EACH_TRANSACTION, judgeParts, type Threshold, type ThresholdFigures } from '../../task/thresholds/threshold.ts'
 import type { Part } from '../../task/thresholds/judgement.ts'
+import { hasScope, metricOfThreshold } from '../../task/thresholds/metric-table.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 
 /** The names to which thresholds give a time limit. `undefined` stands for the whole run or scenario. */
@@ -52,6 +47,11 @@ export class SlowParts {
       [transaction, EACH_TRANSACTION].some((name) => this.#ofRun.has(name) || own?.has(name) === true)
     )
   }
+}
+
+export function isTimeLimit(threshold: Threshold): boolean {
+  const metric = metricOfThreshold(threshold)
+  return metric?.kind === 'time' && hasScope(metric, 'transaction') && threshold.operator.startsWith('<')
 }
 
 function limitedBy(expressions: readonly string[] = []): Limited {

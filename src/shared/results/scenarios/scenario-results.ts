@@ -495,8 +495,7 @@ export class ScenarioResults implements MeasuredRun {
           const own = figuresAt(place)
           const transactions = own
             .parts()
-            .map(({ part, figures, ...rest }) => ({
-              ...rest,
+            .map(({ part, figures }) => ({
               part: { scenario, ...part },
               figures: { ...figures, perSecond: own.perSecond.bind(own) },
             }))

@@ -3,7 +3,8 @@ import { msg } from '../../messages/en/results.ts'
 import type { Message } from '../../messages/message.ts'
 import type { ScenarioSpec } from '../../task/task.ts'
 import { thresholdOf } from '../../task/thresholds/threshold-parser.ts'
-import { EACH_TRANSACTION, isTimeLimit } from '../../task/thresholds/threshold.ts'
+import { EACH_TRANSACTION } from '../../task/thresholds/threshold.ts'
+import { isTimeLimit } from '../counting/slow-parts.ts'
 import type { StepResult, ThresholdResult } from '../summary.ts'
 
 /**

@@ -21,10 +21,7 @@ import { SIGNALS } from '../signals.ts'
 /** The units of rates, with their lengths in seconds. */
 const PERIODS = { '/s': 1, '/m': 60, '/h': 3600 } as const
 
-/**
- * Written in place of a name, it applies a threshold to all transactions, and to all groups of a script. A time limit also
- * applies to the step with which each user logs in once, because that cannot be in a transaction.
- */
+/** Written in place of a name, it applies a threshold to all transactions, and to all groups of a script. */
 export const EACH_TRANSACTION = 'each transaction'
 
 /**
@@ -102,7 +99,7 @@ export interface ThresholdFigures extends StepFigures {
   perSecond(count: number, per: RateBasis): number | null
   /** The values of the step or transaction with this name; null if there is none. */
   ofStep(name: string, onlyTransaction?: boolean): StepFigures | null
-  /** All transactions, scenarios and logins. */
+  /** All transactions and scenarios. */
   parts(): PartFigures[]
   /** The values of a metric that a script has created; null if there is none with this name. */
   ofMetric(name: string): MetricFigures | null
@@ -115,8 +112,6 @@ export interface ThresholdFigures extends StepFigures {
 export interface PartFigures {
   part: Part
   figures: StepFigures
-  /** The step with which each user logs in once. `part` names it as a transaction. */
-  isLogin?: true
 }
 
 /** The values of the responses with one status, or one class of statuses. */
@@ -301,20 +296,13 @@ export function judgeParts(
   figures: ThresholdFigures,
 ): { part: Part; value: number; ok: boolean }[] {
   const { operator, limit } = threshold
-  const coversLogin = threshold.step === EACH_TRANSACTION && isTimeLimit(threshold)
   return figures
     .parts()
-    .filter(({ isLogin }) => coversLogin || isLogin !== true)
     .flatMap(({ part, figures: measured }) => {
       const value = valueOf(threshold, measured, figures)
       return value === null ? [] : [{ part, value, ok: holds(value, operator, limit) }]
     })
     .sort((a, b) => (operator.startsWith('<') ? b.value - a.value : a.value - b.value))
-}
-
-export function isTimeLimit(threshold: Threshold): boolean {
-  const metric = metricOfThreshold(threshold)
-  return metric?.kind === 'time' && hasScope(metric, 'transaction') && threshold.operator.startsWith('<')
 }
 
 /** Judges a threshold that names a metric of a script. */

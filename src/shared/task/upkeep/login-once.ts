@@ -4,7 +4,7 @@ import { workloadsIn } from '../scenarios/scenarios.ts'
 import type { FlowPart, LoadSpec, ScenarioSpec, StepSpec, TaskSpec } from '../task.ts'
 import { partNamedBy } from '../thresholds/group-duration.ts'
 import { thresholdOf } from '../thresholds/threshold-parser.ts'
-import { EACH_TRANSACTION, formatThreshold, isTimeLimit } from '../thresholds/threshold.ts'
+import { EACH_TRANSACTION, formatThreshold } from '../thresholds/threshold.ts'
 import { withCommonHeaders } from '../users/common-headers.ts'
 import { drawnAtLogin, variesByIteration } from '../users/drawn-uses.ts'
 import { blocksIn, stepsIn, transactionsIn } from '../steps/flow.ts'
@@ -182,8 +182,7 @@ function thresholdsAfter(
     if (threshold === null || name === undefined) return [expression]
     const on = (names: string[]): string[] => names.map((step) => formatThreshold({ ...threshold, step }))
     if (name === EACH_TRANSACTION) {
-      // A time limit covers the login by itself.
-      if (remaining.length > 0 && isTimeLimit(threshold)) return [expression]
+      // Otherwise a slow login would no longer fail the run.
       const logins = steps.filter((step) => sendsPassword(step) && stepsIn(moved).includes(step.name))
       return remaining.length === 0 ? on(stepsIn(moved)) : [expression, ...on(logins.map((step) => step.name))]
     }
