@@ -16,9 +16,10 @@ try {
   const page = context.pages()[0] ?? (await context.waitForEvent('page', { timeout }))
   await page.getByTestId('run-button').waitFor({ timeout })
   console.log('The first screen is shown.')
+  await page.getByTestId('help').click({ timeout })
   const [manual] = await Promise.all([
     context.waitForEvent('page', { timeout }),
-    page.getByTestId('manual').click({ timeout }),
+    page.getByRole('menuitem', { name: 'Manual' }).click({ timeout }),
   ])
   await manual.getByRole('heading', { name: 'The Stampede manual' }).waitFor({ timeout })
   console.log('The manual is shown.')

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { root, say } from '../../scripts/process.mjs'
 import { DESKTOP_TOOLS, haveTestTools } from '../../scripts/test-tools.mjs'
 import { installElectron } from '../../scripts/test-electron.mjs'
+import { openRecorder } from '../e2e/menus.ts'
 import { addWorker } from '../e2e/assignment.ts'
 import { command } from '../e2e/command.ts'
 import { packForLinux } from '../package/packed.ts'
@@ -73,7 +74,7 @@ async function checkSandbox(page): Promise<void> {
 }
 
 async function record(page, url: string): Promise<void> {
-  await page.getByTestId('record').click()
+  await openRecorder(page)
   await page.getByTestId('record-url').fill(url)
   await page.getByTestId('record-start').click()
   const site = await until('the site', async () =>

@@ -36,6 +36,7 @@ async function exported(task: string, item: string): Promise<[name: string, text
   const { page } = host
   await page.getByRole('link', { name: /^Tasks/ }).click()
   await page.getByRole('button', { name: `More actions for ${task}` }).click()
+  await page.getByRole('menuitem', { name: 'Export' }).click()
   const [file] = await Promise.all([
     page.waitForEvent('download', TIMEOUT),
     page.getByRole('menuitem', { name: item }).click(),

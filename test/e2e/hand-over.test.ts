@@ -7,6 +7,7 @@ import { TIMEOUT } from '../support/until.ts'
 import { dropFiles } from './drop.ts'
 import { desktopTest, open, type HostName } from './host.ts'
 import { answer, clickMenu } from './native.ts'
+import { chooseInMenu } from './menus.ts'
 
 const ACCOUNTS = 'name,password\nada,hunter2\n'
 const taskWith = (content: string): string =>
@@ -24,10 +25,7 @@ async function openWithTask(name: HostName) {
   await runCli(['task', 'create', '-'], { dataDir, input: taskWith(ACCOUNTS) })
   const host = await open(name, { dataDir, locale: 'en' })
   onTestFinished(() => host.close().then(() => folder.remove()))
-  const choose = async (item: string): Promise<void> => {
-    await host.page.getByRole('button', { name: 'More actions for shop' }).click()
-    await host.page.getByRole('menuitem', { name: item }).click()
-  }
+  const choose = (item: string): Promise<void> => chooseInMenu(host.page, 'More actions for shop', 'Export', item)
   return { ...host, choose, path: folder.path }
 }
 

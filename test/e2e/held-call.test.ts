@@ -8,6 +8,7 @@ import { TIMEOUT } from '../support/until.ts'
 import { addToTree, openTab } from './editor-places.ts'
 import { HOSTS, open, type Host } from './host.ts'
 import { openSections } from './sections.ts'
+import { chooseInMenu } from './menus.ts'
 
 // Builds a task by mouse; the keyboard only fills in text fields.
 
@@ -60,7 +61,7 @@ async function tryOnce(): Promise<void> {
 test('a user logs in, calls gRPC with the token and holds a stream; a number from a header gets a threshold', async () => {
   const url = `http://127.0.0.1:${String((shop.address() as AddressInfo).port)}`
   const steps = page.getByTestId('step-row')
-  await page.getByRole('button', { name: 'Start with an empty task' }).click()
+  await chooseInMenu(page, 'More', 'New task')
   await page.getByTestId('protocol-select').waitFor()
   await page.getByTestId('url-input').fill(`${url}/login`)
   await tryOnce()

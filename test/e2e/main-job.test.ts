@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { HOSTS, open, type Host } from './host.ts'
 import { paste } from './paste.ts'
 import { command } from './command.ts'
+import { chooseInMenu } from './menus.ts'
 import { TIMEOUT } from '../support/until.ts'
 
 let dataDir: string
@@ -87,7 +88,7 @@ describe.each(HOSTS)('first run on the %s', (name) => {
 test('a pasted cURL command fills in the task, and Run with an invalid URL focuses that field and sends nothing', async () => {
   host = await open('console', { dataDir })
   const { page } = host
-  await page.getByText('Start with an empty task').click()
+  await chooseInMenu(page, 'More', 'New task')
   const url = page.getByTestId('url-input')
   await url.focus()
   await paste(

@@ -7,6 +7,7 @@ import { runCli } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { desktopTest, HOSTS, open, PRODUCT } from './host.ts'
 import { clickMenu } from './native.ts'
+import { chooseInMenu } from './menus.ts'
 
 async function openedBy(page: Page, action: () => Promise<unknown>): Promise<Page> {
   const [opened] = await Promise.all([page.context().waitForEvent('page'), action()])
@@ -64,19 +65,22 @@ desktopTest('the manual works in a folder whose name has characters with a meani
   expect(decodeURIComponent(manual.url())).toContain('C# 100% 压测/out/renderer/manual/reference/install.html')
 })
 
-test.each(['login', 'script'])('the example %s of the first screen works, also after a restart', async (example) => {
-  const data = temporaryFolder()
-  onTestFinished(() => data.remove())
-  const first = await open('console', { dataDir: data.path, locale: 'en' })
-  await first.page.getByTestId(`example-${example}`).click()
-  await first.page.waitForURL(/tasks\/\w{26}/).finally(() => first.close())
-  const second = await open('console', { dataDir: data.path, locale: 'en' })
-  onTestFinished(() => second.close())
-  await second.page.getByTestId('task-row').click()
-  const reply = second.page.waitForResponse(/task\.tryOnce/)
-  await second.page.getByRole('button', { name: 'Try once' }).first().click()
-  expect(await (await reply).json()).toMatchObject({ ok: true })
-})
+test.each(['Login with accounts from a file', 'k6 script with a login'])(
+  'the example "%s" of the first screen works, also after a restart',
+  async (example) => {
+    const data = temporaryFolder()
+    onTestFinished(() => data.remove())
+    const first = await open('console', { dataDir: data.path, locale: 'en' })
+    await chooseInMenu(first.page, 'Examples', example)
+    await first.page.waitForURL(/tasks\/\w{26}/).finally(() => first.close())
+    const second = await open('console', { dataDir: data.path, locale: 'en' })
+    onTestFinished(() => second.close())
+    await second.page.getByTestId('task-row').click()
+    const reply = second.page.waitForResponse(/task\.tryOnce/)
+    await second.page.getByRole('button', { name: 'Try once' }).first().click()
+    expect(await (await reply).json()).toMatchObject({ ok: true })
+  },
+)
 
 test('in a project, an example keeps the address of demo-server, and does not follow the selected environment', async () => {
   const { path: folder, remove } = temporaryFolder()
@@ -91,8 +95,7 @@ test('in a project, an example keeps the address of demo-server, and does not fo
   const { page } = host
   await page.evaluate(() => localStorage.setItem('stampede.environment', 'staging'))
   await page.reload()
-  await page.getByRole('button', { name: 'Examples' }).click()
-  await page.getByRole('menuitem', { name: /^Smoke/ }).click()
+  await chooseInMenu(page, 'New', 'Examples', /^Smoke/)
   await page.getByText('“staging” is no longer selected').waitFor()
   await page.waitForURL(/tasks\/(?!new)/)
   expect(readFileSync(join(folder, 'smoke.yaml'), 'utf8')).toContain('http://127.0.0.1:7411/shop/products')

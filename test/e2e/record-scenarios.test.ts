@@ -90,7 +90,8 @@ test(
     const row = (text: string) => page.getByTestId('review-row').filter({ hasText: text })
     const file = () => readFileSync(join(folder.path, 'tracker.yaml'), 'utf8')
 
-    await tester.click('record')
+    await tester.click(page.getByTestId('new-menu').getByRole('button'))
+    await tester.click(page.getByRole('menuitem', { name: 'Record a site' }))
     await page.getByTestId('record-url').fill(tracker.url)
     await tester.record(4, async (site) => {
       await tester.type(site.locator('[name=q]'), 'lamp')
@@ -121,7 +122,7 @@ test(
     await page.keyboard.press('ControlOrMeta+Enter')
     await page.getByTestId('rerun-button').waitFor({ timeout: 90_000 })
 
-    expect(tester.clicks).toBe(27)
+    expect(tester.clicks).toBe(28)
     expect(tracker.logins.toSorted()).toEqual(ACCOUNTS.toSorted())
     expect(new Set(tracker.searches)).toEqual(new Set(['lamp']))
     expect(new Set(tracker.issues.map((issue) => issue.get('priority')))).toEqual(new Set(['high']))

@@ -5,6 +5,7 @@ import { CHROMIUM } from '../support/chromium.ts'
 import { keepPopupsPaused } from '../support/paused-popups.ts'
 import { until } from '../support/until.ts'
 import type { Host } from './host.ts'
+import { openRecorder } from './menus.ts'
 
 /** Puts a browser that needs no display into the folder. Returns the environment variables with which a console finds it. */
 export function headlessBrowserIn(folder: string): Record<string, string> {
@@ -13,9 +14,9 @@ export function headlessBrowserIn(folder: string): Record<string, string> {
   return { PATH: `${folder}${delimiter}${process.env['PATH']}`, DISPLAY: ':77' }
 }
 
-/** Starts a recording from the first screen, and returns the page that opens. */
+/** Starts a recording from the first screen or the task list, and returns the page that opens. */
 export async function startRecording({ app, page }: Host, url: string, browserFolder: string): Promise<Page> {
-  await page.getByTestId('record').click()
+  await openRecorder(page)
   await page.getByTestId('record-url').fill(url)
   await page.getByTestId('record-start').click()
   await page.getByTestId('record-stop').waitFor()

@@ -7,6 +7,7 @@ import { runCli, WITHOUT_NAME_SERVER } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { startCountingTarget } from '../support/counting-target.ts'
 import { open } from './host.ts'
+import { chooseInMenu } from './menus.ts'
 import { TIMEOUT } from '../support/until.ts'
 
 /** Creates two tasks, called first and second. */
@@ -20,7 +21,7 @@ async function createTasks(dataDir: string, url: string, load: object): Promise<
 async function exportsTask(page: Page, url: string): Promise<void> {
   const elsewhere = temporaryFolder()
   try {
-    await page.getByRole('button', { name: 'More actions for second' }).click()
+    await chooseInMenu(page, 'More actions for second', 'Export')
     const [file] = await Promise.all([
       page.waitForEvent('download', TIMEOUT),
       page.getByRole('menuitem', { name: 'Export as JSON' }).click(),

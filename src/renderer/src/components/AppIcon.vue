@@ -27,6 +27,8 @@ const PATHS = {
   code: '<path d="M5 4.5 1.5 8 5 11.5M11 4.5 14.5 8 11 11.5M9.2 3.5l-2.4 9"/>',
   gauge: '<path d="M3.2 12.5a6 6 0 1 1 9.6 0"/><path d="M8 9l2.6-3"/>',
   link: '<circle cx="3.2" cy="8" r="1.7"/><circle cx="12.8" cy="8" r="1.7"/><path d="M5 8h6"/>',
+  record: '<circle cx="8" cy="8" r="6.3"/><circle cx="8" cy="8" r="2.4" fill="currentColor"/>',
+  import: '<path d="M8 2v8M4.8 7 8 10.2 11.2 7M2.5 10.5v3h11v-3"/>',
   plus: '<path d="M8 3.5v9M3.5 8h9"/>',
 } as const
 

@@ -1,10 +1,23 @@
 /** Texts of the lists of tasks and runs, of the project folder, of sharing results, and of the first start. */
 export const listText = {
   'first.title': { en: 'Run your first test', 'zh-CN': '运行第一个测试' },
-  'first.plan': {
-    en: '{rate} req/s for {duration}, pass if {thresholds}',
-    'zh-CN': '{rate} req/s，持续 {duration}；通过标准：{thresholds}',
+  'first.oneUrl': { en: 'Test one URL', 'zh-CN': '测试一个 URL' },
+  'first.about.record': {
+    en: 'Use your site in a browser, and get its steps.',
+    'zh-CN': '在浏览器中操作你的网站，自动生成步骤。',
   },
+  'first.about.import': {
+    en: 'A file or folder of Postman, JMeter, k6 and others. Or drop it here.',
+    'zh-CN': 'Postman、JMeter、k6 等工具的文件或文件夹，也可直接拖入。',
+  },
+  'first.about.one-url': {
+    en: 'Enter an address, and begin with a small load.',
+    'zh-CN': '输入地址，从较小的负载开始。',
+  },
+  'first.rate': { en: 'Rate', 'zh-CN': '速率' },
+  'first.passes': { en: 'Passes if {thresholds}.', 'zh-CN': '通过条件：{thresholds}。' },
+  'first.demo': { en: 'Use the demo target', 'zh-CN': '使用演示目标' },
+  'first.more': { en: 'More', 'zh-CN': '更多' },
   'first.and': { en: ' and ', 'zh-CN': '，' },
   'first.note': {
     en: 'The demo target runs on this machine. No data leaves it.',
@@ -14,9 +27,6 @@ export const listText = {
     en: 'Your own target: make sure that you are allowed to load test it.',
     'zh-CN': '自定义目标：请确认你有权对其进行压测。',
   },
-  'first.or': { en: 'or', 'zh-CN': '或' },
-  'first.paste': { en: 'Paste a URL or cURL', 'zh-CN': '粘贴 URL 或 cURL' },
-  'first.blank': { en: 'Start with an empty task', 'zh-CN': '从空白任务开始' },
   'first.examples': { en: 'Examples', 'zh-CN': '示例' },
   'first.noEnvironment': {
     en: 'The environment “{name}” is no longer selected, so that the example goes to the demo target.',
@@ -30,8 +40,6 @@ export const listText = {
   'first.url': { en: 'Target URL', 'zh-CN': '目标 URL' },
 
   'tasks.filter': { en: 'Filter', 'zh-CN': '筛选' },
-  'tasks.import': { en: 'Import…', 'zh-CN': '导入…' },
-  'tasks.paste': { en: 'Paste cURL', 'zh-CN': '粘贴 cURL' },
   'tasks.new': { en: 'New', 'zh-CN': '新建' },
   'tasks.none': { en: 'No task matches “{text}”', 'zh-CN': '没有与“{text}”匹配的任务' },
   'tasks.clearFilter': { en: 'Clear the filter', 'zh-CN': '清除筛选' },
@@ -49,12 +57,11 @@ export const listText = {
   'tasks.gone': { en: 'This run’s task is not stored here.', 'zh-CN': '此处未保存这次运行的任务。' },
   'tasks.open': { en: 'Open', 'zh-CN': '打开' },
   'tasks.lastRun': { en: 'Open the last run', 'zh-CN': '打开最近一次运行' },
-  'tasks.try': { en: 'Try once', 'zh-CN': '试发一次' },
-  'tasks.capacity': { en: 'Find capacity', 'zh-CN': '查找容量' },
   'tasks.copyCommand.cmd': { en: 'Copy as command (cmd)', 'zh-CN': '复制为命令（cmd）' },
   'tasks.copyCommand.powershell': { en: 'Copy as command (PowerShell)', 'zh-CN': '复制为命令（PowerShell）' },
   'tasks.copyCommand.posix': { en: 'Copy as command', 'zh-CN': '复制为命令' },
   'tasks.copyCurl': { en: 'Copy as cURL', 'zh-CN': '复制为 cURL' },
+  'tasks.export': { en: 'Export', 'zh-CN': '导出' },
   'tasks.clone': { en: 'Clone', 'zh-CN': '克隆' },
   'tasks.delete': { en: 'Delete', 'zh-CN': '删除' },
   'tasks.deleted': { en: '{name} was deleted.', 'zh-CN': '已删除 {name}。' },
@@ -276,10 +283,7 @@ export const listText = {
   },
 
   // The project folder.
-  'folder.open': { en: 'Open folder…', 'zh-CN': '打开文件夹…' },
-  'folder.openFirst': { en: 'Open a project folder', 'zh-CN': '打开项目文件夹' },
   'folder.recent': { en: 'Recent folders', 'zh-CN': '最近的文件夹' },
-  'folder.other': { en: 'Another folder…', 'zh-CN': '其他文件夹…' },
   'folder.close': { en: 'Close folder', 'zh-CN': '关闭文件夹' },
   'folder.title': { en: 'Project folder', 'zh-CN': '项目文件夹' },
   'folder.empty': { en: 'This folder has no tasks yet', 'zh-CN': '此文件夹中还没有任务' },

@@ -8,7 +8,7 @@ export const shellText = {
   'shell.running': { en: 'Running', 'zh-CN': '运行中' },
   'shell.recent': { en: 'Recent', 'zh-CN': '最近' },
   'shell.settings': { en: 'Settings', 'zh-CN': '设置' },
-  'shell.manual': { en: 'Manual', 'zh-CN': '手册' },
+  'shell.help': { en: 'Help', 'zh-CN': '帮助' },
   'shell.whatToDo': { en: 'What to do', 'zh-CN': '如何处理' },
   'shell.shortcuts': { en: 'Keyboard shortcuts', 'zh-CN': '键盘快捷键' },
   'shell.thisMachine': { en: 'This machine', 'zh-CN': '仅本机' },

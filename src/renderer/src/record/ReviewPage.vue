@@ -3,7 +3,7 @@ import type { RecordingResult } from '../../../shared/contract/recording.ts'
 import AppButton from '../components/AppButton.vue'
 import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 import PageHeader from '../components/PageHeader.vue'
-import { keys, useShortcuts } from '../composables/use-keys.ts'
+import { commandKeys, useCommands } from '../composables/use-commands.ts'
 import { useText } from '../locales/use-text.ts'
 import { useRecording } from '../stores/recording.ts'
 import AccountFields from './AccountFields.vue'
@@ -25,7 +25,7 @@ const { attempt } = useRecordingCommands()
 const { t } = useText()
 const outcome = useOutcome(() => props.result)
 const { saving, finish } = useFinish(outcome)
-useShortcuts({ 'mod+Enter': () => void finish('run') })
+useCommands({ run: () => void finish('run') })
 </script>
 
 <template>
@@ -38,7 +38,7 @@ useShortcuts({ 'mod+Enter': () => void finish('run') })
       {{ t('review.open') }}
     </AppButton>
     <EnvironmentSelect />
-    <AppButton kind="go" :keys="keys('Enter')" :disabled="saving" data-testid="record-run" @click="finish('run')">
+    <AppButton kind="go" :keys="commandKeys('run')" :disabled="saving" data-testid="record-run" @click="finish('run')">
       {{ t('finish.run') }}
     </AppButton>
   </PageHeader>

@@ -100,7 +100,7 @@ useCommands({
 
 <template>
   <div class="app">
-    <AppSidebar @shortcuts="isSheetOpen = true" />
+    <AppSidebar />
     <main :class="{ stale: connection.state !== 'open' }">
       <BannerLine
         v-if="connection.state === 'signed-out'"

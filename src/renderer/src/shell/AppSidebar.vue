@@ -7,17 +7,19 @@ import { useText } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
 import { useRuns } from '../stores/runs.ts'
 import { useTasks } from '../stores/tasks.ts'
+import { useCommandItem } from '../composables/use-commands.ts'
+import ActionMenu, { type MenuItem } from '../components/ActionMenu.vue'
 import AppIcon from '../components/AppIcon.vue'
 import ClusterChip from './ClusterChip.vue'
 import SidebarRun from './SidebarRun.vue'
-import { manualUrl } from '../../../shared/results/manual-links.ts'
 import { liveLoadText } from '../../../shared/overview/listed-load.ts'
 
-defineEmits<{ shortcuts: [] }>()
 const [tasks, runs, cluster] = [useTasks(), useRuns(), useCluster()]
 const { t } = useText()
 const route = useRoute()
 const RECENT = 5
+const command = useCommandItem()
+const help = (): MenuItem[] => (['manual', 'shortcuts', 'palette'] as const).map(command)
 
 const places = computed(() => [
   { name: 'tasks' as const, count: tasks.rows.length },
@@ -86,14 +88,12 @@ function loadOf(runId: string): string {
       <AppIcon name="settings" />
       {{ t('shell.settings') }}
     </RouterLink>
-    <a class="place" :href="manualUrl()" target="_blank" data-testid="manual">
-      <AppIcon name="info" />
-      {{ t('shell.manual') }}
-    </a>
-    <button type="button" class="place" @click="$emit('shortcuts')">
-      <span class="question" aria-hidden="true">?</span>
-      {{ t('shell.shortcuts') }}
-    </button>
+    <ActionMenu opener="button" :label="t('shell.help')" :items="help">
+      <button type="button" class="place" data-testid="help">
+        <AppIcon name="info" />
+        {{ t('shell.help') }}
+      </button>
+    </ActionMenu>
   </nav>
 </template>
 
@@ -145,11 +145,6 @@ function loadOf(runId: string): string {
 [data-theme='light'] .place:is(.router-link-active, .on) {
   background: #fff;
   box-shadow: 0 1px 2px rgb(18 22 28 / 8%);
-}
-.question {
-  width: 16px;
-  font-weight: 600;
-  text-align: center;
 }
 h2 {
   margin: 18px 10px 4px;

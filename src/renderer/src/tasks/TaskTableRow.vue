@@ -3,13 +3,12 @@ import { computed } from 'vue'
 import { useRouter } from 'vue-router'
 import { listedTimeText, timeInList } from '../../../shared/results/views/listed-time.ts'
 import type { TaskRow } from '../../../shared/contract/contract.ts'
-import { shellsOf } from '../../../shared/shell-command.ts'
 import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
-import { isForCurl } from '../../../shared/task/commands/to-curl.ts'
 import AppButton from '../components/AppButton.vue'
 import NameCell from '../components/NameCell.vue'
 import PickCell from '../components/PickCell.vue'
-import ActionMenu, { type MenuItem } from '../components/ActionMenu.vue'
+import ActionMenu from '../components/ActionMenu.vue'
+import type { MenuItem, Submenu } from '../components/menu-item.ts'
 import StateMark from '../components/StateMark.vue'
 import TrendLine from './TrendLine.vue'
 import { scenariosText } from '../labels/scenario-load.ts'
@@ -18,28 +17,18 @@ import { ago, moment } from '../labels/time-text.ts'
 import { taskState } from '../labels/run-state.ts'
 import { useNow } from '../composables/use-now.ts'
 import { useStart } from '../composables/use-start.ts'
-import { useTaskActions } from '../composables/use-task-actions.ts'
 import { useText } from '../locales/use-text.ts'
-import { formatsOf } from '../composables/exported-task.ts'
-import { useProjectActions } from '../project/use-project.ts'
-import { recordRoute } from '../stores/record-target.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { isSameVariant } from '../../../shared/task/load/load-variant.ts'
 import { writtenIterations } from '../../../shared/task/load/load.ts'
 
-const props = defineProps<{ row: TaskRow; selected: boolean }>()
-const emit = defineEmits<{ select: [on: boolean]; move: [] }>()
+const props = defineProps<{ row: TaskRow; selected: boolean; menuOf: (row: TaskRow) => (MenuItem | Submenu)[] }>()
+defineEmits<{ select: [on: boolean] }>()
 const router = useRouter()
 const { start } = useStart()
-const actions = useTaskActions()
-const [tasks, project] = [useTasks(), useProjectActions()]
+const tasks = useTasks()
 const now = useNow(30_000)
 const { t, fieldText, language } = useText()
-
-const RECORD_INTO = [
-  ['record.again', 'version'],
-  ['record.scenario', 'scenario'],
-] as const
 
 const task = computed(() => props.row.task)
 const canMove = computed(() => tasks.project.folder !== null && task.value.file === undefined)
@@ -59,42 +48,6 @@ const trend = computed(() =>
     .reverse(),
 )
 const open = (): unknown => router.push({ name: 'task', params: { id: task.value.id } })
-const menu = computed<MenuItem[]>(() => [
-  { label: t('tasks.open'), run: () => void open() },
-  {
-    label: t('tasks.lastRun'),
-    disabled: last.value === undefined,
-    run: () => void router.push({ name: 'run', params: { id: last.value?.runId ?? '' } }),
-  },
-  {
-    label: t('tasks.try'),
-    run: () => void router.push({ name: 'task', params: { id: task.value.id }, query: { try: '1' } }),
-  },
-  { label: t('tasks.capacity'), run: () => void router.push({ name: 'capacity', query: { task: task.value.id } }) },
-  ...RECORD_INTO.map(([label, as]) => ({
-    label: t(label),
-    disabled: task.value.spec.script !== undefined,
-    run: () => void router.push(recordRoute({ as, task: task.value.id })),
-  })),
-  { label: t('folders.moveTo'), focuses: true, run: () => emit('move') },
-  ...(canMove.value ? [{ label: t('folder.moveAll'), run: () => void project.move([task.value]) }] : []),
-  { label: t('tasks.clone'), run: () => void actions.clone(task.value) },
-  { label: t('handOver.open'), focuses: true, run: () => actions.handOver(task.value.id) },
-  {
-    label: t('tasks.copyCurl'),
-    disabled: !isForCurl(task.value.spec),
-    run: () => void actions.copyCurl(task.value.spec),
-  },
-  ...shellsOf(navigator.platform).map((shell) => ({
-    label: t(`tasks.copyCommand.${shell}`),
-    run: () => void actions.copyCommand(task.value, shell),
-  })),
-  ...formatsOf(task.value.spec).map((format) => ({
-    label: t(`export.${format}`),
-    run: () => void actions.exportFile(task.value, format),
-  })),
-  { label: t('tasks.delete'), danger: true, run: () => void actions.remove([task.value]) },
-])
 const load = computed(() => {
   const { spec, file } = task.value
   // The list executes no script, so it does not know its options.
@@ -134,7 +87,7 @@ const load = computed(() => {
     </td>
     <td class="actions">
       <AppButton small @click.stop="start(task.id, task.spec.request.url)">{{ t('tasks.run') }}</AppButton>
-      <ActionMenu :label="t('tasks.more', { name: task.spec.name })" :items="() => menu" />
+      <ActionMenu :label="t('tasks.more', { name: task.spec.name })" :items="() => menuOf(row)" />
     </td>
   </tr>
 </template>

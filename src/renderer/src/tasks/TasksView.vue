@@ -1,15 +1,16 @@
 <script setup lang="ts">
 import { computed, ref, useTemplateRef } from 'vue'
 import { useRouter } from 'vue-router'
+import type { TaskRow } from '../../../shared/contract/contract.ts'
 import type { Task } from '../../../shared/task/task.ts'
-import ActionMenu, { type MenuItem } from '../components/ActionMenu.vue'
+import ActionMenu from '../components/ActionMenu.vue'
+import type { MenuItem, Submenu } from '../components/menu-item.ts'
 import { useExamples } from '../composables/use-examples.ts'
 import AppButton from '../components/AppButton.vue'
 import EmptyState from '../components/EmptyState.vue'
 import PageHeader from '../components/PageHeader.vue'
 import SearchField from '../components/SearchField.vue'
-import { commandKeys, runCommand, useCommands } from '../composables/use-commands.ts'
-import { usePaste } from '../composables/use-paste.ts'
+import { commandKeys, runCommand, useCommandItem, useCommandItems, useCommands } from '../composables/use-commands.ts'
 import { useRowsAsSeen } from '../composables/use-rows-as-seen.ts'
 import { useSelection } from '../composables/use-selection.ts'
 import { useStart } from '../composables/use-start.ts'
@@ -23,6 +24,7 @@ import { folderEntries, folderOf } from './folders.ts'
 import RunningRow from './RunningRow.vue'
 import TaskTableRow from './TaskTableRow.vue'
 import { useFolders } from './use-folders.ts'
+import { useTaskMenu } from './use-task-menu.ts'
 import SuccessorBanner from '../components/SuccessorBanner.vue'
 import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 import ProjectBar from '../project/ProjectBar.vue'
@@ -36,13 +38,21 @@ const { startTogether } = useStart()
 const project = useProjectActions()
 const router = useRouter()
 const { t } = useText()
-const { fromClipboard } = usePaste()
 const filter = ref('')
 const examples = useExamples()
-const folderItems = (): MenuItem[] => [
-  ...(tasks.project.recent ?? []).map((path) => ({ label: path, run: () => project.openRecent(path) })),
-  { label: t('folder.other'), run: project.open },
-]
+const command = useCommandItem()
+const taskMenu = useTaskMenu()
+const menuOf = (row: TaskRow): (MenuItem | Submenu)[] => taskMenu.menuOf(row, () => askFolder([row.task]))
+function newItems(): (MenuItem | Submenu)[] {
+  const { recent, canChoose } = tasks.project
+  const paths = (recent ?? []).map((path) => ({ label: path, run: () => project.openRecent(path) }))
+  return [
+    ...(['new-task', 'record', 'new-from-clipboard'] as const).map(command),
+    { label: t('first.examples'), items: examples.value },
+    ...(canChoose ? [command('open-folder')] : []),
+    ...(paths.length > 0 ? [{ label: t('folder.recent'), items: paths }] : []),
+  ]
+}
 const search = useTemplateRef<{ focus: () => void }>('search')
 
 const shown = computed(() => {
@@ -81,7 +91,17 @@ async function moveTo(folder: string): Promise<void> {
   await folders.move(moved.value, folder)
   clear()
 }
-useCommands({ find: { run: () => search.value?.focus(), when: () => search.value !== null } })
+const canCompare = (): boolean => lastRuns.value.length >= 2 && lastRuns.value.length <= 4
+const compare = (): unknown => router.push({ name: 'compare', params: { ids: lastRuns.value.join(',') } })
+useCommands({
+  find: { run: () => search.value?.focus(), when: () => search.value !== null },
+  compare: { run: compare, when: canCompare },
+})
+useCommandItems(() => {
+  const [row, ...others] = selected.value
+  if (row === undefined || others.length > 0) return []
+  return menuOf(row).flatMap((item) => ('items' in item ? (item.disabled ? [] : item.items) : item))
+})
 </script>
 
 <template>
@@ -97,10 +117,10 @@ useCommands({ find: { run: () => search.value?.focus(), when: () => search.value
           {{ t('folders.moveTo') }}
         </AppButton>
         <AppButton
-          :disabled="lastRuns.length < 2 || lastRuns.length > 4"
+          :disabled="!canCompare()"
           :title="t('tasks.compareHint')"
           data-testid="compare-tasks"
-          @click="router.push({ name: 'compare', params: { ids: lastRuns.join(',') } })"
+          @click="compare"
         >
           {{ t('tasks.compareLast') }}
         </AppButton>
@@ -110,24 +130,10 @@ useCommands({ find: { run: () => search.value?.focus(), when: () => search.value
       </template>
       <template v-else>
         <SearchField ref="search" v-model="filter" :label="t('tasks.filter')" :keys="commandKeys('find')" />
-        <div><ActionMenu opener="text" :label="t('first.examples')" :items="() => examples" /></div>
-        <div v-if="tasks.project.recent" data-testid="recent-folders">
-          <ActionMenu opener="text" :label="t('folder.open')" :items="folderItems" />
-        </div>
-        <AppButton v-else-if="tasks.project.canChoose" data-testid="open-folder" @click="project.open">{{
-          t('folder.open')
-        }}</AppButton>
-        <AppButton data-testid="import" @click="runCommand('import')">{{ t('tasks.import') }}</AppButton>
-        <AppButton @click="fromClipboard">{{ t('tasks.paste') }}</AppButton>
-        <AppButton data-testid="record" @click="router.push({ name: 'record' })">{{ t('record.record') }}</AppButton>
-        <AppButton
-          kind="go"
-          :keys="commandKeys('new-task')"
-          data-testid="new-task"
-          @click="router.push({ name: 'new-task' })"
-        >
-          {{ t('tasks.new') }}
-        </AppButton>
+        <template v-if="tasks.loaded">
+          <AppButton data-testid="import" @click="runCommand('import')">{{ command('import').label }}</AppButton>
+          <div data-testid="new-menu"><ActionMenu opener="go" :label="t('tasks.new')" :items="newItems" /></div>
+        </template>
       </template>
     </PageHeader>
     <SuccessorBanner />
@@ -175,9 +181,9 @@ useCommands({ find: { run: () => search.value?.focus(), when: () => search.value
             <TaskTableRow
               v-else
               :row="entry.row"
+              :menu-of="menuOf"
               :selected="isSelected(entry.row.task.id)"
               @select="(on) => select(entry.row.task.id, on)"
-              @move="askFolder([entry.row.task])"
             />
           </template>
         </tbody>
