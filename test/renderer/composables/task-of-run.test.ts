@@ -120,3 +120,15 @@ test('rows come back if the task still has their secrets, and otherwise stay', a
   const other = await restored(withRows('ada,one\n'), withRows('bob,two\n'))
   expect([other.saved().data, other.kept]).toEqual([other.after!.data, ['data.users']])
 })
+
+test.each([maskSpec, archivedSpec])('a header that has become common goes back to its own step', async (stored) => {
+  const headers = { 'X-Admin-Token': 'plain' }
+  const task = { ...SHOP, steps: [HOME, OFF, step('pay', { headers })] }
+  const { saved, before } = await restored(task, { ...SHOP, headers: { ...SHOP.headers, ...headers } }, {}, stored)
+  expect(saved()).toEqual(before)
+})
+
+test('a value that was drawn for the run is named if it takes the place of its template', async () => {
+  expect((await restored(SHOP, null)).varsOfRun).toEqual(['vars.batch'])
+  expect((await restored(SHOP, SHOP)).varsOfRun).toEqual([])
+})

@@ -25,6 +25,8 @@ export interface TaskOfRun {
   kept: string[]
   /** The paths of secrets that neither the run nor the task has. */
   missing: string[]
+  /** The paths of `vars` that come from the run, which has only the value that `{{once …}}` had drawn. */
+  varsOfRun: string[]
   /** A load differs, and the run has only what a profile or a factor made of it. */
   isLoadUnknown: boolean
   /** The flow was replaced, and the run does not have its disabled blocks. */
@@ -49,6 +51,7 @@ export function taskOfRun(run: TaskSpec, present: PresentTask | null): TaskOfRun
   const recovery: Recovery = {
     kept: [],
     missing: [],
+    varsOfRun: [],
     isLoadUnknown: false,
     lacksDisabledBlocks: false,
     hasVariant: !isOwnLoad(variantOf(run)),
@@ -61,10 +64,10 @@ export function taskOfRun(run: TaskSpec, present: PresentTask | null): TaskOfRun
   const spec = recovered(sides, [], recovery) as TaskSpec
   const { folder: _, ...tags } = tagsWith(spec.tags, {})
   const { folder } = (written ?? run).tags
-  const { kept, missing, isLoadUnknown, lacksDisabledBlocks } = recovery
+  const { kept, missing, varsOfRun, isLoadUnknown, lacksDisabledBlocks } = recovery
   return {
     spec: { ...spec, tags: { ...tags, ...(folder !== undefined && { folder }) } },
-    ...{ kept, missing, isLoadUnknown, lacksDisabledBlocks },
+    ...{ kept, missing, varsOfRun, isLoadUnknown, lacksDisabledBlocks },
   }
 }
 
@@ -88,6 +91,7 @@ function recovered(sides: Sides, path: string[], recovery: Recovery): unknown {
   if (run === undefined) return undefined
   if (path[0] === 'data' && path.length === 2) return recoveredData(sides, path, recovery)
   if (isWorkload(path.slice(0, -1)) && (name === 'load' || name === 'flow')) return run
+  if (parent === 'vars' && isWorkload(path.slice(0, -2)) && run !== written) recovery.varsOfRun.push(path.join('.'))
   if (typeof run === 'string') return recoveredText(run, written, path, recovery)
   if (Array.isArray(run)) return recoveredList(run, sides, path, recovery)
   return isRecord(run) ? recoveredFields(sides, path, recovery) : run
@@ -195,22 +199,46 @@ function movedServers({ written, executed }: PresentTask): Recovery['servers'] {
   })
 }
 
-/** Removes the common headers that the run did not send. Its requests bring those that it had instead. */
+/**
+ * Removes the common headers that the run did not send with all their requests. Those that did send one get it as their
+ * own, and the requests of the run bring the headers that it had instead.
+ */
 function withoutLaterHeaders({ written, executed }: PresentTask, run: TaskSpec): TaskSpec {
-  const [then, now] = [run, executed].map((spec) =>
-    [...requestsOf(archivedSpec(spec)).values()].flatMap(({ headers }) => Object.entries(headers)),
-  ) as [[string, unknown][], [string, unknown][]]
-  const cleaned = <Part extends ScenarioSpec>(part: Part, masked: ScenarioSpec): Part => {
-    const isLater = (name: string): boolean =>
-      isListed(now, [name, masked.headers![name]]) && !isListed(then, [name, masked.headers![name]])
-    const headers = Object.entries(part.headers ?? {}).filter(([name]) => !isLater(name))
-    return defined<Part>({ ...part, headers: headers.length === 0 ? undefined : Object.fromEntries(headers) })
-  }
+  const [then, now] = [requestsOf(archivedSpec(run)), requestsOf(archivedSpec(executed))]
   const masked = archivedSpec(written)
+  /** Each later header, with the keys of the requests that keep it. */
+  const laterIn = (part: ScenarioSpec, shown: ScenarioSpec, prefix: string) =>
+    Object.entries(part.headers ?? {}).flatMap(([name, value]) => {
+      const [before, after] = [then, now].map((all) =>
+        [...all.keys()].filter(
+          (key) => key.startsWith(prefix) && isSame(all.get(key)!.headers[name], shown.headers![name]),
+        ),
+      ) as [string[], string[]]
+      const lacked = (key: string): boolean => then.has(key) && then.get(key)!.headers[name] === undefined
+      const isLater = after.length > 0 && (before.length === 0 || after.some(lacked))
+      return isLater ? [{ name, value, keys: after.filter((key) => before.includes(key)) }] : []
+    })
+  const ofTask = laterIn(written, masked, '')
+  const cleaned = <Part extends ScenarioSpec>(part: Part, scenario: string, own: typeof ofTask): Part => {
+    const headers = Object.entries(part.headers ?? {}).filter(([name]) => !own.some((one) => one.name === name))
+    const filled = (request: RequestSpec, step: string): RequestSpec => {
+      const kept = [...ofTask, ...own].filter(({ keys }) => keys.includes(`${scenario}\n${step}`))
+      return {
+        ...request,
+        headers: { ...Object.fromEntries(kept.map((one) => [one.name, one.value])), ...request.headers },
+      }
+    }
+    return defined<Part>({
+      ...part,
+      headers: headers.length === 0 ? undefined : Object.fromEntries(headers),
+      request: part.request && filled(part.request, ''),
+      steps: part.steps?.map((step) => ({ ...step, request: filled(step.request, step.name) })),
+    })
+  }
   const scenarios = Object.entries(written.scenarios ?? {}).map(
-    ([name, one]) => [name, cleaned(one, masked.scenarios![name]!)] as const,
+    ([name, one]) => [name, cleaned(one, name, laterIn(one, masked.scenarios![name]!, `${name}\n`))] as const,
   )
-  return { ...cleaned(written, masked), ...(written.scenarios && { scenarios: Object.fromEntries(scenarios) }) }
+  return { ...cleaned(written, '', ofTask), ...(written.scenarios && { scenarios: Object.fromEntries(scenarios) }) }
 }
 
 function workloadsOf(spec: TaskSpec): ScenarioSpec[] {

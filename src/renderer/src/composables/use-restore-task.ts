@@ -44,6 +44,7 @@ export function useRestoreTask(): (run: Pick<Run, 'id'>) => Promise<void> {
     return [
       result.missing.length > 0 && t('restore.missing', { paths: listed(result.missing) }),
       result.kept.length > 0 && t('restore.kept', { paths: listed(result.kept) }),
+      result.varsOfRun.length > 0 && t('restore.vars', { paths: listed(result.varsOfRun) }),
       result.isLoadUnknown && t('restore.load', { name: sentenceText(variantName(variantOf(spec))) }),
       result.lacksDisabledBlocks && t('restore.blocks'),
       environment !== undefined && t('restore.environment', { name: environment }),

@@ -196,6 +196,10 @@ export const listText = {
     en: 'These were not restored, because the run lacks their secrets or files: {paths}.',
     'zh-CN': '该次运行缺少相应的机密或文件，以下内容未恢复：{paths}。',
   },
+  'restore.vars': {
+    en: 'These have the values of the run: {paths}. If one was new for each run, write it with "once" again.',
+    'zh-CN': '以下变量使用该次运行的值：{paths}。如果某个值原本每次运行都重新生成，请重新用 "once" 填写。',
+  },
   'restore.load': {
     en: 'Check the load: the run stored only its own ({name}), not that of the task.',
     'zh-CN': '请检查负载：该次运行只保存了自己的负载（{name}），而不是任务的负载。',
