@@ -13,8 +13,8 @@ export interface TaskSync {
   /** Where it was created: here outside the cluster, here in the cluster, or by someone else. */
   origin: 'alone' | 'joined' | 'other'
   specHash: string
-  /** The hash of the last version that was saved by someone else, and copied from the cluster. */
-  foreignHash?: string
+  /** This machine's copy has no code that came from the cluster. Older releases do not note it. */
+  onlyOwnCode?: boolean
   localRevision: number
   clusterRevision: number
   /** Its last run in the cluster. */

@@ -45,7 +45,7 @@ export interface TaskStore {
   pending(): Promise<Task[]>
   /** Adds the large parts to a task that lacks them. */
   whole(spec: TaskSpec): Promise<TaskSpec>
-  /** Only in an app's store in a cluster: whether this version of a task was saved on this machine. */
+  /** Only in an app's store in a cluster: whether the code of this version of a task was saved on this machine. */
   isSavedHere?: (task: Task) => Promise<boolean>
 
   runs(filter: RunFilter): Promise<Run[]>

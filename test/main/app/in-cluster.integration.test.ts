@@ -262,7 +262,7 @@ describe.concurrent('two apps in one cluster', () => {
       for (const { id } of [theirs, edited, edited])
         expect(await run(desk, id, { onThisMachine: true })).toMatchObject({
           status: 'failed',
-          reason: expect.stringContaining('last saved on another machine'),
+          reason: expect.stringContaining('may come from another machine'),
         })
       expect(place.served).toBe(0)
       expect(sendersOf(await run(desk, (await desk.api['task.clone']({ id: edited.id })).id))).toEqual(['desk'])

@@ -1,4 +1,5 @@
 import { SerialQueue } from '../../../shared/serial-queue.ts'
+import { hasCode } from '../../../shared/task/code.ts'
 import { isLive, transition } from '../../../shared/task/running/transition.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../../shared/task/task.ts'
 import { existingTask, idleTask } from '../task-store.ts'
@@ -55,8 +56,12 @@ export class CombinedTasks {
     return this.#changes.run(async () => {
       const own = await local.task(id)
       if (own !== null && !(await this.#isShared(idleTask(own, 'changed')))) return local.update(id, spec)
+      const former = own ?? (await cluster.task(id))
+      const hadNoCode = former !== null && !hasCode(former.spec)
       const shared = await cluster.update(id, spec)
-      await keepTask(this.#sides, shared, own === null ? 'other' : 'alone')
+      // Without a copy here, a record may be left from an earlier version, and says nothing about this code.
+      if (own === null) await keepTask(this.#sides, shared, 'other', hadNoCode)
+      else await keepTask(this.#sides, shared, 'alone', hadNoCode || undefined)
       return this.#shown((await local.task(id)) ?? shared, shared)
     })
   }

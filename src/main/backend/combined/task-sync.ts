@@ -1,4 +1,5 @@
 import { errorReason } from '../../../shared/errors.ts'
+import { hasCode } from '../../../shared/task/code.ts'
 import { nextName } from '../../../shared/task/next-name.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
@@ -44,7 +45,7 @@ export async function syncTask(sides: TaskSides, id: string): Promise<void> {
   const ours = specHashOf(own.spec)
   if (ours !== theirs && !isEditedThere) return keepTask(sides, await cluster.update(id, own.spec), record.origin)
   if (ours !== theirs && ours !== record.specHash) await setAside(sides, own.spec)
-  if (ours !== theirs) records.set(id, { ...record, foreignHash: theirs })
+  if (ours !== theirs) records.set(id, { ...record, onlyOwnCode: !hasCode(shared.spec) })
   await keepTask(sides, shared, record.origin)
 }
 
@@ -63,8 +64,14 @@ export async function publishTask(sides: TaskSides, own: Task): Promise<void> {
  * Stores the cluster's version of an idle task on this machine. A failure is only reported, because the cluster works
  * without this machine's disk.
  * @param origin is used if the task has no record yet.
+ * @param onlyOwnCode default: as its record says.
  */
-export async function keepTask(sides: TaskSides, shared: Task, origin: TaskSync['origin']): Promise<void> {
+export async function keepTask(
+  sides: TaskSides,
+  shared: Task,
+  origin: TaskSync['origin'],
+  onlyOwnCode?: boolean,
+): Promise<void> {
   const { local, records } = sides
   const { id, spec, runId } = shared
   const specHash = specHashOf(spec)
@@ -79,7 +86,7 @@ export async function keepTask(sides: TaskSides, shared: Task, origin: TaskSync[
     records.set(id, {
       origin: record?.origin ?? origin,
       specHash,
-      ...(record?.foreignHash !== undefined && { foreignHash: record.foreignHash }),
+      onlyOwnCode: onlyOwnCode ?? (record === null ? origin !== 'other' : record.onlyOwnCode === true),
       localRevision,
       clusterRevision: shared.revision,
       runId,
@@ -89,10 +96,10 @@ export async function keepTask(sides: TaskSides, shared: Task, origin: TaskSync[
   }
 }
 
-/** Whether this version of a task was saved on this machine, and did not merely come from the cluster. */
+/** Whether the code of this version of a task was saved on this machine. Editing a colleague's task does not adopt its code. */
 export async function isSavedHere({ local, records }: TaskSides, { id, spec }: Task): Promise<boolean> {
-  const [own, hash] = [await local.task(id), specHashOf(spec)]
-  return own !== null && specHashOf(own.spec) === hash && records.get(id)?.foreignHash !== hash
+  const [own, record] = [await local.task(id), records.get(id)]
+  return own !== null && specHashOf(own.spec) === specHashOf(spec) && (record === null || record.onlyOwnCode === true)
 }
 
 async function setAside({ local, onNotice }: TaskSides, spec: TaskSpec): Promise<void> {

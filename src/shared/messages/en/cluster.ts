@@ -62,7 +62,7 @@ export const cluster = {
   'admission.noCode': 'The node executes the code of steps only if it is started with --allow-scripts.',
   'admission.allowScripts':
     'Start it with this flag. For a service, repeat "stampede cluster init" or "cluster join --worker" with the flag on its host.',
-  'admission.foreignCode': 'The task has code, and was last saved on another machine.',
+  'admission.foreignCode': 'The task has code that may come from another machine.',
   'admission.duplicate': 'Read the code. If you trust it, duplicate the task and run the copy.',
   'admission.endless': 'this one has no end',
   'admission.lasts': 'this one takes {duration}',

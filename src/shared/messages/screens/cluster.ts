@@ -50,12 +50,20 @@ export const clusterWording: Wording = {
     en: ['with --target or an environment', 'in the task or in an environment'],
     'zh-CN': ['用 --target 或环境', '在任务或环境中'],
   }),
-  ...withAdvice(['start.loopbackTarget', 'start.loopbackNamed', 'start.loopbackMonitor'], {
+  ...withAdvice(['start.loopbackTarget', 'start.loopbackNamed'], {
     en: [
       /(?: with --target or an environment,)? or run without the cluster: --local/,
-      ' or choose “Run on this machine”',
+      ' or choose “Only on this machine” under “Run as…”',
     ],
-    'zh-CN': [/(?:用 --target 或环境)?(指定它们?能访问的地址)，或不使用集群运行：--local/, '$1，或选择“在本机运行”'],
+    'zh-CN': [
+      /(?:用 --target 或环境)?(指定它们能访问的地址)，或不使用集群运行：--local/,
+      '$1，或在“运行方式…”中选择“仅在本机运行”',
+    ],
+  }),
+  // The master reads the monitors also if only this machine sends the load.
+  ...withAdvice(['start.loopbackMonitor'], {
+    en: ['run without the cluster: --local', '“Leave” the cluster'],
+    'zh-CN': ['不使用集群运行：--local', '“离开”集群'],
   }),
   ...withAdvice(['start.redisHere'], { en: [': stampede cluster init', ''], 'zh-CN': ['：stampede cluster init', ''] }),
   'redis.no-permission.cure': {

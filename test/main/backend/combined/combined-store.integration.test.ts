@@ -94,6 +94,50 @@ describe('tasks', () => {
     for (const side of [alone, cluster, store]) expect(await names(side)).toEqual(['edited', 'made'])
   })
 
+  describe('with code', () => {
+    const coded = (name: string) => specOf({ name, script: { file: 'a.js', modules: { 'a.js': '1' } } as never })
+    const isOwn = async (store: TaskStore, id: string) => store.isSavedHere?.((await store.task(id))!)
+
+    test('are own if their code was written here', async () => {
+      const before = await alone.create(coded('before joining'))
+      const plain = await cluster.create(specOf({ name: 'theirs, without code' }))
+      const { store } = await join()
+      const made = await store.create(coded('made'))
+      await execute(store, before.id, 'r')
+      for (const { id } of [before, plain, made]) {
+        await store.update(id, coded('edited'))
+        expect(await isOwn(store, id)).toBe(true)
+        await alone.update(id, coded('edited apart'))
+        expect(await isOwn(store, id)).toBe(true)
+      }
+    })
+
+    test('of a colleague do not become own by an edit', async () => {
+      const { store } = await join()
+      const [theirs, changed] = [await cluster.create(coded('theirs')), await store.create(specOf({ name: 'mine' }))]
+      await cluster.update(changed.id, coded('changed there'))
+      const deleted = await store.create(coded('deleted here'))
+      await alone.delete(deleted.id)
+      await cluster.update(deleted.id, coded('kept there'))
+      for (const { id } of [theirs, changed, deleted]) {
+        expect(await isOwn(store, id)).toBe(false)
+        await store.update(id, coded('renamed'))
+        expect(await isOwn(store, id)).toBe(false)
+        await alone.update(id, coded('renamed apart'))
+        expect(await isOwn(store, id)).toBe(false)
+      }
+    })
+
+    test('are not own if an older release has copied them', async () => {
+      const { store } = await join()
+      const { id } = await store.create(coded('author unknown'))
+      const records = alone.sync.tasks('a')
+      const { onlyOwnCode: _, ...older } = records.get(id)!
+      records.set(id, older)
+      expect(await isOwn(store, id)).toBe(false)
+    })
+  })
+
   test('keep the edits of both sides from the time apart', async () => {
     const { store } = await join()
     const [a, b, c] = await Promise.all(['a', 'b', 'c'].map((name) => store.create(specOf({ name }))))
