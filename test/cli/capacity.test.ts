@@ -25,6 +25,8 @@ afterAll(async () => {
 
 /** Keeps the holds short, and accepts a busy test machine: these tests do not check the generator. */
 const BRIEF = ['--hold', '1s', '--allow-saturated']
+/** A short stall of the target would make a level of one second miss the usual `rate >= 95%`. */
+const ANY_RATE = ['--threshold', 'rate>=0%']
 
 function scenariosFile(pacing: string): string {
   const path = join(folder.path, `${++folders}.json`)
@@ -48,6 +50,7 @@ describe('stampede capacity', () => {
         '--json',
         '--baseline',
         'last',
+        ...ANY_RATE,
         ...BRIEF,
       ],
       options,
