@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { Page } from 'playwright-core'
 import { expect, onTestFinished, test } from 'vitest'
@@ -60,6 +61,14 @@ test('the menu of a task needs no scrolling, and the palette finds the commands 
 
   const [file] = await Promise.all([page.waitForEvent('download', TIMEOUT), search(page, 'export yaml', 'as YAML')])
   expect(file.suggestedFilename()).toBe('shop.yaml')
+  const url = page.getByTestId('url-input')
+  await url.fill('')
+  await search(page, 'clone', 'Clone')
+  await expect.poll(() => url.getAttribute('aria-invalid'), TIMEOUT).toBe('true')
+  expect(await command(page, 'task.list', {})).toHaveLength(1)
+  await url.fill('http://127.0.0.1:9/new')
+  const [edited] = await Promise.all([page.waitForEvent('download', TIMEOUT), search(page, 'export yaml', 'as YAML')])
+  expect(readFileSync(await edited.path(), 'utf8')).toContain('/new')
   for (const word of ['import', 'postman']) {
     await search(page, word, 'Import…')
     await page.getByTestId('open-collection').waitFor()

@@ -32,6 +32,7 @@ import { useTree } from './use-tree.ts'
 import ScriptCard from './script/ScriptCard.vue'
 import ScriptOptions from './ScriptOptions.vue'
 import ScriptVariablesCard from './script/ScriptVariablesCard.vue'
+import { useExportCommands } from './use-export-commands.ts'
 import { usePartCommands } from './use-part-commands.ts'
 import { useScript } from './use-script.ts'
 import { variableNames } from './task-form.ts'
@@ -111,7 +112,7 @@ watch(
   async (again) => {
     if (again === undefined) return
     const id = await draft.flush().catch(() => null)
-    if (id === null) return jumpTo('request.url')
+    if (id === null) return jumpTo(draft.taskPath('request.url'))
     await router.replace({ name: 'task', params: { id } })
     await router.push({ name: 'new-task' })
   },
@@ -133,6 +134,7 @@ useCommands({
   'edit-url': () => void whenOpen(() => jumpTo(draft.taskPath('request.url'))),
 })
 usePartCommands(draft, tree, jumpTo)
+useExportCommands(draft, whenSaved)
 
 /** A key can be pressed before the task has arrived. */
 async function whenOpen(action: () => Promise<void>): Promise<void> {

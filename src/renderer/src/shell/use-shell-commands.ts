@@ -1,6 +1,5 @@
 import { useRouter } from 'vue-router'
 import { manualUrl } from '../../../shared/results/manual-links.ts'
-import type { Task } from '../../../shared/task/task.ts'
 import { useCommandItems, useCommands } from '../composables/use-commands.ts'
 import { useExamples } from '../composables/use-examples.ts'
 import { usePaste } from '../composables/use-paste.ts'
@@ -10,7 +9,6 @@ import { useBridge } from '../stores/bridge.ts'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
 import { useTasks } from '../stores/tasks.ts'
-import { useTaskMenu } from '../tasks/use-task-menu.ts'
 
 /** Offers the commands that work on every screen. */
 export function useShellCommands(): void {
@@ -49,23 +47,4 @@ export function useShellCommands(): void {
     'show-data': { run: () => window.stampede?.showData(), when: () => window.stampede !== undefined },
   })
   useCommandItems(() => examples.value.map(({ label, run }) => ({ label: t('palette.example', { name: label }), run })))
-  useCommandsOfOpenTask()
-}
-
-/** The editor shows a stored task, so its menu of the task list applies. */
-function useCommandsOfOpenTask(): void {
-  const [{ currentRoute }, tasks, { exportsOf, cloneOf }] = [
-    useRouter(),
-    useTasks(),
-
-    useTaskMenu(),
-  ]
-  const openTask = (): Task | undefined => {
-    const { name, params } = currentRoute.value
-    return name === 'task' ? tasks.rows.find(({ task }) => task.id === params['id'])?.task : undefined
-  }
-  useCommandItems(() => {
-    const task = openTask()
-    return task === undefined ? [] : [cloneOf(task), ...exportsOf(task)]
-  })
 }

@@ -45,7 +45,7 @@ const runLabel = computed(() => {
 })
 
 async function run(): Promise<void> {
-  if (starting.value || form.url === '') return
+  if (starting.value || form.url.trim() === '') return
   wasTried.value = true
   if (!parsed.value.ok) return
   starting.value = true
@@ -69,6 +69,8 @@ function focusRun(): void {
 }
 function askForUrl(): void {
   wasTried.value = false
+  // Otherwise the address of a demo target that is still starting would land in the field.
+  reads.outdate()
   if (isDemo.value) form.url = ''
   field.value?.focus()
 }

@@ -1,0 +1,25 @@
+import type { Task } from '../../../shared/task/task.ts'
+import type { MenuItem } from '../components/menu-item.ts'
+import { useCommandItems } from '../composables/use-commands.ts'
+import { useBridge } from '../stores/bridge.ts'
+import { useTasks } from '../stores/tasks.ts'
+import { useTaskMenu } from '../tasks/use-task-menu.ts'
+import type { Draft } from './draft.ts'
+
+/**
+ * Lists the ways to copy or export the open task in the palette. They take the stored task, so they wait until it is saved.
+ * @param whenSaved shows the problem instead, if the task cannot be saved.
+ */
+export function useExportCommands(draft: Draft, whenSaved: (action: (id: string) => unknown) => Promise<void>): void {
+  const [bridge, tasks, { exportsOf, cloneOf }] = [useBridge(), useTasks(), useTaskMenu()]
+  const itemsOf = (task: Task): MenuItem[] => [cloneOf(task), ...exportsOf(task)]
+  const runSaved = (label: string): Promise<void> =>
+    whenSaved(async (id) => {
+      const saved = itemsOf(await bridge.invoke('task.get', { id })).find((item) => item.label === label)
+      if (saved?.disabled !== true) saved?.run()
+    })
+  useCommandItems(() => {
+    const row = tasks.rows.find(({ task }) => task.id === draft.id)
+    return row === undefined ? [] : itemsOf(row.task).map((item) => ({ ...item, run: () => void runSaved(item.label) }))
+  })
+}
