@@ -51,8 +51,8 @@ function chunksForCode(chunks: Rolldown.OutputChunk[]): Set<string> {
 }
 
 /**
- * Splits a module as the bundler writes it: with imports, and one list of exports. Throws if it changes an exported
- * variable, because other modules would keep the old value.
+ * Splits a module as the bundler writes it: with imports, and one list of exports. Throws if one of its functions
+ * changes an exported variable, because other modules would keep the old value.
  * @param scriptName the file name under which `script` is saved, in the folder of the module.
  * @param loader how the module imports `code-cache.ts`.
  * @param isEarly whether it is always loaded before a thread is prepared for users' code. See {@link builtinImport}.
@@ -122,8 +122,10 @@ function nameOf(name: Identifier | Literal): string {
 
 function refuseChanges(program: Program, exported: ReadonlySet<string>, file: string): void {
   const options = { ecmaVersion: 2026, sourceType: 'module' } as const
-  const changed = analyze(program as never, options).scopes[1]!.variables.filter(
-    ({ name, references }) => exported.has(name) && references.some((one) => one.isWrite() && one.init !== true),
+  const top = analyze(program as never, options).scopes[1]!
+  const changed = top.variables.filter(
+    ({ name, references }) =>
+      exported.has(name) && references.some((one) => one.isWrite() && one.from.variableScope !== top),
   )
   if (changed.length > 0)
     throw new Error(`${file} changes exported variables: ${changed.map(({ name }) => name).join(', ')}`)

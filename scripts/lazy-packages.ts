@@ -28,6 +28,7 @@ const DEFERRED_IN_POSTMAN: Record<string, string[]> = {
 /** Every task loads this module, and only one with code needs its parser. It is shared with the screens, which cannot `require`. */
 const PARSER = { of: /[\\/]parsed-code\.ts$/, imported: /^import \{ parse\b.* from ["']acorn["'];?$/m }
 
+const ES_PACKAGE = /[\\/]node_modules[\\/]entities[\\/]/
 const IN_POSTMAN = /\/node_modules\/postman-collection\/lib\/(.*)$/
 const LOADING = /createRequire\(import\.meta\.url\)\((?:["']([^"']+)["']\))?/g
 const [PACKAGE, STAND_IN] = ['\0lazy-package:', '\0stand-in']
@@ -48,8 +49,7 @@ export function lazyPackages(): Plugin {
     resolveId: { filter: { id: /^\0(lazy-package:|stand-in$)/ }, handler: (id) => id },
     load: {
       filter: { id: /^\0(lazy-package:|stand-in$)/ },
-      handler: (id) =>
-        id === STAND_IN ? STAND_IN_CODE : `export const load = () => require(${JSON.stringify(pathIn(id))})`,
+      handler: (id) => (id === STAND_IN ? STAND_IN_CODE : loaderOf(id)),
     },
     transform: {
       filter: { id: [/[\\/](src[\\/]main|postman-collection[\\/]lib)[\\/]/, PARSER.of], code: /[rR]equire\(|acorn/ },
@@ -63,7 +63,13 @@ export function lazyPackages(): Plugin {
   }
 }
 
-const pathIn = (id: string): string => id.slice(PACKAGE.length, -'.mjs'.length)
+/** An ES module is imported. If it were required, its exports would become variables that change, also for its other users. */
+function loaderOf(id: string): string {
+  const path = JSON.stringify(id.slice(PACKAGE.length, -'.mjs'.length))
+  return ES_PACKAGE.test(id)
+    ? `import * as all from ${path}; export const load = () => all`
+    : `export const load = () => require(${path})`
+}
 
 async function inSource(bundler: Rolldown.PluginContext, code: string, id: string): Promise<string> {
   const files = new Map<string, string>()

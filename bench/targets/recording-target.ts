@@ -51,7 +51,7 @@ function answerFrozen(): void {
 const server = createServer({ noDelay: true }, (socket) => {
   let rest = NOTHING
   socket.on('error', () => socket.destroy())
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk])
     let from = 0
     for (let at = bytes.indexOf(END_OF_HEAD); at >= 0; at = bytes.indexOf(END_OF_HEAD, from)) {

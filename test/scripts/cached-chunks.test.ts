@@ -40,4 +40,5 @@ test('a module that changes an exported variable is refused', () => {
   const split = (code) => () => splitModule(code, 'part.cjs', LOADER)
   expect(split('var n = 0; function add() { n++ }\nexport { n, add };')).toThrow('changes exported variables: n')
   expect(split('var n = 0; function add(n) { n++ }\nexport { n, add };')).not.toThrow()
+  expect(split('var Mode; (function (m) {})(Mode || (Mode = {}))\nexport { Mode };')).not.toThrow()
 })

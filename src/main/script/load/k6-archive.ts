@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import { Parser } from 'tar/parse'
+import { entries } from 'tar'
 import { z } from 'zod'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
@@ -60,19 +60,9 @@ export async function readArchive(bytes: Uint8Array, name: string): Promise<K6Ar
   }
 }
 
-function entriesOf(bytes: Uint8Array): Promise<Map<string, Buffer>> {
-  const entries = new Map<string, Buffer>()
-  return new Promise((resolve, reject) => {
-    const parser = new Parser({
-      strict: true,
-      filter: (_, entry) => 'type' in entry && entry.type === 'File',
-      onReadEntry(entry) {
-        const chunks: Buffer[] = []
-        entry.on('end', () => entries.set(entry.path, Buffer.concat(chunks)))
-        entry.on('data', (chunk) => chunks.push(chunk))
-      },
-    })
-    parser.on('error', reject).on('end', () => resolve(entries))
-    parser.end(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
-  })
+async function entriesOf(bytes: Uint8Array): Promise<Map<string, Buffer>> {
+  const files = new Map<string, Buffer>()
+  for await (const entry of entries(bytes, { strict: true }))
+    if (entry.type === 'File') files.set(entry.path, Buffer.from(await entry.arrayBuffer()))
+  return files
 }

@@ -43,8 +43,7 @@ const part = computed(() => {
             view.recent.achievedRate,
             view.recent.shownPer,
           )
-        }}</b
-        >{{ ' ' }}
+        }}</b>{{ ' ' }}
         <span v-if="view.recent.targetRate !== null" class="dim"
           >/ {{ rate(view.recent.targetRate, unitOfView(view)) }}</span
         >
