@@ -205,7 +205,7 @@ export class Attempt {
   private secure(options: ConnectionOptions): TLSSocket {
     const { session } = this.events
     const resumes = session !== undefined && !this.isAtProxy
-    const socket = withKnownCertificates(loadTls().connect(resumes ? { ...options, session: session.ticket } : options))
+    const socket = withoutChain(loadTls().connect(resumes ? { ...options, session: session.ticket } : options))
     if (!resumes) return socket
     return socket.on('session', (ticket: Buffer) => (session.ticket = ticket))
   }
@@ -261,56 +261,16 @@ export class Attempt {
   }
 }
 
-/** The certificates of the servers, by their bytes as text. */
-const knownCertificates = new Map<string, PeerCertificate>()
-const MAX_KNOWN_CERTIFICATES = 200
-
 /**
  * After the TLS library has verified the chain, Node asks the socket for the certificate, to check its names. For that it
  * converts the whole chain to objects, with fingerprints and keys, which is a third of the cost of a handshake. This
- * makes the socket return only the certificate of the server, and converts each one once. Both checks still run for every
- * connection.
+ * makes the socket return only the certificate of the server. Both checks still run for every connection.
  */
-function withKnownCertificates(socket: TLSSocket): TLSSocket {
+function withoutChain(socket: TLSSocket): TLSSocket {
   socket.getPeerCertificate = serverCertificate as TLSSocket['getPeerCertificate']
   return socket
 }
 
 function serverCertificate(this: TLSSocket): PeerCertificate {
-  // `getPeerX509Certificate()` has the bytes too, but loses memory with each call (Node 24.16).
-  const found = knownCertificates.get(certificateIn(this.getSession()))
-  if (found !== undefined) return found
-  const certificate = loadTls().TLSSocket.prototype.getPeerCertificate.call(this, false)
-  if (knownCertificates.size === MAX_KNOWN_CERTIFICATES) knownCertificates.clear()
-  if (certificate?.raw !== undefined) knownCertificates.set(certificate.raw.toString('latin1'), certificate)
-  return certificate
-}
-
-/** The DER tag of the field `peer` of a session, in OpenSSL and BoringSSL. */
-const PEER = 0xa3
-/** Newer versions of Node put this before a session, followed by two bytes of length and the name of the server. */
-const NODE_PREFIX = '\0nodejs:tls:session:1\0'
-const DER_SEQUENCE = 0x30
-
-/** Returns the bytes of the server's certificate as text; empty if the session has none. */
-export function certificateIn(session: Buffer | undefined): string {
-  if (session === undefined) return ''
-  const hasPrefix = session.toString('latin1', 0, NODE_PREFIX.length) === NODE_PREFIX
-  const first = hasPrefix ? NODE_PREFIX.length + 2 + session.readUInt16BE(NODE_PREFIX.length) : 0
-  if (session[first] !== DER_SEQUENCE) return ''
-  for (let at = derContent(session, first).start; at < session.length;) {
-    const { start, end } = derContent(session, at)
-    if (session[at] === PEER) return session.toString('latin1', start, end)
-    at = end
-  }
-  return ''
-}
-
-/** The content of the DER value at an offset. Its tag is followed by its length, or by the size of that length. */
-function derContent(bytes: Buffer, at: number): { start: number; end: number } {
-  const first = bytes[at + 1] ?? 0
-  const start = at + 2 + (first < 0x80 ? 0 : first - 0x80)
-  let length = first < 0x80 ? first : 0
-  for (let i = at + 2; i < start; i++) length = length * 256 + (bytes[i] ?? 0)
-  return { start, end: start + length }
+  return loadTls().TLSSocket.prototype.getPeerCertificate.call(this, false)
 }

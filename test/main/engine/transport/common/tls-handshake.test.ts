@@ -1,11 +1,7 @@
-import { X509Certificate } from 'node:crypto'
-import { once } from 'node:events'
 import { createServer as createHttpServer } from 'node:http'
 import { createServer as createHttpsServer } from 'node:https'
 import { createServer } from 'node:net'
-import { connect } from 'node:tls'
 import { describe, expect, test } from 'vitest'
-import { certificateIn } from '../../../../../src/main/engine/transport/common/dial.ts'
 import { usesBoringSsl } from '../../../../../src/main/system/tls.ts'
 import { requireTaskSpec } from '../../../../../src/shared/task/schema/task-schema.ts'
 import { certificates, type Certificate } from '../../../../support/certificates.ts'
@@ -19,7 +15,6 @@ import { get, runScript } from '../../../../support/script-run.ts'
 const [X25519MLKEM768, X25519, P256, P384] = [0x11ec, 0x1d, 0x17, 0x18]
 const [SUPPORTED_GROUPS, KEY_SHARE] = [10, 51]
 const ONCE = { connections: 1, requests: 1 }
-const hasPostQuantum = usesBoringSsl() || !/^3\.[0-4]\./.test(process.versions.openssl)
 
 interface Hello {
   ciphers: number[]
@@ -69,7 +64,7 @@ const SENDERS: [string, (url: string, transport: object) => Promise<unknown>][] 
 ]
 
 describe.each(SENDERS)('the hello of %s', (_, send) => {
-  test.runIf(hasPostQuantum)('has the first ciphers and the key shares of Chrome', async () => {
+  test('has the first ciphers and the key shares of Chrome', async () => {
     const { ciphers, groups, shares } = await helloOf((url) => send(url, {}))
     expect(ciphers.slice(0, 7)).toEqual([0x1301, 0x1302, 0x1303, 0xc02b, 0xc02f, 0xc02c, 0xc030])
     expect(groups).toEqual(expect.arrayContaining([X25519MLKEM768, X25519, P256, P384]))
@@ -82,12 +77,12 @@ describe.each(SENDERS)('the hello of %s', (_, send) => {
   })
 })
 
-test.runIf(hasPostQuantum)('a post-quantum key comes with a classic one', async () => {
+test('a post-quantum key comes with a classic one', async () => {
   const { shares } = await helloOf((url) => SENDERS[0]![1](url, { keyExchange: 'X25519MLKEM768:P-256:X25519' }))
   expect(shares).toEqual([X25519MLKEM768, P256])
 })
 
-test.runIf(usesBoringSsl() || !hasPostQuantum).each([
+test.runIf(usesBoringSsl()).each([
   ['a task', (url: string) => ({ request: { url } })],
   ['a script', () => ({ script: { file: 'a.js', modules: { 'a.js': 'export default () => {}' } } })],
 ])('%s does not start with a group that the TLS library lacks', async (_, work) => {
@@ -145,18 +140,4 @@ describe.each(['TLSv1.2', 'TLSv1.3'] as const)('certificates with %s', (maxVersi
     )
     expect(outcomes).toEqual([...cases, ...cases].map(([, , outcome]) => expect.stringMatching(outcome)))
   })
-
-  test('the certificate of the server is found in the session', async () => {
-    const socket = connect({ host: '127.0.0.1', port: await listen(chain), ca })
-    await once(socket, 'secureConnect')
-    const found = certificateIn(socket.getSession())
-    socket.destroy()
-    expect(found).toBe(new X509Certificate(belowIntermediate.cert).raw.toString('latin1'))
-  })
-})
-
-test('the certificate is also found behind the name that newer versions of Node put before a session', () => {
-  const session = '\x30\x08\x02\x01\x01\xa3\x03der'
-  const found = (prefix: string) => certificateIn(Buffer.from(prefix + session, 'latin1'))
-  expect(['', '\0nodejs:tls:session:1\0\0\x06a.test', '\0other'].map(found)).toEqual(['der', 'der', ''])
 })
