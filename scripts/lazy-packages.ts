@@ -5,6 +5,7 @@ import type { Plugin, Rolldown } from 'vite'
 /** These get a file of their own. Other packages stay in the file of the module that requires them. */
 const RARE_PACKAGES = new Set([
   'ajv6',
+  'amaro',
   'crypto-js',
   'entities',
   'entities/decode',

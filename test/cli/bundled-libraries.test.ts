@@ -3,6 +3,7 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { runCli } from '../support/cli.ts'
+import { CONVERTED_LOG, writeConvertedScript } from '../support/converted-script.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { holdRefusingPort } from '../support/refusing-port.ts'
 
@@ -37,4 +38,11 @@ test('the libraries that the built command loads at their first use work in the 
   )
   const { stderr } = await runCli(['run', task], { dataDir: folder.path })
   expect(stderr).toContain(JSON.stringify(Object.values(USES)))
+})
+
+test('the built command runs a script with an enum, a namespace and parameter properties', async () => {
+  const folder = temporaryFolder()
+  onTestFinished(() => folder.remove())
+  const ended = await runCli(['run', writeConvertedScript(folder.path)], { dataDir: folder.path })
+  expect(ended).toMatchObject({ code: 0, stderr: expect.stringContaining(CONVERTED_LOG) })
 })

@@ -4,6 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
+import { CONVERTED_LOG, writeConvertedScript } from '../support/converted-script.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { startRedis } from '../support/redis.ts'
 import { until } from '../support/until.ts'
 import { ELECTRON } from '../support/electron.ts'
@@ -43,6 +45,14 @@ test('a command reads the input of the app', async () => {
   child.stdin.end('curl http://127.0.0.1:9/piped')
   expect(await exitCode).toBe(0)
   expect(output()).toContain('url: http://127.0.0.1:9/piped')
+})
+
+test('the app runs a script with an enum, a namespace and parameter properties', async () => {
+  const folder = temporaryFolder()
+  onTestFinished(() => folder.remove())
+  const { exitCode, output } = startApp('run', writeConvertedScript(folder.path))
+  expect(await exitCode).toBe(0)
+  expect(output()).toContain(CONVERTED_LOG)
 })
 
 test('a mistyped command ends the app with the error and exit code of the command line', async () => {

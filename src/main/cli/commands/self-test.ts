@@ -25,12 +25,13 @@ const SCRIPT = `import http from 'k6/http'
 import { ripemd160 } from 'k6/crypto'
 import { check } from 'k6'
 export const options = { thresholds: { checks: ['rate==1'] } }
+enum Compression { Zstd = 'zstd' }
 export function setup(): { text: string } {
   return { text: 'a' }
 }
 export default async function ({ text }: { text: string }): Promise<void> {
   const digest: ArrayBuffer = await crypto.subtle.digest('SHA-256', new Uint8Array(1))
-  check(http.post(__ENV.SERVER, text, { compression: 'zstd' }), {
+  check(http.post(__ENV.SERVER, text, { compression: Compression.Zstd }), {
     response: ({ body }) => body === 'ok',
     hashes: () => ripemd160(text, 'hex').startsWith('0bdc9d2d') && digest.byteLength === 32,
   })

@@ -1,32 +1,32 @@
-import { stripTypeScriptTypes } from 'node:module'
+import { createRequire, stripTypeScriptTypes } from 'node:module'
 import { decode } from '@jridgewell/sourcemap-codec'
+import type * as Amaro from 'amaro'
 import { StrippedParser } from './syntax-tree.ts'
 
-/** Turns TypeScript into JavaScript with the same lines. Throws the error of the parser. */
+/** Turns TypeScript into JavaScript with the same lines. Throws the SyntaxError of the parser. */
 export function stripTypes(text: string): string {
   try {
     return withoutWarning(() => stripTypeScriptTypes(text))
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX') throw error
-    if (!canTransformTypes()) {
-      const message = 'Enums, namespaces and parameter properties need Node 22 or 24.'
-      throw Object.assign(error as Error, { message })
-    }
   }
-  // Enums, namespaces and parameter properties need generated code. That reformats the whole file.
-  const printed = withoutWarning(() => stripTypeScriptTypes(text, { mode: 'transform', sourceMap: true }))
-  const [code = '', map = ''] = printed.split('//# sourceMappingURL=data:application/json;base64,')
-  const { mappings } = JSON.parse(Buffer.from(map, 'base64').toString()) as { mappings: string }
-  return restoreLines(code, mappings)
+  const { code, map } = convert(text)
+  return restoreLines(code, (JSON.parse(map!) as { mappings: string }).mappings)
 }
 
-/** Whether Node can compile TypeScript that needs generated code, such as enums. Node 26 cannot. */
-export function canTransformTypes(): boolean {
+/**
+ * Generates the code for enums, namespaces and parameter properties, which Node cannot. That reformats the whole file.
+ * The converter has 3 MB, so it is loaded only for such a file.
+ */
+function convert(text: string): ReturnType<typeof Amaro.transformSync> {
+  const { transformSync } = createRequire(import.meta.url)('amaro') as typeof Amaro
   try {
-    withoutWarning(() => stripTypeScriptTypes('', { mode: 'transform' }))
-    return true
-  } catch {
-    return false
+    return transformSync(text, { mode: 'transform', sourceMap: true })
+  } catch (error) {
+    if (error instanceof Error) throw error
+    // It describes a mistake in the text with a plain object.
+    const { message, startLine } = error as { message: string; startLine: number }
+    throw Object.assign(new SyntaxError(message), { loc: { line: startLine } })
   }
 }
 

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest'
 import { compileScript } from '../../../../src/main/script/compile/compile-script.ts'
-import { canTransformTypes } from '../../../../src/main/script/compile/strip-types.ts'
 import { runAsWritten, runCompiled, sourceOf } from './run-both-ways.ts'
 
 /** Runs a script of several files, compiled and as it is written. Returns what it logged. */
@@ -139,7 +138,7 @@ describe('TypeScript', () => {
     expect(await logOf(files, { entry: '/script.ts' })).toEqual(['200'])
   })
 
-  test.runIf(canTransformTypes())('keeps its line numbers with enums and parameter properties', async () => {
+  test('keeps its line numbers with enums, namespaces and parameter properties', async () => {
     const files = {
       '/script.js': `export { default } from './api.ts'`,
       '/api.ts': `import http from 'k6/http'

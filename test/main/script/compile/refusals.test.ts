@@ -47,4 +47,9 @@ describe('a script with a mistake', () => {
     const files = { '/script.js': `import './a.ts'`, '/a.ts': 'let a: number = 1\nlet b: = 2' }
     expect(problemsOf(files)).toMatchObject([{ path: 'a.ts:2' }])
   })
+
+  test('is refused with its line in TypeScript that cannot be converted', () => {
+    const files = { '/script.js': `import './a.ts'`, '/a.ts': 'enum A { B }\n\nmodule C { export const d = 1 }' }
+    expect(problemsOf(files)).toMatchObject([{ path: 'a.ts:3', message: expect.stringContaining('`module` keyword') }])
+  })
 })
