@@ -5,6 +5,7 @@ import { createApp } from '../../src/main/app/app.ts'
 import type { Comparison } from '../../src/shared/compare/compare.ts'
 import type { RunBundle } from '../../src/shared/results/run-bundle.ts'
 import type { Point, Summary } from '../../src/shared/results/summary.ts'
+import { TASK_FORMAT } from '../../src/shared/upgrade/task.ts'
 import { runCli, summaryOf } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
@@ -37,7 +38,7 @@ describe.each(RELEASES)('release $release', ({ release, summaries, sample, sampl
     const { id } = await app.api['run.import']({ text: readFileSync(sample('flow.stampede'), 'utf8') })
     const bundle = sampleJson<RunBundle>('flow.stampede')
     // The figures for lists are computed anew, and there are more of them today.
-    const run = { ...bundle.run, headline: expect.objectContaining(bundle.run.headline) }
+    const run = { ...bundle.run, headline: expect.objectContaining(bundle.run.headline), taskFormat: TASK_FORMAT }
     expect(await app.api['run.export']({ id })).toEqual({ ...bundle, run })
     await app.close()
   })

@@ -13,6 +13,8 @@ import {
   monitoringSchema,
 } from './summary-schema.ts'
 import { archivedSpec } from '../task/secrets/mask-spec.ts'
+import { upgradeRun, type StoredRun } from '../upgrade/run.ts'
+import { TASK_FORMAT } from '../upgrade/task.ts'
 import { withoutLog } from './run-log.ts'
 
 /**
@@ -21,7 +23,8 @@ import { withoutLog } from './run-log.ts'
  */
 export interface RunBundle {
   schema: 'stampede.run/1'
-  run: Run
+  /** `taskFormat` is the `format` of a stored task. It is not in `spec`, so that this stays a valid task file. */
+  run: Run & { taskFormat?: number }
   summary: Summary
 }
 
@@ -102,7 +105,8 @@ const bundle = z.strictObject({
     environment: text.optional(),
     servers: z.array(text).optional(),
     machine: text.optional(),
-    spec: z.unknown(),
+    spec: z.looseObject({}),
+    taskFormat: z.int().min(1).optional(),
     status: z.enum(['finished', 'failed', 'aborted']),
     verdict: z.enum(['passed', 'failed', 'no-thresholds', 'not-trustworthy']).nullable(),
     startedAt: count,
@@ -124,16 +128,31 @@ const bundle = z.strictObject({
 
 /** Masks secrets as a report does. `onlyNodeId` is not part of the file format: an import takes it from the summary. */
 export function bundleOf({ onlyNodeId: _, ...run }: Run, summary: Summary): RunBundle {
-  return { schema: BUNDLE_SCHEMA, run: { ...run, spec: archivedSpec(run.spec) }, summary: withoutLog(summary) }
+  const exported = { ...run, spec: archivedSpec(run.spec), taskFormat: TASK_FORMAT }
+  return { schema: BUNDLE_SCHEMA, run: exported, summary: withoutLog(summary) }
 }
 
 /** Parses an exported run. Throws AppError `bad-input` if the file is not a valid one. */
 export function parseRunBundle(written: string): RunBundle {
   const parsed = bundle.safeParse(jsonOf(written))
   if (!parsed.success) throw new AppError('bad-input', msg('bundle.noRun'), { hint: msg('bundle.openExported') })
-  const spec = parseTaskSpec(parsed.data.run.spec)
+  const {
+    run: { taskFormat: format = 1, ...stored },
+    summary,
+  } = parsed.data as unknown as RunBundle
+  const run = upgraded({ ...stored, spec: { ...stored.spec, format } })
+  const spec = parseTaskSpec(run.spec)
   if (!spec.ok) throw new AppError('bad-input', msg('bundle.taskInvalid'), { problems: spec.problems })
-  return parsed.data as unknown as RunBundle
+  return { schema: BUNDLE_SCHEMA, run, summary }
+}
+
+/** Only today's format of a task can be validated, so a migration can meet fields that no release has written. */
+function upgraded(run: StoredRun): Run {
+  try {
+    return upgradeRun(run)
+  } catch (cause) {
+    throw cause instanceof AppError ? cause : new AppError('bad-input', msg('bundle.taskInvalid'), { cause })
+  }
 }
 
 /** Removes keys that could modify object prototypes. */

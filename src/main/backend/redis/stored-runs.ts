@@ -7,6 +7,7 @@ import type { Run } from '../../../shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../../shared/results/summary.ts'
 import { hashesIn, lightSpec } from '../../../shared/task/stored/large-texts.ts'
 import { archivedSpec, masked } from '../../../shared/task/secrets/mask-spec.ts'
+import { storedRun, upgradeRun, type StoredRun } from '../../../shared/upgrade/run.ts'
 import { readAllPoints } from '../run-points.ts'
 import { partOfRunsNamed } from '../../../shared/task/steps/main-request.ts'
 import { filteredRuns, unfinishedRun, unknownRun, type PointPage } from '../task-store.ts'
@@ -204,12 +205,19 @@ export class StoredRuns {
    * The signed run is written when the run is opened or closed. A separate field says whether it has started to send.
    */
   #open(id: string, [sealed, begun]: readonly unknown[]): Run | null {
-    const run = this.#vault.open<Run>('run', `store/run/${id}`, replyText(sealed), runShape, (value) => value.id === id)
+    const stored = this.#vault.open<StoredRun>(
+      'run',
+      `store/run/${id}`,
+      replyText(sealed),
+      runShape,
+      (value) => value.id === id,
+    )
+    const run = stored && upgradeRun(stored)
     return run !== null && run.endedAt === null && begun === '1' ? { ...run, status: 'running' } : run
   }
 
   #seal(run: Run): string {
-    const sealed = this.#vault.seal('run', `store/run/${run.id}`, run)
+    const sealed = this.#vault.seal('run', `store/run/${run.id}`, storedRun(run))
     this.#values.remember(sealed)
     return sealed
   }

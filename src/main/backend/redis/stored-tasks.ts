@@ -2,7 +2,8 @@ import { msg } from '../../../shared/messages/en/store.ts'
 import { createHash } from 'node:crypto'
 import { AppError } from '../../../shared/errors.ts'
 import { hashesIn, lightSpec } from '../../../shared/task/stored/large-texts.ts'
-import type { Task } from '../../../shared/task/task.ts'
+import type { Task, TaskSpec } from '../../../shared/task/task.ts'
+import { storedTask, upgradeTask } from '../../../shared/upgrade/task.ts'
 import type { Vault } from './envelopes.ts'
 import type { RedisLargeTexts } from './large-texts.ts'
 import { script } from './script.ts'
@@ -128,14 +129,16 @@ export class StoredTasks {
   }
 
   async #swap(id: string, read: string, { task, deleted }: TaskSlot): Promise<boolean> {
-    const sealed = task === null ? '' : this.#vault.seal('task', `store/task/${id}`, task)
+    const sealed = task === null ? '' : this.#vault.seal('task', `store/task/${id}`, converted(task, storedTask))
     this.#values.remember(sealed)
     const outcome = await this.#space.aside.run(swapTask, [
       id,
       read === '' ? '' : createHash('sha1').update(read).digest('hex'),
       sealed,
       task !== null && PENDING.has(task.status) ? '1' : '',
-      deleted === null ? '' : this.#vault.seal('task', `store/deleted/${id}`, deleted),
+      deleted === null
+        ? ''
+        : this.#vault.seal('task', `store/deleted/${id}`, { ...deleted, task: converted(deleted.task, storedTask) }),
     ])
     return outcome === 'done'
   }
@@ -164,12 +167,23 @@ export class StoredTasks {
 
   #open(id: string, sealed: string): Task | null {
     const task = this.#vault.open<Task>('task', `store/task/${id}`, sealed, taskShape, (found) => found.id === id)
-    return task && settled(task)
+    return task && settled(converted(task, upgradeTask))
   }
 
   #openDeleted(id: string, sealed: string): Deleted | null {
-    return this.#vault.open<Deleted>('task', `store/deleted/${id}`, sealed, deletedShape, ({ task }) => task.id === id)
+    const deleted = this.#vault.open<Deleted>(
+      'task',
+      `store/deleted/${id}`,
+      sealed,
+      deletedShape,
+      ({ task }) => task.id === id,
+    )
+    return deleted && { ...deleted, task: converted(deleted.task, upgradeTask) }
   }
+}
+
+function converted(task: Task, convert: (spec: TaskSpec) => TaskSpec): Task {
+  return { ...task, spec: convert(task.spec), ...(task.savedSpec && { savedSpec: convert(task.savedSpec) }) }
 }
 
 function textsOf({ task, deleted }: TaskSlot): string[] {

@@ -5,8 +5,10 @@ import { dirname } from 'node:path'
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite'
 import { AppError, errorReason } from '../../../shared/errors.ts'
 import type { Run } from '../../../shared/results/run.ts'
-import type { Task, TaskSpec, TaskStatus } from '../../../shared/task/task.ts'
+import type { Task, TaskStatus } from '../../../shared/task/task.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
+import { upgradeRun, type StoredRun } from '../../../shared/upgrade/run.ts'
+import { storedTask, upgradeTask, type StoredTask } from '../../../shared/upgrade/task.ts'
 import type { Records, SyncRecords } from '../sync-records.ts'
 
 /** How long a statement waits for another process to finish writing, ms. This thread is blocked meanwhile. */
@@ -39,12 +41,8 @@ export class SqliteDatabase {
     }
   }
 
-  /**
-   * Does not use `StatementSync.all`: in Node 22 and up to 24.16, its first call after a column was added lacks that
-   * column.
-   */
   all(sql: string, ...values: SQLInputValue[]): Row[] {
-    return this.map(sql, (row) => row, ...values)
+    return this.#guarded(() => this.#statement(sql).all(...values))
   }
 
   /** Converts row by row, so that only one raw row is in memory at a time. */
@@ -179,7 +177,7 @@ function migrate(database: DatabaseSync, path: string): void {
   }
   database.exec('BEGIN IMMEDIATE')
   // Read the version again: another process may have migrated the file meanwhile.
-  for (const step of MIGRATIONS.slice(versionOf(database))) database.exec(step)
+  for (const step of MIGRATIONS.slice(versionOf(database))) step(database)
   database.exec(`PRAGMA user_version = ${MIGRATIONS.length}`)
   database.exec('COMMIT')
 }
@@ -228,8 +226,9 @@ function asAppError(error: unknown, path: string): AppError {
  * applied. Only append migrations, never change one. Documents (specs, points, summaries) are stored as JSON; values
  * used in queries have their own columns.
  */
-const MIGRATIONS: readonly string[] = [
-  `
+const MIGRATIONS: readonly ((database: DatabaseSync) => void)[] = [
+  (database) =>
+    database.exec(`
   CREATE TABLE tasks (
     id TEXT PRIMARY KEY,
     spec TEXT NOT NULL,
@@ -273,29 +272,33 @@ const MIGRATIONS: readonly string[] = [
   CREATE INDEX events_by_run ON events (run_id);
 
   CREATE TABLE settings (key TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT, WITHOUT ROWID;
-  `,
+  `),
+
+  // Files of version 1 can have any of these already: their releases added each on its first use.
+  (database) => {
+    database.exec(`
+      CREATE TABLE IF NOT EXISTS large_texts (hash TEXT PRIMARY KEY, text TEXT NOT NULL) STRICT;
+      CREATE TABLE IF NOT EXISTS large_text_owners (
+        owner TEXT NOT NULL,         -- task or run
+        hash TEXT NOT NULL,
+        PRIMARY KEY (owner, hash)
+      ) STRICT, WITHOUT ROWID;
+
+      -- The changes of open runs since their state, in the order of their rowid.
+      CREATE TABLE IF NOT EXISTS state_changes (run_id TEXT NOT NULL, change TEXT NOT NULL) STRICT;
+      DELETE FROM state_changes WHERE run_id NOT IN (SELECT id FROM runs WHERE ended_at IS NULL);
+    `)
+    // The rates of single scenarios, and what belongs to the run in progress (`executedOf`).
+    for (const column of ['wanted_rates', 'executed']) {
+      const exists = database.prepare("SELECT 1 FROM pragma_table_info('tasks') WHERE name = ?").get(column)
+      if (exists === undefined) database.exec(`ALTER TABLE tasks ADD COLUMN ${column} TEXT`)
+    }
+    // A release that did not know the column has left in it what belongs to a previous run.
+    database.exec(
+      "UPDATE tasks SET executed = NULL WHERE executed ->> '$.runId' IS NOT run_id AND executed IS NOT NULL",
+    )
+  },
 ]
-
-/**
- * Tables for large parts of tasks, see `large-texts.ts`. They are created when the first one is stored, and do not
- * raise `user_version`, so that earlier releases can still open the file.
- */
-export const LARGE_TEXT_TABLES: readonly string[] = [
-  'CREATE TABLE IF NOT EXISTS large_texts (hash TEXT PRIMARY KEY, text TEXT NOT NULL) STRICT',
-  'CREATE TABLE IF NOT EXISTS large_text_owners (owner TEXT NOT NULL, hash TEXT NOT NULL, PRIMARY KEY (owner, hash)) STRICT, WITHOUT ROWID', // owner: task or run
-]
-
-/** The changes of open runs since their `state`, in the order of their `rowid`. Created in the same way. */
-export const STATE_CHANGES_TABLE =
-  'CREATE TABLE IF NOT EXISTS state_changes (run_id TEXT NOT NULL, change TEXT NOT NULL) STRICT'
-
-/**
- * Column for the rates of single scenarios. It is added when the first one is stored, and does not raise
- * `user_version`, so that earlier releases can still open the file.
- */
-const WANTED_RATES_COLUMN = 'ALTER TABLE tasks ADD COLUMN wanted_rates TEXT'
-/** Added in the same way. Holds the preparation of the run in progress, and what it executes if that is not the saved spec. */
-const EXECUTED_COLUMN = 'ALTER TABLE tasks ADD COLUMN executed TEXT'
 
 /** A row. The tables are STRICT, so columns have the declared types. */
 export type Row = Record<string, unknown>
@@ -303,15 +306,14 @@ export type Row = Record<string, unknown>
 export function taskOf(row: Row): Task {
   const task = savedTaskOf(row)
   if (typeof row['executed'] !== 'string' || !isLive(task.status)) return task
-  const executed = JSON.parse(row['executed']) as Partial<Task>
-  // An older release does not clear the column when it starts the task again.
-  return executed.runId === task.runId ? { ...task, ...executed, ...(executed.spec && { savedSpec: task.spec }) } : task
+  const { spec, ...executed } = JSON.parse(row['executed']) as Partial<Task>
+  return { ...task, ...executed, ...(spec && { spec: upgradeTask(spec), savedSpec: task.spec }) }
 }
 
 function savedTaskOf(row: Row): Task {
   return {
     id: row['id'] as string,
-    spec: JSON.parse(row['spec'] as string) as TaskSpec,
+    spec: upgradeTask(JSON.parse(row['spec'] as string) as StoredTask),
     status: row['status'] as TaskStatus,
     revision: row['revision'] as number,
     runId: row['run_id'] as string | null,
@@ -326,33 +328,31 @@ function savedTaskOf(row: Row): Task {
 }
 
 export function runOf(row: Row): Run {
-  return JSON.parse(row['run'] as string) as Run
+  return upgradeRun(JSON.parse(row['run'] as string) as StoredRun)
 }
 
-/** Stores the fields that most tasks lack. Their columns are added on first use. @param task without large texts. */
-export function writeAddedColumns(database: SqliteDatabase, task: Task): void {
-  const { id, runId, spec, savedSpec, environment, preparation, wantedRates, wantedLoads } = task
-  const write = (column: string, definition: string, value: object | undefined): void => {
-    const exists = database.get("SELECT 1 FROM pragma_table_info('tasks') WHERE name = ?", column) !== undefined
-    if (!exists && value === undefined) return
-    if (!exists) database.run(definition)
-    database.run(`UPDATE tasks SET ${column} = ? WHERE id = ?`, value === undefined ? null : JSON.stringify(value), id)
+/** The columns that can change, with the values that {@link taskOf} reads. @param task without large texts. */
+export function columnsOf(task: Task): Record<string, SQLInputValue> {
+  return {
+    spec: JSON.stringify(storedTask(task.savedSpec ?? task.spec)),
+    status: task.status,
+    revision: task.revision,
+    run_id: task.runId,
+    wanted_rate: task.wantedRate,
+    wanted_rates: task.wantedRates === undefined ? null : JSON.stringify(task.wantedRates),
+    executed: executedOf(task),
+    reason: task.reason,
+    updated_at: task.updatedAt,
   }
-  if (wantedRates !== undefined) write('wanted_rates', WANTED_RATES_COLUMN, wantedRates)
-  write(
-    'executed',
-    EXECUTED_COLUMN,
-    (savedSpec ?? preparation ?? wantedLoads) && {
-      runId,
-      spec: savedSpec && spec,
-      environment,
-      preparation,
-      wantedLoads,
-    },
-  )
 }
 
-/** The records are rows of the settings table, so that earlier releases can still open the file. */
+/** The preparation of the run in progress, and what it executes if that is not the saved spec. */
+function executedOf({ spec, savedSpec, environment, preparation, wantedLoads }: Task): string | null {
+  if ((savedSpec ?? preparation ?? wantedLoads) === undefined) return null
+  return JSON.stringify({ spec: savedSpec && storedTask(spec), environment, preparation, wantedLoads })
+}
+
+/** The records are rows of the settings table. */
 export function syncRecordsIn(database: SqliteDatabase): SyncRecords {
   return {
     tasks: (cluster) => recordsUnder(database, `sync/tasks/${encodeURIComponent(cluster)}/`),

@@ -1,7 +1,7 @@
 import { hashesIn, lightSpec, wholeSpec } from '../../../shared/task/stored/large-texts.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { hashOf, RecentTexts } from '../large-texts.ts'
-import { LARGE_TEXT_TABLES, type SqliteDatabase } from './database.ts'
+import type { SqliteDatabase } from './database.ts'
 
 /** Stores each large text of a database's tasks and runs only once, and records which tasks and runs use it. */
 export class SqliteLargeTexts {
@@ -20,7 +20,6 @@ export class SqliteLargeTexts {
   keep(spec: TaskSpec, owner: string): TaskSpec {
     const light = lightSpec(spec, (text) => {
       const hash = hashOf(text)
-      for (const table of LARGE_TEXT_TABLES) this.#database.run(table)
       if (this.#database.get('SELECT 1 FROM large_texts WHERE hash = ?', hash) === undefined)
         this.#database.run('INSERT INTO large_texts (hash, text) VALUES (?, ?)', hash, text)
       this.#recent.add(hash, text)
@@ -41,12 +40,11 @@ export class SqliteLargeTexts {
 
   /** Records that a task no longer uses the large texts it has now. */
   release(owner: string): void {
-    if (this.#isUsed()) this.#database.run('DELETE FROM large_text_owners WHERE owner = ?', owner)
+    this.#database.run('DELETE FROM large_text_owners WHERE owner = ?', owner)
   }
 
-  /** Deletes the texts that no task or run uses any more, even if an earlier release deleted that task or run. */
+  /** Deletes the texts that no task or run uses any more. */
   tidy(): void {
-    if (!this.#isUsed()) return
     this.#database.run(
       'DELETE FROM large_text_owners WHERE owner NOT IN (SELECT id FROM tasks) AND owner NOT IN (SELECT id FROM runs)',
     )
@@ -55,18 +53,10 @@ export class SqliteLargeTexts {
 
   /** Total size of all large texts. */
   bytes(): number {
-    return this.#isUsed()
-      ? Number(this.#database.get('SELECT total(octet_length(text)) AS bytes FROM large_texts')!['bytes'])
-      : 0
-  }
-
-  /** Whether a large part was ever stored in this database. */
-  #isUsed(): boolean {
-    return this.#database.get("SELECT 1 FROM sqlite_schema WHERE name = 'large_text_owners'") !== undefined
+    return Number(this.#database.get('SELECT total(octet_length(text)) AS bytes FROM large_texts')!['bytes'])
   }
 
   #read(hash: string): string | null {
-    if (!this.#isUsed()) return null
     const text =
       (this.#database.get('SELECT text FROM large_texts WHERE hash = ?', hash)?.['text'] as string | undefined) ?? null
     if (text !== null) this.#recent.add(hash, text)

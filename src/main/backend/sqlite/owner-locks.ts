@@ -47,7 +47,7 @@ export class OwnerLocks {
     }
   }
 
-  /** Earlier releases lock no file, so only their process id can be checked. */
+  /** If the owner could not create its file, only its process id can be checked. */
   isAlive(owner: Owner, now: number): boolean {
     return isLocked(this.#fileOf(owner)) ?? isAlive(owner, now)
   }

@@ -1,6 +1,6 @@
 import { textAfterChanges } from '../../../shared/changes/apply-change.ts'
 import { textOfState, type SavedState } from '../../../shared/changes/edition.ts'
-import { STATE_CHANGES_TABLE, type SqliteDatabase } from './database.ts'
+import type { SqliteDatabase } from './database.ts'
 
 /** What was stored of a run's last edition. */
 interface Written {
@@ -33,23 +33,21 @@ export class SqliteRunStates {
 
   /** The last state of a run; null if it has none. */
   read(runId: string): string | null {
-    const hasTable = this.#hasTable()
     // One statement, because the run's process may replace the changes with a checkpoint at any time.
     const rows = this.#database.all(
-      `SELECT 0 AS place, state AS text FROM runs WHERE id = ?
-       ${hasTable ? 'UNION ALL SELECT rowid, change FROM state_changes WHERE run_id = ?' : ''}
+      `SELECT 0 AS place, state AS text FROM runs WHERE id = ?1
+       UNION ALL SELECT rowid, change FROM state_changes WHERE run_id = ?1
        ORDER BY place`,
-      ...(hasTable ? [runId, runId] : [runId]),
+      runId,
     )
     const [state = null, ...changes] = rows.map(({ text }) => text as string | null)
     return state === null ? null : textAfterChanges(state, changes as string[])
   }
 
-  /** Call it when a run is closed. It also deletes the changes of runs that an earlier release has closed. */
+  /** Call it when a run is closed. */
   remove(runId: string): void {
     this.#written.delete(runId)
-    if (this.#hasTable())
-      this.#database.run('DELETE FROM state_changes WHERE run_id NOT IN (SELECT id FROM runs WHERE ended_at IS NULL)')
+    this.#database.run('DELETE FROM state_changes WHERE run_id = ?', runId)
   }
 
   #write(runId: string, state: SavedState): Written | undefined {
@@ -58,17 +56,12 @@ export class SqliteRunStates {
     const { editionId, room = 0 } = this.#written.get(runId) ?? {}
     const change = typeof state === 'string' ? null : state.changeSince(editionId)
     if (typeof state !== 'string' && change !== null && change.length < room) {
-      this.#database.run(STATE_CHANGES_TABLE)
       this.#database.run('INSERT INTO state_changes (run_id, change) VALUES (?, ?)', runId, change)
       return { editionId: state.id, room: room - change.length }
     }
     const text = textOfState(state)
     this.#database.run('UPDATE runs SET state = ? WHERE id = ?', text, runId)
-    if (this.#hasTable()) this.#database.run('DELETE FROM state_changes WHERE run_id = ?', runId)
+    this.#database.run('DELETE FROM state_changes WHERE run_id = ?', runId)
     return typeof state === 'string' ? undefined : { editionId: state.id, room: text.length }
-  }
-
-  #hasTable(): boolean {
-    return this.#database.get("SELECT 1 FROM sqlite_schema WHERE name = 'state_changes'") !== undefined
   }
 }

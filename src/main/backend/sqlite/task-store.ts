@@ -20,7 +20,8 @@ import {
   type LocalTaskStore,
   type PointPage,
 } from '../task-store.ts'
-import { runOf, SqliteDatabase, syncRecordsIn, taskOf, writeAddedColumns } from './database.ts'
+import { storedRun } from '../../../shared/upgrade/run.ts'
+import { columnsOf, runOf, SqliteDatabase, syncRecordsIn, taskOf } from './database.ts'
 import type { SavedState } from '../../../shared/changes/edition.ts'
 import { SqliteRunStates } from './run-states.ts'
 import { SqliteLargeTexts } from './large-texts.ts'
@@ -157,10 +158,8 @@ class SqliteTaskStore implements LocalTaskStore {
 
   async runsEndingWith(ending: string): Promise<string[]> {
     return this.#database.map(
-      // Node 22.19 cannot bind numbered parameters such as ?1.
-      'SELECT id FROM runs WHERE lower(substr(id, -length(?))) = lower(?)',
+      'SELECT id FROM runs WHERE lower(substr(id, -length(?1))) = lower(?1)',
       ({ id }) => id as string,
-      ending,
       ending,
     )
   }
@@ -253,7 +252,7 @@ class SqliteTaskStore implements LocalTaskStore {
       const row = this.#database.get('SELECT run FROM runs WHERE id = ?', id)
       if (row === undefined) throw unknownRun(id)
       const run: Run = { ...runOf(row), ...notes }
-      this.#database.run('UPDATE runs SET run = ? WHERE id = ?', JSON.stringify(run), id)
+      this.#database.run('UPDATE runs SET run = ? WHERE id = ?', JSON.stringify(storedRun(run)), id)
       return this.#whole(run)
     })
   }
@@ -338,7 +337,7 @@ class SqliteTaskStore implements LocalTaskStore {
   /** The JSON to store for a new run, with secrets masked and large texts stored separately. */
   #written(run: Run): string {
     const { spec, ...rest } = masked(run)
-    return JSON.stringify({ ...rest, spec: this.#texts.keep(spec, run.id) })
+    return JSON.stringify(storedRun({ ...rest, spec: this.#texts.keep(spec, run.id) }))
   }
 
   #append(runId: string, points: Point[], events: RunEvent[]): void {
@@ -356,7 +355,7 @@ class SqliteTaskStore implements LocalTaskStore {
   #close(run: Run, summary: Summary): void {
     this.#database.run(
       'UPDATE runs SET run = ?, summary = ?, started_at = ?, ended_at = ?, state = NULL WHERE id = ?',
-      JSON.stringify(run),
+      JSON.stringify(storedRun(run)),
       JSON.stringify({ ...summary, points: [] }),
       run.startedAt,
       run.endedAt,
@@ -370,39 +369,25 @@ class SqliteTaskStore implements LocalTaskStore {
     return existingTask(id, row === undefined ? null : taskOf(row))
   }
 
-  #insert(given: Task): void {
-    const task = this.#light(given)
-    const { id, status, revision, runId, wantedRate, reason, createdAt, updatedAt } = task
+  #insert(task: Task): void {
+    const columns = {
+      ...columnsOf(this.#light(task)),
+      id: task.id,
+      created_at: task.createdAt,
+      owner: task.runId === null ? null : this.#lockedOwner(),
+    }
+    const names = Object.keys(columns)
     this.#database.run(
-      'INSERT INTO tasks (id, spec, status, revision, run_id, wanted_rate, reason, created_at, updated_at, owner) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
-      id,
-      JSON.stringify(task.savedSpec ?? task.spec),
-      status,
-      revision,
-      runId,
-      wantedRate,
-      reason,
-      createdAt,
-      updatedAt,
-      runId === null ? null : this.#lockedOwner(),
+      `INSERT INTO tasks (${names.join(', ')}) VALUES (${names.map(() => '?').join(', ')})`,
+      ...Object.values(columns),
     )
-    writeAddedColumns(this.#database, task)
   }
 
   #write(given: Task): Task {
     const task = this.#light(given)
-    this.#database.run(
-      'UPDATE tasks SET spec = ?, status = ?, revision = ?, run_id = ?, wanted_rate = ?, reason = ?, updated_at = ? WHERE id = ?',
-      JSON.stringify(task.savedSpec ?? task.spec),
-      task.status,
-      task.revision,
-      task.runId,
-      task.wantedRate,
-      task.reason,
-      task.updatedAt,
-      task.id,
-    )
-    writeAddedColumns(this.#database, task)
+    const columns = columnsOf(task)
+    const assignments = Object.keys(columns).map((name) => `${name} = ?`)
+    this.#database.run(`UPDATE tasks SET ${assignments.join(', ')} WHERE id = ?`, ...Object.values(columns), task.id)
     return task
   }
 
