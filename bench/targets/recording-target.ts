@@ -49,7 +49,7 @@ function answerFrozen(): void {
 }
 
 const server = createServer({ noDelay: true }, (socket) => {
-  let rest = NOTHING
+  let rest: Buffer = NOTHING
   socket.on('error', () => socket.destroy())
   socket.on('data', (chunk: Buffer) => {
     const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk])

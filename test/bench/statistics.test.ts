@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { bucketCounts, coefficientOfVariation, median, percentOff, ratios, spreadOf } from '../../bench/statistics.ts'
 
@@ -13,8 +13,8 @@ describe('median', () => {
     expect(median([])).toBeNaN()
   })
 
-  test('has at most half of the values below and at most half above it', () => {
-    fc.assert(
+  test('has at most half of the values below and at most half above it', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.double({ noNaN: true, min: -1e9, max: 1e9 }), { minLength: 1 }), (values) => {
         const middle = median(values)
         expect(values.filter((value) => value < middle).length).toBeLessThanOrEqual(values.length / 2)
@@ -44,8 +44,8 @@ describe('bucketCounts', () => {
     expect(bucketCounts([-1, 0, 9.99, 10, 25, 30], 0, 10, 3)).toEqual([2, 1, 1])
   })
 
-  test('counts every value within its range once', () => {
-    fc.assert(
+  test('counts every value within its range once', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.double({ min: 0, max: 99.9, noNaN: true })), (instants) => {
         expect(bucketCounts(instants, 0, 10, 10).reduce((sum, count) => sum + count, 0)).toBe(instants.length)
       }),

@@ -7,7 +7,7 @@
  * Otherwise, or after an exception, the program prints the input and exits with 1.
  */
 import { isDeepStrictEqual } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { cutAt, parse } from '../support/parse-run.ts'
 import type { ParseRun } from '../support/parse-run.ts'
 import { cuts, responseLike } from '../support/response-like.ts'
@@ -23,7 +23,7 @@ let responses = 0
 
 console.log(`seed ${seed}`)
 while (performance.now() < until) {
-  for (const [bytes, offsets] of fc.sample(fc.tuple(responseLike, cuts), { numRuns: BATCH, seed: seed++ }))
+  for (const [bytes, offsets] of await fc.sample(fc.tuple(responseLike, cuts), { numRuns: BATCH, seed: seed++ }))
     examine(bytes, offsets)
 }
 const elapsed = (performance.now() - started) / 1000

@@ -6,7 +6,7 @@
  * For random paths in every input, the reader must find the same values as JSON.parse, or none if that throws.
  * Otherwise the program prints the input and exits with 1.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { differenceOn, jsonLike, jsonPaths } from '../support/json-like.ts'
 
 const BATCH = 500
@@ -18,10 +18,10 @@ let documents = 0
 
 console.log(`seed ${seed}`)
 while (performance.now() < until) {
-  for (const [bodies, paths] of fc.sample(fc.tuple(fc.array(jsonLike, { minLength: 1, maxLength: 20 }), jsonPaths), {
-    numRuns: BATCH,
-    seed: seed++,
-  })) {
+  for (const [bodies, paths] of await fc.sample(
+    fc.tuple(fc.array(jsonLike, { minLength: 1, maxLength: 20 }), jsonPaths),
+    { numRuns: BATCH, seed: seed++ },
+  )) {
     inputs += bodies.length
     documents += bodies.filter(isDocument).length
     const difference = differenceOn(bodies, paths)

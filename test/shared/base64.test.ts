@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import { bytesFromJson, bytesToJson, fromBase64, toBase64 } from '../../src/shared/base64.ts'
 
 describe('base64', () => {
-  it('matches the encoding of Node.js, and decodes to the same bytes', () => {
-    fc.assert(
+  it('matches the encoding of Node.js, and decodes to the same bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         expect(toBase64(bytes)).toBe(Buffer.from(bytes).toString('base64'))
         expect(fromBase64(toBase64(bytes))).toEqual(bytes)

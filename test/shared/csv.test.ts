@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { DELIMITERS, parseCsv, writeCsv, detectDelimiter } from '../../src/shared/csv.ts'
 
@@ -59,9 +59,9 @@ describe('CSV', () => {
     expect(detectDelimiter(text)).toBe(delimiter)
   })
 
-  it('returns the same rows after writing and parsing', () => {
+  it('returns the same rows after writing and parsing', async () => {
     const cell = fc.oneof(fc.string(), fc.constantFrom('"', '""', ',', ';', '\n', '\r\n', 'a"b'))
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.array(cell, { minLength: 2, maxLength: 4 }), { maxLength: 8 }),
         fc.constantFrom(...DELIMITERS),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { formatDuration, parseDuration } from '../../src/shared/duration.ts'
 
@@ -58,8 +58,8 @@ describe('formatDuration', () => {
     expect(formatDuration(ms)).toBe(text)
   })
 
-  it('returns text that parses to the same duration', () => {
-    fc.assert(
+  it('returns text that parses to the same duration', async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.integer({ min: 0, max: 1e12 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   bytes,
@@ -96,8 +96,8 @@ describe('number formats', () => {
     expect(percent(ratio)).toBe(text)
   })
 
-  it('show 0% and 100% only for exact values', () => {
-    fc.assert(
+  it('show 0% and 100% only for exact values', async () => {
+    await fc.assert(
       fc.property(fc.double({ min: 1e-9, max: 1 - 1e-9, noNaN: true }), (ratio) => {
         expect(['0%', '0.0%', '0.00%', '100%', '100.0%', '100.00%']).not.toContain(percent(ratio))
       }),
@@ -147,8 +147,8 @@ describe('number formats', () => {
     }
   })
 
-  it('never show NaN, undefined or an exponent for a finite number', () => {
-    fc.assert(
+  it('never show NaN, undefined or an exponent for a finite number', async () => {
+    await fc.assert(
       fc.property(fc.double({ min: 0, max: 1e15, noNaN: true }), (n) => {
         for (const print of [
           latency,
@@ -170,14 +170,14 @@ describe('number formats', () => {
 })
 
 describe('rounding for summaries', () => {
-  it('keeps three significant digits, and does not change a rounded value again', () => {
+  it('keeps three significant digits, and does not change a rounded value again', async () => {
     expect([significant(112.34), significant(0.01234), significant(null), significant(0)]).toEqual([
       112,
       0.0123,
       null,
       0,
     ])
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.double({ min: 0, max: 1e9, noNaN: true }),
         fc.double({ min: 0, max: 1e9, noNaN: true }),

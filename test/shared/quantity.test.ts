@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   formatBytes,
@@ -43,8 +43,8 @@ describe('quantities', () => {
     ])
   })
 
-  it('times and sizes can be read again after formatting', () => {
-    fc.assert(
+  it('times and sizes can be read again after formatting', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 8_640_000_000 }), (us) => {
         expect(parseTime(formatTime(us / 1000))).toBe(us / 1000)
         expect(parseBytes(formatBytes(us))).toBe(us)

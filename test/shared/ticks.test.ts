@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { decadeTicks, decadesAround, linearTicks, logTicks, timeTicks } from '../../src/shared/ticks.ts'
 
@@ -8,8 +8,8 @@ test('rate ticks have round steps from zero', () => {
   expect(linearTicks(0)).toEqual([0])
 })
 
-test('there are at most six ticks, and none beyond the maximum', () => {
-  fc.assert(
+test('there are at most six ticks, and none beyond the maximum', async () => {
+  await fc.assert(
     fc.property(fc.double({ min: 1e-3, max: 1e9, noNaN: true }), (max) => {
       const ticks = linearTicks(max)
       expect(ticks.length).toBeLessThanOrEqual(6)

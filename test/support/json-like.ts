@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { JsonReader } from '../../src/main/engine/json/json-reader.ts'
 import { ALL, valuesAtPath } from '../../src/shared/task/expressions/json-path.ts'
 import type { JsonPath } from '../../src/shared/task/expressions/json-path.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { LoadProfile } from '../../src/shared/task/load/load.ts'
 
 /** Load profiles with up to 6 pieces, including jumps and pauses, and at most a few thousand arrivals. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 const LINE_END = fc.oneof(
   { weight: 20, arbitrary: fc.constant('\r\n') },

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { inputSchemas, openApi, parseInput } from '../../../src/main/api/contract-schema.ts'
 import { AppError } from '../../../src/shared/errors.ts'
@@ -49,9 +49,9 @@ describe('parseInput', () => {
     expect(catchRefusal(() => parseInput('constructor' as CommandName, {})).code).toBe('not-found')
   })
 
-  it('throws only AppError', () => {
+  it('throws only AppError', async () => {
     const commands = Object.keys(inputSchemas) as CommandName[]
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...commands),
         fc.anything({

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -180,12 +180,12 @@ describe('a data file', () => {
 })
 
 describe('RowScanner', () => {
-  it('finds the same rows as parseCsv, wherever the input is split', () => {
+  it('finds the same rows as parseCsv, wherever the input is split', async () => {
     const piece = fc.oneof(
       fc.constantFrom('"', '""', ',', '\n', '\r\n', '\r', ' ', 'a', 'ü'),
       fc.string({ maxLength: 3 }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(piece, { maxLength: 40 }).map((pieces) => pieces.join('')),
         fc.integer({ min: 1, max: 7 }),

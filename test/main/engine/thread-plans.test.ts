@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { keepingUsers, threadPlans, warmConnections } from '../../../src/main/engine/thread-plans.ts'
 import type { EnginePlan } from '../../../src/main/engine/plan.ts'
@@ -18,8 +18,8 @@ const planOf = (load: LoadSpec, threads = 0): EnginePlan => ({
 const open = (rate: number, connections = 4000): EnginePlan => planOf({ rate, duration: '10s', connections })
 
 describe('threadPlans', () => {
-  it('divides shares and limits without a remainder', () => {
-    fc.assert(
+  it('divides shares and limits without a remainder', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 8 }), fc.integer({ min: 8, max: 5000 }), (threads, connections) => {
         const parts = threadPlans(open(1000, connections), threads, 'http1')
         expect(parts.reduce((sum, { share }) => sum + measure(share), 0)).toBeCloseTo(1, 9)

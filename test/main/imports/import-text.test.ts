@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { importText } from '../../../src/main/imports/import-text.ts'
 import { importInThread } from '../../../src/main/imports/in-thread.ts'
@@ -184,7 +184,7 @@ describe('a malicious file', () => {
       ),
     )
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.constantFrom(...trees),
         fc.array(fc.tuple(fc.nat(), junk), { minLength: 1, maxLength: 4 }),
         async (tree, changes) => {
@@ -201,7 +201,7 @@ describe('a malicious file', () => {
 
   it('that is truncated or changed at random is imported as a valid task or refused with a hint', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.constantFrom(...FILES),
         fc.nat(),
         fc.string({ unit: 'binary', maxLength: 3 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { LabelSets } from '../../../src/main/monitor/label-sets.ts'
 import { TextParser } from '../../../src/main/monitor/text-parser.ts'
@@ -38,10 +38,10 @@ test('OpenMetrics has timestamps in seconds, exemplars and an end mark', () => {
   expect(() => parse(text, { isOpenMetrics: true })).toThrow('incomplete')
 })
 
-test('any label value arrives unchanged, however the bytes are split', () => {
+test('any label value arrives unchanged, however the bytes are split', async () => {
   const sets = new LabelSets()
   const texts = fc.string({ unit: fc.constantFrom(...'\\"\n{},=# n<à池😀'), minLength: 1 })
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.integer({ min: 1, max: 20 }), (x, size) => {
       const { samples } = parse(`a{x=${JSON.stringify(x)}} 1\n`, { size, sets })
       expect(samples.get('a')).toEqual([{ labels: { x }, value: 1 }])

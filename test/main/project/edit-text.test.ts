@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parse, stringify } from 'yaml'
 import { editedTask } from '../../../src/main/project/edit-task.ts'
@@ -108,7 +108,7 @@ describe('editing any text', () => {
     expect(editedText(text, 'yaml', before, after)).toBe(expected)
   })
 
-  test('gives the wanted value for any change', () => {
+  test('gives the wanted value for any change', async () => {
     const text = fc.string({ unit: fc.constantFrom(...'ab \n:#,\'"{]-1'), maxLength: 5 })
     const { fields } = fc.letrec((tie) => ({
       value: fc.oneof({ maxDepth: 3 }, text, fc.nat(3), tie('fields'), fc.array(tie('value'), { maxLength: 3 })),
@@ -125,6 +125,6 @@ describe('editing any text', () => {
       }
       expect(JSON.parse(editedText(JSON.stringify(before, null, 2), 'json', before, after))).toEqual(after)
     })
-    fc.assert(property, { seed: 1, numRuns: 200 })
+    await fc.assert(property, { seed: 1, numRuns: 200 })
   })
 })

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { editedTask } from '../../../src/main/project/edit-task.ts'
@@ -116,7 +116,7 @@ const EDITS: Record<string, (edits: TreeEdits, other: TreeRow) => Edit> = {
       renameStep(form, node.step, `${form.steps[node.step]?.name}x`),
 }
 
-test('any edits keep the meaning of the task, and the comments of what remains', () => {
+test('any edits keep the meaning of the task, and the comments of what remains', async () => {
   const edit = fc.tuple(fc.constantFrom(...Object.keys(EDITS), 'name'), fc.nat(99), fc.nat(99), fc.nat(3))
   const edits = fc.array(edit, { minLength: 4, maxLength: 10 })
   const property = fc.property(fc.constantFrom(COMMENTS, SCENARIOS), edits, (text, chosen) => {
@@ -134,5 +134,5 @@ test('any edits keep the meaning of the task, and the comments of what remains',
       for (const comment of marksIn(text).filter((mark) => remains.test(mark))) expect(written).toContain(comment)
     }
   })
-  fc.assert(property, { seed: 1, numRuns: 40 })
+  await fc.assert(property, { seed: 1, numRuns: 40 })
 })

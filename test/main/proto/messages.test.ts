@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import protobuf from 'protobufjs'
 import 'protobufjs/ext/descriptor/index.js'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -377,8 +377,8 @@ describe('a message', () => {
     expect(() => encode(JSON.parse('{"__proto__":1}'))).toThrow('no field "__proto__"')
   })
 
-  it('of random bytes causes no errors but WireError and SchemaError', () => {
-    fc.assert(
+  it('of random bytes causes no errors but WireError and SchemaError', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         try {
           JSON.stringify(decodeMessage(bytes, schema.message('.shop.v1.Item')!, schema))
@@ -388,7 +388,7 @@ describe('a message', () => {
       }),
       { numRuns: 500 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         try {
           new Schema(bytes)
@@ -400,7 +400,7 @@ describe('a message', () => {
     )
   })
 
-  it('is the same after encoding and decoding, with random numbers and texts', () => {
+  it('is the same after encoding and decoding, with random numbers and texts', async () => {
     const value = fc.record({
       sku: fc.string({ unit: 'grapheme' }),
       count: fc.integer(),
@@ -412,7 +412,7 @@ describe('a message', () => {
       tags: fc.array(fc.string()),
       numbers: fc.array(fc.integer()),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(value, (one) => {
         const read = decode(encode(one)) as typeof one
         expect(read).toMatchObject(JSON.parse(JSON.stringify(one)) as object)

@@ -3,7 +3,7 @@ import { msg as clusterMsg } from '../../../src/shared/messages/en/cluster.ts'
 import { msg as laneMsg } from '../../../src/shared/messages/en/lanes.ts'
 import { msg } from '../../../src/shared/messages/en/results.ts'
 import { createHash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { msg as engineMsg } from '../../../src/shared/messages/en/engine.ts'
 import { packReport, summaryIn } from '../../../src/main/report/page/data.ts'
@@ -26,8 +26,8 @@ function readBack(text: string): string {
     .replaceAll('&amp;', '&')
 }
 
-test('HTML and JSON templates escape any text, and the text can be read back', () => {
-  fc.assert(
+test('HTML and JSON templates escape any text, and the text can be read back', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme' }), (text) => {
       const { text: markup } = html`<p title="${text}">${text}</p>`
       expect(markup.replace(/&(lt|gt|quot|#39|amp);/g, '').replace(/^<p title="[^"<>]*">[^<>]*<\/p>$/, '')).toBe('')

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { awsSignedHeaders } from '../../../src/main/engine/request/aws-signature.ts'
 import { toCurl } from '../../../src/shared/task/commands/to-curl.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
@@ -396,7 +396,7 @@ export const cases: Cases = {
       body: fc.string(),
       sessionToken: fc.constantFrom('', 'a/b+c='),
     })
-    const samples = fc.sample(requests, { numRuns: 5000, seed: 1 })
+    const samples = await fc.sample(requests, { numRuns: 5000, seed: 1 })
     for (const { service, segments, query, body, sessionToken } of samples) {
       const { host, pathname, search } = new URL(
         `https://a.amazonaws.com/${segments.join('/')}?${new URLSearchParams(query)}`,

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ref, shallowRef, triggerRef, watch } from 'vue'
 import { createRunCharts } from '../../../src/renderer/src/charts/run-charts.ts'
@@ -11,9 +11,9 @@ test('joins neighbouring seconds with problems into one hatched range', () => {
   expect(bandsOf(points(192))).toEqual([])
 })
 
-test('finds the second that is nearest to the crosshair', () => {
+test('finds the second that is nearest to the crosshair', async () => {
   const seconds = points(60)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 70_000 }), (ms) => {
       const nearest = Math.min(...seconds.map(({ atMs }) => Math.abs(atMs - ms)))
       expect(Math.abs((pointAt(seconds, ms)?.atMs ?? Infinity) - ms)).toBe(nearest)
@@ -22,10 +22,10 @@ test('finds the second that is nearest to the crosshair', () => {
   expect(pointAt([], 5)).toBeNull()
 })
 
-test('shows all seconds that lie at least partly in a time range', () => {
+test('shows all seconds that lie at least partly in a time range', async () => {
   const seconds = points(60).filter((_, i) => i % 7 !== 3)
   const instant = fc.double({ min: -5000, max: 70_000, noNaN: true })
-  fc.assert(
+  await fc.assert(
     fc.property(instant, instant, (fromMs, toMs) => {
       expect(pointsWithin(seconds, fromMs, toMs)).toEqual(
         fromMs < toMs ? seconds.filter(({ atMs }) => atMs > fromMs && atMs - 1000 < toMs) : expect.any(Array),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { newSecret, typedHost } from '../../../src/renderer/src/settings/setting-values.ts'
 
@@ -11,8 +11,8 @@ test('finds the host in a typed URL or name', () => {
   expect(['', ' ', 'two words', 'http://'].map(typedHost)).toEqual([null, null, null, null])
 })
 
-test('creates a secret of 256 random bits that is safe in shells and files', () => {
-  fc.assert(
+test('creates a secret of 256 random bits that is safe in shells and files', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), (bytes) => {
       const secret = newSecret((target) => {
         target.set(bytes)

@@ -1,14 +1,14 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { reuseEqual } from '../../../src/renderer/src/stores/reuse-equal.ts'
 import { runView } from '../synthetic-run.ts'
 
 const copy = <T>(value: T): T => JSON.parse(JSON.stringify(value)) as T
 
-test('returns the old object for equal values, and the new value for others', () => {
+test('returns the old object for equal values, and the new value for others', async () => {
   // Copied through JSON like data from a bridge, because JSON has no negative zero.
   const jsonValue = fc.jsonValue().map(copy)
-  fc.assert(
+  await fc.assert(
     fc.property(jsonValue, jsonValue, (before, after) => {
       expect(reuseEqual(before, copy(before))).toBe(before)
       expect(reuseEqual(before, after)).toEqual(after)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { LevelSearch } from '../../../src/shared/capacity/level-search.ts'
 
@@ -23,9 +23,9 @@ test('needs at most eight levels for up to 16 times the first load if the estima
       expect(search({ first: 20 }, upTo(most), () => most * error).tested.length).toBeLessThanOrEqual(8)
 })
 
-test('finds the limit to 5 % with any estimate', () => {
+test('finds the limit to 5 % with any estimate', async () => {
   const size = fc.integer({ min: 2, max: 100_000 })
-  fc.assert(
+  await fc.assert(
     fc.property(size, size, fc.option(size, { nil: undefined }), fc.boolean(), (most, first, estimate, isWhole) => {
       const { holds, failsAt, limitedBy } = search({ first, isWhole }, upTo(most), () => estimate)
       expect(limitedBy).toBe('target')
@@ -44,8 +44,8 @@ test.each(['generator', 'pool', 'rows'])('does not blame the target for the limi
   expect(search({ first: 100 }, upTo(450, by))).toMatchObject({ holds: 400, failsAt: null, limitedBy: by })
 })
 
-test('answers only with a level that has passed in full, whatever the outcomes and predictions', () => {
-  fc.assert(
+test('answers only with a level that has passed in full, whatever the outcomes and predictions', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.boolean(), { maxLength: 30 }), fc.nat(2000), (passes, estimate) => {
       const levels = new LevelSearch(
         { first: 50, lowest: 1, highest: 999, highestBy: 'ceiling', isWhole: true },
@@ -62,10 +62,10 @@ test('answers only with a level that has passed in full, whatever the outcomes a
   )
 })
 
-test('ends for any outcomes, within its range', () => {
+test('ends for any outcomes, within its range', async () => {
   const outcomes = fc.array(fc.constantFrom(null, 'target', 'generator', 'pool'), { maxLength: 50 })
   const size = fc.integer({ min: 1, max: 50_000 })
-  fc.assert(
+  await fc.assert(
     fc.property(outcomes, size, size, (list, first, highest) => {
       const { tested, limitedBy } = search({ first, highest }, (_, n) => (n < list.length ? list[n] : 'target'))
       expect(limitedBy).not.toBeNull()

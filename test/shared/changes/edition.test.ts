@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { textAfterChanges } from '../../../src/shared/changes/apply-change.ts'
 import { editsBetween, withEdits } from '../../../src/shared/changes/byte-edits.ts'
@@ -41,8 +41,8 @@ describe('the changes of editions', () => {
   const inner = treeOf(leaf, fc.uint8Array({ maxLength: 80, size: 'max' })).map((tree) => new JsonText([tree]))
   const state = fc.record({ outer: treeOf(leaf, encoded), inner }, { requiredKeys: [] })
 
-  test('lead from the first of any values to each later one', () => {
-    fc.assert(
+  test('lead from the first of any values to each later one', async () => {
+    await fc.assert(
       fc.property(fc.array(state, { minLength: 2, maxLength: 6 }), ([first, ...later]) => {
         let edition = new Edition(first!)
         const changes: string[] = []
@@ -100,11 +100,11 @@ describe('the changes of editions', () => {
   })
 })
 
-test('the edits between any two byte arrays give the second, if there are any', () => {
+test('the edits between any two byte arrays give the second, if there are any', async () => {
   const splice = fc.tuple(fc.nat(300), fc.nat(3), fc.array(fc.nat(255), { maxLength: 3 }))
   const bytes = fc.array(fc.constantFrom(0, 1, 2, 3, 128, 255), { maxLength: 300, size: 'max' })
   let edited = 0
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, fc.array(splice, { maxLength: 3 }), (before, splices) => {
       const after = splices.reduce((all, [at, count, added]) => all.toSpliced(at, count, ...added), before)
       const edits = editsBetween(Uint8Array.from(before), Uint8Array.from(after))

@@ -1,12 +1,12 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cdfOf } from '../../../src/shared/charts/cdf.ts'
 import { Histogram } from '../../../src/shared/results/histogram.ts'
 import { histogramOf } from '../samples.ts'
 
-test('shares rise from the shortest response time of all runs to the longest, and end at 1', () => {
+test('shares rise from the shortest response time of all runs to the longest, and end at 1', async () => {
   const times = fc.array(fc.integer({ min: 1, max: 5_000_000 }), { minLength: 1, maxLength: 60 })
-  fc.assert(
+  await fc.assert(
     fc.property(times, times, (one, other) => {
       const { x, shares } = cdfOf([histogramOf(one), histogramOf(other)], 50)
       expect(x[0]).toBe(Math.min(...one, ...other) / 1000)

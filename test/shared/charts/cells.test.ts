@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { errorBars, familyOf } from '../../../src/shared/charts/error-bars.ts'
 import { heatCells } from '../../../src/shared/charts/heat-cells.ts'
@@ -9,9 +9,9 @@ import { PLAN, points } from '../../renderer/synthetic-run.ts'
 
 const seconds = points(192)
 
-test('the heat map contains every response at any width', () => {
+test('the heat map contains every response at any width', async () => {
   const all = seconds.reduce((sum, { heat }) => sum + heat.reduce((part, n, i) => part + (i % 2 === 1 ? n : 0), 0), 0)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 20_000 }), (msPerPx) => {
       expect(heatCells(seconds, msPerPx).reduce((sum, { count }) => sum + count, 0)).toBe(all)
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { common, cut, isSame, onGrid, union, WHOLE, without } from '../../../src/shared/cluster/share.ts'
 import { measure, owns, positionOf } from '../../../src/shared/cluster/split.ts'
@@ -11,8 +11,8 @@ const share: fc.Arbitrary<Share> = fc
 const arrivals = Array.from({ length: 200 }, (_, index) => index * 7919 + 1)
 
 describe('share functions', () => {
-  test('union, without and common contain the expected arrivals', () => {
-    fc.assert(
+  test('union, without and common contain the expected arrivals', async () => {
+    await fc.assert(
       fc.property(share, share, (a, b) => {
         for (const arrival of arrivals) {
           const [inA, inB] = [owns(a, arrival), owns(b, arrival)]
@@ -24,8 +24,8 @@ describe('share functions', () => {
     )
   })
 
-  test('measures add up exactly', () => {
-    fc.assert(
+  test('measures add up exactly', async () => {
+    await fc.assert(
       fc.property(share, share, (a, b) => {
         expect(measure(without(a, b)) + measure(common(a, b))).toBe(measure(union([a])))
         expect(measure(union([a, b]))).toBe(measure(union([b])) + measure(without(a, b)))
@@ -49,8 +49,8 @@ describe('share functions', () => {
     ])
   })
 
-  test('cut splits a share at a grid position, without gap or overlap', () => {
-    fc.assert(
+  test('cut splits a share at a grid position, without gap or overlap', async () => {
+    await fc.assert(
       fc.property(
         share.map((parts) => union([parts])),
         fc.double({ min: 0, max: 1, noNaN: true }),

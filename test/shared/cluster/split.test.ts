@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { intervals, measure, owns, positionOf, split, subdivide } from '../../../src/shared/cluster/split.ts'
 
@@ -9,8 +9,8 @@ const weights = fc.array(
 const sum = (numbers: number[]): number => numbers.reduce((total, n) => total + n, 0)
 
 describe('split', () => {
-  it('always adds up to the total', () => {
-    fc.assert(
+  it('always adds up to the total', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 1e9 }), weights, (total, w) => {
         const parts = split(total, w)
         expect(sum(parts)).toBe(total)
@@ -19,8 +19,8 @@ describe('split', () => {
     )
   })
 
-  it('gives each part its proportion, with a difference of at most one', () => {
-    fc.assert(
+  it('gives each part its proportion, with a difference of at most one', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 1e6 }),
         fc.array(fc.integer({ min: 1, max: 100 }), { minLength: 1, maxLength: 20 }),
@@ -44,8 +44,8 @@ describe('split', () => {
 })
 
 describe('intervals', () => {
-  it('cover [0, 1) without gap or overlap', () => {
-    fc.assert(
+  it('cover [0, 1) without gap or overlap', async () => {
+    await fc.assert(
       fc.property(weights, (w) => {
         const parts = intervals(w)
         expect(parts[0]!.from).toBe(0)
@@ -58,8 +58,8 @@ describe('intervals', () => {
     )
   })
 
-  it('give every arrival exactly one owner', () => {
-    fc.assert(
+  it('give every arrival exactly one owner', async () => {
+    await fc.assert(
       fc.property(weights, fc.integer({ min: 1, max: 2 ** 40 }), (w, first) => {
         const shares = intervals(w).map((interval) => [interval])
         for (let n = first; n < first + 50; n++) expect(shares.filter((share) => owns(share, n))).toHaveLength(1)
@@ -83,8 +83,8 @@ describe('subdivide', () => {
     return sorted.flatMap((from, i) => (i % 2 === 0 && i + 1 < sorted.length ? [{ from, to: sorted[i + 1]! }] : []))
   })
 
-  it('assigns every arrival of the share to exactly one part', () => {
-    fc.assert(
+  it('assigns every arrival of the share to exactly one part', async () => {
+    await fc.assert(
       fc.property(share, fc.integer({ min: 1, max: 16 }), fc.integer({ min: 1, max: 1e9 }), (whole, parts, first) => {
         const pieces = subdivide(whole, parts)
         expect(pieces).toHaveLength(parts)
@@ -94,8 +94,8 @@ describe('subdivide', () => {
     )
   })
 
-  it('makes parts of equal size', () => {
-    fc.assert(
+  it('makes parts of equal size', async () => {
+    await fc.assert(
       fc.property(share, fc.integer({ min: 1, max: 16 }), (whole, parts) => {
         for (const piece of subdivide(whole, parts)) expect(measure(piece)).toBeCloseTo(measure(whole) / parts, 9)
       }),
@@ -121,8 +121,8 @@ describe('subdivide', () => {
 })
 
 describe('positionOf', () => {
-  it('stays within [0, 1) for every arrival number', () => {
-    fc.assert(
+  it('stays within [0, 1) for every arrival number', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }), (n) => {
         expect(positionOf(n)).toBeGreaterThanOrEqual(0)
         expect(positionOf(n)).toBeLessThan(1)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parseDeepLink } from '../../../src/shared/contract/deep-link.ts'
 import { parseTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
@@ -53,8 +53,8 @@ describe('parseDeepLink', () => {
     expect(parseDeepLink(text)).toBeNull()
   })
 
-  test('never throws, and its tasks can be validated', () => {
-    fc.assert(
+  test('never throws, and its tasks can be validated', async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.string(),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, test } from 'vitest'
 import { hasResponses, RecordingFilter } from '../../../src/shared/imports/recording-filter.ts'
 import { textOfFile } from '../../../src/shared/imports/file-text.ts'
@@ -65,7 +65,7 @@ test('knows whether a recording contains responses, before and after they are re
 describe('RecordingFilter', () => {
   it.each([undefined, 2])(
     'keeps only the data that an import needs, wherever the text is split (indentation: %s)',
-    (indent) => {
+    async (indent) => {
       const text = JSON.stringify(
         { log: { version: '1.2', pages: [{ title: 'text' }], entries: [entry, entry] } },
         null,
@@ -73,7 +73,7 @@ describe('RecordingFilter', () => {
       )
       const whole = { log: { version: '1.2', pages: [{ title: 'text' }], entries: [wanted, wanted] } }
       expect(JSON.parse(filtered(text, []))).toEqual(whole)
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(fc.nat(), { maxLength: 12 }), (cuts) => {
           // A header that is split between two chunks is not removed.
           const result = JSON.parse(filtered(text, cuts), (_, value) =>
@@ -98,8 +98,8 @@ describe('RecordingFilter', () => {
   })
 })
 
-it('other JSON stays unchanged', () => {
-  fc.assert(
+it('other JSON stays unchanged', async () => {
+  await fc.assert(
     fc.property(fc.json(), fc.array(fc.nat(), { maxLength: 5 }), (text, cuts) => {
       expect(filtered(text, cuts)).toBe(text)
     }),

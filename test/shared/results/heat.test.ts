@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { BINS, binHighMs, binLowMs, heatOf } from '../../../src/shared/results/heat.ts'
 import { histogramOf } from '../samples.ts'
@@ -11,8 +11,8 @@ describe('heat bins', () => {
     for (let bin = 1; bin < BINS; bin++) expect(binLowMs(bin)).toBe(binHighMs(bin - 1))
   })
 
-  it('contain every response once', () => {
-    fc.assert(
+  it('contain every response once', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 600_000_000 }), { maxLength: 50 }), (values) => {
         const cells = heatOf(histogramOf(values))
         expect(cells.filter((_, i) => i % 2 === 1).reduce((sum, n) => sum + n, 0)).toBe(values.length)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { AppError } from '../../../src/shared/errors.ts'
 import { Histogram } from '../../../src/shared/results/histogram.ts'
@@ -20,8 +20,8 @@ const bytesOf = (...histograms: Histogram[]): string => {
 }
 
 describe('Histogram', () => {
-  it('returns percentiles within 0.1 %, and exact minimum, maximum, mean and count', () => {
-    fc.assert(
+  it('returns percentiles within 0.1 %, and exact minimum, maximum, mean and count', async () => {
+    await fc.assert(
       fc.property(durations, fc.double({ min: 0, max: 100, noNaN: true }), (values, p) => {
         fc.pre(values.length > 0)
         const sorted = values.toSorted((a, b) => a - b)
@@ -34,8 +34,8 @@ describe('Histogram', () => {
     )
   })
 
-  it('returns percentiles in ascending order', () => {
-    fc.assert(
+  it('returns percentiles in ascending order', async () => {
+    await fc.assert(
       fc.property(durations, (values) => {
         fc.pre(values.length > 0)
         const h = histogramOf(values)
@@ -50,8 +50,8 @@ describe('Histogram', () => {
     expect([h.percentile(50), h.percentile(99), h.percentile(99.9), h.percentile(100)]).toEqual([500, 990, 999, 1000])
   })
 
-  it('gives the same result for merging in any order', () => {
-    fc.assert(
+  it('gives the same result for merging in any order', async () => {
+    await fc.assert(
       fc.property(durations, durations, durations, (a, b, c) => {
         const [x, y, z] = [histogramOf(a), histogramOf(b), histogramOf(c)]
         const yz = histogramOf(b)
@@ -63,8 +63,8 @@ describe('Histogram', () => {
     )
   })
 
-  it('is the same after encoding and decoding, and can merge encoded data', () => {
-    fc.assert(
+  it('is the same after encoding and decoding, and can merge encoded data', async () => {
+    await fc.assert(
       fc.property(durations, durations, (a, b) => {
         const decoded = Histogram.decode(histogramOf(a).encode())
         expect(bytesOf(decoded)).toBe(bytesOf(histogramOf(a)))
@@ -167,8 +167,8 @@ describe('Histogram', () => {
       }
     })
 
-    it('with random bytes, without other errors', () => {
-      fc.assert(
+    it('with random bytes, without other errors', async () => {
+      await fc.assert(
         fc.property(fc.uint8Array({ minLength: 1, maxLength: 40 }), (bytes) => {
           try {
             const h = Histogram.decode(bytes)

@@ -1,5 +1,5 @@
 import { inEnglish } from '../../../shared/in-english.ts'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { createHmac, hkdfSync } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import { Envelopes } from '../../../../src/main/backend/redis/envelopes.ts'
@@ -14,8 +14,8 @@ function signed(json: string): string {
 }
 
 describe('Envelopes', () => {
-  test('returns the sealed value, including bytes', () => {
-    fc.assert(
+  test('returns the sealed value, including bytes', async () => {
+    await fc.assert(
       fc.property(
         fc.dictionary(
           fc.string({ maxLength: 8 }).filter((key) => key !== '__proto__'),
@@ -99,9 +99,9 @@ describe('Envelopes', () => {
     })
   })
 
-  test('refuses an envelope with any changed character, without throwing', () => {
+  test('refuses an envelope with any changed character, without throwing', async () => {
     const sealed = ours.seal('intent', 'req', { id: 'i', op: 'drain', nodeId: 'b' })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.nat(sealed.length - 1),
         fc.string({ minLength: 0, maxLength: 3, unit: 'binary' }),
@@ -115,8 +115,8 @@ describe('Envelopes', () => {
     )
   })
 
-  test('refuses random text, without throwing', () => {
-    fc.assert(
+  test('refuses random text, without throwing', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 300 }), (noise) => {
         expect(ours.open('node', 'nodes/a', noise).ok).toBe(false)
         expect(ours.open('node', 'nodes/a', `1.${ours.keyId}.${'A'.repeat(43)}.${noise}`).ok).toBe(false)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { openRedisClusterState } from '../../../../src/main/backend/redis/cluster-state.ts'
 import { connectRedis, type RedisLink } from '../../../../src/main/backend/redis/connection.ts'
@@ -84,13 +84,13 @@ test('a damaged block is left out and reported', async () => {
   expect(store.notices()).toHaveLength(1)
 })
 
-test('columns keep any fields that points may get', () => {
+test('columns keep any fields that points may get', async () => {
   const numbers = fc.array(fc.nat(4), { maxLength: 4 })
   const part = fc.record(
     { heat: numbers, time: fc.option(fc.nat()), other: fc.oneof(fc.string(), numbers) },
     { requiredKeys: [] },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.record({ part, parts: fc.array(part) }, { requiredKeys: [] })), (rows) => {
       expect(JSON.stringify(fromColumn(toColumn(rows)))).toBe(JSON.stringify(rows))
     }),

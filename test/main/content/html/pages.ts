@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 /** Generates pages: ordinary ones, damaged ones, and heaps of pieces of markup. */
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { html } from 'parse5'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { parsePage } from '../../../../src/main/content/html/parse-page.ts'
@@ -28,9 +28,9 @@ function expectSameTrees(given: string): number[] {
 afterEach(() => void vi.restoreAllMocks())
 
 describe('the tree is that of parse5', { timeout: 180 * numRuns }, () => {
-  test('for ordinary pages, which the scanner reads to their end', () => {
+  test('for ordinary pages, which the scanner reads to their end', async () => {
     expect(expectSameTrees(PAGE)).toEqual([0, 0])
-    fc.assert(
+    await fc.assert(
       fc.property(ordinaryPage, (page) => void expect(expectSameTrees(page)).toEqual([0, 0])),
       { numRuns },
     )
@@ -40,10 +40,10 @@ describe('the tree is that of parse5', { timeout: 180 * numRuns }, () => {
     ['damaged pages', damagedPage, 1],
     ['heaps of any markup', pieces, 1],
     ['heaps of similar markup', narrowPieces, 5],
-  ])('for %s, whether or not the scanner stops', (_, pages, factor) => {
+  ])('for %s, whether or not the scanner stops', async (_, pages, factor) => {
     const runs = numRuns * factor
     let stopped = 0
-    fc.assert(
+    await fc.assert(
       fc.property(pages, (page) => {
         if (expectSameTrees(page)[0]! > 0) stopped++
       }),

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { requireLibrary } from '../../../../src/main/engine/code/libraries.ts'
 
@@ -11,14 +11,14 @@ const input = fc.oneof(
 
 test.each(['MD5', 'SHA1', 'SHA224', 'SHA256', 'SHA384', 'SHA512'])(
   "%s gives what the library's own code gives",
-  (name) => {
+  async (name) => {
     const algorithm = CryptoJS.algo[name]
     const property = fc.property(input, input, (message, key) => {
       expect(CryptoJS[name](message).toString()).toBe(algorithm.create().finalize(message).toString())
       const signature = CryptoJS[`Hmac${name}`](message, key).toString(CryptoJS.enc.Base64)
       expect(signature).toBe(CryptoJS.algo.HMAC.create(algorithm, key).finalize(message).toString(CryptoJS.enc.Base64))
     })
-    fc.assert(property, { numRuns: 25 })
+    await fc.assert(property, { numRuns: 25 })
   },
 )
 

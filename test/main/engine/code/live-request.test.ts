@@ -2,7 +2,7 @@ import { createHash, createHmac } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, describe, expect, test } from 'vitest'
 import { SNIPPETS, snippetsFor } from '../../../../src/renderer/src/editor/step-code/snippets.ts'
 import { runCode } from '../../../support/code-run.ts'
@@ -90,7 +90,7 @@ describe('generated requests', () => {
     wire.slice(0, wire.indexOf('\r\n\r\n') + 4).replace(/(?<=\nContent-Length: )\d+/, String(body.length)) + body
 
   test('keep their bytes if code reads everything, or adds one header, parameter, field or part', async () => {
-    const property = fc.asyncProperty(cases, async ({ path, query, headers, content, v, keepAlive }) => {
+    const property = fc.property(cases, async ({ path, query, headers, content, v, keepAlive }) => {
       const { type, ...rest } = content as Record<string, unknown>
       const url = `/p${path}${query === null ? '' : `?${query}`}z`
       const request = { url, headers: { ...(type && { 'Content-Type': type }), ...headers }, ...rest }

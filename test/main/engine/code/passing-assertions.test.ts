@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 
 const pick = (texts: string) => fc.constantFrom(...texts.split('|').map((text) => text.trim()))
@@ -56,9 +56,9 @@ function outcomes(mode: 'quick' | 'plain', texts: string[]): string[] {
   return JSON.parse(String(execFileSync(process.execPath, ['--input-type=module', '-e', PROGRAM, mode], options)))
 }
 
-test('random chains have the verdicts, messages and flags of an unchanged Chai, also after plugins', () => {
+test('random chains have the verdicts, messages and flags of an unchanged Chai, also after plugins', async () => {
   const texts = [
-    ...fc.sample(chain, { numRuns: 10_000, seed: 95 }),
+    ...(await fc.sample(chain, { numRuns: 10_000, seed: 95 })),
     'const one = expect({ a: 1 }); one.property("a"); one.equal(1)',
     'const one = expect(1); one.not; one.equal(2)',
     'expect(1).to.be.above.length',

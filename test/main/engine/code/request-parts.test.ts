@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module'
 import { inspect } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { extendLikePostman, sdk } from '../../../../src/main/engine/code/libraries.ts'
 import { postmanUrl } from '../../../../src/main/engine/code/postman-objects.ts'
@@ -66,7 +66,7 @@ const urls = fc
   )
   .map(([origin, signs]) => `${origin}/${signs.join('')}`)
 
-test('a URL equals the one that Postman builds, whatever code has done to an earlier one', () => {
+test('a URL equals the one that Postman builds, whatever code has done to an earlier one', async () => {
   const property = fc.property(urls, (text) => {
     const earlier = postmanUrl(text)
     earlier.path?.push('x')
@@ -76,10 +76,10 @@ test('a URL equals the one that Postman builds, whatever code has done to an ear
       inspect(new sdk.Url(text), { showHidden: true, depth: 3 }),
     )
   })
-  fc.assert(property, { numRuns: 60, seed: 95 })
+  await fc.assert(property, { numRuns: 60, seed: 95 })
 })
 
-test('a URL is sent as Postman encodes it', () => {
+test('a URL is sent as Postman encodes it', async () => {
   const { toNodeUrl } = createRequire(import.meta.url)('postman-url-encoder')
   const encodeUrl = urlEncoder()
   const serverOf = (url) => url && [url.origin, url.username, url.password]
@@ -87,5 +87,5 @@ test('a URL is sent as Postman encodes it', () => {
     const [{ url, path }, wanted] = [encodeUrl(text), toNodeUrl(text)]
     expect([serverOf(url), path]).toEqual([serverOf(URL.parse(wanted.href)), wanted.path])
   })
-  fc.assert(property, { numRuns: 2000, seed: 95 })
+  await fc.assert(property, { numRuns: 2000, seed: 95 })
 })

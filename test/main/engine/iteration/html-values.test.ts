@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { htmlValues } from '../../../../src/main/engine/iteration/html-values.ts'
 
@@ -36,7 +36,7 @@ describe('htmlValues', () => {
     expect(htmlValues('<input name=a value=1><input name=a value=2>', 'input', 'a', 1)).toEqual(['1'])
   })
 
-  it('terminates on any input', () => {
+  it('terminates on any input', async () => {
     const piece = fc.constantFrom(
       '<',
       '>',
@@ -54,7 +54,7 @@ describe('htmlValues', () => {
       '</',
       '&',
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(piece).map((all) => all.join('')),
         (html) => void inputs(html),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, it, expect } from 'vitest'
 import { prepareSteps } from '../../../../src/main/engine/iteration/create-iteration-lane.ts'
 import { IterationLane } from '../../../../src/main/engine/iteration/iteration-lane.ts'
@@ -169,13 +169,13 @@ function play(acts: readonly Act[], connections: number, inParts: boolean, atOnc
 }
 
 describe('parallel iterations of several steps', () => {
-  it('never use extracted values or cookies of another iteration, in any order of responses', () => {
+  it('never use extracted values or cookies of another iteration, in any order of responses', async () => {
     const expectIsolation = (acts: readonly Act[], connections: number, inParts: boolean, atOnce: number): void => {
       const { mixed, ended, disturbed } = play(acts, connections, inParts, atOnce)
       expect(mixed).toEqual([])
       expect([...ended].filter(([n, failed]) => failed && !disturbed.has(n))).toEqual([])
     }
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(act, { maxLength: 150, size: 'max' }),
         fc.integer({ min: 1, max: 5 }),

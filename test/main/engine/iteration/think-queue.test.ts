@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { it, expect } from 'vitest'
 import { ThinkQueue } from '../../../../src/main/engine/iteration/think-queue.ts'
 import { FakeTimers } from '../../../support/fake-timers.ts'
 
-it('ThinkQueue wakes every entry once, in order and never early, with one timer at a time', () => {
-  fc.assert(
+it('ThinkQueue wakes every entry once, in order and never early, with one timer at a time', async () => {
+  await fc.assert(
     fc.property(
       fc.array(
         fc.record({ slot: fc.nat(1000), ms: fc.integer({ min: 0, max: 500 }), after: fc.integer({ min: 0, max: 50 }) }),

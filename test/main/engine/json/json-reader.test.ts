@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { JsonReader, textOfValue } from '../../../../src/main/engine/json/json-reader.ts'
 import { parseJsonPath } from '../../../../src/shared/task/expressions/json-path.ts'
@@ -26,9 +26,9 @@ const WHOLE =
   '{"a":-1.5e+3,"b":{"c":"x\\u00e9\\n"},"items":[{"id":1},{"id":[null,true,false]}],"a b":"\\"","é":"😀","__proto__":{"x":0}, "z" : [ ] , "y" :{ } }'
 
 describe('JsonReader', () => {
-  it('finds the same values as JSON.parse in any document', () => {
+  it('finds the same values as JSON.parse in any document', async () => {
     const sameAs = (bodies: Buffer[], paths: JsonPath[]): void => expect(differenceOn(bodies, paths)).toBeNull()
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(jsonLike, { minLength: 1, maxLength: 3 }),
         jsonPaths,

@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Checks } from '../../../../src/main/engine/measure/checks.ts'
 import { Recorder } from '../../../../src/main/engine/measure/recorder.ts'
@@ -198,9 +198,9 @@ describe('Recorder', () => {
     expect([tally.dns.length, tally.tls.length]).toEqual([0, 0])
   })
 
-  it('keeps the counts of iterations in balance, whatever their outcomes', () => {
+  it('keeps the counts of iterations in balance, whatever their outcomes', async () => {
     const outcome = fc.constantFrom('done', 'bad', 'failed', 'unsent', 'cancelled', 'dropped', 'refused')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(outcome, fc.integer({ min: 0, max: 3000 }), fc.boolean())), (outcomes) => {
         const recorder = create([], 1000)
         const tallies: Tally[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { compileRequest } from '../../../../src/main/engine/request/compile-request.ts'
 import { AppError } from '../../../../src/shared/errors.ts'
@@ -96,8 +96,8 @@ describe('compileRequest', () => {
     expect(headers).toContainEqual(['Expect', '100-continue'])
   })
 
-  it('writes exactly one head for any header value', () => {
-    fc.assert(
+  it('writes exactly one head for any header value', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (value) => {
         const allowed = problemsOf(() => compile({ headers: { 'X-Any': value } })).length === 0
         expect(allowed).toBe(!/[\0-\x08\x0a-\x1f\x7f]/.test(value))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { compileRequest } from '../../../../src/main/engine/request/compile-request.ts'
 import type { CompiledRequest } from '../../../../src/main/engine/transport/common/compiled-request.ts'
@@ -35,7 +35,7 @@ async function formOf({
 describe('a form body', () => {
   it('encodes any names and values correctly', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.dictionary(
           fc.string({ unit: 'grapheme', maxLength: 8 }).filter((name) => !/^\d+$/.test(name)),
           fc.string({ unit: 'grapheme', maxLength: 20 }).filter((text) => !text.includes('{{')),

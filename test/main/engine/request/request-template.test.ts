@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { compileRequest } from '../../../../src/main/engine/request/compile-request.ts'
 import { seededRandom } from '../../../../src/main/engine/request/random-values.ts'
@@ -104,8 +104,8 @@ describe('raw values', () => {
     )
   })
 
-  it('never end the request line', () => {
-    fc.assert(
+  it('never end the request line', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (value) => {
         expect(lineOf('http://shop.example/{{raw vars.v}}/{{seq}}', value)).toMatch(/^GET \/[!-~]* HTTP\/1\.1$/)
       }),
@@ -241,8 +241,8 @@ describe('a request with variables', () => {
     })
   })
 
-  it('escapes any value, so that path, query, headers and JSON body keep their structure', () => {
-    fc.assert(
+  it('escapes any value, so that path, query, headers and JSON body keep their structure', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 40 }), (value) => {
         const request = {
           method: 'POST',

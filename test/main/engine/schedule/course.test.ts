@@ -1,12 +1,12 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Course, commonArrivals } from '../../../../src/main/engine/schedule/course.ts'
 import { cumulative, instantOf, profileDuration, withRate } from '../../../../src/shared/task/load/load.ts'
 import { constant, profiles } from '../../../support/profiles.ts'
 
 describe('Course', () => {
-  it('returns the same times as instantOf, in any order of calls', () => {
-    fc.assert(
+  it('returns the same times as instantOf, in any order of calls', async () => {
+    await fc.assert(
       fc.property(
         profiles,
         fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 20 }),
@@ -35,8 +35,8 @@ describe('Course', () => {
 })
 
 describe('commonArrivals', () => {
-  it('returns the arrivals before a rate change', () => {
-    fc.assert(
+  it('returns the arrivals before a rate change', async () => {
+    await fc.assert(
       fc.property(profiles, fc.double({ min: 0, max: 1, noNaN: true }), (profile, part) => {
         const atMs = part * profileDuration(profile)
         const changed = withRate(profile, atMs, 5000)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ClosedFeed, OpenFeed } from '../../../../src/main/engine/schedule/feed.ts'
 import { newNodeCounter } from '../../../../src/main/engine/schedule/node-turns.ts'
@@ -44,8 +44,8 @@ const shares = fc.constantFrom(
 const takers = fc.array(fc.integer({ min: 0, max: 2 }), { maxLength: 100 })
 
 describe('the threads of a node', () => {
-  it('use the numbers and rows of a single thread, whichever of them has the users', () => {
-    fc.assert(
+  it('use the numbers and rows of a single thread, whichever of them has the users', async () => {
+    await fc.assert(
       fc.property(loads, shares, takers, fc.integer({ min: 1, max: 100 }), (load, share, order, lastRow) => {
         const { threads } = threadsOf(load, share, lastRow)
         const numbers = [...order.map((i) => threads[i].next()).filter((n) => n > 0), ...rest(threads[1])]
@@ -55,8 +55,8 @@ describe('the threads of a node', () => {
     )
   })
 
-  it('go on with their own users when one of them hears of a new share, and use each number once', () => {
-    fc.assert(
+  it('go on with their own users when one of them hears of a new share, and use each number once', async () => {
+    await fc.assert(
       fc.property(loads, shares, takers, (load, share, order) => {
         const { parts, threads } = threadsOf(load, share)
         const before = order.map((i) => threads[i].next()).filter((n) => n > 0)

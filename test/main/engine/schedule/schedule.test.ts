@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Schedule } from '../../../../src/main/engine/schedule/schedule.ts'
 import type { Share } from '../../../../src/shared/cluster/cluster.ts'
@@ -34,8 +34,8 @@ function takeUntil(schedule: Schedule, ms: number): number[] {
 }
 
 describe('Schedule', () => {
-  it('makes arrival n due when the planned total reaches n - 1/2', () => {
-    fc.assert(
+  it('makes arrival n due when the planned total reaches n - 1/2', async () => {
+    await fc.assert(
       fc.property(profiles, (profile) => {
         const all = takeUntil(create(profile), Infinity)
         expect(all).toHaveLength(plannedTotal(profile))
@@ -46,12 +46,12 @@ describe('Schedule', () => {
     )
   })
 
-  it('agrees with the master on the second of each arrival, also on a boundary, before a pause and at the end', () => {
+  it('agrees with the master on the second of each arrival, also on a boundary, before a pause and at the end', async () => {
     // Whole seconds and odd rates put many arrivals exactly on the boundary between two seconds.
     const target = fc.oneof(fc.constantFrom(0, 0.3, 0.5, 2.5), fc.integer({ min: 0, max: 301 }))
     const piece = fc.record({ durationMs: fc.constantFrom(0, 1000, 1000, 2000, 3000, 5000), target })
     const stages = fc.record({ startRate: target, pieces: fc.array(piece, { minLength: 1, maxLength: 6 }) })
-    fc.assert(
+    await fc.assert(
       fc.property(stages, (profile) => {
         const schedule = create(profile)
         for (let ms = 0; ms < profileDuration(profile); ms += 1000) {
@@ -71,13 +71,13 @@ describe('Schedule', () => {
     }
   })
 
-  it('returns the same later arrivals whether earlier ones were marked as started in bulk or one by one', () => {
+  it('returns the same later arrivals whether earlier ones were marked as started in bulk or one by one', async () => {
     const share = fc
       .tuple(fc.integer({ min: 1, max: 4 }), fc.nat(3))
       .map(([parts, i]) => subdivide(WHOLE, parts)[i % parts]!)
     const ms = fc.double({ min: 0, max: 9000, noNaN: true })
     const changes = fc.array(fc.record({ untilMs: ms, fromMs: ms, share, rate: fc.option(rate()) }), { maxLength: 4 })
-    fc.assert(
+    await fc.assert(
       fc.property(profiles, kinds, share, changes, ms, (profile, kind, first, steps, limitMs) => {
         const both = [create(profile, first, kind), create(profile, first, kind)] as const
         const [together, single] = both
@@ -100,8 +100,8 @@ describe('Schedule', () => {
     expect(schedule.next).toBe(Infinity)
   })
 
-  it('assigns every arrival to exactly one share, in ascending order', () => {
-    fc.assert(
+  it('assigns every arrival to exactly one share, in ascending order', async () => {
+    await fc.assert(
       fc.property(
         profiles,
         kinds,
@@ -118,8 +118,8 @@ describe('Schedule', () => {
     )
   })
 
-  it('keeps the total of Poisson arrivals exact after a rate change', () => {
-    fc.assert(
+  it('keeps the total of Poisson arrivals exact after a rate change', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 200, max: 800 }), fc.integer({ min: 200, max: 800 }), (first, second) => {
         const schedule = create(constant(first, 4000), WHOLE, 'poisson')
         const changed = withRate(constant(first, 4000), 2000, second)
@@ -133,13 +133,13 @@ describe('Schedule', () => {
 })
 
 describe('a rate change', () => {
-  it('neither loses nor repeats an arrival when threads apply it at different times', () => {
+  it('neither loses nor repeats an arrival when threads apply it at different times', async () => {
     const change = fc.record({
       at: fc.integer({ min: 500, max: 4000 }),
       to: rate(),
       ahead: fc.tuple(...[1, 2, 3].map(() => fc.integer({ min: 0, max: 500 }))),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 10, max: 500 }), change, kinds, (from, { at, to, ahead }, arrivals) => {
         const play = (share: Share, aheadMs: number): number[] => {
           const schedule = create(constant(from, 4000), share, arrivals)
@@ -154,8 +154,8 @@ describe('a rate change', () => {
     )
   })
 
-  it('adds only the arrivals that a late thread has already sent at the old rate', () => {
-    fc.assert(
+  it('adds only the arrivals that a late thread has already sent at the old rate', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 10, max: 500 }), rate(), fc.integer({ min: 0, max: 500 }), (from, to, late) => {
         const changed = withRate(constant(from, 4000), 2000, to)
         const [early, tardy] = [0, late].map((delay, i) => {
@@ -171,8 +171,8 @@ describe('a rate change', () => {
     )
   })
 
-  it('results in exactly the arrivals of the new course when it is applied in time', () => {
-    fc.assert(
+  it('results in exactly the arrivals of the new course when it is applied in time', async () => {
+    await fc.assert(
       fc.property(
         profiles,
         fc.double({ min: 0, max: 1, noNaN: true }),
@@ -212,9 +212,9 @@ describe('a rate change', () => {
 })
 
 describe('a share change', () => {
-  it('assigns every arrival to exactly one schedule, whether each applies it early or late', () => {
+  it('assigns every arrival to exactly one schedule, whether each applies it early or late', async () => {
     const delays = fc.tuple(fc.integer({ min: -800, max: 800 }), fc.integer({ min: -800, max: 800 }))
-    fc.assert(
+    await fc.assert(
       fc.property(
         profiles,
         kinds,
@@ -405,8 +405,8 @@ describe('a course with a summarized past', () => {
 
   it.each(['uniform', 'poisson'] as const)(
     'has the same %s arrivals as the full course, with any changes of rate, share and pauses',
-    (arrivals) => {
-      fc.assert(
+    async (arrivals) => {
+      await fc.assert(
         fc.property(fc.array(second, { minLength: 150, maxLength: 400 }), (seconds) => {
           const [whole, folded] = [
             create(constant(20, 500_000), WHOLE, arrivals),

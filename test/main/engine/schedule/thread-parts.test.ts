@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   divideArrivals,
@@ -51,8 +51,8 @@ const instants = fc.array(fc.integer({ min: 0, max: RAMP_MS }), { minLength: 1, 
 const shares = fc.constantFrom(WHOLE, [{ from: 0, to: 0.5 }], [{ from: 0.25, to: 0.875 }])
 
 describe('the users of a ramp', () => {
-  it('stay when they have started, and each is on one thread, and the ramp stays the same', () => {
-    fc.assert(
+  it('stay when they have started, and each is on one thread, and the ramp stays the same', async () => {
+    await fc.assert(
       fc.property(users, shares, instants, fc.integer({ min: 0, max: RAMP_MS }), (count, share, times, ms) => {
         const load = rampOf(count)
         const parts = grown(load, share, count, times)
@@ -70,8 +70,8 @@ describe('the users of a ramp', () => {
     ])
   })
 
-  it('stay on their thread when the share of the node changes afterwards', () => {
-    fc.assert(
+  it('stay on their thread when the share of the node changes afterwards', async () => {
+    await fc.assert(
       fc.property(users, shares, shares, instants, (count, share, next, times) => {
         const load = rampOf(count)
         const before = grown(load, share, count, times)
@@ -105,8 +105,8 @@ describe('users that a change of the load adds', () => {
   })
   const planned = fc.integer({ min: 2, max: 40 })
 
-  it('can all start if the load is changed again before it has reached them', () => {
-    fc.assert(
+  it('can all start if the load is changed again before it has reached them', async () => {
+    await fc.assert(
       fc.property(planned, users, users, instants, (first, added, fewer, times) => {
         const parts = grown(raised(first, first + added + fewer), WHOLE, first + added + fewer, times)
         const load = raised(first, first + added)
@@ -115,27 +115,30 @@ describe('users that a change of the load adds', () => {
     )
   })
 
-  it.each([false, true])('can all go on when the share of the node changes (keepsNumbers: %s)', (keepsNumbers) => {
-    const nextShares = fc.constantFrom([{ from: 0, to: 0.5 }], [{ from: 0.5, to: 1 }])
-    fc.assert(
-      fc.property(planned, users, nextShares, instants, (first, added, next, times) => {
-        const [load, last] = [raised(first, first + added, { keepsNumbers }), first + added]
-        const before = grown(load, WHOLE, last, times)
-        const own = before.map((part) => part.share)
-        const after = withShares(load, before, keepingUsers(own, next, []))
-        const ofNode = idsOf(load, { share: next }, last)
-        expect(allIds(load, after, last)).toEqual(ofNode)
-        expect(union(after.map((part) => part.share))).toEqual(next)
-        // A thread numbers its iterations by its planned users.
-        const numbering = after.filter((part) => userCount(load, part.share) > 0)
-        expect(activeInAll(load, numbering, RAMP_MS)).toBe(ofNode.length)
-        expect(activeInAll(load, after, RAMP_MS / 3)).toBe(activeIn(load, { share: next }, RAMP_MS / 3))
-        if (keepsNumbers || userCount(load, next) < after.length) return
-        for (const [i, part] of before.entries())
-          expect(idsOf(load, after[i], last)).toEqual(idsOf(load, part, last).filter((id) => ofNode.includes(id)))
-      }),
-    )
-  })
+  it.each([false, true])(
+    'can all go on when the share of the node changes (keepsNumbers: %s)',
+    async (keepsNumbers) => {
+      const nextShares = fc.constantFrom([{ from: 0, to: 0.5 }], [{ from: 0.5, to: 1 }])
+      await fc.assert(
+        fc.property(planned, users, nextShares, instants, (first, added, next, times) => {
+          const [load, last] = [raised(first, first + added, { keepsNumbers }), first + added]
+          const before = grown(load, WHOLE, last, times)
+          const own = before.map((part) => part.share)
+          const after = withShares(load, before, keepingUsers(own, next, []))
+          const ofNode = idsOf(load, { share: next }, last)
+          expect(allIds(load, after, last)).toEqual(ofNode)
+          expect(union(after.map((part) => part.share))).toEqual(next)
+          // A thread numbers its iterations by its planned users.
+          const numbering = after.filter((part) => userCount(load, part.share) > 0)
+          expect(activeInAll(load, numbering, RAMP_MS)).toBe(ofNode.length)
+          expect(activeInAll(load, after, RAMP_MS / 3)).toBe(activeIn(load, { share: next }, RAMP_MS / 3))
+          if (keepsNumbers || userCount(load, next) < after.length) return
+          for (const [i, part] of before.entries())
+            expect(idsOf(load, after[i], last)).toEqual(idsOf(load, part, last).filter((id) => ofNode.includes(id)))
+        }),
+      )
+    },
+  )
 })
 
 describe('at a rate', () => {

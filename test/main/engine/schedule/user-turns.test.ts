@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { UserTurns } from '../../../../src/main/engine/schedule/user-turns.ts'
 import { WHOLE } from '../../../../src/shared/cluster/share.ts'
@@ -29,12 +29,12 @@ describe('UserTurns', () => {
     expect(take(counting(load(4, 10), WHOLE))).toEqual(upTo(10))
   })
 
-  it('uses the numbers from 1 to the total, each once, however often the users move', () => {
+  it('uses the numbers from 1 to the total, each once, however often the users move', async () => {
     const division = fc.record({
       weights: fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 3, maxLength: 3 }),
       executed: fc.array(fc.integer({ min: 0, max: 60 }), { minLength: 3, maxLength: 3 }),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(users, requests, fc.array(division, { maxLength: 5 }), (users, requests, divisions) => {
         const threads = subdivide(WHOLE, 3).map((share) => counting(load(users, requests), share))
         const numbers = divisions.flatMap(({ weights, executed }) => {
@@ -48,8 +48,8 @@ describe('UserTurns', () => {
     )
   })
 
-  it('executes the whole number of iterations after a warm-up of any length', () => {
-    fc.assert(
+  it('executes the whole number of iterations after a warm-up of any length', async () => {
+    await fc.assert(
       fc.property(users, requests, fc.nat(100), (users, requests, warmup) => {
         const turns = new UserTurns(load(users, requests), WHOLE)
         const before = take(turns, warmup)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, it, expect } from 'vitest'
 import { ActiveUsers } from '../../../../src/shared/cluster/active-users.ts'
 import { UserIds } from '../../../../src/main/engine/schedule/virtual-users.ts'
@@ -15,8 +15,8 @@ const load = (connections: number, requests: number | null): ClosedLoad => ({
 })
 
 describe('userCount', () => {
-  it('divides virtual users among nodes and threads without a remainder', () => {
-    fc.assert(
+  it('divides virtual users among nodes and threads without a remainder', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 300 }),
         fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 1, maxLength: 6 }),
@@ -44,8 +44,8 @@ describe('ActiveUsers', () => {
     users,
   })
 
-  it('has the planned number of users over all threads and nodes at every moment', () => {
-    fc.assert(
+  it('has the planned number of users over all threads and nodes at every moment', async () => {
+    await fc.assert(
       fc.property(
         course,
         fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 1, maxLength: 6 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseCurl } from '../../../../src/main/imports/curl/curl.ts'
 import { AppError } from '../../../../src/shared/errors.ts'
@@ -393,8 +393,8 @@ describe('random curl commands', () => {
   const start = fc.constantFrom('curl http://x ', 'curl.exe http://x ', 'curl http://x ^\n', 'curl ^"http://x^" ', '')
   const text = fc.tuple(start, fc.array(piece, { maxLength: 25 })).map(([head, pieces]) => head + pieces.join(''))
 
-  it('are either imported as a valid task or refused with a hint', () => {
-    fc.assert(
+  it('are either imported as a valid task or refused with a hint', async () => {
+    await fc.assert(
       fc.property(text, (command) => {
         try {
           const { spec, skipped, taken } = parseCurl(command)

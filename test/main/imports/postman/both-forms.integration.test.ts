@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { Imported } from '../../../../src/shared/contract/contract.ts'
 import { importCollection, item, pairs, recordingServer, runImported, type Answer } from './collections.ts'
@@ -133,7 +133,7 @@ const cases = fc.record({
 it('generated scripts', { timeout: 600_000 }, async () => {
   const count = Number(process.env['SCRIPTS'] ?? 60)
   const results: (number | null)[] = []
-  for (const { statements, answers, initial } of fc.sample(cases, { numRuns: count, seed: 1, unbiased: true }))
+  for (const { statements, answers, initial } of await fc.sample(fc.noBias(cases), { numRuns: count, seed: 1 }))
     results.push(await compare(['const j = pm.response.json()', ...statements].join(';\n'), answers, initial))
   expect(results.filter(Boolean).length).toBeGreaterThan(count / 3)
 })

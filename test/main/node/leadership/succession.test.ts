@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { PROTOCOL } from '../../../../src/main/node/common/process.ts'
 import { succession } from '../../../../src/main/node/leadership/succession.ts'
@@ -94,8 +94,8 @@ describe('succession', () => {
     silentMs < 4000 &&
     info.id !== deposed
 
-  test('chooses only nodes that can be master, and finds one if there is one', () => {
-    fc.assert(
+  test('chooses only nodes that can be master, and finds one if there is one', async () => {
+    await fc.assert(
       fc.property(sightings, fc.constantFrom('a', 'b', null), (nodes, deposed) => {
         const { deputies } = succession(nodes, deposed)
         const able = nodes.filter((node) => canBeMaster(node, deposed)).map(({ info }) => info.id)
@@ -105,8 +105,8 @@ describe('succession', () => {
     )
   })
 
-  test('gives the same result for any order of the nodes', () => {
-    fc.assert(
+  test('gives the same result for any order of the nodes', async () => {
+    await fc.assert(
       fc.property(
         sightings.chain((nodes) =>
           fc.tuple(fc.constant(nodes), fc.shuffledSubarray(nodes, { minLength: nodes.length })),
@@ -118,8 +118,8 @@ describe('succession', () => {
     )
   })
 
-  test('returns at most three different nodes, and considers each node once', () => {
-    fc.assert(
+  test('returns at most three different nodes, and considers each node once', async () => {
+    await fc.assert(
       fc.property(sightings, (nodes) => {
         const { deputies, considered } = succession(nodes, null)
         expect(new Set(deputies).size).toBe(deputies.length)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Share } from '../../../../src/shared/cluster/cluster.ts'
 import {
@@ -111,7 +111,7 @@ describe('nextShares', () => {
   })
 })
 
-test('firstShares covers all arrivals once, by weight and within the limits', () => {
+test('firstShares covers all arrivals once, by weight and within the limits', async () => {
   const takers = fc.array(
     fc.record({
       weight: fc.double({ min: 0, max: 100, noNaN: true }),
@@ -119,7 +119,7 @@ test('firstShares covers all arrivals once, by weight and within the limits', ()
     }),
     { minLength: 1, maxLength: 40 },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(takers, (list) => {
       const shares = firstShares(list)
       const room = list.reduce((sum, { cap }) => sum + floorOnGrid(cap), 0)
@@ -299,8 +299,8 @@ const action = fc.record({
   passMs: fc.constantFrom(0, 50, 400, 1000, 3500),
 })
 
-test('no two nodes ever execute the same arrivals, and all arrivals are shared in the end, after any losses, drains, joins, limits, delays and changes of master', () => {
-  fc.assert(
+test('no two nodes ever execute the same arrivals, and all arrivals are shared in the end, after any losses, drains, joins, limits, delays and changes of master', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.constantFrom(1, 0.6, 0.4), { minLength: 1, maxLength: 5 }),
       fc.array(action, { maxLength: 60 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { byCapacity, even, strategies } from '../../../../src/main/node/shares/strategies.ts'
 import { firstShares } from '../../../../src/main/node/shares/sharing.ts'
@@ -32,12 +32,12 @@ describe('byCapacity', () => {
   })
 })
 
-test('the shares of every strategy cover all arrivals once', () => {
+test('the shares of every strategy cover all arrivals once', async () => {
   const nodes = fc.array(
     fc.record({ cpuPercent: fc.double({ min: 0, max: 100, noNaN: true }), cores: fc.integer({ min: 1, max: 256 }) }),
     { minLength: 1, maxLength: 50 },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(nodes, fc.constantFrom(byCapacity, even), (list, strategy) => {
       const shares = firstShares(
         strategy(list.map((node, index) => nodeOf(`n${index}`, node))).map((weight) => ({ weight, cap: 1 })),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { runAsWritten, runCompiled } from './run-both-ways.ts'
 
@@ -49,7 +49,7 @@ const { number, statement } = fc.letrec((tie) => {
 
 test('random scripts do the same as in k6', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(statement, { minLength: 1, maxLength: 4 }), number, async (statements, result) => {
+    fc.property(fc.array(statement, { minLength: 1, maxLength: 4 }), number, async (statements, result) => {
       const script = `import http from 'k6/http'; import { group } from 'k6'
   const twice = (action) => action() + action()
   class Cart { constructor(x) { if (x > 90) return; this.total = http.get('http://cart/' + x).number } }

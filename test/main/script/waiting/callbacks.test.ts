@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { awaiting } from '../../../../src/main/script/waiting/callbacks.ts'
 import { blocking } from '../../../../src/main/script/waiting/current-wait.ts'
@@ -39,7 +39,7 @@ describe('an awaiting method does the same as that of an array:', () => {
       }
     }
     await fc.assert(
-      fc.asyncProperty(lists, fc.boolean(), async (list, withStart) => {
+      fc.property(lists, fc.boolean(), async (list, withStart) => {
         const rest = withStart ? [5] : []
         const expected = await outcomeOf((callback) => list[method](callback, ...rest))
         const actual = await outcomeOf((callback) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseJsonPath, valuesAtPath } from '../../../../src/shared/task/expressions/json-path.ts'
 import { formatJson, jsonFault, withoutComma } from '../../../../src/renderer/src/editor/fields/json-text.ts'
@@ -53,8 +53,8 @@ test('gives each value of a response its path and its original text', () => {
   expect(jsonPieces('"alone"')).toMatchObject([{ path: '$' }])
 })
 
-test('gives each value a path that leads to it', () => {
-  fc.assert(
+test('gives each value a path that leads to it', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const text = JSON.stringify(value)
       expect(

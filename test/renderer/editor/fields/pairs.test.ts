@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { queryPairs, withQuery } from '../../../../src/renderer/src/editor/fields/pairs.ts'
 
@@ -18,9 +18,9 @@ test('edits the query and leaves the rest of the URL unchanged', () => {
   expect(queryPairs('https://h/?bad=%zz')).toEqual([{ name: 'bad', value: '%zz' }])
 })
 
-test('reads back the same parameters from the URL, whatever is typed', () => {
+test('reads back the same parameters from the URL, whatever is typed', async () => {
   const rows = fc.array(fc.record({ name: fc.string({ minLength: 1 }), value: fc.string() }), { maxLength: 5 })
-  fc.assert(
+  await fc.assert(
     fc.property(rows, (typed) => {
       expect(queryPairs(withQuery('http://h/', typed))).toEqual(typed)
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { fieldPath, loadForm, loadInput } from '../../../../src/renderer/src/editor/load/load-form.ts'
 import { formatDuration } from '../../../../src/shared/duration.ts'
@@ -26,8 +26,8 @@ describe('load form', () => {
       .map(({ connections, duration: length }) => ({ connections, duration: length })),
   )
 
-  test('keeps a load unchanged, for every shape', () => {
-    fc.assert(
+  test('keeps a load unchanged, for every shape', async () => {
+    await fc.assert(
       fc.property(anyLoad, (load) => {
         const spec = specOf(load)
         expect(specOf(loadInput(loadForm(spec.load))).load).toEqual(spec.load)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
 import { AppError } from '../../../../src/shared/errors.ts'
@@ -100,7 +100,7 @@ describe('RunAggregate', () => {
     expect(run.errors()[0]?.samples).toEqual([{ ...seen, nodeId: 'w2' }])
   })
 
-  it('keeps the ledger and the order of percentiles correct for any samples', () => {
+  it('keeps the ledger and the order of percentiles correct for any samples', async () => {
     const second = fc.array(
       fc.record({
         response: fc.array(fc.integer({ min: 0, max: 5_000_000 }), { maxLength: 20 }),
@@ -109,7 +109,7 @@ describe('RunAggregate', () => {
       }),
       { minLength: 1, maxLength: 4 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(second, { minLength: 1, maxLength: 6 }), (seconds) => {
         const run = aggregateOf({ rate: 10, duration: '60s' })
         seconds.forEach((nodes, s) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { readStatuses, ResponseTimes } from '../../../../src/shared/results/counting/response-times.ts'
 import { Histogram, readCells } from '../../../../src/shared/results/histogram.ts'
@@ -6,8 +6,8 @@ import { histogramOf } from '../../samples.ts'
 
 const response = fc.record({ us: fc.nat(5_000_000), status: fc.constantFrom(0, 200, 200, 200, 429) })
 
-it('keeps the times of each status, however they are divided among seconds', () => {
-  fc.assert(
+it('keeps the times of each status, however they are divided among seconds', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(response, { maxLength: 5 })), (seconds) => {
       const [live, received, merged] = [new ResponseTimes(), new ResponseTimes('sparse'), new ResponseTimes()]
       for (const second of seconds) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Shortfall } from '../../../../src/shared/results/counting/shortfall.ts'
 
@@ -100,9 +100,9 @@ describe('Shortfall', () => {
     expect(stopped.lost).toBe(40)
   })
 
-  test('equals the planned arrivals minus the executed ones, for any delay of samples and any length of the run', () => {
+  test('equals the planned arrivals minus the executed ones, for any delay of samples and any length of the run', async () => {
     const seconds = fc.array(fc.record({ onTime: fc.nat(50), late: fc.nat(50) }), { minLength: 1, maxLength: 900 })
-    fc.assert(
+    await fc.assert(
       fc.property(seconds, (list) => {
         let shortfall = new Shortfall()
         list.forEach(({ onTime }, second) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
 import { ScenarioResults } from '../../../../src/shared/results/scenarios/scenario-results.ts'
@@ -72,9 +72,9 @@ describe('ScenarioResults', () => {
     ])
   })
 
-  it('has the same percentiles and counts as one run with the samples of all scenarios', () => {
+  it('has the same percentiles and counts as one run with the samples of all scenarios', async () => {
     const responses = fc.array(fc.integer({ min: 1, max: 5_000_000 }), { maxLength: 50 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(responses, responses), { minLength: 1, maxLength: 4 }), (seconds) => {
         const { browse, buy, results } = shop()
         const one = aggregateOf({ rate: 15, duration: '4s' })

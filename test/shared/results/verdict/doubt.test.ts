@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
 import { statMs } from '../../../../src/shared/results/counting/figures.ts'
@@ -331,7 +331,7 @@ test('an outage is not blamed on a generator that was late for a moment', () => 
   )
 })
 
-test('a value without the generator delay is never higher than the real one', () => {
+test('a value without the generator delay is never higher than the real one', async () => {
   const answers = fc.array(
     fc.record({
       us: fc.integer({ min: 100, max: 500_000 }),
@@ -340,7 +340,7 @@ test('a value without the generator delay is never higher than the real one', ()
     { minLength: 1, maxLength: 200 },
   )
   // Histograms are accurate to 0.1 %, which allows a difference of 0.8 ms here.
-  fc.assert(
+  await fc.assert(
     fc.property(answers, (all) => {
       const truth = new Histogram()
       for (const { us } of all) truth.record(us)
@@ -364,13 +364,13 @@ test('a value without the generator delay is never higher than the real one', ()
   )
 })
 
-test('the times of transactions and iterations without the generator delay are never higher than the real ones', () => {
+test('the times of transactions and iterations without the generator delay are never higher than the real ones', async () => {
   const requests = fc.record({
     us: fc.integer({ min: 100, max: 500_000 }),
     delayUs: fc.oneof(fc.constant(0), fc.integer({ min: 1000, max: 300_000 })),
   })
   const iterations = fc.array(fc.array(requests, { minLength: 1, maxLength: 3 }), { minLength: 1, maxLength: 60 })
-  fc.assert(
+  await fc.assert(
     fc.property(iterations, (all) => {
       const [truth, measured] = [new Histogram(), new Histogram()]
       const total = new TallyTotal()

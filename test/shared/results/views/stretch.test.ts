@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { heatOf } from '../../../../src/shared/results/heat.ts'
 import type { Histogram } from '../../../../src/shared/results/histogram.ts'
@@ -44,8 +44,8 @@ function second(index: number, times: readonly number[], rest: Partial<ChartPoin
 const someTimes = fc.array(fc.integer({ min: 20, max: 20_000_000 }), { minLength: 1, maxLength: 60 })
 
 describe('stretchOf', () => {
-  it('estimates percentiles within one bin of the heat map, and within those of the seconds', () => {
-    fc.assert(
+  it('estimates percentiles within one bin of the heat map, and within those of the seconds', async () => {
+    await fc.assert(
       fc.property(fc.array(someTimes, { minLength: 2, maxLength: 12 }), (times) => {
         const seconds = times.map((part, i) => second(i, part))
         const stretch = stretchOf(seconds)!

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   DEFAULT_STATUS_CHECK,
@@ -126,7 +126,7 @@ describe('parseCheck', () => {
     })
   })
 
-  it('never throws, and the canonical form is parsed to the same check', () => {
+  it('never throws, and the canonical form is parsed to the same check', async () => {
     const words = fc.constantFrom(
       'status',
       'body',
@@ -154,7 +154,7 @@ describe('parseCheck', () => {
         .array(fc.oneof({ weight: 6, arbitrary: words }, fc.string({ maxLength: 3 })), { maxLength: 7 })
         .map((parts) => parts.join(' ')),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(text, (expression) => {
         const parsed = parseCheck(expression)
         if (parsed.ok) expect(parseCheck(formatCheck(parsed.check))).toEqual(parsed)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   supportedExpectations,
@@ -50,9 +50,9 @@ describe('parseExpectation', () => {
     })
   })
 
-  it('never throws, and the canonical form is parsed to the same expectation', () => {
+  it('never throws, and the canonical form is parsed to the same expectation', async () => {
     const words = fc.constantFrom('any', 'none', 'bytes', 'until', 'contains', 'matches', 'x')
-    fc.assert(
+    await fc.assert(
       fc.property(words, fc.string({ maxLength: 30 }), (word, rest) => {
         const parsed = parseExpectation(`${word} ${rest}`)
         if (!parsed.ok) return

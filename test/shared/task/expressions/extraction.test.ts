@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { formatExtraction, parseExtraction } from '../../../../src/shared/task/expressions/extraction.ts'
 
@@ -78,8 +78,8 @@ describe('parseExtraction', () => {
     expect(refusal(written)).toContain(text)
   })
 
-  it('never throws, and the canonical form is parsed to the same extraction', () => {
-    fc.assert(
+  it('never throws, and the canonical form is parsed to the same extraction', async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.string(),

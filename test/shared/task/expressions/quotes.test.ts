@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { jsonQuery } from '../../../../src/main/content/json-query.ts'
 import { compileFinder } from '../../../../src/main/engine/transport/common/pattern.ts'
@@ -68,8 +68,8 @@ const PLACES: [string, (text: string) => string, (text: string) => string][] = [
 ]
 
 describe('a pattern', () => {
-  it('finds the same in every kind of quotes', () => {
-    fc.assert(
+  it('finds the same in every kind of quotes', async () => {
+    await fc.assert(
       fc.property(patterns, (pattern) => {
         const read = new Set(spellingsOf(pattern).map((text) => unquotePattern(text)!))
         for (const one of read) expect(found(one), one).toEqual(TEXT.match(new RegExp(pattern, 'g')) ?? [])
@@ -77,8 +77,8 @@ describe('a pattern', () => {
     )
   })
 
-  it('is the same in every place and in the editor, and older nodes read its canonical form rightly', () => {
-    fc.assert(
+  it('is the same in every place and in the editor, and older nodes read its canonical form rightly', async () => {
+    await fc.assert(
       fc.property(patterns, fc.constantFrom(...PLACES), (pattern, [start, canonical, edited]) => {
         for (const quoted of spellingsOf(pattern)) {
           const text = canonical(`${start} ${quoted}`)
@@ -89,9 +89,9 @@ describe('a pattern', () => {
     )
   })
 
-  it('keeps its released meaning, unless that had a backspace', () => {
+  it('keeps its released meaning, unless that had a backspace', async () => {
     const pieces = fc.constantFrom(...raw`a \d \\d \\\\ \\b \n \\n \" \' \/ \\. [\\\\]`.split(' '))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pieces, { minLength: 1, maxLength: 5 }), fc.constantFrom('"', "'"), (parts, quote) => {
         const text = quote + parts.join('') + quote
         expect(unquotePattern(text)).toBe(asReleased(text) ?? unquotePattern(text))

@@ -1,5 +1,5 @@
 import { inEnglish } from '../../in-english.ts'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { maskVariables } from '../../../../src/shared/task/masking.ts'
 import { parseTemplate, type KnownNames } from '../../../../src/shared/task/expressions/template-text.ts'
@@ -118,12 +118,12 @@ describe('parseTemplate', () => {
     expect(inEnglish(parsed)).toMatchObject({ ok: false, hint: expect.stringContaining(cure) })
   })
 
-  it('never throws, and returns text without variables unchanged', () => {
+  it('never throws, and returns text without variables unchanged', async () => {
     const piece = fc.oneof(
       fc.constantFrom('{{', '}}', '{', '}', "'", '"', ' ', '.', 'int', '1', 'users', 'seq', '{{seq}}'),
       fc.string(),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(piece, { maxLength: 20 }).map((pieces) => pieces.join('')),
         (text) => {
@@ -142,9 +142,9 @@ describe('parseTemplate', () => {
 })
 
 describe('maskVariables', () => {
-  it('replaces variables so that the original text can be restored', () => {
+  it('replaces variables so that the original text can be restored', async () => {
     const piece = fc.oneof(fc.constantFrom('{{seq}}', '{{int 1 5}}', 'xvx', 'xv', 'vx', 'x', '0', '1'), fc.string())
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(piece, { maxLength: 12 }).map((pieces) => pieces.join('')),
         (text) => {

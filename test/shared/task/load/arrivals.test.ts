@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { UniformArrivals, PoissonArrivals } from '../../../../src/shared/task/load/arrivals.ts'
 import type { ArrivalStream } from '../../../../src/shared/task/load/arrivals.ts'
@@ -13,8 +13,8 @@ describe.each([
   ['uniform', (total: number) => new UniformArrivals(total)],
   ['poisson', (total: number) => new PoissonArrivals(total, 42)],
 ])('%s arrivals', (_name, create) => {
-  it('are exactly as many as planned, in ascending order', () => {
-    fc.assert(
+  it('are exactly as many as planned, in ascending order', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 5000 }), (total) => {
         const all = positions(create(total))
         expect(all).toHaveLength(total)
@@ -24,9 +24,9 @@ describe.each([
     )
   })
 
-  it('are the same after seeking back', () => {
+  it('are the same after seeking back', async () => {
     const all = positions(create(10_000))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 10_000 }), fc.integer({ min: 0, max: 9999 }), (reached, back) => {
         const stream = create(10_000)
         stream.seek(reached)
@@ -92,8 +92,8 @@ describe('Poisson arrivals', () => {
     expect(positions(jumped)).toEqual(all.slice(all.findIndex((x) => x >= 37_000)))
   })
 
-  it('are the same after a jump when the total has changed several times', () => {
-    fc.assert(
+  it('are the same after a jump when the total has changed several times', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: 20_000 }), { minLength: 1, maxLength: 4 }),
         fc.array(fc.integer({ min: -4000, max: 9000 }), { minLength: 4, maxLength: 4 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   arrivalsBetween,
@@ -78,8 +78,8 @@ describe('load profile', () => {
     expect(counts).toEqual(new Array(10).fill(1000))
   })
 
-  it('has a planned total that never decreases and stays constant after the end', () => {
-    fc.assert(
+  it('has a planned total that never decreases and stays constant after the end', async () => {
+    await fc.assert(
       fc.property(
         profile,
         fc.double({ min: -10, max: 1e6, noNaN: true }),
@@ -93,8 +93,8 @@ describe('load profile', () => {
     )
   })
 
-  it('returns the time of each arrival as the exact inverse of the planned total', () => {
-    fc.assert(
+  it('returns the time of each arrival as the exact inverse of the planned total', async () => {
+    await fc.assert(
       fc.property(profile, fc.integer({ min: 0, max: 1e9 }), (p, part) => {
         const total = cumulative(p, Infinity)
         const n = total * (part / 1e9)
@@ -112,8 +112,8 @@ describe('load profile', () => {
     expect(Math.abs(instantOf(day, n) - (n / 33_333.25) * 1000)).toBeLessThan(1e-6)
   })
 
-  it('returns a time for every planned arrival and for no other', () => {
-    fc.assert(
+  it('returns a time for every planned arrival and for no other', async () => {
+    await fc.assert(
       fc.property(profile, (p) => {
         const total = plannedTotal(p)
         if (total > 0) expect(instantOf(p, total - 0.5)).toBeLessThan(Infinity)
@@ -155,8 +155,8 @@ describe('arrivalsBetween', () => {
 })
 
 describe('withRate', () => {
-  it('keeps the past unchanged, and the planned total continuous', () => {
-    fc.assert(
+  it('keeps the past unchanged, and the planned total continuous', async () => {
+    await fc.assert(
       fc.property(profile, fc.double({ min: 0, max: 1, noNaN: true }), rate, (p, fraction, r) => {
         const end = profileDuration(p)
         const at = end * fraction
@@ -206,8 +206,8 @@ describe('compileLoad', () => {
     })
   })
 
-  it('calculates the duration from the number of requests, with or without a ramp', () => {
-    fc.assert(
+  it('calculates the duration from the number of requests, with or without a ramp', async () => {
+    await fc.assert(
       fc.property(
         fc.double({ min: 0.1, max: 1e5, noNaN: true }),
         fc.integer({ min: 1, max: 1e7 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   cumulative,
@@ -25,8 +25,8 @@ function changed(
 const merging = (profile: LoadProfile, nowMs: number) => withOldPiecesMerged(profile, 0, nowMs - 30_000)
 
 describe('withOldPiecesMerged', () => {
-  test('gives exactly the same times and totals from then on, after any number of rate changes', () => {
-    fc.assert(
+  test('gives exactly the same times and totals from then on, after any number of rate changes', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.oneof(fc.integer({ min: 0, max: 5000 }), fc.double({ min: 0.1, max: 5000, noNaN: true })), {
           minLength: 150,
@@ -67,8 +67,8 @@ describe('withOldPiecesMerged', () => {
   })
 })
 
-test('ascending returns the planned total for ascending times', () => {
-  fc.assert(
+test('ascending returns the planned total for ascending times', async () => {
+  await fc.assert(
     fc.property(profiles, fc.array(fc.integer({ min: 0, max: 20_000 }), { maxLength: 30 }), (profile, instants) => {
       const due = ascending(profile)
       for (const ms of instants.sort((a, b) => a - b)) expect(due(ms)).toBeCloseTo(cumulative(profile, ms), 6)

@@ -1,5 +1,5 @@
 import { BlockList, isIPv6 } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { isAllowed, isOutsideOf, kindOfAddress, kindOfHost } from '../../../../src/shared/task/request/allowed-hosts.ts'
 
@@ -20,7 +20,7 @@ for (const [network, prefix] of [
   PRIVATE.addSubnet(network, prefix, 'ipv6')
 
 describe('kindOfAddress', () => {
-  it('finds all private and loopback addresses', () => {
+  it('finds all private and loopback addresses', async () => {
     const ipv4 = fc.oneof(
       fc.ipV4(),
       fc
@@ -59,7 +59,7 @@ describe('kindOfAddress', () => {
         '2001:db8::1',
       ),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(ipv4, ipv6), (address) => {
         expect(kindOfAddress(address) === 'private').toBe(PRIVATE.check(address, isIPv6(address) ? 'ipv6' : 'ipv4'))
       }),

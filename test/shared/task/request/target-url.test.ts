@@ -1,5 +1,5 @@
 import { inEnglish } from '../../in-english.ts'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { readTargetUrl } from '../../../../src/shared/task/request/target-url.ts'
 
@@ -66,7 +66,7 @@ describe('readTargetUrl', () => {
     expect(JSON.stringify(readTargetUrl('http://user:secret@a.example/'))).not.toContain('secret')
   })
 
-  it('returns a valid HTTP URL without credentials, and accepts it again unchanged', () => {
+  it('returns a valid HTTP URL without credentials, and accepts it again unchanged', async () => {
     const text = fc.oneof(
       fc.string({ unit: 'binary' }),
       fc.webUrl(),
@@ -77,7 +77,7 @@ describe('readTargetUrl', () => {
         )
         .map((parts) => parts.join('')),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(text, (written) => {
         const read = readTargetUrl(written)
         if (!read.ok) return

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { urlPattern } from '../../../../src/shared/task/request/url-pattern.ts'
 
@@ -34,7 +34,7 @@ describe('urlPattern', () => {
     '/internationalization-of-everything',
   ])('%s stays unchanged', (url) => expect(urlPattern(url)).toBe(url))
 
-  it('returns the same pattern for all ids of a kind', () => {
+  it('returns the same pattern for all ids of a kind', async () => {
     const id = fc.oneof(
       fc.nat().map(String),
       fc.uuid({ version: 4 }),
@@ -44,7 +44,7 @@ describe('urlPattern', () => {
       fc.stringMatching(/^[0-9a-f]{7}[0-9][0-9a-f]{24}$/),
     )
     const kinds = new Set<string>()
-    fc.assert(
+    await fc.assert(
       fc.property(id, id, (a, b) => void kinds.add(urlPattern(`https://shop.example/users/${a}/orders/${b}?at=${a}`))),
       { numRuns: 500 },
     )
@@ -52,14 +52,14 @@ describe('urlPattern', () => {
     expect(kinds.size).toBeLessThanOrEqual(16)
   })
 
-  it('returns at most 240 characters, and does not change a pattern', () => {
+  it('returns at most 240 characters, and does not change a pattern', async () => {
     const piece = fc.oneof(
       fc.webUrl({ withQueryParameters: true, withFragments: true }),
       fc.string({ unit: 'binary' }),
       fc.constantFrom('/', '?', '&', '=', '{', '}', '…', '{{', '123456', 'a@b.com', '/x/'),
       fc.stringMatching(/^[\w./?&=-]{0,300}$/),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(piece, { maxLength: 30 }).map((pieces) => pieces.join('')),
         (url) => {

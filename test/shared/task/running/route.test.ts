@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   formatConnectTo,
@@ -70,13 +70,13 @@ describe('routeTo', () => {
     expect(proxied.ok ? [] : proxied.problems[0]?.message).toContain('has no effect with a proxy')
   })
 
-  it('parses and formats rules without a change', () => {
+  it('parses and formats rules without a change', async () => {
     const host = fc.oneof(
       fc.domain(),
       fc.ipV6().filter((address) => URL.canParse(`http://[${address}]/`)),
     )
     const bracketed = (text: string): string => (text.includes(':') ? `[${text}]` : text)
-    fc.assert(
+    await fc.assert(
       fc.property(
         host,
         fc.integer({ min: 1, max: 65_535 }),
@@ -94,7 +94,7 @@ describe('routeTo', () => {
         },
       ),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         host,
         fc.option(fc.integer({ min: 1, max: 65_535 })),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { AppError } from '../../../../src/shared/errors.ts'
 import { defaultTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
@@ -137,7 +137,7 @@ describe('status changes of a task', () => {
     expect(() => transition(closed, { type: 'change-rate', rate: 5 }, 9)).toThrow('"a" has no rate to change')
   })
 
-  it('raise the revision by one, and never lead to a running task without a run', () => {
+  it('raise the revision by one, and never lead to a running task without a run', async () => {
     const event = fc.constantFrom<TaskEvent>(
       start,
       started,
@@ -148,7 +148,7 @@ describe('status changes of a task', () => {
       { type: 'failed', reason: 'x' },
       { type: 'aborted', reason: 'y' },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 30 }), (events) => {
         let task = draft
         for (const one of events) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
@@ -204,7 +204,7 @@ describe('parseTaskSpec with scenarios', () => {
     expect(warnings).toMatchObject([{ path: 'scenarios.b.request.method' }])
   })
 
-  it('makes each scenario a valid task', () => {
+  it('makes each scenario a valid task', async () => {
     const fields = fc.record(
       {
         checks: fc.subarray(['status == 200', 'size < 1kb']),
@@ -225,7 +225,7 @@ describe('parseTaskSpec with scenarios', () => {
     )
     const scenarios = fc.dictionary(fc.constantFrom('a', 'b c', '1'), fc.tuple(sends, fields), { minKeys: 1 })
     let accepted = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fields, scenarios, (shared, own) => {
         const withLoad = Object.entries(own).map(([name, parts]) => [name, Object.assign({ load }, ...parts)])
         const parsed = parseTaskSpec({ ...shared, scenarios: Object.fromEntries(withLoad) })

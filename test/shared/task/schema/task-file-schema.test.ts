@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { Ajv2020 } from 'ajv/dist/2020.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseAllDocuments } from 'yaml'
 import { taskFileSchema } from '../../../../src/shared/task/schema/task-file-schema.ts'
@@ -184,7 +184,7 @@ describe('JSON Schema of the task file', () => {
     expect(parseTaskSpec(task).ok).toBe(false)
   })
 
-  it('accepts every random load that the task parser accepts', () => {
+  it('accepts every random load that the task parser accepts', async () => {
     const amount = fc.constantFrom(1, 500, '12k', '500/s', '1,200', '.5k', 'x', -1, '30000/m', '10 rps')
     const length = fc.constantFrom('30s', '1m30s', 5, '5min', '', '1.5h', '500ms', '0s')
     const anyLoad = fc.record(
@@ -202,7 +202,7 @@ describe('JSON Schema of the task file', () => {
       },
       { requiredKeys: [] },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(anyLoad, (one) => {
         const task = { load: one, request }
         if (parseTaskSpec(task).ok) expect(schemaErrors(task)).toEqual([])

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   defaultTaskSpec,
@@ -365,7 +365,7 @@ describe('parseTaskSpec with random input', () => {
     )
     .map(([anyOfLoads, one]) => ({ load: anyOfLoads, request: one }))
 
-  it('never throws, and adds a hint to each problem', () => {
+  it('never throws, and adds a hint to each problem', async () => {
     const deep = fc.anything({
       withBigInt: true,
       withDate: true,
@@ -376,7 +376,7 @@ describe('parseTaskSpec with random input', () => {
       withTypedArray: true,
       key: fc.oneof(fc.string(), fc.constantFrom('load', 'request', 'url', 'headers', '__proto__', 'constructor')),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(deep, likely), (input) => {
         const parsed = parseTaskSpec(input)
         if (!parsed.ok) for (const problem of parsed.problems) expect(problem.hint).toBeTruthy()
@@ -385,9 +385,9 @@ describe('parseTaskSpec with random input', () => {
     )
   })
 
-  it('does not change an accepted task when it is parsed again', () => {
+  it('does not change an accepted task when it is parsed again', async () => {
     let passed = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(likely, good), (input) => {
         const parsed = parseTaskSpec(input)
         if (!parsed.ok) return

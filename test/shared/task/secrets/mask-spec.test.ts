@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MASK, maskProblems, maskSpec, shareableSpec, unmasked } from '../../../../src/shared/task/secrets/mask-spec.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
@@ -126,11 +126,11 @@ describe('masking of secrets', () => {
     )
   })
 
-  it('unmasked restores the stored secrets of an unchanged task', () => {
+  it('unmasked restores the stored secrets of an unchanged task', async () => {
     expect(unmasked(maskSpec(FULL), FULL)).toEqual(FULL)
     expect(maskProblems(unmasked(maskSpec(FULL), FULL) as TaskSpec)).toEqual([])
     const text = fc.string({ unit: 'grapheme', maxLength: 20 })
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, fc.dictionary(fc.stringMatching(/^[A-Z_]{1,8}$/), text), (username, password, env) => {
         const stored: TaskSpec = { ...FULL, env, auth: { type: 'basic', username, password } }
         expect(unmasked(maskSpec(stored), stored)).toEqual(stored)

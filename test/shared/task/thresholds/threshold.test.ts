@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { formatThreshold, judge } from '../../../../src/shared/task/thresholds/threshold.ts'
 import { parseThreshold } from '../../../../src/shared/task/thresholds/threshold-parser.ts'
@@ -178,7 +178,7 @@ describe('thresholds', () => {
     expect(judge(parsed('lag.p99<2ms'), figures)).toEqual({ value: null, unit: 'ms', ok: false })
   })
 
-  it('parseThreshold never throws, and parses the canonical form to the same threshold', () => {
+  it('parseThreshold never throws, and parses the canonical form to the same threshold', async () => {
     const words = fc.constantFrom(
       'p99',
       'p99.9',
@@ -211,7 +211,7 @@ describe('thresholds', () => {
       fc.string({ unit: 'binary' }),
       fc.array(words, { maxLength: 6 }).map((parts) => parts.join('')),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(text, (expression) => {
         const result = parseThreshold(expression)
         if (result.ok) expect(parseThreshold(formatThreshold(result.threshold))).toEqual(result)

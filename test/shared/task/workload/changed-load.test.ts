@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { numberInTask } from '../../../../src/shared/task/scenarios/user-numbers.ts'
 import { intervals } from '../../../../src/shared/cluster/split.ts'
@@ -32,9 +32,9 @@ test.each([
   expect(loadAfterEvents(spec, [changeEvent(planned, changed)], 40_000)).toEqual(changed)
 })
 
-test('each added user belongs to exactly one node, and no planned user moves', () => {
+test('each added user belongs to exactly one node, and no planned user moves', async () => {
   const size = fc.integer({ min: 1, max: 60 })
-  fc.assert(
+  await fc.assert(
     fc.property(size, size, fc.array(size, { minLength: 1, maxLength: 5 }), (users, more, weights) => {
       const spec = requireTaskSpec({ request, load: { users, duration: '1m' } })
       const planned = taskLoad(spec).load
@@ -50,9 +50,9 @@ test('each added user belongs to exactly one node, and no planned user moves', (
   )
 })
 
-test('with a common factor, the scenarios use each account once and skip none', () => {
+test('with a common factor, the scenarios use each account once and skip none', async () => {
   const scenarios = fc.array(fc.integer({ min: 1, max: 20 }), { minLength: 1, maxLength: 4 })
-  fc.assert(
+  await fc.assert(
     fc.property(scenarios, fc.integer({ min: 8, max: 50 }), (counts, eighths) => {
       const rows = counts.flatMap((count, index) =>
         upTo(Math.round((count * eighths) / 8)).map((id) =>

@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, it, expect } from 'vitest'
 import { DueRing } from '../../../../../src/main/engine/transport/common/iteration-queue.ts'
 
 describe('DueRing', () => {
-  it('returns its entries in order while it grows and wraps around', () => {
-    fc.assert(
+  it('returns its entries in order while it grows and wraps around', async () => {
+    await fc.assert(
       fc.property(
         fc.array(
           fc.oneof({ weight: 3, arbitrary: fc.constant('push') }, { weight: 2, arbitrary: fc.constant('drop') }),

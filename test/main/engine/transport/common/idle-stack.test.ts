@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, it, expect } from 'vitest'
 import { IdleStack } from '../../../../../src/main/engine/transport/common/connection-pool.ts'
 
@@ -8,8 +8,8 @@ class Item {
 }
 
 describe('IdleStack', () => {
-  it('returns the last item first, also after items were removed from the middle', () => {
-    fc.assert(
+  it('returns the last item first, also after items were removed from the middle', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.constantFrom('push', 'pop', 'remove'), fc.nat(20))), (steps) => {
         const stack = new IdleStack<Item>()
         const plain: Item[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, it, expect } from 'vitest'
 import { TimeoutWheel } from '../../../../../src/main/engine/transport/common/timeout-wheel.ts'
 
@@ -13,8 +13,8 @@ interface Item {
 const at = (deadline: number): Item => ({ deadline, slot: -1, place: 0 })
 
 describe('TimeoutWheel', () => {
-  it('returns every item after its deadline, at most 2 % of the span and one sweep late', () => {
-    fc.assert(
+  it('returns every item after its deadline, at most 2 % of the span and one sweep late', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: SPAN }), { maxLength: 50 }),
         fc.integer({ min: 1, max: 300 }),

@@ -1,11 +1,11 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, it, expect } from 'vitest'
 import { parse, cutAt } from '../../../../support/parse-run.ts'
 import { responseLike, cuts } from '../../../../support/response-like.ts'
 
 describe('HTTP/1.1 parser with any input', () => {
-  it('returns the same result wherever the bytes are split', () => {
-    fc.assert(
+  it('returns the same result wherever the bytes are split', async () => {
+    await fc.assert(
       fc.property(responseLike, cuts, (bytes, offsets) => {
         const whole = first(parse([bytes], { collect: true }))
         const pieces = cutAt(bytes, offsets)
@@ -15,8 +15,8 @@ describe('HTTP/1.1 parser with any input', () => {
     )
   })
 
-  it('returns the same result for a repeated head', () => {
-    fc.assert(
+  it('returns the same result for a repeated head', async () => {
+    await fc.assert(
       fc.property(responseLike, (bytes) => {
         const [one, two] = parse([bytes, bytes], { collect: true }).responses
         if (two !== undefined) expect(two).toEqual(one)

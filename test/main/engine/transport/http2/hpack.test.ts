@@ -1,5 +1,5 @@
 import { english } from '../../../../../src/shared/messages/message.ts'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, it, expect } from 'vitest'
 import {
   CODE_LENGTHS,
@@ -41,8 +41,8 @@ describe('HPACK integers of RFC 7541 appendix C.1', () => {
     expect(reader.atEnd).toBe(true)
   })
 
-  it('decodes any encoded integer', () => {
-    fc.assert(
+  it('decodes any encoded integer', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 28 }), fc.integer({ min: 1, max: 8 }), (value, prefix) => {
         const bytes = encodeInteger(value, prefix, 0)
         const reader = new HpackReader()
@@ -76,8 +76,8 @@ describe('HPACK Huffman code', () => {
     expect(encodeHuffman(Buffer.from(text)).toString('hex')).toBe(bytes)
   })
 
-  it('decodes any encoded text', () => {
-    fc.assert(
+  it('decodes any encoded text', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (text) => {
         const coded = encodeHuffman(text)
         expect(coded).toHaveLength(huffmanLength(text))
@@ -87,8 +87,8 @@ describe('HPACK Huffman code', () => {
     )
   })
 
-  it('decodes or refuses any bytes, and never writes beyond the buffer', () => {
-    fc.assert(
+  it('decodes or refuses any bytes, and never writes beyond the buffer', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
         const out = Buffer.alloc(maxDecoded(bytes.length))
         const length = decodeHuffman(bytes, 0, bytes.length, out)
@@ -206,9 +206,9 @@ describe('encodeHeaderBlock', () => {
   const name = fc.stringMatching(/^[a-z][a-z0-9-]{0,30}$/)
   const value = fc.string({ maxLength: 200 })
 
-  it('writes fields that every decoder can read, with or without a table', () => {
+  it('writes fields that every decoder can read, with or without a table', async () => {
     const decoder = new HpackDecoder()
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(name, value), { maxLength: 30 }), (fields) => {
         const latin1 = fields.map(([key, text]): [string, string] => [
           key,
@@ -239,8 +239,8 @@ describe('encodeHeaderBlock', () => {
 })
 
 describe('HpackDecoder', () => {
-  it('neither throws nor returns more than 64 KiB, for any bytes', () => {
-    fc.assert(
+  it('neither throws nor returns more than 64 KiB, for any bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 400 }), (bytes) => {
         let size = 0
         new HpackDecoder().decode(bytes, 0, bytes.length, (key, text) => (size += key.length + text.length))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { headText } from '../../../../../src/main/engine/transport/http2/head-text.ts'
 import {
@@ -29,9 +29,9 @@ const value = fc.oneof(
   fc.constantFrom('12', 'gzip, deflate', 'a\r\nb: c', '\0', '\t', 'x'.repeat(9000), '~'.repeat(16_370)),
 )
 
-test('the text of a head, or its refusal, is the same as when each field is decoded', () => {
+test('the text of a head, or its refusal, is the same as when each field is decoded', async () => {
   const fields = fc.array(fc.tuple(name, value), { maxLength: 4 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom('200', '418'), fields, (status, others) => {
       const block = encodeHeaderBlock([[':status', status], ...others])
       expect(textOf(block, false)).toBe(textOf(block, true))

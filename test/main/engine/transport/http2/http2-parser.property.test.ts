@@ -1,5 +1,5 @@
 import { english } from '../../../../../src/shared/messages/message.ts'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, it, expect } from 'vitest'
 import {
   END_STREAM,
@@ -96,8 +96,8 @@ const conversation = fc
   .map((parts) => Buffer.concat([greeting, ...parts]))
 
 describe('HTTP/2 frame parser with any input', () => {
-  it('returns the same result wherever the bytes are split', () => {
-    fc.assert(
+  it('returns the same result wherever the bytes are split', async () => {
+    await fc.assert(
       fc.property(conversation, cuts, (bytes, offsets) => {
         expect(parse(cutAt(bytes, offsets))).toEqual(parse([bytes]))
       }),
@@ -105,8 +105,8 @@ describe('HTTP/2 frame parser with any input', () => {
     )
   })
 
-  it('reads frames byte by byte', () => {
-    fc.assert(
+  it('reads frames byte by byte', async () => {
+    await fc.assert(
       fc.property(conversation, (bytes) => {
         expect(parse(Array.from(bytes, (byte) => Buffer.from([byte])))).toEqual(parse([bytes]))
       }),
@@ -114,8 +114,8 @@ describe('HTTP/2 frame parser with any input', () => {
     )
   })
 
-  it('never throws, and finds the same error wherever the bytes are split', () => {
-    fc.assert(
+  it('never throws, and finds the same error wherever the bytes are split', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), cuts, (noise, offsets) => {
         for (const bytes of [Buffer.from(noise), Buffer.concat([greeting, noise])]) {
           const whole = parse([bytes])

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, it, expect } from 'vitest'
 import { EventParser } from '../../../../../src/main/engine/transport/streams/event-parser.ts'
 
@@ -40,14 +40,14 @@ describe('EventParser', () => {
     ['data: [DONE]\n\nrest', ['[DONE]']],
   ])('reads the events of %j', (text, events) => expect(eventsOf(text)).toEqual(events))
 
-  it('reads the events that the standard defines, wherever the text is split', () => {
+  it('reads the events that the standard defines, wherever the text is split', async () => {
     const text = fc
       .array(
         fc.constantFrom('data', 'data:', 'data: ', ':', ' ', 'a', 'ü', '\n', '\r', '\r\n', '\n\n', 'id: 1', 'dat'),
         { maxLength: 30 },
       )
       .map((parts) => parts.join(''))
-    fc.assert(
+    await fc.assert(
       fc.property(text, fc.array(fc.nat(200), { maxLength: 6 }), (stream, cuts) => {
         // A CR at the very end completes the line, even if an LF may follow.
         expect(eventsOf(stream, cuts)).toEqual(expectedOf(stream))

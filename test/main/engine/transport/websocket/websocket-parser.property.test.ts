@@ -1,5 +1,5 @@
 import { english } from '../../../../../src/shared/messages/message.ts'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, it, expect } from 'vitest'
 import {
   WebSocketParser,
@@ -55,8 +55,8 @@ const frame = fc.oneof(
 const conversation = fc.array(frame, { maxLength: 8 }).map((parts) => Buffer.concat(parts))
 
 describe('WebSocket parser with any input', () => {
-  it('returns the same result wherever the bytes are split', () => {
-    fc.assert(
+  it('returns the same result wherever the bytes are split', async () => {
+    await fc.assert(
       fc.property(conversation, cuts, (bytes, offsets) => {
         expect(parse(cutAt(bytes, offsets))).toEqual(parse([bytes]))
       }),
@@ -64,8 +64,8 @@ describe('WebSocket parser with any input', () => {
     )
   })
 
-  it('reads messages byte by byte', () => {
-    fc.assert(
+  it('reads messages byte by byte', async () => {
+    await fc.assert(
       fc.property(conversation, (bytes) => {
         expect(parse(Array.from(bytes, (byte) => Buffer.from([byte])))).toEqual(parse([bytes]))
       }),
@@ -73,8 +73,8 @@ describe('WebSocket parser with any input', () => {
     )
   })
 
-  it('never throws, and finds the same error wherever the bytes are split', () => {
-    fc.assert(
+  it('never throws, and finds the same error wherever the bytes are split', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), cuts, (noise, offsets) => {
         expect(parse(cutAt(noise, offsets)).error).toBe(parse([Buffer.from(noise)]).error)
       }),
@@ -84,11 +84,11 @@ describe('WebSocket parser with any input', () => {
 })
 
 describe('encodeFrame', () => {
-  it('masks the payload with a new key for each frame', () => {
+  it('masks the payload with a new key for each frame', async () => {
     const long = fc
       .tuple(fc.integer({ min: 65_530, max: 65_540 }), fc.uint8Array({ minLength: 251, maxLength: 251 }))
       .map(([length, pattern]) => Buffer.alloc(length, pattern))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.uint8Array({ maxLength: 300 }), long), (sent) => {
         const bytes = encodeFrame(BINARY, sent)
         const start = bytes.length - sent.length
