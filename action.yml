@@ -36,8 +36,8 @@ outputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-node@v5
-      with: { node-version: 24, package-manager-cache: false }
+    - uses: actions/setup-node@v7
+      with: { node-version: 26, package-manager-cache: false }
 
     - id: prepare
       shell: bash
@@ -46,7 +46,7 @@ runs:
       run: node "$GITHUB_ACTION_PATH/scripts/action/prepare.mjs"
 
     - id: installed
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v6
       with:
         path: ${{ steps.prepare.outputs.program }}
         key: stampede-${{ runner.os }}-${{ steps.prepare.outputs.version }}
@@ -63,12 +63,12 @@ runs:
 
     # Saved at once, because the next run needs it also if this test fails.
     - if: steps.installed.outputs.cache-hit != 'true'
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v6
       with:
         path: ${{ steps.prepare.outputs.program }}
         key: stampede-${{ runner.os }}-${{ steps.prepare.outputs.version }}
 
-    - uses: actions/cache/restore@v4
+    - uses: actions/cache/restore@v6
       with:
         path: ${{ steps.prepare.outputs.folder }}/baseline.json
         key: ${{ steps.prepare.outputs.baseline }}-${{ github.run_id }}-${{ github.run_attempt }}
@@ -110,7 +110,7 @@ runs:
         SUMMARY: ${{ steps.prepare.outputs.folder }}/summary.md
       run: node "$GITHUB_ACTION_PATH/scripts/action/comment.ts"
 
-    - uses: actions/upload-artifact@v4
+    - uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.name }}-${{ github.run_attempt }}
         path: |
@@ -129,7 +129,7 @@ runs:
       run: cp "$FOLDER/result.json" "$FOLDER/baseline.json"
 
     - if: steps.renew.outcome == 'success'
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v6
       with:
         path: ${{ steps.prepare.outputs.folder }}/baseline.json
         key: ${{ steps.prepare.outputs.baseline }}-${{ github.run_id }}-${{ github.run_attempt }}

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import vue from '@vitejs/plugin-vue'
 import { defineConfig, type TestProjectConfiguration, type TestUserConfig } from 'vitest/config'
 import { inlineScript } from './scripts/inline-script.mjs'
@@ -30,7 +29,7 @@ const LIMITS = { testTimeout: 180_000, hookTimeout: 180_000, expect: { poll: TIM
 
 /**
  * Fewer and cheaper full garbage collections in processes that execute many test files. The last three save a quarter of
- * the CPU time: otherwise V8 marks the whole heap after every 64 MB of histograms. Not every Node has all of them.
+ * the CPU time: otherwise V8 marks the whole heap after every 64 MB of histograms.
  */
 const FEWER_COLLECTIONS = [
   '--no-memory-reducer',
@@ -39,7 +38,6 @@ const FEWER_COLLECTIONS = [
   '--single-threaded-gc',
   '--no-incremental-marking',
 ]
-const V8_OPTIONS = execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' })
 
 const LEFT_BEHIND = 'test/support/left-behind.ts'
 
@@ -51,9 +49,7 @@ const IN_PROCESS: TestUserConfig = {
     // first. These two compilers would do so. Without Maglev, the short-lived code of tests also costs less.
     '--no-concurrent-sparkplug',
     '--no-maglev',
-    // Node 22 warns about its SQLite, which would appear in the output of commands.
-    '--disable-warning=ExperimentalWarning',
-    ...FEWER_COLLECTIONS.filter((flag) => V8_OPTIONS.includes(flag.replace(/^--(no-)?|=.*/g, ''))),
+    ...FEWER_COLLECTIONS,
   ],
   // Twice as many as cores, because a third of the time these tests wait.
   maxWorkers: 4,

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { nodeCommand } from '../scripts/node-snapshot.mjs'
 import { installElectron } from '../scripts/test-electron.mjs'
 import { inRepository, type Build } from './bench-context.ts'
 import { commitOf } from './machine.ts'
@@ -13,7 +12,7 @@ export function cliOf(checkout: string): string {
 
 /** This checkout, and then the one of `--against`. @param folder for their data */
 export async function buildsOf({ against, electron }: Options, folder: string): Promise<[Build, ...Build[]]> {
-  const node = electron ? electronAsNode() : nodeCommand()
+  const node = electron ? electronAsNode() : [process.execPath]
   const build = async (checkout: string, suffix: string, dataFolder: string): Promise<Build> => {
     if (!existsSync(checkout)) throw new Error(`There is no folder ${checkout}.`)
     if (!(await isBuilt(checkout)))

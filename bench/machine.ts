@@ -1,7 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { availableParallelism, cpus, loadavg, release, totalmem } from 'node:os'
-import { nodeCommand } from '../scripts/node-snapshot.mjs'
 import { installedElectron } from '../scripts/test-electron.mjs'
 import { inRepository } from './bench-context.ts'
 import { isLoud, watchNoise, type Noise } from './noise.ts'
@@ -26,7 +25,7 @@ export function describeMachine(
       `${availableParallelism()} × ${cpus()[0]?.model.trim() ?? 'unknown'}, ${Math.round(totalmem() / 2 ** 30)} GiB; server on core ${cores.server}, clients on core ${cores.client}`,
     ],
     ['kernel', `Linux ${release()}`],
-    ['Node', electron ? electronsNode() : ownNode()],
+    ['Node', electron ? electronsNode() : process.versions.node],
     ['stampede', ownVersion()],
     ...(against === null ? [] : [['compared with', commitOf(against) ?? 'another checkout'] as [string, string]]),
     ['nginx', firstLine('nginx', ['-v']).replace(/^.*nginx\//, '')],
@@ -35,10 +34,6 @@ export function describeMachine(
     ['load average', `${loadavg()[2]?.toFixed(1)} over the last 15 minutes; the benchmark itself causes 1 to 3`],
     ['date', new Date().toISOString().slice(0, 16).replace('T', ' ') + ' UTC'],
   ]
-}
-
-function ownNode(): string {
-  return `${process.versions.node}${nodeCommand().length > 1 ? ', with a start-up snapshot added' : ''}`
 }
 
 function electronsNode(): string {

@@ -3,7 +3,6 @@ import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { finished } from 'node:stream/promises'
-import { modernNode } from './node.mjs'
 import { exitCodeOf, root, say } from './process.mjs'
 
 /** `binary` is null if no window can be opened; `reason` then explains why. */
@@ -67,6 +66,9 @@ export function pinnedElectron() {
  */
 export function downloadPinnedElectron() {
   say('Downloading Electron …')
-  spawnSync(modernNode(), [join(root, 'node_modules', 'electron', 'install.js')], { stdio: 'ignore', timeout: 120_000 })
+  spawnSync(process.execPath, [join(root, 'node_modules', 'electron', 'install.js')], {
+    stdio: 'ignore',
+    timeout: 120_000,
+  })
   return pinnedElectron()
 }

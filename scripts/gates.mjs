@@ -3,7 +3,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { constants, getPriority, setPriority } from 'node:os'
 import { delimiter, join } from 'node:path'
-import { modernNode } from './node.mjs'
 import { child, quietChild, root, say } from './process.mjs'
 import { installedElectron, installElectron } from './test-electron.mjs'
 import { lastLines, resultsOf, slowestFiles } from './test-results.mjs'
@@ -42,7 +41,7 @@ const MISSING_TOOLS = { name: 'Installation of the programs that the tests need'
 
 /** `npm test`. With arguments of vitest, such as a folder or `--watch`, it runs only the tests that they select. */
 export async function testFirstTier(args) {
-  if (args.includes('--watch')) return child(modernNode(), [VITEST, '--mode=first-tier', ...args], { cwd: root })
+  if (args.includes('--watch')) return child(process.execPath, [VITEST, '--mode=first-tier', ...args], { cwd: root })
   if (args.length === 0) return concludeAll(await firstTier())
   const results = await vitest(['--mode=first-tier', ...args], 'some', { reporter: 'default' })
   const hint = `No test of the first tier matches. For the second, use: npm run test:system -- ${args.join(' ')}`
@@ -125,7 +124,7 @@ async function staticGates() {
 }
 
 async function gate(name, args) {
-  const { code, output } = await quietChild(modernNode(), args)
+  const { code, output } = await quietChild(process.execPath, args)
   say(`${name}: ${code === 0 ? 'passed' : 'FAILED'}`)
   if (output.trim() !== '') process.stderr.write(output.trimEnd() + '\n')
   return { name, hasPassed: code === 0 }
@@ -136,12 +135,11 @@ async function gate(name, args) {
  * @param name of the report
  * @param options the `reporter` that writes the output, and the `node` that runs vitest, with further variables
  */
-async function vitest(args, name, { reporter = PROGRESS, node = modernNode(), env = {} } = {}) {
+async function vitest(args, name, { reporter = PROGRESS, node = process.execPath, env = {} } = {}) {
   const report = join(modules, '.cache', `vitest-${name}.json`)
   mkdirSync(join(modules, '.cache'), { recursive: true })
   rmSync(report, { force: true })
   const reporters = [`--reporter=${reporter}`, '--reporter=json', `--outputFile.json=${report}`]
-  // Puts the modern Node first in PATH, for every program that a test starts as "node".
   const PATH = [join(modules, '.bin'), process.env.PATH ?? '', '/usr/sbin'].join(delimiter)
   const code = await child(node, [VITEST, 'run', ...reporters, ...args], {
     cwd: root,

@@ -31,7 +31,8 @@ export function npmCi(...flags) {
 }
 
 /** The full path of a program, or null. Also searches /usr/sbin, because the tests need servers. */
-export function which(name, folders = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin']) {
+export function which(name) {
+  const folders = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin']
   const endings = process.platform === 'win32' ? ['.exe', '.cmd', '.bat'] : ['']
   for (const folder of folders) {
     for (const ending of endings) {

@@ -3,7 +3,6 @@ import { cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { hashOfManual, hashOfProduct, readStamp, writeStamp } from './build-stamp.mjs'
 import { writeKitTypes } from './kit-types.mjs'
-import { modernNode } from './node.mjs'
 import { npmCi, quietChild, root, say } from './process.mjs'
 
 const out = join(root, 'out')
@@ -64,13 +63,13 @@ export async function build() {
 
 async function buildProduct(folder) {
   const args = [join('node_modules', 'electron-vite', 'bin', 'electron-vite.js'), 'build', '--logLevel', 'warn']
-  const { code, output } = await quietChild(modernNode(), args, { env: { ...process.env, STAMPEDE_OUT: folder } })
+  const { code, output } = await quietChild(process.execPath, args, { env: { ...process.env, STAMPEDE_OUT: folder } })
   process.stderr.write(output)
   return code === 0 && writeKitTypes(folder)
 }
 
 async function buildManual(folder) {
-  const { code, output } = await quietChild(modernNode(), [join('scripts', 'manual', 'build.ts'), folder])
+  const { code, output } = await quietChild(process.execPath, [join('scripts', 'manual', 'build.ts'), folder])
   if (code !== 0) process.stderr.write(output)
   return code === 0
 }

@@ -1,13 +1,10 @@
 // The entry point of `npm start`, `npm test` and `npm run check|build|dev|bench|dist|screenshots`. It sets up
-// everything that is missing. It runs on any Node from 20.19, before packages are installed, so it uses only built-in
-// modules.
-import { existsSync } from 'node:fs'
+// everything that is missing. It runs before packages are installed, so it uses only built-in modules.
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { findDesktop, runDesktop } from './desktop.mjs'
 import { conclude, testBothTiers, testFirstTier, testSecondTier } from './gates.mjs'
-import { nodeCommand } from './node-snapshot.mjs'
-import { isModern, modernNode } from './node.mjs'
 import { child, root, say } from './process.mjs'
 import { build, installPackages, prepare } from './ready.mjs'
 
@@ -22,28 +19,33 @@ const modes = {
   test: () => testFirstTier(args),
   'test:system': () => testSecondTier(args),
   'test:chaos': chaos,
-  'test:peers': () => child(modernNode(), [join(root, 'test', 'peers', 'run.ts'), ...args]),
-  'test:public': () => child(modernNode(), [join(root, 'test', 'peers', 'public', 'run.ts'), ...args]),
-  'test:walks': () => child(modernNode(), [join(root, 'test', 'walks', 'run.ts'), ...args]),
-  'test:capacity': () => child(modernNode(), [join(root, 'test', 'capacity', 'run.ts'), ...args]),
-  'test:deb': () => child(modernNode(), [join(root, 'test', 'deb', 'run.ts')]),
-  'test:kubernetes': () => child(modernNode(), [join(root, 'test', 'kubernetes', 'run.ts')]),
-  'test:team': () => child(modernNode(), [join(root, 'test', 'team', 'run.ts'), ...args]),
-  'test:windows': () => child(modernNode(), [join(root, 'test', 'windows', 'run.ts'), ...args]),
+  'test:peers': () => script('test/peers/run.ts'),
+  'test:public': () => script('test/peers/public/run.ts'),
+  'test:walks': () => script('test/walks/run.ts'),
+  'test:capacity': () => script('test/capacity/run.ts'),
+  'test:deb': () => script('test/deb/run.ts'),
+  'test:kubernetes': () => script('test/kubernetes/run.ts'),
+  'test:team': () => script('test/team/run.ts'),
+  'test:windows': () => script('test/windows/run.ts'),
   check: testBothTiers,
-  stall: () => child(modernNode(), [join(root, 'scripts', 'stall.ts'), ...args]),
+  stall: () => script('scripts/stall.ts'),
   dist,
-  screenshots: () => child(modernNode(), [join(root, 'scripts', 'screenshots.mjs')]),
-  bench: () => child(modernNode(), [join(root, 'bench', 'bench.ts'), ...args]),
-  'bench:ui': () => child(modernNode(), [join(root, 'bench', 'ui', 'ui.ts'), ...args]),
-  'bench:cluster': () => child(modernNode(), [join(root, 'bench', 'cluster', 'promises.ts'), ...args]),
-  'bench:builds': () => child(modernNode(), [join(root, 'bench', 'one-core', 'run.ts'), ...args]),
+  screenshots: () => script('scripts/screenshots.mjs'),
+  bench: () => script('bench/bench.ts'),
+  'bench:ui': () => script('bench/ui/ui.ts'),
+  'bench:cluster': () => script('bench/cluster/promises.ts'),
+  'bench:builds': () => script('bench/one-core/run.ts'),
+}
+
+/** Runs a file of this checkout with the arguments of this command. */
+function script(path) {
+  return child(process.execPath, [join(root, path), ...args])
 }
 
 /** Builds the package for servers, or the desktop installers: for this system, or as the flags of electron-builder say. */
 function dist() {
-  if (args[0] === 'server') return child(modernNode(), [join(root, 'scripts', 'release', 'server-package.ts')])
-  return child(modernNode(), [join(root, 'node_modules', 'electron-builder', 'cli.js'), ...args], { cwd: root })
+  if (args[0] === 'server') return script('scripts/release/server-package.ts')
+  return child(process.execPath, [join(root, 'node_modules', 'electron-builder', 'cli.js'), ...args], { cwd: root })
 }
 
 /**
@@ -52,7 +54,7 @@ function dist() {
  * describes its flags.
  */
 async function chaos() {
-  const runIn = (folder) => child(modernNode(), [join(root, 'test', folder, 'chaos.ts'), ...args])
+  const runIn = (folder) => script(`test/${folder}/chaos.ts`)
   if (args.length === 0) return (await runIn('generated')) || runIn('cluster')
   if (args.some((arg) => /^--tasks(=|$)/.test(arg))) return runIn('generated')
   if (args.some((arg) => /^--failovers(=|$)/.test(arg))) return runIn('cluster/processes/failovers')
@@ -60,15 +62,11 @@ async function chaos() {
 }
 
 /**
- * Runs the command line. If the current Node is new enough, it runs in this process, so that stdio, signals and exit
- * code work directly; it then returns undefined, because the program continues after the import.
+ * Runs the command line in this process, so that stdio, signals and exit code work directly. Returns undefined, because
+ * the program continues after the import.
  */
 async function cli(words) {
   process.chdir(process.env.INIT_CWD ?? root)
-  if (!isModern(process.versions.node)) {
-    const [node, ...flags] = nodeCommand(modernNode())
-    return child(node, [...flags, cliPath, ...words])
-  }
   process.argv = [process.execPath, cliPath, ...words]
   await import(pathToFileURL(cliPath).href)
   return undefined
@@ -78,7 +76,8 @@ async function cli(words) {
 async function desktop(how) {
   const found = findDesktop()
   if (found.binary === null) return consoleInstead(found.reason, found.display)
-  if (how === 'dev') return child(modernNode(), [join(root, 'node_modules/electron-vite/bin/electron-vite.js'), 'dev'])
+  if (how === 'dev')
+    return child(process.execPath, [join(root, 'node_modules/electron-vite/bin/electron-vite.js'), 'dev'])
   const { code, reason } = await runDesktop(found.binary)
   return reason === null ? code : consoleInstead(reason, found.display)
 }
@@ -88,14 +87,17 @@ function consoleInstead(reason, hasDisplay) {
   return cli(['serve', ...(hasDisplay ? ['--open'] : [])])
 }
 
+const required = Number.parseInt(JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).engines.node.slice(2))
+if (Number.parseInt(process.versions.node) < required) {
+  say(`Stampede needs Node ${required} or newer, but this is Node ${process.versions.node}.`)
+  process.exit(3)
+}
 const run = Object.hasOwn(modes, mode) ? modes[mode] : null
 if (run === null) {
   say(`"${mode}" is not a valid command. Use one of: ${Object.keys(modes).join(', ')}.`)
   process.exit(2)
 }
 const isInstalled = mode === 'prepare' || installPackages()
-// npm starts this script with the Node in node_modules, which `npm ci` removes. Start again with the Node of the system.
-if (isInstalled && !existsSync(process.execPath)) process.exit(await child('node', process.argv.slice(1)))
 const isReady = isInstalled && (await (mode === 'prepare' ? prepare() : build()))
 const isTest = ['test', 'test:system', 'check'].includes(mode)
 // Exits after the other listeners have passed the signal on to vitest.

@@ -5,12 +5,12 @@ permissions: { contents: read }
 jobs:
   # Also with the oldest version that package.json allows, and the newest.
   first-tier:
-    strategy: { fail-fast: false, matrix: { node: ['22.19.0', '24', latest] } }
+    strategy: { fail-fast: false, matrix: { node: ['26.0.0', '26', latest] } }
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with: { node-version: '${{ matrix.node }}', cache: npm }
       - run: npm test
   # The parts are the projects of vitest.config.ts. The desktop tests use the pinned Electron.
@@ -19,19 +19,19 @@ jobs:
       fail-fast: false
       matrix:
         part: [integration, cli, e2e, cluster, package, electron]
-        node: ['24']
+        node: ['26']
         include:
-          - { part: integration, node: '22.19.0' }
+          - { part: integration, node: '26.0.0' }
           - { part: integration, node: latest }
-          - { part: cli, node: '22.19.0' }
+          - { part: cli, node: '26.0.0' }
           - { part: cli, node: latest }
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       # With all commits, because tests start older releases beside this one.
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { fetch-depth: 0 }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: '${{ matrix.node }}', cache: npm }
       - run: npm ci && npx install-electron
       # The runner has Chromium and nginx.
@@ -44,7 +44,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - run: node examples/ci/server.mjs &
       - uses: ./
         with: { task: examples/ci/load.yaml }
@@ -53,9 +53,9 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with: { node-version: 24, cache: npm }
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 26, cache: npm }
       - run: npm ci
       - run: npm run typecheck
       - run: npm run build

@@ -1,7 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { stripTypeScriptTypes } from 'node:module'
 import { basename, join } from 'node:path'
-import { nodeCommand } from '../../scripts/node-snapshot.mjs'
 import type { Summary } from '../../src/shared/results/summary.ts'
 import { inRepository, type Bench, type Build } from '../bench-context.ts'
 import { measure, type Measured, type Probe } from '../measure.ts'
@@ -89,7 +88,7 @@ export function inK6({ folder, nginx }: Bench, script: string): Command {
 export function inBareNode(bench: Bench, plan: Omit<BarePlan, 'root'>): Command {
   // Node would load its TypeScript parser in each run, which costs more time and memory than the program.
   const code = stripTypeScriptTypes(readFileSync(inRepository('bench', 'peers', 'bare-node.ts'), 'utf8'))
-  const argv = [...nodeCommand(), written(bench, 'bare.mjs', code), JSON.stringify({ ...plan, root: bench.nginx.root })]
+  const argv = [process.execPath, written(bench, 'bare.mjs', code), JSON.stringify({ ...plan, root: bench.nginx.root })]
   return { name: 'bare Node', argv, parse: (stdout) => JSON.parse(stdout) as ReportedRequests }
 }
 

@@ -1,6 +1,5 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { nodeCommand } from '../../scripts/node-snapshot.mjs'
 import { CONNECTIONS, inRepository, type Bench, type Build } from '../bench-context.ts'
 import { ourCommand } from '../our-cli.ts'
 import { findProgram } from './programs.ts'
@@ -80,7 +79,7 @@ export function autocannon(bench: Bench, script: string): Contestant {
   return {
     name: 'autocannon',
     argv: ({ url, seconds, post }) => [
-      ...nodeCommand(),
+      process.execPath,
       script,
       '-j',
       '-n',

@@ -1,6 +1,6 @@
 # Installs workers on all hosts of the group "workers", and upgrades them one after the other:
 #   ansible-playbook -i inventory deploy/ansible/worker.yml -e package=stampede-0.5.0.tgz -e redis_url=redis://10.0.0.5:6379 -e secret_file=cluster.secret
-# The hosts need Node.js 22.19 or newer. The identity of each node stays on its host: nothing is copied into its data folder.
+# The hosts need Node.js 26 or newer. The identity of each node stays on its host: nothing is copied into its data folder.
 - name: Stampede workers
   hosts: workers
   become: true
@@ -14,8 +14,8 @@
       changed_when: false
     - name: Check that Node.js is new enough
       ansible.builtin.assert:
-        that: node.stdout is version('v22.19.0', '>=')
-        fail_msg: 'Stampede needs Node.js 22.19 or newer. This host has {{ node.stdout }}.'
+        that: node.stdout is version('v26.0.0', '>=')
+        fail_msg: 'Stampede needs Node.js 26 or newer. This host has {{ node.stdout }}.'
     - name: Create the folder for the settings
       ansible.builtin.file:
         path: /etc/stampede

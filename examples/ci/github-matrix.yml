@@ -10,21 +10,21 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with: { node-version: 24 }
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 26 }
       - run: npm ci
       - run: >-
-          npx stampede worker --name worker-${{ matrix.n }} --may-lead --allow-host staging.example.com
+          node_modules/.bin/stampede worker --name worker-${{ matrix.n }} --may-lead --allow-host staging.example.com
           --exit-after-run --exit-when-idle 15m
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with: { node-version: 24 }
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 26 }
       - run: npm ci
       - run: >-
-          npx stampede run load.yaml --target https://staging.example.com --remove-task
+          node_modules/.bin/stampede run load.yaml --target https://staging.example.com --remove-task
           --workers 4 --workers-timeout 15m --no-local-load

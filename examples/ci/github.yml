@@ -5,7 +5,7 @@ jobs:
   load-test:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - run: node server.mjs &
       - uses: OWNER/stampede@main
         with:

@@ -1,5 +1,5 @@
 load-test:
-  image: node:24
+  image: node:26
   rules:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
       variables: { CACHE: pull-push, FLAGS: '-o json=baseline.json' }
@@ -9,7 +9,7 @@ load-test:
   script:
     - npm ci
     - node server.mjs > server.log 2>&1 &
-    - npx stampede run load.yaml $FLAGS -o junit=junit.xml -o html=report.html
+    - node_modules/.bin/stampede run load.yaml $FLAGS -o junit=junit.xml -o html=report.html
   artifacts:
     when: always
     paths: [report.html]

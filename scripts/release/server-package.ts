@@ -1,16 +1,34 @@
 // `npm run dist -- server`: packs the built out/, the Node that runs this script, a code cache and the unit files as a deb.
 import { execFileSync } from 'node:child_process'
-import { chmodSync, cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { root } from '../process.mjs'
-import { filesOfNode } from './node-files.ts'
 
 const NAME = 'stampede-server'
 const HOME = 'usr/lib/stampede'
 const DOC = `usr/share/doc/${NAME}`
 const SCRIPTS = ['postinst', 'prerm', 'postrm']
 const ARCHITECTURES: Record<string, string> = { x64: 'amd64', arm64: 'arm64' }
+const NODE_LICENSE = join(process.execPath, '..', '..', 'LICENSE')
+
+/** The libraries that the build of nodejs.org is linked to, and their packages, in the versions that Node supports. */
+const LIBRARIES: [RegExp, string][] = [
+  [/^lib(c|dl|m|pthread|rt)\.so/, 'libc6 (>= 2.28)'],
+  [/^libstdc\+\+\.so/, 'libstdc++6 (>= 8)'],
+  [/^libgcc_s\.so/, 'libgcc-s1'],
+  [/^libatomic\.so/, 'libatomic1'],
+]
 
 const project = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
   version: string
@@ -47,12 +65,11 @@ export function packServer(folder: string, compression = 'xz'): string {
 
 /** The paths in the package, and where each comes from. */
 function contents(): Record<string, string> {
-  const node = filesOfNode(process.execPath)
   const own = join(root, 'resources', 'linux', 'server')
   const units = readdirSync(join(root, 'deploy')).filter((name) => name.endsWith('.service'))
   const paths: [string, string][] = [
     ['usr/bin/stampede', join(own, 'stampede')],
-    [`${HOME}/bin/node`, node.program],
+    [`${HOME}/bin/node`, process.execPath],
     [`${HOME}/package.json`, join(root, 'package.json')],
     [`${HOME}/out/main`, join(root, 'out', 'main')],
     [`${HOME}/out/renderer`, join(root, 'out', 'renderer')],
@@ -60,11 +77,21 @@ function contents(): Record<string, string> {
     [`${DOC}/licenses/command.md`, join(root, 'out', 'main', 'licenses.md')],
     [`${DOC}/licenses/console.md`, join(root, 'out', 'renderer', 'licenses.md')],
   ]
-  for (const path of node.libraries) paths.push([`${HOME}/lib/${basename(path)}`, path])
-  for (const [name, path] of Object.entries(node.licenses)) paths.push([`${DOC}/licenses/${name}`, path])
+  if (existsSync(NODE_LICENSE)) paths.push([`${DOC}/licenses/node.txt`, NODE_LICENSE])
   for (const name of units) paths.push([`lib/systemd/system/${name}`, join(root, 'deploy', name)])
   for (const name of SCRIPTS) paths.push([`DEBIAN/${name}`, join(own, name)])
   return Object.fromEntries(paths)
+}
+
+/** The Debian packages that this Node needs. Throws for other builds, such as a distribution's, which need more. */
+export function packagesForNode(): string[] {
+  const linked = execFileSync('ldd', [process.execPath], { encoding: 'utf8' }).matchAll(/(lib\S+) =>/g)
+  const packages = linked.map(([, library]) => {
+    const known = LIBRARIES.find(([name]) => name.test(library!))
+    if (known === undefined) throw new Error(`${process.execPath} needs ${library}. Use the Node of nodejs.org.`)
+    return known[1]
+  })
+  return [...new Set(packages)].sort()
 }
 
 function isShipped(path: string): boolean {
@@ -83,8 +110,7 @@ function controlFile(architecture: string, kibibytes: number): string {
     Architecture: architecture,
     Maintainer: project.author,
     'Installed-Size': kibibytes,
-    // What the official build of Node 24 needs.
-    Depends: 'libc6 (>= 2.28), libstdc++6 (>= 8), libgcc-s1',
+    Depends: packagesForNode().join(', '),
     Recommends: 'redis-server | valkey-server',
     // The package of the desktop app, which also has /usr/bin/stampede.
     Conflicts: 'stampede',
@@ -99,4 +125,10 @@ function controlFile(architecture: string, kibibytes: number): string {
     .join('')
 }
 
-if (process.argv[1] === import.meta.filename) console.log(packServer(join(root, 'dist')))
+if (import.meta.main) {
+  if (!existsSync(NODE_LICENSE))
+    throw new Error(
+      `${NODE_LICENSE} is missing, and must be shipped. Use a Node that is unpacked as nodejs.org offers it.`,
+    )
+  console.log(packServer(join(root, 'dist')))
+}

@@ -1,28 +1,16 @@
 #!/usr/bin/env node
+import './system/require-node.ts'
 import * as nodeModule from 'node:module'
 
 /**
  * Entry point of the command line. It uses only Node's APIs, never Electron's. The packaged app runs it with
  * ELECTRON_RUN_AS_NODE.
  */
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
-if (major < 22 || (major === 22 && minor < 19)) {
-  process.stderr.write(
-    `Stampede needs Node 22.19 or newer; this is ${process.versions.node}. In a checkout, use npm start -- …, which installs its own Node.\n`,
-  )
-  process.exit(3)
-}
-// A named import of enableCompileCache would fail on an older Node before the message above is printed.
+// A named import of enableCompileCache would fail on an older Node before its refusal is printed.
 const hasCache = nodeModule.enableCompileCache().status !== nodeModule.constants.compileCacheStatus.FAILED
 // Node's folder in /tmp belongs to the first user who has needed it. After "sudo stampede", that is root.
 if (!hasCache && !process.env['NODE_COMPILE_CACHE'] && process.env['HOME'])
   nodeModule.enableCompileCache(`${process.env['HOME']}/.cache/stampede`)
-// Older versions of Node warn in every command that their SQLite is experimental. Users can do nothing about it.
-for (const print of process.listeners('warning')) {
-  process.off('warning', print).on('warning', (warning) => {
-    if (!warning.message.startsWith('SQLite is an experimental feature')) print(warning)
-  })
-}
 // A closed pipe, as in `… | head -1`, or a closed terminal is not an error: the command runs to its end.
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', ({ code, message }: NodeJS.ErrnoException) => {

@@ -1,3 +1,4 @@
+import './system/require-node.ts'
 import { hostname } from 'node:os'
 import { ulid } from 'ulid'
 import { openBackend as openParts, type Backend, type BackendOptions } from './backend/open/backend.ts'

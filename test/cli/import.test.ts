@@ -99,7 +99,7 @@ test('a HAR recording becomes steps that run in order and keep cookies within ea
   })
   expect(summary.steps?.map(({ requests }) => requests)).toEqual([10, 10, 10, 10])
   expect(readFileSync(file('shop.yaml'), 'utf8')).toMatch(
-    /^# yaml-language-server: \$schema=file:.*task\.schema\.json\n/,
+    /^# yaml-language-server: \$schema=\.\/\.stampede-editor\/task\.schema\.json\n/,
   )
 })
 

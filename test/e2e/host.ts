@@ -14,7 +14,6 @@ import {
   type Page,
 } from 'playwright-core'
 import { test } from 'vitest'
-import { nodeCommand } from '../../scripts/node-snapshot.mjs'
 import { forAllFiles } from '../support/end-with-tests.ts'
 import { CHROMIUM } from '../support/chromium.ts'
 import { endWithTests } from '../support/end-with-tests.ts'
@@ -125,12 +124,9 @@ async function openDesktop(dataDir: string, options: HostOptions): Promise<Opene
 }
 
 async function openConsole(dataDir: string, { colorScheme, locale, folder }: HostOptions): Promise<Opened> {
-  const [node, ...flags] = nodeCommand()
   const server = spawn(
-    node,
-    [...flags, join(PRODUCT, 'out', 'main', 'cli.js'), 'serve', '--port', '0', '--data-dir', dataDir].concat(
-      folder ?? [],
-    ),
+    process.execPath,
+    [join(PRODUCT, 'out', 'main', 'cli.js'), 'serve', '--port', '0', '--data-dir', dataDir].concat(folder ?? []),
     { cwd: PRODUCT, stdio: ['ignore', 'pipe', 'inherit'] },
   )
   endWithTests(server)

@@ -1,8 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, readFileSync, realpathSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { onStderr, root, which } from '../../scripts/process.mjs'
-import { filesOfNode } from '../../scripts/release/node-files.ts'
 import { slimDebianRoot } from '../team/debian-root.ts'
 
 export const IMAGE = 'registry.example.com/stampede'
@@ -49,8 +48,6 @@ export function buildImages(folder: string): void {
 
 /** What the image of Node adds to Debian, as far as the Containerfile uses it. */
 function addNode(tree: string): void {
-  const { program, libraries } = filesOfNode(process.execPath)
-  for (const path of [program, ...libraries])
-    copyFileSync(path, join(tree, 'usr', 'local', basename(dirname(path)), basename(path)))
+  copyFileSync(process.execPath, join(tree, 'usr', 'local', 'bin', 'node'))
   execFileSync('chroot', [tree, 'useradd', '--uid', '1000', '--user-group', '--create-home', 'node'])
 }

@@ -20,6 +20,7 @@ import { startCountingTarget } from '../support/counting-target.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const work = temporaryFolder()
+const COMMAND = join('node_modules', '.bin', 'stampede')
 
 /** The environment of a user's terminal: the same Node, without the variables that configure npm. */
 const env: NodeJS.ProcessEnv = {
@@ -56,11 +57,12 @@ async function installInto(project: string, what: string): Promise<{ code: numbe
 
 async function expectLoadTest(project: string): Promise<void> {
   const target = await startCountingTarget()
-  const child = spawn(
-    'npx',
-    ['stampede', 'run', `${target.url}/`, '-r', '100', '-d', '3s', '--json', '--allow-saturated'],
-    { cwd: project, env, stdio: ['ignore', 'pipe', 'inherit'], shell: process.platform === 'win32' },
-  )
+  const child = spawn(COMMAND, ['run', `${target.url}/`, '-r', '100', '-d', '3s', '--json', '--allow-saturated'], {
+    cwd: project,
+    env,
+    stdio: ['ignore', 'pipe', 'inherit'],
+    shell: process.platform === 'win32',
+  })
   const output: Buffer[] = []
   child.stdout.on('data', (chunk: Buffer) => output.push(chunk))
   const [code] = (await once(child, 'close')) as [number]
@@ -232,7 +234,7 @@ test('the tarball contains the built files, types and licences of bundled packag
     'package.json',
     'resources',
   ])
-  expect(readdirSync(join(installed, 'resources'))).toEqual(['pm.d.ts'])
+  expect(readdirSync(join(installed, 'resources'))).toEqual(['pm.d.ts', 'task.schema.json'])
   expect(readdirSync(join(installed, 'out')).sort()).toEqual(['main', 'preload', 'renderer', 'types'])
   expect(existsSync(join(installed, 'out', 'types', 'main', 'kit.d.ts'))).toBe(true)
   const licences = (bundle: string): string => readFileSync(join(installed, 'out', bundle, 'licenses.md'), 'utf8')
@@ -242,8 +244,10 @@ test('the tarball contains the built files, types and licences of bundled packag
 
 test('the installed package has the manual and the examples', () => {
   const project = join(work.path, 'from-tarball')
-  expect(inFolder(project, 'npx', 'stampede', 'docs', 'csrf')).toContain('input csrf_token')
-  expect(inFolder(project, 'npx', 'stampede', 'init', '--example', 'login')).toContain('login.yaml and accounts.csv')
+  expect(inFolder(project, COMMAND, 'docs', 'csrf')).toContain('input csrf_token')
+  expect(inFolder(project, COMMAND, 'init', '--example', 'login')).toContain('login.yaml and accounts.csv')
+  const [, schema] = /\$schema=(\S+)/.exec(readFileSync(join(project, 'login.yaml'), 'utf8'))!
+  expect(join(project, schema!)).toBe(join(installed, 'resources', 'task.schema.json'))
 })
 
 test('an installation from git builds the package', { timeout: 900_000 }, async () => {

@@ -25,13 +25,10 @@ const remove = (name: string): void => rmSync(join(clone.path, name), { recursiv
 
 // A clone with the real scripts. Its only development package is a bundler that copies src/, so it builds at once.
 beforeAll(() => {
-  const { name, version, files, scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  const { name, version, files, scripts, engines } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   const devDependencies = { 'electron-vite': 'file:bundler' }
-  cpSync(join(root, 'scripts'), join(clone.path, 'scripts'), {
-    recursive: true,
-    filter: (path) => !path.endsWith('node_modules'),
-  })
-  write('package.json', { name, version, files, scripts, devDependencies })
+  cpSync(join(root, 'scripts'), join(clone.path, 'scripts'), { recursive: true })
+  write('package.json', { name, version, files, scripts, engines, devDependencies })
   write('bundler/package.json', { name: 'electron-vite', version: '1.0.0' })
   write(
     'bundler/bin/electron-vite.js',

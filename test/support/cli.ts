@@ -1,6 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { nodeCommand } from '../../scripts/node-snapshot.mjs'
 import type { Summary } from '../../src/shared/results/summary.ts'
 import { endWithTests } from './end-with-tests.ts'
 
@@ -41,7 +40,7 @@ const environment = process.env
 export function startCli(args: string[], options: CliOptions): Started {
   const env = { ...environment, STAMPEDE_DATA_DIR: options.dataDir, ...options.env }
   const { cwd } = options
-  const [node, ...flags] = [...(options.launcher ?? []), ...nodeCommand()]
+  const [node, ...flags] = [...(options.launcher ?? []), process.execPath]
   const child = spawn(node!, [...flags, options.cli ?? CLI, ...args], { env, cwd, stdio: ['pipe', 'pipe', 'pipe'] })
   endWithTests(child)
   child.stdin.end(options.input ?? '')

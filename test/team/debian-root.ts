@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readFileSync, realpathSync, renameSync, rmSync, 
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { parse } from 'yaml'
+import { packagesForNode } from '../../scripts/release/server-package.ts'
 import { root, say } from '../../scripts/process.mjs'
 
 /** Programs that the containers need on this machine, and their Debian packages. */
@@ -12,16 +13,16 @@ const RELEASE = 'bookworm'
 /** What a cloud provider's smallest image adds to the required packages, as far as it matters here. */
 const INSTALLED = ['systemd', 'systemd-sysv', 'dbus', 'sudo', 'iproute2', 'procps']
 /** The containers reach no mirror, so apt finds these in its cache. */
-const DOWNLOADED = ['redis-server', ...desktopLibraries()]
+const DOWNLOADED = ['redis-server', ...packagesForNode(), ...desktopLibraries()]
 
 /** The folder of a bare Debian 12. The first call creates it, which takes some minutes. */
 export function debianRoot(): string {
   return cachedRoot(INSTALLED, DOWNLOADED)
 }
 
-/** The same with only the required packages, as in Debian's images for containers. */
+/** The same with only the required packages and Node's libraries, as in the slim image of Node. */
 export function slimDebianRoot(): string {
-  return cachedRoot(['apt'], [])
+  return cachedRoot(['apt', 'libatomic1'], [])
 }
 
 function cachedRoot(installed: string[], downloaded: string[]): string {

@@ -3,7 +3,6 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'vite'
 import { expect, onTestFinished, test } from 'vitest'
-import { nodeCommand } from '../../../scripts/node-snapshot.mjs'
 import { CachedFile } from '../../../src/main/system/code-cache.ts'
 import { temporaryFolder } from '../../support/folder.ts'
 
@@ -84,8 +83,7 @@ test('restricted processes and their threads accept the cache of the program tha
   await build({ configFile: false, logLevel: 'error', build: { ssr, outDir: folder, emptyOutDir: false } })
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
   write(1)
-  const [node, ...flags] = 'electron' in process.versions ? [process.execPath] : nodeCommand()
-  const { stdout } = spawnSync(node, [...flags, join(folder, 'cache-readers.js')], {
+  const { stdout } = spawnSync(process.execPath, [join(folder, 'cache-readers.js')], {
     env: { ...process.env, NODE_COMPILE_CACHE: join(folder, 'cache') },
     encoding: 'utf8',
   })

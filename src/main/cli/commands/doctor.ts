@@ -20,7 +20,8 @@ import { readSocketLimits } from '../../system/socket-limits.ts'
 export async function doctor(flags: ClusterFlags & { json?: boolean }): Promise<number> {
   const limits = await readSocketLimits()
   const checks = [
-    ...(await Promise.all([versions(), machine()])),
+    versions(),
+    machine(),
     openFiles(limits),
     ports(limits),
     ...(await Promise.all([timeWait(), clock()])),
@@ -62,18 +63,12 @@ async function redis(flags: ClusterFlags): Promise<Check[]> {
   return [...steps, ...versionChecks(status, { version: VERSION }), clockCheck(status)]
 }
 
-async function versions(): Promise<Check> {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
-  const ok = major > 22 || (major === 22 && minor >= 19)
-  return {
-    name: 'versions',
-    ok,
-    value: `stampede ${VERSION}, node ${process.versions.node}, ${process.platform}-${process.arch}`,
-    cure: 'Install Node 22.19 or newer.',
-  }
+function versions(): Check {
+  const value = `stampede ${VERSION}, node ${process.versions.node}, ${process.platform}-${process.arch}`
+  return { name: 'versions', ok: true, value }
 }
 
-async function machine(): Promise<Check> {
+function machine(): Check {
   const container = new Container()
   const cores = Math.round(container.cores * 100) / 100
   return {

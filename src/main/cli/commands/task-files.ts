@@ -1,9 +1,7 @@
 import { translate } from '../../../shared/locales/translate.ts'
 import { existsSync } from 'node:fs'
-import { mkdir, writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import pmTypes from '../../../../resources/pm.d.ts?raw'
+import { writeFile } from 'node:fs/promises'
+import { dirname } from 'node:path'
 import { IMPORT_FORMATS, type Imported, type ImportInput } from '../../../shared/contract/contract.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { isPostmanLike } from '../../../shared/imports/collection-formats.ts'
@@ -12,8 +10,6 @@ import { notesByReason } from '../../../shared/imports/notes-by-reason.ts'
 import { topicOf } from '../../../shared/results/manual-links.ts'
 import { quoteForAnyShell } from '../../../shared/shell-command.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
-import { taskFileSchema } from '../../../shared/task/schema/task-file-schema.ts'
-import { dataDirOf } from '../../config/sources.ts'
 import { downloadSource, isFolderPath, isUrl, readSource } from '../../task-files/sources/import-source.ts'
 import { unusedData } from '../../task-files/sources/unused-values.ts'
 import {
@@ -27,6 +23,7 @@ import { warningPrinter } from '../../config/print-warning.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import { flagWarning } from '../input/unused-flags.ts'
+import { linesForEditors } from '../output/editor-files.ts'
 import { words } from '../output/words.ts'
 import { taskYaml } from '../../../shared/task-text/task-yaml.ts'
 
@@ -117,7 +114,7 @@ function printNotes(
  * @param otherName the hint of that error, which suggests another file name.
  */
 export async function writeTaskFile(file: string, text: string, otherName: string): Promise<void> {
-  await writeNewFile(file, `${await linesForEditors(text)}${text}`, otherName)
+  await writeNewFile(file, existsSync(file) ? text : `${linesForEditors(file, text)}${text}`, otherName)
 }
 
 /** The same for any other text. */
@@ -133,23 +130,5 @@ export async function writeNewFile(file: string, text: string, otherName: string
         : `Cannot write ${file}: ${String((cause as Error).message)}.`,
       { hint: otherName, cause },
     )
-  }
-}
-
-/**
- * The comments that let editors validate and complete a task and its code. The schema and the types are written to the
- * data folder, because editors cannot read them inside the packaged app. Empty if the folder is not writable.
- */
-async function linesForEditors(task: string): Promise<string> {
-  try {
-    const folder = dataDirOf(undefined)
-    const [schema, types] = [join(folder, 'task.schema.json'), join(folder, 'pm.d.ts')]
-    await mkdir(folder, { recursive: true })
-    await writeFile(types, pmTypes)
-    await writeFile(schema, `${JSON.stringify(taskFileSchema(), null, 2)}\n`)
-    const ofCode = `# For the types of pm, copy ${types} beside a file of code, and begin that with: /// <reference path="pm.d.ts" />\n`
-    return `# yaml-language-server: $schema=${pathToFileURL(schema).href}\n${/\bpm\.\w/.test(task) ? ofCode : ''}`
-  } catch {
-    return ''
   }
 }
