@@ -13,6 +13,7 @@ import { Dialogs } from './desktop/dialogs.ts'
 import { saveFile } from './desktop/saving.ts'
 import { keychain } from './desktop/keychain.ts'
 import { forwardEvents, handle, handleCommands, restrictPage, switchOffSpellChecker } from './desktop/page.ts'
+import { restrictPermissions } from './desktop/permissions.ts'
 import { applyTheme, followSettings, menuLanguage } from './desktop/settings.ts'
 import { LiveRunList, RunTray, showRunsInSystem } from './desktop/live-runs.ts'
 import { showManual } from './desktop/manual.ts'
@@ -140,6 +141,7 @@ export function launch(): void {
   app.setPath('userData', join(dataDir, 'window'))
   registerApp()
   switchOffSpellChecker()
+  restrictPermissions()
   // macOS passes links and files by events, also before the app is ready; other systems pass them on the command line.
   app.on('open-url', (event, url) => {
     event.preventDefault()

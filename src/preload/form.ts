@@ -11,8 +11,7 @@ window.addEventListener('DOMContentLoaded', () => {
 })
 window.addEventListener('submit', (event) => {
   event.preventDefault()
-  const fields = Array.from(document.querySelectorAll('input'), ({ name, value }) => [name, value])
-  ipcRenderer.send(CHANNEL, Object.fromEntries(fields))
+  ipcRenderer.send(CHANNEL, Object.fromEntries(new FormData(event.target as HTMLFormElement)))
 })
 window.addEventListener('reset', cancel)
 window.addEventListener('keydown', ({ key, isComposing }) => {

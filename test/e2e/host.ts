@@ -53,6 +53,8 @@ export interface HostOptions {
   locale?: string
   /** Further arguments of the desktop app. */
   args?: string[]
+  /** Further environment variables of the desktop app. */
+  env?: Record<string, string>
   /** Another folder with the desktop app. */
   product?: string
 }
@@ -93,7 +95,7 @@ async function openDesktop(dataDir: string, options: HostOptions): Promise<Opene
       ...args,
     ],
     cwd: product,
-    env: { ...(process.env as Record<string, string>), ...(await ownDisplay()), ...language },
+    env: { ...(process.env as Record<string, string>), ...(await ownDisplay()), ...language, ...options.env },
     colorScheme: colorScheme ?? null,
     ...TIMEOUT,
   })

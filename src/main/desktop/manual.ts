@@ -4,6 +4,8 @@ import { manualUrl } from '../../shared/results/manual-links.ts'
 import { fileUrl, OUT, WINDOW_ICON } from './files.ts'
 
 const SCREENS = fileUrl(join(OUT, 'renderer', '/'))
+/** The address with which all pages of the manual begin. */
+export const MANUAL_URL: string = new URL('manual/', SCREENS).href
 
 let current: BrowserWindow | null = null
 
@@ -31,7 +33,7 @@ function openWindow(): BrowserWindow {
     return { action: 'deny' }
   })
   webContents.on('will-navigate', (event, url) => {
-    if (!url.startsWith(new URL('manual/', SCREENS).href)) event.preventDefault()
+    if (!url.startsWith(MANUAL_URL)) event.preventDefault()
   })
   webContents.on('before-input-event', (_event, { type, key, alt, meta }) => {
     if (type !== 'keyDown') return

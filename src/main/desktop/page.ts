@@ -25,15 +25,11 @@ export function isOurPage(url: string): boolean {
   return protocol === ours.protocol && host === ours.host && (protocol !== 'file:' || pathname === ours.pathname)
 }
 
-/** Denies the page every system permission except the clipboard, and allows it to load only our own files. */
+/** Allows the page to load only our own files. */
 export function restrictPage(): void {
-  const { defaultSession } = session
-  defaultSession.setPermissionRequestHandler((_contents, permission, answer) =>
-    answer(permission === 'clipboard-sanitized-write' || permission === 'clipboard-read'),
-  )
   // The development server needs a WebSocket, which the policy forbids.
   if (process.env['ELECTRON_RENDERER_URL'] !== undefined) return
-  defaultSession.webRequest.onHeadersReceived(({ responseHeaders }, answer) => {
+  session.defaultSession.webRequest.onHeadersReceived(({ responseHeaders }, answer) => {
     answer({ responseHeaders: { ...responseHeaders, 'Content-Security-Policy': [CONTENT_POLICY] } })
   })
 }

@@ -61,6 +61,11 @@ const EN = {
   loginRefused: 'The user name or password was not accepted.',
   username: 'User name',
   password: 'Password',
+  chooseCertificate: 'Choose a certificate',
+  asksForCertificate: (host: string): string => `${host} asks for a certificate, which tells it who you are.`,
+  issuedBy: (issuer: string, expiry: string): string => `Issued by ${issuer}, valid until ${expiry}`,
+  send: 'Send',
+  sendNone: 'Send none',
   /** Labels of the menu items that Electron carries out. Its own labels are always English. */
   roles: {
     about: 'About Stampede',
@@ -149,6 +154,11 @@ const ZH: Words = {
   loginRefused: '用户名或密码不正确。',
   username: '用户名',
   password: '密码',
+  chooseCertificate: '选择证书',
+  asksForCertificate: (host) => `${host} 要求提供证书，它将据此得知你的身份。`,
+  issuedBy: (issuer, expiry) => `颁发者：${issuer}，有效期至 ${expiry}`,
+  send: '发送',
+  sendNone: '不发送',
   roles: {
     about: '关于 Stampede',
     services: '服务',

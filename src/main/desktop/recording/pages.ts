@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { nativeTheme, type WebContents, type WebPreferences } from 'electron'
+import { nativeTheme, type Certificate, type WebContents, type WebPreferences } from 'electron'
 import type { PromptKind } from '../../../shared/contract/recording-channels.ts'
 import tokens from '../../../shared/tokens.css?raw'
 import { html, Markup } from '../../report/page/markup.ts'
@@ -24,6 +24,9 @@ input, button { height: 30px; padding: 0 12px; border: 1px solid var(--control);
 #dialog { display: flex; flex-direction: column; gap: var(--gap); min-height: 100vh; padding: 20px }
 #dialog [role='alert'] { color: var(--bad) }
 label { display: grid; gap: 4px; color: var(--text-2); white-space: pre-line; overflow-wrap: anywhere }
+.choice { grid-template-columns: auto 1fr; gap: 2px 10px; white-space: normal }
+.choice input { grid-row: span 2; height: 18px; accent-color: var(--accent) }
+.choice strong { color: var(--text) }
 footer { display: flex; justify-content: end; gap: 8px; margin-top: auto }
 [type='submit'] { border-color: var(--accent); background: var(--accent); color: var(--on-accent) }
 
@@ -60,6 +63,17 @@ export function loginPage({ address, isProxy, isRetry }: Challenge, text: Words)
     <label>${text.username}<input name="username"></label>
     <label>${text.password}<input name="password" type="password"></label>`
   return dialogPage(text.logIn, fields, [text.cancel, text.logIn], text)
+}
+
+/** No certificate is selected, so that a key that was meant for the site sends none. */
+export function certificatePage(host: string, certificates: readonly Certificate[], text: Words): string {
+  const choices = certificates.map(({ fingerprint, subjectName, issuerName, validExpiry }) => {
+    const expiry = new Date(validExpiry * 1000).toLocaleDateString(text.language, { dateStyle: 'medium' })
+    return html`<label class="choice"><input type="radio" name="fingerprint" value="${fingerprint}" required>
+      <strong>${subjectName}</strong><span>${text.issuedBy(issuerName, expiry)}</span></label>`
+  })
+  const fields = html`<p>${text.asksForCertificate(host)}</p>${choices}`
+  return dialogPage(text.chooseCertificate, fields, [text.sendNone, text.send], text)
 }
 
 export function promptPage(

@@ -16,7 +16,7 @@ import type { RecordedBrowser } from '../../record/record-site.ts'
 import { mainWindow, showMainWindow } from '../window.ts'
 import type { Words } from '../words.ts'
 import { sandboxed, TOOLBAR_HEIGHT } from './pages.ts'
-import { askForLogins, askForPrompts } from './site-dialogs.ts'
+import { askForCertificates, askForLogins, askForPrompts } from './site-dialogs.ts'
 import { SiteWindow } from './site-window.ts'
 import { askedBounds, boundsOf } from './browser-conventions.ts'
 
@@ -27,7 +27,6 @@ let recordings = 0
 /** Opens an empty window for a recording. Its cookies and storage are kept in memory, apart from those of the app. */
 export async function openRecordedWindow({ insecure }: { insecure: boolean }, text: Words): Promise<RecordedBrowser> {
   const own = session.fromPartition(`recording-${++recordings}`)
-  own.setPermissionRequestHandler((_contents, _permission, answer) => answer(false))
   // Hide Electron in the user agent, because some sites refuse logins from unknown browsers.
   own.setUserAgent(own.getUserAgent().replace(/ (?:Electron|Stampede)\/\S+/gi, ''))
   if (insecure) own.setCertificateVerifyProc((_request, answer) => answer(0))
@@ -110,6 +109,7 @@ class RecordedWindows implements RecordedBrowser {
       if (this.#windows.size === 0) this.#closed.resolve()
     })
     askForLogins(added, this.#text, (login) => this.#emit('Stampede.basicLogin' satisfies BasicLoginEvent, login, ''))
+    askForCertificates(added, this.#text)
     askForPrompts(added, this.#text, (userInput) =>
       this.#emit('Page.javascriptDialogClosed', { result: true, userInput }, ''),
     )

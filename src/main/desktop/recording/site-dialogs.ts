@@ -1,16 +1,18 @@
-import { BrowserWindow } from 'electron'
+import { BrowserWindow, type Certificate } from 'electron'
 import { z } from 'zod'
 import type { FormChannel, PromptChannel } from '../../../shared/contract/recording-channels.ts'
 import { SerialQueue } from '../../../shared/serial-queue.ts'
 import type { BasicLogin } from '../../record/browser/basic-logins.ts'
 import { WINDOW_ICON } from '../files.ts'
+import { offerCertificates } from '../permissions.ts'
 import type { Words } from '../words.ts'
-import { loadPage, loginPage, promptPage, sandboxed } from './pages.ts'
+import { certificatePage, loadPage, loginPage, promptPage, sandboxed } from './pages.ts'
 import type { SiteWindow } from './site-window.ts'
 
 /** The dialogs that a browser shows for a site. */
 
 const loginSchema = z.object({ username: z.string(), password: z.string() })
+const certificateSchema = z.object({ fingerprint: z.string() })
 const promptSchema = z.object({
   kind: z.enum(['alert', 'confirm', 'prompt']),
   // Browsers cut long messages too. The page of the dialog is a URL, which has at most 2 MB.
@@ -46,6 +48,25 @@ export function askForLogins(
       if (!isProxy && scheme === 'basic') onBasicLogin({ url, ...login })
       answer(login.username, login.password)
     })
+  })
+}
+
+/**
+ * Asks the user which client certificate a server gets, if any. One dialog answers all requests that wait for a server,
+ * and Chromium remembers the answer until the recording ends.
+ */
+export function askForCertificates({ window, site }: SiteWindow, text: Words): void {
+  const dialogs = new SerialQueue()
+  const waiting = new Map<string, Promise<unknown>>()
+  offerCertificates(site, async (host, certificates): Promise<Certificate | undefined> => {
+    const height = Math.min(190 + 60 * certificates.length, 520)
+    const fields = await waiting.getOrInsertComputed(host, () =>
+      dialogs
+        .run(() => showForm(window, certificatePage(host, certificates, text), height))
+        .finally(() => waiting.delete(host)),
+    )
+    const chosen = certificateSchema.safeParse(fields).data?.fingerprint
+    return certificates.find(({ fingerprint }) => fingerprint === chosen)
   })
 }
 
