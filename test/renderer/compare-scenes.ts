@@ -3,7 +3,6 @@ import { withResults } from '../../src/shared/overview/difference/results.ts'
 import type { FullComparison } from '../../src/shared/compare/comparison.ts'
 import type { Trend, TrendRun } from '../../src/shared/compare/trend.ts'
 import type { Run } from '../../src/shared/results/run.ts'
-import { toBase64 } from '../../src/shared/base64.ts'
 import { binHighMs, binLowMs } from '../../src/shared/results/heat.ts'
 import { Histogram } from '../../src/shared/results/histogram.ts'
 import type { Point, Summary } from '../../src/shared/results/summary.ts'
@@ -104,7 +103,7 @@ function resultOf(id: string, seconds: number): Summary {
   ]
   const base = summaryOf(id, 't1', {
     points: all,
-    histogram: toBase64(histogram.encode()),
+    histogram: histogram.encode().toBase64(),
     rate: { target: 8000, achieved: completed / seconds },
   })
   return {

@@ -1,4 +1,3 @@
-import { fromBase64 } from '../../shared/base64.ts'
 import { shownMs } from '../../shared/results/counting/figures.ts'
 import { shownStat } from '../../shared/results/counting/metric-results.ts'
 import { requestTimes } from '../../shared/results/counting/request-metrics.ts'
@@ -58,7 +57,7 @@ function storedTrend(name: string, results: Results): { count: number; stat(stat
   const own = results.metrics?.find((metric) => metric.name === name)
   if (own?.type === 'trend' && own.histogram !== undefined) {
     const values = new ValueHistogram()
-    values.mergeEncoded(fromBase64(own.histogram))
+    values.mergeEncoded(Uint8Array.fromBase64(own.histogram))
     return { count: values.count, stat: (stat) => shownStat({ name, isTime: own.unit === 'ms', values }, stat) }
   }
   const times = isSeparate(name, results) ? null : requestTimes(results.requestMetrics, name)

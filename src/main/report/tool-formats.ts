@@ -1,5 +1,4 @@
 import { msg } from '../../shared/messages/en/results.ts'
-import { fromBase64 } from '../../shared/base64.ts'
 import { AppError } from '../../shared/errors.ts'
 import { Histogram } from '../../shared/results/histogram.ts'
 import type { Point, StepPoint, Summary } from '../../shared/results/summary.ts'
@@ -82,7 +81,7 @@ export function hgrmOf({ histogram, run }: Summary): string {
   if (histogram === undefined)
     throw new AppError('bad-input', msg('report.noHistogram', { id: run.id }), { hint: msg('report.runAgain') })
   const whole = new Histogram()
-  whole.mergeEncoded(fromBase64(histogram))
+  whole.mergeEncoded(Uint8Array.fromBase64(histogram))
   const lines = ['       Value     Percentile TotalCount 1/(1-Percentile)', '', ...rows(whole)]
   const ms = (us: number | null): string => ((us ?? 0) / 1000).toFixed(3)
   lines.push(

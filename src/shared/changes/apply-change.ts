@@ -1,4 +1,4 @@
-import { bytesFromJson, fromBase64, toBase64 } from '../base64.ts'
+import { bytesFromJson } from '../bytes-json.ts'
 import { withEdits } from './byte-edits.ts'
 import { JsonText, setField, type Change } from './change.ts'
 
@@ -23,8 +23,8 @@ function changed(before: unknown, change: Change): unknown {
   if (kind === 'json')
     return new JsonText(changed(before instanceof JsonText ? before.value : bytesFromJson(before as string), detail))
   return typeof before === 'string'
-    ? toBase64(withEdits(fromBase64(before), fromBase64(detail)))
-    : withEdits(before as Uint8Array, fromBase64(detail))
+    ? withEdits(Uint8Array.fromBase64(before), Uint8Array.fromBase64(detail)).toBase64()
+    : withEdits(before as Uint8Array, Uint8Array.fromBase64(detail))
 }
 
 function changedFields(before: Record<string, unknown>, changes: Record<string, Change>): unknown {

@@ -1,4 +1,4 @@
-import { bytesToJson } from '../base64.ts'
+import { bytesToJson } from '../bytes-json.ts'
 
 /**
  * The difference between two JSON values, which may contain byte arrays. This form is stored: do not change it.

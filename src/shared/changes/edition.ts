@@ -1,4 +1,4 @@
-import { bytesToJson } from '../base64.ts'
+import { bytesToJson } from '../bytes-json.ts'
 import { copyWithChange } from './find-change.ts'
 
 /** A state as JSON text, which stores write as a whole, or as an edition, of which they write only the changes. */

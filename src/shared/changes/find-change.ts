@@ -1,4 +1,3 @@
-import { fromBase64, toBase64 } from '../base64.ts'
 import { editsBetween } from './byte-edits.ts'
 import { JsonText, setField, type Change, type Primitive } from './change.ts'
 
@@ -41,15 +40,15 @@ class Finder {
 
   #text(before: unknown, text: string): string {
     const isEncoded = text.length >= MIN_EDITED && isBase64(before) && isBase64(text)
-    const edits = isEncoded ? editsBetween(fromBase64(before), fromBase64(text)) : null
-    return this.#changed(text, edits === null ? text : ['bytes', toBase64(edits)])
+    const edits = isEncoded ? editsBetween(Uint8Array.fromBase64(before), Uint8Array.fromBase64(text)) : null
+    return this.#changed(text, edits === null ? text : ['bytes', edits.toBase64()])
   }
 
   #bytes(before: unknown, bytes: Uint8Array): Uint8Array {
     if (!(before instanceof Uint8Array)) return this.#replaced(bytes)
     if (areEqual(before, bytes)) return this.#same(before)
     const edits = bytes.length < MIN_EDITED ? null : editsBetween(before, bytes)
-    return edits === null ? this.#replaced(bytes) : this.#changed(bytes, ['bytes', toBase64(edits)])
+    return edits === null ? this.#replaced(bytes) : this.#changed(bytes, ['bytes', edits.toBase64()])
   }
 
   #json(before: unknown, { value }: JsonText): JsonText {
@@ -159,7 +158,7 @@ function isFields(value: unknown): value is Fields {
 /** Only if encoding its bytes gives the same text. */
 function isBase64(text: unknown): text is string {
   if (typeof text !== 'string' || text.length % 4 !== 0 || !BASE64.test(text)) return false
-  return toBase64(fromBase64(text.slice(-4))) === text.slice(-4)
+  return Uint8Array.fromBase64(text.slice(-4)).toBase64() === text.slice(-4)
 }
 
 function areEqual(one: Uint8Array, other: Uint8Array): boolean {

@@ -1,5 +1,4 @@
 import { z } from 'zod'
-import { fromBase64, toBase64 } from '../base64.ts'
 import { crc32 } from '../crc32.ts'
 import { AppError } from '../errors.ts'
 import { msg } from '../messages/en/store.ts'
@@ -58,7 +57,7 @@ export function writeJoinCode({ address, namespace, username, password, secret, 
   const texts = textsSchema.safeParse([address, namespace, username, password, secret])
   const der = /-----BEGIN CERTIFICATE-----([\sA-Za-z0-9+/=]+)-----END/.exec(certificate)?.[1]
   if (!texts.success || der === undefined) throw new AppError('bad-input', msg('joinCode.unwritable'))
-  const body = Uint8Array.of(...new TextEncoder().encode(JSON.stringify(texts.data)), 0, ...fromBase64(der))
+  const body = Uint8Array.of(...new TextEncoder().encode(JSON.stringify(texts.data)), 0, ...Uint8Array.fromBase64(der))
   const bytes = Uint8Array.of(LEAD, 0, 0, 0, 0, ...body)
   new DataView(bytes.buffer).setUint32(1, crc32(body))
   const data = digitsOf(bytes.reduce((number, byte) => (number << 8n) | BigInt(byte), 0n))
@@ -99,7 +98,10 @@ function decode(letters: string): JoinCode | 'cutOff' | 'damaged' {
   const texts = textsSchema.safeParse(jsonIn(body.subarray(0, gap)))
   if (!texts.success || gap === body.length - 1) return 'damaged'
   const [address, namespace, username, password, secret] = texts.data
-  const lines = toBase64(body.subarray(gap + 1)).replace(/.{1,64}/g, '$&\n')
+  const lines = body
+    .subarray(gap + 1)
+    .toBase64()
+    .replace(/.{1,64}/g, '$&\n')
   const certificate = `-----BEGIN CERTIFICATE-----\n${lines}-----END CERTIFICATE-----\n`
   return { address, namespace, username, password, secret, certificate }
 }

@@ -1,4 +1,3 @@
-import { fromBase64 } from '../base64.ts'
 import { GRID_PERCENTS, percentileGrid } from '../results/counting/percentile-grid.ts'
 import { Histogram } from '../results/histogram.ts'
 import type { Distribution, StepResult, Summary } from '../results/summary.ts'
@@ -88,7 +87,7 @@ export function stepMeasurementsOf(summary: Summary, parent: PartName = {}): Mea
 
 function histogramOf({ histogram }: Summary): Histogram | null {
   try {
-    return histogram === undefined ? null : Histogram.decode(fromBase64(histogram))
+    return histogram === undefined ? null : Histogram.decode(Uint8Array.fromBase64(histogram))
   } catch {
     // A file with a damaged histogram can still be compared by the percentiles that it lists.
     return null

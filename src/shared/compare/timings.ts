@@ -1,4 +1,3 @@
-import { fromBase64 } from '../base64.ts'
 import { ITERATION_DURATION } from '../results/counting/iterations.ts'
 import { GRID_PERCENTS } from '../results/counting/percentile-grid.ts'
 import { measuredMs } from '../results/run-length.ts'
@@ -166,7 +165,7 @@ function valuesOfTrend(trend: Trend | undefined): Values | undefined {
 function gridOf(encoded: string): number[] {
   try {
     const histogram = new ValueHistogram()
-    histogram.mergeEncoded(fromBase64(encoded))
+    histogram.mergeEncoded(Uint8Array.fromBase64(encoded))
     return GRID_PERCENTS.flatMap((percent) => histogram.percentile(percent) ?? [])
   } catch {
     // A file with a damaged histogram can still be compared by the percentiles that it lists.

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import { exportRun } from '../../../src/main/report/exports.ts'
-import { toBase64 } from '../../../src/shared/base64.ts'
 import { Histogram } from '../../../src/shared/results/histogram.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
@@ -139,7 +138,7 @@ test('the k6 format contains the data that k6 passes to handleSummary', async ()
 test('the HdrHistogram format lists the percentiles of all responses up to the maximum', async () => {
   const histogram = new Histogram()
   for (let i = 1; i <= 1000; i++) histogram.record(i * 1000)
-  const lines = (await exportAs('hgrm', { histogram: toBase64(histogram.encode()) })).split('\n')
+  const lines = (await exportAs('hgrm', { histogram: histogram.encode().toBase64() })).split('\n')
   expect(lines[0]).toContain('Value     Percentile TotalCount 1/(1-Percentile)')
   const rows = lines.filter((line) => /^\s+\d/.test(line)).map((line) => line.trim().split(/\s+/).map(Number))
   expect(rows.find(([, part]) => part === 0.5)?.[0]).toBeCloseTo(500, -1)

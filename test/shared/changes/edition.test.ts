@@ -4,7 +4,6 @@ import { textAfterChanges } from '../../../src/shared/changes/apply-change.ts'
 import { editsBetween, withEdits } from '../../../src/shared/changes/byte-edits.ts'
 import { JsonText } from '../../../src/shared/changes/change.ts'
 import { Edition, textOfState } from '../../../src/shared/changes/edition.ts'
-import { toBase64 } from '../../../src/shared/base64.ts'
 import { Histogram } from '../../../src/shared/results/histogram.ts'
 import { ValueHistogram } from '../../../src/shared/results/value-histogram.ts'
 import { randomOf } from '../../main/node/virtual-time.ts'
@@ -92,7 +91,7 @@ describe('the changes of editions', () => {
     const random = randomOf(3)
     const recorded = (count: number): { text: string; inner: JsonText } => {
       for (let i = 0; i < count; i++) histogram.record(1000 * Math.exp(6 * random()))
-      return { text: toBase64(histogram.encode()), inner: new JsonText({ bytes: histogram.encode() }) }
+      return { text: histogram.encode().toBase64(), inner: new JsonText({ bytes: histogram.encode() }) }
     }
     for (const count of [500, 5000, 50_000])
       expect(lengthOfChange(recorded(count), () => recorded(10))).toBeLessThan(400)

@@ -1,4 +1,3 @@
-import { toBase64 } from '../../../src/shared/base64.ts'
 import { distributionOf, shownMs } from '../../../src/shared/results/counting/figures.ts'
 import { percentileGrid } from '../../../src/shared/results/counting/percentile-grid.ts'
 import { heatOf } from '../../../src/shared/results/heat.ts'
@@ -64,7 +63,7 @@ export function runOfSteps(steps: readonly StepBehaviour[], seed: number, length
     points,
     steps: simulated.map(({ result }) => result),
     responseTime: distributionOf(whole),
-    histogram: toBase64(whole.encode()),
+    histogram: whole.encode().toBase64(),
     ledger: { ...summary.ledger, completed: whole.count, failed: points.reduce((sum, { failed }) => sum + failed, 0) },
     run: { ...summary.run, durationMs: length * 1000 },
   }

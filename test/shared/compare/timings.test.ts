@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest'
-import { toBase64 } from '../../../src/shared/base64.ts'
 import { compareRuns, type Comparison } from '../../../src/shared/compare/compare.ts'
 import type { Distribution, MetricResult, Summary } from '../../../src/shared/results/summary.ts'
 import { ValueHistogram } from '../../../src/shared/results/value-histogram.ts'
@@ -38,7 +37,7 @@ function trend(
     'p99.99': max,
     max,
   }
-  return { name, type: 'trend', unit, count, ...times, histogram: toBase64(values.encode()) } satisfies MetricResult
+  return { name, type: 'trend', unit, count, ...times, histogram: values.encode().toBase64() } satisfies MetricResult
 }
 
 const around = (name: string, unit: 'ms' | '', middle: number, seed = middle) =>

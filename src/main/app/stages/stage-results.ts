@@ -1,5 +1,4 @@
 import { decisiveChecks } from '../../../shared/results/counting/check-share.ts'
-import { fromBase64, toBase64 } from '../../../shared/base64.ts'
 import { exact } from '../../../shared/quantity.ts'
 import { FAILED_REQUESTS } from '../../../shared/task/thresholds/k6-metrics.ts'
 import { formatThreshold, holds, judgeMetric, type Threshold } from '../../../shared/task/thresholds/threshold.ts'
@@ -57,7 +56,7 @@ export function withStageResults(summary: Summary, stages: Stages): Summary {
   for (const metric of totals.all())
     metrics.set(metric.name, {
       ...metricResult(metric, seconds),
-      ...(metric.values && { histogram: toBase64(metric.values.encode()) }),
+      ...(metric.values && { histogram: metric.values.encode().toBase64() }),
     })
   return {
     ...summary,
@@ -103,7 +102,14 @@ function asTallies(metric: MetricResult): MetricTally[] | null {
     case 'trend':
       // A master of an older version does not store the histogram.
       if (metric.histogram === undefined) return null
-      return [{ name, type, ...(metric.unit === 'ms' ? { isTime: true } : {}), values: fromBase64(metric.histogram) }]
+      return [
+        {
+          name,
+          type,
+          ...(metric.unit === 'ms' ? { isTime: true } : {}),
+          values: Uint8Array.fromBase64(metric.histogram),
+        },
+      ]
   }
 }
 

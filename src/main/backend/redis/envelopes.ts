@@ -3,7 +3,7 @@ import { isDeeperThan } from '../../../shared/plain-input.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import { createHmac, createSecretKey, hkdfSync, timingSafeEqual, type KeyObject } from 'node:crypto'
 import type { z } from 'zod'
-import { bytesFromJson, bytesToJson } from '../../../shared/base64.ts'
+import { bytesFromJson, bytesToJson } from '../../../shared/bytes-json.ts'
 import { AppError, TranslatableError, errorReason } from '../../../shared/errors.ts'
 import type { Notify } from '../cluster-state.ts'
 

@@ -1,4 +1,3 @@
-import { fromBase64 } from '../../../shared/base64.ts'
 import { cdfOf, LISTED_SHARES, timeOfShare, type Cdf } from '../../../shared/charts/cdf.ts'
 import { latencySteps } from '../../../shared/charts/line-steps.ts'
 import { hasEstimates, widePoints } from '../../../shared/charts/wide-points.ts'
@@ -51,7 +50,7 @@ export function lineOf(points: readonly Point[]): RunLine {
 
 export function distributionOf(summaries: readonly Pick<Summary, 'histogram'>[]): ComparisonData['distribution'] {
   const known = summaries.flatMap(({ histogram }, run) =>
-    histogram === undefined ? [] : [{ run, histogram: Histogram.decode(fromBase64(histogram)) }],
+    histogram === undefined ? [] : [{ run, histogram: Histogram.decode(Uint8Array.fromBase64(histogram)) }],
   )
   const histograms = known.map(({ histogram }) => histogram).filter(({ count }) => count > 0)
   const { x, shares } = cdfOf(histograms, 200)

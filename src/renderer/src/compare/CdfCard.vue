@@ -1,6 +1,5 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
-import { fromBase64 } from '../../../shared/base64.ts'
 import { cdfOf, LISTED_SHARES, timeOfShare } from '../../../shared/charts/cdf.ts'
 import { latency } from '../../../shared/format.ts'
 import { Histogram } from '../../../shared/results/histogram.ts'
@@ -17,7 +16,9 @@ const { t } = useText()
 const asTable = ref(false)
 const runs = computed(() =>
   props.histograms
-    .flatMap((text, run) => (text === undefined ? [] : [{ run, histogram: Histogram.decode(fromBase64(text)) }]))
+    .flatMap((text, run) =>
+      text === undefined ? [] : [{ run, histogram: Histogram.decode(Uint8Array.fromBase64(text)) }],
+    )
     .filter(({ histogram }) => histogram.count > 0),
 )
 const cdf = computed(() => cdfOf(runs.value.map(({ histogram }) => histogram)))

@@ -1,4 +1,3 @@
-import { fromBase64 } from '../../../shared/base64.ts'
 import { fileNameOf } from '../../../shared/file-name.ts'
 import { isScriptName } from '../../../shared/imports/k6-script.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
@@ -39,7 +38,7 @@ function exportedScript({ file, modules, files = {} }: ScriptSpec): ExportedTask
   const name = isScriptName(last) ? last : 'script.js'
   const others = [
     ...Object.entries(modules).map(([path, text]) => [path, new TextEncoder().encode(text)] as const),
-    ...Object.entries(files).map(([path, base64]) => [path, fromBase64(base64)] as const),
+    ...Object.entries(files).map(([path, base64]) => [path, Uint8Array.fromBase64(base64)] as const),
   ].filter(([path]) => path !== file && isRelative(path))
   const source = modules[file] ?? ''
   if (others.length === 0) return { name, entry: name, mediaType: 'text/javascript', content: source }

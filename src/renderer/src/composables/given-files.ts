@@ -1,4 +1,3 @@
-import { toBase64 } from '../../../shared/base64.ts'
 import { AppError } from '../../../shared/errors.ts'
 import {
   isSkippedFolder,
@@ -72,7 +71,7 @@ export async function givenFiles(files: readonly FolderFile[], signal: AbortSign
       signal.throwIfAborted()
       const file = await one.open()
       const bytes = file.size > left ? undefined : new Uint8Array(await file.arrayBuffer())
-      contents.set(one, bytes && toBase64(bytes))
+      contents.set(one, bytes && bytes.toBase64())
       left -= bytes?.length ?? 0
       // Other YAML files, such as those of a pipeline, mention what no collection needs.
       const mayName =

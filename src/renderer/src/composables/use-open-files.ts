@@ -1,5 +1,4 @@
 import { useRouter } from 'vue-router'
-import { toBase64 } from '../../../shared/base64.ts'
 import type { ScriptInput } from '../../../shared/contract/contract.ts'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
 import { isRowsName } from '../../../shared/imports/data-files.ts'
@@ -144,7 +143,7 @@ async function readForScript(file: File): Promise<ScriptFile> {
   const { name } = file
   return isScriptName(name)
     ? { name, text: (await file.text()).replace(/^\uFEFF/, ''), path: window.stampede?.pathOf(file) }
-    : { name, base64: toBase64(new Uint8Array(await file.arrayBuffer())) }
+    : { name, base64: (await file.bytes()).toBase64() }
 }
 
 function namesOf(files: readonly { name: string }[]): string {

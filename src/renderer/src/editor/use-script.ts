@@ -1,5 +1,4 @@
 import { computed, onBeforeUnmount, reactive, ref, toRef, watch } from 'vue'
-import { toBase64 } from '../../../shared/base64.ts'
 import type { Problem } from '../../../shared/errors.ts'
 import { isScriptName } from '../../../shared/imports/k6-script.ts'
 import { FROM_OPTIONS, type ScriptSpec } from '../../../shared/task/script.ts'
@@ -112,7 +111,7 @@ function scriptFiles(draft: Draft) {
     const [modules, files]: Record<string, string>[] = [{}, {}]
     for (const file of added)
       if (isScriptName(file.name)) modules![file.name] = await file.text()
-      else files![file.name] = toBase64(new Uint8Array(await file.arrayBuffer()))
+      else files![file.name] = (await file.bytes()).toBase64()
     const { script } = draft.form
     if (script === null) return
     script.modules = { ...script.modules, ...modules }

@@ -1,6 +1,5 @@
 <script setup lang="ts">
 import { computed, ref, shallowRef, watch } from 'vue'
-import { fromBase64 } from '../../../shared/base64.ts'
 import type { HandOverPlan } from '../../../shared/contract/hand-over.ts'
 import type { AppError } from '../../../shared/errors.ts'
 import AppButton from '../components/AppButton.vue'
@@ -62,7 +61,7 @@ async function writeFolder(): Promise<void> {
 async function download(): Promise<void> {
   const { name } = plan.value!
   const { files } = await bridge.invoke('handover.files', input.value)
-  const archive = zipOf(new Map(files.map(({ path, base64 }) => [`${name}/${path}`, fromBase64(base64)])))
+  const archive = zipOf(new Map(files.map(({ path, base64 }) => [`${name}/${path}`, Uint8Array.fromBase64(base64)])))
   if (await save(archive, 'application/zip', `${name}.zip`)) saved.value.folder = `${name}.zip`
 }
 

@@ -19,6 +19,5 @@ const SECRET_BYTES = 32
 export function newSecret(
   random: (bytes: Uint8Array<ArrayBuffer>) => Uint8Array = (bytes) => crypto.getRandomValues(bytes),
 ): string {
-  const text = btoa(String.fromCharCode(...random(new Uint8Array(SECRET_BYTES))))
-  return text.replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '')
+  return random(new Uint8Array(SECRET_BYTES)).toBase64({ alphabet: 'base64url', omitPadding: true })
 }

@@ -1,4 +1,3 @@
-import { fromBase64, toBase64 } from '../../base64.ts'
 import { count } from '../../format.ts'
 import { msg } from '../../messages/en/results.ts'
 import { Message } from '../../messages/message.ts'
@@ -208,7 +207,7 @@ class SeriesStatistics {
   constructor(saved: SavedStatistics = []) {
     for (const [index, last, histogram] of saved) {
       const values = new ValueHistogram()
-      values.mergeEncoded(fromBase64(histogram))
+      values.mergeEncoded(Uint8Array.fromBase64(histogram))
       this.#series.set(index, { last, values })
     }
   }
@@ -227,6 +226,6 @@ class SeriesStatistics {
   }
 
   save(): SavedStatistics {
-    return [...this.#series].map(([index, { last, values }]) => [index, last, toBase64(values.encode())])
+    return [...this.#series].map(([index, { last, values }]) => [index, last, values.encode().toBase64()])
   }
 }

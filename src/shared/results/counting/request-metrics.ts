@@ -1,4 +1,3 @@
-import { fromBase64, toBase64 } from '../../base64.ts'
 import { placeOfPart, type MeasuredPart } from './measured-parts.ts'
 import type { TallyTotal } from './tally-total.ts'
 import { Histogram } from '../histogram.ts'
@@ -18,19 +17,19 @@ export function requestMetricsOf(
       http_req_failed: requests.reduce((sum, step) => sum + step.failed, 0),
     },
     times: {
-      http_req_duration: toBase64(times.response.encode()),
-      http_req_waiting: toBase64(times.firstByte.encode()),
-      http_req_connecting: toBase64(times.connect.encode()),
-      http_req_tls_handshaking: toBase64(times.tls.encode()),
-      stampede_service_time: toBase64(times.service.encode()),
-      stampede_schedule_lag: toBase64(times.lag.encode()),
+      http_req_duration: times.response.encode().toBase64(),
+      http_req_waiting: times.firstByte.encode().toBase64(),
+      http_req_connecting: times.connect.encode().toBase64(),
+      http_req_tls_handshaking: times.tls.encode().toBase64(),
+      stampede_service_time: times.service.encode().toBase64(),
+      stampede_schedule_lag: times.lag.encode().toBase64(),
     },
   }
   for (const name of named) {
     const step = steps[placeOfPart(parts, name)]
     if (step === undefined) continue
     metrics.counts[`http_reqs{name:${name}}`] = step.requests
-    metrics.times[`http_req_duration{name:${name}}`] = toBase64(step.response.encode())
+    metrics.times[`http_req_duration{name:${name}}`] = step.response.encode().toBase64()
   }
   return metrics
 }
@@ -40,13 +39,13 @@ export function addRequestMetrics(one: RequestMetrics, other: RequestMetrics): R
   for (const [name, count] of Object.entries(other.counts)) counts[name] = (counts[name] ?? 0) + count
   for (const [name, values] of Object.entries(other.times)) {
     const merged = requestTimes(one, name) ?? new Histogram()
-    merged.mergeEncoded(fromBase64(values))
-    times[name] = toBase64(merged.encode())
+    merged.mergeEncoded(Uint8Array.fromBase64(values))
+    times[name] = merged.encode().toBase64()
   }
   return { counts, times }
 }
 
 export function requestTimes(metrics: RequestMetrics | undefined, name: string): Histogram | null {
   const values = metrics?.times[name]
-  return typeof values === 'string' ? Histogram.decode(fromBase64(values)) : null
+  return typeof values === 'string' ? Histogram.decode(Uint8Array.fromBase64(values)) : null
 }

@@ -6,7 +6,6 @@ import { wasStopped } from '../run-length.ts'
 import { answersOf } from '../counting/answers.ts'
 import { isOfK6 } from '../../task/thresholds/k6-metrics.ts'
 import type { MetricResult } from '../summary.ts'
-import { toBase64 } from '../../base64.ts'
 import type { Run } from '../run.ts'
 import { distributionOf, statMs } from '../counting/figures.ts'
 import { roundedRate, significant } from '../../format.ts'
@@ -120,7 +119,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
     unanswered: aggregate.unanswered,
     rate: { target: targetRate, achieved: achievedRate, ...(shownPer && { shownPer }) },
     responseTime: distributionOf(aggregate.time('response')),
-    histogram: toBase64(aggregate.time('response').encode()),
+    histogram: aggregate.time('response').encode().toBase64(),
     serviceTime: distributionOf(aggregate.time('service')),
     scheduleLag: distributionOf(aggregate.time('lag')),
     generatorDelay: aggregate.ownDelay(),
@@ -421,7 +420,7 @@ function metricsWithValues(aggregate: MeasuredRun, spec: TaskSpec): Pick<Summary
 
 function withHistogram(metric: MetricResult, aggregate: MeasuredRun): MetricResult {
   const values = aggregate.measured().total.metrics.get(metric.name)?.values
-  return metric.type !== 'trend' || values == null ? metric : { ...metric, histogram: toBase64(values.encode()) }
+  return metric.type !== 'trend' || values == null ? metric : { ...metric, histogram: values.encode().toBase64() }
 }
 
 function nodesOf(aggregate: MeasuredRun, { nodes }: SummaryMeta): Summary['nodes'] {

@@ -3,7 +3,6 @@ import { parseDuration } from '../../duration.ts'
 import { quotePosix as quote } from '../../shell-command.ts'
 import { formText, partText } from '../request/form-text.ts'
 import { hashesIn } from '../stored/large-texts.ts'
-import { toBase64 } from '../../base64.ts'
 import { writtenHeaderName } from '../request/header-name.ts'
 import { maskVariables } from '../masking.ts'
 import type { AuthSpec, RequestSpec, TaskSpec, TransportSpec } from '../task.ts'
@@ -94,7 +93,7 @@ const DEFAULT_TIMEOUT = '10s'
 /** A shell argument cannot contain NUL, so such a body is passed as base64. */
 function withoutNul(request: RequestSpec): RequestSpec {
   const { body, ...rest } = request
-  return body?.includes('\0') === true ? { ...rest, bodyBase64: toBase64(new TextEncoder().encode(body)) } : request
+  return body?.includes('\0') === true ? { ...rest, bodyBase64: new TextEncoder().encode(body).toBase64() } : request
 }
 
 /**

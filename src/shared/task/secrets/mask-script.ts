@@ -1,4 +1,3 @@
-import { fromBase64 } from '../../base64.ts'
 import { K6_OPTION_NAMES } from '../k6-option-names.ts'
 import { ofEach } from '../../records.ts'
 import { MASKED_FILE, maskAllValues, masksIn, objectOf, unmaskedValues, type Plain } from './masked-values.ts'
@@ -104,5 +103,8 @@ function withoutEnv(scenario: Plain): Plain {
 }
 
 function hasKey(file: string): boolean {
-  return file.length <= LARGEST_KEY_FILE && new TextDecoder().decode(fromBase64(file)).includes('PRIVATE KEY-----')
+  return (
+    file.length <= LARGEST_KEY_FILE &&
+    new TextDecoder().decode(Uint8Array.fromBase64(file)).includes('PRIVATE KEY-----')
+  )
 }

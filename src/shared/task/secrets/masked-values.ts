@@ -1,4 +1,3 @@
-import { toBase64 } from '../../base64.ts'
 import { ofEach } from '../../records.ts'
 import { MASK, MASKED_KEY } from '../masking.ts'
 
@@ -7,7 +6,7 @@ import { MASK, MASKED_KEY } from '../masking.ts'
 export type Plain = Record<string, unknown>
 
 /** Shown instead of a file that contains a private key. Files are stored in base64, so the mask is too. */
-export const MASKED_FILE: string = toBase64(new TextEncoder().encode(MASKED_KEY))
+export const MASKED_FILE: string = new TextEncoder().encode(MASKED_KEY).toBase64()
 
 export function maskAllValues(values: Record<string, string>): Record<string, string> {
   return ofEach(values, () => MASK)

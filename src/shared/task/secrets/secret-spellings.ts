@@ -1,4 +1,3 @@
-import { toBase64 } from '../../base64.ts'
 import { MASK } from '../masking.ts'
 
 /** Finds known secrets in a text, also if they are escaped or encoded. */
@@ -29,7 +28,7 @@ export function spellingsOf(secrets: readonly string[]): Spellings[] {
 function inBase64(secret: string): string[] {
   const bytes = new TextEncoder().encode(secret)
   const shared = [0, 1, 2].map((before) => {
-    const text = toBase64(new TextEncoder().encode(' '.repeat(before) + secret))
+    const text = new TextEncoder().encode(' '.repeat(before) + secret).toBase64()
     return text.slice(Math.ceil((before * 8) / 6), Math.floor(((before + bytes.length) * 8) / 6))
   })
   return [...shared, ...shared.map((text) => text.replaceAll('+', '-').replaceAll('/', '_'))].filter(

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { toBase64 } from '../../../../src/shared/base64.ts'
 import { NO_RESULTS, withStageResults } from '../../../../src/main/app/stages/stage-results.ts'
 import { ValueHistogram } from '../../../../src/shared/results/value-histogram.ts'
 import { msg } from '../../../../src/shared/messages/en/results.ts'
@@ -79,7 +78,7 @@ describe('metrics of setup() and teardown()', () => {
   it('are merged with those of the run, in the order of their execution', () => {
     const gauge = (name, last) => ({ name, type: 'gauge', last, atMs: 9000, min: last, max: last })
     const metrics = [
-      { name: 'size', type: 'trend', unit: '', count: 2, histogram: toBase64(values(20, 30)) },
+      { name: 'size', type: 'trend', unit: '', count: 2, histogram: values(20, 30).toBase64() },
       { name: 'stock', type: 'gauge', value: 5, min: 5, max: 6 },
       { name: 'left', type: 'gauge', value: 5, min: 5, max: 6 },
     ]

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { bytesFromJson, bytesToJson } from '../../../../src/shared/base64.ts'
+import { bytesFromJson, bytesToJson } from '../../../../src/shared/bytes-json.ts'
 import { Histogram, readCells } from '../../../../src/shared/results/histogram.ts'
 import {
   type MergedSecond,

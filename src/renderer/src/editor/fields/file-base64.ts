@@ -1,8 +1,6 @@
-import { toBase64 } from '../../../../shared/base64.ts'
-
 /** Reads a file as base64, the format in which a task stores it. */
 export async function base64Of(file: File): Promise<string> {
-  return toBase64(new Uint8Array(await file.arrayBuffer()))
+  return (await file.bytes()).toBase64()
 }
 
 /** Returns the number of bytes that a base64 text encodes. */

@@ -4,7 +4,7 @@ import { parseServerTiming } from '../../../../../src/main/engine/measure/tracin
 import { ExchangeDetails } from '../../../../../src/main/engine/transport/common/exchange-details.ts'
 import { Tracer, traceIn } from '../../../../../src/main/engine/transport/common/traceparent.ts'
 import { Http1Parser, type ParserHandler } from '../../../../../src/main/engine/transport/http1/http1-parser.ts'
-import { bytesToJson } from '../../../../../src/shared/base64.ts'
+import { bytesToJson } from '../../../../../src/shared/bytes-json.ts'
 import { RunAggregate } from '../../../../../src/shared/results/counting/aggregate.ts'
 import { timingsIn, timingsOfPoint } from '../../../../../src/shared/results/counting/server-timings.ts'
 import { traceUrl } from '../../../../../src/shared/tables/tracing-tables.ts'
