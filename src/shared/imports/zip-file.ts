@@ -1,11 +1,10 @@
 /**
- * Lists the files in a .zip by its central directory (APPNOTE.TXT 4.3). They are decompressed with the built-in
- * functions of browsers and Node.js.
+ * Lists the files in a .zip by its central directory (APPNOTE.TXT 4.3), and unpacks one as a stream. Not with fflate:
+ * `unzipSync` holds a whole file before a limit can refuse it, and `Unzip` ends a file of unstated length at the first
+ * bytes that look like a header, which large files contain by chance.
  */
 export interface ZippedFile {
   name: string
-  /** Uncompressed size in bytes. */
-  size: number
   isEncrypted: boolean
   /** Null if the compression method is not supported. */
   open: (() => Promise<ReadableStream<Uint8Array>>) | null
@@ -31,11 +30,10 @@ export async function filesInZip(zip: Blob): Promise<ZippedFile[] | null> {
   const files: ZippedFile[] = []
   for (let at = 0; files.length < count;) {
     if (at + 46 > directory.byteLength || directory.getUint32(at, true) !== DIRECTORY_ENTRY) return null
-    const [flags, method, packed, size, offset] = [
+    const [flags, method, packed, offset] = [
       directory.getUint16(at + 8, true),
       directory.getUint16(at + 10, true),
       directory.getUint32(at + 20, true),
-      directory.getUint32(at + 24, true),
       directory.getUint32(at + 42, true),
     ]
     const [nameLength, extraLength, commentLength] = [
@@ -48,7 +46,6 @@ export async function filesInZip(zip: Blob): Promise<ZippedFile[] | null> {
     )
     files.push({
       name,
-      size,
       isEncrypted: (flags & 1) === 1,
       open: method === 0 || method === 8 ? () => unpacked(zip, offset, packed, method === 8) : null,
     })

@@ -1,9 +1,9 @@
+import { zipSync } from 'fflate'
 import { fileNameOf } from '../../../shared/file-name.ts'
 import { isScriptName } from '../../../shared/imports/k6-script.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { withWrittenLoads } from '../../../shared/task/load/written-load.ts'
-import { zipOf } from './zip.ts'
 
 export type TaskFormat = 'script' | 'yaml' | 'json'
 
@@ -51,8 +51,13 @@ function exportedScript({ file, modules, files = {} }: ScriptSpec): ExportedTask
     name: name.replace(/\.\w+$/, '.zip'),
     entry: placed(entry),
     mediaType: 'application/zip',
-    content: zipOf(new Map(all.map(([path, content]) => [placed(path), content]))),
+    content: zipOf(all.map(([path, content]) => [placed(path), content])),
   }
+}
+
+/** Without compression, which would hold up the screen for large files. */
+export function zipOf(files: [path: string, content: Uint8Array][]): Blob {
+  return new Blob([zipSync(Object.fromEntries(files), { level: 0 })])
 }
 
 /** What a script names by a URL or an absolute path is read from there, wherever the script is. */

@@ -6,7 +6,7 @@ import AppButton from '../components/AppButton.vue'
 import CopyField from '../components/CopyField.vue'
 import DialogBox from '../components/DialogBox.vue'
 import { useSave } from '../composables/export-text.ts'
-import { zipOf } from '../composables/zip.ts'
+import { zipOf } from '../composables/exported-task.ts'
 import { useText } from '../locales/use-text.ts'
 import { asAppError, useBridge } from '../stores/bridge.ts'
 import { useEnvironments } from '../stores/environments.ts'
@@ -61,7 +61,7 @@ async function writeFolder(): Promise<void> {
 async function download(): Promise<void> {
   const { name } = plan.value!
   const { files } = await bridge.invoke('handover.files', input.value)
-  const archive = zipOf(new Map(files.map(({ path, base64 }) => [`${name}/${path}`, Uint8Array.fromBase64(base64)])))
+  const archive = zipOf(files.map(({ path, base64 }) => [`${name}/${path}`, Uint8Array.fromBase64(base64)]))
   if (await save(archive, 'application/zip', `${name}.zip`)) saved.value.folder = `${name}.zip`
 }
 
