@@ -31,7 +31,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   node: { shared: 'all', backend: 'type', engine: 'type', monitor: 'type' },
   api: { shared: 'all', system: 'all', backend: 'type', monitor: 'type' },
   imports: { shared: 'all', content: 'all', script: 'all', java: 'all' },
-  record: { shared: 'all', engine: 'all', imports: 'all' },
+  record: { shared: 'all', content: 'all', engine: 'all', imports: 'all' },
   report: { shared: 'all' },
   monitor: { shared: 'all', system: 'all', engine: 'all' },
   demo: { shared: 'all' },
@@ -250,7 +250,7 @@ const LAYERS: Record<string, string[]> = {
 
 /** Parts that may use only these packages. All others may use any. */
 const PACKAGES: Record<string, string[]> = {
-  shared: ['zod', 'fastest-levenshtein', 'yaml', 'acorn'],
+  shared: ['zod', 'fastest-levenshtein', 'yaml', 'acorn', 'ipaddr.js'],
   preload: ['electron'],
 }
 

@@ -6,7 +6,7 @@ import { parseDuration } from '../../shared/duration.ts'
 import { AppError } from '../../shared/errors.ts'
 import { parseDecimal, parsePercent } from '../../shared/quantity.ts'
 import { parseRate } from '../../shared/task/schema/load-schema.ts'
-import { isIpAddress } from '../../shared/task/request/allowed-hosts.ts'
+import { networkOf } from '../../shared/task/request/allowed-hosts.ts'
 import { withoutBrackets } from '../../shared/task/request/url-host.ts'
 import { joinCodeFile, joinCodeVariable, readGivenCode } from './given-join-code.ts'
 import { passwordFile, readKey, readPem, readSecret } from './secret.ts'
@@ -340,8 +340,7 @@ function privateHostsOf(given: GivenValue<string[]> | null): Pick<NodeConfig, 'p
   if (given === null) return {}
   const privateHosts = given.value.map((written) => {
     const entry = withoutBrackets(written).toLowerCase()
-    const [, start = '', bits = '0'] = /^([\da-f:.]+)(?:\/(\d{1,3}))?$/.exec(entry) ?? []
-    const isNetwork = isIpAddress(start) && Number(bits) <= (start.includes(':') ? 128 : 32)
+    const isNetwork = !entry.includes('%') && networkOf(entry) !== null
     if (isNetwork || /^(\*\.)?(?![\d.]+$)[\w.-]+$/.test(entry)) return entry
     return refuse(
       { ...given, value: written },

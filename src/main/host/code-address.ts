@@ -68,5 +68,5 @@ function foreignText(host: string): string {
 
 /** @param addresses with or without a prefix, which does not count. */
 function isAmong(address: string, addresses: readonly string[]): boolean {
-  return addresses.some((one) => isWithin(address, `${one.split('/')[0]}/128`))
+  return addresses.some((one) => isWithin(address, one.split('/')[0]!))
 }

@@ -1,4 +1,4 @@
-import { bitsOf } from './allowed-hosts.ts'
+import { ipOf } from './allowed-hosts.ts'
 
 /** Consecutive IP addresses. They are never listed, because an IPv6 network has too many. */
 export interface AddressRange {
@@ -49,9 +49,8 @@ function parseNetwork(text: string): AddressRange | null {
 
 function parseAddress(written: string): AddressRange | null {
   const text = written.trim()
-  const isV6 = text.includes(':')
-  const isValid = isV6
-    ? /^[\da-f:.]+$/i.test(text) && URL.canParse(`http://[${text}]`)
-    : /^\d+(\.\d+){3}$/.test(text) && URL.parse(`http://${text}`)?.hostname === text
-  return isValid ? { isV6, first: BigInt(`0b${bitsOf(text)}`), count: 1n } : null
+  const [ip, isV6] = [ipOf(text), text.includes(':')]
+  // A zone would be lost, and a leading zero may not be meant as octal.
+  if (ip === null || (isV6 ? text.includes('%') : ip.toString() !== text)) return null
+  return { isV6, first: BigInt(`0x${Uint8Array.from(ip.toByteArray()).toHex()}`), count: 1n }
 }

@@ -1,3 +1,4 @@
+import ipaddr from 'ipaddr.js'
 import type { TransportSpec } from '../task.ts'
 import { withoutBrackets } from './url-host.ts'
 
@@ -41,7 +42,7 @@ export async function isOutsideOf(
 ): Promise<boolean> {
   if (privateHosts.length === 0 || isAllowed(host, privateHosts)) return false
   const addresses = (await addressesOfHost(host, resolve)).map(plainAddress)
-  const networks = privateHosts.map((entry) => (isIpAddress(entry) ? `${plainAddress(entry)}/128` : entry))
+  const networks = privateHosts.map(plainAddress)
   const isListed = (address: string): boolean => networks.some((network) => isWithin(address, network))
   if (addresses.length === 0) return isProxied
   return addresses.some((address) => kindOfAddress(address) !== 'public' && !isListed(address))
@@ -100,10 +101,7 @@ export function kindOfAddress(written: string): HostKind {
 /** For an IPv6 address that only wraps an IPv4 address (RFC 4291 §2.5.5.2, RFC 6052), the latter. */
 function plainAddress(address: string): string {
   if (!isWithin(address, '::ffff:0:0/96') && !isWithin(address, '64:ff9b::/96')) return address
-  return groupsOf(address)
-    .slice(6)
-    .flatMap((group) => [group >> 8, group & 255])
-    .join('.')
+  return ipOf(address)!.toByteArray().slice(12).join('.')
 }
 
 /** Whether connections to this address stay on the machine that makes them. Also true for `0.0.0.0` and `::`. */
@@ -112,42 +110,37 @@ export function isLoopbackAddress(address: string): boolean {
 }
 
 /**
- * Whether an address is in a network such as `10.0.0.0/8` or `fd00::/8`. False if either of them is malformed or a
- * name.
+ * Whether an address is in a network such as `10.0.0.0/8` or `fd00::/8`, or equals another address. False if either of
+ * them is malformed or a name.
  */
 export function isWithin(address: string, network: string): boolean {
-  const [, start = '', length = ''] = /^([\d.]+|[\da-f:.]*:[\da-f:.]*)\/(\d{1,3})$/i.exec(network) ?? []
-  if (start === '' || !isIpAddress(address) || !isIpAddress(start) || address.includes(':') !== start.includes(':'))
-    return false
-  return bitsOf(address).slice(0, Number(length)) === bitsOf(start).slice(0, Number(length))
+  const ip = ipOf(address)
+  const range = ip && networkOf(network)
+  return range !== null && ip!.kind() === range[0].kind() && ip!.match(range)
 }
 
-/** An IP address as 32 or 128 binary digits. */
-export function bitsOf(address: string): string {
-  return address.includes(':')
-    ? groupsOf(address)
-        .map((group) => group.toString(2).padStart(16, '0'))
-        .join('')
-    : numberOf(address).toString(2).padStart(32, '0')
+/** An address alone is a network with all its bits. Null if the text is neither. */
+export function networkOf(text: string): [start: IpAddress, bits: number] | null {
+  const [, written = '', bits] = /^([^/]*)(?:\/(\d{1,3}))?$/.exec(text) ?? []
+  const start = ipOf(written)
+  const most = start?.kind() === 'ipv4' ? 32 : 128
+  return start === null || Number(bits) > most ? null : [start, Number(bits ?? most)]
 }
 
 export function isIpAddress(host: string): boolean {
-  if (host.includes(':')) return URL.canParse(`http://[${host.replace(/%.*$/, '')}]/`)
-  return /^\d+\.\d+\.\d+\.\d+$/.test(host) && URL.canParse(`http://${host}/`)
+  return ipOf(host) !== null
 }
 
-/** Like the system, `URL` reads a part with a leading zero as octal. */
-function numberOf(address: string): number {
-  return new URL(`http://${address}/`).hostname.split('.').reduce((sum, part) => ((sum << 8) | Number(part)) >>> 0, 0)
-}
+type IpAddress = ipaddr.IPv4 | ipaddr.IPv6
 
-/** The eight groups of an IPv6 address, without its zone. `URL` normalizes every notation of the address. */
-function groupsOf(address: string): number[] {
-  const written = new URL(`http://[${address.replace(/%.*$/, '')}]/`).hostname.slice(1, -1)
-  const [before = '', after] = written.split('::')
-  const numbers = (text: string): number[] => (text === '' ? [] : text.split(':').map((group) => parseInt(group, 16)))
-  const [head, tail] = [numbers(before), numbers(after ?? '')]
-  return [...head, ...Array<number>(8 - head.length - tail.length).fill(0), ...tail]
+/**
+ * An address without its zone. `URL` reads it first, as the system does, also a leading zero as octal. On its own,
+ * ipaddr.js would take `1.2.3` for an address, `::1.2.3.4` for IPv4, and `fe80::1%br-0` for none.
+ */
+export function ipOf(text: string): IpAddress | null {
+  const [, v4, v6] = /^(?:(\d+\.\d+\.\d+\.\d+)|([\da-f]*:[\da-f:.]*)(?:%.*)?)$/i.exec(text) ?? []
+  const url = (v4 ?? v6) === undefined ? null : URL.parse(`http://${v4 ?? `[${v6}]`}/`)
+  return url && (v4 === undefined ? ipaddr.IPv6 : ipaddr.IPv4).parse(withoutBrackets(url.hostname))
 }
 
 /**

@@ -2,6 +2,7 @@ import { msg } from '../../messages/en/request.ts'
 import { english, type Text } from '../../messages/message.ts'
 import { joinPath } from '../../plain-input.ts'
 import { hasScenarios, scenarioTasks } from '../scenarios/scenarios.ts'
+import { isIpAddress } from '../request/allowed-hosts.ts'
 import type { TransportSpec, TaskSpec } from '../task.ts'
 import { withoutBrackets } from '../request/url-host.ts'
 import { knownUrl } from '../request/run-server.ts'
@@ -116,8 +117,7 @@ function isPort(port: number): boolean {
 }
 
 function isAddress(text: string): boolean {
-  if (text.includes(':')) return /^[0-9a-f:.]+$/i.test(text) && URL.canParse(`http://[${text}]/`)
-  return /^\d{1,3}(\.\d{1,3}){3}$/.test(text) && text.split('.').every((part) => Number(part) <= 255)
+  return isIpAddress(text) && !text.includes('%')
 }
 
 function bracketed(host: string): string {

@@ -1,7 +1,14 @@
 import { BlockList, isIPv6 } from 'node:net'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { isAllowed, isOutsideOf, kindOfAddress, kindOfHost } from '../../../../src/shared/task/request/allowed-hosts.ts'
+import {
+  isAllowed,
+  isIpAddress,
+  isOutsideOf,
+  isWithin,
+  kindOfAddress,
+  kindOfHost,
+} from '../../../../src/shared/task/request/allowed-hosts.ts'
 
 const PRIVATE = new BlockList()
 for (const [network, prefix] of [
@@ -80,6 +87,7 @@ describe('kindOfAddress', () => {
     '64:ff9b::169.254.170.2',
     'fe80::1',
     'FE80:0::1%eth0',
+    'fe80::1%br-0.1',
     'febf::1',
     'fd00:ec2::254',
     'fd00:0ec2::23',
@@ -91,6 +99,25 @@ describe('kindOfAddress', () => {
   it('reads a leading zero as the system does', () => {
     expect(['010.0.0.1', '012.0.0.1', '10.0.0.256'].map(kindOfAddress)).toEqual(['public', 'private', 'public'])
   })
+})
+
+describe('the forms of an address', () => {
+  it.each(['1.2.3', '1', '0x7f.0.0.1', '08.0.0.1', '::ffff:010.0.0.1', '::ffff:0x7f.0.0.1', 'a:b]@example.com/[', ''])(
+    '%j is no address',
+    (text) =>
+      expect([isIpAddress(text), isWithin(text, '0.0.0.0/0'), isWithin(text, '::/0')]).toEqual([false, false, false]),
+  )
+
+  it.each([
+    ['::10.0.0.1', '::ffff:0:0/96', false],
+    ['::10.0.0.1', '::a00:0/120', true],
+    ['::ffff:10.0.0.1', '10.0.0.0/8', false],
+    ['10.0.0.1', '::/0', false],
+    ['10.0.0.1', '10/8', false],
+    ['10.0.0.1', '10.0.0.1/33', false],
+    ['10.0.0.1', '012.9.9.9/8', true],
+    ['fd12:0::7', 'FD12::7', true],
+  ])('%s within %s: %s', (address, network, is) => expect(isWithin(address, network)).toBe(is))
 })
 
 describe('a limit to some private hosts', () => {
