@@ -1,4 +1,5 @@
-// The calendar behind Date and java.time, to the millisecond.
+// The calendar behind Date and java.time, to the millisecond. Temporal supplies the rules of named zones. The
+// arithmetic stays on numbers, because scripts do it for each request, and Temporal takes two to five times as long.
 import { unsupported } from './errors.ts'
 import { cachedByText } from './values.ts'
 
@@ -49,11 +50,10 @@ const rulesOf = cachedByText((zone): ((time: number) => number) => {
   const fixed = fixedOffset(zone)
   if (fixed !== undefined) return () => fixed
   if (zone === systemZone()) return (time) => (new Date(time).getTimezoneOffset() * -60_000) | 0
+  const at = (time: number): Temporal.ZonedDateTime => new Temporal.ZonedDateTime(BigInt(time) * 1_000_000n, zone)
   try {
-    const format = new Intl.DateTimeFormat('en-US', { timeZone: zone, timeZoneName: 'longOffset' })
-    // Unlike Intl, Java knows a zone only in its exact spelling.
-    if (/^(?:CET|[A-Z]\w+(?:\/[A-Z][\w+-]+)+)$/.test(zone))
-      return (time) => fixedOffset(format.format(time).split(' ').at(-1)!)!
+    // Unlike Temporal, Java knows a zone only in its exact spelling, and reads short names in its own way.
+    if (at(0).timeZoneId === zone && /^CET$|\//.test(zone)) return (time) => at(time).offsetNanoseconds / 1e6
   } catch {
     // Reported below.
   }
