@@ -15,8 +15,11 @@ const UNSEEN = new Set(
 
 class TooDeep extends Error {}
 
-/** The tree that a browser without JavaScript builds. It ends where the page is nested too deeply. */
-export function pageTree(source: string): { nodes: PageNode[]; isWhole: boolean } {
+/**
+ * The tree that a browser without JavaScript builds. It ends where the page is nested too deeply.
+ * @param hasPlaces whether nodes say where they stand in the source.
+ */
+export function pageTree(source: string, hasPlaces = false): { nodes: PageNode[]; isWhole: boolean } {
   const document = defaultTreeAdapter.createDocument()
   let depth = 0
   const treeAdapter: typeof defaultTreeAdapter = {
@@ -28,7 +31,7 @@ export function pageTree(source: string): { nodes: PageNode[]; isWhole: boolean 
     onItemPop: () => void depth--,
   }
   try {
-    parse(source, { treeAdapter, scriptingEnabled: false })
+    parse(source, { treeAdapter, scriptingEnabled: false, sourceCodeLocationInfo: hasPlaces })
     return { nodes: document.childNodes, isWhole: true }
   } catch (error) {
     if (!(error instanceof TooDeep)) throw error

@@ -1,3 +1,4 @@
+import { pageTree, type PageNode } from '../content/page-tree.ts'
 import { escaped } from '../imports/common/extractions.ts'
 
 /** A page can have several lists with links of the same form, such as the results of a search and a sidebar. */
@@ -31,14 +32,8 @@ interface Lists {
   others: Link[]
 }
 
-const TAG = /<!--[^]*?-->|<(script|style)\b[^]*?<\/\1|<(\/?)([a-z][\w-]*)[^<>]*>/gi
-const EMPTY = /^(?:area|base|br|col|embed|hr|img|input|link|meta|source|track|wbr)$/
-const MAY_STAY_OPEN = /^(?:li|p|td|th|tr|dd|dt|option)$/
 const ASIDE = /^<(?:aside|nav|footer)\b|\b(?:id|class)=["'][^"']*\b(?:sidebar|widget|related|recent|popular|menu)/i
-/** These can carry a word such as `has-sidebar` for the whole page. */
-const WHOLE_PAGE = /^(?:html|body)$/
 const LIST = /^(?:ul|ol|dl|table|section)$/
-const MAX_DEPTH = 200
 
 /**
  * What has to stand before a pattern for links, so that it finds only the list that has the clicked one. Empty if all
@@ -47,7 +42,9 @@ const MAX_DEPTH = 200
  * @param maySkip allows matches without a group, which only an extraction without fields leaves out.
  */
 export function listPrefix(page: string, pattern: string, clicked: string, maySkip: boolean): ListPrefix {
-  const lists = listsIn(page, pattern, clicked)
+  // Most pages that are searched lack the link, and need not be parsed.
+  const hasLink = page.matchAll(new RegExp(pattern, 'g')).some(([, value]) => value === clicked)
+  const lists = hasLink ? listsIn(page, pattern, clicked) : null
   if (lists === null) return { prefix: '', isMixed: false }
   const { link, own, values, others } = lists
   const isMixed = isInSeveralLists(own, link)
@@ -75,23 +72,27 @@ function listsIn(page: string, pattern: string, clicked: string): Lists | null {
   return { link, own, values, others: links.filter(({ value }) => !values.has(value)) }
 }
 
+/** Within a template, a piece of a page keeps its rows and cells. `html` and `body`, whose classes say nothing of a list, go. */
+const AROUND = '<template>'
+
 function linksIn(page: string, pattern: string): Link[] {
-  const address = new RegExp(pattern)
-  const [open, links]: [Tag[], Link[]] = [[], []]
-  for (const { 0: text, 2: slash, 3: written, index: at } of page.matchAll(TAG)) {
-    if (written === undefined) continue
-    const name = written.toLowerCase()
-    const last = open.findLastIndex((tag) => tag.name === name)
-    if (last >= 0 && (slash === '/' || (MAY_STAY_OPEN.test(name) && last === open.length - 1))) open.length = last
-    if (slash === '/') continue
-    const [tag, value] = [{ name, text, at }, address.exec(text)?.[1]]
-    if (value !== undefined) links.push({ value, at, tags: [...open, tag] })
-    if (!EMPTY.test(name) && !text.endsWith('/>') && open.length < MAX_DEPTH) open.push(tag)
+  const [address, links] = [new RegExp(pattern), [] as Link[]]
+  const visit = (node: PageNode, around: Tag[]): void => {
+    if (!('tagName' in node)) return
+    const { startOffset = 0, endOffset = 0 } = node.sourceCodeLocation?.startTag ?? {}
+    const at = startOffset - AROUND.length
+    const text = at < 0 ? '' : page.slice(at, endOffset - AROUND.length)
+    const tags = text === '' ? around : [...around, { name: node.tagName, text, at }]
+    const value = address.exec(text)?.[1]
+    if (value !== undefined) links.push({ value, at, tags })
+    for (const child of ('content' in node ? node.content : node).childNodes) visit(child, tags)
   }
-  return links
+  for (const node of pageTree(AROUND + page, true).nodes) visit(node, [])
+  // The parser moves and repeats elements to mend a page.
+  return [...new Map(links.toReversed().map((link) => [link.at, link])).values()].sort((a, b) => a.at - b.at)
 }
 
-const isAside = ({ name, text }: Tag): boolean => !WHOLE_PAGE.test(name) && ASIDE.test(text)
+const isAside = ({ text }: Tag): boolean => ASIDE.test(text)
 
 function asides({ tags }: Link): number {
   return tags.filter(isAside).length

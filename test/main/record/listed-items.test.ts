@@ -85,6 +85,8 @@ test.each([
   ['other markup', `${sidebar}<main>${headings}</main>`],
   ['the same markup before it', sidebar + results],
   ['the same markup after it', results + sidebar],
+  ['items whose tags stay open', sidebar + results.replace('</a>', '</a><p>New')],
+  ['a sign of greater than in an attribute', sidebar + results.replace('</a>', '</a><img alt="a > b </ul>">')],
 ])('any item comes only from the clicked list, beside a sidebar with %s', async (_, html) => {
   const site = await startSite(({ path }) => ({ html: path === '/' ? html : 'Post' }))
   const visitor = new Visitor()
@@ -107,6 +109,8 @@ test.each([
     true,
   ],
   ['forms in a sidebar', `<main>${inList([2, 3], form)}</main><aside>${form(7)}</aside>`, true],
+  ['rows without their table', `<tr><td>${form(2)}<td>${form(3)}<tr class="recent"><td>${form(7)}`, true],
+  ['a page whose body names a sidebar', `<body class="has-sidebar">${inList([2, 3], plain)}`, undefined],
   ['one list of forms', inList([2, 3], form), undefined],
   ['cards that have a list each', inList([2, 3], card), undefined],
 ])('the review says whether any item includes other lists: %s', async (_, html, isMixed) => {
