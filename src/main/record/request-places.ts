@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { PartSpec, RequestSpec } from '../../shared/task/task.ts'
 import { maskVariables } from '../../shared/task/masking.ts'
+import { boundaryOf, partsIn, readPartHead } from '../content/multipart.ts'
 import { decoded, encodeFormText, parseFormFields, formOf, urlEncodedForm } from '../imports/common/bodies.ts'
 import { list, percentEncoded, record } from '../imports/common/foreign.ts'
 import type { Encoding } from '../imports/common/template-parts.ts'
@@ -165,7 +166,7 @@ function bodyOf({ body }: RecordedRequest): Body {
   const { type, text, isBinary } = body
   const fields = /^application\/x-www-form-urlencoded\b/i.test(type) ? parseFormFields(text) : null
   if (fields !== null) return formBody(fields)
-  const boundary = /^multipart\/form-data\b.*boundary="?([^";]+)/i.exec(type)?.[1]
+  const boundary = /^multipart\/form-data\b/i.test(type) ? boundaryOf(type) : undefined
   const parts = boundary === undefined ? null : partsBody(body, boundary)
   if (parts !== null) return parts
   if (isBinary)
@@ -199,33 +200,13 @@ function encodeForTask(text: string): string {
 
 /** Null if there are no parts. */
 function partsBody({ text, isBinary }: RecordedBody, boundary: string): Body | null {
-  const utf8Of = (bytes: string): string => (isBinary ? Buffer.from(bytes, 'latin1').toString('utf8') : bytes)
-  const parts = text
-    .split(`--${boundary}`)
-    .slice(1, -1)
-    .flatMap((part): { place: Place; file: string | null; around: Pick<PartSpec, 'filename' | 'contentType'> }[] => {
-      const end = part.indexOf('\r\n\r\n')
-      const head = utf8Of(part.slice(0, end))
-      const name = /\bname="([^"]*)"/i.exec(head)?.[1]
-      if (name === undefined || end < 0) return []
-      const [filename, contentType] = [
-        /\bfilename="([^"]*)"/i.exec(head)?.[1],
-        /^content-type:\s*(.+)$/im.exec(head)?.[1],
-      ]
-      const content = part.slice(end + 4).replace(/\r\n$/, '')
-      const bytes = isBinary ? Buffer.from(content, 'latin1') : null
-      const value = utf8Of(content)
-      return [
-        {
-          place: { where: 'part', name, value, before: '', raw: value },
-          file: bytes === null || isUtf8(bytes) ? null : bytes.toString('base64'),
-          around: {
-            ...(filename === undefined ? {} : { filename }),
-            ...(contentType === undefined ? {} : { contentType }),
-          },
-        },
-      ]
-    })
+  const parts = partsIn(Buffer.from(text, isBinary ? 'latin1' : 'utf8'), boundary).flatMap(({ head, content }) => {
+    const { name, ...around } = readPartHead(head.toString())
+    if (name === undefined) return []
+    const value = content.toString()
+    const place: Place = { where: 'part', name, value, before: '', raw: value }
+    return [{ place, file: isUtf8(content) ? null : content.toString('base64'), around }]
+  })
   if (parts.length === 0) return null
   return {
     places: parts.flatMap(({ place, file }) => (file === null ? [place] : [])),

@@ -3,7 +3,8 @@ import { inspect } from 'node:util'
 import { sentCharset } from '../../../shared/task/request/charset.ts'
 import { utf8Converter } from '../../content/decode-text.ts'
 import { partEncoder, percentEncoded, textEncoder } from '../../content/encode-text.ts'
-import { headOf, type RequestBody } from '../request/request-body.ts'
+import { boundaryOf, multipartBody, partHead, partsIn, readPartHead } from '../../content/multipart.ts'
+import type { RequestBody } from '../request/request-body.ts'
 import { uploadIn } from '../transport/common/upload.ts'
 import { sdk } from './libraries.ts'
 import { asBuilt, FieldList, type BuiltField, type Field } from './live-fields.ts'
@@ -63,7 +64,7 @@ export class LiveBody extends sdk.RequestBody {
     const boundary = kind === 'formdata' ? /^--(.+)\r\n/.exec(bytes.toString('latin1', 0, 100))?.[1] : undefined
     if (kind === 'urlencoded' || boundary !== undefined) {
       const list = before?.list ?? new FieldList(boundary === undefined ? 'field' : 'part', this)
-      list.follow(boundary === undefined ? fieldsIn(bytes, type) : partsIn(bytes, boundary))
+      list.follow(boundary === undefined ? fieldsIn(bytes, type) : partFieldsIn(bytes, boundary))
       this.#built = { bytes, list, ...(boundary && { boundary }) }
       if (isFirst) Object.assign(this, { [kind!]: list }).#setMode(kind)
       return this
@@ -128,8 +129,7 @@ export class LiveBody extends sdk.RequestBody {
       case 'urlencoded':
         return formOf(fields('field', this.urlencoded), type)
       case 'formdata': {
-        const [, ofType] = /^multipart\/.*;\s*boundary="?([^";]+)/i.exec(type) ?? []
-        return multipartOf(fields('part', this.formdata), ofType ?? built?.boundary ?? BOUNDARY)
+        return multipartOf(fields('part', this.formdata), boundaryOf(type) ?? built?.boundary ?? BOUNDARY)
       }
       case 'graphql':
         return contentOfParts(bodyOfParts(this, null), [])
@@ -179,27 +179,21 @@ function formOf(fields: readonly Field[], type: string): RequestBody | null {
   return fields.length === 0 ? null : { bytes, contentType: 'application/x-www-form-urlencoded' }
 }
 
-function partsIn(body: Buffer, boundary: string): BuiltField[] {
-  const parts: BuiltField[] = []
-  const delimiter = `\r\n--${boundary}`
-  for (let at = delimiter.length, end; (end = body.indexOf(delimiter, at)) >= 0; at = end + delimiter.length + 2) {
-    const start = body.indexOf('\r\n\r\n', at) + 4
-    const [head, bytes] = [body.subarray(at, start), body.subarray(start, end)]
-    const [, name = '', fileName] = /; name="(.*?)"(?:; filename="(.*)")?\r/s.exec(head.toString()) ?? []
-    const [, contentType] = /\nContent-Type: (.*)/.exec(head.toString()) ?? []
+function partFieldsIn(body: Buffer, boundary: string): BuiltField[] {
+  return partsIn(body, boundary).map(({ head, content: bytes }) => {
+    const { name = '', filename: fileName, contentType } = readPartHead(head.toString())
     const text = fileName === undefined ? utf8Converter(contentType ?? '')(bytes) : null
     const content =
       uploadIn(bytes) === null && text !== null && isUtf8(text)
         ? { type: 'text', value: text.toString() }
         : { type: 'file', value: uploadIn(bytes) === null ? Buffer.from(bytes) : ON_DISK, src: fileName }
     const key = name.replace(/%22|%0D|%0A/g, decodeURIComponent)
-    parts.push({ field: { key, ...content, fileName, contentType }, head, bytes })
-  }
-  return parts
+    return { field: { key, ...content, fileName, contentType }, head, bytes }
+  })
 }
 
 function multipartOf(parts: readonly Field[], boundary: string): RequestBody | null {
-  const pieces = parts.flatMap((part) => {
+  const written = parts.map((part) => {
     const { key: name, value, type, src, fileName = src, contentType } = part
     const built = asBuilt(part)
     if (type === 'file' && value === '')
@@ -211,19 +205,9 @@ function multipartOf(parts: readonly Field[], boundary: string): RequestBody | n
     const bytes = isText ? (partEncoder(contentType ?? '', content)?.(content) ?? Buffer.from(content)) : content
     if (built === undefined && (bytes.includes(`--${boundary}`) || /[\r\n]/.test(contentType ?? '')))
       throw new Error(`the part ${name} contains the boundary, or its type a line break`)
-    const spec = {
-      name,
-      ...(!isText && { base64: '' }),
-      ...(fileName && { filename: fileName }),
-      ...(contentType && { contentType }),
-    }
-    return [
-      Buffer.from(`--${boundary}\r\n`),
-      built?.head ?? Buffer.from(`${headOf(spec)}\r\n`),
-      bytes,
-      Buffer.from('\r\n'),
-    ]
+    const sentType = contentType || (isText ? undefined : 'application/octet-stream')
+    const head = built?.head ?? partHead({ name, filename: fileName || undefined, contentType: sentType })
+    return { head, content: bytes }
   })
-  const bytes = Buffer.concat([...pieces, Buffer.from(`--${boundary}--\r\n`)])
-  return parts.length === 0 ? null : { bytes, contentType: `multipart/form-data; boundary=${boundary}` }
+  return parts.length === 0 ? null : multipartBody(written, boundary)
 }

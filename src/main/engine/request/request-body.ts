@@ -2,6 +2,7 @@ import { contentTypeOf } from '../../../shared/task/request/charset.ts'
 import { formText } from '../../../shared/task/request/form-text.ts'
 import type { RequestSpec, PartSpec } from '../../../shared/task/task.ts'
 import { fieldEncoder, partEncoder, textEncoder } from '../../content/encode-text.ts'
+import { multipartBody, partHead } from '../../content/multipart.ts'
 import { placeholderFor } from '../transport/common/upload.ts'
 
 /** The body of a request. `contentType` is null when the kind of body does not imply one. */
@@ -22,15 +23,14 @@ export function requestBodyOf(
       contentType: 'application/x-www-form-urlencoded',
     }
   if (upload !== undefined) return { bytes: placeholderFor(upload), contentType: null }
-  if (multipart !== undefined) return multipartBody(multipart, seed)
+  if (multipart !== undefined) return bodyOfParts(multipart, seed)
   if (bodyBase64 !== undefined) return { bytes: Buffer.from(bodyBase64, 'base64'), contentType: null }
   return body === undefined
     ? null
     : { bytes: textEncoder(type, body)?.(body) ?? Buffer.from(body, 'utf8'), contentType: null }
 }
 
-/** Encodes multipart/form-data (RFC 7578). */
-function multipartBody(parts: readonly PartSpec[], seed: number): RequestBody {
+function bodyOfParts(parts: readonly PartSpec[], seed: number): RequestBody {
   const contents = parts.map(({ value = '', base64, upload, contentType = '' }) =>
     upload !== undefined
       ? placeholderFor(upload)
@@ -38,16 +38,8 @@ function multipartBody(parts: readonly PartSpec[], seed: number): RequestBody {
         ? (partEncoder(contentType, value)?.(value) ?? Buffer.from(value, 'utf8'))
         : Buffer.from(base64, 'base64'),
   )
-  const boundary = boundaryFor(contents, seed)
-  const bytes = Buffer.concat([
-    ...parts.flatMap((part, index) => [
-      Buffer.from(`--${boundary}\r\n${headOf(part)}\r\n`, 'utf8'),
-      contents[index]!,
-      Buffer.from('\r\n'),
-    ]),
-    Buffer.from(`--${boundary}--\r\n`),
-  ])
-  return { bytes, contentType: `multipart/form-data; boundary=${boundary}` }
+  const written = parts.map((part, index) => ({ head: headOf(part), content: contents[index]! }))
+  return multipartBody(written, boundaryFor(contents, seed))
 }
 
 /** Returns a boundary that occurs in none of the contents. */
@@ -58,12 +50,7 @@ function boundaryFor(contents: readonly Buffer[], seed: number): string {
   }
 }
 
-export function headOf({ name, base64, upload, filename, contentType }: PartSpec): string {
-  const type = contentType ?? ((base64 ?? upload) === undefined ? null : 'application/octet-stream')
-  return `Content-Disposition: form-data; name="${quoted(name)}"${filename === undefined ? '' : `; filename="${quoted(filename)}"`}\r\n${type === null ? '' : `Content-Type: ${type}\r\n`}`
-}
-
-/** Escapes names like browsers do (HTML Standard, multipart/form-data). */
-function quoted(text: string): string {
-  return text.replaceAll('"', '%22').replaceAll('\r', '%0D').replaceAll('\n', '%0A')
+function headOf(part: PartSpec): string {
+  const isFile = (part.base64 ?? part.upload) !== undefined
+  return partHead(isFile ? { ...part, contentType: part.contentType ?? 'application/octet-stream' } : part)
 }

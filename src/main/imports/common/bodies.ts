@@ -1,6 +1,7 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { FORBIDDEN_KEYS } from '../../../shared/plain-input.ts'
 import type { PartSpec, RequestSpec } from '../../../shared/task/task.ts'
+import { multipartBody, partHead } from '../../content/multipart.ts'
 import { percentEncoded } from './foreign.ts'
 import { refusal, shorten, type ImportNotes, type ReadFile } from './notes.ts'
 
@@ -141,22 +142,16 @@ export function encodeFormText(text: string): string {
  * @param otherType such as `multipart/related`. As in curl, the parts are then attachments.
  */
 export function multipartForm(parts: readonly TextPart[], otherType?: string): { contentType: string; body: string } {
-  const texts = parts.map((part) => partText(part, otherType === undefined ? 'form-data' : 'attachment'))
+  const kind = otherType === undefined ? 'form-data' : 'attachment'
+  const written = parts.map((part) => ({
+    head: partHead({ ...part, contentType: part.contentType?.replace(/[\r\n]+/g, ' ').trim() }, undefined, kind),
+    content: part.value,
+  }))
   let boundary = BOUNDARY
-  for (let n = 1; texts.some((part) => part.includes(boundary)); n += 1) boundary = `${BOUNDARY}-${n}`
-  const body = texts.map((part) => `--${boundary}\r\n${part}\r\n`).join('')
+  for (let n = 1; written.some(({ head, content }) => (head + content).includes(boundary)); n += 1)
+    boundary = `${BOUNDARY}-${n}`
   return {
     contentType: `${otherType ?? 'multipart/form-data'}; boundary=${boundary}`,
-    body: `${body}--${boundary}--\r\n`,
+    body: multipartBody(written, boundary).bytes.toString(),
   }
-}
-
-function partText({ name, value, filename, contentType }: TextPart, kind: string): string {
-  const disposition = `Content-Disposition: ${kind}; name="${quoted(name)}"${filename === undefined ? '' : `; filename="${quoted(filename)}"`}`
-  return `${disposition}\r\n${contentType === undefined ? '' : `Content-Type: ${contentType.replace(/[\r\n]+/g, ' ').trim()}\r\n`}\r\n${value}`
-}
-
-/** Escapes a name like browsers (WHATWG HTML, "multipart form data"). */
-function quoted(text: string): string {
-  return text.replace(/"/g, '%22').replace(/\r/g, '%0D').replace(/\n/g, '%0A')
 }

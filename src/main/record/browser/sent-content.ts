@@ -1,3 +1,4 @@
+import { boundaryOf, multipartBody, partHead } from '../../content/multipart.ts'
 import { list, number, record, text, type Foreign } from '../../imports/common/foreign.ts'
 
 /** What pages send beside the bodies of ordinary requests: messages over WebSockets, and forms with files. */
@@ -92,24 +93,24 @@ export class SubmittedForms {
 
   /** Rebuilds the body of the request sent at `sentAt`. Returns undefined if it did not send a reported form. */
   bodyOf(sentAt: number, type: string): Buffer | undefined {
-    const boundary = /^multipart\/form-data;.*boundary=([^;]+)/i.exec(type)?.[1]
+    const boundary = boundaryOf(type)
     const form = this.#forms.findLast(({ at }) => at <= sentAt + 100 && at > sentAt - SENT_WITHIN_MS)
     if (boundary === undefined || form === undefined) return undefined
-    const parts = form.fields.flatMap((field) => {
-      const [name = '', value, file = '', filename = '', fileType = ''] = FIELD_PARTS.map((part) => text(field[part]))
-      const head = `--${boundary}\r\nContent-Disposition: form-data; name="${escapedName(name)}"`
-      if (value !== undefined) return [Buffer.from(`${head}\r\n\r\n${value.replace(/\r\n|\r|\n/g, '\r\n')}\r\n`)]
-      return [
-        Buffer.from(`${head}; filename="${escapedName(filename)}"\r\nContent-Type: ${fileType}\r\n\r\n`),
-        Buffer.from(this.#files.get(file) ?? '', 'base64'),
-        Buffer.from('\r\n'),
-      ]
+    const parts = form.fields.map((field) => {
+      const [written = '', value, file = '', filename = '', contentType = ''] = FIELD_PARTS.map((part) =>
+        text(field[part]),
+      )
+      const name = withCrLf(written)
+      return value === undefined
+        ? {
+            head: partHead({ name, filename, contentType }),
+            content: Buffer.from(this.#files.get(file) ?? '', 'base64'),
+          }
+        : { head: partHead({ name }), content: withCrLf(value) }
     })
-    return Buffer.concat([...parts, Buffer.from(`--${boundary}--\r\n`)])
+    return multipartBody(parts, boundary).bytes
   }
 }
 
-/** Escapes a name as browsers do (HTML Standard, multipart/form-data). */
-function escapedName(name: string): string {
-  return name.replaceAll('"', '%22').replace(/\r\n|\r|\n/g, '%0D%0A')
-}
+/** Browsers send every line break in a name or a value like this. */
+const withCrLf = (text: string): string => text.replace(/\r\n|\r|\n/g, '\r\n')

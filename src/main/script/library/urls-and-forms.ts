@@ -1,3 +1,4 @@
+import { multipartBody, partHead } from '../../content/multipart.ts'
 import { escapeField } from '../escape-field.ts'
 import type { ModuleFactory } from '../user-context.ts'
 import { arrayBufferOf, bytesOf } from './bytes.ts'
@@ -29,16 +30,15 @@ class FormData {
   }
 
   body(): ArrayBuffer {
-    const parts = this.parts.flatMap(({ field, file }) => {
-      const name = file.filename ? `; filename="${file.filename.replaceAll('"', '%22')}"` : ''
-      return [
-        `--${this.boundary}\r\nContent-Disposition: form-data; name="${field}"${name}\r\n`,
-        `Content-Type: ${file.content_type || 'application/octet-stream'}\r\n\r\n`,
-        Array.isArray(file.data) ? Uint8Array.from(file.data) : file.data,
-        '\r\n',
-      ]
+    const parts = this.parts.map(({ field, file: { data, filename, content_type: type } }) => {
+      // The library escapes only the quotes in the name of a file.
+      const stated = { name: field, filename: filename ? filename.replaceAll('"', '%22') : undefined }
+      return {
+        head: partHead({ ...stated, contentType: type || 'application/octet-stream' }, String),
+        content: Array.isArray(data) ? Uint8Array.from(data) : bytesOf(data),
+      }
     })
-    return arrayBufferOf(Buffer.concat([...parts, `--${this.boundary}--\r\n`].map(bytesOf)))
+    return arrayBufferOf(multipartBody(parts, this.boundary).bytes)
   }
 }
 

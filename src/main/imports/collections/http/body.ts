@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer'
+import { boundaryOf, readPartHead } from '../../../content/multipart.ts'
 import { posix } from 'node:path'
 import stripJsonComments from 'strip-json-comments'
 import { decodeText } from '../../../../shared/task/data/encoding.ts'
@@ -86,7 +87,7 @@ function formText(lines: readonly string[], dialect: Dialect): string {
 
 /** The parts of a form with files. Null if the body does not have the boundary of its type. */
 function formParts(type: string, place: RequestPlace): object[] | null {
-  const [, boundary] = /boundary="?([^";]+)/i.exec(type) ?? []
+  const boundary = boundaryOf(type)
   const groups: string[][] = []
   for (const line of place.request.body) {
     const mark = place.expanded(line.trim())
@@ -100,13 +101,10 @@ function formParts(type: string, place: RequestPlace): object[] | null {
 function formPart(lines: readonly string[], place: RequestPlace): object[] {
   const end = lines.findIndex((line) => line.trim() === '')
   const [head, content] = end < 0 ? [lines, []] : [lines.slice(0, end), lines.slice(end + 1)]
-  const field = (pattern: RegExp): string | undefined => {
-    const found = pattern.exec(head.join('\n'))
-    return found === null ? undefined : place.expanded(found[1] ?? found[2]!)
-  }
-  const key = field(/[; ]name=(?:"([^"]*)"|([^\s;]+))/i) ?? ''
-  const fileName = field(/filename=(?:"([^"]*)"|([^\s;]+))/i)
-  const contentType = field(/^content-type:\s*(.*\S)/im)
+  const stated = readPartHead(head.join('\n'))
+  const [key = '', fileName, contentType] = [stated.name, stated.filename, stated.contentType].map(
+    (text) => text && place.expanded(text),
+  )
   const lost = head.filter((line) => !/^content-(?:disposition|type):/i.test(line)).map((line) => line.split(':')[0]!)
   const filled = content.filter((line) => line.trim() !== '')
   const [, mark, written] = (filled.length === 1 && FILE.exec(filled[0]!)) || []

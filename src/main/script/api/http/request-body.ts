@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { brotliCompressSync, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib'
+import { multipartBody, partHead } from '../../../content/multipart.ts'
 import { escapeField } from '../../escape-field.ts'
 import { bytesOf } from '../../library/bytes.ts'
 import { OTHER_ERROR, RequestError } from './failures.ts'
@@ -52,20 +53,19 @@ export function encodeForm(fields: [name: string, value: unknown][]): string {
 }
 
 function encodeMultipart(fields: [name: string, value: unknown][]): EncodedBody {
-  const boundary = randomBytes(30).toString('hex')
-  const parts = fields.flatMap(([name, value]) => {
-    const isFile = value instanceof FileData
-    const file = isFile ? `; filename="${quoted(value.filename)}"\r\nContent-Type: ${value.content_type}` : ''
-    const head = `--${boundary}\r\nContent-Disposition: form-data; name="${quoted(name)}"${file}\r\n\r\n`
-    const data = isFile ? value.data : fieldText(value)
-    return [Buffer.from(head), typeof data === 'string' ? Buffer.from(data) : Buffer.from(data), Buffer.from('\r\n')]
-  })
-  return {
-    data: Buffer.concat([...parts, Buffer.from(`--${boundary}--\r\n`)]),
-    contentType: `multipart/form-data; boundary=${boundary}`,
-  }
+  const parts = fields.map(([name, value]) =>
+    value instanceof FileData
+      ? {
+          head: partHead({ name, filename: value.filename, contentType: value.content_type }, quoted),
+          content: bytesOf(value.data),
+        }
+      : { head: partHead({ name }, quoted), content: fieldText(value) },
+  )
+  const { bytes, contentType } = multipartBody(parts, randomBytes(30).toString('hex'))
+  return { data: bytes, contentType }
 }
 
+/** Escapes a name as k6 does. */
 function quoted(text: string): string {
   return text.replace(/["\\]/g, '\\$&').replace(/\r/g, '%0D').replace(/\n/g, '%0A')
 }
