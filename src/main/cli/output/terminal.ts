@@ -15,7 +15,7 @@ export function progressBar(done: number, whole: number | null, width: number): 
 
 /** An emoji with its modifiers, a flag, or a wide character (CJK, full-width). */
 const WIDE =
-  /\p{RI}{2}|(?:\p{EPres}|\p{Emoji}\uFE0F)(?:\p{EMod}|\u200D\p{ExtPict})*|[\u1100-\u115F\u2E80-\uA4CF\uAC00-\uD7A3\uF900-\uFAFF\uFE30-\uFE6F\uFF00-\uFF60\uFFE0-\uFFE6\u{20000}-\u{3FFFD}]/gu
+  /\p{RI}{2}|(?:\p{EPres}|\p{Emoji}\uFE0F)(?:\p{EMod}|\u200D\p{ExtPict})*|[\u1100-\u115F\u2E80-\u3098\u309B-\uA4CF\uAC00-\uD7A3\uF900-\uFAFF\uFE30-\uFE6F\uFF00-\uFF60\uFFE0-\uFFE6\u{20000}-\u{3FFFD}]/gu
 const NO_WIDTH = /[\p{Mn}\p{Me}\p{DI}\u1160-\u11FF]/gu
 
 /** Width of a text on screen, in cells. Not string-width, which takes 60 ms to load: a sixth of the start of a command. */
