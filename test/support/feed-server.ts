@@ -70,7 +70,11 @@ export class FeedServer {
     this.#add(
       response,
       request.headers,
-      (event = 'data: news\n\n') => response.write(event),
+      (event = 'data: news\n\n') => {
+        response.write(event)
+        // Otherwise Node joins the writes of one tick into a single chunk.
+        response.uncork()
+      },
       () => response.end(),
     )
   }
