@@ -2,7 +2,7 @@ import * as fs from 'node:fs'
 import { dirname, posix, resolve } from 'node:path'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/project.ts'
-import { isReallyWithin } from '../script/load/project-folder.ts'
+import { isReallyWithin, realPathOf } from '../script/load/project-folder.ts'
 import { replaceFile } from '../system/replace-file.ts'
 import { isForeignFolder } from './file-ids.ts'
 
@@ -37,9 +37,7 @@ export function stampOf(root: string, path: string): string {
 
 /** Throws AppError `bad-input` for a path that must not be written, or `store-unavailable`. */
 export function writeAtomically(root: string, path: string, content: string | Uint8Array, mode = 0o666): void {
-  const named = inside(root, path)
-  const former = statOf(named)
-  const target = former === undefined ? named : fs.realpathSync.native(named)
+  const target = realPathOf(inside(root, path))
   if (dirname(target).slice(root.length).split(/[\\/]/).some(isForeignFolder))
     throw new AppError('bad-input', msg('project.reserved', { path }))
   try {

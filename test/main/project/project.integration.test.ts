@@ -1,4 +1,4 @@
-import { readFileSync, renameSync, rmSync, statSync, symlinkSync } from 'node:fs'
+import { readdirSync, readFileSync, renameSync, rmSync, statSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import iconv from 'iconv-lite'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -336,6 +336,14 @@ describe('files outside of the folder', () => {
     const script = { file: 't.js', modules: { 't.js': SCRIPT, [path]: '//' } }
     await expect(api['task.create']({ spec: { load: ONCE, script } })).rejects.toThrow(/outside of|another program/)
     expect(files()).toEqual([])
+  })
+
+  test('are not written through a link into the folder of another program', async () => {
+    const { api, root } = await openProject({ '.git/HEAD': '' })
+    symlinkSync('.git', join(root, 'lib'))
+    const script = { file: 't.js', modules: { 't.js': SCRIPT, 'lib/x.js': '//' } }
+    await expect(api['task.create']({ spec: { load: ONCE, script } })).rejects.toThrow('another program')
+    expect(readdirSync(join(root, '.git'))).toEqual(['HEAD'])
   })
 })
 

@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { basename, isAbsolute, relative, resolve, sep } from 'node:path'
+import { realPathOf, realTargetOf } from '../../script/load/project-folder.ts'
 
 /** File types that `handleSummary()` may write. An untrusted script must not write programs or their settings. */
 const RESULT = /\.(?:html?|json|jsonl|ndjson|txt|log|xml|csv|md|svg)$/i
@@ -20,15 +21,23 @@ export async function writeScriptSummary(
   const { stdout, stderr, ...files } = texts
   if (stderr !== undefined) process.stderr.write(contentOf(stderr))
   for (const [path, content] of Object.entries(files)) {
-    const problem = [folder, project ?? folder].some((allowed) => isAllowed(resolve(folder, path), allowed))
-      ? await writeFile(resolve(folder, path), contentOf(content)).then(
-          () => null,
-          (error: Error) => error.message,
-        )
-      : 'handleSummary() may only write results, such as summary.json or report.html, to the current folder and to its project'
+    const target = allowedTarget(resolve(folder, path), [folder, project ?? folder])
+    const problem =
+      target === null
+        ? 'handleSummary() may only write results, such as summary.json or report.html, to the current folder and to its project, also through a link'
+        : await writeFile(target, contentOf(content)).then(
+            () => null,
+            (error: Error) => error.message,
+          )
     if (problem !== null) process.stderr.write(scrub(`cannot write ${path}: ${problem}\n`))
   }
   return stdout === undefined ? '' : contentOf(stdout).toString()
+}
+
+/** Returns the real path, if it is allowed. It decides, because a cloned project can bring links to anywhere. */
+function allowedTarget(path: string, folders: readonly string[]): string | null {
+  const real = realTargetOf(path)
+  return real !== null && folders.some((folder) => isAllowed(real, realPathOf(folder))) ? real : null
 }
 
 function isAllowed(path: string, folder: string): boolean {

@@ -2,7 +2,15 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, extname, posix, relative, resolve, sep } from 'node:path'
 import { MAX_LOCAL_FILE_BYTES } from '../../../shared/task/script.ts'
-import { containsHome, isReallyWithin, isWithin, PRIVATE_ENTRY, projectOf, realPathOf } from './project-folder.ts'
+import {
+  containsHome,
+  isReallyWithin,
+  isWithin,
+  PRIVATE_ENTRY,
+  projectOf,
+  realPathOf,
+  realTargetOf,
+} from './project-folder.ts'
 
 /** Where the files of a script are. Plain data, so that it can be sent to another process. */
 export interface ScriptFolders {
@@ -10,6 +18,8 @@ export interface ScriptFolders {
   root: string
   /** The script may read the files in these folders: that of its project, and the current one. */
   readable: string[]
+  /** The script itself, if the user has named it. It is read even if it is a link to another place. */
+  named?: string
   project: string | null
   home: string
   /** Nothing outside of the root can be read, not even through a link. */
@@ -37,7 +47,7 @@ export function foldersOf(
   // Containers start in `/` and terminals in the home folder, without anybody choosing that.
   const readable = [...new Set([project ?? own, ...(containsHome(current, home) ? [] : [current])])]
   return {
-    folders: { root, readable, project, home: realPathOf(home) },
+    folders: { root, readable, named: script, project, home: realPathOf(home) },
     file: relative(root, script).split(sep).join('/'),
   }
 }
@@ -70,11 +80,8 @@ function throughFolder(folder: string, path: string): string {
  * @param file its path with `/`: relative to the root, or absolute.
  * @param room how many more bytes the script may read.
  */
-export function readScriptFile(
-  { root, readable, home, archive, isConfined }: ScriptFolders,
-  file: string,
-  room = MAX_LOCAL_FILE_BYTES,
-): Buffer {
+export function readScriptFile(folders: ScriptFolders, file: string, room = MAX_LOCAL_FILE_BYTES): Buffer {
+  const { root, archive } = folders
   const checkSize = (size: number): void => {
     if (size > room)
       throw new RefusedRead(`With ${file}, the files of the script are larger than 200 MiB. Keep only what it needs.`)
@@ -86,27 +93,34 @@ export function readScriptFile(
     return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   }
   const path = resolve(root, file)
-  if (isConfined && !isReallyWithin(path, root)) throw new RefusedRead(`${file} is outside of the project folder.`)
-  const around = readable.filter((folder) => isWithin(path, folder))
-  if (around.length === 0)
-    throw new RefusedRead(
-      `${file} is outside of the script's project and of the current folder. Start Stampede in a folder that contains the file, other than / and your home folder.`,
-    )
-  // Within reach of a script that lies directly in the home folder.
-  const real = realPathOf(path)
-  if (
-    isWithin(real, home) &&
-    PRIVATE_ENTRY.test(relative(home, real).split(sep)[0]!) &&
-    around.every((folder) => containsHome(folder, home))
-  )
-    throw new RefusedRead(`${file} belongs to the settings in your home folder. Copy it to the folder of the script.`)
-  // Within reach of a script whose own folder is `/`. They show the environment variables of other processes.
-  if (/^\/(?:proc|sys|dev(?!\/shm\/))\//.test(path) && around.every((folder) => folder === '/'))
-    throw new RefusedRead(`${file} belongs to the operating system. Scripts cannot read it.`)
+  if (path !== folders.named) requireReadable(folders, path, file)
   const size = statSync(path, { throwIfNoEntry: false })?.size
   if (size === undefined) throw new Error(`There is no file ${file}.${suggestion(path)}`)
   checkSize(size)
   return readFileSync(path)
+}
+
+/** Throws {@link RefusedRead}. The real path decides, because a cloned project can bring links to anywhere. */
+function requireReadable({ root, readable, home, isConfined }: ScriptFolders, path: string, file: string): void {
+  if (isConfined && !isReallyWithin(path, root)) throw new RefusedRead(`${file} is outside of the project folder.`)
+  const refusal = (how: string): RefusedRead =>
+    new RefusedRead(
+      `${file} ${how} of the script's project and of the current folder. Start Stampede in a folder that contains the file, other than / and your home folder.`,
+    )
+  if (!readable.some((folder) => isWithin(path, folder))) throw refusal('is outside')
+  const real = realTargetOf(path)
+  const around = real === null ? [] : readable.map(realPathOf).filter((folder) => isWithin(real, folder))
+  if (real === null || around.length === 0) throw refusal('leads through a link to a place outside')
+  // Within reach of a script that lies directly in the home folder.
+  if (
+    isWithin(real, home) &&
+    PRIVATE_ENTRY.test(relative(home, real).split(sep)[0]!) &&
+    around.every((folder) => isWithin(home, folder))
+  )
+    throw new RefusedRead(`${file} belongs to the settings in your home folder. Copy it to the folder of the script.`)
+  // Within reach of a script whose own folder is `/`. They show the environment variables of other processes.
+  if (/^\/(?:proc|sys|dev(?!\/shm\/))\//.test(real) && around.every((folder) => folder === '/'))
+    throw new RefusedRead(`${file} belongs to the operating system. Scripts cannot read it.`)
 }
 
 /** Suggests adding `.js` or `.ts` if such a file exists. As in k6, imports need the file's extension. */
