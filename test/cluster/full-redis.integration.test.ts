@@ -15,21 +15,15 @@ interface Outage {
   fullSeconds: number
   load?: LoadKind
   scenarios?: number
-  /** The minor version of the protocol that the nodes announce, if it is older. They then say nothing of a full Redis. */
-  minor?: number
   meanwhile?: (fleet: Fleet) => Promise<void>
 }
 
 /** Returns the result of a run on two nodes, and the events that were known while Redis was full. */
-function runWith({ runSeconds, fullSeconds, load, scenarios, minor, meanwhile }: Outage) {
+function runWith({ runSeconds, fullSeconds, load, scenarios, meanwhile }: Outage) {
   let isFull = false
   const seen = (cluster: ClusterState): ClusterState =>
     decorated(cluster, {
       report: (batch) => (isFull ? Promise.reject(explainRedis(new Error('OOM'), 'redis://x')) : cluster.report(batch)),
-      heartbeat: (info, applied) => {
-        const work = info.work.map(({ isRedisFull: _, ...report }) => report)
-        return cluster.heartbeat(minor === undefined ? info : { ...info, work, protocol: { major: 1, minor } }, applied)
-      },
     })
   return withFleet(1, { seen, notifications: 1 }, async (fleet) => {
     for (const id of ['a', 'b']) fleet.node(id)
@@ -64,12 +58,6 @@ async function handOver(fleet: Fleet): Promise<void> {
   const nodeId = fleet.master!.id === 'a' ? 'b' : 'a'
   await fleet.redis.cluster.request({ id: 'lead', op: 'make-master', nodeId })
 }
-
-test('a run also waits for nodes of an older release', async () => {
-  const { summary } = await runWith({ runSeconds: 15, fullSeconds: 60, minor: 3 })
-
-  expect(summary).toMatchObject({ status: 'finished', ledger: { completed: 120, lost: 0 } })
-})
 
 test('the result and the task name Redis if it stays full', async () => {
   const { summary, task } = await runWith({ runSeconds: 15, fullSeconds: 600 })

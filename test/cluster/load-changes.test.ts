@@ -1,22 +1,12 @@
-import { describe, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { taskCommands } from '../../src/main/api/task-commands.ts'
-import { decorated } from '../../src/shared/decorated.ts'
-import { wantedChange } from '../../src/shared/task/scenarios/scenario-parts.ts'
 import { plannedTotal } from '../../src/shared/task/load/load.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 import { loadAfterEvents } from '../../src/shared/task/workload/changed-load.ts'
 import { withFleet } from './simulate.ts'
-import { PER_USER } from './simulated-loads.ts'
 
 /** Nodes whose id begins with "old" report protocol 1.2. */
-const DEFECTS = {
-  master: (deps) => ({ ...deps, rebalance: 'on-join' }),
-  seen: (cluster) =>
-    decorated(cluster, {
-      heartbeat: (info, applied) =>
-        cluster.heartbeat(info.id.startsWith('old') ? { ...info, protocol: { major: 1, minor: 2 } } : info, applied),
-    }),
-}
+const DEFECTS = { master: (deps) => ({ ...deps, rebalance: 'on-join' }) }
 
 /** Calls `script` 5 s after the start of a task on the master `a` and one worker. */
 function during(fields, worker, script) {
@@ -85,54 +75,3 @@ test.each([steady(20), { scenarios: { x: steady(15), y: steady(5) } }])(
       expect(rates).toEqual([40, 12, 40, 12, 20])
     }),
 )
-
-test('a rate from an older release applies, although that release leaves the factor in the task', () => {
-  expect(wantedChange({ wantedRate: 7, wantedLoads: { '': { change: { scale: 2 }, revision: 3 } } })).toEqual({
-    rate: 7,
-  })
-})
-
-describe('a worker of an older release', () => {
-  const users = { load: { users: 6, duration: '40s' } }
-
-  test.each([
-    ['users', users, 12 * PER_USER],
-    ['a pool', { load: { rate: 10, users: 6, duration: '40s' } }, 20],
-  ])('hands over %s at a change, and one that joins later gets none', (_, fields, expected) =>
-    during(fields, 'old', async ({ fleet, set, rate, summary }) => {
-      await set({ scale: 2 })
-      expect(await rate()).toBe(expected)
-      const late = fleet.node('old too', 'worker')
-      const { events } = await summary()
-      expect(events.find(({ kind }) => kind === 'node-drained').detail).toMatchObject({
-        node: 'old',
-        reason: expect.stringContaining('older version'),
-      })
-      expect(late.engine.runs).toEqual([])
-    }),
-  )
-
-  test('keeps its share of a plain rate', () =>
-    during(steady(10), 'old', async ({ set, summary }) => {
-      await set({ scale: 2 })
-      expect((await summary()).events.map(({ kind }) => kind)).toEqual(['rate-changed'])
-    }))
-
-  test('keeps its users if no newer node could take them, because the change is refused', () =>
-    during(users, 'old', async ({ fleet, set, rate }) => {
-      await fleet.redis.cluster.request({ id: 'drain', op: 'drain', nodeId: 'a' })
-      expect(await rate()).toBe(6 * PER_USER)
-      await expect(set({ users: 9 })).rejects.toThrow('All nodes that can send this load run an older version')
-      fleet.node('new', 'worker')
-      await fleet.pass(300)
-      await set({ users: 9 })
-      expect(await rate()).toBe(9 * PER_USER)
-    }))
-
-  test('leaves a result that is not trustworthy if the last newer node goes after the change', () =>
-    during(users, 'old', async ({ fleet, set, summary }) => {
-      await set({ users: 9 })
-      await fleet.redis.cluster.request({ id: 'drain', op: 'drain', nodeId: 'a' })
-      expect(await summary()).toMatchObject({ verdict: 'not-trustworthy' })
-    }))
-})

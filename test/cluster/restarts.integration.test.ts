@@ -162,17 +162,6 @@ test('the load is spread again after all workers were killed at once, and return
   expect(Object.keys(shares)).toHaveLength(4)
 })
 
-test('a worker of an older release that restarts while there is no master is not drained afterwards', async () => {
-  const { shares } = await during({}, async (fleet) => {
-    for (const id of ['w1', 'w2']) fleet.kill(fleet.nodes.get(id)!)
-    await fleet.redis.cluster.request({ id: 'leave w2', op: 'drain', nodeId: 'w2' })
-    for (const id of ['w1', 'w2']) fleet.node(id)
-    await fleet.pass(3 * MOVED_MS)
-  })
-
-  expect(shares).toEqual({ w1: 25, w2: 25, w3: 25, w4: 25 })
-})
-
 test('a replacement that needs long to get ready is not reported as lost', async () => {
   let prepareMs = 0
   const admit = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, prepareMs))

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest'
 import { endedIn, taskCommands } from '../../src/main/api/task-commands.ts'
-import { decorated } from '../../src/shared/decorated.ts'
 import { plannedUsers } from '../../src/shared/results/views/planned-users.ts'
 import { viewOfEnded } from '../../src/shared/results/views/run-view.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
@@ -9,14 +8,7 @@ import { PER_USER } from './simulated-loads.ts'
 import { measuredMs } from '../../src/shared/results/run-length.ts'
 
 /** Nodes whose id begins with "old" report protocol 1.4. */
-const DEFECTS = {
-  notifications: 1,
-  seen: (cluster) =>
-    decorated(cluster, {
-      heartbeat: (info, applied) =>
-        cluster.heartbeat(info.id.startsWith('old') ? { ...info, protocol: { major: 1, minor: 4 } } : info, applied),
-    }),
-}
+const DEFECTS = { notifications: 1 }
 
 /** Takes 20 s, which no node knows in advance. */
 const CREATE = { load: { users: 6, iterations: 6 * PER_USER * 20 } }
@@ -149,12 +141,6 @@ test.each([
     expect(ledger.completed).toBeLessThanOrEqual(most)
   }),
 )
-
-test('a worker of an older release gets nothing of a scenario that waits', () =>
-  during(['a', 'old'], RATE, async ({ fleet, summary }) => {
-    expect((await summary()).scenarios[1].ledger).toMatchObject({ completed: 300, lost: 0 })
-    expect([...fleet.traffic.of('run.2').values()].every(({ nodeId }) => nodeId === 'a')).toBe(true)
-  }))
 
 test('a command that does not follow the run learns which scenarios have ended', () =>
   during(

@@ -21,7 +21,7 @@ import { countedIn } from '../../shared/capacity/level-result.ts'
 import { preparationOf, type PreparedTask } from '../../shared/task/running/prepared-task.ts'
 import type { ApiParts, Runner } from './parts.ts'
 import { SearchRun, type SearchCommands } from './search-run.ts'
-import { existing, prepareStored, requireMaster } from './task-commands.ts'
+import { existing, prepareStored } from './task-commands.ts'
 import { scaleOf } from '../../shared/task/load/scaled-load.ts'
 import { mainRequest } from '../../shared/task/steps/main-request.ts'
 import { msg as flowMsg } from '../../shared/messages/en/flow.ts'
@@ -57,7 +57,6 @@ export function capacityCommands(
   const start: Runner['search'] = async (input, given) => {
     const prepared = await commands.place(withSearchPeak(given, input))
     const saved = enabledSpec((await existing(parts.tasks, input.id)).spec)
-    await requireMaster(parts.cluster, (minor) => (minor < 3 ? 'capacity' : null))
     if (current !== null) throw new AppError('conflict', msg('capacity.running'), { hint: msg('capacity.stopFirst') })
     const id = parts.newId()
     const plan = planOf(id, prepared.spec, input)

@@ -6,12 +6,10 @@ import { withThrownPath } from '../../shared/contract/thrown-paths.ts'
 import { hasStages } from '../../shared/task/steps/steps.ts'
 import { preparationOf } from '../../shared/task/running/prepared-task.ts'
 import { transition } from '../../shared/task/running/transition.ts'
-import { unsupportedStart } from '../../shared/task/running/unsupported.ts'
 import { unknownScenario } from '../../shared/task/scenarios/scenario-rates.ts'
 import type { ApiParts, TaskRunner } from './parts.ts'
 import type { Stops } from './stops.ts'
-import { existing, invalidTask, requireMaster } from './task-commands.ts'
-import { withoutShownPer } from '../../shared/task/load/written-load.ts'
+import { existing, invalidTask } from './task-commands.ts'
 import { giversOf } from '../../shared/task/steps/with-others.ts'
 
 type Start = Extract<TaskEvent, { type: 'start' }>
@@ -38,10 +36,9 @@ export function taskRunner(
     place,
     async start(id, given) {
       const prepared = await place(given)
-      const { environment, starter, hasForeignCode } = prepared
+      const { spec, environment, starter, hasForeignCode } = prepared
       const task = await existing(tasks, id)
-      await admit(prepared.spec)
-      const spec = await forMaster(cluster, prepared)
+      await admit(spec)
       const problems = await parts.startProblems(spec)
       if (problems.length > 0) throw invalidTask(problems)
       const [runId, preparation] = [newId(), preparationOf(prepared)]
@@ -51,11 +48,10 @@ export function taskRunner(
       // Throws if the task is running already, so that the setup is not executed in that case.
       const started = transition(task, start, 0)
       const begin = async (): Promise<void> => void (await tasks.change(id, start))
-      const addsToResult =
-        (starter ?? spec.monitors ?? preparation.warnings[0]) !== undefined || parts.gathersLog === true
+      const addsToResult = starter !== undefined || parts.gathersLog === true
       if (hasStages(spec)) await startWithSetup(parts, stops, task, started, start)
       else if (!addsToResult) await begin()
-      // There is no setup, but this process then adds to the result what an older master leaves out, or no master knows.
+      // There is no setup, but this process then adds to the result what no master knows.
       else await parts.startAfterSetup(started, runId, begin)
       await cluster.request({ id: newId(), op: 'look' })
       return { runId }
@@ -91,12 +87,6 @@ async function startWithSetup(
       await tasks.change(id, { ...start, spec })
     }),
   )
-}
-
-/** The task as the master can execute it. Throws AppError `cannot-start` if it needs a newer release than the master's. */
-async function forMaster(cluster: ApiParts['cluster'], start: Pick<Task, 'spec' | 'environment'>): Promise<TaskSpec> {
-  const minor = await requireMaster(cluster, (version) => unsupportedStart(start, version))
-  return minor < 3 ? withoutShownPer(start.spec) : start.spec
 }
 
 /**

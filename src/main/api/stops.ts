@@ -96,11 +96,11 @@ export class Stops {
   /** Tells the user if the run that was stopped is that of another machine. */
   async #tellWhose(task: Task): Promise<{ startedOn?: string }> {
     const { starter } = task
-    if (starter === undefined || (starter.machine !== undefined && !otherStopper(task))) return {}
+    if (starter === undefined || otherStopper(task) === null) return {}
     const nodes = await this.#parts.cluster.nodes().catch(() => [])
     const node = nodes.find(({ id }) => id === starter.nodeId) ?? null
-    const machine = starter.name ?? node?.name
-    if (machine === undefined || !otherStopper(task, () => node)) return {}
+    const machine = starter.name
+    if (machine === undefined || otherStopper(task, () => node) === null) return {}
     this.#parts.tell?.(interruptionMsg('interruption.othersRun', { name: task.spec.name, machine }))
     return { startedOn: machine }
   }

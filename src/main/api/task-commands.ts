@@ -1,9 +1,7 @@
 import { endedScenarios } from '../../shared/results/views/planned-users.ts'
-import type { NodeInfo } from '../../shared/cluster/cluster.ts'
 import { msg } from '../../shared/messages/en/api.ts'
 import type { Api, Input, Output, TaskRow } from '../../shared/contract/contract.ts'
 import { scriptVariables } from '../../shared/environments/variables.ts'
-import { isMeantFor } from '../../shared/cluster/load-nodes.ts'
 import { NEXT_HEARTBEAT_MS } from '../../shared/cluster/timings.ts'
 import { hasCode } from '../../shared/task/code.ts'
 import { AppError, type Problem } from '../../shared/errors.ts'
@@ -11,9 +9,9 @@ import { endedWithoutResponse, outcomeOf } from '../../shared/results/outcome.ts
 import { masked, maskProblems, maskSpec, maskStored, unmasked } from '../../shared/task/secrets/mask-spec.ts'
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
 import { rateChangeOf } from '../../shared/task/scenarios/scenario-rates.ts'
-import { hasScenarios, workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
+import { hasScenarios } from '../../shared/task/scenarios/scenarios.ts'
 import { nextName } from '../../shared/task/next-name.ts'
-import type { LoadChange, Task, TaskSpec } from '../../shared/task/task.ts'
+import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import type { ApiParts, TaskRunner } from './parts.ts'
@@ -24,15 +22,12 @@ import { savedTask } from '../../shared/task/running/saved-task.ts'
 import { requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
 import { loadChangeOf } from '../../shared/task/schema/load-change.ts'
 import { requireChangeable } from '../../shared/task/running/transition.ts'
-import { msg as clusterMsg } from '../../shared/messages/en/cluster.ts'
 import { previewOf, type PreparedTask } from '../../shared/task/running/prepared-task.ts'
 import { isOwnLoad, variantOf } from '../../shared/task/load/load-variant.ts'
-import { SEARCH_TAG, taskLoad } from '../../shared/task/workload/task-load.ts'
-import { unsupportedLoad } from '../../shared/task/running/unsupported.ts'
-import { partIds, wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
+import { SEARCH_TAG } from '../../shared/task/workload/task-load.ts'
+import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import { unreadScriptTask } from '../../shared/task/schema/unread-script.ts'
 import { mentions, type ScriptSpec } from '../../shared/task/script.ts'
-import { changedLoad } from '../../shared/task/workload/changed-load.ts'
 import { allAsStarted } from '../../shared/task/load/scenario-order.ts'
 
 /** Number of recent runs in a row of the task list. */
@@ -93,7 +88,6 @@ export function taskCommands(
           ? await endedIn(tasks, task, cluster)
           : endedScenarios(view.scenarios).map(({ name }) => name)
       const change = loadChangeOf(await withStarts(tasks, task), wanted, { elapsedMs, ended })
-      await requireSupport(cluster, task, change.loads)
       await tasks.change(id, change)
       await cluster.request({ id: newId(), op: 'look' })
       return {}
@@ -237,54 +231,6 @@ export function invalidTask(problems: readonly Problem[]): AppError {
     problems.length === 1 ? msg('task.oneProblem') : msg('task.problems', { count: problems.length }),
     { problems },
   )
-}
-
-/**
- * Returns the minor version of the master's protocol. Throws AppError `cannot-start` if it is too old.
- * @param lacking names a needed feature that a version lacks.
- */
-export async function requireMaster(
-  cluster: Parts['cluster'],
-  lacking: (minor: number) => string | null,
-): Promise<number> {
-  const lease = await cluster.master()
-  const master = lease === null ? null : await cluster.node(lease.nodeId)
-  if (master === null) return Infinity
-  const feature = lacking(master.protocol.minor)
-  if (feature === null) return master.protocol.minor
-  throw new AppError('cannot-start', clusterMsg('run.masterTooOld', { name: master.name, feature }), {
-    hint: clusterMsg('run.replaceMaster'),
-  })
-}
-
-/**
- * Throws AppError `cannot-start` if the master is too old for these changes, or if they would end the load: older workers
- * give up their shares, and no other node could take them.
- */
-async function requireSupport(
-  cluster: ApiParts['cluster'],
-  task: Task,
-  changes: Record<string, LoadChange>,
-): Promise<void> {
-  const [lease, nodes] = await Promise.all([cluster.master(), cluster.nodes()])
-  const master = nodes.find(({ id }) => id === lease?.nodeId)
-  if (master !== undefined && master.protocol.minor < 3)
-    throw new AppError('cannot-start', msg('change.oldMaster', { name: master.name }), {
-      hint: clusterMsg('run.replaceMaster'),
-    })
-  const runIds = partIds(task.runId ?? '', task.spec)
-  for (const [index, { name, spec }] of workloadsIn(task.spec).entries()) {
-    if (!Object.hasOwn(changes, name)) continue
-    const load = changedLoad(spec, taskLoad(spec).load, 0, changes[name]!)
-    const workers = nodes.filter((node) => maySend(node, runIds[index]!, task))
-    if (workers.length > 0 && workers.every(({ protocol }) => unsupportedLoad(load, protocol.minor) !== null))
-      throw new AppError('cannot-start', msg('change.oldNodes'), { hint: msg('change.addNode') })
-  }
-}
-
-function maySend(node: NodeInfo, runId: string, { starter }: Task): boolean {
-  const hasRefused = node.work.some((one) => one.runId === runId && one.problem !== undefined)
-  return isMeantFor(node, starter) && !node.drained && !hasRefused
 }
 
 type ImportCommand = Extract<keyof Api, `import.${string}`>

@@ -72,8 +72,7 @@ interface Hosted {
   /** The current OAuth 2.0 access token, then earlier ones, which slow responses may still contain. */
   tokens: string[]
   lease: SharedLease
-  /** If a master of an older release has started the run, they come with the first change of the load. */
-  numberings: Map<string, UserNumbering>
+  numberings: ReadonlyMap<string, UserNumbering>
   /** The origin of the clock before any pause of this run. */
   timeOrigin: number
   requestLog?: ThreadLog | undefined
@@ -357,7 +356,7 @@ async function laneForScript(
 }
 
 function execute(
-  { run, lease, timeOrigin, tokens, numberings, queues, send, createUsers }: Hosted,
+  { run, lease, timeOrigin, tokens, queues, send, createUsers }: Hosted,
   command: Exclude<ThreadCommand, { type: 'plan' | 'ticker' }>,
 ): void {
   if (command.type === 'lease') return lease.receive(command.end)
@@ -368,7 +367,6 @@ function execute(
     case 'begin':
       return run.begin(command.at - timeOrigin, command.fromMs)
     case 'profile':
-      for (const entry of Object.entries(command.growth.numberings ?? {})) numberings.set(...entry)
       return run.setProfile(command.profile, command, command.growth)
     case 'share':
       return run.setShare(command.share, command.fromMs, command, command.progress, command.listed)

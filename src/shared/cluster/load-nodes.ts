@@ -6,7 +6,7 @@ export function sharesLoad({ role, ownRunsOnly }: Pick<NodeInfo, 'role' | 'ownRu
   return role !== 'sentinel' && ownRunsOnly !== true
 }
 
-/** Whether a node is meant to send a run. @param starter undefined if an older release has started the run. */
+/** Whether a node is meant to send a run. @param starter undefined without a cluster. */
 export function isMeantFor(node: NodeInfo, starter: Starter | undefined): boolean {
   if (node.id === starter?.nodeId) return true
   return sharesLoad(node) && (starter?.onlyMachine === undefined || starter.onlyMachine === node.machine)

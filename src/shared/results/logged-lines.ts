@@ -11,6 +11,7 @@ export const OMISSIONS = [
   'busy-node',
   'redis',
   'node-lost',
+  /** Only in stored results. */
   'older-release',
 ] as const
 

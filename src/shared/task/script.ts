@@ -91,3 +91,11 @@ export const MAX_LOCAL_FILE_BYTES: number = 200 * 1024 * 1024
 export const MAX_FILE_BYTES: number = 6 * 1024 * 1024
 /** Limit for all `sharedArrays` of a script together. */
 export const MAX_ARRAYS_CHARACTERS: number = 4 * 1024 * 1024
+
+/** Whether a script can open WebSockets or make gRPC calls. */
+export function usesOtherProtocols(script: ScriptSpec | undefined): boolean {
+  return (
+    script !== undefined &&
+    mentions(script, /['"`]k6\/(?:ws|(?:experimental\/)?websockets|(?:net|experimental)\/grpc)['"`]/)
+  )
+}

@@ -14,11 +14,10 @@ function openStore(): TaskStore {
 
 test('the host guard sees the replaced address, and users see the saved task during the run', async () => {
   const [tasks, guarded] = [openStore(), [] as string[]]
-  const master = { name: 'old', protocol: { minor: 1 } }
   const parts = {
     tasks,
     prepare: ({ fields }) => prepared(fields, { name: 'qa', target: 'http://127.0.0.1:2' }),
-    cluster: { master: async () => ({}), node: async () => master, request: async () => undefined },
+    cluster: { master: async () => null, nodes: async () => [], request: async () => undefined },
     startProblems: async () => [],
     tryOnce: async () => ({}),
     newId: () => 'run',
@@ -26,10 +25,8 @@ test('the host guard sees the replaced address, and users see the saved task dur
   const api = commandsWith(parts, async ({ request }) => void guarded.push(new URL(request.url).host))
   const { id, spec } = await tasks.create(specOf())
   await api['task.tryOnce']({ spec })
-  await expect(api['task.start']({ id })).rejects.toThrow('environment')
-  master.protocol.minor = 2
   await api['task.start']({ id })
-  expect(guarded).toEqual(['127.0.0.1:2', '127.0.0.1:2', '127.0.0.1:2'])
+  expect(guarded).toEqual(['127.0.0.1:2', '127.0.0.1:2'])
   const shown = [await api['task.get']({ id }), await api['task.clone']({ id }), await api['task.list']({})]
   expect(JSON.stringify(shown)).not.toContain('127.0.0.1:2')
   expect(JSON.stringify(await tasks.pending())).toContain('127.0.0.1:2')

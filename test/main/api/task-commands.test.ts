@@ -2,8 +2,7 @@ import { expect, test } from 'vitest'
 import { guardTargets } from '../../../src/main/api/target-guard.ts'
 import { jsonOf } from '../../../src/main/api/written-json.ts'
 import { openSqliteTaskStore } from '../../../src/main/backend/sqlite/task-store.ts'
-import { MemoryClusterState } from '../../../src/main/backend/memory/cluster-state.ts'
-import { nodeOf, openRunOf, specOf } from '../../contract/fixtures.ts'
+import { openRunOf, specOf } from '../../contract/fixtures.ts'
 import { commandsWith } from '../../support/prepared.ts'
 
 const SHOP = {
@@ -55,26 +54,6 @@ test('task.list sends the same JSON as the rows that it returns, without secrets
     await store.update(id, specOf({ name: 'new name', env: { TOKEN: 's3cret' } }))
   }
   await store.close()
-})
-
-test('task.start refuses a task that a master of an older release would execute or judge wrongly', async () => {
-  const [tasks, cluster] = [openSqliteTaskStore(':memory:'), new MemoryClusterState()]
-  await cluster.heartbeat(nodeOf('m', { name: 'old', protocol: { major: 1, minor: 0 } }), { epoch: 0, revision: 0 })
-  await cluster.acquire('m', 0, 'token')
-  const parts = { tasks, cluster, startProblems: async () => [], newId: () => 'run' }
-  const commands = commandsWith(parts)
-  const start = async (changes) => commands['task.start'](await tasks.create(specOf(changes)))
-
-  await expect(start({ draw: { id: '{{seq}}' } })).rejects.toMatchObject({
-    code: 'cannot-start',
-    message: 'The master old runs an older version of Stampede, which does not support "draw".',
-  })
-  await expect(start({ thresholds: ['requests>5'] })).rejects.toThrow('"requests>5"')
-  await cluster.heartbeat(nodeOf('m', { protocol: { major: 1, minor: 1 } }), { epoch: 0, revision: 0 })
-  await expect(start({ thresholds: ['p95{status:200}<1s'] })).rejects.toThrow('does not support "p95{status:200}<1s"')
-  expect(await tasks.pending()).toEqual([])
-  expect(await start({ thresholds: ['p99<1s'] })).toEqual({ runId: 'run' })
-  await tasks.close()
 })
 
 test('task.list marks the runs that got no response', async () => {

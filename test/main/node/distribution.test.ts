@@ -394,39 +394,3 @@ describe('commands for nodes', () => {
     expect(a!.last.shares).toEqual([[{ from: 0, to: 1 }]])
   })
 })
-
-describe('a node of the first release', () => {
-  const load = { rate: 100, duration: '60s' }
-  const newer = { load, checks: ['$.id is number'] }
-
-  test('gets its share of a task that it can execute', async ({ world }) => {
-    await fleet(world, {}, { isFirstRelease: true })
-    const { runId } = await running(world)
-    expect(world.view(runId).nodes.map(({ share }) => share)).toEqual([0.5, 0.5])
-  })
-
-  test('is left out of a task with a newer feature, even if load is missing, and an event says why', async ({
-    world,
-  }) => {
-    const [, old] = await fleet(world, capped(50), { isFirstRelease: true })
-    const { runId } = await world.start(newer)
-    expect((await world.event(runId, 'node-lost')).detail).toMatchObject({
-      node: 'b-name',
-      reason: 'The node runs an older version of Stampede, which does not support "$.id is number".',
-    })
-    await world.event(runId, 'deficit')
-    world.node('c', { role: 'worker' })
-    await world.event(runId, 'node-joined')
-    expect(world.view(runId).nodes.map(({ id }) => id)).toEqual(['a', 'c'])
-    expect(old!.runs).toEqual([])
-  })
-
-  test('makes such a task fail if no other node takes load', async ({ world }) => {
-    await fleet(world, { carriesLoad: false }, { isFirstRelease: true })
-    const { taskId } = await world.start(newer)
-    await world.isIn(taskId, 'failed')
-    expect((await world.store.task(taskId))?.reason).toBe(
-      'All available nodes run an older version of Stampede, which does not support "$.id is number". Update them.',
-    )
-  })
-})

@@ -38,7 +38,6 @@ export class World {
   /** Includes the former processes of restarted nodes. */
   readonly #members: Member[] = []
   readonly #cut = new Set<string>()
-  readonly #firstRelease = new Set<string>()
   #runs = 0
 
   constructor() {
@@ -50,16 +49,10 @@ export class World {
 
   node(
     id: string,
-    options: Partial<NodeOptions> & {
-      role?: 'auto' | 'worker'
-      priority?: number
-      boot?: string
-      isFirstRelease?: true
-    } = {},
+    options: Partial<NodeOptions> & { role?: 'auto' | 'worker'; priority?: number; boot?: string } = {},
   ): ScriptedEngine {
     const engine = new ScriptedEngine()
-    const { role = 'auto', priority = 1, boot = `${id}-boot`, isFirstRelease, ...rest } = options
-    if (isFirstRelease) this.#firstRelease.add(id)
+    const { role = 'auto', priority = 1, boot = `${id}-boot`, ...rest } = options
     const { time } = this
     const process = time.process(id)
     const node = time.run(process, () =>
@@ -184,8 +177,6 @@ export class World {
             this.cluster.watch(topic, () => isCut() || this.time.after(0, listener, process))
         return (...input: unknown[]) => {
           if (isCut()) return Promise.reject(new Error('Command timed out'))
-          if (name === 'heartbeat' && target === this.cluster && this.#firstRelease.has(process.id))
-            input[0] = { ...(input[0] as object), protocol: { major: 1, minor: 0 } }
           return (value as (...input: unknown[]) => unknown).apply(target, input)
         }
       },

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { unsupportedByMaster } from '../../../src/shared/task/running/unsupported.ts'
 import { scrubberOf } from '../../../src/main/engine/request/scrubber.ts'
 import { splitSecrets } from '../../../src/main/project/task-secrets.ts'
 import { prepareRun } from '../../../src/main/task-files/prepare-run.ts'
@@ -30,7 +29,6 @@ it('prefers the flag to the step, the step to the scenario, and that to the task
   )
   expect(spec.scenarios!['one']!.steps![0]!.request.headers).toEqual({ a: '1', B: 'scenario', c: 'step', D: 'flag' })
   expect(spec.scenarios!['two']!.request!.headers).toEqual({})
-  expect(unsupportedByMaster(spec, 1)).toBeNull()
   expect(saved.headers).toEqual({ a: '1', b: 'task' })
   expect(requireTaskSpec(parse(taskYaml(saved)))).toEqual(saved)
 })

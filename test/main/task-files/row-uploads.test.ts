@@ -2,7 +2,6 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { unsupportedByWorker } from '../../../src/shared/task/running/unsupported.ts'
 import { tryOnce } from '../../../src/main/engine/try/try-once.ts'
 import { prepareRun } from '../../../src/main/task-files/prepare-run.ts'
 import { taskYaml } from '../../../src/shared/task-text/task-yaml.ts'
@@ -49,11 +48,7 @@ it('sends another file in each iteration, also from an exported task', async () 
     ['ä.png', 'image/png', FILES['ä.png']],
     ['b.txt', 'text/plain', FILES['b.txt']],
   ])
-  expect([warnings, unsupportedByWorker(spec, 2), shareableSpec(spec).data!['f']!.files]).toEqual([
-    [],
-    'files',
-    undefined,
-  ])
+  expect([warnings, shareableSpec(spec).data!['f']!.files]).toEqual([[], undefined])
 })
 
 it('sends a body in each round, and reads from the disk what exceeds 4 MiB', async () => {

@@ -7,17 +7,14 @@ import { pageOf, pagesOf, tabOf, tabsOf } from '../../../src/renderer/src/editor
 import { emptyForm, taskForm } from '../../../src/renderer/src/editor/task-form.ts'
 import { defaultTaskSpec, requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
-import { startOfPiece } from '../../support/combined-tasks.ts'
-import { SAMPLES } from '../../support/feature-samples.ts'
 import { EVERY_FIELD } from './every-field.ts'
 
 const DEFAULTS = defaultTaskSpec('')
 const RARE = pagesOf('http').filter((page) => page !== 'request' && page !== 'load')
 /** A script has no pages: all its settings are beside it. */
-const TASKS = [
-  ...Object.entries(EVERY_FIELD).map(([name, task]) => [name, requireTaskSpec(task)] as const),
-  ...SAMPLES.map((sample) => [sample.name, startOfPiece(sample).spec] as const),
-].filter(([, spec]) => spec.script === undefined)
+const TASKS = Object.entries(EVERY_FIELD)
+  .map(([name, task]) => [name, requireTaskSpec(task)] as const)
+  .filter(([, spec]) => spec.script === undefined)
 
 function says(field: string, value: unknown): boolean {
   if (field === 'tracing') return true

@@ -2,20 +2,15 @@ import { hostname, networkInterfaces } from 'node:os'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { isMeantFor, sharesLoad } from '../../../shared/cluster/load-nodes.ts'
 import { namesText } from '../../../shared/cluster/node-names.ts'
-import { isLoopback, parseRedisAddress } from '../../../shared/cluster/redis-address.ts'
+import { parseRedisAddress } from '../../../shared/cluster/redis-address.ts'
 import type { NodeRow } from '../../../shared/contract/contract.ts'
 import { loopbackAmong, loopbackHosts } from '../../../shared/environments/loopback-hosts.ts'
 import { AppError, changingResult, problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
-import type { Message } from '../../../shared/messages/message.ts'
-import { hasStepCode } from '../../../shared/task/code.ts'
 import { monitoredHosts } from '../../../shared/task/monitors/filled-monitors.ts'
 import { isIpAddress, isLoopbackAddress, type Resolve } from '../../../shared/task/request/allowed-hosts.ts'
 import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
-import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
-import { followsLinks } from '../../../shared/task/steps/followed-links.ts'
 import { machineId } from '../../system/machine.ts'
 import { byCapacity, strategies } from '../../node/shares/strategies.ts'
 import { lookUpBriefly } from '../../system/look-up.ts'
@@ -43,10 +38,6 @@ export interface Machine {
   resolve: Resolve
 }
 
-/** The first protocol in which a master keeps a run on one machine. */
-const KEEPS_ON_MACHINE = 4
-/** The first protocol with code in steps, and the first with today's rules for code, links and checks. */
-const [HAS_CODE, OBSERVES_CODE] = [4, 5]
 /** A Redis at a loopback address that takes longer to answer is behind a tunnel, ms. */
 const TUNNEL_MS = 10
 
@@ -61,14 +52,14 @@ export async function placed(
   const live = rows.filter(({ state }) => state !== 'lost' && state !== 'incompatible')
   const nodes = live.map(({ info }) => info)
   const master = live.find(({ isMaster }) => isMaster)?.info
-  const isHere = (node: NodeInfo): boolean => isOnMachine(node, machine, starting.address)
+  const isHere = (node: NodeInfo): boolean => node.machine === machine.id
   const senders = nodes.filter((node) => !node.drained && isMeantFor(node, { nodeId }))
   const remote = senders.filter((node) => !isHere(node))
   const loopback = await loopbackHosts(task.spec, machine.resolve)
-  const obstacle = whyNotOnlyHere(senders, master, machine)
-  if (task.onThisMachine && obstacle !== null) throw new AppError('cannot-start', obstacle)
+  const canStayHere = senders.some(isHere)
+  if (task.onThisMachine && !canStayHere) throw new AppError('cannot-start', msg('start.noNodeHere'))
   const isForLoopback = mayStayHere && loopback.hosts.length > 0 && loopback.isCertain
-  const staysHere = obstacle === null && (task.onThisMachine ?? isForLoopback)
+  const staysHere = canStayHere && (task.onThisMachine ?? isForLoopback)
   const about = { hosts: loopback.hosts.join(', '), names: namesText(remote) }
   const warnings: Problem[] = []
   if (task.onThisMachine) warnings.push(problem('', msg('start.keptHere')))
@@ -81,36 +72,11 @@ export async function placed(
   if (remote.length > 0 && !staysHere && (await mayLoseRedis(nodes.filter(isHere), starting, machine)))
     warnings.push(problem('', msg('start.redisHere', { address: starting.address, names: about.names })))
   const chosen = staysHere ? senders.filter(isHere) : senders
-  warnings.push(...olderRulesWarnings(task.spec, chosen, master))
   const shares = expectedShares(chosen, master, nodeId)
   const warned = await withSocketWarnings({ ...task, warnings: [...task.warnings, ...warnings] }, shares)
   if (!staysHere) return { ...warned, starter: { nodeId } }
   const name = nodes.find(({ id }) => id === nodeId)?.name ?? machine.name
   return { ...warned, starter: { nodeId, onlyMachine: machine.id }, machine: name }
-}
-
-function whyNotOnlyHere(senders: readonly NodeInfo[], master: NodeInfo | undefined, { id }: Machine): Message | null {
-  if (!senders.some(({ machine }) => machine === id)) return msg('start.noNodeHere')
-  const isOlder = master !== undefined && master.protocol.minor < KEEPS_ON_MACHINE
-  return isOlder ? msg('start.cannotKeepHere', { name: master.name }) : null
-}
-
-/** These nodes can execute the task, so they are not left out. But they may send other requests, or miss a failure. */
-function olderRulesWarnings(spec: TaskSpec, senders: readonly NodeInfo[], master: NodeInfo | undefined): Problem[] {
-  const workloads = [spec, ...scenarioTasks(spec).map((scenario) => scenario.spec)]
-  const oldest = workloads.some(hasStepCode) ? HAS_CODE : workloads.some(followsLinks) ? 0 : OBSERVES_CODE
-  const older = senders.filter(({ protocol: { minor } }) => minor >= oldest && minor < OBSERVES_CODE)
-  const judgesChecks = workloads.some(({ thresholds, steps }) => steps && thresholds.some(isOnChecks))
-  const isMisjudged = judgesChecks && master !== undefined && master.protocol.minor < OBSERVES_CODE
-  return [
-    ...(older.length > 0 ? [msg('start.olderRules', { names: namesText(older) })] : []),
-    ...(isMisjudged ? [msg('start.olderChecks', { name: master.name })] : []),
-  ].map((text) => changingResult(problem('', text)))
-}
-
-function isOnChecks(threshold: string): boolean {
-  const parsed = parseThreshold(threshold)
-  return parsed.ok && parsed.threshold.metric === 'checks'
 }
 
 /** The shares that the master would give the nodes now. */
@@ -119,11 +85,6 @@ function expectedShares(senders: readonly NodeInfo[], master: NodeInfo | undefin
   const weights = (known.names().includes(name) ? known.create(name) : byCapacity)(senders)
   const sum = weights.reduce((all, weight) => all + weight, 0)
   return senders.map((info, i) => ({ info, isThis: info.id === nodeId, share: weights[i]! / sum }))
-}
-
-/** Nodes of older releases do not name their machine, so it is guessed. */
-function isOnMachine(node: NodeInfo, { id, name }: Machine, address: string): boolean {
-  return node.machine === undefined ? node.name === name || isLoopback(parseRedisAddress(address)) : node.machine === id
 }
 
 async function monitorWarnings(spec: TaskSpec, { name }: NodeInfo, { resolve }: Machine): Promise<Problem[]> {

@@ -10,13 +10,9 @@ import type { NodeLog } from './node-log.ts'
 import { LogReader, type LogProgress } from './log-reader.ts'
 import { linesOfNodes, nodeIdOfRow, type LogEvidence } from './node-lines.ts'
 
-/** The first minor version of the protocol in which nodes send their log. */
-const SENDS_LOG = 4
-
 interface Gathering {
   reader: LogReader
   ownCounts: LineCounts[]
-  canSend: Map<string, boolean>
 }
 
 /** Adds the requests of all other nodes to the log of this process, for the runs that it starts in a cluster. */
@@ -35,11 +31,11 @@ export class GatheredLogs {
   /** To be called before the setup of a run. Nodes look for the order when they prepare the run. */
   async open(runId: string): Promise<void> {
     const reader = new LogReader(this.#logs.connect(runId), this.#log.files)
-    const gathering = { reader, ownCounts: this.#log.beginCount(runId), canSend: new Map<string, boolean>() }
+    const gathering = { reader, ownCounts: this.#log.beginCount(runId) }
     this.#runs.set(runId, gathering)
-    const [names] = await Promise.all([this.#readNodes(gathering), reader.ordered])
+    const [nodes] = await Promise.all([this.#cluster.nodes().catch(() => []), reader.ordered])
     const { id, name } = this.#node
-    this.#log.node = { id, name: names.get(id) ?? name }
+    this.#log.node = { id, name: distinctNames(nodes).get(id) ?? name }
   }
 
   /** To be called after the teardown of a run. Waits for the rest of its lines. */
@@ -48,11 +44,10 @@ export class GatheredLogs {
     if (gathering === undefined) return undefined
     this.#runs.delete(runId)
     if (summary !== null) {
-      await this.#readNodes(gathering)
       const expected = summary.nodes
         .filter(({ started, lostAtMs }) => started > 0 && lostAtMs === null)
         .map(nodeIdOfRow)
-        .filter((id) => id !== this.#node.id && gathering.canSend.get(id) === true)
+        .filter((id) => id !== this.#node.id)
       await gathering.reader.waitForRest([...new Set(expected)], (progress) => this.#show(progress))
     }
     return this.#account(runId, gathering, summary)
@@ -73,25 +68,18 @@ export class GatheredLogs {
 
   async #account(
     runId: string,
-    { reader, ownCounts, canSend }: Gathering,
+    { reader, ownCounts }: Gathering,
     summary: LogEvidence['summary'],
   ): Promise<LoggedLines[]> {
     const received = await reader.close()
     const own = { ...this.#node, counts: ownCounts }
     this.#log.endCount(runId)
     return this.#log.files.map((file, index) => {
-      const nodes = linesOfNodes(file, index, { summary, own, received, canSend })
+      const nodes = linesOfNodes(file, index, { summary, own, received })
       const refused = [ownCounts, ...received.map(({ counts }) => counts)].map((counts) => counts[index]!.leftOut)
       if (summary !== null) file.addMissing(nodes, refused)
       return { file: file.name, nodes }
     })
-  }
-
-  /** A node that is updated during the run stays an older one. */
-  async #readNodes({ canSend }: Gathering): Promise<Map<string, string>> {
-    const nodes = await this.#cluster.nodes().catch(() => [])
-    for (const { id, protocol } of nodes) canSend.set(id, canSend.get(id) !== false && protocol.minor >= SENDS_LOG)
-    return distinctNames(nodes)
   }
 
   #show({ nodes, lines, leftMs }: LogProgress): void {

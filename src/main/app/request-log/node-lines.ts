@@ -12,8 +12,6 @@ export interface LogEvidence {
   /** This process, with its counts for each file. */
   own: { id: string; name: string; counts: readonly LineCounts[] }
   received: readonly Received[]
-  /** By id, whether the nodes that were seen can send a log. */
-  canSend: ReadonlyMap<string, boolean>
 }
 
 type Row = Summary['nodes'][number]
@@ -71,17 +69,14 @@ function addReceived(node: NodeLines, received: Received, file: File, index: num
 }
 
 /** Adds the requests that the result counts for a node, and of which the reader was not told. */
-function addUnreported(node: NodeLines, row: Row, file: File, { summary, received, canSend }: LogEvidence): void {
+function addUnreported(node: NodeLines, row: Row, file: File, { summary, received }: LogEvidence): void {
   const senders = received.filter(({ report }) => report.nodeId === node.id)
   const unfinished = senders.find(({ report }) => report.state === 'sending')
-  const isOlder = !(canSend.get(node.id) ?? senders.length > 0)
-  if (senders.length > 0 && unfinished === undefined && !isOlder) return
+  if (senders.length > 0 && unfinished === undefined) return
   const { lines, isExact } = expectedLines(row, file, summary!)
   const unreported = lines - node.lines - sumOfMissing(node.missing)
   if (unreported <= 0) return
-  const cause: Omission = isOlder
-    ? 'older-release'
-    : (unfinished?.holdUp ?? (row.lostAtMs === null ? 'redis' : 'node-lost'))
+  const cause: Omission = unfinished?.holdUp ?? (row.lostAtMs === null ? 'redis' : 'node-lost')
   addMissing(node.missing, { [cause]: unreported })
   node.isExact &&= isExact && senders.length === 0 && row.lostAtMs === null
 }

@@ -106,11 +106,10 @@ async function placedWhenReady(
   const { wanted } = required
   if (wanted > 0 && !silent)
     process.stderr.write(`Waiting for ${wanted} ${wanted === 1 ? 'worker' : 'workers'} at ${app.address}.\n`)
-  const { oldMasterWarnings, warnOfNoSuccessor } = await import('./workers.ts')
+  const { warnOfNoSuccessor } = await import('./workers.ts')
   const earlier = await app.api['node.list']({}).catch(() => [])
   await waitForNodes(app, required, signal)
-  const ofMaster = await oldMasterWarnings(app.api, flags)
-  const placed = await app.runner.place({ ...task, warnings: [...task.warnings, ...ofMaster] })
+  const placed = await app.runner.place(task)
   if (!silent && placed.starter?.onlyMachine === undefined)
     await warnOfNoSuccessor(app.api, earlier, warningPrinter(flags))
   return placed

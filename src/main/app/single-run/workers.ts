@@ -1,13 +1,11 @@
-import { isFirstRelease } from '../../../shared/cluster/first-release.ts'
 import { ConfirmedNodes } from '../../../shared/cluster/membership.ts'
 import type { Api, NodeRow } from '../../../shared/contract/contract.ts'
 import { formatDuration, parseDuration } from '../../../shared/duration.ts'
-import { AppError, changingResult, problem, type Problem } from '../../../shared/errors.ts'
+import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { QUIET_MS } from '../../../shared/cluster/timings.ts'
 import { isSuccessor, lacksSuccessor } from '../../../shared/contract/successors.ts'
 import type { Text } from '../../../shared/messages/message.ts'
-import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 
 /** How often to poll the list of nodes, ms. */
 export const LOOK_EVERY_MS = 250
@@ -51,20 +49,6 @@ export async function waitForOwnNode(api: List): Promise<void> {
     if (rows.some(({ isThis, info }) => isThis && info.unmeasured !== true)) return
     await new Promise((resolve) => setTimeout(resolve, OWN_LOOK_EVERY_MS))
   }
-}
-
-/** Warns if the master's version is too old to apply a run's `--stop-at-errors` or `--workers`. */
-export async function oldMasterWarnings(
-  api: List,
-  { stopAtErrors, workers }: Pick<RunFlags, 'stopAtErrors' | 'workers'>,
-): Promise<Problem[]> {
-  const master = (await api['node.list']({})).find(({ isMaster }) => isMaster)?.info
-  if (master === undefined) return []
-  const { name } = master
-  return [
-    ...(Number(workers) > 0 && master.protocol.minor < 2 ? [msg('run.workersUnchecked', { name })] : []),
-    ...(stopAtErrors !== undefined && isFirstRelease(master) ? [msg('run.errorLimitUnknown', { name })] : []),
-  ].map((text) => changingResult(problem('', text)))
 }
 
 /**

@@ -6,16 +6,9 @@ import { withLateInterruption } from './late-interruptions.ts'
 import { wasStopped } from '../../../shared/results/run-length.ts'
 import { otherStopper } from '../../../shared/task/running/commanding-machine.ts'
 import { withStageResults, type Stages } from './stage-results.ts'
-import {
-  decideEnding,
-  judgedBy,
-  warning,
-  type AfterLoad,
-  type Judged,
-} from '../../../shared/results/verdict/decide-ending.ts'
+import { decideEnding, judgedBy, type AfterLoad } from '../../../shared/results/verdict/decide-ending.ts'
 import { logFrom, mergeLogs, withoutLog, type WithLog } from '../../../shared/results/run-log.ts'
 import type { RunView } from '../../../shared/results/run.ts'
-import { msg } from '../../../shared/messages/en/results.ts'
 import { mergeServers } from '../../../shared/environments/reached-servers.ts'
 import type { Preparation } from '../../../shared/task/preparation.ts'
 import { withStartWarnings } from '../../../shared/results/verdict/start-warnings.ts'
@@ -87,7 +80,10 @@ export class LateResults {
     const summary = await this.#withInterruption(stored)
     // The teardown is under way, so it is not missing.
     const after = { teardown: { failure: null, failedSteps: [] } }
-    return withoutLog({ ...summary, ...decideEnding(this.#completed(judgedBy(summary), summary, preparation), after) })
+    return withoutLog({
+      ...summary,
+      ...decideEnding(withStartWarnings(judgedBy(summary), preparation, summary.run), after),
+    })
   }
 
   async add(runId: string, after: AfterLoad, stages: Stages | null = null, preparation?: Preparation): Promise<void> {
@@ -97,7 +93,7 @@ export class LateResults {
     const measured =
       stages === null ? summary : withStageResults(withStageServers(withStageLogs(summary, stages), stages), stages)
     const load = judgedBy(measured)
-    const decision = decideEnding(this.#completed(load, summary, preparation), after)
+    const decision = decideEnding(withStartWarnings(load, preparation, summary.run), after)
     const { requestLog } = after
     if (measured === stored && requestLog === undefined && isDeepStrictEqual(decision, decideEnding(load))) return
     const complete = { ...measured, ...decision, ...(requestLog && { requestLog }) }
@@ -121,19 +117,6 @@ export class LateResults {
     const mayBeByOther = wasStopped(summary) && !this.#hasStopped(taskId) && !this.#unfinished.has(id)
     const task = mayBeByOther ? await this.#tasks.task(taskId).catch(() => null) : null
     return withLateInterruption(summary, task?.runId === id ? otherStopper(task) : null)
-  }
-
-  /** A master of an older release ignores the preparation. */
-  #completed(load: Judged, summary: Summary, preparation: Preparation | undefined): Judged {
-    return withStartWarnings(this.#withUnwatched(load, summary), preparation, summary.run)
-  }
-
-  /** A master of an older release ignores the monitors of a task. */
-  #withUnwatched(load: Judged, { run, status, monitoring }: Summary): Judged {
-    const { monitors = [] } = this.live.view(run.id)?.run.spec ?? {}
-    const isUnwatched = monitors.length > 0 && monitoring === undefined && status !== 'failed'
-    if (!isUnwatched || load.warnings.some(({ kind }) => kind === 'monitor')) return load
-    return { ...load, warnings: [...load.warnings, warning('monitor', msg('monitored.notWatched'))] }
   }
 
   /** Shows a summary that has changed in the store. Also for those that another process of the cluster has changed. */

@@ -79,8 +79,6 @@ export interface RedisClusterOptions {
 
 /** Version of the layout of the keys. Namespaces with a newer one are refused. */
 const SCHEMA = 1
-/** The first minor version of the protocol in which nodes can read journals. */
-const READS_JOURNALS = 3
 /** What the heartbeat script returns in place of a manifest that the node has already applied. */
 const SAME = '='
 
@@ -323,7 +321,7 @@ export class RedisClusterState implements ClusterState {
   }
 
   commitAggregate(lease: Lease, aggregate: AggregateCommit): Promise<Guarded<'done' | 'conflict'>> {
-    return this.#results.commit(lease, aggregate, this.#list.allSpeak(READS_JOURNALS))
+    return this.#results.commit(lease, aggregate)
   }
 
   views(): Promise<RunView[]> {

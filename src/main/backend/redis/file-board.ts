@@ -26,7 +26,7 @@ export interface Want {
   beat: number
   ranges: PieceRange[]
   /**
-   * Set if pieces can be published for it, which release 0.4.0 does not know. `room`: how many of its first pieces may be
+   * Set if pieces can be published for it. `room`: how many of its first pieces may be
    * on their way. `subscription` rises with each new connection; what was published before may be lost.
    */
   listens?: { room: number; subscription: number } | undefined

@@ -7,7 +7,6 @@ import { hashesIn, lightSpec, wholeSpec } from '../../../shared/task/stored/larg
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { hashOf, RecentTexts } from '../large-texts.ts'
 import type { Vault } from './envelopes.ts'
-import { allNodesSpeak } from './node-list.ts'
 import { script } from './script.ts'
 import type { RedisClient } from './clients.ts'
 import { takeRoom } from './disk-room.ts'
@@ -15,17 +14,11 @@ import { LinkPace, PIECE_BYTES, pieceCount } from './link-pace.ts'
 import { numberOf, replyText, type RedisSpace } from './space.ts'
 import { putTransient } from './transient-pieces.ts'
 
-/** The first minor version of the protocol in which nodes can read large texts that are stored separately. */
-const FINDS_TEXTS = 1
 /** Texts cross the link in pieces. These are deleted if nobody has used them for this long, ms. */
 const PIECES_KEPT_MS = 15_000
 const PROGRESS_EVERY_MS = 3000
 
-/**
- * Stores each large text of a cluster's tasks and runs only once, and records which tasks and runs use it. While a node
- * runs the first release, tasks are written with their texts inline, because that node may become master or execute
- * them.
- */
+/** Stores each large text of a cluster's tasks and runs only once, and records which tasks and runs use it. */
 export class RedisLargeTexts {
   readonly #space: RedisSpace
   readonly #vault: Vault
@@ -51,9 +44,7 @@ export class RedisLargeTexts {
       this.#recent.add(hash, text)
       return hash
     })
-    const hashes = hashesIn(light)
-    if (hashes.length > 0 && !(await allNodesSpeak(FINDS_TEXTS, this.#space, this.#vault))) return this.whole(light)
-    for (const hash of hashes)
+    for (const hash of hashesIn(light))
       if (!(await this.#isNoted(hash, owner)) && !(await this.#store(hash, owner, '')))
         await this.#store(hash, owner, this.#sealed(hash))
     return light

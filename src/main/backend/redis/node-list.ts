@@ -3,7 +3,7 @@ import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { FORGOTTEN_MS } from '../../../shared/cluster/timings.ts'
 import type { Vault } from './envelopes.ts'
 import { nodeShape } from './shapes.ts'
-import { pairsOf, replyText, type RedisSpace } from './space.ts'
+import { pairsOf, replyText } from './space.ts'
 
 interface Seen {
   raw: string
@@ -41,11 +41,6 @@ export class NodeList {
       .flatMap(([id, { raw }]) => [id, createHash('sha1').update(raw).digest('hex')])
   }
 
-  /** As {@link allNodesSpeak}, for the nodes that were read last. */
-  allSpeak(minor: number): boolean {
-    return [...this.#seen.values()].every(({ info }) => speaks(info, minor))
-  }
-
   /** `raw`: the entry of the node; empty if there is none. */
   open(id: string, raw: string): NodeInfo | null {
     return this.#vault.open<NodeInfo>('node', nodePlace(id), raw, nodeShape, (info) => info.id === id)
@@ -54,16 +49,4 @@ export class NodeList {
 
 export function nodePlace(id: string): string {
   return `nodes/${id}`
-}
-
-/** Whether all nodes except sentinels have at least this minor version of the protocol. */
-export async function allNodesSpeak(minor: number, space: RedisSpace, vault: Vault): Promise<boolean> {
-  const nodes = pairsOf(await space.ask((redis) => redis.call('HGETALL', `${space.prefix}nodes`)))
-  return nodes.every(([id, sealed]) =>
-    speaks(vault.open<NodeInfo>('node', nodePlace(id), replyText(sealed), nodeShape), minor),
-  )
-}
-
-function speaks(node: NodeInfo | null, minor: number): boolean {
-  return node === null || node.role === 'sentinel' || node.protocol.minor >= minor
 }

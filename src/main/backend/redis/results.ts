@@ -83,14 +83,13 @@ export class RedisResults {
     }
   }
 
-  /** @param asChanges whether all nodes can read journals. Otherwise state and view are written as a whole. */
-  async commit(lease: Lease, aggregate: AggregateCommit, asChanges: boolean): Promise<Guarded<'done' | 'conflict'>> {
+  async commit(lease: Lease, aggregate: AggregateCommit): Promise<Guarded<'done' | 'conflict'>> {
     const { runId, state, view, points, events, summary } = aggregate
     const seal = this.#vault.seal.bind(this.#vault)
     if (lease.epoch !== this.#epoch) this.#journals.clear()
     this.#epoch = lease.epoch
     const { replaces, fields, removed, journals }: HashUpdate & { journals?: RunJournals } =
-      asChanges && typeof state !== 'string' && view.run.endedAt === null
+      typeof state !== 'string' && view.run.endedAt === null
         ? journalUpdate(this.#vault, { runId, state, view }, this.#journals.get(runId))
         : this.#wholeUpdate(aggregate)
     const trimmed = positionsOf(aggregate.cursor).get(runId)

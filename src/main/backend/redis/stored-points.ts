@@ -5,7 +5,6 @@ import { z } from 'zod'
 import type { Point } from '../../../shared/results/summary.ts'
 import type { PointPage } from '../task-store.ts'
 import type { Vault } from './envelopes.ts'
-import { allNodesSpeak } from './node-list.ts'
 import { fromColumn, toColumn, type Column } from './point-columns.ts'
 import { script } from './script.ts'
 import { pointShape } from './shapes.ts'
@@ -13,12 +12,10 @@ import { streamEntries, FIRST_PAGE, numberOf, pageLengthAfter, type RedisSpace, 
 
 /** Block n has the points after n × BLOCK_MS, up to and including (n + 1) × BLOCK_MS. Stored data depends on it. */
 const BLOCK_MS = 300_000
-/** The newest points stay in the stream, so that earlier releases can read all of a run that is not longer, ms. */
+/** The newest points stay in the stream, where a page can be read without its whole block, ms. */
 const PLAIN_MS = 2 * 3_600_000
 /** More than one, to catch up with a run that was not compressed so far. */
 const BLOCKS_AT_ONCE = 2
-/** The first minor version of the protocol in which nodes can read blocks. */
-const READS_BLOCKS = 2
 /** A higher number in Redis is damaged: it would be a month. */
 const MAX_BLOCKS = 9000
 /** Higher qualities save 2 to 8 % more, in two to five times the time. */
@@ -26,7 +23,7 @@ const COMPRESSION = { params: { [constants.BROTLI_PARAM_QUALITY]: 4 } }
 
 /**
  * The points of stored runs. New points are in a stream. Older ones are moved to compressed blocks, without any loss.
- * Blocks are fields of the run's hash, so every release deletes them with the run. A block consists of an envelope with
+ * Blocks are fields of the run's hash, so they are deleted with the run. A block consists of an envelope with
  * the SHA-256 of its data, a line break, and the data.
  */
 export class StoredPoints {
@@ -67,12 +64,11 @@ export class StoredPoints {
     return points.slice(0, limit)
   }
 
-  /** Moves old points to blocks, if all nodes can read them there. `newestMs`: the time of the run's newest point. */
+  /** Moves old points to blocks. `newestMs`: the time of the run's newest point. */
   async compress(id: string, newestMs: number): Promise<void> {
     const due = Math.min(MAX_BLOCKS, Math.floor((newestMs - PLAIN_MS) / BLOCK_MS))
     if (due <= 0) return
     const blocks = await this.#blocks(id)
-    if (blocks >= due || !(await allNodesSpeak(READS_BLOCKS, this.#space, this.#vault))) return
     for (let block = blocks; block < Math.min(due, blocks + BLOCKS_AT_ONCE); block++) await this.#writeBlock(id, block)
   }
 

@@ -163,7 +163,7 @@ export class Schedule {
     const { profile } = this
     const { earlierTotals = [], foldedMs } = profile
     const common = commonChanges(before, profile)
-    // Evenly spaced arrivals need no list of changes, and masters of older releases do not always keep one.
+    // Evenly spaced arrivals need no list of changes.
     const isUnlisted =
       common === earlierTotals.length &&
       (changeCount(before) === changeCount(profile) || (common === 0 && foldedMs !== undefined))

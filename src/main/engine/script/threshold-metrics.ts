@@ -7,14 +7,13 @@ import {
 } from '../../../shared/task/thresholds/k6-metrics.ts'
 import { ofEach } from '../../../shared/records.ts'
 import { MASK } from '../../../shared/task/masking.ts'
-import { scenarioName, scenarioOptions } from '../../../shared/task/script.ts'
+import { usesOtherProtocols, scenarioName, scenarioOptions } from '../../../shared/task/script.ts'
 import { parseTaggedMetric, type TaggedMetric } from '../../../shared/task/thresholds/tagged-metric.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
 import type { ScriptMetric, ScriptTags } from '../../script/host.ts'
 import { writtenThresholds } from '../../../shared/task/thresholds/written-thresholds.ts'
 import { HTTP_METRICS } from '../../../shared/task/thresholds/http-metrics.ts'
-import { usesOtherProtocols } from '../../../shared/task/stored/script-features.ts'
 
 /** These are always measured, also without a threshold. */
 const KNOWN = new Set([FAILED_REQUESTS, ITERATION_DURATION, 'vus', 'vus_max'])

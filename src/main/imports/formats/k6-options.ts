@@ -12,8 +12,7 @@ import type { ImportNotes } from '../common/notes.ts'
 import { k6Duration } from '../../../shared/task/k6-duration.ts'
 import { scriptThresholds } from '../../../shared/task/thresholds/written-thresholds.ts'
 import { rulesIn } from '../../../shared/task/thresholds/abort-rules.ts'
-import type { ScriptSpec } from '../../../shared/task/script.ts'
-import { usesOtherProtocols } from '../../../shared/task/stored/script-features.ts'
+import { usesOtherProtocols, type ScriptSpec } from '../../../shared/task/script.ts'
 
 /** Converts k6 options, from a script or from JSON, to the load, thresholds and connection settings of a task. */
 

@@ -22,19 +22,9 @@ export function bootKey({ nodeId, boot }: Boot): string {
   return `${nodeId}#${boot}`
 }
 
-/** Returns a random boot id. Ids sort by their start time, except those of the first release. */
+/** Returns a random boot id. Ids sort by their start time. */
 export function newBoot(): string {
   return ulid()
-}
-
-const SORTABLE_BOOT = /^[0-9A-HJKMNP-TV-Z]{26}$/
-
-/**
- * Whether the process `boot` was started after the process `other`. False if either runs the first release. The start
- * times can come from different clocks, but all nodes compare the same two values and so agree.
- */
-function isNewerBoot(boot: string, other: string): boolean {
-  return SORTABLE_BOOT.test(boot) && SORTABLE_BOOT.test(other) && boot > other
 }
 
 /**
@@ -52,9 +42,9 @@ export type IdStatus = 'sole' | 'unsure' | 'taken'
 /**
  * Detects another running process with this node's id, for example after a data folder or a machine was copied.
  *
- * Normally `resolveNodeId` prevents this at the start. It can still happen in two cases: the other process runs the
- * first release, or this one was disconnected for so long that it counted as dead. If both processes detect the
- * conflict, the newer one continues.
+ * Normally `resolveNodeId` prevents this at the start. It can still happen if this process was disconnected for so
+ * long that it counted as dead. The one with the later boot id continues. Those ids can come from different clocks, but
+ * both processes compare the same two values and so agree.
  */
 export class DuplicateIdDetector {
   readonly #boot: string
@@ -76,9 +66,7 @@ export class DuplicateIdDetector {
   /** Evaluates a heartbeat's reply that arrived at `at`, monotonic ms. */
   check({ other = null, now }: Pick<HeartbeatReply, 'other' | 'now'>, at: number): IdStatus {
     const seen =
-      other !== null && this.#seenAt !== null && other.at > this.#seenAt && !isNewerBoot(this.#boot, other.boot)
-        ? other
-        : null
+      other !== null && this.#seenAt !== null && other.at > this.#seenAt && other.boot > this.#boot ? other : null
     this.#seenAt = now
     if (seen !== null && seen.boot !== this.#other?.boot)
       this.#other = { boot: seen.boot, beat: seen.beat, since: at, last: at }

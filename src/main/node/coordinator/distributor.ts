@@ -9,7 +9,6 @@ import { executedParts, partIds, wholeOf, type TaskPart } from '../../../shared/
 import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
 import type { Starter, Task, TaskReport } from '../../../shared/task/task.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
-import { withoutPhase } from '../../../shared/task/running/unsupported.ts'
 import type { MasterDeps } from '../common/driver.ts'
 import { bootKey } from '../common/process.ts'
 import type { ClusterNodes } from '../master/cluster-nodes.ts'
@@ -21,7 +20,6 @@ import {
   hasApplied,
   openedRun,
   participantOf,
-  runEvent,
   type ActiveRunState,
 } from '../run/active-run-state.ts'
 import type { ActiveRun } from '../run/active-run.ts'
@@ -164,19 +162,19 @@ export class Distributor {
       return isLive(task.status) ? this.#endOrphaned(task) : undefined
     }
     if (whole !== undefined) keepNewest(whole, task)
-    for (const { manager, command, numberings } of commands) {
+    for (const { manager, command } of commands) {
       keepNewest(manager, command)
       if (!this.#isChangeable(manager)) continue
-      if (command.status === 'pending-rate-change') manager.changeLoad(command, round, numberings)
+      if (command.status === 'pending-rate-change') manager.changeLoad(command, round)
       if (command.status === 'pending-stop') manager.stop(command, round)
     }
   }
 
   /** The active runs of a task, each with its command. A task with scenarios has one run per scenario. */
-  #commandsOf(task: Task): { manager: RunManager; command: Task; numberings: TaskPart['numberings'] }[] {
-    return executedParts(task).flatMap(({ task: command, numberings }) => {
+  #commandsOf(task: Task): { manager: RunManager; command: Task }[] {
+    return executedParts(task).flatMap(({ task: command }) => {
       const manager = this.#runs.active.get(command.runId ?? '')
-      return manager === undefined ? [] : [{ manager, command, numberings }]
+      return manager === undefined ? [] : [{ manager, command }]
     })
   }
 
@@ -324,7 +322,6 @@ function ratesOf({ wantedRate, wantedRates }: Task): { rate?: number; rates?: Re
   }
 }
 
-/** A start by an older release leaves the starter of the previous run in the task. */
 function starterOf({ starter }: Task, runId: string | null): Starter | undefined {
   return starter?.runId === runId ? starter : undefined
 }
@@ -334,32 +331,24 @@ function runOf({ runId }: Task): { runId?: string } {
 }
 
 /**
- * Creates the state of a new run. Divides its load among the usable nodes, and adds an event for each node that is too
- * old for the task. Throws AppError `bad-input` if the load has no end, or if no node may execute any of it.
+ * Creates the state of a new run. Divides its load among the usable nodes. Throws AppError `bad-input` if the load has
+ * no end, or if no node may execute any of it.
  */
 export function firstStateOf(part: TaskPart, wholeId: string, round: Round): ActiveRunState {
   const { scenario, task, numberings, plannedStartMs } = part
   const opened = openedRun(task, task.runId ?? wholeId, round.now, round.wall)
   const scenarioOf = scenario === null ? {} : { scenarioOf: { runId: wholeId, name: scenario } }
   const required = task.requiredWorkers?.runId === wholeId ? { requiredWorkers: task.requiredWorkers } : {}
-  const hasOlderNodes = round.usable().some(({ protocol }) => protocol.minor < 3)
-  const own = plannedStartMs === undefined ? opened.load : heldLoad(task.spec, plannedStartMs())
-  const planned = hasOlderNodes ? withoutPhase(own) : own
-  const load = numberings ? { ...planned, numberings: numberings(hasOlderNodes) } : planned
+  const planned = plannedStartMs === undefined ? opened.load : heldLoad(task.spec, plannedStartMs())
+  const load = numberings ? { ...planned, numberings: numberings() } : planned
   const starter = starterOf(task, wholeId)
   const state = { ...opened, ...required, ...(starter && { starter }), load, run: { ...opened.run, ...scenarioOf } }
   const nodes = round.usableFor(state)
-  const tooOld = [...round.tooOldFor(state)]
-  if (tooOld.length > 0 && nodes.length === 0)
-    throw new AppError('bad-input', msg('run.nodesTooOld', { feature: tooOld[0]![1] }))
   const shares = round.firstShares(nodes, state)
   const names = distinctNames(nodes)
   const participants = nodes
     .map(({ id, boot }, index) => participantOf({ id, boot, name: names.get(id)! }, shares[index] ?? [], round.now))
     .filter((participant) => fractionOf(participant) > 0)
   if (participants.length === 0) throw new AppError('bad-input', msg('run.noCapacity'))
-  const events = tooOld.map(([{ name }, feature]) =>
-    runEvent(0, 'node-lost', { node: name, share: 0 }, msg('node.tooOld', { feature })),
-  )
-  return { ...state, participants, dividedAmong: participants.length, events: [...state.events, ...events] }
+  return { ...state, participants, dividedAmong: participants.length }
 }

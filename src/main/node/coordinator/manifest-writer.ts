@@ -8,7 +8,6 @@ import type { ActiveRun } from '../run/active-run.ts'
 import { limitParts, type PartsOf } from '../run/limit-parts.ts'
 import { latestFromMs, latestShare } from '../shares/assignments.ts'
 import { withoutMonitors } from '../../../shared/task/scenarios/without-monitors.ts'
-import { withoutShownPer } from '../../../shared/task/load/written-load.ts'
 import { startOf } from '../../../shared/task/load/held-load.ts'
 
 /** In a cluster with more than `FEW_NODES`, a new node without work waits this long per further node for its manifest, ms. */
@@ -113,7 +112,7 @@ export class ManifestWriter {
     }
     for (const { id, boot } of this.#nodes.known()) manifestOf({ nodeId: id, boot })
     for (const [i, run] of runs.entries()) {
-      const spec = withoutShownPer(withoutMonitors(run.state.run.spec))
+      const spec = withoutMonitors(run.state.run.spec)
       for (const participant of run.assignedParticipants()) {
         const manifest = manifestOf(participant)
         if (manifest.boot !== participant.boot) continue

@@ -20,9 +20,7 @@ export class NodeCommands {
   }
 
   add(intents: readonly Intent[]): void {
-    // A stopping node of an older release asks to be drained, which its heartbeats say too. The request names no process,
-    // so after a time without a master it would drain the restarted node.
-    this.#waiting.push(...intents.filter(({ id, op, nodeId }) => op !== 'look' && id !== `leave ${nodeId}`))
+    this.#waiting.push(...intents.filter(({ op }) => op !== 'look'))
   }
 
   /**

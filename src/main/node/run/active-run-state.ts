@@ -35,7 +35,7 @@ import { startOf } from '../../../shared/task/load/held-load.ts'
 
 /**
  * Everything that a master knows about a run except the measurements. It is stored as plain JSON, so that the next
- * master can continue: to rename a field, map it in `stored-state.ts`. Only `ActiveRun` changes it.
+ * master can continue. Only `ActiveRun` changes it.
  */
 export interface ActiveRunState {
   readonly run: Run
@@ -67,7 +67,7 @@ export interface ActiveRunState {
   readonly changes: readonly ProfileChange[]
   /** Number of nodes among which the first shares were divided. */
   readonly dividedAmong: number
-  /** The most nodes that have had load at the same time (`replacements.ts`). Older releases do not store it. */
+  /** The most nodes that have had load at the same time (`replacements.ts`). */
   readonly places?: number
   /** Shares that nodes gave up and that no other node has taken yet. */
   readonly freed: readonly FreedShare[]
@@ -113,8 +113,8 @@ export interface Participant extends ShareHolder {
   readonly report: WorkReport | null
   /** The lanes that it has used, see `Sample.lanes`. */
   readonly lanes?: string[]
-  /** The elapsed time of the run in the node's last heartbeat, ms; null if unknown. Older releases do not store it. */
-  readonly lastHeartbeatMs?: number | null
+  /** The elapsed time of the run in the node's last heartbeat, ms; null if unknown. */
+  readonly lastHeartbeatMs: number | null
   /**
    * A node that learns late of a lower rate runs ahead of the plan. This is the furthest position in the current
    * profile that it may have reached (`arrivals.ts`).
@@ -133,7 +133,7 @@ export interface Participant extends ShareHolder {
   readonly heldAfterSample?: number
   /** Whether its final sample was counted. */
   readonly hasFinalSample: boolean
-  /** Whether its final sample says that a user stopped the node directly. States of older releases do not have it. */
+  /** Whether its final sample says that a user stopped the node directly. */
   readonly stoppedDirectly?: boolean
   /** When the node was declared lost, ms of the run; null if it never was, or has come back. */
   readonly lostAtMs: number | null

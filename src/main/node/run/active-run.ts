@@ -15,7 +15,6 @@ import { endedRun } from '../../../shared/results/views/run-view.ts'
 import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
 import { QUIET_MS, TIMINGS } from '../../../shared/cluster/timings.ts'
 import { durationInMs, peakFrom, plannedUserCount, type OpenLoad } from '../../../shared/task/load/load.ts'
-import type { UserNumbering } from '../../../shared/task/load/user-numbering.ts'
 import { withOldPiecesMerged } from '../../../shared/task/load/merged-profile.ts'
 import { positionAfterChange, withEarlierTotal } from '../../../shared/task/load/profile-arrivals.ts'
 import { seedOf } from '../../../shared/seed.ts'
@@ -103,7 +102,6 @@ export class ActiveRun {
   readonly #runLeaseMs: number
   #version = 0
   readonly #lastSamples = new LastSamples()
-  readonly #olderNodes = new WeakSet<Participant>()
   /** When a node last had each trouble with Redis, ms of the run. */
   readonly #troubleAtMs = new Map<InterruptionCause, number>()
   #preparingAt = -Infinity
@@ -262,11 +260,6 @@ export class ActiveRun {
     if (event !== null)
       state.staged = [...state.staged, other === null ? event : changedByOther(event, other, lowersPeak)]
     this.#changed()
-  }
-
-  /** A scenario lacks them if a master of an older release has started it. */
-  setNumberings(numberings: Record<string, UserNumbering>): void {
-    this.#state.load = { ...this.#state.load, numberings }
   }
 
   #changeRates(load: OpenLoad, change: LoadChange, atMs: number, settledMs: number): void {
@@ -534,14 +527,14 @@ export class ActiveRun {
   }
 
   /** Leaving nodes are out of the run once their final sample has arrived. */
-  finishLeaving(now: number, reasonOf: (participant: Participant) => Text | undefined): void {
+  finishLeaving(now: number): void {
     for (const participant of this.#state.participants) {
       if (participant.status !== 'leaving' || !isDone(this.#state, participant)) continue
       this.#set(participant, { status: 'out' })
       const atMs = elapsedOf(this.#state, now)
       const cause = leavesGap(this.#state, participant, atMs) && { cause: 'node-left' satisfies InterruptionCause }
       const detail = { node: participant.name, share: 0, ...cause }
-      this.#reportWhenWritten(atMs, 'node-drained', detail, reasonOf(participant))
+      this.#reportWhenWritten(atMs, 'node-drained', detail)
     }
   }
 
@@ -580,11 +573,6 @@ export class ActiveRun {
     this.#set(participant, { isGone })
   }
 
-  /** Records that a node is too old to report a full Redis. Its samples may be late for that reason. */
-  noteOlderNode(participant: Participant): void {
-    this.#olderNodes.add(participant)
-  }
-
   /** Gives up on nodes whose final sample is long overdue, so that a run always ends. */
   giveUpOverdue(now: number): void {
     const state = this.#state
@@ -598,7 +586,7 @@ export class ActiveRun {
   }
 
   #holdOf(participant: Participant, now: number): Hold | null {
-    if (participant.report?.isRedisFull === true || this.#olderNodes.has(participant)) return 'redis-full'
+    if (participant.report?.isRedisFull === true) return 'redis-full'
     const isAlive = elapsedOf(this.#state, now) - (participant.lastHeartbeatMs ?? -Infinity) < QUIET_MS
     return isAlive && hasCode(this.#state.run.spec) ? 'code' : null
   }

@@ -2,7 +2,6 @@ import type { Assignment, Manifest } from '../../../shared/cluster/cluster.ts'
 import { isSame } from '../../../shared/cluster/share.ts'
 import { reportsProgress, mergeProgress, progressAfterLoss } from '../../../shared/cluster/user-progress.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
-import { profileDuration, rateAt, type LoadPlan } from '../../../shared/task/load/load.ts'
 import { bootKey, type Boot } from '../common/process.ts'
 import { firstAssignment, fromManifest, isBefore, mayExecute, type Stamp } from '../shares/assignments.ts'
 import {
@@ -193,7 +192,7 @@ function addUnsavedCommands(active: WritableRunState, before: ActiveRunState, wr
   else if (active.command?.kind === 'stop') active.command = null
   if (active.phase === 'stop' && before.phase !== 'stop') addEvent(active, active.stopAtMs ?? 0, 'stop-requested', {})
   const isNewer = active.orderNo > before.orderNo && JSON.stringify(active.load) !== JSON.stringify(before.load)
-  const change = active.phase === 'run' && isNewer ? latestChange(active.load, before.load) : undefined
+  const change = active.phase === 'run' && isNewer ? active.load.change : undefined
   if (change === undefined) return
   const event = changeEvent(before.load, { ...active.load, change })
   active.command ??= commandOf(event)
@@ -201,13 +200,6 @@ function addUnsavedCommands(active: WritableRunState, before: ActiveRunState, wr
   if (before.load.model === 'open')
     active.changes = [...active.changes, { atMs: change.atMs, before: before.load.profile, writtenIn }]
   if (event !== null) active.events = [...active.events, event]
-}
-
-/** Masters of older releases do not note their changes, which are always a new constant rate. */
-function latestChange(load: LoadPlan, before: LoadPlan): LoadPlan['change'] {
-  if (load.model === 'closed' || load.change?.atMs !== before.change?.atMs) return load.change
-  const endMs = profileDuration(load.profile)
-  return { rate: rateAt(load.profile, endMs - 1), atMs: endMs - (load.profile.pieces.at(-1)?.durationMs ?? 0) }
 }
 
 function addEvent(active: WritableRunState, atMs: number, kind: RunEvent['kind'], detail: RunEvent['detail']): void {

@@ -17,7 +17,7 @@ export function reportedProblems(participants: readonly Participant[]): Text[] {
   )
 }
 
-/** The messages with which a node reports that files do not fit on its disk. Release 0.4.0 has only the second. */
+/** The messages with which a node reports that files do not fit on its disk. */
 const NO_ROOM = /"files\.(?:noRoom|diskFull)"/
 
 /** Names the nodes that have no room for the files of the run. Null if there is none. */

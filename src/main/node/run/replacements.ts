@@ -31,8 +31,6 @@ export interface Replacement {
 
 /** A vacated share moves as a whole if it differs from a fair one by at most this factor, so that nothing else moves. */
 const FAIR_WITHIN = 1.25
-/** The first minor version of the protocol in which a node can return to a run that it has left. */
-const RETURNS_TO_RUNS = 4
 
 /** The participants that stay, and have load or are about to get it. */
 export function placeHolders(state: ActiveRunState, round: Round): Participant[] {
@@ -40,7 +38,7 @@ export function placeHolders(state: ActiveRunState, round: Round): Participant[]
     (participant) =>
       (participant.status === 'in' || participant.status === 'joining') &&
       (participant.goal !== null || fractionOf(participant) > 0) &&
-      !round.isDrained(participant, state.load),
+      !round.isDrained(participant),
   )
 }
 
@@ -96,28 +94,23 @@ function idleNodes(state: ActiveRunState, round: Round): Pick<Replacement, 'node
   return round
     .usableFor(state)
     .map((node) => ({ node, participant: participants.get(bootKey({ nodeId: node.id, boot: node.boot })) }))
-    .filter(({ node, participant }) => participant === undefined || isAvailable(participant, node, state))
+    .filter(({ participant }) => participant === undefined || isAvailable(participant, state))
     .filter(({ node }) => round.cap(node, state) > 0)
     .sort((one, other) => rankOf(other) - rankOf(one))
 }
 
-function isAvailable(participant: Participant, node: NodeInfo, { load }: ActiveRunState): boolean {
+function isAvailable(participant: Participant, { load }: ActiveRunState): boolean {
   const { status, goal, hasFinalSample, report } = participant
   if (hasProblem(report)) return false
-  if (status === 'out') return canReturn(participant, node) || (mayJoinLater(participant) && isReady(participant))
+  if (status === 'out') return hasLeft(participant) || (mayJoinLater(participant) && isReady(participant))
   // With a fixed number of iterations, an engine that has lost all its users is about to finish.
   if (status === 'in' && isCounted(load)) return false
   return status !== 'leaving' && goal === null && !hasFinalSample && fractionOf(participant) === 0
 }
 
-/** Whether a node that was drained could take part again. */
-export function canReturn(participant: Participant, { protocol }: NodeInfo): boolean {
-  return hasLeft(participant) && protocol.minor >= RETURNS_TO_RUNS
-}
-
 /** The shares that nodes are about to give up, and then those that they have given up. */
 function vacanciesOf(state: ActiveRunState, round: Round): { nodeId: string; share: Share }[] {
-  const leaving = state.participants.filter((each) => each.status === 'in' && round.isDrained(each, state.load))
+  const leaving = state.participants.filter((each) => each.status === 'in' && round.isDrained(each))
   const left = state.participants.filter((each) => each.vacated !== undefined)
   return [
     ...leaving.map((participant) => ({ nodeId: participant.nodeId, share: latestShare(participant) })),

@@ -11,8 +11,6 @@ import type { Stamp } from '../shares/assignments.ts'
 import { firstShares } from '../shares/sharing.ts'
 import type { Strategy } from '../shares/strategies.ts'
 import { elapsedOf, fractionOf, type ActiveRunState } from './active-run-state.ts'
-import { unsupportedByWorker, unsupportedLoad } from '../../../shared/task/running/unsupported.ts'
-import { PROTOCOL } from '../common/process.ts'
 
 interface RoundView {
   /** Cluster clock, ms. */
@@ -76,29 +74,9 @@ export class Round {
     return (this.#usable ??= this.nodes.usable().filter(({ id, boot }) => !settings.of(id, boot).drained))
   }
 
-  /** Usable nodes that are meant to send this run. A master of an older release has not recorded who started it. */
-  #meantFor({ starter, run }: ActiveRunState): NodeInfo[] {
-    const hasBegunIt = ({ work }: NodeInfo): boolean =>
-      work.some(({ runId, startAt }) => runId === run.id && startAt !== undefined)
-    return this.usable().filter((node) => isMeantFor(node, starter) || hasBegunIt(node))
-  }
-
-  /** Usable nodes that are too old for this task, each with a feature that it lacks. */
-  tooOldFor(state: ActiveRunState): Map<NodeInfo, string> {
-    const { run, load } = state
-    const older = this.#meantFor(state).filter(({ protocol }) => protocol.minor < PROTOCOL.minor)
-    return new Map(
-      [...Map.groupBy(older, ({ protocol }) => protocol.minor)].flatMap(([minor, nodes]) => {
-        const feature = unsupportedByWorker(run.spec, minor) ?? unsupportedLoad(load, minor)
-        return feature === null ? [] : nodes.map((node) => [node, feature] as const)
-      }),
-    )
-  }
-
-  /** Usable nodes that can execute this task. */
-  usableFor(state: ActiveRunState): NodeInfo[] {
-    const tooOld = this.tooOldFor(state)
-    return this.#meantFor(state).filter((node) => !tooOld.has(node))
+  /** Usable nodes that are meant to send this run. */
+  usableFor({ starter }: ActiveRunState): NodeInfo[] {
+    return this.usable().filter((node) => isMeantFor(node, starter))
   }
 
   /** Usable nodes that have not taken part in this run yet. A restarted node counts as new. */
@@ -122,15 +100,9 @@ export class Round {
       )
   }
 
-  /** Whether a node has to hand its share over. With `load`, also if the node is too old to follow its changes. */
-  isDrained(participant: Boot, load?: LoadPlan): boolean {
-    const { nodeId, boot } = participant
-    if (load !== undefined && this.cannotFollow(participant, load)) return true
+  /** Whether a node has to hand its share over. */
+  isDrained({ nodeId, boot }: Boot): boolean {
     return this.#view.settings.of(nodeId, boot).drained || this.nodes.find(nodeId, boot)?.drained === true
-  }
-
-  cannotFollow({ nodeId, boot }: Boot, load: LoadPlan): boolean {
-    return unsupportedLoad(load, this.nodes.find(nodeId, boot)?.protocol.minor ?? Infinity) !== null
   }
 
   weights(nodes: readonly NodeInfo[]): number[] {

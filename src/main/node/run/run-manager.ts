@@ -5,7 +5,6 @@ import type { RunView } from '../../../shared/results/run.ts'
 import { resultOf, type RunState, type Unwritten } from '../../../shared/results/verdict/run-state.ts'
 import type { Point, RunEvent, Summary } from '../../../shared/results/summary.ts'
 import type { Task, TaskReport } from '../../../shared/task/task.ts'
-import { isFirstRelease } from '../../../shared/cluster/first-release.ts'
 import { isCounted } from '../../../shared/cluster/user-progress.ts'
 import { sendingEndMs } from '../../../shared/task/load/run-rates.ts'
 import type { Snapshot } from '../../backend/cluster-state.ts'
@@ -34,13 +33,12 @@ import { RunReports } from './run-reports.ts'
 import { RunResults, type SavedResults } from './run-results.ts'
 import { RunShares } from './run-shares.ts'
 import { prepareStart } from './run-start.ts'
-import { fromStored, toStored, type StoredState } from './stored-state.ts'
 import type { ScenarioRun } from './whole-run.ts'
 import { laneOfRun } from './lane-of-run.ts'
 import { mayAbort } from '../../../shared/task/thresholds/abort-rules.ts'
 import { withDiagnosis } from '../../../shared/diagnosis/diagnose.ts'
 import { withPeriod, type RunPeriod } from './run-period.ts'
-import { wantedChange, type TaskPart } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { wantedChange } from '../../../shared/task/scenarios/scenario-parts.ts'
 
 /**
  * A node that has not received a manifest within this time has stopped sending, ms. It is more than twice the default
@@ -48,9 +46,9 @@ import { wantedChange, type TaskPart } from '../../../shared/task/scenarios/scen
  */
 const RECEIVED_WITHIN_MS = 30_000
 
-/** The state that the master saves each second. Don't rename fields: masters of other releases read them too. */
+/** The state that the master saves each second. */
 interface SavedRun extends RunState, SavedResults {
-  active: StoredState
+  active: ActiveRunState
   /** Cluster clock, ms. */
   savedAt: number
   /** Set when the run of a scenario has ended. Its parent run needs it. */
@@ -104,7 +102,7 @@ export class RunManager implements ScenarioRun {
     // If the clock was changed since the last master saved the run, use the old clock here. `RunClock` then corrects
     // all times together.
     const unappliedMs = workDriver.steppedMs - workDriver.followedMs
-    const active = inheritRun(fromStored(saved.active), saved.savedAt, term.snapshot.manifests, {
+    const active = inheritRun(saved.active, saved.savedAt, term.snapshot.manifests, {
       now: workDriver.clusterNow() - unappliedMs,
       node: workDriver.info.name,
       epoch: term.lease.epoch,
@@ -156,12 +154,10 @@ export class RunManager implements ScenarioRun {
   // ── Commands and steps, once in each round of distribution ──
 
   /** Applies a change of the load, unless it is applied already. */
-  changeLoad(task: Task, round: Round, numberings?: TaskPart['numberings']): void {
+  changeLoad(task: Task, round: Round): void {
     const { state } = this.run
     const change = wantedChange(task)
     if (change === null || hasApplied(state, task) || state.phase !== 'run' || state.command?.kind === 'start') return
-    // They are missing if a master of an older release has started the run.
-    if (numberings !== undefined) this.run.setNumberings(this.run.state.load.numberings ?? numberings(true))
     this.run.changeLoad(
       change,
       task.revision,
@@ -184,24 +180,16 @@ export class RunManager implements ScenarioRun {
 
   /**
    * The time of the run, ms, up to which the load profile can be compacted. Before it, all seconds are closed and every
-   * live node has received every change. Returns 0 if a node of the first release takes part, because it needs the
-   * complete profile.
+   * live node has received every change.
    */
   #settledMs(round: Round): number {
-    const { state } = this.run
-    const canMerge = state.participants.every(({ status, nodeId, boot }) => {
-      const node = round.nodes.find(nodeId, boot)
-      return status === 'out' || (node != null && !isFirstRelease(node))
-    })
-    return canMerge ? Math.min(this.#results.aggregate.atMs, elapsedOf(state, round.now) - RECEIVED_WITHIN_MS) : 0
+    return Math.min(this.#results.aggregate.atMs, elapsedOf(this.run.state, round.now) - RECEIVED_WITHIN_MS)
   }
 
   stop(task: Task, round: Round): void {
-    const { phase, run } = this.run.state
+    const { run } = this.run.state
     const machine = task.runId === run.id ? otherStopper(task, (id) => round.nodes.named(id)) : null
-    // A stop without a name that is in force already can be that of an older master.
-    const isByOther = machine !== null && (machine !== '' || phase !== 'stop')
-    this.#stop(task.revision, round, isByOther ? { cause: 'stopped-by-other', machine } : undefined)
+    this.#stop(task.revision, round, machine === null ? undefined : { cause: 'stopped-by-other', machine })
   }
 
   /** Only the first cause that ends a run is recorded. */
@@ -412,7 +400,7 @@ export class RunManager implements ScenarioRun {
       ...this.#stateWithoutResults(),
       ...latestEvents(this.#events),
       ...this.#results.save(),
-      active: toStored(this.run.state),
+      active: this.run.state,
       savedAt: this.#deps.workDriver.clusterNow(),
       ...(this.scenario === '' || this.#final === null ? {} : { summary: this.#final.summary }),
     }

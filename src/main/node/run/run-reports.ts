@@ -13,9 +13,6 @@ import {
 import type { ActiveRun } from './active-run.ts'
 import type { Round } from './round.ts'
 
-/** The first minor version of the protocol in which nodes report that Redis is full. */
-const REPORTS_FULL_REDIS = 4
-
 /**
  * Reads the nodes' reports on a run, and gives up nodes that are gone or no longer follow the manifests. Silent nodes
  * that may still be sending load are handled by `Distributor`, which removes them from the cluster first.
@@ -49,7 +46,6 @@ export class RunReports {
         this.#unacknowledgedSince.delete(participant)
       run.receiveReport(participant, report, round.now)
     }
-    if (node !== null && node.protocol.minor < REPORTS_FULL_REDIS) run.noteOlderNode(participant)
     const presence = round.nodes.presenceOf(participant.nodeId, participant.boot)
     if (participant.status === 'out' || participant.hasFinalSample) {
       if (hasBegun(state) && mayFollowOldManifest(participant) && presence === 'gone')

@@ -2,7 +2,6 @@ import { isIdleSecond } from '../../../shared/results/counting/idle-second.ts'
 import { isCounted } from '../../../shared/cluster/user-progress.ts'
 import { RunAggregate } from '../../../shared/results/counting/aggregate.ts'
 import type { Unwritten } from '../../../shared/results/verdict/run-state.ts'
-import { withRequestTimes } from '../../../shared/results/counting/older-samples.ts'
 import type { Point, RunEvent } from '../../../shared/results/summary.ts'
 import { isHeld } from '../../../shared/task/load/held-load.ts'
 import { sendingEndMs } from '../../../shared/task/load/run-rates.ts'
@@ -112,7 +111,7 @@ export class RunResults {
     // Without a number of users, the sample would say that the load has finished, and later losses would not count.
     const { load } = this.#run.state
     const hasNoUsers = load.model === 'closed' && !isCounted(load) && hasHandedOver(participant, sample.second)
-    const counted = withRequestTimes(hasNoUsers ? { ...sample, activeUsers: sample.activeUsers ?? 0 } : sample)
+    const counted = hasNoUsers ? { ...sample, activeUsers: sample.activeUsers ?? 0 } : sample
     this.aggregate.add(participant.id, counted)
     period?.add(participant.id, counted)
     this.queued = sample.queued

@@ -12,6 +12,7 @@ import {
   activeParticipants,
   elapsedOf,
   fractionOf,
+  hasLeft,
   isReady,
   mayJoinLater,
   movingUntil,
@@ -19,7 +20,7 @@ import {
   type Participant,
 } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
-import { canReturn, loweredGoals, placeHolders, replacementsFor } from './replacements.ts'
+import { loweredGoals, placeHolders, replacementsFor } from './replacements.ts'
 import type { Round } from './round.ts'
 import { startOf } from '../../../shared/task/load/held-load.ts'
 
@@ -151,10 +152,8 @@ export class RunShares {
     // so do not wait for it.
     const moveAtMs = nextMoveAt(movingAtMs > nowMs + LONGEST_MOVE_MS ? 0 : movingAtMs, moment)
     if (this.#mayRelease(state, round) && moveAtMs !== null)
-      run.releaseDrained((participant) => round.isDrained(participant, state.load), round.now)
-    run.finishLeaving(round.now, (participant) =>
-      round.cannotFollow(participant, state.load) ? msg('node.cannotFollow') : undefined,
-    )
+      run.releaseDrained((participant) => round.isDrained(participant), round.now)
+    run.finishLeaving(round.now)
     const participants = state.participants.filter(canHaveShare)
     const sharingNodes = sharingNodesOf(participants, state, round)
     const { changes, deficit } = nextShares(sharingNodes, { ...moment, plannedMs: moveAtMs ?? moment.plannedMs })
@@ -166,7 +165,7 @@ export class RunShares {
   /** Whether drained nodes may leave now. They wait briefly for the nodes that are getting ready to replace them. */
   #mayRelease(state: ActiveRunState, round: Round): boolean {
     const joining = state.participants.filter(
-      (participant) => participant.status === 'joining' && !round.isDrained(participant, state.load),
+      (participant) => participant.status === 'joining' && !round.isDrained(participant),
     )
     const isNeeded = !hasStayingNode(state, round)
     if (!joining.some((participant) => !isReady(participant) && (isNeeded || participant.goal !== null))) {
@@ -232,7 +231,7 @@ function canJoinAgain(participant: Participant, state: ActiveRunState, round: Ro
   if (participant.status !== 'out') return false
   const node = round.usableFor(state).find(({ id, boot }) => id === participant.nodeId && boot === participant.boot)
   if (node === undefined || round.cap(node, state) <= 0) return false
-  return canReturn(participant, node) || (mayJoinLater(participant) && isReady(participant))
+  return hasLeft(participant) || (mayJoinLater(participant) && isReady(participant))
 }
 
 /**
@@ -246,7 +245,7 @@ function missingFraction(state: ActiveRunState, round: Round): number {
 /** Whether a node still executes the run and is not about to leave. */
 function hasStayingNode(state: ActiveRunState, round: Round): boolean {
   return unfinishedParticipants(state).some(
-    (participant) => participant.status === 'in' && !round.isDrained(participant, state.load),
+    (participant) => participant.status === 'in' && !round.isDrained(participant),
   )
 }
 
@@ -292,7 +291,7 @@ function sharingNodesOf(participants: readonly Participant[], state: ActiveRunSt
       shareAssignments: participant.shareAssignments,
       goal: participant.goal,
       plannedShare: participant.plannedShare,
-      fairWeight: node === null || round.isDrained(participant, state.load) ? 0 : fair.get(node),
+      fairWeight: node === null || round.isDrained(participant) ? 0 : fair.get(node),
       ...limitsOf(participant, node, usable.has(bootKey(participant)), state, round),
       weight: node === null ? 0 : (weights.get(node) ?? 0),
     }

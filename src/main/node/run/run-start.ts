@@ -176,9 +176,6 @@ function absences(state: ActiveRunState, missing: readonly Participant[], round:
   const drained = workers.filter(({ id, boot }) => round.isDrained({ nodeId: id, boot }))
   const late = missing.filter((one) => !hasProblem(one.report) && !round.isDrained(one))
   return [
-    ...[...Map.groupBy(round.tooOldFor(state), ([, feature]) => feature)].map(([feature, nodes]) =>
-      msg('node.namedTooOld', { names: namesText(nodes.map(([node]) => node)), feature }),
-    ),
     ...(drained.length === 0 ? [] : [msg('node.namedDrained', { names: namesText(drained) })]),
     ...(late.length === 0 ? [] : [notReady(state, namesText(late))]),
   ]

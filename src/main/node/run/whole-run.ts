@@ -49,8 +49,6 @@ export interface ScenarioRun {
 
 /** The parent run's state, which the master saves each second. Active scenario runs are saved separately. */
 type SavedWhole = ScenariosState & {
-  /** Makes masters of earlier releases treat the run as ended, because they cannot continue it. */
-  active: { run: { endedAt: number } }
   /** Number of samples counted in each scenario run, to compare two copies of the state. */
   collector: { taken: Record<string, number> }
   /** Cluster clock, ms. */
@@ -248,7 +246,6 @@ export class WholeRun {
       nodes: [],
       ...latestEvents(events),
       aggregate: this.#results.save(),
-      active: { run: { endedAt: 0 } },
       collector: {
         taken: Object.fromEntries(this.#scenarios.map((scenario) => [scenario.scenario, samplesIn(scenario)])),
       },

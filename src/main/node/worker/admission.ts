@@ -9,8 +9,6 @@ import { HELD_MS, profileDuration, type LoadPlan } from '../../../shared/task/lo
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { hasCode } from '../../../shared/task/code.ts'
 import type { NodeLimits } from '../common/driver.ts'
-import { unknownField } from '../../../shared/task/running/known-fields.ts'
-import { PROTOCOL } from '../common/process.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { plannedCount } from '../../../shared/cluster/added-users.ts'
 import { isHeld } from '../../../shared/task/load/held-load.ts'
@@ -32,8 +30,6 @@ export async function admitRun(
   { runId, spec, load, share }: Pick<Assignment, 'runId' | 'spec' | 'load' | 'share'>,
 ): Promise<void> {
   try {
-    const feature = unknownField(spec, PROTOCOL.minor)
-    if (feature !== undefined) throw new AppError('conflict', msg('node.tooOld', { feature }))
     checkScriptsAllowed(limits, spec)
     checkDuration(limits, load)
     checkUsers(limits, load, share)

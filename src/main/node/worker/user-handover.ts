@@ -77,8 +77,8 @@ export class UserHandover {
   }
 
   /**
-   * Returns the progress that the master sent with the share. A master of an older release sends none. The users that are
-   * new on this node then skip ahead to iteration numbers that cannot have been used.
+   * Returns the progress that the master sent with the share. Without any, the users that are new on this node skip
+   * ahead to iteration numbers that cannot have been used.
    */
   #received({ load, share, shareFromMs, users }: Assignment): UserProgress[] {
     const gained = without(share, this.#share)

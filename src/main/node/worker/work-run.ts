@@ -125,7 +125,7 @@ export class WorkRun {
       ...(this.#users.stamp ?? this.#stamp),
       phase: this.#complete && this.ring.allAccepted ? 'stop' : this.#phase,
       ...this.#timing,
-      // With `initialUsers`, masters of older releases wait too.
+      // `initialUsers` lifts the time limit for getting ready.
       ...(this.#files === null || this.#phase !== 'prepare' ? {} : { files: this.#files(), initialUsers: NO_USERS }),
       ...(this.#initialUsers === undefined || this.#begun ? {} : { initialUsers: this.#initialUsers }),
       ...(this.#knowsUsers ? { users: this.#users.progress } : {}),
@@ -385,8 +385,8 @@ export class WorkRun {
     const share = JSON.stringify(wanted.share)
     if (profile !== '' && profile !== this.#inForce.profile) {
       this.#noteExecuted()
-      const { numberings, limitScale } = wanted.load
-      engine.setProfile(JSON.parse(profile) as LoadProfile, defined<LoadGrowth>({ numberings, limitScale }))
+      const { limitScale } = wanted.load
+      engine.setProfile(JSON.parse(profile) as LoadProfile, defined<LoadGrowth>({ limitScale }))
     }
     if (!this.#begun) {
       const progress = this.#users.begin(wanted, this.#deps.now() - this.#deps.toLocal(wanted.startAt))

@@ -99,11 +99,6 @@ export const api = {
   'change.addAccounts': 'Choose fewer users, or add rows and start again.',
   'change.sharedRows':
     'Users that were added during the run shared rows of "{name}" with others. It has {rows} rows, and would need {needed}.',
-  'change.oldMaster':
-    'The master {name} runs an older version of Stampede, which cannot change users or the factor during a run.',
-  'change.oldNodes':
-    'All nodes that can send this load run an older version of Stampede, which cannot follow this change.',
-  'change.addNode': 'Add a worker with this version.',
   'change.inSearch': 'A capacity search sets the load of this run.',
 } as const
 

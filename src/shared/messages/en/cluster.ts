@@ -28,12 +28,6 @@ export const cluster = {
   'job.resultDamaged': 'The result of the job was damaged in Redis.',
   'job.resultTooLarge': 'The result of the job is too large for the cluster.',
   'run.noCapacity': 'No node can execute this load, because all have reached their limits.',
-  'run.nodesTooOld':
-    'All available nodes run an older version of Stampede, which does not support "{feature}". Update them.',
-  'run.masterTooOld': 'The master {name} runs an older version of Stampede, which does not support "{feature}".',
-  'run.replaceMaster': 'Update it, or make another node master.',
-  'node.tooOld': 'The node runs an older version of Stampede, which does not support "{feature}".',
-  'node.cannotFollow': 'The node runs an older version of Stampede, which cannot follow this change of the load.',
   'run.notBegun': 'The run was stopped before it began.',
   'run.lost': 'The run was lost: no node is executing it any more.',
   'run.failed': 'The run could not be executed.',
@@ -91,13 +85,8 @@ export const cluster = {
   'run.drainFull': 'A worker that is drained takes no part.',
   'run.workersLeft': 'The others have left the cluster, or send no heartbeats. See "stampede nodes".',
   'run.moreReasons': 'The events of the run have {count} more.',
-  'node.namedTooOld': '{names}: this version of Stampede is too old for "{feature}". Update it.',
   'node.namedDrained': 'Drained: {names}. To use a node again: stampede resume NAME.',
   'admission.ownRunsOnly': 'It is the machine of a tester, and sends only the runs that were started on it.',
-  'run.workersUnchecked':
-    'The master {name} has an older version, which starts the run even if fewer workers accept it than --workers requires. Upgrade it.',
-  'run.errorLimitUnknown':
-    'The master {name} has an older version, which cannot apply --stop-at-errors to a single run. Upgrade it, or use --threshold "errors<50%" --abort-on-fail instead.',
   'cluster.fixed': 'This process stays in the cluster with which it was started.',
   'cluster.restart': 'Restart it to change the cluster.',
   'run.orphaned': 'A run was interrupted because its process exited. Its results up to that point are stored.',

@@ -4,8 +4,6 @@ import { messagesOf } from '../message.ts'
 export const interruptions = {
   'interruption.stopped-by-other': '{machine} stopped the run at {at}.',
   'interruption.stopped-by-other.more': 'Another machine had started it.',
-  'interruption.stopped-by-unnamed': 'Another program stopped the run at {at}.',
-  'interruption.stopped-by-unnamed.more': 'It is of an older release, which does not name its machine.',
   'interruption.lowered-by-other': '{machine} lowered the load at {at}.',
   'interruption.lowered-by-other.more': 'Another machine had started the run.',
   'interruption.secret-replaced': 'The run was aborted at {at}, because the join code of the cluster was replaced.',

@@ -83,8 +83,6 @@ export const start = {
   'start.thresholdOfAll': 'This threshold counts all scenarios together, so it is left out.',
   'start.keptHere': 'As chosen for this run, only this machine sends the load.',
   'start.noNodeHere': 'This machine cannot send the load alone, because its node is drained or not connected.',
-  'start.cannotKeepHere':
-    'The master {name} has an older version, which cannot keep a run on one machine. Update it, or make another node master.',
   'start.thresholdOfRate': 'This threshold is left out, because virtual users have no target rate.',
   'start.staysHere':
     'Only this machine sends the load, because {names} cannot reach it at {hosts}. To use the workers, name an address that they can reach, with --target or an environment.',
@@ -94,10 +92,6 @@ export const start = {
     'The code names {hosts}. If it sends requests there, those of {names} go to their own machines. In that case, name an address that they can reach, or run without the cluster: --local.',
   'start.loopbackMonitor':
     'The master {name} reads the monitors, so {hosts} is its machine and not this one. Name an address that it can reach, or run without the cluster: --local.',
-  'start.olderRules':
-    'An older version runs on {names}. It has faults in code and links, so it may send other requests or miss a failure. Upgrade or drain it.',
-  'start.olderChecks':
-    'The master {name} has an older version, in which passing default checks lift the share of checks. Upgrade it.',
   'start.redisHere':
     'Redis is on this machine ({address}). If this machine sleeps or loses its network, the load of {names} stops within 10 s. Put Redis on a host that stays on: stampede cluster init.',
   'start.openFiles':

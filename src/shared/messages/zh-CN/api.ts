@@ -93,8 +93,5 @@ export const api: Record<keyof typeof english, string> = {
   'change.accounts': '这些用户需要“{name}”的 {needed} 行，但它只有 {rows} 行。',
   'change.addAccounts': '请减少用户数，或添加数据行后重新开始。',
   'change.sharedRows': '运行中新增的用户与其他用户共用了“{name}”的数据行。它有 {rows} 行，而需要 {needed} 行。',
-  'change.oldMaster': '主节点 {name} 的 Stampede 版本较旧，无法在运行中调整用户数或倍数。',
-  'change.oldNodes': '能发送此负载的节点的 Stampede 版本都较旧，无法执行此次调整。',
-  'change.addNode': '请添加一个当前版本的工作节点。',
   'change.inSearch': '此次运行的负载由容量搜索控制。',
 }

@@ -3,8 +3,6 @@ import type { interruptions as english } from '../en/interruptions.ts'
 export const interruptions: Record<keyof typeof english, string> = {
   'interruption.stopped-by-other': '{machine} 在 {at} 停止了运行。',
   'interruption.stopped-by-other.more': '该运行由另一台机器启动。',
-  'interruption.stopped-by-unnamed': '另一个程序在 {at} 停止了运行。',
-  'interruption.stopped-by-unnamed.more': '它是较旧的版本，不会告知其机器名称。',
   'interruption.lowered-by-other': '{machine} 在 {at} 降低了负载。',
   'interruption.lowered-by-other.more': '该运行由另一台机器启动。',
   'interruption.secret-replaced': '运行在 {at} 中止，因为集群的加入码已被更换。',

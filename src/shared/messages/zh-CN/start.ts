@@ -76,7 +76,6 @@ export const start: Record<keyof typeof english, string> = {
   'start.thresholdOfAll': '此通过标准统计的是所有场景的总和，因此被略去。',
   'start.keptHere': '按本次运行的选择，仅由本机发送负载。',
   'start.noNodeHere': '本机的节点已排空或未连接，因此无法单独发送负载。',
-  'start.cannotKeepHere': '主节点 {name} 的版本较旧，无法把运行限制在一台机器上。请更新它，或改由其他节点担任主节点。',
   'start.thresholdOfRate': '虚拟用户没有目标速率，因此此通过标准被略去。',
   'start.staysHere':
     '仅由本机发送负载，因为 {names} 无法通过 {hosts} 访问本机。如需使用工作节点，请用 --target 或环境指定它们能访问的地址。',
@@ -86,9 +85,6 @@ export const start: Record<keyof typeof english, string> = {
     '代码中出现了 {hosts}。如果向其发送请求，{names} 的请求会发往它们自己的机器。此时请指定它们能访问的地址，或不使用集群运行：--local。',
   'start.loopbackMonitor':
     '监控由主节点 {name} 读取，因此 {hosts} 指的是它的机器，而不是本机。请指定它能访问的地址，或不使用集群运行：--local。',
-  'start.olderRules':
-    '{names} 上运行的是旧版本。旧版本处理代码和链接时有缺陷，可能发送不同的请求或漏报失败。请升级或排空这些节点。',
-  'start.olderChecks': '主节点 {name} 的版本较旧，通过的默认检查会抬高检查通过率。请升级该节点。',
   'start.redisHere':
     'Redis 位于本机（{address}）。如果本机休眠或断网，{names} 的负载会在 10 秒内停止。请将 Redis 放在持续运行的主机上：stampede cluster init。',
   'start.openFiles':

@@ -60,11 +60,10 @@ export function failedSoFar({ verdict, sentence }: Pick<Judged, 'verdict' | 'sen
 
 export function interruptionText({ atMs, cause, machine, reason = '' }: Interruption): Message {
   const values = { at: elapsed(atMs), machine, reason }
-  const name = cause === 'stopped-by-other' && machine === '' ? 'stopped-by-unnamed' : cause
-  return sentences(msg(`interruption.${name}`, values), msg(`interruption.${name}.more`, values))
+  return sentences(msg(`interruption.${cause}`, values), msg(`interruption.${cause}.more`, values))
 }
 
-/** Older releases know this message, and show unknown ones within it in English. On their own, they would show the key. */
+/** Inside this message, a release that does not know the others shows their English text instead of their key. */
 function sentences(first: Message, second: Message): Message {
   return resultMsg('text.sentences', { first, second })
 }

@@ -22,7 +22,7 @@ export interface LoadProfile {
   pieces: { durationMs: number; target: number }[]
   /** The load begins at this instant (ms): the rate before it is 0, and cannot be changed. Default: 0. */
   waitMs?: number
-  /** Arrival k is due when N(t) = k − 1 + `phase`. Between 0 and 1; default: ½. Since protocol 1.3. */
+  /** Arrival k is due when N(t) = k − 1 + `phase`. Between 0 and 1; default: ½. */
   phase?: number
   /**
    * The profile before this instant (ms) has been merged into one piece (`merged-profile.ts`). For instants before it,
@@ -49,13 +49,13 @@ export type LoadPlan = OpenLoad | ClosedLoad
 
 /** What an engine needs beside a new profile to go beyond the planned users. */
 export interface LoadGrowth {
-  /** Only for a scenario. */
-  numberings?: Record<string, UserNumbering>
   /** With a rate: the factor for the pool and the limits that the task sets. Above 1, and never lowered. */
   limitScale?: number
 }
 
 interface Changeable extends LoadGrowth {
+  /** Only for a scenario. */
+  numberings?: Record<string, UserNumbering>
   /** The latest change, and when it takes effect, ms of the run. */
   change?: LoadChange & { atMs: number }
   /** A capacity search sets this load, so it is not known how high it will get. */

@@ -1,6 +1,6 @@
 import { joinPath } from '../../plain-input.ts'
 import { isRecord } from '../../records.ts'
-import type { LoadSpec, TaskSpec } from '../task.ts'
+import type { LoadSpec } from '../task.ts'
 import { isClosed, rateStages } from './load.ts'
 import { periodIn, writtenRate } from './rate-text.ts'
 
@@ -84,12 +84,6 @@ export function writtenLoad(load: LoadSpec, like: Fields = {}): Fields {
 /** A task for people to read. Parsing it gives the same task again. */
 export function withWrittenLoads(spec: object): object {
   return mapLoads(spec, (load) => writtenLoad(load))
-}
-
-/** For nodes that would refuse the field. It changes neither the load nor the verdict. */
-export function withoutShownPer(spec: TaskSpec): TaskSpec {
-  const hasAny = [spec, ...Object.values(spec.scenarios ?? {})].some(({ load }) => load.shownPer !== undefined)
-  return hasAny ? mapLoads(spec, ({ shownPer: _, ...load }) => load) : spec
 }
 
 function withWrittenRates({ shownPer, ...load }: LoadSpec): Fields {

@@ -8,18 +8,11 @@ import type { Sender, Task } from '../task.ts'
  */
 
 /** Finds a node in the cluster; null if it has left. Without this function, the starter counts as present. */
-export type FindNode = (id: string) => { machine?: string | undefined } | null
+export type FindNode = (id: string) => object | null
 
-/**
- * The name of the other machine that has stopped the run of a task. It is empty if an older release has stopped it,
- * which sends no name, and so cannot be the newer one that has started it. Null for a stop by the starting machine or by
- * the master.
- */
+/** The name of the other machine that has stopped the run of a task. Null for a stop by the starting machine or the master. */
 export function otherStopper(task: Task, findNode?: FindNode): string | null {
-  const { starter, stop } = task
-  if (!isOfRun(task, starter)) return null
-  if (!isOfRun(task, stop)) return starter.machine === undefined ? null : ''
-  return otherName(task, stop.from, findNode)
+  return isOfRun(task, task.stop) ? otherName(task, task.stop.from, findNode) : null
 }
 
 /** The name of the other machine that has requested the pending change of the load; null if there is none. */
@@ -31,10 +24,8 @@ function otherName(task: Task, from: Sender | undefined, findNode?: FindNode): s
   const { starter } = task
   if (from === undefined || !isOfRun(task, starter)) return null
   const node = findNode?.(starter.nodeId)
-  // A starter of an older release stores only its id.
-  const own = starter.machine ?? node?.machine
   const isSuccessor = from.nodeIds?.includes(starter.nodeId) === true || (node === null && from.name === starter.name)
-  return own === undefined || own === from.machine || isSuccessor ? null : from.name
+  return starter.machine === from.machine || isSuccessor ? null : from.name
 }
 
 function isOfRun<T extends { runId: string }>({ runId }: Task, field: T | undefined): field is T {

@@ -19,7 +19,7 @@ export interface TaskPart {
   scenario: string | null
   task: Task
   /** Only for a scenario. */
-  numberings?: (hasOlderNodes: boolean) => Record<string, UserNumbering>
+  numberings?: () => Record<string, UserNumbering>
   /** Only for a scenario with `after`, see `plannedStarts`. */
   plannedStartMs?: () => number
 }
@@ -43,7 +43,7 @@ export function executedParts(task: Task): TaskPart[] {
   const shares = rpsOf(task.spec.script) === null ? null : userShares(specs)
   return scenarios.map(({ name, spec }, index) => ({
     scenario: name,
-    numberings: (hasOlderNodes) => numberingsOf(specs, index, hasOlderNodes),
+    numberings: () => numberingsOf(specs, index),
     ...(spec.load.after && { plannedStartMs: () => plannedStarts(scenarios).get(name)! }),
     task: {
       ...task,

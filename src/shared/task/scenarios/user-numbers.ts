@@ -37,10 +37,8 @@ function numberAsInK6(id: number, { counts, index }: UserNumbering, initial: Ini
   )
 }
 
-function scriptNumbering(scenarios: readonly TaskSpec[], index: number, hasOlderNodes: boolean): UserNumbering {
-  // Older nodes know only one range per scenario. That does not do for a script that relies on `vusInitialized`.
-  const hasOneRange = hasOlderNodes && scenarios[index]!.script!.plannedUsers === undefined
-  const ranges = hasOneRange ? scenarios : withoutUnplanned(scenarios)
+function scriptNumbering(scenarios: readonly TaskSpec[], index: number): UserNumbering {
+  const ranges = withoutUnplanned(scenarios)
   const [counts, highest, reuse] = [scenarios.map(scriptUsers), highestUserNumber(ranges), userReuse(ranges, index)]
   const numbering = { counts, index, planned: highest, ...(reuse && { reuse }) }
   if (ranges === scenarios) return numbering
@@ -48,14 +46,10 @@ function scriptNumbering(scenarios: readonly TaskSpec[], index: number, hasOlder
   return { ...numbering, initial, planned: counts.reduce((sum, count, i) => sum + count - initial.counts[i]!, highest) }
 }
 
-/** The numberings that one of the scenarios needs. @param hasOlderNodes some nodes have a protocol before 1.3. */
-export function numberingsOf(
-  scenarios: readonly TaskSpec[],
-  index: number,
-  hasOlderNodes = false,
-): Record<string, UserNumbering> {
+/** The numberings that one of the scenarios needs. */
+export function numberingsOf(scenarios: readonly TaskSpec[], index: number): Record<string, UserNumbering> {
   const own = scenarios[index]!
-  if (own.script !== undefined) return { [OF_SCRIPT]: scriptNumbering(scenarios, index, hasOlderNodes) }
+  if (own.script !== undefined) return { [OF_SCRIPT]: scriptNumbering(scenarios, index) }
   const files = Object.entries(own.data ?? {}).filter(
     ([name, file]) => mayHaveUserRows(file) && usersReading([own], name) > 0,
   )

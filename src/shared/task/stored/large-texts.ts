@@ -4,15 +4,12 @@ import { hasStepCode, type Code, type CodeSpec } from '../code.ts'
 import type { DataSpec, TaskSpec } from '../task.ts'
 import { variablesUsed } from '../values/template-problems.ts'
 import { mentions } from '../script.ts'
-import { featuresIn, type ScriptFeatures } from './script-features.ts'
-import { isField } from '../expressions/field-names.ts'
-import { WHOLE_ROW } from '../expressions/template-text.ts'
 
 /**
  * Large parts of a task (bodies, files, rows, scripts, gRPC descriptors) are stored once, under their hash. Lists and
  * frequently written records hold a "light" task, which lacks these parts. An extra entry in its `data` lists the
- * missing parts with their hashes. An older version takes that entry for a data file, does not find the file, and
- * refuses to run the task instead of sending something else.
+ * missing parts with their hashes. It has the form of a data file that does not exist, so a light task is never run
+ * in place of the whole one.
  */
 interface Missing extends DataSpec {
   /** `steps.0.request.body` → hash. */
@@ -27,18 +24,13 @@ interface Missing extends DataSpec {
   numbers?: true
   /** Set if the script contains a large bundle or library. */
   bundle?: true
-  features?: ScriptFeatures
-  /** See `readsJsonValues`. */
-  json?: true
-  /** See `hasRawBody`. */
-  raw?: true
 }
 
 type Fields = Record<string, unknown>
 
 /** Name of the extra entry. It cannot clash with a user's data, whose names contain no dot. */
 const ENTRY = 'large.parts'
-const NO_FILE = '(stored apart; a newer version of Stampede can run this task)'
+const NO_FILE = '(stored apart)'
 /** In characters. Smaller parts stay in the task. */
 const LARGE = 65_536
 /** The gRPC steps of a task mostly have the same descriptor, so much smaller ones are worth storing once. */
@@ -87,9 +79,6 @@ export function lightSpec(spec: TaskSpec, keep: (text: string) => string): TaskS
     parts,
     uses: dataUsed(spec),
     ...(readsIterationNumbers(spec) ? { numbers: true } : {}),
-    ...(spec.script === undefined ? {} : { features: scriptFeaturesOf(spec) }),
-    ...(readsJsonValues(spec) ? { json: true } : {}),
-    ...(hasRawBody(spec) ? { raw: true } : {}),
     ...(hasLargeBundle(spec) ? { bundle: true } : {}),
     ...(hasTeardownFunction(spec) ? { teardown: true } : {}),
     ...(spec.scenarios === undefined ? {} : { usesOf: dataOfScenarios(spec) }),
@@ -173,24 +162,6 @@ export function dataUsed(
   return [...new Set([...here, ...(missingIn(spec)?.uses ?? [])])]
 }
 
-/** Whether a whole or light task uses a field of an extracted value, a whole row, or the types of a JSON file. */
-export function readsJsonValues(spec: TaskSpec): boolean {
-  return (
-    missingIn(spec)?.json ??
-    variablesUsed(spec).some((one) =>
-      one.kind === 'data'
-        ? one.json && (one.column === WHOLE_ROW || spec.data?.[one.data]?.jsonl !== undefined)
-        : one.kind === 'step' && isField(one.name),
-    )
-  )
-}
-
-/** Whether a whole or light task inserts a value into a body with `{{raw …}}`. */
-export function hasRawBody(spec: TaskSpec): boolean {
-  const steps = [spec, ...Object.values(spec.scenarios ?? {})].flatMap((part) => [part, ...(part.steps ?? [])])
-  return missingIn(spec)?.raw ?? steps.some(({ request }) => /\{\{\s*raw\s/.test(request?.body ?? ''))
-}
-
 /** Whether a whole or light task has teardown steps, or a script with a `teardown()`. */
 export function hasTeardown(spec: TaskSpec): boolean {
   const steps = [spec, ...Object.values(spec.scenarios ?? {})].flatMap((part) => part.steps ?? [])
@@ -212,14 +183,6 @@ export function readsIterationNumbers({ script, data }: Pick<TaskSpec, 'script' 
   return Object.hasOwn(script, 'modules')
     ? mentions(script, /__ITER|iterationIn[A-Z]/)
     : missingIn({ data })?.numbers === true
-}
-
-/** What the script of a whole or light task needs of its workers. */
-export function scriptFeaturesOf({ script, data }: Pick<TaskSpec, 'script' | 'data'>): ScriptFeatures {
-  return (
-    missingIn({ data })?.features ??
-    (script !== undefined && Object.hasOwn(script, 'modules') ? featuresIn(script) : {})
-  )
 }
 
 /** In characters. Files that people write are smaller. */

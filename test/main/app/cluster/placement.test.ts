@@ -15,7 +15,7 @@ const machine: Machine = {
   resolve: async (host) => NAMES[host] ?? [],
 }
 const rowOf = (name: string, info: Partial<NodeInfo>, row: Partial<NodeRow> = {}): NodeRow => ({
-  info: nodeOf(name, { name, protocol: { major: 1, minor: 4 }, rttMs: 1, ...info }),
+  info: nodeOf(name, { name, rttMs: 1, ...info }),
   isMaster: false,
   isThis: false,
   state: 'ok',
@@ -25,7 +25,6 @@ const rowOf = (name: string, info: Partial<NodeInfo>, row: Partial<NodeRow> = {}
 const own = rowOf('me', { machine: 'here', ownRunsOnly: true })
 const remote = rowOf('w1', { machine: 'there' }, { isMaster: true })
 const local = rowOf('w0', { machine: 'here' })
-const oldWorker = (name: string, row: Partial<NodeRow> = {}) => rowOf(name, { protocol: { major: 1, minor: 3 } }, row)
 
 async function place(url: string, rows: NodeRow[], starting: Partial<Starting> = {}, fields: object = {}) {
   const task = await prepared({ request: { url }, load: { rate: 1, duration: '1s' }, ...fields })
@@ -35,28 +34,6 @@ async function place(url: string, rows: NodeRow[], starting: Partial<Starting> =
   const warnings = earlyWarnings(preparation)
   return { ...result, ...preparation, keys: warnings.map(({ messages }) => messages?.['text']?.key) }
 }
-
-describe('a node of 0.4.0', () => {
-  const url = 'http://10.0.0.7/'
-  const newer = (name: string) => rowOf(name, { machine: 'there', protocol: { major: 1, minor: 5 } })
-  const link = [{ request: { url }, extract: { next: '$.next' } }, { request: { url: `${url}{{raw step.next}}` } }]
-
-  test.each([
-    ['code', [{ request: { url }, after: 'pm.test("ok", () => true)' }]],
-    ['a link', link],
-  ])('is named if the task has %s', async (_, steps) => {
-    const fields = { request: undefined, steps }
-    expect((await place(url, [newer('w0'), remote], {}, fields)).warnings).toMatchObject([
-      { changesResult: true, text: expect.stringContaining('older version runs on w1.') },
-    ])
-    expect((await place(url, [newer('w0'), newer('w1')], {}, fields)).keys).toEqual([])
-  })
-
-  test('is named as the master that judges checks', async () => {
-    const fields = { request: undefined, steps: [{ request: { url } }], thresholds: ['checks > 99%'] }
-    expect((await place(url, [remote], {}, fields)).keys).toEqual(['start.olderChecks'])
-  })
-})
 
 describe('a run that the user keeps on this machine', () => {
   const keep = async (rows: NodeRow[]) => {
@@ -73,7 +50,6 @@ describe('a run that the user keeps on this machine', () => {
 
   test('is refused rather than given to the workers', async () => {
     await expect(keep([rowOf('me', { machine: 'here', drained: true }), remote])).rejects.toThrow('drained')
-    await expect(keep([own, oldWorker('w1', { isMaster: true })])).rejects.toThrow('master w1 has an older version')
   })
 })
 
@@ -88,15 +64,13 @@ describe('a target on 127.0.0.1', () => {
     expect(starter).toEqual({ nodeId: 'me' })
   })
 
-  test.each<[string, NodeRow[], string?]>([
+  test.each<[string, NodeRow[]]>([
     ['all nodes are on this machine', [own, local]],
     ['the other machine is a tester’s', [own, rowOf('colleague', { machine: 'there', ownRunsOnly: true })]],
     ['the other machine is drained', [own, rowOf('w1', { machine: 'there', drained: true })]],
     ['the other machine is lost', [own, rowOf('w1', { machine: 'there' }, { state: 'lost' })]],
-    ['an older worker has the name of this machine', [own, oldWorker('laptop')]],
-    ['an older worker uses a Redis on 127.0.0.1', [own, oldWorker('w1')], 'redis://127.0.0.1:6379'],
-  ])('gets none if %s', async (_, rows, address) => {
-    expect((await place(URL, rows, address === undefined ? {} : { address })).keys).toEqual([])
+  ])('gets none if %s', async (_, rows) => {
+    expect((await place(URL, rows)).keys).toEqual([])
   })
 
   test('stays on this machine in a cluster that was joined with a code, and the run says so', async () => {
@@ -107,13 +81,13 @@ describe('a target on 127.0.0.1', () => {
     })
   })
 
-  test.each([
-    ['the master is too old for that', [own, oldWorker('w1', { isMaster: true })]],
-    ['this machine sends no load', [rowOf('me', { machine: 'here', drained: true }), remote]],
-  ])('cannot stay if %s', async (_, rows) => {
-    const { starter, keys } = await place(URL, rows, { mayStayHere: true })
-    expect([starter, keys]).toEqual([{ nodeId: 'me' }, ['start.loopbackTarget']])
-  })
+  test.each([['this machine sends no load', [rowOf('me', { machine: 'here', drained: true }), remote]]])(
+    'cannot stay if %s',
+    async (_, rows) => {
+      const { starter, keys } = await place(URL, rows, { mayStayHere: true })
+      expect([starter, keys]).toEqual([{ nodeId: 'me' }, ['start.loopbackTarget']])
+    },
+  )
 })
 
 test('a monitor on 127.0.0.1 gets a warning if the master is on another machine', async () => {

@@ -3,7 +3,7 @@ import { linesOfNodes } from '../../../../src/main/app/request-log/node-lines.ts
 import { missingLinesTexts } from '../../../../src/shared/results/logged-lines.ts'
 
 /** The worker has sent 100 of 200 requests, and 10 more in the warm-up. 20 of all have failed. */
-function worker({ file = {}, node = {}, senders = [], canSend = true }): object {
+function worker({ file = {}, node = {}, senders = [] }): object {
   const summary = {
     nodes: [{ id: 'w', name: 'w1', started: 50, requests: 100, warmupRequests: 10, lostAtMs: null, ...node }],
     ledger: { started: 100 },
@@ -16,17 +16,14 @@ function worker({ file = {}, node = {}, senders = [], canSend = true }): object 
     holdUp,
   }))
   const own = { id: 'l', name: 'laptop', counts: [{ written: 100, leftOut: {} }] }
-  const evidence = { summary, own, received, canSend: new Map([['w', canSend]]) } as never
+  const evidence = { summary, own, received } as never
   const nodes = linesOfNodes({ format: 'csv', failedOnly: false, closedBy: () => null, ...file }, 0, evidence)
   const { lines, missing, isExact } = nodes[1]!
   return { lines, missing, isExact, texts: missingLinesTexts([{ file: 'log.csv', nodes }]).join(' ') }
 }
 
 test('each attempt of a request is a line', () => {
-  expect(worker({ canSend: false, node: { repeats: 7 } })).toMatchObject({
-    missing: { 'older-release': 117 },
-    isExact: true,
-  })
+  expect(worker({ node: { repeats: 7 } })).toMatchObject({ missing: { redis: 117 }, isExact: true })
 })
 
 test('the lines of a restarted worker belong to one node', () => {
@@ -41,7 +38,7 @@ test('the lines of a restarted worker belong to one node', () => {
   }))
   const own = { id: 'l', name: 'laptop', counts: [{ written: 0, leftOut: {} }] }
   const summary = { nodes, ledger: { started: 10 }, requests: { sent: 102 }, errors: [] }
-  const evidence = { summary, own, received, canSend: new Map([['w', true]]) } as never
+  const evidence = { summary, own, received } as never
   expect(linesOfNodes({ format: 'csv', failedOnly: false, closedBy: () => null }, 0, evidence).slice(1)).toEqual([
     { id: 'w', name: 'w1', lines: 102, missing: {}, isExact: true },
   ])
@@ -68,22 +65,7 @@ test.each([
   ['is killed', { senders: [{ ...killed, lines: 100, written: 90 }] }, 90, { 'node-lost': 20 }, false],
   ['is killed after a report', { senders: [{ ...killed, lines: 115, written: 115 }] }, 115, { 'node-lost': 0 }, false],
   ['has not found the order', {}, 0, { redis: 110 }, true],
-  ['is of an older release', { canSend: false }, 0, { 'older-release': 110 }, true],
-  [
-    'is updated during the run',
-    { canSend: false, senders: [{ lines: 40, written: 40 }] },
-    40,
-    { 'older-release': 70 },
-    false,
-  ],
-  ['is as old as its master', { canSend: false, node: { requests: undefined } }, 0, { 'older-release': 100 }, false],
-  [
-    'is old, and only failures count',
-    { canSend: false, file: { failedOnly: true } },
-    0,
-    { 'older-release': 10 },
-    false,
-  ],
+  ['sends nothing, while only failures count', { file: { failedOnly: true } }, 0, { redis: 10 }, false],
 ])('the lines of a worker that %s are accounted for', (_, given, lines, missing, isExact) => {
   expect(worker(given)).toEqual({ lines, missing, isExact, texts: expect.any(String) })
 })

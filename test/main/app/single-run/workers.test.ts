@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { waitForWorkers, oldMasterWarnings } from '../../../../src/main/app/single-run/workers.ts'
+import { waitForWorkers } from '../../../../src/main/app/single-run/workers.ts'
 import type { NodeRow } from '../../../../src/shared/contract/contract.ts'
 import { nodeOf } from '../../../contract/fixtures.ts'
 
@@ -57,30 +57,4 @@ test('waitForWorkers reports after the timeout which workers are not ready, and 
   })
   await vi.advanceTimersByTimeAsync(3000)
   await refused
-})
-
-test.each([
-  [{ stopAtErrors: '50%' }, 1],
-  [{ workers: '3' }, 2],
-])('oldMasterWarnings names only a master that cannot apply %o', async (flags, since) => {
-  const node = (minor: number, isMaster: boolean): NodeRow =>
-    row('a', { isMaster, info: nodeOf('a', { protocol: { major: 1, minor } }) })
-  expect(
-    await oldMasterWarnings(
-      api(() => [node(since, true), node(0, false)]),
-      flags,
-    ),
-  ).toEqual([])
-  expect(
-    await oldMasterWarnings(
-      api(() => [node(0, true)]),
-      {},
-    ),
-  ).toEqual([])
-  expect(
-    await oldMasterWarnings(
-      api(() => [node(since - 1, true)]),
-      flags,
-    ),
-  ).toMatchObject([{ message: expect.stringMatching(/^The master a has an older version/), changesResult: true }])
 })

@@ -28,7 +28,7 @@ describe('exec.instance', () => {
     expect(lines).toEqual([String(expected)])
   })
 
-  it('adds no field to other scripts, so that older nodes can run them', async () => {
+  it('adds no field to other scripts', async () => {
     expect((await started(users(7), 'export default () => {}')).script).not.toHaveProperty('plannedUsers')
   })
 

@@ -4,7 +4,6 @@ import type { AggregateCommit, Snapshot } from '../../../../src/main/backend/clu
 import { openRedisClusterState, type RedisClusterState } from '../../../../src/main/backend/redis/cluster-state.ts'
 import { connectRedis, type RedisLink } from '../../../../src/main/backend/redis/connection.ts'
 import type { Lease } from '../../../../src/shared/cluster/cluster.ts'
-import { nodeOf } from '../../../contract/fixtures.ts'
 import { GrowingRun } from '../../../contract/growing-run.ts'
 import { startRedis, type RedisServer } from '../../../support/redis.ts'
 import { LONG_LEASE_MS, waitForSlowRedis } from '../../../support/redis-time.ts'
@@ -12,7 +11,6 @@ import { LONG_LEASE_MS, waitForSlowRedis } from '../../../support/redis-time.ts'
 waitForSlowRedis()
 
 const HASH = '{stampede:journal}:agg:run'
-const NO_COUNTS: unknown = expect.not.stringContaining('aggregate')
 
 let server: RedisServer
 let link: RedisLink
@@ -122,26 +120,5 @@ describe('the journals of a run', () => {
     expect((await link.commands.hkeys(HASH)).sort()).toEqual(['cursor', 'rev', 'state', 'summary', 'view'])
     await reader.views()
     expect((await bytesOf(() => reader.views())).received).toBeLessThan(100)
-  })
-
-  test('are not used while a node of an earlier release is in the cluster', async () => {
-    const stored = async (field: string): Promise<unknown> => {
-      const sealed = await link.commands.hget(HASH, field)
-      return sealed === null ? null : JSON.parse(sealed.split('.').slice(3).join('.'))
-    }
-    await commit(3)
-    expect([await stored('state'), await stored('view')]).toMatchObject([NO_COUNTS, { run: run.view.run, steps: [] }])
-
-    await reader.heartbeat(nodeOf('old', { protocol: { major: 1, minor: 2 } }), { epoch: 0, revision: 0 })
-    await master.poll(lease, '')
-    await commit(1)
-    expect([await stored('state'), await stored('view')]).toEqual([run.text, run.view])
-    expect(await reader.views()).toEqual([run.view])
-
-    await reader.leave('old', nodeOf('old').boot)
-    await master.poll(lease, '')
-    await commit(3)
-    expect([await stored('state'), await reader.views()]).toEqual([NO_COUNTS, [run.view]])
-    expect(await takeOver(reader)).toMatchObject([{ state: run.text }])
   })
 })

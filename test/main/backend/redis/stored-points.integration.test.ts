@@ -1,11 +1,9 @@
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { openRedisClusterState } from '../../../../src/main/backend/redis/cluster-state.ts'
 import { connectRedis, type RedisLink } from '../../../../src/main/backend/redis/connection.ts'
 import { fromColumn, toColumn } from '../../../../src/main/backend/redis/point-columns.ts'
 import { openRedisTaskStore } from '../../../../src/main/backend/redis/task-store.ts'
-import { PROTOCOL } from '../../../../src/main/node/common/process.ts'
-import { nodeOf, openRunOf, summaryOf } from '../../../contract/fixtures.ts'
+import { openRunOf, summaryOf } from '../../../contract/fixtures.ts'
 import { documentedUser } from '../../../support/documented-user.ts'
 import { measuredPoints, repeated } from '../../../support/measured-points.ts'
 import { startRedis, type RedisServer } from '../../../support/redis.ts'
@@ -62,18 +60,6 @@ test('each point is kept once if two masters write them', async () => {
   await Promise.all([store.appendPoints('run', NEW, []), store.appendPoints('run', NEW, [])])
   await store.appendPoints('run', OLD, [])
   expect(await store.points('run')).toEqual(ALL)
-})
-
-test('points are compressed only when all nodes can read them', async () => {
-  const { store, options, plain } = await withOldPoints('mixed')
-  const cluster = await openRedisClusterState(link, options)
-  await cluster.heartbeat(nodeOf('a', { protocol: { major: 1, minor: 1 } }), { epoch: 0, revision: 0 })
-  await store.appendPoints('run', NEW, [])
-  expect(await plain()).toBe(760)
-  await cluster.heartbeat(nodeOf('a', { protocol: PROTOCOL, beat: 9 }), { epoch: 0, revision: 0 })
-  await store.appendPoints('run', NEW, [])
-  expect(await plain()).toBe(160)
-  await cluster.close()
 })
 
 test('a damaged block is left out and reported', async () => {

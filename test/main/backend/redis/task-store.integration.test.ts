@@ -1,10 +1,9 @@
 import { english } from '../../../../src/shared/messages/message.ts'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { openRedisClusterState } from '../../../../src/main/backend/redis/cluster-state.ts'
 import { openRedisTaskStore } from '../../../../src/main/backend/redis/task-store.ts'
 import { connectRedis, type RedisLink } from '../../../../src/main/backend/redis/connection.ts'
 import type { TaskStore } from '../../../../src/main/backend/task-store.ts'
-import { nodeOf, openRunOf, pointOf, specOf, summaryOf } from '../../../contract/fixtures.ts'
+import { openRunOf, pointOf, specOf, summaryOf } from '../../../contract/fixtures.ts'
 import { describeLargeTexts } from '../../../contract/large-texts.contract.ts'
 import { describeTaskStore } from '../../../contract/task-store.contract.ts'
 import { documentedUser } from '../../../support/documented-user.ts'
@@ -56,24 +55,6 @@ describeLargeTexts('RedisTaskStore', async () => {
     pass: (ms) => void (now += ms),
     close: () => store.close(),
   }
-})
-
-test('tasks are stored with their full text while a node of the first release is in the cluster', async () => {
-  const namespace = `texts-${++spaces}`
-  const cluster = await openRedisClusterState(link, { namespace, secret: 'secret' })
-  const store = openRedisTaskStore(link, { namespace, secret: 'secret' })
-  const spec = specOf({
-    request: { method: 'POST', url: 'http://127.0.0.1:9/', headers: {}, body: 'b'.repeat(300_000) },
-  })
-  const { id } = await store.create(spec)
-  const written = async (): Promise<number> =>
-    (await admin.commands.hget(`{stampede:${namespace}}:store:tasks`, id))!.length
-  expect(await written()).toBeLessThan(2000)
-  await cluster.heartbeat(nodeOf('released', { protocol: { major: 1, minor: 0 } }), { epoch: 0, revision: 0 })
-  await store.change(id, { type: 'start', runId: 'run' })
-  expect(await written()).toBeGreaterThan(300_000)
-  expect((await store.pending())[0]?.spec).toEqual(spec)
-  await cluster.close()
 })
 
 describe('tasks and runs in RedisTaskStore', () => {

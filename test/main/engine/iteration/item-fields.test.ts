@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest'
-import { unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { runGenerated, sharingEngine } from '../../../generated/execute.ts'
@@ -126,8 +125,7 @@ it('accepts two draws of the same field, and from other lists', () => {
   expect(parse({ from: '$.a[*].id random', to: '$.a[*].id random', by: '$.b[*].x random' }).warnings).toEqual([])
 })
 
-it('refuses a group that does not exist, and released nodes', async () => {
-  const { steps, attempt } = await shop('', { item: 'body "(a)"', 'item.id': 'group 1', 'item.sku': 'group 2' })
+it('refuses a group that does not exist', async () => {
+  const { attempt } = await shop('', { item: 'body "(a)"', 'item.id': 'group 1', 'item.sku': 'group 2' })
   await expect(attempt()).rejects.toThrow('no group 2')
-  expect(unsupportedByWorker(requireTaskSpec({ load, steps }), 2)).toBe('{{step.item.id}}')
 })

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { trySteps } from '../../../../src/main/engine/try/try-steps.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { manualExample } from '../../../support/manual-example.ts'
@@ -136,9 +135,8 @@ it('warns of a step with once: user that is written last', () => {
   expect(warnings).toMatchObject([{ path: 'steps[2].once', hint: expect.stringContaining('once: leave') }])
 })
 
-it('keeps a logout out of flows and away from older workers', () => {
+it('keeps a logout out of flows', () => {
   expect(parseTaskSpec({ load, steps, flow: ['use', 'logout'] })).toMatchObject({ problems: [{ path: 'flow[1]' }] })
-  expect(unsupportedByWorker(requireTaskSpec({ load, steps }), 2)).toBe('once: leave')
 })
 
 it('a search that lowers the load keeps the users who could log in', async () => {

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest'
-import { unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { runGenerated, sharingEngine } from '../../../generated/execute.ts'
@@ -110,14 +109,4 @@ it.each([
 ])('explains %s rows: %i for %j', (mode, rows, block, text) => {
   const task = { load, steps: stepsTo('http://127.0.0.1'), flow: [block], data: codes(mode, rows) }
   expect(JSON.stringify(parseTaskSpec(task))).toContain(text)
-})
-
-it('is kept from released nodes', () => {
-  const spec = requireTaskSpec({
-    load,
-    steps: stepsTo('http://127.0.0.1'),
-    flow: [loop(2, 'use')],
-    data: codes('random', 2),
-  })
-  expect([2, 3].map((minor) => unsupportedByWorker(spec, minor))).toEqual(['nextRow', null])
 })

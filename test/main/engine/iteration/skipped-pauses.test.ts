@@ -1,7 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { SkippedSleeps } from '../../../../src/main/engine/script/script-lane.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { runUsers, step } from '../../../support/simulated-users.ts'
 
 const ERROR = { status: 500 }
@@ -67,19 +65,6 @@ describe('a user who fails', () => {
   it('does not add the pauses to its pacing', async () => {
     expect(await lengths({ steps: [open, read], pacing: '8s' }, () => ERROR)).toEqual([8])
   })
-})
-
-it.each<[object, boolean]>([
-  [{ steps: [open, read] }, false],
-  [{ steps: [read, login] }, false],
-  [{ steps: [read, open] }, true],
-  [{ steps: [{ ...open, onFailure: 'continue' }, read] }, true],
-  [{ steps: [open, read], stepOrder: 'weighted' }, true],
-  [{ steps: [open, read], pacing: '10s' }, true],
-  [{ steps: [open, read], load: { rate: 1, duration: '1m' } }, true],
-])('gives older workers only tasks in which no failure skips a pause (%#)', (task, isGiven) => {
-  const spec = requireTaskSpec({ load: { connections: 1, duration: '1m' }, ...task })
-  expect(unsupportedByWorker(spec, 2) === null).toBe(isGiven)
 })
 
 it('notices the iterations of a script that fail before a sleep', () => {

@@ -3,8 +3,6 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
-import { unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 import { get, runScript } from '../../../support/script-run.ts'
 
@@ -58,10 +56,4 @@ describe.each(Object.entries(ways))('a visit of the warm-up (%s)', (_, run) => {
     expect(countsOf(aggregate)).toEqual({ home: [1, 1], order: [2, 0], visit: [2, 1] })
     expect(aggregate.thresholds()).toMatchObject([{ value: 50, ok: false }])
   })
-})
-
-it('older workers get no task whose pauses reach beyond its warm-up', () => {
-  const spec = requireTaskSpec(task(200, 200))
-  expect(unsupportedByWorker(spec, 2)).toContain('warmup')
-  expect(unsupportedByWorker({ ...spec, load: { ...spec.load, warmup: '0s' } }, 2)).toBeNull()
 })

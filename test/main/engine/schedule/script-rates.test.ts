@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import { WHOLE } from '../../../../src/shared/cluster/share.ts'
 import { subdivide } from '../../../../src/shared/cluster/split.ts'
-import { withoutPhase, unsupportedLoad } from '../../../../src/shared/task/running/unsupported.ts'
 import { OpenFeed } from '../../../../src/main/engine/schedule/feed.ts'
 import { Schedule } from '../../../../src/main/engine/schedule/schedule.ts'
 import { StartedNumbers } from '../../../../src/main/engine/schedule/started-numbers.ts'
@@ -45,12 +44,6 @@ test.each([0.7, 3, 2000, 40_000])('the master expects what a script starts at %d
     for (const end of [1000, 2000, 3000, 4000])
       expect(all.filter(({ ms }) => ms < end).length).toBe(dueBefore(profile, end))
   }
-})
-
-test('older workers take part, and then all nodes space the arrivals as those do', () => {
-  const load = loadOf({ rate: 1, duration: '1s' })
-  expect(unsupportedLoad(load, 2)).not.toBeNull()
-  expect(unsupportedLoad(withoutPhase(load), 2)).toBeNull()
 })
 
 test.each([1, 3])('dropped iterations use up no numbers, on %d threads', (threads) => {

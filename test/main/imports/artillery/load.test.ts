@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { skippedOf } from '../imported.ts'
 import { importFlow, importScript } from './scripts.ts'
 
@@ -157,17 +156,4 @@ describe('a failed expect of an Artillery script', () => {
     const { spec } = await importScript({ config, before: { flow: requests }, scenarios: [{ flow }] })
     expect([spec.thresholds, spec.steps?.[0]?.checks]).toEqual([[], undefined])
   })
-})
-
-it('older workers get a single request, but no script whose users they would end or count differently', async () => {
-  const refusal = async (requests: object[], config = {}) => {
-    // These are moved into the requests before a run.
-    const { headers: _, ...spec } = (await importFlow(requests, config)).spec
-    return unsupportedByWorker(spec, 2)
-  }
-  expect(await refusal(flow)).toBeNull()
-  expect(await refusal([...flow, ...flow])).toBe('onFailure: stop-if-missing')
-  expect(
-    await refusal([{ get: { url: '/', match: { json: '$.a', value: 1 } } }], { ensure: { maxErrorRate: 1 } }),
-  ).toBe('stopped')
 })

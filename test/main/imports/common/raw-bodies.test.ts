@@ -1,8 +1,6 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { withRawBodies } from '../../../../src/main/imports/common/raw-bodies.ts'
-import { parseTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { serve } from '../../../support/answering-server.ts'
 import { runCommand } from '../../../support/command.ts'
 import { folderWith } from '../../../support/script-project.ts'
@@ -31,13 +29,4 @@ test('a part of a response is sent back as it came', async () => {
   const cwd = folderWith({ 'c.json': JSON.stringify({ item }) })
   await runCommand(['run', 'c.json', '-c', '1', '-n', '1'], { cwd, dataDir: join(cwd, 'data') })
   expect(seen[1].body).toBe(`<c>${part}</c>`)
-})
-
-test('released workers get no raw value in a body', () => {
-  const { value } = parseTaskSpec({
-    load: { rate: 1, duration: '1s' },
-    vars: { a: 'b' },
-    request: { method: 'POST', url: 'http://shop.test', body: '{{raw vars.a}}' },
-  })
-  expect([2, 3].map((minor) => unsupportedByWorker(value, minor))).toEqual(['body: {{raw …}}', null])
 })

@@ -3,8 +3,6 @@ import { DuplicateIdDetector } from '../../../../src/main/node/common/process.ts
 
 const OLDER = '01KCR0000000000000000000AA'
 const YOUNGER = '01KCR1111111111111111111AA'
-/** An id in the format of the first release. */
-const RELEASED = '7d1c9a52-5d5e-4a3e-8f0e-0b8f6f3f3f10'
 
 /**
  * Returns what the detector reports each second for the process `boot`. `others`: heartbeats of another process with
@@ -32,30 +30,20 @@ describe('a process with a node id that another process also uses', () => {
       'unsure',
       'taken',
     ])
-    expect(standings(OLDER, { 1: { boot: RELEASED, beat: 1 }, 2: { boot: RELEASED, beat: 2 } }, 3)).toEqual([
-      'sole',
-      'unsure',
-      'taken',
-    ])
   })
 
-  test('continues if it is the newer one and the other process knows this rule, and stops otherwise', () => {
+  test('continues if it is the newer one', () => {
     expect(standings(YOUNGER, { 1: { boot: OLDER, beat: 8 }, 2: { boot: OLDER, beat: 9 } }, 4)).toEqual([
       'sole',
       'sole',
       'sole',
       'sole',
     ])
-    expect(standings(YOUNGER, { 1: { boot: RELEASED, beat: 8 }, 2: { boot: RELEASED, beat: 9 } }, 3)).toEqual([
-      'sole',
-      'unsure',
-      'taken',
-    ])
   })
 
   test('continues after a late heartbeat of its previous process, and ignores heartbeats from before its start', () => {
-    expect(standings(OLDER, { 0: { boot: RELEASED, beat: 8 } }, 2)).toEqual(['sole', 'sole'])
-    expect(standings(OLDER, { 1: { boot: RELEASED, beat: 9 } })).toEqual([
+    expect(standings(OLDER, { 0: { boot: YOUNGER, beat: 8 } }, 2)).toEqual(['sole', 'sole'])
+    expect(standings(OLDER, { 1: { boot: YOUNGER, beat: 9 } })).toEqual([
       'sole',
       'unsure',
       'unsure',
@@ -68,8 +56,6 @@ describe('a process with a node id that another process also uses', () => {
   test('ignores a heartbeat of its previous process in an older copy of the cluster state', () => {
     const detector = new DuplicateIdDetector(OLDER)
     detector.check({ now: 10_000, other: null }, 0)
-    expect(detector.check({ now: 11_000, other: { nodeId: 'a', boot: RELEASED, beat: 3, at: 4000 } }, 1000)).toBe(
-      'sole',
-    )
+    expect(detector.check({ now: 11_000, other: { nodeId: 'a', boot: YOUNGER, beat: 3, at: 4000 } }, 1000)).toBe('sole')
   })
 })

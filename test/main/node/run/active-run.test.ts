@@ -234,7 +234,7 @@ describe('virtual users with a number of iterations that move to another node', 
     expect(passedOn((run, a) => giveUp(run, a, { users: reported }))).toEqual(reported)
   })
 
-  test('skip numbers if their node is of an older release', () => {
+  test('skip numbers if their node has reported no progress', () => {
     expect(passedOn((run, a) => giveUp(run, a, {}))).toEqual([{ first: 0, end: 2, round: 320_000, left: 400 }])
   })
 

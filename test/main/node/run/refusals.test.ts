@@ -58,7 +58,7 @@ test('a run that must stay on a machine goes to the nodes of that machine', () =
 
 test('a run with too few workers names the reason of each', () => {
   const spec = specOf({ checks: ['$.id is number'] })
-  const nodes = { me: tester, a: {}, b: {}, c: {}, old: { protocol: { major: 1, minor: 0 } }, idle: { drained: true } }
+  const nodes = { me: tester, a: {}, b: {}, c: {}, idle: { drained: true } }
   const { refusal } = started(
     nodes,
     { spec, starter, requiredWorkers: requiredWorkers(5) },
@@ -70,7 +70,7 @@ test('a run with too few workers names the reason of each', () => {
   ).state
   expect(refusal?.reason).toBe(
     '0 of 5 required workers accepted the run, so no load was sent. a: no scripts. c: no scripts. Allow them. ' +
-      'b: not this host. old: this version of Stampede is too old for "$.id is number". Update it. ' +
+      'b: not this host. ' +
       'Drained: idle. To use a node again: stampede resume NAME.',
   )
 })

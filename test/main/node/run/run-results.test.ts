@@ -3,7 +3,6 @@ import { Collector, type SampleSource, type Result } from '../../../../src/main/
 import { RunResults } from '../../../../src/main/node/run/run-results.ts'
 import { ActiveRun } from '../../../../src/main/node/run/active-run.ts'
 import { WHOLE } from '../../../../src/shared/cluster/share.ts'
-import { Histogram } from '../../../../src/shared/results/histogram.ts'
 import { sampleOf, specOf, tallyOf } from '../../../contract/fixtures.ts'
 import { runningTask, runOf } from './run-fixtures.ts'
 
@@ -150,26 +149,6 @@ test('a second contains the requests of the last node that left in it, and of th
   results.add(result('b', 0, 'b-boot', { sample: sampleOf('run', 0, { tally: tallyOf(30) }) }), 1000)
   points.push(...results.closeSeconds(1000, run.isOver(1000)).points)
   expect(points.map(({ started }) => started)).toEqual([50])
-})
-
-test('a node of the first release reports the time of whole iterations, which becomes iteration_duration', () => {
-  const times = (ms: number) => {
-    const histogram = new Histogram()
-    histogram.record(ms * 1000)
-    return histogram.encode()
-  }
-  const { request } = specOf()
-  const task = runningTask({ spec: specOf({ steps: ['a', 'b'].map((name) => ({ name, request })) }) })
-  const results = new RunResults(new ActiveRun(runOf({ a: WHOLE }, 0, task)))
-  const steps = [10, 20].map((ms) => ({ requests: 1, failed: 0, response: times(ms), service: times(ms - 1) }))
-  const tally = { ...tallyOf(1), requests: 2, response: times(530), service: times(28), steps }
-
-  results.add(result('a', 0, 'a-boot', { sample: sampleOf('run', 0, { tally }) }), 0)
-
-  const { aggregate } = results
-  expect(aggregate.time('response')).toMatchObject({ count: 2, min: 10_000, max: 20_000 })
-  expect(aggregate.time('service')).toMatchObject({ count: 2, min: 9000, max: 19_000 })
-  expect(aggregate.metrics()).toMatchObject([{ name: 'iteration_duration', count: 1, max: 530 }])
 })
 
 test('seconds after the end of the load have a point as long as iterations are in progress', () => {

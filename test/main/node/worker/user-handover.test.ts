@@ -47,7 +47,7 @@ describe('a node that gets virtual users', () => {
     expect(handover.stamp).toBeNull()
   })
 
-  test('skips iteration numbers only for the new users, if an older master sends no progress', () => {
+  test('skips iteration numbers only for the new users, if the master sends no progress', () => {
     expect(begun(LEFT).change({ load, share: WHOLE, shareFromMs: 2000 }, stamp(2))).toEqual([
       { first: 2, end: 4, round: 128_000, left: 400 },
     ])

@@ -1,11 +1,8 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { readGivenScript } from '../../../../src/main/script/load/given-script.ts'
 import { readScript } from '../../../../src/main/task-files/scripts/read-script.ts'
 import { readStoredScript } from '../../../../src/main/task-files/scripts/stored-script.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
-import { lightSpec } from '../../../../src/shared/task/stored/large-texts.ts'
 import { entries } from '../../../support/entries.ts'
 import { folderWith } from '../../../support/script-project.ts'
 
@@ -72,38 +69,4 @@ test('import.meta.resolve() reaches files above the current folder', async () =>
   const modules = { 'a.js': `open(import.meta.resolve('../../a b.txt')); open(import.meta.resolve('../') + 'c.txt')` }
   const files = { '../../a b.txt': '', '../c.txt': '' }
   expect((await readGivenScript({ file: 'a.js', modules, files })).script.files).toEqual(files)
-})
-
-test.each([
-  [{ ...READ, 'a.js': `${IMPORT} read('./a.txt')` }, 'open(…)'],
-  [{ 'a.js': `import './lib/b.js'`, 'lib/b.js': `open('../a.txt')` }, null],
-  [{ 'a.js': `require('./' + name)`, 'b.js': '' }, 'require(…)'],
-  [{ 'a.js': `if (typeof require) require('./b.js'); open(name)`, 'b.js': '' }, null],
-  [{ 'a.js': `export * from './b.js'`, 'b.js': `import { b } from './a.js'` }, 'export *'],
-  [{ 'a.js': `export * from './b.js'`, 'b.js': '' }, null],
-  [{ 'a.js': `http.get(url).tls_version` }, 'tls_version'],
-  [{ 'a.js': `Promise.all(urls.map(async (url) => http.get(await url)))` }, 'Promise.all() + http.get()'],
-])('workers of protocol 1.2 get no script that they would execute wrongly: %j', (modules, feature) => {
-  const spec = requireTaskSpec({
-    load: { connections: 1, requests: 1 },
-    script: { file: 'a.js', modules, files: { 'a.txt': 'A'.repeat(70_000) } },
-  })
-  expect([unsupportedByWorker(spec, 2), unsupportedByWorker(spec, 3)]).toEqual([feature, null])
-  const light = lightSpec(spec, () => 'hash')
-  expect(unsupportedByWorker(light, 2)).toBe(feature)
-})
-
-test('workers of protocol 1.2 get no large script with a new tag in a threshold, or with pauses and a warm-up', () => {
-  const script = { file: 'a.js', modules: { 'a.js': `import 'k6/ws'; sleep(exec.vu.tags)${' '.repeat(70_000)}` } }
-  const load = { connections: 1, duration: '2s' }
-  const lacks = (fields: object) =>
-    unsupportedByWorker(
-      lightSpec({ ...requireTaskSpec({ load, script }), ...fields }, () => 'hash'),
-      2,
-    )
-  expect(lacks({})).toBeNull()
-  expect(lacks({ thresholds: ['"http_req_failed": rate<0.1'] })).toContain('WebSocket')
-  expect(lacks({ load: { ...load, warmup: '1s' } })).toContain('warmup')
-  for (const threshold of ['"http_reqs{proto:HTTP/1.1}": count>0', '"iterations{role:buyer}": count>0'])
-    expect(lacks({ thresholds: [threshold] })).toBe(threshold)
 })

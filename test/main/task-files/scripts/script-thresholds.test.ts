@@ -2,7 +2,6 @@ import { expect, test } from 'vitest'
 import { taskOfScript } from '../../../../src/main/task-files/scripts/script-task.ts'
 import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
-import { unsupportedByMaster, unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { mayAbort } from '../../../../src/shared/task/thresholds/abort-rules.ts'
 import { sample, times } from '../../../shared/samples.ts'
@@ -53,11 +52,4 @@ test('a rate per second of one scenario refers to the whole run', () => {
 
 test('rps leaves the load as it is', () => {
   expect(specOf({ rps: 50 }).load).toEqual({ connections: 3, duration: '9s' })
-})
-
-test('older nodes get no script whose options they would ignore', () => {
-  expect(unsupportedByWorker(specOf({ rps: 50 }), 1)).toBe('rps')
-  expect(unsupportedByMaster(specOf({ thresholds: { checks: [abort('rate>0', '5s')] } }), 1)).toContain(
-    'delayAbortEval',
-  )
 })

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
 import { judgeLive } from '../../../../src/shared/results/verdict/summarize.ts'
-import { unsupportedByMaster, unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { k6DataOf } from '../../../../src/main/report/k6-data.ts'
 import type { StepTally } from '../../../../src/shared/results/sample.ts'
 import { thresholdValue } from '../../../../src/shared/results/views/labels.ts'
@@ -68,12 +67,6 @@ describe('goals per hour', () => {
     const paced = compileLoad({ connections: 6, duration: '144s', warmup: '36s' })
     const basis = { load: paced, stopAtMs: null, atMs: 190_000, ended: true, trend: null, minMs: 14_000, late: 2 }
     expect(3600 * achievedRate({ ...basis, answered: 27, carriedOver: 3 })).toBeCloseTo(600)
-  })
-
-  it.each(['requests>=600/h', 'succeeded>1', 'each transaction: p95<1s'])('%s needs a new master only', (text) => {
-    const task = { ...spec(load, [text]), ...visit }
-    expect([2, 3].map((minor) => unsupportedByMaster(task, minor))).toEqual([text, null])
-    expect(unsupportedByWorker(task, 2)).toBeNull()
   })
 })
 

@@ -12,7 +12,6 @@ import { formatCondition, parseCondition } from '../../../../src/shared/task/exp
 import { formatExpectation, parseExpectation } from '../../../../src/shared/task/expressions/expect.ts'
 import { formatExtraction, parseExtraction } from '../../../../src/shared/task/expressions/extraction.ts'
 import { unquotePattern } from '../../../../src/shared/task/expressions/quotes.ts'
-import { unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { runUsers, step } from '../../../support/simulated-users.ts'
 
@@ -151,5 +150,4 @@ it('a check with word boundaries fails an error page, and quotes in a pattern ex
   const { of, aggregate } = await runUsers(task, () => ({ body: '<p>An error has occurred</p>{"id":4711}' }))
   expect(of('item').map(({ text }) => /id=(\w*)/.exec(text)![1])).toEqual(['4711', '4711', '4711', '4711'])
   expect(aggregate.ledger()).toMatchObject({ completed: 4, failed: 4 })
-  expect(unsupportedByWorker(requireTaskSpec(task), 2)).toBeNull()
 })

@@ -3,7 +3,6 @@ import { taskOfScript } from '../../../../src/main/task-files/scripts/script-tas
 import { lastMsOf, MissingUsers } from '../../../../src/shared/results/counting/missing-users.ts'
 import { usersAt } from '../../../../src/shared/task/load/load.ts'
 import { withoutStartTime } from '../../../../src/shared/task/load/script-load.ts'
-import { unsupportedByMaster } from '../../../../src/shared/task/running/unsupported.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { taskLoad } from '../../../../src/shared/task/workload/task-load.ts'
 import { gracefulStopMs } from '../../../../src/shared/task/steps/steps.ts'
@@ -42,7 +41,6 @@ test('the only scenario of a script waits for its startTime', () => {
   const { spec, load, skipped } = taskOf({ late })
   expect([usersAt(load, 4999), usersAt(load, 5000), load.durationMs]).toEqual([0, 2, 6000])
   expect(skipped).toEqual([])
-  expect(unsupportedByMaster(spec, 1)).toBe('startTime')
   expect(taskLoad(requireTaskSpec(withoutStartTime(spec))).load.durationMs).toBe(1000)
   expect(taskOf({ late, other: late }, { scenario: 'late' }).load.durationMs).toBe(1000)
   expect(taskOf({ late }, { load: { connections: 1, duration: '1s' } }).load.durationMs).toBe(1000)

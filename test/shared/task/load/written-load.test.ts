@@ -1,12 +1,10 @@
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { unsupportedByMaster } from '../../../../src/shared/task/running/unsupported.ts'
 import { editedTask } from '../../../../src/main/project/edit-task.ts'
 import { loadForm, loadInput } from '../../../../src/renderer/src/editor/load/load-form.ts'
 import { specDifferences } from '../../../../src/shared/compare/spec-differences.ts'
 import { taskYaml } from '../../../../src/shared/task-text/task-yaml.ts'
 import { taskCommand } from '../../../../src/shared/task/commands/task-command.ts'
-import { withoutShownPer } from '../../../../src/shared/task/load/written-load.ts'
 import { accepted, problemsOf } from '../parse-spec.ts'
 
 const request = { url: 'http://localhost/' }
@@ -58,12 +56,6 @@ test.each([
     string,
   ]
   expect(editedTask(before, 'yaml', accepted(parse(before)), accepted(parse(after)))).toBe(after)
-})
-
-test('released nodes get a rate per hour as a plain number', () => {
-  const spec = task({ rate: '600/h', duration: '1h' })
-  expect(unsupportedByMaster(spec, 0)).toBeNull()
-  expect(withoutShownPer(spec).load).toEqual({ rate: 1 / 6, duration: '1h' })
 })
 
 test('runs differ by their rate, not by its unit', () => {

@@ -30,16 +30,13 @@ test('a scenario gets the users of another only after its gracefulStop', () => {
   expect(reuseAt('90s')).toMatchObject({ offset: 0, groupUsers: 3, earlier: [{ index: 0, offset: 0, count: 2 }] })
 })
 
-test.each([
-  ['come first, then those up to maxVUs, then those of a raised load', false, ['1,2,5,9', '3,4,6,7']],
-  ['stay beside the others of their scenario for older nodes', true, ['1,2,3,9', '4,5,6,7']],
-])('pre-allocated users %s', (_, hasOlderNodes, expected) => {
+test('pre-allocated users come first, then those up to maxVUs, then those of a raised load', () => {
   const script = { options: { scenarios: { a: { executor: 'constant-arrival-rate', preAllocatedVUs: 2 } } } }
   const specs = [3, 4].map((maxInFlight) => ({ load: { rate: 1, duration: '1m', maxInFlight }, script }))
   const numbers = userOffsets(specs).map((offset, i) =>
-    [1, 2, 3, 4].map((id) => numberInTask(id, offset, numberingsOf(specs, i, hasOlderNodes)[OF_SCRIPT])).join(),
+    [1, 2, 3, 4].map((id) => numberInTask(id, offset, numberingsOf(specs, i)[OF_SCRIPT])).join(),
   )
-  expect(numbers).toEqual(expected)
+  expect(numbers).toEqual(['1,2,5,9', '3,4,6,7'])
 })
 
 test.each([

@@ -1,6 +1,5 @@
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import { describe, expect, test } from 'vitest'
-import { unsupportedByMaster, unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { taskFileSchema } from '../../../../src/shared/task/schema/task-file-schema.ts'
 import { accepted, problemsOf } from '../parse-spec.ts'
@@ -74,17 +73,5 @@ describe('the fields for code', () => {
     const good = [WHOLE, task({}, { code: 'a' }), task({}, { code: { file: 'a.js' } })]
     const bad = [task({ before: 5 }), task({}, { code: { file: 'a.js', before: 'a' } })]
     expect([...good, ...bad].map((one) => validate(one))).toEqual([true, true, true, false, false])
-  })
-
-  test.each([
-    ['code', { scenarios: { a: { load, steps: [{ request }], code: 'a' } } }],
-    ['after', { scenarios: { a: { load, request }, b: { load, steps: [{ request, after: 'a' }] } } }],
-  ])('keep a task with %s in a scenario from older nodes', (field, written) => {
-    const spec = accepted(written)
-    expect([unsupportedByWorker(spec, 3), unsupportedByMaster(spec, 3), unsupportedByMaster(spec, 4)]).toEqual([
-      field,
-      field,
-      null,
-    ])
   })
 })

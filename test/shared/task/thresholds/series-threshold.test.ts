@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import { capacityThresholds } from '../../../../src/shared/task/running/search-plan.ts'
-import { unsupportedByMaster, unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { withoutMonitors } from '../../../../src/shared/task/scenarios/without-monitors.ts'
 import { seriesThresholdProblems } from '../../../../src/shared/task/thresholds/series-problems.ts'
 import { parseThreshold } from '../../../../src/shared/task/thresholds/threshold-parser.ts'
@@ -70,17 +69,4 @@ test('workers get neither monitors, nor their thresholds, nor the variables that
     auth: { type: 'bearer', token: '{{env.BOTH}}' },
   })
   expect([sent.monitors, sent.thresholds, sent.env]).toEqual([undefined, ['p99<1s'], { BOTH: 'b' }])
-  for (const minor of [0, 1]) {
-    expect(unsupportedByWorker(task, minor)).toBeNull()
-    expect(unsupportedByMaster(task, minor)).toBe('monitor.host.cpu.max<80%')
-    expect(unsupportedByMaster({ ...task, thresholds: [] }, minor)).toBeNull()
-  }
-})
-
-test('an older master gets no task that names a signal which it does not know', () => {
-  const limited = monitoredTask([{ name: 'app' }], ['monitor.server.active.max<9'])
-  const series = [{ name: 'locked', query: 'locked', role: 'db.table_lock_waits' as const }]
-  const tasks = [limited, monitoredTask([{ name: 'app', series }], [])]
-  expect(tasks.map((task) => unsupportedByMaster(task, 2))).toEqual(['server.active', 'db.table_lock_waits'])
-  expect(tasks.map((task) => unsupportedByMaster(task, 3) ?? unsupportedByWorker(task, 2))).toEqual([null, null])
 })
