@@ -52,10 +52,9 @@ export class DemoTargets {
   }
 
   #start(port: number): Promise<DemoTarget> {
-    const target =
-      this.#targets.get(port) ??
-      import('../demo/start.ts').then(({ startDemoTarget }) => startDemoTarget(this.#cli, port))
-    this.#targets.set(port, target)
+    const target = this.#targets.getOrInsertComputed(port, () =>
+      import('../demo/start.ts').then(({ startDemoTarget }) => startDemoTarget(this.#cli, port)),
+    )
     // After a failed start, the next call tries again.
     target.catch(() => this.#targets.delete(port))
     return target

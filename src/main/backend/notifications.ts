@@ -9,8 +9,7 @@ export class Notifications {
   readonly #due = new Set<Topic>()
 
   watch(topic: Topic, listener: () => void): () => void {
-    const listeners = this.#listeners.get(topic) ?? new Set()
-    this.#listeners.set(topic, listeners)
+    const listeners = this.#listeners.getOrInsert(topic, new Set())
     listeners.add(listener)
     return () => listeners.delete(listener)
   }

@@ -15,8 +15,7 @@ const documents = new WeakMap<Markup, XPathDocument | null>()
 
 /** Null if the body is neither HTML nor well-formed XML. */
 export function documentOf(markup: Markup): XPathDocument | null {
-  if (!documents.has(markup)) documents.set(markup, parsed(markup))
-  return documents.get(markup) ?? null
+  return documents.getOrInsertComputed(markup, () => parsed(markup)) ?? null
 }
 
 function parsed(markup: Markup): XPathDocument | null {

@@ -37,8 +37,7 @@ export async function hasContent({ path, bytes, hash }: UploadSpec): Promise<boo
   if (file === null || !file.isFile() || file.size !== bytes) return false
   const key = JSON.stringify([path, file.ino, file.size, file.mtimeMs])
   if (hashes.size >= MAX_HASHES) hashes.clear()
-  const found = hashes.get(key) ?? contentOf(path).catch(() => null)
-  hashes.set(key, found)
+  const found = hashes.getOrInsertComputed(key, () => contentOf(path).catch(() => null))
   const read = await found
   if (read !== null && isHashOf(read.content, hash)) return true
   hashes.delete(key)

@@ -99,9 +99,7 @@ export class Insertions {
 
   private textOf(part: Inserted): string {
     if (this.areStable || !part.insertion.code.includes('(')) return part.insertion.code
-    const name = this.texts.get(part.index) ?? this.nameFor(part, 'Text')
-    this.texts.set(part.index, name)
-    return name
+    return this.texts.getOrInsertComputed(part.index, () => this.nameFor(part, 'Text'))
   }
 
   private nameFor({ insertion }: Inserted, ending: string): string {

@@ -92,8 +92,9 @@ function withOwnRows({ changes, path, file, added }: Restoring, shown: TaskSpec,
     const at = (one: string): DataSpec => ({ ...data, [format]: posix.basename(one) })
     const isOwn = (one: string): boolean =>
       isFree(changes.root, one) && !added.has(one) && (former === undefined || !canReplace(former, at(one)))
-    const own = paths.get(content) ?? numberedPath(posix.join(posix.dirname(path), `${stemOf(data)}.${format}`), isOwn)
-    paths.set(content, own)
+    const own = paths.getOrInsertComputed(content, () =>
+      numberedPath(posix.join(posix.dirname(path), `${stemOf(data)}.${format}`), isOwn),
+    )
     added.add(own)
     return at(own)
   }

@@ -87,11 +87,7 @@ export function placeName({ name, before }: Place): string {
  */
 export function refusalOf(step: Step): string | null {
   if (step.live === null) return null
-  const known = refusals.get(step.live)
-  if (known !== undefined) return known
-  const refusal = refusalNow(step, step.live)
-  refusals.set(step.live, refusal)
-  return refusal
+  return refusals.getOrInsertComputed(step.live, () => refusalNow(step, step.live))
 }
 
 /** Caches `refusalOf` per response, because searching a long page is slow. */
@@ -131,9 +127,7 @@ export function redirectQueryOf(step: Step): string | null {
  */
 export function isAsRecorded(step: Step): boolean {
   if (step.live === null) return false
-  const known = asRecorded.get(step.live) ?? isLike(step, step.live)
-  asRecorded.set(step.live, known)
-  return known
+  return asRecorded.getOrInsertComputed(step.live, () => isLike(step, step.live))
 }
 
 /** Caches `isAsRecorded` per response, because it is needed again for every value that is searched for. */

@@ -5,10 +5,8 @@ export class ResponseCache<T> {
   readonly #results = new WeakMap<object, Map<string, T>>()
 
   of(response: object, key: string, compute: () => T): T {
-    const results = this.#results.get(response) ?? new Map<string, T>()
-    this.#results.set(response, results)
-    if (!results.has(key)) results.set(key, compute())
-    return results.get(key) as T
+    const results = this.#results.getOrInsert(response, new Map())
+    return results.getOrInsertComputed(key, () => compute()) as T
   }
 }
 

@@ -381,11 +381,9 @@ export class ResponseValues {
 
   #holdersOf(text: string): readonly Step[] {
     if (text === '') return []
-    const known = this.#holders.get(text)
-    if (known !== undefined) return known
-    const holders = this.#steps.filter(({ request: { response } }) => contains(response, text))
-    this.#holders.set(text, holders)
-    return holders
+    return this.#holders.getOrInsertComputed(text, () =>
+      this.#steps.filter(({ request: { response } }) => contains(response, text)),
+    )
   }
 
   /** A text is a token if the responses that contained it in the recording do not contain it in the replay. */

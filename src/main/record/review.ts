@@ -183,9 +183,7 @@ function showsSameThing(steps: readonly Step[], i: number, ownName: string): boo
   const isRedirect = request.response.status >= 300 && request.response.status < 400
   if (live === null || !isAsRecorded(steps[i]!)) return false
   if (isRedirect) return i + 1 === steps.length || showsSameThing(steps, i + 1, ownName)
-  const isSame = sameThings.get(live) ?? hasWordsOf(request.response, live, ownName)
-  sameThings.set(live, isSame)
-  return isSame
+  return sameThings.getOrInsertComputed(live, () => hasWordsOf(request.response, live, ownName))
 }
 
 function hasWordsOf(recorded: Answer, live: Answer, ownName: string): boolean {

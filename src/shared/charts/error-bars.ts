@@ -21,8 +21,7 @@ export function errorBars(points: readonly ChartPoint[], msPerPx: number, spanMs
   const bars = new Map<number, { bar: ErrorBar; seen: number }>()
   for (const point of points) {
     const index = Math.floor((point.atMs - spanMs) / widthMs)
-    const entry = bars.get(index) ?? { bar: emptyBar(index * widthMs, widthMs), seen: 0 }
-    bars.set(index, entry)
+    const entry = bars.getOrInsertComputed(index, () => ({ bar: emptyBar(index * widthMs, widthMs), seen: 0 }))
     entry.seen += spanMs / 1000
     for (const { kind, status, count } of point.errors) entry.bar.perSecond[familyOf(kind, status)] += count
   }

@@ -63,8 +63,7 @@ export class ConfirmedNodes {
 
   read(nodes: readonly NodeInfo[]): void {
     for (const info of nodes) {
-      const first = this.#first.get(info.id) ?? seenNode(undefined, info, 0)
-      this.#first.set(info.id, first)
+      const first = this.#first.getOrInsertComputed(info.id, () => seenNode(undefined, info, 0))
       if (seenNode(first, info, 1).changedAt === 1) this.#alive.add(info.id)
     }
   }

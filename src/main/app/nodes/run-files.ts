@@ -89,15 +89,14 @@ export class RunFiles {
   }
 
   #join(runId: string, over: AbortSignal): OfRun {
-    const run = this.#runs.get(runId) ?? {
+    const run = this.#runs.getOrInsertComputed(runId, () => ({
       offer: this.#exchange.offer(runId, false),
       users: 0,
       used: new Map(),
       found: new Map(),
       incoming: new Map(),
       turn: Promise.resolve(),
-    }
-    this.#runs.set(runId, run)
+    }))
     run.users += 1
     over.addEventListener('abort', () => {
       if (--run.users > 0) return

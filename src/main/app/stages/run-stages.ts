@@ -66,9 +66,7 @@ export class RunStages {
   async tearDown(runId: string): Promise<Error | null> {
     if (!this.#teardowns.has(runId)) return null
     this.#stopWaiting(runId)
-    const teardown = this.#teardowns.get(runId) ?? this.#tearDown(runId)
-    this.#teardowns.set(runId, teardown)
-    return teardown
+    return this.#teardowns.getOrInsertComputed(runId, () => this.#tearDown(runId))
   }
 
   async #tearDown(runId: string): Promise<Error | null> {

@@ -117,9 +117,7 @@ export class MemoryResults {
   }
 
   #numbers(runId: string): Map<string, number> {
-    const numbers = this.#accepted.get(runId) ?? new Map<string, number>()
-    this.#accepted.set(runId, numbers)
-    return numbers
+    return this.#accepted.getOrInsert(runId, new Map())
   }
 
   #trim(runId: string, upTo: number): void {

@@ -34,8 +34,7 @@ const stems = new Map<string, string>()
 
 /** What the forms of a word have in common: `extracts`, `extracted` and `extraction` all give `extract`. */
 export function stemOf(word: string): string {
-  if (!stems.has(word)) stems.set(word, WHOLE.exec(word)?.[1] ?? stemmer(IRREGULAR.get(word) ?? word))
-  return stems.get(word)!
+  return stems.getOrInsertComputed(word, () => WHOLE.exec(word)?.[1] ?? stemmer(IRREGULAR.get(word) ?? word))
 }
 
 /** In lower case and in their order. A name such as `thinkTime` or `wait_time` counts as its parts. */

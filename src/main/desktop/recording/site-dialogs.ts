@@ -36,12 +36,11 @@ export function askForLogins(
     event.preventDefault()
     const address = isProxy ? `${host}:${port}` : new URL(url).origin
     const key = `${address} ${realm}`
-    const asked =
-      waiting.get(key) ??
+    const asked = waiting.getOrInsertComputed(key, () =>
       dialogs
         .run(() => showForm(window, loginPage({ address, isProxy, isRetry: !firstAuthAttempt }, text), 310))
-        .finally(() => waiting.delete(key))
-    waiting.set(key, asked)
+        .finally(() => waiting.delete(key)),
+    )
     void asked.then((fields) => {
       const login = loginSchema.safeParse(fields).data
       if (login === undefined) return answer()

@@ -72,8 +72,7 @@ class CodeFiles {
   find(specifier: string, from: string): string {
     if (posix.isAbsolute(specifier)) throw new Error(`${specifier} is not a relative path`)
     const name = findCodeModule(specifier, from, (one) => {
-      if (!this.#texts.has(one)) this.#texts.set(one, this.#readCode(one))
-      return this.#texts.get(one) !== null
+      return this.#texts.getOrInsertComputed(one, () => this.#readCode(one)) !== null
     })
     if (name === undefined) throw new Error(`there is no file ${specifier}`)
     return name

@@ -28,8 +28,7 @@ export function tracked<T>(document: T): T {
       if (typeof key === 'symbol' || !Object.hasOwn(source, key)) return Reflect.get(source, key)
       if (!isPeeking) reading.read.add(key)
       if (typeof source[key] !== 'object') return source[key]
-      if (!members.has(key)) members.set(key, tracked(source[key]))
-      return members.get(key)
+      return members.getOrInsertComputed(key, () => tracked(source[key]))
     },
   })
   READINGS.set(view, reading)

@@ -94,8 +94,7 @@ const pausing = new WeakMap<PlanElement, boolean>()
 /** Whether the plan of a thread group has any. They can reach the group from above, or through a module. */
 function hasPauses(group: PlanElement): boolean {
   const plan = group.parent ?? group
-  if (!pausing.has(plan)) pausing.set(plan, [...plan.all()].some(canPause))
-  return pausing.get(plan)!
+  return pausing.getOrInsertComputed(plan, () => [...plan.all()].some(canPause))
 }
 
 function groupAround({ parent }: PlanElement): PlanElement | null {

@@ -332,9 +332,9 @@ export class FlowWriter {
   }
 
   #position(node: Controller): string {
-    if (!this.#positions.has(node))
-      this.#positions.set(node, this.#context.values.nameOf(`${node.element.name} ${this.#positions.size + 1}`))
-    return this.#positions.get(node)!
+    return this.#positions.getOrInsertComputed(node, () =>
+      this.#context.values.nameOf(`${node.element.name} ${this.#positions.size + 1}`),
+    )
   }
 
   #rewound(nodes: readonly ThreadNode[], types: RegExp): FlowPart[] {

@@ -42,8 +42,7 @@ export class PlanLimits {
   }
 
   #nameOf(timer: PlanElement): string | null {
-    if (!this.#names.has(timer)) this.#names.set(timer, this.#add(timer))
-    return this.#names.get(timer)!
+    return this.#names.getOrInsertComputed(timer, () => this.#add(timer))
   }
 
   /** In JMeter, all timers with the same shared mode have one schedule, and so have the precise ones of a group. */

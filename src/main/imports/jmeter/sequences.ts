@@ -175,8 +175,7 @@ export class Sequences {
   }
 
   #share(key: unknown, total: number, groups: number, length?: number): { first: number; by: number } {
-    if (!this.#shares.has(key)) this.#shares.set(key, this.#context.shared.take(key, total, groups, length))
-    return this.#shares.get(key)!
+    return this.#shares.getOrInsertComputed(key, () => this.#context.shared.take(key, total, groups, length))
   }
 
   #keyOf(element: PlanElement): unknown {

@@ -148,7 +148,6 @@ export class SetterReader {
   }
 
   #idOf(element: PlanElement): string {
-    if (!this.#ids.has(element)) this.#ids.set(element, this.#ids.size + 1)
-    return `${this.#ids.get(element)!}_${this.copies.get(element) ?? 0}`
+    return `${this.#ids.getOrInsertComputed(element, () => this.#ids.size + 1)}_${this.copies.get(element) ?? 0}`
   }
 }

@@ -76,9 +76,9 @@ export class Survey {
   /** Whether the element is a script that calls such a method. */
   calls(element: PlanElement, method: RegExp): boolean {
     if (!isScript(element)) return false
-    const methods =
-      this.#methods.get(element) ?? scriptNamesOf(element, this.script(element).original).flatMap((one) => one.methods)
-    this.#methods.set(element, methods)
+    const methods = this.#methods.getOrInsertComputed(element, () =>
+      scriptNamesOf(element, this.script(element).original).flatMap((one) => one.methods),
+    )
     return methods.some((name) => method.test(name))
   }
 
@@ -88,8 +88,7 @@ export class Survey {
 
   /** Variables are read during the run, so that environments can change them. Only code that needs it gets their values. */
   #translated(key: PlanElement | string, write: (options: CodeOptions) => WrittenCode): WrittenCode {
-    const first = this.#known.get(key) ?? write(this.#options)
-    this.#known.set(key, first)
+    const first = this.#known.getOrInsertComputed(key, () => write(this.#options))
     if (first.ok) return first
     // `fixed` asks for the translation of a whole call, so it must not be asked for that call.
     const fixed = (text: string): string | null =>
@@ -99,8 +98,7 @@ export class Survey {
   }
 
   #usesOf(element: PlanElement): Uses[] {
-    if (!this.#uses.has(element)) this.#uses.set(element, this.#findUses(element))
-    return this.#uses.get(element)!
+    return this.#uses.getOrInsertComputed(element, () => this.#findUses(element))
   }
 
   #findUses(element: PlanElement): Uses[] {

@@ -36,8 +36,7 @@ export class Usage {
   }
 
   of(name: string): VariableUse {
-    if (!this.variables.has(name)) this.variables.set(name, new VariableUse())
-    return this.variables.get(name)!
+    return this.variables.getOrInsertComputed(name, () => new VariableUse())
   }
 
   /** @param known the variables that are certainly set; those that the nodes set are added. */

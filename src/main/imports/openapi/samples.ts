@@ -69,8 +69,7 @@ export class Samples {
   schemaOf(...written: readonly unknown[]): Schema {
     if (written.length !== 1) return new Schema(written, this.#document)
     const only = record(written[0])
-    if (!this.#schemas.has(only)) this.#schemas.set(only, new Schema(written, this.#document))
-    return this.#schemas.get(only)!
+    return this.#schemas.getOrInsertComputed(only, () => new Schema(written, this.#document))
   }
 
   /**

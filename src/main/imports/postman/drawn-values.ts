@@ -39,8 +39,7 @@ export class DrawnValues {
       if (typeof piece === 'string') return piece
       const [first = piece, second] = this.#usesOf(piece)
       if (second === undefined) return piece.template
-      const name = shared.get(first) ?? free(base, (one) => this.#texts.has(one) || draw.has(one))
-      shared.set(first, name)
+      const name = shared.getOrInsertComputed(first, () => free(base, (one) => this.#texts.has(one) || draw.has(one)))
       draw.set(name, piece.template)
       return `{{draw.${name}}}`
     }

@@ -76,8 +76,7 @@ export class ExecutedVariables implements RequestTexts {
   }
 
   hidden(name: string, text: string): string {
-    if (!this.#hidden.has(text)) this.#hidden.set(text, this.values.add('env', name, text, true))
-    return `{{raw env.${this.#hidden.get(text)!}}}`
+    return `{{raw env.${this.#hidden.getOrInsertComputed(text, () => this.values.add('env', name, text, true))}}}`
   }
 
   #variable(written: string): string {

@@ -186,9 +186,7 @@ class JobShares {
   }
 
   #of(jobId: string): Map<string, Share> {
-    const shares = this.#shares.get(jobId) ?? new Map<string, Share>()
-    this.#shares.set(jobId, shares)
-    return shares
+    return this.#shares.getOrInsert(jobId, new Map())
   }
 }
 

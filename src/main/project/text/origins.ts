@@ -119,6 +119,5 @@ function valuesIn(part: Part): Set<string> {
     children.length === 0
       ? [`${path}=${JSON.stringify(value)}`]
       : children.flatMap((child) => listed(child, `${path}/${typeof child.key === 'string' ? child.key : ''}`))
-  if (!knownValues.has(part)) knownValues.set(part, new Set(listed(part, '')))
-  return knownValues.get(part)!
+  return knownValues.getOrInsertComputed(part, () => new Set(listed(part, '')))
 }

@@ -47,8 +47,7 @@ const written = new WeakMap<SourceModule, WrittenExports>()
 
 function writtenExports(module: Module): WrittenExports {
   if (typeof module === 'string') return { named: new Map(), stars: [] }
-  if (!written.has(module)) written.set(module, readExports(module))
-  return written.get(module)!
+  return written.getOrInsertComputed(module, () => readExports(module))
 }
 
 function readExports(module: SourceModule): WrittenExports {

@@ -109,9 +109,7 @@ class WaitFinder {
   /** Has the effect if the cause may wait. An unknown cause always may. */
   #when(cause: Cause | undefined, effect: () => void): void {
     if (cause === undefined) return effect()
-    const effects = this.#effects.get(cause)
-    if (effects === undefined) this.#effects.set(cause, [effect])
-    else effects.push(effect)
+    this.#effects.getOrInsert(cause, []).push(effect)
   }
 
   #add(node: AnyNode, kind = this.#waits.checks): void {

@@ -8,9 +8,7 @@ export function readPalette(element: Element): Palette {
   const style = getComputedStyle(element)
   const known = new Map<string, string>()
   return (token) => {
-    const colour = known.get(token) ?? style.getPropertyValue(`--${token}`).trim()
-    known.set(token, colour)
-    return colour
+    return known.getOrInsertComputed(token, () => style.getPropertyValue(`--${token}`).trim())
   }
 }
 

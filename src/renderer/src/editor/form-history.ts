@@ -11,8 +11,7 @@ const snapshots = new WeakMap<object, ComputedRef<unknown>>()
  */
 export function snapshotOf<T>(form: T): T {
   if (!isRecord(form) || !isReactive(form)) return copyOf(form) as T
-  const snapshot = snapshots.get(form) ?? computed(() => copyOf(form))
-  snapshots.set(form, snapshot)
+  const snapshot = snapshots.getOrInsertComputed(form, () => computed(() => copyOf(form)))
   return snapshot.value as T
 }
 

@@ -11,8 +11,7 @@ const unappliedTexts = new Map<string | Draft, { edit: Edit | null }>()
 /** Holds the text of the open task that was invalid when the user left it. */
 export function unappliedText(draft: Draft): { edit: Edit | null } {
   const key = draft.id ?? draft
-  if (!unappliedTexts.has(key)) unappliedTexts.set(key, { edit: null })
-  return unappliedTexts.get(key)!
+  return unappliedTexts.getOrInsertComputed(key, () => ({ edit: null }))
 }
 
 /** A save has given the open task its first id, or another one. */

@@ -32,11 +32,7 @@ export function useText(): Text {
     translateField(language.value, object, field)
   const plainText = (key: TextKey): string => {
     const texts = plainTexts[language.value]
-    const known = texts.get(key)
-    if (known !== undefined) return known
-    const text = t(key, {})
-    texts.set(key, text)
-    return text
+    return texts.getOrInsertComputed(key, () => t(key, {}))
   }
   return {
     t: (key, params) => {

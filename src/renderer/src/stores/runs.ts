@@ -115,14 +115,12 @@ function createOpenRuns(bridge: ScreenBridge) {
 
   /** Loads the seconds that are missing. Concurrent calls for the same run share one load. */
   function loadPoints({ id, series }: LiveRun): Promise<void> {
-    const known = loading.get(id)
-    if (known !== undefined) return known
-    const loaded = loadPages(bridge, id, series).finally(() => {
-      loading.delete(id)
-      series.isLoading.value = false
-    })
-    loading.set(id, loaded)
-    return loaded
+    return loading.getOrInsertComputed(id, () =>
+      loadPages(bridge, id, series).finally(() => {
+        loading.delete(id)
+        series.isLoading.value = false
+      }),
+    )
   }
 
   function addPoint({ runId, point }: Events['run:point']): void {
@@ -141,8 +139,7 @@ function createViews(bridge: ScreenBridge, open: ReadonlyMap<string, LiveRun>) {
   const readsByRun = new Map<string, Reads>()
 
   async function read(id: string): Promise<RunView> {
-    const reads = readsByRun.get(id) ?? createReads()
-    readsByRun.set(id, reads)
+    const reads = readsByRun.getOrInsertComputed(id, () => createReads())
     const answer = bridge.invoke('run.get', { id })
     await reads.read(answer, show)
     return answer

@@ -32,8 +32,7 @@ const known = new WeakMap<readonly Scenario[], number[]>()
 
 /** Returns the offset of each scenario. With the offset 10, its first user has the number 11. */
 export function userOffsets(scenarios: readonly Scenario[]): number[] {
-  if (!known.has(scenarios)) known.set(scenarios, offsetsOf(scenarios.map(usersOf)))
-  return known.get(scenarios)!
+  return known.getOrInsertComputed(scenarios, () => offsetsOf(scenarios.map(usersOf)))
 }
 
 function offsetsOf(all: readonly Users[]): number[] {

@@ -21,8 +21,7 @@ const FIRST_EVALUATION_MS = 2000
 const known = new WeakMap<TaskSpec, AbortRules>()
 
 export function abortRulesOf(spec: TaskSpec): AbortRules {
-  if (!known.has(spec)) known.set(spec, rulesIn(thresholdsOfRun(spec)))
-  return known.get(spec)!
+  return known.getOrInsertComputed(spec, () => rulesIn(thresholdsOfRun(spec)))
 }
 
 /** Whether any threshold can stop the run. */

@@ -88,8 +88,7 @@ function entriesOf(steps: readonly PlacedStep[]): Entry[] {
   const units = new Map<object, Entry[]>()
   return steps.map((placed) => {
     const traits = traitsOf(placed.step)
-    const unit = units.get(placed.transaction ?? placed) ?? []
-    units.set(placed.transaction ?? placed, unit)
+    const unit = units.getOrInsert(placed.transaction ?? placed, [])
     const entry = { placed, traits, unit, weight: (traits.method === 'GET' ? 1 : 3) + Number(unit.length === 0) / 2 }
     unit.push(entry)
     return entry
@@ -113,8 +112,7 @@ function kinships(): Score {
   return (old, now) => {
     // A login that was moved to the start has no transaction, and must not lose its steps to those that have one.
     if (old.placed.transaction === null || now.placed.transaction === null) return 1
-    const ofOld = known.get(old.unit) ?? new Map<Entry[], number>()
-    known.set(old.unit, ofOld)
+    const ofOld = known.getOrInsert(old.unit, new Map())
     if (!ofOld.has(now.unit)) {
       const common = weightOf([...found(old.unit, now.unit), ...found(now.unit, old.unit)])
       ofOld.set(now.unit, common / weightOf([...old.unit, ...now.unit]) + Number(haveSameName(old, now)) / 2)

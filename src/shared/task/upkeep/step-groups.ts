@@ -117,12 +117,11 @@ function membersOf({ olds, news, links, repeats }: Adapted): Members[] {
   for (const old of olds) {
     // Steps that run once have no transaction, so they are grouped as they were recorded.
     const transaction = old.transaction ?? partners.get(old)?.transaction
-    const group = byHolder.get(transaction ?? old) ?? {
+    const group = byHolder.getOrInsertComputed(transaction ?? old, () => ({
       name: transaction?.transaction ?? old.step.name,
       olds: [],
       added: [],
-    }
-    byHolder.set(transaction ?? old, group)
+    }))
     groupOf.set(old, group)
     group.olds.push(old)
   }

@@ -62,8 +62,7 @@ export class BrunoTree {
   }
 
   requestAt(path: string): PlacedRequest | null {
-    if (!this.#requests.has(path)) this.#requests.set(path, this.#read(path))
-    return this.#requests.get(path)!
+    return this.#requests.getOrInsertComputed(path, () => this.#read(path))
   }
 
   #read(path: string): PlacedRequest | null {

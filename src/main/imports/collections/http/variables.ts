@@ -229,8 +229,8 @@ export class HttpVariables {
     const place = owner === undefined ? String(this.#computed.size) : `${owner} ${index}`
     const taken = new Set(this.#computed.values())
     const base = [owner, word].filter(Boolean).join('_').replace(/\W+/g, '_')
-    const name = this.#computed.get(place) ?? free(base, (one) => taken.has(one) || this.bindings.isTaken(one))
-    this.#computed.set(place, name)
-    return name
+    return this.#computed.getOrInsertComputed(place, () =>
+      free(base, (one) => taken.has(one) || this.bindings.isTaken(one)),
+    )
   }
 }

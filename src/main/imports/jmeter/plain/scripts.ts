@@ -52,8 +52,7 @@ export function isScript({ type }: PlanElement): boolean {
 /** Null if the element is not a script, or does more than set, extract or check values. */
 export function plainScript(element: PlanElement): PlainScript | null {
   if (!isScript(element)) return null
-  if (!known.has(element)) known.set(element, readScript(element))
-  return known.get(element)!
+  return known.getOrInsertComputed(element, () => readScript(element))
 }
 
 function readScript(element: PlanElement): PlainScript | null {

@@ -46,8 +46,7 @@ const pathOf = (name: string): string => joinPath(`steps[${String(props.selected
 /** A field is added between other rows, which must keep their elements. */
 const keys = new WeakMap<object, symbol>()
 function keyOf(row: object): symbol {
-  if (!keys.has(row)) keys.set(row, Symbol())
-  return keys.get(row)!
+  return keys.getOrInsertComputed(row, () => Symbol())
 }
 
 /** Without a type, a value is still recorded as a time if a threshold limits a statistic of it. */
