@@ -1,6 +1,7 @@
 import { linkSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ulid } from 'ulid'
+import { jsonIfValid } from '../../shared/if-valid.ts'
 import { isAlive, thisProcess, type Owner } from './owner.ts'
 
 /** The id under which a process takes part in clusters. */
@@ -104,7 +105,7 @@ function create(lock: string, owner: Owner): boolean {
 }
 
 function isHeld(lock: string, text: string, now: number): boolean {
-  const owner = parsed(text) as Partial<Owner> | null
+  const owner = jsonIfValid(text) as Partial<Owner> | null | undefined
   if (typeof owner?.pid !== 'number' || typeof owner.at !== 'number') return now - modifiedAt(lock) < WRITING_MS
   return isAlive({ pid: owner.pid, ticks: owner.ticks ?? null, at: owner.at }, now)
 }
@@ -128,15 +129,7 @@ function modifiedAt(path: string): number {
 
 function read(path: string): unknown {
   const text = textOf(path)
-  return text === null ? null : parsed(text)
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return null
-  }
+  return text === null ? null : (jsonIfValid(text) ?? null)
 }
 
 function textOf(path: string): string | null {

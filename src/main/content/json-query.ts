@@ -1,6 +1,7 @@
 import { FunctionExpressionType, JSONPathEnvironment, JSONPathNodeList, jsonpath } from 'json-p3'
 import type { FilterFunction, JSONValue } from 'json-p3'
 import { RE2JS } from 're2js'
+import { cached } from '../../shared/cached.ts'
 import { syntaxNodes } from './syntax-nodes.ts'
 
 /** The names and indexes that lead from the root to a value. */
@@ -11,7 +12,6 @@ export type JsonQuery = (root: unknown) => JsonLocation[] | null
 
 const { FunctionExtension, InfixExpression, NumberLiteral, StringLiteral } = jsonpath.expressions
 const MAX_PATTERNS = 100
-const patterns = new Map<string, RE2JS>()
 
 const environment = new JSONPathEnvironment({ maxRecursionDepth: 500 })
 environment.functionRegister.set('match', patternFunction('matches'))
@@ -66,12 +66,8 @@ function patternFunction(method: 'matches' | 'find'): FilterFunction {
   }
 }
 
-function patternOf(source: string): RE2JS {
-  if (!patterns.has(source)) {
-    if (patterns.size === MAX_PATTERNS) patterns.clear()
-    // In RFC 9485 a dot does not match a carriage return either.
-    const converted = source.replace(/\\[^]|\[(?:\\[^]|[^\]\\])*\]|\./g, (part) => (part === '.' ? '[^\\n\\r]' : part))
-    patterns.set(source, RE2JS.compile(converted))
-  }
-  return patterns.get(source)!
-}
+const patternOf = cached((source) => {
+  // In RFC 9485 a dot does not match a carriage return either.
+  const converted = source.replace(/\\[^]|\[(?:\\[^]|[^\]\\])*\]|\./g, (part) => (part === '.' ? '[^\\n\\r]' : part))
+  return RE2JS.compile(converted)
+}, MAX_PATTERNS)

@@ -175,7 +175,7 @@ function writeIf(writer: Writer, node: NodeOf<'if'>, isResult: boolean): string[
   const [yes, afterYes] = side(node.yes)
   if (!node.no) return [`if (${test}) ${yes}`]
   const [no, afterNo] = side(node.no)
-  scopes.certain = new Set([...afterYes].filter((local) => afterNo.has(local)))
+  scopes.certain = afterYes.intersection(afterNo)
   return [`if (${test}) ${yes} else ${no}`]
 }
 

@@ -51,7 +51,7 @@ export function listPrefix(page: string, pattern: string, clicked: string, maySk
   if (others.length === 0) return { prefix: '', isMixed }
   const fits = (prefix: string): boolean => {
     const found = new Set([...page.matchAll(new RegExp(prefix + pattern, 'g'))].flatMap(([, value]) => value ?? []))
-    return found.size === values.size && [...found].every((value) => values.has(value))
+    return found.size === values.size && found.isSubsetOf(values)
   }
   const prefix = [...markupBefore(link), ...(maySkip ? [skipping(page, own, others)] : [])].find(fits)
   return { prefix: prefix ?? '', isMixed: isMixed || prefix === undefined }

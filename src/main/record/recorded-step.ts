@@ -87,7 +87,7 @@ export function placeName({ name, before }: Place): string {
  */
 export function refusalOf(step: Step): string | null {
   if (step.live === null) return null
-  return refusals.getOrInsertComputed(step.live, () => refusalNow(step, step.live))
+  return refusals.getOrInsertComputed(step.live, (live) => refusalNow(step, live))
 }
 
 /** Caches `refusalOf` per response, because searching a long page is slow. */
@@ -127,7 +127,7 @@ export function redirectQueryOf(step: Step): string | null {
  */
 export function isAsRecorded(step: Step): boolean {
   if (step.live === null) return false
-  return asRecorded.getOrInsertComputed(step.live, () => isLike(step, step.live))
+  return asRecorded.getOrInsertComputed(step.live, (live) => isLike(step, live))
 }
 
 /** Caches `isAsRecorded` per response, because it is needed again for every value that is searched for. */

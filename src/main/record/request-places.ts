@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer'
+import { decodedIfValid } from '../../shared/if-valid.ts'
 import type { PartSpec, RequestSpec } from '../../shared/task/task.ts'
 import { maskVariables } from '../../shared/task/masking.ts'
 import { boundaryOf, partsIn, readPartHead } from '../content/multipart.ts'
@@ -145,11 +146,7 @@ function encodedLike(raw: string, text: string): string {
 }
 
 function decodedPart(raw: string): string {
-  try {
-    return decodeURIComponent(raw)
-  } catch {
-    return raw
-  }
+  return decodedIfValid(raw) ?? raw
 }
 
 type BodySpec = Pick<RequestSpec, 'body' | 'bodyBase64' | 'form' | 'multipart'>

@@ -68,15 +68,13 @@ export async function checkLocalIps(list: string | undefined): Promise<void> {
     const { createSocket } = await import('node:dgram')
     for (const index of new Set([0n, range.count - 1n])) {
       const address = addressAt([range], index)
-      const socket = createSocket(range.isV6 ? 'udp6' : 'udp4')
+      await using socket = createSocket(range.isV6 ? 'udp6' : 'udp4')
       try {
         await once(socket.bind(0, address), 'listening')
       } catch {
         throw new AppError('bad-input', `--local-ips: ${address} is not an address of this machine.`, {
           hint: 'Add it to a network interface, or remove it from the list.',
         })
-      } finally {
-        socket.close()
       }
     }
   }

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { crc32 } from '../crc32.ts'
 import { AppError } from '../errors.ts'
+import { jsonIfValid } from '../if-valid.ts'
 import { msg } from '../messages/en/store.ts'
 import type { RedisAccess } from './redis-access.ts'
 import { NAMESPACE, parseRedisAddress } from './redis-address.ts'
@@ -60,7 +61,7 @@ export function writeJoinCode({ address, namespace, username, password, secret, 
   const body = Uint8Array.of(...new TextEncoder().encode(JSON.stringify(texts.data)), 0, ...Uint8Array.fromBase64(der))
   const bytes = Uint8Array.of(LEAD, 0, 0, 0, 0, ...body)
   new DataView(bytes.buffer).setUint32(1, crc32(body))
-  const data = digitsOf(bytes.reduce((number, byte) => (number << 8n) | BigInt(byte), 0n))
+  const data = digitsOf(BigInt(`0x${bytes.toHex()}`))
   const length = digitsOf(BigInt(data.length)).padStart(LENGTH_DIGITS, '0')
   if (length.length > LENGTH_DIGITS) throw new AppError('bad-input', msg('joinCode.unwritable'))
   return `stampede${VERSION}${length}${data}`
@@ -95,7 +96,7 @@ function decode(letters: string): JoinCode | 'cutOff' | 'damaged' {
   const body = bytes.subarray(HEAD_BYTES)
   const gap = body.indexOf(0)
   if (gap < 0 || bytes[0] !== LEAD || new DataView(bytes.buffer).getUint32(1) !== crc32(body)) return 'damaged'
-  const texts = textsSchema.safeParse(jsonIn(body.subarray(0, gap)))
+  const texts = textsSchema.safeParse(jsonIfValid(new TextDecoder().decode(body.subarray(0, gap))))
   if (!texts.success || gap === body.length - 1) return 'damaged'
   const [address, namespace, username, password, secret] = texts.data
   const lines = body
@@ -104,15 +105,6 @@ function decode(letters: string): JoinCode | 'cutOff' | 'damaged' {
     .replace(/.{1,64}/g, '$&\n')
   const certificate = `-----BEGIN CERTIFICATE-----\n${lines}-----END CERTIFICATE-----\n`
   return { address, namespace, username, password, secret, certificate }
-}
-
-/** The error of `JSON.parse` would quote the text. */
-function jsonIn(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder().decode(bytes))
-  } catch {
-    return null
-  }
 }
 
 function digitsOf(number: bigint): string {
@@ -126,7 +118,6 @@ function numberOf(digits: string): bigint {
 }
 
 function bytesOf(number: bigint): Uint8Array {
-  const bytes: number[] = []
-  for (let rest = number; rest > 0n; rest >>= 8n) bytes.push(Number(rest & 0xffn))
-  return Uint8Array.from(bytes.toReversed())
+  const hex = number.toString(16)
+  return Uint8Array.fromHex(hex.length % 2 === 0 ? hex : `0${hex}`)
 }

@@ -1,3 +1,4 @@
+import { sum } from '../sum.ts'
 import type { Interval, Share } from './cluster.ts'
 
 /**
@@ -15,15 +16,15 @@ import type { Interval, Share } from './cluster.ts'
  */
 export function split(total: number, weights: readonly number[]): number[] {
   const usable = orEqual(weights)
-  const sum = add(usable)
-  const fractions = usable.map((weight) => weight / sum)
+  const whole = sum(usable)
+  const fractions = usable.map((weight) => weight / whole)
   const parts = fractions.map((fraction) => Math.floor(total * fraction))
   const order = fractions.map((fraction, index) => ({ index, rest: total * fraction - (parts[index] ?? 0) }))
   order.sort((a, b) => b.rest - a.rest || a.index - b.index)
   distributeRemainder(
     parts,
     order.map(({ index }) => index),
-    total - add(parts),
+    total - sum(parts),
   )
   return parts
 }
@@ -34,7 +35,7 @@ export function split(total: number, weights: readonly number[]): number[] {
  */
 export function intervals(weights: readonly number[]): Interval[] {
   const usable = orEqual(weights)
-  const total = add(usable)
+  const total = sum(usable)
   let running = 0
   return usable.map((weight) => {
     const from = running / total
@@ -58,7 +59,7 @@ export function subdivide(share: Share, parts: number): Share[] {
 
 /** Size of a share: its part of all arrivals, 0–1. */
 export function measure(share: Share): number {
-  return share.reduce((sum, { from, to }) => sum + (to - from), 0)
+  return share.reduce((size, { from, to }) => size + (to - from), 0)
 }
 
 /** Position of arrival n (1, 2, …) in [0, 1). */
@@ -76,10 +77,6 @@ export function owns(share: Share, arrival: number): boolean {
 
 function orEqual(weights: readonly number[]): readonly number[] {
   return weights.some((weight) => weight > 0) ? weights : weights.map(() => 1)
-}
-
-function add(numbers: readonly number[]): number {
-  return numbers.reduce((sum, number) => sum + number, 0)
 }
 
 /**

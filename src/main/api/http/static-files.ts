@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import type { ServerResponse } from 'node:http'
 import { extname, join, sep } from 'node:path'
+import { decodedIfValid } from '../../../shared/if-valid.ts'
 import { CONTENT_POLICY } from '../content-policy.ts'
 
 const TYPES: Record<string, string> = {
@@ -39,17 +40,9 @@ export async function sendFile(
 }
 
 async function read(folder: string, path: string): Promise<Buffer | null> {
-  const name = decoded(path)
+  const name = decodedIfValid(path)
   // URL parsing has already resolved plain `..` segments. Any that remain were encoded to bypass that.
   if (name === null || name.includes('\0') || name.split(/[/\\]/).includes('..')) return null
   const file = join(folder, name)
   return file.startsWith(folder.endsWith(sep) ? folder : folder + sep) ? readFile(file).catch(() => null) : null
-}
-
-function decoded(path: string): string | null {
-  try {
-    return decodeURIComponent(path)
-  } catch {
-    return null
-  }
 }

@@ -129,7 +129,7 @@ function offered({ state, choices }: TransactionChange, wanted: TransactionChoic
 }
 
 async function asked({ choices, choice }: TransactionChange): Promise<TransactionChoice> {
-  const terminal = createInterface({ input: process.stdin, output: process.stderr })
+  using terminal = createInterface({ input: process.stdin, output: process.stderr })
   try {
     for (;;) {
       const answer = (await terminal.question(`             ${choices.join(', ')}? [${choice}] `)).trim()
@@ -138,8 +138,6 @@ async function asked({ choices, choice }: TransactionChange): Promise<Transactio
     }
   } catch (cause) {
     throw new AppError('bad-input', 'No choice was made, so the task stays as it is.', { cause })
-  } finally {
-    terminal.close()
   }
 }
 

@@ -1,6 +1,7 @@
 import * as chai from 'chai'
 import { isDeepStrictEqual } from 'node:util'
 import { compileFunction } from 'node:vm'
+import { cached } from '../../../shared/cached.ts'
 import { codeText } from './variable-texts.ts'
 import { requireLibrary, sdk } from './libraries.ts'
 
@@ -8,15 +9,14 @@ import { requireLibrary, sdk } from './libraries.ts'
 
 const { expect } = chai
 const MAX_EXPRESSIONS = 2000
-const expressions = new Map<string, (this: object) => unknown>()
+const compiled = cached(
+  (expression) => compileFunction(`with (this) return (${expression.replace(/;\s*$/, '')}\n)`),
+  MAX_EXPRESSIONS,
+)
 
 /** @param scope has all names that the expression can use. */
 export function evaluateIn(scope: object, expression: string): unknown {
-  if (!expressions.has(expression)) {
-    if (expressions.size >= MAX_EXPRESSIONS) expressions.clear()
-    expressions.set(expression, compileFunction(`with (this) return (${expression.replace(/;\s*$/, '')}\n)`) as never)
-  }
-  return expressions.get(expression)!.call(scope)
+  return compiled(expression).call(scope)
 }
 
 const isJson = (value: unknown): boolean =>

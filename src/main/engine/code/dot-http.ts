@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto'
+import { cached } from '../../../shared/cached.ts'
 import { compileJsonQuery, compileSelector } from '../../content/selectors.ts'
 import type { CodeUser } from './code-user.ts'
 import { assertLikeHttpyac, httpyacResponse, httpyacScope, textLikeHttpyac, type ScriptValues } from './httpyac.ts'
@@ -96,16 +97,11 @@ function scriptValues({ pm }: CodeUser): ScriptValues {
   }
 }
 
-const MAX_QUERIES = 1000
-const queries = new Map<string, (input: unknown) => unknown[]>()
+const compiledQuery = cached((query) => (query.startsWith('$') ? jsonValues(query) : xmlValues(query)))
 
 /** All values of a JSONPath in an object, or of an XPath in a text. */
 function valuesAt(input: unknown, query: string): unknown[] {
-  if (!queries.has(query)) {
-    if (queries.size >= MAX_QUERIES) queries.clear()
-    queries.set(query, query.startsWith('$') ? jsonValues(query) : xmlValues(query))
-  }
-  return queries.get(query)!(input)
+  return compiledQuery(query)(input)
 }
 
 function jsonValues(query: string): (input: unknown) => unknown[] {

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { expect } from 'chai'
+import { jsonIfValid } from '../../../shared/if-valid.ts'
 import type { CodeResponse } from './code-response.ts'
 import type { CodeUser } from './code-user.ts'
 import { LEFT } from './script-call.ts'
@@ -76,11 +77,7 @@ export function headerEntries({ headers }: Pick<CodeResponse, 'headers'>): { key
 }
 
 function jsonIn(text: string): unknown {
-  try {
-    return JSON.parse(text.replace(/^\uFEFF/, ''))
-  } catch {
-    return undefined
-  }
+  return jsonIfValid(text.replace(/^\uFEFF/, ''))
 }
 
 export function textLikeHttpyac(value: unknown): string {

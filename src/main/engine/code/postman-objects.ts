@@ -1,4 +1,5 @@
 import type * as Sdk from 'postman-collection'
+import { cached } from '../../../shared/cached.ts'
 import { plainHeader, sdk } from './libraries.ts'
 
 /**
@@ -50,16 +51,11 @@ export function postmanHeaders(parent: object, pairs: Pairs): Sdk.HeaderList {
   return list as never
 }
 
-const MAX_URLS = 1000
 /** Code sees the URL of a step before its variables are filled in, so it is the same text each time. */
-const parsedUrls = new Map<string, Sdk.Url>()
+const parsedUrl = cached((text) => new sdk.Url(text))
 
 export function postmanUrl(text: string): Sdk.Url {
-  let parsed = parsedUrls.get(text)
-  if (parsed === undefined) {
-    if (parsedUrls.size >= MAX_URLS) parsedUrls.clear()
-    parsedUrls.set(text, (parsed = new sdk.Url(text)))
-  }
+  const parsed = parsedUrl(text)
   if (parsed.auth !== undefined || parsed.variables.count() > 0) return new sdk.Url(text)
   const url = Object.create(sdk.Url.prototype) as Record<string, unknown>
   url['auth'] = undefined

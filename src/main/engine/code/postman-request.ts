@@ -2,6 +2,7 @@ import type * as Sdk from 'postman-collection'
 import stripJsonComments from 'strip-json-comments'
 import { msg } from '../../../shared/messages/en/code.ts'
 import { BODILESS_IN_POSTMAN, isGivenHeader, type PostmanOrigin } from '../../../shared/task/code.ts'
+import { formPairs } from '../../../shared/task/request/form-text.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
@@ -137,7 +138,7 @@ function sentBody(
   const isTypeOff =
     type === undefined &&
     written.body !== undefined &&
-    findHeader(pairsOf(written.headers), 'content-type') === undefined
+    findHeader(formPairs(written.headers), 'content-type') === undefined
   if (isTypeOff) return { mode: 'file', bytes: Buffer.from(body.raw) }
   const isJson = body.language === 'json' || /^application\/(?:\S+\+)?json/.test(type ?? '')
   return isJson && /\/[/*]/.test(body.raw) ? { ...body, raw: stripJsonComments(body.raw, { whitespace: false }) } : body
@@ -158,7 +159,7 @@ function compileWritten(ofStep: StepRequestParts): (iteration: Iteration) => Req
   const written: RequestParts = {
     method,
     url: hasBase ? url.slice(base.url.length) : url,
-    headers: pairsOf(headers),
+    headers: formPairs(headers),
     body: body ?? null,
     auth: step.auth === 'none' ? { type: 'noauth', values: {} } : auth === undefined ? null : writtenAuth(auth),
   }
@@ -206,10 +207,6 @@ function bodyOfKind(kind: NonNullable<PostmanOrigin['body']>, body: PartsBody | 
   return { mode: kind, graphql: { query: JSON.parse(query) as string, ...operation, variables } }
 }
 
-function pairsOf(fields: RequestSpec['headers']): Pair[] {
-  return Object.entries(fields).flatMap(([name, value]) => [value].flat().map((one): Pair => [name, one]))
-}
-
 /** Undefined for a body that is no text, and so is built like that of any step. */
 function writtenBody({
   body,
@@ -220,7 +217,7 @@ function writtenBody({
   upload,
 }: RequestSpec): PartsBody | null | undefined {
   if (body !== undefined) return { mode: 'raw', raw: body }
-  if (form !== undefined) return { mode: 'urlencoded', fields: pairsOf(form) }
+  if (form !== undefined) return { mode: 'urlencoded', fields: formPairs(form) }
   if (multipart !== undefined)
     return multipart.some(({ file }) => file !== undefined) ? undefined : { mode: 'formdata', parts: multipart }
   return (bodyBase64 ?? bodyFile ?? upload) === undefined ? null : undefined

@@ -118,7 +118,7 @@ const OF_TEXTS: Readonly<Record<string, (text: string, ...values: never[]) => un
     const pattern =
       sought instanceof RegExp
         ? new RegExp(sought.source, `${sought.flags.replace('g', '')}g`)
-        : new RegExp(sought ? sought.replace(/\W/g, '\\$&') : '[^]', 'gi')
+        : new RegExp(sought ? RegExp.escape(sought) : '[^]', 'gi')
     const found: List = text.match(pattern) ?? []
     if (visit !== undefined) for (const [i, one] of found.entries()) found[i] = visit.call(text, one, i, found) || one
     return found

@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { inspect } from 'node:util'
+import { cached } from '../../../shared/cached.ts'
+import { jsonIfValid } from '../../../shared/if-valid.ts'
 import { isRecord } from '../../../shared/records.ts'
 import type { Habits } from '../../../shared/task/code/habits.ts'
 import type { SetupScope } from '../../../shared/task/values/setup-variables.ts'
@@ -73,11 +75,7 @@ export function typedVariable(value: unknown, type: string | undefined): CodeVar
 
 function valueOf(variable: CodeVariable | undefined): unknown {
   if (variable?.type !== 'json') return variable?.value
-  try {
-    return JSON.parse(variable.value as string)
-  } catch {
-    return null
-  }
+  return jsonIfValid(variable.value as string) ?? null
 }
 
 /** @param isLocal Postman passes on `pm.variables` as a whole, and only the calls of `set` for the other scopes. */
@@ -301,17 +299,11 @@ export class VariableScope {
 
 /** Scripts can make any number of texts. */
 const KEPT = { texts: 2000, characters: 4096 }
-const knownPieces = new Map<string, readonly string[]>()
+const knownPieces = cached((text) => text.split(IN_BRACES), KEPT.texts)
 
 /** The texts between the braces, with the names at the odd places. @param recurs it is likely to be filled again. */
 function piecesOf(text: string, recurs: boolean): readonly string[] {
-  if (!recurs || text.length > KEPT.characters) return text.split(IN_BRACES)
-  let pieces = knownPieces.get(text)
-  if (pieces === undefined) {
-    if (knownPieces.size >= KEPT.texts) knownPieces.clear()
-    knownPieces.set(text, (pieces = text.split(IN_BRACES)))
-  }
-  return pieces
+  return recurs && text.length <= KEPT.characters ? knownPieces(text) : text.split(IN_BRACES)
 }
 
 /** Such as `$guid` or `$randomCity`. */

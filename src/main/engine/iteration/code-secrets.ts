@@ -1,6 +1,6 @@
+import { cached } from '../../../shared/cached.ts'
 import { MASK, maskNamed, secretsInBody } from '../../../shared/task/masking.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { cached } from '../measure/log/log-masking.ts'
 import { secretsOfValues, secretStepValues, type Scrub } from '../request/scrubber.ts'
 
 /** A user can set any number of variables, but only the secrets of the latest ones are searched for. */

@@ -1,5 +1,5 @@
+import { cached } from '../../../shared/cached.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
-import { cached } from '../measure/log/log-masking.ts'
 import { LoggedRequest, type RequestLog } from '../measure/log/request-log.ts'
 import { scrubberOfScript } from '../request/scrubber.ts'
 import type { ScriptWatcher } from './script-recorder.ts'

@@ -1,7 +1,7 @@
+import { cached } from '../../../shared/cached.ts'
 import type { LogLine } from '../../../shared/contract/script-log.ts'
 import type { ScriptHost } from '../../script/host.ts'
 import { hasLogPipe, writeToLogPipe } from '../../system/log-pipe.ts'
-import { cached } from '../measure/log/log-masking.ts'
 import type { Scrub } from '../request/scrubber.ts'
 
 /**

@@ -1,4 +1,5 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
+import { isRecord } from '../../../shared/records.ts'
 import { tracked } from '../common/accounting.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import { refusal, type ImportNotes } from '../common/notes.ts'
@@ -123,11 +124,7 @@ export function merged(value: unknown, over: unknown): unknown {
     const [long, max] = [value as unknown[], Math.max(value.length, over.length)]
     return Array.from({ length: max }, (_, i) => merged(long[i], (over as unknown[])[i]))
   }
-  if (!isObject(value) || !isObject(over)) return over
+  if (!isRecord(value) || !isRecord(over)) return over
   const names = new Set([...Object.keys(value), ...Object.keys(over)])
   return Object.fromEntries([...names].map((name) => [name, merged(value[name], over[name])]))
-}
-
-function isObject(value: unknown): value is Foreign {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -1,3 +1,4 @@
+import { decodedIfValid } from '../../../shared/if-valid.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { FORBIDDEN_KEYS } from '../../../shared/plain-input.ts'
 import type { PartSpec, RequestSpec } from '../../../shared/task/task.ts'
@@ -106,11 +107,7 @@ export function multipartSpecs(parts: readonly (TextPart & { file?: Buffer })[])
 
 /** Decodes a form value; null if its encoding is invalid. */
 export function decoded(text: string): string | null {
-  try {
-    return decodeURIComponent(text.replaceAll('+', ' '))
-  } catch {
-    return null
-  }
+  return decodedIfValid(text.replaceAll('+', ' '))
 }
 
 const BOUNDARY = 'stampede-form-boundary'

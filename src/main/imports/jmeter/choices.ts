@@ -1,6 +1,7 @@
 import type { Counter } from '../../../shared/task/flow-action.ts'
 import type { FlowChoice, FlowPart } from '../../../shared/task/task.ts'
 import { escaped } from '../common/extractions.ts'
+import { commonDivisor } from './shared-sequences.ts'
 import { oneOf } from './thread-variables.ts'
 
 /** Parts of a plan that only some iterations execute. */
@@ -27,7 +28,7 @@ export function inRandomOrder(lists: readonly FlowPart[][]): FlowPart[] {
 /** A Throughput controller is executed whenever that brings its share closer to the goal. Null for a long pattern. */
 export function inShareOfTurns(counter: Counter, percent: number, parts: FlowPart[]): FlowPart[] | null {
   const share = Math.round(percent * 100)
-  const period = 10_000 / greatestDivisor(10_000, share)
+  const period = 10_000 / commonDivisor(10_000, share)
   const executionsAfter = (turns: number): number => Math.ceil((turns * share - 5000) / 10_000)
   const condition = oneOf(counter.count, period, (turn) => executionsAfter(turn) > executionsAfter(turn - 1))
   return condition === null || share === 0
@@ -55,8 +56,4 @@ export function switched(value: string, branches: readonly { name: string; parts
     { if: test('not matches', keys.join('|')), do: [replaced] },
     ...branches.map(({ parts }, i) => ({ if: test('matches', keys[i]!), do: parts })),
   ]
-}
-
-function greatestDivisor(a: number, b: number): number {
-  return b === 0 ? a : greatestDivisor(b, a % b)
 }

@@ -1,3 +1,4 @@
+import { decodedIfValid } from '../../../shared/if-valid.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import { refusal, type ImportNotes, type ImportOptions } from '../common/notes.ts'
@@ -85,11 +86,7 @@ function namesIn(reference: string): string[] {
 }
 
 function percentDecoded(name: string): string {
-  try {
-    return decodeURIComponent(name)
-  } catch {
-    return name
-  }
+  return decodedIfValid(name) ?? name
 }
 
 /** Converts Swagger 2 to OpenAPI 3. */

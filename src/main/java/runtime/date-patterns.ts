@@ -1,8 +1,8 @@
 // The patterns of SimpleDateFormat (`old`) and DateTimeFormatter. Scripts have them in English.
+import { cached } from '../../../shared/cached.ts'
 import { unsupported } from './errors.ts'
 import type { Fields, Moment } from './moments.ts'
 import { DAY, dayOfYear, fieldsAt, fixedOffset, offsetText, weekday } from './moments.ts'
-import { cachedByText } from './values.ts'
 
 const MONTHS = 'January February March April May June July August September October November December'.split(' ')
 const WEEKDAYS = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturday'.split(' ')
@@ -13,7 +13,7 @@ const LETTERS = 'yMdHmsS'
 type Token = string | { letter: string; count: number }
 
 const tokenizer = (known: RegExp, old: boolean): ((pattern: string) => Token[]) =>
-  cachedByText((pattern) =>
+  cached((pattern) =>
     Array.from(pattern.matchAll(/''|'((?:[^']|'')+)'|([a-zA-Z])\2*|./gs), ([all, quoted, letter]): Token => {
       if (quoted || all === "''") return (quoted ?? all).replaceAll("''", "'")
       if (!known.test(all)) unsupported(`${all} in a date pattern`)
@@ -39,7 +39,7 @@ function namesOf(letter: string, count: number, locale: string): string[] {
   return (letter === 'E' ? WEEKDAYS : MONTHS).map((name) => (count > 3 ? name : name.slice(0, 3)))
 }
 
-const localNames = cachedByText((key) => {
+const localNames = cached((key) => {
   const [locale = '', letter, width] = key.split(' ') as [string, string, 'long' | 'short']
   if (!LANGUAGES.test(locale)) unsupported(`the locale ${locale}`)
   const formatOf = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat =>
@@ -110,10 +110,10 @@ export function fractionMillis(digits: string): number {
 }
 
 function formOf(token: Token, next: Token | undefined, old: boolean, locale: string): string {
-  const literal = (text: string): string => text.replace(/\W/g, '\\$&')
-  if (typeof token === 'string') return literal(token)
+  if (typeof token === 'string') return RegExp.escape(token)
   const { letter, count } = token
-  if (letter === 'E' ? old : letter === 'M' && count > 2) return namesOf(letter, count, locale).map(literal).join('|')
+  if (letter === 'E' ? old : letter === 'M' && count > 2)
+    return namesOf(letter, count, locale).map(RegExp.escape).join('|')
   if (letter === 'a') return '[AP]M'
   if (letter === 'Z') return '[+-]\\d{4}'
   if (letter === 'z' && old) return '(?:UTC|GMT)(?![+-])'
@@ -124,7 +124,7 @@ function formOf(token: Token, next: Token | undefined, old: boolean, locale: str
 }
 
 const readers = [false, true].map((old) =>
-  cachedByText((key) => {
+  cached((key) => {
     const [locale = '', pattern = ''] = key.split(/ (.*)/s)
     const tokens = (old ? oldTokens : newTokens)(pattern)
     const forms = tokens.map((token, at) => `(${formOf(token, tokens[at + 1], old, locale)})`)

@@ -1,3 +1,4 @@
+import { cached } from '../../../shared/cached.ts'
 import './collections.ts'
 import './closures.ts'
 import './maps.ts'
@@ -19,7 +20,7 @@ import { BEANSHELL, GROOVY } from './operators.ts'
 import { PASTED } from './pasted.ts'
 import { groovyText, javaText } from './text.ts'
 import type { AnyMap, Closure } from './values.ts'
-import { cachedByText, char, double, float, isA, isNull, javaTypeOf, simpleName, unsupportedFor } from './values.ts'
+import { char, double, float, isA, isNull, javaTypeOf, simpleName, unsupportedFor } from './values.ts'
 
 const objects = valueType<unknown>('Object')
 objects.groovy({ 'toString(): String': groovyText, 'asBoolean(): boolean': groovyTruth })
@@ -117,7 +118,7 @@ export const RUNTIME: Record<string, unknown> = {
   double,
   float,
   char,
-  decimal: cachedByText((text) => Decimal.parse(text)),
+  decimal: cached((text) => Decimal.parse(text)),
   arrayOf: typedArray,
   newArray,
   mapOf: (...entries: [unknown, unknown][]): AnyMap => filled(new Map(), entries),

@@ -1,7 +1,7 @@
 // The calendar behind Date and java.time, to the millisecond. Temporal supplies the rules of named zones. The
 // arithmetic stays on numbers, because scripts do it for each request, and Temporal takes two to five times as long.
+import { cached } from '../../../shared/cached.ts'
 import { unsupported } from './errors.ts'
-import { cachedByText } from './values.ts'
 
 export interface Moment {
   /** What a clock in the zone shows, as milliseconds since 1970. */
@@ -46,7 +46,7 @@ export function offsetText(offset: number): string {
 
 export const offsetId = (offset: number): string => (offset === 0 ? 'Z' : offsetText(offset))
 
-const rulesOf = cachedByText((zone): ((time: number) => number) => {
+const rulesOf = cached((zone): ((time: number) => number) => {
   const fixed = fixedOffset(zone)
   if (fixed !== undefined) return () => fixed
   if (zone === systemZone()) return (time) => (new Date(time).getTimezoneOffset() * -60_000) | 0

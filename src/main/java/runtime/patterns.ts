@@ -1,10 +1,11 @@
 // Pattern, Matcher, and the methods of String that take a regular expression.
+import { cached } from '../../../shared/cached.ts'
 import { javaClass, objectType, stateOf, valueType } from './dispatch.ts'
 import { raise, unsupported } from './errors.ts'
 import { RegexTranslation } from './regex.ts'
 import { groovyText } from './text.ts'
 import type { Closure } from './values.ts'
-import { arrayOf, cachedByText, unsupportedFor } from './values.ts'
+import { arrayOf, unsupportedFor } from './values.ts'
 
 interface Pattern {
   written: string
@@ -12,7 +13,7 @@ interface Pattern {
   full: string
 }
 
-const compiled = cachedByText((pattern) => {
+const compiled = cached((pattern) => {
   const { source, groups, names, unsure } = new RegexTranslation(pattern)
   try {
     return { groups, names, unsure, anywhere: new RegExp(source, 'gu'), whole: new RegExp(`(?:${source})$`, 'yu') }

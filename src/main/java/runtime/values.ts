@@ -212,18 +212,3 @@ export function narrowest(n: bigint): number | bigint {
   if (BigInt.asIntN(32, n) === n) return Number(n)
   return BigInt.asIntN(64, n) === n ? n : unsupported('BigInteger')
 }
-
-const MAX_CACHED = 500
-
-/** Remembers compiled patterns. Scripts may build a new one in each iteration, so the oldest make room. */
-export function cachedByText<T>(compile: (text: string) => T): (text: string) => T {
-  const cache = new Map<string, T>()
-  return (text) => {
-    let found = cache.get(text)
-    if (found === undefined) {
-      if (cache.size >= MAX_CACHED) cache.delete(cache.keys().next().value!)
-      cache.set(text, (found = compile(text)))
-    }
-    return found
-  }
-}

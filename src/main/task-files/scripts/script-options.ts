@@ -2,6 +2,7 @@ import { isIP } from 'node:net'
 import { problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
 import type { Text } from '../../../shared/messages/message.ts'
+import { isRecord } from '../../../shared/records.ts'
 import { didYouMean, show } from '../../../shared/suggest.ts'
 import { K6_METRICS } from '../../../shared/task/thresholds/k6-metrics.ts'
 import { k6Duration } from '../../../shared/task/k6-duration.ts'
@@ -153,10 +154,6 @@ function expected(kind: Kind, value: unknown): Text | null {
   }
 }
 
-function isRecord(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-}
-
 function isNetwork(value: unknown): boolean {
   const [, address = '', bits] = /^(.+)\/(\d+)$/.exec(String(value)) ?? []
   return isIP(address) !== 0 && Number(bits) <= (isIP(address) === 4 ? 32 : 128)
@@ -176,7 +173,7 @@ function wrongValue(path: string, name: string, value: unknown, wanted: Text): P
 export function lineFinder(file: string, text: string): (name: string) => string {
   const start = Math.max(0, text.search(/\boptions\b/))
   return (name) => {
-    const key = new RegExp(`(["'\`]?)${name.replace(/[^\w]/g, '\\$&')}\\1\\s*[:,}\\n]`, 'i')
+    const key = new RegExp(`(["'\`]?)${RegExp.escape(name)}\\1\\s*[:,}\\n]`, 'i')
     const at = text.slice(start).search(key)
     return at === -1 ? file : `${file}:${text.slice(0, start + at).split('\n').length}`
   }

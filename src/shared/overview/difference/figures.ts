@@ -3,10 +3,11 @@ import type { Change, ComparedMetric } from '../../compare/comparison.ts'
 import { partKey } from '../../compare/part-name.ts'
 import { latency } from '../../format.ts'
 import type { JudgedThreshold } from '../../results/counting/evidence.ts'
+import { thresholdOf } from '../../task/thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION, formatStat, type Stat, type Threshold } from '../../task/thresholds/threshold.ts'
 import { kindOfMetric, mainChanges, type Changed } from '../change.ts'
 import { rowOfPart, type Pair } from './pair.ts'
-import { parsedOf, timeOfStat } from './thresholds.ts'
+import { timeOfStat } from './thresholds.ts'
 
 /** Chooses the few figures that stand for a comparison. */
 
@@ -125,7 +126,7 @@ function limitsOf({ results }: Pair, part: ComparedPart): TimeLimit[] {
   }
   return results[1].thresholds
     .flatMap((result) => {
-      const threshold = parsedOf(result)
+      const threshold = thresholdOf(result)
       const isTime = threshold?.metric === 'response' && threshold.status === undefined && result.unit === 'ms'
       return isTime && threshold.operator.startsWith('<') ? { result, threshold } : []
     })

@@ -4,7 +4,7 @@ import type { JudgedThreshold } from '../../results/counting/evidence.ts'
 import { partName } from '../../results/counting/threshold-value.ts'
 import type { Distribution } from '../../results/summary.ts'
 import { judgedLabel, thresholdLimitText } from '../../results/views/labels.ts'
-import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
+import { thresholdOf, parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { formatMetric, formatStat, holds, type Threshold } from '../../task/thresholds/threshold.ts'
 import { goalOf } from '../overview.ts'
 import type { Tone } from './blocks.ts'
@@ -54,11 +54,6 @@ export function thresholdKey({ scenario, expression }: JudgedThreshold): string 
   return JSON.stringify([scenario, expression])
 }
 
-export function parsedOf({ expression }: JudgedThreshold): Threshold | null {
-  const parsed = parseThreshold(expression)
-  return parsed.ok ? parsed.threshold : null
-}
-
 /** Equal thresholds belong together, and then those that differ only in their limit. */
 function matches(before: readonly JudgedThreshold[], after: readonly JudgedThreshold[]): Match[] {
   const left = new Set(before)
@@ -74,7 +69,7 @@ function matches(before: readonly JudgedThreshold[], after: readonly JudgedThres
 }
 
 function subjectOf(result: JudgedThreshold): string {
-  const threshold = parsedOf(result)
+  const threshold = thresholdOf(result)
   if (threshold === null) return thresholdKey(result)
   const unit = 'unit' in threshold ? threshold.unit : ''
   return JSON.stringify([result.scenario, formatMetric(threshold), threshold.operator[0], unit])
@@ -87,7 +82,7 @@ function changeOfThreshold([before, after]: Match, pair: Pair, words: Difference
   const worst = first === second ? first : undefined
   const [was, is] = [before, after].map((one) => one && goalOf(worst ? withoutWorst(one) : one, false, words))
   const state = stateOf(before, after)
-  const old = before && parsedOf(before)
+  const old = before && thresholdOf(before)
   const unchecked = after === undefined ? timeIn(pair, 1, either) : null
   const notes = [
     worst && `(${worst})`,
@@ -123,7 +118,7 @@ function stateOf(before: JudgedThreshold | undefined, after: JudgedThreshold | u
   if (!after.ok) return before === undefined ? 'newMissed' : before.ok ? 'broken' : 'stillMissed'
   // The threshold of a script holds if nothing was measured, which mends nothing.
   if (after.value === null && before?.value != null) return 'unmeasured'
-  const old = before === undefined || before.expression === after.expression ? null : parsedOf(before)
+  const old = before === undefined || before.expression === after.expression ? null : thresholdOf(before)
   if (old !== null && after.value !== null && !holds(after.value, old.operator, old.limit)) return 'loosened'
   if (after.missedBy !== undefined) return 'partly'
   return before === undefined ? 'newMet' : before.ok ? 'stillMet' : 'mended'
@@ -131,7 +126,7 @@ function stateOf(before: JudgedThreshold | undefined, after: JudgedThreshold | u
 
 /** The response time that a threshold is about, in a run that does not have it. Null if that is not known for sure. */
 function timeIn(pair: Pair, run: 0 | 1, result: JudgedThreshold): number | null {
-  const threshold = parsedOf(result)
+  const threshold = thresholdOf(result)
   if (threshold?.metric !== 'response' || threshold.status !== undefined || result.unit !== 'ms') return null
   const stat = formatStat(threshold.stat)
   const { scenario } = result

@@ -17,11 +17,10 @@ export function certificateFor<One extends Pick<HostCertificate, 'host'>>(
 }
 
 function patternOf(certificate: Pick<HostCertificate, 'host'>): RegExp {
-  if (!patterns.has(certificate)) {
-    const host = certificate.host.replace(/[.[\]]/g, '\\$&').replace(/\*+/g, '.*')
-    patterns.set(certificate, new RegExp(`^${host}(?::\\d+)?$`, 'i'))
-  }
-  return patterns.get(certificate)!
+  return patterns.getOrInsertComputed(
+    certificate,
+    () => new RegExp(`^${certificate.host.split(/\*+/).map(RegExp.escape).join('.*')}(?::\\d+)?$`, 'i'),
+  )
 }
 
 export function hasHostCertificates({ certificates }: Record<string, unknown>): boolean {

@@ -13,7 +13,7 @@ import {
   type Refuse,
 } from './task-fields.ts'
 import { show } from '../../suggest.ts'
-import { excludedRampMs, isClosed, rateStages, userStages } from '../load/load.ts'
+import { durationInMs, excludedRampMs, isClosed, rateStages, userStages } from '../load/load.ts'
 import type { LoadSpec, StageSpec, UserStage } from '../task.ts'
 import { synonymsIn, withoutShortForm } from '../load/written-load.ts'
 import { MIN_RATE } from '../load/rate-text.ts'
@@ -281,8 +281,8 @@ function closedConflicts(has: (key: keyof LoadSpec) => boolean): (Problem | fals
 
 /** Reports values that are valid on their own but not together. @param phase see `LoadProfile`. */
 export function loadInconsistencies(load: LoadSpec, phase = 0.5): Problem[] {
-  const length = load.duration === undefined ? Infinity : ms(load.duration)
-  if (load.ramp !== undefined && ms(load.ramp) > length)
+  const length = load.duration === undefined ? Infinity : durationInMs(load.duration)
+  if (load.ramp !== undefined && durationInMs(load.ramp) > length)
     return [
       problem(
         'load.ramp',
@@ -290,7 +290,7 @@ export function loadInconsistencies(load: LoadSpec, phase = 0.5): Problem[] {
         msg('load.shortenRamp'),
       ),
     ]
-  const wholeMs = load.stages?.reduce((sum, { duration }) => sum + ms(duration), 0) ?? length
+  const wholeMs = load.stages?.reduce((sum, { duration }) => sum + durationInMs(duration), 0) ?? length
   if (wholeMs > 0 && excludedRampMs(load) >= wholeMs)
     return [problem('load.excludeRamp', msg('load.onlyRamp'), msg('load.holdAfterRamp'))]
   if (isClosed(load))
@@ -298,7 +298,9 @@ export function loadInconsistencies(load: LoadSpec, phase = 0.5): Problem[] {
       ? []
       : [problem('load.stages', msg('load.noUser'), msg('load.userStageExample'))]
   const planned =
-    load.stages !== undefined ? dueInStages(rateStages(load)) : ((load.rate ?? 0) * (length - ms(load.ramp) / 2)) / 1000
+    load.stages !== undefined
+      ? dueInStages(rateStages(load))
+      : ((load.rate ?? 0) * (length - durationInMs(load.ramp) / 2)) / 1000
   if (planned >= Math.min(0.5, phase)) return []
   const path = load.stages === undefined ? 'load.duration' : 'load.stages'
   return [
@@ -317,21 +319,19 @@ export function loadInconsistencies(load: LoadSpec, phase = 0.5): Problem[] {
 
 /** Whether any virtual user is ever active. */
 function hasUsers(stages: readonly UserStage[]): boolean {
-  return stages.some(({ duration, users }, i) => ms(duration) > 0 && Math.max(users, stages[i - 1]?.users ?? 0) > 0)
+  return stages.some(
+    ({ duration, users }, i) => durationInMs(duration) > 0 && Math.max(users, stages[i - 1]?.users ?? 0) > 0,
+  )
 }
 
 function dueInStages(stages: readonly StageSpec[]): number {
   let from = 0
   let due = 0
   for (const { duration, target } of stages) {
-    due += ((from + target) / 2) * (ms(duration) / 1000)
+    due += ((from + target) / 2) * (durationInMs(duration) / 1000)
     from = target
   }
   return due
-}
-
-function ms(duration: string | undefined): number {
-  return duration === undefined ? 0 : (parseDuration(duration) ?? 0)
 }
 
 /** Parses a rate that a screen, the command line or a script passes as a number or text. `problem.path` is empty. */

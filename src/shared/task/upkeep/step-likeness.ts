@@ -84,5 +84,5 @@ export function pathLikeness(one: Traits['path'], other: Traits['path']): number
 
 function sharedFields({ shapes }: Traits, other: Traits): number {
   const all = shapes.size + other.shapes.size
-  return all === 0 ? 1 : (2 * [...shapes].filter((shape) => other.shapes.has(shape)).length) / all
+  return all === 0 ? 1 : (2 * shapes.intersection(other.shapes).size) / all
 }

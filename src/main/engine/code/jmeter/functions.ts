@@ -83,7 +83,7 @@ function sum(given: readonly string[], bits: 32 | 64): string {
 /** Each character of `separators` separates. An empty part is `?`, but none at the start. */
 function split({ vars }: Thread, text: string, variable: string, separators = ''): string {
   const name = variable.trim()
-  const parts = text.split(new RegExp(`[${(separators || ',').replace(/\W/g, '\\$&')}]`))
+  const parts = text.split(new RegExp(`[${RegExp.escape(separators || ',')}]`))
   if (parts[0] === '') parts.shift()
   vars.put(`${name}_n`, String(parts.length))
   for (const [i, part] of parts.entries()) vars.put(`${name}_${i + 1}`, part || '?')

@@ -1,3 +1,4 @@
+import { cached } from '../../../../shared/cached.ts'
 import { inputError } from '../../../../shared/errors.ts'
 import { parseExtraction, type Extraction } from '../../../../shared/task/expressions/extraction.ts'
 import { compileSelector } from '../../../content/selectors.ts'
@@ -11,14 +12,7 @@ import { compileGroupFinder } from '../../transport/common/pattern.ts'
 const MAX_COMPILED = 2000
 const HTML_HEAD = Buffer.from('\ncontent-type: text/html')
 
-function cached<T>(compile: (expression: string) => T): (expression: string) => T {
-  const known = new Map<string, T>()
-  return (expression) => {
-    if (known.size > MAX_COMPILED) known.clear()
-    if (!known.has(expression)) known.set(expression, compile(expression))
-    return known.get(expression)!
-  }
-}
+const compiledOnce = <T>(compile: (text: string) => T): ((text: string) => T) => cached(compile, MAX_COMPILED)
 
 function extractionOf(expression: string): Extraction {
   const parsed = parseExtraction(expression)
@@ -26,7 +20,7 @@ function extractionOf(expression: string): Extraction {
   return parsed.extraction
 }
 
-const regexFinder = cached((pattern) => compileGroupFinder(pattern, 'code'))
+const regexFinder = compiledOnce((pattern) => compileGroupFinder(pattern, 'code'))
 
 /** The groups of each match, from group 0. */
 export function regexMatches(pattern: string, text: string, max: number): (string | null)[][] {
@@ -35,7 +29,7 @@ export function regexMatches(pattern: string, text: string, max: number): (strin
     .map((groups) => [...groups].flatMap(([name, value]) => (/^\d+$/.test(name) ? [value] : [])))
 }
 
-const jsonFinder = cached((path) => {
+const jsonFinder = compiledOnce((path) => {
   const extraction = extractionOf(withLooseFilters(path))
   if (extraction.source !== 'json') throw new TypeError(`${path} is no JSON path`)
   const json = new JsonReader()
@@ -57,7 +51,7 @@ export function jsonTexts(path: string, text: string): string[] {
   return (jsonFinder(path)(Buffer.from(text), true) ?? []).map(String)
 }
 
-const markupFinder = cached((selector): ((text: string, isHtml: boolean) => readonly string[]) => {
+const markupFinder = compiledOnce((selector): ((text: string, isHtml: boolean) => readonly string[]) => {
   const extraction = extractionOf(selector)
   if (extraction.source === 'input' || extraction.source === 'meta')
     return (text) => htmlValues(text, extraction.source, extraction.name, Infinity)

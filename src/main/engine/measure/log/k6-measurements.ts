@@ -1,8 +1,8 @@
+import { cached } from '../../../../shared/cached.ts'
 import { errorCodeOf, errorTextOf } from '../../../script/api/http/failures.ts'
 import type { ScriptMetric } from '../../../script/host.ts'
 import type { RequestLine } from './formats.ts'
 import type { Measurement, Tags } from './k6-formats.ts'
-import { cached } from './log-masking.ts'
 
 const TYPES: [RegExp, ScriptMetric['type']][] = [
   [/^(checks|http_req_failed)$/, 'rate'],

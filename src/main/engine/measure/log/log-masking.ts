@@ -1,9 +1,9 @@
+import { cached } from '../../../../shared/cached.ts'
 import { MASK, maskUrl } from '../../../../shared/task/masking.ts'
 import { isSecretParameter } from '../../../../shared/task/secret-names.ts'
 import { SHORTEST_SECRET, spellingsOf } from '../../../../shared/task/secrets/secret-spellings.ts'
 import type { Scrub } from '../../request/scrubber.ts'
 
-const MAX_CACHED = 1000
 /** The last word before a cut. Assertions show only the beginning of a long value. */
 const CUT = /(?<![^\s'"…])[^\s'"…]{4,}?(?="?(?:…|\.\.\.))/g
 const IS_BASE64 = Array.from({ length: 128 }, (_, code) => /[\w+/-]/.test(String.fromCharCode(code)))
@@ -35,18 +35,6 @@ export function cleanUrl(url: string, scrub: Scrub): string {
   const rest = scrub(url)
   const hasLostQuery = url.includes('?') && !rest.includes('?')
   return scrub(maskUrl(hasLostQuery ? rest.replace('&', '?') : rest))
-}
-
-export function cached<T>(clean: (text: string) => T): (text: string) => T {
-  const known = new Map<string, T>()
-  return (text) => {
-    let result = known.get(text)
-    if (result === undefined) {
-      if (known.size >= MAX_CACHED) known.clear()
-      known.set(text, (result = clean(text)))
-    }
-    return result
-  }
 }
 
 const mayBeSecretName = cached((name) => /[%+]/.test(name) || isSecretParameter(name))

@@ -1,3 +1,4 @@
+import { jsonIfValid } from '../../../../shared/if-valid.ts'
 import { msg } from '../../../../shared/messages/en/sockets.ts'
 import { isRecord } from '../../../../shared/records.ts'
 import { withServerReason, type Failure } from '../common/failure.ts'
@@ -88,7 +89,7 @@ export class SocketIoSession {
   }
 
   #open(text: string, now: number): void {
-    const settings = text.startsWith(OPEN) ? jsonOf(text.slice(1)) : null
+    const settings = text.startsWith(OPEN) ? jsonIfValid(text.slice(1)) : null
     if (!isRecord(settings)) return this.#events.lost(NOT_SOCKET_IO)
     this.#pingLimitMs = Number(settings['pingInterval']) + Number(settings['pingTimeout'])
     this.#pingedAt = now
@@ -100,7 +101,7 @@ export class SocketIoSession {
     const [prefix = '', type, attachments = '0', namespace = '/', id = ''] = PACKET.exec(text) ?? []
     const json = text.slice(prefix.length)
     if (type === DISCONNECT) return this.#events.lost(DISCONNECTED)
-    if (type === CONNECT_ERROR) return this.#events.lost(refusalOf(jsonOf(json)))
+    if (type === CONNECT_ERROR) return this.#events.lost(refusalOf(jsonIfValid(json)))
     // Socket.IO 2 connects by itself, without data, and would ignore `auth`.
     if (type === undefined || json === '') return this.#events.lost(NOT_SOCKET_IO)
     if (type === CONNECT) {
@@ -137,19 +138,11 @@ function start(type: string, namespace: string): string {
 function eventOf(namespace: string, json: string): Incoming | null {
   const [prefix, name = ''] = EVENT_NAME.exec(json) ?? []
   if (prefix === undefined) return null
-  return { namespace, event: String(jsonOf(name)), body: Buffer.from(`[${json.slice(prefix.length)}`) }
+  return { namespace, event: String(jsonIfValid(name)), body: Buffer.from(`[${json.slice(prefix.length)}`) }
 }
 
 function refusalOf(error: unknown): Failure {
   const reason = isRecord(error) ? error['message'] : error
   const words = typeof reason === 'string' ? reason.slice(0, 200) : ''
   return { kind: 'protocol', message: withServerReason(msg('socketIo.refused'), words) }
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return null
-  }
 }

@@ -4,6 +4,7 @@ import type { NamedValue, ScriptKind } from '../../../../shared/task/bruno-plan.
 import { accounted, noteUnread, tracked } from '../../common/accounting.ts'
 import { list, number, record, text, type Foreign } from '../../common/foreign.ts'
 import { ImportNotes } from '../../common/notes.ts'
+import { enabled } from '../../postman/body.ts'
 import type { Body, Format, Level, Request, TokenParameter } from './model.ts'
 
 /** Reads the files of OpenCollection as Bruno does. Its own parser of them would add a second YAML library and Faker. */
@@ -32,7 +33,7 @@ export const YAML_FORMAT: Format = {
       isSequential: record(scripts)['flow'] === 'sequential',
       defaultEnvironment: text(record(presets)['defaultEnvironment']),
       hasProxy: record(proxy)['inherit'] === false && record(proxy)['disabled'] !== true,
-      certificates: switchedOn(clientCertificates).map((one) => ({
+      certificates: enabled(clientCertificates).map((one) => ({
         domain: text(one['domain']),
         passphrase: text(one['passphrase']),
         ...(one['type'] === 'pkcs12'
@@ -110,14 +111,8 @@ class YamlFile {
 
 const stringOf = (value: unknown): string => text(value) ?? ''
 
-function switchedOn(entries: unknown): Foreign[] {
-  return list(entries)
-    .map(record)
-    .filter(({ disabled }) => disabled !== true)
-}
-
 function pairsOf(entries: unknown): NamedValue[] {
-  return switchedOn(entries).map(({ name, value }) => [stringOf(name), stringOf(value)])
+  return enabled(entries).map(({ name, value }) => [stringOf(name), stringOf(value)])
 }
 
 /** A plain value is a text, even if YAML reads it as a number. */
@@ -137,9 +132,7 @@ function levelOf(file: YamlFile, path: string, { headers }: Foreign, holder: str
       ? [[kind!, { text: content, line: file.lineOf([holder, 'scripts', i, 'code']) }] as const]
       : []
   })
-  const settings = switchedOn(actions).filter(
-    ({ type, phase }) => type === 'set-variable' && phase === 'after-response',
-  )
+  const settings = enabled(actions).filter(({ type, phase }) => type === 'set-variable' && phase === 'after-response')
   return {
     path,
     name: text(name),
@@ -147,9 +140,7 @@ function levelOf(file: YamlFile, path: string, { headers }: Foreign, holder: str
     tags: list(tags).map(String),
     headers: pairsOf(headers),
     auth: authOf(auth),
-    variables: Object.fromEntries(
-      switchedOn(variables).map(({ name: key, value }) => [stringOf(key), typedValue(value)]),
-    ),
+    variables: Object.fromEntries(enabled(variables).map(({ name: key, value }) => [stringOf(key), typedValue(value)])),
     responseVariables: settings.map(({ variable, selector }) => [
       stringOf(record(variable)['name']),
       stringOf(record(selector)['expression']),
@@ -175,7 +166,7 @@ function requestOf(file: YamlFile, path: string, type: string): Request {
       type === 'graphql'
         ? { mode: type, query: stringOf(query), variables: stringOf(variables) }
         : bodyOf(record(body)),
-    assertions: switchedOn(record(runtime)['assertions']).map(({ expression, operator, value }) => [
+    assertions: enabled(record(runtime)['assertions']).map(({ expression, operator, value }) => [
       stringOf(expression),
       value == null ? stringOf(operator) : `${stringOf(operator)} ${[value].flat().map(stringOf).join(',')}`,
     ]),
@@ -201,7 +192,7 @@ function bodyOf(body: Foreign): Body {
     case 'form-urlencoded':
       return { mode: 'form', fields: pairsOf(body['data']) }
     case 'multipart-form': {
-      const parts = switchedOn(body['data']).map(({ name, type, value, contentType }) => ({
+      const parts = enabled(body['data']).map(({ name, type, value, contentType }) => ({
         name: stringOf(name),
         value: type === 'file' ? [value ?? []].flat().map(stringOf) : stringOf(value),
         contentType: stringOf(contentType),

@@ -1,4 +1,5 @@
 import type { CookieSite } from '../../../../shared/cookies.ts'
+import { decodedIfValid } from '../../../../shared/if-valid.ts'
 import { withoutBrackets } from '../../../../shared/task/request/url-host.ts'
 import { requestPath } from '../../request-path.ts'
 import { INVALID_URL, OTHER_ERROR, RequestError, SendError } from './failures.ts'
@@ -64,11 +65,7 @@ export function siteOf(url: string): Readonly<CookieSite> {
 /** Returns `user:password` without percent encoding. */
 export function decodeCredentials(credentials: string): string {
   const pair = credentials.includes(':') ? credentials : `${credentials}:`
-  try {
-    return decodeURIComponent(pair)
-  } catch {
-    return pair
-  }
+  return decodedIfValid(pair) ?? pair
 }
 
 /** @param pair `user:password`, not encoded. */

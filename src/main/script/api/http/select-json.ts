@@ -170,7 +170,7 @@ function isTrue<T extends string | number>(value: T, operator: string, wanted: T
 /** `*` stands for any characters, `?` for one. */
 function patternOf(text: string): RegExp {
   const source = text.replace(/\\(.)|[*?]|[^*?\\]+/gs, (part, escaped?: string) =>
-    part === '*' ? '.*' : part === '?' ? '.' : (escaped ?? part).replace(/[$()*+./?[\\\]^{|}-]/g, '\\$&'),
+    part === '*' ? '.*' : part === '?' ? '.' : RegExp.escape(escaped ?? part),
   )
   return new RegExp(`^${source}$`, 's')
 }

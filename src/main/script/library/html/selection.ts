@@ -1,4 +1,5 @@
 import { Element, type AnyNode } from 'domhandler'
+import { jsonIfValid } from '../../../../shared/if-valid.ts'
 import {
   ancestorsOf,
   attributeOf,
@@ -321,13 +322,7 @@ function dataValues(node: AnyNode | undefined): Record<string, unknown> | undefi
 
 /** Converts an attribute to its type. A number is converted only if it prints the same: `1.50` stays a string. */
 function typedAttribute(text: string): unknown {
-  if (/^[{[]/.test(text)) {
-    try {
-      return JSON.parse(text) as unknown
-    } catch {
-      return text
-    }
-  }
+  if (/^[{[]/.test(text)) return jsonIfValid(text) ?? text
   if (text === '' || text === 'null' || text === 'undefined') return undefined
   if (text === 'true' || text === 'false') return text === 'true'
   return String(Number(text)) === text && text !== 'NaN' ? Number(text) : text

@@ -1,3 +1,4 @@
+import { decodedIfValid } from '../../../../shared/if-valid.ts'
 import { maskVariables } from '../../../../shared/task/masking.ts'
 
 /** A name and a value in one row: a header, a form field, a variable or a parameter of the URL. */
@@ -40,11 +41,7 @@ export function withQuery(url: string, pairs: readonly Pair[]): string {
 }
 
 function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text.replaceAll('+', ' '))
-  } catch {
-    return text
-  }
+  return decodedIfValid(text.replaceAll('+', ' ')) ?? text
 }
 
 /** URL-encodes a text, except for variables. Braces stay too, so that an unfinished variable remains readable. */
