@@ -9,7 +9,6 @@ import { temporaryFolder } from '../support/folder.ts'
 
 const folder = temporaryFolder()
 const options = { dataDir: folder.path, cwd: folder.path }
-const hasDebugger = process.allowedNodeEnvironmentFlags.has('--allow-inspector')
 afterAll(() => folder.remove())
 
 const HELPERS = `async function total(prices) {
@@ -56,7 +55,7 @@ async function atBreakpoint(url: string, expression: string): Promise<object> {
   return { file: script.params.url, line: location.lineNumber + 1, value }
 }
 
-test.runIf(hasDebugger)('a debugger stops in the setup and in the iteration, and reads variables', async () => {
+test('a debugger stops in the setup and in the iteration, and reads variables', async () => {
   const { seen } = await writeTask()
   const { child, ended } = startCli(['try', 'task.json', '--inspect', '0'], options)
   onTestFinished(() => void child.kill())
@@ -76,7 +75,7 @@ test.runIf(hasDebugger)('a debugger stops in the setup and in the iteration, and
   expect(seen.map(({ path }) => path)).toEqual(['/prepare/3', '/order/42'])
 })
 
-test.runIf(hasDebugger)('a port that is taken, and a task without code, are named', async () => {
+test('a port that is taken, and a task without code, are named', async () => {
   const { url } = await writeTask()
   const { port } = new URL(url)
   const taken = await runCli(['try', 'task.json', '--inspect', port], options)

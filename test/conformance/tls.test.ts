@@ -208,7 +208,7 @@ describe.each(['directly', 'through a proxy'])('HTTP/1.1 lane over TLS, connecte
   )
 })
 
-it("switches off Nagle's algorithm with setNoDelay(), because Node 22 ignores the option for TLS", async () => {
+it("switches off Nagle's algorithm for TLS", async () => {
   const setNoDelay = vi.spyOn(tls.TLSSocket.prototype, 'setNoDelay')
   onTestFinished(() => setNoDelay.mockRestore())
   const server = closing(await new FaultyServer().listen())

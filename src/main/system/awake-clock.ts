@@ -87,9 +87,9 @@ function systemSources(): ClockSources {
   return { monotonic: performance.now.bind(performance), wall: Date.now, uptime: () => uptime() * 1000, cpu: threadCpu }
 }
 
-/** CPU time of this thread, ms. In older versions of Node, only that of the process is available. */
+/** CPU time of this thread, ms. */
 export function threadCpu(): number {
-  const { user, system } = process.threadCpuUsage?.() ?? process.cpuUsage()
+  const { user, system } = process.threadCpuUsage()
   return (user + system) / 1000
 }
 

@@ -26,14 +26,6 @@ const loaded: CachedFile[] = []
 const isRestricted = process.permission !== undefined
 const givenFolder = isRestricted ? process.env['STAMPEDE_CODE_CACHE'] : undefined
 
-// Before version 13, V8 refuses code from a process with another heap limit. Without the flag, the limit stays in force.
-if (isRestricted && Number.parseInt(process.versions.v8) < 13 && process.execArgv.some(isHeapLimit))
-  process.getBuiltinModule('node:v8').setFlagsFromString('--max-old-space-size=0')
-
-function isHeapLimit(flag: string): boolean {
-  return flag.startsWith('--max-old-space-size=')
-}
-
 /** The folder that holds the user's cache and nothing else, or undefined if there is none. */
 export function codeCacheFolder(): string | undefined {
   const parent = getCompileCacheDir()

@@ -22,12 +22,10 @@ let refusesImports = false
 export function prepareForForeignCode(readable: readonly string[] = []): void {
   const rights = process.permission
   const hasRootFolder = readable.some((folder) => dirname(folder) === folder)
-  // `fs.read` needs a path here. Without one, Node 22.19 checks the working directory, which is always readable.
   const isRestricted =
     rights !== undefined &&
     (hasRootFolder || !rights.has('fs.read', '/any-other-file')) &&
-    !loadsAddons() &&
-    ['fs.write', 'child', 'worker'].every((right) => !rights.has(right))
+    ['fs.write', 'child', 'worker', 'addon', 'ffi'].every((right) => !rights.has(right))
   if (!isRestricted) throw new AppError('cannot-start', msg('script.unprotected'))
   for (const [owner, names] of [
     [process, OF_PROCESS],
@@ -56,15 +54,4 @@ function refuseImportsOfTexts(): void {
       return next(specifier, context)
     },
   })
-}
-
-/** Tries it with a missing file, because `process.permission` does not know about --no-addons. */
-function loadsAddons(): boolean {
-  if (typeof process.dlopen !== 'function') return false // this thread is prepared already
-  try {
-    process.dlopen({ exports: {} }, `${process.execPath}/missing.node`)
-    return true
-  } catch (error) {
-    return !['ERR_DLOPEN_DISABLED', 'ERR_ACCESS_DENIED'].includes((error as NodeJS.ErrnoException).code ?? '')
-  }
 }

@@ -36,6 +36,8 @@ export interface RestrictedOptions {
    * cannot load addons.
    */
   addon?: string | undefined
+  /** Whether it may use the network. Default: true. */
+  network?: boolean
   /** Whether it may open an inspector. Only for code that the user trusts. */
   inspector?: boolean
   /** Limit of its JavaScript heap, MB. Not for a process with `threads`, which must limit each thread itself. */
@@ -83,16 +85,17 @@ class NodeProcess<Sent, Received> implements RestrictedProcess<Sent, Received> {
     readable = [],
     env = {},
     threads = false,
+    network = true,
     inspector,
     addon,
     heapMb = HEAP_MB,
   }: RestrictedOptions) {
     const program = programFolder(entry)
     const flags = [
-      ...rights(
-        [...codeFolders(entry), ...readable, ...(addon === undefined ? [] : [dirname(addon)])],
-        addon !== undefined,
-      ),
+      ...rights([...codeFolders(entry), ...readable, ...(addon === undefined ? [] : [dirname(addon)])], {
+        addons: addon !== undefined,
+        network,
+      }),
       // A heap limit for the process would override the limits that its threads are started with.
       threads ? '--allow-worker' : `--max-old-space-size=${heapMb}`,
       ...(inspector === true ? [ALLOW_INSPECTOR] : []),

@@ -2,8 +2,9 @@ import { existsSync, realpathSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { codeCacheFolder } from './code-cache.ts'
+import { ALLOW_NET } from './electron-41.ts'
 
-/** Node has it from 24.12. Whoever controls an inspector can get around the other rights, so only `try --inspect` gives it. */
+/** Whoever controls an inspector can get around the other rights, so only `try --inspect` gives it. */
 export const ALLOW_INSPECTOR = '--allow-inspector'
 
 /**
@@ -21,11 +22,16 @@ export function codeFolders(entry: URL): string[] {
   return [programFolder(entry), ...(cache === undefined ? [] : [cache])]
 }
 
-/**
- * Flags of Node for a process or thread that may only read the given files and folders, and use the network.
- * @param addons whether it may load native addons. Never for untrusted code.
- */
-export function rights(readable: readonly string[], addons: boolean = false): string[] {
+/** What a process or thread may do besides reading its files. */
+export interface FurtherRights {
+  /** Whether it may load native addons. Never for untrusted code. */
+  addons?: boolean
+  /** Default: true. Node cannot limit it to certain hosts. */
+  network?: boolean
+}
+
+/** Flags of Node for a process or thread that may only read the given files and folders. */
+export function rights(readable: readonly string[], { addons = false, network = true }: FurtherRights = {}): string[] {
   // A restricted process may not follow links. Its threads get the paths under which they open their files.
   const isRestricted = process.permission !== undefined
   const paths = new Set(
@@ -34,12 +40,8 @@ export function rights(readable: readonly string[], addons: boolean = false): st
   return [
     '--permission',
     ...[...paths].map((path) => `--allow-fs-read=${path}`),
-    // Electron loads its own linked bindings in each process and thread, for which Node 24.21 and newer demand
-    // --allow-addons. With --no-addons, native code from files stays refused.
-    ...(addons || 'electron' in process.versions ? ['--allow-addons'] : []),
-    ...(addons ? [] : ['--no-addons']),
-    // Since Node 25 the network needs a permission as well.
-    ...(process.allowedNodeEnvironmentFlags.has('--allow-net') ? ['--allow-net'] : []),
+    addons ? '--allow-addons' : '--no-addons',
+    ...(network ? ALLOW_NET : []),
   ]
 }
 

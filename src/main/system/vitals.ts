@@ -152,7 +152,7 @@ const IDLE_MS = 250
 
 /**
  * Measures the event-loop delay of this thread. Each sample is a timer event; 100 a second cost half a percent of a
- * core (measured with Node 24). That is acceptable during a run but not while the program is idle.
+ * core. That is acceptable during a run but not while the program is idle.
  */
 export class LoopLag {
   readonly #monitors: Record<typeof BUSY_MS | typeof IDLE_MS, ReturnType<typeof monitorEventLoopDelay>>

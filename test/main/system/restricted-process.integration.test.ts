@@ -5,10 +5,12 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { build } from 'vite'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
+import { ALLOW_NET } from '../../../src/main/system/electron-41.ts'
 import { prepareForForeignCode } from '../../../src/main/system/foreign-code.ts'
-import { programFolder, threadRights } from '../../../src/main/system/rights.ts'
+import { programFolder } from '../../../src/main/system/rights.ts'
 import { restrictedProcess } from '../../../src/main/system/restricted-process.ts'
 import { english } from '../../../src/shared/messages/message.ts'
+import { closing, portOf } from '../../support/closing.ts'
 
 let entry
 let folder
@@ -91,6 +93,13 @@ test('a restricted process reads a folder that it is given', async () => {
   expect(await start({ readable: [folder] }).attempt({ what: 'read', with: file })).toEqual({ result: 'private' })
 })
 
+// Electron 41 cannot deny it.
+test('a process without the network is refused connections, and still talks to its parent', async () => {
+  const port = await portOf(closing(createServer((socket) => socket.end('hello'))))
+  const outcome = await start({ network: false }).attempt({ what: 'connect', with: String(port) })
+  expect(outcome).toEqual(ALLOW_NET.length === 0 ? { result: 'hello' } : { refused: 'ERR_ACCESS_DENIED' })
+})
+
 test('a thread cannot start threads, nor can a process without that permission', async () => {
   const action = { what: 'thread', with: '0' }
   expect(await start().attempt({ ...action, inThread: true })).toEqual({ refused: 'ERR_ACCESS_DENIED' })
@@ -106,6 +115,7 @@ describe('untrusted code', () => {
   test.each([
     ['Function("return process")().kill'],
     ['Function("return process")().getBuiltinModule'],
+    ['Function("return process")()._linkedBinding'],
     ['globalThis.fetch'],
   ])('cannot use %s', async (code) => {
     const action = { what: 'evaluate', with: `return ${code}`, inThread: true }
@@ -130,7 +140,7 @@ describe('untrusted code', () => {
   })
 
   test('is refused in a process whose permissions are not restricted', () => {
-    expect(prepareForForeignCode).toThrow('This version of Node cannot restrict script permissions')
+    expect(prepareForForeignCode).toThrow('has too many permissions')
     expect(fetch).toBeTypeOf('function')
   })
 })
@@ -171,17 +181,6 @@ test('relative paths of certificates are made absolute', async () => {
   const reply = await one.attempt({ what: 'variable', with: 'NODE_EXTRA_CA_CERTS' })
   expect(Object.values(reply)).toEqual([join(process.cwd(), 'company.pem')])
 })
-
-test.runIf('electron' in process.versions)(
-  'in Electron, linked bindings are permitted, and native addons stay refused',
-  async () => {
-    expect(threadRights(entry)).toEqual(expect.arrayContaining(['--allow-addons', '--no-addons']))
-    const one = start({ threads: false })
-    expect(await one.attempt({ what: 'addon', with: file })).toEqual({ refused: 'ERR_DLOPEN_DISABLED' })
-    const code = 'return [process.permission.has("addon"), typeof process._linkedBinding]'
-    expect(await one.attempt({ what: 'evaluate', with: code })).toEqual({ result: 'true,undefined' })
-  },
-)
 
 test('an addon can be loaded only by the main thread, which then refuses untrusted code', async () => {
   const one = start({ addon: file })

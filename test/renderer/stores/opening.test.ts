@@ -54,7 +54,7 @@ test('a cancellation ends the reading, and hides the errors that follow from it'
   const { progress, end, done } = begin()
   vi.advanceTimersByTime(300)
   const { reading, signal } = await progress
-  // Several parts, because Node 22 reads each at once.
+  // Several parts, because a stream may read each at once.
   const reader = reading(new File(Array(8).fill(MANY), 'big.txt'))
     .stream()
     .getReader()

@@ -1,7 +1,5 @@
-import { AppError } from '../../../shared/errors.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
-import { ALLOW_INSPECTOR } from '../../system/rights.ts'
 import { parsePort } from '../input/port.ts'
 import { flagWarning } from '../input/unused-flags.ts'
 import { tryTask, type TryOptions } from '../../app/stages/try-task.ts'
@@ -49,8 +47,6 @@ async function tryOnce(target: string | undefined, flags: TryFlags, entries: Ent
 function inspectionOf({ inspect, lang }: TryFlags): (TryOptions['inspection'] & { wasUsed: boolean }) | undefined {
   if (inspect === undefined) return undefined
   const port = parsePort(inspect, '--inspect', '9229')
-  if (!process.allowedNodeEnvironmentFlags.has(ALLOW_INSPECTOR))
-    throw new AppError('bad-input', msg('inspect.oldNode', { version: process.versions.node }))
   const inspection = {
     port,
     wasUsed: false,

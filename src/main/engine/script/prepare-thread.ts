@@ -1,11 +1,9 @@
 import { prepareForForeignCode } from '../../system/foreign-code.ts'
-import { addNewerBuiltIns } from '../../script/api/newer-built-ins.ts'
 
 /** Prepares this thread to execute a k6 script. Throws AppError `cannot-start` if it has too many rights. */
 export function prepareThread(readable: readonly string[] = []): void {
   prepareForForeignCode(readable)
   useLocaleOfK6()
-  addNewerBuiltIns()
 }
 
 /**

@@ -44,13 +44,12 @@ const flagUsers = new Map<string, number>()
  * 40 %, and finds little garbage. After 8 s of a light load, it collects to save memory.
  *
  * Only flags of the process prevent these. A thread reads them as it starts. Then they are taken back, because V8 refuses
- * cached code while the first is set, and before version 13 also with the second. A flag that the process was started with
- * is left alone.
+ * cached code while the first is set. A flag that the process was started with is left alone.
  */
 export function withFewerCollections(initialMb: number, start: () => Worker): Worker {
   const resets = [
     initialMb > 0 && setFlag(`--initial-old-space-size=${initialMb}`, '--initial-old-space-size=0'),
-    Number.parseInt(process.versions.v8) >= 13 && setFlag('--no-memory-reducer', '--memory-reducer'),
+    setFlag('--no-memory-reducer', '--memory-reducer'),
   ]
   const takeBack = (): void => resets.forEach((reset) => reset && reset())
   try {

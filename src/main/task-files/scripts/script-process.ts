@@ -93,7 +93,9 @@ export async function inScriptProcess<T extends 'inspected' | 'read' | 'generate
 }
 
 function start(entry: URL, command: ScriptCommand, readable: readonly string[]): ScriptProcess {
-  const started: ScriptProcess = { process: restrictedProcess({ entry, readable }), listener: null }
+  // Init code cannot send requests. The process of any other command may be kept for `setup()`.
+  const network = command.type !== 'read' && command.type !== 'inspect'
+  const started: ScriptProcess = { process: restrictedProcess({ entry, readable, network }), listener: null }
   if ('spec' in command) shareCompiled(started.process, command.spec.script)
   started.process.onMessage((report) => started.listener?.(report))
   return started

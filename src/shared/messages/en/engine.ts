@@ -14,9 +14,8 @@ export const engine = {
   'thread.problem': 'Engine thread {number} {problem}',
   'inspect.waiting': 'Waiting for a debugger at {url} (attach VS Code, or open chrome://inspect).',
   'inspect.port': 'Port {port} cannot be opened for the debugger. Choose another, or 0 for any free port.',
-  'inspect.oldNode': 'Node {version} allows no debugger in the restricted process. That needs Node 24.12 or newer.',
   'inspect.noCode': 'No effect, because no code in steps was executed.',
-  'script.unprotected': 'This version of Node cannot restrict script permissions, so scripts are not executed.',
+  'script.unprotected': 'The process for scripts has too many permissions, so scripts are not executed.',
   'script.saveMemory':
     'Each virtual user has its own copy of the script’s data. Put large data in a SharedArray, or use more threads (--threads) or machines.',
   'users.tooLarge':

@@ -12,9 +12,8 @@ export const engine: Record<keyof typeof english, string> = {
   'thread.problem': '引擎线程{number} {problem}',
   'inspect.waiting': '正在 {url} 等待调试器（用 VS Code 附加，或打开 chrome://inspect）。',
   'inspect.port': '无法为调试器打开端口 {port}。请换一个端口，或用 0 表示任意空闲端口。',
-  'inspect.oldNode': 'Node {version} 不允许在受限进程中使用调试器。需要 Node 24.12 或更高版本。',
   'inspect.noCode': '不起作用，因为没有执行步骤中的代码。',
-  'script.unprotected': '此版本的 Node 无法限制脚本的权限，因此不执行任何脚本。',
+  'script.unprotected': '用于脚本的进程权限过多，因此不执行任何脚本。',
   'script.saveMemory':
     '每个虚拟用户都有一份脚本数据的副本。请把大量数据放入 SharedArray，或使用更多线程（--threads）或机器。',
   'users.tooLarge':

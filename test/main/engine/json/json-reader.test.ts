@@ -116,9 +116,7 @@ describe('JsonReader', () => {
       reader.turn()
       expect(places.map((place) => reader.count(body, place))).toEqual(counts)
       expect(reader.values(body, places[0]!)).toEqual(counts[0] === null ? null : [7])
-      // From Node 26 on, JSON.stringify has no limit of depth for such values.
-      const text = Number.parseInt(process.versions.node) >= 26 ? deep : null
-      if (counts[1] !== null) expect(textOfValue(reader.values(body, places[1]!)![0])).toBe(text)
+      if (counts[1] !== null) expect(textOfValue(reader.values(body, places[1]!)![0])).toBe(deep)
     }
   })
 

@@ -5,9 +5,6 @@ import { initialHeapMb, USER_WITH_CODE_MB } from '../../../../src/main/engine/th
 
 const supplyUrl = new URL('../../../../src/main/engine/threads/thread-supply.ts', import.meta.url)
 
-/** Before V8 13, a thread collects once while its heap is still small, whatever the flags say. */
-const IGNORED_BYTES = Number.parseInt(process.versions.v8) < 13 ? 32e6 : 0
-
 /** Keeps about 120 MB of small objects, as a ramp does. */
 const THREAD = `import { GCProfiler } from 'node:v8'
   import { parentPort } from 'node:worker_threads'
@@ -15,7 +12,7 @@ const THREAD = `import { GCProfiler } from 'node:v8'
   profiler.start()
   globalThis.users = Array.from({ length: 30000 }, () => Array.from({ length: 100 }, (_, i) => ({ i })))
   const full = profiler.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact')
-  parentPort.postMessage(full.filter(({ beforeGC }) => beforeGC.heapStatistics.usedHeapSize > ${IGNORED_BYTES}).length)`
+  parentPort.postMessage(full.length)`
 
 /** In a process of its own, because those of the tests have such flags already. */
 async function rampOf(users) {

@@ -183,7 +183,6 @@ export class Attempt {
     const onread = callback === undefined ? undefined : { buffer: readBuffer, callback }
     const options = { host: this.address, port, onread, localAddress: this.localAddress, localPort: this.localPort }
     this.socket = firstTls === null ? net.connect(options) : this.secure({ ...options, ...firstTls })
-    // In Node 22, tls.connect() ignores the options for these settings.
     this.socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS)
     this.waitFor('connect', () => this.tcpReady())
   }

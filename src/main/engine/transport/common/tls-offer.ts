@@ -21,10 +21,10 @@ const BROWSER_CIPHERS = [
 const BROWSER_GROUPS: readonly KeyExchangeGroup[] = ['X25519MLKEM768', 'X25519', 'P-256', 'P-384']
 
 /**
- * OpenSSL's own list, which has a name since version 3.5. Without it, the `openssl.cnf` of each machine would choose the
- * groups, and workers could give a server different work.
+ * OpenSSL's own list. Without it, the `openssl.cnf` of each machine would choose the groups, and workers could give a server
+ * different work. It has no name before version 3.5, to which a distribution may link its Node.
  */
-const OPENSSL_GROUPS = /^(?:1|3\.[0-4])\./.test(process.versions.openssl) ? {} : { ecdhCurve: 'DEFAULT' }
+const OPENSSL_GROUPS = /^3\.[0-4]\./.test(process.versions.openssl) ? {} : { ecdhCurve: 'DEFAULT' }
 
 /** BoringSSL's default list, with P-521 and Ed25519, which it accepts from a server only if they are named. */
 const SIGNATURES = [
