@@ -80,7 +80,12 @@ test('a file runs although its cache cannot be written', () => {
 test('restricted processes and their threads accept the cache of the program that starts them', async () => {
   const { folder, write } = setUp()
   const ssr = join(import.meta.dirname, '../../support/cache-readers.ts')
-  await build({ configFile: false, logLevel: 'error', build: { ssr, outDir: folder, emptyOutDir: false } })
+  await build({
+    configFile: false,
+    logLevel: 'error',
+    ssr: { noExternal: true },
+    build: { ssr, outDir: folder, emptyOutDir: false },
+  })
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
   write(1)
   const { stdout } = spawnSync(process.execPath, [join(folder, 'cache-readers.js')], {

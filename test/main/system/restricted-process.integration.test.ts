@@ -21,7 +21,7 @@ beforeAll(async () => {
   // Built once, because a restricted process has no cache and would need most of a second to strip the types.
   const outDir = join(folder, 'program')
   const ssr = join(import.meta.dirname, '../../support/restricted-actions.ts')
-  await build({ configFile: false, logLevel: 'error', build: { ssr, outDir } })
+  await build({ configFile: false, logLevel: 'error', ssr: { noExternal: true }, build: { ssr, outDir } })
   writeFileSync(join(outDir, 'package.json'), '{ "type": "module" }')
   entry = pathToFileURL(join(outDir, 'restricted-actions.js'))
   file = join(folder, 'private.txt')
