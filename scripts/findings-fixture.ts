@@ -8,7 +8,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { diagnose } from '../src/shared/diagnosis/diagnose.ts'
 import { timelineOf, type Timeline } from '../src/shared/diagnosis/evidence/timeline.ts'
 import { loadAxisOf } from '../src/shared/diagnosis/evidence/load-axis.ts'
-import { parseRunBundle } from '../src/shared/results/run-bundle.ts'
+import { parseRunBundle } from '../src/shared/result-files/run-bundle.ts'
 
 const [file, name] = process.argv.slice(2)
 if (file === undefined) throw new Error('Usage: node scripts/findings-fixture.ts RUN.stampede [NAME]')

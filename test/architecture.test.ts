@@ -171,6 +171,8 @@ const LAYERS: Record<string, string[]> = {
     'imports',
     'task-text',
     'results',
+    'upgrade',
+    'result-files',
     'diagnosis',
     'capacity',
     'cluster',
@@ -323,7 +325,7 @@ describe('source code', () => {
     const comparesKey =
       /(?:[=!]==|case|(?:startsWith|includes|has)\()\s*['`](?:verdict|live|remark|warning)\.|(?:verdict|live)\)?\\\./
     const found = files.filter((path) => comparesKey.test(readFileSync(join(source, path), 'utf8')))
-    expect(found).toEqual(['shared/results/older-endings.ts'])
+    expect(found).toEqual(['shared/upgrade/ending.ts'])
   })
 
   test('starts and tries only the tasks that one function has prepared', () => {

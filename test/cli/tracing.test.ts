@@ -5,7 +5,7 @@ import { createServer as createHttp2Server } from 'node:http2'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { parseSummary } from '../../src/shared/results/summary-schema.ts'
+import { parseSummary } from '../../src/shared/result-files/summary-schema.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 

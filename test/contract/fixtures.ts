@@ -1,4 +1,5 @@
 import type { Lease, Manifest, NodeInfo } from '../../src/shared/cluster/cluster.ts'
+import { upgradeEnding } from '../../src/shared/upgrade/ending.ts'
 import type { Run, RunTotals, RunView } from '../../src/shared/results/run.ts'
 import type { Sample, Tally } from '../../src/shared/results/sample.ts'
 import type { Distribution, Point, Summary } from '../../src/shared/results/summary.ts'
@@ -213,8 +214,13 @@ const NO_TIMES: Distribution = {
   max: null,
 }
 
+/** Changes a made-up summary. Unless an ending is given, it follows from the status, the verdict and the sentence. */
+export function changedSummary({ ending: _, ...summary }: Summary, changes: Partial<Summary>): Summary {
+  return { ...summary, ending: upgradeEnding({ ...summary, ...changes }), ...changes }
+}
+
 export function summaryOf(runId: string, taskId: string, changes: Partial<Summary> = {}): Summary {
-  return {
+  const passed: Summary = {
     schema: 'stampede.summary/1',
     version: '0.1.0',
     run: {
@@ -228,12 +234,18 @@ export function summaryOf(runId: string, taskId: string, changes: Partial<Summar
       startedAt: '2023-11-14T22:13:20.000Z',
       endedAt: '2023-11-14T22:13:30.000Z',
       durationMs: 10_000,
+      plan: [
+        [0, 100],
+        [10_000, 100],
+      ],
     },
     status: 'finished',
     verdict: 'passed',
     reason: 'All 1 thresholds are met.',
     sentence: { key: 'verdict.passed', params: { n: 1 } },
+    ending: { outcome: 'passed', cause: 'thresholds-met', warnings: [] },
     imbalance: null,
+    unanswered: 0,
     ledger: { planned: 1000, started: 1000, dropped: 0, lost: 0, completed: 1000, failed: 10, cancelled: 0 },
     requests: { sent: 1000, succeeded: 990, failed: 10, perSecond: 99.5 },
     rate: { target: 100, achieved: 99.5 },
@@ -251,6 +263,6 @@ export function summaryOf(runId: string, taskId: string, changes: Partial<Summar
     health: { ok: true, problems: [] },
     events: [],
     points: [],
-    ...changes,
   }
+  return changedSummary(passed, changes)
 }

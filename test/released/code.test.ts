@@ -7,12 +7,20 @@ import { temporaryFolder } from '../support/folder.ts'
 import { samplesOf } from './samples.ts'
 
 const SAMPLE_HOST = '127.0.0.1:28080'
-const { sample, sampleJson } = samplesOf('7dbc405')
 
-/** What one user sends in two iterations, if the nth answer is `{"id":"idn"}`. */
-const SENT = sampleJson<Record<string, string[]>>('code/sent.json')
+/** `sent.json` has what one user sends in two iterations, if the nth answer is `{"id":"idn"}`. */
+const CASES = (['7dbc405', '3575751'] as const)
+  .map(samplesOf)
+  .flatMap(({ release, sample, sampleJson }) =>
+    Object.entries(sampleJson<Record<string, string[]>>('code/sent.json')).map(([file, expected]) => ({
+      release,
+      sample,
+      file,
+      expected,
+    })),
+  )
 
-test.each(Object.entries(SENT))('%s of release 7dbc405 still sends the same requests', async (file, expected) => {
+test.each(CASES)('$file of release $release still sends the same requests', async ({ sample, file, expected }) => {
   const folder = temporaryFolder()
   onTestFinished(() => folder.remove())
   let answers = 0

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { dirname, join, sep } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { createApp } from '../../src/main/app/app.ts'
@@ -38,7 +38,8 @@ async function install({ sample, copySample }: Samples) {
       .replaceAll('<folder>/', escaped(root + sep))
       .replaceAll('<folder>', escaped(root))
   for (const [from, to] of Object.entries({ project: root, 'project-data': dataDir })) {
-    for (const name of readdirSync(sample(from))) {
+    mkdirSync(to, { recursive: true })
+    for (const name of existsSync(sample(from)) ? readdirSync(sample(from)) : []) {
       const path = join(to, name === 'folder-record.json' ? `projects/${pathHash(root)}.json` : name)
       mkdirSync(dirname(path), { recursive: true })
       writeFileSync(path, filled(`${from}/${name}`))
@@ -48,10 +49,10 @@ async function install({ sample, copySample }: Samples) {
   return { root, dataDir, url, seen }
 }
 
-/** Starts as the desktop app does, with the folder that was open last. */
-async function startApp(dataDir: string) {
+/** Starts as the desktop app does, with this folder or the one that was open last. */
+async function startApp(dataDir: string, folder?: string) {
   const project = new Project({ dataDir, secrets: secretsIn({ dataDir }), process: entries.process })
-  await project.reopen()
+  await (folder === undefined ? project.reopen() : project.open(folder))
   const app = await createApp({ entries, dataDir, project, allowSaturated: true })
   onTestFinished(async () => {
     project.close()
@@ -62,6 +63,17 @@ async function startApp(dataDir: string) {
   const ids = Object.fromEntries(rows.flatMap(({ task }) => (task.file ? [[task.file.path, task.id]] : [])))
   return { api, ids }
 }
+
+test('the project of release 3575751 opens with its tasks and its environment, and they run', async () => {
+  const { root, dataDir, seen } = await install(samplesOf('3575751'))
+  const { api, ids } = await startApp(dataDir, root)
+  expect(await api['project.get']({})).toMatchObject({ folder: root, broken: [] })
+  expect(Object.keys(ids).sort()).toEqual(['small.js', 'visit.yaml'])
+  const flags = ['--environment', 'local', '--env', 'API_TOKEN=key']
+  for (const file of ['visit.yaml', 'small.js'])
+    expect(await runCli(['try', join(root, file), ...flags], { dataDir })).toMatchObject({ code: 0 })
+  expect(seen.map(({ path }) => path)).toEqual(['/login', '/list/eu/7', '/s'])
+})
 
 describe.each(['f02daeb', '51327f2', '7dbc405'] as const)('release %s', (release) => testProject(samplesOf(release)))
 

@@ -5,7 +5,7 @@ import { openRedisBackend, type RedisParts } from '../../src/main/backend/redis/
 import { runCli } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { startRedis, type RedisServer } from '../support/redis.ts'
-import { RELEASES } from './samples.ts'
+import { keptOf, parseWritten, RELEASES } from './samples.ts'
 
 describe.each(RELEASES)('release $release', ({ release, copySample }) => {
   const folder = temporaryFolder()
@@ -31,7 +31,7 @@ describe.each(RELEASES)('release $release', ({ release, copySample }) => {
 
   /** Reads the data that a released node has signed, without code of the product. */
   function written<T>(envelope: string | null | undefined): T {
-    return JSON.parse(envelope!.split('.').slice(3).join('.')) as T
+    return parseWritten<T>(envelope!.split('.').slice(3).join('.'))
   }
 
   async function entries<T>(stream: string): Promise<T[]> {
@@ -42,16 +42,18 @@ describe.each(RELEASES)('release $release', ({ release, copySample }) => {
     const tasks = Object.values(await parts.link.commands.hgetall(key('tasks'))).map((text) =>
       written<{ id: string }>(text),
     )
-    expect(tasks).toHaveLength({ '00ce4e2': 4, c9ef0b4: 3, f02daeb: 2, '51327f2': 2, '7dbc405': 2 }[release])
+    expect(tasks).toHaveLength(
+      { '00ce4e2': 4, c9ef0b4: 3, f02daeb: 2, '51327f2': 2, '7dbc405': 2, '3575751': 2 }[release],
+    )
     expect((await parts.tasks.tasks()).sort(byId)).toEqual(tasks.sort(byId))
     const runs = await parts.tasks.runs({})
     expect(runs).toHaveLength(2)
     for (const run of runs) {
       const stored = await parts.link.commands.hgetall(key(`run:${run.id}`))
-      expect(run).toEqual(written(stored['run']))
+      expect(run).toMatchObject(written(stored['run']))
       const [points, events] = [await entries(`points:${run.id}`), await entries(`events:${run.id}`)]
       expect(points.length).toBeGreaterThan(0)
-      expect(await parts.tasks.summary(run.id)).toEqual({ ...written<object>(stored['summary']), points })
+      expect(await parts.tasks.summary(run.id)).toMatchObject({ ...keptOf(written(stored['summary'])), points })
       expect(await parts.tasks.events(run.id)).toEqual(events)
     }
     expect(notices).toEqual([])

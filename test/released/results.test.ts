@@ -3,14 +3,14 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
 import { createApp } from '../../src/main/app/app.ts'
 import type { Comparison } from '../../src/shared/compare/compare.ts'
-import type { RunBundle } from '../../src/shared/results/run-bundle.ts'
+import type { RunBundle } from '../../src/shared/result-files/run-bundle.ts'
 import type { Point, Summary } from '../../src/shared/results/summary.ts'
 import { TASK_FORMAT } from '../../src/shared/upgrade/task.ts'
 import { runCli, summaryOf } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 import { entries } from '../support/entries.ts'
-import { RELEASES } from './samples.ts'
+import { keptOf, RELEASES } from './samples.ts'
 import { serve } from '../support/answering-server.ts'
 
 describe.each(RELEASES)('release $release', ({ release, summaries, sample, sampleJson }) => {
@@ -20,7 +20,7 @@ describe.each(RELEASES)('release $release', ({ release, summaries, sample, sampl
 
   test.each(summaries)('report reads all data of %s', async (name) => {
     const { code, stdout } = await runCommand(['report', sample(name), '--format', 'json'], { dataDir })
-    expect([code, JSON.parse(stdout)]).toEqual([0, sampleJson(name)])
+    expect([code, JSON.parse(stdout)]).toMatchObject([0, keptOf(sampleJson(name))])
     const page = await runCommand(['report', sample(name), '--format', 'html'], { dataDir })
     expect(page.stdout).toContain(sampleJson<Summary>(name).run.name)
   })
@@ -39,7 +39,7 @@ describe.each(RELEASES)('release $release', ({ release, summaries, sample, sampl
     const bundle = sampleJson<RunBundle>('flow.stampede')
     // The figures for lists are computed anew, and there are more of them today.
     const run = { ...bundle.run, headline: expect.objectContaining(bundle.run.headline), taskFormat: TASK_FORMAT }
-    expect(await app.api['run.export']({ id })).toEqual({ ...bundle, run })
+    expect(await app.api['run.export']({ id })).toMatchObject({ ...bundle, run, summary: keptOf(bundle.summary) })
     await app.close()
   })
 
@@ -84,6 +84,7 @@ describe.each(RELEASES)('release $release', ({ release, summaries, sample, sampl
       f02daeb: ofUsers,
       '51327f2': ofUsers,
       '7dbc405': ofUsers,
+      '3575751': ofUsers,
     }
     const fields = fieldsOf(await alike[release]())
     expect(fieldsOf(sampleJson('closed.summary.json')).filter((field) => !fields.includes(field))).toEqual([])

@@ -7,7 +7,7 @@ import type { Run } from '../../src/shared/results/run.ts'
 import type { Summary } from '../../src/shared/results/summary.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
-import { RELEASES } from './samples.ts'
+import { keptOf, parseWritten, RELEASES } from './samples.ts'
 
 describe.each(RELEASES)('release $release', ({ release, summaries, copySample, sampleJson }) => {
   const folder = temporaryFolder()
@@ -32,22 +32,24 @@ describe.each(RELEASES)('release $release', ({ release, summaries, copySample, s
   }
 
   test('all tasks can be read without loss', async () => {
-    const written = rows('tasks').map(({ id, spec, status }) => [id, { status, spec: JSON.parse(spec!) as object }])
+    const written = rows('tasks').map(({ id, spec, status }) => [id, { status, spec: parseWritten(spec!) }])
     const found = (await store.tasks()).map(({ id, spec, status }) => [id, { status, spec }])
     expect(Object.fromEntries(found)).toEqual(Object.fromEntries(written))
-    expect(found).toHaveLength({ '00ce4e2': 6, c9ef0b4: 8, f02daeb: 6, '51327f2': 6, '7dbc405': 6 }[release])
+    expect(found).toHaveLength(
+      { '00ce4e2': 6, c9ef0b4: 8, f02daeb: 6, '51327f2': 6, '7dbc405': 6, '3575751': 6 }[release],
+    )
   })
 
   test('all runs can be read with their summary, seconds and events', async () => {
     const runs = await store.runs({})
-    expect(runs).toEqual(
+    expect(runs).toMatchObject(
       rows('runs')
-        .map(({ run }) => JSON.parse(run!) as Run)
+        .map(({ run }) => parseWritten<Run>(run!))
         .sort((one, other) => other.startedAt - one.startedAt),
     )
     for (const name of summaries) {
       const printed = sampleJson<Summary>(name)
-      expect(await store.summary(printed.run.id), name).toEqual(printed)
+      expect(await store.summary(printed.run.id), name).toMatchObject(keptOf(printed))
       expect(await store.events(printed.run.id)).toEqual(printed.events)
     }
   })
@@ -69,6 +71,6 @@ describe.each(RELEASES)('release $release', ({ release, summaries, copySample, s
     expect(JSON.parse(history.stdout)).toMatchObject(sampleJson<object[]>('history.json'))
     const printed = sampleJson<Summary>('flow.summary.json')
     const shown = await runCommand(['history', printed.run.id, '--json'], { dataDir: folder.path })
-    expect(JSON.parse(shown.stdout)).toEqual(printed)
+    expect(JSON.parse(shown.stdout)).toMatchObject(keptOf(printed))
   })
 })

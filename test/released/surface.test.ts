@@ -27,7 +27,7 @@ interface Fields {
   required: string[]
 }
 
-describe.each(RELEASES)('release $release', ({ sampleJson }) => {
+describe.each(RELEASES.slice(0, -1))('release $release', ({ sampleJson }) => {
   const released = sampleJson<Surface>('surface.json')
   const commands = new Map(commandsIn(buildProgram({} as Parameters<typeof buildProgram>[0], () => undefined)))
 

@@ -33,6 +33,7 @@ export function searchViews(now: number): CapacityView[] {
   const shared = {
     taskName: 'checkout-api',
     taskId: 't3',
+    by: 'rate',
     unit: 'req/s',
     target: 'https://staging.shop.test/v1/orders',
     thresholds: ['p99<100ms', 'errors<1%', 'rate>=95%'],

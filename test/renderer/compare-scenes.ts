@@ -83,6 +83,7 @@ function withBaseline(script: Script, now: number): Script {
     id: 'r8',
     status: 'finished',
     verdict: 'passed',
+    ending: { outcome: 'passed', cause: 'thresholds-met', warnings: [] },
     startedAt: now - 86_400_000,
     endedAt: now - 86_100_000,
     baseline: true,

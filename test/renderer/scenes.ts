@@ -1,4 +1,5 @@
 import type { Distribution, Point } from '../../src/shared/results/summary.ts'
+import { upgradeEnding } from '../../src/shared/upgrade/ending.ts'
 import type { RunView } from '../../src/shared/results/run.ts'
 import type { Script } from './scripted-bridge.ts'
 import { goingOn, searchOfUsers, searchViews } from './capacity-scenes.ts'
@@ -147,6 +148,7 @@ function bottleneck(view: RunView): RunView {
   return {
     ...view,
     tone: 'warn',
+    cause: 'generator-late',
     sentence: {
       key: 'live.generator',
       params: { node: 'w3', detail: 'engine thread at 97% of a core, sends 41 ms late (p99)' },
@@ -199,8 +201,16 @@ function done(view: RunView): RunView {
       ...view.run,
       status: 'finished',
       verdict: 'failed',
+      ending: { outcome: 'failed', cause: 'threshold-failed', warnings: [] },
       endedAt: NOW,
-      headline: { targetRate: 10_233, achievedRate: 10_200, p99: 112, errorRate: 0.0042, durationMs: 300_000 },
+      headline: {
+        targetRate: 10_233,
+        achievedRate: 10_200,
+        time: { percentile: 99, ms: 112 },
+        p99: 112,
+        errorRate: 0.0042,
+        durationMs: 300_000,
+      },
     },
     elapsedMs: 300_000,
     totals,
@@ -335,7 +345,9 @@ function withTasks(): Script {
       startedAt: NOW - (i + 1) * 2 * hour,
       status: 'finished' as const,
       verdict,
+      outcome: verdict,
       p99,
+      time: { percentile: 99, ms: p99 },
     }))
   const other = (name: string, method: string, path: string, rate: number, duration: string) => ({
     ...SPEC,
@@ -368,11 +380,13 @@ function withTasks(): Script {
       status: run.status,
       verdict: run.verdict,
       sentence: null,
+      ending: upgradeEnding({ ...run, sentence: null }),
       startedAt: run.startedAt,
       endedAt: run.startedAt + 300_000,
       headline: {
         targetRate: task.spec.load.rate ?? null,
         achievedRate: (task.spec.load.rate ?? 0) * 0.998,
+        time: { percentile: 99, ms: run.p99 },
         p99: run.p99,
         errorRate: 0.0042,
         durationMs: 300_000,

@@ -1,8 +1,7 @@
 import type { Capabilities } from '../../shared/contract/contract.ts'
 import { isShortOfTarget } from '../../shared/results/counting/iterations.ts'
-import { causeOfLoad } from '../../shared/results/outcome.ts'
+import { causeOfLoad, isEnded } from '../../shared/results/outcome.ts'
 import type { Run } from '../../shared/results/run.ts'
-import { rateUnit } from '../../shared/task/steps/steps.ts'
 import type { ApiParts } from './parts.ts'
 
 /** How many recent runs are searched for the highest rate of this machine. */
@@ -43,16 +42,14 @@ function iterationsOf({ headline }: Run): number | undefined {
   return headline?.achievedRate
 }
 
-/** Undefined for a run that has sent nothing, and for one with steps that an older version has stored. */
-function requestsOf({ headline, spec }: Run): number | undefined {
-  if (headline === null) return undefined
-  const rate = headline.requestRate ?? (rateUnit(spec) === 'req/s' ? headline.achievedRate : 0)
-  return rate > 0 ? rate : undefined
+/** Undefined for a run that has sent nothing. */
+function requestsOf({ headline }: Run): number | undefined {
+  return headline?.requestRate || undefined
 }
 
 /** Whether the generator used all of the CPU, and not other programs. A run with a rate must also have missed it. */
 function wasCpuBound(run: Run): boolean {
   const { headline } = run
-  if (headline === null || causeOfLoad(run) !== 'generator-cpu') return false
+  if (headline === null || !isEnded(run) || causeOfLoad(run) !== 'generator-cpu') return false
   return headline.targetRate === null || isShortOfTarget(headline)
 }

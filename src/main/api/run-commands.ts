@@ -38,11 +38,11 @@ export function runCommands(parts: Parts, stops: Stops): Pick<Api, RunCommand> {
     'run.points': ({ id, afterMs = 0, limit }) => pointsOf(parts, id, { afterMs, limit: limit ?? ALL_POINTS }),
     'run.summary': async ({ id }) => withoutLog(await summaryOf(parts, id)),
     'run.export': async ({ id }) => {
-      const { bundleOf } = await import('../../shared/results/run-bundle.ts')
+      const { bundleOf } = await import('../../shared/result-files/run-bundle.ts')
       return bundleOf((await tasks.run(id)) ?? unknown(id), (await tasks.summary(id)) ?? (await noSummary(parts, id)))
     },
     'run.import': async ({ text }) => {
-      const { parseRunBundle } = await import('../../shared/results/run-bundle.ts')
+      const { parseRunBundle } = await import('../../shared/result-files/run-bundle.ts')
       const { run, summary } = parseRunBundle(text)
       return { id: run.id, known: !(await parts.keepRun(run, summary)) }
     },

@@ -3,7 +3,7 @@ import type { Api } from '../../shared/contract/contract.ts'
 import { AppError } from '../../shared/errors.ts'
 import type { RunPeriodView, RunView } from '../../shared/results/run.ts'
 import type { Summary } from '../../shared/results/summary.ts'
-import { awaitsTeardown, causeOfLoad, endingOf } from '../../shared/results/outcome.ts'
+import { awaitsTeardown, causeOfLoad } from '../../shared/results/outcome.ts'
 import { endedRun, newRun } from '../../shared/results/views/run-view.ts'
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import { archivedSpec } from '../../shared/task/secrets/mask-spec.ts'
@@ -110,7 +110,7 @@ export class SearchRun implements SearchLoad {
     const summary = this.runId === '' ? null : await this.#result(this.#taskId)
     await tasks.delete(this.#taskId).catch(() => undefined)
     if (summary?.status !== 'finished') return null
-    if (endingOf(summary).causeOfLoad !== undefined) return summary
+    if (summary.ending.causeOfLoad !== undefined) return summary
     await tasks.deleteRun(this.runId).catch(() => undefined)
     return null
   }

@@ -5,7 +5,7 @@ import { scriptVariables } from '../../shared/environments/variables.ts'
 import { NEXT_HEARTBEAT_MS } from '../../shared/cluster/timings.ts'
 import { hasCode } from '../../shared/task/code.ts'
 import { AppError, type Problem } from '../../shared/errors.ts'
-import { endedWithoutResponse, outcomeOf } from '../../shared/results/outcome.ts'
+import { endedWithoutResponse, isEnded } from '../../shared/results/outcome.ts'
 import { masked, maskProblems, maskSpec, maskStored, unmasked } from '../../shared/task/secrets/mask-spec.ts'
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
 import { rateChangeOf } from '../../shared/task/scenarios/scenario-rates.ts'
@@ -208,12 +208,14 @@ async function rowOf(tasks: ApiParts['tasks'], task: Task): Promise<TaskRow> {
     startedAt: run.startedAt,
     status: run.status,
     verdict: run.verdict,
-    outcome: run.endedAt === null ? null : outcomeOf(run),
+    outcome: run.ending?.outcome ?? null,
     p99: run.headline?.p99 ?? null,
-    ...(run.headline?.time !== undefined && { time: run.headline.time }),
+    ...(run.headline && { time: run.headline.time }),
     ...(run.environment === undefined ? {} : { environment: run.environment }),
     ...(isOwnLoad(variantOf(run.spec)) ? {} : { variant: variantOf(run.spec) }),
-    ...(run.verdict === 'no-thresholds' && endedWithoutResponse(run) ? { noResponse: true as const } : {}),
+    ...(run.verdict === 'no-thresholds' && isEnded(run) && endedWithoutResponse(run)
+      ? { noResponse: true as const }
+      : {}),
   }))
   return { task: maskedOnce(task), recent }
 }

@@ -60,7 +60,7 @@ export async function exportRun(format: ExportFormat, source: ExportSource, opti
 
 async function runFileOf({ run, spec, summary }: ExportSource): Promise<string> {
   if (run == null) throw new AppError('bad-input', msg('bundle.needsRun'), { hint: msg('bundle.nameRun') })
-  const { bundleOf } = await import('../../shared/results/run-bundle.ts')
+  const { bundleOf } = await import('../../shared/result-files/run-bundle.ts')
   return `${JSON.stringify(bundleOf({ ...run, spec: spec ?? run.spec }, summary))}\n`
 }
 

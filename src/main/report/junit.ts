@@ -3,7 +3,7 @@ import { wasStopped } from '../../shared/results/run-length.ts'
 import { allThresholds } from '../../shared/results/scenarios/all-thresholds.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import { judgesErrors } from '../../shared/results/verdict/warnings.ts'
-import { causeOfLoad, endingOf, notesOf } from '../../shared/results/outcome.ts'
+import { causeOfLoad, notesOf } from '../../shared/results/outcome.ts'
 import { shownThreshold } from '../../shared/results/counting/threshold-value.ts'
 import { thresholdValue } from '../../shared/results/views/labels.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
@@ -67,7 +67,7 @@ export function junitOf(summary: Summary): string {
   return html`<?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="stampede" ${counts} time="${seconds}">
   <testsuite name="${run.name}" ${counts} skipped="${count('skipped')}" time="${seconds}" timestamp="${run.startedAt.slice(0, 19)}" hostname="${summary.nodes[0]?.name ?? ''}">
-    <properties><property name="run" value="${run.id}"/><property name="target" value="${targetsOf(summary)}"/><property name="outcome" value="${endingOf(summary).outcome}"/></properties>
+    <properties><property name="run" value="${run.id}"/><property name="target" value="${targetsOf(summary)}"/><property name="outcome" value="${summary.ending.outcome}"/></properties>
 ${cases.map((one) => markupOf(one, run.name, one.name === TRUSTWORTHY ? seconds : '0'))}    <system-out>${output}</system-out>
   </testsuite>
 </testsuites>
@@ -75,7 +75,7 @@ ${cases.map((one) => markupOf(one, run.name, one.name === TRUSTWORTHY ? seconds 
 }
 
 function endingCases(summary: Summary): TestCase[] {
-  const { cause, causeOfLoad: ofLoad, warnings } = endingOf(summary)
+  const { cause, causeOfLoad: ofLoad, warnings } = summary.ending
   const casesOf = (one: Cause | undefined, message: string | undefined): TestCase[] => {
     // A failed threshold has a test of its own.
     if (one === 'threshold-failed' && allThresholds(summary).some(({ ok }) => !ok)) return []
@@ -90,7 +90,7 @@ function endingCases(summary: Summary): TestCase[] {
 /** JUnit has no warnings. Skipped tests keep a run from looking like a complete success, and do not fail the job. */
 function skippedCases(summary: Summary): TestCase[] {
   if (summary.verdict === 'failed') return []
-  const { outcome, warnings } = endingOf(summary)
+  const { outcome, warnings } = summary.ending
   // An aborted run has an error that says so.
   const isStopped = outcome !== 'aborted' && wasStopped(summary)
   const stop = warnings.find(({ kind }) => kind === 'stopped')?.text ?? (isStopped ? summary.reason : null)

@@ -7,7 +7,7 @@ import { metricRows, partRows } from '../../shared/compare/part-rows.ts'
 import type { Comparison } from '../../shared/compare/compare.ts'
 import { bytes, count, elapsed, latency, percent, rate } from '../../shared/format.ts'
 import type { Language, MessageData } from '../../shared/messages/message.ts'
-import { requestRateOf, unitOfSummary } from '../../shared/results/counting/iterations.ts'
+import { unitOfSummary } from '../../shared/results/counting/iterations.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import { resultTables, sourceOfSummary, type Topic } from '../../shared/tables/result-tables.ts'
 import { tableReader, type Cell, type Table } from '../../shared/tables/table.ts'
@@ -155,7 +155,7 @@ function figures(summary: Summary, words: ReportWords): string {
         words('report.meanRate'),
         target === null ? rate(achieved, unit) : `${rate(achieved, unit)} / ${rate(target, unit)}`,
       ],
-      ...(unit.startsWith('req') ? [] : [[words('report.stepRequests'), rate(requestRateOf(summary))]]),
+      ...(unit.startsWith('req') ? [] : [[words('report.stepRequests'), rate(summary.requests.perSecond)]]),
       ['p50', latency(time.p50)],
       ['p90', latency(time.p90)],
       ['p95', latency(time.p95)],

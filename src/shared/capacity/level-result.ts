@@ -6,7 +6,7 @@ import { CAUSES } from '../results/ending.ts'
 import type { RunPeriodView } from '../results/run.ts'
 import { allThresholds } from '../results/scenarios/all-thresholds.ts'
 import type { Summary } from '../results/summary.ts'
-import { causeOfLoad, endedWithoutResponse, endingOf } from '../results/outcome.ts'
+import { causeOfLoad, endedWithoutResponse } from '../results/outcome.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { partNamedBy } from '../task/thresholds/group-duration.ts'
@@ -120,7 +120,7 @@ function judgedErrorRate({ thresholds }: Summary): number {
 /** The headline of a result, followed by the warning that explains why the load was not reached. */
 export function sentenceOf(summary: Summary): Message {
   const sentence = new Message(summary.sentence, summary.reason)
-  const why = endingOf(summary).warnings.find(({ kind }) => ['no-response', 'rate-not-reached', 'queue'].includes(kind))
+  const why = summary.ending.warnings.find(({ kind }) => ['no-response', 'rate-not-reached', 'queue'].includes(kind))
   return why === undefined ? sentence : msg('verdict.remark', { sentence, remark: messageOfField(why, 'text') })
 }
 

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { AppError } from '../errors.ts'
 import { msg } from '../messages/en/capacity.ts'
 import type { CapacityView } from '../results/capacity.ts'
+import { upgradeSearch, type StoredSearch } from '../upgrade/search.ts'
 
 const text = z.string().max(65_536)
 const figure = z.number().nullable()
@@ -62,7 +63,7 @@ const search = z.looseObject({
 /** Parses what `stampede capacity --json` has written. Throws AppError `bad-input`. */
 export function parseSearch(written: string, path: string): CapacityView {
   try {
-    return search.parse(JSON.parse(written)) as unknown as CapacityView
+    return upgradeSearch(search.parse(JSON.parse(written)) as unknown as StoredSearch)
   } catch {
     throw new AppError('bad-input', msg('capacity.noFile', { path }))
   }

@@ -1,4 +1,5 @@
 import type { CapacityView } from '../results/capacity.ts'
+import { upgradeSearch, type StoredSearch } from '../upgrade/search.ts'
 
 export const SEARCHES_SETTING = 'capacity'
 
@@ -6,5 +7,5 @@ export const SEARCHES_SETTING = 'capacity'
 export async function storedSearches(settings: {
   setting(key: string): Promise<string | null>
 }): Promise<CapacityView[]> {
-  return JSON.parse((await settings.setting(SEARCHES_SETTING)) ?? '[]') as CapacityView[]
+  return (JSON.parse((await settings.setting(SEARCHES_SETTING)) ?? '[]') as StoredSearch[]).map(upgradeSearch)
 }

@@ -1,7 +1,7 @@
 import { count, latency, rate } from '../format.ts'
+import { unitOfSummary } from '../results/counting/iterations.ts'
 import { msg } from '../messages/en/results.ts'
 import type { Message } from '../messages/message.ts'
-import { ITERATION_DURATION, unitOfSummary } from '../results/counting/iterations.ts'
 import { firstDelayedPercentile } from '../results/counting/without-delay.ts'
 import type { Summary } from '../results/summary.ts'
 import { protocolOf, type Protocol } from '../task/protocol.ts'
@@ -42,9 +42,9 @@ export function findObstacles(summaries: readonly Summary[]): { obstacles: Messa
   const kind = differs(({ run }) => run.profile)
   if (kind !== undefined)
     obstacles.push(msg('compare.profiles', { one: variantName(base.run), other: variantName(kind.run) }))
-  const older = summaries.find(hasIterationTimes)
-  if (older !== undefined && !summaries.every(hasIterationTimes))
-    obstacles.push(msg('compare.iterations', { run: older.run.id.slice(-8) }))
+  const whole = summaries.find(({ timesIterations }) => timesIterations)
+  if (whole !== undefined && differs(({ timesIterations }) => timesIterations) !== undefined)
+    obstacles.push(msg('compare.iterations', { run: whole.run.id.slice(-8) }))
   const rates = others.find((other) => !isSameLoad(base.rate.target, other.rate.target))
   if (rates !== undefined && base.rate.target !== null && rates.rate.target !== null)
     obstacles.push(
@@ -90,20 +90,15 @@ function otherServers(base: Summary, others: readonly Summary[]): Message[] {
     : [msg('compare.servers', { one: differentServers(one, other), other: differentServers(other, one) })]
 }
 
-/** Whether the response times are those of whole iterations with several requests, as older versions measured them. */
-function hasIterationTimes({ scenarios, steps, metrics = [] }: Summary): boolean {
-  return scenarios === undefined && steps.length > 1 && !metrics.some(({ name }) => name === ITERATION_DURATION.name)
-}
-
 export function isSameLoad(one: number | null, other: number | null): boolean {
   if (one === null || other === null) return true
   return Math.abs(one - other) <= SAME_LOAD * Math.max(one, other)
 }
 
-/** Older versions stored the first step as the target, even if it belonged to the setup. */
+/** If only one run has set its first step apart from its target, that step can be the target of the other. */
 function isSameTarget({ run: one }: Summary, { run: other }: Summary): boolean {
-  const mayBeOlder = one.firstStep === undefined || other.firstStep === undefined
-  return isSameRequest(one, other) || (mayBeOlder && isSameRequest(one.firstStep ?? one, other.firstStep ?? other))
+  const mayDiffer = one.firstStep === undefined || other.firstStep === undefined
+  return isSameRequest(one, other) || (mayDiffer && isSameRequest(one.firstStep ?? one, other.firstStep ?? other))
 }
 
 type Endpoint = Pick<Summary['run'], 'method' | 'target'>

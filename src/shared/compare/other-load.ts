@@ -3,11 +3,9 @@ import { msg } from '../messages/en/results.ts'
 import type { Message } from '../messages/message.ts'
 import { measuredMs } from '../results/run-length.ts'
 import type { Summary } from '../results/summary.ts'
-import { levelsOf } from '../task/load/load.ts'
 import { hasScenarios, scenarioTasks } from '../task/scenarios/scenarios.ts'
 import { usedLimits } from '../task/steps/rate-limits.ts'
 import type { TaskSpec } from '../task/task.ts'
-import { taskLoad } from '../task/workload/task-load.ts'
 import { isSameLoad } from './obstacles.ts'
 
 /** Finds loads that differ in their course, though their mean rates or their highest numbers of users are the same. */
@@ -67,8 +65,8 @@ function differenceOf(base: Part, run: Part): Message | null {
 }
 
 /** The load at evenly spaced instants of the time that counts. A run that was stopped has had only a part of its plan. */
-function courseOf({ summary, spec }: Part): { levels: number[]; peak: number } | null {
-  const { plan = plannedBy(spec, summary), durationMs } = summary.run
+function courseOf({ summary }: Part): { levels: number[]; peak: number } | null {
+  const { plan = [], durationMs } = summary.run
   const fromMs = durationMs - measuredMs(summary)
   const toMs = Math.min(durationMs, plan.at(-1)?.[0] ?? 0)
   if (!(toMs > fromMs)) return null
@@ -76,9 +74,4 @@ function courseOf({ summary, spec }: Part): { levels: number[]; peak: number } |
   const levels = Array.from({ length: SAMPLES }, (_, i) => levelAt(fromMs + ((i + 0.5) * (toMs - fromMs)) / SAMPLES))
   const corners = plan.filter(([ms]) => ms > fromMs && ms <= toMs).map(([, level]) => level)
   return { levels, peak: [...levels, ...corners].reduce((most, level) => Math.max(most, level)) }
-}
-
-/** For runs of older releases, which did not store their plan. */
-function plannedBy(spec: TaskSpec | null, { run }: Part['summary']): [number, number][] {
-  return spec === null || hasScenarios(spec) ? [] : levelsOf(taskLoad(spec).load, run.durationMs)
 }

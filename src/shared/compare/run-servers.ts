@@ -5,7 +5,7 @@ import { mainRequest } from '../task/steps/main-request.ts'
 
 /** Where the load of a run went, to tell runs of the same name apart. */
 export interface RunServers {
-  /** Empty if they are not known, as for a script in an older version. */
+  /** Empty if they are not known, as for a script that has reached none. */
   servers: readonly string[]
   /** The machine that they belong to, if they are loopback addresses in a cluster. */
   machine?: string | undefined
@@ -19,7 +19,7 @@ export function serversOfRun({ servers, spec, machine }: Pick<Run, 'servers' | '
   return { servers: servers ?? (spec.script === undefined ? originOf(mainRequest(spec).url) : []), machine }
 }
 
-/** Older versions stored only the target, which for a script is its file. */
+/** For a run that does not list its servers. The target of a script is its file. */
 function originOf(target: string): string[] {
   return target.includes('://') ? [urlOrigin(target)] : []
 }

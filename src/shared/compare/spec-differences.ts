@@ -37,7 +37,7 @@ export function specDifferences(specs: readonly (TaskSpec | null)[]): SpecDiffer
     }))
 }
 
-/** `600/h`, `10/m` and the 0.166667 that older versions stored are the same rate. */
+/** `600/h`, `10/m` and 0.166667 are the same rate. */
 function comparedLoad({ shownPer: _, ...load }: LoadSpec): Record<string, unknown> {
   const stages = rateStages(load).map((stage) => ({ ...stage, target: exact(stage.target) }))
   return writtenLoad({ ...load, ...(load.rate && { rate: exact(load.rate) }), ...(stages.length > 0 && { stages }) })

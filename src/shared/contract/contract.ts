@@ -6,7 +6,7 @@ import type { GivenFile } from '../imports/collection-formats.ts'
 import type { FileBeside } from '../imports/data-files.ts'
 import type { MessageData, Translatable } from '../messages/message.ts'
 import type { CapacityView } from '../results/capacity.ts'
-import type { RunBundle } from '../results/run-bundle.ts'
+import type { RunBundle } from '../result-files/run-bundle.ts'
 import type { RunFilter } from '../results/views/run-filter.ts'
 import type { ListedTime, Run, RunNotes, RunView } from '../results/run.ts'
 import type { Point, RunEvent, Summary, Verdict } from '../results/summary.ts'
@@ -331,7 +331,7 @@ export interface TaskRow {
     /** Null while the run continues. */
     outcome: Outcome | null
     p99: number | null
-    /** Missing while the run continues, and for runs of older versions. */
+    /** Missing while the run continues. */
     time?: ListedTime
     /** Set if the run had no thresholds, and none of its requests got a response. */
     noResponse?: true

@@ -115,9 +115,6 @@ function explains(one: Changed, other: Changed, steps: readonly StepRow[]): bool
   if (rest.step === undefined)
     return rest.scenario === undefined || (rest.scenario === part.scenario && part.step !== undefined)
   if (part.transaction !== true || rest.transaction === true || part.scenario !== rest.scenario) return false
-  // Older results do not say which transaction a step is in. It may be any that is at least as slow.
-  if (steps.every(({ within }) => within === undefined))
-    return one.metric.figures[1]!.value! >= other.metric.figures[1]!.value!
   return steps.some((row) => row.within === part.step && partKey(row) === partKey(rest))
 }
 

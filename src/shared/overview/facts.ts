@@ -1,7 +1,7 @@
 import { answersOf } from '../results/counting/answers.ts'
 import type { RunView } from '../results/run.ts'
 import { allThresholds } from '../results/scenarios/all-thresholds.ts'
-import { causeOfView } from '../results/outcome.ts'
+import { isEnded } from '../results/outcome.ts'
 import { awaitedAtEnd } from '../results/views/last-iterations.ts'
 import { unitOfView } from '../results/views/rate-units.ts'
 import { stepRowsOfView } from '../results/views/step-rows.ts'
@@ -15,9 +15,9 @@ export function factsOfView(view: RunView): RunFacts {
   // A live run is not green if it is already known to end with a warning.
   const willWarn = view.tone === 'ok' && run.preparation?.warnings.some((one) => one.changesResult) === true
   return {
-    state: isLive
-      ? { live: { cause: causeOfView(view), tone: willWarn ? 'warn' : view.tone, awaited: awaitedAtEnd(view) } }
-      : { ended: run },
+    state: isEnded(run)
+      ? { ended: run }
+      : { live: { cause: view.cause, tone: willWarn ? 'warn' : view.tone, awaited: awaitedAtEnd(view) } },
     sentence: view.sentence,
     elapsedMs: view.elapsedMs,
     load: reachedLoad(run.spec, view, isLive),

@@ -20,9 +20,7 @@ export function liveLoadText(view: RunView, words: UserWords): string {
 /** For the history: `20 users`, or achieved and target rate as in `498 / 500 req/s`. Empty until the run has ended. */
 export function listedLoadText({ spec, headline }: Run, words: UserWords): string {
   if (headline === null) return ''
-  const { achievedRate, targetRate, shownPer, durationMs } = headline
-  // Older versions have not stored the users, so changes during the run are not known.
-  const users = headline.users ?? reachedUsers(spec, { events: [], elapsedMs: durationMs })?.amount
+  const { achievedRate, targetRate, shownPer, users } = headline
   if (users !== undefined) return usersText(users, words)
   const unit = unitPer(rateUnit(spec), shownPer)
   if (targetRate === null) return rate(achievedRate, unit)

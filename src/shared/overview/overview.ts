@@ -6,7 +6,7 @@ import { OUTCOME_MARKS, type Outcome } from '../results/ending.ts'
 import type { RunView } from '../results/run.ts'
 import type { JudgedThreshold } from '../results/counting/evidence.ts'
 import { linkOfWarning, type ManualLink } from '../results/manual-links.ts'
-import { notesOf, outcomeOf } from '../results/outcome.ts'
+import { notesOf } from '../results/outcome.ts'
 import { shownResult } from '../results/counting/threshold-value.ts'
 import { heldText } from '../results/views/held-text.ts'
 import { judgedLabel, thresholdValue } from '../results/views/labels.ts'
@@ -98,7 +98,7 @@ export function overviewOf(facts: RunFacts, baseline: Comparison | null, wording
 
 function outcomeIn(state: RunFacts['state'], words: OverviewWords): Pick<Overview, 'outcome' | 'tone'> {
   if ('live' in state) return { outcome: null, tone: state.live.tone }
-  const name = outcomeOf(state.ended)
+  const name = state.ended.ending.outcome
   const { mark, tone } = OUTCOME_MARKS[name]
   return { outcome: { name, mark, label: words(`outcome.${name}`) }, tone }
 }

@@ -57,10 +57,8 @@ export function slowestOf(steps: readonly StepRow[], words: OverviewWords): Slow
 function candidates(steps: readonly StepRow[]): StepRow[] {
   const executed = steps.filter((row) => row.count > 0)
   const transactions = executed.filter(({ transaction, includesPauses }) => transaction && !includesPauses)
-  // Older results do not say which transaction a step is in. It may be any that is at least as slow.
-  const isLinked = steps.some(({ within }) => within !== undefined)
   const contains = (outer: StepRow, row: StepRow): boolean =>
-    outer.scenario === row.scenario && (isLinked ? outer.step === row.within : p95Of(outer) >= p95Of(row))
+    outer.scenario === row.scenario && outer.step === row.within
   return executed.filter(
     (row) =>
       row.transaction === true ||

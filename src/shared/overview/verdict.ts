@@ -8,7 +8,7 @@ import { CAUSES } from '../results/ending.ts'
 import { failedShare } from '../results/failed-requests.ts'
 import type { RunTotals } from '../results/run.ts'
 import type { JudgedThreshold } from '../results/counting/evidence.ts'
-import { endingOf, type EndedRun } from '../results/outcome.ts'
+import { type EndedRun } from '../results/outcome.ts'
 import { partName, shownResult } from '../results/counting/threshold-value.ts'
 import { curveLoadText } from '../results/views/knee-text.ts'
 import { judgedLabel, thresholdLimitText, thresholdValue } from '../results/views/labels.ts'
@@ -26,7 +26,7 @@ export function verdictSentence(facts: RunFacts, change: BaselineChange | null, 
   const own = endedSentence(facts, state.ended, change, words)
   if (own !== null) return own
   // Stored sentences begin with the outcome, because they are also shown on their own.
-  const label = words(`outcome.${CAUSES[endingOf(state.ended).cause]}`)
+  const label = words(`outcome.${CAUSES[state.ended.ending.cause]}`)
   const stored = wording.sentence(sentence)
   const rest = stored.replace(new RegExp(`^${label}(: |：)`, 'i'), '')
   return rest === stored ? stored : rest.replace(/^(?:the|at|other|delays) /, capitalised)
@@ -55,9 +55,8 @@ function endedSentence(
   words: OverviewWords,
 ): string | null {
   const at = atLoad(facts, words)
-  // Results of older versions have their warnings in the sentence.
-  if (run.ending === undefined || at === '' || !facts.isAnswered) return null
-  const { cause } = endingOf(run)
+  if (at === '' || !facts.isAnswered) return null
+  const { cause } = run.ending
   const [worst] = change?.changes ?? []
   if (cause === 'worse-than-baseline' && worst?.tone === 'bad') return words('result.worse', { at, change: worst.text })
   if (cause === 'no-thresholds') return withoutGoals(facts, words)

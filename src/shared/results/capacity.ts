@@ -29,7 +29,7 @@ export interface CapacityBounds {
   limitedBy: 'target' | 'ceiling' | OwnLimit | null
 }
 
-/** The test of one level. The optional fields are missing until it is judged, and in searches of older versions. */
+/** The test of one level. The optional fields are missing until it is judged, and if it has not measured them. */
 export interface CapacityHold {
   rate: number
   /** The measured part of the level is stored as a run. Until then, this is the run that sends the load of the search. */
@@ -75,7 +75,7 @@ export interface CapacityProgress {
   estimate?: MessageData
 }
 
-/** A capacity search as shown by screens and the command line. Searches of older versions lack the optional fields. */
+/** A capacity search as shown by screens and the command line. */
 export interface CapacityView {
   id: string
   taskId: string
@@ -84,8 +84,7 @@ export interface CapacityView {
   environment?: string
   preparation?: Preparation
   target: string
-  /** Default: `rate`. */
-  by?: SearchBy
+  by: SearchBy
   /** The task's own load, if it is known in the terms of `by`. */
   planned?: number
   /** Unit of all rates in this view. */

@@ -2,7 +2,7 @@ import type { Translatable } from '../messages/message.ts'
 
 /**
  * How a run ended. `decideEnding` computes it, and it is stored with the run. Exit code, headline, JUnit and screens
- * look it up with `endingOf`.
+ * look it up.
  */
 export interface Ending {
   outcome: Outcome
@@ -125,3 +125,5 @@ export type WarningKind =
   | 'task'
   /** The load had not passed either, before the teardown failed. */
   | 'earlier-failure'
+  /** The whole sentence of a stored result that does not list its warnings. */
+  | 'other'

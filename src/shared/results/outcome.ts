@@ -1,46 +1,29 @@
-import {
-  CAUSES,
-  OUTCOME_MARKS,
-  type Cause,
-  type Ending,
-  type Outcome,
-  type Remark,
-  type WarningKind,
-} from './ending.ts'
-import type { Run, RunView } from './run.ts'
+import { containsMessage, type MessageData } from '../messages/message.ts'
+import { CAUSES, type Cause, type Remark, type WarningKind } from './ending.ts'
+import type { Run } from './run.ts'
 import type { Summary } from './summary.ts'
-import { causeInSentence, olderEnding } from './older-endings.ts'
 
 /** A run that has ended, its summary, or that of a scenario. */
-export type EndedRun = Pick<Run, 'status' | 'verdict' | 'sentence' | 'ending'>
+export type EndedRun = Pick<Summary, 'ending'>
 
-/** Looks up how a run ended. Results of older versions have no ending, and newer ones may have an unknown cause. */
-export function endingOf(run: EndedRun): Ending {
-  const { ending } = run
-  if (ending === undefined) return olderEnding(run)
-  const { outcome, cause, causeOfLoad = cause, warnings } = ending
-  const isKnown =
-    Object.hasOwn(OUTCOME_MARKS, outcome) && [cause, causeOfLoad].every((one) => Object.hasOwn(CAUSES, one))
-  return isKnown ? ending : { ...olderEnding(run), warnings }
-}
-
-export function outcomeOf(run: EndedRun): Outcome {
-  return endingOf(run).outcome
+/** Only a run that has ended has an ending. */
+export function isEnded<T extends Pick<Run, 'ending'>>(run: T): run is T & EndedRun {
+  return run.ending !== undefined
 }
 
 /** How the load ended, whatever the teardown and the baseline have added. */
-export function causeOfLoad(run: EndedRun): Cause {
-  const ending = endingOf(run)
+export function causeOfLoad({ ending }: EndedRun): Cause {
   return ending.causeOfLoad ?? ending.cause
 }
 
-/** The cause behind the sentence of a view, also while the run continues. */
-export function causeOfView({ cause, sentence }: Pick<RunView, 'cause' | 'sentence'>): Cause | undefined {
-  return cause ?? causeInSentence(sentence)
+/** Why a run could not be executed. Nodes report this only as a message. */
+export function causeOfFailure(failure: MessageData): Cause {
+  if (containsMessage(failure, 'script.throwsAtStart')) return 'script-error-at-start'
+  return containsMessage(failure, 'script.abortsAtStart') ? 'script-aborted-at-start' : 'could-not-run'
 }
 
 /** The lines below the headline: first the warnings, then the remarks. */
-export function notesOf({ ending }: Pick<EndedRun, 'ending'>): (Remark & { isWarning: boolean; kind?: WarningKind })[] {
+export function notesOf({ ending }: Pick<Run, 'ending'>): (Remark & { isWarning: boolean; kind?: WarningKind })[] {
   return [
     ...(ending?.warnings ?? []).map((note) => ({ ...note, isWarning: true })),
     ...(ending?.remarks ?? []).map((note) => ({ ...note, isWarning: false })),
@@ -48,7 +31,7 @@ export function notesOf({ ending }: Pick<EndedRun, 'ending'>): (Remark & { isWar
 }
 
 /** Whether the process that started the run has not reported its teardown yet, so that the ending can still change. */
-export function awaitsTeardown({ ending }: Pick<EndedRun, 'ending'>): boolean {
+export function awaitsTeardown({ ending }: Pick<Run, 'ending'>): boolean {
   return ending?.warnings.some(({ kind }) => kind === 'teardown-missing') === true
 }
 
@@ -56,7 +39,7 @@ export function awaitsTeardown({ ending }: Pick<EndedRun, 'ending'>): boolean {
 export function endedWithoutResponse(run: EndedRun): boolean {
   return (
     CAUSES[causeOfLoad(run)] === 'no-response' ||
-    endingOf(run).warnings.some(({ kind, scenario }) => kind === 'no-response' && scenario === undefined)
+    run.ending.warnings.some(({ kind, scenario }) => kind === 'no-response' && scenario === undefined)
   )
 }
 

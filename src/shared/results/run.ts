@@ -20,7 +20,7 @@ export interface Run {
   status: 'starting' | 'running' | 'stopping' | 'finished' | 'failed' | 'aborted'
   verdict: Verdict | null
   sentence: MessageData | null
-  /** Missing until the end, and in runs of older versions. Read it with `endingOf`. */
+  /** Missing until the end. */
   ending?: Ending
   /** ms since the epoch; `endedAt` likewise, null while it runs. */
   startedAt: number
@@ -29,12 +29,12 @@ export interface Run {
   headline: {
     targetRate: number | null
     achievedRate: number
-    /** Requests per second; the two rates above count iterations. Missing in runs of older versions. */
+    /** Requests per second; the two rates above count iterations. Missing if a run with steps has not noted it. */
     requestRate?: number
     shownPer?: 'm' | 'h'
-    /** The highest number of virtual users, if it had any. This and `time` are missing in runs of older versions. */
+    /** The highest number of virtual users, if it had any. */
     users?: number
-    time?: ListedTime
+    time: ListedTime
     p99: number | null
     errorRate: number
     durationMs: number
@@ -42,13 +42,13 @@ export interface Run {
   tags: Record<string, string>
   /** Name of the environment in which the task was executed, if any. */
   environment?: string
-  /** The servers that get requests. For a script, they are known only at the end. Missing in runs of older versions. */
+  /** The servers that get requests. For a script, they are known only at the end. */
   servers?: string[]
   /** As in its summary. Missing until the end. */
   machine?: string
   /** Removed at the end, when its warnings are part of the ending. */
   preparation?: Preparation
-  /** The node that sent all the load; null if several did. Missing until the end, and in runs of older releases. */
+  /** The node that sent all the load; null if several did. Missing until the end, and if it is not known. */
   onlyNodeId?: string | null
   /** The failed threshold that is stopping the run (`abortOnFail`). Removed at the end, when the run has its verdict. */
   stoppedBy?: string

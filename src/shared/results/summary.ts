@@ -16,7 +16,8 @@ import type { SharedUses } from './shared-uses.ts'
 
 /**
  * Results of a run, as shown on screens, in the terminal, by `--json` and in the report. They are computed in
- * `summarize.ts` and formatted in `format.ts`.
+ * `summarize.ts` and formatted in `format.ts`. Optional figures are also missing in stored results that have not measured
+ * them (`upgrade/run.ts`).
  */
 
 /** The overall result of a run. `not-trustworthy`: the generators or lost load may have changed the outcome. */
@@ -46,7 +47,7 @@ export interface StreamResult {
   gap: Distribution
   /** From the actual send to the first generated text. */
   firstText?: Distribution
-  /** How many responses had such text. Missing in older results. */
+  /** How many responses had such text. */
   answers?: number
   /** Generated tokens, as the responses report them. */
   tokens?: number
@@ -121,7 +122,7 @@ export interface Point {
   loopLagMs: number
   /**
    * 99th percentile of the delay that the worst node caused itself, ms. Unlike `lagP99`, it does not include connecting or
-   * the wait for a free connection. Missing in older results.
+   * the wait for a free connection.
    */
   ownLagMs?: number | undefined
   /** 95th percentile of the time to connect, with TLS, on the worst node, ms. Missing without new connections. */
@@ -139,7 +140,7 @@ export interface Point {
     cpuPercent: number
     loopLagMs: number
     lagP99: number | null
-    /** Engine threads; with several scenarios, the most that one of them has. Missing in older results. */
+    /** Engine threads; with several scenarios, the most that one of them has. */
     threads?: number
     ownLagMs?: number | undefined
   }[]
@@ -150,7 +151,7 @@ export interface Point {
   steps?: StepPoint[] | undefined
   /** The values of `Monitoring.series`, by index. Null or missing: not known for this second. */
   monitored?: (number | null)[] | undefined
-  /** The later steps and those inside scenarios, in the format of `more-steps.ts`. Missing in older results. */
+  /** The later steps and those inside scenarios, in the format of `more-steps.ts`. */
   moreSteps?: string | undefined
   /** What the responses of all steps reported in `Server-Timing`. Missing if none had it. */
   serverTiming?: ServerTimingPoint[] | undefined
@@ -176,7 +177,7 @@ export interface StepPoint extends Pick<
   completed: number
   /** Only for a scenario: iterations that were due. */
   planned?: number
-  /** Only for a scenario: iterations in progress at the end of the second. Missing in older results. */
+  /** Only for a scenario: iterations in progress at the end of the second. */
   inFlight?: number | undefined
   /** Only for a scenario, in a second with held connections. */
   held?: HeldPoint | undefined
@@ -293,11 +294,11 @@ export interface StepResult {
   transaction?: true
   /** Set for a transaction whose `responseTime` runs from its start to its end. All other times exclude pauses. */
   includesPauses?: true
-  /** The innermost transaction around it, if that is always the same one. Missing in older results. */
+  /** The innermost transaction around it, if that is always the same one. */
   within?: string
   /** Requests of the step that ended, including failed ones. */
   requests: number
-  /** `requests` per second of the run or scenario, without its warm-up. Missing in older results. */
+  /** `requests` per second of the run or scenario, without its warm-up. */
   perSecond?: number
   /** Includes lost connections, so it can exceed `requests` if they were opened in the warm-up. */
   failed: number
@@ -307,9 +308,9 @@ export interface StepResult {
   responseTime: Distribution
   /** Measured from the actual send. */
   serviceTime: Distribution
-  /** p5, p10, … p95 of the response time in ms, for comparisons. Missing during the run and in older results. */
+  /** p5, p10, … p95 of the response time in ms, for comparisons. Missing during the run. */
   percentiles?: number[]
-  /** Number of responses by status. Missing for transactions, and if an older version took part in the run. */
+  /** Number of responses by status. Missing for transactions. */
   statusCodes?: Record<string, number>
   /** Missing if all times have the same status. */
   responseTimeByStatus?: Record<string, Distribution>
@@ -331,12 +332,7 @@ export type MetricResult = { name: string; lacks?: MetricGap } & (
    * `histogram`: all values (`encode` in `value-histogram.ts`, as base64). Only for a task with custom metrics, to add the values
    * of `setup()` and `teardown()` after the run, and to compute other percentiles.
    */
-  | ({ type: 'trend'; unit: 'ms' | ''; count: number; histogram?: string } & Pick<
-      Distribution,
-      'min' | 'mean' | 'p50' | 'p90' | 'p95' | 'p99' | 'max'
-    > &
-      // Missing in runs stored by older versions.
-      Partial<Pick<Distribution, 'p75' | 'p99.9' | 'p99.99'>>)
+  | ({ type: 'trend'; unit: 'ms' | ''; count: number; histogram?: string } & Omit<Distribution, 'unit'>)
 )
 
 /**
@@ -376,18 +372,18 @@ export interface Summary extends WithLog, WithTracing {
     name: string
     target: string
     method: string
-    /** Set if the first step is no part of the iterations. Older runs have it as their target, so comparisons need it. */
+    /** Set if the first step is no part of the iterations. Comparisons need it. */
     firstStep?: { target: string; method: string }
     startedAt: string
     endedAt: string
     durationMs: number
     lane: string
     model: 'open' | 'closed'
-    /** The highest number of virtual users; missing in the open model and in older results. */
+    /** The highest number of virtual users; missing in the open model. */
     users?: number | undefined
     /**
      * The corners of the planned virtual users or target rate, `[[ms, level], …]`, with all changes during the run. Missing
-     * in older results, and for a run with scenarios, which have their own.
+     * for a run with scenarios, which have their own.
      */
     plan?: [number, number][] | undefined
     /** Only for a scenario that has waited for others: when its load had begun and its warm-up was over, ms of the run. */
@@ -397,7 +393,7 @@ export interface Summary extends WithLog, WithTracing {
     /** The profile and the factor with which the run was started, if any. */
     profile?: ProfileName | undefined
     scale?: number | undefined
-    /** The servers of the task's requests, or those that a script has reached. Missing in older results. */
+    /** The servers of the task's requests, or those that a script has reached. */
     servers?: string[] | undefined
     /** In a cluster: the name of the machine on which the run has stayed, because the servers are its own. */
     machine?: string | undefined
@@ -408,41 +404,36 @@ export interface Summary extends WithLog, WithTracing {
   reason: string
   /** The same sentence in a form that can be translated. */
   sentence: MessageData
-  /** How the run ended, with its warnings. Missing in results of older versions, so read it with `endingOf`. */
-  ending?: Ending
+  /** How the run ended, with its warnings. */
+  ending: Ending
   /** Describes an inconsistency in the ledger; null if it balances. */
   imbalance: string | null
   ledger: Ledger
   /** `succeeded` and `failed` count iterations; `sent` and `perSecond` count requests, each once. */
   requests: { sent: number; succeeded: number; failed: number; perSecond: number } & RareCounts
-  /** Failed iterations in which a request got no response. Missing in summaries of older versions. */
+  /** Failed iterations in which a request got no response. */
   unanswered?: number
   /** Iterations per second. `achieved` counts only answered ones. */
   rate: { target: number | null; achieved: number; shownPer?: 'm' | 'h' }
   responseTime: Distribution
-  /**
-   * Histogram of all response times (`encode` in `histogram.ts`, as base64), for percentiles that are not listed.
-   * Missing in runs stored by older versions.
-   */
+  /** Set if the response times are those of whole iterations with their pauses, instead of single requests. */
+  timesIterations?: true
+  /** Histogram of all response times (`encode` in `histogram.ts`, as base64), for percentiles that are not listed. */
   histogram?: string
   serviceTime: Distribution
   scheduleLag: Distribution
-  /**
-   * How much of these percentiles of the response time may be delay caused by the generators, ms. Missing in runs
-   * stored by older versions.
-   */
+  /** How much of these percentiles of the response time may be delay caused by the generators, ms. */
   generatorDelay?: Record<'p50' | 'p90' | 'p95' | 'p99', number>
   phases: { dns: Distribution; connect: Distribution; tls: Distribution; firstByte: Distribution }
   bytes: { sent: number; received: number }
   statusCodes: Record<string, number>
   /**
-   * By status (`200`), and by class (`2xx`) if several of its statuses occurred. Missing if no response had a status,
-   * or an older version took part in the run.
+   * By status (`200`), and by class (`2xx`) if several of its statuses occurred. Missing if no response had a status.
    */
   responseTimeByStatus?: Record<string, Distribution>
   errors: ErrorGroup[]
   /**
-   * `isDefault`: the task has not written it; missing in older results. Only checks of a script's `setup()` and
+   * `isDefault`: the task has not written it. Only checks of a script's `setup()` and
    * `teardown()` have `groups`: their groups are not among the `steps`.
    */
   checks: { expression: string; passed: number; failed: number; isDefault?: true; groups?: string[] }[]
@@ -464,7 +455,7 @@ export interface Summary extends WithLog, WithTracing {
     share: number
     started: number
     completed: number
-    /** Its part of `requests.sent`, and its requests of the warm-up, if any. Missing in older results. */
+    /** Its part of `requests.sent`, and its requests of the warm-up, if any. */
     requests?: number
     warmupRequests?: number
     /** Further attempts of these requests (`resent` and `challenges`), if any. Each has a line in the request log. */

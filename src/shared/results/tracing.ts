@@ -70,7 +70,7 @@ export interface TracingResult {
 }
 
 export interface WithTracing {
-  /** Missing without any response time, in older results, and in scenarios, whose rows are in the whole run. */
+  /** Missing without any response time, and in scenarios, whose rows are in the whole run. */
   tracing?: TracingResult
 }
 

@@ -2,7 +2,6 @@ import { count, elapsed, latency, rate, rateNumber } from '../format.ts'
 import { usersText } from '../overview/load.ts'
 import { rateUnitOf, unitOfSummary } from '../results/counting/iterations.ts'
 import { OUTCOME_MARKS } from '../results/ending.ts'
-import { outcomeOf } from '../results/outcome.ts'
 import type { RunTotals } from '../results/run.ts'
 import type { ScenarioSummary } from '../results/summary.ts'
 import { totalsOfSummary } from '../results/views/totals.ts'
@@ -18,7 +17,7 @@ export function scenarioTable({ summary }: TableSource, reader: Reader): Table {
   const { words, isShort } = reader
   const scenarios = summary?.scenarios ?? []
   const name = (scenario: ScenarioSummary): Cell => {
-    const outcome = outcomeOf(scenario)
+    const outcome = scenario.ending.outcome
     const { mark: sign, tone } = OUTCOME_MARKS[outcome]
     const href = isShort ? undefined : `#fold-${scenarioId(scenarios.indexOf(scenario))}`
     return { text: scenario.name, mark: { sign, tone, label: words(`outcome.${outcome}`) }, href }

@@ -1,10 +1,33 @@
+import { roundedRate } from '../format.ts'
 import type { Run } from '../results/run.ts'
+import type { ScenarioSummary, StepResult, Summary, SummaryWithoutPoints } from '../results/summary.ts'
+import { reachedUsers } from '../results/views/reached-level.ts'
+import { levelsOf } from '../task/load/load.ts'
+import { hasScenarios, scenarioTasks } from '../task/scenarios/scenarios.ts'
+import { rateUnit } from '../task/steps/steps.ts'
+import type { TaskSpec } from '../task/task.ts'
+import { taskLoad } from '../task/workload/task-load.ts'
+import { upgradeEnding } from './ending.ts'
 import { storedTask, upgradeTask, type StoredTask } from './task.ts'
 
-/** Converts stored runs of any release to today's format. */
+/**
+ * Converts stored runs and their results of any release to today's format. A format shows by the fields that it lacks.
+ * What follows from the others is added; a figure that was never measured stays missing. Points are not converted, so a
+ * long run costs no more than a short one.
+ */
+
+type Lacking<T, Key extends keyof T> = Omit<T, Key> & Partial<Pick<T, Key>>
+type Headline = NonNullable<Run['headline']>
 
 /** A run as a store has it. */
-export type StoredRun = Omit<Run, 'spec'> & { spec: StoredTask }
+export type StoredRun = Omit<Run, 'spec' | 'headline'> & {
+  spec: StoredTask
+  headline: Lacking<Headline, 'time'> | null
+}
+
+/** The results of a run or a scenario as a store or a file has them. */
+export type StoredResults<T extends Results> = Lacking<T, 'ending'>
+type Results = Omit<ScenarioSummary, 'name'>
 
 /** The run as it is written to a store. */
 export function storedRun(run: Run): StoredRun {
@@ -12,5 +35,72 @@ export function storedRun(run: Run): StoredRun {
 }
 
 export function upgradeRun(run: StoredRun): Run {
-  return { ...run, spec: upgradeTask(run.spec) }
+  const spec = upgradeTask(run.spec)
+  return {
+    ...run,
+    spec,
+    headline: run.headline && upgradeHeadline(run.headline, spec),
+    ...(run.endedAt !== null && { ending: upgradeEnding(run) }),
+  }
+}
+
+function upgradeHeadline(headline: NonNullable<StoredRun['headline']>, spec: TaskSpec): Headline {
+  const { time, requestRate, achievedRate, p99, durationMs } = headline
+  // Both came with 0.4.0. Changes of the users during an earlier run are not known here.
+  const users = time === undefined ? reachedUsers(spec, { events: [], elapsedMs: durationMs }) : null
+  return {
+    ...headline,
+    time: time ?? { percentile: 99, ms: p99 },
+    ...(users !== null && { users: users.amount }),
+    ...(requestRate === undefined && rateUnit(spec) === 'req/s' && { requestRate: achievedRate }),
+  }
+}
+
+/** @param spec the task of the run. A result file has none, and it is needed only if {@link needsTask}. */
+export function upgradeSummary<T extends SummaryWithoutPoints>(summary: StoredResults<T>, spec: TaskSpec | null): T {
+  const { scenarios } = summary as SummaryWithoutPoints
+  if (scenarios === undefined) return withIterationTimes(upgradeResults(summary, spec))
+  const tasks = spec !== null && hasScenarios(spec) ? scenarioTasks(spec) : []
+  return {
+    ...upgradeResults(summary, null),
+    scenarios: scenarios.map((one) => upgradeResults(one, tasks.find(({ name }) => name === one.name)?.spec ?? null)),
+  }
+}
+
+/** Whether the planned load has to come from the task, as for results before 0.3.0. */
+export function needsTask(summary: Pick<Summary, 'run' | 'scenarios'>): boolean {
+  return (summary.scenarios ?? [summary]).some(({ run }) => run.plan === undefined)
+}
+
+function upgradeResults<T extends Results>(stored: StoredResults<T>, spec: TaskSpec | null): T {
+  const results = stored as StoredResults<Results>
+  const { run } = results
+  return {
+    ...results,
+    ...(results.unanswered === undefined && requestRates(results)),
+    ending: upgradeEnding(results),
+    ...(run.plan === undefined &&
+      spec !== null && { run: { ...run, plan: levelsOf(taskLoad(spec).load, run.durationMs) } }),
+  } as T
+}
+
+/**
+ * Results of 0.1.0, which lack `unanswered`, have no rates of steps, and `requests.perSecond` can count iterations. Both
+ * follow from the rate of iterations.
+ */
+function requestRates({ rate, requests, ledger, steps }: StoredResults<Results>): Pick<Results, 'requests' | 'steps'> {
+  const iterations = rate.target === null ? ledger.started - ledger.cancelled : ledger.started
+  const perSecond = iterations <= 0 ? rate.achieved : (rate.achieved * requests.sent) / iterations
+  const rateOf = (step: StepResult): number => roundedRate((step.requests * perSecond) / (requests.sent || 1))
+  return {
+    requests: { ...requests, perSecond: roundedRate(perSecond) },
+    steps: steps.map((step) => ({ ...step, perSecond: step.perSecond ?? rateOf(step) })),
+  }
+}
+
+/** The first build of 0.1.0, which lacks `generatorDelay`, has timed whole iterations instead of their requests. */
+function withIterationTimes<T extends SummaryWithoutPoints>(summary: T): T {
+  return summary.generatorDelay === undefined && summary.steps.length > 1
+    ? { ...summary, timesIterations: true }
+    : summary
 }

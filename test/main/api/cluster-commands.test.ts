@@ -108,11 +108,11 @@ test('cluster.elections lists elections, newest first, with node names and reaso
 })
 
 test('app.capabilities reports the highest rate only from runs that were limited by the CPU of this machine', async () => {
-  const runWith = (achievedRate: number, targetRate: number, key: string | null): (typeof runs)[number] => ({
+  const runWith = (achievedRate: number, targetRate: number, cause: string | null): (typeof runs)[number] => ({
     onlyNodeId: 'desk',
     spec: {} as Run['spec'],
-    verdict: key === null ? 'passed' : 'not-trustworthy',
-    sentence: { key: key ?? 'verdict.passed', params: {} },
+    verdict: cause === null ? 'passed' : 'not-trustworthy',
+    ending: { cause: cause ?? 'thresholds-met' },
     headline: { targetRate, achievedRate, p99: 1, errorRate: 0, durationMs: 10_000 },
   })
   const reportedRates = async () => {
@@ -122,12 +122,12 @@ test('app.capabilities reports the highest rate only from runs that were limited
   expect(await reportedRates()).toEqual([null, null])
   runs = [
     runWith(50, 50, null),
-    runWith(500, 500, 'verdict.generator.cpu'),
-    runWith(300, 1000, 'verdict.generator.others'),
-    runWith(70, 1000, 'verdict.unsent'),
+    runWith(500, 500, 'generator-cpu'),
+    runWith(300, 1000, 'generator-late'),
+    runWith(70, 1000, 'load-differs'),
   ]
   expect(await reportedRates()).toEqual([50, null])
-  runs = [...runs, runWith(30_000, 90_000, 'verdict.generator.cpu')]
+  runs = [...runs, runWith(30_000, 90_000, 'generator-cpu')]
   expect(await reportedRates()).toEqual([50, 30_000])
   runs = [...runs, runWith(40_000, 40_000, null)]
   expect(await reportedRates()).toEqual([40_000, null])
@@ -136,11 +136,10 @@ test('app.capabilities reports the highest rate only from runs that were limited
 })
 
 test('app.capabilities counts requests, and reports a limit only if the CPU of this machine was one', async () => {
-  const runWith = (headline: object, key = 'verdict.passed', spec: object = { steps: [] }): (typeof runs)[number] => ({
+  const runWith = (headline: object, cause = 'thresholds-met'): (typeof runs)[number] => ({
     onlyNodeId: 'desk',
-    spec: spec as Run['spec'],
-    verdict: key === 'verdict.passed' ? 'passed' : 'not-trustworthy',
-    sentence: { key, params: {} },
+    verdict: cause === 'thresholds-met' ? 'passed' : 'not-trustworthy',
+    ending: { cause },
     headline: { targetRate: null, achievedRate: 0.54, p99: 1, errorRate: 0, durationMs: 10_000, ...headline },
   })
   const after = async (run: (typeof runs)[number]) => {
@@ -148,11 +147,9 @@ test('app.capabilities counts requests, and reports a limit only if the CPU of t
     const { requestRate, requestLimit } = await commands['app.capabilities']({})
     return [requestRate, requestLimit]
   }
-  // Older versions have stored only iterations, which are requests in a task without steps.
   expect(await after(runWith({}))).toEqual([null, null])
-  expect(await after(runWith({ achievedRate: 2 }, 'verdict.passed', {}))).toEqual([2, null])
   expect(await after(runWith({ requestRate: 3.89 }))).toEqual([3.89, null])
-  expect(await after(runWith({ requestRate: 20 }, 'verdict.generator.others'))).toEqual([20, null])
-  expect(await after(runWith({ requestRate: 9000 }, 'verdict.generator.cpu'))).toEqual([9000, 9000])
+  expect(await after(runWith({ requestRate: 20 }, 'generator-late'))).toEqual([20, null])
+  expect(await after(runWith({ requestRate: 9000 }, 'generator-cpu'))).toEqual([9000, 9000])
   expect(await after(runWith({ requestRate: 12_000 }))).toEqual([12_000, null])
 })

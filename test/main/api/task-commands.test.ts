@@ -57,10 +57,10 @@ test('task.list sends the same JSON as the rows that it returns, without secrets
 })
 
 test('task.list marks the runs that got no response', async () => {
-  const run = (key) => ({ ...openRunOf(key, 't'), verdict: 'no-thresholds', sentence: { key, params: {} } })
+  const run = (cause) => ({ ...openRunOf(cause, 't'), verdict: 'no-thresholds', ending: { cause, warnings: [] } })
   const tasks = {
     tasks: async () => [{ id: 't', runId: 'r', spec: specOf() }],
-    runs: async () => [run('verdict.no-response'), run('verdict.done')],
+    runs: async () => [run('no-response'), run('no-thresholds')],
   }
   const [row] = await commandsWith({ tasks })['task.list']({})
   expect(row!.recent.map(({ noResponse }) => noResponse)).toEqual([true, undefined])

@@ -75,6 +75,7 @@ test('the report translates the reason of a failed run and the kinds of errors',
     ...HOUR,
     errors: [{ ...HOUR.errors[0]!, kind: 'refused', ...texts({ message: laneMsg('socket.refused') }), samples: [] }],
     status: 'failed',
+    ending: { outcome: 'could-not-run', cause: 'could-not-run', warnings: [] },
     sentence: msg('verdict.could-not-run', { reason: clusterMsg('node.namedNotReady', { names: 'w1' }) }),
   }
   const [english, chinese] = (['en', 'zh-CN'] as const).map((language) =>
@@ -164,7 +165,7 @@ test('transactions are marked, and follow the steps', () => {
   const tablesOf = (rows: Summary['steps']): string[] =>
     [...renderReport(reportInput({ ...HOUR, steps: rows })).matchAll(/<table[^]*?<\/table>/g)].map(([table]) => table)
   const tables = tablesOf(steps)
-  const holding = (name: string): string | undefined => tables.find((table) => table.includes(`>${name}<`))
+  const holding = (name: string): string | undefined => tables.findLast((table) => table.includes(`>${name}<`))
   expect(holding('order')).toMatch(/>pay<.*>checkout \(transaction\)</)
 })
 

@@ -3,14 +3,14 @@ import { exportRun } from '../../../src/main/report/exports.ts'
 import { Histogram } from '../../../src/shared/results/histogram.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
-import { specOf } from '../../contract/fixtures.ts'
+import { changedSummary, specOf } from '../../contract/fixtures.ts'
 import { syntheticSummary } from './report-run.ts'
 
 const summary = syntheticSummary(30)
 const exportAs = (format: Parameters<typeof exportRun>[0], changes: Partial<Summary> = {}): Promise<string> =>
   exportRun(
     format,
-    { summary: { ...summary, ...changes }, spec: specOf(), baseline: null },
+    { summary: changedSummary(summary, changes), spec: specOf(), baseline: null },
     { language: 'en', now: 0, zone: 'UTC' },
   )
 
@@ -87,7 +87,7 @@ test.each(['md', 'html'] as const)('%s does not vouch for a result that is not t
 test('reports name the rates of iterations and of requests, if an iteration sends several requests', async () => {
   const changes: Partial<Summary> = {
     rate: { target: 10, achieved: 10 },
-    requests: { ...summary.requests, sent: 3 * summary.ledger.started },
+    requests: { ...summary.requests, sent: 3 * summary.ledger.started, perSecond: 30 },
     metrics: [{ name: 'iteration_duration', type: 'gauge', value: 1, min: 1, max: 1 }],
   }
   const text = await exportAs('md', changes)

@@ -23,15 +23,13 @@ test('shows a scenario like a run of its own', () => {
 })
 
 test('a scenario that has ended has its own verdict, not that of the whole run', () => {
-  const failed = { ...view, run: { ...view.run, status: 'finished', verdict: 'failed', endedAt: 1 } } as const
-  const labelOf = (whole, scenario) => runState(viewOfScenario(whole, { ...buy!, status: 'finished', ...scenario }).run)
-  expect(labelOf(failed, { verdict: 'passed' }).key).toBe('outcome.passed')
-  expect(labelOf(failed, { verdict: 'failed' }).key).toBe('outcome.failed')
-  expect(labelOf(failed, { verdict: 'not-trustworthy' }).key).toBe('outcome.not-trustworthy')
-  expect(labelOf(failed, { verdict: 'no-thresholds' }).key).toBe('outcome.no-thresholds')
-  expect(labelOf(view, { verdict: 'failed' }).key).toBe('outcome.failed')
-  const unanswered = { verdict: 'no-thresholds', tone: 'bad', sentence: { key: 'verdict.no-response', params: {} } }
-  expect(labelOf(failed, unanswered).key).toBe('outcome.no-response')
+  const ending = { outcome: 'failed', cause: 'threshold-failed', warnings: [] }
+  const failed = { ...view, run: { ...view.run, status: 'finished', verdict: 'failed', ending, endedAt: 1 } }
+  const labelOf = (whole, outcome) =>
+    runState(viewOfScenario(whole, { ...buy!, status: 'finished', ending: { ...ending, outcome } }).run).key
+  expect(labelOf(failed, 'passed')).toBe('outcome.passed')
+  expect(labelOf(failed, 'no-response')).toBe('outcome.no-response')
+  expect(labelOf(view, 'failed')).toBe('outcome.failed')
   expect(viewOfScenario(view, buy!).run.verdict).toBeNull()
 })
 

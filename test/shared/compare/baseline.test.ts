@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { upgradeSummary } from '../../../src/shared/upgrade/run.ts'
 import { compareWithBaseline, whyNotCompared } from '../../../src/shared/compare/baseline.ts'
 import { compareRuns, type ComparableRun } from '../../../src/shared/compare/compare.ts'
 import type { RunEvent, Summary } from '../../../src/shared/results/summary.ts'
@@ -71,7 +72,7 @@ test('the stages of each scenario must be the same', () => {
 
 test('the load of an older run is taken from its task, and counts as the same if that is unknown', () => {
   const older = (fields: Partial<TaskSpec>): ComparableRun => ({
-    ...changed(STEADY, { plan: undefined }),
+    summary: upgradeSummary(changed(STEADY, { plan: undefined }).summary, specOf(fields)),
     spec: specOf(fields),
   })
   const load = { connections: 20, duration: '1m' }

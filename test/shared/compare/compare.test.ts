@@ -27,14 +27,12 @@ test('runs with another target, load model or rate are not comparable, and their
   }
 })
 
-test('response times of requests are not compared with those of whole iterations from an older version', () => {
-  const steps = [run.steps[0]!, { ...run.steps[0]!, name: 'second' }]
-  const metrics = [{ name: 'iteration_duration', type: 'gauge' as const, value: 1, min: 1, max: 1 }]
+test('response times of requests are not compared with those of whole iterations', () => {
+  const whole = { timesIterations: true } as const
   const compared = (...changes: Partial<Summary>[]): ReturnType<typeof compareRuns> =>
-    compareRuns(changes.map((change) => ({ summary: { ...run, steps, ...change }, spec: null })))
-  expect(compared({}, { metrics }).warnings).toMatchObject([{ key: 'compare.iterations' }])
-  expect(compared({}, {}).comparable).toBe(true)
-  expect(compared({ metrics }, { metrics }).comparable).toBe(true)
+    compareRuns(changes.map((change) => ({ summary: { ...run, ...change }, spec: null })))
+  expect(compared(whole, {}).warnings).toMatchObject([{ key: 'compare.iterations' }])
+  expect(compared(whole, whole).comparable).toBe(true)
 })
 
 test('runs are comparable if only the query differs or the rate is 3 % lower', () => {

@@ -13,7 +13,7 @@ import { comparisonText } from '../../../src/shared/locales/comparison.ts'
 import { wordsIn } from '../../../src/shared/locales/words.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
 import { viewOfEnded } from '../../../src/shared/results/views/run-view.ts'
-import { stepRowsOf, stepRowsOfView, stepsWithRates } from '../../../src/shared/results/views/step-rows.ts'
+import { stepRowsOf, stepRowsOfView } from '../../../src/shared/results/views/step-rows.ts'
 import { shopWithSteps } from '../stepped-run.ts'
 
 const words = wordsIn('en', comparisonText)
@@ -30,11 +30,6 @@ test('screens and reports have the same rows, with the steps of all scenarios', 
     'buy,s1,step,100,10,0,0,20,20,20,20,20,20',
     'buy,s2,step,100,10,0,0,400,400,400,400,400,400',
   ])
-})
-
-test('the steps of an older result get their share of its rate', () => {
-  const buy = summary.scenarios![1]!
-  expect(stepsWithRates({ ...buy, steps: buy.steps.map(({ perSecond: _, ...step }) => step) })).toEqual(buy.steps)
 })
 
 test('CSV quotes names, and keeps them from being formulas', () => {

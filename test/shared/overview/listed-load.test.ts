@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { upgradeRun } from '../../../src/shared/upgrade/run.ts'
 import { overviewText } from '../../../src/shared/locales/overview.ts'
 import { wordsIn } from '../../../src/shared/locales/words.ts'
 import { listedLoadText, liveLoadText } from '../../../src/shared/overview/listed-load.ts'
@@ -23,5 +24,5 @@ test.each([
   const view = viewWithoutResults(runOf(task))
   expect(liveLoadText({ ...view, elapsedMs: 55_000, recent: { ...view.recent, achievedRate: 498 } }, words)).toBe(live)
   const ofOlderVersion = { achievedRate: 498, targetRate: 500, p99: 1, errorRate: 0, durationMs: 90_000 }
-  expect(listedLoadText({ ...view.run, headline: ofOlderVersion }, words)).toBe(ended)
+  expect(listedLoadText(upgradeRun({ ...view.run, headline: ofOlderVersion }), words)).toBe(ended)
 })

@@ -7,7 +7,7 @@ import type { Run } from '../../../shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../../shared/results/summary.ts'
 import { hashesIn, lightSpec } from '../../../shared/task/stored/large-texts.ts'
 import { archivedSpec, masked } from '../../../shared/task/secrets/mask-spec.ts'
-import { storedRun, upgradeRun, type StoredRun } from '../../../shared/upgrade/run.ts'
+import { needsTask, storedRun, upgradeRun, upgradeSummary, type StoredRun } from '../../../shared/upgrade/run.ts'
 import { readAllPoints } from '../run-points.ts'
 import { partOfRunsNamed } from '../../../shared/task/steps/main-request.ts'
 import { filteredRuns, unfinishedRun, unknownRun, type PointPage } from '../task-store.ts'
@@ -164,13 +164,16 @@ export class StoredRuns {
 
   async summaryWithoutPoints(id: string): Promise<SummaryWithoutPoints | null> {
     const sealed = await this.#values.one(fieldOf(id, 'summary'))
-    return this.#vault.open<SummaryWithoutPoints>(
+    const summary = this.#vault.open<SummaryWithoutPoints>(
       'summary',
       `store/summary/${id}`,
       sealed,
       summaryShape,
       ({ run }) => run.id === id,
     )
+    if (summary === null) return null
+    const run = needsTask(summary) ? await this.#read(id) : null
+    return upgradeSummary(summary, run?.spec ?? null)
   }
 
   async delete(id: string): Promise<void> {

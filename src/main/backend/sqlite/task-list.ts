@@ -51,7 +51,7 @@ export class SqliteTaskList {
       'SELECT * FROM tasks WHERE deleted_at IS NULL AND id IN (SELECT value FROM json_each(?))',
       (row): ParsedTask => {
         const task = taskOf(row)
-        // Tasks stored by the first release still contain their large parts, so these are removed here.
+        // Large parts are not always stored apart.
         return { task: { ...task, spec: lightSpec(task.spec, () => '') }, characters: (row['spec'] as string).length }
       },
       JSON.stringify(ids),

@@ -20,7 +20,7 @@ import {
   type LocalTaskStore,
   type PointPage,
 } from '../task-store.ts'
-import { storedRun } from '../../../shared/upgrade/run.ts'
+import { needsTask, storedRun, upgradeSummary } from '../../../shared/upgrade/run.ts'
 import { columnsOf, runOf, SqliteDatabase, syncRecordsIn, taskOf } from './database.ts'
 import type { SavedState } from '../../../shared/changes/edition.ts'
 import { SqliteRunStates } from './run-states.ts'
@@ -244,7 +244,10 @@ class SqliteTaskStore implements LocalTaskStore {
 
   async summaryWithoutPoints(runId: string): Promise<SummaryWithoutPoints | null> {
     const row = this.#database.get('SELECT summary FROM runs WHERE id = ? AND summary IS NOT NULL', runId)
-    return row === undefined ? null : (JSON.parse(row['summary'] as string) as SummaryWithoutPoints)
+    if (row === undefined) return null
+    const summary = JSON.parse(row['summary'] as string) as SummaryWithoutPoints
+    const run = needsTask(summary) ? this.#database.get('SELECT run FROM runs WHERE id = ?', runId) : undefined
+    return upgradeSummary(summary, run === undefined ? null : runOf(run).spec)
   }
 
   async annotateRun(id: string, notes: Parameters<LocalTaskStore['annotateRun']>[1]): Promise<Run> {
@@ -402,7 +405,7 @@ class SqliteTaskStore implements LocalTaskStore {
   }
 }
 
-/** A run without its large parts, for lists. Runs stored by the first release still contain them. */
+/** A run without its large parts, for lists. They are not always stored apart. */
 function light(run: Run): Run {
   return { ...run, spec: lightSpec(run.spec, () => '') }
 }

@@ -10,7 +10,6 @@ import { terminalLanguage } from '../../config/language.ts'
 import { msg } from '../../../shared/messages/en/results.ts'
 import type { Language, MessageData } from '../../../shared/messages/message.ts'
 import type { BaselineResult } from '../../../shared/results/verdict/decide-ending.ts'
-import { outcomeOf } from '../../../shared/results/outcome.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { messageOf } from '../../../shared/results/scenarios/whole-verdict.ts'
 import { shareableBaseline } from '../../report/shareable-comparison.ts'
@@ -49,7 +48,7 @@ export function openGate(
       return last === null ? { type: 'not-compared', sentence: msg('warning.no-baseline') } : resultOf(last)
     },
     needsAnotherRun(summary) {
-      const isInDoubt = ['worse', 'not-trustworthy', 'aborted'].includes(outcomeOf(summary))
+      const isInDoubt = ['worse', 'not-trustworthy', 'aborted'].includes(summary.ending.outcome)
       // A run that the user has stopped is not repeated.
       if (!isInDoubt || ++runs === RUNS_TO_FAIL || wasStopped(summary)) return false
       print(

@@ -17,7 +17,6 @@ import { withApp, type Entries } from '../../app/single-run/open-app.ts'
 import { RunWatch, type SingleTask } from '../../app/single-run/run-watch.ts'
 import { stopOnSignal } from './signals.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
-import { outcomeOf } from '../../../shared/results/outcome.ts'
 import { decideEnding, judgedBy } from '../../../shared/results/verdict/decide-ending.ts'
 import { withRequestLog } from '../output/request-log.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
@@ -121,7 +120,7 @@ async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outp
 
 /** Prints the headline on stderr if the run has failed or has warnings, which a script's own summary does not say. */
 async function printProblems(summary: Summary, spec: TaskSpec, language: Language): Promise<void> {
-  const { tone } = OUTCOME_MARKS[outcomeOf(summary)]
+  const { tone } = OUTCOME_MARKS[summary.ending.outcome]
   if (tone === 'ok' || tone === 'plain') return
   const { headline, overviewIn } = await import('../output/overview-rows.ts')
   // The last lines of the script's log may still be on their way.

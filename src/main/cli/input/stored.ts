@@ -11,7 +11,7 @@ import type { Api } from '../../../shared/contract/contract.ts'
 import { AppError, explanationOf } from '../../../shared/errors.ts'
 import type { RunFilter } from '../../../shared/results/views/run-filter.ts'
 import type { Run } from '../../../shared/results/run.ts'
-import { parseSummary } from '../../../shared/results/summary-schema.ts'
+import { parseSummary } from '../../../shared/result-files/summary-schema.ts'
 import { decodeText } from '../../../shared/task/data/encoding.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { TaskStore } from '../../app/app.ts'
@@ -273,7 +273,7 @@ async function runInFile(path: string, textOf: TextOf): Promise<RunSource> {
   if (!existsSync(path)) throw new AppError('not-found', `There is no file ${path}.`, { hint: 'Check the path.' })
   const text = await textOf(path)
   if (!isStoredRunName(path)) return { run: null, spec: null, summary: parseSummary(text, path) }
-  const { run, summary } = (await import('../../../shared/results/run-bundle.ts')).parseRunBundle(text)
+  const { run, summary } = (await import('../../../shared/result-files/run-bundle.ts')).parseRunBundle(text)
   return { run, summary, spec: run.spec, tags: run.tags }
 }
 

@@ -1,6 +1,6 @@
 import { AppError } from '../../../shared/errors.ts'
 import type { Cause } from '../../../shared/results/ending.ts'
-import { endingOf, type EndedRun } from '../../../shared/results/outcome.ts'
+import { type EndedRun } from '../../../shared/results/outcome.ts'
 
 /** Users' shell scripts rely on these exit codes, so a code must not change once it is released. */
 export const EXIT = {
@@ -54,7 +54,7 @@ export const EXIT_OF_CAUSE: Record<Cause, number> = {
 
 /** The exit code of a run that has ended. @param signal the signal that ended it, if any. */
 export function exitCodeOf(run: EndedRun, signal: NodeJS.Signals | null): number {
-  return signal === null ? EXIT_OF_CAUSE[endingOf(run).cause] : exitCodeOfSignal(signal)
+  return signal === null ? EXIT_OF_CAUSE[run.ending.cause] : exitCodeOfSignal(signal)
 }
 
 export function exitCodeOfSignal(signal: NodeJS.Signals | null): number {

@@ -6,11 +6,10 @@ import { listedLoadText } from '../../../shared/overview/listed-load.ts'
 import type { CapacityView } from '../../../shared/results/capacity.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { headlineFailureRate } from '../../../shared/results/failed-requests.ts'
-import { outcomeOf } from '../../../shared/results/outcome.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import { heldLoadText } from '../../../shared/results/views/capacity-levels.ts'
 import { searchIdOf, type SearchEntry } from '../../../shared/results/views/history-entries.ts'
-import { listedTimeText, timeInList } from '../../../shared/results/views/listed-time.ts'
+import { listedTimeText } from '../../../shared/results/views/listed-time.ts'
 import { isOwnLoad, tagsWith, variantName, variantOf } from '../../../shared/task/load/load-variant.ts'
 import { shortId } from '../input/stored.ts'
 import { localTime } from './terminal.ts'
@@ -21,13 +20,13 @@ const WIDTH = { load: 21, time: 12, errors: 6 }
 
 export function runLine(run: Run): string {
   const { headline } = run
-  const mark = run.endedAt === null ? '●' : OUTCOME_MARKS[outcomeOf(run)].mark
+  const mark = run.ending === undefined ? '●' : OUTCOME_MARKS[run.ending.outcome].mark
   const figures =
     headline === null
       ? run.status
       : [
           listedLoadText(run, wordsIn('en', overviewText)).padStart(WIDTH.load),
-          listedTimeText(timeInList(headline)).padEnd(WIDTH.time),
+          listedTimeText(headline.time).padEnd(WIDTH.time),
           `err ${percent(headlineFailureRate(headline)).padStart(WIDTH.errors)}`,
         ].join('  ')
   return `${mark} ${shortId(run.id)}  ${localTime(run.startedAt)}  ${figures}  ${nameOf(run.taskName, run)}${notesOf(run)}`

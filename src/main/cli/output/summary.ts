@@ -9,7 +9,7 @@ import { wordsIn, type Words } from '../../../shared/locales/words.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import { ownLagText } from '../../../shared/overview/generator.ts'
 import type { Overview } from '../../../shared/overview/overview.ts'
-import { rateUnitOf, requestRateOf, shareOfTarget, unitOfSummary } from '../../../shared/results/counting/iterations.ts'
+import { rateUnitOf, shareOfTarget, unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 import { furtherServers } from '../../../shared/environments/reached-servers.ts'
 import { measuredMs } from '../../../shared/results/run-length.ts'
 import type { Distribution, Summary } from '../../../shared/results/summary.ts'
@@ -21,7 +21,6 @@ import { isOwnLoad, variantName } from '../../../shared/task/load/load-variant.t
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { headline, overviewIn, overviewRows } from './overview-rows.ts'
 import { OUTCOME_LINKS, topicOf } from '../../../shared/results/manual-links.ts'
-import { outcomeOf } from '../../../shared/results/outcome.ts'
 import { stepTable } from './step-rows.ts'
 import { tableLines } from './table-lines.ts'
 import { targetRows } from './target-rows.ts'
@@ -98,7 +97,7 @@ function tablesByTopic(summary: Summary, language: Language, row: Row, paint: Pa
 
 /** The sections of the manual that explain the ending and its warnings. */
 function manualTopics(summary: Summary, { notes }: Overview): string[] {
-  const links = [OUTCOME_LINKS[outcomeOf(summary)], ...notes.map(({ link }) => link)]
+  const links = [OUTCOME_LINKS[summary.ending.outcome], ...notes.map(({ link }) => link)]
   return [...new Set(links.filter((link) => link !== undefined).map(topicOf))]
 }
 
@@ -108,7 +107,7 @@ function countRows(summary: Summary, row: Row, word: Words<Word>, more: readonly
     row(
       'requests',
       pad(count(summary.requests.sent), 14),
-      `${word('mean', { rate: rate(requestRateOf(summary), rateUnitOf(summary) === 'req/s' ? unitOfSummary(summary) : 'req/s') })}${rateUnitOf(summary) === 'req/s' ? againstTarget(summary, word) : ''}`,
+      `${word('mean', { rate: rate(summary.requests.perSecond, rateUnitOf(summary) === 'req/s' ? unitOfSummary(summary) : 'req/s') })}${rateUnitOf(summary) === 'req/s' ? againstTarget(summary, word) : ''}`,
     ),
     ...more,
     row('iterations', ledger(summary, word)),

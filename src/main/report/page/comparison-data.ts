@@ -17,7 +17,7 @@ export interface ComparisonData {
   lines: RunLine[]
   /** For each run, the series of the target that have a chart. */
   monitored: PackedSeries[]
-  /** `runs` lists the indexes of the runs that have a distribution; runs stored by older versions have none. */
+  /** `runs` lists the indexes of the runs that have a distribution. */
   distribution: Cdf & { runs: number[]; /** For each of `LISTED_SHARES`, ms per run. */ times: (number | null)[][] }
   /** The texts of its messages in each language. */
   texts: Record<Language, Catalog>

@@ -57,7 +57,7 @@ function share(): void {
 useCommands({ report: { run: share, when: () => hasResult.value } })
 
 async function save(level: number): Promise<void> {
-  const { taskId, taskName, by = 'rate' } = props.search
+  const { taskId, taskName, by } = props.search
   // The backend makes the copy, because the UI never receives the task's secrets.
   const { id, spec } = await tasks.clone(taskId)
   const name = t('capacity.savedName', { name: taskName }).slice(0, 200)

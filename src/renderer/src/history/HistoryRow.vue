@@ -5,7 +5,6 @@ import { elapsed, latency, percent } from '../../../shared/format.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import { listedLoadText } from '../../../shared/overview/listed-load.ts'
 import { searchIdOf } from '../../../shared/results/views/history-entries.ts'
-import { timeInList } from '../../../shared/results/views/listed-time.ts'
 import NameCell from '../components/NameCell.vue'
 import PickCell from '../components/PickCell.vue'
 import ActionMenu from '../components/ActionMenu.vue'
@@ -38,7 +37,7 @@ const reportErrors = (change: Promise<void>): void => void change.catch(notices.
 const SEARCH_TAGS = /^capacity(?:_search)?=/
 const isLevel = computed(() => searchIdOf(props.run) !== undefined)
 const load = computed(() => listedLoadText(props.run, t))
-const time = computed(() => props.run.headline && timeInList(props.run.headline))
+const time = computed(() => props.run.headline?.time)
 const tags = computed(() => {
   const variant = variantOf(props.run.spec)
   const own = tagTexts({ tags: tagsWith(props.run.tags, {}) }).filter((tag) => !isLevel.value || !SEARCH_TAGS.test(tag))

@@ -1,7 +1,7 @@
 import type { Change } from '../../../shared/compare/compare.ts'
 import { answersOf } from '../../../shared/results/counting/answers.ts'
-import { outcomeOf, type EndedRun } from '../../../shared/results/outcome.ts'
-import type { RunView } from '../../../shared/results/run.ts'
+
+import type { Run, RunView } from '../../../shared/results/run.ts'
 import type { TaskStatus } from '../../../shared/task/task.ts'
 import type { TextKey } from '../locales/index.ts'
 import { OUTCOME_MARKS, type Outcome } from '../../../shared/results/ending.ts'
@@ -33,7 +33,7 @@ export const CHANGES: Record<Change, { mark: string; tone: string }> = {
 }
 
 /** A run, or its short form in the list of tasks. */
-type ListedRun = EndedRun | TaskRow['recent'][number]
+type ListedRun = Pick<Run, 'status' | 'ending'> | TaskRow['recent'][number]
 
 /** Returns the label of a run in a list. */
 export function runState(run: ListedRun): StateLabel {
@@ -47,7 +47,7 @@ export function runState(run: ListedRun): StateLabel {
     case 'failed':
     case 'aborted':
     case 'finished':
-      return outcomeLabel('runId' in run ? (run.outcome ?? 'no-thresholds') : outcomeOf(run))
+      return outcomeLabel(('runId' in run ? run.outcome : run.ending?.outcome) ?? 'no-thresholds')
   }
 }
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useRouter } from 'vue-router'
-import { listedTimeText, timeInList } from '../../../shared/results/views/listed-time.ts'
+import { listedTimeText } from '../../../shared/results/views/listed-time.ts'
 import type { TaskRow } from '../../../shared/contract/contract.ts'
 import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
 import AppButton from '../components/AppButton.vue'
@@ -35,14 +35,14 @@ const canMove = computed(() => tasks.project.folder !== null && task.value.file 
 const last = computed(() => props.row.recent[0])
 const state = computed(() => taskState(task.value.status, last.value))
 /** Of the newest run that has one. */
-const time = computed(() => props.row.recent.map(timeInList).find(({ ms }) => ms !== null))
+const time = computed(() => props.row.recent.flatMap((run) => run.time ?? []).find(({ ms }) => ms !== null))
 const trend = computed(() =>
   props.row.recent
     .filter(
       (run, _, [newest]) =>
         run.environment === newest!.environment && isSameVariant(run.variant ?? {}, newest!.variant ?? {}),
     )
-    .map(timeInList)
+    .flatMap((run) => run.time ?? [])
     .filter(({ percentile }) => percentile === time.value?.percentile)
     .map(({ ms }) => ms)
     .reverse(),
@@ -75,7 +75,7 @@ const load = computed(() => {
     <td class="result truncate" :title="task.reason === null ? undefined : fieldText(task, 'reason')">
       <template v-if="last">
         <span :class="state.tone">{{ t(state.key) }}</span>
-        <span v-if="last.p99 !== null" class="dim"> · {{ listedTimeText(timeInList(last)) }}</span>
+        <span v-if="last.time && last.p99 !== null" class="dim"> · {{ listedTimeText(last.time) }}</span>
       </template>
       <span v-else class="dim">{{ t('tasks.notRun') }}</span>
     </td>

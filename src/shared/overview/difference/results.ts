@@ -3,7 +3,6 @@ import type { ComparedResult, Comparison, FullComparison } from '../../compare/c
 import type { MessageData } from '../../messages/message.ts'
 import { rateUnitOf, unitOfSummary } from '../../results/counting/iterations.ts'
 import type { Cause, Remark } from '../../results/ending.ts'
-import { endingOf } from '../../results/outcome.ts'
 import { allThresholds } from '../../results/scenarios/all-thresholds.ts'
 import type { Summary } from '../../results/summary.ts'
 import { totalsOfSummary } from '../../results/views/totals.ts'
@@ -37,7 +36,7 @@ function comparedResult({ summary, spec }: ComparableRun): ComparedResult {
   const { environment } = summary.run
   const stop = summary.events.find(({ kind, detail }) => kind === 'stop-requested' && detail['scenario'] === undefined)
   return {
-    outcome: endingOf(summary).outcome,
+    outcome: summary.ending.outcome,
     load: loadOfSummary(summary, spec),
     unit: unitOfSummary(summary),
     ...(target !== null && isBelowTarget(totals) && { shortRate: { achieved, target } }),
@@ -50,11 +49,9 @@ function comparedResult({ summary, spec }: ComparableRun): ComparedResult {
 }
 
 function cautionsOf(summary: Summary): Remark[] {
-  const { outcome, cause, warnings } = endingOf(summary)
-  // Results of older versions have their warnings in the sentence. The comparison itself says what is not trustworthy.
-  const isInSentence = BY_THRESHOLDS.has(cause)
-    ? summary.ending === undefined && outcome.endsWith('warnings')
-    : outcome !== 'not-trustworthy'
+  const { outcome, cause, warnings } = summary.ending
+  // The comparison itself says what is not trustworthy.
+  const isInSentence = !BY_THRESHOLDS.has(cause) && outcome !== 'not-trustworthy'
   return [
     ...(isInSentence ? [{ text: summary.reason, messages: { text: summary.sentence } }] : []),
     ...warnings.filter(({ kind }) => kind !== 'stopped'),

@@ -35,21 +35,6 @@ export function shareOfTarget({ achieved, target }: Summary['rate'], planned: nu
 }
 
 /**
- * Requests per second. For summaries of older versions it is derived from the rate of iterations, which some of them
- * contain in `requests.perSecond`.
- */
-export function requestRateOf({
-  rate,
-  requests,
-  ledger,
-  unanswered,
-}: Pick<Summary, 'rate' | 'requests' | 'ledger' | 'unanswered'>): number {
-  if (unanswered !== undefined) return requests.perSecond
-  const iterations = rate.target === null ? ledger.started - ledger.cancelled : ledger.started
-  return iterations <= 0 ? rate.achieved : (rate.achieved * requests.sent) / iterations
-}
-
-/**
  * The rate of requests of a run. Steps and scripts send requests until the last iteration ends, so theirs are divided
  * by the whole duration. For single requests it is the achieved rate, plus redirects.
  */
@@ -68,7 +53,6 @@ export function isShortOfTarget({ targetRate, achievedRate }: Pick<RunTotals, 't
   return targetRate !== null && achievedRate < SHORT_OF_TARGET * targetRate
 }
 
-/** Results of older versions name no period: they were rounded for seconds. */
 export function unitOfSummary(summary: Parameters<typeof rateUnitOf>[0] & Pick<Summary, 'rate'>): ShownUnit {
   return unitPer(rateUnitOf(summary), summary.rate.shownPer)
 }

@@ -3,7 +3,6 @@ import { Message, texts, type Text } from '../../messages/message.ts'
 import { CAUSES, outcomeOfCause, type Cause, type Remark, type Warning, type WarningKind } from '../ending.ts'
 import { missingLinesTexts, type LoggedLines } from '../logged-lines.ts'
 import type { Summary, Verdict } from '../summary.ts'
-import { endingOf } from '../outcome.ts'
 
 /** The judgement of the load of a run or a scenario. */
 export interface Judged {
@@ -34,7 +33,7 @@ export interface TeardownResult {
 
 export type BaselineResult = { type: 'not-worse' } | { type: 'worse' | 'not-compared'; sentence: Message }
 
-export type Decision = Required<Pick<Summary, 'verdict' | 'reason' | 'sentence' | 'ending'>>
+export type Decision = Pick<Summary, 'verdict' | 'reason' | 'sentence' | 'ending'>
 
 /** Decides how a run ended. Returns the fields of its summary that say so. */
 export function decideEnding(load: Judged, after: AfterLoad = {}): Decision {
@@ -61,7 +60,7 @@ export function decideEnding(load: Judged, after: AfterLoad = {}): Decision {
 
 /** The judgement in a summary, so that it can be decided again with further results. */
 export function judgedBy(summary: Pick<Summary, 'status' | keyof Decision>): Judged {
-  const { cause, warnings, remarks = [] } = endingOf(summary)
+  const { cause, warnings, remarks = [] } = summary.ending
   return { cause, verdict: summary.verdict, sentence: new Message(summary.sentence, summary.reason), warnings, remarks }
 }
 

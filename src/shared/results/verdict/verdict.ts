@@ -10,7 +10,7 @@ import { msg } from '../../messages/en/results.ts'
 import { messageOfField, type Message, type Text } from '../../messages/message.ts'
 import type { Cause } from '../ending.ts'
 import type { Judged } from './decide-ending.ts'
-import { causeOfFailure } from '../older-endings.ts'
+import { causeOfFailure } from '../outcome.ts'
 import { missedInPause, pauseText } from '../counting/paused.ts'
 import type { Interruption } from '../interruptions.ts'
 import {

@@ -42,7 +42,7 @@ export interface WarningInput {
   spec: TaskSpec
   cause: Cause
   evidence: Evidence
-  results: Omit<Summary, 'verdict' | 'reason' | 'sentence'>
+  results: Omit<Summary, 'verdict' | 'reason' | 'sentence' | 'ending'>
   /** When the run was ordered to stop, in ms since its start; null if it was not. */
   stoppedAtMs: number | null
   isScenario: boolean

@@ -151,9 +151,9 @@ function goalFigure({ expression, scenario, unit }: LevelThreshold): LevelFigure
   }
 }
 
-/** For a task without a goal for times, and for searches of older versions, which have neither goals' values nor p95. */
-function percentileFigure({ by, thresholds }: CapacityView): LevelFigure {
-  const name = by === undefined ? 'p99' : 'p95'
+/** For a search without values of a goal for times. It shows p99 if its levels have measured no p95. */
+function percentileFigure({ holds, thresholds }: CapacityView): LevelFigure {
+  const name = holds.some(({ p95, p99 }) => p95 === undefined && p99 !== null) ? 'p99' : 'p95'
   const limit = thresholds.map(parsed).find((one) => one !== undefined && formatMetric(one) === name)?.limit
   return { name, valueAt: (hold) => hold[name] ?? null, text: latency, tick: timeTick, limit, isTime: true }
 }

@@ -20,11 +20,6 @@ export function listedTime(summary: SummaryWithoutPoints): ListedTime {
   return (times.find(({ isWhole }) => isWhole) ?? times[0])?.time ?? { percentile: 95, ms: summary.responseTime.p95 }
 }
 
-/** Lists of older versions have stored only the p99. */
-export function timeInList({ time, p99 }: { time?: ListedTime; p99: number | null }): ListedTime {
-  return time ?? { percentile: 99, ms: p99 }
-}
-
 /** `p95 630 ms` */
 export function listedTimeText({ percentile, ms }: ListedTime): string {
   return `p${percentile} ${latency(ms)}`

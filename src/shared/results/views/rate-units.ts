@@ -2,7 +2,7 @@ import { unitPer, type ShownUnit } from '../../format.ts'
 import { rateUnit } from '../../task/steps/steps.ts'
 import type { RunTotals, RunView } from '../run.ts'
 
-/** The units in which results are shown. Those of older versions name no period: they were rounded for seconds. */
+/** The units in which results are shown. */
 
 export function unitOfView({ run, totals }: Pick<RunView, 'run' | 'totals'>): ShownUnit {
   return unitPer(rateUnit(run.spec), totals.shownPer)

@@ -1,7 +1,6 @@
 import type { Run } from '../run.ts'
 import type { Verdict } from '../summary.ts'
 import type { Outcome } from '../ending.ts'
-import { outcomeOf } from '../outcome.ts'
 import { isSameVariant, variantOf, type LoadVariant } from '../../task/load/load-variant.ts'
 import { hasTaskName, mainRequest } from '../../task/steps/main-request.ts'
 
@@ -43,7 +42,7 @@ export function matchesFilter(
   if (before !== undefined && run.startedAt >= before) return false
   if (from !== undefined && run.startedAt < from) return false
   if (verdict !== undefined && run.verdict !== verdict) return false
-  if (outcome !== undefined && (run.endedAt === null || outcomeOf(run) !== outcome)) return false
+  if (outcome !== undefined && run.ending?.outcome !== outcome) return false
   if (environment !== undefined && (run.environment ?? '') !== environment) return false
   if (variant !== undefined && !isSameVariant(variantOf(run.spec), variant)) return false
   if (baseline !== undefined && (run.baseline === true) !== baseline) return false

@@ -9,11 +9,9 @@ import type { Run, RunTotals, RunView, ScenarioView } from '../run.ts'
 import type { ScenarioSummary, Summary, SummaryWithoutPoints } from '../summary.ts'
 import { OUTCOME_MARKS } from '../ending.ts'
 import { rareCounts } from '../rare-counts.ts'
-import { endingOf } from '../outcome.ts'
 import { progressOf, reachedUsers } from './reached-level.ts'
 import { listedTime } from './listed-time.ts'
 import { planOf } from './shown-plan.ts'
-import { stepsWithRates } from './step-rows.ts'
 import { loadAfterEvents } from '../../task/workload/changed-load.ts'
 import { ratePeriod } from '../../task/workload/visit-length.ts'
 import { totalsOfSummary } from './totals.ts'
@@ -62,16 +60,12 @@ export function endedRun({ stoppedBy: _, preparation: __, ...run }: Run, summary
     status: summary.status,
     verdict: summary.verdict,
     sentence: summary.sentence,
-    ...storedEnding(summary),
+    ending: summary.ending,
     startedAt: Date.parse(summary.run.startedAt),
     endedAt: Date.parse(summary.run.endedAt),
     headline: headlineOf(run.spec, summary),
     onlyNodeId: senders.length === 1 ? senders[0]!.id : null,
   }
-}
-
-function storedEnding({ ending }: Pick<Summary, 'ending'>): Pick<Run, 'ending'> {
-  return ending === undefined ? {} : { ending }
 }
 
 function headlineOf(spec: TaskSpec, summary: SummaryWithoutPoints): NonNullable<Run['headline']> {
@@ -115,7 +109,7 @@ function scenariosOf(spec: TaskSpec, summaries: readonly ScenarioSummary[]): Sce
       name: summary.name,
       status: summary.status,
       verdict: summary.verdict,
-      ...storedEnding(summary),
+      ending: summary.ending,
       ...planOf(loadOf(own, summary)),
       ...resultsOf(own, summary),
       pending: null,
@@ -126,7 +120,7 @@ function scenariosOf(spec: TaskSpec, summaries: readonly ScenarioSummary[]): Sce
 
 function resultsOf(spec: TaskSpec, summary: SummaryWithoutPoints | ScenarioSummary) {
   const { responseTime, serviceTime, scheduleLag, phases, bytes } = summary
-  const { cause, outcome } = endingOf(summary)
+  const { cause, outcome } = summary.ending
   const totals = totalsOfSummary(summary, rateUnit(spec))
   return {
     elapsedMs: summary.run.durationMs,
@@ -143,7 +137,7 @@ function resultsOf(spec: TaskSpec, summary: SummaryWithoutPoints | ScenarioSumma
     statusCodes: summary.statusCodes,
     ...(summary.responseTimeByStatus === undefined ? {} : { responseTimeByStatus: summary.responseTimeByStatus }),
     checks: summary.checks,
-    steps: isSingleRequest(spec) ? [] : stepsWithRates(summary),
+    steps: isSingleRequest(spec) ? [] : summary.steps,
     ...rareCounts(summary.requests),
     ...(summary.metrics === undefined ? {} : { metrics: summary.metrics }),
     ...(summary.stream === undefined ? {} : { stream: summary.stream }),
@@ -160,6 +154,7 @@ export function viewWithoutResults(run: Run): RunView {
     elapsedMs: run.endedAt === null ? 0 : run.endedAt - run.startedAt,
     lane: null,
     sentence: run.sentence ?? STARTING,
+    ...(run.ending && { cause: run.ending.cause }),
     tone: run.endedAt === null ? 'pending' : 'plain',
     thresholds: [],
     totals,
@@ -177,9 +172,11 @@ export function viewWithoutResults(run: Run): RunView {
 
 /** The view of a run whose task was stopped, or failed, before any node began with it. */
 export function viewOfNotStarted(task: Task, id: string): RunView {
+  const cause = task.status === 'failed' ? 'could-not-run' : 'aborted'
   return viewWithoutResults({
     ...newRun(task, id, task.updatedAt),
     status: task.status === 'failed' ? 'failed' : 'aborted',
+    ending: { outcome: cause, cause, warnings: [] },
     endedAt: task.updatedAt,
     sentence: msg('verdict.not-started', { reason: task.reason ?? '' }),
   })

@@ -1,8 +1,7 @@
-import { roundedRate } from '../../format.ts'
-import { rateUnitOf, requestRateOf } from '../counting/iterations.ts'
+import { rateUnitOf } from '../counting/iterations.ts'
 import type { StepPlace } from '../more-steps.ts'
 import type { RunView } from '../run.ts'
-import type { Distribution, ScenarioSummary, StepResult, SummaryWithoutPoints } from '../summary.ts'
+import type { Distribution, StepResult, SummaryWithoutPoints } from '../summary.ts'
 import { mixedStatuses, type StatusShare } from './status-shares.ts'
 import { failedShare, withHeld } from '../failed-requests.ts'
 
@@ -16,11 +15,11 @@ export interface StepRow {
   within?: string
   place: StepPlace
   count: number
-  /** Per second. Like `failed`, it is null if an older version has not reported it. */
+  /** Per second; null until it is known. */
   rate: number | null
   /** The period of the whole run, unless that is a second. */
   shownPer?: 'm' | 'h'
-  failed: number | null
+  failed: number
   /** The share of failures, 0–1. */
   errors: number | null
   times: Distribution
@@ -38,10 +37,10 @@ interface Scenario {
 /** The steps and transactions of all scenarios. Empty if the run has nothing but single requests. */
 export function stepRowsOf(summary: SummaryWithoutPoints): StepRow[] {
   if (rateUnitOf(summary) === 'req/s') return []
-  if (summary.scenarios === undefined) return withPeriod(rowsOf(stepsWithRates(summary)), summary.rate)
+  if (summary.scenarios === undefined) return withPeriod(rowsOf(summary.steps), summary.rate)
   const scenarios = summary.scenarios.map((one) => ({
     name: one.name,
-    steps: rateUnitOf(one) === 'req/s' ? null : stepsWithRates(one),
+    steps: rateUnitOf(one) === 'req/s' ? null : one.steps,
     rate: one.rate.achieved,
   }))
   return withPeriod(rowsOfScenarios(scenarios, summary.steps), summary.rate)
@@ -62,14 +61,6 @@ export function stepRowsOfView(view: Pick<RunView, 'steps' | 'scenarios' | 'tota
 
 function withPeriod(rows: StepRow[], { shownPer }: Pick<StepRow, 'shownPer'>): StepRow[] {
   return shownPer === undefined ? rows : rows.map((row) => ({ ...row, shownPer }))
-}
-
-/** Older results have no rates of steps. There, each step gets its share of the rate of all requests. */
-export function stepsWithRates(summary: SummaryWithoutPoints | ScenarioSummary): StepResult[] {
-  const { steps, requests } = summary
-  if (requests.sent === 0) return steps
-  const perRequest = requestRateOf(summary) / requests.sent
-  return steps.map((step) => ({ ...step, perSecond: step.perSecond ?? roundedRate(step.requests * perRequest) }))
 }
 
 /** @param totals the results of each scenario as a whole. */
@@ -96,8 +87,8 @@ function rowsOf(steps: readonly StepResult[]): StepRow[] {
     .sort((a, b) => Number(a.transaction ?? false) - Number(b.transaction ?? false))
 }
 
-function figuresOf(result: Omit<StepResult, 'failed'> & { failed?: number }): Omit<StepRow, 'place'> {
-  const { requests: count, failed = null, perSecond: rate = null, responseTime: times } = result
-  const errors = failed === null ? null : failedShare(withHeld({ requests: count, failed }, result.stream?.held))
+function figuresOf(result: StepResult): Omit<StepRow, 'place'> {
+  const { requests: count, failed, perSecond: rate = null, responseTime: times } = result
+  const errors = failedShare(withHeld({ requests: count, failed }, result.stream?.held))
   return { count, rate, failed, errors, times, statuses: mixedStatuses(result) }
 }

@@ -1,6 +1,5 @@
 import { roundedRate, type RateUnit } from '../../format.ts'
 import { heldOfRun } from '../counting/held-points.ts'
-import { requestRateOf } from '../counting/iterations.ts'
 import { endedRequestsOf, failureRate } from '../failed-requests.ts'
 import type { RunTotals } from '../run.ts'
 import type { ScenarioSummary, SummaryWithoutPoints } from '../summary.ts'
@@ -11,7 +10,7 @@ export function totalsOfSummary(summary: SummaryWithoutPoints | ScenarioSummary,
     ? totalsOf(summary)
     : {
         ...totalsOf(summary),
-        requestRate: roundedRate(requestRateOf(summary)),
+        requestRate: roundedRate(summary.requests.perSecond),
         endedRequests: endedRequestsOf(summary),
       }
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { upgradeEnding } from '../../../../src/shared/upgrade/ending.ts'
 import { NO_RESULTS, withStageResults } from '../../../../src/main/app/stages/stage-results.ts'
 import { ValueHistogram } from '../../../../src/shared/results/value-histogram.ts'
 import { msg } from '../../../../src/shared/messages/en/results.ts'
@@ -13,6 +14,7 @@ function summary({ passed, failed, verdict = 'passed', sentence = msg('verdict.p
     verdict,
     reason: sentence.text,
     sentence,
+    ending: upgradeEnding({ status: 'finished', verdict, sentence }),
     checks: [{ expression: 'is one', passed, failed }],
     thresholds: [
       {

@@ -8,7 +8,12 @@ test.each([
 ])('--fail-on worse %s', (_, events, decision) => {
   const printing = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   const gate = openGate({ failOn: 'worse', baseline: 'baseline.json' }, null)
-  const summary = { events, verdict: 'not-trustworthy', sentence: msg('verdict.nothing-sent') }
+  const summary = {
+    events,
+    verdict: 'not-trustworthy',
+    ending: { outcome: 'not-trustworthy' },
+    sentence: msg('verdict.nothing-sent'),
+  }
   expect(gate.needsAnotherRun(summary)).toBe(decision)
   printing.mockRestore()
 })

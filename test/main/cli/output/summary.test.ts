@@ -4,6 +4,7 @@ import '../../../../src/shared/locales/load-chinese.ts'
 import { msg as engineMsg } from '../../../../src/shared/messages/en/engine.ts'
 import { msg as laneMsg } from '../../../../src/shared/messages/en/lanes.ts'
 import { texts } from '../../../../src/shared/messages/message.ts'
+import { changedSummary } from '../../../contract/fixtures.ts'
 import { spec as specOf } from '../../../shared/samples.ts'
 import { syntheticSummary } from '../../report/report-run.ts'
 
@@ -13,7 +14,7 @@ const summary = syntheticSummary(30, {
   rate: { target: 10, achieved: 10 },
 })
 const rowsOf = (...changes: Parameters<typeof syntheticSummary>[1][]): string[] =>
-  renderSummary({ ...summary, ...Object.assign({}, ...changes) }, 'en', false).split('\n')
+  renderSummary(changedSummary(summary, Object.assign({}, ...changes)), 'en', false).split('\n')
 
 test('the summary names the rates of requests and of iterations, if an iteration sends several requests', () => {
   const metrics = [{ name: 'iteration_duration', type: 'gauge' as const, value: 1, min: 1, max: 1 }]
@@ -25,13 +26,13 @@ test('the summary names the rates of requests and of iterations, if an iteration
 })
 
 test('the summary has only one rate, if every iteration is a single request', () => {
-  const rows = rowsOf({ requests: { ...summary.requests, sent: 300 } })
+  const rows = rowsOf({ requests: { ...summary.requests, sent: 300, perSecond: 10 } })
   expect(rows.join('\n')).toMatch(/requests +300 +10 req\/s mean, target 10 req\/s \(100%\)\n/)
   expect(rows.join('\n')).not.toContain('iter/s')
 })
 
 test('the summary compares the achieved rate with the target rate, also if every request was sent', () => {
-  const rows = rowsOf({ requests: { ...summary.requests, sent: 300 }, rate: { target: 10, achieved: 5 } })
+  const rows = rowsOf({ requests: { ...summary.requests, sent: 300, perSecond: 5 }, rate: { target: 10, achieved: 5 } })
   expect(rows.join('\n')).toContain('5 req/s mean, target 10 req/s (50%)')
 })
 
@@ -40,7 +41,9 @@ test.each([
   [50, { target: 10, achieved: 5 }, '5 req/s mean, target 10 req/s (50%)\n'],
 ])('a run of %i iterations shows the share of the target rate only if more than one is missing', (n, rate, text) => {
   const ledger = { ...summary.ledger, planned: n, started: n, completed: n }
-  expect(rowsOf({ requests: { ...summary.requests, sent: n }, ledger, rate }).join('\n')).toContain(text)
+  expect(
+    rowsOf({ requests: { ...summary.requests, sent: n, perSecond: rate.achieved }, ledger, rate }).join('\n'),
+  ).toContain(text)
 })
 
 test('the summary says if the same user was signed in several times when errors occurred', () => {

@@ -111,7 +111,7 @@ test('names the generators that do not keep up, since when, and what helps', () 
 })
 
 test('reports whether the result is unreliable, and whether other programs use the CPU', () => {
-  expect(remedyOf(ill, (view) => ({ ...view, sentence: { key: 'live.passing', params: {} } }))).toMatchObject({
+  expect(remedyOf(ill, (view) => ({ ...view, cause: 'thresholds-met' }))).toMatchObject({
     unreliable: false,
     others: false,
   })
@@ -119,7 +119,7 @@ test('reports whether the result is unreliable, and whether other programs use t
   expect(
     remedyOf(ill, (view) => ({
       ...view,
-      sentence: { key: 'live.generator', params: {} },
+      cause: 'generator-late',
       events: [{ atMs: 151_000, kind: 'generator-problem', detail }],
     })),
   ).toMatchObject({ unreliable: true, others: true })

@@ -22,13 +22,7 @@ test('never shows a run as stopped while a node still sends', () => {
   expect(viewState({ ...view, pending: { order: 'rate', waitingFor: ['a'], of: 1, toRate: 5 } })).toMatchObject({
     key: 'state.changingRate',
   })
-  expect(runState({ status: 'finished', verdict: 'not-trustworthy' })).toMatchObject({ shape: '▲' })
-})
-
-test('a run without thresholds that got no response is not labelled as finished', () => {
-  const labelOf = (key) => runState({ status: 'finished', verdict: 'no-thresholds', sentence: { key, params: {} } })
-  expect(labelOf('verdict.no-response.reason')).toEqual({ shape: '✕', tone: 'bad', key: 'outcome.no-response' })
-  expect(labelOf('verdict.done').key).toBe('outcome.no-thresholds')
+  expect(runState({ status: 'finished', ending: { outcome: 'not-trustworthy' } })).toMatchObject({ shape: '▲' })
 })
 
 function failures(kind: ErrorKind, count: number): ErrorGroup {

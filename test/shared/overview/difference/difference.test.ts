@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { upgradeSummary } from '../../../../src/shared/upgrade/run.ts'
 import { compareRuns } from '../../../../src/shared/compare/compare.ts'
 import '../../../../src/shared/locales/load-chinese.ts'
 import { translate } from '../../../../src/shared/locales/translate.ts'
@@ -246,7 +247,9 @@ test('compares each later run with the first', () => {
 })
 
 test('reads the results of all releases, also against each other', () => {
-  const all = RELEASES.flatMap(({ summaries, sampleJson }) => summaries.map((name) => sampleJson<Summary>(name)))
+  const all = RELEASES.flatMap(({ summaries, sampleJson }) =>
+    summaries.map((name) => upgradeSummary(sampleJson<Summary>(name), null)),
+  )
   for (const [i, summary] of all.entries())
     expect(JSON.stringify(differences([all.at(i - 1)!, summary, all.at(i - 1)!]))).not.toMatch(/undefined|NaN|\{\w+\}/)
 })

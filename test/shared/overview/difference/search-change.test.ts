@@ -50,5 +50,7 @@ test.each(['html', 'md'] as const)(
 test('the file of a search is read, also of an older version, and anything else is refused', () => {
   for (const view of [searchOfUsers(1e12), ...searchViews(1e12)])
     expect(parseSearch(JSON.stringify(view), 'a')).toEqual(view)
+  const [byRate] = searchViews(1e12)
+  expect(parseSearch(JSON.stringify({ ...byRate, by: undefined }), 'a')).toEqual(byRate)
   expect(() => parseSearch('{"bounds":{}}', 'a.json')).toThrow('a.json is not the result of a capacity search.')
 })

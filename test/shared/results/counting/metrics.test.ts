@@ -5,7 +5,7 @@ import { thresholdLabel, thresholdValue } from '../../../../src/shared/results/v
 import { MetricTotals } from '../../../../src/shared/results/counting/metric-totals.ts'
 import { metricText } from '../../../../src/shared/tables/time-tables.ts'
 import { summarize } from '../../../../src/shared/results/verdict/summarize.ts'
-import { parseSummary } from '../../../../src/shared/results/summary-schema.ts'
+import { parseSummary } from '../../../../src/shared/result-files/summary-schema.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { sample, tally, times } from '../../samples.ts'

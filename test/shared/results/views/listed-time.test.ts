@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { listedTime, listedTimeText, timeInList } from '../../../../src/shared/results/views/listed-time.ts'
+import { listedTime, listedTimeText } from '../../../../src/shared/results/views/listed-time.ts'
 
 test.each([
   [[], 'p95 950 ms'],
@@ -11,8 +11,4 @@ test.each([
 ])('with the thresholds %j, lists show %s', (expressions, text) => {
   const thresholds = expressions.map((expression) => ({ expression, value: 980 }))
   expect(listedTimeText(listedTime({ thresholds, responseTime: { p90: 900, p95: 950, p99: 990 } }))).toBe(text)
-})
-
-test('a run of an older version is listed with its p99', () => {
-  expect(listedTimeText(timeInList({ p99: 506 }))).toBe('p99 506 ms')
 })

@@ -5,7 +5,6 @@ import { MAX_NODES_PER_POINT, type Point } from '../../../../shared/results/summ
 import { OVERLOAD } from '../../labels/overload.ts'
 import { isPauseEvent } from '../../../../shared/results/pauses.ts'
 import type { Cause } from '../../../../shared/results/ending.ts'
-import { causeOfView } from '../../../../shared/results/outcome.ts'
 
 export type GeneratorState = 'preparing' | 'ready' | 'ok' | 'hot' | 'drained' | 'parked' | 'silent' | 'lost'
 
@@ -98,7 +97,7 @@ function figuresOf(id: string, recent: readonly Point[]): Figures {
     hot: {
       cpu: last.cpuPercent > OVERLOAD.cpuPercent,
       loop: last.loopLagMs > OVERLOAD.loopLagMs,
-      // A slow target also causes lag, with its handshakes or by keeping all connections busy. Older results have no
+      // A slow target also causes lag, with its handshakes or by keeping all connections busy. Not all results have
       // `ownLagMs`, but the engine reports `schedule-lag` only if a generator is the cause.
       lag: (last.ownLagMs ?? last.lagP99 ?? 0) > OVERLOAD.scheduleLagMs && problems?.includes('schedule-lag') === true,
     },
@@ -171,7 +170,7 @@ export function generatorRemedy(
     movable: others ? (nodes[0] ?? null) : null,
     lowerTo: lowerRate(view.recent),
     others: newestProblem?.detail.others === true,
-    unreliable: OF_GENERATORS.includes(causeOfView(view)),
+    unreliable: OF_GENERATORS.includes(view.cause),
   }
 }
 

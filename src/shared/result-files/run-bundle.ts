@@ -3,8 +3,8 @@ import { z } from 'zod'
 import { AppError } from '../errors.ts'
 import { FORBIDDEN_KEYS } from '../plain-input.ts'
 import { parseTaskSpec } from '../task/schema/task-schema.ts'
-import type { Run } from './run.ts'
-import type { Summary } from './summary.ts'
+import type { Run } from '../results/run.ts'
+import type { Summary } from '../results/summary.ts'
 import {
   endingSchema,
   heldPointSchema,
@@ -13,9 +13,9 @@ import {
   monitoringSchema,
 } from './summary-schema.ts'
 import { archivedSpec } from '../task/secrets/mask-spec.ts'
-import { upgradeRun, type StoredRun } from '../upgrade/run.ts'
+import { upgradeRun, upgradeSummary, type StoredRun } from '../upgrade/run.ts'
 import { TASK_FORMAT } from '../upgrade/task.ts'
-import { withoutLog } from './run-log.ts'
+import { withoutLog } from '../results/run-log.ts'
 
 /**
  * A stored run as a file (`.stampede`), to open on another machine: the run with its task, and the summary with its
@@ -143,7 +143,7 @@ export function parseRunBundle(written: string): RunBundle {
   const run = upgraded({ ...stored, spec: { ...stored.spec, format } })
   const spec = parseTaskSpec(run.spec)
   if (!spec.ok) throw new AppError('bad-input', msg('bundle.taskInvalid'), { problems: spec.problems })
-  return { schema: BUNDLE_SCHEMA, run, summary }
+  return { schema: BUNDLE_SCHEMA, run, summary: upgradeSummary(summary, run.spec) }
 }
 
 /** Only today's format of a task can be validated, so a migration can meet fields that no release has written. */

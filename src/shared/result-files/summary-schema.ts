@@ -1,10 +1,11 @@
 import { msg } from '../messages/en/results.ts'
 import { z } from 'zod'
 import { AppError, ERROR_KINDS } from '../errors.ts'
-import type { Summary } from './summary.ts'
+import type { Summary } from '../results/summary.ts'
 import { diagnosisSchema, serverTimingSchema, tracingResultSchema } from './evidence-schema.ts'
 import { PROFILES } from '../task/load/load-variant.ts'
-import { SHARED_USES } from './shared-uses.ts'
+import { upgradeSummary } from '../upgrade/run.ts'
+import { SHARED_USES } from '../results/shared-uses.ts'
 
 /**
  * Validates result files, which may come from anywhere, so that reports and comparisons can rely on their structure.
@@ -177,12 +178,12 @@ const metric = z.discriminatedUnion('type', [
     min: value,
     mean: value,
     p50: value,
-    p75: value.optional(),
+    p75: value,
     p90: value,
     p95: value,
     p99: value,
-    'p99.9': value.optional(),
-    'p99.99': value.optional(),
+    'p99.9': value,
+    'p99.99': value,
     max: value,
   }),
 ])
@@ -427,7 +428,7 @@ export function parseSummary(json: string, name: string): Summary {
     const { error } = point.safeParse(each)
     if (error !== undefined) throw invalid(name, error, ['points', index])
   }
-  return read.data as unknown as Summary
+  return upgradeSummary(read.data as unknown as Summary, null)
 }
 
 function invalid(name: string, { issues: [issue] }: z.ZodError, parent: PropertyKey[] = []): AppError {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { endingOf, outcomeOf } from '../../../src/shared/results/outcome.ts'
+import { upgradeEnding } from '../../../src/shared/upgrade/ending.ts'
 
 test.each([
   ['finished', 'passed', 'passed'],
@@ -10,7 +10,7 @@ test.each([
   ['aborted', 'failed', 'aborted'],
   ['failed', 'failed', 'could-not-run'],
 ] as const)('a run with the status %s and the verdict %s is labelled %s', (status, verdict, outcome) => {
-  expect(outcomeOf({ status, verdict })).toBe(outcome)
+  expect(upgradeEnding({ status, verdict }).outcome).toBe(outcome)
 })
 
 const sentenceOf = (key, inner) => ({
@@ -33,12 +33,15 @@ test.each([
   ['not-trustworthy', ['generator.cpu'], 'generator-cpu', 'not-trustworthy'],
   ['not-trustworthy', ['lost.nodes'], 'load-differs', 'not-trustworthy'],
 ])('an older result that is %s with the sentence %j has the cause %s', (verdict, keys, cause, outcome) => {
-  expect(endingOf({ status: 'finished', verdict, sentence: sentenceOf(...keys) })).toMatchObject({ cause, outcome })
+  expect(upgradeEnding({ status: 'finished', verdict, sentence: sentenceOf(...keys) })).toMatchObject({
+    cause,
+    outcome,
+  })
 })
 
 test('a result with a cause of a newer version is shown by its verdict', () => {
   const ending = { outcome: 'failed', cause: 'future', warnings: [] }
-  expect(endingOf({ status: 'finished', verdict: 'failed', sentence: sentenceOf('future'), ending }).cause).toBe(
+  expect(upgradeEnding({ status: 'finished', verdict: 'failed', sentence: sentenceOf('future'), ending }).cause).toBe(
     'threshold-failed',
   )
 })
