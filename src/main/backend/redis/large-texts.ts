@@ -107,9 +107,9 @@ export class RedisLargeTexts {
 
   /** Callers that need the same text at the same time share one download. */
   #read(hash: string): Promise<string | null> {
-    const download = this.#downloads.get(hash) ?? this.#download(hash).finally(() => this.#downloads.delete(hash))
-    this.#downloads.set(hash, download)
-    return download
+    return this.#downloads.getOrInsertComputed(hash, () =>
+      this.#download(hash).finally(() => this.#downloads.delete(hash)),
+    )
   }
 
   async #download(hash: string): Promise<string | null> {

@@ -104,11 +104,13 @@ export class ManifestWriter {
   ): Manifest[] {
     const manifests = new Map<string, Manifest>()
     const manifestOf = ({ nodeId, boot }: Boot): Manifest => {
-      const known = manifests.get(nodeId)
-      if (known !== undefined) return known
-      const manifest = { nodeId, boot, ...header, orders: this.#settings.of(nodeId, boot), assignments: [] }
-      manifests.set(nodeId, manifest)
-      return manifest
+      return manifests.getOrInsertComputed(nodeId, () => ({
+        nodeId,
+        boot,
+        ...header,
+        orders: this.#settings.of(nodeId, boot),
+        assignments: [],
+      }))
     }
     for (const { id, boot } of this.#nodes.known()) manifestOf({ nodeId: id, boot })
     for (const [i, run] of runs.entries()) {

@@ -73,8 +73,7 @@ export class RunReports {
       this.#unacknowledgedSince.delete(participant)
       return false
     }
-    const since = this.#unacknowledgedSince.get(participant) ?? this.#readAt
-    this.#unacknowledgedSince.set(participant, since)
+    const since = this.#unacknowledgedSince.getOrInsert(participant, this.#readAt)
     return this.#readAt - since > this.#lostAfterMs
   }
 }

@@ -270,9 +270,7 @@ export class WholeRun {
   }
 
   #endedState(scenario: ScenarioRun): object {
-    const known = this.#ended.get(scenario) ?? endedState(scenario)
-    this.#ended.set(scenario, known)
-    return known
+    return this.#ended.getOrInsertComputed(scenario, () => endedState(scenario))
   }
 
   /** The data that this process needs in its next term to restore the run, if the cluster state has lost it. */

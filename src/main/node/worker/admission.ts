@@ -102,15 +102,14 @@ async function wholeScript(
 ): Promise<TaskSpec> {
   const { data: listed, ...rest } = spec
   const key = JSON.stringify(listed)
-  const read =
-    reading.get(key) ??
+  const read = reading.getOrInsertComputed(key, () =>
     withRetries(() => whole(spec))
       .then((found) => ({
         data: found.data,
         parts: Object.fromEntries(Object.entries(found.script ?? {}).filter(([name]) => !(name in script))),
       }))
-      .finally(() => reading.delete(key))
-  reading.set(key, read)
+      .finally(() => reading.delete(key)),
+  )
   const { data, parts } = await read
   return { ...rest, ...(data === undefined ? {} : { data }), script: { ...script, ...parts } }
 }

@@ -1,4 +1,5 @@
 import ipaddr from 'ipaddr.js'
+import { cached } from '../../cached.ts'
 import type { TransportSpec } from '../task.ts'
 import { withoutBrackets } from './url-host.ts'
 
@@ -137,11 +138,11 @@ type IpAddress = ipaddr.IPv4 | ipaddr.IPv6
  * An address without its zone. `URL` reads it first, as the system does, also a leading zero as octal. On its own,
  * ipaddr.js would take `1.2.3` for an address, `::1.2.3.4` for IPv4, and `fe80::1%br-0` for none.
  */
-export function ipOf(text: string): IpAddress | null {
+export const ipOf: (text: string) => IpAddress | null = cached((text) => {
   const [, v4, v6] = /^(?:(\d+\.\d+\.\d+\.\d+)|([\da-f]*:[\da-f:.]*)(?:%.*)?)$/i.exec(text) ?? []
   const url = (v4 ?? v6) === undefined ? null : URL.parse(`http://${v4 ?? `[${v6}]`}/`)
   return url && (v4 === undefined ? ipaddr.IPv6 : ipaddr.IPv4).parse(withoutBrackets(url.hostname))
-}
+})
 
 /**
  * The proxy for requests to a host; null: connect directly.
