@@ -53,7 +53,8 @@ export const FIELDS_BY_SECTION: Record<string, string[]> = {
   'data-files.md#a-row-for-each-user': ['data.reuse'],
   'data-files.md#a-row-for-each-round': ['flow.nextRow'],
   'data-files.md#an-upload-for-each-row': ['data.files'],
-  'data-files.md#file-formats': ['data.delimiter', 'data.loose', 'data.encoding', 'data.columns', 'data.header'],
+  'data-files.md#file-formats': ['data.delimiter', 'data.loose', 'data.columns', 'data.header'],
+  'data-files.md#encodings': ['data.encoding'],
   'secrets.md#what-is-masked': ['data.secret'],
 
   'protocols.md': ['request.url', 'request.send', 'request.sendBase64', 'request.sendHex'],

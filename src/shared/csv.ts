@@ -78,11 +78,6 @@ export function writeCsv(rows: readonly (readonly string[])[], delimiter: Delimi
     .join('')
 }
 
-/** Line number of a position in a text, from 1. */
-export function lineAt(text: string, place: number): number {
-  return (text.slice(0, place).match(/\r\n?|\n/g)?.length ?? 0) + 1
-}
-
 /** Number of cells up to the last one that is not empty. */
 export function filledWidth(row: readonly string[]): number {
   return row.findLastIndex((cell) => cell !== '') + 1

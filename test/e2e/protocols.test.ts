@@ -131,7 +131,7 @@ test('HTTP/2 over TLS: accepts a self-signed certificate if selected', async () 
   await expect.poll(() => page.getByText('http2').count(), TIMEOUT).toBeGreaterThan(0)
 })
 
-test('data file without a header: its columns can be named, and its encoding is reported', async () => {
+test('data file without a header: its encoding can be chosen, and its columns can be named', async () => {
   await newTask()
   await page.getByTestId('url-input').fill(`http://127.0.0.1:${String(portOf(shop))}/{{users.user}}`)
   await openTab(page, 'data')
@@ -139,7 +139,8 @@ test('data file without a header: its columns can be named, and its encoding is 
     .getByTestId('data-file')
     .setInputFiles({ name: 'users.csv', mimeType: 'text/csv', buffer: Buffer.from('jörg,pw1\nbob,pw2\n', 'latin1') })
   const entry = page.getByTestId('data-entry')
-  await expect.poll(() => entry.innerText(), TIMEOUT).toContain('The file is not UTF-8 and was read as windows-1252.')
+  await expect.poll(() => entry.innerText(), TIMEOUT).toContain('Line 1 of users.csv is not text in UTF-8.')
+  await choose('data-encoding', 'WINDOWS-1252 · Western European')
   await choose('data-first-row', 'data')
   await page.getByTestId('data-columns').fill('user, password')
   await page.getByTestId('data-columns').blur()

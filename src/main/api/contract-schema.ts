@@ -1,7 +1,7 @@
 import { msg } from '../../shared/messages/en/api.ts'
 import { z } from 'zod'
 import { AppError, inputError } from '../../shared/errors.ts'
-import { MAX_OF_DATA_FILE } from '../../shared/imports/data-files.ts'
+import { MAX_OF_DATA_FILE, MAX_BASE64_OF_DATA_FILE } from '../../shared/imports/data-files.ts'
 import { plainInput } from '../../shared/plain-input.ts'
 import { priority, redisTest, settingsChange } from './settings-schema.ts'
 import { field, readRate } from '../../shared/task/schema/task-fields.ts'
@@ -243,7 +243,13 @@ export const inputSchemas = {
       environments: z.array(z.string().max(MAX_ENVIRONMENT)).max(20).optional(),
       environment: z.string().max(200).optional(),
       dataFiles: z
-        .array(z.strictObject({ name: z.string().max(1000), text: z.string().max(MAX_OF_DATA_FILE) }))
+        .array(
+          z.strictObject({
+            name: z.string().max(1000),
+            text: z.string().max(MAX_OF_DATA_FILE),
+            base64: z.string().max(MAX_BASE64_OF_DATA_FILE).optional(),
+          }),
+        )
         .max(20)
         .optional(),
       path: z.string().max(MAX_URL).optional(),

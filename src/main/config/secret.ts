@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { AppError } from '../../shared/errors.ts'
-import { decodeText, markLength } from '../../shared/task/data/encoding.ts'
+import { decodeText, markLength, roughText } from '../../shared/text-encoding.ts'
 import { givenValue, type GivenValue, type ValueSources } from './sources.ts'
 
 /**
@@ -18,7 +18,7 @@ export function readSecret(sources: ValueSources, warnings: string[]): string {
 
 function secretIn(file: GivenValue, warnings: string[]): string {
   const bytes = readBytes(file)
-  // Always read as UTF-8: another encoding would change the secret of a cluster that already uses this file.
+  // A secret is a key, not a text: any bytes will do. Another reading would lock a cluster out of what it has signed.
   const secret = bytes.toString('utf8').trim()
   if (markLength(bytes) === 2)
     warnings.push(
@@ -44,7 +44,7 @@ export function passwordFile(file: GivenValue, warnings: string[]): string {
 
 /** Reads a file that other users should not be able to read. */
 export function readSecretText(file: GivenValue, warnings: string[]): string {
-  const text = readText(file)
+  const text = decodeText(readBytes(file), file.value)
   warnIfOpen(file, warnings)
   return text
 }
@@ -58,7 +58,7 @@ function warnIfOpen(file: GivenValue, warnings: string[]): void {
 
 /** A certificate in PEM. */
 export function readPem(file: GivenValue): string {
-  const pem = readText(file)
+  const pem = roughText(readBytes(file))
   if (!pem.includes('-----BEGIN CERTIFICATE-----'))
     throw new AppError('bad-input', `${file.name}: ${file.value} does not contain a certificate in PEM format.`, {
       hint: 'Use a file with the line -----BEGIN CERTIFICATE-----',
@@ -68,16 +68,12 @@ export function readPem(file: GivenValue): string {
 
 /** A private key in PEM. */
 export function readKey(file: GivenValue): string {
-  const pem = readText(file)
+  const pem = roughText(readBytes(file))
   if (!/-----BEGIN [A-Z ]*PRIVATE KEY-----/.test(pem))
     throw new AppError('bad-input', `${file.name}: ${file.value} does not contain a private key in PEM format.`, {
       hint: 'Use a file with the line -----BEGIN PRIVATE KEY-----',
     })
   return pem
-}
-
-function readText(file: GivenValue): string {
-  return decodeText(readBytes(file))
 }
 
 /** Caches the content of pipes such as `<(command)` by path, because a pipe can be read only once. */

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { AppError, type Problem, problem } from '../../shared/errors.ts'
-import { decodeText } from '../../shared/task/data/encoding.ts'
+import { decodeText } from '../../shared/text-encoding.ts'
 
 /** What the default data folder depends on. */
 interface Machine {
@@ -209,8 +209,9 @@ export async function readConfigFile(dataDir: string, env: NodeJS.ProcessEnv): P
 function document(path: string, parse: (text: string) => unknown): Record<string, unknown> {
   let value: unknown
   try {
-    value = parse(decodeText(readFileSync(path)))
+    value = parse(decodeText(readFileSync(path), path))
   } catch (cause) {
+    if (cause instanceof AppError) throw cause
     throw new AppError('bad-input', `${path} cannot be read: ${(cause as Error).message}`, {
       hint: 'Write it as YAML or JSON, e.g. redis: redis://10.0.0.5:6379',
       cause,

@@ -3,6 +3,7 @@ import { createRequire } from 'node:module'
 import { inputError, problem } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/expressions.ts'
 import { isUtf16, sentCharset, type Charset } from '../../shared/task/request/charset.ts'
+import { encodingError, lineAt, UNREADABLE } from '../../shared/text-encoding.ts'
 import type * as Codecs from './charset-codec.ts'
 
 /** Writes the texts of requests in the charset that they declare. */
@@ -63,14 +64,19 @@ export function percentEncoded(bytes: Buffer, unsafe: RegExp): string {
     .replace(unsafe, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`)
 }
 
-/** The text of a body file, in which variables can be replaced. Null if it must be sent as bytes to stay as it is. */
-export function textOfFile(bytes: Buffer, contentType: string): string | null {
+/**
+ * The text of a body file, in which variables can be replaced. Null if it must be sent as bytes to stay as it is. Throws
+ * AppError `bad-input` if it has variables, but is not in the charset that its request declares.
+ */
+export function textOfBody(bytes: Buffer, name: string, contentType: string): string | null {
   const charset = sentCharset(contentType, bytes.toString('latin1', 0, 200))
-  const asUtf8 = isUtf8(bytes) ? bytes.toString('utf8') : null
-  if (charset === null) return asUtf8
+  if (charset === null) return isUtf8(bytes) ? bytes.toString('utf8') : null
   const codec = loadCodec(charset)
-  const text = codec?.decode(bytes) ?? ''
-  if (text.includes('\0')) return null
-  if (codec?.encode(text).equals(bytes) === true) return text
-  return [text.includes('\ufffd') ? null : text, asUtf8].find((one) => one?.includes('{{')) ?? null
+  const text = codec?.decode(bytes)
+  if (text === undefined || text.includes('\0')) return null
+  // Some characters have two codes, of which only one is written.
+  if (!text.includes('{{')) return codec!.encode(text).equals(bytes) ? text : null
+  const place = text.indexOf(UNREADABLE)
+  if (place >= 0) throw encodingError(name, charset.label, lineAt(text, place), msg('charset.saveAsDeclared'))
+  return text
 }

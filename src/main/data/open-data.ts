@@ -40,7 +40,7 @@ function orderOf(task: Pick<TaskSpec, 'flow'>, { name, mode }: SharedRows): Pick
 }
 
 async function openOne(name: string, spec: DataSpec, onNote: (note: Problem) => void): Promise<SharedRows> {
-  const { mode, rowOffset = 0, columns, rows, content, hash, delimiter = null, encoding = 'utf-8' } = spec
+  const { mode, rowOffset = 0, columns, rows, content, hash, delimiter = null } = spec
   const path = spec.csv ?? spec.jsonl ?? ''
   if (columns === undefined || rows === undefined || (content === undefined && hash === undefined))
     throw refused(name, msg('data.notRead', { path }), msg('data.useCommandLine'))
@@ -59,6 +59,7 @@ async function openOne(name: string, spec: DataSpec, onNote: (note: Problem) => 
   if (scanned.hash !== hash) throw refused(name, msg('data.fileChanged', { path }), msg('data.sameFile'))
   // A received file is named by its hash, so another process can only write the same bytes into it.
   const watched = path.endsWith(scanned.hash) ? {} : { changedAt: scanned.changedAt }
+  const { encoding } = scanned
   return { ...common, rows: scanned.rows, ...scanned.index!.shared(), bytes: null, encoding, path, ...watched }
 }
 
@@ -87,6 +88,8 @@ async function scanKnown(
     encoding,
     ...(header === undefined ? {} : { columns, header }),
     loose,
+    file: path,
+    isKnown: true,
     maxContent: -1,
     at: dataPath(name),
   })

@@ -96,6 +96,7 @@ async function readEntry(
       ...givenNames(written),
       loose,
       format,
+      file: written[format] ?? path,
       maxContent: room,
       at: dataPath(name),
     })

@@ -1,4 +1,4 @@
-import type { DataEncoding } from '../../shared/task/task.ts'
+import type { Encoding } from '../../shared/text-encoding.ts'
 
 export interface FoundRow {
   /** Offset of its first byte in the file. */
@@ -30,7 +30,7 @@ export class RowScanner {
   readonly #onRow: (row: FoundRow) => void
   /** The delimiter's character code. −1 for JSON lines, where every line is a row, whatever it contains. */
   readonly #delimiter: number
-  readonly #encoding: DataEncoding
+  readonly #encoding: Encoding
   #at: number
   #state = PLAIN
   #start = -1
@@ -52,7 +52,7 @@ export class RowScanner {
   /** @param from offset of the first row. */
   constructor(
     onRow: (row: FoundRow) => void,
-    { delimiter, from, encoding }: { delimiter: string | null; from: number; encoding: DataEncoding },
+    { delimiter, from, encoding }: { delimiter: string | null; from: number; encoding: Encoding },
   ) {
     this.#onRow = onRow
     this.#delimiter = delimiter === null ? -1 : delimiter.charCodeAt(0)

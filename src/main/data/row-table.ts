@@ -4,8 +4,8 @@ import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/data.ts'
 import { looseRows, parseCsv, type Delimiter, type LooseCsv } from '../../shared/csv.ts'
 import { objectOf, textOfValue } from '../../shared/task/data/data-text.ts'
-import { decode } from '../../shared/task/data/encoding.ts'
-import type { DataEncoding, DataSpec } from '../../shared/task/task.ts'
+import type { Encoding } from '../../shared/text-encoding.ts'
+import type { DataSpec } from '../../shared/task/task.ts'
 import { WHOLE_ROW } from '../../shared/task/expressions/template-text.ts'
 import { losesDigits, parseAsWritten } from '../../shared/long-numbers.ts'
 
@@ -26,7 +26,7 @@ export interface SharedRows {
   /** Null: JSON lines. */
   delimiter: Delimiter | null
   loose?: LooseCsv
-  encoding: DataEncoding
+  encoding: Encoding
   /** The byte offset of each block of rows, followed by the offset at which the data ends. */
   starts: Float64Array
   rowsPerBlock: number
@@ -53,10 +53,13 @@ function cacheLength(starts: Float64Array): number {
 export class RowTable {
   readonly shared: SharedRows
   readonly #blocks: { number: number; rows: string[][] }[]
+  /** It need not check the bytes: that was done when the task was created. */
+  readonly #decoder: TextDecoder
   #file = -1
 
   constructor(shared: SharedRows) {
     this.shared = shared
+    this.#decoder = new TextDecoder(shared.encoding)
     this.#blocks = Array.from({ length: cacheLength(shared.starts) }, () => ({ number: -1, rows: [] }))
   }
 
@@ -78,9 +81,9 @@ export class RowTable {
   }
 
   #read(number: number): string[][] {
-    const { starts, encoding, delimiter, loose, columns, jsonColumns = [] } = this.shared
+    const { starts, delimiter, loose, columns, jsonColumns = [] } = this.shared
     const from = starts[number] ?? 0
-    const text = decode(this.#bytes(from, (starts[number + 1] ?? from) - from), encoding)
+    const text = this.#decoder.decode(this.#bytes(from, (starts[number + 1] ?? from) - from))
     if (delimiter === null)
       return text
         .split(/[\r\n]+/)

@@ -1,43 +1,41 @@
 import { msg } from '../../shared/messages/en/data.ts'
 import { createHash } from 'node:crypto'
 import { open, type FileHandle } from 'node:fs/promises'
-import {
-  detectDelimiter,
-  readHeader,
-  type CsvHeader,
-  type CsvOptions,
-  lineAt,
-  parseCsv,
-  type Delimiter,
-} from '../../shared/csv.ts'
+import { detectDelimiter, readHeader, type CsvHeader, parseCsv, type Delimiter } from '../../shared/csv.ts'
 import { AppError, type Problem, problem } from '../../shared/errors.ts'
-import { isWorkbookOrArchive } from '../../shared/file-signatures.ts'
 import {
   addColumns,
   columnProblems,
   emptyProblem,
-  encodingNotes,
+  decodeData,
   isRagged,
   lineProblem,
   MAX_NAMED,
-  notTextProblem,
   objectOf,
   raggedProblems,
   readDataBytes,
   titleNotes,
   unclosedProblem,
-  unknownEncodingProblem,
-  unreadableNotes,
+  type ByteOptions,
 } from '../../shared/task/data/data-text.ts'
-import { decode, detectEncoding, markLength, unreadableIn } from '../../shared/task/data/encoding.ts'
-import type { DataEncoding, DataSpec } from '../../shared/task/task.ts'
+import {
+  encodingError,
+  encodingOf,
+  lineAt,
+  markLength,
+  roughText,
+  UNREADABLE,
+  type Encoding,
+} from '../../shared/text-encoding.ts'
+import type { DataSpec } from '../../shared/task/task.ts'
 import { hashOfData } from './data-hash.ts'
 import { RowScanner, type FoundRow } from './row-scanner.ts'
 import { RowIndex } from './row-table.ts'
 
-interface ScanOptions extends CsvOptions {
+interface ScanOptions extends ByteOptions {
   format: 'csv' | 'jsonl'
-  encoding?: DataEncoding | undefined
+  /** The caller compares the hash with that of a file that was accepted, so its bytes are not checked again. */
+  isKnown?: true
   /** Files up to this size are returned as text, bytes. */
   maxContent: number
   /** Path in the task to which problems refer. */
@@ -50,7 +48,7 @@ export interface ScannedFile {
   bytes: number
   /** Time of the last modification, ms. */
   changedAt: number
-  encoding: DataEncoding
+  encoding: Encoding
   delimiter: Delimiter | null
   columns: string[]
   rows: number
@@ -84,10 +82,7 @@ export async function scanFile(path: string, options: ScanOptions): Promise<Scan
     await readFully(file, first)
     const whole = size <= options.maxContent ? readWhole(first, options) : null
     if (whole !== null) return { ...whole, changedAt: mtimeMs }
-    if (isWorkbookOrArchive(first)) throw refused([notTextProblem(options.at)])
-    const encoding = options.encoding ?? detectEncoding(first, first.length === size)
-    if (encoding === null) throw refused([unknownEncodingProblem(options.at)])
-    const scan = new Scan(first, encoding, options)
+    const scan = new Scan(first.subarray(0, HEAD_BYTES), options)
     const chunk = Buffer.alloc(CHUNK_BYTES)
     for (let at = 0; at < size;) {
       const { bytesRead } = await file.read(chunk, 0, chunk.length, at)
@@ -144,7 +139,7 @@ function readWhole(bytes: Buffer, options: ScanOptions): Omit<ScannedFile, 'chan
 /** Scans a file that is too large to be held in memory, chunk by chunk. */
 class Scan {
   readonly #options: ScanOptions
-  readonly #encoding: DataEncoding
+  readonly #encoding: Encoding
   readonly #delimiter: Delimiter | null
   readonly #header: CsvHeader
   /** For JSON lines: the keys of all rows read so far. */
@@ -156,7 +151,6 @@ class Scan {
   readonly #decoder: TextDecoder
   readonly #ragged: { line: number; cells: number }[] = []
   readonly #problems: Problem[] = []
-  readonly #unreadable = new Unreadable()
   /** Line numbers of the title and header rows, which precede the first row of values. */
   readonly #leadLines: number[] = []
   #bytes = 0
@@ -165,11 +159,13 @@ class Scan {
   #line = ''
   #lineNumbers: number[] = []
 
-  constructor(first: Buffer, encoding: DataEncoding, options: ScanOptions) {
-    const head = decode(first.subarray(0, HEAD_BYTES), encoding)
+  constructor(first: Buffer, options: ScanOptions) {
+    const encoding = encodingOf(first, options.encoding)
+    const head = options.isKnown ? roughText(first, encoding) : decodeData(first, options.at, options, true)
+    if (typeof head !== 'string') throw refused([head])
     this.#options = options
     this.#encoding = encoding
-    this.#mark = encoding.startsWith('utf') ? markLength(first) : 0
+    this.#mark = markLength(first)
     this.#delimiter = options.format === 'csv' ? (options.delimiter ?? detectDelimiter(head)) : null
     this.#header =
       this.#delimiter === null
@@ -179,18 +175,16 @@ class Scan {
     const { loose } = options
     const delimiter = loose === undefined ? this.#delimiter : loose.quotes ? loose.delimiter : null
     this.#scanner = new RowScanner((row) => this.#row(row), { delimiter, from: this.#mark, encoding })
-    this.#decoder = new TextDecoder(encoding)
+    this.#decoder = new TextDecoder(encoding, { fatal: options.isKnown !== true })
     if (this.#delimiter === null && head.trimStart().startsWith('['))
       this.#problems.push(problem(options.at, msg('data.listTooLarge'), msg('data.linesExample')))
   }
 
   push(chunk: Buffer): void {
-    const { line } = this.#scanner
+    const text = this.#decode(chunk)
     this.#hash.update(chunk)
     this.#scanner.push(this.#bytes === 0 ? chunk.subarray(this.#mark) : chunk)
     this.#bytes += chunk.length
-    const text = this.#decoder.decode(chunk, { stream: true })
-    this.#unreadable.look(text, line)
     const { start, startLine } = this.#scanner
     if (start >= 0 && this.#bytes - start > MAX_ROW_BYTES && this.#problems.length === 0)
       this.#problems.push(longProblem(this.#options.at, startLine))
@@ -198,7 +192,8 @@ class Scan {
   }
 
   result(): Omit<ScannedFile, 'changedAt'> {
-    const { at, encoding } = this.#options
+    const { at } = this.#options
+    this.#decode(Buffer.of())
     const unclosed = this.#scanner.end()
     if (unclosed > 0) throw refused([unclosedProblem(at, unclosed)])
     if (this.#delimiter === null && this.#problems.length === 0) this.#readLines('\n')
@@ -206,14 +201,6 @@ class Scan {
     const columns = this.#delimiter === null ? [...this.#keys] : this.#header.columns
     const rows = this.#index.rows
     if (rows === 0) this.#problems.push(emptyProblem(at, 'rows'))
-    if (this.#unreadable.isMost)
-      this.#problems.push(
-        problem(
-          at,
-          msg('data.encodingMixed', { encoding: this.#encoding, row: this.#unreadable.lines[0]!.toLocaleString('en') }),
-          msg('data.setEncoding'),
-        ),
-      )
     const problems = [
       ...columnProblems(columns, at),
       ...this.#problems,
@@ -221,11 +208,6 @@ class Scan {
     ]
     if (problems.length > 0) throw refused(problems)
     this.#index.end(this.#bytes)
-    const notes = [
-      ...(encoding === undefined ? encodingNotes(this.#encoding, at) : []),
-      ...titleNotes(this.#header, (row) => this.#leadLines[row] ?? 1, at),
-      ...unreadableNotes(this.#unreadable.lines, at),
-    ]
     return {
       hash: hashOfData(this.#hash, this.#delimiter === null ? 1 : this.#header.lead),
       bytes: this.#bytes,
@@ -236,7 +218,21 @@ class Scan {
       header,
       content: null,
       index: this.#index,
-      notes,
+      notes: titleNotes(this.#header, (row) => this.#leadLines[row] ?? 1, at),
+    }
+  }
+
+  /** Throws AppError `bad-input` for bytes that do not fit the encoding. An empty chunk ends the file. */
+  #decode(chunk: Buffer): string {
+    try {
+      return this.#decoder.decode(chunk, { stream: chunk.length > 0 })
+    } catch {
+      const text = roughText(chunk, this.#encoding)
+      // The first line of a chunk may begin within a character.
+      const place = Math.max(0, text.indexOf(UNREADABLE, text.search(/[\r\n]/)))
+      const line = this.#scanner.line + lineAt(text, place) - 1
+      const { problems } = encodingError(this.#options.file, this.#encoding, line, msg('data.giveEncoding'))
+      throw refused([{ ...problems[0]!, path: this.#options.at }])
     }
   }
 
@@ -257,28 +253,6 @@ class Scan {
     const wrong = objects.flatMap((object, i) => (object === null ? [this.#lineNumbers[i] ?? 1] : []))
     this.#problems.push(...wrong.slice(0, MAX_NAMED).map((line) => lineProblem(this.#options.at, line)))
     this.#lineNumbers = []
-  }
-}
-
-/** Counts characters that could not be decoded, and remembers their lines. */
-class Unreadable {
-  /** Line numbers of the first such characters. */
-  readonly lines: number[] = []
-  #count = 0
-  #beyondAscii = 0
-
-  /** @param line where the text begins. */
-  look(text: string, line: number): void {
-    const places = unreadableIn(text)
-    if (places.length === 0 && this.#count === 0) return
-    this.#count += places.length
-    this.#beyondAscii += text.match(/[^\0-\x7f]/g)?.length ?? 0
-    for (const place of places.slice(0, MAX_NAMED - this.lines.length)) this.lines.push(line + lineAt(text, place) - 1)
-  }
-
-  /** Whether most non-ASCII characters are invalid. That indicates a wrong encoding, not a few damaged bytes. */
-  get isMost(): boolean {
-    return this.#count * 2 > this.#beyondAscii
   }
 }
 

@@ -8,7 +8,7 @@ import { textOfFile } from '../../shared/imports/file-text.ts'
 import { checkRunSize, isStoredRunName, OPENABLE } from '../../shared/imports/openable-files.ts'
 import { CHANNELS } from '../../shared/contract/desktop-channels.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
-import { decodeText } from '../../shared/task/data/encoding.ts'
+import { decodeText } from '../../shared/text-encoding.ts'
 import { mainWindow } from './window.ts'
 
 const KNOWN = new RegExp(`\\.(${OPENABLE.join('|')})$`, 'i')
@@ -60,7 +60,7 @@ async function read(path: string): Promise<Opened> {
   try {
     if ((await stat(path)).isDirectory()) return { kind: 'folder', name, path }
     if (isRun) checkRunSize(name, (await stat(path)).size)
-    const text = isRun ? decodeText(await readFile(path)) : await textOfFile(await openAsBlob(path), name)
+    const text = isRun ? decodeText(await readFile(path), name) : await textOfFile(await openAsBlob(path), name)
     return { kind: 'file', name, text, path }
   } catch (cause) {
     const error =

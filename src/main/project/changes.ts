@@ -11,7 +11,7 @@ import {
   writeAtomically,
   writePrivately,
 } from './folder-files.ts'
-import { decodeText } from '../../shared/task/data/encoding.ts'
+import { decodeText } from '../../shared/text-encoding.ts'
 
 /** The files that one save writes. New files are written at once and can be taken back; others change at the end. */
 export class Changes {
@@ -57,7 +57,7 @@ export class Changes {
 
   /** The text that is about to replace a file. */
   pending(path: string): string | undefined {
-    return this.#replaced.has(path) ? decodeText(this.#replaced.get(path)!) : undefined
+    return this.#replaced.has(path) ? decodeText(this.#replaced.get(path)!, path) : undefined
   }
 
   /** Copies the files that are about to be replaced. Returns the paths of the copies. */

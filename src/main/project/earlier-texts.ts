@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { sortedJson } from '../../shared/plain-input.ts'
-import { decodeText } from '../../shared/task/data/encoding.ts'
+import { decodeText } from '../../shared/text-encoding.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { stampOf } from './folder-files.ts'
 import { openFile, projectFileSource, type OpenedFile, type Reading } from './read-file.ts'
@@ -74,7 +74,7 @@ export class EarlierTexts {
     // The editor has not seen changes of files that the task no longer names, and would overwrite them.
     if (stamps.some(([path, stamp]) => !file.uses.includes(path) && stampOf(reading.root, path) !== stamp)) return null
     try {
-      const source = await projectFileSource(reading.root, file.path, decodeText(content))
+      const source = await projectFileSource(reading.root, file.path, decodeText(content, file.path))
       // Saving does not execute a script. It has no steps, so this version had exactly the wanted settings.
       if (source.script !== null) return { ...source, content, spec: { ...spec, script: file.spec.script! } }
       return { ...(await openFile(reading, source, secrets)), content }

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { changingResult, problem } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/start.ts'
-import { decodeText } from '../../shared/task/data/encoding.ts'
+import { decodeText } from '../../shared/text-encoding.ts'
 import type { Task } from '../../shared/task/task.ts'
 import type { WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import { FILE_ID_PREFIX, fileIds, readKnownProjects } from './file-ids.ts'
@@ -26,7 +26,7 @@ export async function writtenTaskOf(
   for (const root of folders.toSorted()) {
     const path = (await candidatesIn(root)).find((one) => idOf(join(root, one)) === id)
     if (path === undefined) continue
-    const source = await projectFileSource(root, path, decodeText(readInside(root, path) ?? Buffer.of()))
+    const source = await projectFileSource(root, path, decodeText(readInside(root, path) ?? Buffer.of(), path))
     const stored = { ...spec.env, ...spec.script?.env }
     const { transport } = splitSecrets({ ...spec }, source.written).secrets
     const written = await writtenFile({ root, variables: process.env }, source, { env: stored, transport })

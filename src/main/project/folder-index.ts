@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises'
 import { AppError, errorReason } from '../../shared/errors.ts'
 import { isScriptName } from '../../shared/imports/k6-script.ts'
 import { msg } from '../../shared/messages/en/project.ts'
-import { decodeText } from '../../shared/task/data/encoding.ts'
+import { decodeText, roughText } from '../../shared/text-encoding.ts'
 import { maskSpec } from '../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { lightSpec } from '../../shared/task/stored/large-texts.ts'
@@ -113,16 +113,18 @@ export class FolderIndex {
   async #read(path: string): Promise<Entry | undefined> {
     const former = this.#entries.get(path)
     const stamp = this.#stampOf([path])
-    const text = this.#textOf(path)
-    if (text instanceof AppError) {
+    const bytes = this.#bytesOf(path)
+    if (bytes instanceof AppError) {
       // On Windows, another program can have the file locked for a moment.
       this.#stamps.delete(path)
-      if (former !== undefined) this.#entries.set(path, { ...former, unreadable: text })
+      if (former !== undefined) this.#entries.set(path, { ...former, unreadable: bytes })
       return undefined
     }
     // A task that loses its fields is shown as broken; it does not just vanish.
     const entry =
-      text !== null && (former !== undefined || looksLikeTask(path, text)) ? await this.#entryOf(path, text) : undefined
+      bytes !== null && (former !== undefined || looksLikeTask(path, roughText(bytes)))
+        ? await this.#entryOf(path, bytes)
+        : undefined
     this.#stamps.set(path, stamp + this.#stampOf(entry?.source?.uses ?? []))
     if (entry === undefined) this.#entries.delete(path)
     else this.#entries.set(path, entry)
@@ -137,8 +139,8 @@ export class FolderIndex {
 
   /** Whether the files of an entry are still as they were read. */
   isCurrent({ path, source, version }: Entry): boolean {
-    const text = this.#textOf(path)
-    return !(text instanceof AppError) && version === this.#versionOf(text ?? '', source)
+    const bytes = this.#bytesOf(path)
+    return !(bytes instanceof AppError) && version === this.#versionOf(bytes ?? Buffer.of(), source)
   }
 
   /** The order of the list, whose top is shown before all files are read. */
@@ -147,27 +149,26 @@ export class FolderIndex {
     return paths.sort((a, b) => times.get(b)! - times.get(a)!)
   }
 
-  async #entryOf(path: string, text: string): Promise<Entry> {
+  async #entryOf(path: string, bytes: Buffer): Promise<Entry> {
     const { root } = this.#reading
     const id = this.#memory.idOf(path)
     let source: Source | null = null
     let listed: Entry['listed']
     try {
-      source = await projectFileSource(root, path, text)
+      source = await projectFileSource(root, path, decodeText(bytes, path))
       listed = lightSpec(maskSpec(await listedSpec(this.#reading, source, this.#memory.secretsOf(id))), () => '')
     } catch (error) {
       listed = error instanceof AppError ? error : new AppError('bad-input', errorReason(error))
     }
     const changedAt = Math.round(statOf(join(root, path))?.mtimeMs ?? 0)
-    return { id, path, version: this.#versionOf(text, source), changedAt, source, listed }
+    return { id, path, version: this.#versionOf(bytes, source), changedAt, source, listed }
   }
 
   /** Null if there is no file that could be a task; an error if there is one that cannot be read. */
-  #textOf(path: string): string | AppError | null {
+  #bytesOf(path: string): Buffer | AppError | null {
     const { root } = this.#reading
     try {
-      const bytes = (statOf(join(root, path))?.size ?? 0) > MAX_BYTES ? null : readInside(root, path)
-      return bytes && decodeText(bytes)
+      return (statOf(join(root, path))?.size ?? 0) > MAX_BYTES ? null : readInside(root, path)
     } catch (error) {
       if (error instanceof AppError || isMissing(error)) return null
       const reason = String((error as NodeJS.ErrnoException).code)
@@ -175,8 +176,8 @@ export class FolderIndex {
     }
   }
 
-  #versionOf(text: string, source: Source | null): string {
-    return hash('sha256', text + this.#stampOf(source?.uses ?? []), 'base64url').slice(0, 22)
+  #versionOf(bytes: Buffer, source: Source | null): string {
+    return hash('sha256', roughText(bytes) + this.#stampOf(source?.uses ?? []), 'base64url').slice(0, 22)
   }
 
   #stampOf(paths: readonly string[]): string {

@@ -3,7 +3,7 @@ import { fileNameOf } from '../../shared/file-name.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { ofEach } from '../../shared/records.ts'
 import { mapScripts, scriptsIn, textOfCode, unreadFileOf } from '../../shared/task/code-parts.ts'
-import { decodeText } from '../../shared/task/data/encoding.ts'
+import { decodeText } from '../../shared/text-encoding.ts'
 import { hasMaskedRows, hasSecretColumns } from '../../shared/task/secrets/secret-columns.ts'
 import type { DataSpec, TaskSpec } from '../../shared/task/task.ts'
 import { PROTOSET } from '../proto/read-proto.ts'
@@ -140,7 +140,10 @@ export class LinkedFiles {
     const path = pathFrom(root, this.#path, file)
     if (!isReallyWithin(join(root, path), root)) return undefined
     const bytes = readInside(root, path)
-    return (this.#changes.pending(path) ?? (bytes === null ? undefined : decodeText(bytes)))?.replace(/\r\n?/g, '\n')
+    return (this.#changes.pending(path) ?? (bytes === null ? undefined : decodeText(bytes, path)))?.replace(
+      /\r\n?/g,
+      '\n',
+    )
   }
 
   /** The task with paths. Edited rows go into their file, and new data into a file beside the task. */
@@ -189,12 +192,16 @@ export class LinkedFiles {
 
   #data(data: DataSpec, name: string): Fields {
     const known = this.#file?.spec.data ?? {}
-    const rowsOf = (one?: DataSpec): unknown => one?.content ?? one?.hash
-    const same = [name, ...Object.keys(known)].find((one) => one in known && rowsOf(known[one]) === rowsOf(data))
+    const rowsOf = (one: DataSpec): unknown => one.content ?? one.hash
+    // The editor leaves a file unread to have it read in another encoding.
+    const isUnread = rowsOf(data) === undefined
+    const isAlike = (one: DataSpec): boolean =>
+      isUnread ? (one.csv ?? one.jsonl) === (data.csv ?? data.jsonl) : rowsOf(one) === rowsOf(data)
+    const same = [name, ...Object.keys(known)].find((one) => one in known && isAlike(known[one]!))
     if (same !== undefined)
       return {
         ...without(objectFields(objectFields(this.#file?.written['data'])[same]), ...USAGE),
-        ...only(data, ...USAGE),
+        ...only(data, ...USAGE, ...(isUnread ? ['encoding'] : [])),
       }
     if (data.content === undefined)
       return without(data, 'rows', 'bytes', 'hash', data.rows && !('header' in data) ? 'columns' : '')

@@ -3,7 +3,7 @@ import { AppError, problem, type Problem } from '../../shared/errors.ts'
 import { isScriptName } from '../../shared/imports/k6-script.ts'
 import { msg } from '../../shared/messages/en/project.ts'
 import { isRecord } from '../../shared/records.ts'
-import { decodeText } from '../../shared/task/data/encoding.ts'
+import { decodeText, isEncodingProblem } from '../../shared/text-encoding.ts'
 import type { ParseResult, TaskSpec } from '../../shared/task/task.ts'
 import { fileForMasks, missingSecretFile, readData } from '../data/read-data.ts'
 import { resolveWritten } from '../data/written-path.ts'
@@ -118,7 +118,8 @@ export async function openTaskFile(reading: Parsing, source: Source, secrets: Ta
   const problems: Problem[] = []
   if (isRecord(task['data']))
     task['data'] = await readData(task['data'], dirname(join(reading.root, source.path)), problems)
-  if (problems.length > 0) throw invalid(source.path, problems)
+  // A file in another encoding stays unread, so that the user can choose that in the editor.
+  if (!problems.every(isEncodingProblem)) throw invalid(source.path, problems)
   return { ...source, spec: parsed(reading, source, task, secrets) }
 }
 
@@ -138,7 +139,11 @@ async function openScript(reading: Reading, source: Source, secrets: TaskSecrets
 
 /** A script with its modules, but without its options. */
 function openWithoutExecuting(reading: Reading, source: Source, secrets: TaskSecrets): OpenedFile {
-  const task = unreadScript(source, (path) => decodeText(readInside(reading.root, path) ?? Buffer.of()), secrets.env)
+  const task = unreadScript(
+    source,
+    (path) => decodeText(readInside(reading.root, path) ?? Buffer.of(), path),
+    secrets.env,
+  )
   return { ...source, spec: parsed(reading, source, task, secrets) }
 }
 
@@ -153,11 +158,7 @@ function unreadScript({ written, script, uses }: Source, read: (path: string) =>
 }
 
 /** The written fields, with the contents of the files that their requests and their code name. */
-export async function withRequestFiles(
-  root: string,
-  { path, written, uses }: Source,
-  notes: Problem[] = [],
-): Promise<Fields> {
+export async function withRequestFiles(root: string, { path, written, uses }: Source): Promise<Fields> {
   const task = mapRequests(written, (request) => ({ ...request }))
   if (uses.length === 0) return task
   const folder = dirname(join(root, path))
@@ -175,7 +176,7 @@ export async function withRequestFiles(
     Object.assign(request, { proto: posix.basename(proto), descriptor: read.descriptor })
   }
   const problems: Problem[] = []
-  await readRequestFiles(task, folder, problems, notes)
+  await readRequestFiles(task, folder, problems)
   if (problems.length > 0) throw invalid(path, problems)
   return task
 }

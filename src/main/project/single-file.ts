@@ -4,7 +4,7 @@ import { usedVariables } from '../../shared/environments/variables.ts'
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/upkeep.ts'
-import { decodeText } from '../../shared/task/data/encoding.ts'
+import { decodeText } from '../../shared/text-encoding.ts'
 import type { ParseResult, TaskSpec } from '../../shared/task/task.ts'
 import { unreadableFileReason } from '../task-files/sources/named-files.ts'
 import { Changes } from './changes.ts'
@@ -32,7 +32,7 @@ export async function openSingleFile(name: string): Promise<SingleFile> {
   // Whoever starts a command may name any file, so the task is confined to no folder.
   const { root } = parsePath(resolve(name))
   const path = `/${relative(root, resolve(name)).replaceAll(sep, '/')}`
-  const source = await projectFileSource(root, path, decodeText(bytes))
+  const source = await projectFileSource(root, path, decodeText(bytes, name))
   if (source.script !== null) throw new AppError('bad-input', msg('merge.script'))
   const secrets = usedVariables(source.written)
   const parse: SingleFile['parse'] = (input) => parseWrittenTask(input, [{ name: '', secrets }])

@@ -1,6 +1,6 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs'
 import { isSame } from '../../shared/plain-input.ts'
-import { decodeText } from '../../shared/task/data/encoding.ts'
+import { roughText } from '../../shared/text-encoding.ts'
 import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import { newTask, type TaskStore } from '../backend/task-store.ts'
 import { isLive } from '../../shared/task/running/transition.ts'
@@ -35,5 +35,5 @@ export async function projectTaskOf(target: string, dataDir: string): Promise<st
   if (statSync(target, { throwIfNoEntry: false })?.isFile() !== true) return null
   const id = taskIdOfFile(dataDir, realpathSync.native(target))
   if (id === null) return null
-  return (await import('./find-files.ts')).looksLikeTask(target, decodeText(readFileSync(target))) ? id : null
+  return (await import('./find-files.ts')).looksLikeTask(target, roughText(readFileSync(target))) ? id : null
 }

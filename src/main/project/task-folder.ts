@@ -20,7 +20,7 @@ import { openFile, pathFrom, requireInside, type OpenedFile, type Reading } from
 import { planRestore } from './restored-files.ts'
 import { writeEditedScript, writeNewScript } from './write-script.ts'
 import { shownText, writeEditedTask, writeNewTask, writeText, type Writing, type Written } from './write-task.ts'
-import { decodeText } from '../../shared/task/data/encoding.ts'
+import { decodeText } from '../../shared/text-encoding.ts'
 import { MAX_FILE_BYTES, type ScriptSpec } from '../../shared/task/script.ts'
 import { invalidTask } from '../api/task-commands.ts'
 import { filesNamedBy } from './find-files.ts'
@@ -93,7 +93,7 @@ export class TaskFolder {
     const { root } = this.reading
     const [modules, files] = [{ ...script.modules }, { ...script.files }]
     for (const path of filesNamedBy(root, script.modules))
-      if (isScriptName(path)) modules[path] = decodeText(readInside(root, path)!)
+      if (isScriptName(path)) modules[path] = decodeText(readInside(root, path)!, path)
       else if (statOf(inside(root, path))!.size <= MAX_FILE_BYTES)
         files[path] ??= readInside(root, path)!.toString('base64')
     return { ...script, modules, files }

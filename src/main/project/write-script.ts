@@ -6,7 +6,7 @@ import { isScriptName } from '../../shared/imports/k6-script.ts'
 import { msg } from '../../shared/messages/en/project.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { editedText } from './edit-text.ts'
-import { decodeText } from '../../shared/task/data/encoding.ts'
+import { decodeText } from '../../shared/text-encoding.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import { isPasswordName } from '../../shared/task/secret-names.ts'
 import { TASK_SCHEMA, type TaskSpec } from '../../shared/task/task.ts'
@@ -69,7 +69,7 @@ function editedFiles(
   return filesOf(spec.script, file.script!).flatMap(({ path, content, isModule }) => {
     if (before.get(path)?.equals(content) === true) return []
     const former = readInside(root, path)
-    if (former !== null && isModule && decodeText(former) === content.toString()) return []
+    if (former !== null && isModule && decodeText(former, path) === content.toString()) return []
     const isNew = !before.has(path) && !file.uses.includes(path)
     return { path, content: isModule && !isNew ? encodedLike(former, content.toString()) : content, isNew }
   })

@@ -2,7 +2,7 @@ import { editedTask } from './edit-task.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { editedText } from './edit-text.ts'
 import { taskYaml } from '../../shared/task-text/task-yaml.ts'
-import { decodeText } from '../../shared/task/data/encoding.ts'
+import { decodeText } from '../../shared/text-encoding.ts'
 import { mapScripts, unreadFileOf } from '../../shared/task/code-parts.ts'
 import { maskProblems } from '../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
@@ -109,6 +109,6 @@ async function readAgain(writing: Writing, path: string, text: string, secrets: 
 
 export function write({ root, changes }: Writing, path: string, text: string, secrets: TaskSecrets): Written {
   const former = readInside(root, path)
-  if (former === null || decodeText(former) !== text) changes.replace(path, encodedLike(former, text))
+  if (former === null || decodeText(former, path) !== text) changes.replace(path, encodedLike(former, text))
   return { path, secrets }
 }

@@ -1,11 +1,7 @@
 import { dirname, join } from 'node:path'
 import { objectFields } from '../../shared/environments/task-urls.ts'
-import type { Problem } from '../../shared/errors.ts'
-import { isScriptName } from '../../shared/imports/k6-script.ts'
 import type { WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import { scriptsIn } from '../../shared/task/code-parts.ts'
-import { savedText } from '../task-files/sources/task-source.ts'
-import { readInside } from './folder-files.ts'
 import { requireInside, withRequestFiles, type Reading, type Source } from './read-file.ts'
 import { only, usedEnvNames } from './task-parts.ts'
 import { withStoredKeys, type TaskSecrets } from './task-secrets.ts'
@@ -18,13 +14,11 @@ export async function writtenFile(
 ): Promise<WrittenTask> {
   const { path, written } = source
   requireInside(root, path, written)
-  const warnings: Problem[] = []
-  if (!isScriptName(path)) savedText(readInside(root, path) ?? Buffer.of(), path, warnings)
-  const task = withStoredKeys(await withRequestFiles(root, source, warnings), secrets)
+  const task = withStoredKeys(await withRequestFiles(root, source), secrets)
   // Code can read any of them.
   const stored = scriptsIn(task).length > 0 ? secrets.env : only(secrets.env, ...usedEnvNames(task))
   const env = { ...stored, ...objectFields(task['env']) }
   const set = Object.fromEntries(Object.entries(variables).filter(([, value]) => value !== ''))
   const files = { folder: dirname(join(root, path)), confined: { root, variables: set }, scriptEnv: secrets.env }
-  return { fields: { ...task, env }, warnings, files }
+  return { fields: { ...task, env }, files }
 }

@@ -1,11 +1,11 @@
 import { msg } from '../../shared/messages/en/engine.ts'
 import type { Text } from '../../shared/messages/message.ts'
-import { problem } from '../../shared/errors.ts'
+import { problem, AppError } from '../../shared/errors.ts'
 import { readFileSync } from 'node:fs'
 import { resolve, basename, dirname } from 'node:path'
 import type protobuf from 'protobufjs'
 import type { Problem } from '../../shared/errors.ts'
-import { decodeText } from '../../shared/task/data/encoding.ts'
+import { decodeText } from '../../shared/text-encoding.ts'
 import { KIND } from './schema.ts'
 import { WireWriter, VARINT, BYTES } from './wire.ts'
 
@@ -45,7 +45,7 @@ export async function readProto(
   const describe = await loadDescribeProto()
   try {
     if (first.endsWith(PROTOSET)) return { ok: true, descriptor: readFileSync(first).toString('base64') }
-    const source = { place: first, name: basename(path), text: decodeText(readFileSync(first)) }
+    const source = { place: first, name: basename(path), text: decodeText(readFileSync(first), path) }
     return describe(
       [source],
       (name, importer) =>
@@ -56,6 +56,7 @@ export async function readProto(
       msg('proto.importFolders'),
     )
   } catch (error) {
+    if (error instanceof AppError) return { ok: false, problem: error.problems[0]! }
     return refuse(reasonOf(error, path), msg('hint.checkPath'))
   }
 }
@@ -149,9 +150,10 @@ function fileIn(folders: readonly string[], name: string): ProtoSource | null {
   for (const folder of folders) {
     const place = resolve(folder, name)
     try {
-      return { place, name, text: decodeText(readFileSync(place)) }
-    } catch {
-      // It may be in the next folder.
+      return { place, name, text: decodeText(readFileSync(place), name) }
+    } catch (error) {
+      // A file that is missing may be in the next folder.
+      if (error instanceof AppError) throw error
     }
   }
   return null

@@ -1,6 +1,7 @@
-import { detectDelimiter, filledWidth, lineAt, parseCsv } from '../../shared/csv.ts'
+import { detectDelimiter, filledWidth, parseCsv } from '../../shared/csv.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
+import { lineAt } from '../../shared/text-encoding.ts'
 
 export interface Credentials {
   name: string

@@ -60,7 +60,7 @@ export async function readTask(task: WrittenTask, reading: Reading): Promise<Rea
   const given = environment === null ? {} : valuesOf(environment)
   if (files !== undefined) {
     warnings.push(...(await unusedCodeFiles(raw, files.folder, files.confined?.root)))
-    await readRequestFiles(raw, files.folder, problems, warnings)
+    await readRequestFiles(raw, files.folder, problems)
   }
   applyMonitors(raw, { environment, flags, variables }, problems, warnings)
   if (reading.flags !== undefined) await applyFlags(raw, flags, given, problems, warnings)

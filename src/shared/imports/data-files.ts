@@ -1,18 +1,27 @@
 import { requireTaskSpec } from '../task/schema/task-schema.ts'
 import type { DataSpec, TaskSpec } from '../task/task.ts'
+import { decodeText } from '../text-encoding.ts'
 
 /** A file that was opened together with a plan. */
 export interface FileBeside {
   name: string
   text: string
+  /** The bytes of a file that is not UTF-8. Its `text` then shows only how it is divided. */
+  base64?: string | undefined
 }
 
 /** An import reads only this many characters of a data file, because a plan needs only the names of its columns. */
 export const MAX_OF_DATA_FILE: number = 2 ** 20
+/** As many characters of two bytes. */
+export const MAX_BASE64_OF_DATA_FILE: number = 3 * MAX_OF_DATA_FILE
 
 /** Cuts each data file to the beginning that an import needs. */
 export function startsOf(files: readonly FileBeside[]): FileBeside[] {
-  return files.map(({ name, text }) => ({ name, text: text.slice(0, MAX_OF_DATA_FILE) }))
+  return files.map(({ name, text, base64 }) => ({
+    name,
+    text: text.slice(0, MAX_OF_DATA_FILE),
+    ...(base64 !== undefined && { base64: base64.slice(0, MAX_BASE64_OF_DATA_FILE) }),
+  }))
 }
 
 /** Whether a file holds rows for a task, by its name. */
@@ -39,7 +48,13 @@ export function fileNamed<T extends { name: string }>(path: string, files: reado
 export function withDataFiles(spec: TaskSpec, files: readonly FileBeside[]): TaskSpec {
   const entries = Object.entries(spec.data ?? {}).map(([name, entry]): [string, DataSpec] => {
     const found = entry.content === undefined ? fileNamed(entry.csv ?? entry.jsonl ?? '', files) : undefined
-    return [name, found === undefined ? entry : { ...entry, content: found.text }]
+    const content = found && textOf(found, entry)
+    return [name, content === undefined ? entry : { ...entry, content }]
   })
   return entries.length === 0 ? spec : requireTaskSpec({ ...spec, data: Object.fromEntries(entries) })
+}
+
+/** Undefined if the user has yet to choose the encoding. */
+function textOf({ name, text, base64 }: FileBeside, { encoding }: DataSpec): string | undefined {
+  return base64 === undefined ? text : encoding && decodeText(Uint8Array.fromBase64(base64), name, { encoding })
 }

@@ -2,14 +2,13 @@ import { msg } from '../messages/en/imports.ts'
 import type { Text } from '../messages/message.ts'
 import { AppError, problem } from '../errors.ts'
 import { isGzip, isZip } from '../file-signatures.ts'
-import { detectEncoding } from '../task/data/encoding.ts'
+import { streamDecoder } from '../text-encoding.ts'
 import { RecordingFilter } from './recording-filter.ts'
 import { filesInZip } from './zip-file.ts'
-import type { DataEncoding } from '../task/task.ts'
 
 /**
- * Reads the text of a file to import, which may be compressed with gzip or zip and have any supported encoding. It is
- * read in chunks, so that only the requests of a large recording are kept in memory.
+ * Reads the text of a file to import, which may be compressed with gzip or zip. It is read in chunks, so that
+ * only the requests of a large recording are kept in memory.
  */
 
 /** Limit in characters (32 Mi). The responses in a recording are not counted. */
@@ -35,8 +34,7 @@ export async function textOfFile(
   const open = await unpacked(file, name)
   const limits = { maxOfRecording, keep }
   try {
-    const text = await read(open, name, limits, null)
-    return typeof text === 'string' ? text : ((await read(open, name, limits, text.encoding)) as string)
+    return await read(open, name, limits)
   } catch (cause) {
     if (cause instanceof AppError) throw cause
     throw new AppError('bad-input', msg('file.readIncomplete', { name }), { hint: msg('file.saveAgain'), cause })
@@ -80,31 +78,19 @@ async function fromZip(file: Blob, name: string): Promise<Open> {
   return found.open
 }
 
-/**
- * Returns the text. If the assumed encoding turns out to be wrong, returns the actual encoding instead.
- * @param known the encoding, or null to detect it.
- */
 async function read(
   open: Open,
   name: string,
   { maxOfRecording, keep }: { maxOfRecording: number; keep: { responses: boolean } },
-  known: DataEncoding | null,
-): Promise<string | { encoding: DataEncoding }> {
+): Promise<string> {
   const encoder = new TextEncoder()
   const kept: Uint8Array[] = []
   const filter = new RecordingFilter(keep)
-  let decoder: TextDecoder | null = null
+  const decode = streamDecoder(name)
   let isJson: boolean | null = null
-  let isUtf8 = false
   let [bytes, characters] = [0, 0]
   for await (const piece of piecesOf(await open())) {
-    decoder ??= new TextDecoder(known ?? markedEncoding(piece))
-    const text = decoder.decode(piece, { stream: true })
-    // Multi-byte characters become one or two code units, so a text shorter than its bytes proves UTF-8. Up to three
-    // bytes may belong to an incomplete character at the end of the chunk.
-    isUtf8 ||= piece.length - text.length > 3
-    const other = known === null && !isUtf8 && text.includes('\ufffd') ? olderEncoding(piece, text) : null
-    if (other !== null) return { encoding: other }
+    const text = decode(piece)
     isJson ??= text.trim() === '' ? null : text.trimStart().startsWith('{')
     const wanted = isJson === true ? filter.push(text) : text
     bytes += piece.length
@@ -117,6 +103,7 @@ async function read(
     // Stored as bytes, because a substring would keep the whole chunk in memory.
     if (wanted !== '') kept.push(encoder.encode(wanted))
   }
+  decode()
   return joined(kept)
 }
 
@@ -137,25 +124,6 @@ async function* piecesOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uin
   } finally {
     await reader.cancel().catch(() => undefined)
   }
-}
-
-function markedEncoding(first: Uint8Array): DataEncoding {
-  const encoding = detectEncoding(first, false)
-  return encoding?.startsWith('utf-') === true ? encoding : 'utf-8'
-}
-
-/**
- * Detects a legacy encoding such as GBK. Returns null for text that is mostly valid UTF-8 with a few invalid bytes.
- * @param text the chunk decoded as UTF-8.
- */
-function olderEncoding(piece: Uint8Array, text: string): DataEncoding | null {
-  // Skip the rest of a character that started in the previous chunk.
-  const start = piece.findIndex((byte) => (byte & 0xc0) !== 0x80)
-  const encoding = detectEncoding(piece.subarray(Math.max(0, start)), false)
-  const [broken, sound] = [text.match(/\ufffd/g)?.length ?? 0, text.match(/[^\u0000-\u007f\ufffd]/g)?.length ?? 0]
-  if (encoding === null || encoding.startsWith('utf-')) return null
-  // Pairs of GBK bytes are often valid UTF-8 by chance.
-  return encoding === 'gbk' || broken > sound ? encoding : null
 }
 
 function refused(message: Text, hint: Text): AppError {

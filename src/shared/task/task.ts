@@ -1,3 +1,4 @@
+import type { Encoding } from '../text-encoding.ts'
 import type { CodeSpec, PostmanOrigin, StepCode } from './code.ts'
 import type { DrawSpec } from './draw.ts'
 import type { ImportRecord } from './import-record.ts'
@@ -280,19 +281,6 @@ export interface TransportSpec {
   connectTo?: string[]
 }
 
-/** Encodings of data files, named as in the WHATWG Encoding Standard. */
-export type DataEncoding =
-  | 'utf-8'
-  | 'utf-16le'
-  | 'utf-16be'
-  | 'windows-1252'
-  | 'windows-1250'
-  | 'windows-1251'
-  | 'gbk'
-  | 'big5'
-  | 'shift_jis'
-  | 'euc-kr'
-
 /** A table of values, of which every iteration uses one row: `{{users.id}}`. */
 export interface DataSpec {
   /** Path of a CSV file, or only its name if `content` is set. Exactly one of `csv` and `jsonl` is required. */
@@ -315,7 +303,8 @@ export interface DataSpec {
   delimiter?: ',' | ';' | '\t' | '|'
   /** For a file that is not standard CSV, see `LooseCsv`. Rows in `content` are converted, and do not have it. */
   loose?: { delimiter: string; quotes: boolean }
-  encoding?: DataEncoding
+  /** Of the file, and filled in when it is read. A byte order mark counts first. `content` is already text. */
+  encoding?: Encoding
   /**
    * Names of the columns. Set by the user for a CSV file without a header, otherwise filled in when the file is read.
    */

@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
-import { textOfFile } from '../../../src/main/content/encode-text.ts'
+import { textOfBody } from '../../../src/main/content/encode-text.ts'
 import { sizeOf, type Exchange } from '../../../src/main/engine/measure/checks.ts'
 import { ContentDecoder } from '../../../src/main/engine/measure/content-decoder.ts'
 import { compileRequest } from '../../../src/main/engine/request/compile-request.ts'
@@ -104,7 +104,7 @@ describe('a request', () => {
 
   test.each(['text/xml; charset=GBK', 'text/xml'])('replaces the variables of a file in GBK, sent as %s', (type) => {
     const file = `<?xml version="1.0" encoding="GBK"?><n id="{{seq}}">${NAME}</n>`
-    expect(sent(type, { body: textOfFile(bytes(file), type) })).toBe(file.replace('{{seq}}', '1'))
+    expect(sent(type, { body: textOfBody(bytes(file), 'n.xml', type) })).toBe(file.replace('{{seq}}', '1'))
   })
 
   test('warns of variables in a file that declares no charset', () => {
@@ -114,6 +114,12 @@ describe('a request', () => {
   })
 
   test('keeps the bytes of a file that is not in its declared charset', () => {
-    expect(textOfFile(Buffer.from('<n>张</n>'), 'text/xml; charset=GBK')).toBeNull()
+    expect(textOfBody(Buffer.from('<n>张</n>'), 'n.xml', 'text/xml; charset=GBK')).toBeNull()
+  })
+
+  test('refuses such a file if it has variables', () => {
+    expect(() => textOfBody(Buffer.from('{{seq}}\n<n>张</n>'), 'n.xml', 'text/xml; charset=GBK')).toThrow(
+      'Line 2 of n.xml is not text in GBK.',
+    )
   })
 })

@@ -7,7 +7,8 @@ import { openData } from '../../../src/main/data/open-data.ts'
 import { readData } from '../../../src/main/data/read-data.ts'
 import { RowScanner, type FoundRow } from '../../../src/main/data/row-scanner.ts'
 import { RowTable } from '../../../src/main/data/row-table.ts'
-import { lineAt, parseCsv } from '../../../src/shared/csv.ts'
+import { parseCsv } from '../../../src/shared/csv.ts'
+import { lineAt } from '../../../src/shared/text-encoding.ts'
 import { AppError } from '../../../src/shared/errors.ts'
 import type { Problem } from '../../../src/shared/errors.ts'
 import { plannedTotal } from '../../../src/shared/task/load/load.ts'
@@ -56,14 +57,16 @@ const GBK = Uint8Array.from([
 ])
 
 describe('a data file', () => {
-  it.each<[string, string | Uint8Array, string]>([
+  it.each<[string, string | Uint8Array, string, string?]>([
     ['UTF-8', NAMES, 'utf-8'],
     ['UTF-8 with a byte order mark', `\ufeff${NAMES}`, 'utf-8'],
     ['UTF-16 (little-endian) with a byte order mark', Buffer.from(`\ufeff${NAMES}`, 'utf16le'), 'utf-16le'],
     ['UTF-16 (big-endian) with a byte order mark', Buffer.from(`\ufeff${NAMES}`, 'utf16le').swap16(), 'utf-16be'],
-    ['GBK', GBK, 'gbk'],
-  ])('in %s is recognised', async (_, bytes, encoding) => {
-    const { spec, problems } = await read({ csv: file('names.csv', bytes) })
+    ['GBK, as the task states', GBK, 'gbk', 'gbk'],
+    ['UTF-16 without a byte order mark, as the task states', Buffer.from(NAMES, 'utf16le'), 'utf-16le', 'utf-16le'],
+    ['UTF-8 with a byte order mark, whatever the task states', `\ufeff${NAMES}`, 'utf-8', 'gbk'],
+  ])('in %s is read', async (_, bytes, encoding, stated) => {
+    const { spec, problems } = await read({ csv: file('names.csv', bytes), encoding: stated })
     expect(problems).toEqual([])
     expect(spec).toMatchObject({
       encoding,
@@ -74,12 +77,19 @@ describe('a data file', () => {
     })
   })
 
-  it.each<[string, string | Uint8Array, string]>([
-    ['Latin-1', Buffer.from('id;name\n1;Müller\n2;José\n3;Ångström\n', 'latin1'), 'windows-1252'],
-    ['UTF-16 without a byte order mark', Buffer.from('id;name\n1;Ada\n', 'utf16le'), 'utf-16le'],
-  ])('in %s is recognised with its separator', async (_, bytes, encoding) => {
-    const { spec } = await read({ csv: file('latin.csv', bytes) })
-    expect(spec).toMatchObject({ encoding, delimiter: ';', columns: ['id', 'name'] })
+  it.each<[string, Uint8Array, number]>([
+    ['windows-1250', Buffer.from('id;city\n1;Rome\n2;\xa3\xf3d\x9f\n', 'latin1'), 3],
+    ['GBK', GBK, 1],
+    ['UTF-16 without a byte order mark', Buffer.from('id;name\n1;Ada\n', 'utf16le'), 1],
+    ['UTF-8, but cut within a character', Buffer.from('id;name\n1;张').subarray(0, -1), 2],
+  ])('in %s is refused, with its line and the field to set', async (_, bytes, line) => {
+    expect((await read({ csv: file('other.csv', bytes) })).problems).toMatchObject([
+      {
+        path: 'data.users',
+        message: `Line ${line} of other.csv is not text in UTF-8.`,
+        hint: expect.stringContaining('encoding: '),
+      },
+    ])
   })
 
   it.each<[string, string, string[]]>([

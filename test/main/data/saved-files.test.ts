@@ -94,34 +94,6 @@ describe('a CSV file', () => {
       ['Row 1 was skipped as a title.'],
     ],
     ['with a space in a column name', 'id,First Name\n1,Ada\n', [{ id: '1', First_Name: 'Ada' }], []],
-    [
-      'in the German encoding of Windows',
-      latin1('id;name\r\n1;Jörg\r\n2;José\r\n'),
-      [
-        { id: '1', name: 'Jörg' },
-        { id: '2', name: 'José' },
-      ],
-      ['The file is not UTF-8 and was read as windows-1252.'],
-    ],
-    [
-      'with one byte that is not UTF-8',
-      Buffer.concat([Buffer.from('id,name\n1,Jörg\n2,Jos'), latin1('é\n'), Buffer.from('3,李\n')]),
-      [
-        { id: '1', name: 'Jörg' },
-        { id: '2', name: 'Jos\ufffd' },
-        { id: '3', name: '李' },
-      ],
-      ['Line 3 has bytes that are not text. They were replaced with �.'],
-    ],
-    [
-      'in UTF-16 without a byte order mark, in Chinese',
-      Buffer.from('id,name\n1,一丁\n2,张三\n', 'utf16le'),
-      [
-        { id: '1', name: '一丁' },
-        { id: '2', name: '张三' },
-      ],
-      [],
-    ],
   ])('%s is read correctly', async (_, bytes, rows, messages) => {
     expect(await read(bytes)).toMatchObject({ rows, messages })
   })
@@ -141,9 +113,9 @@ describe('a CSV file', () => {
       ['The quotes opened in row 2 are not closed.'],
     ],
     [
-      'an unknown encoding',
+      'another encoding than UTF-8',
       Uint8Array.from([...Buffer.from('id,name\n1,'), 0xcf, 0xf0, 0xe8, 0xe2, 0xe5, 0xf2, 10]),
-      ['The encoding of the file cannot be detected.'],
+      ['Line 2 of d.csv is not text in UTF-8.'],
     ],
   ])('with %s is refused', async (_, bytes, messages) => {
     expect(await read(bytes)).toMatchObject({ rows: [], messages })
@@ -208,16 +180,7 @@ describe('a file that is too large for the task', () => {
     ],
     ['no header', many((i) => `${i},${FILLER}`), { columns: ['id', 'name'] }, []],
     ['UTF-16', Buffer.from(`\ufeffid\tname\r\n${many((i) => `${i}\t${FILLER}`)}`, 'utf16le'), {}, []],
-    [
-      'a byte that is not text',
-      Buffer.concat([
-        Buffer.from(`id,name\n${many((i) => `${i},${FILLER}`)}\n1,Jörg\n2,Jos`),
-        latin1('é\n'),
-        Buffer.from(`49999,${FILLER}\n`),
-      ]),
-      {},
-      ['Line 50,003 has bytes that are not text. They were replaced with �.'],
-    ],
+    ['a byte order mark that counts', `\ufeffid,name\n${many((i) => `${i},${FILLER}`)}`, { encoding: 'utf-16be' }, []],
   ])('is read like a small one: %s', async (_, bytes, options, messages) => {
     const found = await read(bytes, options)
     expect(found.spec.content).toBeUndefined()
@@ -248,19 +211,32 @@ describe('a file that is too large for the task', () => {
     ])
   })
 
+  const POLISH = latin1(`id,name\n${many((i) => `${i},${FILLER}`)}\n1,\xa3\xf3d\x9f\n`)
+
+  test('is refused if it is not UTF-8 far from its start, and read in the encoding that the task names', async () => {
+    expect((await read(POLISH)).messages).toEqual(['Line 50,002 of d.csv is not text in UTF-8.'])
+    expect((await read(POLISH, { encoding: 'windows-1250' })).rows).toEqual([first, { id: '1', name: 'Łódź' }])
+  })
+
+  test('is refused if it ends within a character', async () => {
+    const bytes = Buffer.from(`id,name\n${many((i) => `${i},${FILLER}`)}\n1,张`).subarray(0, -1)
+    expect((await read(bytes)).messages).toEqual(['Line 50,002 of d.csv is not text in UTF-8.'])
+  })
+
+  test('is read again in the encoding that its stored task has', async () => {
+    const { spec } = await read(POLISH, { encoding: 'windows-1252' })
+    expect((await read(POLISH, { ...spec })).rows.at(-1)).toEqual({ id: '1', name: '£ódŸ' })
+  })
+
   test('reports its warnings only once on the node that reads it', async () => {
-    const { spec } = await read(
-      Buffer.concat([Buffer.from(`id,name\n${many((i) => `${i},${FILLER}`)}\n1,Jörg\n2,Jos`), latin1('é\n')]),
-    )
+    const text = `List of all our users,,\nid,name,city\n${many((i) => `${i},${FILLER},Rome`)}`
+    const { spec } = await read(text)
     const elsewhere = join(folder, 'copy.csv')
-    writeFileSync(
-      elsewhere,
-      Buffer.concat([Buffer.from(`id,name\n${many((i) => `${i},${FILLER}`)}\n1,Jörg\n2,Jos`), latin1('é\n')]),
-    )
+    writeFileSync(elsewhere, text)
     const notes: string[] = []
     for (let i = 0; i < 2; i++)
       await openData({ data: { d: { ...spec, csv: elsewhere } } }, ({ message }) => notes.push(message))
-    expect(notes).toEqual(['Line 50,003 has bytes that are not text. They were replaced with �.'])
+    expect(notes).toEqual(['Row 1 was skipped as a title.'])
   })
 })
 

@@ -67,7 +67,7 @@ test('a step that is cut, and pasted after other edits, keeps its comments', asy
 })
 
 test('Undo restores the encoding', async () => {
-  const bytes = Buffer.from(`# Größe der Bestellung\n${COMMENTS}`, 'latin1')
+  const bytes = Buffer.from(`\ufeff# Größe der Bestellung\n${COMMENTS}`, 'utf16le')
   const { first, save, project } = await opened(bytes)
   await save({ ...first, name: '가게' })
   await save(first)

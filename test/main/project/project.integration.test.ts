@@ -48,8 +48,6 @@ describe('a project folder', () => {
   })
 
   test.each([
-    ['windows-1252', '# Größe der Bestellung\n'],
-    ['gbk', '# 这是商店的压力测试\n'],
     ['utf-16le', '\uFEFF# Größe\n'],
     ['utf-16be', '\uFEFF# Größe\n'],
   ])('keeps the encoding %s', async (encoding, comment) => {
@@ -61,11 +59,14 @@ describe('a project folder', () => {
     expect((await save(saved, { name: '가게' })).spec.name).toBe('가게')
   })
 
-  test('does not save a file of which it could not read all characters', async () => {
-    const bytes = Buffer.concat([Buffer.from('# Größe '), Buffer.of(0xff), Buffer.from(`\n${SHOP}`)])
-    const { get, save, root } = await openProject({ 'shop.yaml': bytes })
-    await expect(save(await get('shop.yaml'), { name: 'store' })).rejects.toThrow('would lose characters')
-    expect(readFileSync(join(root, 'shop.yaml'))).toEqual(bytes)
+  test('shows a task that is not UTF-8 as broken, and no other such file', async () => {
+    const { api } = await openProject({
+      'shop.yaml': Buffer.from(`# Größe\n${SHOP}`, 'latin1'),
+      'other.yaml': Buffer.from('size: Größe\n', 'latin1'),
+    })
+    expect((await api['project.get']({})).broken).toMatchObject([
+      { path: 'shop.yaml', error: { message: 'Line 1 of shop.yaml is not text in UTF-8.' } },
+    ])
   })
 
   test('keeps comments, CRLF and the byte order mark, and replaces the file in one step', async () => {

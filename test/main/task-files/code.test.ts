@@ -61,13 +61,16 @@ describe('a file with code', () => {
   test.each([
     ['UTF-8 with a mark and CRLF', Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`)],
     ['UTF-16', Buffer.from(`\ufeff${text}`, 'utf16le')],
-    [
-      'GBK',
-      Buffer.from("const city = '\xb1\xb1\xbe\xa9' // \xb3\xc7\xca\xd0\xc3\xfb\xb3\xc6\nconst next = 1\n", 'latin1'),
-    ],
   ])('can be saved as %s', async (_, bytes) => {
     const { spec } = await fromFiles(task({ before: { file: 'a.js' } }), { 'a.js': bytes })
     expect(spec.steps![0]!.before).toEqual({ file: 'a.js', text })
+  })
+
+  test('in another encoding refuses the run', async () => {
+    const files = { 'a.js': Buffer.from("\nconst city = '\xb1\xb1\xbe\xa9'", 'latin1') }
+    expect(await refusal(fromFiles(task({ before: { file: 'a.js' } }), files))).toEqual([
+      'steps[0].before: Line 2 of a.js is not text in UTF-8.',
+    ])
   })
 
   test('that is missing or cannot be read refuses the run', async () => {

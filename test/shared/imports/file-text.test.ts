@@ -38,19 +38,6 @@ describe('textOfFile', () => {
     ['in UTF-8', blob(TEXT), TEXT],
     ['in UTF-8 with a byte order mark', blob('\ufeff', TEXT), TEXT],
     ['in UTF-16, as PowerShell writes it', blob(Uint8Array.of(0xff, 0xfe), utf16(TEXT)), TEXT],
-    ['in UTF-16 without a byte order mark', blob(utf16('curl http://a.test/ -d ä')), 'curl http://a.test/ -d ä'],
-    ['in windows-1252', blob(latin('curl http://a.test/ -d Grüße')), 'curl http://a.test/ -d Grüße'],
-    [
-      'in windows-1252, with the first umlaut after 300,000 characters',
-      blob('x'.repeat(300_000), latin('Grüße')),
-      `${'x'.repeat(300_000)}Grüße`,
-    ],
-    [
-      'in GBK',
-      blob('{"name":"', Uint8Array.of(0xc4, 0xe3, 0xba, 0xc3, 0xa3, 0xac, 0xca, 0xc0, 0xbd, 0xe7), '"}'),
-      '{"name":"你好，世界"}',
-    ],
-    ['in UTF-8 with an invalid byte', blob('Grüße, Grüße', Uint8Array.of(0xff)), 'Grüße, Grüße\ufffd'],
     ['compressed with gzip', blob(gzipSync(TEXT)), TEXT],
     ['in a .zip file', blob(zip({ 'shop/': '', 'shop/a.har': TEXT, '__MACOSX/._a.har': 'x', '.DS_Store': 'x' })), TEXT],
     ['in a .zip file with other files', blob(zip({ 'a.HAR': TEXT, 'screen.png': 'x' })), TEXT],
@@ -76,10 +63,13 @@ describe('textOfFile', () => {
     ['an incomplete .zip file', blob(zip({ 'a.har': 'x'.repeat(999) }).subarray(0, 40)), 'incomplete', 'again'],
     [
       'an incomplete .gz file',
-      blob(gzipSync(Buffer.from(Array.from({ length: 999 }, (__, i) => (i * 7919) % 256))).subarray(0, 100)),
+      blob(gzipSync(Buffer.from(Array.from({ length: 999 }, (__, i) => 32 + ((i * 7919) % 95)))).subarray(0, 100)),
       'incomplete',
       'again',
     ],
+    ['UTF-16 without a byte order mark', blob(utf16('curl http://a.test/')), 'x.zip is not text in UTF-8', 'as UTF-8'],
+    ['a late umlaut in windows-1252', blob('x'.repeat(300_000), latin('Grüße')), 'not text in UTF-8', 'as UTF-8'],
+    ['text that ends within a character', blob('Gr', Uint8Array.of(0xc3)), 'not text in UTF-8', 'as UTF-8'],
     ['more than 32 MiB', blob('x'.repeat(33_554_433)), 'larger than 32 MiB', 'smaller part'],
   ])('refuses %s with a hint', async (_, file, message, hint) => {
     await expect(textOfFile(file, 'x.zip')).rejects.toMatchObject({

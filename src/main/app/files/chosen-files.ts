@@ -4,7 +4,7 @@ import { objectFields } from '../../../shared/environments/task-urls.ts'
 import { AppError, inputError, type Problem } from '../../../shared/errors.ts'
 import { isScriptName } from '../../../shared/imports/k6-script.ts'
 import { readYaml } from '../../../shared/task-text/read-yaml.ts'
-import { decodeText } from '../../../shared/task/data/encoding.ts'
+import { decodeText } from '../../../shared/text-encoding.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { TASK_SCHEMA } from '../../../shared/task/task.ts'
 import { importInThread } from '../../imports/in-thread.ts'
@@ -84,12 +84,12 @@ export async function importChosenScript(given: ScriptSpec, path: string, readin
 /** For a script whose init code fails, for example without a variable: reads the files that it names literally. */
 export function withoutExecuting(path: string): ScriptSpec {
   const { folders, file } = foldersOf(path, dirname(path))
-  const modules = { [file]: decodeText(readScriptFile(folders, file)) }
+  const modules = { [file]: decodeText(readScriptFile(folders, file), file) }
   const files: Record<string, Uint8Array> = {}
   for (const named of filesNamedBy(folders.root, modules, folders.project ?? folders.root))
     try {
       const bytes = readScriptFile(folders, named)
-      if (isScriptName(named)) modules[named] = decodeText(bytes)
+      if (isScriptName(named)) modules[named] = decodeText(bytes, named)
       else files[named] = bytes
     } catch (error) {
       if (!(error instanceof RefusedRead)) throw error // the editor names it as missing

@@ -1,4 +1,3 @@
-import { isUtf8 } from 'node:buffer'
 import { lstat, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parse, stringify, YAMLError } from 'yaml'
@@ -10,7 +9,7 @@ import { messageOfField } from '../../../shared/messages/message.ts'
 import { isStackOverflow, tooDeep } from '../../../shared/plain-input.ts'
 import { editedText } from '../../project/edit-text.ts'
 import { writeAtomically } from '../../project/folder-files.ts'
-import { decodeText, unreadableIn } from '../../../shared/task/data/encoding.ts'
+import { decodeText, isEncodingProblem } from '../../../shared/text-encoding.ts'
 import { encodedLike } from '../../project/file-encoding.ts'
 
 /** Environments as they were read, and the way to store changes to them. */
@@ -39,9 +38,7 @@ async function readYaml(path: string): Promise<{ bytes: Buffer | null; text: str
     // A link could lead out of the project.
     if (!found.isFile() || found.size > MAX_BYTES) throw new AppError('bad-input', msg('environment.notFile'))
     const bytes = await readFile(path)
-    const text = decodeText(bytes)
-    if (!isUtf8(bytes) && unreadableIn(text).length > 0)
-      throw new AppError('bad-input', msg('environment.badCharacters'))
+    const text = decodeText(bytes, file)
     // Values stay as they are written: `007` and `1.10` are not numbers here.
     return {
       bytes,
@@ -50,6 +47,7 @@ async function readYaml(path: string): Promise<{ bytes: Buffer | null; text: str
     }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return { bytes: null, text: '', document: null }
+    if (error instanceof AppError && isEncodingProblem(error)) throw error
     const reason = isStackOverflow(error)
       ? messageOfField(tooDeep(), 'message')
       : error instanceof YAMLError

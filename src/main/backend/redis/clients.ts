@@ -14,7 +14,7 @@ import {
 import type { RedisLogin } from '../../../shared/cluster/redis-access.ts'
 import type { RedisAddress } from '../../../shared/cluster/redis-address.ts'
 import { AppError } from '../../../shared/errors.ts'
-import { decodeText } from '../../../shared/task/data/encoding.ts'
+import { decodeText } from '../../../shared/text-encoding.ts'
 import { trustSystemAuthorities } from '../../system/tls.ts'
 import { timeOutOnSilence, tolerateMissingInfo, tolerateNeedlessPassword } from './ioredis-patches.ts'
 
@@ -212,8 +212,9 @@ function loginOf(address: RedisAddress, given: RedisLogin): Login {
 function passwordIn(file: string | undefined): string | undefined {
   if (file === undefined) return undefined
   try {
-    return decodeText(readFileSync(file)).trim()
+    return decodeText(readFileSync(file), file).trim()
   } catch (cause) {
+    if (cause instanceof AppError) throw cause
     throw new AppError('cannot-start', msg('redis.passwordFile', { path: file }), {
       hint: msg('redis.checkPasswordFile'),
       cause,

@@ -204,6 +204,7 @@ async function otherUser({ user, passwordEnv, passwordFile }: ReplayFlags): Prom
 
 async function readPassword(path: string): Promise<string> {
   return readSecretFile(path).catch((cause: unknown) => {
+    if (cause instanceof AppError) throw cause
     throw new AppError('bad-input', `Cannot read ${path}: ${unreadableFileReason(cause)}.`, {
       hint: 'Check the path.',
       cause,

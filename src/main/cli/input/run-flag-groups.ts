@@ -104,6 +104,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
       many: true,
     },
     { flags: '--csv-columns <names>', text: 'column names for files without a header, e.g. user,password' },
+    { flags: '--csv-encoding <name>', text: 'encoding of files that are not UTF-8, e.g. windows-1252 or gbk' },
     {
       flags: '--csv-mode <mode>',
       text: 'row order: sequential, random, unique (each row once) or user (one per user)',

@@ -12,7 +12,7 @@ import { AppError, explanationOf } from '../../../shared/errors.ts'
 import type { RunFilter } from '../../../shared/results/views/run-filter.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import { parseSummary } from '../../../shared/result-files/summary-schema.ts'
-import { decodeText } from '../../../shared/task/data/encoding.ts'
+import { decodeText } from '../../../shared/text-encoding.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { TaskStore } from '../../app/app.ts'
 import type { ClusterClient, connectToCluster } from '../../app/cluster/cluster-client.ts'
@@ -264,7 +264,11 @@ export function resultTexts(): TextOf {
   const texts = new Map<string, Promise<string>>()
   return (path) => {
     // Windows PowerShell writes `--json > result.json` as UTF-16.
-    if (!texts.has(path)) texts.set(path, readBytes(path, 'result file').then(decodeText))
+    if (!texts.has(path))
+      texts.set(
+        path,
+        readBytes(path, 'result file').then((bytes) => decodeText(bytes, path)),
+      )
     return texts.get(path)!
   }
 }

@@ -60,7 +60,7 @@ export const UNUSED_FLAGS: readonly UnusedFlags[] = [
     flags: [...OF_K6_SUMMARY, '--no-thresholds', '--once', '--min-iteration-duration', '--http-debug'],
     why: msg('flags.try'),
   },
-  { commands: [...RUNS, 'try'], flags: ['--csv-columns'], ...without('--csv') },
+  { commands: [...RUNS, 'try'], flags: ['--csv-columns', '--csv-encoding'], ...without('--csv') },
   {
     commands: RUNS,
     flags: ['--workers', '--workers-timeout', '--allow-scripts', ...OF_REDIS, ...OF_MASTER],

@@ -83,7 +83,10 @@ export class ScriptData {
   }
 
   #firstRow(payload: Foreign): string[] {
-    return headerIn(this.#files.startOf(this.#writtenPath(payload)), this.#delimiterOf(payload) ?? ',')
+    const path = this.#writtenPath(payload)
+    // Without `fields`, the names in the file go into the task.
+    const start = payload['fields'] === undefined ? this.#files.startOf(path) : this.#files.roughStartOf(path)
+    return headerIn(start, this.#delimiterOf(payload) ?? ',')
   }
 
   #writtenPath(payload: Foreign): string {

@@ -2,7 +2,7 @@ import { posix } from 'node:path'
 import type { AppError } from '../../../shared/errors.ts'
 import { isSkippedFolder } from '../../../shared/imports/collection-formats.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
-import { decodeText } from '../../../shared/task/data/encoding.ts'
+import { decodeText } from '../../../shared/text-encoding.ts'
 import { MAX_BODY_BYTES } from '../../../shared/task/schema/body-schema.ts'
 import { refusal } from '../common/notes.ts'
 import { below, joined, parentOf, type FileTree, type TreeEntry } from './file-tree.ts'
@@ -66,7 +66,7 @@ export class BoundedFiles {
     }
     if (bytes === null) return null
     this.#count(bytes)
-    const text = decodeText(bytes).replace(/\r\n?/g, '\n')
+    const text = decodeText(bytes, this.tree.shown(path)).replace(/\r\n?/g, '\n')
     this.texts.set(path, text)
     return text
   }

@@ -1,6 +1,5 @@
 import { fileNamed, type FileBeside } from '../../../shared/imports/data-files.ts'
-import { decode, detectEncoding } from '../../../shared/task/data/encoding.ts'
-import type { DataEncoding } from '../../../shared/task/task.ts'
+import { decodeText, roughText, type Decoding, type Encoding } from '../../../shared/text-encoding.ts'
 import type { ImportNotes, ImportOptions, ReadFile } from './notes.ts'
 
 /** At most this many segments at the end of a path are tried. */
@@ -36,14 +35,26 @@ export class FilesBeside {
     return found ?? usual
   }
 
-  /** The first `max` characters of a data file; empty if it cannot be read. Without `encoding`, it is detected. */
-  startOf(written: string, max = 65_536, encoding?: DataEncoding): string {
+  /** The first `max` characters of a file; empty if it is missing. Throws AppError `bad-input` for another encoding. */
+  startOf(written: string, max = 65_536, decoding: Decoding = {}): string {
+    return this.#start(written, max, (bytes, isStart) => decodeText(bytes, written, { ...decoding, isStart }))
+  }
+
+  /**
+   * Like {@link startOf}, to see how a data file is divided. Its encoding can still be chosen in the task, so this does
+   * not throw, and its values must not go into the task if they contain `UNREADABLE`.
+   */
+  roughStartOf(written: string, max = 65_536, encoding?: Encoding): string {
+    return this.#start(written, max, (bytes) => roughText(bytes, encoding))
+  }
+
+  #start(written: string, max: number, decode: (bytes: Uint8Array, isStart: boolean) => string): string {
     const opened = fileNamed(written, this.#opened)
+    if (opened?.base64 !== undefined) return decode(Buffer.from(opened.base64, 'base64'), true).slice(0, max)
     if (opened !== undefined) return opened.text.slice(0, max).replace(/^\ufeff/, '')
     const length = max * MAX_BYTES_PER_CHARACTER
     const [bytes] = candidatesFor(written).flatMap((path) => this.#read(path, length) ?? [])
-    if (bytes === undefined) return ''
-    return decode(bytes, encoding ?? detectEncoding(bytes, bytes.length < length) ?? 'utf-8').slice(0, max)
+    return bytes === undefined ? '' : decode(bytes, bytes.length === length).slice(0, max)
   }
 
   /** Reads a file to upload. If it is not available, reports that and returns null. */

@@ -3,6 +3,8 @@ import type { ReadFile } from '../common/notes.ts'
 import type { ResponseValues } from './responses.ts'
 import { decodedArgument } from './tag-syntax.ts'
 import type { TagReader } from './templates.ts'
+import { decodeText, isEncodingProblem } from '../../../shared/text-encoding.ts'
+import { AppError } from '../../../shared/errors.ts'
 
 /** Translates Insomnia's template tags to their Postman equivalents. */
 
@@ -116,9 +118,11 @@ function computedLater(
 }
 
 function fileText(path: string, readFile: ReadFile | undefined): string | null {
+  const name = path.replace(/^.*[\\/]/s, '')
   try {
-    return readFile === undefined ? null : Buffer.from(readFile(path.replace(/^.*[\\/]/s, ''))).toString('utf8')
-  } catch {
+    return readFile === undefined ? null : decodeText(readFile(name), name)
+  } catch (error) {
+    if (error instanceof AppError && isEncodingProblem(error)) throw error
     return null
   }
 }

@@ -1,34 +1,7 @@
 import { charsetNamed as knownCharset, isUtf16 } from '../../../shared/task/request/charset.ts'
-import type { DataEncoding } from '../../../shared/task/task.ts'
 import { loadCodec } from '../../content/encode-text.ts'
 
-/** The character sets that a plan can name, for its data files and for the content of its requests. */
-
-const ENCODINGS: Readonly<Record<string, DataEncoding>> = {
-  'utf-8': 'utf-8',
-  utf8: 'utf-8',
-  'utf-16': 'utf-16le',
-  'iso-8859-1': 'windows-1252',
-  cp1250: 'windows-1250',
-  cp1251: 'windows-1251',
-  cp1252: 'windows-1252',
-  ms932: 'shift_jis',
-  'windows-31j': 'shift_jis',
-  'windows-1252': 'windows-1252',
-  'windows-1250': 'windows-1250',
-  'windows-1251': 'windows-1251',
-  gbk: 'gbk',
-  gb2312: 'gbk',
-  big5: 'big5',
-  shift_jis: 'shift_jis',
-  'euc-kr': 'euc-kr',
-}
-
-/** Looks up a Java charset name. Returns undefined if it is unknown. */
-export function encodingNamed(name: string): DataEncoding | undefined {
-  const key = name.trim().toLowerCase()
-  return Object.hasOwn(ENCODINGS, key) ? ENCODINGS[key] : undefined
-}
+/** The character sets that a plan can name for the content of its requests. */
 
 /** The *Content encoding* of a sampler, if it is not UTF-8. */
 export interface Charset {

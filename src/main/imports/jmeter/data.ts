@@ -3,10 +3,12 @@ import { canQuoteWith, looseRows, parseCsv, writeCsv, type Delimiter, type Loose
 import { MAX_OF_DATA_FILE } from '../../../shared/imports/data-files.ts'
 import type { Counter } from '../../../shared/task/flow-action.ts'
 import type { DataSpec } from '../../../shared/task/task.ts'
+import { msg } from '../../../shared/messages/en/imports.ts'
+import { encodingNamed } from '../../../shared/task/request/charset.ts'
+import { UNREADABLE } from '../../../shared/text-encoding.ts'
 import { columnsOf, dataName, DELIMITERS, headerIn, type DataSets } from '../common/data-sets.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import { encodingNamed } from './charset.ts'
 import { elementWith, type PlanElement } from './document/plan.ts'
 import type { PlanValues } from './values.ts'
 
@@ -89,8 +91,9 @@ export class PlanData {
     if (this.hasFilePerUser(element)) return []
     const text = this.#textOf(element, EXAMPLE_CHARACTERS)
     const [first = [], ...others] = looseRows(text, looseOf(element)).slice(Number(this.#hasHeader(element)))
-    return (isCut(text, EXAMPLE_CHARACTERS) ? [] : this.variablesOf(element)).flatMap((name, i): [string, string][] =>
-      i < first.length && others.every((row) => row[i] === first[i]) ? [[name, first[i]!]] : [],
+    return (isCut(text, EXAMPLE_CHARACTERS) || text.includes(UNREADABLE) ? [] : this.variablesOf(element)).flatMap(
+      (name, i): [string, string][] =>
+        i < first.length && others.every((row) => row[i] === first[i]) ? [[name, first[i]!]] : [],
     )
   }
 
@@ -104,8 +107,8 @@ export class PlanData {
 
   /** A column of a file, which `${__CSVRead(users.csv,0)}` reads without a data set. Null if the file cannot be read. */
   column(filename: string, place: number, order: RowOrder): string | null {
-    const width = headerIn(this.#files.startOf(filename), ',').length
-    if (place >= width || this.#files.startOf(filename) === '') return null
+    const width = headerIn(this.#files.roughStartOf(filename), ',').length
+    if (place >= width || this.#files.roughStartOf(filename) === '') return null
     const names = Array.from({ length: width }, (_, i) => `column${i + 1}`)
     const element = this.#read.get(filename) ?? elementWith('CSVDataSet', { filename, variableNames: names.join(',') })
     this.#read.set(filename, element)
@@ -177,7 +180,7 @@ export class PlanData {
     const columns = columnsOf(this.variablesOf(element))
     const files: string[][][] = []
     for (let [user, left] = [1, MAX_OF_DATA_FILE]; user <= users; user++) {
-      const text = this.#textOf(element, MAX_OF_DATA_FILE, user)
+      const text = this.#exactTextOf(element, MAX_OF_DATA_FILE, user)
       const rows = looseRows(text, looseOf(element), columns).slice(Number(this.#hasHeader(element, user)))
       left -= text.length
       if (rows.length === 0 || left <= 1) return null
@@ -239,8 +242,9 @@ export class PlanData {
       rows.every(
         (row, i) => (header && i === 0) || (row.length === asTask[0]?.length && isDeepStrictEqual(row, asTask[i])),
       )
-    return isAlike
-      ? { delimiter, ...(encoding && { encoding }), ...this.#columnsFor(element, given) }
+    if (isAlike) return { delimiter, ...(encoding && { encoding }), ...this.#columnsFor(element, given) }
+    return text.includes(UNREADABLE)
+      ? { loose, ...(encoding && { encoding }), columns, header }
       : { content: writeCsv([columns, ...looseRows(text, loose, columns).slice(Number(header))], ',') }
   }
 
@@ -257,14 +261,20 @@ export class PlanData {
   }
 
   #textOf(element: PlanElement, max?: number, user = 1): string {
-    return this.#files.startOf(this.writtenPath(element, user), max, encodingOf(element))
+    return this.#files.roughStartOf(this.writtenPath(element, user), max, encodingOf(element))
+  }
+
+  /** For a text that goes into the task. Throws AppError `bad-input` if the file has another encoding. */
+  #exactTextOf(element: PlanElement, max?: number, user = 1): string {
+    const hint = msg('import.setFileEncoding', { name: element.name })
+    return this.#files.startOf(this.writtenPath(element, user), max, { encoding: encodingOf(element), hint })
   }
 
   /** The delimiter for the task. If the plan's delimiter is unsupported, picks one that is not in the file. */
   #delimiterOf(element: PlanElement): Delimiter {
     const known = DELIMITERS[element.properties.text('delimiter') || ',']
     if (known !== undefined) return known
-    const text = this.#files.startOf(this.writtenPath(element))
+    const text = this.#files.roughStartOf(this.writtenPath(element))
     return [',', '\t', '|', ';'].find((sign): sign is Delimiter => !text.includes(sign)) ?? ','
   }
 
@@ -280,6 +290,7 @@ export class PlanData {
     const isHeader = this.#namesIn(element).length === 0
     const [first = ['']] = looseRows(this.#textOf(element), looseOf(element, isHeader || allowsQuotes(element)))
     const header = first.map((one) => one.trim())
+    if (isHeader && header.join().includes(UNREADABLE)) this.#exactTextOf(element)
     this.#headers.set(element, header)
     return header
   }
@@ -310,7 +321,7 @@ function commonMultiple(one: number, other: number): number {
   return (one * other) / divisor(one, other)
 }
 
-/** The *File encoding* of a data set. Undefined if it is UTF-8 or unknown; the encoding is then detected. */
+/** The *File encoding* of a data set. Undefined if it is UTF-8 or unknown. */
 function encodingOf({ properties }: PlanElement): DataSpec['encoding'] {
   const encoding = encodingNamed(properties.text('fileEncoding'))
   return encoding === 'utf-8' ? undefined : encoding

@@ -21,7 +21,7 @@ export interface PlanContext {
   isRequired: (name: string) => boolean
   fileName?: string | undefined
   /** The text of a file beside the plan; empty if it cannot be read. */
-  textOf: (path: string) => string
+  textOf: (path: string, encoding: string) => string
 }
 
 /** The variables that a thread group sets itself. They hide user defined ones. */
@@ -207,7 +207,7 @@ export class FixedValues {
     }
     if (piece.call === 'V') return this.fixedPiece({ variable: this.fixed(piece.given[0] ?? '', level) ?? '' }, level)
     if (piece.call === 'eval') return this.fixed(this.fixed(piece.given[0] ?? '', level) ?? '', level)
-    if (piece.call === 'FileToString') return this.textOfFile(piece.given[0] ?? '', level)
+    if (piece.call === 'FileToString') return this.textOfFile(piece.given, level)
     const scripted = this.textOfScript(piece, level)
     if (scripted !== null) return this.fixed(scripted, level)
     if (/^(?:threadGroup|sampler)Name$/.test(piece.call) && this.thread !== NO_THREAD) return null
@@ -283,8 +283,8 @@ export class FixedValues {
       : null
   }
 
-  protected textOfFile(path: string, level: number): string | null {
-    return this.context.textOf(this.fixed(path, level) ?? '') || null
+  protected textOfFile([path = '', encoding = '']: readonly string[], level: number): string | null {
+    return this.context.textOf(this.fixed(path, level) ?? '', this.fixed(encoding, level) ?? '') || null
   }
 }
 

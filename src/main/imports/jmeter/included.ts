@@ -1,4 +1,5 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
+import { decodeText } from '../../../shared/text-encoding.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { Properties } from './document/plan.ts'
@@ -27,7 +28,7 @@ export function withIncluded(document: XmlNode, sources: Sources): { document: X
     if (!sources.canRead) sources.notes.skip(`${place}: ${path}`, 'file-part')
     const bytes = sources.canRead && texts.length < MAX_FILES ? sources.files.upload(path, place) : null
     if (bytes === null) return null
-    const text = bytes.toString('utf8')
+    const text = decodeText(bytes, path)
     texts.push(text)
     try {
       return readXml(text, msg('import.jmeter'))

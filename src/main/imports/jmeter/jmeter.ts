@@ -2,6 +2,7 @@ import { AppError } from '../../../shared/errors.ts'
 import { readProperties } from '../../../shared/imports/properties.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
+import { encodingNamed } from '../../../shared/task/request/charset.ts'
 import { nameFrom, noteTaken, nothingLeft } from '../common/assemble.ts'
 import { escaped } from '../common/extractions.ts'
 import { FilesBeside } from '../common/files-beside.ts'
@@ -139,7 +140,7 @@ function openPlan(written: string, options: ImportOptions, isRequired: (property
     properties,
     isRequired,
     fileName: options.fileName,
-    textOf: (path) => files.startOf(path, MAX_TEXT),
+    textOf: (path, encoding) => files.startOf(path, MAX_TEXT, { encoding: encodingNamed(encoding) }),
   })
   const unread = new UnreadParts()
   const parts = planParts(top, values, notes, unread)

@@ -140,7 +140,7 @@ export class PlanValues extends FixedValues {
     if (named !== null) return this.#variable(named, place, level)
     const evaluated = call === 'eval' ? this.toEvaluate(given[0] ?? '') : null
     if (evaluated !== null) return this.parts(evaluated, place, level)
-    const content = call === 'FileToString' ? this.textOfFile(given[0] ?? '', level) : null
+    const content = call === 'FileToString' ? this.textOfFile(given, level) : null
     if (content !== null) return [content]
     if (call === 'eval' || (call === 'urlencode' && this.fixed(given[0] ?? '') === null)) {
       const parts = this.parts(given[0] ?? '', place, level)

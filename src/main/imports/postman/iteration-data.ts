@@ -4,6 +4,7 @@ import { MAX_OF_DATA_FILE, rowsFormatOf, type FileBeside } from '../../../shared
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { readDataText } from '../../../shared/task/data/data-text.ts'
 import { isSecretVariable } from '../../../shared/task/secret-names.ts'
+import { encodingError, UNREADABLE } from '../../../shared/text-encoding.ts'
 import { columnsOf, dataName, type DataSets } from '../common/data-sets.ts'
 import { isJson, record, type Foreign } from '../common/foreign.ts'
 import type { DeclaredVariables } from './declared.ts'
@@ -67,6 +68,8 @@ export function declareData(
   const read = readDataText(format, text, file.name)
   if (!read.ok)
     throw new AppError('bad-input', msg('postman.dataInvalid', { name: file.name }), { problems: read.problems })
+  // The encoding can be chosen later, but the names of the columns are needed now.
+  if (file.base64 !== undefined && read.columns.join().includes(UNREADABLE)) throw encodingError(file.name, 'utf-8', 1)
   const name = dataName(file.name, {})
   const { rows, shortened } = firstRows(read.content, read.delimiter, text)
   const sample = (value: unknown): unknown =>

@@ -1,4 +1,5 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
+import { decodeText } from '../../../shared/text-encoding.ts'
 import { escaped } from '../common/extractions.ts'
 import { text, writtenOf, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes, ImportOptions } from '../common/notes.ts'
@@ -102,7 +103,7 @@ function nodesOf(path: string, readFile: ImportOptions['readFile'], notes: Impor
     return null
   }
   try {
-    const [tree] = readXml(Buffer.from(readFile(path)).toString('utf8'), msg('import.jmeter')).children
+    const [tree] = readXml(decodeText(readFile(path), path), msg('import.jmeter')).children
     const [plan, inside] = tree?.children ?? []
     if (plan !== undefined && settingOf(plan, 'TestPlan.serialize_threadgroups') === 'true')
       notes.skip(`TestPlan.serialize_threadgroups (${path})`, 'unread-setting')

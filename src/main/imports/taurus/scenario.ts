@@ -122,7 +122,7 @@ function authorizationOf(value: unknown): string[] {
 function dataSource(source: Foreign, files: FilesBeside): string {
   const isEndless = flagOf(source['loop']) !== false
   const path = writtenOf(source['path'])
-  const [line = ''] = files.startOf(path).split('\n')
+  const [line = ''] = files.roughStartOf(path).split('\n')
   // Detect the delimiter, as Taurus does.
   const found = [';', '\t', '|'].find((sign) => line.split(sign).length > line.split(',').length) ?? ','
   return element(flagOf(source['random-order']) === true ? 'RandomCSVDataSetConfig' : 'CSVDataSet', path, {

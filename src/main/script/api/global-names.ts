@@ -7,6 +7,7 @@ import { createConsole } from './modules/console.ts'
 import { cached } from './user/cached.ts'
 import type { User } from './user/virtual-user.ts'
 import { envFactory, type EnvSource } from './environment.ts'
+import { decodeText, markLength } from '../../../shared/text-encoding.ts'
 
 /** What the global names need from the program. */
 export interface GlobalSource extends EnvSource {
@@ -38,7 +39,7 @@ export function globalNames(source: GlobalSource): Readonly<Record<string, Globa
   const read = (place: string, mode?: string): string | ArrayBuffer =>
     mode === 'b'
       ? cached(buffers, place, () => new Uint8Array(source.readFile(place)).buffer)
-      : cached(texts, place, () => new TextDecoder('utf-8', { ignoreBOM: true }).decode(source.readFile(place)))
+      : cached(texts, place, () => openedText(source.readFile(place), place))
   const open = (user: User, file: string, path: string, mode?: string): string | ArrayBuffer => {
     if (user.isStarted) throw new Error('open() can only be used outside of functions.')
     // k6 starts from the module that is being loaded, and has announced a change to the file with the call.
@@ -48,6 +49,7 @@ export function globalNames(source: GlobalSource): Readonly<Record<string, Globa
       try {
         return read(place, mode)
       } catch (error) {
+        if (error instanceof OtherEncoding) throw error
         failure ??= error
       }
     }
@@ -143,5 +145,17 @@ function onDemand(name: string): PropertyDescriptor {
     set(this: object, value: unknown) {
       Object.defineProperty(this, name, { value, writable: true, configurable: true })
     },
+  }
+}
+
+class OtherEncoding extends Error {}
+
+/** As in k6, the text keeps a byte order mark of UTF-8, so that a file is uploaded as it is. */
+function openedText(bytes: Uint8Array, file: string): string {
+  try {
+    return (markLength(bytes) === 3 ? '\uFEFF' : '') + decodeText(bytes, file)
+  } catch (cause) {
+    const advice = "Save the file as UTF-8, or read its bytes with open(path, 'b')."
+    throw new OtherEncoding(`${(cause as Error).message} ${advice}`, { cause })
   }
 }

@@ -2,6 +2,7 @@ import Papa from 'papaparse'
 import type { ModuleFactory } from '../user-context.ts'
 import { withDefault } from './exports.ts'
 import { ScriptFile } from './files.ts'
+import { decodeText } from '../../../shared/text-encoding.ts'
 
 /** `k6/experimental/csv`: the rows of a file that was opened with `k6/experimental/fs`. */
 export const createCsv: ModuleFactory = () => MODULE
@@ -29,7 +30,7 @@ function rowsOf(file: unknown, options: CsvOptions = {}): readonly Row[] {
   ROWS.set(bytes, known)
   const key = JSON.stringify(options)
   const rows =
-    known.get(key) ?? Object.freeze(readRows(Buffer.from(bytes).toString(), options).map((row) => Object.freeze(row)))
+    known.get(key) ?? Object.freeze(readRows(decodeText(bytes, file.path), options).map((row) => Object.freeze(row)))
   known.set(key, rows)
   return rows
 }

@@ -1,5 +1,6 @@
 import { AppError, problem, errorReason, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
+import { decodeText } from '../../../shared/text-encoding.ts'
 import type { CompiledScript } from '../compile/compiled-script.ts'
 import type { CompileCache, ReadModule } from './compile-cache.ts'
 import type { RemoteModules } from './remote-modules.ts'
@@ -35,7 +36,7 @@ export async function collectModules(
     try {
       return isRemote(module) && folders.archive === undefined
         ? remote.read(module)
-        : textOf(readScriptFile(folders, module))
+        : decodeText(readScriptFile(folders, module), module)
     } catch (error) {
       if (error instanceof RefusedRead) refusals.set(module, problem('require()', error.message))
       throw error
@@ -75,8 +76,4 @@ function refused(error: unknown): AppError {
   return error instanceof AppError && error.problems.length > 0
     ? new AppError('bad-input', msg('script.hasErrors'), { problems: error.problems })
     : new AppError('bad-input', errorReason(error), { cause: error })
-}
-
-function textOf(bytes: Buffer): string {
-  return bytes.toString().replace(/^\uFEFF/, '')
 }

@@ -13,19 +13,14 @@ import { savedText, type RawTask } from '../sources/task-source.ts'
 const MAX_BYTES = MAX_CODE_CHARACTERS * 4
 
 /** Adds the text to each script that is written as `{ file }`, so that the nodes do not need the file. */
-export async function readCodeFiles(
-  raw: RawTask,
-  folder: string,
-  problems: Problem[],
-  notes: Problem[],
-): Promise<void> {
+export async function readCodeFiles(raw: RawTask, folder: string, problems: Problem[]): Promise<void> {
   const texts = new Map<string, string>()
   for (const { code, path } of scriptsIn(raw)) {
     const file = unreadFileOf(code)
     if (file === undefined || texts.has(file)) continue
-    const text = await textOf(resolveWritten(folder, file), file, notes).catch((cause: unknown) => {
+    const text = await textOf(resolveWritten(folder, file), file).catch((cause: unknown) => {
       const reason = unreadableFileReason(cause)
-      if (cause instanceof AppError) problems.push(...cause.problems)
+      if (cause instanceof AppError) problems.push(...cause.problems.map((one) => ({ ...one, path: one.path || path })))
       else problems.push(problem(path, msg('code.fileUnreadable', { file, reason }), msg('code.checkPath')))
       // The task is refused, but still parsed to find its other problems. This text may set any value.
       return 'set(name)'
@@ -51,15 +46,15 @@ export async function unusedCodeFiles(task: object, folder: string, root?: strin
     if (typeof file !== 'string' || typeof text !== 'string') continue
     const absolute = resolveWritten(folder, file)
     if (root !== undefined && !isReallyWithin(absolute, root)) continue
-    const present = await textOf(absolute, file, []).catch(() => text)
+    const present = await textOf(absolute, file).catch(() => text)
     if (present.trim() !== text.trim())
       notes.push(problem(path, msg('code.fileUnused', { file }), msg('code.fileOrText')))
   }
   return notes
 }
 
-async function textOf(path: string, file: string, notes: Problem[]): Promise<string> {
-  if ((await stat(path)).size <= MAX_BYTES) return savedText(await readFile(path), file, notes)
+async function textOf(path: string, file: string): Promise<string> {
+  if ((await stat(path)).size <= MAX_BYTES) return savedText(await readFile(path), file)
   const problems = [problem(file, msg('code.tooLong'), msg('code.shorten'))]
   throw new AppError('bad-input', msg('code.tooLong'), { problems })
 }

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto'
-import { problem, type Problem } from '../../../shared/errors.ts'
+import { problem, type Problem, AppError } from '../../../shared/errors.ts'
 import { isVariableName } from '../../../shared/task/schema/names-schema.ts'
 import { hasHostCertificates } from '../../../shared/task/request/host-certificates.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
@@ -8,6 +8,7 @@ import type { Fields } from '../sources/task-source.ts'
 import { defined } from '../../../shared/records.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 import { undefinedVariables } from '../../../shared/environments/variables.ts'
+import { roughText } from '../../../shared/text-encoding.ts'
 
 /** Used when no flag names a source for the secret. */
 const AUTH_SECRET_VARIABLE = 'STAMPEDE_AUTH_SECRET'
@@ -159,11 +160,11 @@ async function clientCertificate(path: string): Promise<Fields> {
 
 /** Converts DER, the default format on Windows, to PEM. */
 function pemOf(bytes: Buffer): string {
-  if (bytes[0] !== SEQUENCE) return bytes.toString('utf8')
+  if (bytes[0] !== SEQUENCE) return roughText(bytes)
   try {
     return new X509Certificate(bytes).toString()
   } catch {
-    return bytes.toString('utf8')
+    return roughText(bytes)
   }
 }
 
@@ -222,11 +223,8 @@ async function secretInFile(path: string, flag: string, problems: Problem[]): Pr
     // Escapes braces, which would otherwise start a variable.
     return secret.replaceAll('{{', "{{'{{'}}")
   } catch (cause) {
-    problems.push({
-      path: flag,
-      message: `cannot read ${path}: ${unreadableFileReason(cause)}.`,
-      hint: 'Check the path.',
-    })
+    const missing = { message: `cannot read ${path}: ${unreadableFileReason(cause)}.`, hint: 'Check the path.' }
+    problems.push({ ...(cause instanceof AppError ? cause.problems[0]! : missing), path: flag })
     return undefined
   }
 }

@@ -1,13 +1,13 @@
 import { readFile, stat } from 'node:fs/promises'
 import { basename, resolve } from 'node:path'
-import type { Problem } from '../../../shared/errors.ts'
+import { type Problem, AppError } from '../../../shared/errors.ts'
 import { MAX_BODY_BYTES } from '../../../shared/task/schema/body-schema.ts'
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { contentTypeOf } from '../../../shared/task/request/charset.ts'
-import { textOfFile } from '../../content/encode-text.ts'
+import { textOfBody } from '../../content/encode-text.ts'
 import { writtenHeaderName, mergedHeaders } from '../../../shared/task/request/header-name.ts'
 import { resolveWritten } from '../../data/written-path.ts'
 import { readFormPart } from '../../imports/curl/form-part.ts'
@@ -140,7 +140,7 @@ async function applyBodyFlags(request: Fields, flags: RunFlags, problems: Proble
   assignDefined(request, { body: flags.data })
   if (isRowPath(flags.dataFile)) request['bodyFile'] = flags.dataFile
   else if (flags.dataFile !== undefined)
-    Object.assign(request, bodyOf(await readContent(flags.dataFile, '--data-file', problems), request))
+    Object.assign(request, await bodyOf(flags.dataFile, request, '--data-file', problems))
   if (flags.dataUrlencode !== undefined) request['form'] = parseFields(flags.dataUrlencode, problems)
   if (flags.form !== undefined) {
     const parts = await parseParts(flags.form, problems)
@@ -193,13 +193,8 @@ async function partOf(written: string, problems: Problem[]): Promise<Fields | nu
  * Reads the files named in the requests and the code of a task. Small ones become part of it, so the nodes do not need them. A
  * file that cannot be read is reported with its path in the task.
  */
-export async function readRequestFiles(
-  raw: RawTask,
-  folder: string,
-  problems: Problem[],
-  notes: Problem[] = [],
-): Promise<void> {
-  await readCodeFiles(raw, folder, problems, notes)
+export async function readRequestFiles(raw: RawTask, folder: string, problems: Problem[]): Promise<void> {
+  await readCodeFiles(raw, folder, problems)
   Object.assign(raw, await requestsWithFiles(raw, '', folder, problems))
   const { scenarios } = raw
   if (!isRecord(scenarios)) return
@@ -250,11 +245,7 @@ async function withFiles(written: Fields, at: string, folder: string, problems: 
       }
     : {}
   if (typeof bodyFile !== 'string' || isRowPath(bodyFile)) return { ...request, ...parts }
-  return {
-    ...rest,
-    ...parts,
-    ...bodyOf(await readContent(resolveWritten(folder, bodyFile), `${at}.bodyFile`, problems), rest),
-  }
+  return { ...rest, ...parts, ...(await bodyOf(resolveWritten(folder, bodyFile), rest, `${at}.bodyFile`, problems)) }
 }
 
 async function partWithFile(part: unknown, at: string, folder: string, problems: Problem[]): Promise<Fields> {
@@ -272,11 +263,18 @@ async function partWithFile(part: unknown, at: string, folder: string, problems:
 }
 
 /** Converts a file to a body. Text stays text, so that variables in it are replaced; other bytes become base64. */
-function bodyOf(bytes: Buffer | UploadSpec | null, { headers }: Fields): Fields {
+async function bodyOf(path: string, { headers }: Fields, at: string, problems: Problem[]): Promise<Fields> {
+  const bytes = await readContent(path, at, problems)
   if (bytes === null) return {}
   if (!Buffer.isBuffer(bytes)) return { upload: bytes }
-  const body = textOfFile(bytes, contentTypeOf(Object(headers) as Record<string, string>))
-  return body === null ? { bodyBase64: bytes.toString('base64') } : { body }
+  try {
+    const body = textOfBody(bytes, basename(path), contentTypeOf(Object(headers) as Record<string, string>))
+    return body === null ? { bodyBase64: bytes.toString('base64') } : { body }
+  } catch (error) {
+    if (!(error instanceof AppError)) throw error
+    problems.push({ ...error.problems[0]!, path: at })
+    return {}
+  }
 }
 
 /** Returns the bytes of a small file, and the description of a large one, which is read while it is sent. */

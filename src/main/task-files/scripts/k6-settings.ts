@@ -68,7 +68,7 @@ export async function combinedOptions(
   notes: Problem[],
 ): Promise<Fields> {
   const path = values['config'] as string | undefined
-  const text = path === undefined ? '{}' : savedText(await readBytes(path, sources['config']!), path, notes)
+  const text = path === undefined ? '{}' : savedText(await readBytes(path, sources['config']!), path)
   const configured = path === undefined ? {} : await configuredOptions(text, path, notes)
   const given = onlyOptions(values)
   const problems = [

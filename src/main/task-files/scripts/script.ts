@@ -260,7 +260,7 @@ async function secretsOfSource(type: string, settings: readonly string[]): Promi
   if (type === 'mock' && settings.every((part) => part.includes('='))) return settings.map(pairOf)
   if (type !== 'file' || settings.length !== 1) throw new AppError('bad-input', storeMsg('secretSource.invalid'))
   const path = settings[0]!.replace(/^filename=/, '')
-  const lines = savedText(await readBytes(path, '--secret-source'), path, []).split(/\r?\n/)
+  const lines = savedText(await readBytes(path, '--secret-source'), path).split(/\r?\n/)
   return lines.flatMap((text, i) => {
     if (text.includes('=')) return [pairOf(text)]
     if (text.trim() === '') return []

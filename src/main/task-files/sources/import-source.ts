@@ -4,8 +4,10 @@ import { basename, dirname, isAbsolute, relative, resolve, sep } from 'node:path
 import { buffer } from 'node:stream/consumers'
 import { AppError } from '../../../shared/errors.ts'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
-import { decodeText } from '../../../shared/task/data/encoding.ts'
+import { decodeText } from '../../../shared/text-encoding.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
+import { isPacked } from '../../../shared/file-signatures.ts'
+import { utf8Converter } from '../../content/decode-text.ts'
 import type { ReadCode, ReadPart } from '../../imports/common/notes.ts'
 import { fetchWithSystemTrust } from '../../system/tls.ts'
 import { MAX_OF_RECORDING, readNamed, unreadableFileReason } from './named-files.ts'
@@ -68,7 +70,9 @@ async function download(url: string): Promise<string> {
   // Refuse a URL with a login before fetch() does, because the error of fetch() would show the password.
   if (username !== '' || password !== '') throw new Error('the URL is invalid or contains a login')
   try {
-    const { ok, status, body } = await fetchWithSystemTrust(url, { signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS) })
+    const { ok, status, headers, body } = await fetchWithSystemTrust(url, {
+      signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS),
+    })
     const chunks: Uint8Array<ArrayBuffer>[] = []
     let size = 0
     for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array<ArrayBuffer>>) {
@@ -76,7 +80,9 @@ async function download(url: string): Promise<string> {
       chunks.push(chunk)
     }
     if (!ok) throw new Error(`the server responds with ${status}`)
-    return await textOfFile(new Blob(chunks), 'The response')
+    const bytes = Buffer.concat(chunks)
+    const text = isPacked(bytes) ? bytes : utf8Converter(headers.get('content-type') ?? '')(bytes)
+    return await textOfFile(new Blob([text as BlobPart]), 'The response')
   } catch (error) {
     const { message, code } = ((error as Error).cause ?? error) as NodeJS.ErrnoException
     throw new Error((message || String(code)).replace(/\.$/, ''), { cause: error })
@@ -122,7 +128,7 @@ export function codeFileReader(sources: readonly string[], current = '.'): ReadC
     if (![...folders, current].some((folder) => isVisibleIn(realpathSync(folder), file)))
       throw new Error(`${path} is hidden, or outside the folder of the script and the current folder`)
     if (!/\.(?:[cm]?[jt]s|json)$/i.test(file)) throw new Error(`${path} is neither a script nor JSON`)
-    return decodeText(readNamed(file))
+    return decodeText(readNamed(file), path)
   }
 }
 

@@ -8,7 +8,7 @@ import { fileNamed, MAX_OF_DATA_FILE, type FileBeside } from '../../../shared/im
 import { environmentOf } from '../../../shared/imports/properties.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 import { quoteForAnyShell } from '../../../shared/shell-command.ts'
-import { decode } from '../../../shared/task/data/encoding.ts'
+import { isEncodingProblem, roughText } from '../../../shared/text-encoding.ts'
 import {
   asksForServer,
   asksForValue,
@@ -178,7 +178,9 @@ export async function withDataBeside(data: object, folder: string, { dataFiles =
   })
   const problems: Problem[] = []
   const read = await (await import('../../data/read-data.ts')).readData(Object.fromEntries(beside), folder, problems)
-  if (problems[0] !== undefined) throw inputError([problems[0], ...problems.slice(1)])
+  // A file in another encoding stays unread, so that the user can choose that in the editor.
+  const [first, ...others] = problems.filter((one) => !isEncodingProblem(one))
+  if (first !== undefined) throw inputError([first, ...others])
   return { ...data, ...read }
 }
 
@@ -189,10 +191,10 @@ async function headerOf([name, entry]: [string, FlaggedData]): Promise<
   const problems: Problem[] = []
   const { readData } = await import('../../data/read-data.ts')
   const read = (await readData({ [name]: entry }, process.cwd(), problems))[name] as Partial<DataSpec>
-  const { columns = [], delimiter = ',', encoding = 'utf-8' } = read
+  const { columns = [], delimiter = ',', encoding } = read
   if (problems.length > 0) throw new AppError('bad-input', 'Nothing was sent.', { problems })
   const { firstRows } = await import('../../imports/postman/iteration-data.ts')
-  const start = decode(readNamed((entry['jsonl'] ?? entry['csv']) as string, MAX_OF_DATA_FILE), encoding)
+  const start = roughText(readNamed((entry['jsonl'] ?? entry['csv']) as string, MAX_OF_DATA_FILE), encoding)
   const { rows, shortened } = firstRows(read.content ?? start, 'jsonl' in entry ? null : delimiter, start)
   const [first = {}, ...others] = rows
   const lines = [first, ...others].map((row) =>

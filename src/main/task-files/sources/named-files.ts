@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { buffer } from 'node:stream/consumers'
 import { AppError } from '../../../shared/errors.ts'
 import { MAX_BODY_BYTES } from '../../../shared/task/schema/body-schema.ts'
-import { decodeText } from '../../../shared/task/data/encoding.ts'
+import { decodeText } from '../../../shared/text-encoding.ts'
 
 /** Maximum size of a recording without its responses, in characters. That is about 50,000 requests. */
 export const MAX_OF_RECORDING = 2 ** 27
@@ -22,7 +22,8 @@ export async function readBytes(path: string, flag: string): Promise<Buffer> {
 
 /** Reads a password or token, without the line break at its end. `-` is standard input. */
 export async function readSecretFile(path: string): Promise<string> {
-  return decodeText(await (path === '-' ? buffer(process.stdin) : readFile(path))).replace(/\r?\n$/, '')
+  const bytes = await (path === '-' ? buffer(process.stdin) : readFile(path))
+  return decodeText(bytes, path === '-' ? 'standard input' : path).replace(/\r?\n$/, '')
 }
 
 /**

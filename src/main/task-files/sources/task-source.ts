@@ -1,7 +1,6 @@
 import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { buffer } from 'node:stream/consumers'
-import { lineAt } from '../../../shared/csv.ts'
 import { AppError, type Problem } from '../../../shared/errors.ts'
 import { copiedCommand } from '../../../shared/imports/copied-command.ts'
 import { isPacked } from '../../../shared/file-signatures.ts'
@@ -9,14 +8,12 @@ import { textOfFile } from '../../../shared/imports/file-text.ts'
 import { isForeignPlan } from '../../../shared/imports/foreign-plan.ts'
 import { isHttpFile, isRequestList } from '../../../shared/imports/request-lines.ts'
 import { isK6Script, isScriptName } from '../../../shared/imports/k6-script.ts'
-import { encodingNotes, unknownEncodingProblem, unreadableNotes } from '../../../shared/task/data/data-text.ts'
-import { decode, detectEncoding, unreadableIn } from '../../../shared/task/data/encoding.ts'
+import { decodeText, roughText } from '../../../shared/text-encoding.ts'
 import { TASK_SCHEMA } from '../../../shared/task/task.ts'
 import { requestFileOf } from '../../imports/collection-kinds.ts'
 import { MAX_OF_RECORDING, readBytes, readNamed } from './named-files.ts'
 import type { RunFlags } from './run-flags.ts'
 import { isRecord } from '../../../shared/records.ts'
-import { decodeText } from '../../../shared/task/data/encoding.ts'
 import { readYaml } from '../../../shared/task-text/read-yaml.ts'
 import type { WrittenTask } from '../../../shared/task/running/prepared-task.ts'
 import { ADDRESS } from '../../../shared/environments/servers.ts'
@@ -130,7 +127,9 @@ async function fromCurl(command: string, target: string | undefined, notes: Prob
   const {
     spec: { request, ...spec },
     skipped,
-  } = parseCurl(command === '-' ? decodeText(await buffer(process.stdin)) : command, { readFile: readNamed })
+  } = parseCurl(command === '-' ? decodeText(await buffer(process.stdin), 'standard input') : command, {
+    readFile: readNamed,
+  })
   notes.push(...(await import('./left-out.ts')).importWarnings(skipped))
   if (spec.steps === undefined)
     return { ...spec, load: {}, request: target === undefined ? request : { ...request, url: target } }
@@ -143,7 +142,7 @@ async function fromCurl(command: string, target: string | undefined, notes: Prob
 
 /** Whether a file with the name of a script contains requests that were copied from a browser. */
 async function isCopied(path: string): Promise<boolean> {
-  return existsSync(path) && copiedCommand((await readBytes(path, '<task>')).toString('utf8')) !== null
+  return existsSync(path) && copiedCommand(roughText(await readBytes(path, '<task>'))) !== null
 }
 
 /** Whether the target is a k6 script. */
@@ -161,21 +160,10 @@ function looksLikeFile(target: string): boolean {
     : existsSync(target) && !target.includes('://')
 }
 
-/** Decodes text in any encoding that editors and shells write. */
-export function savedText(bytes: Uint8Array, source: string, notes: Problem[]): string {
-  const encoding = detectEncoding(bytes, true)
-  if (encoding === null)
-    throw new AppError('bad-input', `${source} cannot be read.`, { problems: [unknownEncodingProblem(source)] })
-  const content = decode(bytes, encoding)
-  notes.push(
-    ...encodingNotes(encoding, source),
-    ...unreadableNotes(
-      unreadableIn(content).map((place) => lineAt(content, place)),
-      source,
-    ),
-  )
+/** Decodes a task or its code. Throws AppError `bad-input`. */
+export function savedText(bytes: Uint8Array, source: string): string {
   // YAML allows a lone CR as a line end (old Macs), but the yaml library does not.
-  return content.replace(/\r\n?/g, '\n')
+  return decodeText(bytes, source).replace(/\r\n?/g, '\n')
 }
 
 /**
@@ -192,7 +180,7 @@ async function taskIn(bytes: Uint8Array, source: string, flags: SourceFlags, not
     )
   const content = isPacked(bytes)
     ? await textOfFile(new Blob([bytes as BlobPart]), basename(name), MAX_OF_RECORDING)
-    : savedText(bytes, name, notes)
+    : savedText(bytes, name)
   if (requestFileOf(source === '-' ? '' : basename(source), content) !== null)
     return planIn(content, source, flags, notes)
   if (isK6Script(content)) {

@@ -6,7 +6,7 @@ import {
   type GivenFile,
 } from '../../../shared/imports/collection-formats.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
-import { decodeText } from '../../../shared/task/data/encoding.ts'
+import { roughText } from '../../../shared/text-encoding.ts'
 
 /**
  * Prepares the folder of a collection in a browser, which knows no paths on the disk. The folder may be a whole repository,
@@ -76,7 +76,7 @@ export async function givenFiles(files: readonly FolderFile[], signal: AbortSign
       // Other YAML files, such as those of a pipeline, mention what no collection needs.
       const mayName =
         isRequestFileName(one.path) || /(?:collection|folder|definition)\.ya?ml$|\.(?:c?js|yml)$/.test(one.path)
-      if (bytes !== undefined && mayName) for (const [word] of decodeText(bytes).matchAll(WORD)) words.add(word)
+      if (bytes !== undefined && mayName) for (const [word] of roughText(bytes).matchAll(WORD)) words.add(word)
     }
     wanted = files.filter((one) => !contents.has(one) && isMentioned(one.path, words))
   }

@@ -1,12 +1,14 @@
 import { useRouter } from 'vue-router'
 import type { ScriptInput } from '../../../shared/contract/contract.ts'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
-import { isRowsName } from '../../../shared/imports/data-files.ts'
+import { isRowsName, type FileBeside } from '../../../shared/imports/data-files.ts'
 import { isScriptName } from '../../../shared/imports/k6-script.ts'
 import { checkRunSize, isStoredRunName } from '../../../shared/imports/openable-files.ts'
 import { isPostmanEnvironmentText } from '../../../shared/imports/postman-environment.ts'
+import { MAX_CONTENT_CHARACTERS } from '../../../shared/task/schema/data-schema.ts'
+import { chosenText, isEncodingProblem, roughText } from '../../../shared/text-encoding.ts'
 import { useText } from '../locales/use-text.ts'
-import { useBridge } from '../stores/bridge.ts'
+import { asAppError, useBridge } from '../stores/bridge.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useOpening, type Progress } from '../stores/opening.ts'
 import { useTasks } from '../stores/tasks.ts'
@@ -19,9 +21,7 @@ function isScript({ name, text = '' }: ScriptFile): boolean {
   return isScriptName(name) && !isCommand(text)
 }
 
-interface ReadFile {
-  name: string
-  text: string
+interface ReadFile extends FileBeside {
   /** The original file. For a recording, the responses are only in the file, not in `text`. */
   file?: File
   /** Only the desktop app knows it. */
@@ -65,7 +65,7 @@ export function useOpenFiles(): {
     // A browser cannot look for the environments and bodies around a request file, so they come with it.
     if (window.stampede === undefined && list.length > 1 && list.some(({ name }) => isRequestFileName(name))) {
       const rows = list.filter(({ name }) => isRowsName(name))
-      const read = rows.map(async (file) => ({ name: file.name, text: await textOfFile(file, file.name) }))
+      const read = rows.map((file) => readRows(file))
       return Promise.all(read).then((beside) => openPicked(list, beside), notices.showError)
     }
     await opening.follow(namesOf(list), async (progress) => {
@@ -79,7 +79,8 @@ export function useOpenFiles(): {
 
   /** Opens a script together with the files that it reads. Returns false if none of the files is a script. */
   async function openWithScript(list: readonly File[], { signal }: Progress): Promise<boolean> {
-    const read = await Promise.all(list.map(readForScript))
+    const read = await Promise.all(list.map(readForScript)).catch((error: unknown) => void notices.showError(error))
+    if (read === undefined) return true
     if (!read.some(isScript)) return false
     await reportErrors(signal, () => openScript(scriptInputOf(read, isScript), signal))
     return true
@@ -132,17 +133,31 @@ function useOpenOne() {
 
 async function readFile(file: File, progress: Progress): Promise<ReadFile> {
   const { name } = file
+  if (isRowsName(name))
+    return { ...(await readRows(file, progress.reading(file))), file, path: window.stampede?.pathOf(file) }
   if (!isStoredRunName(name))
     return { name, text: await textOfFile(progress.reading(file), name), file, path: window.stampede?.pathOf(file) }
   checkRunSize(name, file.size)
-  return { name, text: await file.text() }
+  return { name, text: await chosenText(file) }
+}
+
+/** A data file that is not UTF-8 keeps its bytes: its plan may state the encoding, or the user chooses it in the editor. */
+async function readRows(file: File, counted: Blob = file): Promise<FileBeside> {
+  const { name } = file
+  try {
+    return { name, text: await textOfFile(counted, name) }
+  } catch (error) {
+    if (!isEncodingProblem(asAppError(error)) || file.size > 2 * MAX_CONTENT_CHARACTERS) throw error
+    const bytes = await file.bytes()
+    return { name, text: roughText(bytes), base64: bytes.toBase64() }
+  }
 }
 
 /** Reads a module of a script as text, and any other file as bytes. */
 async function readForScript(file: File): Promise<ScriptFile> {
   const { name } = file
   return isScriptName(name)
-    ? { name, text: (await file.text()).replace(/^\uFEFF/, ''), path: window.stampede?.pathOf(file) }
+    ? { name, text: await chosenText(file), path: window.stampede?.pathOf(file) }
     : { name, base64: (await file.bytes()).toBase64() }
 }
 
@@ -154,7 +169,7 @@ function namesOf(files: readonly { name: string }[]): string {
 export interface ScriptFile {
   name: string
   text?: string
-  base64?: string
+  base64?: string | undefined
   /** Only the desktop app knows it. */
   path?: string | undefined
 }

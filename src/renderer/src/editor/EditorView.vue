@@ -276,7 +276,7 @@ async function drop(event: DragEvent): Promise<void> {
   if (draft.form.script !== null) {
     if (script.names(files)) {
       event.preventDefault()
-      await script.addFiles(files)
+      await script.addFiles(files).catch(notices.showError)
     }
     return
   }

@@ -125,7 +125,9 @@ function countOf(entries: readonly unknown[]): string {
         <div class="users"><RateLimits v-model="draft.form.rateLimits" /></div>
       </CardBox>
     </TabsContent>
-    <TabsContent class="card content" value="data"><DataTab :data="draft.form.data" /></TabsContent>
+    <TabsContent class="card content" value="data"
+      ><DataTab :data="draft.form.data" :read-in-project="draft.path === null ? undefined : draft.saveAndShow"
+    /></TabsContent>
     <TabsContent class="card content" value="variables">
       <VariablesTab
         v-model:vars="draft.form.vars"

@@ -178,7 +178,7 @@ function followOtherChanges({ id, state, known }: Saving, file: EditedFile, show
 
 /** Actions that write the file of the task, and then show what it contains. */
 function fileActions(
-  { id, queue, cancelSave }: Saving,
+  { id, state, queue, save, cancelSave }: Saving,
   file: EditedFile,
   spec: Readonly<Ref<TaskSpec | null>>,
   show: (task: Task) => void,
@@ -196,6 +196,12 @@ function fileActions(
   return {
     saveText: async (text: string): Promise<void> =>
       void (await write(async (taskId) => ({ task: await file.save(taskId, { text }) }))),
+    /** For a change that makes the project read a file of the task again. Problems are shown like those of any save. */
+    saveAndShow: async (): Promise<void> => {
+      await nextTick()
+      const task = await save().catch(() => null)
+      if (task?.id === id.value && state.value === 'saved') show(task)
+    },
     /** Ends a conflict. Returns the paths of the copies that hold the other side. */
     resolve: async (keep: 'file' | 'edit'): Promise<string[]> =>
       (await write((taskId) => file.resolve(taskId, spec.value, keep))).copies,
@@ -269,5 +275,5 @@ function createSaving(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>, file
     }
   }
 
-  return { id, state, saveError, known, edits, queue: saving, keepDraft, saveSoon, cancelSave, flush }
+  return { id, state, saveError, known, edits, queue: saving, keepDraft, saveSoon, cancelSave, save, flush }
 }

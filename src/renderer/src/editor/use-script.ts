@@ -2,6 +2,7 @@ import { computed, onBeforeUnmount, reactive, ref, toRef, watch } from 'vue'
 import type { Problem } from '../../../shared/errors.ts'
 import { isScriptName } from '../../../shared/imports/k6-script.ts'
 import { FROM_OPTIONS, type ScriptSpec } from '../../../shared/task/script.ts'
+import { chosenText } from '../../../shared/text-encoding.ts'
 import { asAppError, useBridge } from '../stores/bridge.ts'
 import type { Draft } from './draft.ts'
 import { taskForm, type TaskForm } from './task-form.ts'
@@ -110,7 +111,7 @@ function scriptFiles(draft: Draft) {
   async function addFiles(added: readonly File[]): Promise<void> {
     const [modules, files]: Record<string, string>[] = [{}, {}]
     for (const file of added)
-      if (isScriptName(file.name)) modules![file.name] = await file.text()
+      if (isScriptName(file.name)) modules![file.name] = await chosenText(file)
       else files![file.name] = (await file.bytes()).toBase64()
     const { script } = draft.form
     if (script === null) return

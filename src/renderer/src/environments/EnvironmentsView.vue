@@ -13,6 +13,7 @@ import { useText } from '../locales/use-text.ts'
 import { useEnvironments } from '../stores/environments.ts'
 import { useNotices } from '../stores/notices.ts'
 import EnvironmentForm from './EnvironmentForm.vue'
+import { chosenText } from '../../../shared/text-encoding.ts'
 
 /** Lists the environments and edits one of them. Edits are also saved when the user goes elsewhere. */
 const [store, notices] = [useEnvironments(), useNotices()]
@@ -37,7 +38,7 @@ async function show(name: string): Promise<void> {
   if (name !== shown.value && (await saveEdits())) shown.value = name
 }
 async function importFiles(files: File[]): Promise<void> {
-  for (const file of files) await file.text().then(store.importPostman).then(show, notices.showError)
+  for (const file of files) await chosenText(file).then(store.importPostman).then(show, notices.showError)
 }
 async function remove(): Promise<void> {
   isDeleting.value = false

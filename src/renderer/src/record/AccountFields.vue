@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, useTemplateRef } from 'vue'
 import type { RecordingResult } from '../../../shared/contract/recording.ts'
-import { decodeText } from '../../../shared/task/data/encoding.ts'
+import { chosenText } from '../../../shared/text-encoding.ts'
 import AppButton from '../components/AppButton.vue'
 import FilePicker from '../components/FilePicker.vue'
 import { useText } from '../locales/use-text.ts'
@@ -36,7 +36,7 @@ function applySoon(): void {
 onBeforeUnmount(() => clearTimeout(timer))
 
 function read(file: File): Promise<void> {
-  return attempt(async () => recording.setAccounts(decodeText(new Uint8Array(await file.arrayBuffer()))))
+  return attempt(async () => recording.setAccounts(await chosenText(file)))
 }
 </script>
 

@@ -2,6 +2,7 @@
 import { computed, ref, useTemplateRef } from 'vue'
 import type { ClusterSettings, ClusterSettingsChange } from '../../../shared/contract/contract.ts'
 import { AppError } from '../../../shared/errors.ts'
+import { roughText } from '../../../shared/text-encoding.ts'
 import CommandButton from '../components/CommandButton.vue'
 import CardBox from '../components/CardBox.vue'
 import FilePicker from '../components/FilePicker.vue'
@@ -78,7 +79,7 @@ const hasCa = computed(() => settings.value.ca !== '')
 const saveCa = (ca: string): Promise<void> => change({ ca }).catch(notices.showError)
 
 async function readCa([file]: File[]): Promise<void> {
-  if (file !== undefined) await saveCa(await file.text())
+  if (file !== undefined) await saveCa(roughText(await file.bytes()))
 }
 </script>
 

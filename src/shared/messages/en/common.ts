@@ -43,6 +43,9 @@ export const common = {
   'run.unknown': 'There is no run {id}.',
   'task.unknown': 'There is no task {id}.',
   'file.unreadable': '{path} cannot be read: {reason}.',
+  'file.otherEncoding': '{place} is not text in {encoding}.',
+  'file.atLine': 'Line {line} of {name}',
+  'file.saveAsUtf8': 'Save the file as UTF-8.',
   'file.noPermission': 'no permission',
   'file.isFolder': 'it is a folder',
   'task.waitForMaster':

@@ -96,6 +96,7 @@ export const expressions = {
   'jsonPath.filterExample': 'Compare a member with a fixed value: $.items[?(@.id == 5)].sku',
   'jsonPath.invalid': '{path} is not a valid JSON path: the problem starts at character {position}.',
   'charset.unwritable': 'Text cannot be sent in the charset {name}.',
+  'charset.saveAsDeclared': 'Save the file in that encoding, or change the charset of the Content-Type.',
   'charset.sendBytes': 'Declare another charset, or send the bytes as bodyBase64.',
   'selector.needsQuotes': '{language} needs a selector in quotes, but is followed by {value}.',
   'selector.invalid': 'The selector {selector} is not valid: {reason}',

@@ -400,6 +400,7 @@ export const imports = {
     'None of these environments is used. Choose one: --env "{name}". In the console, open "Choose requests…".',
   'imports.skipped.no-collection':
     'Its collection was not found, so the variables, headers, authentication and scripts of that are missing. Open the whole folder.',
+  'import.setFileEncoding': 'Save the file as UTF-8, or set the “File encoding” of {name} in the plan.',
   'import.jmeter': 'a JMeter test plan',
   'import.artillery': 'an Artillery test script',
   'artillery.invalid': 'This Artillery file contains no scenarios.',

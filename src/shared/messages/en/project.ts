@@ -20,7 +20,6 @@ export const project = {
   'project.oneScenario':
     'This task executes only the scenario {scenario} of its script. As a file, it would execute all of them.',
   'project.allScenarios': 'Import the whole script instead.',
-  'project.encodingUnknown': 'Saving would lose characters that could not be read. Convert the file to UTF-8 first.',
   'project.exists': '{path} already exists with other content.',
   'project.notRead': '{path} cannot be read: {reason}.',
   'project.notRecent': '{path} is not one of the recent folders.',
@@ -70,7 +69,6 @@ export const project = {
   'environment.create': 'Create it under Environments in the app, or in {file}.',
   'environment.fileBroken': '{file} cannot be read. {reason}',
   'environment.notYaml': 'Line {line} is not valid YAML.',
-  'environment.badCharacters': 'It has characters that cannot be read. Save it as UTF-8.',
   'environment.notFile': 'It must be a regular file of at most 4 MB, not a link.',
   'environment.notPostman': 'This file is not an exported Postman environment.',
 

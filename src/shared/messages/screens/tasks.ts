@@ -32,6 +32,10 @@ export const taskWording: Wording = {
     en: 'Ask the author of the task for it, and save it as {path}.',
     'zh-CN': '请向任务的作者索取，并保存为 {path}。',
   },
+  'data.giveEncoding': {
+    en: 'Choose its “Encoding” on the page “Data”, or save the file as UTF-8.',
+    'zh-CN': '请在“数据”页选择其“编码”，或将文件另存为 UTF-8。',
+  },
   'data.useCommandLine': {
     en: 'Add the file on the page “Data” (+ adds it).',
     'zh-CN': '请在“数据”页（可用 + 添加）添加该文件。',

@@ -91,6 +91,7 @@ export const expressions: Record<keyof typeof english, string> = {
   'jsonPath.filterExample': '请将成员与固定值比较：$.items[?(@.id == 5)].sku',
   'jsonPath.invalid': '{path}从第{position}个字符起不是 JSON 路径。',
   'charset.unwritable': '无法以字符集{name}发送文本。',
+  'charset.saveAsDeclared': '请以该编码保存文件，或修改 Content-Type 的 charset。',
   'charset.sendBytes': '请声明其他字符集，或以 bodyBase64 提供字节。',
   'selector.needsQuotes': '{language}后面应是带引号的选择器，而不是{value}。',
   'selector.invalid': '选择器{selector}无效：{reason}',

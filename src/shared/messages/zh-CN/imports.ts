@@ -350,6 +350,7 @@ export const imports: Record<keyof typeof english, string> = {
   'collection.environmentUnknown': '集合中没有环境“{name}”。',
   'imports.skipped.environment-open': '未使用其中任何环境。请选择一个：--env "{name}"。在控制台中，请打开“选择请求…”。',
   'imports.skipped.no-collection': '未找到它所属的集合，因此缺少集合的变量、请求头、认证和脚本。请打开整个文件夹。',
+  'import.setFileEncoding': '请将文件另存为 UTF-8，或在测试计划中设置{name}的“文件编码”。',
   'import.jmeter': 'JMeter 测试计划',
   'import.artillery': 'Artillery 测试脚本',
   'artillery.invalid': '此 Artillery 文件不含场景。',

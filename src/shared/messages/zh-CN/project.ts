@@ -15,7 +15,6 @@ export const project: Record<keyof typeof english, string> = {
   'project.gone': '此任务的文件不在打开的文件夹中。',
   'project.oneScenario': '此任务只执行脚本中的场景 {scenario}，保存为文件后会执行全部场景。',
   'project.allScenarios': '请改为导入整个脚本。',
-  'project.encodingUnknown': '保存会丢失无法读取的字符。请先将文件转换为 UTF-8。',
   'project.exists': '{path}已存在，且内容不同。',
   'project.notRead': '无法读取{path}：{reason}。',
   'project.notRecent': '{path}不在最近的文件夹中。',
@@ -61,7 +60,6 @@ export const project: Record<keyof typeof english, string> = {
   'environment.create': '请在应用的“环境”页面或 {file} 中创建。',
   'environment.fileBroken': '无法读取 {file}。{reason}',
   'environment.notYaml': '第 {line} 行不是有效的 YAML。',
-  'environment.badCharacters': '其中有无法读取的字符。请保存为 UTF-8。',
   'environment.notFile': '它必须是不超过 4 MB 的普通文件，不能是链接。',
   'environment.notPostman': '该文件不是导出的 Postman 环境。',
 

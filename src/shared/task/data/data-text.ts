@@ -1,11 +1,10 @@
 import { parseAsWritten, parseExactly } from '../../long-numbers.ts'
 import { msg } from '../../messages/en/data.ts'
 import type { Text } from '../../messages/message.ts'
-import { problem, type Problem } from '../../errors.ts'
+import { problem, type AppError, type Problem } from '../../errors.ts'
 import { isWorkbookOrArchive } from '../../file-signatures.ts'
 import {
   filledWidth,
-  lineAt,
   looseRows,
   writeCsv,
   detectDelimiter,
@@ -16,8 +15,7 @@ import {
 } from '../../csv.ts'
 import { isDeeperThan, joinPath } from '../../plain-input.ts'
 import { asOneColumn, parseTable, rowsOfValues } from './csv-repairs.ts'
-import { decode, detectEncoding, unreadableIn } from './encoding.ts'
-import type { DataEncoding } from '../task.ts'
+import { decodeText, encodingOf, lineAt, type Encoding } from '../../text-encoding.ts'
 
 /** The parsed text of a data file, or the problems found in it. */
 export type DataText = DataRows | { ok: false; problems: Problem[] }
@@ -39,41 +37,46 @@ export const MAX_NAMED = 5
 /** Of a JSON line. */
 const MAX_LEVELS = 1000
 
-/**
- * Reads a data file from its bytes and detects its encoding. All code that reads a data file as a whole uses this
- * function.
- */
+/** How to read the bytes of a data file. */
+export interface ByteOptions extends CsvOptions {
+  encoding?: Encoding | undefined
+  /** Its name, for problems. */
+  file: string
+}
+
+/** Reads a data file from its bytes. All code that reads a data file as a whole uses this function. */
 export function readDataBytes(
   format: 'csv' | 'jsonl',
   bytes: Uint8Array,
   path: string,
-  options: CsvOptions & { encoding?: DataEncoding | undefined } = {},
-): DataText & { encoding: DataEncoding } {
-  if (isWorkbookOrArchive(bytes)) return { ok: false, problems: [notTextProblem(path)], encoding: 'utf-8' }
-  const encoding = options.encoding ?? detectEncoding(bytes, true)
-  if (encoding === null) return { ok: false, problems: [unknownEncodingProblem(path)], encoding: 'utf-8' }
-  const read = readDataText(format, decode(bytes, encoding), path, options)
-  return read.ok && options.encoding === undefined
-    ? { ...read, notes: [...encodingNotes(encoding, path), ...read.notes], encoding }
-    : { ...read, encoding }
+  options: ByteOptions,
+): DataText & { encoding: Encoding } {
+  const text = decodeData(bytes, path, options)
+  const encoding = encodingOf(bytes, options.encoding)
+  return typeof text === 'string'
+    ? { ...readDataText(format, text, path, options), encoding }
+    : { ok: false, problems: [text], encoding }
+}
+
+/** @param isStart these are the first bytes of the file. */
+export function decodeData(
+  bytes: Uint8Array,
+  path: string,
+  { file, encoding }: ByteOptions,
+  isStart = false,
+): string | Problem {
+  if (isWorkbookOrArchive(bytes)) return problem(path, msg('data.notText'), msg('data.saveAsCsv'))
+  try {
+    return decodeText(bytes, file, { encoding, isStart, hint: msg('data.giveEncoding') })
+  } catch (error) {
+    return { ...(error as AppError).problems[0]!, path }
+  }
 }
 
 export function readDataText(format: 'csv' | 'jsonl', text: string, path: string, options: CsvOptions = {}): DataText {
   // The Windows command `copy` appends Ctrl-Z when it joins files.
   const content = text.slice(text.startsWith('\ufeff') ? 1 : 0, text.endsWith('\x1a') ? -1 : undefined)
-  const read = format === 'csv' ? readCsvText(content, path, options) : readLinesText(content, path)
-  return read.ok
-    ? {
-        ...read,
-        notes: [
-          ...read.notes,
-          ...unreadableNotes(
-            unreadableIn(content).map((place) => lineAt(content, place)),
-            path,
-          ),
-        ],
-      }
-    : read
+  return format === 'csv' ? readCsvText(content, path, options) : readLinesText(content, path)
 }
 
 /** Checks the column names: not too many, none empty or repeated, each usable in a template variable. */
@@ -156,30 +159,6 @@ export function lineProblem(path: string, line: number): Problem {
 
 export function unclosedProblem(path: string, line: number): Problem {
   return problem(path, msg('data.quotesOpen', { row: line.toLocaleString('en') }), msg('data.closeQuotes'))
-}
-
-export function notTextProblem(path: string): Problem {
-  return problem(path, msg('data.notText'), msg('data.saveAsCsv'))
-}
-
-export function unknownEncodingProblem(path: string): Problem {
-  return problem(path, msg('data.encodingUnknown'), msg('data.giveEncoding'))
-}
-
-/** Says which encoding was guessed, since the same bytes can be read in other encodings too. */
-export function encodingNotes(encoding: DataEncoding, path: string): Problem[] {
-  return encoding.startsWith('utf')
-    ? []
-    : [problem(path, msg('data.encodingGuessed', { encoding }), msg('data.saveAsUtf8'))]
-}
-
-/** @param lines the line numbers of the unreadable characters, in ascending order. */
-export function unreadableNotes(lines: readonly number[], path: string): Problem[] {
-  return [...new Set(lines)]
-    .slice(0, MAX_NAMED)
-    .map((line) =>
-      problem(path, msg('data.bytesInvalid', { line: line.toLocaleString('en') }), msg('data.saveAllAsUtf8')),
-    )
 }
 
 /** @param lineOf converts a row index (from 0) to its line number in the file. */

@@ -1,5 +1,6 @@
 import type { RequestSpec } from '../task.ts'
 import { writtenHeaderName } from './header-name.ts'
+import { ENCODINGS, type Encoding } from '../../text-encoding.ts'
 
 /** Finds the character set that a body declares. */
 
@@ -25,6 +26,13 @@ export function charsetNamed(name: string | undefined): Charset | null {
   } catch {
     return null
   }
+}
+
+/** The encoding for a file, by any of its names. Undefined if it is not one of {@link ENCODINGS}. */
+export function encodingNamed(name: string): Encoding | undefined {
+  const encoding = charsetNamed(name.trim())?.encoding
+  // The Encoding Standard reads both with one decoder.
+  return ENCODINGS.find((one) => one === (encoding === 'gb18030' ? 'gbk' : encoding))
 }
 
 export function isUtf16({ encoding }: Charset): boolean {

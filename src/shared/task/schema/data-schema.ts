@@ -3,7 +3,7 @@ import { problem } from '../../errors.ts'
 import { z } from 'zod'
 import { canQuoteWith, DELIMITERS } from '../../csv.ts'
 import { dataPath, readDataText } from '../data/data-text.ts'
-import { ENCODINGS } from '../data/encoding.ts'
+import { ENCODINGS } from '../../text-encoding.ts'
 import { isVariableName } from './names-schema.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import { field } from './task-fields.ts'
@@ -69,7 +69,10 @@ export const dataObject = z
         examples: [{ delimiter: '::', quotes: false }],
       })
       .optional(),
-    encoding: z.enum(ENCODINGS).meta({ description: 'Encoding of the file. Default: detected.' }).optional(),
+    encoding: z
+      .enum(ENCODINGS)
+      .meta({ description: 'Encoding of a file without a byte order mark. Default: utf-8.' })
+      .optional(),
     columns: z
       .array(z.string())
       .max(1000)

@@ -47,8 +47,6 @@ test('one changed value is one changed line, and an outdated edit is refused', a
 })
 
 test.each([
-  ['windows-1252', '', 'Größe der Bestellung'],
-  ['gbk', '', '这是商店的压力测试'],
   ['utf-8', '\uFEFF', 'Größe'],
   ['utf-16le', '\uFEFF', 'Größe'],
 ])('a file in %s with CRLF is read, and keeps both', async (encoding, mark, agent) => {
@@ -63,7 +61,9 @@ test.each([
 test('a file with an unreadable character is refused, so that no wrong value is sent', async () => {
   const bytes = Buffer.from(FILE.replace('007', 'Größe ~'))
   bytes[bytes.indexOf('~')] = 0xff
-  await expect(project(bytes).store.resolve('staging')).rejects.toMatchObject({ code: 'bad-input' })
+  await expect(project(bytes).store.resolve('staging')).rejects.toThrow(
+    'stampede.environments.yaml is not text in UTF-8',
+  )
 })
 
 test('secrets follow a renamed environment, stay in their project, and are deleted with it', async () => {

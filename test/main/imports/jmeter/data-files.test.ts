@@ -16,8 +16,8 @@ let folder = ''
 
 /** Imports a plan that sends `${name}` from a CSV file beside it. */
 async function imported(file: string | Buffer, settings: Settings = {}, name = 'name'): Promise<TaskSpec> {
-  folder = mkdtempSync(join(tmpdir(), 'stampede-plan-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const own = (folder = mkdtempSync(join(tmpdir(), 'stampede-plan-')))
+  onTestFinished(() => rmSync(own, { recursive: true }))
   writeFileSync(join(folder, 'rows.csv'), file)
   const group = element('ThreadGroup', 'users', { 'ThreadGroup.num_threads': 1 }, [
     element('CSVDataSet', 'rows', { filename: 'rows.csv', ...settings }),
@@ -38,11 +38,31 @@ it('finds a column with a space in its name', async () => {
 })
 
 it.each([
-  ['in windows-1252 with rows of different lengths', Buffer.from('1,Zürich\n2,Köln,x\n', 'latin1'), ','],
-  ['with an unusual delimiter', '1:Zürich\n2:Köln\n', ':'],
-])('keeps the values of a file %s', async (_, file, delimiter) => {
-  const { data } = await imported(file, { variableNames: 'id,name', delimiter })
+  ['in windows-1252 with rows of different lengths', Buffer.from('1,Zürich\n2,Köln,x\n', 'latin1'), ',', 'ISO-8859-1'],
+  ['with an unusual delimiter', '1:Zürich\n2:Köln\n', ':', ''],
+])('keeps the values of a file %s', async (_, file, delimiter, fileEncoding) => {
+  const { data } = await imported(file, { variableNames: 'id,name', delimiter, fileEncoding })
   expect(data?.['rows']?.content).toBe('id,name\n1,Zürich\n2,Köln\n')
+})
+
+it.each([
+  ['Cp1250', 'windows-1250'],
+  ['ISO-8859-2', 'iso-8859-2'],
+  ['GB18030', 'gbk'],
+  ['MS932', 'shift_jis'],
+])('takes the file encoding %s', async (fileEncoding, encoding) => {
+  expect((await imported('id,name\n1,Ada\n', { fileEncoding })).data?.['rows']?.encoding).toBe(encoding)
+})
+
+it('leaves a file in an unstated encoding to the task, unless it needs the names in it', async () => {
+  const spec = await imported(Buffer.from('1,Zürich\n1,Zürich,x\n', 'latin1'), { variableNames: 'id,name' })
+  expect(JSON.stringify(spec)).not.toContain('\ufffd')
+  const data = { rows: { ...spec.data!['rows'], encoding: 'windows-1252' } }
+  expect(await readData(data, folder, [])).toMatchObject({ rows: { content: 'id,name\n1,Zürich\n1,Zürich\n' } })
+  await expect(imported(Buffer.from('größe,name\n1,Ada\n', 'latin1'))).rejects.toMatchObject({
+    message: 'Line 1 of rows.csv is not text in UTF-8.',
+    hint: expect.stringContaining('“File encoding” of rows'),
+  })
 })
 
 it.each([

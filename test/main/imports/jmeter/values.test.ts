@@ -125,6 +125,15 @@ describe('texts of a JMeter plan', () => {
     expect(body).toMatch(/^\{\{date -[34]d \+(?:9|10)d yyyy-MM-dd\}\}$/)
   })
 
+  it('a text is read in the encoding that the plan gives it, and refused in another than UTF-8', async () => {
+    const read = (encoding: string) => {
+      const body = rawBody(`\${__FileToString(city.txt,${encoding},)}`)
+      return importPlan(plan({}, group({}, http('Send', 'POST /', body))), {}, () => Buffer.from('Köln', 'latin1'))
+    }
+    expect((await read('ISO-8859-1')).spec.request.body).toBe('Köln')
+    await expect(read('')).rejects.toThrow('city.txt is not text in UTF-8')
+  })
+
   it('properties and texts are read from files beside the plan', async () => {
     const body = rawBody('${__P(key,1)} ${__P(other,2)} ${__eval(${__FileToString(data/order.txt,,)})}')
     const files = { 'user.properties': '# for tests\nkey = A7\n', 'data/order.txt': 'id ${__Random(1,9)}' }

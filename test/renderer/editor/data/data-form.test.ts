@@ -1,6 +1,13 @@
 import { expect, test } from 'vitest'
 import { reactive } from 'vue'
-import { attachFiles, canReread, reread, rewrite } from '../../../../src/renderer/src/editor/data/attached-files.ts'
+import {
+  attachFiles,
+  canDecode,
+  canReread,
+  problemOfUnread,
+  reread,
+  rewrite,
+} from '../../../../src/renderer/src/editor/data/attached-files.ts'
 import {
   dataInput,
   dataRows,
@@ -32,7 +39,7 @@ test('replaces the rows by an edited text, and keeps them while it is invalid', 
   expect(row.rows).toBe(2)
 })
 
-test('detects format, delimiter, encoding, columns and rows of a file, and gives it a free name', () => {
+test('detects format, delimiter, columns and rows of a file, and gives it a free name', () => {
   expect(rowOf('users.csv', 'id;name\r\n1;"Ada; L"\r\n2;Bo\r\n')).toMatchObject({
     name: 'users_2',
     format: 'csv',
@@ -48,7 +55,11 @@ test('detects format, delimiter, encoding, columns and rows of a file, and gives
     columns: ['text', 'n'],
     rows: 2,
   })
-  expect(rowOf('2024.csv', GBK)).toMatchObject({ name: '_2024', encoding: 'gbk', columns: ['名', 'id'] })
+  expect(rowOf('2024.csv', '\ufeff名,id\n张,1\n')).toMatchObject({
+    name: '_2024',
+    encoding: 'utf-8',
+    columns: ['名', 'id'],
+  })
 })
 
 test('shows the first rows as iterations use them', () => {
@@ -94,17 +105,35 @@ test('replaces an attached file of the same name, and keeps its settings', async
   expect(rows).toMatchObject([{ name: 'users', mode: 'random', rows: 2 }])
 })
 
-test('reads an attached file again with other options, and keeps the row if that fails', async () => {
+test('a file that is not UTF-8 waits for its encoding, which can be changed later', async () => {
   const rows: DataRow[] = []
-  await attachFiles(rows, [new File([GBK], 'names.csv')], texts)
-  expect(canReread(rows[0]!)).toBe(true)
-  expect(reread(rows[0]!, { encoding: 'windows-1252' })).toMatchObject({
-    row: { name: 'names', encoding: 'windows-1252', columns: ['Ãû', 'id'] },
-  })
+  expect(await attachFiles(rows, [new File([GBK], 'names.csv')], texts)).toEqual([])
+  const [row] = rows
+  expect([row.content, problemOfUnread(row)?.message]).toEqual([null, 'Line 1 of names.csv is not text in UTF-8.'])
+  expect(reread(row, { encoding: 'windows-1252' })).toBeNull()
+  expect(row).toMatchObject({ name: 'names', encoding: 'windows-1252', columns: ['Ãû', 'id'] })
+  expect(reread(row, { encoding: 'gbk' })).toBeNull()
+  expect(reread(row, { encoding: 'utf-8' })).toMatchObject({ message: expect.stringContaining('not text in UTF-8') })
+  expect(row).toMatchObject({ encoding: 'gbk', content: '名,id\n张啊,1\n' })
+})
+
+test('an imported plan keeps its way to read a file while the encoding is chosen', async () => {
+  const loose = { delimiter: ',', quotes: false }
+  const rows = dataRows({ n: { csv: 'data/n.csv', columns: ['name'], header: true, loose, mode: 'random' } })
+  await attachFiles(rows, [new File([GBK], 'n.csv')], texts)
+  for (const encoding of ['windows-1252', 'gbk']) expect(reread(rows[0], { encoding })).toBeNull()
+  expect(rows).toMatchObject([{ name: 'n', mode: 'random', content: 'name\n张啊\n' }])
+})
+
+test('reads the text of a stored task again with another delimiter, and keeps the row if that fails', () => {
   const stored = rowOf('n.csv', 'id,a;b\n1,2;3\n')
-  expect(canReread(stored)).toBe(false)
-  expect(reread(stored, { delimiter: ';' })).toMatchObject({ row: { columns: ['id,a', 'b'] } })
-  expect(reread(rowOf('n.csv', 'a;b,c\n1,2\n'), { delimiter: ';' })).toMatchObject({ problem: {} })
+  expect([canReread(stored), canDecode(stored)]).toEqual([false, false])
+  expect([reread(stored, { delimiter: ';' }), stored.columns]).toEqual([null, ['id,a', 'b']])
+  const ragged = rowOf('n.csv', 'a;b,c\n1,2\n')
+  expect([reread(ragged, { delimiter: ';' })?.message, ragged.delimiter]).toEqual([
+    expect.stringContaining('Row 2'),
+    ',',
+  ])
 })
 
 test('a chosen file completes the data of an imported plan, and keeps its column names', async () => {
@@ -121,7 +150,6 @@ test('does not read the file that was attached to another task under the same na
   const rows = reactive<DataRow[]>([])
   await attachFiles(rows, [new File(['name\nAda\n'], 'people.csv')], texts)
   expect(canReread(rows[0]!)).toBe(true)
-  expect(reread(rowOf('people.csv', 'name\nBo\n'), { delimiter: ';' })).toMatchObject({
-    row: { content: 'name\nBo\n' },
-  })
+  const other = rowOf('people.csv', 'name\nBo\n')
+  expect([reread(other, { delimiter: ';' }), other.content]).toEqual([null, 'name\nBo\n'])
 })

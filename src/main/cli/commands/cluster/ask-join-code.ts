@@ -2,7 +2,7 @@ import type { Readable, Writable } from 'node:stream'
 import type { ReadStream } from 'node:tty'
 import { LONGEST_JOIN_TEXT, readJoinCode, type JoinCode } from '../../../../shared/cluster/join-code.ts'
 import { AppError } from '../../../../shared/errors.ts'
-import { decodeText } from '../../../../shared/task/data/encoding.ts'
+import { roughText } from '../../../../shared/text-encoding.ts'
 import { joinCodeInEnvironment } from '../../../config/given-join-code.ts'
 import { warningPrinter } from '../../../config/print-warning.ts'
 
@@ -48,7 +48,7 @@ async function pipedText(input: Readable): Promise<string> {
     bytes = Buffer.concat([bytes, chunk as Buffer])
     if (bytes.length > LONGEST_JOIN_TEXT) break
   }
-  return decodeText(bytes)
+  return roughText(bytes)
 }
 
 /** Reads in raw mode, because the line of a terminal holds only 1,024 characters on macOS. */

@@ -1,7 +1,8 @@
 import { msg } from '../../../../shared/messages/en/imports.ts'
 import { BRUNO_LIBRARIES, OF_BRU } from '../../../../shared/task/bruno-plan.ts'
 import { CODE_MODULES, findCodeModule, isRelativeModule } from '../../../../shared/task/code-modules.ts'
-import { decodeText } from '../../../../shared/task/data/encoding.ts'
+import { decodeText, isEncodingProblem } from '../../../../shared/text-encoding.ts'
+import { AppError } from '../../../../shared/errors.ts'
 import type { ImportNotes } from '../../common/notes.ts'
 import { withoutComments } from '../../postman/missing-api.ts'
 import type { CollectionFiles } from '../reader.ts'
@@ -114,9 +115,10 @@ export class BrunoScripts {
     const name = findCodeModule(specifier, from, (one) => {
       if (!/\.(?:c?js|json)$/.test(one)) return false
       try {
-        content = decodeText(this.#files.named(one)).replace(/\r\n?/g, '\n')
+        content = decodeText(this.#files.named(one), one).replace(/\r\n?/g, '\n')
         return true
       } catch (error) {
+        if (error instanceof AppError && isEncodingProblem(error)) throw error
         why ||= (error as Error).message
         return false
       }

@@ -2,7 +2,8 @@ import { isUtf8 } from 'node:buffer'
 import { boundaryOf, readPartHead } from '../../../content/multipart.ts'
 import { posix } from 'node:path'
 import stripJsonComments from 'strip-json-comments'
-import { decodeText } from '../../../../shared/task/data/encoding.ts'
+import { decodeText } from '../../../../shared/text-encoding.ts'
+import { encodingNamed } from '../../../../shared/task/request/charset.ts'
 import type { ImportNotes } from '../../common/notes.ts'
 import type { CollectionFiles } from '../reader.ts'
 import { IN_TEMPLATE, namedBytes, namedText, type Dialect } from './document.ts'
@@ -64,7 +65,11 @@ function pieceOf(line: string, place: RequestPlace): string | { src: string } {
   if (bytes === null) return ''
   if (mark !== undefined) {
     const encoding = mark.slice(1)
-    return place.converted(Buffer.isEncoding(encoding) ? bytes.toString(encoding) : decodeText(bytes))
+    // REST Client takes the names of Node here.
+    const isOfNode = Buffer.isEncoding(encoding) && !/^utf-?8$/i.test(encoding)
+    return place.converted(
+      isOfNode ? bytes.toString(encoding) : decodeText(bytes, path, { encoding: encodingNamed(encoding) }),
+    )
   }
   if (!isUtf8(bytes) || bytes.includes(0)) return { src: pathIn(posix.dirname(section.file), path) }
   const text = bytes.toString()

@@ -1,6 +1,6 @@
 import { posix } from 'node:path'
 import { parse, tokenizer, tokTypes } from 'acorn'
-import { decodeText } from '../../../../shared/task/data/encoding.ts'
+import { decodeText } from '../../../../shared/text-encoding.ts'
 import type { ImportNotes } from '../../common/notes.ts'
 import type { CollectionFiles } from '../reader.ts'
 import { pathIn } from './environments.ts'
@@ -70,7 +70,7 @@ export function namedBytes(files: CollectionFiles, { file }: Section, path: stri
 
 export function namedText(files: CollectionFiles, section: Section, path: string, notes: ImportNotes): string | null {
   const bytes = namedBytes(files, section, path, notes)
-  return bytes && decodeText(bytes)
+  return bytes && decodeText(bytes, path)
 }
 
 export function isHttpScript(statement: Statement): statement is HttpScript {

@@ -1,6 +1,7 @@
 import { posix } from 'node:path'
 import { TranslatableError } from '../../../../shared/errors.ts'
 import { messageOfField } from '../../../../shared/messages/message.ts'
+import { decodeText } from '../../../../shared/text-encoding.ts'
 import type { DescribeProto, ProtoSource } from '../../../proto/read-proto.ts'
 import { cached } from '../user/cached.ts'
 import type { SharedState } from '../user/shared-state.ts'
@@ -56,7 +57,7 @@ function find(user: User, folders: readonly string[], name: string): ProtoSource
   for (const folder of folders.length === 0 ? ['.'] : folders) {
     const place = posix.join(folder.replace(/^file:\/\//, '').replaceAll('\\', '/'), name)
     try {
-      return { place, name, text: Buffer.from(user.readFile(place)).toString() }
+      return { place, name, text: decodeText(user.readFile(place), name) }
     } catch (error) {
       problem ??= error
     }

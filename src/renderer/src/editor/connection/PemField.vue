@@ -6,6 +6,7 @@ import { useText } from '../../locales/use-text.ts'
 import { useNotices } from '../../stores/notices.ts'
 import { useFieldProblems } from '../fields/field-problems.ts'
 import { base64Of } from '../fields/file-base64.ts'
+import { roughText } from '../../../../shared/text-encoding.ts'
 
 /**
  * Reads a certificate or key as PEM text from a file or the clipboard. With `binary`, it stores the file's bytes as
@@ -25,7 +26,7 @@ const state = computed(() => {
 const problem = computed(() => problemAt(props.path))
 
 async function read([file]: File[]): Promise<void> {
-  if (file !== undefined) pem.value = props.binary ? await base64Of(file) : await file.text()
+  if (file !== undefined) pem.value = props.binary ? await base64Of(file) : roughText(await file.bytes())
   touch(props.path)
 }
 async function paste(): Promise<void> {

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { DELIMITERS, type Delimiter } from '../../../../shared/csv.ts'
+import type { Problem } from '../../../../shared/errors.ts'
 import { bytes, count } from '../../../../shared/format.ts'
 import { dataPath } from '../../../../shared/task/data/data-text.ts'
-import { ENCODINGS } from '../../../../shared/task/data/encoding.ts'
-import type { DataEncoding } from '../../../../shared/task/task.ts'
+import { isEncodingProblem, type Encoding } from '../../../../shared/text-encoding.ts'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import FieldFrame from '../../components/FieldFrame.vue'
 import IconButton from '../../components/IconButton.vue'
@@ -13,23 +13,27 @@ import { useText } from '../../locales/use-text.ts'
 import FieldProblem from '../fields/FieldProblem.vue'
 import TextField from '../fields/TextField.vue'
 import VariableName from '../fields/VariableName.vue'
-import { canReread, reread, rewrite } from './attached-files.ts'
-import { MODES, previewRows, type Chosen, type DataRow } from './data-form.ts'
+import { canDecode, canReread, problemOfUnread, reread, rewrite } from './attached-files.ts'
+import { isUnread, MODES, previewRows, type Chosen, type DataRow } from './data-form.ts'
 import { useFieldProblems } from '../fields/field-problems.ts'
+import EncodingSelect from './EncodingSelect.vue'
 import NewRow from './NewRow.vue'
 import RowUse from './RowUse.vue'
 import RowFiles from './RowFiles.vue'
 
 /** One data file: its name, which row each iteration uses, how it is parsed, and its first rows. */
-const props = defineProps<{ row: DataRow }>()
+const props = defineProps<{
+  row: DataRow
+  /** For the task of a project: saves it, and shows what is then read from its files. */
+  readInProject?: (() => Promise<void>) | undefined
+}>()
 defineEmits<{ remove: [] }>()
-const { t, messageText } = useText()
+const { t, messageText, fieldText } = useText()
 const { problemAt, touch } = useFieldProblems()
 const PREVIEW_ROWS = 50
 /** Size of the largest file whose rows can be edited here, in characters. */
 const MAX_EDITED = 100_000
 const DELIMITER_NAMES = { ',': 'comma', ';': 'semicolon', '\t': 'tab', '|': 'bar' } as const
-const encodings = ENCODINGS.map((value) => ({ value, label: value.toUpperCase() }))
 
 const path = computed(() => dataPath(props.row.name))
 const fileName = computed(() => props.row.file.replace(/^.*[/\\]/, ''))
@@ -54,9 +58,23 @@ const delimiter = computed<Delimiter>({
   get: () => props.row.delimiter ?? ',',
   set: (chosen) => readAgain({ delimiter: chosen }),
 })
-const encoding = computed<DataEncoding>({
-  get: () => props.row.encoding ?? 'utf-8',
-  set: (chosen) => readAgain({ encoding: chosen }),
+/** Without its bytes, only a project can read a file again. */
+const hasEncoding = computed(
+  () =>
+    canDecode(props.row) ||
+    (props.readInProject !== undefined && (isUnread(props.row) || props.row.encoding?.startsWith('utf') === false)),
+)
+/** The project is reading the file. */
+const isAwaited = ref(false)
+/** Why the file has no rows. */
+const unread = computed(() => {
+  if (!isUnread(props.row) || isAwaited.value) return ''
+  const found = problemOfUnread(props.row)
+  if (found !== null) return explained(found)
+  const encoding = (props.row.encoding ?? 'utf-8').toUpperCase()
+  return props.readInProject
+    ? `${t('data.otherEncoding', { name: fileName.value, encoding })} ${t('data.pickEncoding')}`
+    : t('data.unread')
 })
 const firstRows = computed(() =>
   (['names', 'values'] as const).map((value) => ({ value, label: t(`data.firstRow.${value}`) })),
@@ -76,9 +94,17 @@ function nameColumns(event: Event): void {
   readAgain({ columns: (event.target as HTMLInputElement).value.split(',').map((column) => column.trim()) })
 }
 function readAgain(chosen: Chosen): void {
-  const read = reread(props.row, chosen)
-  problem.value = 'problem' in read ? messageText(read.problem) : ''
-  if ('row' in read) Object.assign(props.row, read.row)
+  const refused = reread(props.row, chosen)
+  problem.value = refused === null ? '' : explained(refused)
+}
+function explained(found: Problem): string {
+  return isEncodingProblem(found) ? `${fieldText(found, 'message')} ${t('data.pickEncoding')}` : messageText(found)
+}
+async function chooseEncoding(encoding: Encoding): Promise<void> {
+  if (canDecode(props.row)) return readAgain({ encoding })
+  Object.assign(props.row, { encoding, content: null, hash: null, bytes: null, rows: 0, columns: [], header: null })
+  isAwaited.value = true
+  await props.readInProject?.().finally(() => (isAwaited.value = false))
 }
 
 /** The rows as text, while they are being edited. */
@@ -109,7 +135,7 @@ const BRACES = '{{'
   <section class="file" :aria-label="row.file" data-testid="data-entry">
     <header>
       <b class="truncate" :title="row.file">{{ fileName }}</b>
-      <span class="dim">{{ size }}</span>
+      <span class="dim">{{ isUnread(row) ? '' : size }}</span>
       <IconButton icon="close" :label="t('data.remove', { name: row.name })" @click="$emit('remove')" />
     </header>
     <div class="fields">
@@ -120,9 +146,7 @@ const BRACES = '{{'
       <LabelledControl v-if="isCsv && row.content !== null" :label="t('data.delimiter')">
         <ChoiceSelect v-model="delimiter" :options="delimiters" :label="t('data.delimiter')" />
       </LabelledControl>
-      <LabelledControl v-if="canReread(row)" :label="t('data.encoding')">
-        <ChoiceSelect v-model="encoding" :options="encodings" :label="t('data.encoding')" />
-      </LabelledControl>
+      <EncodingSelect v-if="hasEncoding" class="encoding" :encoding="row.encoding" @choose="chooseEncoding" />
       <LabelledControl v-if="isCsv && canReread(row)" :label="t('data.firstRow')">
         <ChoiceSelect
           v-model="firstRow"
@@ -146,9 +170,11 @@ const BRACES = '{{'
     <RowUse :row="row" @click="touch(path)" />
     <p class="dim">
       {{ t(`data.note.${row.mode}`)
-      }}<template v-if="row.content === null"> {{ t('data.byPath', { path: row.file }) }}</template>
+      }}<template v-if="row.content === null && !hasEncoding"> {{ t('data.byPath', { path: row.file }) }}</template>
     </p>
-    <p v-if="problem" class="bad" role="alert">{{ problem }}</p>
+    <p v-if="problem || unread" :class="problem || hasEncoding ? 'bad' : 'warn'" role="alert">
+      {{ problem || unread }}
+    </p>
     <p v-for="note in row.notes" :key="note.message" class="warn" role="status">
       {{ messageText(note) }}
     </p>
@@ -166,7 +192,7 @@ const BRACES = '{{'
       data-testid="data-rows"
       @input="edit"
     />
-    <div v-else class="scroll" tabindex="0" role="group" :aria-label="t('data.preview')">
+    <div v-else-if="row.columns.length > 0" class="scroll" tabindex="0" role="group" :aria-label="t('data.preview')">
       <table class="table mono">
         <thead>
           <tr>
@@ -192,7 +218,7 @@ const BRACES = '{{'
       </table>
     </div>
     <NewRow v-if="row.content !== null && edited === null" :row="row" />
-    <footer>
+    <footer v-if="row.columns.length > 0">
       <span class="dim">{{ t('data.use', { braces: BRACES }) }}</span>
       <button v-if="canEdit" type="button" class="link" data-testid="edit-rows" @click="toggleEditing">
         {{ t(edited === null ? 'data.editRows' : 'data.endEditing') }}
@@ -233,6 +259,9 @@ header .dim {
 }
 .fields :deep(.trigger) {
   width: 100%;
+}
+.encoding {
+  grid-column: span 2;
 }
 .names {
   grid-column: span 3;

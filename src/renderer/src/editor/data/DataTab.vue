@@ -9,7 +9,7 @@ import NewAccounts from './NewAccounts.vue'
 import { focusAdded } from '../fields/focus-added.ts'
 
 /** The task's data files, added by file dialog or drag and drop. */
-const props = defineProps<{ data: DataRow[] }>()
+const props = defineProps<{ data: DataRow[]; readInProject?: (() => Promise<void>) | undefined }>()
 const text = useText()
 const { t } = text
 const picker = useTemplateRef<{ open: () => void }>('picker')
@@ -34,7 +34,13 @@ function drop(event: DragEvent): void {
     @dragleave.self="isOver = false"
     @drop.prevent="drop"
   >
-    <DataFile v-for="(row, i) in data" :key="i" :row="row" @remove="data.splice(i, 1)" />
+    <DataFile
+      v-for="(row, i) in data"
+      :key="i"
+      :row="row"
+      :read-in-project="readInProject"
+      @remove="data.splice(i, 1)"
+    />
     <p v-for="refusal in refusals" :key="refusal.file" class="bad" role="alert">
       <b>{{ refusal.file }}</b> {{ refusal.text }}
     </p>

@@ -2,11 +2,24 @@ import { toRaw } from 'vue'
 import type { Problem } from '../../../../shared/errors.ts'
 import { fileNamed } from '../../../../shared/imports/data-files.ts'
 import { MAX_CONTENT_CHARACTERS } from '../../../../shared/task/schema/data-schema.ts'
+import { isEncodingProblem, markLength } from '../../../../shared/text-encoding.ts'
+import { waitingBytes } from '../../composables/with-files.ts'
 import type { Text } from '../../locales/use-text.ts'
-import { readFileRow, type Chosen, type DataRow } from './data-form.ts'
+import { isUnread, readFileRow, unreadRow, type Chosen, type DataRow } from './data-form.ts'
 
-/** The raw bytes of each file attached in this window, kept so that it can be decoded again in another encoding. */
-const attached = new WeakMap<DataRow, Uint8Array>()
+/** A file, and the options with which it is read. */
+interface Attached {
+  bytes: Uint8Array
+  chosen: Chosen
+}
+
+/** The files attached in this window, kept so that they can be read again with other options. */
+const attached = new WeakMap<DataRow, Attached>()
+
+function attachedTo(row: DataRow): Attached | undefined {
+  const waiting = isUnread(row) ? waitingBytes(row.file) : undefined
+  return attached.get(toRaw(row)) ?? (waiting && { bytes: waiting, chosen: settingsOf(row) })
+}
 
 /** A file that cannot be used, and why. */
 export interface Refusal {
@@ -46,23 +59,23 @@ async function attachFile(
   const taken = rows.map(({ name }) => name)
   const missing = rows.find((row) => row.content === null && fileNamed(row.file, [file]) !== undefined)
   const former = missing ?? rows.find((row) => row.file === file.name)
-  const read = readFileRow(file.name, bytes, taken, missing === undefined ? {} : settingsOf(missing))
-  if (!read.ok) return messageText(read.problem)
-  const others = rows.filter((row) => row !== former)
-  const size = [read.row, ...others].reduce((sum, { content }) => sum + (content?.length ?? 0), 0)
+  const chosen = missing === undefined ? {} : settingsOf(missing)
+  const read = readFileRow(file.name, bytes, taken, chosen)
+  if (!read.ok && !isEncodingProblem(read.problem)) return messageText(read.problem)
+  const row = read.ok ? read.row : unreadRow(file.name, bytes, taken)
+  const others = rows.filter((one) => one !== former)
+  const size = [row, ...others].reduce((sum, { content }) => sum + (content?.length ?? 0), 0)
   if (size > MAX_CONTENT_CHARACTERS) return t('data.tooLarge')
-  if (former === undefined) rows.push(read.row)
-  else
-    Object.assign(former, {
-      ...read.row,
-      name: former.name,
-      mode: former.mode,
-      reuse: former.reuse,
-      secret: former.secret,
-    })
-  // Converted rows no longer fit the bytes of their file.
-  if (missing?.loose === undefined) attached.set(toRaw(former ?? read.row), bytes)
+  attached.set(toRaw(former ?? row), { bytes, chosen })
+  if (former === undefined) rows.push(row)
+  // An imported row keeps its options until its file is read.
+  else if (read.ok || missing === undefined) Object.assign(former, row, usageOf(former))
+  else Object.assign(former, { file: file.name, rows: 0, bytes: bytes.length, hash: null })
   return null
+}
+
+function usageOf({ name, mode, reuse, secret }: DataRow): Partial<DataRow> {
+  return { name, mode, reuse, secret }
 }
 
 /** The parsing options that an imported task specifies for a file that is not attached yet. */
@@ -75,9 +88,23 @@ function settingsOf({ columns, header, delimiter, loose, encoding }: DataRow): C
   }
 }
 
-/** Returns true if the file can be read in another encoding. A text from a stored task has already been decoded. */
+/** Whether the layout of the file can be chosen. Rows that were converted from a loose format no longer fit its bytes. */
 export function canReread(row: DataRow): boolean {
-  return attached.has(toRaw(row)) && row.content !== null
+  const file = attachedTo(row)
+  return file !== undefined && file.chosen.loose === undefined && row.content !== null
+}
+
+/** Whether the file is at hand, and has no byte order mark. The text in a stored task has already been decoded. */
+export function canDecode(row: DataRow): boolean {
+  const file = attachedTo(row)
+  return file !== undefined && markLength(file.bytes) === 0
+}
+
+/** Why an attached file is not read yet; null for other rows. */
+export function problemOfUnread(row: DataRow): Problem | null {
+  const file = isUnread(row) ? attachedTo(row) : undefined
+  const read = file && readFileRow(row.file, file.bytes, [], file.chosen)
+  return read?.ok === false ? read.problem : null
 }
 
 /**
@@ -85,37 +112,25 @@ export function canReread(row: DataRow): boolean {
  * parsed, returns the problem and leaves `row` unchanged.
  */
 export function rewrite(row: DataRow, text: string): Problem | null {
-  const read = readFileRow(row.file, new TextEncoder().encode(text), [], {
-    ...(row.delimiter === null ? {} : { delimiter: row.delimiter }),
-    encoding: 'utf-8',
-  })
+  const read = readFileRow(row.file, new TextEncoder().encode(text), [], { delimiter: row.delimiter ?? undefined })
   if (!read.ok) return read.problem
   attached.delete(toRaw(row))
-  const { name, mode, secret, encoding } = row
-  Object.assign(row, { ...read.row, name, mode, secret, encoding, hash: null })
+  Object.assign(row, read.row, usageOf(row))
   return null
 }
 
-/** Reads the file again with other options. If that fails, it returns the problem and the row stays as it is. */
-export function reread(row: DataRow, chosen: Chosen): { row: DataRow } | { problem: Problem } {
-  const bytes = attached.get(toRaw(row)) ?? new TextEncoder().encode(row.content ?? '')
-  const encoding = chosen.encoding ?? (attached.has(toRaw(row)) ? (row.encoding ?? 'utf-8') : 'utf-8')
-  const read = readFileRow(row.file, bytes, [], {
-    ...(row.isHeadless ? { columns: row.columns, header: false } : {}),
-    ...(row.delimiter === null ? {} : { delimiter: row.delimiter }),
-    ...chosen,
-    encoding,
-  })
-  return read.ok
-    ? {
-        row: {
-          ...read.row,
-          name: row.name,
-          mode: row.mode,
-          secret: row.secret,
-          encoding: chosen.encoding ?? row.encoding,
-          hash: null,
-        },
-      }
-    : { problem: read.problem }
+/** Reads the file again with other options. If that fails, returns the problem and leaves `row` unchanged. */
+export function reread(row: DataRow, changed: Chosen): Problem | null {
+  const file = canReread(row) || changed.encoding !== undefined ? attachedTo(row) : undefined
+  const bytes = file?.bytes ?? new TextEncoder().encode(row.content ?? '')
+  const chosen = { ...(file?.chosen ?? layoutOf(row)), ...changed }
+  const read = readFileRow(row.file, bytes, [], chosen)
+  if (!read.ok) return read.problem
+  if (file !== undefined) attached.set(toRaw(row), { bytes, chosen })
+  Object.assign(row, read.row, usageOf(row), file === undefined && { encoding: row.encoding })
+  return null
+}
+
+function layoutOf({ delimiter, isHeadless, columns }: DataRow): Chosen {
+  return { delimiter: delimiter ?? undefined, ...(isHeadless && { columns }) }
 }

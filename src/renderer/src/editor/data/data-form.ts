@@ -1,9 +1,9 @@
 import { parseCsv, type Delimiter, type CsvOptions } from '../../../../shared/csv.ts'
-import { decode, decodeText } from '../../../../shared/task/data/encoding.ts'
+import { roughText, type Encoding } from '../../../../shared/text-encoding.ts'
 import { objectOf, readDataBytes, textOfValue } from '../../../../shared/task/data/data-text.ts'
 import { MASK } from '../../../../shared/task/secrets/mask-spec.ts'
 import type { Problem } from '../../../../shared/errors.ts'
-import type { DataEncoding, DataSpec } from '../../../../shared/task/task.ts'
+import type { DataSpec } from '../../../../shared/task/task.ts'
 
 /** One data file of the task. Without `content`, the file must exist on every node at the path that the task gives. */
 export interface DataRow {
@@ -15,8 +15,8 @@ export interface DataRow {
   reuse?: boolean | undefined
   delimiter: Delimiter | null
   loose?: DataSpec['loose']
-  /** Null: detected automatically. */
-  encoding: DataEncoding | null
+  /** Null: UTF-8, unless the file has a byte order mark. */
+  encoding: Encoding | null
   columns: string[]
   /** The `header` option of a task that refers to a file by path. */
   header: boolean | null
@@ -111,16 +111,13 @@ export function dataInput(rows: readonly DataRow[]): Record<string, unknown> | u
   )
 }
 
-/** Options for reading a file. Missing ones are detected. */
-export type Chosen = CsvOptions & { encoding?: DataEncoding }
+/** Options for reading a file. Its layout is detected where they are missing. */
+export type Chosen = CsvOptions & { encoding?: Encoding }
 
 /** Reads a file in the same way as the command line. */
 export function readFileRow(file: string, bytes: Uint8Array, taken: readonly string[], chosen: Chosen = {}): ReadFile {
-  const format =
-    /\.(jsonl|ndjson)$/i.test(file) || (!/\.(csv|tsv|txt)$/i.test(file) && startsAsJson(bytes, chosen))
-      ? 'jsonl'
-      : 'csv'
-  const read = readDataBytes(format, bytes, '', chosen)
+  const format = formatOf(file, bytes, chosen)
+  const read = readDataBytes(format, bytes, '', { ...chosen, file })
   if (!read.ok) return { ok: false, problem: read.problems[0] ?? { path: '', message: '' } }
   const { delimiter, encoding, columns, rows, content, notes } = read
   return {
@@ -145,8 +142,18 @@ export function readFileRow(file: string, bytes: Uint8Array, taken: readonly str
   }
 }
 
-function startsAsJson(bytes: Uint8Array, { encoding }: Chosen): boolean {
-  return /^\s*[{[]/.test(encoding === undefined ? decodeText(bytes) : decode(bytes, encoding))
+/** The row for a file that cannot be read before the user has chosen its encoding. */
+export function unreadRow(file: string, bytes: Uint8Array, taken: readonly string[]): DataRow {
+  return dataRows({ [freeName(file, taken)]: { [formatOf(file, bytes, {})]: file, mode: 'auto' } })[0]!
+}
+
+export function isUnread({ content, rows }: DataRow): boolean {
+  return content === null && rows === 0
+}
+
+function formatOf(file: string, bytes: Uint8Array, { encoding }: Chosen): DataRow['format'] {
+  if (/\.(csv|tsv|txt)$/i.test(file)) return 'csv'
+  return /\.(jsonl|ndjson)$/i.test(file) || /^\s*[{[]/.test(roughText(bytes, encoding)) ? 'jsonl' : 'csv'
 }
 
 /** Returns the first rows of a file that is stored in the task, with its secret columns masked. */

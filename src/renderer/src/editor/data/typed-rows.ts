@@ -7,7 +7,7 @@ import { readFileRow, type DataRow } from './data-form.ts'
 /** Adds a data file with one row per virtual user. Returns null, or why the text cannot be used. */
 export function addAccounts(data: DataRow[], text: string): Problem | null {
   const taken = data.flatMap(({ name, file }) => [name, file.replace(/\.csv$/i, '')])
-  const read = readFileRow('users.csv', new TextEncoder().encode(withOneDelimiter(text)), taken, { encoding: 'utf-8' })
+  const read = readFileRow('users.csv', new TextEncoder().encode(withOneDelimiter(text)), taken)
   if (!read.ok) return read.problem
   const { name, columns } = read.row
   data.push({

@@ -16,6 +16,7 @@ import MoreFields from '../fields/MoreFields.vue'
 import ExpectFields from './ExpectFields.vue'
 import { calledMethod, withMethod, type RequestForm } from './request-form.ts'
 import { createReads } from '../../stores/reads.ts'
+import { chosenText } from '../../../../shared/text-encoding.ts'
 
 /**
  * Edits a gRPC call: the service definition, and the message as JSON. The definition comes from server reflection, or
@@ -48,7 +49,7 @@ const methodOptions = computed(() =>
 )
 
 async function read(chosen: File[]): Promise<void> {
-  const texts = Promise.all(chosen.map(async (file) => ({ name: file.name, text: await file.text() })))
+  const texts = Promise.all(chosen.map(async (file) => ({ name: file.name, text: await chosenText(file) })))
   await reads.read(
     texts.then((files) => bridge.invoke('proto.read', { files })),
     (found) => {

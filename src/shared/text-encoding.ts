@@ -1,0 +1,129 @@
+import { inputError, problem, type AppError, type Problem } from './errors.ts'
+import { msg } from './messages/en/common.ts'
+import type { Text } from './messages/message.ts'
+
+/** Turns the bytes of a file into text. A byte order mark counts first, then a stated encoding, then UTF-8. */
+
+/** Named as in the WHATWG Encoding Standard. `row-scanner.ts` must be able to find the rows in each. */
+export const ENCODINGS = [
+  'utf-8',
+  'utf-16le',
+  'utf-16be',
+  'windows-1252',
+  'windows-1250',
+  'windows-1251',
+  'windows-1253',
+  'windows-1254',
+  'windows-1255',
+  'windows-1256',
+  'windows-1257',
+  'windows-1258',
+  'windows-874',
+  'iso-8859-2',
+  'iso-8859-15',
+  'gbk',
+  'big5',
+  'shift_jis',
+  'euc-jp',
+  'euc-kr',
+] as const
+export type Encoding = (typeof ENCODINGS)[number]
+
+export interface Decoding {
+  encoding?: Encoding | undefined
+  /** These are the first bytes of a file, which may end within a character. */
+  isStart?: boolean
+  /** What to do about bytes that do not fit. Default: to save the file as UTF-8. */
+  hint?: Text
+}
+
+const MARKS: [bytes: number[], encoding: Encoding][] = [
+  [[0xef, 0xbb, 0xbf], 'utf-8'],
+  [[0xff, 0xfe], 'utf-16le'],
+  [[0xfe, 0xff], 'utf-16be'],
+]
+/** Stands for bytes that do not fit in the result of {@link roughText}. */
+export const UNREADABLE = '\ufffd'
+
+/** Length of the byte order mark in bytes; 0 without one. */
+export function markLength(bytes: Uint8Array): number {
+  return markOf(bytes)?.[0].length ?? 0
+}
+
+export function encodingOf(bytes: Uint8Array, stated?: Encoding): Encoding {
+  return markOf(bytes)?.[1] ?? stated ?? 'utf-8'
+}
+
+function markOf(bytes: Uint8Array): (typeof MARKS)[number] | undefined {
+  return MARKS.find(([mark]) => mark.every((byte, i) => bytes[i] === byte))
+}
+
+/**
+ * Returns the text without its byte order mark. Throws AppError `bad-input` if the bytes do not fit the encoding.
+ * @param name of the file, for that error.
+ */
+export function decodeText(
+  bytes: Uint8Array,
+  name: string,
+  { isStart = false, hint, ...stated }: Decoding = {},
+): string {
+  const encoding = encodingOf(bytes, stated.encoding)
+  try {
+    return strictDecoder(bytes, encoding).decode(bytes, { stream: isStart })
+  } catch {
+    const text = roughText(bytes, encoding)
+    throw encodingError(name, encoding, lineAt(text, Math.max(0, text.indexOf(UNREADABLE))), hint)
+  }
+}
+
+/** Like {@link decodeText}, for a file that arrives in pieces. A call without a piece ends it. */
+export function streamDecoder(name: string): (piece?: Uint8Array) => string {
+  let encoding: Encoding | undefined
+  let decoder: TextDecoder | undefined
+  return (piece) => {
+    try {
+      if (piece === undefined) return decoder?.decode() ?? ''
+      decoder ??= strictDecoder(piece, (encoding = encodingOf(piece)))
+      return decoder.decode(piece, { stream: true })
+    } catch {
+      throw encodingError(name, encoding!, null)
+    }
+  }
+}
+
+function strictDecoder(start: Uint8Array, encoding: Encoding): TextDecoder {
+  // Without this check, ASCII that is saved as UTF-16 without a byte order mark would pass as UTF-8.
+  if (!encoding.startsWith('utf-16') && start.subarray(0, 2).includes(0)) throw new TypeError('Text begins with NUL.')
+  return new TextDecoder(encoding, { fatal: true })
+}
+
+/** Like {@link decodeText}, but never throws. It is for finding ASCII in a file: its other text is never sent or saved. */
+export function roughText(bytes: Uint8Array, stated?: Encoding): string {
+  return new TextDecoder(encodingOf(bytes, stated)).decode(bytes)
+}
+
+/** Reads a file that the user has chosen in a screen. Throws like {@link decodeText}. */
+export async function chosenText(file: File): Promise<string> {
+  return decodeText(await file.bytes(), file.name)
+}
+
+/** @param line of the first bytes that do not fit; null if it is unknown. */
+export function encodingError(
+  name: string,
+  encoding: string,
+  line: number | null,
+  hint: Text = msg('file.saveAsUtf8'),
+): AppError {
+  const place = line === null ? name : msg('file.atLine', { name, line: line.toLocaleString('en') })
+  return inputError([problem('', msg('file.otherEncoding', { place, encoding: encoding.toUpperCase() }), hint)])
+}
+
+/** Whether the file could be read in another encoding. */
+export function isEncodingProblem({ messages }: Pick<Problem, 'messages'>): boolean {
+  return messages?.message?.key === 'file.otherEncoding'
+}
+
+/** Line number of a position in a text, from 1. */
+export function lineAt(text: string, place: number): number {
+  return (text.slice(0, place).match(/\r\n?|\n/g)?.length ?? 0) + 1
+}
