@@ -252,7 +252,7 @@ const LAYERS: Record<string, string[]> = {
 
 /** Parts that may use only these packages. All others may use any. */
 const PACKAGES: Record<string, string[]> = {
-  shared: ['zod', 'fastest-levenshtein', 'yaml', 'acorn', 'ipaddr.js'],
+  shared: ['zod', 'fastest-levenshtein', 'yaml', 'acorn', 'ipaddr.js', 'dot-properties'],
   preload: ['electron'],
 }
 

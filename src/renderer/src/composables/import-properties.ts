@@ -1,9 +1,9 @@
 import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
-import { environmentOf, readProperties } from '../../../shared/imports/properties.ts'
+import { environmentOf, typedProperties } from '../../../shared/imports/properties.ts'
 
 /** Adds an empty line for each name that the text lacks. */
 export function withPropertyLines(text: string, names: readonly string[]): string {
-  const known = new Map(readProperties(text))
+  const known = new Map(typedProperties(text))
   const added = [...new Set(names)].flatMap((name) => (known.has(name) ? [] : `${name}=`))
   return [text.trim(), ...added].join('\n').trim()
 }
@@ -23,6 +23,6 @@ export function withProperties(
   environments: readonly string[] = [],
   properties = '',
 ): Pick<ImportInput, 'environments'> {
-  const given = readProperties(properties).filter(([, value]) => value !== '')
+  const given = typedProperties(properties).filter(([, value]) => value !== '')
   return given.length === 0 ? {} : { environments: [...environments, environmentOf(given)] }
 }
