@@ -3,6 +3,7 @@
  * connection>`. Each sends a heartbeat and a sample per second through the adapters of the product, like a complete
  * node. The other parts of a node (clocks, lease, elections) are left out, because they would overload this machine.
  */
+import { PROTOCOL } from '../../src/main/node/common/process.ts'
 import { randomUUID } from 'node:crypto'
 import type { Assignment, Manifest, NodeInfo } from '../../src/shared/cluster/cluster.ts'
 import { steadyNow } from '../../src/shared/clock.ts'
@@ -33,7 +34,7 @@ class LightWorker {
       role: 'worker',
       priority: 0,
       version: '0.1.0',
-      protocol: { major: 1, minor: 0 },
+      protocol: PROTOCOL,
       cpuPercent: 31.4,
       memoryPercent: 44.2,
       memoryBytes: 8 * 2 ** 30,

@@ -1,3 +1,4 @@
+import { PROTOCOL } from '../../src/main/node/common/process.ts'
 import type { Lease, Manifest, NodeInfo } from '../../src/shared/cluster/cluster.ts'
 import { upgradeEnding } from '../../src/shared/upgrade/ending.ts'
 import type { Run, RunTotals, RunView } from '../../src/shared/results/run.ts'
@@ -30,7 +31,7 @@ export function nodeOf(id: string, changes: Partial<NodeInfo> = {}): NodeInfo {
     role: 'auto',
     priority: 1,
     version: '0.1.0',
-    protocol: { major: 1, minor: 0 },
+    protocol: PROTOCOL,
     cpuPercent: 10,
     memoryPercent: 10,
     memoryBytes: 8 * 2 ** 30,

@@ -5,15 +5,15 @@ import { fileURLToPath } from 'node:url'
 import { temporaryFolder } from './folder.ts'
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url))
-/** The commit of the released version 0.1.0. */
-const RELEASED = '00ce4e2'
+/** The commit of the last release. */
+export const RELEASED = '3575751e7'
 /** The threads that its build puts next to the command line, and their sources. */
-const THREADS = { engine: 'engine/engine-thread', ticker: 'engine/ticker-thread', importer: 'imports/import-thread' }
+const THREADS = { engine: 'engine/engine-thread', ticker: 'engine/ticker-thread', importer: 'task-files/import-thread' }
 
 /** False in a checkout without its history. */
-export function hasReleased(commit = RELEASED): boolean {
+export function hasReleased(): boolean {
   try {
-    execFileSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT, stdio: 'ignore' })
+    execFileSync('git', ['cat-file', '-e', `${RELEASED}^{commit}`], { cwd: ROOT, stdio: 'ignore' })
     return true
   } catch {
     return false
@@ -24,9 +24,9 @@ export function hasReleased(commit = RELEASED): boolean {
  * Creates the command line of the released version in a temporary folder. Node runs its sources directly, with the
  * installed packages, so it needs no build.
  */
-export function releasedCli(commit = RELEASED): { path: string; remove(): void } {
+export function releasedCli(): { path: string; remove(): void } {
   const folder = temporaryFolder()
-  const archive = execFileSync('git', ['archive', commit, 'package.json', 'src/main', 'src/shared'], {
+  const archive = execFileSync('git', ['archive', RELEASED, 'package.json', 'src/main', 'src/shared'], {
     cwd: ROOT,
     maxBuffer: 2 ** 28,
   })

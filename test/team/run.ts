@@ -11,8 +11,8 @@ import { temporaryFolder } from '../support/folder.ts'
 import { CONTAINER_TOOLS, debianRoot } from './debian-root.ts'
 import { releasedDeb } from './released-package.ts'
 
-const withoutNetwork = (file: string, ...debs: string[]) =>
-  child('unshare', ['--net', process.execPath, join(import.meta.dirname, file), ...debs])
+const withoutNetwork = (file: string, ...args: string[]) =>
+  child('unshare', ['--net', process.execPath, join(import.meta.dirname, file), ...args])
 
 /** Follows "Use several machines" with two hosts and a laptop. */
 async function guide(serverDeb: string): Promise<number> {
@@ -30,7 +30,9 @@ async function guide(serverDeb: string): Promise<number> {
 const CASES: Record<string, (serverDeb: string) => Promise<number>> = {
   guide,
   hosts: (serverDeb) => withoutNetwork('hosts.ts', serverDeb),
-  upgrade: (serverDeb) => withoutNetwork('upgrade.ts', releasedDeb(), serverDeb),
+  upgrade: async (serverDeb) =>
+    (await withoutNetwork('upgrade.ts', releasedDeb(), serverDeb, 'idle')) ||
+    withoutNetwork('upgrade.ts', releasedDeb(), serverDeb, 'running'),
 }
 
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(CASES)

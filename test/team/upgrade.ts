@@ -1,20 +1,20 @@
-// A cluster that the last release has set up is upgraded in place. run.ts starts this in an empty network namespace.
+// A cluster that the last release has set up is upgraded in place, `idle` or `running`.
+// run.ts starts this in an empty network namespace.
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { say } from '../../scripts/process.mjs'
-import { PROTOCOL } from '../../src/main/node/common/process.ts'
+import { VERSION } from '../../src/main/version.ts'
 import type { NodeInfo } from '../../src/shared/cluster/cluster.ts'
+import { releaseOf } from '../../src/shared/cluster/releases.ts'
 import type { Summary } from '../../src/shared/results/summary.ts'
 import { until } from '../support/until.ts'
 import { Network, type Container } from './containers.ts'
-import { RELEASE } from './released-package.ts'
 import { Shop, shopTask, STAGING } from './shop.ts'
 import { addUser, Terminal, USER } from './terminal.ts'
 
-const [releasedDeb, currentDeb] = process.argv.slice(2) as [string, string]
-const [OLD, NEW] = [RELEASE.minor, PROTOCOL.minor]
+const [releasedDeb, currentDeb, when] = process.argv.slice(2) as [string, string, 'idle' | 'running']
 /** On a busy machine, late requests must not fail the test. */
-const RUN = `stampede run shop.json --target ${STAGING.target} --workers 2 -o result.json --allow-saturated`
+const RUN = `stampede run shop.json --target ${STAGING.target} -o result.json --allow-saturated`
 /** With 100 bytes each: too large for a task, so the file travels in pieces. */
 const ROWS = 80_000
 
@@ -32,40 +32,58 @@ async function install(machine: Container, deb: string): Promise<void> {
   await terminal.type(machine, 'sudo apt install ./server.deb')
 }
 
-/** Waits until this host is master, and the workers of the two hosts have these versions of the protocol. */
-async function expectCluster(master: Container, minors: [number, number]): Promise<void> {
-  const expected = JSON.stringify([master.name, ...minors])
-  await until(`a cluster with ${expected}`, async () => {
-    const facts: { master: { name: string } | null; nodes: { info: NodeInfo; state: string }[] } = JSON.parse(
-      await first.sh('stampede nodes --json'),
-    )
-    const minorOf = ({ name }: Container) =>
-      facts.nodes.find(({ info, state }) => info.name === name && state !== 'silent')?.info.protocol.minor
-    return JSON.stringify([facts.master?.name, minorOf(first), minorOf(second)]) === expected
-  })
-  say(`The master is ${master.name}. The workers have the protocols 1.${minors[0]} and 1.${minors[1]}.`)
+interface Facts {
+  release: string
+  master: { name: string } | null
+  nodes: { info: NodeInfo; state: string }[]
 }
 
-/** Runs the shop's task with a new data file, which no worker has yet. */
-async function run(laptop: Container, duration = '4s'): Promise<void> {
+/** Waits until the cluster has a master of the old or the new release, and these hosts have workers of the new one. */
+async function expectCluster(release: 'old' | 'new', upgraded: Container[]): Promise<void> {
+  await until(`a cluster of the ${release} release`, async () => {
+    const facts: Facts = JSON.parse(await newLaptop.sh(`su --login ${USER.name} -c 'stampede nodes --json'`))
+    const hasRightWorker = (host: Container): boolean =>
+      facts.nodes.some(
+        ({ info, state }) =>
+          info.name === host.name && state !== 'silent' && (releaseOf(info) === VERSION) === upgraded.includes(host),
+      )
+    const hasRightMaster = facts.master !== null && (facts.release === VERSION) === (release === 'new')
+    return hasRightMaster && [first, second].every(hasRightWorker)
+  })
+  say(await terminal.type(newLaptop, 'stampede nodes'))
+}
+
+/**
+ * Runs the shop's task with a new data file, which no worker has yet.
+ * @param machines how many must send it.
+ */
+async function run(
+  laptop: Container,
+  machines: number,
+  { flags = '', duration = '4s', code = 0 } = {},
+): Promise<Summary> {
   const text = randomUUID().padEnd(92, 'x')
   const rows = Array.from({ length: ROWS }, (_, id) => `${String(id).padStart(6, '0')},${text}\n`)
   await write(laptop, 'rows.csv', `id,text\n${rows.join('')}`)
   const data = { rows: { csv: 'rows.csv', mode: 'unique' } }
   const task = { schema: 'stampede.task/1', ...shopTask(duration, { 'x-row': '{{rows.id}},{{rows.text}}' }), data }
   await write(laptop, 'shop.json', JSON.stringify(task))
-  await terminal.type(laptop, RUN)
+  await terminal.type(laptop, `${RUN} ${flags}`, code)
   const summary: Summary = JSON.parse(await laptop.sh(`cat ${USER.home}/result.json`))
   const [sent, known] = [shop.rows, new Set(rows)]
-  shop.check(summary, 3)
+  say(summary.reason)
+  shop.check(summary, machines)
   assert(sent.length > 0 && sent.every((row) => known.has(`${row}\n`)), 'all rows are from this file')
   assert.equal(new Set(sent).size, sent.length, 'no row was sent twice')
   runIds.push(summary.run.id)
+  return summary
 }
 
-async function runFromBothLaptops(): Promise<void> {
-  await run(oldLaptop)
-  await run(newLaptop)
+async function expectRefusal(laptop: Container, reason: RegExp): Promise<void> {
+  const screen = await terminal.type(laptop, `stampede run ${STAGING.target}/products --rate 5 --duration 2s`, 3)
+  assert.match(screen.replaceAll(/\s+/g, ' '), reason)
+  assert.equal(shop.senders, 0)
+  say(`It is refused, and the shop got nothing: ${reason.exec(screen.replaceAll(/\s+/g, ' '))![0]}`)
 }
 
 async function setUpWithRelease(): Promise<void> {
@@ -74,50 +92,60 @@ async function setUpWithRelease(): Promise<void> {
   terminal.clipboard = codeIn(await terminal.type(first, 'sudo stampede cluster init'))
   await terminal.type(second, 'sudo stampede cluster join --worker')
   for (const laptop of [oldLaptop, newLaptop]) await terminal.type(laptop, 'stampede cluster join')
-  await expectCluster(first, [OLD, OLD])
-  await runFromBothLaptops()
+  await expectCluster('old', [])
+  await run(oldLaptop, 3, { flags: '--workers 2' })
+  await expectRefusal(newLaptop, /This machine cannot start runs: .*? runs .*?\)/)
 }
 
-async function upgradeSecondHost(): Promise<void> {
+/** The host without Redis comes first. The other one goes on alone until it is upgraded too. */
+async function upgradeWhileIdle(): Promise<void> {
   await install(second, currentDeb)
-  await expectCluster(first, [OLD, NEW])
-  await runFromBothLaptops()
-  await terminal.type(first, 'sudo systemctl restart stampede-worker')
-  await expectCluster(second, [OLD, NEW])
-  await runFromBothLaptops()
+  await expectCluster('old', [second])
+  await run(oldLaptop, 2, { flags: '--workers 1' })
+  await install(first, currentDeb)
 }
 
-/** At first, its Redis goes on as the release has started it. Then all that the new version writes is tried. */
-async function upgradeFirstHost(): Promise<void> {
-  const duringRun = until('the load', async () => shop.senders === 3).then(() => install(first, currentDeb))
-  await Promise.all([run(oldLaptop, '40s'), duringRun])
-  await expectCluster(second, [NEW, NEW])
-  await run(newLaptop)
+/** The host with Redis comes first, during a run that finishes. The next run has only the other host, and loses it. */
+async function upgradeDuringRuns(): Promise<void> {
+  const upgrade = (host: Container, senders: number): Promise<void> =>
+    until('the load', async () => shop.senders === senders).then(() => install(host, currentDeb))
+  await Promise.all([run(oldLaptop, 3, { flags: '--workers 2', duration: '60s' }), upgrade(first, 3)])
+  await expectCluster('old', [first])
+  const cutShort = run(oldLaptop, 1, { flags: '--no-local-load', duration: '10m', code: 98 })
+  const [summary] = await Promise.all([cutShort, upgrade(second, 1)])
+  assert.match(summary.reason, /the cluster changed to another release/)
+}
+
+/** At first, Redis goes on as the last release has started it. Then all that this one writes is tried. */
+async function useUpgradedCluster(): Promise<void> {
+  await expectCluster('new', [first, second])
+  await expectRefusal(oldLaptop, /The cluster runs Stampede \S+, and this run was started with another release/)
+  await run(newLaptop, 3, { flags: '--workers 2' })
   say('Restarting the first host …')
   await first.restart()
   await until('Redis', async () => (await first.exec('stampede nodes --wait 2')).code === 0)
-  await run(newLaptop)
   for (const command of ['code', 'init'])
     assert.equal(codeIn(await terminal.type(first, `sudo stampede cluster ${command}`)), terminal.clipboard)
   await terminal.type(second, 'sudo stampede cluster join --worker')
-  await runFromBothLaptops()
+  await install(oldLaptop, currentDeb)
+  await run(oldLaptop, 3, { flags: '--workers 2' })
 }
 
 async function checkHistory(): Promise<void> {
-  for (const machine of [first, oldLaptop]) {
-    const history = await machine.sh(`STAMPEDE_JOIN_CODE=$(cat) stampede history --json`, terminal.clipboard)
-    assert.deepEqual(
-      runIds.filter((id) => !history.includes(id)),
-      [],
-    )
-  }
-  say(`Both versions list all ${runIds.length} runs, with the first join code.`)
+  const listed = (what: string) => first.sh(`STAMPEDE_JOIN_CODE=$(cat) stampede ${what} --json`, terminal.clipboard)
+  const history = await listed('history')
+  assert.deepEqual(
+    runIds.filter((id) => !history.includes(id)),
+    [],
+  )
+  assert.match(await listed('task list'), /"shop"/)
+  say(`The cluster lists its task and all ${runIds.length} runs, with the first join code.`)
 }
 
 try {
   await setUpWithRelease()
-  await upgradeSecondHost()
-  await upgradeFirstHost()
+  await (when === 'idle' ? upgradeWhileIdle() : upgradeDuringRuns())
+  await useUpgradedCluster()
   await checkHistory()
 } catch (error) {
   for (const host of [first, second]) say((await host.exec(`journalctl --lines=40 --unit='stampede*'`)).stdout)

@@ -1,6 +1,7 @@
 import { JOIN_WORKER } from '../../shared/cluster/host-commands.ts'
 import type { Lease, NodeInfo } from '../../shared/cluster/cluster.ts'
 import { Membership } from '../../shared/cluster/membership.ts'
+import { clusterRelease, releaseOf } from '../../shared/cluster/releases.ts'
 import {
   FORGOTTEN_MS,
   OWN_PAUSE_MS,
@@ -12,6 +13,7 @@ import {
 import type { ClusterView, NodeRow } from '../../shared/contract/contract.ts'
 import { quoteForAnyShell } from '../../shared/shell-command.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
+import { VERSION } from '../version.ts'
 
 /** Facts about this node that do not change while it runs. */
 export interface ThisNode {
@@ -83,7 +85,7 @@ export class ClusterWatch {
   /** Order: this node, then load nodes, sentinels and lost nodes, each by name. */
   rows(): NodeRow[] {
     const now = this.#clocks.monotonic()
-    const own = this.#members.find(this.#here.id)?.protocol.major
+    const release = clusterRelease(this.#members.sightings(this.#seenAt(now)), this.#lease?.nodeId ?? null, VERSION)
     const master = this.#hasMaster(now) ? this.#lease?.nodeId : undefined
     return this.#sightings(now)
       .map(({ info, silentMs }) => ({
@@ -91,7 +93,7 @@ export class ClusterWatch {
         silentMs,
         isMaster: info.id === master,
         isThis: info.id === this.#here.id,
-        state: stateOf(info, silentMs, own),
+        state: stateOf(info, silentMs, release),
       }))
       .sort(
         (a, b) =>
@@ -245,13 +247,10 @@ function rankOf({ info, state }: NodeRow): number {
 const HOT_CPU_PERCENT = 90
 const HOT_LOOP_LAG_MS = 20
 
-function stateOf(
-  { protocol, drained, parked, cpuPercent, loopLagMs }: NodeInfo,
-  silentMs: number | null,
-  ownMajor: number | undefined,
-): NodeRow['state'] {
+function stateOf(info: NodeInfo, silentMs: number | null, release: string): NodeRow['state'] {
+  const { drained, parked, cpuPercent, loopLagMs } = info
   if (silentMs !== null) return 'lost'
-  if (ownMajor !== undefined && protocol.major !== ownMajor) return 'incompatible'
+  if (releaseOf(info) !== release) return 'incompatible'
   if (parked) return 'parked'
   if (drained) return 'drained'
   return cpuPercent > HOT_CPU_PERCENT || loopLagMs > HOT_LOOP_LAG_MS ? 'hot' : 'ok'

@@ -124,6 +124,8 @@ export interface TaskRunner {
   prepare: (task: WrittenTask, environment?: string, variant?: LoadVariant) => Promise<PreparedTask>
   /** In a cluster, decides which machines send the task, and adds the warnings about that. `start` does so too. */
   place: (task: PreparedTask) => Promise<PreparedTask>
+  /** Throws AppError `cannot-start` if the cluster runs another release. `start` does so too. */
+  requireOwnRelease: () => Promise<void>
   start: (id: string, task: PreparedTask) => Promise<{ runId: string }>
   tryOnce: (task: PreparedTask, choice: Pick<Input<'task.tryOnce'>, 'scenario' | 'allow'>) => Promise<TryResult>
 }

@@ -7,6 +7,7 @@ import { hasStages } from '../../shared/task/steps/steps.ts'
 import { preparationOf } from '../../shared/task/running/prepared-task.ts'
 import { transition } from '../../shared/task/running/transition.ts'
 import { unknownScenario } from '../../shared/task/scenarios/scenario-rates.ts'
+import { requireOwnRelease } from './own-release.ts'
 import type { ApiParts, TaskRunner } from './parts.ts'
 import type { Stops } from './stops.ts'
 import { existing, invalidTask } from './task-commands.ts'
@@ -34,7 +35,9 @@ export function taskRunner(
   return {
     prepare: parts.prepare,
     place,
+    requireOwnRelease: () => requireOwnRelease(cluster),
     async start(id, given) {
+      await requireOwnRelease(cluster)
       const prepared = await place(given)
       const { spec, environment, starter, hasForeignCode } = prepared
       const task = await existing(tasks, id)
@@ -71,7 +74,7 @@ export function taskRunner(
 
 /** Throws AppError `conflict` if the task is stopped or changed during its setup. Its teardown is still executed. */
 async function startWithSetup(
-  { tasks, startAfterSetup }: RunnerParts,
+  { tasks, cluster, startAfterSetup }: RunnerParts,
   stops: Stops,
   task: Task,
   started: Task,
@@ -83,6 +86,7 @@ async function startWithSetup(
     startAfterSetup(started, start.runId, async (spec) => {
       if (JSON.stringify((await existing(tasks, id)).spec) !== JSON.stringify(task.spec))
         throw new AppError('conflict', msg('task.changedInSetup', { name }))
+      await requireOwnRelease(cluster)
       if (stopped.aborted) throw new AppError('conflict', msg('task.stoppedInSetup', { name }))
       await tasks.change(id, { ...start, spec })
     }),

@@ -1,6 +1,6 @@
 import type { MessageData, Text, Translatable } from '../../shared/messages/message.ts'
 import type { Intent, Lease, Manifest, NodeInfo, ReportBatch } from '../../shared/cluster/cluster.ts'
-import type { RunView } from '../../shared/results/run.ts'
+import type { Run, RunView } from '../../shared/results/run.ts'
 import type { Sample } from '../../shared/results/sample.ts'
 import type { Point, RunEvent, Summary } from '../../shared/results/summary.ts'
 import type { SavedState } from '../../shared/changes/edition.ts'
@@ -61,6 +61,8 @@ export interface ClusterState {
    * `afterMs`. Returns null for an unknown run.
    */
   live(runId: string, afterMs: number, limit?: number): Promise<LiveRun | null>
+  /** The saved `RunState` of a run, with those of its scenarios, whichever release has written it. Null if there is none. */
+  savedState(run: Pick<Run, 'id' | 'spec'>): Promise<string | null>
   /** Deletes the samples and counts of a finished run. */
   forget(runId: string): Promise<void>
 
@@ -174,6 +176,8 @@ export interface Snapshot {
   aggregates: { runId: string; revision: number; cursor: string; state: string }[]
   /** Runs that have ended and are left out of `aggregates`, each with the time since its last commit, ms. */
   ended?: { runId: string; agoMs: number }[]
+  /** Runs that a master of another release has left unfinished. They are not in `aggregates`. */
+  foreign?: { runId: string; revision: number }[]
   /** The last heartbeat of each node. */
   heard: LastHeartbeat[]
 }

@@ -28,6 +28,7 @@ import type { WorkDeps } from './common/driver.ts'
 import { STRESS, stressDrivers, type DriverKit } from './drivers.ts'
 import { leaveGracefully } from './leadership/leaving.ts'
 import { terms } from './leadership/terms.ts'
+import { endForeignRuns } from './coordinator/foreign-runs.ts'
 import { restoreLost, withAllEvents } from './coordinator/restore.ts'
 import { withScenarioTasks } from './coordinator/scenario-tasks.ts'
 
@@ -182,7 +183,7 @@ class MasterRole {
     {
       cluster,
       tasks: store,
-      identity: { version },
+      identity: { version, name: nodeName },
       drivers = {},
       allowSaturated = false,
       rebalance = 'never',
@@ -222,7 +223,8 @@ class MasterRole {
         lease,
         onNotice,
       })
-      return restored === null ? null : withAllEvents(restored, cluster)
+      const own = restored && (await endForeignRuns(restored, { cluster, tasks: store, lease, name: nodeName }))
+      return own && withAllEvents(own, cluster)
     }
   }
 

@@ -30,7 +30,8 @@ export interface NodeInfo {
   version: string
   /** Version of Node.js. */
   runtime?: string
-  protocol: { major: number; minor: number }
+  /** Read it with `releaseOf`. */
+  protocol: { major: number; minor: number; release?: string }
   /** CPU usage of the machine or container, %. */
   cpuPercent: number
   /** True just after the start, while the values for CPU and memory are still estimates. */
@@ -44,7 +45,7 @@ export interface NodeInfo {
   maxRate: number | null
   /** Current rate: iterations started in the last full second. */
   startedPerSecond: number
-  /** Requests sent in that second. Missing for sentinels, other kinds of work and older releases. */
+  /** Requests sent in that second. Missing for sentinels and other kinds of work. */
   requestsPerSecond?: number | undefined
   /** Shortest recent round trip to the cluster state, ms. */
   rttMs: number
@@ -53,13 +54,13 @@ export interface NodeInfo {
   clockErrorMs: number
   /** The node accepts no load, and its share is being moved to other nodes. */
   drained: boolean
-  /** The node of a tester, which sends only the runs that it has started. Masters before 1.4 ask it anyway; it refuses. */
+  /** The node of a tester, which sends only the runs that it has started. */
   ownRunsOnly?: true
-  /** The same for all nodes that reach the same servers at 127.0.0.1. Missing before 1.4. */
+  /** The same for all nodes that reach the same servers at 127.0.0.1. Missing without a cluster. */
   machine?: string
-  /** Missing for older releases, and for the node of a single command. */
+  /** Missing for the node of a single command. */
   sockets?: SocketLimits
-  /** How the node divides the load when it is master. Missing for older releases. */
+  /** How the node divides the load when it is master. Missing for sentinels. */
   strategy?: string
   /**
    * The node has lost contact with the cluster, or has just regained it. It sends no load until it has confirmed its
@@ -91,8 +92,7 @@ export interface WorkReport {
   /** Number of samples, if the run ended on this node without a last sample and without a problem. */
   samples?: number
   /**
-   * Progress of the node's virtual users, if they have a fixed number of iterations. Missing if the node does not know
-   * it, or runs an older release.
+   * Progress of the node's virtual users, if they have a fixed number of iterations. Missing if the node does not know it.
    */
   users?: UserProgress[]
   /**
@@ -108,7 +108,7 @@ export interface WorkReport {
   /** The transport implementation that the engine chose, and why. Available from the phase `armed` on. */
   lane?: { lane: string; reason: string } & Translatable
   threads?: number
-  /** Set while the node keeps samples that a full Redis has refused. Since protocol 1.4. */
+  /** Set while the node keeps samples that a full Redis has refused. */
   isRedisFull?: true
   /** Why this node cannot start or continue the run. */
   problem?: Omit<WireError, 'problems'>
@@ -157,15 +157,15 @@ export interface Assignment {
   former?: Share
   /**
    * Progress of the share's virtual users when the share was assigned, if they have a fixed number of iterations. Users
-   * that are not listed had not started. Missing for the first share, or if the master runs an older release.
+   * that are not listed had not started. Missing for the first share.
    */
   users?: UserProgress[]
   /**
    * Set if the node returns to a run that it has left, because it was drained and resumed: how often it has returned, and
-   * how many samples it had sent before the last time. Since protocol 1.4.
+   * how many samples it had sent before the last time.
    */
   returned?: { times: number; samples: number }
-  /** The node's parts of the rate limits, by name. It has the whole of those that are not listed. Since protocol 1.5. */
+  /** The node's parts of the rate limits, by name. It has the whole of those that are not listed. */
   limitParts?: Record<string, LimitPart>
   phase: AssignmentPhase
   /** Start of the run by the cluster clock, ms since the epoch; 0 until all nodes are ready. */

@@ -81,6 +81,11 @@ export const UNRENEWED_MS = 3000
 export const DOWN_MS = 4000
 /** A node that has been silent for this long is shown as lost, ms. */
 export const SHOWN_AS_LOST_MS = 5000
+/**
+ * A master is replaced when another release has been entitled to lead for this long, ms. It is longer than `DOWN_MS`,
+ * because dead nodes look alive at first, and lets the master count the last samples of its run.
+ */
+export const CHANGE_RELEASE_MS = 6000
 /** How long a node keeps results that it cannot deliver, and a run waits for them while Redis is full, ms. */
 export const RESULTS_KEPT_MS = 300_000
 /** After this long a lost node is removed from all lists, ms. */

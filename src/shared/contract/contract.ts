@@ -370,8 +370,8 @@ export interface NodeRow {
   isMaster: boolean
   isThis: boolean
   /**
-   * `parked`: has lost contact with the cluster and sends no load. `incompatible`: uses another major version of the
-   * protocol and gets no work.
+   * `parked`: has lost contact with the cluster and sends no load. `incompatible`: has another release than the
+   * cluster, and takes no part.
    */
   state: 'ok' | 'hot' | 'drained' | 'parked' | 'lost' | 'incompatible'
   /** Time since the last heartbeat of a lost node, ms; otherwise null. */

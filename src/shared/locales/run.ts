@@ -163,6 +163,7 @@ export const runText = {
   'event.stop': { en: 'stop requested', 'zh-CN': '请求停止' },
   'event.stopped-by-other': { en: 'stopped by {node}', 'zh-CN': '被 {node} 停止' },
   'event.secret-replaced': { en: 'the join code was replaced', 'zh-CN': '加入码已更换' },
+  'event.release-changed': { en: 'the cluster changed its release', 'zh-CN': '集群已切换版本' },
   'event.endless-code': { en: 'endless loop on {node}', 'zh-CN': '{node} 上出现死循环' },
   'event.cluster-lost': { en: '{node} lost its cluster', 'zh-CN': '{node} 与集群失去联系' },
   'event.no-node-left': { en: 'no node left after {node}', 'zh-CN': '{node} 之后已无节点' },

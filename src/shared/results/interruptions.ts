@@ -15,14 +15,15 @@ export interface Interruption {
 }
 
 /**
- * The event that records each cause. These kinds exist in all releases, which refuse a result with an unknown kind. A
- * cause with the kind `stop-requested` ends the run.
+ * The event that records each cause. A cause with the kind `stop-requested` ends the run.
  */
 const KINDS = {
   /** By another machine than the one that started the run. */
   'stopped-by-other': 'stop-requested',
   'lowered-by-other': 'rate-changed',
   'secret-replaced': 'stop-requested',
+  /** The cluster has got a master of another release, which cannot continue the run. */
+  'release-changed': 'stop-requested',
   'endless-code': 'stop-requested',
   /** The command that started the run has given up waiting for Redis. */
   'cluster-lost': 'stop-requested',
@@ -67,7 +68,7 @@ export function interruptionOf({ atMs, kind, detail, messages }: RunEvent): Inte
   return { atMs, cause: cause as InterruptionCause, machine: String(node ?? ''), reason: text }
 }
 
-/** Whether a field says that code has not returned. Nodes of all releases report this only as a message. */
+/** Whether a field says that code has not returned. Nodes report this only as a message. */
 export function namesEndlessCode({ messages }: Translatable, field: string): boolean {
   const message = messages?.[field]
   return message !== undefined && ['thread.endless', 'thread.endlessAt'].some((key) => containsMessage(message, key))

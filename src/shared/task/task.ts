@@ -618,8 +618,7 @@ export interface Task {
   /** Rates requested for single scenarios during the run, with the revision of the task at that time. */
   wantedRates?: Record<string, { rate: number; revision: number }>
   /**
-   * Other changes of the load, by scenario (`''` without scenarios). Each removes the requested rate. If there are both,
-   * the rate applies: an older release has requested it later.
+   * Other changes of the load, by scenario (`''` without scenarios). Each removes the requested rate.
    */
   wantedLoads?: Record<string, { change: LoadChange; revision: number }>
   /** The current run is stopped if its recent error rate exceeds this value, 0–1. Only a cluster's store saves it. */
@@ -628,7 +627,7 @@ export interface Task {
   requiredWorkers?: RequiredWorkers & { runId: string }
   /** Applies only to the run with this id. Only a cluster's store saves it. */
   starter?: Starter & { runId: string }
-  /** The stop of the run with this id; without `from`, by the master. Only in a cluster, since protocol 1.5. */
+  /** The stop of the run with this id; without `from`, by the master. Only in a cluster. */
   stop?: { runId: string; from?: Sender }
   /** Who has requested the change of the load that has this revision. Likewise. */
   loadChange?: { revision: number; from: Sender }
@@ -639,6 +638,8 @@ export interface Task {
   /** ms since the epoch; `updatedAt` likewise. */
   createdAt: number
   updatedAt: number
+  /** Another release than that of this process has written the pending command. Only `pending` sets it; never stored. */
+  isOfOtherRelease?: true
   /** For a task of the project folder; never stored. Lists and scripts have no `text`. */
   file?: { path: string; version: string; text?: string }
 }
@@ -651,7 +652,7 @@ export interface Sender {
   nodeIds?: string[]
 }
 
-/** The node that has started a run in a cluster. Older releases store neither its machine nor its name. */
+/** The node that has started a run in a cluster. The store adds its machine and name. */
 export interface Starter extends Partial<Omit<Sender, 'nodeIds'>> {
   nodeId: string
   /** Only the nodes with this `machine` may send the run, because the others cannot reach its servers. */

@@ -1,7 +1,6 @@
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { serve } from '../../support/answering-server.ts'
-import { constantLoad, resultOf, startRun, stopRun, untilSentBy } from '../../support/cluster-runs.ts'
-import { hasReleased, releasedCli } from '../../support/released-cli.ts'
+import { constantLoad, resultOf, startRun } from '../../support/cluster-runs.ts'
 import { until } from '../../support/until.ts'
 import { withCluster } from '../../support/with-cluster.ts'
 
@@ -43,35 +42,3 @@ test('after the master is killed, the next one watches on with the same indexes,
     expect(points.map(({ monitored }) => monitored?.[0] ?? '-').join('')).toMatch(/^[-7]*7-+2[-2]*$/)
     expect(exporter.seen.at(-1)?.headers.authorization).toBe('Bearer only-for-the-master')
   }))
-
-test.skipIf(!hasReleased())(
-  'a released worker takes its share, and under a released master the run says that nothing was watched',
-  () =>
-    withCluster(async ({ cluster, nginx }) => {
-      const released = releasedCli()
-      onTestFinished(() => released.remove())
-      const exporter = await serve('process_open_fds 7\n')
-      const master = await cluster.worker('master', { priority: 9, args: ['--may-lead', '--strategy', 'even'] })
-      await cluster.masterOtherThan()
-      const [desk] = await Promise.all([
-        cluster.serve('desk', { priority: 0 }),
-        cluster.serve('old', { cli: released.path }),
-      ])
-      await cluster.joined(desk, 'master', 'desk', 'old')
-      const task = { ...constantLoad(nginx.url, 30, '10m'), monitors: [exporter.url] }
-      const watched = await startRun(desk, { ...task, thresholds: ['monitor.process.files.max<10'] })
-      await untilSentBy(['master', 'desk', 'old'], desk, watched.runId)
-      const { nodes } = await stopRun(desk, watched)
-      expect(nodes.find(({ name }) => name === 'old')?.started).toBeGreaterThan(0)
-
-      master.signal('SIGTERM')
-      await cluster.masterOtherThan('master')
-      await expect(desk.call('task.start', { id: watched.taskId })).rejects.toThrow('monitor.process.files.max<10')
-      const { taskId, runId } = await startRun(desk, task)
-      await stopRun(desk, { taskId, runId })
-      const warning = await until('the warning', async () =>
-        (await desk.call('run.summary', { id: runId })).ending?.warnings.find(({ kind }) => kind === 'monitor'),
-      )
-      expect(warning?.text).toContain('Nothing was watched')
-    }),
-)

@@ -1,95 +1,119 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { constantLoad, numberedLoad, resultOf, startRun, untilRateIs, untilRunIs } from '../../support/cluster-runs.ts'
+import { runCli, summaryOf } from '../../support/cli.ts'
+import { numberedLoad, resultOf, shopWithScenarios, startRun, stopRun, untilRunIs } from '../../support/cluster-runs.ts'
+import type { ClusterProcesses } from '../../support/cluster.ts'
+import type { NodeProcess } from '../../support/node-process.ts'
 import { hasReleased, releasedCli } from '../../support/released-cli.ts'
-import { expectBalanced, expectReceived, namesIn } from '../../support/run-expectations.ts'
+import { expectReceived } from '../../support/run-expectations.ts'
 import { until } from '../../support/until.ts'
 import { withCluster } from '../../support/with-cluster.ts'
 
-const RATE = 100
+const RATE = 20
+const LEADS = { args: ['--may-lead'] }
+const WATCHES = { args: ['--no-local-load'], priority: 0 }
 
-/** A checkout without its history does not contain the released version. */
-describe.skipIf(!hasReleased())('a cluster with the released version and this one', () => {
+async function leave(node: NodeProcess): Promise<void> {
+  node.signal('SIGTERM')
+  expect((await node.ended).code).toBe(0)
+}
+
+function command(cluster: ClusterProcesses, args: string[], cli?: string) {
+  const where = ['--redis', cluster.redis.url, '--namespace', cluster.namespace]
+  return runCli([...args, ...where], { dataDir: cluster.newDataDir(), ...(cli && { cli }) })
+}
+
+/** A checkout without its history does not contain the release. */
+describe.skipIf(!hasReleased())('a cluster with the last release and this one', () => {
   let released: ReturnType<typeof releasedCli>
-  beforeAll(() => {
-    released = releasedCli()
-  })
+  beforeAll(() => void (released = releasedCli()))
   afterAll(() => released.remove())
 
-  test.concurrent.each(['upgraded', 'downgraded'] as const)(
-    'is %s machine by machine during a run, and every request is sent and counted once',
-    (how) =>
-      withCluster(async ({ cluster, nginx }) => {
-        const versions = [{ cli: released.path }, {}]
-        const [former, next] = how === 'upgraded' ? versions : versions.toReversed()
-        const master = await cluster.serve('master', former)
-        const worker = await cluster.worker('worker', former)
-        await cluster.joined(master, 'master', 'worker')
-        // The run goes on for as long as this machine needs to start and end the processes.
-        const { taskId, runId } = await startRun(master, numberedLoad(nginx.url, RATE))
-        await untilRunIs(2000, master, runId)
-        const nextMaster = await cluster.serve('next master', next)
-        await cluster.worker('next worker', next)
-        await cluster.joined(nextMaster, 'next master', 'next worker')
-        for (const leaving of [worker, master]) {
-          leaving.signal('SIGTERM')
-          expect((await leaving.ended).code).toBe(0)
-        }
-        await cluster.untilMaster('next master')
-        await untilRateIs(RATE, nextMaster, runId)
-        await nextMaster.call('task.stop', { id: taskId })
-        const summary = await resultOf(nextMaster, runId)
-        // A node waits only 8 s for others to take its load. If they are slower, its last results count as lost.
-        const unreported = namesIn(summary.events, 'node-lost').length > 0
-        expectReceived(summary, await nginx.numbers(), { unreported })
-        expect(summary.nodes.some(({ name, started }) => name.startsWith('next') && started > 0)).toBe(true)
-      }),
-  )
-})
-
-/** The last release whose masters need the whole state of a run. */
-const WHOLE_STATES = 'f02daeb0'
-
-describe.skipIf(!hasReleased(WHOLE_STATES))('a master that cannot read the journals of a run', () => {
-  let released: ReturnType<typeof releasedCli>
-  beforeAll(() => {
-    released = releasedCli(WHOLE_STATES)
-  })
-  afterAll(() => released.remove())
-
-  test.concurrent('continues it with exact counts if it has joined before the previous master was killed', () =>
+  test('changes its release with its workers, and refuses the testers of the other one', () =>
     withCluster(async ({ cluster, nginx }) => {
-      const master = await cluster.serve('master', { priority: 9 })
-      await cluster.worker('worker')
-      await cluster.joined(master, 'master', 'worker')
-      // The master sends nothing, so no result is lost with it.
-      await master.call('node.drain', { id: (await cluster.master())!.nodeId })
-      await until('the drain', async () => (await cluster.nodes()).some(({ drained }) => drained))
-      const { taskId, runId } = await startRun(master, constantLoad(nginx.url, RATE, '10m'))
-      await untilRunIs(3000, master, runId)
-      const older = await cluster.serve('older', { cli: released.path, priority: 1 })
-      await until('its view of the run', async () => (await older.call('run.get', { id: runId })).totals.started > 0)
-      await master.kill()
-      await cluster.masterOtherThan('master')
-      await older.call('task.stop', { id: taskId })
-      const summary = await resultOf(older, runId)
-      expectBalanced(summary)
-      expect(await nginx.requests()).toBe(summary.ledger.started)
+      const cli = released.path
+      const run = ['run', nginx.url, '--rate', `${RATE}`, '--duration', '1s', '--allow-saturated', '--json']
+      const oldApp = await cluster.serve('old app', { cli, args: ['--no-local-load'] })
+      await cluster.untilMaster('old app')
+      const oldWorker = await cluster.worker('old worker', { cli })
+      await cluster.worker('new worker', LEADS)
+
+      expect(await command(cluster, run)).toMatchObject({
+        code: 3,
+        stderr: expect.stringContaining('This machine cannot start runs'),
+      })
+      expect((await command(cluster, ['nodes'])).stdout).toMatch(
+        /new worker .* other release[^]*take no part: new worker/,
+      )
+      expect(await nginx.requests()).toBe(0)
+      const before = summaryOf(await command(cluster, run, cli))
+      expect(before.nodes.map(({ name }) => name)).not.toContain('new worker')
+
+      await leave(oldWorker)
+      await cluster.untilMaster('new worker')
+      expect(await command(cluster, run, cli)).toMatchObject({
+        code: 3,
+        stderr: expect.stringContaining('this run was started with another release'),
+      })
+      const after = summaryOf(await command(cluster, run))
+      expect(await nginx.requests()).toBe(before.requests.sent + after.requests.sent)
+      expect((await command(cluster, ['history', '--json'])).stdout).toContain(before.run.id)
+      expect((await oldApp.call('node.list', {})).find(({ isMaster }) => isMaster)?.state).toBe('incompatible')
     }))
 
-  test.concurrent('aborts it if it has joined only afterwards, and no later master resumes it', () =>
+  test('ends a run with its counts when the last worker of its release has left', () =>
     withCluster(async ({ cluster, nginx }) => {
-      const master = await cluster.serve('master')
-      const { taskId, runId } = await startRun(master, constantLoad(nginx.url, RATE, '10m'))
-      await master.kill()
-      const older = await cluster.serve('older', { cli: released.path })
+      const cli = released.path
+      const oldWorker = await cluster.worker('old worker', { cli, ...LEADS })
+      const oldApp = await cluster.serve('old app', { cli, ...WATCHES })
+      await cluster.joined(oldApp, 'old worker')
+      const { taskId, runId } = await startRun(oldApp, shopWithScenarios(nginx.url))
+      await Promise.all(['new 1', 'new 2'].map((name) => cluster.worker(name, LEADS)))
+      await untilRunIs(12_000, oldApp, runId)
+      expect((await cluster.master())!.name).toBe('old worker')
+
+      await leave(oldWorker)
+      const summary = await resultOf(oldApp, runId)
+      expect(summary).toMatchObject({ status: 'aborted', verdict: 'not-trustworthy' })
+      expect(summary.reason).toContain('the cluster changed to another release')
+      // The old app sends the teardown.
+      await until('the counts', async () => (await nginx.requests()) === summary.requests.sent + 1)
       await until(
-        'the run to be deleted',
-        async () => (await cluster.operator.exists(cluster.key(`agg:${runId}`))) === 0,
+        'the end of the task',
+        async () => (await oldApp.call('task.get', { id: taskId })).status === 'aborted',
       )
-      const task = await until('the end of the task', async () => {
-        const found = await older.call('task.get', { id: taskId })
-        return found.status !== 'running' && found
-      })
-      expect(task).toMatchObject({ status: 'aborted', reason: expect.stringContaining('The run was lost') })
+    }))
+
+  test('keeps a run from a node of the last release when its master is killed', () =>
+    withCluster(async ({ cluster, nginx }) => {
+      const master = await cluster.serve('master', { args: ['--no-local-load'] })
+      await cluster.untilMaster('master')
+      await cluster.worker('worker', LEADS)
+      await cluster.serve('old app', { cli: released.path, args: ['--no-local-load'] })
+      const desk = await cluster.serve('desk', WATCHES)
+      const run = await startRun(desk, numberedLoad(nginx.url, RATE))
+
+      await master.kill()
+      await cluster.untilMaster('worker')
+      const summary = await stopRun(desk, run)
+      // On a busy machine, the old app can be faster. The run then ends with that cause.
+      if (summary.status === 'aborted') expect(summary.reason).toContain('the cluster changed to another release')
+      else expectReceived(summary, await nginx.numbers())
+    }))
+
+  test('ends a run with its counts if the last release has had the master in between', () =>
+    withCluster(async ({ cluster, nginx }) => {
+      const master = await cluster.serve('master', { args: ['--no-local-load'] })
+      await cluster.worker('worker')
+      await cluster.joined(master, 'worker')
+      const oldApp = await cluster.serve('old app', { cli: released.path, args: ['--no-local-load'] })
+      const { taskId, runId } = await startRun(master, numberedLoad(nginx.url, RATE))
+
+      await master.kill()
+      await until('the loss', async () => (await oldApp.call('task.get', { id: taskId })).status === 'aborted')
+      const next = await cluster.serve('next', { args: ['--no-local-load'] })
+      const summary = await resultOf(next, runId)
+      expect(summary.reason).toContain('the cluster changed to another release')
+      expect(summary.ledger.completed).toBeGreaterThan(0)
+      await until('the end of the load', async () => (await cluster.nodes()).every(({ work }) => work.length === 0))
     }))
 })

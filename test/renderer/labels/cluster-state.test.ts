@@ -5,7 +5,6 @@ import {
   roleOf,
   shortAddress,
   troubleOf,
-  versionAgainst,
 } from '../../../src/renderer/src/labels/cluster-state.ts'
 import { scriptedNode } from '../cluster-scenes.ts'
 import { ALONE } from '../scripted-bridge.ts'
@@ -18,13 +17,6 @@ test('reports an unreachable Redis before a missing master, and nothing for a si
   expect(troubleOf(REDIS)).toBeNull()
   expect(troubleOf({ ...REDIS, masterlessMs: 4000 })).toBe('masterless')
   expect(troubleOf({ ...REDIS, masterlessMs: 4000, connected: false })).toBe('disconnected')
-})
-
-test('compares versions as numbers', () => {
-  expect(versionAgainst('0.10.0', '0.9.8')).toBe('newer')
-  expect(versionAgainst('0.9.8', '0.10.0')).toBe('older')
-  expect(versionAgainst('1.0.0', '1.0.0')).toBeNull()
-  expect(versionAgainst('1.0.0', undefined)).toBeNull()
 })
 
 test('shows an address as host and port, and recognises local ones', () => {

@@ -103,6 +103,7 @@ async function placedWhenReady(
   { signal, silent }: Pick<Embedding, 'signal' | 'silent'>,
 ): Promise<PreparedTask> {
   if (!silent && flags.quiet !== true) (await import('./notices.ts')).printSending(app, flags.lang)
+  await app.runner.requireOwnRelease()
   const { wanted } = required
   if (wanted > 0 && !silent)
     process.stderr.write(`Waiting for ${wanted} ${wanted === 1 ? 'worker' : 'workers'} at ${app.address}.\n`)

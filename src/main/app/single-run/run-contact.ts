@@ -18,15 +18,18 @@ const REPLACED_S = TIMINGS.lostAfterMs / 1000
  * writes. Seconds are counted instead of measured, so that a pause of this process is not taken for an outage.
  */
 export class RunContact {
-  readonly #probe: () => Promise<void>
+  readonly #probe: () => Promise<Loss | void>
   readonly #lost = Promise.withResolvers<void>()
   readonly #timer: NodeJS.Timeout
   #silentS = 0
   #isProbing = false
   #loss: Loss | null = null
 
-  /** @param probe writes to the cluster. Throws AppError `store-unavailable` if that is not possible. */
-  constructor(probe: () => Promise<void>) {
+  /**
+   * @param probe writes to the cluster. Throws AppError `store-unavailable` if that is not possible, and resolves with a
+   * loss if the cluster cannot continue the run.
+   */
+  constructor(probe: () => Promise<Loss | void>) {
     this.#probe = probe
     this.#timer = setInterval(() => this.#tick(), 1000).unref()
   }
@@ -68,8 +71,9 @@ export class RunContact {
   async #test(): Promise<void> {
     this.#isProbing = true
     try {
-      await this.#probe()
-      this.heard()
+      const loss = await this.#probe()
+      if (loss) this.#loss = loss
+      else this.heard()
     } catch (error) {
       // Any other error is an answer.
       if (!(error instanceof AppError) || error.code !== 'store-unavailable') this.heard()

@@ -5,7 +5,7 @@ import type { RunView } from '../../../shared/results/run.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import { withoutLog } from '../../../shared/results/run-log.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
-import type { RunContact } from './run-contact.ts'
+import type { Loss, RunContact } from './run-contact.ts'
 import type { RunCopy } from './run-copy.ts'
 import type { App } from '../app.ts'
 import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
@@ -89,7 +89,7 @@ export class RunWatch {
     const { cluster } = this.#app
     if (cluster !== null) {
       const [{ RunContact }, { RunCopy }] = await Promise.all([import('./run-contact.ts'), import('./run-copy.ts')])
-      this.#remote = { contact: new RunContact(cluster.probe), copy: new RunCopy(cluster.savedRun) }
+      this.#remote = { contact: new RunContact(() => this.#probe(cluster)), copy: new RunCopy(cluster.savedRun) }
     }
     this.#receive = (update) => this.#deliver(update, runId, listener)
     this.#early.splice(0).forEach(this.#receive)
@@ -125,10 +125,7 @@ export class RunWatch {
     }
     const soFar = this.#remote?.copy.result({ ...loss, machine: loss.cause === 'cluster-lost' ? app.cluster.name : '' })
     if (soFar == null) throw new AppError('store-unavailable', loss.reason ?? msg('run.secretChanged'))
-    return {
-      summary: withoutLog(await app.cluster.giveUp(soFar, loss.cause === 'secret-replaced')),
-      teardownError: null,
-    }
+    return { summary: withoutLog(await app.cluster.giveUp(soFar, loss.cause !== 'cluster-lost')), teardownError: null }
   }
 
   /** Stops the run. Waits until the master has opened it first, because an earlier stop would leave no result. */
@@ -144,6 +141,12 @@ export class RunWatch {
     for (const stop of this.#stops) stop()
     this.#remote?.contact.close()
     this.#ended.resolve()
+  }
+
+  async #probe({ probe }: NonNullable<App['cluster']>): Promise<Loss | void> {
+    await probe()
+    const own = (await this.#app.api['node.list']({})).find(({ isThis }) => isThis)
+    if (own?.state === 'incompatible') return { cause: 'release-changed' }
   }
 
   #deliver(update: Update, runId: string, listener: RunListener): void {

@@ -111,7 +111,7 @@ class Readiness {
     if (info.ownRunsOnly === true) return 'sends only its own runs'
     if (state === 'drained') return 'is drained'
     if (state === 'parked') return 'has lost its connection to the cluster'
-    if (state === 'incompatible') return 'has an incompatible version'
+    if (state === 'incompatible') return 'has another release than the cluster'
     return info.unmeasured === true ? 'has only just joined' : null
   }
 }

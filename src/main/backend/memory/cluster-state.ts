@@ -218,6 +218,10 @@ export class MemoryClusterState implements ClusterState {
     return this.#results.live(runId, afterMs, limit)
   }
 
+  async savedState({ id }: { id: string }): Promise<string | null> {
+    return this.#results.aggregates().find(({ runId }) => runId === id)?.state ?? null
+  }
+
   async forget(runId: string): Promise<void> {
     this.#results.forget(runId)
     this.#notifications.notify('live')

@@ -1,3 +1,4 @@
+import { CURSOR_FIELD } from './results.ts'
 import { script } from './script.ts'
 
 /**
@@ -144,7 +145,8 @@ return 'done'
  * returns {'held', node, epoch, token, renews, time left in ms (-1: no limit)}
  *      or {'wait'} if other nodes were elected or go first
  *      or {'acquired', epoch, revision, {node, manifest, …}, {run, revision, cursor, state, …}, epoch before,
- *         {node, number, time and boot of its last heartbeat, …}, {run that has ended, time to live of its data, …}}
+ *         {node, number, time and boot of its last heartbeat, …}, {run that has ended, time to live of its data, …},
+ *         {run of another release, revision, …}}
  */
 export const acquire = script(
   'acquire',
@@ -182,9 +184,9 @@ local function hasEnded(run)
   return type(summary) == 'string' and summary ~= ''
 end
 
-local aggregates, ended = {}, {}
+local aggregates, ended, foreign = {}, {}, {}
 for _, run in ipairs(redis.call('HKEYS', P .. 'runs')) do
-  local kept = redis.pcall('HMGET', P .. 'agg:' .. run, 'cursor', 'state', 'rev')
+  local kept = redis.pcall('HMGET', P .. 'agg:' .. run, '${CURSOR_FIELD}', 'state', 'rev')
   local state = journal(P .. 'agg:' .. run, 'state') or kept[2]
   if hasEnded(run) then
     ended[#ended + 1] = run
@@ -194,9 +196,12 @@ for _, run in ipairs(redis.call('HKEYS', P .. 'runs')) do
     aggregates[#aggregates + 1] = int(whole(kept[3]))
     aggregates[#aggregates + 1] = kept[1]
     aggregates[#aggregates + 1] = state
+  elseif not kept.err and kept[3] and state then
+    foreign[#foreign + 1] = run
+    foreign[#foreign + 1] = int(whole(kept[3]))
   end
 end
-return { 'acquired', epoch, int(whole(redis.call('GET', P .. 'rev'))), redis.call('HGETALL', P .. 'want'), aggregates, int(former), redis.call('HGETALL', P .. 'heard'), ended }
+return { 'acquired', epoch, int(whole(redis.call('GET', P .. 'rev'))), redis.call('HGETALL', P .. 'want'), aggregates, int(former), redis.call('HGETALL', P .. 'heard'), ended, foreign }
 `,
 )
 

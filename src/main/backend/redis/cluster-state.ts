@@ -3,7 +3,7 @@ import { msg } from '../../../shared/messages/en/store.ts'
 import { randomUUID } from 'node:crypto'
 import type { Intent, Lease, Manifest, NodeInfo, ReportBatch } from '../../../shared/cluster/cluster.ts'
 import { AppError, errorReason } from '../../../shared/errors.ts'
-import type { RunView } from '../../../shared/results/run.ts'
+import type { Run, RunView } from '../../../shared/results/run.ts'
 import type {
   Acquired,
   AggregateCommit,
@@ -45,6 +45,7 @@ import { RedisJobs } from './jobs.ts'
 import { NodeList, nodePlace } from './node-list.ts'
 import { agoOf, positionsOf, RedisResults } from './results.ts'
 import { RunViews } from './run-views.ts'
+import { RedisSavedRun } from './saved-runs.ts'
 import { electionOf, RedisSentinels } from './sentinels.ts'
 import { intentShape, manifestShape, stopShape } from './shapes.ts'
 import {
@@ -245,13 +246,14 @@ export class RedisClusterState implements ClusterState {
       if (rest.at(-1) === '-1') this.#warnOfEndlessLock(replyText(rest[0]))
       return { acquired: false, holder: leaseOf(rest) }
     }
-    const [epoch, revision, manifests, aggregates, former, heartbeats, ended] = rest
+    const [epoch, revision, manifests, aggregates, former, heartbeats, ended, foreign] = rest
     const snapshot = {
       epoch: numberOf(former),
       revision: numberOf(revision),
       manifests: pairsOf(manifests).flatMap(([id, stamped]) => this.#manifest(id, afterLine(replyText(stamped))) ?? []),
       aggregates: this.#results.aggregates(aggregates),
       ended: pairsOf(ended).map(([runId, ttl]) => ({ runId, agoMs: agoOf(numberOf(ttl)) })),
+      foreign: pairsOf(foreign).map(([runId, saved]) => ({ runId, revision: numberOf(saved) })),
       heard: pairsOf(heartbeats).flatMap(([id, last]) => lastHeartbeatOf(id, last) ?? []),
     }
     return { acquired: true, lease: { nodeId, epoch: numberOf(epoch), token, renews: 0 }, snapshot }
@@ -330,6 +332,12 @@ export class RedisClusterState implements ClusterState {
 
   live(runId: string, afterMs: number, limit?: number): Promise<LiveRun | null> {
     return this.#views.live(runId, afterMs, limit)
+  }
+
+  async savedState(run: Pick<Run, 'id' | 'spec'>): Promise<string | null> {
+    const saved = new RedisSavedRun(this.#space, this.#vault, run)
+    await saved.update()
+    return saved.state()
   }
 
   forget(runId: string): Promise<void> {

@@ -4,6 +4,7 @@ import type { Sample } from '../../../shared/results/sample.ts'
 import { archivedSpec } from '../../../shared/task/secrets/mask-spec.ts'
 import { textOfState } from '../../../shared/changes/edition.ts'
 import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { VERSION } from '../../version.ts'
 import type { AggregateCommit, Guarded, Poll, Snapshot } from '../cluster-state.ts'
 import type { Vault } from './envelopes.ts'
 import { Journal, journalUpdate, type HashUpdate, type RunJournals } from './journal.ts'
@@ -34,6 +35,12 @@ const KEPT_SAMPLES = 10_000
 const KEPT_PER_NODE = 60
 /** How long the data of a run is kept, ms. Longer than any run may take. */
 const RUN_KEPT_MS = 25 * 3_600_000
+
+/**
+ * The field of a run's hash with the position up to which its samples are counted. A master continues only runs that have
+ * it, so none reads the state of another release, not even a master of 0.5.0.
+ */
+export const CURSOR_FIELD = `cursor:${VERSION}`
 
 type Result = Poll['results'][number]
 
@@ -302,7 +309,7 @@ if ARGV[11] == 'all' then
 else
   for field in string.gmatch(ARGV[11], '%S+') do redis.call('HDEL', aggregate, field) end
 end
-redis.call('HSET', aggregate, 'rev', ARGV[5], 'cursor', ARGV[6], 'summary', ARGV[8], unpack(ARGV, 14, firstPoint - 1))
+redis.call('HSET', aggregate, 'rev', ARGV[5], '${CURSOR_FIELD}', ARGV[6], 'summary', ARGV[8], unpack(ARGV, 14, firstPoint - 1))
 for i = firstPoint, firstEvent - 1, 2 do addPoint(points, ARGV[9], ARGV[i], ARGV[i + 1]) end
 for i = firstEvent, #ARGV do redis.call('XADD', events, 'MAXLEN', '~', ARGV[9], '*', 'data', ARGV[i]) end
 if ARGV[7] ~= '' then redis.pcall('XTRIM', P .. 'res:' .. run, 'MINID', ARGV[7]) end

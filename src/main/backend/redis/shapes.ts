@@ -1,8 +1,8 @@
 import { z } from 'zod'
 
 /**
- * Checks the fields that the code relies on. Data in Redis is signed, but may come from another version. Unknown fields
- * are allowed.
+ * Checks the fields that the code relies on. Data in Redis is signed, but stored data and heartbeats may come from another
+ * release. Unknown fields are allowed.
  */
 
 const whole = z.number().int().min(0)
@@ -20,7 +20,7 @@ export const nodeShape = z.looseObject({
   role: z.enum(['auto', 'worker', 'sentinel']),
   priority: finite,
   version: text,
-  protocol: z.looseObject({ major: whole, minor: whole }),
+  protocol: z.looseObject({ major: whole, minor: whole, release: text.optional() }),
   cpuPercent: finite,
   memoryPercent: finite,
   memoryBytes: finite,

@@ -4,6 +4,7 @@ import { AppError } from '../../../shared/errors.ts'
 import { hashesIn, lightSpec } from '../../../shared/task/stored/large-texts.ts'
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
 import { storedTask, upgradeTask } from '../../../shared/upgrade/task.ts'
+import { VERSION } from '../../version.ts'
 import type { Vault } from './envelopes.ts'
 import type { RedisLargeTexts } from './large-texts.ts'
 import { script } from './script.ts'
@@ -82,7 +83,11 @@ export class StoredTasks {
   }
 
   async pending(): Promise<Task[]> {
-    return (await this.#offered(await this.#space.run(findTasks))).filter(({ status }) => PENDING.has(status))
+    const tasks = (await this.#offered(await this.#space.run(findTasks))).filter(({ status }) => PENDING.has(status))
+    if (!tasks.some(({ status }) => status === 'pending-run')) return tasks
+    const ids = tasks.map(({ id }) => id)
+    const writers = await this.#space.ask((redis) => redis.hmget(`${this.#space.prefix}store:pending`, ...ids))
+    return tasks.map((task, i) => ((writers[i] ?? VERSION) === VERSION ? task : { ...task, isOfOtherRelease: true }))
   }
 
   /** `decide` may be called several times. If it throws, nothing is changed. */
@@ -117,7 +122,7 @@ export class StoredTasks {
     for (const { id, deleted } of due) await this.#texts.release(textsOf({ task: null, deleted }), id)
   }
 
-  /** Stores large texts separately, unless the cluster has a node that is too old to read them that way. */
+  /** Stores large texts separately. */
   async #written(id: string, { task, deleted }: TaskSlot): Promise<TaskSlot> {
     return {
       task: task && (await mapSpecs(task, (spec) => this.#texts.keep(spec, id))),
@@ -135,7 +140,7 @@ export class StoredTasks {
       id,
       read === '' ? '' : createHash('sha1').update(read).digest('hex'),
       sealed,
-      task !== null && PENDING.has(task.status) ? '1' : '',
+      task !== null && PENDING.has(task.status) ? VERSION : '',
       deleted === null
         ? ''
         : this.#vault.seal('task', `store/deleted/${id}`, { ...deleted, task: converted(deleted.task, storedTask) }),
@@ -269,8 +274,8 @@ return found
  * Replaces a task if it has not changed since the caller read it, and updates the lists of pending and deleted tasks.
  *
  * KEYS 1 prefix
- * ARGV 1 task · 2 SHA-1 of what was read, '' for nothing · 3 envelope, '' to remove it · 4 '1' if it has a pending
- *      command · 5 envelope for the list of deleted tasks, '' for none
+ * ARGV 1 task · 2 SHA-1 of what was read, '' for nothing · 3 envelope, '' to remove it · 4 the caller's release if
+ *      it has a pending command, otherwise '' · 5 envelope for the list of deleted tasks, '' for none
  * returns 'done' or 'conflict'
  */
 const swapTask = script(
@@ -281,7 +286,7 @@ local known = redis.call('HGET', tasks, ARGV[1])
 if (known and redis.sha1hex(known) or '') ~= ARGV[2] then return 'conflict' end
 
 if ARGV[3] == '' then redis.call('HDEL', tasks, ARGV[1]) else redis.call('HSET', tasks, ARGV[1], ARGV[3]) end
-if ARGV[4] == '1' then redis.call('HSET', pending, ARGV[1], '1') else redis.call('HDEL', pending, ARGV[1]) end
+if ARGV[4] ~= '' then redis.call('HSET', pending, ARGV[1], ARGV[4]) else redis.call('HDEL', pending, ARGV[1]) end
 if ARGV[5] == '' then redis.call('HDEL', deleted, ARGV[1]) else redis.call('HSET', deleted, ARGV[1], ARGV[5]) end
 return 'done'
 `,

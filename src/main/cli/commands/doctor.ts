@@ -1,4 +1,4 @@
-import { versionText } from '../../../shared/cluster/first-release.ts'
+import { releaseOf } from '../../../shared/cluster/releases.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import { existsSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
@@ -155,8 +155,8 @@ export function versionChecks({ nodes }: Pick<ClusterStatus, 'nodes'>, own: { ve
     sameOn(
       'node versions',
       'Stampede',
-      [['this command', own.version], ...nodes.map((node): [string, string] => [node.name, versionText(node)])],
-      'Update all nodes to the same version.',
+      [['this command', own.version], ...nodes.map((node): [string, string] => [node.name, releaseOf(node)])],
+      'Only machines with the same release work together. Install it on all of them.',
     ),
     sameOn(
       'node runtimes',

@@ -1,12 +1,13 @@
-import { versionText } from '../../../shared/cluster/first-release.ts'
 import { JOIN_WORKER } from '../../../shared/cluster/host-commands.ts'
 import { sharesLoad } from '../../../shared/cluster/load-nodes.ts'
-import { distinctNames, nameWithId } from '../../../shared/cluster/node-names.ts'
+import { distinctNames, namesText, nameWithId } from '../../../shared/cluster/node-names.ts'
+import { clusterRelease, releaseOf } from '../../../shared/cluster/releases.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import type { NodeRow } from '../../../shared/contract/contract.ts'
 import { formatDuration } from '../../../shared/duration.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { bytes, latency, percent, rate } from '../../../shared/format.ts'
+import { msg } from '../../../shared/messages/en/cluster.ts'
 import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { ClusterClient } from '../../app/cluster/cluster-client.ts'
 import { clusterRequired } from '../../app/cluster/cluster-config.ts'
@@ -14,6 +15,7 @@ import { onlyOne, type StoreFlags } from '../input/stored.ts'
 import { displayWidth, pad } from '../output/terminal.ts'
 import { LOOK_EVERY_MS, parseWait, waitForWorkers } from '../../app/single-run/workers.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
+import { VERSION } from '../../version.ts'
 
 /**
  * How long to listen for heartbeats, ms. Nodes send one every second, so this is enough to recognise dead nodes
@@ -72,14 +74,16 @@ type Election = Awaited<ReturnType<ClusterClient['cluster']['sentinels']['electi
 interface NodeLine {
   info: NodeInfo
   isMaster: boolean
-  /** `silent`: no heartbeat was received while `stampede nodes` was listening. */
-  state: 'ok' | 'hot' | 'drained' | 'parked' | 'silent'
+  /** `silent`: no heartbeat was received while `stampede nodes` was listening. `incompatible`: see `NodeRow`. */
+  state: 'ok' | 'hot' | 'drained' | 'parked' | 'silent' | 'incompatible'
 }
 
 /** What `stampede nodes` found out; `--json` prints it as it is. */
 interface ClusterFacts {
   /** The address of Redis, without user and password. */
   address: string
+  /** Only nodes and testers of this release take part. */
+  release: string
   master: { nodeId: string; name: string; epoch: number } | null
   nodes: NodeLine[]
   /** Newest first, with names in place of node ids. */
@@ -92,10 +96,13 @@ async function readNodes({ cluster, address }: ClusterClient): Promise<ClusterFa
   if (before.size > 0) await new Promise((resolve) => setTimeout(resolve, LISTEN_MS))
   const [all, lease, elections] = await Promise.all([cluster.nodes(), cluster.master(), cluster.sentinels.elections()])
   const names = new Map(all.map(({ id, name }) => [id, name]))
+  const isSilent = (info: NodeInfo): boolean => before.get(info.id) === beatOf(info)
+  const sightings = all.map((info) => ({ info, silentMs: isSilent(info) ? Infinity : 0 }))
+  const release = clusterRelease(sightings, lease?.nodeId ?? null, VERSION)
   const rows = all.map((info): NodeLine => ({
     info,
     isMaster: info.id === lease?.nodeId,
-    state: before.get(info.id) === beatOf(info) ? 'silent' : stateOf(info),
+    state: isSilent(info) ? 'silent' : releaseOf(info) === release ? stateOf(info) : 'incompatible',
   }))
   rows.sort(
     (a, b) =>
@@ -105,6 +112,7 @@ async function readNodes({ cluster, address }: ClusterClient): Promise<ClusterFa
   )
   return {
     address,
+    release,
     master:
       lease === null
         ? null
@@ -139,6 +147,7 @@ const STATE_LABELS: Record<NodeLine['state'], string> = {
   drained: '◐ drained',
   parked: '◐ paused',
   silent: '✕ silent',
+  incompatible: '✕ other release',
 }
 const COLUMNS = ['Name', 'Role', 'State', 'CPU', 'Memory', 'Loop lag', 'RTT', 'Load', 'Prio', 'Version']
 
@@ -161,7 +170,17 @@ function nodeTable(facts: ClusterFacts): string {
   const lines = table.map((cells) =>
     ` ${cells.map((cell, column) => pad(cell, widths[column] ?? 0)).join('  ')}`.trimEnd(),
   )
-  return facts.nodes.length === 0 ? '' : `${lines.join('\n')}\n`
+  return facts.nodes.length === 0 ? '' : `${[...lines, ...releaseLines(facts)].join('\n')}\n`
+}
+
+/** Says who has another release than the cluster, and what to do. */
+function releaseLines({ release, nodes }: ClusterFacts): string[] {
+  const others = nodes.filter(({ state }) => state === 'incompatible').map(({ info }) => info)
+  const found = [
+    ...(others.length === 0 ? [] : [msg('release.otherNodes', { release, names: namesText(others) })]),
+    ...(release === VERSION ? [] : [msg('release.thisMachine', { release, own: VERSION })]),
+  ]
+  return found.length === 0 ? [] : [...found, msg('release.advice')].map(({ text }) => text)
 }
 
 /** The cells of a node's table row, except its name. */
@@ -176,13 +195,13 @@ function cellsOf({ info, isMaster, state }: NodeLine): string[] {
     info.rttMs > 0 ? latency(info.rttMs) : '–',
     isSentinel ? '–' : info.work.length === 0 ? 'idle' : rate(info.requestsPerSecond ?? info.startedPerSecond),
     isSentinel ? '–' : String(info.priority),
-    versionText(info),
+    releaseOf(info),
   ]
 }
 
 /** `4 nodes at redis://…. desk is master (epoch 7). 3 sentinels, quorum 2.` */
 function clusterSentence({ address, master, nodes }: ClusterFacts): string {
-  const alive = nodes.filter(({ state }) => state !== 'silent')
+  const alive = nodes.filter(({ state }) => state !== 'silent' && state !== 'incompatible')
   const sentinels = alive.filter(({ info }) => info.role === 'sentinel').length
   const workers = alive.filter(({ info }) => sharesLoad(info)).length
   const testers = alive.length - sentinels - workers

@@ -1,16 +1,22 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { ulid } from 'ulid'
+import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { QUIET_MS } from '../../../shared/cluster/timings.ts'
 import type { HeartbeatReply, LastHeartbeat } from '../../backend/cluster-state.ts'
+import { VERSION } from '../../version.ts'
 
 /**
- * Version of the protocol between nodes. Nodes of another major version get no work. Since minor version 1, nodes can
- * read large parts of a task that are stored separately (`redis/large-texts.ts`), and load profiles whose old
- * pieces are merged (`merged-profile.ts`). Since minor version 2, a master can judge thresholds by status and refuse
- * a run that too few workers accept, and nodes can read compressed points (`redis/stored-points.ts`). Since minor
- * version 3, the number of virtual users can be changed during a run. Since minor version 4, steps can have code.
+ * What a node says of its protocol. Each release has its own, so any message between nodes can change freely. Only the
+ * fields of `nodeShape` and the lease must stay, because releases find each other by them.
+ *
+ * The numbers never change. Releases up to 0.5.0 read only them: `major` keeps their nodes from giving us work, and
+ * with a lower `minor` they would take us for an outdated node.
  */
-export const PROTOCOL = { major: 1, minor: 5 }
+export const PROTOCOL = { major: 2, minor: 5, release: VERSION }
+
+export function isOwnRelease({ protocol }: Pick<NodeInfo, 'protocol'>): boolean {
+  return protocol.release === PROTOCOL.release
+}
 
 /** Identifies one process of a node. After a restart, the node has the same id but a new boot id. */
 export interface Boot {

@@ -1,6 +1,6 @@
 import { distinctNames } from '../../../shared/cluster/node-names.ts'
 import { isMeantFor } from '../../../shared/cluster/load-nodes.ts'
-import { texts } from '../../../shared/messages/message.ts'
+import { texts, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { AppError, detailedReasonOf } from '../../../shared/errors.ts'
 import { newRun } from '../../../shared/results/views/run-view.ts'
@@ -10,7 +10,7 @@ import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
 import type { Starter, Task, TaskReport } from '../../../shared/task/task.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
 import type { MasterDeps } from '../common/driver.ts'
-import { bootKey } from '../common/process.ts'
+import { bootKey, PROTOCOL } from '../common/process.ts'
 import type { ClusterNodes } from '../master/cluster-nodes.ts'
 import { ManifestCommits } from '../master/manifest-commits.ts'
 import type { NodeSettings } from '../master/node-commands.ts'
@@ -182,11 +182,12 @@ export class Distributor {
     const { active, wholes, ended } = this.#runs
     if (
       task.runId === null ||
-      !round.usable().some((node) => isMeantFor(node, starterOf(task, task.runId))) ||
       this.#seenRunIds.has(task.runId) ||
       [task.runId, ...partIds(task.runId, task.spec)].some((runId) => ended.status(runId) !== null)
     )
       return
+    if (task.isOfOtherRelease) return this.#fail(task, msg('release.otherStarter', { release: PROTOCOL.release }))
+    if (!round.usable().some((node) => isMeantFor(node, starterOf(task, task.runId)))) return
     for (const other of active.values()) if (isRunOf(other.run.state.run, task)) other.task = task
     this.#seenRunIds.add(task.runId)
     try {
@@ -202,12 +203,12 @@ export class Distributor {
         this.#seenRunIds.delete(task.runId)
         throw error // cluster state or task store unreachable: tried again
       }
-      await this.#deps.tasks.change(task.id, {
-        type: 'failed',
-        runId: task.runId,
-        ...texts({ reason: detailedReasonOf(error) }),
-      })
+      await this.#fail(task, detailedReasonOf(error))
     }
+  }
+
+  async #fail(task: Task, reason: Text): Promise<void> {
+    await this.#deps.tasks.change(task.id, { type: 'failed', ...runOf(task), ...texts({ reason }) })
   }
 
   #openWhole(task: Task, runId: string, managers: readonly RunManager[], { wall }: Round): WholeRun {

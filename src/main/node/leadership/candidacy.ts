@@ -1,9 +1,11 @@
 import { randomUUID } from 'node:crypto'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { seenNodes, sightingsOf, type SeenNode, type Sighting } from '../../../shared/cluster/membership.ts'
+import { canLead } from '../../../shared/cluster/releases.ts'
 import { OWN_PAUSE_MS, QUIET_MS, type Timings } from '../../../shared/cluster/timings.ts'
 import type { Acquired, ClusterState, HeartbeatReply, StaleLease } from '../../backend/cluster-state.ts'
-import { PROTOCOL } from '../common/process.ts'
+import { isOwnRelease } from '../common/process.ts'
+import { mayOwnReleaseLead, ReleaseChange } from './release-claim.ts'
 import { byScore } from './succession.ts'
 
 /**
@@ -94,10 +96,6 @@ export type Choice =
 
 const NOT_NOW: Choice = { shouldTry: false, inMs: null }
 
-function canLead({ role, priority }: Pick<CandidateInfo, 'role' | 'priority'>): boolean {
-  return role === 'auto' && priority > 0
-}
-
 /**
  * Returns how soon a candidate must send its next heartbeat, ms; Infinity if the usual interval is enough.
  *
@@ -140,9 +138,10 @@ export function choose(
   if (reply === null || !canLead(self)) return NOT_NOW
   // The information is too old, e.g. from before an outage. There may be a master by now.
   if (at - seen.askedAt > timings.heartbeatMs + OWN_PAUSE_MS) return NOT_NOW
+  if (dependsOnOthers(seen, self) && !mayOwnReleaseLead(nodes, null)) return NOT_NOW
   if (reply.master !== null && isOwnLock(reply.master, self))
     return { shouldTry: true, stale: { epoch: reply.master.epoch, renews: reply.master.renews } }
-  if (reply.master !== null) return takeOver(seen, reply.master, at, timings)
+  if (reply.master !== null) return takeOver(seen, reply.master, nodes, at, timings)
   if (reply.election !== null) return reply.election.deputies.includes(self.id) ? { shouldTry: true } : NOT_NOW
   const newest = Math.max(seen.maxEpoch, ...nodes.map(({ info }) => info.maxEpoch))
   if (self.remembered > 0 && self.remembered >= newest) return { shouldTry: true }
@@ -151,16 +150,24 @@ export function choose(
 
 /**
  * Takes over a lock that has not been renewed for twice its duration. It normally expires by itself, but would last
- * much longer if the cluster's clock was set back.
+ * much longer if the cluster's clock was set back. If a node of another release could take it, it is taken over before it
+ * expires, because that node cannot continue our runs.
  */
 function takeOver(
   { unrenewedSince }: MasterObservation,
   { epoch, renews }: StaleLease,
+  nodes: readonly Sighting[],
   at: number,
-  { leaseTtlMs }: Timings,
+  timings: Timings,
 ): Choice {
-  const left = unrenewedSince + 2 * leaseTtlMs - at
+  const hasRival = nodes.some(({ info }) => !isOwnRelease(info) && canLead(info))
+  const left = unrenewedSince + (hasRival ? expiringAfterMs(timings) : 2 * timings.leaseTtlMs) - at
   return left <= 0 ? { shouldTry: true, stale: { epoch, renews } } : { shouldTry: false, inMs: left }
+}
+
+/** A lock that has not been renewed for this long is about to expire. A node learns of a renewal a heartbeat late. */
+function expiringAfterMs({ leaseTtlMs, heartbeatMs, renewMs }: Timings): number {
+  return Math.max(2 * renewMs, leaseTtlMs - 2 * heartbeatMs)
 }
 
 /** How long there must have been no master before this node tries, ms. */
@@ -191,7 +198,7 @@ function afterWaiting(waitMs: number, { noMasterSince }: MasterObservation, at: 
  */
 function rankOf({ lastMaster }: MasterObservation, self: CandidateInfo, nodes: readonly Sighting[]): number {
   const otherCandidates = nodes.filter(({ info, silentMs }) => {
-    return info.id !== self.id && canLead(info) && info.protocol.major === PROTOCOL.major && silentMs < QUIET_MS
+    return info.id !== self.id && canLead(info) && isOwnRelease(info) && silentMs < QUIET_MS
   })
   return Math.min(
     LAST_RANK,
@@ -215,6 +222,8 @@ export class MasterCandidate {
   #nodes: ReadonlyMap<string, SeenNode> = new Map()
   #isDisabled = false
   #hasTried = false
+  /** The master of the latest epoch, if its release is known. `change` is set if that is another one. */
+  #master: { epoch: number; change: ReleaseChange | null; lookAt: number } | null = null
   #wake: () => void = () => undefined
   #timer: NodeJS.Timeout | undefined
 
@@ -268,15 +277,43 @@ export class MasterCandidate {
     const { cluster, self, timings, monotonic } = this.#deps
     const me = { ...self(), remembered, hasTried: this.#hasTried }
     if (this.#isDisabled || !canLead(me)) return null
-    const needsNodes = dependsOnOthers(this.#seen, me)
+    const master = this.#seen.reply?.master ?? null
+    if (master !== null && !isOwnLock(master, me) && (await this.#isOfOtherRelease(master))) return this.#depose(me)
+    const untilExpiringMs = this.#seen.unrenewedSince + expiringAfterMs(timings) - monotonic()
+    const needsNodes = dependsOnOthers(this.#seen, me) || (master !== null && untilExpiringMs <= 0)
     const nodes = needsNodes ? this.#sightings(await cluster.nodes('urgent')) : []
     // If this node is not listed, data was lost after its last heartbeat. Decide again after the next heartbeat.
     if (needsNodes && !nodes.some(({ info }) => info.id === me.id)) return null
     const choice = choose(this.#seen, me, nodes, monotonic(), timings)
-    if (!choice.shouldTry) return this.#retryIn(choice.inMs)
-    const claimed = Math.max(this.maxEpoch, remembered, ...nodes.map(({ info }) => info.maxEpoch))
+    if (!choice.shouldTry) return this.#retryIn(needsNodes || choice.inMs === null ? choice.inMs : untilExpiringMs)
+    return this.#acquire(me, nodes, choice.stale)
+  }
+
+  async #isOfOtherRelease({ nodeId, epoch }: { nodeId: string; epoch: number }): Promise<boolean> {
+    if (this.#master?.epoch !== epoch) {
+      const info = await this.#deps.cluster.node(nodeId).catch(() => null)
+      this.#master = info && { epoch, change: isOwnRelease(info) ? null : new ReleaseChange(), lookAt: 0 }
+    }
+    return this.#master?.change != null
+  }
+
+  /** Takes the lock from a master of another release, once it is the turn of ours. */
+  async #depose(me: CandidateInfo): Promise<Acquired | null> {
+    const { cluster, timings, monotonic } = this.#deps
+    const known = this.#master!
+    if (monotonic() < known.lookAt) return null
+    const nodes = this.#sightings(await cluster.nodes('urgent'))
+    // Lesser candidates look less often, because a large cluster could not send its list to all of them each second.
+    known.lookAt = monotonic() + rankOf(this.#seen, me, nodes) * timings.heartbeatMs
+    const lease = await cluster.master('urgent')
+    const isOurTurn = lease?.epoch === known.epoch && mayOwnReleaseLead(nodes, lease.nodeId)
+    return known.change!.isDue(isOurTurn, monotonic()) ? this.#acquire(me, nodes, lease!) : null
+  }
+
+  async #acquire(me: CandidateInfo, nodes: readonly Sighting[], stale?: StaleLease): Promise<Acquired | null> {
+    const claimed = Math.max(this.maxEpoch, me.remembered, ...nodes.map(({ info }) => info.maxEpoch))
     this.#hasTried = true
-    const reply = await cluster.acquire(me.id, claimed, randomUUID(), choice.stale)
+    const reply = await this.#deps.cluster.acquire(me.id, claimed, randomUUID(), stale)
     return reply.acquired ? reply : null
   }
 

@@ -3,6 +3,7 @@ import { msg } from '../../../shared/messages/en/cluster.ts'
 import { seenNodes, sightingsOf, type SeenNode } from '../../../shared/cluster/membership.ts'
 import { DOWN_MS, OWN_PAUSE_MS, SENTINEL_TIMES } from '../../../shared/cluster/timings.ts'
 import type { Proposal, SentinelView } from '../../backend/cluster-state.ts'
+import { mayOwnReleaseLead } from './release-claim.ts'
 import { succession, type Succession } from './succession.ts'
 
 /**
@@ -204,9 +205,11 @@ function afterVotes(
 }
 
 function successionOf({ watched: seen }: SentinelMemory): Succession {
-  return seen === null
-    ? { deputies: [], considered: [] }
-    : succession(sightingsOf(seen.nodes, seen.polledAt), seen.master.nodeId)
+  const nodes = seen === null ? [] : sightingsOf(seen.nodes, seen.polledAt)
+  const others = nodes.filter(({ info }) => info.id !== seen?.master.nodeId)
+  return seen !== null && mayOwnReleaseLead(others, null)
+    ? succession(nodes, seen.master.nodeId)
+    : { deputies: [], considered: [] }
 }
 
 /** Whether the last poll is too old to decide on. */

@@ -2,9 +2,10 @@ import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import type { Sighting } from '../../../shared/cluster/membership.ts'
+import { releaseOf } from '../../../shared/cluster/releases.ts'
 import { DOWN_MS, RECENT_MS } from '../../../shared/cluster/timings.ts'
 import type { Considered } from '../../backend/cluster-state.ts'
-import { PROTOCOL } from '../common/process.ts'
+import { isOwnRelease } from '../common/process.ts'
 
 export interface Succession {
   /** Elected nodes, best first; empty: no node can be master. */
@@ -26,17 +27,11 @@ const SUCCESSORS = 3
 const MAX_CPU_PERCENT = 80
 const MAX_MEMORY_PERCENT = 90
 
-/**
- * A node that fails one of these is never elected, even if no other is left. That includes another major protocol
- * version, because the other nodes could not understand such a master.
- */
+/** A node that fails one of these is never elected, even if no other is left. */
 const REQUIREMENTS: readonly Requirement[] = [
   ({ info }) => (info.role === 'auto' ? null : msg(`succession.${info.role}`)),
   ({ info }) => (info.priority > 0 ? null : msg('succession.priority-0')),
-  ({ info }) =>
-    info.protocol.major === PROTOCOL.major
-      ? null
-      : msg('succession.protocol', { theirs: info.protocol.major, ours: PROTOCOL.major }),
+  ({ info }) => (isOwnRelease(info) ? null : msg('succession.release', { release: releaseOf(info) })),
   ({ silentMs }) => (silentMs < DOWN_MS ? null : silentFor(silentMs)),
 ]
 

@@ -1,6 +1,7 @@
 import type { Acquired } from '../../backend/cluster-state.ts'
 import type { MasterDeps } from '../common/driver.ts'
 import { rounds, type RoundsOptions } from '../common/rounds.ts'
+import { mayOwnReleaseLead, ReleaseChange } from '../leadership/release-claim.ts'
 import { ClusterNodes, SilenceBeforeTerm } from './cluster-nodes.ts'
 
 const ROUND_MS = 500
@@ -49,12 +50,15 @@ export abstract class BaseMasterDriver {
 
   manageNode(signal: AbortSignal): Promise<void> {
     const { cluster, term, monotonic } = this.deps
+    const change = new ReleaseChange()
     return rounds(
       async () => {
         const members = await cluster.members()
         // A node knows a newer epoch, which the cluster state has lost. End this term, because nodes would ignore it.
         if (members.some(({ info }) => info.maxEpoch > term.lease.epoch)) return term.fenced()
         this.clusterNodes.update(members, monotonic())
+        const isOutranked = !mayOwnReleaseLead(this.clusterNodes.allSightings(), term.lease.nodeId)
+        if (change.isDue(isOutranked, monotonic())) return term.fenced()
         this.distributeNow()
       },
       {

@@ -3,7 +3,7 @@ import { Membership, type Sighting } from '../../../shared/cluster/membership.ts
 import { NEXT_HEARTBEAT_MS, type Timings } from '../../../shared/cluster/timings.ts'
 import type { Commit, LastHeartbeat, Member } from '../../backend/cluster-state.ts'
 import type { WorkNodeDriver } from '../common/driver.ts'
-import { bootKey, PROTOCOL } from '../common/process.ts'
+import { bootKey, isOwnRelease } from '../common/process.ts'
 
 /** A node that is lost `losses` times within `withinMs` gets no load for `quarantineMs`. */
 const FLAPPING = { losses: 3, withinMs: 60_000, quarantineMs: 300_000 }
@@ -83,6 +83,11 @@ export class ClusterNodes {
   /** The nodes of `known()`, each with how long it has been silent. */
   sightings(): Sighting[] {
     return this.#membership.sightings().filter(({ info }) => isWorker(info))
+  }
+
+  /** As `sightings()`, with sentinels and the nodes of other releases. */
+  allSightings(): Sighting[] {
+    return this.#membership.sightings()
   }
 
   /** The last heartbeat of this boot of a node. */
@@ -219,8 +224,8 @@ export class ClusterNodes {
   }
 }
 
-function isWorker({ role, protocol }: NodeInfo): boolean {
-  return role !== 'sentinel' && protocol.major === PROTOCOL.major
+function isWorker(info: NodeInfo): boolean {
+  return info.role !== 'sentinel' && isOwnRelease(info)
 }
 
 /**

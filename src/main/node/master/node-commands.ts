@@ -1,8 +1,9 @@
 import type { Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { Intent, Manifest, NodeInfo, NodeOrders } from '../../../shared/cluster/cluster.ts'
+import { canLead } from '../../../shared/cluster/releases.ts'
 import type { MasterDeps } from '../common/driver.ts'
-import { bootKey } from '../common/process.ts'
+import { bootKey, isOwnRelease } from '../common/process.ts'
 import { succession } from '../leadership/succession.ts'
 import type { ClusterNodes } from './cluster-nodes.ts'
 
@@ -58,7 +59,7 @@ export class NodeCommands {
     const { cluster, term, workDriver } = this.#deps
     const self = workDriver.info.id
     if (node.id === self) return
-    if (node.role !== 'auto' || node.priority <= 0 || this.#nodes.presenceOf(node.id, node.boot) !== 'alive')
+    if (!canLead(node) || !isOwnRelease(node) || this.#nodes.presenceOf(node.id, node.boot) !== 'alive')
       return this.#notify(msg('node.cannotLead', { name: node.name }))
     const { deputies, considered } = succession(this.#nodes.sightings(), self)
     const names = new Map(this.#nodes.known().map(({ id, name }) => [id, name]))

@@ -38,6 +38,7 @@ import { useScript } from './use-script.ts'
 import { variableNames } from './task-form.ts'
 import TaskPages from './TaskPages.vue'
 import { useAttempt } from './try/use-attempt.ts'
+import ReleaseBanner from '../components/ReleaseBanner.vue'
 import SuccessorBanner from '../components/SuccessorBanner.vue'
 import { applyText, keepUnappliedText } from './open-text.ts'
 import FileConflict from '../project/FileConflict.vue'
@@ -310,6 +311,7 @@ async function drop(event: DragEvent): Promise<void> {
       @read="preview = $event"
     />
     <RunOptions v-if="isChoosingLoad && draft.id" :id="draft.id" @run="run" @close="isChoosingLoad = false" />
+    <ReleaseBanner />
     <SuccessorBanner />
     <FileConflict :draft="draft" />
     <ImportStrip

@@ -46,19 +46,6 @@ export function roleKey(row: NodeRow): TextKey {
   return row.info.role === 'worker' || row.info.priority === 0 ? 'nodes.workerOnly' : 'nodes.worker'
 }
 
-/** Returns whether a version is older or newer than this machine's (`own`), or null if they are equal. */
-export function versionAgainst(version: string, own: string | undefined): 'older' | 'newer' | null {
-  if (own === undefined || version === own) return null
-  const [a, b] = [numbersOf(version), numbersOf(own)]
-  const at = a.findIndex((number, i) => number !== b[i])
-  return at >= 0 && (a[at] ?? 0) < (b[at] ?? 0) ? 'older' : 'newer'
-}
-
-function numbersOf(version: string): number[] {
-  const [core = ''] = version.split('-')
-  return core.split('.').map(Number)
-}
-
 /** Returns the host and port of an address. */
 export function shortAddress(address: string | null): string {
   return (address ?? '').replace(/^rediss?(\+\w+)?:\/\//, '').split(',')[0] ?? ''

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { computed, useTemplateRef, watchEffect } from 'vue'
-import { isFirstRelease } from '../../../shared/cluster/first-release.ts'
+import { canLead, releaseOf } from '../../../shared/cluster/releases.ts'
 import type { NodeRow } from '../../../shared/contract/contract.ts'
 import { bytes, count, elapsed, latency, percent, rateShort } from '../../../shared/format.ts'
 import ActionMenu from '../components/ActionMenu.vue'
 import type { MenuItem } from '../composables/menu-item.ts'
 import StateMark from '../components/StateMark.vue'
-import { isClockOff, NODE_STATES, roleKey, roleOf, versionAgainst } from '../labels/cluster-state.ts'
+import { isClockOff, NODE_STATES, roleKey, roleOf } from '../labels/cluster-state.ts'
 import { useCommandItems } from '../composables/use-commands.ts'
 import { useClusterClock } from '../composables/use-now.ts'
 import { useCopy } from '../composables/export-text.ts'
@@ -14,14 +14,13 @@ import { OVERLOAD } from '../labels/overload.ts'
 import { useText } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
 import { useNotices } from '../stores/notices.ts'
-import { useSettings } from '../stores/settings.ts'
 import CpuTrend from './CpuTrend.vue'
 import PriorityField from './PriorityField.vue'
 
 /** The palette lists the menu of the chosen node, or of the only one. */
 const props = defineProps<{ row: NodeRow; withOffset: boolean; stale: boolean; chosen: boolean }>()
 const emit = defineEmits<{ makeMaster: []; choose: [] }>()
-const [cluster, notices, settings] = [useCluster(), useNotices(), useSettings()]
+const [cluster, notices] = [useCluster(), useNotices()]
 const clock = useClusterClock()
 const copy = useCopy('nodes.diagnosticsCopied')
 const { t } = useText()
@@ -38,14 +37,6 @@ const word = computed(() =>
 /** The node's share of the iterations that the cluster is currently starting. Null while the cluster is idle. */
 const share = computed(() =>
   cluster.sentPerSecond === 0 || sentinel.value ? null : percent(info.value.startedPerSecond / cluster.sentPerSecond),
-)
-const version = computed(() =>
-  isFirstRelease(info.value) ? 'older' : versionAgainst(info.value.version, settings.capabilities?.version),
-)
-const rule = computed(() =>
-  props.row.state === 'incompatible'
-    ? t('nodes.otherProtocol', { major: info.value.protocol.major })
-    : t('nodes.versionRule'),
 )
 const priority = useTemplateRef<{ focus: () => void }>('priority')
 const line = useTemplateRef<HTMLElement>('line')
@@ -65,7 +56,7 @@ const menu = computed<MenuItem[]>(() => [
         {
           label: t('nodes.makeMaster'),
           focuses: true,
-          disabled: props.stale || props.row.isMaster || info.value.role !== 'auto' || info.value.priority === 0,
+          disabled: props.stale || props.row.isMaster || !canLead(info.value) || props.row.state === 'incompatible',
           run: () => emit('makeMaster'),
         },
       ]),
@@ -146,16 +137,7 @@ useCommandItems(() => (props.chosen || cluster.nodes.length === 1 ? menu.value :
       <template v-if="sentinel">–</template>
       <PriorityField v-else ref="priority" :row="row" :disabled="lost || stale" />
     </td>
-    <td class="number">
-      {{ info.version }}
-      <span
-        v-if="version !== null || row.state === 'incompatible'"
-        class="version"
-        :class="stale ? 'dim' : row.state === 'incompatible' ? 'bad' : 'warn'"
-        :title="rule"
-        >▲ {{ t(row.state === 'incompatible' ? 'nodes.other' : `nodes.${version ?? 'older'}`) }}</span
-      >
-    </td>
+    <td class="number" :class="{ bad: row.state === 'incompatible' && !stale }">{{ releaseOf(info) }}</td>
     <td class="menu"><ActionMenu :label="t('nodes.more', { name: info.name })" :items="() => menu" /></td>
   </tr>
 </template>
@@ -182,10 +164,6 @@ b {
 .cpu {
   display: inline-block;
   width: 36px;
-}
-.version {
-  margin-left: 4px;
-  font-size: 12px;
 }
 .share {
   display: inline-block;

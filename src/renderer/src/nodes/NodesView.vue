@@ -13,6 +13,7 @@ import { useNotices } from '../stores/notices.ts'
 import ElectionLog from './ElectionLog.vue'
 import JoinSteps from './JoinSteps.vue'
 import NodeTable from './NodeTable.vue'
+import ReleaseBanner from '../components/ReleaseBanner.vue'
 import SuccessorBanner from '../components/SuccessorBanner.vue'
 
 /** The nodes, their master and their health. */
@@ -47,6 +48,7 @@ watch(
 <template>
   <PageHeader :title="t('nodes.title')" />
   <ClusterBanner :live="false" />
+  <ReleaseBanner with-others />
   <SuccessorBanner />
   <p class="sentence" data-testid="cluster-summary">{{ sentence }}</p>
   <div class="page">

@@ -34,6 +34,7 @@ import RunningRow from './RunningRow.vue'
 import TaskTableRow from './TaskTableRow.vue'
 import { useFolders } from './use-folders.ts'
 import { useTaskMenu } from './use-task-menu.ts'
+import ReleaseBanner from '../components/ReleaseBanner.vue'
 import SuccessorBanner from '../components/SuccessorBanner.vue'
 import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 import ProjectBar from '../project/ProjectBar.vue'
@@ -162,6 +163,7 @@ useCommandItems(() => selectedItems.value)
         </template>
       </template>
     </PageHeader>
+    <ReleaseBanner />
     <SuccessorBanner />
     <ProjectBar />
     <div

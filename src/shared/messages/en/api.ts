@@ -27,7 +27,7 @@ export const api = {
   'node.startMayLead': 'Start it with --may-lead.',
   'node.priorityZero': '{name} has priority 0, so it cannot be master.',
   'node.raisePriority': 'Give it a higher priority first.',
-  'node.otherProtocol': '{name} uses another version of the cluster protocol.',
+  'node.otherProtocol': '{name} has another release than the cluster.',
   'node.sameVersion': 'Update both to the same version.',
   'api.hostRefused': 'This server does not accept requests for that host name.',
   'api.signIn': 'Sign in first.',

@@ -9,6 +9,7 @@ export const cluster = {
   'succession.worker': 'a worker cannot be master',
   'succession.sentinel': 'a sentinel cannot be master',
   'succession.priority-0': 'a node with priority 0 cannot be master',
+  'succession.release': 'has another release, {release}',
   'succession.protocol': 'protocol {theirs}, not {ours}',
   'succession.deposed': 'the master that is being replaced',
   'succession.asked': 'requested',
@@ -70,6 +71,13 @@ export const cluster = {
   'node.cutOff': 'This node lost its connection to the cluster. It will send no requests until it reconnects.',
   'node.noMaster':
     'The cluster has had no master for a minute. This node will send no requests until there is one. Start a worker with --may-lead, or stampede serve.',
+  'release.otherStarter':
+    'The cluster runs Stampede {release}, and this run was started with another release, so no load was sent. Install {release} on the machine that starts it.',
+  'release.thisMachine': 'This machine cannot start runs: it has Stampede {own}, and the cluster runs {release}.',
+  'release.otherNodes':
+    'The cluster runs Stampede {release}. These machines have another release and take no part: {names}.',
+  'release.advice':
+    'Install the same release on all machines. The cluster changes to a release once most of its workers have it and no run is in progress.',
   'run.noSuccessor': 'No other node can take over as master.',
   'run.noSuccessor.effect':
     'If this machine goes away during a run, the workers stop after a minute, and the run has no result until a master is back. Start a worker with --may-lead.',

@@ -8,6 +8,9 @@ export const interruptions = {
   'interruption.lowered-by-other.more': 'Another machine had started the run.',
   'interruption.secret-replaced': 'The run was aborted at {at}, because the join code of the cluster was replaced.',
   'interruption.secret-replaced.more': 'Later requests are not counted.',
+  'interruption.release-changed':
+    'The run was aborted at {at}, because the cluster changed to another release of Stampede.',
+  'interruption.release-changed.more': 'Later requests are not counted. Run it again with the release of the cluster.',
   'interruption.endless-code': 'The run was aborted at {at} by code on {machine}.',
   'interruption.endless-code.more': '{reason}',
   'interruption.cluster-lost': '{machine} lost its cluster at {at}, so this is the result until then.',

@@ -25,7 +25,7 @@ export const api: Record<keyof typeof english, string> = {
   'node.startMayLead': '请以 --may-lead 启动它。',
   'node.priorityZero': '{name}的优先级为 0，不担任主节点。',
   'node.raisePriority': '请先提高其优先级。',
-  'node.otherProtocol': '{name}使用的协议与此版本不同。',
+  'node.otherProtocol': '{name} 的版本与集群不同。',
   'node.sameVersion': '请将两者升级到同一版本。',
   'api.hostRefused': '此服务器不响应该主机名。',
   'api.signIn': '请先登录。',

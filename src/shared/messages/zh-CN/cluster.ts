@@ -7,6 +7,7 @@ export const cluster: Record<keyof typeof english, string> = {
   'succession.worker': '工作节点不担任主节点',
   'succession.sentinel': '哨兵不担任主节点',
   'succession.priority-0': '优先级为 0，不担任主节点',
+  'succession.release': '版本不同（{release}）',
   'succession.protocol': '协议为 {theirs}，而非 {ours}',
   'succession.deposed': '即被替换的主节点',
   'succession.asked': '由用户指定',
@@ -65,6 +66,12 @@ export const cluster: Record<keyof typeof english, string> = {
   'node.cutOff': '与集群断开：恢复之前，本节点不发送请求。',
   'node.noMaster':
     '集群已有一分钟没有主节点：出现主节点之前，本节点不发送请求。请以 --may-lead 启动工作节点，或运行 stampede serve。',
+  'release.otherStarter':
+    '集群运行的是 Stampede {release}，而此次运行由其他版本发起，因此没有发送负载。请在发起运行的机器上安装 {release}。',
+  'release.thisMachine': '本机无法发起运行：本机的 Stampede 版本为 {own}，而集群运行的是 {release}。',
+  'release.otherNodes': '集群运行的是 Stampede {release}。以下机器的版本不同，不参与运行：{names}。',
+  'release.advice':
+    '请在所有机器上安装相同的版本。当多数工作节点都已安装某个版本且没有正在进行的运行时，集群会切换到该版本。',
   'run.noSuccessor': '没有其他节点可以接任主节点。',
   'run.noSuccessor.effect':
     '如果本机在运行期间离线，工作节点会在一分钟后停止，主节点恢复之前该运行没有结果。请以 --may-lead 启动一个工作节点。',

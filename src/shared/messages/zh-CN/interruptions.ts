@@ -7,6 +7,8 @@ export const interruptions: Record<keyof typeof english, string> = {
   'interruption.lowered-by-other.more': '该运行由另一台机器启动。',
   'interruption.secret-replaced': '运行在 {at} 中止，因为集群的加入码已被更换。',
   'interruption.secret-replaced.more': '此后的请求未计入。',
+  'interruption.release-changed': '运行在 {at} 中止，因为集群已切换到另一个版本的 Stampede。',
+  'interruption.release-changed.more': '此后的请求未计入。请使用与集群相同的版本重新运行。',
   'interruption.endless-code': '运行在 {at} 因 {machine} 上的代码而中止。',
   'interruption.endless-code.more': '{reason}',
   'interruption.cluster-lost': '{machine} 在 {at} 与集群失去联系，这是截至那时的结果。',

@@ -119,6 +119,7 @@ export function withReason(
 const NAMED_CAUSES = [
   'stopped-by-other',
   'secret-replaced',
+  'release-changed',
   'endless-code',
   'no-node-left',
   'cluster-lost',

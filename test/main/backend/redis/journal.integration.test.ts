@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type { AggregateCommit, Snapshot } from '../../../../src/main/backend/cluster-state.ts'
+import { CURSOR_FIELD } from '../../../../src/main/backend/redis/results.ts'
 import { openRedisClusterState, type RedisClusterState } from '../../../../src/main/backend/redis/cluster-state.ts'
 import { connectRedis, type RedisLink } from '../../../../src/main/backend/redis/connection.ts'
 import type { Lease } from '../../../../src/shared/cluster/cluster.ts'
@@ -117,7 +118,7 @@ describe('the journals of a run', () => {
   test('are replaced by the whole state and view at the end', async () => {
     await commit(5)
     await commit(1, { view: { ...run.view, run: { ...run.view.run, endedAt: 1 } } })
-    expect((await link.commands.hkeys(HASH)).sort()).toEqual(['cursor', 'rev', 'state', 'summary', 'view'])
+    expect((await link.commands.hkeys(HASH)).sort()).toEqual([CURSOR_FIELD, 'rev', 'state', 'summary', 'view'])
     await reader.views()
     expect((await bytesOf(() => reader.views())).received).toBeLessThan(100)
   })

@@ -7,11 +7,11 @@ const node = (name: string, version: string, runtime?: string) => ({
   ...nodeOf(name),
   name,
   version,
-  protocol: PROTOCOL,
+  protocol: { ...PROTOCOL, release: version },
   ...(runtime === undefined ? {} : { runtime }),
 })
 
-test('equal versions give no warning, even if the runtime of an older node is unknown', () => {
+test('equal versions give no warning, even if the runtime of a node is unknown', () => {
   expect(
     versionChecks({ nodes: [node('a', '1.0.0', '24.1.0'), node('b', '1.0.0')] }, { version: '1.0.0' }),
   ).toMatchObject([
@@ -20,11 +20,11 @@ test('equal versions give no warning, even if the runtime of an older node is un
   ])
 })
 
-test('a node of the first release gives a warning, even if its version number is the same', () => {
+test('a node of another protocol gives a warning, even if its version number is the same', () => {
   const nodes = [node('a', '0.1.0'), { ...node('b', '0.1.0'), protocol: { major: 1, minor: 0 } }]
   expect(versionChecks({ nodes }, { version: '0.1.0' })[0]).toMatchObject({
     warning: true,
-    value: 'Stampede 0.1.0: this command, a; 0.1.0 (first release): b',
+    value: 'Stampede 0.1.0: this command, a; 0.1.0 (protocol 1.0): b',
   })
 })
 
@@ -38,7 +38,7 @@ test('different versions give a warning that lists the nodes of each version', (
     {
       warning: true,
       value: 'Stampede 1.1.0: this command, b, w1, w2, w3 and 2 more; 1.0.0: a',
-      cure: 'Update all nodes to the same version.',
+      cure: 'Only machines with the same release work together. Install it on all of them.',
     },
     { warning: true, value: 'Node 24.1.0: a; 22.19.0: b, w1, w2, w3, w4 and 1 more' },
   ])

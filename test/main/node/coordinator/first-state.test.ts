@@ -4,7 +4,7 @@ import { joiningParticipantOf } from '../../../../src/main/node/run/active-run-s
 import type { Round } from '../../../../src/main/node/run/round.ts'
 import { runningTask } from '../run/run-fixtures.ts'
 
-const nodeOf = (id: string, name: string) => ({ id, name, boot: 'boot', protocol: { major: 1, minor: 3 } })
+const nodeOf = (id: string, name: string) => ({ id, name, boot: 'boot' })
 
 test('nodes with the same name get different names in a run, also if they join later', () => {
   const nodes = [nodeOf('01AAAAAA', 'vm'), nodeOf('01BBBBBB', 'vm'), nodeOf('01CCCCCC', 'desk')]

@@ -51,10 +51,10 @@ describe('succession', () => {
   })
 
   test('excludes the replaced master, silent nodes and nodes with another protocol', () => {
-    const nodes = [seen('a'), seen('b', {}, 4000), seen('c', { protocol: { major: PROTOCOL.major + 1, minor: 0 } })]
+    const nodes = [seen('a'), seen('b', {}, 4000), seen('c', { protocol: { ...PROTOCOL, release: '9.0.0' } })]
     expect(succession(nodes, 'a').deputies).toEqual([])
     expect(why(nodes, 'b')).toBe('no heartbeat for 4.0 s')
-    expect(why(nodes, 'c')).toBe(`protocol ${PROTOCOL.major + 1}, not ${PROTOCOL.major}`)
+    expect(why(nodes, 'c')).toBe('has another release, 9.0.0')
   })
 
   test('accepts a node that is short of memory, busy or silent for a moment, in this order, if there is no better one', () => {
@@ -77,7 +77,7 @@ describe('succession', () => {
         id: fc.string({ minLength: 1, maxLength: 3 }),
         role: fc.constantFrom('auto', 'worker', 'sentinel'),
         priority: fc.integer({ min: 0, max: 3 }),
-        major: fc.integer({ min: PROTOCOL.major, max: PROTOCOL.major + 1 }),
+        release: fc.constantFrom(PROTOCOL.release, '9.0.0'),
         cpuPercent: fc.double({ min: 0, max: 100, noNaN: true }),
         memoryPercent: fc.double({ min: 0, max: 100, noNaN: true }),
         silentMs: fc.integer({ min: 0, max: 6000 }),
@@ -85,12 +85,14 @@ describe('succession', () => {
       { selector: ({ id }) => id, maxLength: 12 },
     )
     .map((nodes) =>
-      nodes.map(({ id, major, silentMs, ...rest }) => seen(id, { ...rest, protocol: { major, minor: 0 } }, silentMs)),
+      nodes.map(({ id, release, silentMs, ...rest }) =>
+        seen(id, { ...rest, protocol: { ...PROTOCOL, release } }, silentMs),
+      ),
     )
   const canBeMaster = ({ info, silentMs }: Sighting, deposed: string | null) =>
     info.role === 'auto' &&
     info.priority > 0 &&
-    info.protocol.major === PROTOCOL.major &&
+    info.protocol.release === PROTOCOL.release &&
     silentMs < 4000 &&
     info.id !== deposed
 

@@ -12,7 +12,6 @@ import { nodeOf, specOf } from '../../../contract/fixtures.ts'
 import { runningTask } from './run-fixtures.ts'
 
 const stamp = { epoch: 1, revision: 1 }
-const NEWEST = { major: 1, minor: 4 }
 
 /** Opens a run among these nodes, lets them report, and prepares its start. */
 function started(
@@ -21,7 +20,7 @@ function started(
   problems: Record<string, WorkReport['problem']> = {},
 ) {
   const nodes = new ClusterNodes(TIMINGS)
-  const members = Object.entries(infos).map(([id, info]) => nodeOf(id, { name: id, protocol: NEWEST, ...info }))
+  const members = Object.entries(infos).map(([id, info]) => nodeOf(id, { name: id, ...info }))
   nodes.update(
     members.map((info) => ({ info, connected: null })),
     0,

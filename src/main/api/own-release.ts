@@ -1,0 +1,27 @@
+import { checkHeartbeats } from '../../shared/cluster/membership.ts'
+import { clusterRelease, leadingRelease } from '../../shared/cluster/releases.ts'
+import { CHANGE_RELEASE_MS, QUIET_MS } from '../../shared/cluster/timings.ts'
+import { AppError } from '../../shared/errors.ts'
+import { msg } from '../../shared/messages/en/cluster.ts'
+import type { ClusterState } from '../backend/cluster-state.ts'
+import { isOwnRelease, PROTOCOL } from '../node/common/process.ts'
+
+/** The nodes are watched this often at most, which is three times as long as a change of the release takes. */
+const LOOKS = Math.ceil((3 * CHANGE_RELEASE_MS) / QUIET_MS)
+
+/** Throws AppError `cannot-start` if the cluster runs another release. Waits if it is about to change to ours. */
+export async function requireOwnRelease(cluster: Pick<ClusterState, 'master' | 'node' | 'nodes'>): Promise<void> {
+  const own = PROTOCOL.release
+  for (let look = 1; ; look++) {
+    const lease = await cluster.master()
+    const master = lease && (await cluster.node(lease.nodeId))
+    if (master === null ? (await cluster.nodes()).every(isOwnRelease) : isOwnRelease(master)) return
+    const { alive } = await checkHeartbeats(() => cluster.nodes(), QUIET_MS)
+    const nodes = alive.map((info) => ({ info, silentMs: 0 }))
+    const masterId = (await cluster.master())?.nodeId ?? null
+    const release = clusterRelease(nodes, masterId, own)
+    if (release === own) return
+    if (look === LOOKS || leadingRelease(nodes, masterId, own) !== own)
+      throw new AppError('cannot-start', msg('release.thisMachine', { own, release }), { hint: msg('release.advice') })
+  }
+}
