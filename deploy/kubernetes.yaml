@@ -5,7 +5,7 @@ metadata: { name: stampede-worker, labels: { app: stampede, role: worker } }
 spec:
   # Without "replicas", so that the number set with "kubectl scale" stays when you apply this file again.
   selector: { matchLabels: { app: stampede, role: worker } }
-  # A new worker is ready before an old one leaves, so a run keeps its rate during an upgrade.
+  # A new worker is ready before an old one leaves, so a run keeps its rate when settings change.
   strategy: { type: RollingUpdate, rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }
   template:
     metadata:

@@ -81,6 +81,8 @@ export function tallyOf(count: number): Tally {
     response: none,
     service: none,
     lag: none,
+    late: none,
+    statusTimes: 0,
     firstByte: none,
     connect: none,
     tls: none,

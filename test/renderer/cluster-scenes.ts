@@ -18,7 +18,7 @@ export function scriptedNode(name: string, row: Partial<NodeRow> = {}, info: Par
       role: 'auto',
       priority: 5,
       version: '0.1.0',
-      protocol: { major: 1, minor: 1 },
+      protocol: { major: 2, minor: 5, release: '0.1.0' },
       cpuPercent: 50,
       memoryPercent: 7.5,
       memoryBytes: 8e9,
@@ -283,14 +283,20 @@ function starting(view: RunView, now: number): RunView {
   }
 }
 
-/** A node with a wrong clock, one with another protocol version, and one that is disconnected. */
+/** A node with a wrong clock, one with another release, and one that is disconnected. */
 function clockwise(row: NodeRow): NodeRow {
   if (row.info.id === 'w1') return { ...row, info: { ...row.info, clockOffsetMs: -1840, clockErrorMs: 4 } }
   if (row.info.id === 'w2')
     return {
       ...row,
       state: 'incompatible',
-      info: { ...row.info, version: '1.2.0', protocol: { major: 2, minor: 0 }, startedPerSecond: 0, maxRate: null },
+      info: {
+        ...row.info,
+        version: '1.2.0',
+        protocol: { major: 2, minor: 5, release: '1.2.0' },
+        startedPerSecond: 0,
+        maxRate: null,
+      },
     }
   return row.info.id === 'w3'
     ? {

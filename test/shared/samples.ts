@@ -48,6 +48,7 @@ export function tally(counts: Counts = {}): Tally {
     errors: counts.errors ?? [],
     checks: counts.checks ?? [{ passed: completed - failed, failed: 0 }],
     response: encoded(response),
+    statusTimes: 0,
     service: encoded(counts.service ?? response),
     lag: encoded(counts.lag ?? response.map(() => 50)),
     firstByte: encoded(response),

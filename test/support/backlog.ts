@@ -61,7 +61,7 @@ export function responseMsAt(second: number): number {
 
 function tallyAt(second: number, steps: number): Tally {
   const response = histogramOf(times(WORKER_RATE, responseMsAt(second) * 1000)).encode()
-  const step = { requests: WORKER_RATE, failed: 0, response, service: response }
+  const step = { requests: WORKER_RATE, failed: 0, response, statusTimes: 200, service: response }
   const tally = { ...tallyOf(WORKER_RATE), response, service: response }
   return steps === 0
     ? tally

@@ -136,6 +136,8 @@ export function tallies(requests: number): Tally[] {
     response: times(requests, 4000, 0.8),
     service: times(requests, 3900, 0.8),
     lag: times(requests, 60, 0.5),
+    late: new Uint8Array(0),
+    statusTimes: 200,
     firstByte: times(requests, 3800, 0.8),
     connect: times(3, 150, 0.3),
     tls: new Uint8Array(0),

@@ -24,7 +24,13 @@ export function measuredPoints(seconds: number, stepCount: number): Point[] {
       const steps = Array.from({ length: stepCount }, (__, step) => {
         const requests = 45 + Math.floor(random() * 11)
         const medianUs = 5000 * (step + 1)
-        return { requests, failed: 0, response: times(requests, medianUs), service: times(requests, medianUs) }
+        return {
+          requests,
+          failed: 0,
+          statusTimes: 200,
+          response: times(requests, medianUs),
+          service: times(requests, medianUs),
+        }
       })
       const tally = {
         ...tallyOf(50),

@@ -12,7 +12,7 @@ spec:
   {{- end }}
   selector:
     matchLabels: {{- include "stampede.selector" (list . "worker") | nindent 6 }}
-  # A new worker is ready before an old one leaves, so a run keeps its rate during an upgrade.
+  # A new worker is ready before an old one leaves, so a run keeps its rate when settings change.
   strategy: { type: RollingUpdate, rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }
   template:
     metadata:

@@ -3,7 +3,7 @@ import { texts } from '../messages/message.ts'
 import { pauseLength } from './pauses.ts'
 import type { HealthProblem, Pause } from './sample.ts'
 
-/** Reports a pause in a sample. It has no kind of its own, because older releases refuse results with unknown kinds. */
+/** Reports a pause in a sample. */
 export function pauseProblem(pause: Pause): HealthProblem {
   const detail = msg('health.paused', { time: pauseLength(pause.untilMs - pause.atMs) })
   return { kind: 'schedule-lag', ...texts({ detail }), pause }

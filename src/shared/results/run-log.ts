@@ -17,7 +17,7 @@ export interface RunLog {
 }
 
 export interface WithLog {
-  /** Missing if nothing was logged. Older nodes send none. */
+  /** Missing if nothing was logged. */
   scriptLog?: RunLog
 }
 

@@ -52,7 +52,7 @@ export interface Sample extends WithServers, WithLog {
    * users have finished.
    */
   activeUsers?: number
-  /** Each is reported once. Missing if there are none, and in samples of older nodes. */
+  /** Each is reported once. Missing if there are none. */
   absences?: Absence[]
   /** Set only if the run has virtual users with a fixed number of iterations. */
   users?: UsersSample
@@ -62,7 +62,7 @@ export interface Sample extends WithServers, WithLog {
   last: boolean
   /** Set in the last sample if the node was stopped by a user's command that did not come from the master. */
   stoppedDirectly?: true
-  /** Set while the node sends no load, because its heartbeats fail. Since protocol 1.5. */
+  /** Set while the node sends no load, because its heartbeats fail. */
   outage?: Outage
 }
 
@@ -115,13 +115,13 @@ export interface Tally extends RareCounts {
   /** Iterations that ended with a response or an error, including failed ones. */
   completed: number
   failed: number
-  /** The part of `failed` in which a request got no response. Missing if none failed, and in samples of older nodes. */
+  /** The part of `failed` in which a request got no response. Missing if none failed. */
   unanswered?: number
-  /** Durations of the other completed iterations. Missing if there were none, and in samples of older nodes. */
+  /** Durations of the other completed iterations. Missing if there were none. */
   durations?: DurationSums
   /** Iterations started, but cancelled when the grace period after a stop ended. */
   cancelled: number
-  /** Not part of the counts above. Missing if there are none, and in samples of older nodes. */
+  /** Not part of the counts above. Missing if there are none. */
   carriedOver?: CarriedOver
   /** Requests sent, with each attempt (see `withoutRepeats`). Differs from `started` because of redirects and steps. */
   requests: number
@@ -131,25 +131,25 @@ export interface Tally extends RareCounts {
   statuses: Record<string, number>
   errors: ErrorTally[]
   /**
-   * The sum of `errors`, without the responses that have failed only the default check of their status. Missing if it is
-   * 0, and in samples of older nodes.
+   * The sum of `errors`, without the responses that have failed only the default check of their status.
+   * Missing if it is 0.
    */
   failures?: number
   /** One element per check of the task, in the same order; the default status check comes last. */
   checks: { passed: number; failed: number }[]
   /** Response time: from the due time to the last byte, or to the timeout. */
   response: Uint8Array
-  /** The same times by status. Missing in samples of older nodes. */
-  statusTimes?: StatusTimes
+  /** The same times by status. */
+  statusTimes: StatusTimes
   /** Service time: from the actual send to the last byte. */
   service: Uint8Array
   /** Schedule lag: from the due time to the actual send. */
   lag: Uint8Array
   /**
    * How late arrivals were passed to the transport: the part of `lag` caused by the generator, without the time spent
-   * waiting for a connection. Contains only delays of 1 ms or more. Missing in samples of older nodes.
+   * waiting for a connection. Contains only delays of 1 ms or more.
    */
-  late?: Uint8Array
+  late: Uint8Array
   /** From the actual send to the complete response head. */
   firstByte: Uint8Array
   /** Time to connect, for new connections only. The same applies to `tls` and `dns`. */
@@ -167,7 +167,7 @@ export interface Tally extends RareCounts {
   names?: { steps: FoundStep[]; checks: string[]; declared?: DeclaredCounts }
   /** Custom metrics that a script, steps or code have recorded, each once. */
   metrics?: MetricTally[]
-  /** Missing if there is nothing to report, and in samples of older nodes. */
+  /** Missing if there is nothing to report. */
   tracing?: TracingTally
 }
 
@@ -250,8 +250,8 @@ export interface StepTally {
    * when the previous step and its pause have ended.
    */
   response: Uint8Array
-  /** The same times by status. Missing in samples of older nodes. */
-  statusTimes?: StatusTimes
+  /** The same times by status. */
+  statusTimes: StatusTimes
   /** From the actual send to the last byte. */
   service: Uint8Array
   /** Only for a step whose responses are streams. */

@@ -17,6 +17,8 @@ async function leave(node: NodeProcess): Promise<void> {
   expect((await node.ended).code).toBe(0)
 }
 
+const shortRun = (url: string) => ['run', url, '--rate', `${RATE}`, '--duration', '1s', '--allow-saturated', '--json']
+
 function command(cluster: ClusterProcesses, args: string[], cli?: string) {
   const where = ['--redis', cluster.redis.url, '--namespace', cluster.namespace]
   return runCli([...args, ...where], { dataDir: cluster.newDataDir(), ...(cli && { cli }) })
@@ -28,36 +30,33 @@ describe.skipIf(!hasReleased())('a cluster with the last release and this one', 
   beforeAll(() => void (released = releasedCli()))
   afterAll(() => released.remove())
 
-  test('changes its release with its workers, and refuses the testers of the other one', () =>
+  test('stays with the last release while half of its workers have it, and refuses our testers', () =>
     withCluster(async ({ cluster, nginx }) => {
-      const cli = released.path
-      const run = ['run', nginx.url, '--rate', `${RATE}`, '--duration', '1s', '--allow-saturated', '--json']
-      const oldApp = await cluster.serve('old app', { cli, args: ['--no-local-load'] })
-      await cluster.untilMaster('old app')
-      const oldWorker = await cluster.worker('old worker', { cli })
+      await cluster.worker('old worker', { cli: released.path, ...LEADS })
+      await cluster.untilMaster('old worker')
       await cluster.worker('new worker', LEADS)
 
-      expect(await command(cluster, run)).toMatchObject({
-        code: 3,
-        stderr: expect.stringContaining('This machine cannot start runs'),
-      })
-      expect((await command(cluster, ['nodes'])).stdout).toMatch(
-        /new worker .* other release[^]*take no part: new worker/,
-      )
-      expect(await nginx.requests()).toBe(0)
-      const before = summaryOf(await command(cluster, run, cli))
-      expect(before.nodes.map(({ name }) => name)).not.toContain('new worker')
+      const [refused, nodes] = await Promise.all([command(cluster, shortRun(nginx.url)), command(cluster, ['nodes'])])
+      expect(refused).toMatchObject({ code: 3, stderr: expect.stringContaining('This machine cannot start runs') })
+      expect(nodes.stdout).toMatch(/new worker .* other release[^]*take no part: new worker/)
+      const summary = summaryOf(await command(cluster, shortRun(nginx.url), released.path))
+      expect(summary.nodes.map(({ name }) => name)).not.toContain('new worker')
+      expect(await nginx.requests()).toBe(summary.requests.sent)
+    }))
 
-      await leave(oldWorker)
+  test('takes the lease from an app of the last release, and refuses its testers', () =>
+    withCluster(async ({ cluster, nginx }) => {
+      await cluster.serve('old app', { cli: released.path, args: ['--no-local-load'] })
+      await cluster.untilMaster('old app')
+      await cluster.worker('new worker', LEADS)
       await cluster.untilMaster('new worker')
-      expect(await command(cluster, run, cli)).toMatchObject({
+
+      expect(await command(cluster, shortRun(nginx.url), released.path)).toMatchObject({
         code: 3,
         stderr: expect.stringContaining('this run was started with another release'),
       })
-      const after = summaryOf(await command(cluster, run))
-      expect(await nginx.requests()).toBe(before.requests.sent + after.requests.sent)
-      expect((await command(cluster, ['history', '--json'])).stdout).toContain(before.run.id)
-      expect((await oldApp.call('node.list', {})).find(({ isMaster }) => isMaster)?.state).toBe('incompatible')
+      const summary = summaryOf(await command(cluster, shortRun(nginx.url)))
+      expect(await nginx.requests()).toBe(summary.requests.sent)
     }))
 
   test('ends a run with its counts when the last worker of its release has left', () =>

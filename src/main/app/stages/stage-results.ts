@@ -100,7 +100,6 @@ function asTallies(metric: MetricResult): MetricTally[] | null {
     case 'rate':
       return [{ name, type, passed: metric.passed, total: metric.total }]
     case 'trend':
-      // A master of an older version does not store the histogram.
       if (metric.histogram === undefined) return null
       return [
         {
@@ -125,7 +124,7 @@ function failedRequests(summary: Summary): MetricTally[] | null {
     .map(({ requests, failed }) => ({ name: FAILED_REQUESTS, type: 'rate', passed: failed, total: requests }))
 }
 
-/** Null if `setup()` and `teardown()` have sent nothing, or a master of an older version has led the run. */
+/** Null if `setup()` and `teardown()` have sent nothing. */
 function mergedRequests({ requestMetrics }: Summary, { setup, teardown }: Stages): RequestMetrics | null {
   const added = [setup, teardown].flatMap(({ requests }) => requests ?? [])
   return requestMetrics === undefined || added.length === 0 ? null : added.reduce(addRequestMetrics, requestMetrics)

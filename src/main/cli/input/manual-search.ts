@@ -32,7 +32,7 @@ export const PAGES = {
     ...inFolder('reference', 'signals tracing'),
   ],
   /** They only list things, or few need them. */
-  minor: inFolder('reference', 'early-build editor examples findings http-api monitors redis versions warnings'),
+  minor: inFolder('reference', 'editor examples findings http-api monitors redis versions warnings'),
   /** They have the details of subjects that other pages introduce. */
   detailed: inFolder('reference', 'cluster commands'),
 }

@@ -31,7 +31,7 @@ export function onFailureOfCode(group: PlanElement): Pick<StepSpec, 'onFailure'>
   return asOnFailure(actionOfGroup(group), group)
 }
 
-/** Without pauses, the default does the same as `next-iteration`, and older nodes have it too. */
+/** Without pauses, the default does the same as `next-iteration`. */
 function asOnFailure(action: Action, group: PlanElement): Pick<StepSpec, 'onFailure'> {
   if (action === 'continue') return { onFailure: 'fail-at-end' }
   return action === 'startnextloop' && hasPauses(group) ? { onFailure: 'next-iteration' } : {}

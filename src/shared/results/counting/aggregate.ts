@@ -196,7 +196,7 @@ export class RunAggregate implements MeasuredRun {
     const sample = sampleWithoutRepeats(reported)
     const { second, tally, warmup, failure } = sample
     if (warmup !== null) for (const name of TIMES) readCells(warmup[name])
-    if (tally.late !== undefined) readCells(tally.late)
+    readCells(tally.late)
     const cells = this.#total.add(tally)
     this.samples++
     this.openConnections.add(sample, this.#parts ?? [], this.#load.warmupMs)
@@ -455,7 +455,7 @@ export class RunAggregate implements MeasuredRun {
         failed,
         ...times,
         ...(this.ended || this.#load.isSteady ? { percentiles: percentileGrid(response) } : {}),
-        ...(this.#total.unreported.has('statuses') ? {} : statuses),
+        ...statuses,
         ...(step.stream?.held && { stream: step.stream.result(this.#judgedSeconds) }),
       }
     })

@@ -83,7 +83,8 @@ export class GeneratorDelay {
     const ownFaults = countOf(tally, (kind) => OWN_FAULTS.has(kind))
     // Without free sockets or ports, only a few requests fail. The others wait for one of the open connections.
     const lacksSockets = ownFaults > 0
-    readSentLate(lacksSockets ? { ...tally, late: tally.lag } : tally, vitals.scheduleLagMs)
+    sentLate.clear()
+    sentLate.mergeEncoded(lacksSockets ? tally.lag : tally.late)
     const isSaturated = problems.some(({ kind }) => kind === 'cpu')
     const wasPaused = problems.some(({ pause }) => pause !== undefined)
     // The response times of steps and scripts are those of single requests, not of iterations.
@@ -145,16 +146,6 @@ export class GeneratorDelay {
     sentLate.forEach((us, count) => this.delays.recordMany(us + readLateUs, count))
     if (readLateUs > 0) this.delays.recordMany(readLateUs, requests - sentLate.count)
   }
-}
-
-/**
- * Reads how late arrivals were sent. Older nodes report only the 99th percentile, which is then assumed for all
- * arrivals.
- */
-function readSentLate({ late, planned }: Tally, p99Ms: number): void {
-  sentLate.clear()
-  if (late !== undefined) sentLate.mergeEncoded(late)
-  else if (p99Ms * 1000 >= NOTICEABLE_US) sentLate.recordMany(p99Ms * 1000, planned)
 }
 
 function countOf({ errors }: Tally, fits: (kind: ErrorKind) => boolean): number {

@@ -65,7 +65,7 @@ export interface MeasuredRun {
   metrics(): MetricResult[]
   /** The values that {@link metrics} and the times by status are computed from. */
   measured(): {
-    total: Pick<TallyTotal, 'metrics' | 'times' | 'unreported' | 'tracing' | 'counts' | 'carriedOver' | 'steps'>
+    total: Pick<TallyTotal, 'metrics' | 'times' | 'tracing' | 'counts' | 'carriedOver' | 'steps'>
     parts: readonly MeasuredPart[]
   }
   readonly isScript: boolean

@@ -19,8 +19,7 @@ export interface SavedMissingUsers {
  * A closed load has no planned number of iterations. So at the end of each second, the number of running users is
  * compared with the planned number instead.
  *
- * The comparison ends at the first sample without `activeUsers`. A node leaves that field out when it has finished, and
- * nodes of an older release never send it.
+ * The comparison ends at the first sample without `activeUsers`. A node leaves that field out when it has finished.
  */
 export class MissingUsers {
   /** Replaced when the number of users is changed. */
@@ -85,10 +84,7 @@ export class MissingUsers {
   }
 
   #plannedIn(second: number): number {
-    if (!this.#isCompared(second)) return 0
-    // Workers of older releases ignore `wholeSteps`, so they stop each user half a step earlier.
-    const { wholeSteps: _, ...rounded } = this.load
-    return Math.min(usersAt(this.load, lastMsOf(second)), usersAt(rounded, lastMsOf(second)))
+    return this.#isCompared(second) ? usersAt(this.load, lastMsOf(second)) : 0
   }
 
   #isCompared(second: number): boolean {

@@ -7,11 +7,11 @@ import type { ResponseTimes } from './response-times.ts'
 import type { StepTotal } from './step-total.ts'
 import type { TallyTotal } from './tally-total.ts'
 
-/** The response times of each status in a run. Empty if there are none, or if not all nodes have reported them. */
-export function statusTimesOf({ times, unreported }: Pick<TallyTotal, 'times' | 'unreported'>): {
+/** The response times of each status in a run. Empty if there are none. */
+export function statusTimesOf({ times }: Pick<TallyTotal, 'times'>): {
   responseTimeByStatus?: Record<string, Distribution>
 } {
-  const byStatus = unreported.has('statuses') ? {} : distributions(times.response)
+  const byStatus = distributions(times.response)
   return Object.keys(byStatus).length === 0 ? {} : { responseTimeByStatus: byStatus }
 }
 

@@ -6,7 +6,6 @@ import { MetricTotals, verifyMetrics } from './metric-totals.ts'
 import type { StatusTimes, StepTally, StreamTally, Tally } from '../sample.ts'
 import { addSteps, encodedSteps, readSteps, type StepTotal } from './step-total.ts'
 import { readStatuses, ResponseTimes } from './response-times.ts'
-import { unreportedIn, type Unreported } from './unreported.ts'
 import { addDurations, noDurations, type DurationSums } from '../../task/load/duration-trend.ts'
 import { answeredIn } from './answers.ts'
 import { readStream, StreamTotal } from './stream-total.ts'
@@ -41,7 +40,6 @@ export interface SavedTotal extends RareCounts {
   checks: { passed: number; failed: number }[]
   times: Record<TimeName, Uint8Array>
   statusTimes?: StatusTimes
-  unreported?: Unreported[]
   steps?: StepTally[]
   names?: NonNullable<Tally['names']>
   metrics?: NonNullable<Tally['metrics']>
@@ -52,7 +50,7 @@ export interface SavedTotal extends RareCounts {
 /** Sum of tallies: counts are added, histograms merged. Failures are grouped separately (`error-groups.ts`). */
 export class TallyTotal {
   readonly counts: Counts = noCounts()
-  /** Not part of `counts`, because tallies of older nodes do not contain them. */
+  /** Not part of `counts`, because a tally leaves out those that are 0. */
   rare: RareCounts = {}
   unanswered = 0
   failures = 0
@@ -63,7 +61,6 @@ export class TallyTotal {
   readonly times = Object.fromEntries(
     TIMES.map((name) => [name, name === 'response' ? new ResponseTimes() : new Histogram()]),
   ) as Record<Exclude<TimeName, 'response'>, Histogram> & { response: ResponseTimes }
-  readonly unreported = new Set<Unreported>()
 
   readonly steps: StepTotal[] = []
   /** The names of the elements of `steps` and `checks` that the task does not declare. */
@@ -97,7 +94,6 @@ export class TallyTotal {
     if (stream !== null) this.#streamTotal().add(stream)
     for (const name of TIMES) if (name !== 'response') this.times[name].mergeCells(cells[name])
     this.times.response.mergeCells(cells.response, statuses)
-    for (const what of unreportedIn(tally, cells.response.count)) this.unreported.add(what)
     this.#addCounts(tally, places.checks)
     this.failures += tally.failures ?? 0
     this.#addAnswers(tally.completed - answeredIn(tally), tally.durations)
@@ -118,9 +114,7 @@ export class TallyTotal {
     times,
     metrics,
     stream,
-    unreported,
   }: TallyTotal): void {
-    for (const what of unreported) this.unreported.add(what)
     for (const name of TIMES) this.times[name].merge(times[name])
     this.metrics.addAll(metrics.encoded())
     if (stream !== null) this.#streamTotal().merge(stream)
@@ -133,14 +127,7 @@ export class TallyTotal {
 
   save(): SavedTotal {
     const times = Object.fromEntries(TIMES.map((name) => [name, this.times[name].encode()])) as SavedTotal['times']
-    return {
-      counts: this.counts,
-      statuses: this.statuses,
-      checks: this.checks,
-      times,
-      ...(this.unreported.size === 0 ? {} : { unreported: [...this.unreported] }),
-      ...this.optional(),
-    }
+    return { counts: this.counts, statuses: this.statuses, checks: this.checks, times, ...this.optional() }
   }
 
   /** The optional fields of a tally. */
@@ -177,7 +164,6 @@ export class TallyTotal {
     const total = new TallyTotal(named, isDefault)
     for (const name of TIMES) if (name !== 'response') total.times[name].mergeEncoded(saved.times[name])
     total.times.response.mergeCells(readCells(saved.times.response), readStatuses(saved.statusTimes))
-    for (const what of saved.unreported ?? unreportedIn(saved, total.times.response.count)) total.unreported.add(what)
     const places = total.names.placesOf(saved)
     total.metrics.addAll(saved)
     total.tracing.add(saved.tracing)

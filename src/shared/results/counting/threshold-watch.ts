@@ -21,7 +21,6 @@ import { metricFigures } from './metric-results.ts'
 import { NO_STEP, figuresOfParts, type MeasuredPart } from './measured-parts.ts'
 import type { StepTotal } from './step-total.ts'
 import { statusFigures } from './status-results.ts'
-import { isIncomplete } from './unreported.ts'
 import { streamFigures } from './stream-total.ts'
 import { SlowParts } from './slow-parts.ts'
 import type { TaskSpec } from '../../task/task.ts'
@@ -83,8 +82,7 @@ export class ThresholdWatch {
    */
   results(figures: ThresholdFigures, without: ThresholdFigures, ended: boolean): ThresholdResult[] {
     return this.#watched.map(({ threshold, expression, failingSinceMs }) => {
-      const { value, unit, ok, incomplete, worst } = judge(threshold, figures)
-      if (incomplete) return { expression, value, unit, ok, failingSinceMs, incomplete }
+      const { value, unit, ok, worst } = judge(threshold, figures)
       const other = judge(threshold, threshold.metric === 'monitor' ? figures : without)
       const isPending = !ok && !ended && failsOnlyAtEnd(threshold)
       const holds =
@@ -154,7 +152,7 @@ export function figuresOf(
   },
   parts: readonly MeasuredPart[] = [],
 ): ThresholdFigures {
-  const { counts, rare, carriedOver, times, steps, metrics, statuses, unreported, unanswered, stream } = total
+  const { counts, rare, carriedOver, times, steps, metrics, statuses, unanswered, stream } = total
   const { achieved, seconds = 0, hasSteps = false, isScript = false, inProgress = 0 } = rates
   const [completed, failed] = [counts.completed + carriedOver.completed, counts.failed + carriedOver.failed]
   const endedRequests = endedRequestsIn(total, parts)
@@ -182,7 +180,6 @@ export function figuresOf(
       if (isOfWholeRun) return seconds > 0 ? count / seconds : null
       return (achieved * count) / (per === 'responses' ? answered : completed)
     },
-    isIncomplete: (threshold) => isIncomplete(threshold, unreported, figures),
     ofStatus(filter) {
       const ended = parts.length === 0 ? counts.completed : requestsIn(steps, parts).requests
       return statusFigures(filter, times.response, ended, statuses)

@@ -485,11 +485,6 @@ export class ScenarioResults implements MeasuredRun {
   #withScenarios(whole: ThresholdFigures, figuresAt: (place: number) => ThresholdFigures): ThresholdFigures {
     return {
       ...whole,
-      isIncomplete: (threshold) => {
-        const { step, ...ofScenario } = threshold
-        const place = this.#scenarios.findIndex(({ name }) => name === step)
-        return (place < 0 ? whole.isIncomplete?.(threshold) : figuresAt(place).isIncomplete?.(ofScenario)) === true
-      },
       parts: () =>
         this.#scenarios.flatMap(({ name: scenario }, place) => {
           const own = figuresAt(place)

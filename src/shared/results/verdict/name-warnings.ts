@@ -3,19 +3,21 @@ import { MAX_OWN_METRICS } from '../../task/metric-types.ts'
 import { msg } from '../../messages/en/results.ts'
 import type { Message } from '../../messages/message.ts'
 import { OTHER_NAMES } from '../counting/found-names.ts'
-import { OLDER_MAX_NAMES } from '../counting/unreported.ts'
 import type { Summary } from '../summary.ts'
 import { partName, shownThreshold } from '../counting/threshold-value.ts'
 import { latency } from '../../format.ts'
 import { EACH_TRANSACTION, formatStepName } from '../../task/thresholds/threshold.ts'
 import type { JudgedThreshold } from '../counting/evidence.ts'
 
+/** No release groups names in a list up to this length. */
+const SHORT_LIST = 100
+
 /** Reports that a script or code has used more names than get results of their own. */
 export function groupedNames({ steps, checks }: Pick<Summary, 'steps' | 'checks'>, hasCode = false): Message | null {
   if (hasCode) return groupedTests(checks.map(({ expression }) => expression))
   // In a short list, such a name was chosen by the script.
   const lists = [steps.map(({ name }) => name), checks.map(({ expression }) => expression)].filter(
-    ({ length }) => length > OLDER_MAX_NAMES,
+    ({ length }) => length > SHORT_LIST,
   )
   const grouped = Object.values(OTHER_NAMES).filter((name) => lists.some((list) => list.includes(name)))
   return grouped.length === 0

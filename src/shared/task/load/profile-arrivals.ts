@@ -8,8 +8,6 @@ import { cumulative, plannedTotal, type EarlierTotal, type LoadProfile } from '.
 
 /** Stores the planned total from before a change of rate in the new profile. */
 export function withEarlierTotal(changed: LoadProfile, before: LoadProfile, atMs: number, seed: number): LoadProfile {
-  // A master of release 0.3 or older has removed the list with the first merge, and it cannot be restored.
-  if (before.foldedMs !== undefined && before.earlierTotals === undefined) return changed
   const earlier = { total: plannedTotal(before), until: cumulative(before, atMs) }
   return { ...changed, earlierTotals: [...totalsSinceMerge(before, seed), earlier] }
 }

@@ -20,7 +20,7 @@ export interface RateBasis {
   missed: number
   /** The failed iterations with several requests, as long as none has succeeded. They may have skipped steps. */
   endedEarly?: number
-  /** The durations of the answered iterations. Null if there are none, or only from nodes of older versions. */
+  /** The durations of the answered iterations. Null if there are none. */
   trend: DurationTrend | null
   /** The part of `answered` that ended after the last second in which any iterations were due. */
   late: number

@@ -26,7 +26,7 @@ export function rpsOf(script: Pick<ScriptSpec, 'options'> | undefined): number |
 
 /**
  * Whether each virtual user has its own number of iterations. The load of a script with the executor `per-vu-iterations`
- * has their total, so that older nodes can execute it. The executor no longer applies if a flag has changed that load.
+ * has their total. The executor no longer applies if a flag has changed that load.
  */
 export function countsPerUser({ script, load }: Pick<TaskSpec, 'script' | 'load'>): boolean {
   if (load.iterationsPerUser !== undefined) return true

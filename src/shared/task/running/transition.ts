@@ -39,7 +39,7 @@ function senderOf({ starter, runId, revision }: Task, event: TaskEvent): Partial
   return 'from' in event ? { loadChange: { revision: revision + 1, from: event.from } } : {}
 }
 
-/** Gives a task whose run has ended its saved spec back. Masters of older releases leave that to the next reader. */
+/** Gives a task whose run has ended its saved spec back. */
 export function settled(task: Task): Task {
   if (isLive(task.status)) return task
   if (task.preparation === undefined) return savedTask(task)

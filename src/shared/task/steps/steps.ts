@@ -74,7 +74,7 @@ export function rateUnit(spec: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>)
  */
 export function stepTasks(spec: TaskSpec): TaskSpec[] {
   const { steps, stepOrder: _, flow: __, code: ___, ...task } = spec
-  // Older nodes count such a check. The setup and the teardown are left out, as they are in the task that nodes execute.
+  // The setup and the teardown are left out, as they are in the task that nodes execute.
   const hasCalls = steps?.some((step) => callsGrpc(step) && step.once !== 'setup' && step.once !== 'teardown') === true
   const ofHttp = spec.checks.filter((text) => !isGrpcCheck(text) || (!hasCalls && alwaysHoldsOverHttp(text)))
   return steps === undefined

@@ -18,8 +18,6 @@ export interface Judgement {
   unit: 'ms' | '%' | CountUnit
   /** Whether the threshold is met. Also false without a value, so a live view must wait for the first one. */
   ok: boolean
-  /** There is no value, because only a part of the measurements is known. */
-  incomplete?: true
   /** For a threshold on each transaction: the one with the worst value. */
   worst?: Part
 }

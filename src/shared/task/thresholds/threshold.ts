@@ -109,8 +109,6 @@ export interface ThresholdFigures extends StepFigures {
   ofMetric(name: string): MetricFigures | null
   /** The worst value among the monitored series of a threshold, in the unit of its limit. */
   ofSeries?(threshold: SeriesThreshold): number | null
-  /** Whether some of the values that a threshold is about may be missing. */
-  isIncomplete?(threshold: Threshold): boolean
 }
 
 export interface PartFigures {
@@ -286,8 +284,6 @@ export function refuseThreshold(message: Text, hint: Text): ParsedThreshold {
 }
 
 export function judge(threshold: Threshold, figures: ThresholdFigures): Judgement {
-  if (figures.isIncomplete?.(threshold) === true)
-    return { value: null, unit: unitOf(threshold), ok: false, incomplete: true }
   if (threshold.step === EACH_TRANSACTION && figures.ofStep(EACH_TRANSACTION) === null) {
     const worst = judgeParts(threshold, figures).find(({ part }) => part.transaction !== undefined)
     if (worst !== undefined) return { ...judgement(threshold, worst.value, unitOf(threshold)), worst: worst.part }

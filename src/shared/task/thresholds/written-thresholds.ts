@@ -67,7 +67,7 @@ export function scriptThresholds(written: string, expression: string, isMixed = 
   const keepsName = OF_SCRIPT.test(written) || (isMixed && HTTP_METRICS.includes(written.trim()))
   if (!keepsName && isK6Metric(written.replace(/\{.*/s, '').trim())) {
     const parsed = parseK6Threshold(`${written}:${expression}`)
-    // A single status stays a tag, so that it includes `setup()` and works on older nodes. k6 has no classes.
+    // A single status stays a tag, so that it includes `setup()`. k6 has no classes.
     const status = parsed?.ok === true ? parsed.threshold.status : undefined
     if (parsed?.ok === true && (status === undefined || isStatusClass(status))) return [parsed]
   }

@@ -9,8 +9,8 @@ import { extractedNames } from '../values/expression-variables.ts'
 import { mergedHeaders } from '../request/header-name.ts'
 
 /**
- * Moves the `headers` of a task and its scenarios into their requests, where `-H` puts its own. So the engine, the
- * masking of secrets and the nodes of older releases see only ordinary headers. Those that may have to wait for a value
+ * Moves the `headers` of a task and its scenarios into their requests, where `-H` puts its own. So the engine and the
+ * masking of secrets see only ordinary headers. Those that may have to wait for a value
  * also stay in `headers`, which tells the engine to leave them out until they have it.
  */
 export function withCommonHeaders(spec: TaskSpec): TaskSpec {

@@ -291,10 +291,6 @@ describe('random arrivals after changes of rate', () => {
     expect(after(...profiles)).toHaveLength(plannedTotal(third))
   })
 
-  it('are the same as with a profile of an older master, which has no earlier totals', () => {
-    expect(after(first, second)).toEqual(after(first, withRate(first, 2000, 500)))
-  })
-
   it.each([
     ['a higher rate', first, second, 3000],
     ['a lower rate', second, third, 4500],
@@ -309,10 +305,6 @@ describe('random arrivals after changes of rate', () => {
       next.skip(instantOf(current, positionAfterChange(cumulative(followed, lostAtMs), followed, current, seed)))
       expect(next.n).toBe(sent + 1)
     }
-  })
-
-  it('get no list of changes after an older master has removed it', () => {
-    expect(changed({ ...first, foldedMs: 1000 }, 5000, 200)).not.toHaveProperty('earlierTotals')
   })
 
   describe('and after hundreds, when the past is merged', () => {

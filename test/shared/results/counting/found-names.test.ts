@@ -107,18 +107,6 @@ describe('results with names that are only known during the run', () => {
     expect(second.thresholds()).toMatchObject([{ value: 9, ok: false }])
   })
 
-  it('do not meet a threshold on a name that an older node may have grouped', () => {
-    const run = new RunAggregate(script(['pay: max<5ms', 'cart: max<5ms', 'refused: count<1']), compileLoad(load))
-    run.add('new', at(0, { ...found({ pay: step(1) }), statusTimes: 200 }))
-    run.add('old', at(0, found({ 'other requests': step(1, 9000) })))
-    run.end(1000)
-    expect(run.thresholds()).toMatchObject([
-      { ok: false, incomplete: true },
-      { ok: false, incomplete: true },
-      { ok: true },
-    ])
-  })
-
   it('add up everything beyond the limit under one name', () => {
     const total = new TallyTotal()
     const names = (from, prefix) =>

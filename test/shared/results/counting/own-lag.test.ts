@@ -17,9 +17,15 @@ function times(ms: number): Uint8Array {
   return histogram.encode()
 }
 
-/** All requests are sent 200 ms after they were due. Like a sample of the first release, it has no `late`. */
+/** All requests are sent 200 ms after they were due. */
 function sample(tlsMs: number, scheduleLagMs: number, loopLagMs = 0): Sample {
-  const { late: _, ...tally } = { ...tallyOf(10), lag: times(200), connect: times(tlsMs / 100), tls: times(tlsMs) }
+  const tally = {
+    ...tallyOf(10),
+    lag: times(200),
+    late: times(scheduleLagMs < 1 ? 0 : scheduleLagMs),
+    connect: times(tlsMs / 100),
+    tls: times(tlsMs),
+  }
   const usual = sampleOf('run', 0, { tally })
   return { ...usual, vitals: { ...usual.vitals, scheduleLagMs, loopLagMs } }
 }

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
 import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
-import { statusTimesOf } from '../../../../src/shared/results/counting/status-results.ts'
 import type { Sample } from '../../../../src/shared/results/sample.ts'
 import { ScenarioResults } from '../../../../src/shared/results/scenarios/scenario-results.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
@@ -39,15 +38,6 @@ describe('a threshold by status', () => {
   ])('%s measures %s', (expression, value, ok) => {
     const samples = [answered(429, 96, 1), answered(200, 2, 800), answered(204, 1, 100), answered(0, 1, 2000)]
     expect(runOf(samples, [expression]).thresholds()).toMatchObject([{ expression, value, ok }])
-  })
-
-  it('is not met if an older node has not reported its times, but can use the counts of that node', () => {
-    const run = runOf([older(200, 50, 800), answered(200, 50, 1)], ['p95{status:200}<1s', 'requests{status:200}>99'])
-    expect(run.thresholds()).toMatchObject([
-      { value: null, ok: false, incomplete: true },
-      { value: 100, ok: true },
-    ])
-    expect(statusTimesOf(run.measured().total)).toEqual({})
   })
 
   it.each([

@@ -127,19 +127,6 @@ describe('delay of the generator', () => {
     expect(summaryOf(['p95<20ms'], answered, withLoopLag(15)).verdict).toBe('failed')
   })
 
-  test('is assumed for all requests if an older node reports only a percentile', () => {
-    const old = sample(
-      0,
-      { response: times(100, 60_000), service: [10_000] },
-      { vitals: { processCpuPercent: 20, threadCpuPercent: 15, loopLagMs: 0, scheduleLagMs: 40, threads: 1 } },
-    )
-    delete old.tally.late
-    expect(summaryFor(runOf(['p95<50ms'], (s) => [{ ...old, second: s }]))).toMatchObject({
-      verdict: 'not-trustworthy',
-      thresholds: [{ withoutDelay: 20 }],
-    })
-  })
-
   test('is taken into account if only one of two nodes was late', () => {
     const twoNodes =
       (us: number) =>

@@ -32,7 +32,3 @@ it.each([
     responseTimeByStatus: { 200: { p50: 5 } },
   })
 })
-
-it('says why a threshold fails if an older node has not reported its values', () => {
-  expect(summaryOf({})).toMatchObject({ verdict: 'failed', ending: { warnings: [{ kind: 'threshold-incomplete' }] } })
-})

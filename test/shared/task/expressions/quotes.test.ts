@@ -76,7 +76,7 @@ describe('a pattern', () => {
     )
   })
 
-  it('is the same in every place and in the editor, and older nodes read its canonical form rightly', async () => {
+  it('is the same in every place and in the editor, and its canonical form is read rightly', async () => {
     await fc.assert(
       fc.property(patterns, fc.constantFrom(...PLACES), (pattern, [start, canonical, edited]) => {
         for (const quoted of spellingsOf(pattern)) {

@@ -31,7 +31,6 @@ const [proxy, age, passphrase, sni] = [
 const switchOf = (field: 'tlsResumption' | 'followAsGet'): WritableComputedRef<boolean> =>
   computed({
     get: () => props.transport[field] === true,
-    // Without the field, nodes of earlier releases can run the task.
     set: (on: boolean) => (on ? (props.transport[field] = true) : delete props.transport[field]),
   })
 const [resumes, asGet] = [switchOf('tlsResumption'), switchOf('followAsGet')]
