@@ -18,7 +18,7 @@ import { startNode as startWith, type NodeOptions, type RunningNode } from './no
 import { startSentinel as watchWith, type RunningSentinel } from './node/leadership/sentinel.ts'
 import type { Strategy } from './node/shares/strategies.ts'
 import { createVitals } from './system/vitals.ts'
-import { VERSION } from './version.ts'
+import { VERSION } from '../shared/version.ts'
 
 /**
  * Runs a load test, as `stampede run` does, and resolves with the summary that `--json` prints. Nothing is printed, and

@@ -22,12 +22,18 @@ export function releasedDeb(): string {
   return join(cache, readdirSync(cache)[0]!)
 }
 
-function build(checkout: string, to: string): void {
+/** The release packs the Node that builds it, and came with Node 24. */
+function build(folder: string, to: string): void {
+  const [checkout, prefix] = [join(folder, 'checkout'), join(folder, 'node')]
+  mkdirSync(checkout)
   const archive = execFileSync('git', ['archive', RELEASED], { cwd: root, maxBuffer: 2 ** 30 })
   execFileSync('tar', ['x', '-C', checkout], { input: archive })
-  execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], { cwd: checkout, stdio: 'pipe' })
-  const node = (...words: string[]) => execFileSync(process.execPath, words, { cwd: checkout, stdio: 'pipe' })
-  node('node_modules/electron-vite/bin/electron-vite.js', 'build', '--logLevel', 'warn')
+  const env = { ...process.env, PATH: [join(prefix, 'bin'), process.env['PATH']].join(':') }
+  const run = (program: string, ...words: string[]) =>
+    execFileSync(program, words, { cwd: checkout, env, stdio: ['ignore', 'ignore', 'inherit'] })
+  run('micromamba', 'create', '-y', '-q', '-p', prefix, '-c', 'conda-forge', 'nodejs=24')
+  run('npm', 'ci', '--ignore-scripts', '--no-audit', '--no-fund')
+  run('node', 'node_modules/electron-vite/bin/electron-vite.js', 'build', '--logLevel', 'error')
   const pack = `(await import('./scripts/release/server-package.ts')).packServer(${JSON.stringify(to)}, 'none')`
-  node('--input-type=module', '--eval', pack)
+  run('node', '--input-type=module', '--eval', pack)
 }

@@ -1,5 +1,5 @@
 // `npm run test:team [-- guide|hosts|upgrade]`: builds the packages, and uses them on machines that are each a bare Debian 12
-// with its own systemd. It needs root on Debian.
+// with its own systemd. It needs root on Debian, and `upgrade` needs micromamba.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { child, say } from '../../scripts/process.mjs'

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { say } from '../../scripts/process.mjs'
-import { VERSION } from '../../src/main/version.ts'
+import { VERSION } from '../../src/shared/version.ts'
 import type { NodeInfo } from '../../src/shared/cluster/cluster.ts'
 import { releaseOf } from '../../src/shared/cluster/releases.ts'
 import type { Summary } from '../../src/shared/results/summary.ts'

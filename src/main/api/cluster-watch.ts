@@ -13,7 +13,7 @@ import {
 import type { ClusterView, NodeRow } from '../../shared/contract/contract.ts'
 import { quoteForAnyShell } from '../../shared/shell-command.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
-import { VERSION } from '../version.ts'
+import { VERSION } from '../../shared/version.ts'
 
 /** Facts about this node that do not change while it runs. */
 export interface ThisNode {

@@ -1,21 +1,23 @@
+import type { NodeInfo } from '../../shared/cluster/cluster.ts'
 import { checkHeartbeats } from '../../shared/cluster/membership.ts'
-import { clusterRelease, leadingRelease } from '../../shared/cluster/releases.ts'
+import { clusterRelease, leadingRelease, releaseOf } from '../../shared/cluster/releases.ts'
 import { CHANGE_RELEASE_MS, QUIET_MS } from '../../shared/cluster/timings.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
-import { isOwnRelease, PROTOCOL } from '../node/common/process.ts'
+import { VERSION } from '../../shared/version.ts'
 
 /** The nodes are watched this often at most, which is three times as long as a change of the release takes. */
 const LOOKS = Math.ceil((3 * CHANGE_RELEASE_MS) / QUIET_MS)
 
 /** Throws AppError `cannot-start` if the cluster runs another release. Waits if it is about to change to ours. */
 export async function requireOwnRelease(cluster: Pick<ClusterState, 'master' | 'node' | 'nodes'>): Promise<void> {
-  const own = PROTOCOL.release
+  const own = VERSION
+  const isOwn = (node: NodeInfo): boolean => releaseOf(node) === own
   for (let look = 1; ; look++) {
     const lease = await cluster.master()
     const master = lease && (await cluster.node(lease.nodeId))
-    if (master === null ? (await cluster.nodes()).every(isOwnRelease) : isOwnRelease(master)) return
+    if (master === null ? (await cluster.nodes()).every(isOwn) : isOwn(master)) return
     const { alive } = await checkHeartbeats(() => cluster.nodes(), QUIET_MS)
     const nodes = alive.map((info) => ({ info, silentMs: 0 }))
     const masterId = (await cluster.master())?.nodeId ?? null

@@ -1,6 +1,6 @@
 import { Command, CommanderError, Option } from 'commander'
 import { AppError } from '../../shared/errors.ts'
-import { VERSION } from '../version.ts'
+import { VERSION } from '../../shared/version.ts'
 import { addCluster } from './commands/cluster/add-cluster.ts'
 import type { CacheFlags } from './commands/cache.ts'
 import type { DemoFlags } from './commands/demo.ts'

@@ -15,7 +15,7 @@ import { onlyOne, type StoreFlags } from '../input/stored.ts'
 import { displayWidth, pad } from '../output/terminal.ts'
 import { LOOK_EVERY_MS, parseWait, waitForWorkers } from '../../app/single-run/workers.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
-import { VERSION } from '../../version.ts'
+import { VERSION } from '../../../shared/version.ts'
 
 /**
  * How long to listen for heartbeats, ms. Nodes send one every second, so this is enough to recognise dead nodes

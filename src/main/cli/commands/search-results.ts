@@ -6,7 +6,7 @@ import type { Language } from '../../../shared/messages/message.ts'
 import type { CapacityView } from '../../../shared/results/capacity.ts'
 import { terminalLanguage } from '../../config/language.ts'
 import { exportSearch } from '../../report/exports.ts'
-import { VERSION } from '../../version.ts'
+import { VERSION } from '../../../shared/version.ts'
 import { EXIT } from '../output/exit-codes.ts'
 import { searchChangeText } from '../output/search-text.ts'
 

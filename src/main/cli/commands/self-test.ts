@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { loopbackCertificate } from '../../system/certificate.ts'
 import { STOP_SIGNALS } from '../../system/stop-signals.ts'
-import { VERSION } from '../../version.ts'
+import { VERSION } from '../../../shared/version.ts'
 import { lineOf, type Check } from '../output/check-line.ts'
 import { EXIT, exitCodeOfSignal } from '../output/exit-codes.ts'
 

@@ -2,7 +2,7 @@ import { detectResources, envDetector, resourceFromAttributes } from '@opentelem
 import { MeterProvider, PeriodicExportingMetricReader } from '@opentelemetry/sdk-metrics'
 import type { RunTotals, RunView } from '../../../shared/results/run.ts'
 import { labelsOf, QUANTILES, RUN_COUNTERS, RUN_GAUGES } from '../../api/http/metrics.ts'
-import { VERSION } from '../../version.ts'
+import { VERSION } from '../../../shared/version.ts'
 import { CollectorExporter } from './otlp-exporter.ts'
 import type { Collector } from './otlp-settings.ts'
 

@@ -3,7 +3,7 @@ import { ulid } from 'ulid'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { QUIET_MS } from '../../../shared/cluster/timings.ts'
 import type { HeartbeatReply, LastHeartbeat } from '../../backend/cluster-state.ts'
-import { VERSION } from '../../version.ts'
+import { VERSION } from '../../../shared/version.ts'
 
 /**
  * What a node says of its protocol. Each release has its own, so any message between nodes can change freely. Only the

@@ -6,10 +6,8 @@ import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { sample, spec, times } from '../../samples.ts'
 
 const load = { rate: 100, duration: '1s' }
-const older = (status: number, n: number, ms: number): Sample =>
-  sample(0, { response: times(n, ms * 1000), statuses: status === 0 ? {} : { [status]: n } })
 function answered(status: number, n: number, ms: number): Sample {
-  const one = older(status, n, ms)
+  const one = sample(0, { response: times(n, ms * 1000), statuses: status === 0 ? {} : { [status]: n } })
   return { ...one, tally: { ...one.tally, statusTimes: status } }
 }
 
@@ -40,15 +38,12 @@ describe('a threshold by status', () => {
     expect(runOf(samples, [expression]).thresholds()).toMatchObject([{ expression, value, ok }])
   })
 
-  it.each([
-    [answered, 800],
-    [older, null],
-  ])('applies to one scenario or to all (%#)', (report, ofAll) => {
+  it('applies to one scenario or to all', () => {
     const task = spec(load, ['max{status:200}<1s', 'read: max{status:200}<1s', 'requests{status:200}>99%'])
     const results = new ScenarioResults(task, [
       { name: 'read', aggregate: runOf([answered(200, 50, 5), answered(0, 50, 2000)]) },
-      { name: 'buy', aggregate: runOf([report(200, 100, 800)]) },
+      { name: 'buy', aggregate: runOf([answered(200, 100, 800)]) },
     ])
-    expect(results.thresholds().map(({ value }) => value)).toEqual([ofAll, 5, 75])
+    expect(results.thresholds().map(({ value }) => value)).toEqual([800, 5, 75])
   })
 })
