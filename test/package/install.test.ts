@@ -247,7 +247,7 @@ test('the installed package has the manual and the examples', () => {
   expect(inFolder(project, COMMAND, 'docs', 'csrf')).toContain('input csrf_token')
   expect(inFolder(project, COMMAND, 'init', '--example', 'login')).toContain('login.yaml and accounts.csv')
   const [, schema] = /\$schema=(\S+)/.exec(readFileSync(join(project, 'login.yaml'), 'utf8'))!
-  expect(join(project, schema!)).toBe(join(installed, 'resources', 'task.schema.json'))
+  expect(join(project, schema!)).toBe(join(project, 'node_modules', 'stampede', 'resources', 'task.schema.json'))
 })
 
 test('an installation from git builds the package', { timeout: 900_000 }, async () => {

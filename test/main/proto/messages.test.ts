@@ -138,9 +138,7 @@ describe('a .proto file', () => {
       rates: [0.5],
     }
     const type = otherRoot.lookupType('shop.v1.Item')
-    // For this descriptor, protobufjs expects a map as a list of entries.
-    const entries = { ...made, stock: [{ key: 'x', value: 1 }], labels: [{ key: 'y', value: { text: 'z' } }] }
-    expect(Buffer.from(type.encode(type.fromObject(entries)).finish())).toEqual(
+    expect(Buffer.from(type.encode(type.fromObject(made)).finish())).toEqual(
       Buffer.from(reference.encode(reference.fromObject(made)).finish()),
     )
   })
