@@ -66,7 +66,10 @@ export class RunStages {
   async tearDown(runId: string): Promise<Error | null> {
     if (!this.#teardowns.has(runId)) return null
     this.#stopWaiting(runId)
-    return this.#teardowns.getOrInsertComputed(runId, () => this.#tearDown(runId))
+    // The key is there already, with null until the teardown begins.
+    const teardown = this.#teardowns.get(runId) ?? this.#tearDown(runId)
+    this.#teardowns.set(runId, teardown)
+    return teardown
   }
 
   async #tearDown(runId: string): Promise<Error | null> {
