@@ -252,7 +252,7 @@ const LAYERS: Record<string, string[]> = {
 
 /** Parts that may use only these packages. All others may use any. */
 const PACKAGES: Record<string, string[]> = {
-  shared: ['zod', 'fastest-levenshtein', 'yaml', 'acorn', 'ipaddr.js', 'dot-properties'],
+  shared: ['zod', 'fastest-levenshtein', 'yaml', 'acorn', 'ipaddr.js', 'dot-properties', '../package.json'],
   preload: ['electron'],
 }
 
@@ -427,7 +427,7 @@ function allowed(from: string, to: string, typeOnly: boolean): boolean {
 }
 
 /** Files directly in `main` that belong to another part. */
-const PART_OF_FILE: Record<string, string> = { index: 'desktop', version: 'config' }
+const PART_OF_FILE: Record<string, string> = { index: 'desktop' }
 
 /** Returns the part of a file: `main/engine/plan.ts` → engine, `main/cli.ts` → cli. */
 function partOf(path: string): string {
