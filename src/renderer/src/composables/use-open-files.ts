@@ -178,7 +178,7 @@ export interface ScriptFile {
 export function scriptOf(files: readonly ScriptFile[], isScript: (file: ScriptFile) => boolean): ScriptInput['script'] {
   const scripts = files.filter(isScript)
   const isImported = ({ name }: ScriptFile): boolean =>
-    scripts.some((other) => other.name !== name && new RegExp(`[/'"]${asPattern(name)}['"]`).test(other.text ?? ''))
+    scripts.some((other) => other.name !== name && new RegExp(`[/'"]${RegExp.escape(name)}['"]`).test(other.text ?? ''))
   const entry = scripts.find((file) => !isImported(file)) ?? scripts[0]
   return {
     file: entry?.name ?? '',
@@ -192,8 +192,4 @@ function scriptInputOf(files: readonly ScriptFile[], isScript: (file: ScriptFile
   const script = scriptOf(files, isScript)
   const path = files.find(({ name }) => name === script.file)?.path
   return path === undefined ? { script } : { script, path }
-}
-
-function asPattern(name: string): string {
-  return name.replace(/[^\w]/g, '\\$&')
 }
