@@ -27,7 +27,7 @@ test('--explain says what the load amounts to', async () => {
   writeFileSync(file, `steps: [{ request: { url: '${url}' }, thinkTime: 45s }]`)
   const { stdout } = await runCli(['run', file, '--users', '20', '--explain'], {
     dataDir,
-    env: { STAMPEDE_REQUESTS: '70' },
+    env: { STAMPEDE_ITERATIONS: '70' },
   })
   expect(stdout).toContain('20 users, a visit takes about 45 s, about 1,600 visits per hour.')
   expect(stdout).toContain('users: 20\n  iterations: 70')

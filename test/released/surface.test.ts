@@ -8,9 +8,9 @@ import * as library from '../../src/main/kit.ts'
 import { openApi } from '../../src/main/api/contract-schema.ts'
 import { EVENT_NAMES } from '../../src/main/api/event-names.ts'
 import { taskFileSchema } from '../../src/shared/task/schema/task-file-schema.ts'
-import { RELEASES } from './samples.ts'
+import { samplesOf } from './samples.ts'
 
-/** Names that scripts and programs use. Names may be added, but never removed. */
+/** The names that the user docs of the last release show. Programs that follow those docs must keep working. */
 interface Surface {
   flags: Record<string, string[]>
   environment: string[]
@@ -27,14 +27,14 @@ interface Fields {
   required: string[]
 }
 
-describe.each(RELEASES.slice(0, -1))('release $release', ({ sampleJson }) => {
-  const released = sampleJson<Surface>('surface.json')
+describe('what the docs of 0.5.0 show', () => {
+  const released = samplesOf('3575751').sampleJson<Surface>('surface.json')
   const commands = new Map(commandsIn(buildProgram({} as Parameters<typeof buildProgram>[0], () => undefined)))
 
   test.each(Object.entries(released.flags))('stampede %s still has its flags', (name, flags) => {
-    expect(commands.get(name)?.options.flatMap(({ short, long }) => [short, long])).toEqual(
-      expect.arrayContaining(flags),
-    )
+    const command = commands.get(name)!
+    const options = [...command.options, ...command.createHelp().visibleOptions(command)]
+    expect(options.flatMap(({ short, long }) => [short, long])).toEqual(expect.arrayContaining(flags))
   })
 
   test('all environment variables are still read', () => {

@@ -123,7 +123,7 @@ async function runAgainst(server: Server, setting: Setting, task: (host: string)
   await once(server.listen(0, '127.0.0.1'), 'listening')
   try {
     const host = `127.0.0.1:${(server.address() as AddressInfo).port}`
-    const load = ['--rate', '20', '--requests', String(REQUESTS), '--allow-saturated']
+    const load = ['--rate', '20', '--iterations', String(REQUESTS), '--allow-saturated']
     await command(['run', ...task(host), ...load, '--threshold', 'errors<1%', '--quiet'], setting)
   } finally {
     server.close().closeAllConnections()

@@ -14,7 +14,6 @@ export function addRunFlags(command: Command): Command {
   command.optionsGroup('Options:')
   for (const row of ROWS)
     for (const alias of row.aliases ?? []) addAlias(command, alias, row.key ?? new Option(row.flags).attributeName())
-  command.on('option:requests', () => command.setOptionValue('hasRequestsFlag', true))
   addK6Flags(command)
   return command
 }
@@ -33,7 +32,7 @@ export function addTryFlags(command: Command): Command {
 }
 
 function optionOf(row: FlagRow): Option {
-  const option = new Option(row.flags, row.text).hideHelp(row.isHidden === true)
+  const option = new Option(row.flags, row.text)
   const { key } = row
   if (key !== undefined) option.attributeName = () => key
   if (row.choices !== undefined) option.choices(row.choices)

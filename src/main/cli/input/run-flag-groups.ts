@@ -8,8 +8,6 @@ export interface FlagRow {
   aliases?: string[]
   /** The key in `RunFlags`, if it is not the name of the flag. */
   key?: string
-  /** An older name, which keeps its environment variable. */
-  isHidden?: true
   many?: true
   choices?: string[]
 }
@@ -38,7 +36,6 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
       text: 'number of virtual users (closed model); with a rate, they take turns and stay logged in',
     },
     { flags: '-d, --duration <time>', text: 'length of the run: 30s, 1m30s, 1h', aliases: ['-z <time>'] },
-    { flags: '--requests <n>', text: 'the same as --iterations', isHidden: true },
     { flags: '-n, --iterations <n>', key: 'requests', text: 'stop after n iterations', aliases: ['-i <n>'] },
     { flags: '-X, --method <verb>', text: 'request method', aliases: ['-m <verb>', '--request <verb>'] },
     { flags: '-H, --header <line>', text: 'header `Name: value` for all requests; repeatable', many: true },
@@ -78,7 +75,6 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     { flags: '--warmup <time>', text: 'warm up for this time first; not included in the result' },
     { flags: '--arrivals <spacing>', text: 'spacing of the iterations: uniform or poisson' },
     { flags: '--max-in-flight <n>', text: 'maximum iterations waiting or in flight; the rest are dropped and counted' },
-    { flags: '--user-pool <n>', text: 'with a rate: the same as --users', isHidden: true },
     { flags: '--threads <n>', text: 'fixed number of engine threads (default: more are added while cores are idle)' },
   ],
   'Request body:': [

@@ -33,16 +33,7 @@ const OF_PASSWORD = ['--password-env', '--password-file']
 export const UNUSED_FLAGS: readonly UnusedFlags[] = [
   {
     commands: ['capacity'],
-    flags: [
-      '--duration',
-      '--iterations',
-      '--requests',
-      '--iterations-per-user',
-      '--ramp',
-      '--exclude-ramp',
-      '--warmup',
-      '--once',
-    ],
+    flags: ['--duration', '--iterations', '--iterations-per-user', '--ramp', '--exclude-ramp', '--warmup', '--once'],
     why: msg('flags.searchLength'),
   },
   { commands: ['capacity'], flags: ['--stage'], why: msg('flags.searchStages') },
@@ -183,7 +174,6 @@ function rowsOf(command: Command): UnusedFlags[] {
 function isTyped(flag: string, command: Command): boolean {
   const key = command.options.find(({ long }) => long === flag)?.attributeName() ?? ''
   if (command.getOptionValueSource(key) !== 'cli') return false
-  if (key === 'requests') return (flag === '--requests') === (command.getOptionValue('hasRequestsFlag') === true)
   // The flags of k6 share one value.
   return key !== 'k6' || K6_SETTINGS.some(({ name, flags }) => flags === flag && name in command.getOptionValue(key))
 }

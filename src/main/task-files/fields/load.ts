@@ -23,15 +23,12 @@ const LOAD_FLAGS = [
   ['warmup', '--warmup'],
   ['arrivals', '--arrivals'],
   ['maxInFlight', '--max-in-flight'],
-  ['userPool', '--user-pool'],
 ] as const satisfies [keyof RunFlags, string][]
 
 /** Changes the load of a task, or of the scenario that `--scenario` has chosen. */
 export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[], notes: Problem[]): void {
   const { scenarios } = raw
-  const given = LOAD_FLAGS.filter(([flag]) => flags[flag] !== undefined).map(([flag, name]) =>
-    flag === 'requests' && flags.hasRequestsFlag === true ? '--requests' : name,
-  )
+  const given = LOAD_FLAGS.filter(([flag]) => flags[flag] !== undefined).map(([, name]) => name)
   let changed: unknown = raw
   if (scenarios !== undefined) {
     if (given.length === 0) return
@@ -81,7 +78,7 @@ function isRateAlone(load: unknown): boolean {
 /** For a script, `-s 30s:50` sets the number of users, as in k6. That may be meant for a task with users too. */
 function stagesAsRates(load: unknown, flags: RunFlags): Problem[] {
   const stage = flags.stage?.find((one) => /:\s*[\d.,]+k?$/i.test(one))
-  if (stage === undefined || !isRecord(load) || (flags.users ?? flags.userPool ?? flags.hold) !== undefined) return []
+  if (stage === undefined || !isRecord(load) || (flags.users ?? flags.hold) !== undefined) return []
   const hasUsers = (load['users'] ?? load['connections']) !== undefined || hasUserStages(load['stages'])
   return hasUsers && ratesIn(load).length === 0
     ? [problem('--stage', msg('start.stageIsRate', { stage }), msg('start.addUnit', { stage }))]
@@ -135,7 +132,6 @@ function changeLoad(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
     warmup: flags.warmup,
     arrivals: flags.arrivals,
     maxInFlight: flags.maxInFlight,
-    userPool: flags.userPool,
   })
   if (stages !== undefined && stages.length > 0) load['stages'] = stages
   applyDefaults(load)
@@ -148,7 +144,7 @@ function replacedUsers(raw: RawTask, flags: RunFlags, isRate: boolean): string[]
   if (flags.users !== undefined) return [wasRate ? 'userPool' : 'connections']
   // At a rate, a script starts as many users as it needs.
   if (isRate && !wasRate && raw['script'] !== undefined) return ['users']
-  return (isRate ? flags.userPool : flags.connections) === undefined ? [] : ['users']
+  return isRate || flags.connections === undefined ? [] : ['users']
 }
 
 function isLonger(ramp: unknown, duration = ''): boolean {

@@ -16,8 +16,6 @@ export interface RunFlags extends NodeFlags, ConnectionFlags, DataFlags, Request
   duration?: string
   /** `--iterations`. */
   requests?: string
-  /** `requests` was given as `--requests`. */
-  hasRequestsFlag?: boolean
   iterationsPerUser?: string
   stage?: string[]
   ramp?: string
@@ -25,7 +23,6 @@ export interface RunFlags extends NodeFlags, ConnectionFlags, DataFlags, Request
   warmup?: string
   arrivals?: string
   maxInFlight?: string
-  userPool?: string
   scale?: string
   profile?: string
   method?: string

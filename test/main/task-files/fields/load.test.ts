@@ -32,8 +32,8 @@ test.each([[{ rate: '9' }], [{ stage: ['5s:9'] }]])(
   },
 )
 
-test('with --user-pool, users stay logged in at a rate', async () => {
-  const { spec } = await read({ load, steps }, { rate: '9', userPool: '20' })
+test('with --users, users stay logged in at a rate', async () => {
+  const { spec } = await read({ load, steps }, { rate: '9', users: '20' })
   expect([spec.load.userPool, spec.steps?.[1]?.once]).toEqual([20, 'user'])
 })
 
@@ -88,7 +88,6 @@ test.each([
 test.each([
   [{ users: '0' }, '--users'],
   [{ requests: '0' }, '--iterations'],
-  [{ requests: '0', hasRequestsFlag: true }, '--requests'],
 ])('a problem names the flag that was typed: %j', async (flags, path) => {
   await expect(read({ request }, flags)).rejects.toMatchObject({ problems: [{ path }] })
 })
