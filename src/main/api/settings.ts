@@ -1,11 +1,5 @@
-import type {
-  Api,
-  ClusterSettings,
-  ClusterSettingsChange,
-  RedisTest,
-  Settings,
-} from '../../shared/contract/contract.ts'
-import { DEFAULT_SETTINGS } from '../../shared/contract/default-settings.ts'
+import type { Api, ClusterSettingsChange, RedisTest, Settings } from '../../shared/contract/contract.ts'
+import { upgradeSettings, type StoredSettings } from '../../shared/contract/upgrade-settings.ts'
 import { AppError } from '../../shared/errors.ts'
 import type { Run } from '../../shared/results/run.ts'
 import { SerialQueue } from '../../shared/serial-queue.ts'
@@ -14,11 +8,6 @@ import type { LocalTaskStore } from '../backend/task-store.ts'
 import type { ApiParts } from './parts.ts'
 
 const KEY = 'settings'
-type StoredCluster = Omit<ClusterSettings, 'hasPassword' | 'hasSecret' | 'keptIn' | 'hasChanges'>
-type Stored = Omit<Settings, 'cluster'> & { cluster: StoredCluster }
-
-const { hasPassword: _password, hasSecret: _secret, keptIn: _keptIn, ...CLUSTER } = DEFAULT_SETTINGS.cluster
-const DEFAULTS: Stored = { ...DEFAULT_SETTINGS, cluster: CLUSTER }
 
 type Parts = Pick<ApiParts, 'settings' | 'secrets' | 'testRedis'>
 
@@ -59,7 +48,7 @@ async function save(
       limits: { ...stored.limits, ...limits },
       retention: { ...stored.retention, ...retention },
       cluster: { ...stored.cluster, ...plain },
-    } satisfies Stored),
+    } satisfies StoredSettings),
   )
 }
 
@@ -80,18 +69,8 @@ export async function readSettings(parts: Pick<Parts, 'settings' | 'secrets'>): 
   }
 }
 
-/** Settings that an older version did not have get their default values. */
-async function readStored({ settings }: Pick<Parts, 'settings'>): Promise<Stored> {
-  const text = await settings.setting(KEY)
-  if (text === null) return DEFAULTS
-  const stored = JSON.parse(text) as Partial<Stored>
-  return {
-    ...DEFAULTS,
-    ...stored,
-    limits: { ...DEFAULTS.limits, ...stored.limits },
-    retention: { ...DEFAULTS.retention, ...stored.retention },
-    cluster: { ...CLUSTER, ...stored.cluster },
-  }
+async function readStored({ settings }: Pick<Parts, 'settings'>): Promise<StoredSettings> {
+  return upgradeSettings(JSON.parse((await settings.setting(KEY)) ?? '{}') as Partial<StoredSettings>)
 }
 
 async function keep(

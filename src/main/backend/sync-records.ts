@@ -13,7 +13,7 @@ export interface TaskSync {
   /** Where it was created: here outside the cluster, here in the cluster, or by someone else. */
   origin: 'alone' | 'joined' | 'other'
   specHash: string
-  /** This machine's copy has no code that came from the cluster. Older releases do not note it. */
+  /** This machine's copy has no code that came from the cluster. Missing: it may have. */
   onlyOwnCode?: boolean
   localRevision: number
   clusterRevision: number

@@ -4,8 +4,8 @@ import type { Hash } from 'node:crypto'
 const MAX_LEAD_ROWS = 60
 
 /**
- * The hash of a data file, in hex. The first release always takes the first row as the header. So if the values do not
- * start in the second row, their position is added to the hash, and its nodes refuse the file instead of using wrong rows.
+ * The hash of a data file, in hex. If the values do not start in the second row, their position is added to it, so that
+ * a node that finds other rows refuses the file. Tasks store the hash.
  * @param content has read the file, and is not changed.
  * @param lead how many rows precede the values.
  */

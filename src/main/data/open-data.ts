@@ -53,7 +53,6 @@ async function openOne(name: string, spec: DataSpec, onNote: (note: Problem) => 
     ...(spec.loose && { loose: spec.loose }),
     delimiter: spec.jsonl === undefined ? (delimiter ?? ',') : null,
   }
-  // Rows are counted again, because tasks of older versions also count rows without a value.
   if (content !== undefined) return { ...common, ...indexed(content, common.delimiter), encoding: 'utf-8', path: null }
   const scanned = await scanKnown(name, path, spec, onNote)
   if (scanned.hash !== hash) throw refused(name, msg('data.fileChanged', { path }), msg('data.sameFile'))

@@ -43,12 +43,16 @@ function idBeforeMove(dataDir: string, root: string, realPath: string): string |
 }
 
 export function readKnownProjects(dataDir: string): KnownProjects {
-  const { open, folders, recent, paths } = readJson(join(dataDir, PROJECTS_FILE))
+  return upgradeProjects(readJson(join(dataDir, PROJECTS_FILE)))
+}
+
+/** Converts the file of any release to today's format, and leaves out what is damaged. */
+function upgradeProjects({ open, folders, recent, paths }: Record<string, unknown>): KnownProjects {
   const isText = (value: unknown): value is string => typeof value === 'string'
   const entries = Object.entries(isRecord(paths) ? paths : {})
   return {
     open: isText(open) ? open : null,
-    // Earlier versions remembered only the last folder.
+    // Release 0.2.0 has only the last folder.
     folders: [folders ?? open].flat().filter(isText),
     recent: [recent].flat().filter(isText),
     paths: Object.fromEntries(entries.filter((entry): entry is [string, string] => isText(entry[1]))),

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { formWithoutSecrets, withSecrets } from '../../../src/renderer/src/editor/draft-storage.ts'
-import { upgradedDraft } from '../../../src/renderer/src/editor/earlier-drafts.ts'
+import { upgradeDraft } from '../../../src/renderer/src/editor/upgrade-draft.ts'
 import { emptyForm, specInput, taskForm } from '../../../src/renderer/src/editor/task-form.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
@@ -23,13 +23,13 @@ test.each([
 test('a draft that an earlier release has stored opens whole', () => {
   const text = readFileSync(new URL('released-draft.json', import.meta.url), 'utf8')
   const { task, draft } = JSON.parse(text) as { task: object; draft: object }
-  expect(requireTaskSpec(specInput(upgradedDraft({ ...emptyForm(), ...draft })))).toEqual(requireTaskSpec(task))
+  expect(requireTaskSpec(specInput(upgradeDraft(draft)))).toEqual(requireTaskSpec(task))
 })
 
 test('a draft from before once: leave gets that section', () => {
   const form = taskForm(requireTaskSpec({ load, steps }))
   Reflect.deleteProperty(form.flow, 'leave')
-  expect(upgradedDraft(form).flow.leave).toMatchObject({ kind: 'leave', children: [] })
+  expect(upgradeDraft(form).flow.leave).toMatchObject({ kind: 'leave', children: [] })
 })
 
 test('a draft leaves out the secrets in code, and gets them back from the form in memory', () => {

@@ -120,7 +120,7 @@ export class CombinedRuns {
     const shared = await this.#cluster.run(id)
     const [own, record] = [await this.#local.run(id), this.#records.get(id)]
     if (own === null || shared === null) return null
-    // A copy without a record is imported or from an earlier release. It only fills fields that are empty in the cluster.
+    // A copy without a record can be an imported one. It only fills fields that are empty in the cluster.
     const changes =
       record?.notes === undefined
         ? { ...notesOf(own), ...differences(notesOf({}), notesOf(shared)) }

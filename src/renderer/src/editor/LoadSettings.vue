@@ -49,10 +49,9 @@ function separate(): void {
     </div>
     <SwitchField
       v-if="draft.workload.load.cutOff || (draft.workload.stepwise && draft.workload.load.model === 'closed')"
-      :model-value="draft.workload.load.cutOff === true"
+      v-model="draft.workload.load.cutOff"
       data-path="load.cutOff"
       :label="t('loadOptions.cutOff')"
-      @update:model-value="draft.workload.load.cutOff = $event"
     />
     <LoadAmount v-if="draft.spec && !isSingleRequest(draft.spec)" :spec="draft.spec" />
     <template v-if="draft.workload.stepwise && draft.form.script === null" #plan>

@@ -7,8 +7,8 @@ import { draftKey as keyOf } from '../stores/draft-key.ts'
 import { withAuthSecrets, withoutAuthSecrets } from './connection/auth-form.ts'
 import { withMonitorSecrets, withoutMonitorSecrets } from './monitors/monitor-form.ts'
 import { withCodeSecrets, withoutCodeSecrets } from './step-code/draft-secrets.ts'
-import { emptyForm, type TaskForm } from './task-form.ts'
-import { upgradedDraft } from './earlier-drafts.ts'
+import type { TaskForm } from './task-form.ts'
+import { upgradeDraft } from './upgrade-draft.ts'
 import { snapshotOf } from './form-history.ts'
 
 /** Data files with more characters are left out of a draft. */
@@ -60,10 +60,7 @@ function countAside(): number {
 function readDraft(id: string | null, stored: TaskForm | null): TaskForm | null {
   try {
     const draft = JSON.parse(localStorage.getItem(keyOf(id)) ?? 'null') as Partial<TaskForm> | null
-    // A draft of an earlier version lacks newer fields.
-    return draft === null
-      ? null
-      : withSecrets(upgradedDraft({ ...emptyForm(), ...draft }), inMemory.get(keyOf(id)) ?? stored)
+    return draft === null ? null : withSecrets(upgradeDraft(draft), inMemory.get(keyOf(id)) ?? stored)
   } catch {
     return null
   }
@@ -104,8 +101,6 @@ export function withSecrets(draft: TaskForm, stored: TaskForm | null): TaskForm 
   const valueOf = (name: string): string => stored?.env.find((row) => row.name === name)?.value ?? ''
   return {
     ...draft,
-    // Drafts of earlier versions have no `draw` field.
-    draw: (draft as Partial<TaskForm>).draw ?? [],
     script: draft.script && {
       ...draft.script,
       ...(unmaskedScript({ ...draft.script }, stored?.script ?? {}) as Partial<ScriptSpec>),

@@ -68,7 +68,7 @@ function versionOf({ file, spec }: Task): string {
   return String(hash)
 }
 
-/** Null if it is not known, as for drafts of earlier releases. */
+/** Null if it is not known. */
 function versionOfDraft(id: string): string | null {
   return remembered(versionKey(id))
 }

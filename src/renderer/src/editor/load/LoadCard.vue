@@ -140,7 +140,7 @@ const automaticLimit = computed(() =>
 
       <template v-if="hasRamp(load)">
         <SwitchField
-          :model-value="load.excludeRamp === true"
+          v-model="load.excludeRamp"
           data-path="load.excludeRamp"
           :label="
             t(
@@ -149,7 +149,6 @@ const automaticLimit = computed(() =>
                 : 'loadOptions.excludeStage',
             )
           "
-          @update:model-value="load.excludeRamp = $event"
         />
         <FieldProblem path="load.excludeRamp" />
       </template>

@@ -20,7 +20,7 @@ const canCount = computed(() =>
 /** The other shapes have the limit among their main fields. */
 const hasStageList = computed(() => props.load.shape === 'steps' || props.load.shape === 'custom')
 const inUse = computed(() => {
-  const { warmup, userPool, connections, requests, iterationsPerUser = '', maxInFlight } = props.load
+  const { warmup, userPool, connections, requests, iterationsPerUser, maxInFlight } = props.load
   const texts = [
     warmup,
     userPool,
@@ -52,11 +52,10 @@ const inUse = computed(() => {
       />
       <TextField
         v-if="canCount && load.model === 'closed'"
-        :model-value="load.iterationsPerUser ?? ''"
+        v-model="load.iterationsPerUser"
         path="load.iterationsPerUser"
         :label="t('loadOptions.perUser')"
         :placeholder="t('loadOptions.byDuration')"
-        @update:model-value="load.iterationsPerUser = $event"
       />
       <template v-if="load.model === 'open'">
         <TextField

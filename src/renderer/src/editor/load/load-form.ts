@@ -17,17 +17,15 @@ export interface LoadForm {
   rate: string
   duration: string
   ramp: string
-  /** Missing in drafts of earlier releases. */
-  excludeRamp?: boolean
-  cutOff?: boolean
+  excludeRamp: boolean
+  cutOff: boolean
   /** Number of virtual users, if it does not change. */
   users: string
   /** Maximum number of open connections in the open model. Empty means automatic. */
   connections: string
   /** Total number of iterations. Null if the load does not set one. */
   requests: string | null
-  /** Missing in drafts of earlier releases. */
-  iterationsPerUser?: string
+  iterationsPerUser: string
   steps: { target: string; hold: string }[]
   spike: { base: string; peak: string; before: string; length: string; after: string }
   stages: { duration: string; target: string }[]
@@ -88,8 +86,8 @@ export function loadForm(load: LoadSpec): LoadForm {
 export function loadInput(form: LoadForm): Record<string, unknown> {
   return {
     ...shapeInput(form),
-    ...(form.excludeRamp === true && hasRamp(form) && { excludeRamp: true }),
-    ...(form.cutOff === true && { cutOff: true }),
+    ...(form.excludeRamp && hasRamp(form) && { excludeRamp: true }),
+    ...(form.cutOff && { cutOff: true }),
   }
 }
 
@@ -132,7 +130,7 @@ function usersInput(form: LoadForm): Record<string, unknown> {
   return { connections: form.users, ...ending(form), ...(form.userShape === 'ramp' ? { ramp: form.ramp } : {}) }
 }
 
-function ending({ model, duration, requests, iterationsPerUser = '' }: LoadForm): Record<string, unknown> {
+function ending({ model, duration, requests, iterationsPerUser }: LoadForm): Record<string, unknown> {
   const counts = filled({ requests: requests ?? '', iterationsPerUser: model === 'closed' ? iterationsPerUser : '' })
   return Object.keys(counts).length === 0 ? { duration } : { ...filled({ duration }), ...counts }
 }

@@ -91,12 +91,11 @@ function rename(name: string): void {
     />
     <TextField
       v-if="['iterations', 'user', 'refresh'].includes(step.once) || step.rateLimit"
-      :model-value="step.rateLimit ?? ''"
+      v-model="step.rateLimit"
       mono
       :path="`steps[${index}].rateLimit`"
       :label="t('tree.rateLimit')"
       :placeholder="t('rateLimits.ofLoadPage')"
-      @update:model-value="step.rateLimit = $event"
     />
     <TextField
       v-if="form.stepOrder === 'weighted'"

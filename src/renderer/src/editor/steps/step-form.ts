@@ -25,8 +25,8 @@ export interface StepForm extends Pick<StepSpec, 'before' | 'after' | 'groups' |
   extract: ExtractRow[]
   checks: CheckRow[]
   thinkTime: string
-  /** Names, with commas. Missing in drafts of earlier releases. */
-  rateLimit?: string
+  /** Names, with commas. */
+  rateLimit: string
   weight: string
   onFailure: NonNullable<StepSpec['onFailure']>
   retry: RetryForm

@@ -69,7 +69,7 @@ const tooltip = computed(() =>
       /></span>
       <span v-if="shareText(row)">{{ shareText(row) }}</span>
       <span
-        v-if="step?.rateLimit?.trim()"
+        v-if="step?.rateLimit.trim()"
         class="sign"
         role="img"
         :aria-label="text.t('tree.limited', { names: step.rateLimit })"
