@@ -81,10 +81,6 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'A threshold of a script passed without any value, or one on a 3xx status cannot see the redirects that were followed.',
     'Check the spelling of its metric and tags, or do not follow redirects.',
   ],
-  'threshold-incomplete': [
-    'A threshold failed, because a node did not report all its values.',
-    '[Upgrade that node](versions.md).',
-  ],
   'names-grouped': [
     'A script used more than 1,000 names for its requests, groups or checks, or the code of a step more than 100 for its tests. Or code made too many names for [metrics](metrics.md), or gave one name two types.',
     'Give requests of one kind the same tag `name`, and keep changing values out of the names of tests and metrics.',

@@ -138,7 +138,6 @@ export const runText = {
   'event.nodeJoined': { en: '{node} joined', 'zh-CN': '{node} 加入' },
   'event.nodeLost': { en: '{node} lost', 'zh-CN': '{node} 离线' },
   'event.nodeOut': { en: '{node} is not taking part', 'zh-CN': '{node} 未参与' },
-  'event.nodeTooOld': { en: '{node} left (older version)', 'zh-CN': '{node} 已退出（版本较旧）' },
   'event.nodeDrained': { en: '{node} drained', 'zh-CN': '{node} 已排空' },
   'event.moved': { en: 'load redistributed', 'zh-CN': '负载已重新分配' },
   'event.movedTo': { en: 'load moved to {nodes}', 'zh-CN': '负载移至 {nodes}' },

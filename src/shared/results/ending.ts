@@ -107,7 +107,6 @@ export type WarningKind =
   | 'retried'
   | 'only-redirects'
   | 'threshold-not-measured'
-  | 'threshold-incomplete'
   | 'names-grouped'
   | 'large-bundle'
   | 'nothing-sent'

@@ -92,7 +92,7 @@ export interface RunView extends WithLog, WithTracing, RareCounts {
   lane: ({ lane: string; reason: string } & Translatable) | null
   /** Current explanation of the verdict. */
   sentence: MessageData
-  /** The cause behind `sentence`. Missing while nothing is measured yet, and if the master is of an older version. */
+  /** The cause behind `sentence`. Missing while nothing is measured yet. */
   cause?: Cause
   tone: 'ok' | 'bad' | 'warn' | 'pending' | 'plain'
   thresholds: ThresholdResult[]
@@ -158,7 +158,7 @@ export interface RunPeriodView {
 export interface ScenarioView extends Omit<RunView, 'run' | 'events' | 'nodes' | 'scenarios'> {
   name: string
   status: Run['status']
-  /** Null until the scenario has ended. Missing if the master is of an older version. */
+  /** Null until the scenario has ended. */
   verdict?: Verdict | null
   ending?: Ending
 }
@@ -211,7 +211,7 @@ export interface RunTotals {
   serviceP50: number | null
   serviceP99: number | null
   lagP99: number | null
-  /** The highest `Point.ownLagMs`. Only for the last seconds of a live run, and not from an older master. */
+  /** The highest `Point.ownLagMs`. Only for the last seconds of a live run. */
   ownLagMs?: number | undefined
   inFlight: number
   bytesReceived: number

@@ -266,8 +266,6 @@ export interface ThresholdResult {
   withoutDelay?: number | null
   /** Set during the run if the threshold demands a minimum that is not reached yet. */
   pending?: true
-  /** Nodes of an older version have not reported all that it needs. It then has no value, and is not met. */
-  incomplete?: true
   /** For a threshold on failed iterations with several requests: the share of failed requests, in %. */
   failedRequests?: number
   /** For a threshold on each transaction: the one that has this value. */

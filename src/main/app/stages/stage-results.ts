@@ -160,7 +160,7 @@ function judgedAgain(
   atMs: number,
 ): ThresholdResult {
   const threshold = thresholdOf(result)
-  const judged = threshold === null || result.incomplete === true ? null : judge(threshold)
+  const judged = threshold === null ? null : judge(threshold)
   if (threshold === null || judged === null) return result
   const { value, unit, ok } = judged
   return {

@@ -28,7 +28,7 @@ const lead = computed(() => {
   <BannerLine
     v-if="lead !== null"
     icon="warn"
-    :tone="own === undefined ? 'warn' : 'bad'"
+    tone="warn"
     :lead="sentenceText(lead)"
     :rest="sentenceText(msg('release.advice'))"
     data-testid="release-banner"

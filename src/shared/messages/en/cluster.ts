@@ -10,7 +10,6 @@ export const cluster = {
   'succession.sentinel': 'a sentinel cannot be master',
   'succession.priority-0': 'a node with priority 0 cannot be master',
   'succession.release': 'has another release, {release}',
-  'succession.protocol': 'protocol {theirs}, not {ours}',
   'succession.deposed': 'the master that is being replaced',
   'succession.asked': 'requested',
   'succession.silent': 'no heartbeat for {seconds} s',

@@ -130,8 +130,6 @@ export const results = {
     'The script used too many different names, so further results are added up as {names}. Give similar requests the same name tag, and keep changing values out of the names of groups and checks.',
   'warning.tests-grouped':
     'The code used too many different names for tests, so further ones are added up as {names}. Keep changing values out of these names.',
-  'warning.threshold-incomplete':
-    'The threshold {expression} cannot be judged, because a node with an older version of Stampede did not report all its values. Update all nodes.',
   'warning.slow-login.others':
     'Of the login, “{expression}” covers only the step with the password. The other steps without a threshold took {value} per user, one after another. The slowest is {name}. To fail such a run, give them thresholds.',
   'warning.slow-login':
@@ -261,8 +259,7 @@ export const results = {
     'The monitor {name} was not read in time for {missed} of {seconds} seconds, so its series have gaps.',
   'monitored.tooMany':
     'A run stores at most {most} series, so {n} of the monitor {name} were left out. Select fewer with labels.',
-  'monitored.notWatched':
-    'Nothing was watched, because the master of this run cannot read monitors. Update the nodes that may become master.',
+  'monitored.notWatched': 'Nothing was watched, because the master of this run cannot read monitors.',
   'monitored.thresholdInvalid': '{threshold} is not a valid threshold on a monitored series.',
   'monitored.thresholdExample':
     'Write the series, then min, mean, max, last or a percentile, then the limit: monitor.host.cpu.mean<80%.',

@@ -8,7 +8,6 @@ export const cluster: Record<keyof typeof english, string> = {
   'succession.sentinel': '哨兵不担任主节点',
   'succession.priority-0': '优先级为 0，不担任主节点',
   'succession.release': '版本不同（{release}）',
-  'succession.protocol': '协议为 {theirs}，而非 {ours}',
   'succession.deposed': '即被替换的主节点',
   'succession.asked': '由用户指定',
   'succession.silent': '已 {seconds} 秒无心跳',

@@ -104,8 +104,6 @@ export const results: Record<keyof typeof english, string> = {
   'warning.names-grouped':
     '脚本使用的名称过多，其余结果已合并计入 {names}。请为同类请求设置相同的 name 标签，并避免在分组和检查的名称中使用变化的值。',
   'warning.tests-grouped': '代码使用的测试名称过多，其余测试已合并计入 {names}。请避免在这些名称中使用变化的值。',
-  'warning.threshold-incomplete':
-    '有节点的 Stampede 版本较旧，未上报全部数据，因此无法判定通过标准 {expression}。请升级所有节点。',
   'warning.slow-login.others':
     '在登录中，“{expression}”只涵盖发送密码的步骤。其余没有通过标准的步骤依次执行，每个用户共耗时 {value}，最慢的是 {name}。要让这样的运行失败，请为这些步骤添加通过标准。',
   'warning.slow-login':
@@ -222,7 +220,7 @@ export const results: Record<keyof typeof english, string> = {
   'monitored.noAnswer': '监控 {name} 在运行结束前没有响应。',
   'monitored.gaps': '在 {seconds} 秒中有 {missed} 秒未能及时读取监控 {name}，因此其序列有缺口。',
   'monitored.tooMany': '一次运行最多保存 {most} 个序列，因此监控 {name} 的 {n} 个序列被略去。请用 labels 缩小范围。',
-  'monitored.notWatched': '此次运行的主节点不支持监控，因此没有监控数据。请更新可能成为主节点的节点。',
+  'monitored.notWatched': '此次运行的主节点不支持监控，因此没有监控数据。',
   'monitored.thresholdInvalid': '{threshold} 不是有效的监控序列通过标准。',
   'monitored.thresholdExample':
     '请依次写出序列、统计量（min、mean、max、last 或百分位）和限值：monitor.host.cpu.mean<80%。',

@@ -4,7 +4,7 @@ import { msg } from '../../messages/en/results.ts'
 import type { Message } from '../../messages/message.ts'
 import { OTHER_NAMES } from '../counting/found-names.ts'
 import type { Summary } from '../summary.ts'
-import { partName, shownThreshold } from '../counting/threshold-value.ts'
+import { partName } from '../counting/threshold-value.ts'
 import { latency } from '../../format.ts'
 import { EACH_TRANSACTION, formatStepName } from '../../task/thresholds/threshold.ts'
 import type { JudgedThreshold } from '../counting/evidence.ts'
@@ -28,14 +28,6 @@ export function groupedNames({ steps, checks }: Pick<Summary, 'steps' | 'checks'
 function groupedTests(names: readonly string[]): Message | null {
   const grouped = names.find((name) => `: ${name}`.endsWith(`: ${OTHER_NAMES.checks}`))
   return grouped === undefined ? null : msg('warning.tests-grouped', { names: `"${grouped}"` })
-}
-
-/** Explains why a threshold has no value although there were responses. */
-export function incompleteThreshold({ thresholds }: Pick<Summary, 'thresholds'>): Message | null {
-  const first = thresholds.find(({ incomplete }) => incomplete)
-  return first === undefined
-    ? null
-    : msg('warning.threshold-incomplete', { expression: shownThreshold(first).expression })
 }
 
 /** Names the slowest transaction or scenario that misses a time which the whole run meets. */

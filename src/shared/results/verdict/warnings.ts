@@ -15,7 +15,7 @@ import type { Summary } from '../summary.ts'
 import { isSuccess, warning } from './decide-ending.ts'
 import { fallsShort, type Evidence, type JudgedThreshold } from '../counting/evidence.ts'
 import type { MeasuredRun } from '../counting/measured-run.ts'
-import { groupedNames, incompleteMetrics, incompleteThreshold, slowPart } from './name-warnings.ts'
+import { groupedNames, incompleteMetrics, slowPart } from './name-warnings.ts'
 import { shownErrors, shownThreshold } from '../counting/threshold-value.ts'
 import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE, type LiveVerdict } from './verdict.ts'
 import { mostlyCutShort, outlastedStages } from './limit-warnings.ts'
@@ -82,7 +82,6 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['retried', retriedRequests],
   ['threshold-not-measured', ({ evidence }) => unmeasuredThresholds(evidence.thresholds)],
   ['threshold-not-measured', followedRedirects],
-  ['threshold-incomplete', ({ results }) => incompleteThreshold(results)],
   ['names-grouped', ({ spec, results }) => groupedNames(results, hasStepCode(spec))],
   ['names-grouped', ({ results }) => incompleteMetrics(results)],
   ['empty-streams', emptyStreams],

@@ -162,7 +162,7 @@ function plainEventText(
     case 'node-lost':
       return t(detail.reason === undefined ? 'event.nodeLost' : 'event.nodeOut', { node })
     case 'node-drained':
-      return t(detail.reason === undefined ? 'event.nodeDrained' : 'event.nodeTooOld', { node })
+      return t('event.nodeDrained', { node })
     case 'shares-moved':
       return word('to') === ''
         ? t('event.moved')
