@@ -165,7 +165,7 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     '`--fail-on worse` had no baseline, one that cannot be compared, or too little data.',
     'Store a [baseline](comparisons.md#fail-a-run-that-is-worse) with the same load, or run longer.',
   ],
-  other: ['A result of version 0.1.0 has a warning in its sentence.', 'Follow what the sentence says.'],
+  other: ['A stored result has no list of warnings, but one in its sentence.', 'Follow what the sentence says.'],
 }
 
 /** A section for each kind, to which the terminal and the screens link. */

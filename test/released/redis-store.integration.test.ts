@@ -2,6 +2,7 @@ import { english } from '../../src/shared/messages/message.ts'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { openRedisBackend, type RedisParts } from '../../src/main/backend/redis/backend.ts'
+import { viewOf } from '../contract/fixtures.ts'
 import { runCli } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { startRedis, type RedisServer } from '../support/redis.ts'
@@ -57,6 +58,28 @@ describe.each(RELEASES)('release $release', ({ release, copySample }) => {
       expect(await parts.tasks.events(run.id)).toEqual(events)
     }
     expect(notices).toEqual([])
+  })
+
+  // In the dump, the views have expired.
+  test('a run that has ended just before an upgrade is shown with its ending', async () => {
+    const { id, ending } = (await parts.tasks.runs({}))[0]!
+    const stored = await parts.link.commands.hgetall(key(`run:${id}`))
+    const { lease } = await parts.cluster.acquire('node', 0, 'token')
+    const ended = { view: viewOf(written(stored['run'])), summary: { ...written(stored['summary']), points: [] } }
+    const commit = {
+      runId: id,
+      expectRevision: 0,
+      revision: 1,
+      cursor: '',
+      state: '',
+      points: [],
+      events: [],
+      ...ended,
+    }
+    await parts.link.commands.del(`{stampede:default}:agg:${id}`)
+    expect(await parts.cluster.commitAggregate(lease, commit)).toMatchObject({ ok: true })
+    const { view, summary } = (await parts.cluster.live(id, -1))!
+    expect([view.run.ending, summary!.ending]).toEqual([ending, ending])
   })
 
   test.runIf(release === 'c9ef0b4')('a task has its large data file, which is stored separately', async () => {

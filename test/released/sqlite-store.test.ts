@@ -59,6 +59,17 @@ describe.each(RELEASES)('release $release', ({ release, summaries, copySample, s
     expect((await store.task(id))?.spec.data?.['rows']?.content).toBe(JSON.parse(rows('large_texts')[0]!['text']!))
   })
 
+  test('the file gets the tables and columns of a new one', async () => {
+    await openSqliteTaskStore(join(folder.path, 'new.db')).close()
+    const columns = (name: string): object[] => {
+      using database = new DatabaseSync(join(folder.path, name))
+      const sql = 'SELECT t.name AS of, c.name, c.type FROM sqlite_schema t, pragma_table_info(t.name) c ORDER BY 1, 2'
+      return database.prepare(sql).all()
+    }
+    expect(columns('stampede.db')).toEqual(columns('new.db'))
+    expect(columns('released.db')).not.toEqual(columns('new.db'))
+  })
+
   test('every run has a report', async () => {
     for (const { id, taskName } of await store.runs({})) {
       const { code, stdout } = await runCommand(['report', id, '--format', 'html'], { dataDir: folder.path })

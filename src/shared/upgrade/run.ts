@@ -45,9 +45,11 @@ export function upgradeRun(run: StoredRun): Run {
 }
 
 function upgradeHeadline(headline: NonNullable<StoredRun['headline']>, spec: TaskSpec): Headline {
-  const { time, requestRate, achievedRate, p99, durationMs } = headline
+  const { time, requestRate, targetRate, achievedRate, p99, durationMs } = headline
+  if (time !== undefined && requestRate !== undefined) return headline as Headline
   // Both came with 0.4.0. Changes of the users during an earlier run are not known here.
-  const users = time === undefined ? reachedUsers(spec, { events: [], elapsedMs: durationMs }) : null
+  const mayHaveUsers = time === undefined && (targetRate === null || hasScenarios(spec))
+  const users = mayHaveUsers ? reachedUsers(spec, { events: [], elapsedMs: durationMs }) : null
   return {
     ...headline,
     time: time ?? { percentile: 99, ms: p99 },

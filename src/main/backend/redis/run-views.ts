@@ -1,5 +1,6 @@
 import type { RunView } from '../../../shared/results/run.ts'
 import type { Point, RunEvent, Summary } from '../../../shared/results/summary.ts'
+import { storedRun, upgradeRun, upgradeSummary } from '../../../shared/upgrade/run.ts'
 import type { LiveRun } from '../cluster-state.ts'
 import type { Vault } from './envelopes.ts'
 import { Journal, type Replica } from './journal.ts'
@@ -51,15 +52,12 @@ export class RunViews {
     if (replica === null) return null
     const events = this.#addEvents(runId, replica.id, newEvents, knownEvents)
     const points = await this.#space.wholeStream(`pts:${runId}`, streamEntries(first), limit)
+    const view = replica.value as RunView
+    const isOfRun = ({ run }: Summary): boolean => run.id === runId
+    const result = this.#vault.open<Summary>('summary', `summary/${runId}`, replyText(summary), summaryShape, isOfRun)
     return {
-      view: replica.value as RunView,
-      summary: this.#vault.open<Summary>(
-        'summary',
-        `summary/${runId}`,
-        replyText(summary),
-        summaryShape,
-        ({ run }) => run.id === runId,
-      ),
+      view,
+      summary: result && upgradeSummary(result, view.run.spec),
       points: points.flatMap(
         ({ fields }) => this.#vault.open<Point>('point', `point/${runId}`, fields.get('data') ?? '', pointShape) ?? [],
       ),
@@ -85,7 +83,9 @@ export class RunViews {
 
   #whole(runId: string, sealed: string, known: Replica | undefined): Replica | null {
     if (sealed === SAME) return known ?? null
-    const value = this.#vault.open<RunView>('view', `view/${runId}`, sealed, viewShape, ({ run }) => run.id === runId)
+    const view = this.#vault.open<RunView>('view', `view/${runId}`, sealed, viewShape, ({ run }) => run.id === runId)
+    // The views of ended runs outlast an upgrade. Their task is only shown, and has no number of its format.
+    const value = view?.run.endedAt == null ? view : { ...view, run: upgradeRun(storedRun(view.run)) }
     return value && { id: sealed.slice(0, SIGNED_LENGTH), last: 0, value }
   }
 

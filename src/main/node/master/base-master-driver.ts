@@ -22,11 +22,6 @@ export abstract class BaseMasterDriver {
     this.clusterNodes = new ClusterNodes(deps.timings, (info) => former.of(info))
   }
 
-  /** @deprecated Use `clusterNodes`. */
-  protected get book(): ClusterNodes {
-    return this.clusterNodes
-  }
-
   /** Minimum pause between two rounds, however many notifications arrive, ms. */
   protected abstract get restMs(): number
 

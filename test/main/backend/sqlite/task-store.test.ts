@@ -1,3 +1,4 @@
+import { TASK_FORMAT } from '../../../../src/shared/upgrade/task.ts'
 import { english } from '../../../../src/shared/messages/message.ts'
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -254,6 +255,23 @@ describe('a SQLite file with tasks and runs', () => {
         expect.objectContaining({ code: 'cannot-start', message: expect.stringContaining('newer version') }),
       )
       expect(existsSync(path)).toBe(true)
+    })
+
+    test('keeps the format with each task and run, whatever changes them', async () => {
+      const store = openSqliteTaskStore(path)
+      const { id } = await store.create(specOf())
+      await store.change(id, { type: 'start', runId: 'run', spec: specOf({ name: 'executed' }) })
+      await store.openRun(openRunOf('run', id))
+      await store.closeRun('run', summaryOf('run', id))
+      await store.annotateRun('run', { pinned: true })
+      expect(await store.task(id)).toMatchObject({ spec: { name: 'executed' }, savedSpec: specOf() })
+      expect(JSON.stringify([await store.task(id), await store.run('run')])).not.toContain('"format"')
+      await store.close()
+      using database = new DatabaseSync(path)
+      const formats = "spec ->> '$.format', executed ->> '$.spec.format', run ->> '$.spec.format'"
+      expect(Object.values(database.prepare(`SELECT ${formats} FROM tasks, runs`).get()!)).toEqual(
+        Array(3).fill(TASK_FORMAT),
+      )
     })
 
     test('is reported as unavailable if its folder cannot be created', () => {
