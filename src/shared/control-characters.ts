@@ -10,10 +10,7 @@ function replaced(text: string): string {
  * Colours are dropped: scripts log them on purpose, but they could also hide the text that follows.
  */
 export function visibleLines(text: string): string {
-  return text
-    .split(COLOURS)
-    .map((part, i) => (i % 2 === 0 ? replaced(part) : ''))
-    .join('')
+  return replaced(withoutColours(text))
 }
 
 /** Like {@link visibleLines}, for a text that is already painted. */
@@ -21,5 +18,13 @@ export function visibleWithColours(text: string): string {
   return text
     .split(COLOURS)
     .map((part, i) => (i % 2 === 0 ? replaced(part) : part))
+    .join('')
+}
+
+/** For a text that is stored or shown in a report. Libraries of scripts paint their messages for a terminal. */
+export function withoutColours(text: string): string {
+  return text
+    .split(COLOURS)
+    .filter((_, i) => i % 2 === 0)
     .join('')
 }

@@ -4,7 +4,7 @@ type Fields = Readonly<Record<string, unknown>>
 
 /** The options of k6, except those for its cloud and its outputs. */
 export const K6_OPTION_NAMES: readonly string[] =
-  'batch batchPerHost blacklistIPs blockHostnames discardResponseBodies dns duration executionSegment handleSummaryTimeout hosts httpDebug insecureSkipTLSVerify iterations localIPs maxRedirects minIterationDuration noConnectionReuse noCookiesReset noSetup noSummary noTeardown noVUConnectionReuse rps scenarios setupTimeout stages summaryTimeUnit summaryTrendStats systemTags tags teardownTimeout throw thresholds tlsAuth tlsCipherSuites tlsVersion userAgent vus'.split(
+  'batch batchPerHost blacklistIPs blockHostnames discardResponseBodies dns duration executionSegment handleSummaryTimeout hosts httpDebug httpDebugRedact insecureSkipTLSVerify iterations localIPs maxRedirects minIterationDuration noConnectionReuse noCookiesReset noSetup noSummary noTeardown noVUConnectionReuse rps scenarios setupTimeout stages summaryTimeUnit summaryTrendStats systemTags tags teardownTimeout throw thresholds tlsAuth tlsCipherSuites tlsVersion userAgent vus'.split(
     ' ',
   )
 const SCENARIO =

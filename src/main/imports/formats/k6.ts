@@ -29,6 +29,7 @@ const INNER = new Set([
   'batch',
   'batchPerHost',
   'httpDebug',
+  'httpDebugRedact',
   'execution',
   'address',
   'out',

@@ -11,6 +11,7 @@ import { isBuiltInModule, loadModules } from './modules/registry.ts'
 import { withUsualNames } from '../../../shared/task/k6-option-names.ts'
 import { cached } from './user/cached.ts'
 import { httpSettings } from './user/http-settings.ts'
+import { showOnlyScriptInStacks } from './user/script-stacks.ts'
 import { describeError } from './user/script-error.ts'
 import { RunAborted } from '../user-context.ts'
 import type { SharedState } from './user/shared-state.ts'
@@ -74,9 +75,8 @@ export interface ProgramInput extends EnvSource {
 
 /** Prepares a script for the users of this thread. */
 export async function createProgram(script: CompiledScript, input: ProgramInput): Promise<ScriptProgram> {
-  // Our own functions, and those that the compiler adds, take about half of the frames.
-  Error.stackTraceLimit = Math.max(Error.stackTraceLimit, 40)
   const files = script.modules.map(({ file }) => file)
+  showOnlyScriptInStacks(files)
   const file = files.at(-1) ?? ''
   const globals = globalNames(input)
   // Only names that the script uses: each one costs time and memory for every user.

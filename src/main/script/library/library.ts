@@ -12,6 +12,7 @@ type Loader = (version: string) => Promise<ModuleFactory>
 const K6_MODULES: Record<string, Loader> = {
   'k6/encoding': async () => (await import('./encoding.ts')).createEncoding,
   'k6/crypto': async () => (await import('./crypto.ts')).createCrypto,
+  'k6/crypto/x509': async () => (await import('./x509.ts')).createX509,
   'k6/html': async () => (await import('./html/html.ts')).createHtml,
   'k6/experimental/csv': async () => (await import('./csv.ts')).createCsv,
   'k6/experimental/fs': async () => (await import('./files.ts')).createFileSystem,

@@ -10,8 +10,8 @@ import { compiledOf } from './compiled-scripts.ts'
 
 /** Classes of Node that k6 has too. Reading its other globals would load their modules. */
 const OF_NODE = ['TextDecoder', 'TextEncoder', 'URL', 'URLSearchParams']
-/** Stampede itself sets this property of `Error`. */
-const IGNORED = 'stackTraceLimit'
+/** Stampede itself sets these properties of `Error`. */
+const IGNORED = new Set<unknown>(['stackTraceLimit', 'prepareStackTrace'])
 
 /** With these, a script can change a class that no module exports, such as that of responses. */
 const REACHES_PROTOTYPES = /getPrototypeOf|__proto__|\.constructor\b/
@@ -47,7 +47,7 @@ function stateOf(names: readonly string[], modules: readonly object[]): unknown[
     add(Reflect.getPrototypeOf(object))
     add(Reflect.isExtensible(object))
     for (const key of Reflect.ownKeys(object)) {
-      if (key === IGNORED) continue
+      if (IGNORED.has(key)) continue
       const property = Reflect.getOwnPropertyDescriptor(object, key) as Record<string, unknown>
       state.push(key, property['get'], property['set'], property['writable'], property['configurable'])
       add(property['value'])

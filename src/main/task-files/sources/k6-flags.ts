@@ -76,6 +76,14 @@ export const K6_SETTINGS: readonly K6Setting[] = [
   { name: 'address', kind: 'text', flags: '-a, --address', ignored: 'warning' },
   { name: 'compatibilityMode', kind: 'text', flags: '--compatibility-mode', ignored: 'silently' },
   { name: 'consoleOutput', kind: 'text', flags: '--console-output', variable: 'K6_CONSOLE_OUTPUT' },
+  // The output of `httpDebug` is always masked.
+  {
+    name: 'httpDebugRedact',
+    kind: 'switch',
+    flags: '--http-debug-redact',
+    variable: 'K6_HTTP_DEBUG_REDACT',
+    ignored: 'silently',
+  },
   { name: 'logFormat', kind: 'text', flags: '--log-format', variable: 'K6_LOG_FORMAT' },
   { name: 'logOutput', kind: 'text', flags: '--log-output', variable: 'K6_LOG_OUTPUT' },
   { name: 'logNsTimestamps', kind: 'switch', flags: '--log-ns-timestamps', ignored: 'warning' },
@@ -88,8 +96,11 @@ export const K6_SETTINGS: readonly K6Setting[] = [
   },
   { name: 'noUsageReport', kind: 'switch', flags: '--no-usage-report', ignored: 'silently' },
   { name: 'out', kind: 'text', variable: 'K6_OUT' },
+  { name: 'profilingEnabled', kind: 'switch', flags: '--profiling-enabled', ignored: 'warning' },
   { name: 'secretSource', kind: 'text', flags: '--secret-source', variable: 'K6_SECRET_SOURCE' },
   { name: 'systemTags', kind: 'list', flags: '--system-tags', ignored: 'warning' },
+  { name: 'tracesOutput', kind: 'text', flags: '--traces-output', ignored: 'warning' },
+  { name: 'type', kind: 'text', flags: '-t, --type', ignored: 'silently' },
   { name: 'verbose', kind: 'switch', flags: '-v, --verbose' },
 ]
 

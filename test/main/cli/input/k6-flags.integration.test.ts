@@ -194,6 +194,15 @@ test('a quiet run prints what the script logs, and why it has failed', async () 
   expect(existsSync(path('export.json'))).toBe(true)
 })
 
+test('the flags for the internals of k6 are accepted, and only those that users would miss are named', async () => {
+  const path = written({ 'a.js': 'export const options = { httpDebugRedact: true }; export default () => {}' })
+  const flags = ['--http-debug-redact', '--type', 'js', '-t', 'js', '--traces-output=otel', '--profiling-enabled']
+  const { code, stderr } = await run([path('a.js'), ...flags, '--allow-saturated'], { K6_HTTP_DEBUG_REDACT: 'true' })
+  expect(code).toBe(0)
+  expect(stderr).toMatch(/--profiling-enabled[^]*--traces-output/)
+  expect(stderr).not.toMatch(/redact|--type/i)
+})
+
 test('flags switch off setup(), teardown(), thresholds, the summary and the environment', async () => {
   const path = written({ 'a.js': STAGES, 'task.yaml': 'script: a.js\nthresholds: [iterations>7]' })
   const off = ['--no-setup', '--no-teardown', '--no-thresholds', '--no-summary', '--include-system-env-vars=false']

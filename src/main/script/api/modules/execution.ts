@@ -1,3 +1,4 @@
+import { withoutColours } from '../../../../shared/control-characters.ts'
 import { parseDuration } from '../../../../shared/duration.ts'
 import type { ModuleFactory } from '../../user-context.ts'
 import type { User } from '../user/virtual-user.ts'
@@ -107,7 +108,7 @@ function tagsOf(user: User): Record<string, unknown> {
 }
 
 function withReason(text: string, reason: unknown): string {
-  return reason === undefined || reason === null ? text : `${text}: ${reason as string}`
+  return reason === undefined || reason === null ? text : withoutColours(`${text}: ${reason as string}`)
 }
 
 type Settings = Readonly<Record<string, unknown>>

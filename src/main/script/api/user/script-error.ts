@@ -1,5 +1,5 @@
+import { withoutColours } from '../../../../shared/control-characters.ts'
 import { inspectValue } from './inspect-value.ts'
-import { BODY_PREFIX } from '../../compile/compiled-script.ts'
 import type { SharedState } from './shared-state.ts'
 
 /** Where an error was thrown, and what it says. */
@@ -14,7 +14,7 @@ export interface ScriptError {
 export type ScriptFiles = Pick<SharedState, 'files' | 'findSource'>
 
 /** A line of a stack trace: `at name (orders.js:12:5)` or `at orders.js:12:5`. */
-const FRAME = /^\s+at (async )?(?:(.*?) \()?(.+?):(\d+):(\d+)\)?$/
+const FRAME = /^\s+at (?:(.*?) \()?(.+?):(\d+):(\d+)\)?$/
 
 /** Describes what a script threw. */
 export function describeError(error: unknown, script: ScriptFiles): ScriptError {
@@ -24,23 +24,14 @@ export function describeError(error: unknown, script: ScriptFiles): ScriptError 
     .map((frame) => `\n    at ${frame.name === '' ? frame.place : `${frame.name} (${frame.place})`}`)
     .join('')
   if (!(error instanceof Error)) return { place, stack, message: inspectValue(error) }
-  return { place, stack, message: error.name === 'Error' ? error.message : `${error.name}: ${error.message}` }
+  const message = withoutColours(String(error.message))
+  return { place, stack, message: error.name === 'Error' ? message : `${error.name}: ${message}` }
 }
 
 function framesOf(stack: string, { files, findSource }: ScriptFiles): { name: string; place: string }[] {
-  let isAfterBody = false
   return stack.split('\n').flatMap((text) => {
-    const [, isAsync, name = '', file = '', line, column] = FRAME.exec(text) ?? []
-    // Until a function has waited, it has a second frame, which calls its body.
-    const isSecond = isAfterBody && isAsync === undefined
-    isAfterBody = name.startsWith(BODY_PREFIX)
-    if (isSecond || !files.includes(file)) return []
-    return {
-      name: name
-        .replace(BODY_PREFIX, '')
-        .replace(/^Object\.|(\w+\.)?<anonymous>| \[as .*/g, '')
-        .replace('$default', 'default'),
-      place: findSource?.(file, Number(line), Number(column)) ?? `${file}:${line}`,
-    }
+    const [, name = '', file = '', line, column] = FRAME.exec(text) ?? []
+    if (!files.includes(file)) return []
+    return { name, place: findSource?.(file, Number(line), Number(column)) ?? `${file}:${line}` }
   })
 }

@@ -58,6 +58,26 @@ describe('an iteration', () => {
     expect(failed.host.events).toEqual(['GET http://a.test/'])
   })
 
+  test('ends with a reason or an error without the colours that a library has put there', async () => {
+    const [test, reason] = [`require('k6/execution').test`, `'\\x1b[90mno\\x1b[0m stock'`]
+    expect((await execute(`${test}.abort(${reason})`)).end.abort).toBe('test aborted: no stock')
+    expect((await execute(`${test}.fail(${reason})`)).end.failsRun).toBe('test marked as failed: no stock')
+    expect((await execute(`throw new Error(${reason})`)).end.error).toMatch(/: no stock$/)
+  })
+
+  test('has stacks with only the calls in the script, before and after a function has waited', async () => {
+    const { value } = await execute(`
+      const where = () => new Error('here').stack.replace(/\\S*shop\\.js:(\\d+):\\d+\\)?/g, '$1').split(/\\n +at /)
+      return group('a', function inner() {
+        const before = where()
+        sleep(0)
+        return [before, where()]
+      })`)
+    expect(value[0]).toEqual(['Error: here', 'where 2', 'inner 4', 'exports.default 3'])
+    expect(value[1].slice(0, 3)).toEqual(['Error: here', 'where 2', 'inner 6'])
+    expect(value[1].join()).not.toContain('.ts')
+  })
+
   test('is not continued after stop()', async () => {
     const host = new ScriptedHost()
     const program = await programOf(`exports.default = async () => { await http.get(${URL}); console.log('never') }`)
