@@ -70,12 +70,6 @@ function isCertificate(pem: string): boolean {
   }
 }
 
-/** `fetch()` that also trusts the authorities of the system. */
-export const fetchWithSystemTrust: typeof fetch = (url, options) => {
-  trustSystemAuthorities()
-  return fetch(url, options)
-}
-
 /** Electron uses BoringSSL in place of OpenSSL. */
 export function usesBoringSsl(): boolean {
   return Reflect.get(process.features, 'openssl_is_boringssl') === true || process.versions.openssl === '0.0.0'

@@ -5,15 +5,17 @@ import { MAX_MODULE_CHARACTERS } from '../../../shared/task/schema/script-schema
 
 const TIMEOUT_MS = 30_000
 
+type Fetch = (url: string, options: RequestInit) => Promise<Response>
+
 /** Modules that scripts import from the web. Each is loaded once and then kept in a folder. */
 export class RemoteModules {
   readonly #folder: string
-  readonly #fetch: typeof fetch
+  readonly #fetch: Fetch
   readonly #loaded = new Map<string, { text: string } | { problem: string }>()
   readonly #missing = new Set<string>()
 
   /** @param get loads a URL. */
-  constructor(folder: string, get = fetch) {
+  constructor(folder: string, get: Fetch = fetch) {
     this.#folder = folder
     this.#fetch = get
   }

@@ -4,7 +4,7 @@ import type { ScriptExports } from '../../script/api/program.ts'
 import { collectModules, type CollectedModules } from '../../script/load/collect-modules.ts'
 import { RemoteModules } from '../../script/load/remote-modules.ts'
 import { confinedFolders, foldersOf } from '../../script/load/script-folders.ts'
-import { fetchWithSystemTrust } from '../../system/tls.ts'
+import { fetchFromWeb } from '../../system/fetch-from-web.ts'
 import { inScriptProcess } from './script-process.ts'
 import { changingResult, problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
@@ -57,7 +57,7 @@ export async function readScript(
     (await (await import('../../script/load/k6-archive.ts')).readArchive(options.archive, basename(path)))
   const { folders, file } =
     archive ?? (options.root === undefined ? foldersOf(path, options.current) : confinedFolders(path, options.root))
-  const remote = new RemoteModules(join(options.dataDir, 'modules'), fetchWithSystemTrust)
+  const remote = new RemoteModules(join(options.dataDir, 'modules'), fetchFromWeb)
   const { collected, inspected, env, localEnv } = await withRequiredModules(async (required) => {
     const cache = required.length === 0 ? cacheOf(options.dataDir, folders.root, file) : undefined
     const collected = await collectModules(file, folders, remote, options.text, cache, required)

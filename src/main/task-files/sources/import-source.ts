@@ -9,7 +9,7 @@ import { maskUrl } from '../../../shared/task/masking.ts'
 import { isPacked } from '../../../shared/file-signatures.ts'
 import { utf8Converter } from '../../content/decode-text.ts'
 import type { ReadCode, ReadPart } from '../../imports/common/notes.ts'
-import { fetchWithSystemTrust } from '../../system/tls.ts'
+import { fetchFromWeb } from '../../system/fetch-from-web.ts'
 import { MAX_OF_RECORDING, readNamed, unreadableFileReason } from './named-files.ts'
 
 /** Reads the input of an import (a file, standard input or a URL), and files that an OpenAPI document refers to. */
@@ -70,9 +70,7 @@ async function download(url: string): Promise<string> {
   // Refuse a URL with a login before fetch() does, because the error of fetch() would show the password.
   if (username !== '' || password !== '') throw new Error('the URL is invalid or contains a login')
   try {
-    const { ok, status, headers, body } = await fetchWithSystemTrust(url, {
-      signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS),
-    })
+    const { ok, status, headers, body } = await fetchFromWeb(url, { signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS) })
     const chunks: Uint8Array<ArrayBuffer>[] = []
     let size = 0
     for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array<ArrayBuffer>>) {

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync, lstatSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
 import { AppError, inputError, problem, type Problem } from '../../../shared/errors.ts'
@@ -328,6 +328,8 @@ function requireServer(imported: Imported): void {
 function saveBeside(source: string, csv: string): string {
   const path = `${source}.${createHash('sha256').update(csv).digest('hex').slice(0, 8)}.csv`
   try {
+    // A cloned project could have a link of that name, which leads elsewhere.
+    if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true) rmSync(path)
     writeFileSync(path, csv, { mode: 0o600 })
     return path
   } catch (cause) {
