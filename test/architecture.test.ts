@@ -15,7 +15,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   proto: { shared: 'all' },
   auth: {},
   java: { shared: 'all' },
-  script: { shared: 'all', auth: 'all', content: 'all', proto: 'all' },
+  script: { shared: 'all', auth: 'all', content: 'all', proto: 'all', system: 'all' },
   engine: {
     shared: 'all',
     auth: 'all',

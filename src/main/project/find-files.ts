@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises'
 import { join, posix, relative } from 'node:path'
 import { isForeignPlan } from '../../shared/imports/foreign-plan.ts'
 import { isScriptName } from '../../shared/imports/k6-script.ts'
-import { isReallyWithin } from '../script/load/project-folder.ts'
+import { isReallyWithin } from '../system/real-paths.ts'
 import { isForeignFolder } from './file-ids.ts'
 import { readInside, statOf } from './folder-files.ts'
 

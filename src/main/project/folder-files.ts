@@ -2,7 +2,7 @@ import * as fs from 'node:fs'
 import { dirname, posix, resolve } from 'node:path'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/project.ts'
-import { isReallyWithin, realPathOf } from '../script/load/project-folder.ts'
+import { isReallyWithin, realPathOf } from '../system/real-paths.ts'
 import { replaceFile } from '../system/replace-file.ts'
 import { isForeignFolder } from './file-ids.ts'
 

@@ -7,7 +7,7 @@ import { masksOfCode, unmaskedCode } from '../../shared/task/secrets/mask-code.t
 import { secretLiterals } from '../../shared/task/secrets/code-secrets.ts'
 import { hasScript } from '../../shared/task/steps/steps.ts'
 import type { DataSpec, TaskSpec } from '../../shared/task/task.ts'
-import { isReallyWithin } from '../script/load/project-folder.ts'
+import { isReallyWithin } from '../system/real-paths.ts'
 import type { Changes } from './changes.ts'
 import { isFree, isPrivate, numberedPath, readInside } from './folder-files.ts'
 import { canReplace, LinkedFiles, stemOf } from './linked-files.ts'

@@ -17,6 +17,7 @@ import type { WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import { applyFlags, asFlag, misplacedK6Flags } from './fields/apply-flags.ts'
 import { unusedCodeFiles } from './fields/code-files.ts'
 import { dropDefaultLoad } from './fields/imported-task.ts'
+import { isReallyWithin } from '../system/real-paths.ts'
 import { applyLoadFlags } from './fields/load.ts'
 import { applyMonitors } from './fields/monitors.ts'
 import { readRequestFiles } from './fields/request.ts'
@@ -83,7 +84,6 @@ export async function readTask(task: WrittenTask, reading: Reading): Promise<Rea
 async function withUploads(spec: TaskSpec, { files, uploads }: WrittenTask): Promise<TaskSpec> {
   if (rowPathsIn(spec).length === 0) return spec
   const { withRowFiles } = await import('../data/read-row-files.ts')
-  const { isReallyWithin } = await import('../script/load/project-folder.ts')
   const { folder, root } = uploads ?? { folder: files?.folder, root: files?.confined?.root }
   const mayRead = (path: string): boolean => root === undefined || isReallyWithin(path, root)
   return withRowFiles(spec, folder === undefined ? undefined : { folder, mayRead })

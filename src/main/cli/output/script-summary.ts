@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { basename, isAbsolute, relative, resolve, sep } from 'node:path'
-import { realPathOf, realTargetOf } from '../../script/load/project-folder.ts'
+import { realPathOf, realTargetOf } from '../../system/real-paths.ts'
 
 /** File types that `handleSummary()` may write. An untrusted script must not write programs or their settings. */
 const RESULT = /\.(?:html?|json|jsonl|ndjson|txt|log|xml|csv|md|svg)$/i

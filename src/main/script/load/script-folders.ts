@@ -2,15 +2,8 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, extname, posix, relative, resolve, sep } from 'node:path'
 import { MAX_LOCAL_FILE_BYTES } from '../../../shared/task/script.ts'
-import {
-  containsHome,
-  isReallyWithin,
-  isWithin,
-  PRIVATE_ENTRY,
-  projectOf,
-  realPathOf,
-  realTargetOf,
-} from './project-folder.ts'
+import { isReallyWithin, isWithin, realPathOf, realTargetOf } from '../../system/real-paths.ts'
+import { containsHome, PRIVATE_ENTRY, projectOf } from './project-folder.ts'
 
 /** Where the files of a script are. Plain data, so that it can be sent to another process. */
 export interface ScriptFolders {

@@ -5,7 +5,7 @@ import { objectFields } from '../../../shared/environments/task-urls.ts'
 import { mapScripts, scriptsIn, unreadFileOf } from '../../../shared/task/code-parts.ts'
 import { MAX_CODE_CHARACTERS } from '../../../shared/task/schema/code-schema.ts'
 import { resolveWritten } from '../../data/written-path.ts'
-import { isReallyWithin } from '../../script/load/project-folder.ts'
+import { isReallyWithin } from '../../system/real-paths.ts'
 import { unreadableFileReason } from '../sources/named-files.ts'
 import { savedText, type RawTask } from '../sources/task-source.ts'
 
