@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { formWithoutSecrets, withSecrets } from '../../../src/renderer/src/editor/draft-storage.ts'
 import { upgradeDraft } from '../../../src/renderer/src/editor/upgrade-draft.ts'
-import { emptyForm, specInput, taskForm } from '../../../src/renderer/src/editor/task-form.ts'
+import { specInput, taskForm } from '../../../src/renderer/src/editor/task-form.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const load = { connections: 1, duration: '1s' }
