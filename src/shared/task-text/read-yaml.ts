@@ -37,6 +37,12 @@ export async function readYaml(text: string, source: string): Promise<unknown> {
   throw inputError([tooDeep(source)])
 }
 
+/** What comes along when a task is copied from a page or a chat. The parser's own message would not name it. */
+function pastedMistake(line: string): { message: Text; hint: Text } | undefined {
+  if (line.startsWith('```')) return { message: msg('file.fence'), hint: msg('file.removeFence') }
+  return /^ *\u00a0|[:-]\u00a0/.test(line) ? { message: msg('yaml.noBreakSpace'), hint: msg('yaml.typeSpace') } : undefined
+}
+
 async function parsedYaml(text: string, source: string): Promise<unknown> {
   const { isMap, LineCounter, parseDocument, visit } = await import('yaml')
   const lines = new LineCounter()
@@ -55,7 +61,7 @@ async function parsedYaml(text: string, source: string): Promise<unknown> {
       report(pos[0], msg('yaml.twice', { name: /^[^\s:]+/.exec(text.slice(pos[0]))?.[0] ?? '' }), msg('yaml.removeOne'))
       continue
     }
-    const mistake = MISTAKES[code] ?? { message: `${message}.`, hint: msg('yaml.correct') }
+    const mistake = pastedMistake(line) ?? MISTAKES[code] ?? { message: `${message}.`, hint: msg('yaml.correct') }
     report(pos[0], mistake.message, mistake.hint ?? quotesFor(line))
   }
   visit(document, {

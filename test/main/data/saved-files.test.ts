@@ -93,6 +93,13 @@ describe('a CSV file', () => {
       [{ ...ADA, city: 'Rome' }],
       ['Row 1 was skipped as a title.'],
     ],
+    [
+      'with a row of units',
+      'item,price\n,EUR\ntea,4.50\njam,3.20\n',
+      [{ price: 'EUR' }, { price: '4.50' }, { price: '3.20' }],
+      ['Row 2 looks like the units of the columns, but is used like any other row.'],
+    ],
+    ['with a first row that lacks a number', 'item,price\nsoap,\ntea,4\njam,3\n', [{ item: 'soap' }, {}, {}], []],
     ['with a space in a column name', 'id,First Name\n1,Ada\n', [{ id: '1', First_Name: 'Ada' }], []],
   ])('%s is read correctly', async (_, bytes, rows, messages) => {
     expect(await read(bytes)).toMatchObject({ rows, messages })
@@ -112,6 +119,7 @@ describe('a CSV file', () => {
       'id,name\n1,"Ada\n2,Bob\n3,"Cleo"\n',
       ['The quotes opened in row 2 are not closed.'],
     ],
+    ['the fence of Markdown', '```csv\nid,name\n1,Ada\n```\n', ['The file has the fence of a Markdown block (```).']],
     [
       'another encoding than UTF-8',
       Uint8Array.from([...Buffer.from('id,name\n1,'), 0xcf, 0xf0, 0xe8, 0xe2, 0xe5, 0xf2, 10]),

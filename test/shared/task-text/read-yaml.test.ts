@@ -32,3 +32,11 @@ test('the file of environments is told the limit too', async () => {
   writeFileSync(join(folder.path, ENVIRONMENTS_FILE), dashes(5000))
   await expect(readEnvironmentsFile(folder.path)).rejects.toThrow('nested more than 64 levels')
 })
+
+test.each([
+  ['a no-break space', 'name:\u00a0Books\nrequest:\n  url: http://a.test/\n'],
+  ['the fence of a Markdown block', '```yaml\nrequest:\n  url: http://a.test/\n```\n'],
+])('names %s in a copied task', async (cause, text) => {
+  const { problems } = await readYaml(text, 'task.yaml').catch((error) => error)
+  expect(problems[0]).toMatchObject({ path: 'line 1', message: expect.stringContaining(cause) })
+})

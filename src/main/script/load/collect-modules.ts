@@ -1,6 +1,6 @@
-import { AppError, problem, errorReason, type Problem } from '../../../shared/errors.ts'
+import { AppError, problem, errorReason, type Problem, inputError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
-import { decodeText } from '../../../shared/text-encoding.ts'
+import { decodeText, isEncodingProblem } from '../../../shared/text-encoding.ts'
 import type { CompiledScript } from '../compile/compiled-script.ts'
 import type { CompileCache, ReadModule } from './compile-cache.ts'
 import type { RemoteModules } from './remote-modules.ts'
@@ -39,6 +39,7 @@ export async function collectModules(
         : decodeText(readScriptFile(folders, module), module)
     } catch (error) {
       if (error instanceof RefusedRead) refusals.set(module, problem('require()', error.message))
+      if (error instanceof AppError && isEncodingProblem(error)) throw inputError([{ ...error.problems[0]!, path: module }])
       throw error
     }
   }

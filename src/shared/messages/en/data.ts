@@ -66,6 +66,7 @@ export const data = {
   'data.headerRepeated': 'Row {row} repeats the header.',
   'data.headerSkipped': 'Such rows are skipped.',
   'data.total': 'Row {row} looks like a total, but is used like any other row.',
+  'data.units': 'Row {row} looks like the units of the columns, but is used like any other row.',
   'data.removeTotal': 'Remove it if it is not test data.',
   'data.pipeTooLarge': 'Data from a pipe is limited to 4 MiB.',
   'data.saveToFile': 'Save it to a file.',

@@ -73,6 +73,8 @@ export const project = {
   'environment.notPostman': 'This file is not an exported Postman environment.',
 
   // Messages about the syntax of task files.
+  'yaml.noBreakSpace': 'This line has a no-break space, which looks like a space but is none for YAML.',
+  'yaml.typeSpace': 'Type its spaces again.',
   'yaml.tab': 'This line is indented with a tab.',
   'yaml.useSpaces': 'Indent with spaces.',
   'yaml.indent': 'The indentation of this line does not match the lines around it.',

@@ -45,6 +45,8 @@ export const common: Record<keyof typeof english, string> = {
   'file.otherEncoding': '{place}不是 {encoding} 编码的文本。',
   'file.atLine': '{name} 的第 {line} 行',
   'file.saveAsUtf8': '请将文件另存为 UTF-8。',
+  'file.fence': '文件中含有 Markdown 代码块的围栏（```）。',
+  'file.removeFence': '请删除以它开头的行。',
   'file.noPermission': '没有权限',
   'file.isFolder': '这是文件夹',
   'task.waitForMaster': '请等待它停止。在集群中，只有主节点（例如 "stampede serve"）才能完成停止。',

@@ -61,6 +61,7 @@ export const data: Record<keyof typeof english, string> = {
   'data.headerRepeated': '第 {row} 行重复了表头。',
   'data.headerSkipped': '这样的行会被跳过。',
   'data.total': '第 {row} 行像是合计，但会像其他行一样被使用。',
+  'data.units': '第 {row} 行像是各列的单位，但会像其他行一样被使用。',
   'data.removeTotal': '如果它不是测试数据，请删除。',
   'data.pipeTooLarge': '来自管道的数据最多 4 MiB。',
   'data.saveToFile': '请将其保存为文件。',

@@ -63,6 +63,8 @@ export const project: Record<keyof typeof english, string> = {
   'environment.notFile': '它必须是不超过 4 MB 的普通文件，不能是链接。',
   'environment.notPostman': '该文件不是导出的 Postman 环境。',
 
+  'yaml.noBreakSpace': '此行含有不换行空格，它看似空格，但 YAML 不将其视为空格。',
+  'yaml.typeSpace': '请重新输入此行的空格。',
   'yaml.tab': '此行用制表符缩进。',
   'yaml.useSpaces': '请用空格缩进。',
   'yaml.indent': '此行的缩进与前后的行不一致。',

@@ -13,6 +13,9 @@ export interface CsvTable extends ParsedCsv {
 /** Words with which spreadsheets begin a row of sums. */
 const TOTAL = /^(?:(?:grand )?totals?|sum|summe|gesamt(?:ergebnis)?|合计|总计):?$/i
 
+/** This many rows are compared to recognize a row of units. */
+const COMPARED_ROWS = 50
+
 /** A cell that could name a column, or is empty. */
 const NAME = /^ *"?(?:[\p{L}_][\p{L}\d_. -]*"? *)?$/u
 
@@ -66,5 +69,19 @@ export function rowsOfValues(
     notes.push(problem(path, msg('data.headerRepeated', { row: lineOf(repeated) }), msg('data.headerSkipped')))
   if (last !== undefined && numbers.length > 1 && names.length > 1 && TOTAL.test(rows[last]![0]!))
     notes.push(problem(path, msg('data.total', { row: lineOf(last) }), msg('data.removeTotal')))
+  const [first = [], ...others] = numbers.slice(0, COMPARED_ROWS).map((row) => rows[row]!)
+  if (names.length > 1 && areUnits(first, others))
+    notes.push(problem(path, msg('data.units', { row: lineOf(numbers[0]!) }), msg('data.removeTotal')))
   return { numbers, notes }
+}
+
+/** Whether a row has only texts above columns of numbers, and nothing above the others: `,EUR` above `tea,4.50`. */
+function areUnits(row: readonly string[], below: readonly string[][]): boolean {
+  const isAboveNumbers = (i: number): boolean => below.every((other) => /^[-+]?\d[\d.,]*$/.test(other[i] ?? ''))
+  return (
+    below.length > 1 &&
+    row.includes('') &&
+    row.some((cell) => cell !== '') &&
+    row.every((cell, i) => cell === '' || (!/^[-+]?\d/.test(cell) && isAboveNumbers(i)))
+  )
 }
