@@ -2,6 +2,9 @@
  * Reads CSV as defined in RFC 4180 and as written by spreadsheets: separated by commas, semicolons, tabs or bars, with
  * line breaks within quotes and any kind of line ending. Unquoted leading and trailing spaces are removed, and empty
  * rows are skipped. All values stay text.
+ *
+ * This is not papaparse, because rows are parsed under load, where that costs a run up to a third more CPU (ADR 18).
+ * `row-scanner.ts` follows the same rules.
  */
 
 export const DELIMITERS = [',', ';', '\t', '|'] as const

@@ -40,7 +40,9 @@ export async function readYaml(text: string, source: string): Promise<unknown> {
 /** What comes along when a task is copied from a page or a chat. The parser's own message would not name it. */
 function pastedMistake(line: string): { message: Text; hint: Text } | undefined {
   if (line.startsWith('```')) return { message: msg('file.fence'), hint: msg('file.removeFence') }
-  return /^ *\u00a0|[:-]\u00a0/.test(line) ? { message: msg('yaml.noBreakSpace'), hint: msg('yaml.typeSpace') } : undefined
+  return /^ *\u00a0|[:-]\u00a0/.test(line)
+    ? { message: msg('yaml.noBreakSpace'), hint: msg('yaml.typeSpace') }
+    : undefined
 }
 
 async function parsedYaml(text: string, source: string): Promise<unknown> {

@@ -39,7 +39,8 @@ export async function collectModules(
         : decodeText(readScriptFile(folders, module), module)
     } catch (error) {
       if (error instanceof RefusedRead) refusals.set(module, problem('require()', error.message))
-      if (error instanceof AppError && isEncodingProblem(error)) throw inputError([{ ...error.problems[0]!, path: module }])
+      if (error instanceof AppError && isEncodingProblem(error))
+        throw inputError([{ ...error.problems[0]!, path: module }])
       throw error
     }
   }

@@ -76,7 +76,8 @@ export function decodeData(
 export function readDataText(format: 'csv' | 'jsonl', text: string, path: string, options: CsvOptions = {}): DataText {
   // The Windows command `copy` appends Ctrl-Z when it joins files.
   const content = text.slice(text.startsWith('\ufeff') ? 1 : 0, text.endsWith('\x1a') ? -1 : undefined)
-  if (content.startsWith('```')) return { ok: false, problems: [problem(path, msg('file.fence'), msg('file.removeFence'))] }
+  if (content.startsWith('```'))
+    return { ok: false, problems: [problem(path, msg('file.fence'), msg('file.removeFence'))] }
   return format === 'csv' ? readCsvText(content, path, options) : readLinesText(content, path)
 }
 
