@@ -82,13 +82,12 @@ test.each([{}, { kind: 'users', hasScenarios: true }] as const)(
 )
 
 test.each([
-  ['the starting machine', { from: OWN }, {}],
-  ['its data folder after a reboot', { from: { ...OTHER, nodeIds: ['tester'] } }, {}],
-  ['a pod that has replaced it', { from: { ...OWN, machine: 'm3' } }, {}],
-  ['the master', {}, {}],
-  ['anybody, if nothing is known of the starter', { from: OTHER }, { starter: { nodeId: 'gone' } }],
-])('a stop by %s is no interruption', async (_, stop, options) => {
-  const summary = await runWith(({ order }) => order({ type: 'stop', ...stop }), options)
+  ['the starting machine', { from: OWN }],
+  ['its data folder after a reboot', { from: { ...OTHER, nodeIds: ['tester'] } }],
+  ['a pod that has replaced it', { from: { ...OWN, machine: 'm3' } }],
+  ['the master', {}],
+])('a stop by %s is no interruption', async (_, stop) => {
+  const summary = await runWith(({ order }) => order({ type: 'stop', ...stop }))
 
   expect([causesOf(summary), summary.ending!.cause]).toEqual([[], 'no-thresholds'])
 })

@@ -59,11 +59,12 @@ describe.skipIf(!hasReleased())('a cluster with the last release and this one', 
       expect(await nginx.requests()).toBe(summary.requests.sent)
     }))
 
-  test('ends a run with its counts when the last worker of its release has left', () =>
+  test.each([0, 1])('ends a run with its counts when its last worker has left (priority of the app: %i)', (priority) =>
     withCluster(async ({ cluster, nginx }) => {
       const cli = released.path
       const oldWorker = await cluster.worker('old worker', { cli, ...LEADS })
-      const oldApp = await cluster.serve('old app', { cli, ...WATCHES })
+      await cluster.untilMaster('old worker')
+      const oldApp = await cluster.serve('old app', { cli, ...WATCHES, priority })
       await cluster.joined(oldApp, 'old worker')
       const { taskId, runId } = await startRun(oldApp, shopWithScenarios(nginx.url))
       await Promise.all(['new 1', 'new 2'].map((name) => cluster.worker(name, LEADS)))
@@ -80,7 +81,8 @@ describe.skipIf(!hasReleased())('a cluster with the last release and this one', 
         'the end of the task',
         async () => (await oldApp.call('task.get', { id: taskId })).status === 'aborted',
       )
-    }))
+    }),
+  )
 
   test('keeps a run from a node of the last release when its master is killed', () =>
     withCluster(async ({ cluster, nginx }) => {

@@ -87,6 +87,8 @@ function byInterruption(evidence: Evidence, { status }: Pick<Circumstances, 'sta
   if (named.cause === 'endless-code') return { ...interruptedBy(named), named }
   if (status === 'failed') return null
   const isLater = loss !== undefined && loss.atMs > 0 && loss.atMs < named.atMs
+  // The nodes have left for the upgrade.
+  if (named.cause === 'release-changed' && (!isLater || isDeparture(loss))) return { ...interruptedBy(named), named }
   if (named.cause === 'no-node-left' && (!isLater || isDeparture(loss))) {
     const missing = missingShare(evidence)
     const sentence = missing > 0 ? lossText('verdict', named, percent(missing)) : null
