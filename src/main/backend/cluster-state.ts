@@ -123,6 +123,8 @@ export interface HeartbeatReply {
   /** Random id of this data set. If it changes, the cluster state has lost its data. */
   incarnation: string
   master: { nodeId: string; epoch: number; renews: number } | null
+  /** Set if the master has another release than this process, or has seen a node with another one. */
+  isMixed?: true
   /** The last epoch; 0: there was no master yet, or the data is lost. */
   epoch: number
   /** The newest manifest of this node, if the node has not applied it yet. */

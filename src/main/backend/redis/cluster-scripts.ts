@@ -49,7 +49,7 @@ return {}
  * returns {clock, name of the data set, master's node | '', epoch, renews, manifest's envelope | '=' applied already |
  *      '', {task, stop, …},
  *      {run, last sample accepted of this boot, …}, {deputies, at, epoch, term} | {}, sentinels alive, last epoch,
- *      number, time and boot of the heartbeat before | ''}
+ *      number, time and boot of the heartbeat before | '', the only release that the master has seen | ''}
  */
 export const heartbeat = script(
   'heartbeat',
@@ -90,7 +90,8 @@ for _, run in ipairs(redis.call('HKEYS', P .. 'runs')) do
     accepted[#accepted + 1] = last
   end
 end
-return { string.format('%.3f', now), meta[1], m[1], m[2], m[4], want, redis.call('HGETALL', P .. 'stop'), accepted, e, alive, epoch, before }
+return { string.format('%.3f', now), meta[1], m[1], m[2], m[4], want, redis.call('HGETALL', P .. 'stop'), accepted, e, alive, epoch, before,
+  redis.call('HGET', P .. 'master', 'release') or '' }
 `,
 )
 
@@ -141,7 +142,7 @@ return 'done'
  * KEYS 1 prefix
  * ARGV 1 node · 2 highest epoch known to it · 3 token · 4 time to live, ms · 5 name for a new data set
  *      6 epoch and 7 renewals of a lock that the caller has not seen renewed, or '' '' · 8 time until the next
- *      elected node may try, ms
+ *      elected node may try, ms · 9 as 4 of `renew`
  * returns {'held', node, epoch, token, renews, time left in ms (-1: no limit)}
  *      or {'wait'} if other nodes were elected or go first
  *      or {'acquired', epoch, revision, {node, manifest, …}, {run, revision, cursor, state, …}, epoch before,
@@ -174,7 +175,7 @@ local ahead = math.max(0, math.max(former, tonumber(ARGV[2])) + 1 - now)
 local epoch = int(now + (ahead > 1000 and math.ceil(ahead / 1000) * 1000 or ahead))
 redis.call('SET', P .. 'epoch', epoch)
 redis.call('DEL', P .. 'master')
-redis.call('HSET', P .. 'master', 'node', ARGV[1], 'epoch', epoch, 'token', ARGV[3], 'renews', '0')
+redis.call('HSET', P .. 'master', 'node', ARGV[1], 'epoch', epoch, 'token', ARGV[3], 'renews', '0', 'release', ARGV[9])
 redis.call('PEXPIRE', P .. 'master', ARGV[4])
 notifyOfMaster()
 
@@ -209,7 +210,7 @@ return { 'acquired', epoch, int(whole(redis.call('GET', P .. 'rev'))), redis.cal
  * Renews the lease of the master. A plain EXPIRE could extend the lease of another one.
  *
  * KEYS 1 prefix
- * ARGV 1 epoch · 2 token · 3 time to live, ms
+ * ARGV 1 epoch · 2 token · 3 time to live, ms · 4 the caller's release if all nodes have it, otherwise ''
  * returns {'ok'} or {'fenced', epoch | '', node | ''}
  */
 export const renew = script(
@@ -217,7 +218,7 @@ export const renew = script(
   `
 local refused = fenced(ARGV[1], ARGV[2])
 if refused then return refused end
-redis.call('HSET', P .. 'master', 'renews', int(whole(redis.call('HGET', P .. 'master', 'renews')) + 1))
+redis.call('HSET', P .. 'master', 'renews', int(whole(redis.call('HGET', P .. 'master', 'renews')) + 1), 'release', ARGV[4])
 redis.call('PEXPIRE', P .. 'master', ARGV[3])
 return { 'ok' }
 `,

@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto'
 import type { Intent, Lease, Manifest, NodeInfo, ReportBatch } from '../../../shared/cluster/cluster.ts'
 import { AppError, errorReason } from '../../../shared/errors.ts'
 import type { Run, RunView } from '../../../shared/results/run.ts'
+import { VERSION } from '../../../shared/version.ts'
 import type {
   Acquired,
   AggregateCommit,
@@ -183,6 +184,7 @@ export class RedisClusterState implements ClusterState {
         replyText(master) === ''
           ? null
           : { nodeId: replyText(master), epoch: numberOf(epoch), renews: numberOf(renews) },
+      ...(replyText(master) !== '' && replyList(reply).at(-1) !== VERSION && { isMixed: true }),
       epoch: numberOf(lastEpoch),
       manifest: manifest === SAME ? null : this.#manifest(info.id, replyText(manifest), info.boot),
       confirmed: manifest === SAME,
@@ -240,6 +242,7 @@ export class RedisClusterState implements ClusterState {
         stale?.epoch ?? '',
         stale?.renews ?? '',
         SENTINEL_TIMES.deputyStep,
+        this.#list.soleRelease,
       ]),
     )
     if (outcome !== 'acquired') {
@@ -260,7 +263,10 @@ export class RedisClusterState implements ClusterState {
   }
 
   async renew(lease: Lease): Promise<Guarded> {
-    return guardedOf(await this.#space.run(renew, [lease.epoch, lease.token, this.#leaseTtlMs]), () => 'done')
+    return guardedOf(
+      await this.#space.run(renew, [lease.epoch, lease.token, this.#leaseTtlMs, this.#list.soleRelease]),
+      () => 'done',
+    )
   }
 
   async release(lease: Lease): Promise<void> {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { FORGOTTEN_MS } from '../../../shared/cluster/timings.ts'
+import { VERSION } from '../../../shared/version.ts'
 import type { Vault } from './envelopes.ts'
 import { nodeShape } from './shapes.ts'
 import { pairsOf, replyText } from './space.ts'
@@ -39,6 +40,11 @@ export class NodeList {
     return [...this.#seen]
       .filter(([, { at }]) => now - at > FORGOTTEN_MS)
       .flatMap(([id, { raw }]) => [id, createHash('sha1').update(raw).digest('hex')])
+  }
+
+  /** Our release if all nodes that were read last have it, otherwise ''. */
+  get soleRelease(): string {
+    return this.#seen.values().every(({ info }) => info === null || info.protocol.release === VERSION) ? VERSION : ''
   }
 
   /** `raw`: the entry of the node; empty if there is none. */

@@ -18,10 +18,15 @@ type Saved = NonNullable<Snapshot['foreign']>[number]
  * in which they have ended, or null if the term has to end.
  */
 export async function endForeignRuns(snapshot: Snapshot, deps: Deps): Promise<Snapshot | null> {
-  const { aggregates, foreign = [], ended = [] } = snapshot
+  const { aggregates, manifests, foreign = [], ended = [] } = snapshot
   const isWhole = ({ runId }: Saved): boolean => wholeOf(runId) === null
   const cutOff = foreign.filter(isWhole)
-  for (const own of aggregates.filter(isWhole)) if (await wasGivenUp(own.runId, deps)) cutOff.push(own)
+  // A master of another release has replaced the manifests with its own.
+  const assigned = new Set(
+    manifests.flatMap(({ assignments }) => assignments.map(({ runId }) => wholeOf(runId)?.id ?? runId)),
+  )
+  const unassigned = manifests.length === 0 ? [] : aggregates.filter((own) => isWhole(own) && !assigned.has(own.runId))
+  for (const own of unassigned) if (await wasGivenUp(own.runId, deps)) cutOff.push(own)
   if (cutOff.length === 0) return snapshot
   for (const saved of cutOff) if (!(await end(saved, deps))) return null
   const isCutOff = ({ runId }: Saved): boolean => cutOff.some((one) => one.runId === (wholeOf(runId)?.id ?? runId))

@@ -17,7 +17,7 @@ export interface MasterObservation {
   /** Highest epoch known. */
   maxEpoch: number
   /** From the last heartbeat's reply; null: there was none yet. */
-  reply: Pick<HeartbeatReply, 'incarnation' | 'master' | 'epoch' | 'election' | 'sentinels'> | null
+  reply: Pick<HeartbeatReply, 'incarnation' | 'master' | 'isMixed' | 'epoch' | 'election' | 'sentinels'> | null
   /** When that heartbeat was sent. All times here are of this node's monotonic clock, ms. */
   askedAt: number
   /** Since when there has been no master; null: there is one. */
@@ -277,7 +277,7 @@ export class MasterCandidate {
     const { cluster, self, timings, monotonic } = this.#deps
     const me = { ...self(), remembered, hasTried: this.#hasTried }
     if (this.#isDisabled || !canLead(me)) return null
-    const master = this.#seen.reply?.master ?? null
+    const master = this.#seen.reply?.isMixed ? this.#seen.reply.master : null
     if (master !== null && !isOwnLock(master, me) && (await this.#isOfOtherRelease(master))) return this.#depose(me)
     const untilExpiringMs = this.#seen.unrenewedSince + expiringAfterMs(timings) - monotonic()
     const needsNodes = dependsOnOthers(this.#seen, me) || (master !== null && untilExpiringMs <= 0)
@@ -285,7 +285,8 @@ export class MasterCandidate {
     // If this node is not listed, data was lost after its last heartbeat. Decide again after the next heartbeat.
     if (needsNodes && !nodes.some(({ info }) => info.id === me.id)) return null
     const choice = choose(this.#seen, me, nodes, monotonic(), timings)
-    if (!choice.shouldTry) return this.#retryIn(needsNodes || choice.inMs === null ? choice.inMs : untilExpiringMs)
+    if (!choice.shouldTry)
+      return this.#retryIn(needsNodes || master === null || choice.inMs === null ? choice.inMs : untilExpiringMs)
     return this.#acquire(me, nodes, choice.stale)
   }
 
