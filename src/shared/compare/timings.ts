@@ -60,7 +60,7 @@ export function matchTimings(
   })
   const firstText = (run: number): Values | undefined => {
     const { stream } = summaries[run]!
-    return stream?.firstText && { ...stream.firstText, count: answersOf(summaries[run]!), grid: [] }
+    return stream?.firstText && { ...stream.firstText, count: stream.answers!, grid: [] }
   }
   const limits = [...thresholds, ...summaries.flatMap((summary) => summary.thresholds)]
   return [
@@ -138,12 +138,6 @@ function measured(
     drift: timing === 'iteration' ? Math.min(drift, whole.drift) : drift,
     attempts: whole.attempts,
   }
-}
-
-/** Older runs have not counted their answers. Which step has them is unknown, so the rarest one is assumed. */
-function answersOf({ stream, steps, requests }: Summary): number {
-  const executed = steps.map((step) => step.requests - step.failed).filter((count) => count > 0)
-  return stream?.answers ?? Math.min(requests.succeeded, ...executed)
 }
 
 function ofMessages({ stream }: Summary, name: 'firstChunk' | 'gap'): Values | undefined {

@@ -76,11 +76,12 @@ export function needsTask(summary: Pick<Summary, 'run' | 'scenarios'>): boolean 
 
 function upgradeResults<T extends Results>(stored: StoredResults<T>, spec: TaskSpec | null): T {
   const results = stored as StoredResults<Results>
-  const { run } = results
+  const { run, stream } = results
   return {
     ...results,
     ...(results.unanswered === undefined && requestRates(results)),
     ending: upgradeEnding(results),
+    ...(stream?.firstText && stream.answers === undefined && { stream: { ...stream, answers: answersIn(results) } }),
     ...(run.plan === undefined &&
       spec !== null && { run: { ...run, plan: levelsOf(taskLoad(spec).load, run.durationMs) } }),
   } as T
@@ -98,6 +99,12 @@ function requestRates({ rate, requests, ledger, steps }: StoredResults<Results>)
     requests: { ...requests, perSecond: roundedRate(perSecond) },
     steps: steps.map((step) => ({ ...step, perSecond: step.perSecond ?? rateOf(step) })),
   }
+}
+
+/** Early results have not counted the answers with text. Which step has them is unknown, so the rarest one is assumed. */
+function answersIn({ steps, requests }: StoredResults<Results>): number {
+  const executed = steps.map((step) => step.requests - step.failed).filter((count) => count > 0)
+  return Math.min(requests.succeeded, ...executed)
 }
 
 /** The first build of 0.1.0, which lacks `generatorDelay`, has timed whole iterations instead of their requests. */

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { compareRuns, type Comparison } from '../../../src/shared/compare/compare.ts'
 import type { Distribution, MetricResult, Summary } from '../../../src/shared/results/summary.ts'
 import { ValueHistogram } from '../../../src/shared/results/value-histogram.ts'
+import { upgradeSummary } from '../../../src/shared/upgrade/run.ts'
 import { random } from '../../renderer/synthetic-run.ts'
 import { runOfSteps, stepsOf } from './simulated-steps.ts'
 import { worseFigures } from './worse-figures.ts'
@@ -68,9 +69,10 @@ test('a later first text is worse, though the answers take as long as before', (
   expect(worseFigures(comparison)).toEqual(['firstText.p50', 'firstText.p95'])
   expect(compare(chat(959), chat(55)).verdict).toBe('better')
   const { answers: _, ...older } = chat(55).stream!
-  expect(compare({ ...RUN, stream: older, requests: { ...RUN.requests, succeeded: 300 } }, chat(959)).verdict).toBe(
-    'worse',
-  )
+  expect(
+    compare(upgradeSummary({ ...RUN, stream: older, requests: { ...RUN.requests, succeeded: 300 } }, null), chat(959))
+      .verdict,
+  ).toBe('worse')
   expect(figureOf(compare(RUN, chat(959)), 'firstText.p50')).toMatchObject({ change: null, verdict: 'not-judged' })
 })
 
