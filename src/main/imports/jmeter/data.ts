@@ -225,8 +225,7 @@ export class PlanData {
 
   /**
    * JMeter reads CSV files with any delimiter and with rows of different lengths, and can take quotes as part of the
-   * values. A small file for which this matters is converted, so that older workers can read it. Of a large file, only
-   * the beginning is known.
+   * values. A file for which this matters is read in that way, and so is a large one, of which only the beginning is known.
    */
   #layoutOf(element: PlanElement, given: readonly string[]): Partial<DataSpec> {
     const text = this.#textOf(element, MAX_OF_DATA_FILE)
@@ -234,18 +233,16 @@ export class PlanData {
     this.#noteRows(element, text)
     const header = this.#hasHeader(element)
     const columns = columnsOf(this.variablesOf(element))
-    const [rows, isLarge] = [looseRows(text, loose), isCut(text, MAX_OF_DATA_FILE)]
-    if (isLarge) return { loose, ...(encoding && { encoding }), columns, header }
+    const asJMeter = { loose, ...(encoding && { encoding }), columns, header }
+    if (isCut(text, MAX_OF_DATA_FILE)) return asJMeter
+    const rows = looseRows(text, loose)
     const asTask = parseCsv(text, delimiter).rows
     const isAlike =
       rows.length === asTask.length &&
       rows.every(
         (row, i) => (header && i === 0) || (row.length === asTask[0]?.length && isDeepStrictEqual(row, asTask[i])),
       )
-    if (isAlike) return { delimiter, ...(encoding && { encoding }), ...this.#columnsFor(element, given) }
-    return text.includes(UNREADABLE)
-      ? { loose, ...(encoding && { encoding }), columns, header }
-      : { content: writeCsv([columns, ...looseRows(text, loose, columns).slice(Number(header))], ',') }
+    return isAlike ? { delimiter, ...(encoding && { encoding }), ...this.#columnsFor(element, given) } : asJMeter
   }
 
   /** Reports the rows that JMeter reads otherwise. */

@@ -42,7 +42,7 @@ it.each([
   ['with an unusual delimiter', '1:Zürich\n2:Köln\n', ':', ''],
 ])('keeps the values of a file %s', async (_, file, delimiter, fileEncoding) => {
   const { data } = await imported(file, { variableNames: 'id,name', delimiter, fileEncoding })
-  expect(data?.['rows']?.content).toBe('id,name\n1,Zürich\n2,Köln\n')
+  expect(await readData(data, folder, [])).toMatchObject({ rows: { content: 'id,name\n1,Zürich\n2,Köln\n' } })
 })
 
 it.each([
@@ -67,10 +67,10 @@ it('leaves a file in an unstated encoding to the task, unless it needs the names
 
 it.each([
   ['keeps quotes and spaces', false, 'id,name\n1,"""Ada"""\n2," Bob"\n'],
-  ['removes them with "Allow quoted data"', true, undefined],
+  ['removes them with "Allow quoted data"', true, 'id,name\n1,Ada\n2,Bob\n'],
 ])('%s', async (_, quotedData, content) => {
   const { data } = await imported('"id","name"\n1,"Ada"\n2, Bob\n', { quotedData })
-  expect(data?.['rows']?.content).toBe(content)
+  expect(await readData(data, folder, [])).toMatchObject({ rows: { content } })
 })
 
 it('does not copy a file that only has quotes in its header or inside values', async () => {

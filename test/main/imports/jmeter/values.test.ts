@@ -197,7 +197,7 @@ describe('texts of a JMeter plan', () => {
     const settings = { filename: 'users.csv', variableNames: 'id,name', ignoreFirstLine: true }
     const text = plan({}, group({}, element('CSVDataSet', 'Users', settings), http('Send', 'GET /${id}/${name}')))
     const { spec } = await importPlan(text, {}, readerOf({ 'users.csv': 'id,name\n1\n2,Ada,x\n' }))
-    expect(spec.data).toMatchObject({ users: { content: 'id,name\n1,\n2,Ada\n' } })
+    expect(spec.data).toMatchObject({ users: { columns: ['id', 'name'], loose: { delimiter: ',' } } })
   })
 
   it.each([
