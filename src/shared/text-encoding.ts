@@ -72,7 +72,7 @@ export function decodeText(
     return strictDecoder(bytes, encoding).decode(bytes, { stream: isStart })
   } catch {
     const text = roughText(bytes, encoding)
-    throw encodingError(name, encoding, lineAt(text, Math.max(0, text.indexOf(UNREADABLE))), hint)
+    throw encodingError(name, encoding, lineAt(text, placeOfMisfit(text)), hint)
   }
 }
 
@@ -94,12 +94,31 @@ export function streamDecoder(name: string): (piece?: Uint8Array) => string {
 function strictDecoder(start: Uint8Array, encoding: Encoding): TextDecoder {
   // Without this check, ASCII that is saved as UTF-16 without a byte order mark would pass as UTF-8.
   if (!encoding.startsWith('utf-16') && start.subarray(0, 2).includes(0)) throw new TypeError('Text begins with NUL.')
-  return new TextDecoder(encoding, { fatal: true })
+  return fatalDecoder(encoding)
+}
+
+/** A decoder that throws for bytes that do not fit. */
+export function fatalDecoder(encoding: Encoding): TextDecoder {
+  return new (encoding === 'euc-kr' ? KoreanDecoder : TextDecoder)(encoding, { fatal: true })
+}
+
+/** Node lacks the syllables that Windows adds to EUC-KR, such as 똠, and would read a control character and a letter. */
+class KoreanDecoder extends TextDecoder {
+  override decode(...given: Parameters<TextDecoder['decode']>): string {
+    const text = super.decode(...given)
+    if (/[\x80-\x9f]/.test(text)) throw new TypeError('The text has a syllable that is not in EUC-KR.')
+    return text
+  }
 }
 
 /** Like {@link decodeText}, but never throws. It is for finding ASCII in a file: its other text is never sent or saved. */
 export function roughText(bytes: Uint8Array, stated?: Encoding): string {
   return new TextDecoder(encodingOf(bytes, stated)).decode(bytes)
+}
+
+/** Where {@link roughText} has met the first bytes that do not fit, at or after `from`. */
+export function placeOfMisfit(text: string, from = 0): number {
+  return from + Math.max(0, text.slice(from).search(/[\ufffd\x80-\x9f]/))
 }
 
 /** Reads a file that the user has chosen in a screen. Throws like {@link decodeText}. */

@@ -21,10 +21,11 @@ import {
 import {
   encodingError,
   encodingOf,
+  fatalDecoder,
   lineAt,
   markLength,
+  placeOfMisfit,
   roughText,
-  UNREADABLE,
   type Encoding,
 } from '../../shared/text-encoding.ts'
 import type { DataSpec } from '../../shared/task/task.ts'
@@ -175,7 +176,7 @@ class Scan {
     const { loose } = options
     const delimiter = loose === undefined ? this.#delimiter : loose.quotes ? loose.delimiter : null
     this.#scanner = new RowScanner((row) => this.#row(row), { delimiter, from: this.#mark, encoding })
-    this.#decoder = new TextDecoder(encoding, { fatal: options.isKnown !== true })
+    this.#decoder = options.isKnown === true ? new TextDecoder(encoding) : fatalDecoder(encoding)
     if (this.#delimiter === null && head.trimStart().startsWith('['))
       this.#problems.push(problem(options.at, msg('data.listTooLarge'), msg('data.linesExample')))
   }
@@ -229,7 +230,7 @@ class Scan {
     } catch {
       const text = roughText(chunk, this.#encoding)
       // The first line of a chunk may begin within a character.
-      const place = Math.max(0, text.indexOf(UNREADABLE, text.search(/[\r\n]/)))
+      const place = placeOfMisfit(text, Math.max(0, text.search(/[\r\n]/)))
       const line = this.#scanner.line + lineAt(text, place) - 1
       const { problems } = encodingError(this.#options.file, this.#encoding, line, msg('data.giveEncoding'))
       throw refused([{ ...problems[0]!, path: this.#options.at }])
