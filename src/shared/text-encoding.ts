@@ -99,26 +99,33 @@ function strictDecoder(start: Uint8Array, encoding: Encoding): TextDecoder {
 
 /** A decoder that throws for bytes that do not fit. */
 export function fatalDecoder(encoding: Encoding): TextDecoder {
-  return new (encoding === 'euc-kr' ? KoreanDecoder : TextDecoder)(encoding, { fatal: true })
+  return new (encoding in MISREAD ? CheckedDecoder : TextDecoder)(encoding, { fatal: true })
 }
 
-/** Node lacks the syllables that Windows adds to EUC-KR, such as 똠, and would read a control character and a letter. */
-class KoreanDecoder extends TextDecoder {
+/**
+ * What Node makes of characters that it lacks, without an error: control characters for the syllables that Windows adds
+ * to EUC-KR, such as 똠, and private ones for those of Hong Kong in Big5.
+ */
+const MISREAD: Record<string, RegExp> = { 'euc-kr': /[\x80-\x9f]/g, big5: /[\ue000-\uf8ff]/g }
+
+class CheckedDecoder extends TextDecoder {
   override decode(...given: Parameters<TextDecoder['decode']>): string {
     const text = super.decode(...given)
-    if (/[\x80-\x9f]/.test(text)) throw new TypeError('The text has a syllable that is not in EUC-KR.')
+    if (text.search(MISREAD[this.encoding]!) >= 0) throw new TypeError('The text has a character that Node lacks.')
     return text
   }
 }
 
 /** Like {@link decodeText}, but never throws. It is for finding ASCII in a file: its other text is never sent or saved. */
 export function roughText(bytes: Uint8Array, stated?: Encoding): string {
-  return new TextDecoder(encodingOf(bytes, stated)).decode(bytes)
+  const encoding = encodingOf(bytes, stated)
+  const text = new TextDecoder(encoding).decode(bytes)
+  return encoding in MISREAD ? text.replace(MISREAD[encoding]!, UNREADABLE) : text
 }
 
 /** Where {@link roughText} has met the first bytes that do not fit, at or after `from`. */
 export function placeOfMisfit(text: string, from = 0): number {
-  return from + Math.max(0, text.slice(from).search(/[\ufffd\x80-\x9f]/))
+  return Math.max(from, text.indexOf(UNREADABLE, from))
 }
 
 /** Reads a file that the user has chosen in a screen. Throws like {@link decodeText}. */
