@@ -4,6 +4,7 @@ import type { ScenarioSummary, StepResult, Summary, SummaryWithoutPoints } from 
 import { reachedUsers } from '../results/views/reached-level.ts'
 import { levelsOf } from '../task/load/load.ts'
 import { hasScenarios, scenarioTasks } from '../task/scenarios/scenarios.ts'
+import { enclosingTransactions } from '../task/steps/flow.ts'
 import { rateUnit } from '../task/steps/steps.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { taskLoad } from '../task/workload/task-load.ts'
@@ -69,7 +70,7 @@ export function upgradeSummary<T extends SummaryWithoutPoints>(summary: StoredRe
   }
 }
 
-/** Whether the planned load has to come from the task, as for results before 0.3.0. */
+/** Whether some fields have to come from the task, see {@link fromTask}. */
 export function needsTask(summary: Pick<Summary, 'run' | 'scenarios'>): boolean {
   return (summary.scenarios ?? [summary]).some(({ run }) => run.plan === undefined)
 }
@@ -77,14 +78,25 @@ export function needsTask(summary: Pick<Summary, 'run' | 'scenarios'>): boolean 
 function upgradeResults<T extends Results>(stored: StoredResults<T>, spec: TaskSpec | null): T {
   const results = stored as StoredResults<Results>
   const { run, stream } = results
+  const rated = results.unanswered === undefined ? { ...results, ...requestRates(results) } : results
   return {
-    ...results,
-    ...(results.unanswered === undefined && requestRates(results)),
+    ...rated,
     ending: upgradeEnding(results),
     ...(stream?.firstText && stream.answers === undefined && { stream: { ...stream, answers: answersIn(results) } }),
-    ...(run.plan === undefined &&
-      spec !== null && { run: { ...run, plan: levelsOf(taskLoad(spec).load, run.durationMs) } }),
+    ...(run.plan === undefined && spec !== null && fromTask(rated, spec)),
   } as T
+}
+
+/** Results before 0.3.0 have neither their planned load, nor the transaction that each step is in. */
+function fromTask({ run, steps }: StoredResults<Results>, spec: TaskSpec): Pick<Results, 'run' | 'steps'> {
+  const enclosing = enclosingTransactions(spec.flow ?? [])
+  return {
+    run: { ...run, plan: levelsOf(taskLoad(spec).load, run.durationMs) },
+    steps: steps.map((step) => {
+      const within = enclosing.get(step.name)
+      return within == null ? step : { ...step, within }
+    }),
+  }
 }
 
 /**

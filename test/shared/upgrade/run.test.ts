@@ -34,7 +34,14 @@ test('a result of the first build gets the rates of its requests and steps, and 
   expect(upgradeSummary(summary, null).run.plan).toBeUndefined()
 })
 
-test('the times of its whole iterations are not compared with those of requests', () => {
+test('a step of 0.2.0 gets the transaction that it is in from its task', () => {
+  const { run, summary } = exported('f02daeb')
+  const { steps } = upgradeSummary(summary, run.spec).scenarios.find(({ name }) => name === 'buy')
+  const inner = steps.flatMap(({ name, within }) => (within === undefined ? [] : `${within}/${name}`))
+  expect(inner).toEqual(['checkout/item', 'checkout/pay'])
+})
+
+test('the times of whole iterations are not compared with those of requests', () => {
   const { summary } = exported('00ce4e2')
   const later = { ...summary, generatorDelay: { p50: 0, p90: 0, p95: 0, p99: 0 } }
   const runs = [summary, later].map((one) => ({ summary: upgradeSummary(one, null), spec: null }))
