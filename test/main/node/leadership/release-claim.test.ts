@@ -56,6 +56,19 @@ test('a tester leaves the lease to the workers of another release', async ({ wor
   expect(await masterOf(world)).toBe('old')
 })
 
+test('a tester that is master starts no run while all workers have another release', async ({ world }) => {
+  world.node('tester', TESTER)
+  await world.until(() => masterOf(world))
+  other(world, 'old', { role: 'worker', priority: 0 })
+  await world.pass(CHANGE_RELEASE_MS + 2000)
+  expect(await masterOf(world)).toBe('tester')
+  await expect(start(world)).rejects.toThrow('the cluster runs 9.0.0')
+
+  world.node('new', { priority: 0 })
+  await world.pass(2000)
+  await start(world)
+})
+
 test('dead nodes of another release do not replace a master', async ({ world }) => {
   world.node('a')
   const { epoch } = await world.until(() => world.cluster.master())
