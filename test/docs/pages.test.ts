@@ -70,7 +70,6 @@ test('only the pages on versions mention other releases', () => {
   const other = /(?<![\d.])0\.\d+\.0(?![\d/]|\.\d)|protocol 1\.|(older|earlier)\s(release|version|worker|master|node)/i
   // The page on signals has the versions of exporters.
   expect(namesOf(forUsers.filter(({ text }) => other.test(text.replaceAll(version, '')))).sort()).toEqual([
-    'docs/reference/early-build.md',
     'docs/reference/signals.md',
     'docs/reference/versions.md',
   ])
