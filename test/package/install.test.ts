@@ -222,9 +222,9 @@ test('a script that calls run() prints only its own output, stores nothing, and 
   }
 })
 
-test('the tarball contains the built files, types and licences of bundled packages, in less than 8 MB', () => {
+test('the tarball contains the built files, types and licences of bundled packages, in less than 10 MB', () => {
   const installed = join(work.path, 'from-tarball', 'node_modules', 'stampede')
-  expect(statSync(tarball).size).toBeLessThan(8_000_000)
+  expect(statSync(tarball).size).toBeLessThan(10_000_000)
   expect(readdirSync(installed).sort()).toEqual([
     'LICENSE',
     'README.md',

@@ -51,8 +51,8 @@ export function fileForMasks(entry: unknown): string | undefined {
 function withFileForMasks(entry: unknown, folder: string): unknown {
   const file = fileForMasks(entry)
   if (file === undefined || !existsSync(join(folder, file))) return entry
-  const { mode, reuse, secret, files, jsonl } = entry as RawData
-  return defined({ [jsonl === undefined ? 'csv' : 'jsonl']: file, mode, reuse, secret, files })
+  const { mode, reuse, secret, files, jsonl, encoding } = entry as RawData
+  return defined({ [jsonl === undefined ? 'csv' : 'jsonl']: file, mode, reuse, secret, files, encoding })
 }
 
 function otherRows(name: string, masked: DataSpec, read: DataSpec): Problem[] {

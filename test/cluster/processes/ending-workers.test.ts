@@ -73,7 +73,7 @@ test('the matrix of the manual: two pipelines keep their workers apart, and all 
       STAMPEDE_SECRET: 'a secret of all pipelines, long enough',
       STAMPEDE_NAMESPACE: `ci-${pipeline}-1`,
     }
-    return startCli([...line.split(' ').slice(2), ...flags], { dataDir: cluster.newDataDir(), cwd, env })
+    return startCli([...line.split(' ').slice(1), ...flags], { dataDir: cluster.newDataDir(), cwd, env })
   }
   // In the first pipeline the worker is early, in the second the test.
   const early = [start('worker', 1), start('test', 2, '--allow-saturated', '--json')] as const

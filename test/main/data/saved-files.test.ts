@@ -10,6 +10,7 @@ import { openData } from '../../../src/main/data/open-data.ts'
 import { readData } from '../../../src/main/data/read-data.ts'
 import { RowTable } from '../../../src/main/data/row-table.ts'
 import type { Problem } from '../../../src/shared/errors.ts'
+import { maskColumns } from '../../../src/shared/task/secrets/secret-columns.ts'
 import type { DataSpec } from '../../../src/shared/task/task.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'stampede-saved-'))
@@ -273,4 +274,14 @@ it.skipIf(process.platform === 'win32').each([
   await written
   expect(problems.map(({ message }) => message)).toEqual(messages)
   expect(d.content).toBe(count === 1 ? 'id,name\n1,Ada\n' : undefined)
+})
+
+test('the file beside an exported task with masked rows is read in the encoding of that task', async () => {
+  const { spec } = await read(Buffer.from('name,pin\nJürgen,1\n', 'latin1'), {
+    encoding: 'windows-1252',
+    secret: ['pin'],
+  })
+  const problems: Problem[] = []
+  const data = await readData({ d: maskColumns(spec) }, folder, problems, problems)
+  expect([problems, data]).toMatchObject([[], { d: { content: 'name,pin\nJürgen,1\n' } }])
 })

@@ -1,5 +1,5 @@
-import { existsSync, lstatSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join, relative, resolve, sep } from 'node:path'
+import { existsSync, lstatSync, mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative, sep } from 'node:path'
 import pmTypes from '../../../../resources/pm.d.ts?raw'
 import { taskFileSchema } from '../../../shared/task/schema/task-file-schema.ts'
 
@@ -13,7 +13,8 @@ const COPIES = '.stampede-editor'
  * repository, so that they work in every checkout. Empty if the files that they name cannot be written.
  */
 export function linesForEditors(file: string, task: string): string {
-  const own = dirname(resolve(file))
+  if (!existsSync(dirname(file))) return ''
+  const own = realpathSync(dirname(file))
   const folder = nearest(own, OF_PACKAGE) ?? writeCopies(nearest(own, COPIES) ?? join(own, COPIES))
   if (folder === null) return ''
   const path = relative(own, folder)

@@ -229,7 +229,7 @@ export class PlanData {
    */
   #layoutOf(element: PlanElement, given: readonly string[]): Partial<DataSpec> {
     const text = this.#textOf(element, MAX_OF_DATA_FILE)
-    const [loose, delimiter, encoding] = [looseOf(element), this.#delimiterOf(element), encodingOf(element)]
+    const [loose, delimiter, encoding] = [looseOf(element), this.#delimiterOf(element), this.#encodingOf(element)]
     this.#noteRows(element, text)
     const header = this.#hasHeader(element)
     const columns = columnsOf(this.variablesOf(element))
@@ -257,14 +257,23 @@ export class PlanData {
     if (rows.some(({ length }) => length < width)) this.#notes.skip(file, 'short-row')
   }
 
+  /** Undefined for UTF-8. So is an encoding that we lack, which is noted; its file is refused unless it fits UTF-8. */
+  #encodingOf({ properties, place }: PlanElement): DataSpec['encoding'] {
+    const written = properties.text('fileEncoding').trim()
+    const name = this.#values.beforeRun(written)?.trim()
+    const encoding = encodingNamed(name ?? '')
+    if (encoding === undefined && name !== '') this.#notes.skip(`${place}: fileEncoding`, 'unsupported')
+    return encoding === 'utf-8' ? undefined : encoding
+  }
+
   #textOf(element: PlanElement, max?: number, user = 1): string {
-    return this.#files.roughStartOf(this.writtenPath(element, user), max, encodingOf(element))
+    return this.#files.roughStartOf(this.writtenPath(element, user), max, this.#encodingOf(element))
   }
 
   /** For a text that goes into the task. Throws AppError `bad-input` if the file has another encoding. */
   #exactTextOf(element: PlanElement, max?: number, user = 1): string {
     const hint = msg('import.setFileEncoding', { name: element.name })
-    return this.#files.startOf(this.writtenPath(element, user), max, { encoding: encodingOf(element), hint })
+    return this.#files.startOf(this.writtenPath(element, user), max, { encoding: this.#encodingOf(element), hint })
   }
 
   /** The delimiter for the task. If the plan's delimiter is unsupported, picks one that is not in the file. */
@@ -319,11 +328,6 @@ function commonMultiple(one: number, other: number): number {
 }
 
 /** The *File encoding* of a data set. Undefined if it is UTF-8 or unknown. */
-function encodingOf({ properties }: PlanElement): DataSpec['encoding'] {
-  const encoding = encodingNamed(properties.text('fileEncoding'))
-  return encoding === 'utf-8' ? undefined : encoding
-}
-
 /** Whether JMeter reads an empty line as a row. */
 function hasEmptyRow(text: string, element: PlanElement): boolean {
   const lines = (looseOf(element).quotes ? text.replace(/"[^"]*(?:"|$)/g, '""') : text).split(/\r\n?|\n/)

@@ -55,7 +55,7 @@ export const data = {
   'data.notText': 'The file is a workbook or an archive, not text.',
   'data.saveAsCsv': 'Save the sheet as CSV, or unpack the file.',
   'data.giveEncoding':
-    'Save the file as UTF-8, or set its encoding, for example encoding: windows-1252 or --csv-encoding gbk.',
+    'Save the file as UTF-8, or set its encoding, for example encoding: windows-1252, or --csv FILE --csv-encoding gbk.',
   'data.columnsInRow': 'The column names are in row {row}.',
   'data.titleRow': 'Row {row} was skipped as a title.',
   'data.titleRows': 'Rows {from} to {to} were skipped as a title.',

@@ -50,7 +50,7 @@ export const data: Record<keyof typeof english, string> = {
   'data.closeQuotes': '请闭合引号；引号内的引号须写两次。',
   'data.notText': '该文件是工作簿或压缩包，不是文本。',
   'data.saveAsCsv': '请将工作表另存为 CSV，或先解压文件。',
-  'data.giveEncoding': '请将文件另存为 UTF-8，或指明其编码，例如 encoding: gbk 或 --csv-encoding gbk。',
+  'data.giveEncoding': '请将文件另存为 UTF-8，或指明其编码，例如 encoding: gbk 或 --csv 文件 --csv-encoding gbk。',
   'data.columnsInRow': '列名位于第{row}行。',
   'data.titleRow': '第{row}行作为标题已忽略。',
   'data.titleRows': '第{from}至{to}行作为标题已忽略。',

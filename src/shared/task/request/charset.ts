@@ -14,15 +14,21 @@ export interface Charset {
 const UTF8: Charset = { label: 'utf-8', encoding: 'utf-8' }
 /** Names in Java and Windows that the Encoding Standard lacks. */
 const ALIASES = new Map(
-  Object.entries({ cp932: 'shift_jis', cp936: 'gbk', ms936: 'gbk', cp949: 'euc-kr', ms949: 'euc-kr', cp950: 'big5' }),
+  Object.entries({ cp932: 'shift_jis', cp936: 'gbk', cp949: 'euc-kr', cp950: 'big5', cp874: 'windows-874' }),
 )
+
+/** Java also writes `MS1252` for `cp1252`, and `ISO8859_1` or `EUC_KR` for the names with a hyphen. */
+function standardLabel(label: string): string {
+  const spelled = label.replace(/^ms(?=\d)/, 'cp').replace(/^(iso8859|euc)_/, '$1-')
+  return ALIASES.get(spelled) ?? spelled
+}
 
 /** Null if the name is unknown. */
 export function charsetNamed(name: string | undefined): Charset | null {
   if (name === undefined) return null
   const label = name.toLowerCase()
   try {
-    return label === 'utf-8' ? UTF8 : { label, encoding: new TextDecoder(ALIASES.get(label) ?? label).encoding }
+    return label === 'utf-8' ? UTF8 : { label, encoding: new TextDecoder(standardLabel(label)).encoding }
   } catch {
     return null
   }

@@ -43,6 +43,9 @@ test("init names the package's schema in a project that has the package", async 
   writeFileSync(join(path, 'node_modules/stampede/resources/task.schema.json'), '{}')
   expect(await schemaOf('load/task.yaml')).toBe('../node_modules/stampede/resources/task.schema.json')
   expect(readdirSync(join(path, 'load'))).toEqual(['task.yaml'])
+  mkdirSync(join(path, 'load/deep'))
+  symlinkSync('load/deep', join(path, 'link'))
+  expect(await schemaOf('link/task.yaml')).toBe('../../node_modules/stampede/resources/task.schema.json')
 })
 
 test('init names pm.d.ts in a task with code', async () => {

@@ -15,7 +15,7 @@ import type { TaskSpec } from '../../../../src/shared/task/task.ts'
 let folder = ''
 
 /** Imports a plan that sends `${name}` from a CSV file beside it. */
-async function imported(file: string | Buffer, settings: Settings = {}, name = 'name'): Promise<TaskSpec> {
+async function importedPlan(file: string | Buffer, settings: Settings = {}, name = 'name') {
   const own = (folder = mkdtempSync(join(tmpdir(), 'stampede-plan-')))
   onTestFinished(() => rmSync(own, { recursive: true }))
   writeFileSync(join(folder, 'rows.csv'), file)
@@ -23,8 +23,10 @@ async function imported(file: string | Buffer, settings: Settings = {}, name = '
     element('CSVDataSet', 'rows', { filename: 'rows.csv', ...settings }),
     element('HTTPSamplerProxy', 'page', { 'HTTPSampler.domain': '127.0.0.1', 'HTTPSampler.path': `/?n=\${${name}}` }),
   ])
-  return (await importedFrom(planText('plan', {}, [group]), join(folder, 'plan.jmx'), {})).spec
+  return importedFrom(planText('plan', {}, [group]), join(folder, 'plan.jmx'), {})
 }
+
+const imported = async (...given): Promise<TaskSpec> => (await importedPlan(...given)).spec
 
 it.each([
   ['of more than 4 MiB', `id,name\n${`1,${'a'.repeat(1000)}\n`.repeat(4200)}`],
@@ -50,8 +52,17 @@ it.each([
   ['ISO-8859-2', 'iso-8859-2'],
   ['GB18030', 'gbk'],
   ['MS932', 'shift_jis'],
+  ['MS1252', 'windows-1252'],
+  ['ISO8859_1', 'windows-1252'],
+  ['EUC_KR', 'euc-kr'],
+  ['${__P(enc,windows-1251)}', 'windows-1251'],
 ])('takes the file encoding %s', async (fileEncoding, encoding) => {
   expect((await imported('id,name\n1,Ada\n', { fileEncoding })).data?.['rows']?.encoding).toBe(encoding)
+})
+
+it('says once that it lacks a file encoding', async () => {
+  const { skipped } = await importedPlan('id,name\n1,Ada\n', { fileEncoding: 'IBM850' })
+  expect(skipped.filter(({ what }) => what.endsWith('fileEncoding'))).toHaveLength(1)
 })
 
 it('leaves a file in an unstated encoding to the task, unless it needs the names in it', async () => {
