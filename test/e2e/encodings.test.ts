@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { expect, onTestFinished, test } from 'vitest'
@@ -73,9 +73,86 @@ test.each(['', 'Cp1250'])(
     ])
     await page.getByRole('tab', { name: /^Data/ }).click()
     if (fileEncoding === '') {
-      await page.getByText('Line 2 of cities.csv is not text in UTF-8.').waitFor(TIMEOUT)
+      await page.getByTestId('data-entry').getByText('Line 2 of cities.csv is not text in UTF-8.').waitFor(TIMEOUT)
       await choose(page, 'WINDOWS-1250')
     }
     await expectCities(page, 'Łódź', 'Gdańsk')
   },
 )
+
+const OTHER_CITIES = 'id,city\n1,Bonn\n2,Ulm\n'
+
+function importPlan(page: Page, url: string, rows: Buffer): Promise<void> {
+  const plan = `config:
+  target: ${url.slice(0, -1)}
+  phases: [{ duration: 1, arrivalCount: 2 }]
+  payload: { path: cities.csv, fields: [id, city], skipHeader: true, order: sequence }
+scenarios:
+  - flow:
+      - get: { url: '/{{ city }}' }
+`
+  return page.getByTestId('import-file').setInputFiles([
+    { name: 'plan.yml', mimeType: 'text/yaml', buffer: Buffer.from(plan) },
+    { name: 'cities.csv', mimeType: 'text/csv', buffer: rows },
+  ])
+}
+
+/** Try once and Run lead to the choice, also after a reload. The run that follows it sends the rows of the new file. */
+async function expectWaiting(page: Page, seen: { path: string }[], beforeChoice = (): void => {}): Promise<void> {
+  const obstacle = page.locator('header').getByText('Line 2 of cities.csv is not text in UTF-8.')
+  await page.getByTestId('data-encoding').waitFor(TIMEOUT)
+  for (const button of ['try-button', 'run-button']) {
+    await obstacle.waitFor(TIMEOUT)
+    await page.getByRole('tab', { name: /^Load/ }).click()
+    await page.getByTestId(button).click()
+    await page.locator('[data-testid=data-encoding]:focus').waitFor(TIMEOUT)
+    expect(await page.getByText('saved', { exact: true }).count()).toBe(0)
+    await page.reload()
+  }
+  expect(seen).toEqual([])
+  beforeChoice()
+  await openTab(page, 'data')
+  await choose(page, 'WINDOWS-1250')
+  await page.getByTestId('run-button').click()
+  await page.getByTestId('rerun-button').waitFor(TIMEOUT)
+  expect(seen.map(({ path }) => decodeURIComponent(path)).toSorted()).toEqual(['/Gdańsk', '/Łódź'])
+}
+
+test('an imported file that needs an encoding is not taken for the file of the project with its name', async () => {
+  const [folder, server] = [temporaryFolder(), await serve()]
+  onTestFinished(() => folder.remove())
+  writeFileSync(join(folder.path, 'cities.csv'), OTHER_CITIES)
+  const host = await open('console', { folder: folder.path })
+  onTestFinished(() => host.close())
+  const { page } = host
+  await page.getByTestId('import').waitFor(TIMEOUT)
+  await importPlan(page, server.url, CITIES)
+  const files = (): string[] => readdirSync(folder.path).filter((name) => !name.startsWith('.'))
+  await expectWaiting(page, server.seen, () => expect(files()).toEqual(['cities.csv']))
+  expect(readFileSync(join(folder.path, 'cities.csv'), 'utf8')).toBe(OTHER_CITIES)
+})
+
+test.each(['added', 'imported'])('a file that is %s in place of a stored one waits for its encoding', async (way) => {
+  const [host, server] = [await open('console'), await serve()]
+  onTestFinished(() => host.close())
+  const { page } = host
+  async function openImport(rows: Buffer): Promise<void> {
+    await page.getByTestId('run-button').waitFor(TIMEOUT)
+    await page.keyboard.press('ControlOrMeta+1')
+    await page.getByTestId('import').waitFor()
+    await importPlan(page, server.url, rows)
+  }
+  await openImport(Buffer.from(OTHER_CITIES))
+  await page.getByText('saved', { exact: true }).waitFor(TIMEOUT)
+  if (way === 'added') {
+    await openTab(page, 'data')
+    await page.getByTestId('data-file').setInputFiles({ name: 'cities.csv', mimeType: 'text/csv', buffer: CITIES })
+  } else {
+    await openImport(CITIES)
+    await page
+      .getByRole('dialog')
+      .getByRole('button', { name: /^Update/ })
+      .click()
+  }
+  await expectWaiting(page, server.seen)
+})

@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { attachFiles } from '../../../src/renderer/src/editor/data/attached-files.ts'
+import { keepWaiting, waitingProblems } from '../../../src/renderer/src/editor/data/data-form.ts'
 import { formWithoutSecrets, withSecrets } from '../../../src/renderer/src/editor/draft-storage.ts'
 import { upgradeDraft } from '../../../src/renderer/src/editor/upgrade-draft.ts'
 import { specInput, taskForm } from '../../../src/renderer/src/editor/task-form.ts'
@@ -18,6 +20,36 @@ test.each([
   const draft = formWithoutSecrets(form)
   expect(JSON.stringify(draft)).not.toContain('hidden-1')
   expect(withSecrets(draft, form)).toEqual(form)
+})
+
+const withUsers = (secret: string[]) =>
+  taskForm(requireTaskSpec({ load, steps, data: { u: { csv: 'u.csv', content: 'name\nAnna\n', secret } } }))
+const replacement = new File([Buffer.from('name\nZo\xeb\n', 'latin1')], 'u.csv')
+
+test.each([
+  [[], 'Line 2 of u.csv is not text in UTF-8.'],
+  [['name'], 'The draft has not kept the rows of u.csv.'],
+])('a file that waits does not get the rows that it replaces back, with the secrets %j', async (secret, message) => {
+  const form = withUsers(secret)
+  await attachFiles(form.data, [replacement], {})
+  const draft = formWithoutSecrets(form)
+  expect(JSON.stringify(draft).includes(form.data[0].waiting.base64)).toBe(secret.length === 0)
+  const reloaded = withSecrets(draft, withUsers(secret))
+  expect([reloaded.data[0].content, waitingProblems(reloaded)]).toMatchObject([null, [{ message }]])
+  expect(withSecrets(draft, form)).toEqual(form)
+})
+
+test('a draft asks for a secret file that was never saved', () => {
+  const reloaded = withSecrets(formWithoutSecrets(withUsers(['name'])), null)
+  expect(waitingProblems(reloaded)).toMatchObject([{ hint: 'Add the file again.' }])
+})
+
+test('a file still waits after the task was edited as text', async () => {
+  const form = withUsers([])
+  await attachFiles(form.data, [replacement], {})
+  const written = taskForm(requireTaskSpec(specInput(form)))
+  keepWaiting(written.data, form.data)
+  expect(waitingProblems(written)).toHaveLength(1)
 })
 
 test('a draft that an earlier release has stored opens whole', () => {

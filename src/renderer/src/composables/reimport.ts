@@ -1,4 +1,5 @@
 import type { Imported } from '../../../shared/contract/contract.ts'
+import { fileNamed, type FileBeside } from '../../../shared/imports/data-files.ts'
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
 
 /** The formats of a single copied request. */
@@ -15,8 +16,11 @@ export function taskOfImport({ spec, format, whole }: Imported, tasks: readonly 
   )
 }
 
-/** Adds to an imported task what its file cannot bring: the folder, entered values and attached files. */
-export function withStoredParts(imported: TaskSpec, stored: TaskSpec): TaskSpec {
+/**
+ * Adds to an imported task what its file cannot bring: the folder, entered values and attached files.
+ * @param beside the data files that came with the import. They replace the stored ones, even if they are not read yet.
+ */
+export function withStoredParts(imported: TaskSpec, stored: TaskSpec, beside: readonly FileBeside[] = []): TaskSpec {
   const { folder } = stored.tags
   const { script, data } = imported
   const spec = { ...imported, name: stored.name, tags: { ...(folder && { folder }), ...imported.tags } }
@@ -34,7 +38,7 @@ export function withStoredParts(imported: TaskSpec, stored: TaskSpec): TaskSpec 
     }
   }
   for (const [name, file] of Object.entries(data ?? {})) {
-    const known = stored.data?.[name]
+    const known = fileNamed(sourceOf(file), beside) === undefined ? stored.data?.[name] : undefined
     if (file.content === undefined && known?.content !== undefined && sourceOf(known) === sourceOf(file))
       spec.data = { ...spec.data, [name]: { ...file, content: known.content } }
   }

@@ -3,22 +3,12 @@ import { fileNamed, startsOf, withDataFiles, type FileBeside } from '../../../sh
 import { withLeftOut } from '../../../shared/task/import-record.ts'
 import type { Pasted } from '../stores/tasks.ts'
 
-/** The files that came with the last import, and are not UTF-8. */
-let waiting: readonly FileBeside[] = []
-
-/** The bytes of such a file, for which the user can choose an encoding in the editor. */
-export function waitingBytes(path: string): Uint8Array | undefined {
-  const base64 = fileNamed(path, waiting)?.base64
-  return base64 === undefined ? undefined : Uint8Array.fromBase64(base64)
-}
-
 /** Adds data files to an import, and removes the import notes that report these files as missing. */
 export function withFiles(parsed: Pasted, beside: readonly FileBeside[]): Pasted {
   const isThere = ({ what, sentence }: Imported['skipped'][number]): boolean =>
     ['imports.skipped.choose-data', 'imports.skipped.data-file'].includes(sentence.key) &&
     fileNamed(what, beside) !== undefined
   const skipped = parsed.skipped.filter((one) => !isThere(one))
-  waiting = beside.filter(({ base64 }) => base64 !== undefined)
   const spec = withDataFiles(parsed.spec, beside)
   return {
     ...parsed,

@@ -12,6 +12,7 @@ import { useText } from '../locales/use-text.ts'
 import FolderDialog from '../tasks/FolderDialog.vue'
 import { folderOf, tagsIn } from '../tasks/folders.ts'
 import { useFolders } from '../tasks/use-folders.ts'
+import { waitingProblems } from './data/data-form.ts'
 import type { Draft } from './draft.ts'
 import { pairsOf } from './fields/pairs.ts'
 import EnvironmentSelect from '../components/EnvironmentSelect.vue'
@@ -45,8 +46,8 @@ const runLabel = computed(() => {
  * because the field with the problem may be on another tab.
  */
 const obstacle = computed(() => {
-  const { showAll, problems, problemAt, saveError } = props.draft
-  return (showAll ? problems[0] : problemAt('name')) ?? saveError?.problems[0]
+  const { form, showAll, problems, problemAt, saveError } = props.draft
+  return waitingProblems(form)[0] ?? (showAll ? problems[0] : problemAt('name')) ?? saveError?.problems[0]
 })
 const saved = computed(() => {
   const { saveError, problems, state } = props.draft

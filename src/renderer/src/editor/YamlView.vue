@@ -11,6 +11,7 @@ import CodeEditor from './code/CodeEditor.vue'
 import ProblemList from './code/ProblemList.vue'
 import { createTextEdit } from './code/text-edit.ts'
 import { lineFinder } from './code/yaml-lines.ts'
+import { keepWaiting } from './data/data-form.ts'
 import type { Draft } from './draft.ts'
 import { openTexts, unappliedText } from './open-text.ts'
 import { specInput, taskForm } from './task-form.ts'
@@ -64,7 +65,9 @@ async function write(text: string): Promise<readonly Problem[]> {
     }
     const parsed = parseWrittenTask(input, useEnvironments().all)
     if (!parsed.ok) return parsed.problems
-    Object.assign(draft.form, taskForm(parsed.value))
+    const written = taskForm(parsed.value)
+    keepWaiting(written.data, draft.form.data)
+    Object.assign(draft.form, written)
     draft.removals.notice(true)
     draft.selectScenario(draft.place)
     return []

@@ -1,3 +1,5 @@
+import { problem } from '../../../shared/errors.ts'
+import { msg } from '../../../shared/messages/en/common.ts'
 import { maskScript, unmaskedScript } from '../../../shared/task/secrets/mask-script.ts'
 import { MASK } from '../../../shared/task/masking.ts'
 import { maskFields, secretKindOf, unmaskedFields } from '../../../shared/task/secrets/secret-fields.ts'
@@ -5,6 +7,7 @@ import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { TransportSpec } from '../../../shared/task/task.ts'
 import { draftKey as keyOf } from '../stores/draft-key.ts'
 import { withAuthSecrets, withoutAuthSecrets } from './connection/auth-form.ts'
+import { isUnread, type DataRow } from './data/data-form.ts'
 import { withMonitorSecrets, withoutMonitorSecrets } from './monitors/monitor-form.ts'
 import { withCodeSecrets, withoutCodeSecrets } from './step-code/draft-secrets.ts'
 import type { TaskForm } from './task-form.ts'
@@ -91,9 +94,7 @@ export function formWithoutSecrets(form: TaskForm): TaskForm {
       script: { ...scenario.script, env: scenario.script.env.map(({ name }) => ({ name, value: MASK })) },
     })),
     env: form.env.map(({ name }) => ({ name, value: '' })),
-    data: form.data.map(({ files: _, ...row }) =>
-      row.secret.length > 0 || (row.content?.length ?? 0) > MAX_CONTENT ? { ...row, content: null } : row,
-    ),
+    data: form.data.map(withoutRows),
   }
 }
 
@@ -123,11 +124,29 @@ export function withSecrets(draft: TaskForm, stored: TaskForm | null): TaskForm 
       }
     }),
     env: draft.env.map(({ name, value }) => ({ name, value: value === '' ? valueOf(name) : value })),
-    data: draft.data.map((row) => {
-      const former = stored?.data.find(({ name }) => name === row.name)
-      return { ...row, content: row.content ?? former?.content ?? null, files: former?.files }
-    }),
+    data: draft.data.map((row) =>
+      withRows(
+        row,
+        stored?.data.find(({ name }) => name === row.name),
+      ),
+    ),
   }
+}
+
+/** Leaves out a secret or large file. Its row then waits for it. */
+function withoutRows({ files: _, ...row }: DataRow): DataRow {
+  const text = row.waiting?.base64 ?? row.content
+  if (text === null || (row.secret.length === 0 && text.length <= MAX_CONTENT)) return row
+  const lost = problem('', msg('file.notInDraft', { name: row.file }), msg('file.addAgain'))
+  return { ...row, content: null, waiting: { problem: lost, base64: null } }
+}
+
+function withRows(row: DataRow, former: DataRow | undefined): DataRow {
+  const { files, content = null, waiting } = former ?? {}
+  if (row.content !== null || row.waiting?.base64) return { ...row, files }
+  // A file that was never read does not get the rows of the one that it replaces.
+  if (row.waiting && (isUnread(row) || content === null)) return { ...row, files, waiting: waiting ?? row.waiting }
+  return { ...row, files, content, waiting: undefined }
 }
 
 function withoutStepSecrets({ steps }: Pick<TaskForm, 'steps'>): TaskForm['steps'] {

@@ -1,11 +1,11 @@
 import { computed, reactive } from 'vue'
-import type { Imported } from '../../../shared/contract/contract.ts'
 import { problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/task.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
 import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { LoadSpec, ParseResult, TaskSpec, ScenarioSpec } from '../../../shared/task/task.ts'
 import { createAutosave } from './autosave.ts'
+import { waitingProblems } from './data/data-form.ts'
 import { createFieldProblems } from './fields/field-problems.ts'
 import { fieldPath, loadInput, type LoadForm } from './load/load-form.ts'
 import { repeatedName } from './scenarios/scenario-form.ts'
@@ -13,6 +13,7 @@ import { createSelection } from './tabs.ts'
 import { emptyForm, importInto, specInput, type TaskForm } from './task-form.ts'
 import { parseWrittenTask } from '../../../shared/environments/written-task.ts'
 import { useEnvironments } from '../stores/environments.ts'
+import type { Pasted } from '../stores/tasks.ts'
 import { snapshotOf } from './form-history.ts'
 import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
 import { watchRemovals } from './removals/removals.ts'
@@ -42,8 +43,8 @@ export function createDraft() {
     const [task, name] = [spec.value && enabledSpec(spec.value), selection.scenario.value?.name.trim()]
     return name === undefined ? task : (task?.scenarios?.[name] ?? null)
   })
-  /** Only the store knows whether it has the values behind a mask. */
-  const refused = computed((): readonly Problem[] => autosave.saveError.value?.problems ?? [])
+  /** Shown at once. Only the store knows whether it has the values behind a mask. */
+  const refused = computed((): Problem[] => [...waitingProblems(form), ...(autosave.saveError.value?.problems ?? [])])
   const fields = createFieldProblems(problems, warnings, selection.taskPath, refused)
   const decided = computed(() => (removals.undecided.value.length === 0 ? spec.value : null))
   const autosave = createAutosave(form, decided, (isSame) => {
@@ -54,13 +55,13 @@ export function createDraft() {
   })
 
   /** Fills the form from an import. Returns the function that undoes it. */
-  function fill(imported: Imported, isNew: boolean): () => void {
+  function fill(imported: Pasted, isNew: boolean): () => void {
     const before = JSON.parse(JSON.stringify(form)) as TaskForm
     importInto(form, imported, isNew, selection.scenario.value)
     // The thresholds of a new task are only proposals.
     removals.notice(isNew)
     const { place, page, selectScenario } = selection
-    page.value = 'request'
+    page.value = waitingProblems(form).length > 0 ? 'data' : 'request'
     selectScenario(place.value)
     autosave.keepDraft()
     return () => {
@@ -78,6 +79,8 @@ export function createDraft() {
  * would never see a duplicate.
  */
 function parseForm(form: TaskForm): ParseResult<TaskSpec> {
+  const waiting = waitingProblems(form)
+  if (waiting.length > 0) return { ok: false, problems: waiting, warnings: [] }
   const repeated = form.scenarios[repeatedName(form.scenarios)]
   if (repeated === undefined) return parseWrittenTask(specInput(form), useEnvironments().all)
   const name = JSON.stringify(repeated.name)

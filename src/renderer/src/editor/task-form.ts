@@ -1,6 +1,5 @@
 import { watch } from 'vue'
 import { MASK } from '../../../shared/task/masking.ts'
-import type { Imported } from '../../../shared/contract/contract.ts'
 import { withNames } from '../../../shared/task/monitors/monitor-names.ts'
 import { ownMetricsOf } from '../../../shared/task/thresholds/own-metrics.ts'
 import type { Protocol } from '../../../shared/task/protocol.ts'
@@ -8,11 +7,13 @@ import { defaultTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { TASK_SCHEMA, type ScenarioSpec, type TaskSpec, type TransportSpec } from '../../../shared/task/task.ts'
 import { COPIED } from '../composables/reimport.ts'
+import type { Pasted } from '../stores/tasks.ts'
 import { checkRow, checkText } from './checks/check-form.ts'
 import type { SeriesParts } from './checks/series-row.ts'
 import { thresholdRows, thresholdText } from './checks/threshold-form.ts'
 import { codeForm, codeInput } from './code/code-form.ts'
 import { withoutMasks, authForm, authInput, ownAuthForm, ownAuthInput } from './connection/auth-form.ts'
+import { attachWaiting } from './data/attached-files.ts'
 import { dataInput, dataRows, type DataRow } from './data/data-form.ts'
 import { drawInput, drawRows, type DrawRow } from './data/draw-form.ts'
 import { filled } from './fields/filled.ts'
@@ -133,11 +134,12 @@ function scenarioForm(name: string, spec: ScenarioSpec, task: TaskSpec): Scenari
  */
 export function importInto(
   form: TaskForm,
-  { spec, format, whole, updates }: Imported & { updates?: string },
+  { spec, format, whole, updates, beside = [] }: Pasted,
   isNew: boolean,
   scenario?: ScenarioForm,
 ): void {
   const imported = taskForm(spec)
+  attachWaiting(imported.data, beside)
   // In an update, masks stand for the secrets that are stored with the task.
   if (whole === true && updates !== undefined) return void Object.assign(form, imported)
   if (whole === true) {

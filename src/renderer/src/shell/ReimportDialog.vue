@@ -24,7 +24,11 @@ async function choose(isUpdate: boolean): Promise<void> {
   close()
   try {
     tasks.pasted = isUpdate
-      ? { ...imported, spec: withStoredParts(imported.spec, (await tasks.get(task.id)).spec), updates: task.id }
+      ? {
+          ...imported,
+          spec: withStoredParts(imported.spec, (await tasks.get(task.id)).spec, imported.beside),
+          updates: task.id,
+        }
       : imported
     await router.push(isUpdate ? { name: 'task', params: { id: task.id } } : { name: 'new-task' })
   } catch (error) {

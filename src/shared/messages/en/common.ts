@@ -46,6 +46,8 @@ export const common = {
   'file.otherEncoding': '{place} is not text in {encoding}.',
   'file.atLine': 'Line {line} of {name}',
   'file.saveAsUtf8': 'Save the file as UTF-8.',
+  'file.notInDraft': 'The draft has not kept the rows of {name}.',
+  'file.addAgain': 'Add the file again.',
   'file.fence': 'The file has the fence of a Markdown block (```).',
   'file.removeFence': 'Remove the lines that begin with it.',
   'file.noPermission': 'no permission',

@@ -45,6 +45,8 @@ export const common: Record<keyof typeof english, string> = {
   'file.otherEncoding': '{place}不是 {encoding} 编码的文本。',
   'file.atLine': '{name} 的第 {line} 行',
   'file.saveAsUtf8': '请将文件另存为 UTF-8。',
+  'file.notInDraft': '草稿未保留 {name} 中的各行。',
+  'file.addAgain': '请重新添加该文件。',
   'file.fence': '文件中含有 Markdown 代码块的围栏（```）。',
   'file.removeFence': '请删除以它开头的行。',
   'file.noPermission': '没有权限',

@@ -4,7 +4,6 @@ import {
   attachFiles,
   canDecode,
   canReread,
-  problemOfUnread,
   reread,
   rewrite,
 } from '../../../../src/renderer/src/editor/data/attached-files.ts'
@@ -109,7 +108,7 @@ test('a file that is not UTF-8 waits for its encoding, which can be changed late
   const rows: DataRow[] = []
   expect(await attachFiles(rows, [new File([GBK], 'names.csv')], texts)).toEqual([])
   const [row] = rows
-  expect([row.content, problemOfUnread(row)?.message]).toEqual([null, 'Line 1 of names.csv is not text in UTF-8.'])
+  expect([row.content, row.waiting.problem.message]).toEqual([null, 'Line 1 of names.csv is not text in UTF-8.'])
   expect(reread(row, { encoding: 'windows-1252' })).toBeNull()
   expect(row).toMatchObject({ name: 'names', encoding: 'windows-1252', columns: ['Ãû', 'id'] })
   expect(reread(row, { encoding: 'gbk' })).toBeNull()

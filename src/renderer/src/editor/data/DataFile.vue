@@ -13,7 +13,7 @@ import { useText } from '../../locales/use-text.ts'
 import FieldProblem from '../fields/FieldProblem.vue'
 import TextField from '../fields/TextField.vue'
 import VariableName from '../fields/VariableName.vue'
-import { canDecode, canReread, problemOfUnread, reread, rewrite } from './attached-files.ts'
+import { canDecode, canReread, reread, rewrite } from './attached-files.ts'
 import { isUnread, MODES, previewRows, type Chosen, type DataRow } from './data-form.ts'
 import { useFieldProblems } from '../fields/field-problems.ts'
 import EncodingSelect from './EncodingSelect.vue'
@@ -62,15 +62,16 @@ const delimiter = computed<Delimiter>({
 const hasEncoding = computed(
   () =>
     canDecode(props.row) ||
-    (props.readInProject !== undefined && (isUnread(props.row) || props.row.encoding?.startsWith('utf') === false)),
+    (props.readInProject !== undefined &&
+      !props.row.waiting &&
+      (isUnread(props.row) || props.row.encoding?.startsWith('utf') === false)),
 )
 /** The project is reading the file. */
 const isAwaited = ref(false)
 /** Why the file has no rows. */
 const unread = computed(() => {
+  if (props.row.waiting) return explained(props.row.waiting.problem)
   if (!isUnread(props.row) || isAwaited.value) return ''
-  const found = problemOfUnread(props.row)
-  if (found !== null) return explained(found)
   const encoding = (props.row.encoding ?? 'utf-8').toUpperCase()
   return props.readInProject
     ? `${t('data.otherEncoding', { name: fileName.value, encoding })} ${t('data.pickEncoding')}`
@@ -139,14 +140,20 @@ const BRACES = '{{'
       <IconButton icon="close" :label="t('data.remove', { name: row.name })" @click="$emit('remove')" />
     </header>
     <div class="fields">
-      <TextField v-model="row.name" mono bare :path="path" :label="t('data.name')" />
+      <TextField v-model="row.name" mono bare :path="row.waiting ? `${path}.name` : path" :label="t('data.name')" />
       <LabelledControl :label="t('data.mode')">
         <ChoiceSelect v-model="row.mode" :options="modes" :label="t('data.mode')" data-testid="data-mode" />
       </LabelledControl>
       <LabelledControl v-if="isCsv && row.content !== null" :label="t('data.delimiter')">
         <ChoiceSelect v-model="delimiter" :options="delimiters" :label="t('data.delimiter')" />
       </LabelledControl>
-      <EncodingSelect v-if="hasEncoding" class="encoding" :encoding="row.encoding" @choose="chooseEncoding" />
+      <EncodingSelect
+        v-if="hasEncoding"
+        class="encoding"
+        :encoding="row.encoding"
+        :path="`${path}.encoding`"
+        @choose="chooseEncoding"
+      />
       <LabelledControl v-if="isCsv && canReread(row)" :label="t('data.firstRow')">
         <ChoiceSelect
           v-model="firstRow"
@@ -170,15 +177,17 @@ const BRACES = '{{'
     <RowUse :row="row" @click="touch(path)" />
     <p class="dim">
       {{ t(`data.note.${row.mode}`)
-      }}<template v-if="row.content === null && !hasEncoding"> {{ t('data.byPath', { path: row.file }) }}</template>
+      }}<template v-if="row.content === null && !hasEncoding && !row.waiting">
+        {{ t('data.byPath', { path: row.file }) }}</template
+      >
     </p>
-    <p v-if="problem || unread" :class="problem || hasEncoding ? 'bad' : 'warn'" role="alert">
+    <p v-if="problem || unread" :class="problem || hasEncoding || row.waiting ? 'bad' : 'warn'" role="alert">
       {{ problem || unread }}
     </p>
     <p v-for="note in row.notes" :key="note.message" class="warn" role="status">
       {{ messageText(note) }}
     </p>
-    <FieldProblem :path="path" />
+    <FieldProblem v-if="!row.waiting" :path="path" />
     <FieldProblem v-if="!problemAt(path)" :path="`${path}.mode`" />
     <textarea
       v-if="edited !== null"

@@ -6,7 +6,7 @@ import LabelledControl from '../../components/LabelledControl.vue'
 import { useText } from '../../locales/use-text.ts'
 
 /** The encoding of a data file, with the languages that it is for. Null: the user has yet to choose one. */
-const props = defineProps<{ encoding: Encoding | null }>()
+const props = defineProps<{ encoding: Encoding | null; path: string }>()
 defineEmits<{ choose: [encoding: Encoding] }>()
 const { t } = useText()
 
@@ -48,6 +48,7 @@ const shown = computed((): string => props.encoding ?? t('data.chooseEncoding'))
       :model-value="shown"
       :options="options"
       :label="t('data.encoding')"
+      :data-path="path"
       data-testid="data-encoding"
       @update:model-value="$emit('choose', $event as Encoding)"
     />

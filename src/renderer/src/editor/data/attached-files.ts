@@ -1,9 +1,8 @@
 import { toRaw } from 'vue'
 import type { Problem } from '../../../../shared/errors.ts'
-import { fileNamed } from '../../../../shared/imports/data-files.ts'
+import { fileNamed, type FileBeside } from '../../../../shared/imports/data-files.ts'
 import { MAX_CONTENT_CHARACTERS } from '../../../../shared/task/schema/data-schema.ts'
 import { isEncodingProblem, markLength } from '../../../../shared/text-encoding.ts'
-import { waitingBytes } from '../../composables/with-files.ts'
 import type { Text } from '../../locales/use-text.ts'
 import { isUnread, readFileRow, unreadRow, type Chosen, type DataRow } from './data-form.ts'
 
@@ -17,8 +16,9 @@ interface Attached {
 const attached = new WeakMap<DataRow, Attached>()
 
 function attachedTo(row: DataRow): Attached | undefined {
-  const waiting = isUnread(row) ? waitingBytes(row.file) : undefined
-  return attached.get(toRaw(row)) ?? (waiting && { bytes: waiting, chosen: settingsOf(row) })
+  if (row.waiting === undefined) return attached.get(toRaw(row))
+  const { base64 } = row.waiting
+  return base64 === null ? undefined : { bytes: Uint8Array.fromBase64(base64), chosen: settingsOf(row) }
 }
 
 /** A file that cannot be used, and why. */
@@ -62,20 +62,31 @@ async function attachFile(
   const chosen = missing === undefined ? {} : settingsOf(missing)
   const read = readFileRow(file.name, bytes, taken, chosen)
   if (!read.ok && !isEncodingProblem(read.problem)) return messageText(read.problem)
-  const row = read.ok ? read.row : unreadRow(file.name, bytes, taken)
+  const waiting = read.ok ? undefined : { problem: read.problem, base64: bytes.toBase64() }
+  const row = read.ok ? read.row : { ...unreadRow(file.name, bytes, taken), waiting }
   const others = rows.filter((one) => one !== former)
   const size = [row, ...others].reduce((sum, { content }) => sum + (content?.length ?? 0), 0)
   if (size > MAX_CONTENT_CHARACTERS) return t('data.tooLarge')
-  attached.set(toRaw(former ?? row), { bytes, chosen })
+  if (read.ok) attached.set(toRaw(former ?? row), { bytes, chosen })
   if (former === undefined) rows.push(row)
   // An imported row keeps its options until its file is read.
   else if (read.ok || missing === undefined) Object.assign(former, row, usageOf(former))
-  else Object.assign(former, { file: file.name, rows: 0, bytes: bytes.length, hash: null })
+  else Object.assign(former, { file: file.name, rows: 0, bytes: bytes.length, hash: null, waiting })
   return null
 }
 
-function usageOf({ name, mode, reuse, secret }: DataRow): Partial<DataRow> {
-  return { name, mode, reuse, secret }
+/** Gives the rows of an import the files that came with it and need an encoding. */
+export function attachWaiting(rows: DataRow[], beside: readonly FileBeside[]): void {
+  for (const row of rows.filter(isUnread)) {
+    const base64 = fileNamed(row.file, beside)?.base64
+    if (base64 === undefined) continue
+    const read = readFileRow(row.file, Uint8Array.fromBase64(base64), [], settingsOf(row))
+    Object.assign(row, read.ok ? { ...read.row, ...usageOf(row) } : { waiting: { problem: read.problem, base64 } })
+  }
+}
+
+function usageOf({ name, mode, reuse, secret, files }: DataRow): Partial<DataRow> {
+  return { name, mode, reuse, secret, files }
 }
 
 /** The parsing options that an imported task specifies for a file that is not attached yet. */
@@ -90,21 +101,14 @@ function settingsOf({ columns, header, delimiter, loose, encoding }: DataRow): C
 
 /** Whether the layout of the file can be chosen. Rows that were converted from a loose format no longer fit its bytes. */
 export function canReread(row: DataRow): boolean {
-  const file = attachedTo(row)
-  return file !== undefined && file.chosen.loose === undefined && row.content !== null
+  const file = row.content === null ? undefined : attachedTo(row)
+  return file !== undefined && file.chosen.loose === undefined
 }
 
 /** Whether the file is at hand, and has no byte order mark. The text in a stored task has already been decoded. */
 export function canDecode(row: DataRow): boolean {
   const file = attachedTo(row)
   return file !== undefined && markLength(file.bytes) === 0
-}
-
-/** Why an attached file is not read yet; null for other rows. */
-export function problemOfUnread(row: DataRow): Problem | null {
-  const file = isUnread(row) ? attachedTo(row) : undefined
-  const read = file && readFileRow(row.file, file.bytes, [], file.chosen)
-  return read?.ok === false ? read.problem : null
 }
 
 /**

@@ -1,6 +1,6 @@
 import { parseCsv, type Delimiter, type CsvOptions } from '../../../../shared/csv.ts'
 import { roughText, type Encoding } from '../../../../shared/text-encoding.ts'
-import { objectOf, readDataBytes, textOfValue } from '../../../../shared/task/data/data-text.ts'
+import { dataPath, objectOf, readDataBytes, textOfValue } from '../../../../shared/task/data/data-text.ts'
 import { MASK } from '../../../../shared/task/secrets/mask-spec.ts'
 import type { Problem } from '../../../../shared/errors.ts'
 import type { DataSpec } from '../../../../shared/task/task.ts'
@@ -31,6 +31,17 @@ export interface DataRow {
   notes: Problem[]
   /** The user chose that the first row holds values, not column names. */
   isHeadless: boolean
+  /**
+   * The user has given a file whose rows are not read yet. The task is incomplete until then, because `file` alone could
+   * name another file.
+   */
+  waiting?: Waiting | undefined
+}
+
+export interface Waiting {
+  problem: Problem
+  /** The bytes of the file. Null if a draft has not kept them. */
+  base64: string | null
 }
 
 /** The content of a chosen file, or why it cannot be used. */
@@ -138,6 +149,7 @@ export function readFileRow(file: string, bytes: Uint8Array, taken: readonly str
       content,
       notes,
       isHeadless: chosen.header === false,
+      waiting: undefined,
     },
   }
 }
@@ -149,6 +161,18 @@ export function unreadRow(file: string, bytes: Uint8Array, taken: readonly strin
 
 export function isUnread({ content, rows }: DataRow): boolean {
   return content === null && rows === 0
+}
+
+/** Why the files that wait are not read. A script uses no data files. */
+export function waitingProblems({ data, script }: { data: readonly DataRow[]; script: object | null }): Problem[] {
+  return (script === null ? data : []).flatMap(({ name, waiting }) =>
+    waiting ? { ...waiting.problem, path: `${dataPath(name)}.encoding` } : [],
+  )
+}
+
+/** A text names only the file of a row that waits. Restores the rest, for rows that were made from such a text. */
+export function keepWaiting(rows: DataRow[], former: readonly DataRow[]): void {
+  for (const row of rows.filter(isUnread)) row.waiting = former.find(({ file }) => file === row.file)?.waiting
 }
 
 function formatOf(file: string, bytes: Uint8Array, { encoding }: Chosen): DataRow['format'] {

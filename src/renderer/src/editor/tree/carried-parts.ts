@@ -126,7 +126,9 @@ function withoutStepMasks(step: StepForm): StepForm {
 
 /** @param task for a scenario, whose empty scripts switch off those of its task. */
 function valuesOf(holder: ValuesForm | ScenarioForm, task?: ValuesForm): Surroundings {
-  const data = 'data' in holder ? (dataInput(holder.data) as Record<string, DataSpec> | undefined) : undefined
+  // In another task, a file that waits would be only a name.
+  const rows = 'data' in holder ? holder.data.filter(({ waiting }) => !waiting) : []
+  const data = dataInput(rows) as Record<string, DataSpec> | undefined
   return {
     ...named('vars', holder.vars),
     ...named('env', 'env' in holder ? holder.env : []),
