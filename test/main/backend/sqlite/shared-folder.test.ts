@@ -23,7 +23,7 @@ beforeEach(() => {
 })
 afterEach(() => folder.remove())
 
-// Without the lock, a process with an older SQLite, as in Node 22.19, deletes the write-ahead log, and data is lost.
+// Without the lock, a process with an older SQLite, such as a tool of the system, deletes the write-ahead log, and data is lost.
 test.runIf(process.platform === 'linux')('a process keeps its lock when it opens the store a second time', async () => {
   const app = openSqliteTaskStore(path)
   await openSqliteTaskStore(path).close()
