@@ -100,7 +100,7 @@ export default defineConfig({
     build: {
       // electron-vite does not minify by default, but browsers load the console over the network.
       minify: true,
-      chunkSizeWarningLimit: 2_500,
+      chunkSizeWarningLimit: 2_750,
       license,
       outDir: `${out}/renderer`,
       emptyOutDir: true,

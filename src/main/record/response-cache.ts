@@ -5,8 +5,8 @@ export class ResponseCache<T> {
   readonly #results = new WeakMap<object, Map<string, T>>()
 
   of(response: object, key: string, compute: () => T): T {
-    const results = this.#results.getOrInsert(response, new Map())
-    return results.getOrInsertComputed(key, () => compute()) as T
+    const results = this.#results.getOrInsert(response, new Map<string, T>())
+    return results.getOrInsertComputed(key, () => compute())
   }
 }
 

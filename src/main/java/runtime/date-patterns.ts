@@ -113,7 +113,9 @@ function formOf(token: Token, next: Token | undefined, old: boolean, locale: str
   if (typeof token === 'string') return RegExp.escape(token)
   const { letter, count } = token
   if (letter === 'E' ? old : letter === 'M' && count > 2)
-    return namesOf(letter, count, locale).map(RegExp.escape).join('|')
+    return namesOf(letter, count, locale)
+      .map((text) => RegExp.escape(text))
+      .join('|')
   if (letter === 'a') return '[AP]M'
   if (letter === 'Z') return '[+-]\\d{4}'
   if (letter === 'z' && old) return '(?:UTC|GMT)(?![+-])'

@@ -17,10 +17,10 @@ export function certificateFor<One extends Pick<HostCertificate, 'host'>>(
 }
 
 function patternOf(certificate: Pick<HostCertificate, 'host'>): RegExp {
-  return patterns.getOrInsertComputed(
-    certificate,
-    () => new RegExp(`^${certificate.host.split(/\*+/).map(RegExp.escape).join('.*')}(?::\\d+)?$`, 'i'),
-  )
+  return patterns.getOrInsertComputed(certificate, () => {
+    const texts = certificate.host.split(/\*+/).map((text) => RegExp.escape(text))
+    return new RegExp(`^${texts.join('.*')}(?::\\d+)?$`, 'i')
+  })
 }
 
 export function hasHostCertificates({ certificates }: Record<string, unknown>): boolean {

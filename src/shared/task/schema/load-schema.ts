@@ -1,7 +1,7 @@
 import { msg } from '../../messages/en/task.ts'
 import { problem, type Problem } from '../../errors.ts'
 import { z } from 'zod'
-import { parseDuration, formatDuration } from '../../duration.ts'
+import { formatDuration } from '../../duration.ts'
 import {
   countMeta,
   durationMeta,

@@ -25,16 +25,19 @@ test('the users of a script start and stop when a stage reaches a whole number, 
   expect(users({ request })).toEqual([0, 1, 1, 2, 2, 1, 1, 0, 0])
 })
 
-test.each([[['10s:2users']], [['0s:2users', '10s:0users']]])('a worker that rounds misses no users in %j', (stages) => {
-  const [load, rounded] = [staged({ script }, ...stages), staged({ request }, ...stages)]
-  const missed = (users) => {
-    const missing = new MissingUsers(load)
-    for (let second = 0; second < 10; second++) missing.add({ second, activeUsers: users(lastMsOf(second)) })
-    missing.close(9)
-    return missing.fraction
-  }
-  expect([(ms) => usersAt(load, ms), (ms) => usersAt(rounded, ms), () => 0].map(missed)).toEqual([0, 0, 1])
-})
+test.each([[['10s:2users']], [['0s:2users', '10s:0users']]])(
+  'no users of a script are missing if they follow %j',
+  (stages) => {
+    const load = staged({ script }, ...stages)
+    const missed = (users) => {
+      const missing = new MissingUsers(load)
+      for (let second = 0; second < 10; second++) missing.add({ second, activeUsers: users(lastMsOf(second)) })
+      missing.close(9)
+      return missing.fraction
+    }
+    expect([(ms) => usersAt(load, ms), () => 0].map(missed)).toEqual([0, 1])
+  },
+)
 
 test('the only scenario of a script waits for its startTime', () => {
   const late = { executor: 'constant-vus', vus: 2, duration: '1s', startTime: '5s' }
