@@ -239,7 +239,7 @@ test('the tarball contains the built files, types and licences of bundled packag
   expect(existsSync(join(installed, 'out', 'types', 'main', 'kit.d.ts'))).toBe(true)
   const licences = (bundle: string): string => readFileSync(join(installed, 'out', bundle, 'licenses.md'), 'utf8')
   expect(licences('main')).toMatch(/## undici - .*\(MIT\)\n\nMIT License\n\nCopyright/)
-  expect(licences('renderer')).toMatch(/## vue - .*\(MIT\)\n\nThe MIT License/)
+  expect(licences('renderer')).toMatch(/## @vue\/runtime-core - .*\(MIT\)\n\nThe MIT License/)
 })
 
 test('the installed package has the manual and the examples', () => {
