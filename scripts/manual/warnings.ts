@@ -165,7 +165,6 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     '`--fail-on worse` had no baseline, one that cannot be compared, or too little data.',
     'Store a [baseline](comparisons.md#fail-a-run-that-is-worse) with the same load, or run longer.',
   ],
-  other: ['A stored result has no list of warnings, but one in its sentence.', 'Follow what the sentence says.'],
 }
 
 /** A section for each kind, to which the terminal and the screens link. */
@@ -174,7 +173,8 @@ export function warningsPage(): string[] {
     '# Warnings',
     'A warning makes the headline amber: *Passed with warnings* or *Finished with warnings*. It changes neither the exit ' +
       'code nor `verdict`. To accept only runs without warnings, check that `ending.outcome` is `passed`. Advice from ' +
-      'before the run, such as an option without effect, is in `ending.remarks` and leaves the headline as it is.',
+      'before the run, such as an option without effect, is in `ending.remarks` and leaves the headline as it is. ' +
+      'A result of an earlier release keeps the warnings that it got, also those that are not listed here.',
     ...Object.entries(WARNINGS)
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .flatMap(([kind, sentences]) => [`## ${kind}`, sentences.join(' ')]),

@@ -76,11 +76,11 @@ export function overviewOf(facts: RunFacts, baseline: Comparison | null, wording
   return {
     ...outcomeIn(state, words),
     verdict: verdictSentence(facts, change, wording),
-    notes: ('ended' in state ? notesOf(state.ended) : []).map(({ text, messages, isWarning, kind }) => ({
-      text: messages?.['text'] === undefined ? text : sentence(messages['text'], text),
-      isWarning,
-      ...(kind !== undefined && { link: linkOfWarning(kind) }),
-    })),
+    notes: ('ended' in state ? notesOf(state.ended) : []).map(({ text, messages, isWarning, kind }) => {
+      const link = linkOfWarning(kind)
+      const shown = messages?.['text'] === undefined ? text : sentence(messages['text'], text)
+      return { text: shown, isWarning, ...(link && { link }) }
+    }),
     goals: facts.thresholds.map((threshold) => goalOf(threshold, 'live' in state, words)),
     limit: heldText(diagnosis, words),
     figures: keyFigures(facts, words),

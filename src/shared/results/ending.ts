@@ -73,56 +73,59 @@ export interface Remark extends Translatable {
 }
 
 export interface Warning extends Remark {
-  kind: WarningKind
+  /** A stored result keeps its kind, also one that this release no longer gives. Its stored text is then shown. */
+  kind: WarningKind | 'other'
   /** The scenario that the warning is about; missing if it is about the whole run. */
   scenario?: string
 }
 
-export type WarningKind =
-  | 'stopped'
+/** The kinds that this release gives. `scripts/manual/warnings.ts` explains them. */
+export const WARNING_KINDS = [
+  'stopped',
   /** An interruption that the verdict does not name. */
-  | 'interrupted'
+  'interrupted',
   /** The run would have failed, but its verdict names an interruption. */
-  | 'failed-so-far'
-  | 'paused'
-  | 'rate-not-reached'
-  | 'errors'
-  | 'cancelled'
-  | 'cut-short'
-  | 'rate-limit'
-  | 'slow-part'
-  | 'pacing-missed'
-  | 'empty-iterations'
-  | 'queue'
-  | 'shared-values'
-  | 'users-late'
-  | 'users-held-back'
-  | 'users-idle'
-  | 'users-not-started'
-  | 'users-restarted'
-  | 'users-added'
-  | 'load-raised'
-  | 'header-not-sent'
-  | 'refresh-refused'
-  | 'retried'
-  | 'only-redirects'
-  | 'threshold-not-measured'
-  | 'names-grouped'
-  | 'large-bundle'
-  | 'nothing-sent'
-  | 'no-response'
-  | 'connections-lost'
-  | 'empty-streams'
-  | 'extra-replies'
-  | 'failed-steps'
-  | 'teardown-missing'
-  | 'teardown-step-failed'
-  | 'not-compared'
-  | 'monitor'
-  | 'request-log'
+  'failed-so-far',
+  'paused',
+  'rate-not-reached',
+  'errors',
+  'cancelled',
+  'cut-short',
+  'rate-limit',
+  'slow-part',
+  'pacing-missed',
+  'empty-iterations',
+  'queue',
+  'shared-values',
+  'users-late',
+  'users-held-back',
+  'users-idle',
+  'users-not-started',
+  'users-restarted',
+  'users-added',
+  'load-raised',
+  'header-not-sent',
+  'refresh-refused',
+  'retried',
+  'only-redirects',
+  'threshold-not-measured',
+  'names-grouped',
+  'large-bundle',
+  'nothing-sent',
+  'no-response',
+  'connections-lost',
+  'empty-streams',
+  'extra-replies',
+  'failed-steps',
+  'teardown-missing',
+  'teardown-step-failed',
+  'not-compared',
+  'monitor',
+  'request-log',
   /** A part of the task was left out, or its load went to a server that the environment does not mention. */
-  | 'task'
+  'task',
   /** The load had not passed either, before the teardown failed. */
-  | 'earlier-failure'
-  /** The whole sentence of a stored result that does not list its warnings. */
-  | 'other'
+  'earlier-failure',
+] as const
+
+export type WarningKind = (typeof WARNING_KINDS)[number]

@@ -1,4 +1,4 @@
-import type { Outcome, WarningKind } from './ending.ts'
+import { WARNING_KINDS, type Outcome } from './ending.ts'
 
 /** A section of the manual: the page below `docs/` without `.md`, and the anchor of its heading. */
 export interface ManualLink {
@@ -6,8 +6,9 @@ export interface ManualLink {
   anchor: string
 }
 
-export function linkOfWarning(kind: WarningKind): ManualLink {
-  return { page: 'reference/warnings', anchor: kind }
+/** Undefined for a kind that only results of other releases have. */
+export function linkOfWarning(kind: string | undefined): ManualLink | undefined {
+  return WARNING_KINDS.some((known) => known === kind) ? { page: 'reference/warnings', anchor: kind! } : undefined
 }
 
 /** For the endings that say nothing about the target yet. */

@@ -1,5 +1,5 @@
 import { containsMessage, type MessageData } from '../messages/message.ts'
-import { CAUSES, type Cause, type Remark, type WarningKind } from './ending.ts'
+import { CAUSES, type Cause, type Remark } from './ending.ts'
 import type { Run } from './run.ts'
 import type { Summary } from './summary.ts'
 
@@ -23,7 +23,7 @@ export function causeOfFailure(failure: MessageData): Cause {
 }
 
 /** The lines below the headline: first the warnings, then the remarks. */
-export function notesOf({ ending }: Pick<Run, 'ending'>): (Remark & { isWarning: boolean; kind?: WarningKind })[] {
+export function notesOf({ ending }: Pick<Run, 'ending'>): (Remark & { isWarning: boolean; kind?: string })[] {
   return [
     ...(ending?.warnings ?? []).map((note) => ({ ...note, isWarning: true })),
     ...(ending?.remarks ?? []).map((note) => ({ ...note, isWarning: false })),

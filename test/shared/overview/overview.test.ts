@@ -242,3 +242,9 @@ test.each([
     )
   },
 )
+
+test.each(['en', 'zh-CN'])('a stored warning that this release does not give keeps its text in %s', (language) => {
+  const gone = { kind: 'gone', text: 'It was odd.', messages: { text: { key: 'warning.gone', params: {} } } }
+  const ending = { outcome: 'passed-with-warnings', cause: 'thresholds-met', warnings: [gone] }
+  expect(overview({ ...single, ending }, null, language).notes).toEqual([{ text: 'It was odd.', isWarning: true }])
+})

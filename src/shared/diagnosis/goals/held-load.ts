@@ -7,7 +7,6 @@ import { highest, sum } from '../evidence/statistics.ts'
 import type { Second } from '../evidence/timeline.ts'
 import { droppingSeconds } from '../rules/generator.ts'
 import { measuresOf, type GoalMeasure, type Usage } from './goal-measures.ts'
-import type { WarningKind } from '../../results/ending.ts'
 
 type Level = Usage & { load: number }
 
@@ -18,7 +17,7 @@ const MIN_BAD = 3
 /** The time that a load needs at least to show its effect. */
 const SETTLE_MS = 3000
 /** With these warnings, the target did not get the load that was planned. */
-const OTHER_LOAD: ReadonlySet<WarningKind> = new Set(['users-not-started', 'users-held-back', 'users-idle'])
+const OTHER_LOAD: ReadonlySet<string> = new Set(['users-not-started', 'users-held-back', 'users-idle'])
 
 /**
  * Up to which load the thresholds of a run held. Null if it has none that can be judged by load, or if they were missed

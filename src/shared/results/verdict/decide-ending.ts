@@ -1,6 +1,6 @@
 import { msg } from '../../messages/en/results.ts'
 import { Message, texts, type Text } from '../../messages/message.ts'
-import { CAUSES, outcomeOfCause, type Cause, type Remark, type Warning, type WarningKind } from '../ending.ts'
+import { CAUSES, outcomeOfCause, type Cause, type Remark, type Warning } from '../ending.ts'
 import { missingLinesTexts, type LoggedLines } from '../logged-lines.ts'
 import type { Summary, Verdict } from '../summary.ts'
 
@@ -64,7 +64,7 @@ export function judgedBy(summary: Pick<Summary, 'status' | keyof Decision>): Jud
   return { cause, verdict: summary.verdict, sentence: new Message(summary.sentence, summary.reason), warnings, remarks }
 }
 
-export function warning(kind: WarningKind, text: Text): Warning {
+export function warning(kind: Warning['kind'], text: Text): Warning {
   return { kind, ...texts({ text }) }
 }
 
