@@ -1,7 +1,6 @@
-import type { NodeInfo } from '../../shared/cluster/cluster.ts'
 import { sharesLoad } from '../../shared/cluster/load-nodes.ts'
 import { checkHeartbeats } from '../../shared/cluster/membership.ts'
-import { clusterRelease, leadingRelease, releaseOf } from '../../shared/cluster/releases.ts'
+import { clusterRelease, isOwnRelease, leadingRelease, releaseOf } from '../../shared/cluster/releases.ts'
 import { CHANGE_RELEASE_MS, QUIET_MS } from '../../shared/cluster/timings.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
@@ -18,19 +17,18 @@ const LOOKS = Math.ceil((3 * CHANGE_RELEASE_MS) / QUIET_MS)
  */
 export async function requireOwnRelease(cluster: Pick<ClusterState, 'master' | 'node' | 'nodes'>): Promise<void> {
   const own = VERSION
-  const isOwn = (node: NodeInfo): boolean => releaseOf(node) === own
   for (let look = 1; ; look++) {
     const lease = await cluster.master()
     const master = lease && (await cluster.node(lease.nodeId))
-    if (master !== null && isOwn(master) && sharesLoad(master)) return
-    if ((master === null || isOwn(master)) && (await cluster.nodes()).every(isOwn)) return
+    if (master !== null && isOwnRelease(master) && sharesLoad(master)) return
+    if ((master === null || isOwnRelease(master)) && (await cluster.nodes()).every(isOwnRelease)) return
     const { alive } = await checkHeartbeats(() => cluster.nodes(), QUIET_MS)
     const nodes = alive.map((info) => ({ info, silentMs: 0 }))
     const masterId = (await cluster.master())?.nodeId ?? null
     const release = clusterRelease(nodes, masterId, own)
     if (release === own) {
       const workers = alive.filter(sharesLoad)
-      if (workers.length === 0 || workers.some(isOwn)) return
+      if (workers.length === 0 || workers.some(isOwnRelease)) return
       throw refusal(releaseOf(workers[0]!))
     }
     if (look === LOOKS || leadingRelease(nodes, masterId, own) !== own) throw refusal(release)

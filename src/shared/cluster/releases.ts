@@ -1,3 +1,4 @@
+import { VERSION } from '../version.ts'
 import type { NodeInfo } from './cluster.ts'
 import { sharesLoad } from './load-nodes.ts'
 import type { Sighting } from './membership.ts'
@@ -11,6 +12,10 @@ import { DOWN_MS } from './timings.ts'
 /** Names the release of a node. Up to 0.5.0, the protocol had numbers instead. */
 export function releaseOf({ version, protocol }: Pick<NodeInfo, 'version' | 'protocol'>): string {
   return protocol.release ?? `${version} (protocol ${protocol.major}.${protocol.minor})`
+}
+
+export function isOwnRelease({ protocol }: Pick<NodeInfo, 'protocol'>): boolean {
+  return protocol.release === VERSION
 }
 
 export function canLead({ role, priority }: Pick<NodeInfo, 'role' | 'priority'>): boolean {

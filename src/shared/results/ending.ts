@@ -62,6 +62,9 @@ export const CAUSES = {
 
 export type Cause = keyof typeof CAUSES
 
+/** The causes of a run that has reached its end, and was judged by nothing but its thresholds. */
+export const BY_THRESHOLDS: ReadonlySet<Cause> = new Set(['thresholds-met', 'no-thresholds', 'threshold-failed'])
+
 export function outcomeOfCause(cause: Cause, hasWarnings: boolean): Outcome {
   if (hasWarnings && cause === 'thresholds-met') return 'passed-with-warnings'
   return hasWarnings && cause === 'no-thresholds' ? 'finished-with-warnings' : CAUSES[cause]

@@ -1,6 +1,6 @@
 import { results } from '../messages/en/results.ts'
 import { write, type MessageData } from '../messages/message.ts'
-import { CAUSES, OUTCOME_MARKS, outcomeOfCause, type Cause, type Ending } from '../results/ending.ts'
+import { BY_THRESHOLDS, CAUSES, OUTCOME_MARKS, outcomeOfCause, type Cause, type Ending } from '../results/ending.ts'
 import { causeOfFailure } from '../results/outcome.ts'
 import type { Run } from '../results/run.ts'
 import type { Verdict } from '../results/summary.ts'
@@ -36,14 +36,12 @@ const CAUSE_BY_VERDICT: Record<Verdict, Cause> = {
 const WITH_WARNING =
   /^verdict\.(remark|timeouts|stopped|scenario|no-response|nothing-sent|only-warmup|(passed|done)\.(?!one))/
 
-/** With any other cause, the stored sentence is shown, and so are the warnings in it. */
-const BY_THRESHOLDS: ReadonlySet<Cause> = new Set(['thresholds-met', 'no-thresholds', 'threshold-failed'])
-
 /** A result file can also come from a later release. An outcome or cause that is unknown here is replaced in the same way. */
 export function upgradeEnding(run: Ended): Ending {
   const { ending, sentence } = run
   if (ending !== undefined && isKnown(ending)) return ending
   const cause = olderCause(run)
+  // With any other cause, the stored sentence is shown, and so are the warnings in it.
   const hasWarning = sentence != null && BY_THRESHOLDS.has(cause) && WITH_WARNING.test(sentence.key)
   const warnings = ending?.warnings ?? (hasWarning ? [warningIn(sentence)] : [])
   return { outcome: outcomeOfCause(cause, warnings.length > 0), cause, warnings }

@@ -1,8 +1,8 @@
+import { isOwnRelease } from '../../../shared/cluster/releases.ts'
 import { randomUUID } from 'node:crypto'
 import { steadyNow } from '../../../shared/clock.ts'
 import type { Intent, Lease, Manifest, NodeInfo, ReportBatch } from '../../../shared/cluster/cluster.ts'
 import type { RunView } from '../../../shared/results/run.ts'
-import { VERSION } from '../../../shared/version.ts'
 import type {
   Acquired,
   AggregateCommit,
@@ -86,7 +86,7 @@ export class MemoryClusterState implements ClusterState {
       ...this.#recordHeartbeat(info, now, holder !== null),
       incarnation: this.#incarnation,
       master: holder && { nodeId: holder.nodeId, epoch: holder.epoch, renews: holder.renews },
-      ...(this.#nodes.values().some(({ protocol }) => protocol.release !== VERSION) && { isMixed: true }),
+      ...(!this.#nodes.values().every(isOwnRelease) && { isMixed: true }),
       epoch: this.#epoch,
       ...this.#manifestOf(info, applied),
       stops: [...this.#stops.values()],

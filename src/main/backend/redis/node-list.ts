@@ -1,3 +1,4 @@
+import { isOwnRelease } from '../../../shared/cluster/releases.ts'
 import { createHash } from 'node:crypto'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { FORGOTTEN_MS } from '../../../shared/cluster/timings.ts'
@@ -44,7 +45,7 @@ export class NodeList {
 
   /** Our release if all nodes that were read last have it, otherwise ''. */
   get soleRelease(): string {
-    return this.#seen.values().every(({ info }) => info === null || info.protocol.release === VERSION) ? VERSION : ''
+    return this.#seen.values().every(({ info }) => info === null || isOwnRelease(info)) ? VERSION : ''
   }
 
   /** `raw`: the entry of the node; empty if there is none. */

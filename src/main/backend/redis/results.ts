@@ -38,7 +38,7 @@ const RUN_KEPT_MS = 25 * 3_600_000
 
 /**
  * The field of a run's hash with the position up to which its samples are counted. A master continues only runs that have
- * it, so none reads the state of another release, not even a master of 0.5.0.
+ * it, so none continues a run of another release, not even a master of 0.5.0.
  */
 export const CURSOR_FIELD = `cursor:${VERSION}`
 

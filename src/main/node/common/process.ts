@@ -14,10 +14,6 @@ import { VERSION } from '../../../shared/version.ts'
  */
 export const PROTOCOL = { major: 2, minor: 5, release: VERSION }
 
-export function isOwnRelease({ protocol }: Pick<NodeInfo, 'protocol'>): boolean {
-  return protocol.release === PROTOCOL.release
-}
-
 /** Identifies one process of a node. After a restart, the node has the same id but a new boot id. */
 export interface Boot {
   nodeId: string

@@ -1,10 +1,9 @@
 import { randomUUID } from 'node:crypto'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { seenNodes, sightingsOf, type SeenNode, type Sighting } from '../../../shared/cluster/membership.ts'
-import { canLead } from '../../../shared/cluster/releases.ts'
+import { canLead, isOwnRelease } from '../../../shared/cluster/releases.ts'
 import { OWN_PAUSE_MS, QUIET_MS, type Timings } from '../../../shared/cluster/timings.ts'
 import type { Acquired, ClusterState, HeartbeatReply, StaleLease } from '../../backend/cluster-state.ts'
-import { isOwnRelease } from '../common/process.ts'
 import { mayOwnReleaseLead, ReleaseChange } from './release-claim.ts'
 import { byScore } from './succession.ts'
 

@@ -1,7 +1,7 @@
 import type { Sighting } from '../../../shared/cluster/membership.ts'
-import { leadingRelease } from '../../../shared/cluster/releases.ts'
+import { leadingRelease, isOwnRelease } from '../../../shared/cluster/releases.ts'
 import { CHANGE_RELEASE_MS } from '../../../shared/cluster/timings.ts'
-import { isOwnRelease, PROTOCOL } from '../common/process.ts'
+import { PROTOCOL } from '../common/process.ts'
 
 /** Whether the release of this process should have the master. */
 export function mayOwnReleaseLead(nodes: readonly Sighting[], masterId: string | null): boolean {

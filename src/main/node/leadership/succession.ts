@@ -2,10 +2,9 @@ import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import type { Sighting } from '../../../shared/cluster/membership.ts'
-import { releaseOf } from '../../../shared/cluster/releases.ts'
+import { releaseOf, isOwnRelease } from '../../../shared/cluster/releases.ts'
 import { DOWN_MS, RECENT_MS } from '../../../shared/cluster/timings.ts'
 import type { Considered } from '../../backend/cluster-state.ts'
-import { isOwnRelease } from '../common/process.ts'
 
 export interface Succession {
   /** Elected nodes, best first; empty: no node can be master. */

@@ -1,9 +1,10 @@
+import { isOwnRelease } from '../../../shared/cluster/releases.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { Membership, type Sighting } from '../../../shared/cluster/membership.ts'
 import { NEXT_HEARTBEAT_MS, type Timings } from '../../../shared/cluster/timings.ts'
 import type { Commit, LastHeartbeat, Member } from '../../backend/cluster-state.ts'
 import type { WorkNodeDriver } from '../common/driver.ts'
-import { bootKey, isOwnRelease } from '../common/process.ts'
+import { bootKey } from '../common/process.ts'
 
 /** A node that is lost `losses` times within `withinMs` gets no load for `quarantineMs`. */
 const FLAPPING = { losses: 3, withinMs: 60_000, quarantineMs: 300_000 }

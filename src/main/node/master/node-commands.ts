@@ -1,9 +1,9 @@
 import type { Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { Intent, Manifest, NodeInfo, NodeOrders } from '../../../shared/cluster/cluster.ts'
-import { canLead } from '../../../shared/cluster/releases.ts'
+import { canLead, isOwnRelease } from '../../../shared/cluster/releases.ts'
 import type { MasterDeps } from '../common/driver.ts'
-import { bootKey, isOwnRelease } from '../common/process.ts'
+import { bootKey } from '../common/process.ts'
 import { succession } from '../leadership/succession.ts'
 import type { ClusterNodes } from './cluster-nodes.ts'
 

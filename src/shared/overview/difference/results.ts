@@ -2,14 +2,12 @@ import { obstaclesOf, warningsOf, type ComparableRun } from '../../compare/compa
 import type { ComparedResult, Comparison, FullComparison } from '../../compare/comparison.ts'
 import type { MessageData } from '../../messages/message.ts'
 import { rateUnitOf, unitOfSummary } from '../../results/counting/iterations.ts'
-import type { Cause, Remark } from '../../results/ending.ts'
+import { BY_THRESHOLDS, type Remark } from '../../results/ending.ts'
 import { allThresholds } from '../../results/scenarios/all-thresholds.ts'
 import type { Summary } from '../../results/summary.ts'
 import { totalsOfSummary } from '../../results/views/totals.ts'
 import { loadOfSummary } from '../reached-load.ts'
 import { isBelowTarget } from '../verdict.ts'
-
-const BY_THRESHOLDS: ReadonlySet<Cause> = new Set(['thresholds-met', 'no-thresholds', 'threshold-failed'])
 
 /** @param runs those of the comparison. */
 export function withResults(comparison: Comparison, runs: readonly ComparableRun[]): FullComparison {
