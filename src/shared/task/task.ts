@@ -557,7 +557,7 @@ export interface TaskSpec {
   /** For all requests. They are moved into the requests when a run is prepared, see `common-headers.ts`. */
   headers?: RequestSpec['headers']
   auth?: AuthSpec
-  /** Expressions, see `check.ts`. Without a check on the status, `status < 400` applies. */
+  /** Expressions, see `check.ts`. `status < 400` applies unless one names the statuses that it accepts. */
   checks: string[]
   /** Expressions, see `threshold.ts`. */
   thresholds: string[]

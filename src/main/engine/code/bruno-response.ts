@@ -2,7 +2,7 @@ import { get } from '@usebruno/query'
 import { axiosHeaders, jsonOrText, type AxiosResponse } from './bruno-axios.ts'
 import type { CodeResponse } from './code-response.ts'
 
-/** Bruno's `res`. Its parts are made when they are read, which also tells whether a test has examined the status. */
+/** Bruno's `res`. Its parts are made when they are read, which also tells whether a script has read the status. */
 export interface BrunoResponse extends Omit<AxiosResponse, 'data'> {
   body: unknown
   responseTime: number

@@ -116,13 +116,11 @@ export class BrunoVisit {
     const { scope } = this.#sandbox(true)
     for (const [lhsExpr, rhsExpr] of assertions) {
       let error: unknown = null
-      const end = this.#around.user.statusWatch?.beginTest()
       try {
         assertLikeBruno(scope, lhsExpr, rhsExpr, (text) => this.#variables.filled(text))
       } catch (thrown) {
         error = thrown ?? new Error('failed')
       }
-      end?.(true)
       if (error instanceof StricterThanBruno) this.#around.warnOnce(`${lhsExpr}: ${rhsExpr}`, error.message)
       this.#assertions.push({ ...resultOf(error), ...{ lhsExpr, rhsExpr } })
       this.#around.tested(`${lhsExpr}: ${rhsExpr}`, error)

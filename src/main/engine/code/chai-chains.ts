@@ -9,7 +9,7 @@ import { Assertion, config, expect as expectOfChai, util } from 'chai'
 /** What each word of a chain returns: an `Assertion`. */
 export interface Link {
   __flags: Record<string, unknown>
-  assert(holds: boolean): void
+  assert(holds: boolean, message?: string, negated?: string, expected?: unknown): void
 }
 
 export interface ChainableMethod {

@@ -183,7 +183,6 @@ export class CodeUser implements ProxyHandler<object> {
     if (Object.hasOwn(OLDER_GLOBALS, name)) {
       const ofScript = (this.running.call.globals ??= new Map<string, unknown>())
       if (!ofScript.has(name)) ofScript.set(name, OLDER_GLOBALS[name]!(this.pm, ofScript))
-      else if (name === 'responseCode') this.statusWatch?.read()
       return ofScript.get(name)
     }
     if (name in globalThis && !HIDDEN.has(name)) return Reflect.get(globalThis, name)

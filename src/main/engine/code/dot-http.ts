@@ -1,3 +1,4 @@
+import { isBound } from '../../../shared/task/expressions/status-rule.ts'
 import { randomInt } from 'node:crypto'
 import { cached } from '../../../shared/cached.ts'
 import { compileJsonQuery, compileSelector } from '../../content/selectors.ts'
@@ -56,8 +57,12 @@ function dotHttpOf(user: CodeUser): object {
         )
       }
       pm.test(name, () => {
-        assertLikeHttpyac(valueOf(), operator, expected)
-        // A test of the status returns a condition, see `StatusWatch`.
+        const value = valueOf()
+        assertLikeHttpyac(value, operator, expected)
+        if (operator === '==' || operator === 'matches')
+          user.statusWatch?.compared('=', value, operator === '==' ? expected : new RegExp(expected, 'u'))
+        else if (isBound(operator)) user.statusWatch?.compared(operator, value, Number(expected))
+        // A comparison counts for the watch only if the test returns a condition.
         return true
       })
     },

@@ -37,7 +37,7 @@ export interface HttpyacResponse {
 
 const responses = new WeakMap<CodeResponse, HttpyacResponse>()
 
-/** Its parts are made when they are read, which also tells whether a test has examined the status. */
+/** Its parts are made when they are read, which also tells whether a script has read the status. */
 export function httpyacResponse(response: CodeResponse): HttpyacResponse {
   let parsed: { value: unknown } | undefined
   const made: HttpyacResponse = responses.get(response) ?? {

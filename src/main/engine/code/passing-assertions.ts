@@ -100,17 +100,18 @@ function passes(flags: Flags, holds: boolean | undefined, message?: unknown): bo
   return holds === !flags['negate'] && isUsualMessage(message) && isUsualMessage(flags['message']) && !hasPlugin()
 }
 
-function passed(link: Link, message?: unknown): Link {
+function passed(link: Link, message?: unknown, word?: string, given?: unknown): Link {
   if (message) link.__flags['message'] = message
   // For the watch of the status.
-  link.assert(!link.__flags['negate'])
+  link.assert(!link.__flags['negate'], word, word, given)
   return nextLink(link)
 }
 
-function withRule(rule: Rule, ofChai: Method): Method {
+function withRule(rule: Rule, word: string, ofChai: Method): Method {
   return function (this: Link, ...values: unknown[]): unknown {
     const flags = this.__flags
-    return passes(flags, rule(flags, values[0]), values[1]) ? passed(this, values[1]) : ofChai.apply(this, values)
+    if (!passes(flags, rule(flags, values[0]), values[1])) return ofChai.apply(this, values)
+    return passed(this, values[1], word, values[0])
   }
 }
 
@@ -124,7 +125,6 @@ function withPropertyRule(ofChai: Method): Method {
       return ofChai.apply(this, values)
     const holds = values.length === 1 ? name in object : hasValue(object, name, values[1])
     if (!passes(flags, holds, values[2])) return ofChai.apply(this, values)
-    // As in Chai, it is read before the assertion, which lets the watch see `property('code')`.
     const value = (object as Record<string, unknown>)[name]
     const next = passed(this, values[2])
     flags['object'] = next.__flags['object'] = value
@@ -139,8 +139,10 @@ function hasValue(object: object, name: string, wanted: unknown): boolean | unde
   return field !== undefined && 'value' in field ? field.value === wanted : undefined
 }
 
-function byWord(rules: Readonly<Record<string, Rule>>): [word: string, Rule][] {
-  return Object.entries(rules).flatMap(([words, rule]) => words.split(' ').map((word): [string, Rule] => [word, rule]))
+function byWord(rules: Readonly<Record<string, Rule>>): (readonly [word: string, Rule, first: string])[] {
+  return Object.entries(rules).flatMap(([words, rule]) =>
+    words.split(' ').map((word, _, [first]) => [word, rule, first!] as const),
+  )
 }
 
 /** Changes Chai for the whole thread. To be called once, after Postman's plugin and `speedUpChains`. */
@@ -155,9 +157,11 @@ export function passWithoutChai(Response: abstract new (...values: never[]) => o
     const { get } = Object.getOwnPropertyDescriptor(prototype, word) as { get: Method }
     defineWord(word, (link) => (passes(link.__flags, rule(link.__flags, undefined)) ? passed(link) : get.call(link)))
   }
-  for (const [word, rule] of byWord(METHODS)) defineMethod(word, withRule(rule, Reflect.get(prototype, word) as Method))
+  for (const [word, rule, first] of byWord(METHODS))
+    defineMethod(word, withRule(rule, first, Reflect.get(prototype, word) as Method))
   defineMethod('property', withPropertyRule(prototype.property))
   const { assert, property, eql, __methods: methods } = prototype
-  for (const [word, rule] of byWord(CHAINABLE)) methods[word]!.method = withRule(rule, methods[word]!.method)
+  for (const [word, rule, first] of byWord(CHAINABLE))
+    methods[word]!.method = withRule(rule, first, methods[word]!.method)
   basics = { assert, property, eql, a: methods['a']!.method, an: methods['an']!.method }
 }

@@ -60,7 +60,7 @@ export interface ScriptContext {
   /** From now on, an exception ends the iteration whatever `onFailure` says, and no request is sent after it. */
   stopOnException(): void
   setNext(name: unknown): void
-  /** Whether the default check of the status applies. Null: unless a test has examined it. */
+  /** Whether the default check of the status applies. Null: unless a test has named it. */
   checksStatus: boolean | null
   fail(message: string): void
   /** An exception that fails the step, but stops neither its scripts, nor its request, nor the iteration. */
@@ -230,7 +230,7 @@ export class Pm {
     const report = (error: unknown, result?: unknown): void => {
       if (isReported) return
       isReported = true
-      // A condition that is ignored examines nothing.
+      // A condition that is ignored names nothing.
       end?.(isStrict || result === true ? result : undefined)
       if (!call.isOver) context.tested(name, isStrict && result === false ? new Error('returned false') : error)
     }

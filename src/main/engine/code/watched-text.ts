@@ -1,5 +1,5 @@
 import { parsedCode } from '../../../shared/task/code/parsed-code.ts'
-import type { StatusUse, WatchedPlace } from '../../../shared/task/code/watched-places.ts'
+import type { Relation, StatusUse, WatchedPlace } from '../../../shared/task/code/watched-places.ts'
 import type { StatusMark, StatusWatch } from './status-watch.ts'
 
 /**
@@ -35,6 +35,8 @@ export function watchedText(text: string): string {
 }
 
 function wrapping(place: WatchedPlace): [opening: string, closing: string] {
+  if (place.kind === 'left') return ['left((', '))']
+  if (place.kind === 'right') return [`right('${place.relation}', ${place.isPart}, (`, '))']
   if (!('reads' in place)) return [`${place.kind}(${place.kind === 'source' ? '' : '() => '}(`, '))']
   return [
     `used('${place.kind}', ${WATCH}.mark(), (`,
@@ -65,6 +67,7 @@ interface WatchedUser {
 /** The object `$watch` of a user. */
 export class Watch {
   readonly #user: WatchedUser
+  #left: unknown
 
   constructor(user: WatchedUser) {
     this.#user = user
@@ -87,6 +90,16 @@ export class Watch {
 
   mark(): StatusMark | undefined {
     return this.#user.statusWatch?.mark()
+  }
+
+  /** The first operand of a comparison. A `switch` compares it several times. */
+  left(value: unknown): unknown {
+    return (this.#left = value)
+  }
+
+  right(relation: Relation, isPart: boolean, value: unknown): unknown {
+    this.#user.statusWatch?.compared(relation, this.#left, value, isPart)
+    return value
   }
 
   used(use: StatusUse, mark: StatusMark | undefined, value: unknown, reads: string[], stores: string[]): unknown {

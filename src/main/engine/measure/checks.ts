@@ -48,8 +48,6 @@ export class Checks {
   readonly #variants: (((n: number) => Variant | null) | null)[]
   readonly #predicates: Predicate[]
   readonly #failures: ((exchange: Exchange) => CheckFailure)[]
-  /** Index of the check on the gRPC status; −1: none. */
-  readonly #grpcStatus: number
   /** Index of the default check; −1: none. */
   readonly #default: number
   /** By status: 1 if a check on the status fails. */
@@ -78,7 +76,6 @@ export class Checks {
       )
     })
     this.#failures = checks.map(failureOf)
-    this.#grpcStatus = checks.findIndex(({ subject }) => subject === 'grpc-status')
     this.#default = checks.findIndex(isDefaultCheck)
     const ofStatus = this.#predicates.filter((_, i) => checks[i]!.subject === 'status' && this.#variants[i] === null)
     for (let status = 0; status < 1000; status++) this.#refused[status] = refuses(ofStatus, status) ? 1 : 0
@@ -113,9 +110,10 @@ export class Checks {
     // The default check is the last one.
     if (first === this.#default) return { ...this.#failures[first]!(exchange), isUntested: true }
     if (this.refusesStatus(exchange.status)) return { status: exchange.status, message: statusText(exchange.status) }
-    return this.#failures[
-      this.#grpcStatus === -1 || this.#predicates[this.#grpcStatus]!(exchange) ? first : this.#grpcStatus
-    ]!(exchange)
+    const ofCall = this.#checks.findIndex(
+      ({ subject }, i) => subject === 'grpc-status' && !this.#predicates[i]!(exchange),
+    )
+    return this.#failures[ofCall === -1 ? first : ofCall]!(exchange)
   }
 }
 

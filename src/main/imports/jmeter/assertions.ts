@@ -1,5 +1,10 @@
 import { STATUS_CODES } from 'node:http'
-import { formatCheck, parseCheck } from '../../../shared/task/expressions/check.ts'
+import {
+  DEFAULT_STATUS_CHECK,
+  defaultCheckOf,
+  formatCheck,
+  parseCheck,
+} from '../../../shared/task/expressions/check.ts'
 import { withLooseFilters } from '../../java/json-filters.ts'
 import { isJson } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
@@ -51,12 +56,11 @@ function validChecks(element: PlanElement, values: AssertedValues, notes: Import
   return parsed.flatMap((one) => (one?.ok === true ? [formatCheck(one.check)] : []))
 }
 
-/** In a task, any check of the status replaces the rule that 4xx and 5xx fail. In JMeter, only *Ignore status* does. */
+/** In a task, a check that names an error status accepts it. In JMeter, only *Ignore status* does. */
 function statusRule(checks: readonly string[], ignoresStatus: boolean): string[] {
-  const ofStatus = checks.filter((check) => check.startsWith('status '))
-  if (ofStatus.length === 0) return ignoresStatus ? ['status in 100-599'] : []
-  const excludesErrors = ofStatus.some((check) => /^status (?:==|in)(?:[ ,-]+[123]\d\d)+$/.test(check))
-  return ignoresStatus || excludesErrors ? [] : ['status < 400']
+  if (defaultCheckOf({ checks }) !== null) return ignoresStatus ? ['status in 100-599'] : []
+  const excludesErrors = checks.some((check) => /^status (?:==|in)(?:[ ,-]+[123]\d\d)+$/.test(check))
+  return ignoresStatus || excludesErrors ? [] : [DEFAULT_STATUS_CHECK]
 }
 
 /** Returns null if the element is not an assertion. A null entry stands for a check that a task cannot express. */

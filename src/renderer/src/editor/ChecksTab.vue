@@ -1,11 +1,13 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { parseCheck } from '../../../shared/task/expressions/check.ts'
+import { namesStatuses } from '../../../shared/task/expressions/status-rule.ts'
 import { useText } from '../locales/use-text.ts'
 import { codeFor, isWritten } from './code/code-form.ts'
 import type { Draft } from './draft.ts'
 import SectionTitle from './fields/SectionTitle.vue'
 import ExtractRows from './steps/ExtractRows.vue'
-import type { CheckRow, CheckSubject } from './checks/check-form.ts'
+import { checkText, type CheckRow, type CheckSubject } from './checks/check-form.ts'
 import CheckRows from './checks/CheckRows.vue'
 
 /**
@@ -45,9 +47,9 @@ const scopes = computed<Scope[]>(() => {
 /** The default check, which applies unless another one replaces it. */
 const defaultCheck = computed(() => {
   const { protocol } = props.draft
-  if (protocol === 'tcp') return ''
-  if (protocol === 'grpc') return isChecked('grpc-status') ? '' : t('editor.defaultGrpcCheck')
-  return isChecked('status') ? '' : t(hasCodeAfter() ? 'stepCode.defaultCheck' : 'editor.defaultCheck')
+  if (protocol === 'tcp' || isNamed(protocol === 'grpc' ? 'grpc-status' : 'status')) return ''
+  if (protocol === 'grpc') return t('editor.defaultGrpcCheck')
+  return t(hasCodeAfter() ? 'stepCode.defaultCheck' : 'editor.defaultCheck')
 })
 
 function hasCodeAfter(): boolean {
@@ -56,11 +58,10 @@ function hasCodeAfter(): boolean {
   return [code, step, ...(step.groups ?? []).map((name) => code.groups?.[name])].some((one) => isWritten(one?.after))
 }
 
-function isChecked(subject: CheckSubject): boolean {
-  const typed = new RegExp(`^\\s*${subject}\\b`, 'i')
+function isNamed(subject: CheckSubject): boolean {
   return scopes.value
-    .flatMap(({ rows }) => rows)
-    .some((row) => row.subject === subject || (row.subject === 'text' && typed.test(row.value)))
+    .flatMap(({ rows }) => rows.map((row) => parseCheck(checkText(row))))
+    .some((parsed) => parsed.ok && parsed.check.subject === subject && namesStatuses(parsed.check))
 }
 </script>
 

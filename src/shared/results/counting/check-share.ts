@@ -1,5 +1,4 @@
-import { checksOf, DEFAULT_GRPC_CHECK, DEFAULT_STATUS_CHECK, isDefaultCheck } from '../../task/expressions/check.ts'
-import { callsGrpc } from '../../task/protocol.ts'
+import { checksOf, defaultCheckOf, isDefaultCheck } from '../../task/expressions/check.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { hasScript, stepTasks } from '../../task/steps/steps.ts'
 
@@ -16,13 +15,13 @@ export type IsDefaultCheck = (place: number, found: readonly string[]) => boolea
 /** It follows from the task, so nodes of all versions are judged alike. */
 export function defaultChecksOf(spec: TaskSpec): IsDefaultCheck {
   if (hasScript(spec)) return () => false
-  const ofSteps = stepTasks(spec).map(checksOf)
-  const declared = ofSteps.flat().map(isDefaultCheck)
+  const tasks = stepTasks(spec)
+  const declared = tasks.flatMap(checksOf).map(isDefaultCheck)
   // After code, the default check is reported like a test.
   const afterCode = new Set(
-    spec.steps?.flatMap((step, i) => {
-      const [status, check] = callsGrpc(step) ? ['grpc-status', DEFAULT_GRPC_CHECK] : ['status', DEFAULT_STATUS_CHECK]
-      return ofSteps[i]!.some(({ subject }) => subject === status) ? [] : `${step.name}: ${check}`
+    spec.steps?.flatMap(({ name }, i) => {
+      const check = defaultCheckOf(tasks[i]!)
+      return check === null ? [] : `${name}: ${check}`
     }),
   )
   return (place, found) => declared[place] ?? afterCode.has(found[place - declared.length]!)

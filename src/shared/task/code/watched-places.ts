@@ -1,23 +1,34 @@
-import type { AnyNode, Program } from 'acorn'
+import type { AnyNode, Program, SwitchStatement } from 'acorn'
+import { isBound, type Bound } from '../expressions/status-rule.ts'
 import { boundBy, isFunction, literalText, nameOf, namesOfPattern, rootOf, walk } from './syntax-tree.ts'
 
 /** Finds the expressions of a script that the engine has to watch, see `watched-text.ts`. Only the run shows what they do. */
 
 /**
- * Where a status may go: `asserted` into an assertion, or into a condition that decides on a failure. `test` into
- * `tests[…]`. `stored` into names. `picked` into names, as a property. `returned` to the caller. `passed` to other
+ * Where a comparison of the status may go: `asserted` into an assertion, or into a condition that decides on a failure. `test` into
+ * `tests[…]`. `stored` into names. `returned` to the caller. `passed` to other
  * functions. `ignored` into a message, or into the choice of a branch.
  */
-export type StatusUse = 'asserted' | 'test' | 'stored' | 'picked' | 'returned' | 'passed' | 'ignored'
+export type StatusUse = 'asserted' | 'test' | 'stored' | 'returned' | 'passed' | 'ignored'
 
-/** `typeOf`: `typeof NAME`. `source`: the argument of `eval`. `logged`: a call of `console` that does nothing else. */
+/** What happens to two operands. `=` stands for every kind of equality, also with `not`, and for a search in a list. */
+export type Relation = '=' | Bound | '/'
+
+/**
+ * `typeOf`: `typeof NAME`. `source`: the argument of `eval`. `logged`: a call of `console` that does nothing else.
+ * `left`, `right`: the operands of a comparison that may be about the status.
+ */
 export type WatchedPlace = { start: number; end: number } & (
   | { kind: 'typeOf' | 'source' | 'logged' }
+  | { kind: 'left' }
+  | { kind: 'right'; relation: Relation; isPart: boolean }
   | { kind: StatusUse; reads: string[]; stores: string[] }
 )
 
 const STATUS = /^(?:code|status(?:Code|Text)?|getStatus\w*|responseCode)$/
 const ASSERTS = /^(?:expect|should|assert|(?:not)?(?:deep)?(?:strict)?equal)$/i
+const SEARCHES = /^(?:includes|indexOf|has|test|match)$/
+const EQUALS = /^(?:deep)?(?:strict)?equal$/i
 /** A script without these is a library, whose loops must stay fast. */
 const OF_TESTS = /^(?:pm|insomnia|client|tests?|expect|assert|responseCode)$/
 /** Calls of these read no status. */
@@ -27,10 +38,15 @@ const BUILT_IN = /^(?:pm|console|require|expect|assert|test|_|[A-Z]\w*|parse\w+|
 export function watchedPlaces(program: Program, words: ReadonlySet<string>): WatchedPlace[] {
   const places: WatchedPlace[] = []
   const flow = [...words].some((word) => OF_TESTS.test(word)) ? new StatusFlow(program) : null
+  /** Operands are noted with their comparison, and listed when the walk has reached them. */
+  const operands = new Map<AnyNode, WatchedPlace>()
   walk(program, [], (node, path) => {
     const { start, end } = node
-    const use = flow?.useOf(node, path)
+    for (const [operand, place] of flow?.operandsOf(node, path) ?? []) operands.set(operand, place)
+    const operand = operands.get(node)
+    const use = flow?.useOf(node, path, operand?.kind === 'right')
     if (use !== undefined) places.push({ start, end, ...use })
+    if (operand !== undefined) places.push(operand)
     const kind = kindOf(node, path.at(-1))
     if (kind !== undefined) places.push({ start, end, kind })
   })
@@ -59,12 +75,14 @@ function hasEffect(logging: AnyNode): boolean {
 class StatusFlow {
   readonly #bound = new Set<string>()
   readonly #carriers = new Set<string>()
+  readonly #parameters = new Set<string>()
 
   constructor(program: Program) {
     const bindings: AnyNode[] = []
     walk(program, [], (node) => {
-      const names = [...boundBy(node), ...('params' in node ? node.params.flatMap(namesOfPattern) : [])]
-      for (const name of names) this.#bound.add(name)
+      const parameters = 'params' in node ? node.params.flatMap(namesOfPattern) : []
+      for (const name of parameters) this.#parameters.add(name)
+      for (const name of [...boundBy(node), ...parameters]) this.#bound.add(name)
       if (boundBy(node).length > 0) bindings.push(node)
     })
     // Twice, because a function may use what is declared below it.
@@ -72,15 +90,35 @@ class StatusFlow {
       if (this.#scan(node, true).mayCarry) for (const name of boundBy(node)) this.#carriers.add(name)
   }
 
-  useOf(node: AnyNode, path: readonly AnyNode[]): { kind: StatusUse; reads: string[]; stores: string[] } | undefined {
+  operandsOf(node: AnyNode, path: readonly AnyNode[]): [AnyNode, WatchedPlace][] {
+    const [relation, left, ...rights] = comparisonIn(node) ?? []
+    // A call around a part of `a?.b.includes(c)` would end its chain.
+    const isInChain =
+      left?.start === node.start &&
+      node.type === 'CallExpression' &&
+      path.some(({ type }) => type === 'ChainExpression')
+    if (relation === undefined || isInChain) return []
+    if (!this.#comparesParameters(node) && ![left!, ...rights].some((one) => this.#scan(one, false).mayCarry)) return []
+    const isPart = path.at(-1)?.type === 'LogicalExpression'
+    return [left!, ...rights].map((one, i) => {
+      const { start, end } = one
+      return [one, i === 0 ? { start, end, kind: 'left' } : { start, end, kind: 'right', relation, isPart }]
+    })
+  }
+
+  useOf(
+    node: AnyNode,
+    path: readonly AnyNode[],
+    isCompared: boolean,
+  ): { kind: StatusUse; reads: string[]; stores: string[] } | undefined {
     const use = useByPlace(node, path)
     if (use === undefined) return undefined
     const { mayCarry, asserts, reads } = this.#scan(node, false, path)
-    const stores = use === 'stored' || use === 'picked' ? storedIn(path.at(-1)!) : []
+    const stores = use === 'stored' ? boundBy(path.at(-1)!) : []
     // The result of a test is always watched, so that an earlier reading of the status is not taken for it.
     const caller = path[path.findLastIndex(isFunction) - 1]
     const isResult = use === 'returned' && caller?.type === 'CallExpression' && nameOf(caller.callee) === 'test'
-    if (!mayCarry && use !== 'picked' && !(isResult && !asserts)) return undefined
+    if (!mayCarry && !isCompared && !(isResult && !asserts)) return undefined
     return { kind: asserts && (use === 'passed' || use === 'returned') ? 'asserted' : use, reads, stores }
   }
 
@@ -90,6 +128,7 @@ class StatusFlow {
     walk(whole, around.slice(-2), (node, path) => {
       if (!isWhole && (isFunction(node) || (node !== whole && useByPlace(node, path) === 'ignored'))) return false
       if (node.type === 'CallExpression') found.mayCarry ||= this.#isForeign(node.callee, node.arguments[0])
+      found.mayCarry ||= this.#comparesParameters(node)
       if (node.type !== 'Identifier') return true
       const parent = path.at(-1)
       const isProperty = parent?.type === 'MemberExpression' && parent.property === node && !parent.computed
@@ -102,12 +141,44 @@ class StatusFlow {
     return found
   }
 
+  /** A helper may get both the status and the one that is wanted. */
+  #comparesParameters(node: AnyNode): boolean {
+    const [relation, ...operands] = comparisonIn(node) ?? []
+    return relation === '=' && operands.every((one) => one.type === 'Identifier' && this.#parameters.has(one.name))
+  }
+
   /** Whether a call may execute code of the task that stands elsewhere. */
   #isForeign(callee: AnyNode, first: AnyNode | undefined): boolean {
     const root = rootOf(callee)
     if (root === 'require') return literalText(first)?.startsWith('.') === true
     return root !== null && !this.#bound.has(root) && !BUILT_IN.test(root)
   }
+}
+
+function comparisonIn(node: AnyNode): [Relation, ...AnyNode[]] | undefined {
+  if (node.type === 'BinaryExpression') {
+    const { operator, left, right } = node
+    if (operator === '/') return right.type === 'Literal' && right.value === 100 ? ['/', left, right] : undefined
+    return isBound(operator) ? [operator, left, right] : /^[!=]==?$/.test(operator) ? ['=', left, right] : undefined
+  }
+  // Without such a case, it only chooses a branch.
+  if (node.type === 'SwitchStatement')
+    return decidesOnFailure(node)
+      ? ['=', node.discriminant, ...node.cases.flatMap(({ test }) => test ?? [])]
+      : undefined
+  if (node.type !== 'CallExpression' || node.arguments.some(({ type }) => type === 'SpreadElement')) return undefined
+  const {
+    callee,
+    arguments: [first, second],
+  } = node
+  const name = nameOf(callee) ?? ''
+  if (second !== undefined) return EQUALS.test(name) || name === 'includes' ? ['=', first!, second] : undefined
+  const isSearch = first !== undefined && callee.type === 'MemberExpression' && SEARCHES.test(name)
+  return isSearch && callee.object.type !== 'Super' ? ['=', callee.object, first] : undefined
+}
+
+function decidesOnFailure({ cases }: SwitchStatement): boolean {
+  return cases.some(({ consequent }) => consequent.some(failsAtOnce))
 }
 
 /** What happens to the value of an expression. Undefined if it is only a part of another. */
@@ -118,7 +189,9 @@ function useByPlace(node: AnyNode, path: readonly AnyNode[]): StatusUse | undefi
   if (parent.type === 'IfStatement' && isAt('test'))
     return failsAtOnce(parent.consequent) || failsAtOnce(parent.alternate) ? 'asserted' : 'ignored'
   if (parent.type === 'SwitchStatement' && isAt('discriminant'))
-    return parent.cases.some(({ consequent }) => consequent.some(failsAtOnce)) ? 'asserted' : 'ignored'
+    return decidesOnFailure(parent) ? 'asserted' : 'ignored'
+  if (parent.type === 'SwitchCase' && isAt('test'))
+    return decidesOnFailure(path.at(-2) as SwitchStatement) ? 'asserted' : 'ignored'
   if (parent.type === 'ConditionalExpression')
     return isAt('test') && ![parent.consequent, parent.alternate].some(({ type }) => type === 'Literal')
       ? 'ignored'
@@ -131,16 +204,7 @@ function useByPlace(node: AnyNode, path: readonly AnyNode[]): StatusUse | undefi
   if (parent.type === 'ExpressionStatement') return node.type === 'AssignmentExpression' ? undefined : 'passed'
   if (parent.type === 'AssignmentExpression' && isAt('right'))
     return parent.left.type === 'MemberExpression' && rootOf(parent.left) === 'tests' ? 'test' : 'stored'
-  if (parent.type !== 'VariableDeclarator' || !isAt('init')) return undefined
-  return parent.id.type === 'ObjectPattern' && storedIn(parent).length > 0 ? 'picked' : 'stored'
-}
-
-/** Of `{ code, headers }`, only `code` can hold the status. */
-function storedIn(binding: AnyNode): string[] {
-  if (binding.type !== 'VariableDeclarator' || binding.id.type !== 'ObjectPattern') return boundBy(binding)
-  return binding.id.properties.flatMap((one) =>
-    one.type === 'Property' && STATUS.test(nameOf(one.key) ?? '') ? namesOfPattern(one.value) : [],
-  )
+  return parent.type === 'VariableDeclarator' && isAt('init') ? 'stored' : undefined
 }
 
 function isMessage(node: AnyNode, parent: AnyNode): boolean {

@@ -8,6 +8,7 @@ import { formatJsonPath, type JsonPath } from './json-path.ts'
 import { formatJsonTest, isJsonTest, JSON_KINDS, type JsonTest } from './json-test.ts'
 import { unquote, unquotePattern } from './quotes.ts'
 import { formatSelector, parseSelector, type Selector } from './selector.ts'
+import { namesStatuses } from './status-rule.ts'
 import { GRPC_STATUSES, grpcStatusOf, protocolOf } from '../protocol.ts'
 import { didYouMean, show } from '../../suggest.ts'
 
@@ -58,7 +59,7 @@ export type StatusRange = [from: number, to: number]
 export type ParsedCheck = Parsed<Check>
 type Parsed<T> = { ok: true; check: T } | { ok: false; problem: Problem }
 
-/** Applies when a task has no check on the status. */
+/** Applies unless a check or a test names the status, see `status-rule.ts`. */
 export const DEFAULT_STATUS_CHECK = 'status < 400'
 /** Applies over gRPC, where the trailers of the response hold the status of the call. */
 export const DEFAULT_GRPC_CHECK = 'grpc-status == OK'
@@ -130,24 +131,40 @@ export function formatComparison(comparison: ValueComparison): string {
   return 'text' in comparison ? `${comparison.operator} ${JSON.stringify(comparison.text)}` : comparison.operator
 }
 
-/**
- * All checks of a task, in the order in which their results are counted. The task's own checks come first. The default
- * check of the protocol follows, unless the task already checks the same subject. The expressions must have been
- * validated.
- */
-export function checksOf(spec: {
+interface CheckedTask {
   checks: readonly string[]
   request?: { url: string }
   code?: { after?: unknown }
-}): Check[] {
-  const rule = ruleOf(spec.request)
-  // Code may test the status itself, so the default check waits for it.
-  const settled =
-    rule === null || spec.code?.after !== undefined || spec.checks.some((expression) => rule.subject.test(expression))
-  const expressions = settled ? spec.checks : [...spec.checks, rule.expression]
-  const checks = expressions.map((text) => parseCheck(text)).flatMap((parsed) => (parsed.ok ? [parsed.check] : []))
-  if (!settled) DEFAULT_CHECKS.add(checks.at(-1)!)
-  return checks
+}
+
+/**
+ * All checks of a task, in the order in which their results are counted: its own, then the default check. The
+ * expressions must have been validated.
+ */
+export function checksOf(spec: CheckedTask): Check[] {
+  const checks = parsedChecks(spec.checks)
+  // A test may name the status, so the default check waits for the code.
+  const expression = spec.code?.after === undefined ? defaultBeside(checks, spec.request) : null
+  if (expression === null) return checks
+  const [added] = parsedChecks([expression])
+  DEFAULT_CHECKS.add(added!)
+  return [...checks, added!]
+}
+
+/** The default check of the protocol. Null if a check names the statuses that it accepts, and for TCP, which has none. */
+export function defaultCheckOf({ checks, request }: CheckedTask): string | null {
+  return defaultBeside(parsedChecks(checks), request)
+}
+
+function defaultBeside(checks: readonly Check[], request: CheckedTask['request']): string | null {
+  const protocol = request === undefined ? 'http' : protocolOf(request.url)
+  const subject = protocol === 'grpc' ? 'grpc-status' : 'status'
+  if (protocol === 'tcp' || checks.some((check) => check.subject === subject && namesStatuses(check))) return null
+  return protocol === 'grpc' ? DEFAULT_GRPC_CHECK : DEFAULT_STATUS_CHECK
+}
+
+function parsedChecks(expressions: readonly string[]): Check[] {
+  return expressions.map((text) => parseCheck(text)).flatMap((parsed) => (parsed.ok ? [parsed.check] : []))
 }
 
 const DEFAULT_CHECKS = new WeakSet<Check>()
@@ -157,22 +174,13 @@ export function isDefaultCheck(check: Check): boolean {
   return DEFAULT_CHECKS.has(check)
 }
 
-const STATUS_RULE = { subject: /^\s*status\b/i, expression: DEFAULT_STATUS_CHECK }
-const GRPC_RULE = { subject: /^\s*grpc-status\b/i, expression: DEFAULT_GRPC_CHECK }
-
 export function isGrpcCheck(expression: string): boolean {
-  return GRPC_RULE.subject.test(expression)
+  return /^\s*grpc-status\b/i.test(expression)
 }
 
 /** @param expression canonical. */
 export function alwaysHoldsOverHttp(expression: string): boolean {
   return expression.startsWith('grpc-status !=')
-}
-
-/** The default check of a protocol, and a pattern for the checks that replace it. Null for TCP, which has no status. */
-function ruleOf(request: { url: string } | undefined): { subject: RegExp; expression: string } | null {
-  const protocol = request === undefined ? 'http' : protocolOf(request.url)
-  return protocol === 'tcp' ? null : protocol === 'grpc' ? GRPC_RULE : STATUS_RULE
 }
 
 function parseGrpcStatus(rest: string): ParsedCheck {

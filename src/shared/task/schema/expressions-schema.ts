@@ -22,7 +22,7 @@ export const checkList = expressions(
   readCheck,
   MAX_CHECKS,
   { type: 'string', pattern: CHECK },
-  'Conditions for each response. Those of a step add to those of the task. Without one on the status, status < 400 applies.',
+  'Conditions for each response. Those of a step add to those of the task. status < 400 applies unless one names the statuses that it accepts.',
   [
     'status == 200',
     'status in 200-299,304',

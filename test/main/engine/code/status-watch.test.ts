@@ -41,13 +41,42 @@ test.for([
   "check('gone', pm.response.code === 404)",
   'hasStatus(pm.response.code, 404)',
   "tests['gone'] = responseCode.code === 404",
-])('%s examines the status', async (after) => {
+  inTest('pm.response.to.be.clientError'),
+  inTest("pm.response.to.have.status('Not Found')"),
+  inTest('pm.expect(pm.response.code).to.be.oneOf([200, 404])'),
+  inTest('pm.expect(pm.response.code).to.be.within(400, 499)'),
+  inTest('pm.expect(pm.response.code).to.be.lessThan(500)'),
+  inTest('pm.expect(pm.response.code).to.be.at.least(400)'),
+  inTest("require('chai').assert.equal(pm.response.code, 404)"),
+  inTest('return [200, 404].includes(pm.response.code)'),
+  inTest('return /^40[14]$/.test(pm.response.code)'),
+  inTest('return pm.response.code >= 400 && 500 > pm.response.code'),
+  inTest('if (pm.response.code >= 500) throw new Error()'),
+  `const is = (given, wanted) => given === wanted; ${inTest('return is(pm.response.code, 404)')}`,
+])('%s names the status', async (after) => {
   expect(await failureAfter(after)).toBeNull()
 })
 
 const QUICK = 'pm.expect(pm.response.responseTime < 1e6).to.be.true'
 
 test.for([
+  inTest('pm.expect(pm.response.code).to.not.equal(429)'),
+  inTest('pm.expect(pm.response.code).to.not.be.oneOf([429, 500])'),
+  inTest('pm.expect([429, 500]).to.not.include(pm.response.code)'),
+  inTest('pm.response.to.not.have.status(429)'),
+  inTest('pm.response.to.not.be.serverError'),
+  inTest("pm.expect(pm.response.code).to.be.a('number').and.to.be.at.least(200)"),
+  inTest("pm.expect(pm.response).to.have.property('code')"),
+  inTest('pm.expect(`${pm.response.code}`).to.match(/^\\d{3}$/)'),
+  inTest("require('assert').notStrictEqual(pm.response.code, 429)"),
+  inTest('return pm.response.code !== 429'),
+  inTest('return ![429, 503].includes(pm.response.code)'),
+  inTest('if (pm.response.code === 429) throw new Error()'),
+  inTest('if (pm.response.code >= 400 && pm.response.code < 404) throw new Error()'),
+  inTest('switch (pm.response.code) { case 429: throw new Error() }'),
+  inTest("if (pm.response.code === 404) console.log('gone'); pm.expect(pm.response.code !== 429).to.be.true"),
+  inTest('return pm.response.json().list?.includes(pm.response.code) !== true'),
+  "tests['not limited'] = responseCode.code !== 429",
   `if (pm.response.code === 429) console.log('throttled'); ${inTest(QUICK)}`,
   inTest(`if (pm.response.code === 429) pm.variables.set('slow', 1); ${QUICK}`),
   inTest(`pm.variables.set('last', pm.response.code); ${QUICK}`),

@@ -387,7 +387,7 @@ describe('assertions of a JMeter plan', () => {
   it.each([
     ['the status', response('response_code', 8, '201'), ['status == 201']],
     ['several statuses', response('response_code', 33, '200', '3..'), ['status in 200,300-399']],
-    ['another status', response('response_code', 12, '500'), ['status < 400', 'status != 500']],
+    ['another status', response('response_code', 12, '500'), ['status != 500']],
     ['a pattern of the status', response('response_code', 1, '[23]\\d\\d'), ['status in 200-399']],
     [
       'a part of the status',

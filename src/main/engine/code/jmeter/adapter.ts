@@ -1,6 +1,6 @@
 import { hasWord } from '../../../../shared/task/code/code-mentions.ts'
 import { JMETER_ADAPTER } from '../../../../shared/task/code-modules.ts'
-import { checksOf } from '../../../../shared/task/expressions/check.ts'
+import { defaultCheckOf } from '../../../../shared/task/expressions/check.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { stepTasks } from '../../../../shared/task/steps/steps.ts'
 import { EARLIER_RESULT, LOGICAL_ACTIONS, type ClassName, type ObjectName } from '../../../java/jmeter-names.ts'
@@ -69,6 +69,6 @@ function factsOf(spec: TaskSpec): GroupFacts {
     users: spec.load.connections,
     given: new Map(Object.entries(spec.env ?? {})),
     keepsResults: hasWord(spec, 'keepResult') && hasWord(spec, EARLIER_RESULT, 'getPreviousResult', 'previousResult'),
-    checksStatus: stepTasks(spec).map((task) => checksOf(task).some(({ subject }) => subject === 'status')),
+    checksStatus: stepTasks(spec).map((task) => defaultCheckOf(task) === null),
   }
 }

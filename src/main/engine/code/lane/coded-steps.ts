@@ -4,7 +4,7 @@ import { show } from '../../../../shared/suggest.ts'
 import { codeOfStep, codePlaces, flowCode, moduleCode, sharedCode } from '../../../../shared/task/code.ts'
 import { adaptersOf } from '../../../../shared/task/code/code-mentions.ts'
 import { habitsIn, type Habits } from '../../../../shared/task/code/habits.ts'
-import { DEFAULT_GRPC_CHECK, DEFAULT_STATUS_CHECK, checksOf } from '../../../../shared/task/expressions/check.ts'
+import { DEFAULT_GRPC_CHECK, DEFAULT_STATUS_CHECK, defaultCheckOf } from '../../../../shared/task/expressions/check.ts'
 import {
   ARTILLERY_ADAPTER,
   BRUNO_ADAPTER,
@@ -157,7 +157,6 @@ class CodedSteps implements CodeOfLane {
     const ofTask = stepTasks(spec).map((task, i): CodedStep => {
       const step = spec.steps[i]!
       const habits = habitsOf(step)
-      const status = compiled.steps[i]!.request.grpc === undefined ? 'status' : 'grpc-status'
       return {
         spec: step,
         before: codeOfStep(spec, i, 'before').map((place) => code.compile(place)),
@@ -174,7 +173,7 @@ class CodedSteps implements CodeOfLane {
         habits,
         readPause: compiled.steps[i]!.readPause,
         checkDigits: digitsWarner(step.name, warn),
-        checksStatus: checksOf(task).every(({ subject }) => subject !== status),
+        checksStatus: task.code?.after !== undefined && defaultCheckOf(task) !== null,
       }
     })
     this.#steps = [...ofTask, ...stepsOfFlowCode(spec, code, this.#habits)]
@@ -353,11 +352,11 @@ class CodedSteps implements CodeOfLane {
     if (run.failure !== null && !run.failure.isUntested && iteration.failure !== null)
       iteration.failure.isUntested = false
     iteration.failure ??= run.failure
-    // A test may expect any status. A cancelled script may not have reached its test yet.
-    const isTested = run.statusWatch?.isExamined === true
+    // A test that has refused the status need not be repeated. A cancelled script may not have reached its test yet.
+    const isTested = run.statusWatch?.isNamed === true || (run.statusWatch?.isCompared === true && run.failure !== null)
     if (StatusWatch.latest === run.statusWatch) StatusWatch.latest = null
     if (this.#steps[iteration.step]!.checksStatus && (run.checksStatus ?? !isTested) && !isCancelled) {
-      const { check, status, problem } = defaultCheckOf(exchange)
+      const { check, status, problem } = judgedByDefault(exchange)
       sink.tested?.(iteration, check, problem)
       const { goesOn: _, ...others }: Partial<StepFailure> = iteration.failure ?? { isUntested: true }
       if (problem !== null)
@@ -409,7 +408,7 @@ class CodedSteps implements CodeOfLane {
   }
 }
 
-function defaultCheckOf({ status, grpc }: Exchange): { check: string; status: number; problem: string | null } {
+function judgedByDefault({ status, grpc }: Exchange): { check: string; status: number; problem: string | null } {
   return grpc == null
     ? { check: DEFAULT_STATUS_CHECK, status, problem: status < 400 ? null : statusText(status) }
     : { check: DEFAULT_GRPC_CHECK, status: 0, problem: grpc.code === 0 ? null : `grpc ${grpc.text}` }
