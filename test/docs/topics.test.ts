@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { findSections, readSections } from '../../src/main/cli/input/manual-topic.ts'
 import { hasDesktop } from '../../src/main/cli/output/browser.ts'
-import { IMPORT_FORMATS } from '../../src/shared/contract/contract.ts'
+import { IMPORT_FORMATS } from '../../src/shared/task/import-record.ts'
 import { linkOfImport } from '../../src/shared/contract/import-pages.ts'
 import { OUTCOME_LINKS, topicOf } from '../../src/shared/results/manual-links.ts'
 

@@ -30,7 +30,7 @@ import type { TaskStore } from '../backend/task-store.ts'
 import type { Reading } from '../monitor/readings.ts'
 import type { ThisNode } from './cluster-watch.ts'
 import type { EnvironmentStore } from './environment-commands.ts'
-import type { PreparedTask, WrittenTask } from '../../shared/task/running/prepared-task.ts'
+import type { PreparedTask, Purpose, WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import type { Environment } from '../../shared/environments/environment.ts'
 import type { LoadVariant } from '../../shared/task/load/load-variant.ts'
 
@@ -121,7 +121,7 @@ export interface ApiParts {
 /** The ways to send requests. Each takes a prepared task. `id` is the stored task to which the runs belong. */
 export interface TaskRunner {
   /** Throws AppError `not-found` for an unknown environment, and `bad-input`. */
-  prepare: (task: WrittenTask, environment?: string, variant?: LoadVariant) => Promise<PreparedTask>
+  prepare: (task: WrittenTask, environment?: string, variant?: LoadVariant, purpose?: Purpose) => Promise<PreparedTask>
   /** In a cluster, decides which machines send the task, and adds the warnings about that. `start` does so too. */
   place: (task: PreparedTask) => Promise<PreparedTask>
   /** Throws AppError `cannot-start` if the cluster runs another release. `start` does so too. */

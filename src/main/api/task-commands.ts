@@ -22,7 +22,7 @@ import { savedTask } from '../../shared/task/running/saved-task.ts'
 import { requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
 import { loadChangeOf } from '../../shared/task/schema/load-change.ts'
 import { requireChangeable } from '../../shared/task/running/transition.ts'
-import { previewOf, type PreparedTask } from '../../shared/task/running/prepared-task.ts'
+import { previewOf, type PreparedTask, type Purpose } from '../../shared/task/running/prepared-task.ts'
 import { isOwnLoad, variantOf } from '../../shared/task/load/load-variant.ts'
 import { SEARCH_TAG } from '../../shared/task/workload/task-load.ts'
 import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
@@ -66,7 +66,8 @@ export function taskCommands(
       return {}
     },
     'task.restore': async ({ id }) => masked(await tasks.restore(id)),
-    'task.prepare': async (input) => shownPreview(await runner.place(await prepareStored(tasks, runner, input)), input),
+    'task.prepare': async (input) =>
+      shownPreview(await runner.place(await prepareStored(tasks, runner, input, 'explain')), input),
     'task.start': async (input) => runner.start(input.id, await prepareStored(tasks, runner, input)),
     'task.stop': ({ id }) => stops.stop(id),
     'task.setRate': async ({ id, rate, scenario }) => {
@@ -96,7 +97,7 @@ export function taskCommands(
       const filled = id === undefined ? spec : secrets.unmasked(id, spec, (await existing(tasks, id)).spec)
       const fields = await parsed(knownEnvironments, filled)
       requireEnabled(fields, choice.scenario)
-      return runner.tryOnce(await runner.prepare({ fields }, environment), choice)
+      return runner.tryOnce(await runner.prepare({ fields }, environment, undefined, 'try'), choice)
     },
   }
 }
@@ -105,9 +106,10 @@ export async function prepareStored(
   tasks: TaskStore,
   { prepare }: Pick<TaskRunner, 'prepare'>,
   { id, environment, profile, scale, duration, onThisMachine }: Input<'task.start'>,
+  purpose?: Purpose,
 ): Promise<PreparedTask> {
   const task = await existing(tasks, id)
-  const prepared = await prepare({ fields: task.spec }, environment, { profile, scale, duration })
+  const prepared = await prepare({ fields: task.spec }, environment, { profile, scale, duration }, purpose)
   const hasForeignCode = hasCode(prepared.spec) && (await tasks.isSavedHere?.(task)) === false
   return { ...prepared, ...(hasForeignCode && { hasForeignCode }), ...(onThisMachine && { onThisMachine }) }
 }

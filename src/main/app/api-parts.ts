@@ -132,9 +132,10 @@ function environmentParts({
     handOver: async () =>
       (await import('./hand-overs.ts')).handOverCommands(options, tasks, () => environmentStore.all()),
     knownEnvironments: () => environmentStore.all().catch(() => []),
-    prepare: async (task, name, variant) => {
+    prepare: async (task, name, variant, purpose) => {
       const environment = name === undefined ? null : await environmentStore.resolve(name)
-      return prepareRun(task, { environment, variant, process: options.entries.process, dataDir: options.dataDir })
+      const { entries, dataDir } = options
+      return prepareRun(task, { environment, variant, purpose, process: entries.process, dataDir })
     },
   }
 }

@@ -315,6 +315,7 @@ function addImport(program: Command, _entries: Entries, done: (code: number) => 
     .option('--csv <file>', 'Postman: data file (CSV or JSON) whose columns are variables', collect)
     .option('--config <file>', 'Artillery: config file for the script')
     .option('--select <request>', 'import only these requests, e.g. "GET /orders/*"; repeatable', collect)
+    .option('--drop <name>', 'save the task without this gap, which would refuse its runs; repeatable', collect)
     .option('--no-think-time', 'leave out the pauses of a recording')
     .option(
       '--correlate',
@@ -486,6 +487,7 @@ function addTasks(program: Command, entries: Entries, done: (code: number) => vo
   )
     .addOption(withVariable(new Option('--environment <name>', 'use the addresses and variables of this environment')))
     .option('--allow-host <host>', 'cluster: allow load on this public host, * for any; repeatable', collect)
+    .option('--drop <name>', 'run without this gap of its import; repeatable', collect)
   for (const { flags, text } of VARIANT_FLAGS) start.addOption(withVariable(new Option(flags, text)))
   start.option('-d, --duration <time>', 'length of the profile')
   add(task, 'stop <task>', 'stop a task', (tasks, [id = ''], flags) => tasks.stop(id, flags))

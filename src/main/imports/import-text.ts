@@ -1,9 +1,9 @@
 import { basename } from 'node:path'
 import { msg } from '../../shared/messages/en/imports.ts'
 import type { Imported, ImportFormat, ImportInput } from '../../shared/contract/contract.ts'
-import { isCollectionFormat, type CollectionFormat } from '../../shared/imports/collection-formats.ts'
+import { isCollectionFormat, isPostmanLike, type CollectionFormat } from '../../shared/imports/collection-formats.ts'
 import type { FileBeside } from '../../shared/imports/data-files.ts'
-import { RECORDED_FORMATS, remembered, withLeftOut } from '../../shared/task/import-record.ts'
+import { remembered, withLeftOut } from '../../shared/imports/marks.ts'
 import { readTargetUrl } from '../../shared/task/request/target-url.ts'
 import { requireParsed } from '../../shared/task/schema/task-schema.ts'
 import type { FileTree } from './collections/file-tree.ts'
@@ -161,18 +161,17 @@ function importedOf(
   const offered = Object.entries({ requests, chosen, servers, namedEnvironments }).flatMap(([name, list]) =>
     list === undefined ? [] : [[name, [...new Set(list)].slice(0, MAX_OFFERED)] as const],
   )
-  const from = RECORDED_FORMATS.find((one) => one === format)
   const optional = {
     ...(empty.length > 0 && { empty }),
     ...(Object.keys(defaults).length > 0 && { defaults }),
     ...(fixed.length > 0 && { fixed }),
   }
   // A collection needs its record even without notes, because its runner keeps cookies.
-  const hasNotes = remembered(from, notes.skipped).length + fixed.length > 0
-  const isRecorded = from !== undefined && (hasNotes || !(WITH_LOAD.has(from) || from === 'openapi'))
+  const isCollection = isPostmanLike(format) || format === 'insomnia'
+  const isRecorded = isCollection || remembered(format, notes.skipped).length + Object.keys(optional).length > 0
   return {
     format,
-    spec: isRecorded ? withLeftOut({ ...spec, imported: { from, ...optional } }, notes.skipped) : spec,
+    spec: isRecorded ? withLeftOut({ ...spec, imported: { from: format, ...optional } }, notes.skipped) : spec,
     ...(WITH_LOAD.has(format) ? { whole: true } : {}),
     taken: notes.taken,
     skipped: notes.skipped,

@@ -136,6 +136,8 @@ export interface RunOptions extends LoadVariant {
   environment?: string
   /** As with `--env`: `NAME=value`, or for the collection of another tool the name or the file of an environment. */
   env?: string | readonly string[]
+  /** As with `--drop`: the names of the gaps of an import to run without. */
+  drop?: string | readonly string[]
   /**
    * The Redis address of a cluster, such as `redis://10.0.0.5:6379`. The cluster's machines then share the load. By
    * default, only this machine sends load.

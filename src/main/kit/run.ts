@@ -35,6 +35,7 @@ export async function execute(
     ...NO_FLAGS,
     ...(options.environment === undefined ? {} : { environment: options.environment }),
     ...(options.env === undefined ? {} : { env: [options.env].flat() }),
+    ...(options.drop === undefined ? {} : { drop: [options.drop].flat() }),
     allowSaturated,
     // Without these options the run stays on this machine, also if a cluster is configured.
     local: redis === undefined && workers === undefined,
@@ -91,7 +92,7 @@ async function read(task: unknown, flags: RunFlags, entries: Entries, variant: R
     })
   const isShort = typeof value === 'object' && 'url' in value
   try {
-    const prepared = await prepareTarget(isShort ? groupFields(value) : (value as string), flags, entries, variant)
+    const prepared = await prepareTarget(isShort ? groupFields(value) : (value as string), flags, entries, { variant })
     for (const warning of prepared.warnings) warn(english(warningText(warning)))
     return prepared
   } catch (error) {

@@ -16,7 +16,7 @@ import type { FileTask, TaskFolder } from './task-folder.ts'
 import { objectFields } from '../../shared/environments/task-urls.ts'
 import { msg } from '../../shared/messages/en/project.ts'
 import { nextName } from '../../shared/task/next-name.ts'
-import type { PreparedTask, WrittenTask } from '../../shared/task/running/prepared-task.ts'
+import type { PreparedTask, Purpose, WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import type { EnvironmentStore } from '../api/environment-commands.ts'
 import type { ApiParts, Runner } from '../api/parts.ts'
 import { storeCopy } from './stored-copy.ts'
@@ -78,7 +78,7 @@ export class ProjectCommands {
       'task.restore': ofFile(stored['task.restore'], (folder, { id }) => folder.restore(id)),
       'task.prepare': async (input) =>
         project.memory.isOfFile(input.id)
-          ? shownPreview(await this.#runner.place(await this.#prepare(input)), input)
+          ? shownPreview(await this.#runner.place(await this.#prepare(input, 'explain')), input)
           : stored['task.prepare'](input),
       'task.start': async (input) =>
         project.memory.isOfFile(input.id)
@@ -194,7 +194,7 @@ export class ProjectCommands {
         ? this.#written(folder, id!)
         : { fields: withoutUnset(spec, file?.written ?? objectFields(input.spec)), uploads }
     })
-    return this.#runner.tryOnce(await this.#runner.prepare(task, input.environment), input)
+    return this.#runner.tryOnce(await this.#runner.prepare(task, input.environment, undefined, 'try'), input)
   }
 
   async #written(folder: TaskFolder, id: string): Promise<WrittenTask> {
@@ -203,16 +203,12 @@ export class ProjectCommands {
   }
 
   /** The folder is not held meanwhile, because the init code of a script can take long. */
-  async #prepare({
-    id,
-    environment,
-    profile,
-    scale,
-    duration,
-    onThisMachine,
-  }: Input<'task.start'>): Promise<PreparedTask> {
+  async #prepare(
+    { id, environment, profile, scale, duration, onThisMachine }: Input<'task.start'>,
+    purpose?: Purpose,
+  ): Promise<PreparedTask> {
     const written = await this.#project.use((folder) => this.#written(folder, id))
-    const prepared = await this.#runner.prepare(written, environment, { profile, scale, duration })
+    const prepared = await this.#runner.prepare(written, environment, { profile, scale, duration }, purpose)
     return { ...prepared, ...(onThisMachine && { onThisMachine }) }
   }
 

@@ -13,13 +13,13 @@ import { withCurrentBases } from '../../shared/environments/postman-bases.ts'
 import { withCodeEnvironment, withRemovedEnv } from '../../shared/environments/code-environment.ts'
 import { hasStepCode } from '../../shared/task/code.ts'
 import { loadedServers } from '../../shared/environments/loaded-servers.ts'
-import type { PreparedTask, WrittenTask } from '../../shared/task/running/prepared-task.ts'
+import type { PreparedTask, Purpose, WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import { scrubberOf, scrubberOfScript } from '../engine/request/scrubber.ts'
 import { unusedCertificates } from '../../shared/environments/unused-certificates.ts'
 import { environmentOf } from './fields/environment.ts'
 import { withProxy } from './fields/connection.ts'
 import { flagWarnings } from './fields/flag-warnings.ts'
-import { unreachedProperties, withoutImportRecord } from './fields/imported-task.ts'
+import { unreachedProperties, withDrops, withoutImportRecord } from './fields/imported-task.ts'
 import { chosenScenario } from './fields/scenarios.ts'
 import { readTask, type Reading } from './read-task.ts'
 import { parsePairs, PLAN_NAMES, type RawTask } from './sources/task-source.ts'
@@ -42,6 +42,10 @@ export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'
   environment?: ResolvedEnvironment | null
   /** Default: that of the flags. */
   variant?: WrittenVariant | undefined
+  /** Decides which gaps of an import refuse it. Default: `run`. */
+  purpose?: Purpose | undefined
+  /** The names of the gaps to run without. Default: those of the flags. */
+  drop?: readonly string[] | undefined
 }
 
 /**
@@ -51,7 +55,8 @@ export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'
 export async function prepareRun(task: WrittenTask, preparing: Preparing): Promise<PreparedTask> {
   const environment = environmentOf(preparing.environment ?? null, preparing.flags)
   const { variant, ...reading } = withVariant(preparing)
-  const { spec: whole, warnings, flags } = await readTask(task, { ...reading, environment })
+  const { spec: read, warnings, flags } = await readTask(task, { ...reading, environment })
+  const whole = await withDrops(read, preparing.drop ?? flags?.drop ?? [], warnings)
   requireEnabled(whole, flags?.scenario)
   if (hasStepCode(whole)) warnings.push(...(await import('./code-syntax.ts')).requireValidCode(whole, flags?.scenario))
   const enabled = withoutDisabled(whole, (text) => warnings.push(changingResult(problem('thresholds', text))))
@@ -62,6 +67,10 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   const placed = withProxy(environment === null ? filled : withServers(filled, environment, { ...written }), flags)
   if (placed !== whole) copyLocalParts(whole, placed)
   const spec = chosenScenario(placed, flags?.scenario, warnings)
+  if (whole.imported?.leftOut !== undefined) {
+    const { requireNoGaps } = await import('./sources/left-out.ts')
+    warnings.unshift(...requireNoGaps(whole, enabled, { purpose: preparing.purpose, scenario: flags?.scenario }))
+  }
   const imported = (task.fields as RawTask)[PLAN_NAMES]
   warnings.push(...unreachedProperties(written, environment, flagged, imported))
   warnings.push(...unusedCertificates(placed, filled))

@@ -1,3 +1,5 @@
+import type { Skipped } from '../imports/marks.ts'
+import type { IMPORT_FORMATS } from '../task/import-record.ts'
 import type { NodeInfo } from '../cluster/cluster.ts'
 import type { FullComparison } from '../compare/comparison.ts'
 import type { Trend } from '../compare/trend.ts'
@@ -439,23 +441,6 @@ export interface ElectionView extends Translatable {
   reason: string | null
 }
 
-export const IMPORT_FORMATS = [
-  'curl',
-  'har',
-  'openapi',
-  'postman',
-  'k6',
-  'vegeta',
-  'fetch',
-  'powershell',
-  'jmeter',
-  'artillery',
-  'insomnia',
-  'taurus',
-  'postman-yaml',
-  'bruno',
-  'http',
-] as const
 export type ImportFormat = (typeof IMPORT_FORMATS)[number]
 
 export interface ImportInput {
@@ -511,7 +496,7 @@ export interface Imported {
   /** What was imported, e.g. `POST`, `4 headers`, `JSON body`. */
   taken: MessageData[]
   /** Everything that was not imported, with the reason. */
-  skipped: ({ what: string; sentence: MessageData } & Translatable)[]
+  skipped: Skipped[]
   /** Requests that can be selected, each as `GET /path`; missing if there is only one. */
   requests?: string[]
   /** The selected requests, up to as many as fit into one task. */

@@ -1,20 +1,21 @@
 import { translate, translateField } from '../locales/translate.ts'
-import type { Language, MessageData, Translatable } from '../messages/message.ts'
-import { isUnchecked } from '../task/import-record.ts'
+import type { Language, MessageData } from '../messages/message.ts'
+import type { Skipped } from './marks.ts'
+import { hasReason, type Reason } from './reasons.ts'
 
 /** At most this many items are listed for one reason. */
 const MAX_LISTED = 8
 /** Reasons that are grouped by key alone, because their sentences differ only in the variable given as an example. */
-const MISSING = /\.(?:no-value|no-property|empty-secret|(?:secret-)?as-written)$/
+const MISSING: readonly Reason[] = ['no-value', 'no-property', 'empty-secret', 'as-written', 'secret-as-written']
 
-/** What an import left out: assertions first, then in the order of the file. Items with the same reason are listed together. */
+/** What an import left out: each gap first, then the other items in the order of the file, together by their reason. */
 export function notesByReason(
-  skipped: readonly ({ what: string; sentence: MessageData } & Translatable)[],
+  skipped: readonly Skipped[],
   language: Language,
 ): { what: string; sentence: string; message: MessageData }[] {
-  const sorted = skipped.toSorted((a, b) => Number(isUnchecked(b.sentence.key)) - Number(isUnchecked(a.sentence.key)))
-  const groups = Map.groupBy(sorted, ({ sentence }) =>
-    MISSING.test(sentence.key) ? sentence.key : JSON.stringify(sentence),
+  const sorted = skipped.toSorted((a, b) => Number(b.gap !== undefined) - Number(a.gap !== undefined))
+  const groups = Map.groupBy(sorted, (one) =>
+    one.gap !== undefined ? one : hasReason(one.sentence, ...MISSING) ? one.sentence.key : JSON.stringify(one.sentence),
   )
   return [...groups.values()].map((items) => {
     const names = items.map((item) => translateField(language, item, 'what'))

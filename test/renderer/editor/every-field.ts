@@ -196,7 +196,7 @@ const imported = {
   empty: ['TOKEN'],
   defaults: { trace: '1' },
   fixed: ['threads'],
-  leftOut: [{ what: 'Upload', why: 'data-file', values: { a: 1 } }],
+  leftOut: [{ what: 'Upload', why: 'data-file', values: { a: 1 }, gap: 'write', scenario: 'a', steps: ['b'] }],
 }
 
 export const EVERY_FIELD: Record<string, object> = {

@@ -2,12 +2,11 @@ import { existsSync, realpathSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { ENVIRONMENTS_FILE, type ResolvedEnvironment } from '../../../shared/environments/environment.ts'
 import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
-import { prepareRun } from '../../task-files/prepare-run.ts'
+import { prepareRun, type Preparing } from '../../task-files/prepare-run.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { readTarget, type Target } from '../../task-files/sources/task-source.ts'
 import { environmentValue } from '../../task-files/sources/windows.ts'
 import type { Environments } from '../files/environments.ts'
-import type { LoadVariant } from '../../../shared/task/load/load-variant.ts'
 
 type Flags = Pick<RunFlags, 'environment' | 'dataDir'>
 
@@ -16,14 +15,14 @@ export async function prepareTarget(
   target: Target,
   flags: RunFlags,
   { process }: { process: URL },
-  variant?: LoadVariant,
+  use: Pick<Preparing, 'variant' | 'purpose'> = {},
 ): Promise<PreparedTask> {
   const environment = await chosenEnvironment(flags, target)
   return prepareRun(await readTarget(target, { ...flags, variables: environment?.variables }), {
     environment,
     flags,
     process,
-    variant,
+    ...use,
   })
 }
 

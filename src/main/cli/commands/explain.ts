@@ -28,7 +28,8 @@ export async function explain(
   target: string | undefined,
   command: Command,
   entries: Entries,
-  prepare = (flags: RunFlags): Promise<PreparedTask> => prepareTarget(target, taskFlags(target, flags), entries),
+  prepare = (flags: RunFlags): Promise<PreparedTask> =>
+    prepareTarget(target, taskFlags(target, flags), entries, { purpose: 'explain' }),
 ): Promise<number> {
   const flags: RunFlags = command.opts()
   const { spec } = announced(await prepare(flags), flags)

@@ -2,7 +2,11 @@ import { translate } from '../../../shared/locales/translate.ts'
 import { existsSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { IMPORT_FORMATS, type Imported, type ImportInput } from '../../../shared/contract/contract.ts'
+import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
+import { withoutGaps } from '../../../shared/imports/marks.ts'
+import { IMPORT_FORMATS } from '../../../shared/task/import-record.ts'
+import { warningText } from '../../../shared/task/running/prepared-task.ts'
+import { dropFlags, unusedDrops } from '../../task-files/sources/left-out.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { isPostmanLike } from '../../../shared/imports/collection-formats.ts'
 import { linkOfImport } from '../../../shared/contract/import-pages.ts'
@@ -28,6 +32,7 @@ import { words } from '../output/words.ts'
 import { taskYaml } from '../../../shared/task-text/task-yaml.ts'
 
 export interface ImportFlags extends FileFlags {
+  drop?: string[]
   output?: string
   lang?: string
 }
@@ -46,7 +51,7 @@ export async function importFile(words: readonly [string, string?], flags: Impor
   const content = isFolderPath(source) ? '' : await (isUrl(source) ? downloadSource(source) : readSource(source))
   const imported = await importedFrom(content, source, { ...flags, format: known })
   const spec = withDataPaths(
-    imported.spec,
+    withoutGaps(imported.spec, flags.drop ?? []),
     flags.config ?? source,
     flags.output === undefined ? '.' : dirname(flags.output),
   )
@@ -54,6 +59,9 @@ export async function importFile(words: readonly [string, string?], flags: Impor
   if (flags.output === undefined) process.stdout.write(text)
   else await writeTaskFile(flags.output, text, 'Choose another name, e.g. -o other.yaml')
   unusedImportFlags(imported, flags).forEach(warningPrinter(flags))
+  unusedDrops(flags.drop ?? [], imported.skipped)
+    .map(warningText)
+    .forEach(warningPrinter(flags))
   printNotes(imported, flags)
   return 0
 }
@@ -95,7 +103,7 @@ function knownFormat(format: string): ImportInput['format'] {
 
 function printNotes(
   { format, spec, taken, skipped, secretsOfFiles }: ImportedFile,
-  { output, lang }: ImportFlags,
+  { output, lang, drop = [] }: ImportFlags,
 ): void {
   const language = terminalLanguage(lang)
   const word = words(language)
@@ -104,6 +112,8 @@ function printNotes(
   print(word('imported', { name: spec.name, what: sentences }))
   if (skipped.length > 0) print(word('leftOut'))
   for (const { what, sentence } of notesByReason(skipped, language)) print(`  ${what}: ${sentence}`)
+  const gaps = skipped.filter(({ what, gap }) => gap !== undefined && !drop.includes(what))
+  if (gaps.length > 0) print(translate(language, msg('gaps.ofImport', { flags: dropFlags(gaps) })))
   if (secretsOfFiles.length > 0) print(word('secretsWritten', { names: secretsOfFiles.join(', ') }))
   if (format !== undefined) print(word('differences', { topic: topicOf(linkOfImport(format)) }))
   if (output !== undefined) print(word('wrote', { file: quoteForAnyShell(output) }))

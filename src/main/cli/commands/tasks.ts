@@ -98,12 +98,13 @@ export async function create(
  * On this machine: runs a stored task in this process, with the same view and exit code as `run`. On a cluster: sends
  * the command to the master.
  */
-export async function start(id: string, flags: StoreFlags, entries: Entries): Promise<number> {
+export async function start(id: string, flags: StoreFlags & { drop?: string[] }, entries: Entries): Promise<number> {
   const prepare = async (task: Task): Promise<PreparedTask> => {
     const { writtenTaskOf } = await import('../../project/file-of-task.ts')
     const written = await writtenTaskOf(savedTask(task), dataDirOf(flags.dataDir))
     const environment = await chosenEnvironment(flags, written.file)
-    return prepareRun(written, { environment, variant: flags, process: entries.process, dataDir: flags.dataDir })
+    const { dataDir, drop } = flags
+    return prepareRun(written, { environment, variant: flags, process: entries.process, dataDir, drop })
   }
   const local = await withAccess(flags, async ({ store, cluster, commands }) => {
     const task = await findTask(store, id)

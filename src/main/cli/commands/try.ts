@@ -27,7 +27,7 @@ export async function tryCommand(target: string | undefined, flags: TryFlags, en
 
 async function tryOnce(target: string | undefined, flags: TryFlags, entries: Entries): Promise<number> {
   const inspection = inspectionOf(flags)
-  const task = announced(await prepareTarget(target, flags, entries), flags)
+  const task = announced(await prepareTarget(target, flags, entries, { purpose: 'try' }), flags)
   const language = terminalLanguage(flags.lang)
   const showsTokens = flags.showTokens === true
   const style = { language, showsTokens, isFull: flags.full === true, paint: painter(process.stdout, flags.color) }

@@ -116,6 +116,11 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
       text: 'another tool\'s file: only these requests, e.g. "GET /orders/*"; repeatable',
       many: true,
     },
+    {
+      flags: '--drop <name>',
+      text: "another tool's file: run without this gap, such as an assertion that is left out; repeatable",
+      many: true,
+    },
     { flags: '--explain', text: 'print all settings and their sources, but send nothing' },
   ],
   'Passing and failing:': [

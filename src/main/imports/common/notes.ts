@@ -7,10 +7,12 @@ import {
   type Text,
   type Values,
 } from '../../../shared/messages/message.ts'
-import type { Imported } from '../../../shared/contract/contract.ts'
 import { AppError, problem } from '../../../shared/errors.ts'
 import type { FileBeside } from '../../../shared/imports/data-files.ts'
-import { isUnchecked } from '../../../shared/task/import-record.ts'
+import type { Skipped } from '../../../shared/imports/marks.ts'
+import { gapOfReason, type Reason } from '../../../shared/imports/reasons.ts'
+import { defined } from '../../../shared/records.ts'
+import type { Gap } from '../../../shared/task/import-record.ts'
 import type { LoadSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { writtenRate } from '../../../shared/task/load/rate-text.ts'
 
@@ -80,23 +82,40 @@ export interface Found {
 type Key = keyof typeof imports
 type Suffix<P extends string> = Key extends infer K ? (K extends `${P}${infer Rest}` ? Rest : never) : never
 type TakenKey = Suffix<'imports.taken.'>
-export type SkippedKey = Suffix<'imports.skipped.'>
+export type SkippedKey = Reason
 
 /** The reasons for `skip` whose messages have no placeholders. */
 export type PlainReason = {
   [K in SkippedKey]: Values<(typeof imports)[`imports.skipped.${K}`]> extends [] ? K : never
 }[SkippedKey]
 
-/** At most this many items are listed for one reason; the rest is only counted. */
+/** An item of a file, with what is needed if it is a gap. */
+export interface Item {
+  what: Text
+  /** Makes it a gap, whatever its reason is. */
+  gap?: Gap | undefined
+  /** Any object that stands for it. Without one, the items that share label and reason are one gap. */
+  element?: object | undefined
+  /** The names that its step and its scenario have in the task. Report it once for each step that it affects. */
+  step?: string | undefined
+  scenario?: string | undefined
+}
+
+/** At most this many items are listed for one reason; the rest is only counted. Gaps are all listed. */
 const MAX_NAMED = 25
+/** The name of a gap often ends with what tells it from others. */
+const MAX_GAP_NAME = 160
 
 /** Collects what an import took over and what it left out. Everything left out is reported, and only once. */
 export class ImportNotes {
   readonly taken: MessageData[] = []
-  readonly #skipped: Imported['skipped'] = []
+  readonly #skipped: Skipped[] = []
   readonly #unnamed = new Map<SkippedKey, { n: number; sentence: Message }>()
   readonly #named = new Map<SkippedKey, number>()
   readonly #seen = new Set<string>()
+  /** By their label, then by their element or their reason. */
+  readonly #gaps = new Map<string, Map<object | string, Skipped>>()
+  readonly #gapNames = new Set<string>()
   readonly #maxCharacters: number | undefined
 
   /** @param maxCharacters of an item. */
@@ -121,14 +140,27 @@ export class ImportNotes {
     this.take(parts === 1 ? 'body.one-part' : 'body.multipart', { n: parts })
   }
 
-  /** @param what the item as the user wrote it, shortened for display; never a secret. */
-  skip<K extends SkippedKey>(what: Text, key: K, ...values: Values<(typeof imports)[`imports.skipped.${K}`]>): void {
+  /**
+   * Reports an item. `shared/imports/reasons.ts` says what its reason means for a run.
+   * @param item as the user wrote it, shortened for display; never a secret.
+   */
+  skip<K extends SkippedKey>(
+    item: Text | Item,
+    key: K,
+    ...values: Values<(typeof imports)[`imports.skipped.${K}`]>
+  ): void {
+    const whole: Item = typeof item === 'object' && 'what' in item ? item : { what: item }
+    const { what, gap = gapOfReason(key) } = whole
     const shown = typeof what === 'string' ? shorten(what, this.#maxCharacters) : what
-    // Elements can have the same name, and the note of another must not hide that an assertion is left out.
-    const seen = isUnchecked(`.${key}`) ? `${english(shown)}\nunchecked` : english(shown)
-    if (this.#seen.has(seen)) return
-    this.#seen.add(seen).add(english(shown))
+    const isKnown = this.#seen.has(english(shown))
+    if (isKnown && gap === undefined) return
+    this.#seen.add(english(shown))
     const sentence = messageOf(`imports.skipped.${key}`, values)
+    if (gap !== undefined) {
+      const { element, step, scenario } = whole
+      const steps = step === undefined ? undefined : [step]
+      return this.#addGap(defined<Skipped>({ what: english(what), sentence, gap, scenario, steps }), element)
+    }
     const named = this.#named.get(key) ?? 0
     this.#named.set(key, named + 1)
     // Each of these requests may harm, and has a variable of its own.
@@ -136,18 +168,38 @@ export class ImportNotes {
     else this.#unnamed.set(key, { n: (this.#unnamed.get(key)?.n ?? 0) + 1, sentence })
   }
 
+  #addGap(found: Skipped, identity: object | string = JSON.stringify(found.sentence)): void {
+    const twins = this.#gaps.getOrInsertComputed(found.what, () => new Map())
+    const known = twins.get(identity)
+    if (known !== undefined) return widen(known, found)
+    const label = shorten(found.what, MAX_GAP_NAME)
+    let what = label
+    for (let n = Math.max(twins.size + 1, 2); this.#gapNames.has(what); n += 1) what = `${label} #${n}`
+    this.#gapNames.add(what)
+    twins.set(identity, { ...found, what })
+    this.#skipped.push(twins.get(identity)!)
+  }
+
   /** Adds items that another import has reported. */
   add({ skipped }: ImportNotes): void {
     for (const one of skipped) {
-      if (this.#seen.has(one.what)) continue
+      if (one.gap !== undefined) this.#addGap(one)
+      else if (!this.#seen.has(one.what)) this.#skipped.push(one)
       this.#seen.add(one.what)
-      this.#skipped.push(one)
     }
   }
 
-  get skipped(): Imported['skipped'] {
+  get skipped(): Skipped[] {
     return [...this.#skipped, ...[...this.#unnamed.values()].map(({ n, sentence }) => ({ what: `+${n}`, sentence }))]
   }
+}
+
+/** Extends a gap to a further place where it was found. */
+function widen(known: Skipped, { gap, scenario, steps }: Skipped): void {
+  if (gap === 'write') known.gap = gap
+  if (scenario !== known.scenario) delete known.scenario
+  if (steps === undefined) delete known.steps
+  else known.steps?.push(...steps.filter((name) => !known.steps!.includes(name)))
 }
 
 /** The cast is safe, because `take` and `skip` only accept values that fit the key. */

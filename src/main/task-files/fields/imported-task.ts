@@ -4,21 +4,13 @@ import { changingResult, problem, type Problem } from '../../../shared/errors.ts
 import { isPostmanLike } from '../../../shared/imports/collection-formats.ts'
 import { isSame } from '../../../shared/plain-input.ts'
 import { defined } from '../../../shared/records.ts'
-import {
-  asksForValue,
-  isOfMadeUpId,
-  READING_METHODS,
-  skippedIn,
-  type ImportRecord,
-} from '../../../shared/task/import-record.ts'
+import type { ImportRecord } from '../../../shared/task/import-record.ts'
 import { defaultTaskSpec } from '../../../shared/task/schema/task-schema.ts'
-import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import type { RequestSpec, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { FLOW_LOAD } from '../../../shared/task/steps/steps.ts'
 import { keepsUsers } from '../../../shared/task/users/user-rows.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import type { RawTask } from '../sources/task-source.ts'
-import { environmentValue } from '../sources/windows.ts'
 import type { ResolvedEnvironment } from '../../../shared/environments/environment.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 
@@ -64,6 +56,14 @@ export function unreachedProperties(
     .map((text) => changingResult(problem('', text)))
 }
 
+/** The task without the gaps that `--drop` names. */
+export async function withDrops(spec: TaskSpec, names: readonly string[], warnings: Problem[]): Promise<TaskSpec> {
+  if (names.length === 0) return spec
+  const { skippedIn, withoutGaps } = await import('../../../shared/imports/marks.ts')
+  warnings.push(...(await import('../sources/left-out.ts')).unusedDrops(names, skippedIn(spec.imported)))
+  return withoutGaps(spec, names)
+}
+
 /** The task without its record of the import, which becomes settings and warnings. */
 export async function withoutImportRecord(
   whole: TaskSpec,
@@ -73,17 +73,8 @@ export async function withoutImportRecord(
   if (whole.imported === undefined) return whole
   const { imported, ...written } = whole
   const spec = withDefaults(written, imported)
-  const urls = workloadsIn(spec).flatMap((one) => (one.spec.steps ?? [one.spec]).map(({ request }) => request.url))
-  const open = skippedIn(imported).filter((note) => {
-    const { key, params } = note.sentence
-    if (isOfMadeUpId(note)) return changesMadeUp(spec, String(params['name']), String(params['value']), flags)
-    if (key.endsWith('.endless')) return flags?.duration === undefined
-    // Artillery would not have a value either, unless this machine has one.
-    if (key.endsWith('.processor-variable')) return isKeptBack(String(params['name']), spec)
-    if (asksForValue(key)) return !written.env?.[String(params['name'])]
-    return !/\.(?:no|unknown)-host$/.test(key) || urls.some((url) => url.startsWith(String(params['server'])))
-  })
-  if (open.length > 0) warnings.unshift(...(await import('../sources/left-out.ts')).importWarnings(open))
+  if (imported.leftOut !== undefined)
+    warnings.unshift(...(await import('./open-notes.ts')).openWarnings(imported, written, spec, flags))
   if (!isCollection(imported.from) || spec.scenarios !== undefined) return spec
   // Their runners keep cookies from one iteration to the next. At a rate, each iteration is a new user.
   const keepsCookies = spec.steps !== undefined && spec.cookies === undefined && keepsUsers(spec.load)
@@ -104,18 +95,6 @@ function withDefaults(spec: TaskSpec, { from, defaults = {} }: ImportRecord): Ta
   const changed = { ...spec, code: { ...code, variables: { ...code.variables, environment } } }
   const gone = unset.filter((name) => !usedVariables(changed).includes(name))
   return { ...changed, env: Object.fromEntries(Object.entries(env).filter(([name]) => !gone.includes(name))) }
-}
-
-/** Whether a request still changes the record with this id, although the user has not chosen it. */
-function changesMadeUp(task: TaskSpec, name: string, value: string, flags: RunFlags | undefined): boolean {
-  if (flags?.var?.some((pair) => pair.startsWith(`${name}=`)) === true) return false
-  const changes = ({ request }: Pick<StepSpec, 'request'>): boolean =>
-    !READING_METHODS.has(request.method) && JSON.stringify(request).includes(`vars.${name}}}`)
-  return workloadsIn(task).some(({ spec }) => spec.vars?.[name] === value && (spec.steps ?? [spec]).some(changes))
-}
-
-function isKeptBack(name: string, { env = {} }: TaskSpec): boolean {
-  return !Object.hasOwn(env, name) && environmentValue(name) !== undefined
 }
 
 /** Postman sends no header for an empty token. */

@@ -9,13 +9,9 @@ import { environmentOf } from '../../../shared/imports/properties.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 import { quoteForAnyShell } from '../../../shared/shell-command.ts'
 import { isEncodingProblem, roughText } from '../../../shared/text-encoding.ts'
-import {
-  asksForServer,
-  asksForValue,
-  isOfMadeUpId,
-  isOptional,
-  withLeftOut,
-} from '../../../shared/task/import-record.ts'
+import { needsDecision, withLeftOut } from '../../../shared/imports/marks.ts'
+import { asksForServer, asksForValue, hasReason } from '../../../shared/imports/reasons.ts'
+import { isOptional } from '../../../shared/task/import-record.ts'
 import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { DataSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -250,12 +246,12 @@ export async function readPlan(
   const missing = env.filter(isNeeded).flatMap(([name]) => (environmentValue(name) === undefined ? [name] : []))
   if (missing.length > 0) throw valuesMissing(imported, missing)
   const isGiven = ({ sentence }: Imported['skipped'][number]): boolean =>
-    sentence.key.endsWith('.endless')
+    hasReason(sentence, 'endless')
       ? given.duration !== undefined
-      : asksForValue(sentence.key) && environmentValue(String(sentence.params['name'])) !== undefined
-  const isUnset = ({ sentence: { key, params } }: Imported['skipped'][number]): boolean =>
-    key.endsWith('.processor-variable') && environmentValue(String(params['name'])) === undefined
-  notes.push(...importWarnings(imported.skipped.filter((one) => !isGiven(one) && !isUnset(one) && !isOfMadeUpId(one))))
+      : asksForValue(sentence) && environmentValue(String(sentence.params['name'])) !== undefined
+  const isUnset = ({ sentence }: Imported['skipped'][number]): boolean =>
+    hasReason(sentence, 'processor-variable') && environmentValue(String(sentence.params['name'])) === undefined
+  notes.push(...importWarnings(imported.skipped.filter((one) => !isGiven(one) && !isUnset(one) && !needsDecision(one))))
   if (imported.environment !== undefined && (given.env ?? []).every((one) => one.includes('=')))
     notes.push(problem('--env', msg('start.onlyEnvironment', { name: imported.environment })))
   const { values, files } = imported.unused
@@ -268,9 +264,9 @@ export async function readPlan(
       ? spec.load
       : {}
   // Variables without a value are dropped here, so that they are read from the environment.
-  // Flags and environments may still replace the ids.
+  // Flags and environments may still drop the gaps and replace the ids.
   return {
-    ...withLeftOut(spec, imported.skipped.filter(isOfMadeUpId)),
+    ...withLeftOut(spec, imported.skipped.filter(needsDecision)),
     load,
     env: Object.fromEntries(env.filter((entry) => !isNeeded(entry))),
   }
@@ -294,12 +290,12 @@ function originOf(target: string | undefined): string | undefined {
 
 /** The note which says that the file names no server, or no URL at all. */
 function noteOnServer({ skipped }: Imported): Imported['skipped'][number] | undefined {
-  return skipped.find(({ sentence: { key } }) => asksForServer(key) || key.endsWith('.no-target'))
+  return skipped.find(({ sentence }) => asksForServer(sentence) || hasReason(sentence, 'no-target'))
 }
 
 /** The usual error for a missing data file would not say that the plan was to write it. */
 function requireWrittenFiles({ skipped }: Imported): void {
-  const missing = skipped.flatMap(({ what, sentence }) => (sentence.key.endsWith('.data-file') ? what : []))
+  const missing = skipped.flatMap(({ what, sentence }) => (hasReason(sentence, 'data-file') ? what : []))
   const written = skipped.filter(({ sentence }) => missing.includes(String(sentence.params['file'])))
   if (written.length > 0)
     throw new AppError('bad-input', 'Nothing was sent. A data file is missing.', { problems: importWarnings(written) })
@@ -309,14 +305,14 @@ function requireServer(imported: Imported): void {
   const { format } = imported
   const found = noteOnServer(imported)
   if (found === undefined) return
-  if (found.sentence.key.endsWith('.variable-host'))
+  if (hasReason(found.sentence, 'variable-host'))
     throw new AppError(
       'bad-input',
       `Nothing was sent. A part of an address must be known before the run, or has no value (${found.what}).`,
       { hint: 'Add the server: --server URL' },
     )
   const isCollection = isPostmanLike(format) || format === 'insomnia'
-  const name = found.sentence.key.endsWith('.host-value') ? found.sentence.params['name'] : undefined
+  const name = hasReason(found.sentence, 'host-value') ? found.sentence.params['name'] : undefined
   const environment =
     name !== undefined ? `, or the host: --env ${name}=VALUE` : isCollection ? `, or ${environmentHint(imported)}` : ''
   throw new AppError('bad-input', `Nothing was sent. The file does not name the server (${found.what}).`, {
@@ -370,7 +366,13 @@ function foundBeside(path: string, source: string): string {
   return ['.', baseOf(source)].map((folder) => resolveWritten(folder, path)).find(existsSync) ?? path
 }
 
-const PROCESSOR_NOT_LOADED = /\.processor-(?:package|built-in|unreadable|syntax|elsewhere)$/
+const PROCESSOR_NOT_LOADED = [
+  'processor-package',
+  'processor-built-in',
+  'processor-unreadable',
+  'processor-syntax',
+  'processor-elsewhere',
+] as const
 
 function environmentHint({ format, namedEnvironments: names = [], environment }: Imported): string {
   if (!isCollectionFormat(format)) return 'the exported environment (--env FILE)'
@@ -386,7 +388,7 @@ function valuesMissing(imported: Imported, names: readonly string[]): AppError {
     isPostmanLike(format) || format === 'insomnia'
       ? `Add ${environmentHint(imported)}, ${isPostmanLike(format) ? 'a data file (--csv FILE), ' : ''}or single values`
       : 'Add the values'
-  const cause = skipped.some(({ sentence }) => sentence.key.endsWith('.script'))
+  const cause = skipped.some(({ sentence }) => hasReason(sentence, 'script'))
     ? 'They may be set by code of the file, which is not executed; "stampede import" lists it. '
     : ''
   const { what = '' } = skipped.find(({ sentence }) => sentence.params['name'] === names[0]) ?? {}
@@ -396,6 +398,6 @@ function valuesMissing(imported: Imported, names: readonly string[]): AppError {
       : ''
   return new AppError('bad-input', `Nothing was sent. These variables have no value: ${names.join(', ')}.`, {
     hint: `${cause}${add}: --env ${names[0]}=VALUE${asWritten}`,
-    problems: importWarnings(skipped.filter(({ sentence }) => PROCESSOR_NOT_LOADED.test(sentence.key))),
+    problems: importWarnings(skipped.filter(({ sentence }) => hasReason(sentence, ...PROCESSOR_NOT_LOADED))),
   })
 }

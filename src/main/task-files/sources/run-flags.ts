@@ -95,6 +95,8 @@ export interface RunFlags extends NodeFlags, ConnectionFlags, DataFlags, Request
   server?: string
   /** The requests to send from a file of another tool. Default: all. */
   select?: string[]
+  /** The names of the gaps of an import to run without. */
+  drop?: string[]
   scenario?: string
   summaryExport?: string
   /** `rate` was given as `--rps`. */

@@ -1,5 +1,6 @@
 import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
 import { environmentOf, typedProperties } from '../../../shared/imports/properties.ts'
+import { hasReason } from '../../../shared/imports/reasons.ts'
 
 /** Adds an empty line for each name that the text lacks. */
 export function withPropertyLines(text: string, names: readonly string[]): string {
@@ -10,9 +11,9 @@ export function withPropertyLines(text: string, names: readonly string[]): strin
 
 /** The properties whose values an import has inserted, or has missed. */
 export function propertiesOfImport({ spec, skipped }: Imported): string[] {
-  const missed = skipped.flatMap(({ what, sentence: { key, params } }) =>
-    /\.(?:lost-property|open-property|no-number|taken-as-unset|processor-variable)$/.test(key)
-      ? String(params['name'] ?? what)
+  const missed = skipped.flatMap(({ what, sentence }) =>
+    hasReason(sentence, 'lost-property', 'open-property', 'no-number', 'taken-as-unset', 'processor-variable')
+      ? String(sentence.params['name'] ?? what)
       : [],
   )
   return [...new Set([...missed, ...(spec.imported?.fixed ?? [])])]

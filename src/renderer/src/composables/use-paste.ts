@@ -7,7 +7,7 @@ import { isForeignPlan } from '../../../shared/imports/foreign-plan.ts'
 import { isK6Script } from '../../../shared/imports/k6-script.ts'
 import { isPostmanEnvironmentText } from '../../../shared/imports/postman-environment.ts'
 import { hasResponses } from '../../../shared/imports/recording-filter.ts'
-import { asksForServer, asksForValue } from '../../../shared/task/import-record.ts'
+import { asksForServer, asksForValue } from '../../../shared/imports/reasons.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { defaultTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import { readTaskUrl } from '../../../shared/task/request/target-url.ts'
@@ -64,7 +64,7 @@ export function hasChoice({ requests = [], servers = [], namedEnvironments = [] 
 }
 
 export function lacksServer({ skipped }: Imported): boolean {
-  return skipped.some(({ sentence }) => asksForServer(sentence.key))
+  return skipped.some(({ sentence }) => asksForServer(sentence))
 }
 
 const takesEnvironments = ({ format }: Imported): boolean => format === 'postman' || format === 'postman-yaml'
@@ -72,7 +72,7 @@ const takesEnvironments = ({ format }: Imported): boolean => format === 'postman
 /** Whether the user can add what the file lacks: its server, or the values of an environment. */
 export function lacksParts(imported: Imported): boolean {
   return imported.skipped.some(
-    ({ sentence: { key } }) => asksForServer(key) || (takesEnvironments(imported) && asksForValue(key)),
+    ({ sentence }) => asksForServer(sentence) || (takesEnvironments(imported) && asksForValue(sentence)),
   )
 }
 

@@ -1,13 +1,13 @@
 import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
 import { fileNamed, startsOf, withDataFiles, type FileBeside } from '../../../shared/imports/data-files.ts'
-import { withLeftOut } from '../../../shared/task/import-record.ts'
+import { withLeftOut } from '../../../shared/imports/marks.ts'
+import { hasReason } from '../../../shared/imports/reasons.ts'
 import type { Pasted } from '../stores/tasks.ts'
 
 /** Adds data files to an import, and removes the import notes that report these files as missing. */
 export function withFiles(parsed: Pasted, beside: readonly FileBeside[]): Pasted {
   const isThere = ({ what, sentence }: Imported['skipped'][number]): boolean =>
-    ['imports.skipped.choose-data', 'imports.skipped.data-file'].includes(sentence.key) &&
-    fileNamed(what, beside) !== undefined
+    hasReason(sentence, 'choose-data', 'data-file') && fileNamed(what, beside) !== undefined
   const skipped = parsed.skipped.filter((one) => !isThere(one))
   const spec = withDataFiles(parsed.spec, beside)
   return {

@@ -18,6 +18,7 @@ import { createDraft } from './draft.ts'
 import EditorHeader from './EditorHeader.vue'
 import { provideFieldProblems } from './fields/field-problems.ts'
 import VariableMenu from './fields/VariableMenu.vue'
+import GapStrip from './GapStrip.vue'
 import ImportStrip from './import/ImportStrip.vue'
 import { useImport } from './import/use-import.ts'
 import LoadSettings from './LoadSettings.vue'
@@ -325,6 +326,7 @@ async function drop(event: DragEvent): Promise<void> {
       @close="imports.close"
       @find-values="findValues"
     />
+    <GapStrip :draft="draft" />
     <div v-if="draft.form.script !== null" class="columns">
       <div class="column source">
         <ScriptCard :script="draft.form.script" :problems="script.problems" />

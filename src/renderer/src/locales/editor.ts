@@ -50,6 +50,13 @@ export const editorText = {
   'editor.filledWhole': { en: 'Imported from a task file.', 'zh-CN': '已从任务文件导入。' },
   'editor.moreSkipped': { en: '1 more | {n} more', 'zh-CN': '另外 {n} 项' },
   'editor.skipped': { en: 'Left out or changed:', 'zh-CN': '已跳过或更改：' },
+  'gapList.title': { en: 'This task cannot run yet.', 'zh-CN': '此任务暂时无法运行。' },
+  'gapList.advice': {
+    en: 'The import has left out what decides the verdict or changes a write. Drop each item to run without it.',
+    'zh-CN': '导入时略去了会决定判定结果或改变写操作的内容。逐项舍弃后，即可不带这些内容运行。',
+  },
+  'gapList.drop': { en: 'Drop', 'zh-CN': '舍弃' },
+  'gapList.dropOne': { en: 'Drop {name}', 'zh-CN': '舍弃 {name}' },
   'editor.method': { en: 'Method', 'zh-CN': '方法' },
   'editor.url': { en: 'URL', 'zh-CN': 'URL' },
   'editor.urlPlaceholder': {

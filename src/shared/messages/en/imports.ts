@@ -58,6 +58,7 @@ export const imports = {
   'imports.format.postman-yaml': 'Postman',
   'imports.format.bruno': 'Bruno',
   'imports.format.http': 'an .http file',
+  'imports.skipped.outdated': 'An earlier release could not import this as it is. Import the file again.',
   'imports.skipped.browser': 'Only a browser sends this.',
   'imports.skipped.automatic': 'This is set automatically.',
   'imports.skipped.removed': 'It removes a header that is not sent anyway.',

@@ -40,6 +40,11 @@ export const start = {
   'plan.jump': 'to {load} at once',
   'plan.hold': 'hold {duration}',
   'start.noChange': 'Nothing in this task is changed by {source}: the task uses none of its variables and servers.',
+  'gaps.refused': 'Nothing was sent. The import has left out what decides the verdict or changes a write.',
+  'gaps.drop': 'To run without it, add {flags}',
+  'gaps.refusesRun': 'A run is refused without {flags}',
+  'gaps.ofImport': 'A run is refused until you delete the gaps from imported.leftOut, or add {flags}',
+  'gaps.unknown': 'No effect, because the import has no gap "{name}".',
   'start.fixedProperty':
     'The variable {name} of this run does not reach the property of the plan: the import has inserted its value. Run the plan itself, or edit the task and remove the name from imported.fixed.',
   'start.secretProperty':

@@ -2,6 +2,14 @@ import { withAdvice, type Wording } from './wording.ts'
 
 /** The notes of an import are shown again before each run, when its box is closed. */
 export const importWording: Wording = {
+  'gaps.drop': {
+    en: 'To run without it, open the task and choose “Drop” beside its name.',
+    'zh-CN': '如需不带这些内容运行，请打开任务，并点击其名称旁的“舍弃”。',
+  },
+  'gaps.refusesRun': {
+    en: 'A run is refused until you choose “Drop” beside its name.',
+    'zh-CN': '在你点击其名称旁的“舍弃”之前，运行会被拒绝。',
+  },
   ...withAdvice(
     [
       'imports.skipped.unknown-host',

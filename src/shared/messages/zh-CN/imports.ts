@@ -56,6 +56,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.format.postman-yaml': 'Postman',
   'imports.format.bruno': 'Bruno',
   'imports.format.http': '.http 文件',
+  'imports.skipped.outdated': '较早的版本无法按原样导入此项。请重新导入该文件。',
   'imports.skipped.browser': '仅浏览器会发送。',
   'imports.skipped.automatic': '会自动设置。',
   'imports.skipped.removed': '用于让 curl 去掉请求头，此处本不发送。',

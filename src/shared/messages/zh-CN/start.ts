@@ -37,6 +37,11 @@ export const start: Record<keyof typeof english, string> = {
   'plan.jump': '立即变为 {load}',
   'plan.hold': '保持 {duration}',
   'start.noChange': '{source}没有改变此任务：任务未使用其中的任何变量或服务器。',
+  'gaps.refused': '未发送任何请求。导入时略去了会决定判定结果或改变写操作的内容。',
+  'gaps.drop': '如需不带这些内容运行，请加上 {flags}',
+  'gaps.refusesRun': '不加 {flags} 时，运行会被拒绝',
+  'gaps.ofImport': '运行会被拒绝，直到你从 imported.leftOut 中删除这些缺口，或加上 {flags}',
+  'gaps.unknown': '不起作用，因为导入没有名为“{name}”的缺口。',
   'start.fixedProperty':
     '本次运行的变量 {name} 未传给测试计划的同名属性：导入时已写入其取值。请直接运行测试计划，或修改任务并从 imported.fixed 中删除该名称。',
   'start.secretProperty': '环境中的密钥 {name} 未传给测试计划的同名属性。请用不带默认值的 __P 读取它。',

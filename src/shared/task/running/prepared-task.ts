@@ -26,6 +26,9 @@ export interface TaskFiles {
   scriptEnv?: Record<string, string>
 }
 
+/** What a task is prepared for. `explain` sends nothing. */
+export type Purpose = 'run' | 'try' | 'explain'
+
 declare const PREPARED: unique symbol
 
 /** The only kind of task that can be started or tried. `prepareRun` creates it. */

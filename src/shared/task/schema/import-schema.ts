@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { defined } from '../../records.ts'
-import { RECORDED_FORMATS, type ImportRecord, type LeftOut } from '../import-record.ts'
+import { GAPS, IMPORT_FORMATS, type ImportRecord, type LeftOut } from '../import-record.ts'
 
 const leftOutObject = z.strictObject({
   what: z.string().meta({ description: 'The part of the file.' }),
@@ -9,10 +9,16 @@ const leftOutObject = z.strictObject({
     .record(z.string(), z.union([z.string(), z.number()]))
     .meta({ description: 'The values in the text of the reason.' })
     .optional(),
+  gap: z
+    .enum(GAPS)
+    .meta({ description: 'It decides the verdict, or changes a write. A run is refused until this entry is deleted.' })
+    .optional(),
+  scenario: z.string().meta({ description: 'The gap refuses only runs with this scenario.' }).optional(),
+  steps: z.array(z.string()).meta({ description: 'The gap refuses only runs with one of these steps.' }).optional(),
 })
 
 export const importObject = z.strictObject({
-  from: z.enum(RECORDED_FORMATS).meta({ description: 'The tool. Users of a collection keep their cookies.' }),
+  from: z.enum(IMPORT_FORMATS).meta({ description: 'The tool. Users of a collection keep their cookies.' }),
   empty: z
     .array(z.string())
     .meta({ description: 'Names in env that are empty in the file. They stay empty unless they are given a value.' })
@@ -29,7 +35,9 @@ export const importObject = z.strictObject({
     .optional(),
   leftOut: z
     .array(leftOutObject.transform((one) => defined<LeftOut>(one)))
-    .meta({ description: 'What the import has left out. Each run warns of it; delete what you have dealt with.' })
+    .meta({
+      description: 'What the import has left out. A run warns of it or is refused; delete what you have dealt with.',
+    })
     .optional(),
 })
 

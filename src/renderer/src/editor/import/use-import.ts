@@ -3,7 +3,7 @@ import type { ImportInput } from '../../../../shared/contract/contract.ts'
 import { isCollectionFormat } from '../../../../shared/imports/collection-formats.ts'
 import { notesByReason } from '../../../../shared/imports/notes-by-reason.ts'
 import { containsMessage, type MessageData } from '../../../../shared/messages/message.ts'
-import { asksForServer, asksForValue } from '../../../../shared/task/import-record.ts'
+import { asksForServer, asksForValue } from '../../../../shared/imports/reasons.ts'
 import type { StartWarning } from '../../../../shared/task/preparation.ts'
 import { useText } from '../../locales/use-text.ts'
 import { thresholdText, type ThresholdRow } from '../checks/threshold-form.ts'
@@ -102,12 +102,14 @@ function useNotes(reported: Readonly<Ref<Pasted | null>>, form: Form) {
   const { language } = useText()
   const isUnfolded = ref(false)
   watch(reported, () => (isUnfolded.value = false))
-  const isAnswered = ({ key, params }: MessageData): boolean =>
-    asksForValue(key) && form.env.some(({ name, value }) => name === params['name'] && value !== '')
-  const open = computed(() => (reported.value?.skipped ?? []).filter(({ sentence }) => !isAnswered(sentence)))
+  const isAnswered = (sentence: MessageData): boolean =>
+    asksForValue(sentence) && form.env.some(({ name, value }) => name === sentence.params['name'] && value !== '')
+  const open = computed(() =>
+    (reported.value?.skipped ?? []).filter(({ sentence, gap }) => gap === undefined && !isAnswered(sentence)),
+  )
   const all = computed(() =>
     notesByReason(open.value, language.value).toSorted(
-      (a, b) => Number(asksForServer(b.message.key)) - Number(asksForServer(a.message.key)),
+      (a, b) => Number(asksForServer(b.message)) - Number(asksForServer(a.message)),
     ),
   )
   const shown = computed(() => (isUnfolded.value ? all.value : all.value.slice(0, FEW_NOTES)))
@@ -115,10 +117,10 @@ function useNotes(reported: Readonly<Ref<Pasted | null>>, form: Form) {
     shown,
     hidden: computed(() => all.value.length - shown.value.length),
     unfold: () => (isUnfolded.value = true),
-    /** Whether a warning of the saved task repeats a note that is shown. */
+    /** Whether a warning of the saved task repeats a note that is shown, or a gap, which has a list of its own. */
     include: ({ messages }: StartWarning): boolean =>
-      shown.value.some(
-        ({ message }) => messages?.['text'] !== undefined && containsMessage(messages['text'], message.key),
+      ['gaps.refusesRun', ...shown.value.map(({ message }) => message.key)].some(
+        (key) => messages?.['text'] !== undefined && containsMessage(messages['text'], key),
       ),
   })
 }

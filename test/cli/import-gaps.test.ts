@@ -1,0 +1,73 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { parse } from 'yaml'
+import { element, group, http, plan } from '../main/imports/jmeter/plan-text.ts'
+import { serve } from '../support/answering-server.ts'
+import { runCli } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
+
+/** What an import leaves out or makes up never changes a verdict or a write, unless the user has decided so. */
+
+async function project(files: (url: string) => Record<string, string | object>) {
+  const [folder, { seen, url }] = [temporaryFolder(), await serve()]
+  onTestFinished(folder.remove)
+  for (const [name, content] of Object.entries(files(url)))
+    writeFileSync(join(folder.path, name), typeof content === 'string' ? content : JSON.stringify(content))
+  return {
+    seen,
+    sent: () => [...new Set(seen.splice(0).map(({ method, path }) => `${method} ${path}`))].toSorted(),
+    read: (name: string) => parse(readFileSync(join(folder.path, name), 'utf8')),
+    cli: (...args: string[]) => runCli(args, { dataDir: join(folder.path, 'data'), cwd: folder.path }),
+  }
+}
+
+describe('an assertion that is left out', () => {
+  const NAME = 'order / Signed'
+  const files = (url: string) => {
+    const server = { 'HTTPSampler.domain': '127.0.0.1', 'HTTPSampler.port': new URL(url).port }
+    const order = http('order', 'GET /order', server, element('SMIMEAssertion', 'Signed'))
+    return { 'plan.jmx': plan({}, group({}, order, http('list', 'GET /list', server))) }
+  }
+
+  test('refuses a run and a search until it is dropped by its name', async () => {
+    const { cli, sent } = await project(files)
+    for (const command of [['run'], ['capacity', '-l', 'errors<1%'], ['run', '--drop', '*']]) {
+      const refused = await cli(...command, 'plan.jmx')
+      expect([refused.code, sent()]).toEqual([2, []])
+      expect(refused.stderr).toContain(`--drop "${NAME}"`)
+    }
+    const dropped = await cli('run', 'plan.jmx', '--drop', NAME)
+    expect([dropped.code, sent()]).toEqual([0, ['GET /list', 'GET /order']])
+    expect(dropped.stdout + dropped.stderr).not.toContain('Signed')
+  })
+
+  test('is only named by --explain and try, and refuses nothing if its request is not selected', async () => {
+    const { cli, sent } = await project(files)
+    for (const command of [['run', '--explain'], ['try']])
+      expect(await cli(...command, 'plan.jmx')).toMatchObject({ code: 0, stderr: expect.stringContaining(NAME) })
+    sent()
+    expect([(await cli('run', 'plan.jmx', '--select', 'list')).code, sent()]).toEqual([0, ['GET /list']])
+  })
+
+  test('refuses the saved import and the stored task, unless the import has dropped it', async () => {
+    const { cli, sent, read } = await project(files)
+    expect((await cli('import', 'plan.jmx', '-o', 'task.yaml')).stderr).toContain(`--drop "${NAME}"`)
+    expect(read('task.yaml').imported.leftOut).toMatchObject([{ what: NAME, gap: 'verdict' }])
+    const { id } = JSON.parse((await cli('task', 'create', 'task.yaml', '--json')).stdout)
+    expect([(await cli('run', 'task.yaml')).code, (await cli('task', 'start', id)).code, sent()]).toEqual([2, 2, []])
+    expect((await cli('task', 'start', id, '--drop', NAME)).code).toBe(0)
+    await cli('import', 'plan.jmx', '-o', 'dropped.yaml', '--drop', NAME)
+    expect((await cli('run', 'dropped.yaml')).code).toBe(0)
+  })
+
+  test('refuses an import that was saved before marks had a kind', async () => {
+    const imported = { from: 'jmeter', leftOut: [{ what: 'order / ${name}', why: 'unchecked' }] }
+    const { cli, sent } = await project((url) => ({
+      'task.yaml': { schema: 'stampede.task/1', load: { users: 1, iterations: 1 }, request: { url }, imported },
+    }))
+    const refused = await cli('run', 'task.yaml')
+    expect([refused.code, sent()]).toEqual([2, []])
+    expect(refused.stderr).toContain("--drop 'order / ${name}'")
+  })
+})
