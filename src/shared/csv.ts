@@ -1,7 +1,6 @@
 /**
  * Reads CSV as defined in RFC 4180 and as written by spreadsheets: separated by commas, semicolons, tabs or bars, with
- * line breaks within quotes and any kind of line ending. Unquoted leading and trailing spaces are removed, and empty
- * rows are skipped. All values stay text.
+ * line breaks within quotes and any kind of line ending. Empty rows are skipped. All values stay text.
  *
  * This is not papaparse, because rows are parsed under load, where that costs a run up to a third more CPU (ADR 18).
  * `row-scanner.ts` follows the same rules.
@@ -23,7 +22,8 @@ export interface ParsedCsv {
   hasEscapes: boolean
 }
 
-export function parseCsv(text: string, delimiter: string): ParsedCsv {
+/** @param trim whether spaces around a value are removed. Those around quotes always are. */
+export function parseCsv(text: string, delimiter: string, trim = true): ParsedCsv {
   const parsed: ParsedCsv = { rows: [], starts: [], unclosed: -1, hasEscapes: false }
   let at = 0
   while (at < text.length) {
@@ -36,7 +36,7 @@ export function parseCsv(text: string, delimiter: string): ParsedCsv {
     let holds = false
     for (let more = true; more;) {
       const cell = readCell(text, at, delimiter)
-      row.push(cell.text)
+      row.push(trim || cell.quoted ? cell.text : text.slice(at, cell.end))
       holds ||= cell.quoted || cell.text !== ''
       if ((cell.end < 0 || cell.torn) && parsed.unclosed < 0) parsed.unclosed = text.indexOf('"', at)
       parsed.hasEscapes ||= cell.escaped === true
@@ -63,9 +63,14 @@ export function canQuoteWith(delimiter: string): boolean {
 }
 
 /** With `columns`, missing values are empty and further ones are dropped. */
-export function looseRows(text: string, { delimiter, quotes }: LooseCsv, columns?: readonly string[]): string[][] {
+export function looseRows(
+  text: string,
+  { delimiter, quotes }: LooseCsv,
+  columns?: readonly string[],
+  trim = false,
+): string[][] {
   const rows = quotes
-    ? parseCsv(text, delimiter).rows
+    ? parseCsv(text, delimiter, trim).rows
     : text.split(/[\r\n]+/).flatMap((line) => (/[^ \t]/.test(line) ? [line.split(delimiter)] : []))
   return columns === undefined ? rows : rows.map((row) => columns.map((_, i) => row[i] ?? ''))
 }
@@ -159,14 +164,16 @@ export interface CsvOptions {
   header?: boolean | undefined
   /** Only with `columns`. Nothing is detected then. */
   loose?: LooseCsv | undefined
+  /** Whether spaces around values are removed. Default: if the header has spaces at each delimiter. */
+  trim?: boolean | undefined
 }
 
 export interface CsvHeader {
   columns: string[]
   /** Number of rows before the first row of values. */
   lead: number
-  /** Indices (from 0) of the leading rows that were skipped as a title. */
-  left: number[]
+  /** The names as the file spells them. */
+  titles: string[]
   /**
    * The value of the `header` option ({@link CsvOptions}) with which the file gives the same rows again. Undefined if
    * the file contains the column names.
@@ -207,36 +214,49 @@ export function detectDelimiter(text: string): Delimiter {
 
 /** Finds the column names among the first rows. */
 export function readHeader(rows: readonly string[][], { columns, header, loose }: CsvOptions): CsvHeader {
-  if (loose !== undefined && columns !== undefined)
-    return { columns: [...columns], lead: header === true ? 1 : 0, left: [], header: header === true }
+  const given = (above: number): CsvHeader => ({
+    columns: [...columns!],
+    titles: [...columns!],
+    lead: above + Number(header === true),
+    header: header === true,
+  })
+  const found = (row: number, names: readonly string[]): CsvHeader => ({
+    columns: [...names],
+    titles: names.map((name, i) => rows[row]?.[i] || name),
+    lead: row + 1,
+    header: undefined,
+  })
+  if (loose !== undefined && columns !== undefined) return given(0)
   const first = [SEPARATOR_ROW, TYPE_ROW].some((line) => line.test(rows[0]?.join('') ?? '')) ? 1 : 0
   if (columns !== undefined) {
     const named = header === undefined ? rows.slice(0, MAX_ABOVE).findIndex((row) => isSame(namesIn(row), columns)) : -1
-    if (named < 0)
-      return { columns: [...columns], lead: header === true ? first + 1 : first, left: [], header: header === true }
-    return { columns: [...columns], lead: named + 1, left: between(first, named), header: undefined }
+    // Full rows above these names are values.
+    const isHeader = named >= 0 && rows.slice(first, named).every((row) => isTitle(row, columns.length))
+    return isHeader ? found(named, columns) : given(first)
   }
   const named = first + rowsAbove(rows.slice(first, first + LOOKED_AT))
-  return {
-    columns: namesIn(rows[named] ?? [], rows.slice(named + 1, named + LOOKED_AT)),
-    lead: named + 1,
-    left: between(first, named),
-    header: undefined,
-  }
+  return found(named, namesIn(rows[named] ?? [], rows.slice(named + 1, named + LOOKED_AT)))
+}
+
+/** The name by which variables find a column: `First Name` is `First_Name`. */
+export function columnName(title: string): string {
+  return title
+    .replace(/[\s\u200b\ufeff{}'"]+/g, ' ')
+    .trim()
+    .replaceAll(' ', '_')
 }
 
 /**
- * Converts names so that variables can use them: `First Name` becomes `First_Name`. Trailing columns without name and
- * values are dropped. A first column without a name, in which pandas and R number the rows, becomes `column_1`.
+ * Trailing columns without name and values are dropped. A first column without a name, in which pandas and R number the
+ * rows, becomes `column_1`.
  */
 function namesIn(row: readonly string[], values: readonly string[][] = []): string[] {
   const width = values.reduce((widest, cells) => Math.max(widest, filledWidth(cells)), filledWidth(row))
-  return row.slice(0, width).map((name, i) =>
-    (i === 0 && name === '' ? 'column_1' : name)
-      .replace(/[\s\u200b\ufeff{}'"]+/g, ' ')
-      .trim()
-      .replaceAll(' ', '_'),
-  )
+  return row.slice(0, width).map((name, i) => (i === 0 && name === '' ? 'column_1' : columnName(name)))
+}
+
+function isTitle(row: readonly string[], width: number): boolean {
+  return row.filter((cell) => cell !== '').length * 2 <= width
 }
 
 function isSame(names: readonly string[], others: readonly string[]): boolean {
@@ -249,8 +269,7 @@ function isSame(names: readonly string[], others: readonly string[]): boolean {
  */
 function rowsAbove(rows: readonly string[][]): number {
   const { width } = commonWidth(rows.map(filledWidth))
-  const isTitle = (row: readonly string[]): boolean => row.filter((cell) => cell !== '').length * 2 <= width
-  const above = rows.findIndex((row) => !isTitle(row))
+  const above = rows.findIndex((row) => !isTitle(row, width))
   if (width < 2 || above < 1 || above > MAX_ABOVE) return 0
   const [names = [], ...values] = rows.slice(above)
   const looksLikeNames = names.slice(0, width).every((name) => /^[\p{L}_]/u.test(name)) && new Set(names).size >= width
@@ -264,8 +283,4 @@ function commonWidth(widths: readonly number[]): { width: number; rows: number }
   const counts = new Map<number, number>()
   for (const width of widths) if (width > 1) counts.set(width, (counts.get(width) ?? 0) + 1)
   return [...counts].reduce((best, [width, rows]) => (rows > best.rows ? { width, rows } : best), { width: 1, rows: 0 })
-}
-
-function between(from: number, to: number): number[] {
-  return Array.from({ length: to - from }, (_, i) => from + i)
 }

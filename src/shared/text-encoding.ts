@@ -144,9 +144,23 @@ export function encodingError(
   return inputError([problem('', msg('file.otherEncoding', { place, encoding: encoding.toUpperCase() }), hint)])
 }
 
+/** Whether bytes are UTF-8 with more than ASCII, although a code page is stated. Text in a code page hardly ever is. */
+export function isMisstated(bytes: Uint8Array, stated: Encoding | undefined): boolean {
+  if (encodingOf(bytes, stated).startsWith('utf-')) return false
+  try {
+    return fatalDecoder('utf-8').decode(bytes).length < bytes.length
+  } catch {
+    return false
+  }
+}
+
+export function statedEncodingProblem(path: string, name: string, stated: Encoding): Problem {
+  return problem(path, msg('file.isUtf8', { name, encoding: stated }), msg('file.removeEncoding'))
+}
+
 /** Whether the file could be read in another encoding. */
 export function isEncodingProblem({ messages }: Pick<Problem, 'messages'>): boolean {
-  return messages?.message?.key === 'file.otherEncoding'
+  return ['file.otherEncoding', 'file.isUtf8'].includes(messages?.message?.key ?? '')
 }
 
 /** Line number of a position in a text, from 1. */

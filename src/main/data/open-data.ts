@@ -1,8 +1,9 @@
 import { msg } from '../../shared/messages/en/data.ts'
 import { type Text, english } from '../../shared/messages/message.ts'
-import { AppError, type Problem, problem } from '../../shared/errors.ts'
-import { dataPath } from '../../shared/task/data/data-text.ts'
+import { AppError, problem } from '../../shared/errors.ts'
+import { dataPath, HEAD_CHARACTERS } from '../../shared/task/data/data-text.ts'
 import type { DataSpec, TaskSpec } from '../../shared/task/task.ts'
+import { parseCsv } from '../../shared/csv.ts'
 import { RowScanner } from './row-scanner.ts'
 import { RowIndex, type SharedRows } from './row-table.ts'
 import { keepScanned, scanFile, scannedBefore, type ScannedFile } from './scan-file.ts'
@@ -14,16 +15,15 @@ import { jsonColumnsOf } from '../../shared/task/values/json-columns.ts'
 /**
  * Prepares the data files of a task for reading rows by number, on the machine that sends the load. Throws AppError
  * `bad-input` for a data file or an upload that is missing or differs from the one the task was created with.
- * @param onNote is called if a file was read in a way that its author may not expect, once per version of the file.
  */
-export async function openData(
-  { data = {}, ...task }: Pick<Partial<TaskSpec>, 'data' | 'request' | 'steps' | 'flow'>,
-  onNote: (note: Problem) => void = () => undefined,
-): Promise<SharedRows[]> {
+export async function openData({
+  data = {},
+  ...task
+}: Pick<Partial<TaskSpec>, 'data' | 'request' | 'steps' | 'flow'>): Promise<SharedRows[]> {
   await verifyUploads(uploadsOf({ ...task, data }))
   const rows: SharedRows[] = []
   for (const [name, spec] of Object.entries(data)) {
-    const opened = await openOne(name, spec, onNote)
+    const opened = await openOne(name, spec)
     rows.push({
       ...opened,
       ...(spec.rowsPerUser === undefined ? orderOf(task, opened) : { stride: spec.rowsPerUser }),
@@ -39,7 +39,7 @@ function orderOf(task: Pick<TaskSpec, 'flow'>, { name, mode }: SharedRows): Pick
     : { stride: rowsPerIteration(task, name) }
 }
 
-async function openOne(name: string, spec: DataSpec, onNote: (note: Problem) => void): Promise<SharedRows> {
+async function openOne(name: string, spec: DataSpec): Promise<SharedRows> {
   const { mode, rowOffset = 0, columns, rows, content, hash, delimiter = null } = spec
   const path = spec.csv ?? spec.jsonl ?? ''
   if (columns === undefined || rows === undefined || (content === undefined && hash === undefined))
@@ -53,22 +53,31 @@ async function openOne(name: string, spec: DataSpec, onNote: (note: Problem) => 
     ...(spec.loose && { loose: spec.loose }),
     delimiter: spec.jsonl === undefined ? (delimiter ?? ',') : null,
   }
-  if (content !== undefined) return { ...common, ...indexed(content, common.delimiter), encoding: 'utf-8', path: null }
-  const scanned = await scanKnown(name, path, spec, onNote)
+  if (content !== undefined) {
+    const titles =
+      common.delimiter === null ? [] : parseCsv(content.slice(0, HEAD_CHARACTERS), common.delimiter).rows[0]
+    return { ...common, ...indexed(content, common.delimiter), titles, trim: true, encoding: 'utf-8', path: null }
+  }
+  const scanned = await scanKnown(name, path, spec)
   if (scanned.hash !== hash) throw refused(name, msg('data.fileChanged', { path }), msg('data.sameFile'))
   // A received file is named by its hash, so another process can only write the same bytes into it.
   const watched = path.endsWith(scanned.hash) ? {} : { changedAt: scanned.changedAt }
-  const { encoding } = scanned
-  return { ...common, rows: scanned.rows, ...scanned.index!.shared(), bytes: null, encoding, path, ...watched }
+  const { encoding, titles, trim } = scanned
+  return {
+    ...common,
+    rows: scanned.rows,
+    ...scanned.index!.shared(),
+    bytes: null,
+    encoding,
+    titles,
+    trim,
+    path,
+    ...watched,
+  }
 }
 
-async function scanKnown(
-  name: string,
-  path: string,
-  spec: DataSpec,
-  onNote: (note: Problem) => void,
-): Promise<ScannedFile> {
-  const { bytes, jsonl, delimiter, encoding, columns, header, loose } = spec
+async function scanKnown(name: string, path: string, spec: DataSpec): Promise<ScannedFile> {
+  const { bytes, jsonl, delimiter, encoding, columns, header, loose, trim } = spec
   const { stat } = await import('node:fs/promises')
   const { size, mtimeMs } = await stat(path).catch((cause: unknown) => {
     throw missing(name, path, cause)
@@ -87,13 +96,13 @@ async function scanKnown(
     encoding,
     ...(header === undefined ? {} : { columns, header }),
     loose,
+    trim,
     file: path,
     isKnown: true,
     maxContent: -1,
     at: dataPath(name),
   })
   keepScanned(path, spec, scanned)
-  scanned.notes.forEach(onNote)
   return scanned
 }
 

@@ -22,7 +22,7 @@ type RawData = Record<string, unknown>
  * part of the task; for large files the task stores path, size and hash. Entries that already contain rows stay as they
  * are, unless these are masked and their file is there.
  * @param folder base of relative paths.
- * @param notes receives a note if a file was read in a way that its author may not expect.
+ * @param notes receives a warning if such a file has other rows than the masked ones.
  */
 export async function readData(
   data: Record<string, unknown>,
@@ -34,7 +34,7 @@ export async function readData(
   const read: Record<string, unknown> = {}
   for (const [name, entry] of Object.entries(data)) {
     const wanted = withFileForMasks(entry, folder)
-    read[name] = isUnread(wanted) ? await readEntry(name, wanted, folder, room, problems, notes) : entry
+    read[name] = isUnread(wanted) ? await readEntry(name, wanted, folder, room, problems) : entry
     if (wanted !== entry) notes.push(...otherRows(name, entry as DataSpec, read[name] as DataSpec))
     const content = (read[name] as RawData | null)?.['content']
     if (typeof content === 'string') room -= content.length
@@ -51,8 +51,8 @@ export function fileForMasks(entry: unknown): string | undefined {
 function withFileForMasks(entry: unknown, folder: string): unknown {
   const file = fileForMasks(entry)
   if (file === undefined || !existsSync(join(folder, file))) return entry
-  const { mode, reuse, secret, files, jsonl, encoding } = entry as RawData
-  return defined({ [jsonl === undefined ? 'csv' : 'jsonl']: file, mode, reuse, secret, files, encoding })
+  const { mode, reuse, cast, secret, files, jsonl, encoding } = entry as RawData
+  return defined({ [jsonl === undefined ? 'csv' : 'jsonl']: file, mode, reuse, cast, secret, files, encoding })
 }
 
 function otherRows(name: string, masked: DataSpec, read: DataSpec): Problem[] {
@@ -82,7 +82,6 @@ async function readEntry(
   folder: string,
   room: number,
   problems: Problem[],
-  notes: Problem[],
 ): Promise<RawData> {
   // Invalid entries stay as they are; the parser of the task reports them.
   const { success, data: written } = dataObject.safeParse(raw)
@@ -90,19 +89,23 @@ async function readEntry(
   const format = written.jsonl === undefined ? 'csv' : 'jsonl'
   const path = resolveWritten(folder, written[format] ?? '')
   try {
-    const { header: _, loose, ...rest } = written
+    const { header: _, loose, trim, ...rest } = written
     const scanned = await scanFile(path, {
       ...rest,
       ...givenNames(written),
       loose,
+      trim,
       format,
       file: written[format] ?? path,
       maxContent: room,
       at: dataPath(name),
     })
     const { hash, bytes, encoding, delimiter, columns, rows, header, content } = scanned
-    notes.push(...scanned.notes)
-    const layout = { ...(delimiter === null ? {} : { delimiter }), ...(header === undefined ? {} : { header }) }
+    const layout = defined<Partial<DataSpec>>({
+      delimiter: delimiter ?? undefined,
+      header,
+      trim: content === null && format === 'csv' ? scanned.trim : undefined,
+    })
     if (content === null) keepScanned(path, { hash, encoding, ...layout, ...(loose && { loose }) }, scanned)
     return {
       ...rest,

@@ -3,7 +3,7 @@ import { basename } from 'node:path'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/data.ts'
 import { looseRows, parseCsv, type Delimiter, type LooseCsv } from '../../shared/csv.ts'
-import { objectOf, textOfValue } from '../../shared/task/data/data-text.ts'
+import { memberOf, objectOf, textOfValue } from '../../shared/task/data/data-text.ts'
 import type { Encoding } from '../../shared/text-encoding.ts'
 import type { DataSpec } from '../../shared/task/task.ts'
 import { WHOLE_ROW } from '../../shared/task/expressions/template-text.ts'
@@ -20,12 +20,15 @@ export interface SharedRows {
   /** Loops take a varying number of rows, so each thread reads on from where it is. */
   isOnDemand?: true
   columns: string[]
+  /** The header of a CSV file, which has the keys of a whole row. */
+  titles?: string[] | undefined
   /** Their cells follow those of `columns`, see `json-columns.ts`. */
   jsonColumns?: string[]
   rows: number
   /** Null: JSON lines. */
   delimiter: Delimiter | null
   loose?: LooseCsv
+  trim?: boolean | undefined
   encoding: Encoding
   /** The byte offset of each block of rows, followed by the offset at which the data ends. */
   starts: Float64Array
@@ -81,7 +84,7 @@ export class RowTable {
   }
 
   #read(number: number): string[][] {
-    const { starts, delimiter, loose, columns, jsonColumns = [] } = this.shared
+    const { starts, delimiter, loose, trim = false, columns, titles = columns, jsonColumns = [] } = this.shared
     const from = starts[number] ?? 0
     const text = this.#decoder.decode(this.#bytes(from, (starts[number + 1] ?? from) - from))
     if (delimiter === null)
@@ -89,8 +92,8 @@ export class RowTable {
         .split(/[\r\n]+/)
         .filter((line) => line.trim() !== '')
         .map((line) => cellsOfLine(line, columns, jsonColumns))
-    const rows = loose === undefined ? parseCsv(text, delimiter).rows : looseRows(text, loose, columns)
-    return jsonColumns.length === 0 ? rows : rows.map((row) => withWholeRow(row, columns))
+    const rows = loose === undefined ? parseCsv(text, delimiter, trim).rows : looseRows(text, loose, columns, trim)
+    return jsonColumns.length === 0 ? rows : rows.map((row) => withJsonCells(row, columns, titles, jsonColumns))
   }
 
   #bytes(from: number, length: number): Uint8Array {
@@ -117,13 +120,20 @@ function cellsOfLine(line: string, columns: readonly string[], jsonColumns: read
   )
 }
 
-function memberOf(object: Record<string, unknown> | null, key: string): unknown {
-  return object !== null && Object.hasOwn(object, key) ? object[key] : null
-}
-
-function withWholeRow(row: readonly string[], columns: readonly string[]): string[] {
+/** The values of a CSV file are text, whatever they look like. */
+function withJsonCells(
+  row: readonly string[],
+  columns: readonly string[],
+  titles: readonly string[],
+  jsonColumns: readonly string[],
+): string[] {
   const cells = columns.map((_, i) => row[i] ?? '')
-  return [...cells, JSON.stringify(Object.fromEntries(columns.map((column, i) => [column, cells[i]])))]
+  const whole = (): object => Object.fromEntries(columns.map((column, i) => [titles[i] ?? column, cells[i]]))
+  return cells.concat(
+    jsonColumns.map((column) =>
+      JSON.stringify(column === WHOLE_ROW ? whole() : (cells[columns.indexOf(column)] ?? '')),
+    ),
+  )
 }
 
 /** Rows are read by block, so that only one offset per block is stored. */

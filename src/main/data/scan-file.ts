@@ -1,4 +1,5 @@
 import { msg } from '../../shared/messages/en/data.ts'
+import { isAscii } from 'node:buffer'
 import { createHash } from 'node:crypto'
 import { open, type FileHandle } from 'node:fs/promises'
 import { detectDelimiter, readHeader, type CsvHeader, parseCsv, type Delimiter } from '../../shared/csv.ts'
@@ -14,11 +15,12 @@ import {
   objectOf,
   raggedProblems,
   readDataBytes,
-  titleNotes,
   unclosedProblem,
   type ByteOptions,
 } from '../../shared/task/data/data-text.ts'
+import { isPadded, spacesProblem, totalProblems, unitsProblems } from '../../shared/task/data/csv-repairs.ts'
 import {
+  statedEncodingProblem,
   encodingError,
   encodingOf,
   fatalDecoder,
@@ -53,18 +55,22 @@ export interface ScannedFile {
   delimiter: Delimiter | null
   columns: string[]
   rows: number
-  /** See `CsvHeader`. */
-  header: boolean | undefined
+  /** See `CsvHeader`. Only a file that is too large for `content` has these. */
+  header?: boolean | undefined
+  titles?: string[]
+  trim?: boolean
   /** Null if the file is too large to be stored in the task. */
   content: string | null
   /** Null if there is `content`. */
   index: RowIndex | null
-  notes: Problem[]
 }
 
+const NO_HEADER: CsvHeader = { columns: [], titles: [], lead: 0, header: undefined }
 const CHUNK_BYTES = 1_048_576
 /** The first part of a file, in which the column names are searched. */
 const HEAD_BYTES = 131_072
+/** The last part of a file, in which a row of totals is searched. */
+const TAIL_CHARACTERS = 16_384
 /** Limits a row, which must fit in memory. A longer row most likely means a stray quote or missing line breaks. */
 const MAX_ROW_BYTES = 4 * 1_048_576
 
@@ -122,7 +128,7 @@ function readWhole(bytes: Buffer, options: ScanOptions): Omit<ScannedFile, 'chan
   const read = readDataBytes(options.format, bytes, options.at, options)
   if (!read.ok) throw refused(read.problems)
   if (read.content.length > options.maxContent) return null
-  const { columns, rows, content, notes, encoding, delimiter } = read
+  const { columns, rows, content, encoding, delimiter } = read
   return {
     hash: createHash('sha256').update(bytes).digest('hex'),
     bytes: bytes.length,
@@ -130,10 +136,8 @@ function readWhole(bytes: Buffer, options: ScanOptions): Omit<ScannedFile, 'chan
     delimiter,
     columns,
     rows,
-    header: undefined,
     content,
     index: null,
-    notes,
   }
 }
 
@@ -144,7 +148,7 @@ class Scan {
   readonly #delimiter: Delimiter | null
   readonly #header: CsvHeader
   /** For JSON lines: the keys of all rows read so far. */
-  readonly #keys: Set<string>
+  readonly #keys = new Set<string>()
   readonly #hash = createHash('sha256')
   readonly #index = new RowIndex()
   readonly #scanner: RowScanner
@@ -152,8 +156,15 @@ class Scan {
   readonly #decoder: TextDecoder
   readonly #ragged: { line: number; cells: number }[] = []
   readonly #problems: Problem[] = []
-  /** Line numbers of the title and header rows, which precede the first row of values. */
-  readonly #leadLines: number[] = []
+  readonly #trim: boolean
+  /** The header as a line of the file; empty if it cannot be told from values. */
+  readonly #headerLine: string = ''
+  /** Only with a stated code page, and while the bytes could be UTF-8. */
+  #utf8: TextDecoder | null
+  #isAscii = true
+  /** The end of the text that has been read, and the line of the last row. */
+  #tail = ''
+  #lastLine = 0
   #bytes = 0
   #seen = 0
   /** The start of a JSON line that continues in the next chunk, and the line numbers of the complete lines. */
@@ -168,12 +179,22 @@ class Scan {
     this.#encoding = encoding
     this.#mark = markLength(first)
     this.#delimiter = options.format === 'csv' ? (options.delimiter ?? detectDelimiter(head)) : null
-    this.#header =
-      this.#delimiter === null
-        ? { columns: keysOf(head), lead: 0, left: [], header: undefined }
-        : readHeader(parseCsv(head, this.#delimiter).rows, options)
-    this.#keys = new Set(this.#header.columns)
-    const { loose } = options
+    const { rows, starts, hasEscapes } = parseCsv(this.#delimiter === null ? '' : head, this.#delimiter ?? ',')
+    this.#header = this.#delimiter === null ? NO_HEADER : readHeader(rows, options)
+    const { loose, at, isKnown } = options
+    const trim = options.trim ?? (this.#delimiter !== null && !loose && isPadded(head, this.#delimiter, this.#header))
+    this.#trim = trim === true
+    this.#utf8 = isKnown || encoding.startsWith('utf-') ? null : fatalDecoder('utf-8')
+    if (!isKnown && this.#delimiter !== null && loose === undefined) {
+      const { lead, header, columns } = this.#header
+      if (head.startsWith('```')) throw refused([problem(at, msg('file.fence'), msg('file.removeFence'))])
+      if (hasEscapes) this.#problems.push(problem(at, msg('data.backslashes'), msg('data.doubleQuotes')))
+      if (trim === null) this.#problems.push(spacesProblem(at))
+      if (header === undefined)
+        this.#problems.push(...unitsProblems(rows.slice(lead, -1), lineAt(head, starts[lead] ?? 0), at))
+      if (header !== false && columns.length > 1)
+        this.#headerLine = head.slice(starts[lead - 1], starts[lead]).replace(/[\r\n][^]*/, '')
+    }
     const delimiter = loose === undefined ? this.#delimiter : loose.quotes ? loose.delimiter : null
     this.#scanner = new RowScanner((row) => this.#row(row), { delimiter, from: this.#mark, encoding })
     this.#decoder = options.isKnown === true ? new TextDecoder(encoding) : fatalDecoder(encoding)
@@ -184,6 +205,8 @@ class Scan {
   push(chunk: Buffer): void {
     const text = this.#decode(chunk)
     this.#hash.update(chunk)
+    this.#tryUtf8(chunk)
+    if (this.#headerLine !== '') this.#findHeader(text)
     this.#scanner.push(this.#bytes === 0 ? chunk.subarray(this.#mark) : chunk)
     this.#bytes += chunk.length
     const { start, startLine } = this.#scanner
@@ -202,6 +225,12 @@ class Scan {
     const columns = this.#delimiter === null ? [...this.#keys] : this.#header.columns
     const rows = this.#index.rows
     if (rows === 0) this.#problems.push(emptyProblem(at, 'rows'))
+    if (this.#utf8 !== null && !this.#isAscii)
+      throw refused([statedEncodingProblem(at, this.#options.file, this.#encoding)])
+    if (this.#headerLine !== '' && header === undefined) {
+      const last = parseCsv(this.#tail.slice(this.#tail.search(/[\r\n]/)), this.#delimiter!).rows.at(-1)
+      this.#problems.push(...totalProblems(last ?? [], this.#lastLine, at))
+    }
     const problems = [
       ...columnProblems(columns, at),
       ...this.#problems,
@@ -219,8 +248,37 @@ class Scan {
       header,
       content: null,
       index: this.#index,
-      notes: titleNotes(this.#header, (row) => this.#leadLines[row] ?? 1, at),
+      titles: this.#header.titles,
+      trim: this.#trim,
     }
+  }
+
+  #tryUtf8(chunk: Buffer): void {
+    try {
+      this.#utf8?.decode(chunk, { stream: true })
+      if (this.#utf8 !== null) this.#isAscii &&= isAscii(chunk)
+    } catch {
+      this.#utf8 = null
+    }
+  }
+
+  /** A small file is written anew without a repeated header. This one is read in place, so it is refused. */
+  #findHeader(text: string): void {
+    const whole = this.#tail + text
+    const from = this.#bytes === 0 ? whole.indexOf(this.#headerLine) + 1 : 0
+    for (let at = from - 1; this.#problems.length === 0 && (at = whole.indexOf(this.#headerLine, at + 1)) >= 0;) {
+      if (!/[\r\n\ufeff]/.test(whole[at - 1] ?? '') || !/[\r\n]/.test(whole[at + this.#headerLine.length] ?? ''))
+        continue
+      const line = this.#scanner.line - lineAt(this.#tail, this.#tail.length) + lineAt(whole, at)
+      this.#problems.push(
+        problem(
+          this.#options.at,
+          msg('data.headerRepeated', { row: line.toLocaleString('en') }),
+          msg('data.removeHeader'),
+        ),
+      )
+    }
+    this.#tail = whole.slice(-TAIL_CHARACTERS)
   }
 
   /** Throws AppError `bad-input` for bytes that do not fit the encoding. An empty chunk ends the file. */
@@ -238,7 +296,8 @@ class Scan {
   }
 
   #row({ start, line, cells, filled }: FoundRow): void {
-    if (this.#seen++ < this.#header.lead) return void this.#leadLines.push(line)
+    if (this.#seen++ < this.#header.lead) return
+    this.#lastLine = line
     this.#index.add(start)
     if (this.#options.loose !== undefined) return
     if (this.#delimiter === null) this.#lineNumbers.push(line)
@@ -255,10 +314,6 @@ class Scan {
     this.#problems.push(...wrong.slice(0, MAX_NAMED).map((line) => lineProblem(this.#options.at, line)))
     this.#lineNumbers = []
   }
-}
-
-function keysOf(head: string): string[] {
-  return Object.keys(objectOf(head.trimStart().split(/[\r\n]/)[0] ?? '') ?? {})
 }
 
 function longProblem(path: string, line: number): Problem {
@@ -287,8 +342,8 @@ export function scannedBefore(path: string, spec: DataSpec, seen: Seen): Scanned
 
 function keyOf(
   path: string,
-  { hash, delimiter, encoding, header, loose }: Partial<DataSpec>,
+  { hash, delimiter, encoding, header, loose, trim }: Partial<DataSpec>,
   { bytes, changedAt }: Seen,
 ): string {
-  return JSON.stringify([path, bytes, changedAt, hash, delimiter, encoding, header, loose])
+  return JSON.stringify([path, bytes, changedAt, hash, delimiter, encoding, header, loose, trim])
 }

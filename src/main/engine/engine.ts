@@ -68,7 +68,7 @@ export function createThreadEngine(
       if (spec.script?.localFiles !== undefined) (await import('../script/load/share-files.ts')).shareFiles(spec.script)
       const lanes = await lanesOf(spec)
       const allowed = await allowedHosts(plan.runId)
-      const [data, tokens] = [await dataOf(spec, onNote), await tokensOf(spec, plan.requestLog, allowed)]
+      const [data, tokens] = [await dataOf(spec), await tokensOf(spec, plan.requestLog, allowed)]
       const users = plannedUsersOf(plan)
       growDescriptorTable(comingUsers + users)
       const run = new ThreadedRun(
@@ -106,10 +106,10 @@ async function lanesOf(spec: TaskSpec): Promise<Lanes> {
 }
 
 /** Few tasks have data files, so the code for them is loaded on demand. */
-async function dataOf(spec: TaskSpec, onNote?: (note: Problem) => void): Promise<SharedRows[]> {
+async function dataOf(spec: TaskSpec): Promise<SharedRows[]> {
   return spec.data === undefined && uploadsOf(spec).length === 0
     ? []
-    : (await import('../data/open-data.ts')).openData(spec, onNote)
+    : (await import('../data/open-data.ts')).openData(spec)
 }
 
 /** Resolves when the first access token has arrived; null for other authentication. */

@@ -37,7 +37,7 @@ export interface Engine {
   /**
    * Compiles the task, resolves names and starts threads. Resolves when everything is ready to send. Throws AppError
    * `bad-input` or `cannot-start`.
-   * @param onNote receives warnings, for example that a data file was read in a way its author may not expect.
+   * @param onNote receives what scripts and code write to the log.
    * @param signal cancels the preparation of a script, whose init code may be slow or never end.
    */
   prepare(plan: EnginePlan, onNote?: (note: Problem) => void, signal?: AbortSignal): Promise<EngineRun>

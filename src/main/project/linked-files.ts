@@ -34,7 +34,7 @@ const KINDS = [
   { written: ['upload'], read: ['upload'] },
 ]
 /** The fields of a data file that do not depend on its content. */
-const USAGE = ['mode', 'reuse', 'secret', 'files']
+const USAGE = ['mode', 'reuse', 'cast', 'secret', 'files']
 
 export class LinkedFiles {
   readonly #changes: Changes

@@ -1,6 +1,7 @@
 import { AppError } from '../errors.ts'
 import { msg } from '../messages/en/store.ts'
 import type { TaskSpec } from '../task/task.ts'
+import { withFormerCsvValues } from './csv-values.ts'
 
 /**
  * Converts stored tasks of any release to today's format. Stores and exported runs write a task with the number of its
@@ -18,8 +19,10 @@ export type StoredTask = TaskSpec & { format?: number }
  */
 export type TaskMigration = (spec: TaskSpec) => TaskSpec
 
+const TO_FORMAT_2: readonly TaskMigration[] = [withFormerCsvValues]
+
 /** The first leads from format 1 to 2, and so on. Only append, and never change one that is released. */
-const MIGRATIONS: readonly TaskMigration[] = []
+const MIGRATIONS: readonly TaskMigration[] = [(spec) => TO_FORMAT_2.reduce((task, migrate) => migrate(task), spec)]
 
 export const TASK_FORMAT: number = MIGRATIONS.length + 1
 

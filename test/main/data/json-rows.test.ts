@@ -15,7 +15,14 @@ it.each([
   [jsonl, '{{json b}}', LINES],
   [jsonl, '["{{b.note}}"]', ['[""]', '["true"]']],
   [csv, '{{json b}}', [String.raw`{"zip":"1","note":"a\"b"}`, '{"zip":"02","note":""}']],
-  [csv, '[{{json b.zip}}]', ['[1]', '["02"]']],
+  [csv, '[{{json b.zip}}]', ['["1"]', '["02"]']],
+  [{ ...csv, cast: true }, '[{{json b.zip}}]', ['[1]', '["02"]']],
+  [
+    { ...csv, content: 'ID,First Name\n1,Ada' },
+    '[{{b.id}},{{json b}}]',
+    Array(2).fill('[1,{"ID":"1","First Name":"Ada"}]'),
+  ],
+  [{ ...jsonl, content: '{"a b":1}' }, '[{{json b.a_b}},{{json b}}]', Array(2).fill('[1,{"a b":1}]')],
 ])('sends rows as JSON (%#)', async (b, body, expected) => {
   const spec = requireTaskSpec({
     load: { users: 1, iterations: 2 },

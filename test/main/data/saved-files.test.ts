@@ -46,6 +46,7 @@ async function read(bytes: string | Uint8Array, options: Record<string, unknown>
 }
 
 const latin1 = (text: string): Uint8Array => Buffer.from(text, 'latin1')
+const SPACES = 'Each delimiter is followed by a space, which could be a part of the value.'
 const ADA = { id: '1', name: 'Ada' }
 const BOB = { id: '2', name: 'Bob' }
 
@@ -59,46 +60,33 @@ describe('a CSV file', () => {
       [],
     ],
     ['that ends with Ctrl-Z', 'id,name\r\n1,Ada\r\n2,Bob\r\n\x1a', [ADA, BOB], []],
-    [
-      'that was joined from two files',
-      '\ufeff"id","name"\n1,Ada\n\ufeff"id","name"\n2,Bob\nid,name\n',
-      [ADA, BOB],
-      ['Row 3 repeats the header.'],
-    ],
+    ['that was joined from two files', '\ufeff"id","name"\n1,Ada\n\ufeff"id","name"\n2,Bob\nid,name\n', [ADA, BOB], []],
     ['with one column and a value like its name', 'user\nadmin\nuser\n', [{ user: 'admin' }, { user: 'user' }], []],
-    [
-      'with a row of totals',
-      'id,name\n1,Ada\nTotal,1\n',
-      [ADA, { id: 'Total', name: '1' }],
-      ['Row 3 looks like a total, but is used like any other row.'],
-    ],
+    ['with a last row that only begins like a total', 'id,name\n1,Ada\nTotal,Paris\n', [ADA, { id: 'Total' }], []],
+    ['with spaces that belong to values', 'id,name\n 1, Ada \n2, \n', [{ id: ' 1', name: ' Ada ' }, { name: ' ' }], []],
+    ['with a stray space in the header', 'id,name \n1,Ada \n', [{ id: '1', name: 'Ada ' }], []],
+    ['with spaces before quoted values', 'id,name\n1, "Ada"\n2, "Bob"\n', [ADA, BOB], []],
     [
       'with backslashes before quotes',
       'id,name\n1,"{\\"a\\":1,\\"b\\":\\"c\\\\\\"}"\n',
       [{ id: '1', name: '{"a":1,"b":"c\\"}' }],
-      ['The file writes quotes as \\" instead of "". They were read as quotes.'],
+      [],
     ],
     ['with a Windows folder in quotes', 'id,name\n1,"C:\\\\a\\"\n', [{ id: '1', name: 'C:\\\\a\\' }], []],
     [
       'with one column whose values contain delimiters',
       'agent\nMozilla/5.0 (X11; Linux) (KHTML, like Gecko)\nMozilla/5.0 (iPad; CPU OS)\n',
       [{ agent: 'Mozilla/5.0 (X11; Linux) (KHTML, like Gecko)' }, { agent: 'Mozilla/5.0 (iPad; CPU OS)' }],
-      ['Each row was read as one value, because the header names only the column agent.'],
+      [],
     ],
-    ['with a title of one word', 'Users\nid,name\n1,Ada\n2,Bob\n', [ADA, BOB], ['Row 1 was skipped as a title.']],
+    ['with a title of one word', 'Users\nid,name\n1,Ada\n2,Bob\n', [ADA, BOB], []],
     ['with an empty last column', 'id,name,\n1,Ada,\n2,Bob,\n', [ADA, BOB], []],
     ['with empty rows at the end', 'id,name\n1,Ada\n2,Bob\n,\n,\n', [ADA, BOB], []],
     [
       'with a title above the header',
       'Test users for staging,,\n,,\nid,name,city\n1,Ada,Rome\n',
       [{ ...ADA, city: 'Rome' }],
-      ['Row 1 was skipped as a title.'],
-    ],
-    [
-      'with a row of units',
-      'item,price\n,EUR\ntea,4.50\njam,3.20\n',
-      [{ price: 'EUR' }, { price: '4.50' }, { price: '3.20' }],
-      ['Row 2 looks like the units of the columns, but is used like any other row.'],
+      [],
     ],
     ['with a first row that lacks a number', 'item,price\nsoap,\ntea,4\njam,3\n', [{ item: 'soap' }, {}, {}], []],
     ['with a space in a column name', 'id,First Name\n1,Ada\n', [{ id: '1', First_Name: 'Ada' }], []],
@@ -120,6 +108,10 @@ describe('a CSV file', () => {
       'id,name\n1,"Ada\n2,Bob\n3,"Cleo"\n',
       ['The quotes opened in row 2 are not closed.'],
     ],
+    ['a row of totals', 'id,name\n1,Ada\nTotal,1\n', ['Row 3 looks like a total.']],
+    ['a row of units', 'item,price\n,EUR\ntea,4.50\njam,3.20\n', ['Row 2 looks like the units of the columns.']],
+    ['a header that lacks a name', 'id\n1,Ada\n', ['Row 2 has the wrong number of values: 2 instead of 1.']],
+    ['a space after each delimiter but those of the header', 'id,name\n1, Ada\n2, Bob\n', [SPACES]],
     ['the fence of Markdown', '```csv\nid,name\n1,Ada\n```\n', ['The file has the fence of a Markdown block (```).']],
     [
       'another encoding than UTF-8',
@@ -128,6 +120,21 @@ describe('a CSV file', () => {
     ],
   ])('with %s is refused', async (_, bytes, messages) => {
     expect(await read(bytes)).toMatchObject({ rows: [], messages })
+  })
+
+  test.each([
+    [true, 'Ada'],
+    [false, ' Ada'],
+  ])('with trim: %s has the value %j', async (trim, name) => {
+    expect((await read('id,name\n1, Ada\n', { trim })).rows).toEqual([{ id: '1', name }])
+  })
+
+  test('in UTF-8 is refused under a code page, unless it is ASCII', async () => {
+    const options = { encoding: 'windows-1252' }
+    expect((await read('name\nJörg\n', options)).messages).toEqual([
+      'd.csv is text in UTF-8, but its encoding is given as windows-1252.',
+    ])
+    expect((await read('id,name\n1,Ada\n', options)).rows).toEqual([ADA])
   })
 
   test('is read in the encoding that the task names', async () => {
@@ -159,6 +166,11 @@ describe('column names in the task', () => {
     ])
   })
 
+  test('take no row for a title', async () => {
+    expect((await read('admin\nuser\nbob\n', { columns: ['user'] })).spec.rows).toBe(3)
+    expect((await read('1,Ada\nid,name\n2,Bob\n', { columns: ['id', 'name'] })).rows).toEqual([ADA, BOB])
+  })
+
   test('must be as many as the columns of the file', async () => {
     expect(await read('ada,pw1\n', { columns: ['user'] })).toMatchObject({
       messages: ['Row 1 has the wrong number of values: 2 instead of 1.'],
@@ -181,12 +193,7 @@ describe('a file that is too large for the task', () => {
   ]
 
   test.each<[string, string | Uint8Array, object, string[]]>([
-    [
-      'a title',
-      `List of all our users,,\n\nid,name,\n${many((i) => `${i}, ${FILLER} ,`)}\n`,
-      {},
-      ['Row 1 was skipped as a title.'],
-    ],
+    ['a title', `List of all our users,,\n\nid, name,\n${many((i) => `${i}, ${FILLER} ,`)}\n`, {}, []],
     ['no header', many((i) => `${i},${FILLER}`), { columns: ['id', 'name'] }, []],
     ['UTF-16', Buffer.from(`\ufeffid\tname\r\n${many((i) => `${i}\t${FILLER}`)}`, 'utf16le'), {}, []],
     ['a byte order mark that counts', `\ufeffid,name\n${many((i) => `${i},${FILLER}`)}`, { encoding: 'utf-16be' }, []],
@@ -237,28 +244,38 @@ describe('a file that is too large for the task', () => {
     expect((await read(POLISH, { ...spec })).rows.at(-1)).toEqual({ id: '1', name: '£ódŸ' })
   })
 
-  test('reports its warnings only once on the node that reads it', async () => {
-    const text = `List of all our users,,\nid,name,city\n${many((i) => `${i},${FILLER},Rome`)}`
-    const { spec } = await read(text)
-    const elsewhere = join(folder, 'copy.csv')
-    writeFileSync(elsewhere, text)
-    const notes: string[] = []
-    for (let i = 0; i < 2; i++)
-      await openData({ data: { d: { ...spec, csv: elsewhere } } }, ({ message }) => notes.push(message))
-    expect(notes).toEqual(['Row 1 was skipped as a title.'])
+  const ROWS = many((i) => `${FILLER},${i}`)
+
+  test('keeps the spaces of its values, also on a node that reads it anew', async () => {
+    const text = `name,id\n ada ,1\n${ROWS}`
+    const { spec, rows } = await read(text)
+    writeFileSync(join(folder, 'copy.csv'), text)
+    const table = new RowTable((await openData({ data: { d: { ...spec, csv: join(folder, 'copy.csv') } } }))[0]!)
+    expect([rows[0].name, table.row(0)[0]]).toEqual([' ada ', ' ada '])
+    table.close()
+  })
+
+  test.each([
+    ['units', `name,id\n,No.\n${ROWS}`, {}, 'Row 2 looks like the units of the columns.'],
+    ['a total', `name,id\n${ROWS}\nTotal,7\n`, {}, 'Row 50,002 looks like a total.'],
+    ['a second header', `name,id\n${ROWS}\nname,id\nada,1`, {}, 'Row 50,002 repeats the header.'],
+    ['backslashes before quotes', `name,id\n"a\\"b",1\n${ROWS}`, {}, 'The file writes quotes as \\"'],
+    ['UTF-8 under a code page', `name,id\n${ROWS}\nJörg,1`, { encoding: 'gbk' }, 'd.csv is text in UTF-8'],
+  ])('is refused for %s', async (_, text, options, message) => {
+    expect((await read(text, options)).messages).toEqual([expect.stringContaining(message)])
   })
 })
 
 describe('JSON lines', () => {
   it.each([1, 60_000])('include a key that first appears after %i rows', async (count) => {
-    const text = `${`{"id":"${'1'.repeat(80)}"}\n`.repeat(count)}{"id":2,"name":"Bob","not {valid}":1}\n`
+    const text = `${`{"id":"${'1'.repeat(80)}"}\n`.repeat(count)}{"id":2,"name":"Bob","{}":1}\n`
     const { spec, rows } = await read(text, {}, 'd.jsonl')
     expect([spec.content === undefined, rows[0].name, rows.at(-1)]).toEqual([count > 1, '', BOB])
   })
 
-  it('can have spaces in their keys', async () => {
-    const { rows } = await read('{"First Name":"Ada","id":12345678901234567891}\n', {}, 'd.jsonl')
-    expect(rows).toEqual([{ First_Name: 'Ada', id: '12345678901234567891' }])
+  it.each([1, 100_000])('can have spaces in their keys, in %i rows', async (count) => {
+    const { rows } = await read('{"First Name":"Ada","id":12345678901234567891}\n'.repeat(count), {}, 'd.jsonl')
+    expect(rows[0]).toEqual({ First_Name: 'Ada', id: '12345678901234567891' })
   })
 })
 
@@ -274,6 +291,14 @@ it.skipIf(process.platform === 'win32').each([
   await written
   expect(problems.map(({ message }) => message)).toEqual(messages)
   expect(d.content).toBe(count === 1 ? 'id,name\n1,Ada\n' : undefined)
+})
+
+test.each([
+  ['d.csv', 'id,Card PIN\n1,4711\n'],
+  ['d.jsonl', '{"id":1,"Card PIN":"4711"}\n'],
+])('a secret column of %s is masked by the name that variables use', async (name, text) => {
+  const { spec } = await read(text, { secret: ['Card_PIN'] }, name)
+  expect(maskColumns(spec).content).toBe(text.replace('4711', '•••'))
 })
 
 test('the file beside an exported task with masked rows is read in the encoding of that task', async () => {

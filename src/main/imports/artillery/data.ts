@@ -105,6 +105,7 @@ export class ScriptData {
     const delimiter = this.#delimiterOf(payload)
     this.data[name] = {
       csv: path,
+      ...(payload['cast'] !== false && { cast: true }),
       ...(payload['order'] === 'sequence' ? {} : { mode: 'random' as const }),
       ...(delimiter === undefined || delimiter === ',' ? {} : { delimiter }),
       ...(payload['fields'] === undefined

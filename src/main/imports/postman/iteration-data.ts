@@ -65,7 +65,9 @@ export function declareData(
   const format = rowsFormatOf(file.name)
   // Only the beginning of a large file is available, so drop the last line, which may be incomplete.
   const text = file.text.length < MAX_OF_DATA_FILE ? file.text : file.text.slice(0, file.text.lastIndexOf('\n'))
-  const read = readDataText(format, text, file.name)
+  // newman removes the spaces around values.
+  const layout = format === 'csv' && /(?:^|[,;|])[ \t]|[ \t](?:[,;|]|$)/m.test(text) ? { trim: true } : {}
+  const read = readDataText(format, text, file.name, layout)
   if (!read.ok)
     throw new AppError('bad-input', msg('postman.dataInvalid', { name: file.name }), { problems: read.problems })
   // The encoding can be chosen later, but the names of the columns are needed now.
@@ -80,5 +82,5 @@ export function declareData(
     shortened: readsNumbers ? (file.shortened ?? shortened) : [],
   }
   const secret = read.columns.filter((column) => isSecretVariable(column))
-  return { data: { [name]: { [format]: file.name, ...(secret.length === 0 ? {} : { secret }) } } }
+  return { data: { [name]: { [format]: file.name, ...layout, ...(secret.length === 0 ? {} : { secret }) } } }
 }

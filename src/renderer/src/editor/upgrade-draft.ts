@@ -42,7 +42,7 @@ function fromFirstBuild(draft: TaskForm, empty: TaskForm): TaskForm {
       once: 'iterations',
       request: { ...step.request, sendsEmpty: false },
     })),
-    data: draft.data.map((row): DataRow => ({ ...row, header: null, secret: [], notes: [], isHeadless: false })),
+    data: draft.data.map((row): DataRow => ({ ...row, header: null, secret: [], isHeadless: false })),
   }
 }
 

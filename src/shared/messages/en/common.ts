@@ -44,6 +44,8 @@ export const common = {
   'task.unknown': 'There is no task {id}.',
   'file.unreadable': '{path} cannot be read: {reason}.',
   'file.otherEncoding': '{place} is not text in {encoding}.',
+  'file.isUtf8': '{name} is text in UTF-8, but its encoding is given as {encoding}.',
+  'file.removeEncoding': 'Set the encoding to utf-8. If the file does have the other one, save it as UTF-8 first.',
   'file.atLine': 'Line {line} of {name}',
   'file.saveAsUtf8': 'Save the file as UTF-8.',
   'file.notInDraft': 'The draft has not kept the rows of {name}.',

@@ -43,6 +43,8 @@ export const common: Record<keyof typeof english, string> = {
   'task.unknown': '没有任务{id}。',
   'file.unreadable': '无法读取{path}：{reason}。',
   'file.otherEncoding': '{place}不是 {encoding} 编码的文本。',
+  'file.isUtf8': '{name} 是 UTF-8 编码的文本，但指定的编码是 {encoding}。',
+  'file.removeEncoding': '请把编码设为 utf-8。如果文件确实是另一种编码，请先将其另存为 UTF-8。',
   'file.atLine': '{name} 的第 {line} 行',
   'file.saveAsUtf8': '请将文件另存为 UTF-8。',
   'file.notInDraft': '草稿未保留 {name} 中的各行。',

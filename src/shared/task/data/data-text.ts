@@ -4,7 +4,9 @@ import type { Text } from '../../messages/message.ts'
 import { problem, type AppError, type Problem } from '../../errors.ts'
 import { isWorkbookOrArchive } from '../../file-signatures.ts'
 import {
+  columnName,
   filledWidth,
+  parseCsv,
   looseRows,
   writeCsv,
   detectDelimiter,
@@ -14,8 +16,23 @@ import {
   type CsvOptions,
 } from '../../csv.ts'
 import { isDeeperThan, joinPath } from '../../plain-input.ts'
-import { asOneColumn, parseTable, rowsOfValues } from './csv-repairs.ts'
-import { decodeText, encodingOf, lineAt, type Encoding } from '../../text-encoding.ts'
+import {
+  delimiterOfOneColumn,
+  isPadded,
+  parseTable,
+  repeatsHeader,
+  spacesProblem,
+  totalProblems,
+  unitsProblems,
+} from './csv-repairs.ts'
+import {
+  decodeText,
+  encodingOf,
+  isMisstated,
+  lineAt,
+  statedEncodingProblem,
+  type Encoding,
+} from '../../text-encoding.ts'
 
 /** The parsed text of a data file, or the problems found in it. */
 export type DataText = DataRows | { ok: false; problems: Problem[] }
@@ -27,13 +44,13 @@ export interface DataRows {
   delimiter: Delimiter | null
   /** The same rows in normalized form: the header and the values, without a title above them. */
   content: string
-  /** Decisions made while reading that the author may not expect. */
-  notes: Problem[]
 }
 
 const MAX_COLUMNS = 1000
 /** At most this many rows are named in problems. */
 export const MAX_NAMED = 5
+/** The layout of a CSV file is taken from this many characters. */
+export const HEAD_CHARACTERS = 131_072
 /** Of a JSON line. */
 const MAX_LEVELS = 1000
 
@@ -66,6 +83,7 @@ export function decodeData(
   isStart = false,
 ): string | Problem {
   if (isWorkbookOrArchive(bytes)) return problem(path, msg('data.notText'), msg('data.saveAsCsv'))
+  if (!isStart && isMisstated(bytes, encoding)) return statedEncodingProblem(path, file, encoding!)
   try {
     return decodeText(bytes, file, { encoding, isStart, hint: msg('data.giveEncoding') })
   } catch (error) {
@@ -100,10 +118,24 @@ function isColumnName(name: string): boolean {
   return /^[^\s{}'"]+$/.test(name) && !['__proto__', 'constructor', 'prototype'].includes(name)
 }
 
-/** Adds the keys of a later JSON line to the columns. Keys that no variable can name are left out. */
+/** Adds the keys of a JSON line to the columns. Keys that no variable can name are left out. */
 export function addColumns(columns: Set<string>, object: Record<string, unknown>): void {
-  for (const key in object) if (!columns.has(key) && columns.size < MAX_COLUMNS && isColumnName(key)) columns.add(key)
+  for (const key in object) {
+    if (columns.has(key) || columns.size >= MAX_COLUMNS) continue
+    const name = columnName(key)
+    if (isColumnName(name)) columns.add(name)
+  }
 }
+
+/** The value of a column in a JSON line; null if the line lacks it. An exact key counts before one with spaces. */
+export function memberOf(object: Record<string, unknown> | null, column: string): unknown {
+  if (object === null) return null
+  if (Object.hasOwn(object, column)) return object[column]
+  for (const key in object) if (NOT_IN_NAME.test(key) && columnName(key) === column) return object[key]
+  return null
+}
+
+const NOT_IN_NAME = /[^\w.-]/
 
 /** Reports the first rows that have more or fewer values than there are columns. `line` is the line in the file. */
 export function raggedProblems(
@@ -163,57 +195,52 @@ export function unclosedProblem(path: string, line: number): Problem {
   return problem(path, msg('data.quotesOpen', { row: line.toLocaleString('en') }), msg('data.closeQuotes'))
 }
 
-/** @param lineOf converts a row index (from 0) to its line number in the file. */
-export function titleNotes({ left, lead }: CsvHeader, lineOf: (row: number) => number, path: string): Problem[] {
-  const [first, last] = [left[0], left.at(-1)]
-  if (first === undefined || last === undefined) return []
-  const hint = msg('data.columnsInRow', { row: lineOf(lead - 1).toLocaleString('en') })
-  const [from, to] = [lineOf(first).toLocaleString('en'), lineOf(last).toLocaleString('en')]
-  return [problem(path, from === to ? msg('data.titleRow', { row: from }) : msg('data.titleRows', { from, to }), hint)]
-}
-
 export function dataPath(name: string): string {
   return joinPath('data', name)
 }
 
 function readCsvText(text: string, path: string, options: CsvOptions): DataText {
-  const { loose, columns, header } = options
+  const { loose, columns, header, trim } = options
   if (loose !== undefined && columns !== undefined) {
-    const rows = looseRows(text, loose, columns).slice(header === true ? 1 : 0)
-    return readTable(writeCsv(rows, ','), ',', path, { loose, columns })
+    const rows = looseRows(text, loose, columns, trim).slice(header === true ? 1 : 0)
+    return readTable(writeCsv(rows, ','), ',', path, { loose, columns, trim: true })
   }
   const delimiter = options.delimiter ?? detectDelimiter(text)
   const read = readTable(text, delimiter, path, options)
   const mayGuess = !read.ok && options.delimiter === undefined && options.columns === undefined
-  const single = mayGuess ? asOneColumn(text, delimiter, path) : null
-  if (single === null) return read
-  const again = readTable(text, single.delimiter, path, options)
-  return again.ok ? { ...again, notes: [single.note, ...again.notes] } : read
+  const unused = mayGuess ? delimiterOfOneColumn(text, delimiter) : undefined
+  const again = unused === undefined ? read : readTable(text, unused, path, options)
+  return again.ok ? again : read
 }
 
 function readTable(written: string, delimiter: Delimiter, path: string, options: CsvOptions): DataText {
-  const { text, rows, starts, unclosed, notes } = parseTable(written, delimiter, path)
+  const { text, rows, starts, unclosed } = parseTable(written, delimiter)
   const lineOf = (row: number): number => lineAt(text, starts[row] ?? 0)
   if (rows.length === 0) return { ok: false, problems: [emptyProblem(path, 'file')] }
   if (unclosed >= 0) return { ok: false, problems: [unclosedProblem(path, lineAt(text, unclosed))] }
   const header = readHeader(rows, options)
-  const { columns } = header
-  const values = rowsOfValues(rows, header, (row) => lineOf(row).toLocaleString('en'), path)
-  if (values.numbers.length === 0) return { ok: false, problems: [emptyProblem(path, 'rows')] }
-  const ragged = values.numbers
+  const { columns, titles, lead } = header
+  const names =
+    header.header !== false ? (rows[lead - 1] ?? []) : (options.header ?? options.loose) === undefined ? columns : []
+  const numbers = [...rows.keys()].filter((row) => row >= lead && !repeatsHeader(rows[row]!, names))
+  if (numbers.length === 0) return { ok: false, problems: [emptyProblem(path, 'rows')] }
+  const ragged = numbers
     .filter((row) => isRagged(rows[row]!.length, filledWidth(rows[row]!), columns.length))
     .slice(0, MAX_NAMED)
     .map((row) => ({ line: lineOf(row), cells: rows[row]!.length }))
+  const trim = options.trim ?? isPadded(text.slice(0, HEAD_CHARACTERS), delimiter, header)
+  const last = numbers.at(-1)!
   const problems = [...columnProblems(columns, path), ...raggedProblems(ragged, header, path)]
+  if (problems.length === 0 && trim === null) problems.push(spacesProblem(path))
+  if (problems.length === 0 && header.header === undefined && numbers.length > 1)
+    problems.push(
+      ...unitsProblems(rows.slice(numbers[0]), lineOf(numbers[0]!), path),
+      ...totalProblems(rows[last]!, lineOf(last), path),
+    )
   if (problems.length > 0) return { ok: false, problems }
-  return {
-    ok: true,
-    columns,
-    rows: values.numbers.length,
-    delimiter,
-    content: writeCsv([columns, ...values.numbers.map((row) => rows[row]!.slice(0, columns.length))], delimiter),
-    notes: [...notes, ...titleNotes(header, lineOf, path), ...values.notes],
-  }
+  const exact = trim || !/[ \t]/.test(text) ? rows : parseCsv(text, delimiter, false).rows
+  const content = writeCsv([titles, ...numbers.map((row) => exact[row]!.slice(0, columns.length))], delimiter)
+  return { ok: true, columns, rows: numbers.length, delimiter, content }
 }
 
 function readLinesText(text: string, path: string): DataText {
@@ -223,30 +250,9 @@ function readLinesText(text: string, path: string): DataText {
   if (objects.length === 0) return { ok: false, problems: [emptyProblem(path, 'file')] }
   const problems = objects.flatMap(({ line, object }) => (object === null ? [lineProblem(path, line)] : []))
   if (problems.length > 0) return { ok: false, problems: problems.slice(0, MAX_NAMED) }
-  const written = objects.map(({ object }) => object!)
-  const hasSpaces = written.some((object) => Object.keys(object).some((key) => key.includes(' ')))
-  const rows = hasSpaces ? written.map(withoutSpacesInKeys) : written
-  const first = Object.keys(rows[0]!)
-  const unusable = columnProblems(first, path)
-  if (unusable.length > 0) return { ok: false, problems: unusable }
-  const columns = new Set(first)
-  for (const row of rows) addColumns(columns, row)
-  return {
-    ok: true,
-    columns: [...columns],
-    rows: rows.length,
-    delimiter: null,
-    content: hasSpaces ? textOfLines(rows) : content,
-    notes: hasSpaces ? [problem(path, msg('data.keysRenamed'))] : [],
-  }
-}
-
-/** As in CSV files, `First Name` becomes `First_Name`, unless the object has this key too. */
-function withoutSpacesInKeys(object: Record<string, unknown>): Record<string, unknown> {
-  const renamed = Object.entries(object).map(([key, value]) => [key.trim().replace(/ +/g, '_'), key, value] as const)
-  return Object.fromEntries(
-    renamed.flatMap(([name, key, value]) => (name !== key && Object.hasOwn(object, name) ? [] : [[name, value]])),
-  )
+  const columns = new Set<string>()
+  for (const { object } of objects) addColumns(columns, object!)
+  return { ok: true, columns: [...columns], rows: objects.length, delimiter: null, content }
 }
 
 function textOfLines(values: readonly unknown[]): string {

@@ -69,6 +69,20 @@ export const dataObject = z
         examples: [{ delimiter: '::', quotes: false }],
       })
       .optional(),
+    trim: z
+      .boolean()
+      .meta({
+        description:
+          'Remove the spaces around the values of a CSV file. Default: if its header has spaces at each delimiter.',
+      })
+      .optional(),
+    cast: z
+      .boolean()
+      .meta({
+        description:
+          'In {{json users.age}}, send a CSV cell that looks like a number or other JSON as that. Default: as text.',
+      })
+      .optional(),
     encoding: z
       .enum(ENCODINGS)
       .meta({ description: 'Encoding of a file without a byte order mark. Default: utf-8.' })
@@ -122,10 +136,8 @@ export const dataRecord = z
 export function canonicalData(data: z.output<typeof dataRecord> | undefined): {
   data: Record<string, DataSpec> | undefined
   problems: Problem[]
-  notes: Problem[]
 } {
   const entries = Object.entries(data ?? {})
-  const notes: Problem[] = []
   const problems: Problem[] = entries.flatMap(([name, written]) => nameProblems(name, written))
   if (entries.length > MAX_DATA)
     problems.push(problem('data', msg('data.tooMany', { most: MAX_DATA }), msg('data.joinFiles')))
@@ -135,10 +147,8 @@ export function canonicalData(data: z.output<typeof dataRecord> | undefined): {
   if (storedUploadBytes(Object.values(data ?? {})) > MAX_BODY_BYTES)
     problems.push(problem('data', msg('upload.tooLarge'), msg('upload.useFolder')))
   const read =
-    problems.length > 0
-      ? []
-      : entries.map(([name, written]) => [name, complete(name, written, problems, notes)] as const)
-  return { data: entries.length === 0 ? undefined : Object.fromEntries(read), problems, notes }
+    problems.length > 0 ? [] : entries.map(([name, written]) => [name, complete(name, written, problems)] as const)
+  return { data: entries.length === 0 ? undefined : Object.fromEntries(read), problems }
 }
 
 /** The size of the files to upload that are stored in the task. */
@@ -152,23 +162,24 @@ export function storedUploadBytes(data: readonly { files?: DataSpec['files'] | u
     )
 }
 
-function complete(name: string, written: z.output<typeof dataObject>, problems: Problem[], notes: Problem[]): DataSpec {
-  const { mode = 'auto', content, columns, rows, header, loose } = written
+function complete(name: string, written: z.output<typeof dataObject>, problems: Problem[]): DataSpec {
+  const { mode = 'auto', content, columns, rows, header, loose, trim } = written
   // See `withUserModes` for the others.
   const spec = defined<DataSpec>({ ...written, mode: mode === 'auto' ? 'sequential' : mode })
-  if (content === undefined || (columns !== undefined && rows !== undefined && loose === undefined)) return spec
+  if (content === undefined || (columns !== undefined && rows !== undefined && (loose ?? trim) === undefined))
+    return spec
   const read = readDataText(written.jsonl === undefined ? 'csv' : 'jsonl', content, dataPath(name), {
     delimiter: spec.delimiter,
     columns,
     header,
     loose,
+    trim,
   })
   if (!read.ok) {
     problems.push(...read.problems)
     return spec
   }
-  notes.push(...read.notes)
-  const { header: _, loose: __, ...known } = spec
+  const { header: _, loose: __, trim: ___, ...known } = spec
   return {
     ...known,
     columns: read.columns,

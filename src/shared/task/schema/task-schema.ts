@@ -171,16 +171,16 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
     const issues = parsed.error.issues.flatMap((issue) => scenarioIssue(issue, scenarioKeys) ?? toProblems(issue, keys))
     return { ok: false, problems: [...issues, ...conflicts], warnings: [] }
   }
-  const { data, problems: dataProblems, notes } = canonicalData(parsed.data.data)
+  const { data, problems: dataProblems } = canonicalData(parsed.data.data)
   // A task with conflicts and no top-level load may have no canonical form, so stop here.
   if (conflicts.length > 0 && parsed.data.load === undefined)
-    return { ok: false, problems: [...conflicts, ...dataProblems], warnings: notes }
+    return { ok: false, problems: [...conflicts, ...dataProblems], warnings: [] }
   const task = withLimitedValues(withK6Names(canonical(parsed.data), asObject(written)), asObject(written))
   const files = data && withUserModes(data, parsed.data.data ?? {}, executed({ ...task, data }))
   const spec = columnsAsUsed({ ...task, ...filled('data', files) })
   const specs = executed(spec)
   const ofEnabled = conflicts.length + dataProblems.length === 0 ? parseEnabledParts(spec, parseTaskSpec) : null
-  if (ofEnabled !== null) return { ...ofEnabled, warnings: [...notes, ...ofEnabled.warnings] }
+  if (ofEnabled !== null) return ofEnabled
   const problems = [
     ...conflicts,
     ...dataProblems,
@@ -190,7 +190,6 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
     }),
   ]
   const warnings = [
-    ...notes,
     ...userRowWarnings(spec, specs),
     ...problemsOfAll(workloads, (workload) => quoteWarnings(workload.written)),
     ...awaitedWarnings(spec),

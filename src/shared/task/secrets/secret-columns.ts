@@ -1,4 +1,4 @@
-import { parseCsv, writeCsv } from '../../csv.ts'
+import { columnName, parseCsv, writeCsv } from '../../csv.ts'
 import { isRecord } from '../../records.ts'
 import { objectOf } from '../data/data-text.ts'
 import { MASK } from '../masking.ts'
@@ -7,7 +7,14 @@ import { isSecretName } from '../secret-names.ts'
 
 /** Masks the secret columns of data, such as passwords. Only inline rows need this, because files are never shown. */
 
-type Row = [column: string, value: unknown][]
+/** The keys are spelled as in the file. */
+type Row = [key: string, value: unknown][]
+
+/** The task may name a column in other capitals than its file, and has `_` for its spaces. */
+function isIn(columns: readonly string[], key: string): boolean {
+  const name = columnName(key).toLowerCase()
+  return columns.some((column) => column.toLowerCase() === name)
+}
 
 /** Also marks the columns whose names say that they are secret. For results; the editor shows their values. */
 export function withNamedSecrets(data: DataSpec): DataSpec {
@@ -31,7 +38,7 @@ export function maskColumns(data: DataSpec): DataSpec {
   const { secret = [], content } = data
   if (secret.length === 0 || content === undefined) return data
   const rows = rowsOf(data).map((row): Row =>
-    row.map(([name, value]) => [name, secret.includes(name) && value !== '' ? MASK : value]),
+    row.map(([name, value]) => [name, isIn(secret, name) && value !== '' ? MASK : value]),
   )
   return { ...data, content: written(data, rows) }
 }
@@ -49,10 +56,10 @@ export function unmaskColumns(given: Partial<DataSpec>, stored: readonly DataSpe
 /** Returns null if there is nothing to replace, or if the stored data lack one of the rows. */
 function withStoredValues(rows: readonly Row[], data: DataSpec): Row[] | null {
   const { secret = [] } = data
-  const isMasked = ([name, value]: Row[number]): boolean => value === MASK && secret.includes(name)
+  const isMasked = ([name, value]: Row[number]): boolean => value === MASK && isIn(secret, name)
   if (!rows.some((row) => row.some(isMasked))) return null
   const visible = (row: Row): string =>
-    JSON.stringify(row.map(([name, value]) => (secret.includes(name) ? [name] : [name, value])))
+    JSON.stringify(row.map(([name, value]) => (isIn(secret, name) ? [name] : [name, value])))
   const originals = Map.groupBy(rowsOf(data), visible)
   const restored: Row[] = []
   for (const row of rows) {
@@ -67,14 +74,14 @@ function withStoredValues(rows: readonly Row[], data: DataSpec): Row[] | null {
 export function maskedColumns(data: Partial<DataSpec>): string[] {
   if (!hasMaskedRows(data)) return []
   const cells = rowsOf(data).flat()
-  return data.secret!.filter((column) => cells.some(([name, value]) => name === column && value === MASK))
+  return data.secret!.filter((column) => cells.some(([name, value]) => value === MASK && isIn([column], name)))
 }
 
 export function secretValues(data: DataSpec): string[] {
   const { secret = [] } = data
   if (secret.length === 0) return []
   return rowsOf(data).flatMap((row) =>
-    row.flatMap(([name, value]) => (secret.includes(name) && typeof value === 'string' ? [value] : [])),
+    row.flatMap(([name, value]) => (isIn(secret, name) && typeof value === 'string' ? [value] : [])),
   )
 }
 

@@ -2,7 +2,7 @@ import { WHOLE_ROW } from '../expressions/template-text.ts'
 import type { TaskSpec } from '../task.ts'
 import { variablesUsed } from './template-problems.ts'
 
-/** Cells are text. For `{{json …}}`, a row gets further cells: values of a JSON file as JSON, and the whole row. */
+/** Cells are text. For `{{json …}}`, a row gets further cells: its values as JSON, and the whole row. */
 
 /** The name of the further cell. No column of a file has a space in its name. */
 export function jsonColumnName(column: string): string {
@@ -14,7 +14,8 @@ export function jsonColumnsOf(
   { request, ...task }: Pick<Partial<TaskSpec>, 'data' | 'request' | 'steps'>,
   name: string,
 ): string[] {
-  const hasTypes = task.data?.[name]?.jsonl !== undefined
+  const { jsonl, cast } = task.data?.[name] ?? {}
+  const hasTypes = jsonl !== undefined || cast !== true
   const columns = (request === undefined ? [] : variablesUsed({ ...task, request })).flatMap((one) =>
     one.kind === 'data' && one.data === name && one.json && (hasTypes || one.column === WHOLE_ROW) ? [one.column] : [],
   )

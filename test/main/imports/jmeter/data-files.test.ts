@@ -78,7 +78,7 @@ it('leaves a file in an unstated encoding to the task, unless it needs the names
 
 it.each([
   ['keeps quotes and spaces', false, 'id,name\n1,"""Ada"""\n2," Bob"\n'],
-  ['removes them with "Allow quoted data"', true, 'id,name\n1,Ada\n2,Bob\n'],
+  ['removes only the quotes with "Allow quoted data"', true, 'id,name\n1,Ada\n2," Bob"\n'],
 ])('%s', async (_, quotedData, content) => {
   const { data } = await imported('"id","name"\n1,"Ada"\n2, Bob\n', { quotedData })
   expect(await readData(data, folder, [])).toMatchObject({ rows: { content } })

@@ -184,9 +184,6 @@ const BRACES = '{{'
     <p v-if="problem || unread" :class="problem || hasEncoding || row.waiting ? 'bad' : 'warn'" role="alert">
       {{ problem || unread }}
     </p>
-    <p v-for="note in row.notes" :key="note.message" class="warn" role="status">
-      {{ messageText(note) }}
-    </p>
     <FieldProblem v-if="!row.waiting" :path="path" />
     <FieldProblem v-if="!problemAt(path)" :path="`${path}.mode`" />
     <textarea

@@ -85,14 +85,15 @@ export function attachWaiting(rows: DataRow[], beside: readonly FileBeside[]): v
   }
 }
 
-function usageOf({ name, mode, reuse, secret, files }: DataRow): Partial<DataRow> {
-  return { name, mode, reuse, secret, files }
+function usageOf({ name, mode, reuse, cast, secret, files }: DataRow): Partial<DataRow> {
+  return { name, mode, reuse, cast, secret, files }
 }
 
 /** The parsing options that an imported task specifies for a file that is not attached yet. */
-function settingsOf({ columns, header, delimiter, loose, encoding }: DataRow): Chosen {
+function settingsOf({ columns, header, delimiter, loose, trim, encoding }: DataRow): Chosen {
   return {
     loose,
+    trim,
     ...(columns.length === 0 ? {} : { columns, header: header ?? false }),
     ...(delimiter === null ? {} : { delimiter }),
     ...(encoding === null ? {} : { encoding }),

@@ -1,6 +1,6 @@
 import { parseCsv, type Delimiter, type CsvOptions } from '../../../../shared/csv.ts'
 import { roughText, type Encoding } from '../../../../shared/text-encoding.ts'
-import { dataPath, objectOf, readDataBytes, textOfValue } from '../../../../shared/task/data/data-text.ts'
+import { dataPath, memberOf, objectOf, readDataBytes, textOfValue } from '../../../../shared/task/data/data-text.ts'
 import { MASK } from '../../../../shared/task/secrets/mask-spec.ts'
 import type { Problem } from '../../../../shared/errors.ts'
 import type { DataSpec } from '../../../../shared/task/task.ts'
@@ -15,6 +15,8 @@ export interface DataRow {
   reuse?: boolean | undefined
   delimiter: Delimiter | null
   loose?: DataSpec['loose']
+  trim?: boolean | undefined
+  cast?: boolean | undefined
   /** Null: UTF-8, unless the file has a byte order mark. */
   encoding: Encoding | null
   columns: string[]
@@ -27,8 +29,6 @@ export interface DataRow {
   hash: string | null
   content: string | null
   files?: DataSpec['files']
-  /** Notes about anything surprising in how the file was parsed. They are not stored in the task. */
-  notes: Problem[]
   /** The user chose that the first row holds values, not column names. */
   isHeadless: boolean
   /**
@@ -60,6 +60,8 @@ export function dataRows(data: Record<string, DataSpec> | undefined): DataRow[] 
     reuse: spec.reuse,
     delimiter: spec.delimiter ?? null,
     loose: spec.loose,
+    trim: spec.trim,
+    cast: spec.cast,
     encoding: spec.encoding ?? null,
     columns: spec.columns ?? [],
     header: spec.header ?? null,
@@ -69,7 +71,6 @@ export function dataRows(data: Record<string, DataSpec> | undefined): DataRow[] 
     hash: spec.hash ?? null,
     content: spec.content ?? null,
     files: spec.files,
-    notes: [],
     isHeadless: false,
   }))
 }
@@ -90,6 +91,8 @@ export function dataInput(rows: readonly DataRow[]): Record<string, unknown> | u
         reuse,
         delimiter,
         loose,
+        trim,
+        cast,
         encoding,
         columns,
         header,
@@ -107,6 +110,8 @@ export function dataInput(rows: readonly DataRow[]): Record<string, unknown> | u
           ...(reuse === undefined ? {} : { reuse }),
           ...(delimiter === null ? {} : { delimiter }),
           ...(loose && content === null && { loose }),
+          ...(trim !== undefined && content === null && { trim }),
+          ...(cast && { cast }),
           ...(encoding === null ? {} : { encoding }),
           ...(columns.length === 0 ? {} : { columns }),
           ...(count === 0 ? {} : { rows: count }),
@@ -130,7 +135,7 @@ export function readFileRow(file: string, bytes: Uint8Array, taken: readonly str
   const format = formatOf(file, bytes, chosen)
   const read = readDataBytes(format, bytes, '', { ...chosen, file })
   if (!read.ok) return { ok: false, problem: read.problems[0] ?? { path: '', message: '' } }
-  const { delimiter, encoding, columns, rows, content, notes } = read
+  const { delimiter, encoding, columns, rows, content } = read
   return {
     ok: true,
     row: {
@@ -147,7 +152,6 @@ export function readFileRow(file: string, bytes: Uint8Array, taken: readonly str
       bytes: bytes.length,
       hash: null,
       content,
-      notes,
       isHeadless: chosen.header === false,
       waiting: undefined,
     },
@@ -195,7 +199,7 @@ function firstRows({ content, format, delimiter, columns }: DataRow, max: number
     .slice(0, max)
   return lines
     .map(objectOf)
-    .flatMap((object) => (object === null ? [] : [columns.map((column) => textOfValue(object[column]))]))
+    .flatMap((object) => (object === null ? [] : [columns.map((column) => textOfValue(memberOf(object, column)))]))
 }
 
 /** Returns an unused name for a file, without characters that variables do not allow: `users.csv` → `users`. */
