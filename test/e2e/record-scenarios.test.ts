@@ -132,7 +132,7 @@ test(
       ['Readers', 15],
       ['Writers', 5],
     ])
-    expect(spec.thresholds).toContain('each transaction and login: p95<20s')
+    expect(spec.thresholds).toContain('each transaction: p95<20s')
     expect(readdirSync(folder.path).filter((name) => name.endsWith('.csv'))).toEqual(['users.csv'])
 
     const before = file()

@@ -61,7 +61,6 @@ export const runText = {
   'run.failingSince': { en: 'failing since {time}', 'zh-CN': '自 {time} 起未达标' },
   'run.setThreshold': { en: 'Set a threshold', 'zh-CN': '设置通过标准' },
   ...thresholdMetricText('threshold.', 'result'),
-  'threshold.eachAndLogin': { en: 'each transaction and login', 'zh-CN': '每个事务和登录' },
   'threshold.eachTransaction': { en: 'each transaction', 'zh-CN': '每个事务' },
   'threshold.holds': { en: 'met', 'zh-CN': '达标' },
   'threshold.partly': { en: 'met only overall', 'zh-CN': '仅总体达标' },

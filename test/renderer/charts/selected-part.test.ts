@@ -5,7 +5,7 @@ const steps = [
   { name: 'login', request: { url: 'http://h/', body: '{{users.password}}' }, once: 'user' },
   { name: 'list', request: { url: 'http://h/' } },
 ]
-const thresholds = ['each transaction and login: p95<1s', 'each transaction: p99<2s'].map((expression) => ({
+const thresholds = ['each transaction: p95<1s', 'each transaction: succeeded>5'].map((expression) => ({
   expression,
   ok: true,
 }))
@@ -15,9 +15,9 @@ function goalsOf(spec: object, part: object): string[] {
   return goalsOfSelection(selection as never).map(({ expression }) => expression)
 }
 
-test('the charts of the login show the threshold on each transaction and login', () => {
+test('the charts of the login show the threshold on each transaction', () => {
   expect(goalsOf({ steps }, { step: 'login' })).toEqual(['p95<1s'])
   expect(goalsOf({ scenarios: { buy: { steps } } }, { scenario: 'buy', step: 'login' })).toEqual(['p95<1s'])
   expect(goalsOf({ steps }, { step: 'list' })).toEqual([])
-  expect(goalsOf({ steps }, { step: 'Save', transaction: true })).toEqual(['p95<1s', 'p99<2s'])
+  expect(goalsOf({ steps }, { step: 'Save', transaction: true })).toEqual(['p95<1s', 'succeeded>5'])
 })

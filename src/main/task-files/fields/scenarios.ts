@@ -12,7 +12,7 @@ import {
 import { metricOfThreshold } from '../../../shared/task/thresholds/metric-table.ts'
 import { ownMetricsOf } from '../../../shared/task/thresholds/own-metrics.ts'
 import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
-import { isLoginStep } from '../../../shared/task/users/logout.ts'
+import { loginSteps } from '../../../shared/task/thresholds/login-steps.ts'
 import { isRecord } from '../../../shared/records.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { parsePairs, type Fields, type RawTask } from '../sources/task-source.ts'
@@ -67,8 +67,8 @@ function forScenario(expression: string, chosen: TaskSpec, names: readonly strin
   if (step === chosen.name) return [formatThreshold(threshold)]
   if (step === EACH_TRANSACTION) {
     if (mayHaveTransactions(chosen)) return [expression]
-    const logins = coversLogin(parsed.threshold) ? (chosen.steps ?? []).filter(isLoginStep) : []
-    return logins.map(({ name }) => formatThreshold({ ...threshold, step: name }))
+    const logins = [...loginSteps(chosen)].filter(([, own]) => coversLogin(parsed.threshold, own))
+    return logins.map(([name]) => formatThreshold({ ...threshold, step: name }))
   }
   if (metricOfThreshold(threshold)?.about !== 'load') return [expression]
   // What limits a status in all scenarios together also limits it in one.

@@ -2,7 +2,7 @@ import { unitPer, type ShownUnit } from '../../../shared/format.ts'
 import type { ThresholdResult } from '../../../shared/results/summary.ts'
 import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
 import { coversLogin, EACH_TRANSACTION, formatThreshold } from '../../../shared/task/thresholds/threshold.ts'
-import { isLoginStep } from '../../../shared/task/users/logout.ts'
+import { loginSteps } from '../../../shared/task/thresholds/login-steps.ts'
 import { rateUnit } from '../../../shared/task/steps/steps.ts'
 import type { RunCharts } from './run-charts.ts'
 
@@ -25,15 +25,15 @@ export function unitOfSelection({ view, part, period }: Selection): { base: 'req
 export function goalsOfSelection({ view, scenario, part }: Selection): Goal[] {
   const { step, transaction } = part.value
   const { spec } = view.value.run
-  const { steps = [] } = spec.scenarios?.[part.value.scenario ?? ''] ?? spec
-  const isLogin = steps.some((one) => one.name === step && isLoginStep(one))
+  const ofLogin = loginSteps(spec.scenarios?.[part.value.scenario ?? ''] ?? spec).get(step ?? '')
   const named = (results: readonly Goal[], name: string | undefined): Goal[] =>
     results.flatMap(({ expression, ok }) => {
       const parsed = parseThreshold(expression)
       if (!parsed.ok) return []
       const { step: of, ...threshold } = parsed.threshold
       const applies =
-        of === name || (transaction === true ? of === EACH_TRANSACTION : isLogin && coversLogin(parsed.threshold))
+        of === name ||
+        (transaction === true ? of === EACH_TRANSACTION : ofLogin && coversLogin(parsed.threshold, ofLogin))
       return applies ? [{ expression: formatThreshold(threshold), ok }] : []
     })
   return [

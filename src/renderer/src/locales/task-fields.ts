@@ -161,7 +161,6 @@ export const taskFieldText = {
   'threshold.step': { en: 'Step: {name}', 'zh-CN': '步骤：{name}' },
   'threshold.transaction': { en: 'Transaction: {name}', 'zh-CN': '事务：{name}' },
   'threshold.each': { en: 'Each transaction', 'zh-CN': '每个事务' },
-  'threshold.withLogin': { en: 'Each transaction and the login', 'zh-CN': '每个事务和登录' },
   'threshold.eachGroup': { en: 'Apply to each group', 'zh-CN': '应用于每个分组' },
   'threshold.scenario': { en: 'Scenario: {name}', 'zh-CN': '场景：{name}' },
   'threshold.value': { en: 'Metric: {name}', 'zh-CN': '指标：{name}' },

@@ -130,10 +130,8 @@ export const results = {
     'The script used too many different names, so further results are added up as {names}. Give similar requests the same name tag, and keep changing values out of the names of groups and checks.',
   'warning.tests-grouped':
     'The code used too many different names for tests, so further ones are added up as {names}. Keep changing values out of these names.',
-  'warning.slow-login.others':
-    'Of the login, “{expression}” covers only the step with the password. The other steps without a threshold took {value} per user, one after another. The slowest is {name}. To fail such a run, give them thresholds.',
-  'warning.slow-login':
-    '“{expression}” does not cover the login. Its steps without a threshold took {value} per user, one after another. The slowest is {name}. To fail such a run, give them thresholds.',
+  'warning.long-login':
+    'Each step of the login meets “{expression}”, but together they took {value} per user. The slowest is {name}.',
   'warning.slow-part':
     '{expression} is met overall, but {name} misses it with {value}. To fail such a run, add the threshold “{threshold}”.',
   'warning.slow-parts':

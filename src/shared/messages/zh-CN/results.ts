@@ -104,10 +104,7 @@ export const results: Record<keyof typeof english, string> = {
   'warning.names-grouped':
     '脚本使用的名称过多，其余结果已合并计入 {names}。请为同类请求设置相同的 name 标签，并避免在分组和检查的名称中使用变化的值。',
   'warning.tests-grouped': '代码使用的测试名称过多，其余测试已合并计入 {names}。请避免在这些名称中使用变化的值。',
-  'warning.slow-login.others':
-    '在登录中，“{expression}”只涵盖发送密码的步骤。其余没有通过标准的步骤依次执行，每个用户共耗时 {value}，最慢的是 {name}。要让这样的运行失败，请为这些步骤添加通过标准。',
-  'warning.slow-login':
-    '“{expression}”不包括登录。登录中没有通过标准的步骤依次执行，每个用户共耗时 {value}，最慢的是 {name}。要让这样的运行失败，请为这些步骤添加通过标准。',
+  'warning.long-login': '登录的每个步骤都满足“{expression}”，但每个用户合计耗时 {value}，最慢的是 {name}。',
   'warning.slow-part':
     '总体满足 {expression}，但 {name} 为 {value}，未达标。要让这样的运行失败，请添加通过标准“{threshold}”。',
   'warning.slow-parts':

@@ -1,18 +1,18 @@
 import { enclosingTransactions, maxRequestsOf, transactionBlocks, transactionsIn } from '../../task/steps/flow.ts'
 import { fileParts } from '../../task/steps/steps.ts'
 import type { TaskSpec } from '../../task/task.ts'
-import { isLoginStep } from '../../task/users/logout.ts'
+import { loginSteps } from '../../task/thresholds/login-steps.ts'
 import { newStepTotal, type StepTotal } from './step-total.ts'
 import type { TallyTotal } from './tally-total.ts'
-import type { StepFigures, ThresholdFigures } from '../../task/thresholds/threshold.ts'
+import type { StepFigures, Threshold, ThresholdFigures } from '../../task/thresholds/threshold.ts'
 
 /** Something that has its own results: a step, a transaction, or a script's requests with the same name. */
 export interface MeasuredPart {
   name: string
   transaction?: true
   includesPauses?: true
-  /** A step that sends the password, once for each user. */
-  isLogin?: true
+  /** Only for a step with `once: user`: the thresholds that name it. */
+  ofLogin?: readonly Threshold[]
   /** The innermost transaction around it, if that is always the same one. */
   within?: string
   /** Maximum number of requests of one execution: 1 unless it is a transaction. */
@@ -23,7 +23,8 @@ export interface MeasuredPart {
 export const NO_STEP: StepTotal = newStepTotal()
 
 /** A task's steps, transactions and embedded page files, in the order of the tallies. Empty if it has no steps. */
-export function measuredParts({ steps = [], flow = [] }: TaskSpec): MeasuredPart[] {
+export function measuredParts({ steps = [], flow = [], thresholds }: TaskSpec): MeasuredPart[] {
+  const logins = loginSteps({ steps, thresholds })
   const enclosing = enclosingTransactions(flow)
   const around = (name: string): Pick<MeasuredPart, 'within'> => {
     const within = enclosing.get(name) ?? null
@@ -33,7 +34,7 @@ export function measuredParts({ steps = [], flow = [] }: TaskSpec): MeasuredPart
   return [
     ...steps.map((step) => ({
       name: step.name,
-      ...(isLoginStep(step) && { isLogin: true as const }),
+      ...(logins.has(step.name) && { ofLogin: logins.get(step.name)! }),
       ...around(step.name),
       maxRequests: 1,
     })),
@@ -77,12 +78,12 @@ export function figuresOfParts(
     },
     parts: () =>
       parts.flatMap((part, place) =>
-        part.transaction || part.isLogin
+        part.transaction || part.ofLogin
           ? [
               {
                 part: { transaction: part.name },
                 figures: figuresAt(part, place),
-                ...(part.isLogin && { isLogin: part.isLogin }),
+                ...(part.ofLogin && { ofLogin: part.ofLogin }),
               },
             ]
           : [],

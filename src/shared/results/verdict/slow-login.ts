@@ -3,14 +3,13 @@ import { msg } from '../../messages/en/results.ts'
 import type { Message } from '../../messages/message.ts'
 import type { ScenarioSpec } from '../../task/task.ts'
 import { thresholdOf } from '../../task/thresholds/threshold-parser.ts'
-import { coversLogin, EACH_TRANSACTION } from '../../task/thresholds/threshold.ts'
-import { isLoginStep } from '../../task/users/logout.ts'
+import { EACH_TRANSACTION } from '../../task/thresholds/threshold.ts'
 import { isTimeLimit } from '../counting/slow-parts.ts'
 import type { StepResult, ThresholdResult } from '../summary.ts'
 
 /**
- * Steps that run once per user form no transaction, although a page may load all its data there. Reports if they take
- * longer together than a transaction may. Those with a time limit of their own are left out.
+ * Reports if the steps that run once per user take longer together than a transaction may, although each meets that
+ * limit. A page may load all its data there. Those with a time limit of their own are left out.
  */
 export function slowLogin(
   spec: Pick<ScenarioSpec, 'steps'>,
@@ -21,9 +20,7 @@ export function slowLogin(
     const threshold = thresholdOf({ expression })
     return threshold !== null && isTimeLimit(threshold) ? [{ ...threshold, expression, ok }] : []
   })
-  const hasPasswordLimit = limits.some(coversLogin)
-  const unlimited = spec.steps?.filter((step) => step.once === 'user' && !(hasPasswordLimit && isLoginStep(step)))
-  const ofLogin = new Set(unlimited?.map(({ name }) => name))
+  const ofLogin = new Set(spec.steps?.flatMap(({ name, once }) => (once === 'user' ? name : [])))
   // Unlike percentiles, means can be added up.
   const times = steps
     .filter(({ name }) => ofLogin.has(name) && !limits.some(({ step }) => step === name))
@@ -32,6 +29,5 @@ export function slowLogin(
   const totalMs = times.reduce((sum, { ms }) => sum + ms, 0)
   const missed = limits.find(({ step, ok, limit }) => step === EACH_TRANSACTION && ok && totalMs > limit)
   if (missed === undefined) return null
-  const key = coversLogin(missed) ? 'warning.slow-login.others' : 'warning.slow-login'
-  return msg(key, { expression: missed.expression, value: latency(totalMs), name: times[0]!.name })
+  return msg('warning.long-login', { expression: missed.expression, value: latency(totalMs), name: times[0]!.name })
 }

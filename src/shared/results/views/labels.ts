@@ -5,7 +5,6 @@ import { partName, shownResult } from '../counting/threshold-value.ts'
 import type { RunTextKey } from '../../locales/run.ts'
 import type { Words } from '../../locales/words.ts'
 import {
-  coversLogin,
   EACH_TRANSACTION,
   formatMetric,
   formatStat,
@@ -31,7 +30,7 @@ export function thresholdLabel(expression: string, t: Words<RunTextKey>): string
   const parsed = parseThreshold(expression)
   if (!parsed.ok) return expression
   const { threshold } = parsed
-  const each = t(coversLogin(threshold) ? 'threshold.eachAndLogin' : 'threshold.eachTransaction')
+  const each = t('threshold.eachTransaction')
   const nameOf = (name: string): string => (name === EACH_TRANSACTION ? each : formatStepName(name))
   const step = threshold.step === undefined ? '' : `${nameOf(threshold.step)}: `
   // A limit without a unit belongs to a metric that is not a time, see `withUnit` in `threshold-watch.ts`.

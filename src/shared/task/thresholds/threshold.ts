@@ -21,10 +21,11 @@ import { SIGNALS } from '../signals.ts'
 /** The units of rates, with their lengths in seconds. */
 const PERIODS = { '/s': 1, '/m': 60, '/h': 3600 } as const
 
-/** Written in place of a name, it applies a threshold to all transactions, and to all groups of a script. */
+/**
+ * Written in place of a name, it applies a threshold to all transactions, and to all groups of a script. The steps of a
+ * login cannot be in a transaction, so each counts as one, see {@link coversLogin}.
+ */
 export const EACH_TRANSACTION = 'each transaction'
-/** The same, and also to the step with which each user logs in once, because that cannot be in a transaction. */
-export const EACH_AND_LOGIN = 'each transaction and login'
 
 /**
  * A threshold: a condition that the results of a whole run must fulfil, or those of one step or transaction.
@@ -45,8 +46,6 @@ export const EACH_AND_LOGIN = 'each transaction and login'
  */
 export type Threshold = {
   /** Name of a step, transaction or scenario, or of a metric of a script. */ step?: string
-  /** With {@link EACH_TRANSACTION} as the step: the threshold is written with {@link EACH_AND_LOGIN}. */
-  withLogin?: true
   /** Only responses with this status (`200`) or class of statuses (`2xx`) count. */
   status?: string
 } & (
@@ -114,8 +113,8 @@ export interface ThresholdFigures extends StepFigures {
 export interface PartFigures {
   part: Part
   figures: StepFigures
-  /** The step with which each user logs in once. `part` names it as a transaction. */
-  isLogin?: true
+  /** Only for a step with `once: user`, which `part` names as a transaction: the thresholds that name it. */
+  ofLogin?: readonly Threshold[]
 }
 
 /** The values of the responses with one status, or one class of statuses. */
@@ -168,8 +167,7 @@ export function formatPlainThreshold(threshold: Threshold & { stat: Stat }): str
 /** Writes what is measured: `service.p99`, `login: errors`. */
 export function formatMetric(threshold: Threshold): string {
   if (threshold.metric === 'monitor') return formatSeries(threshold)
-  const name = coversLogin(threshold) ? EACH_AND_LOGIN : threshold.step
-  const of = name === undefined ? '' : `${formatStepName(name)}: `
+  const of = threshold.step === undefined ? '' : `${formatStepName(threshold.step)}: `
   if (threshold.metric === 'custom') return `${of}${threshold.figure}`
   if (threshold.metric === 'stream') {
     const stat = statOf(threshold)
@@ -215,7 +213,7 @@ function decimal(limit: number): string {
 
 /** Puts a name in quotes if it would otherwise be read as something else. */
 export function formatStepName(name: string): string {
-  if (name === EACH_TRANSACTION || name === EACH_AND_LOGIN) return name
+  if (name === EACH_TRANSACTION) return name
   return /^[^\s:"'<>={}]+$/.test(name) && !isK6Metric(name) ? name : quoted(name)
 }
 
@@ -237,7 +235,8 @@ export function limitToStep(
     step === ITERATION_DURATION
       ? hasScope(row, 'iteration') && threshold.status === undefined
       : hasScope(row, 'step') || threshold.metric === 'custom'
-  const scope = step === EACH_AND_LOGIN ? { step: EACH_TRANSACTION, withLogin: true as const } : { step }
+  // Tasks and results of 0.5.0 have this spelling.
+  const scope = { step: step === `${EACH_TRANSACTION} and login` ? EACH_TRANSACTION : step }
   return exists
     ? { ok: true, threshold: { ...scope, ...threshold } }
     : refuseThreshold(
@@ -302,7 +301,7 @@ export function judgeParts(
   const { operator, limit } = threshold
   return figures
     .parts()
-    .filter(({ isLogin }) => coversLogin(threshold) || isLogin !== true)
+    .filter(({ ofLogin }) => ofLogin === undefined || coversLogin(threshold, ofLogin))
     .flatMap(({ part, figures: measured }) => {
       const value = valueOf(threshold, measured, figures)
       return value === null ? [] : [{ part, value, ok: holds(value, operator, limit) }]
@@ -310,8 +309,13 @@ export function judgeParts(
     .sort((a, b) => (operator.startsWith('<') ? b.value - a.value : a.value - b.value))
 }
 
-export function coversLogin({ step, withLogin }: Threshold): boolean {
-  return step === EACH_TRANSACTION && withLogin === true
+/**
+ * Whether a threshold applies to a step with `once: user`. One on a number does not, because a user logs in only once.
+ * @param own the thresholds of that step. With one on the same metric, it is meant to differ.
+ */
+export function coversLogin(threshold: Threshold, own: readonly Threshold[]): boolean {
+  const isOfNumber = metricOfThreshold(threshold)?.kind === 'count'
+  return threshold.step === EACH_TRANSACTION && !isOfNumber && !own.some(({ metric }) => metric === threshold.metric)
 }
 
 /** Judges a threshold that names a metric of a script. */

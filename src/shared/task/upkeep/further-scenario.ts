@@ -3,8 +3,7 @@ import { msg } from '../../messages/en/upkeep.ts'
 import { defined } from '../../records.ts'
 import type { ScenarioSpec, TaskSpec } from '../task.ts'
 import { thresholdOf } from '../thresholds/threshold-parser.ts'
-import { coversLogin, EACH_TRANSACTION, formatThreshold } from '../thresholds/threshold.ts'
-import { isLoginStep } from '../users/logout.ts'
+import { EACH_TRANSACTION } from '../thresholds/threshold.ts'
 import { carryValues, surroundingsOf, withCarried } from './carried-values.ts'
 import { noteOf, type MergeNote, type Merged } from './merge-types.ts'
 import { withServersOf } from './recorded-servers.ts'
@@ -24,7 +23,7 @@ export function withFurtherScenario(task: TaskSpec, recorded: TaskSpec, name: st
   const servers = withServersOf(own, recorded.steps ?? [], surroundingsOf(whole), COMMON_PATHS)
   const accounts = accountsOfScenario(whole, recorded)
   const { load, flow, cookies, pacing, relogin, auth, headers, checks, transport } = recorded
-  const { ofTask, ofScenario: thresholds } = withoutCopies(whole, recorded)
+  const thresholds = withoutCopies(whole, recorded)
   const steps = whole.transport.follow
     ? servers.steps.map((step) => ({ ...step, follow: false as const }))
     : servers.steps
@@ -56,34 +55,16 @@ export function withFurtherScenario(task: TaskSpec, recorded: TaskSpec, name: st
     accounts.names.size > 0
       ? []
       : Object.values(data).map(({ csv = '' }) => noteOf(msg('merge.accountsOwn', { name, file: csv })))
-  const merged = { ...whole, thresholds: ofTask, scenarios: { ...whole.scenarios, [name]: parts } }
+  const merged = { ...whole, scenarios: { ...whole.scenarios, [name]: parts } }
   return {
     task: withCarried(merged, { ...added, ...(added.data && { data }) }, name),
     notes: [...notes, ...servers.notes, ...accounts.notes, ...ofFiles],
   }
 }
 
-/**
- * A copy of a threshold of the task would be missed twice, and would keep its limit when the original is changed. The task's
- * threshold is extended to the login of the new scenario, unless it would then also judge a login that it has left out so far.
- */
-function withoutCopies(task: TaskSpec, recorded: TaskSpec): { ofTask: string[]; ofScenario: string[] } {
-  const hasLogin = Object.values(task.scenarios!).some(({ steps = [] }) => steps.some(isLoginStep))
-  const ofTask = [...task.thresholds]
-  const ofScenario = recorded.thresholds.flatMap((expression) => {
-    if (!isOfTask(expression)) return [expression]
-    const threshold = thresholdOf({ expression })!
-    const extended = formatThreshold({ ...threshold, withLogin: true })
-    if (ofTask.includes(expression) || ofTask.includes(extended)) return []
-    const { withLogin: _, ...plain } = threshold
-    const at = coversLogin(threshold) ? ofTask.indexOf(formatThreshold(plain)) : -1
-    if (at < 0) return [expression]
-    if (hasLogin)
-      return recorded.steps!.filter(isLoginStep).map(({ name }) => formatThreshold({ ...plain, step: name }))
-    ofTask[at] = extended
-    return []
-  })
-  return { ofTask, ofScenario }
+/** A copy of a threshold of the task would be missed twice, and would keep its limit when the original is changed. */
+function withoutCopies(task: TaskSpec, { thresholds }: TaskSpec): string[] {
+  return thresholds.filter((expression) => !isOfTask(expression) || !task.thresholds.includes(expression))
 }
 
 /** Whether a threshold is as strict on the task as on each of its scenarios. */

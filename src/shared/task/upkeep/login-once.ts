@@ -181,9 +181,7 @@ function thresholdsAfter(
     const name = partNamedBy(threshold?.step)
     if (threshold === null || name === undefined) return [expression]
     const on = (names: string[]): string[] => names.map((step) => formatThreshold({ ...threshold, step }))
-    // Otherwise a slow login would no longer fail the run.
-    if (name === EACH_TRANSACTION)
-      return remaining.length === 0 ? on(stepsIn(moved)) : [formatThreshold({ ...threshold, withLogin: true })]
+    if (name === EACH_TRANSACTION) return remaining.length === 0 ? on(stepsIn(moved)) : [expression]
     if (stepsOf(name).length === 0) return [expression]
     named.add(name)
     return [...(remaining.includes(name) ? [expression] : []), ...on(stepsOf(name))]

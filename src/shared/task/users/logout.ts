@@ -37,8 +37,3 @@ export function logoutWarnings({ steps = [], load, relogin }: TaskSpec): Problem
       problem(`steps[${steps.indexOf(step)}]`, msg('leave.repeated', { name: step.name }), msg('leave.useOnce')),
     )
 }
-
-/** Whether each user logs in once with this step. */
-export function isLoginStep(step: StepSpec): boolean {
-  return step.once === 'user' && sendsPassword(step)
-}

@@ -12,7 +12,7 @@ test('a scenario without transactions that runs alone keeps the threshold on its
   }
   const task = requireTaskSpec({
     vars: { password: 'p' },
-    thresholds: ['each transaction and login: p95<1s', 'each transaction: p99<2s'],
+    thresholds: ['each transaction: p95<1s', 'each transaction: succeeded>5'],
     scenarios: {
       browse: { load, steps: [list], flow: [{ transaction: 'List', do: ['list'] }] },
       poll: { load, steps: [login, list] },

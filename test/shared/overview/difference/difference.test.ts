@@ -293,7 +293,7 @@ test('shows a login that has become too slow with its limit', () => {
           ? { ...step, name: 'login' }
           : { ...step, ...(within && { within }) },
     )
-    const expression = 'each transaction and login: p95<2s'
+    const expression = 'each transaction: p95<2s'
     const worst = { transaction: 'login' }
     return {
       ...run,

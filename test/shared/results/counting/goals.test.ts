@@ -91,27 +91,33 @@ describe('a slow login, which is no transaction', () => {
   })
 })
 
-describe('the step with the password, which runs once per user', () => {
+describe('a step that runs once per user', () => {
   function runWith(ofRun: string[], thresholds: string[] = []) {
-    const login = { name: 'login', request: { ...request, body: '{{users.password}}' }, once: 'user' as const }
+    const login = { name: 'login', request, once: 'user' as const }
     const each = () => ({ ...second(), steps: [3000, 10, 10, 10, 10].map((ms, i) => step(ms, i === 0 ? 1 : 0)) })
     const writing = { load, ...visit, steps: [login, ...visit.steps], thresholds, each }
     return new ScenarioRun({ writing }, ofRun).until(10).end()
   }
-  const limit = ['each transaction and login: p95<1s']
+  const limit = ['each transaction: p95<1s']
 
-  it('fails a time limit on each transaction and login, of the run or of its scenario', () => {
+  it('fails a time limit on each transaction, of the run or of its scenario', () => {
     const summary = runWith(limit)
-    expect(summary.reason).toBe(
-      '"writing › login": p95 was 3.00 s, the threshold is each transaction and login: p95<1s.',
-    )
-    expect(JSON.stringify(summary)).not.toContain('isLogin')
+    expect(summary.reason).toBe('"writing › login": p95 was 3.00 s, the threshold is each transaction: p95<1s.')
+    expect(JSON.stringify(summary)).not.toContain('ofLogin')
     expect(runWith([], limit).scenarios![0]!.thresholds).toMatchObject([{ ok: false, worst: { transaction: 'login' } }])
   })
 
-  it('counts for no threshold on each transaction alone', () => {
-    const { thresholds } = runWith(['each transaction: succeeded>=20', 'each transaction: p95<1s'])
-    expect(thresholds.map(({ ok }) => ok)).toEqual([true, true])
+  it('counts for no threshold on a number', () => {
+    expect(runWith(['each transaction: succeeded>=20']).thresholds).toMatchObject([{ ok: true }])
+  })
+
+  it('is left to its own threshold on the same metric', () => {
+    expect(runWith(limit, ['login: p95<5s']).thresholds).toMatchObject([{ ok: true }])
+    expect(runWith(limit, ['login: errors<=100%']).thresholds).toMatchObject([{ ok: false }])
+  })
+
+  it('is covered by the spelling of 0.5.0', () => {
+    expect(runWith(['each transaction and login: p95<1s']).thresholds).toMatchObject([{ ok: false }])
   })
 })
 

@@ -12,10 +12,7 @@ function warningOf(expression: string, times: number[]) {
   return slowLogin({ steps }, results, [{ expression, ok: true }])?.text
 }
 
-test('the step with the password counts for the warning only if no threshold covers it', () => {
-  expect(warningOf('each transaction: p95<1s', [600, 700])).toMatch(/does not cover the login.*1\.30 s/)
-  expect(warningOf('each transaction and login: p95<1s', [600, 700])).toBeUndefined()
-  expect(warningOf('each transaction and login: p95<1s', [600, 1200])).toMatch(
-    /only the step with the password.*1\.20 s/,
-  )
+test('steps of a login that each meet the limit get a warning if they miss it together', () => {
+  expect(warningOf('each transaction: p95<1s', [600, 700])).toMatch(/together they took 1\.30 s.*slowest is home/)
+  expect(warningOf('each transaction: p95<1s', [300, 600])).toBeUndefined()
 })

@@ -62,7 +62,7 @@ test('the thresholds of the login stay, on its steps', () => {
   ]
   const { task, movedThresholds } = changed({ ...visit, thresholds })
   expect(task.thresholds.join()).toBe(
-    'post: p95<1s,home: p95<1s,tags: p95<1s,Buy: p95<2s,each transaction and login: max<9s,each transaction and login: errors<1%',
+    'post: p95<1s,home: p95<1s,tags: p95<1s,Buy: p95<2s,each transaction: max<9s,each transaction: errors<1%',
   )
   expect(movedThresholds).toEqual([{ transaction: 'Sign In', steps: ['post', 'home', 'tags'] }])
 })

@@ -382,18 +382,15 @@ describe('a further scenario', () => {
     expect(merged.task.scenarios!.Readers!.thresholds).toEqual(thresholds.slice(1))
   })
 
-  it('extends that threshold to its login, unless the task has a login that the threshold leaves out', () => {
+  it('does not repeat it for a login either', () => {
     const loggedIn = logInOnce(task)!.task
     const merge = (first: TaskSpec): TaskSpec =>
       mergeRecording(first, loggedIn, { as: 'scenario', name: 'Readers' }).task
     const others = ['p95<1s', 'Save: p95<2s']
     for (const first of [task, loggedIn]) {
-      expect(merge(first).thresholds).toEqual(['each transaction and login: p95<3s'])
+      expect(merge(first).thresholds).toEqual(['each transaction: p95<3s'])
       expect(merge(first).scenarios!.Readers!.thresholds).toEqual(others)
     }
-    const stored = merge({ ...loggedIn, thresholds: task.thresholds })
-    expect(stored.thresholds).toEqual(['each transaction: p95<3s'])
-    expect(stored.scenarios!.Readers!.thresholds).toEqual([...others, '"POST /login": p95<3s'])
   })
 
   it('shares the accounts of the task if it was recorded with one, and gets the rows after those of the others', () => {

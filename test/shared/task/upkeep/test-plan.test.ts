@@ -29,7 +29,7 @@ test('users get a ramp, time for three visits, and one login each', () => {
   const thresholds = ['each transaction: p95<1s']
   const task = plannedTask(recorded, { name: 'Shop', users: 20, thresholds, loginOnce: true })
   expect([task.name, task.load]).toEqual(['Shop', { connections: 20, ramp: '30s', duration: '3m' }])
-  expect(task.thresholds).toEqual(['each transaction and login: p95<1s', 'errors<1%'])
+  expect(task.thresholds).toEqual(['each transaction: p95<1s', 'errors<1%'])
   expect(task.steps!.map(({ once, thinkTime }) => once ?? thinkTime)).toEqual(['user', '40s', '5s', undefined])
 })
 

@@ -6,7 +6,7 @@ import SwitchField from '../../components/SwitchField.vue'
 import FieldGrid from '../fields/FieldGrid.vue'
 import SelectField from '../fields/SelectField.vue'
 import TextField from '../fields/TextField.vue'
-import { EACH, FIGURES, isOfValue, setMetric, takesStatus, WITH_LOGIN, type Scope } from './threshold-choices.ts'
+import { EACH, FIGURES, isOfValue, setMetric, takesStatus, type Scope } from './threshold-choices.ts'
 import { metricParts, type ThresholdRow } from './threshold-form.ts'
 
 /** What one threshold measures. `scopes` is null for a script, whose names are only known while it runs. */
@@ -61,7 +61,6 @@ function scopeLabel(one: Scope): string {
 
 function scopeNamed(wanted: string): Scope {
   if (wanted === EACH.name) return EACH
-  if (wanted === WITH_LOGIN.name) return WITH_LOGIN
   return props.scopes?.find((one) => one.name === wanted) ?? { kind: wanted === '' ? 'all' : 'named', name: wanted }
 }
 </script>

@@ -8,7 +8,7 @@ import {
   type MetricScope,
 } from '../../../../shared/task/thresholds/metric-table.ts'
 import { OWN_METRIC_TYPES, type OwnMetricType } from '../../../../shared/task/metric-types.ts'
-import { EACH_AND_LOGIN, EACH_TRANSACTION, formatStepName } from '../../../../shared/task/thresholds/threshold.ts'
+import { EACH_TRANSACTION, formatStepName } from '../../../../shared/task/thresholds/threshold.ts'
 import type { TextKey } from '../../locales/index.ts'
 import {
   metricOfParts,
@@ -22,7 +22,7 @@ import {
 
 /** What a threshold applies to. `named`: a request, group or metric of a script. A metric that steps or code record has its type as its kind. */
 export interface Scope {
-  kind: 'all' | 'iteration' | 'step' | 'transaction' | 'each' | 'withLogin' | 'scenario' | 'named' | OwnMetricType
+  kind: 'all' | 'iteration' | 'step' | 'transaction' | 'each' | 'scenario' | 'named' | OwnMetricType
   name: string
 }
 
@@ -30,7 +30,6 @@ type Figure = MetricName | keyof typeof SCRIPT_FIGURES
 
 export const EVERYTHING: Scope = { kind: 'all', name: '' }
 export const EACH: Scope = { kind: 'each', name: EACH_TRANSACTION }
-export const WITH_LOGIN: Scope = { kind: 'withLogin', name: EACH_AND_LOGIN }
 
 /** Those that transactions have too are the most usual, and come first. */
 const MENU = METRICS.toSorted((a, b) => Number(hasScope(b, 'transaction')) - Number(hasScope(a, 'transaction')))
@@ -41,7 +40,6 @@ export const FIGURES: Record<Scope['kind'], readonly Figure[]> = {
   step: figuresIn('step'),
   transaction: figuresIn('transaction'),
   each: figuresIn('transaction'),
-  withLogin: figuresIn('transaction'),
   scenario: figuresIn('step'),
   named: [...figuresIn('step'), ...(Object.keys(SCRIPT_FIGURES) as Figure[])],
   time: ['response'],
@@ -64,8 +62,7 @@ export function metricLabel(written: string, t: Words<TextKey>): string {
   const { step, name } = splitMetric(written)
   const parts = metricParts(written)
   const metric = metricOfParts(parts)
-  const each = [EACH, WITH_LOGIN].find((scope) => step === `${scope.name}: `)
-  const of = each === undefined ? step : `${t(`threshold.${each.kind}` as TextKey)}: `
+  const of = step === `${EACH.name}: ` ? `${t('threshold.each')}: ` : step
   if (name === 'max' || name === 'mean' || name === 'min') return `${of}${t(`metric.latency.${name}`)}`
   if (name === 'stream.open' || name === 'stream.lost') return `${of}${t(`threshold.of.${name}`)}`
   const isComplete = needsStatistic(metric) ? /^(p[\d.]+|min|mean|max)$/.test(parts.stat) : name === metric?.name

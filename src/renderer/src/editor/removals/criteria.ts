@@ -105,7 +105,5 @@ export function subjectsOf(form: JudgedForm): Subject[] {
 /** The step, transaction or scenario that a threshold is about; empty if it is about all. */
 export function subjectName({ metric }: ThresholdRow): string {
   const name = partNamedBy(metricParts(metric).name) ?? ''
-  return /^(?:each transaction(?: and login)?|iteration_duration)$/.test(name)
-    ? ''
-    : name.replace(/ \((?:files|code)\)$/, '')
+  return /^(?:each transaction|iteration_duration)$/.test(name) ? '' : name.replace(/ \((?:files|code)\)$/, '')
 }

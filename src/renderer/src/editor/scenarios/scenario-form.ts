@@ -19,7 +19,7 @@ import { freeName } from '../fields/free-name.ts'
 import { flowForm, transactionNames } from '../steps/flow-form.ts'
 import { canHaveSteps, makeStepwise, stepBeside } from '../steps/step-order.ts'
 import { metricsOf } from '../steps/value-metrics.ts'
-import { EACH_AND_LOGIN, EACH_TRANSACTION } from '../../../../shared/task/thresholds/threshold.ts'
+import { EACH_TRANSACTION } from '../../../../shared/task/thresholds/threshold.ts'
 import { awaitedBy } from '../../../../shared/task/load/scenario-order.ts'
 
 /** The requests and the load of a task, or of one of its scenarios. */
@@ -177,7 +177,7 @@ function needsScenario(scenario: ScenarioForm, task: ScenariosForm): boolean {
 
 /** The names by which thresholds of the task can refer to a scenario or to what it measures. */
 function judgedIn(scenario: ScenarioForm): string[] {
-  const each = transactionNames(scenario.flow).length > 0 ? [EACH_TRANSACTION, EACH_AND_LOGIN] : []
+  const each = transactionNames(scenario.flow).length > 0 ? [EACH_TRANSACTION] : []
   return [scenario.name, ...each, ...metricsOf(scenario, []).keys()].filter((name) => name !== '')
 }
 

@@ -2,7 +2,7 @@ import { ITERATION_DURATION } from '../../../../shared/task/thresholds/k6-metric
 import { fileParts } from '../../../../shared/task/steps/steps.ts'
 import { transactionNames } from './flow-form.ts'
 import type { StepsForm } from './step-form.ts'
-import { EACH, EVERYTHING, WITH_LOGIN, type Scope } from '../checks/threshold-choices.ts'
+import { EACH, EVERYTHING, type Scope } from '../checks/threshold-choices.ts'
 
 /** The scopes of a task or scenario. This works even while the form is incomplete. */
 export function scopesOf({ steps, stepwise, flow }: StepsForm): Scope[] {
@@ -10,10 +10,9 @@ export function scopesOf({ steps, stepwise, flow }: StepsForm): Scope[] {
   const named = (kind: Scope['kind'], names: string[]): Scope[] =>
     names.filter((name) => name !== '').map((name) => ({ kind, name }))
   const pages = steps.filter(({ embedded }) => embedded.isOn)
-  const each = steps.some(({ once }) => once === 'user') ? [EACH, WITH_LOGIN] : [EACH]
   return [
     EVERYTHING,
-    ...(transactionNames(flow).length > 0 ? each : []),
+    ...(transactionNames(flow).length > 0 ? [EACH] : []),
     ...named('transaction', transactionNames(flow)),
     ...named(
       'step',
@@ -35,6 +34,6 @@ export function scopesOf({ steps, stepwise, flow }: StepsForm): Scope[] {
 
 /** The scopes of a whole run with scenarios. */
 export function scopesOfRun(scenarios: readonly (StepsForm & { name: string })[]): Scope[] {
-  const each = [EACH, WITH_LOGIN].filter((scope) => scenarios.some((scenario) => scopesOf(scenario).includes(scope)))
+  const each = scenarios.some((scenario) => scopesOf(scenario).includes(EACH)) ? [EACH] : []
   return [EVERYTHING, ...each, ...scenarios.map(({ name }): Scope => ({ kind: 'scenario', name }))]
 }
