@@ -244,7 +244,7 @@ test('a Postman collection is imported with its environment, and missing variabl
 })
 
 test.each([
-  ['translated', []],
+  ['no', []],
   ['executed', [{ listen: 'prerequest', script: { exec: ['for (const n of [1]) pm.variables.set("n", n)'] } }]],
 ])(
   'the secrets of an environment are named, so that they can be removed from the task, with %s scripts',

@@ -29,13 +29,10 @@ export function describedForNewman(
   return describeWhole({ ...request, url }, 'newman', base)
 }
 
-/** The same collection with a script that does nothing, but cannot be translated. */
+/** The same collection with a script that does nothing. */
 export function withExecutedScripts(text: string): string {
   const { event = [], ...collection } = JSON.parse(text)
-  return JSON.stringify({
-    ...collection,
-    event: [...event, { listen: 'prerequest', script: { exec: 'for (;false;);' } }],
-  })
+  return JSON.stringify({ ...collection, event: [...event, { listen: 'prerequest', script: { exec: ';' } }] })
 }
 
 const get = (path: string, test = '', request = {}, prerequest = '') => ({

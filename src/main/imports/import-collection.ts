@@ -72,15 +72,15 @@ async function importFound(
   const read = await reader.read(opened, { environment, given, machine, omitsKeys, notes })
   requireOwn(options.environmentFile, bounded, names)
   const own = [asExported('environment', read.environment, environment), asExported('globals', read.globals)]
+  const { shared, adapter, plainLines } = read
   const found = parsePostman(
     read.collection,
     {
       ...options,
       environments: [...(options.environments ?? []), ...own],
-      executesScripts: read.executesScripts === true || options.executesScripts,
       readFile: (path) => files.named(joined(read.uploadsFrom ?? '', path)),
     },
-    { tool: format === 'postman-yaml' ? 'postman' : format, shared: read.shared, adapter: read.adapter },
+    { tool: format === 'postman-yaml' ? 'postman' : format, shared, adapter, plainLines },
   )
   const whole = read.completed?.(found.spec) ?? found.spec
   for (const [path, why] of bounded.unread) {

@@ -30,15 +30,7 @@ const WITH_LOAD: ReadonlySet<ImportFormat> = new Set(['k6', 'jmeter', 'artillery
 /** What only the command line can provide. */
 export interface CommandLineOptions extends Pick<
   CollectionOptions,
-  | 'readPart'
-  | 'readCode'
-  | 'saveRows'
-  | 'location'
-  | 'executesScripts'
-  | 'environmentFile'
-  | 'texts'
-  | 'machine'
-  | 'omitsKeys'
+  'readPart' | 'readCode' | 'saveRows' | 'location' | 'environmentFile' | 'texts' | 'machine' | 'omitsKeys'
 > {
   /** Where on the disk the text is from, or the folder that was opened instead of a text. */
   place?: { path: string; isFolder: boolean; current?: string } | undefined

@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { constantText } from '../../../src/main/engine/request/variables.ts'
 import { importFlow } from './artillery/scripts.ts'
-import { imported } from './imported.ts'
 import { element, group, http, importPlan, plan, rawBody, readerOf } from './jmeter/plan-text.ts'
 
 describe('a JMeter plan', () => {
@@ -77,21 +76,4 @@ it('keeps the variables in expectations and conditions of Artillery', async () =
     expect.arrayContaining(['body matches "Hi {{users.name}}"', '$.id == "{{step.id}}"']),
   )
   expect(spec.flow![2]).toMatchObject({ if: 'users.name == "{{step.owner}}"' })
-})
-
-it('keeps a Postman test that compares with an earlier response', async () => {
-  const compare = 'pm.expect(pm.response.json().id).to.eql(pm.environment.get("id"))'
-  const item = [['pm.environment.set("id", pm.response.json().id)'], [compare]].map((exec, i) => ({
-    name: `step${i}`,
-    request: 'http://shop.test/',
-    event: [{ listen: 'test', script: { exec } }],
-  }))
-  const result = await imported({
-    info: { schema: 'https://schema.getpostman.com/json/collection/v2.1.0/collection.json' },
-    item,
-  })
-  expect(result.spec.steps).toMatchObject([
-    { extract: { id: '$.id as string' } },
-    { checks: ['$.id == "{{step.id}}"'] },
-  ])
 })

@@ -1,4 +1,4 @@
-// Collections that show the rules of Postman, translated and executed. newman runs a collection as one user.
+// Collections that show the rules of Postman, with and without scripts. newman runs a collection as one user.
 import { newmanOutcomes, POSTMAN_COLLECTIONS } from '../../support/postman-collections.ts'
 import type { Cases } from '../programs.ts'
 import { sameAsNewman } from './compare.ts'

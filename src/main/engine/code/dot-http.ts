@@ -6,10 +6,7 @@ import type { CodeUser } from './code-user.ts'
 import { assertLikeHttpyac, httpyacResponse, httpyacScope, textLikeHttpyac, type ScriptValues } from './httpyac.ts'
 import { jetBrainsScope } from './jetbrains.ts'
 
-/**
- * The object `dotHttp`, which the scripts of an imported .http file use. Each user has one. The import writes these calls,
- * and `imports/postman/dot-http-calls.ts` translates some of them to plain steps.
- */
+/** The object `dotHttp`, which the scripts of an imported .http file use. Each user has one. The import writes its calls. */
 export function dotHttpAdapter(): (user: CodeUser) => object {
   return dotHttpOf
 }

@@ -2,8 +2,10 @@ import { createRequire } from 'node:module'
 import type * as Sdk from 'postman-collection'
 import { FORM_TYPE, isFormType } from '../../../shared/task/collection-headers.ts'
 import { awsOfPostman } from '../../../shared/task/request/aws-auth.ts'
+import { encodeFormField } from '../../../shared/task/request/form-text.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { PartSpec, RequestSpec } from '../../../shared/task/task.ts'
+import { fieldEncoder } from '../../content/encode-text.ts'
 import { BODY_EXPECTED, FORBIDDEN_IN_VALUE, TOKEN } from '../request/http-syntax.ts'
 import { requestBodyOf, type RequestBody } from '../request/request-body.ts'
 import { awsSigner } from '../request/signed-request.ts'
@@ -396,13 +398,9 @@ export function contentOfParts(body: PartsBody | null, headers: readonly Pair[])
         contentType: RAW_TYPES[body.language ?? ''] ?? 'text/plain',
       }
     case 'urlencoded': {
-      const fields = [...Map.groupBy(body.fields, ([name]) => name)]
-      const form = Object.fromEntries(fields.map(([name, pairs]) => [name, pairs.map(([, value]) => value)]))
-      if (fields.length === 0) return null
-      const { bytes, contentType } = requestBodyOf({ ...request, form }, 0)!
-      // Postman encodes these too, which matters to a signature of the body.
-      const escape = (sign: string): string => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`
-      return { bytes: Buffer.from(bytes.toString().replace(/[!'()*]/g, escape)), contentType }
+      const encode = fieldEncoder(type ?? '') ?? encodeFormField
+      const text = body.fields.map(([name, value]) => `${encode(name)}=${encode(value)}`).join('&')
+      return text === '' ? null : { bytes: Buffer.from(text, 'latin1'), contentType: FORM_TYPE }
     }
     case 'formdata':
       for (const { name, file } of body.parts)

@@ -19,7 +19,7 @@ export function requestBodyOf(
   const type = contentTypeOf(headers)
   if (form !== undefined)
     return {
-      bytes: Buffer.from(formText(form, fieldEncoder(type) ?? encodeURIComponent), 'latin1'),
+      bytes: Buffer.from(formText(form, fieldEncoder(type) ?? undefined), 'latin1'),
       contentType: 'application/x-www-form-urlencoded',
     }
   if (upload !== undefined) return { bytes: placeholderFor(upload), contentType: null }

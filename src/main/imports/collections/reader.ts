@@ -1,6 +1,6 @@
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import type { AdapterCode } from '../postman/request.ts'
+import type { AdapterCode, PlainLines } from '../postman/request.ts'
 
 /**
  * A reader turns the files in which another tool keeps its requests into a Postman collection v2.1, which the Postman
@@ -62,8 +62,7 @@ export interface ReadCollection {
   /** Code that the scripts of the collection need when they are executed, see `CodeSpec.shared`. */
   shared?: string
   adapter?: AdapterCode
-  /** The scripts are executed even if they look as if they could be translated. */
-  executesScripts?: boolean
+  plainLines?: PlainLines
   /** The folder to which the `src` of files in bodies is relative; by default that of the collection. */
   uploadsFrom?: string
   /** Adds to the task what a Postman collection cannot express. */

@@ -1,9 +1,9 @@
 import { decodedIfValid } from '../../../shared/if-valid.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { FORBIDDEN_KEYS } from '../../../shared/plain-input.ts'
+import { encodeFormField } from '../../../shared/task/request/form-text.ts'
 import type { PartSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { multipartBody, partHead } from '../../content/multipart.ts'
-import { percentEncoded } from './foreign.ts'
 import { refusal, shorten, type ImportNotes, type ReadFile } from './notes.ts'
 
 /**
@@ -129,9 +129,7 @@ export function urlEncodedForm(
 }
 
 export function encodeFormText(text: string): string {
-  return percentEncoded(text)
-    .replace(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`)
-    .replaceAll('%20', '+')
+  return encodeFormField(text).replaceAll('%20', '+')
 }
 
 /**

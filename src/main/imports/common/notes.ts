@@ -47,8 +47,6 @@ export interface ImportOptions {
   location?: string | undefined
   /** Without `select`, an OpenAPI document loses the requests that would change a record with a made-up id. */
   isCautious?: boolean | undefined
-  /** For tests: the scripts of a collection are executed even if they could be translated. */
-  executesScripts?: boolean | undefined
 }
 
 /** With `max`, only the first `max` bytes are read, and the file may have any size. */

@@ -56,7 +56,7 @@ export function declaredVariables(
   { variables, base, chosen, name: environmentName }: ChosenEnvironment,
   further: Variables,
 ): DeclaredVariables {
-  const declared = new DeclaredVariables(chosen === null)
+  const declared = new DeclaredVariables()
   declared.environmentName = environmentName
   const paths = (all: Iterable<readonly [string, string]>): object[] => [...all].map(([key, value]) => ({ key, value }))
   const entriesOf = (data: Foreign): object[] => [

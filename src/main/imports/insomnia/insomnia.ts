@@ -4,11 +4,11 @@ import { record, text, type Foreign } from '../common/foreign.ts'
 import { flaggedValues } from '../common/given-values.ts'
 import { refusal, type Found, type ImportNotes, type ImportOptions } from '../common/notes.ts'
 import { parsePostman } from '../postman/postman.ts'
-import { RESPONSE_TAG } from '../postman/script-sandbox.ts'
+import type { PlainValue } from '../postman/request.ts'
 import { chosenEnvironment, declaredVariables, variablesIn, type Variables } from './environments.ts'
 import { postmanRequest } from './request.ts'
-import { ResponseValues, TAG_FUNCTION } from './responses.ts'
-import { tagReader } from './tags.ts'
+import { RESPONSE_TAG, ResponseValues, TAG_FUNCTION } from './responses.ts'
+import { tagReader, type TagPlace } from './tags.ts'
 import { Templates } from './templates.ts'
 import { readInsomnia, type InsomniaFile, type InsomniaItem } from './tree.ts'
 
@@ -39,12 +39,14 @@ export async function parseInsomnia(exported: unknown, options: ImportOptions): 
   const unknown = new Set<string>()
   const setByScripts = new Set(sent.flatMap((leaf) => namesSetIn(scriptsAround(leaf))))
   const templates = new Templates(variables, setByScripts, (written) => unknown.add(written))
-  const item = collectionItems(sent, file, variables, templates, options)
+  const plainLines = new Map<string, PlainValue>()
+  const item = collectionItems(sent, file, variables, templates, { ...options, plainLines })
   const found = parsePostman(
     { info: { name: file.name }, item },
     { ...options, environments: [] },
     {
       tool: 'insomnia',
+      plainLines,
       given: flaggedValues(options.environments),
       declared: () => declaredVariables(environment, templates.declared),
       shared: JSON.stringify(item).includes(`${RESPONSE_TAG}(`) ? TAG_FUNCTION : undefined,
@@ -99,9 +101,12 @@ function collectionItems(
   { tests }: InsomniaFile,
   variables: Variables,
   templates: Templates,
-  { readFile }: ImportOptions,
+  { readFile, plainLines }: Pick<TagPlace, 'readFile' | 'plainLines'>,
 ): object[] {
-  const responses = new ResponseValues(leaves.map(({ item }) => item))
+  const responses = new ResponseValues(
+    leaves.map(({ item }) => item),
+    plainLines,
+  )
   const read = leaves.map(({ item, folders }) => {
     // Variables of a folder replace those of the environment.
     const scope = new Map([...variables, ...folders.flatMap(({ fields }) => variablesIn(fields['environment'] ?? {}))])
@@ -113,6 +118,7 @@ function collectionItems(
       before,
       ask: (name, value) => templates.declare(name, value),
       readFile,
+      plainLines,
     })
     const around = folders.map(({ fields }): Foreign => fields)
     const request = postmanRequest(item.fields, around, (written) => templates.translated(written, scope, tag))

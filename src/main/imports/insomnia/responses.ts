@@ -1,9 +1,13 @@
-import { parseJsonPath, type JsonPath } from '../../../shared/task/expressions/json-path.ts'
-import { RESPONSE_TAG } from '../postman/script-sandbox.ts'
+import { formatJsonPath, parseJsonPath, type JsonPath } from '../../../shared/task/expressions/json-path.ts'
+import type { PlainValue } from '../postman/request.ts'
 import type { InsomniaItem } from './tree.ts'
 
-/** For executed scripts. The tag inserts lists and objects as JSON, and fails without a value. */
-export const TAG_FUNCTION = `function ${RESPONSE_TAG}(value) {
+export const RESPONSE_TAG = 'responseTag'
+
+/** The tag inserts lists and objects as JSON, and fails without a value. With a name, it searches all levels for it. */
+export const TAG_FUNCTION = `function ${RESPONSE_TAG}(value, name) {
+  const within = (one) => (one === Object(one) ? [one[name], ...Object.values(one).flatMap(within)] : [])
+  if (name !== undefined) value = within(value).find((one) => one !== undefined)
   if (value === undefined) throw new Error('The response lacks the value of a response tag.')
   return typeof value === 'string' ? value : JSON.stringify(value)
 }`
@@ -16,8 +20,10 @@ export class ResponseValues {
   readonly #items: ReadonlyMap<string, InsomniaItem>
   /** Request id → variable name → the script expression that reads the value. */
   readonly #taken = new Map<string, Map<string, string>>()
+  readonly #plainLines: Map<string, PlainValue>
 
-  constructor(items: readonly InsomniaItem[]) {
+  constructor(items: readonly InsomniaItem[], plainLines: Map<string, PlainValue>) {
+    this.#plainLines = plainLines
     this.#items = new Map(items.map((item) => [item.id, item]))
   }
 
@@ -26,8 +32,9 @@ export class ResponseValues {
    * @param filter a JSON path or a header name.
    */
   take(id: string, field: string, filter: string): string | null {
-    const expression = expressionOf(field, filter.trim())
-    if (expression === null) return null
+    const found = valueOf(field, filter.trim())
+    if (found === null) return null
+    const { expression, extract } = found
     const item = this.#items.get(id)
     const member = /([\w-]+)[^\w]*$/.exec(filter)?.[1] ?? field
     const base = `${item?.name ?? 'response'} ${member}`.replace(/[^\w.: -]+/g, '_')
@@ -36,23 +43,32 @@ export class ResponseValues {
     let name = base
     for (let n = 2; others.has(name) || (known.get(name) ?? expression) !== expression; n += 1) name = `${base} ${n}`
     this.#taken.set(id, known.set(name, expression))
+    this.#plainLines.set(lineOf(name, expression), { name, extract })
     return name
   }
 
   /** The script lines that store the values which other requests need from this request's response. */
   scriptOf(id: string): string[] {
-    return [...(this.#taken.get(id) ?? [])].map(
-      ([name, expression]) => `pm.variables.set(${JSON.stringify(name)}, ${expression});`,
-    )
+    return [...(this.#taken.get(id) ?? [])].map(([name, expression]) => lineOf(name, expression))
   }
 }
 
-function expressionOf(field: string, filter: string): string | null {
-  if (field === 'raw') return 'pm.response.text()'
-  if (field === 'header') return `pm.response.headers.get(${JSON.stringify(filter)})`
+function lineOf(name: string, expression: string): string {
+  return `pm.variables.set(${JSON.stringify(name)}, ${expression});`
+}
+
+/** How a script reads the value, and how a step extracts it. */
+function valueOf(field: string, filter: string): { expression: string; extract: string } | null {
+  if (field === 'raw') return { expression: 'pm.response.text()', extract: 'body "(?s).+"' }
+  if (field === 'header')
+    return {
+      expression: `pm.response.headers.get(${JSON.stringify(filter)})`,
+      extract: `header ${filter.toLowerCase()}`,
+    }
   if (field !== 'body') return null
   const [, anywhere] = /^\$\.\.([\w-]+)$/.exec(filter) ?? []
-  if (anywhere !== undefined) return `pm.response.text().match(/"${anywhere}"\\s*:\\s*"?([^",}\\]\\s]+)/)[1]`
+  if (anywhere !== undefined)
+    return { expression: `${RESPONSE_TAG}(pm.response.json(), '${anywhere}')`, extract: filter }
   const parsed = parseJsonPath(filter.replace(/\.(?=\[)/g, ''))
   if (!parsed.ok || parsed.rest !== '') return null
   if (parsed.path.steps.includes(true)) return null
@@ -62,7 +78,8 @@ function expressionOf(field: string, filter: string): string | null {
       ? `.find((one) => ${conditionOf(step.where)})`
       : `[${JSON.stringify(step ?? 0)}]`,
   )
-  return `${RESPONSE_TAG}(pm.response.json()${members.join('')})`
+  const extract = formatJsonPath({ steps: parsed.path.steps.map((step) => step ?? 0) })
+  return { expression: `${RESPONSE_TAG}(pm.response.json()${members.join('')})`, extract }
 }
 
 function conditionOf(where: readonly { path: JsonPath; operator: string | null; value: unknown }[]): string {

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { ReadFile } from '../common/notes.ts'
+import type { PlainValue } from '../postman/request.ts'
 import type { ResponseValues } from './responses.ts'
 import { decodedArgument } from './tag-syntax.ts'
 import type { TagReader } from './templates.ts'
@@ -15,6 +16,7 @@ export interface TagPlace {
   responses: ResponseValues
   /** Lines of the script that is executed before the request. */
   before: Set<string>
+  plainLines: Map<string, PlainValue>
   /** Declares a variable that Insomnia would prompt for, with its default value. Returns the reference to it. */
   ask: (name: string, value: string) => string
   readFile?: ReadFile | undefined
@@ -53,7 +55,9 @@ export function tagReader(place: TagPlace): TagReader {
   }
 }
 
-function timeOf(kind: string, pattern: string, { before }: TagPlace): string | null {
+const NOW = 'pm.variables.set("now", Date.now());'
+
+function timeOf(kind: string, pattern: string, { before, plainLines }: TagPlace): string | null {
   switch (kind.toLowerCase()) {
     case 'iso-8601':
     case 'iso':
@@ -64,7 +68,8 @@ function timeOf(kind: string, pattern: string, { before }: TagPlace): string | n
       return '{{$timestamp}}'
     case 'millis':
     case 'ms':
-      before.add('pm.variables.set("now", Date.now());')
+      before.add(NOW)
+      plainLines.set(NOW, { name: 'now', template: '{{now}}' })
       return '{{now}}'
     case 'custom': {
       // Older versions use the patterns of moment.js, newer ones those of date-fns.

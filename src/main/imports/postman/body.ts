@@ -2,9 +2,10 @@ import stripJsonComments from 'strip-json-comments'
 import { FORM_TYPE } from '../../../shared/task/collection-headers.ts'
 import { POSTMAN_BODIES, type PostmanOrigin } from '../../../shared/task/code.ts'
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
+import { encodeFormField } from '../../../shared/task/request/form-text.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { accounted } from '../common/accounting.ts'
-import { bodyOfBytes, encodeFormText, formOf, multipartForm, multipartSpecs } from '../common/bodies.ts'
+import { bodyOfBytes, formOf, multipartForm, multipartSpecs } from '../common/bodies.ts'
 import { isJson, list, literally, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportHeaders } from '../common/headers.ts'
 import type { ImportNotes, ReadFile } from '../common/notes.ts'
@@ -117,7 +118,7 @@ function formBody(body: Foreign, { headers, variables, correctsType }: BodyParts
   headers.addDefault('Content-Type', FORM_TYPE)
   if (written !== undefined) return { body: variables.translated(written) }
   return {
-    body: fields.map((field) => field.map((one) => variables.translated(one, encodeFormText)).join('=')).join('&'),
+    body: fields.map((field) => field.map((one) => variables.translated(one, encodeFormField)).join('=')).join('&'),
   }
 }
 

@@ -39,7 +39,6 @@ export type Lack = 'as-written' | 'secret-as-written' | 'no-value'
 const OTHER_PASSWORD = /passw|client[-_]?secret/i
 
 export class DeclaredVariables {
-  readonly hasOneScope: boolean
   readonly scopes: Record<Exclude<VariableScope, 'data'>, Map<string, DeclaredValue>> = {
     environment: new Map(),
     collection: new Map(),
@@ -53,11 +52,6 @@ export class DeclaredVariables {
   readonly unnamed: Set<string> = new Set()
   readonly #tokens = new Set<string>()
   readonly #passwords = new Set<string>()
-
-  /** @param hasOneScope the environment is the collection's own, as in Insomnia if none is chosen. */
-  constructor(hasOneScope = false) {
-    this.hasOneScope = hasOneScope
-  }
 
   lackOf(name: string): Lack {
     const isPassword = this.#passwords.has(name) || isPasswordName(name) || OTHER_PASSWORD.test(name)

@@ -1,6 +1,7 @@
 import type { CodeSpec, PostmanOrigin, StepCode } from '../../../shared/task/code.ts'
 import { defined } from '../../../shared/records.ts'
 import type { AuthSpec, StepSpec } from '../../../shared/task/task.ts'
+import { peek } from '../common/accounting.ts'
 import type { FoundRequest } from '../common/assemble.ts'
 import { record, text } from '../common/foreign.ts'
 import { bodyKindOf } from './body.ts'
@@ -122,7 +123,7 @@ class Groups {
 /** A task names a server for each step, even if only a script knows the real one. This is the best guess for the first. */
 function firstServer(leaves: readonly Leaf[], scripts: readonly string[], { declared }: Conversion): string | null {
   const values = Object.values(declared.scopes).flatMap((scope) => [...scope.values()].map((one) => one.text))
-  const urls = leaves.map(({ item }) => JSON.stringify(item['request']))
+  const urls = peek(() => leaves.map(({ item }) => JSON.stringify(item['request'])))
   const addresses = [...values, ...scripts, ...urls].flatMap(
     (one) => /(?:^|["'`])(https?:\/\/[\w.:-]+)/.exec(one)?.[1] ?? [],
   )

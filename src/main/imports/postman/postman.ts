@@ -13,15 +13,13 @@ import { DeclaredVariables } from './declared.ts'
 import { executedSteps } from './executed.ts'
 import { declareData } from './iteration-data.ts'
 import { leavesOf, type Leaf } from './leaves.ts'
-import { postmanHead, type AdapterCode, type Conversion, type Converted } from './request.ts'
-import { Untranslatable } from './script-values.ts'
-import { translatedSteps } from './translated.ts'
-import { PostmanVariables } from './variables.ts'
+import { PlainVariables } from './plain-variables.ts'
+import { plainSteps } from './plain.ts'
+import { postmanHead, type AdapterCode, type Conversion, type Converted, type PlainLines } from './request.ts'
 
 /**
- * Converts a Postman collection (v2.0, v2.1) to requests in the order of the collection. If every statement of its scripts
- * is understood, they become extractions and checks. Otherwise they become the code of the task. The import itself
- * executes nothing.
+ * Converts a Postman collection (v2.0, v2.1) to requests in the order of the collection. Its scripts become the code
+ * of the task. The import itself executes nothing.
  */
 
 /** For a collection that stands for the file of another tool. */
@@ -34,6 +32,7 @@ export interface CollectionSource {
   /** Functions that its scripts need when they are executed. */
   shared?: string | undefined
   adapter?: AdapterCode | undefined
+  plainLines?: PlainLines | undefined
 }
 
 /** See `noteUnread`. */
@@ -68,20 +67,16 @@ function isOldCollection(document: unknown): boolean {
 
 /** Throws AppError `bad-input`. */
 export function parsePostman(document: unknown, options: ImportOptions, source: CollectionSource = {}): Found {
-  try {
-    if (options.executesScripts !== true) return parseAs(translatedSteps, document, options, source)
-  } catch (error) {
-    if (!(error instanceof Untranslatable)) throw error
-  }
-  return parseAs(executedSteps, document, options, source)
+  const plain = source.adapter === undefined ? parseAs(plainSteps, document, options, source) : null
+  return plain ?? parseAs(executedSteps, document, options, source)!
 }
 
 function parseAs(
-  convert: (leaves: readonly Leaf[], conversion: Conversion) => Converted,
+  convert: (leaves: readonly Leaf[], conversion: Conversion) => Converted | null,
   document: unknown,
   options: ImportOptions,
   source: CollectionSource,
-): Found {
+): Found | null {
   // The API of Postman wraps the collection in an object.
   const collection = tracked(record(record(document)['collection'] ?? document))
   if (isOldCollection(collection)) throw refusal(msg('postman.version1'), msg('postman.exportV2'))
@@ -90,12 +85,14 @@ function parseAs(
   const declared = declaredOutside(document, options, source)
   const data = declareData(options.dataFiles?.[0], declared, source.adapter === undefined)
   const leaves = leavesOf(collection, (variables) => declared.add('collection', variables), notes)
-  const { tool = 'postman', adapter } = source
-  const conversion: Conversion = { tool, options, declared, data, notes, shared: source.shared, adapter }
+  const { tool = 'postman', shared: sharedCode, adapter, plainLines = new Map() } = source
+  const conversion: Conversion = { tool, options, declared, data, notes, shared: sharedCode, adapter, plainLines }
   const { read, kept } = selectRequests(leaves, conversion)
   const limited = withinLimit(kept, ({ leaf }) => leaf.name, notes).map(({ leaf }) => leaf)
   for (const one of [...limited.flatMap(credentialTexts), ...(adapter?.credentials ?? [])]) declared.addCredential(one)
-  const { requests, around, empty, defaults } = convert(limited, conversion)
+  const converted = convert(limited, conversion)
+  if (converted === null) return null
+  const { requests, around, empty, defaults } = converted
   const follow = requests.some((step) => step.follow !== false)
   const goesOn = requests.length > 1 || around.code !== undefined
   const found = requests.map(({ follow: own, ...step }) => ({
@@ -147,9 +144,8 @@ function selectRequests(
 ): Record<'read' | 'kept', { leaf: Leaf; selectable: Selectable }[]> {
   const { options, declared, notes } = conversion
   const selection = new Selection(options.select)
-  // Without scripts, because only those of selected requests may change variables.
   const ignored = new ImportNotes()
-  const texts = new PostmanVariables(declared, ignored)
+  const texts = new PlainVariables(declared, ignored)
   const read = leaves.map((leaf) => {
     const { method, url, path, unshown } = postmanHead(leaf, texts, { ...conversion, notes: ignored })
     const name = text(leaf.item['name']) ?? ''

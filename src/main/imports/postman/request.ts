@@ -16,7 +16,7 @@ import type { Credential, DeclaredVariables, RequestTexts } from './declared.ts'
 import type { Leaf } from './leaves.ts'
 import { postmanUrl, type PostmanUrl } from './url.ts'
 
-/** Converts a request of a collection, whether its scripts are translated or executed. */
+/** Converts a request of a collection, for plain steps as well as for those with code. */
 
 /** For a collection whose scripts only call an adapter, which executes those of another tool. */
 export interface AdapterCode {
@@ -35,6 +35,16 @@ export interface AdapterCode {
   timeout: string | undefined
 }
 
+/** A variable that is taken from the response, stands for another, or has a template. A drawn one is the same in all places. */
+export type PlainValue = { name: string } & (
+  | { extract: string }
+  | { other: string }
+  | { template: string; isDrawn?: boolean }
+)
+
+/** The lines of scripts that a reader has written in place of templates, with what each means in plain steps. */
+export type PlainLines = ReadonlyMap<string, PlainValue>
+
 export interface Conversion {
   tool: CollectionTool
   options: ImportOptions
@@ -44,6 +54,7 @@ export interface Conversion {
   /** See `CodeSpec.shared`. */
   shared: string | undefined
   adapter: AdapterCode | undefined
+  plainLines: PlainLines
 }
 
 export interface Converted {

@@ -1,9 +1,16 @@
 import type { PartSpec, RequestSpec } from '../task.ts'
 
+/** Encodes all but the unreserved characters of RFC 3986, as Postman, k6 and curl do. */
+export function encodeFormField(text: string): string {
+  if (/^[\w.~-]*$/.test(text)) return text
+  const escape = (sign: string): string => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`
+  return encodeURIComponent(text.toWellFormed()).replace(/[!'()*]/g, escape)
+}
+
 /** Encodes form fields as an `application/x-www-form-urlencoded` body. */
 export function formText(
   form: NonNullable<RequestSpec['form']>,
-  encode: (text: string) => string = encodeURIComponent,
+  encode: (text: string) => string = encodeFormField,
 ): string {
   return formPairs(form)
     .map(([name, value]) => `${encode(name.toWellFormed())}=${encode(value)}`)

@@ -190,7 +190,7 @@ describe('template tags of Insomnia', () => {
       uuid: "{% uuid 'v4' %}",
       iso: "{% now 'iso-8601', '' %}",
       s: "{% now 'unix' %}",
-      name: "{% faker 'randomFirstName' %}",
+      name: "{% faker 'randomBoolean' %}",
       code: "{% base64 'encode', 'normal', _.key ~ ':pw' %}",
       hash: "{% hash 'md5', 'hex', 'a' %}",
       who: "{% prompt 'User', '', 'ada', '', false, true %}",
@@ -285,7 +285,7 @@ it('an Insomnia export of version 5 has nested folders, scripts and tests', asyn
   const { spec, skipped } = await imported(text)
   expect(skipped).toEqual([])
   expect(spec.steps).toMatchObject([
-    { name: 'Orders / Create', extract: { id: '$.id as string' }, checks: ['status == 201'] },
-    { name: 'Orders / Get', request: { url: 'http://only.test/orders/{{raw step.id}}', headers: { 'X-All': '1' } } },
+    { name: 'Orders / Create', after: expect.stringContaining('json().id') },
+    { name: 'Orders / Get', request: { url: 'http://only.test/orders/{{pm id}}', headers: { 'X-All': '1' } } },
   ])
 })

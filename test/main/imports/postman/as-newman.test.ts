@@ -31,9 +31,9 @@ async function visit({ document, files = {}, iterations = 1 }: PostmanCollection
 }
 
 describe.each([
-  ['translated where possible', (text: string) => text],
-  ['executed', withExecutedScripts],
-])('%s', (form, change) => {
+  ['as it is', (text: string) => text],
+  ['with a script', withExecutedScripts],
+])('%s', (_, change) => {
   it.each(Object.entries(POSTMAN_COLLECTIONS))('%s: as with newman', async (name, collection) => {
     const { sent, warnings, iterations } = await visit(collection, change)
     expect(sent).toEqual(newmanOutcomes()[name])
@@ -42,14 +42,14 @@ describe.each([
   })
 
   it.each([
-    ['rows.csv', 'zip\n01067\n', ['01067', '1067']],
-    ['rows.json', '[{"zip":[1,2]}]', ['[1,2]', '1,2']],
-  ])('names a column of %s that the two forms send differently', async (file, rows, [translated, executed]) => {
+    ['rows.csv', 'zip\n01067\n', '1067'],
+    ['rows.json', '[{"zip":[1,2]}]', '1,2'],
+  ])('sends a column of %s as newman does', async (file, rows, body) => {
     const request = { method: 'POST', body: { mode: 'raw', raw: '{{zip}}' } }
     const document = (base: string) => JSON.stringify({ variable: pairs({ base }), item: [item('/', {}, request)] })
     const { sent, warnings } = await visit({ document, files: { [file]: rows } }, change)
-    expect(sent[0].split(' | ').at(-1)).toBe(form === 'executed' ? executed : translated)
-    const isExact = form === 'executed' && file === 'rows.json'
+    expect(sent[0].split(' | ').at(-1)).toBe(body)
+    const isExact = file === 'rows.json'
     expect(warnings).toEqual(isExact ? [] : [expect.stringMatching(/^zip: .*newman/)])
   })
 })

@@ -27,13 +27,13 @@ export interface Answer {
   body?: string | Buffer
 }
 
-/** `sent` has a line for each request: its path, its headers Authorization and `X-…`, and its body. Responses repeat its type as `sent-type`. */
+/** `sent` has a line for each request: its path, its headers Authorization, Cookie and `X-…`, and its body. Responses repeat its type as `sent-type`. */
 export async function recordingServer(
   answer: (url: string) => Answer = () => ({ body: '{"id":7,"token":"t1","user":{"name":"Ada"}}' }),
 ): Promise<{ base: string; sent: string[] }> {
   const sent: string[] = []
   const server = createServer((request, response) => {
-    const headers = Object.entries(request.headers).filter(([name]) => /^(?:x-|authorization)/.test(name))
+    const headers = Object.entries(request.headers).filter(([name]) => /^(?:x-|authorization|cookie)/.test(name))
     void text(request).then((content) => {
       sent.push([request.url, ...headers.map((pair) => pair.join(': ')).sort(), content].filter(Boolean).join(' | '))
       const { status = 200, headers: own, body } = answer(request.url!)
@@ -43,12 +43,17 @@ export async function recordingServer(
   return { base: `http://127.0.0.1:${await portOf(closing(server))}`, sent }
 }
 
+/** With a script that does nothing, so that the collection does not become plain steps. */
+export function withScript(document: { event?: object[] }, isWanted = true): object {
+  return isWanted ? { ...document, event: document.event ?? events({ prerequest: ';' }) } : document
+}
+
 export function importCollection(
   document: object,
   options: Partial<ImportInput> = {},
-  executesScripts = false,
+  executes = false,
 ): Promise<Imported> {
-  return importText({ format: 'auto', text: JSON.stringify(document), ...options }, undefined, { executesScripts })
+  return importText({ format: 'auto', text: JSON.stringify(withScript(document, executes)), ...options })
 }
 
 export function runImported(

@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import { parsePostman } from '../../../../src/main/imports/postman/postman.ts'
+import { withScript } from './collections.ts'
 import { importWarnings } from '../../../../src/main/task-files/sources/left-out.ts'
 import { bruFiles, bruRequest } from '../../../support/bruno-collections.ts'
 import { importBruno } from '../../../support/bruno-import.ts'
 
 const auth = (type: string, settings: object): object => ({ auth: { type, [type]: settings } })
 
-describe.each([false, true])('with executed scripts: %s', (executesScripts) => {
+describe.each([false, true])('with executed scripts: %s', (executes) => {
   it.each([
     auth('basic', { username: '{{u}}', password: '{{p}}' }),
     auth('basic', { username: 'ada', password: '{{outer}}' }),
@@ -16,14 +17,14 @@ describe.each([false, true])('with executed scripts: %s', (executesScripts) => {
   ])('a password without a value is not sent as written: %j', (fields) => {
     const item = [{ name: 'a', request: { url: 'http://shop.test/{{u}}', ...fields } }]
     const variable = [{ key: 'outer', value: 'x{{p}}' }]
-    const { defaults, spec } = parsePostman({ item, variable }, { executesScripts })
+    const { defaults, spec } = parsePostman(withScript({ item, variable }, executes), {})
     expect(defaults).toEqual({ u: '{{u}}' })
     expect(spec.env).toMatchObject({ p: '' })
   })
 
   const reasonsOf = (fields: object) => {
     const item = [{ name: 'a', request: { url: 'http://shop.test/', ...fields } }]
-    const { notes } = parsePostman({ item }, { executesScripts })
+    const { notes } = parsePostman(withScript({ item }, executes), {})
     return importWarnings(notes.skipped).map(({ changesResult = false }, i) => [
       notes.skipped[i].sentence.key,
       changesResult,

@@ -8,7 +8,7 @@ import { withDataFiles } from '../../../../src/shared/imports/data-files.ts'
 import { temporaryFolder } from '../../../support/folder.ts'
 import { closing, portOf } from '../../../support/closing.ts'
 import { runCommand } from '../../../support/command.ts'
-import { imported, requestsOf, skippedOf } from '../imported.ts'
+import { imported, requestsOf } from '../imported.ts'
 
 const folder = temporaryFolder()
 afterAll(() => folder.remove())
@@ -80,21 +80,5 @@ test('a file that is opened with a collection becomes its data, and passwords in
 
 test('the name of a folder selects its requests', async () => {
   const found = await imported(collectionFor('http://shop.test'), { select: ['Public'] })
-  expect(Object.keys(requestsOf(found))).toEqual([expect.stringContaining('?city=')])
-})
-
-test('values of a data file that Postman sends differently are named', async () => {
-  const data = join(folder.path, 'typed.json')
-  writeFileSync(
-    data,
-    JSON.stringify([
-      { n: null, text: null, quoted: '\\"' },
-      { n: 1, text: 'a', quoted: '' },
-    ]),
-  )
-  const body = { mode: 'raw', raw: '[{{n}},"{{n}}","{{text}}","{{quoted}}"]', options: { raw: { language: 'json' } } }
-  const collection = { item: [{ request: { method: 'POST', url: 'http://shop.test/{{n}}', body } }] }
-  const result = await importedFrom(JSON.stringify(collection), '-', { csv: [data] })
-  expect(skippedOf(result)).toEqual({ 'n: null': 'null-in-data', 'text: null': 'null-in-data' })
-  expect(result.spec.request.body).toContain('"{{raw typed.text}}","{{raw typed.quoted}}"')
+  expect(Object.keys(requestsOf(found))).toEqual(['Public / find'])
 })

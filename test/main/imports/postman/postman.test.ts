@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { compileRequest } from '../../../../src/main/engine/request/compile-request.ts'
-import { DYNAMIC } from '../../../../src/main/imports/postman/variables.ts'
 import { importText } from '../../../../src/main/imports/import-text.ts'
 import { corpus, imported, requestsOf, skippedOf, takenOf } from '../imported.ts'
+import { environment } from './collections.ts'
 
 const SHOP = 'https://shop.example.com:8443/api'
 
@@ -103,11 +103,6 @@ describe('a request of a Postman collection', () => {
     expect(headers).toEqual({ ...defaultHeaders, Authorization: 'Bearer new' })
   })
 
-  it('has a parameter replaced by its encoded API key', async () => {
-    const auth = { type: 'apikey', apikey: settings({ key: 'key', value: 'a b&c', in: 'query' }) }
-    expect((await sent({ auth, url: `${SHOP}/a?key=old&n=1` })).url).toBe(`${SHOP}/a?n=1&key=a%20b%26c`)
-  })
-
   it.each([
     [undefined, 'Bearer t'],
     ['Token ', 'Token t'],
@@ -120,7 +115,8 @@ describe('a request of a Postman collection', () => {
 
 describe('a Postman collection', () => {
   it('of version 2.1 becomes its requests in order, with folders, variables and inherited authorization', async () => {
-    const result = await imported(corpus('shop-2.1.postman.json'))
+    const withoutScripts = JSON.parse(corpus('shop-2.1.postman.json'), (key, value) => (key === 'event' ? [] : value))
+    const result = await imported(withoutScripts, { environments: [environment({ accessToken: 't' })] })
     const requests = requestsOf(result)
     expect(result.spec.name).toBe('Shop')
     expect(Object.keys(requests)).toEqual([
@@ -143,7 +139,7 @@ describe('a Postman collection', () => {
     expect(requests['Orders / Deep / Get']).toEqual({
       method: 'GET',
       url: `${SHOP}/orders/{{uuid}}?q={{int 0 1000}}&x=a%20b&flag`,
-      headers: { Authorization: 'Bearer {{step.accessToken}}', ...defaultHeaders },
+      headers: { Authorization: 'Bearer {{env.accessToken}}', ...defaultHeaders },
     })
     expect(requests['Orders / Deep / Get 2']?.url).toBe(`${SHOP}/orders/:missing`)
     expect(requests['Orders / Create']).toMatchObject({
@@ -170,25 +166,15 @@ describe('a Postman collection', () => {
       'Orders / Upload: /home/me/a.pdf': 'file-part',
       'Orders / Raw file: /tmp/blob.bin': 'file-part',
     })
-    expect(takenOf(result)).toMatchObject({ requests: { n: 9 }, variables: { n: 3 } })
+    expect(takenOf(result)).toMatchObject({ requests: { n: 9 }, variables: { n: 4 } })
     expect(JSON.stringify([result.taken, result.skipped])).not.toContain('s3cr3t')
   })
 
-  it('keeps random values, each as a valid variable', async () => {
-    const names = Object.keys(DYNAMIC)
-    const raw = JSON.stringify(Object.fromEntries(names.map((name) => [name.slice(1), `{{${name}}}`])))
-    const request = { method: 'POST', url: 'http://shop.example/?city={{$randomCity}}', body: { mode: 'raw', raw } }
-    const result = await imported(JSON.stringify(collection({ name: 'R', request })))
-    expect(skippedOf(result)).toEqual({})
-    const text = compileRequest(result.spec).source!.textFor(1)
-    expect(text).toMatch(/^POST \/\?city=[\w%]+ HTTP/)
-    const values = JSON.parse(text.slice(text.indexOf('\r\n\r\n'))) as Record<string, string>
-    expect(Object.keys(values)).toHaveLength(names.length)
-    expect(values).toMatchObject({
-      randomEmail: expect.stringMatching(/^\w{10}@example\.com$/),
-      randomDateFuture: expect.stringMatching(/^\w{3} \w{3} \d\d \d{4} \d\d:\d\d:\d\d GMT\+0000$/),
-      randomFullName: expect.stringMatching(/^\w+ \w+$/),
-    })
+  it('has the random values that a task has too in plain steps, and the others from the library of Postman', async () => {
+    const read = (query: string) => imported(collection({ name: 'R', request: `http://shop.example/?${query}` }))
+    const { spec } = await read('{{$guid}}&{{$randomInt}}&{{$randomBoolean}}&{{$randomAlphaNumeric}}&{{$timestamp}}')
+    expect(compileRequest(spec).source!.textFor(1)).toMatch(/^GET \/\?[\w-]{36}&\d+&(?:true|false)&[\da-z]&\d{10} /)
+    expect((await read('{{$randomCity}}')).spec.steps![0]!.request.url).toContain('{{pm $randomCity}}')
   })
 
   it('finds the values of path variables with any name', async () => {
@@ -399,7 +385,7 @@ describe('a Postman collection', () => {
         { key: 'two', value: '{{one}}' },
       ],
     })
-    expect(spec.request.url).toBe('http://x.test/{{raw env.one}}')
+    expect(spec.request.url).toBe('http://x.test/{{pm one}}')
   })
 
   it.each<[string, object, string, string]>([

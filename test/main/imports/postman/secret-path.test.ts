@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { importText } from '../../../../src/main/imports/import-text.ts'
 import { parsePostman } from '../../../../src/main/imports/postman/postman.ts'
+import { withScript } from './collections.ts'
 import type { Imported } from '../../../../src/shared/contract/contract.ts'
 import { maskUrl } from '../../../../src/shared/task/masking.ts'
 import { shareableSpec } from '../../../../src/shared/task/secrets/mask-spec.ts'
@@ -43,7 +44,7 @@ it('sends the path and the query in a variable of the machine, and does not show
   expect(seen.map(({ path }) => path)).toEqual(['/in/SEKRET123?sig=SEKRET%2B456', '/bot1:SEKRET/send', '/api/v2/users'])
 })
 
-it.each([false, true])('does the same for a secret of Postman (executed scripts: %s)', async (executesScripts) => {
+it.each([false, true])('does the same for a secret of Postman (executed scripts: %s)', async (executes) => {
   const { url, seen } = await serve('')
   const { origin } = new URL(url)
   const item = ['{{hook}}', '{{open}}'].map((url) => ({ name: url.slice(2, -2), request: { url } }))
@@ -51,7 +52,7 @@ it.each([false, true])('does the same for a secret of Postman (executed scripts:
     { key: 'hook', value: `${origin}/in/SEKRET 1?sig=SEKRET%2B2&a=b`, type: 'secret' },
     { key: 'open', value: `${origin}/in/A1B2` },
   ]
-  const { spec } = parsePostman({ item, variable }, { executesScripts })
+  const { spec } = parsePostman(withScript({ item, variable }, executes), {})
   expect(spec.steps!.map(({ request }) => request.url)).toEqual([
     `${origin}/{{raw env.hook_PATH}}?{{raw env.hook_QUERY}}&{{raw env.hook_QUERY_2}}`,
     `${origin}/in/A1B2`,
@@ -70,21 +71,18 @@ it('leaves out a header whose name has a value of the machine, and says so', asy
   expect(JSON.stringify(shareableSpec(spec))).not.toContain('SEKRET')
 })
 
-it.each([false, true])(
-  'hides a secret path of plain words, which still selects (executed: %s)',
-  async (executesScripts) => {
-    const { url, seen } = await serve('')
-    const item = ['send', 'other'].map((name) => ({ name, request: { url: `{{hook}}/${name}` } }))
-    const variable = [{ key: 'hook', value: `${url}hooks/some-plain-words`, type: 'secret' }]
-    const select = ['GET /hooks/some-plain-words/send']
-    const { spec, requests } = parsePostman({ item, variable }, { executesScripts, select })
-    expect(JSON.stringify([shareableSpec(spec), requests])).not.toContain('plain-words')
-    await runPrepared(spec)
-    expect(seen.map(({ path }) => path)).toEqual(['/hooks/some-plain-words/send'])
-  },
-)
+it.each([false, true])('hides a secret path of plain words, which still selects (executed: %s)', async (executes) => {
+  const { url, seen } = await serve('')
+  const item = ['send', 'other'].map((name) => ({ name, request: { url: `{{hook}}/${name}` } }))
+  const variable = [{ key: 'hook', value: `${url}hooks/some-plain-words`, type: 'secret' }]
+  const select = ['GET /hooks/some-plain-words/send']
+  const { spec, requests } = parsePostman(withScript({ item, variable }, executes), { select })
+  expect(JSON.stringify([shareableSpec(spec), requests])).not.toContain('plain-words')
+  await runPrepared(spec)
+  expect(seen.map(({ path }) => path)).toEqual(['/hooks/some-plain-words/send'])
+})
 
-it.each([false, true])('warns that the address of a token shows it (executed: %s)', (executesScripts) => {
+it.each([false, true])('warns that the address of a token shows it (executed: %s)', (executes) => {
   const settings = {
     grant_type: 'client_credentials',
     accessTokenUrl: '{{base}}/token',
@@ -94,8 +92,8 @@ it.each([false, true])('warns that the address of a token shows it (executed: %s
   const auth = { type: 'oauth2', oauth2: Object.entries(settings).map(([key, value]) => ({ key, value })) }
   const variable = [{ key: 'base', value: 'http://shop.test/plain-words', type: 'secret' }]
   const { spec, notes } = parsePostman(
-    { item: [{ request: { url: '{{base}}/a' } }], auth, variable },
-    { executesScripts },
+    withScript({ item: [{ request: { url: '{{base}}/a' } }], auth, variable }, executes),
+    {},
   )
   expect(spec.auth).toMatchObject({ tokenUrl: 'http://shop.test/plain-words/token' })
   expect(notes.skipped).toMatchObject([

@@ -63,7 +63,6 @@ export const brunoReader: CollectionReader = {
       environment: [...ofProcess, ...own],
       globals,
       shared: `const bruno = require('${BRUNO_ADAPTER}').use(${JSON.stringify({ collection: name, environment: chosen })})`,
-      executesScripts: true,
       completed: (spec) =>
         withCertificates(spec, config.certificates, { files, variables: declared, omitsKeys, notes }),
       adapter: {

@@ -22,10 +22,11 @@ export const HTTP_READER: CollectionReader = {
     const environment = new EnvironmentFiles(files, posix.dirname(part)).chosen(chosen, notes)
     const items = new HttpItems(document, environment, files, notes)
     const item = items.read()
-    const { declared } = items.variables
+    const { declared, plainLines } = items.variables
     const hasCode = JSON.stringify(item).includes('dotHttp.')
     return {
       collection: { info: { name: name.replace(/\.(?:http|rest)$/i, '') }, item, variable: declared },
+      plainLines,
       ...(hasCode && { shared: `const dotHttp = require('${DOT_HTTP_ADAPTER}')` }),
     }
   },

@@ -1,5 +1,6 @@
 import { parseFullJsonPath } from '../../../../shared/task/expressions/full-json-path.ts'
 import { free } from '../../common/names.ts'
+import type { PlainValue } from '../../postman/request.ts'
 import { responseVariable, type HttpDocument } from './document.ts'
 import type { Section } from './sections.ts'
 
@@ -19,9 +20,11 @@ export class NamedResponses {
   readonly #document: HttpDocument
   /** The line that sets each variable, and the section in whose script it stands. */
   readonly #lines = new Map<string, { source: Section; line: string }>()
+  readonly #plainLines: Map<string, PlainValue>
 
-  constructor(document: HttpDocument) {
+  constructor(document: HttpDocument, plainLines: Map<string, PlainValue>) {
     this.#document = document
+    this.#plainLines = plainLines
   }
 
   /** Null if the template is no path into a named request. */
@@ -68,8 +71,16 @@ export class NamedResponses {
       return isDefined || (known !== undefined && (known.source !== source || known.line !== lineOf(one)))
     })
     this.#lines.set(variable, { source, line: lineOf(variable) })
+    const [side, part, query] = given
+    if (side === 'response')
+      this.#plainLines.set(lineOf(variable), { name: variable, extract: extractionOf(part!, query!) })
     return { source, variable }
   }
+}
+
+function extractionOf(part: string, query: string): string {
+  if (part === 'headers') return `header ${query.toLowerCase()}`
+  return query === '*' ? 'body "(?s).+"' : query.startsWith('$') ? query : `xpath ${JSON.stringify(query)}`
 }
 
 /** `*`, XPath, or JSONPath, which may lack its `$`. Null if it cannot be read. */

@@ -1,4 +1,13 @@
-/** The variables that begin with `$` and are new each time, as JavaScript that the Postman importer can mostly translate. */
+/** The variables that begin with `$` and are new each time. */
+
+export interface SystemValue {
+  code: string
+  /** The same in a task, if it has such a variable. */
+  template?: string | undefined
+  isTime?: boolean
+}
+
+export const MILLISECONDS: SystemValue = { code: 'Date.now()', template: '{{now}}', isTime: true }
 
 const LETTERS: Readonly<Record<string, string>> = {
   alphabetic: 'a-zA-Z',
@@ -46,35 +55,43 @@ export function postmanDynamic(written: string): string | undefined {
   return Object.hasOwn(OF_POSTMAN, name) ? `{{${OF_POSTMAN[name]}}}` : undefined
 }
 
-/** An expression for the value; null if the variable is unknown. */
-export function systemExpression(written: string): string | null {
+/** Null if the variable is unknown. */
+export function systemValue(written: string): SystemValue | null {
   const same = postmanDynamic(written)
-  if (same !== undefined) return `pm.variables.replaceIn('${same}')`
+  if (same !== undefined)
+    return { code: `pm.variables.replaceIn('${same}')`, template: same === '{{$guid}}' ? '{{uuid}}' : undefined }
   const [, kind, given = ''] = /^\$random(Int|\.\w+)(.*)$/.exec(written) ?? []
-  if (kind === undefined) return timeExpression(written)
+  if (kind === undefined) return timeValue(written)
   if (!/^[-\d\s.,()]*$/.test(given)) return null
   const numbers = (given.match(/-?\d+(?:\.\d+)?/g) ?? []).map(Number)
   const name = kind.replace('.', '')
-  if (Object.hasOwn(LETTERS, name))
-    return numbers.length === 1 && numbers[0]! > 0 ? `dotHttp.letters(${numbers[0]}, '${LETTERS[name]}')` : null
+  if (Object.hasOwn(LETTERS, name)) {
+    const [length = 0, set] = [numbers[0], LETTERS[name]]
+    if (numbers.length !== 1 || length <= 0) return null
+    return { code: `dotHttp.letters(${length}, '${set}')`, template: `{{string ${length} ${set}}}` }
+  }
   // No tool includes the upper limit.
   const [from = 0, to = 1000] = numbers
   if (numbers.length === 1 || numbers.length > 2 || from >= to) return null
-  if (name === 'float') return `Math.random() * ${to - from} + ${from}`
-  return name === 'Int' || name === 'integer' ? `_.random(${from}, ${to - 1})` : null
+  if (name === 'float') return { code: `Math.random() * ${to - from} + ${from}` }
+  if (name !== 'Int' && name !== 'integer') return null
+  const isWhole = numbers.every(Number.isSafeInteger)
+  return { code: `_.random(${from}, ${to - 1})`, template: isWhole ? `{{int ${from} ${to - 1}}}` : undefined }
 }
 
-function timeExpression(written: string): string | null {
+function timeValue(written: string): SystemValue | null {
   const [, name = '', format, amount, unit] = TIME.exec(written) ?? []
   const kind = name.toLowerCase()
   if (kind === '' || (kind === 'timestamp') !== (format === undefined)) return null
   const isLocal = kind === 'localdatetime'
   const now = `require('moment')${isLocal ? '().local()' : '.utc()'}`
   const time = amount === undefined ? now : `${now}.add(${Number(amount)}, '${unit}')`
-  if (format === undefined) return `${time}.unix()`
-  if (format === 'iso8601') return `${time}.${isLocal ? 'format' : 'toISOString'}()`
+  if (format === undefined) return { code: `${time}.unix()` }
+  const template = isLocal || amount !== undefined ? undefined : '{{now iso}}'
+  if (format === 'iso8601') return { code: `${time}.${isLocal ? 'format' : 'toISOString'}()`, template, isTime: true }
   const rfc1123 = `ddd, DD MMM YYYY HH:mm:ss ${isLocal ? 'ZZ' : '[GMT]'}`
-  return `${time}.format(${JSON.stringify(format === 'rfc1123' ? rfc1123 : momentPattern(format.slice(1, -1)))})`
+  const pattern = format === 'rfc1123' ? rfc1123 : momentPattern(format.slice(1, -1))
+  return { code: `${time}.format(${JSON.stringify(pattern)})` }
 }
 
 const OF_DOT_NET: Readonly<Record<string, string>> = {

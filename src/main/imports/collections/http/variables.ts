@@ -2,6 +2,7 @@ import { isSecretVariable } from '../../../../shared/task/secret-names.ts'
 import { writtenOf } from '../../common/foreign.ts'
 import type { ImportNotes } from '../../common/notes.ts'
 import { variableNamesIn } from '../../postman/declared.ts'
+import type { PlainValue } from '../../postman/request.ts'
 import { free } from '../../common/names.ts'
 import type { CollectionVariable } from '../reader.ts'
 import { Bindings, type Binding } from './bindings.ts'
@@ -9,7 +10,7 @@ import { IN_TEMPLATE, isExpression, isGlobal, wordsOfCode, type HttpDocument } f
 import type { HttpEnvironment } from './environments.ts'
 import { NamedResponses } from './responses.ts'
 import type { Definition, Section } from './sections.ts'
-import { postmanDynamic, systemExpression } from './system-variables.ts'
+import { MILLISECONDS, postmanDynamic, systemValue } from './system-variables.ts'
 
 /**
  * Converts the templates of an .http file to Postman's. What Postman has no variable for is computed by a line of a script.
@@ -49,6 +50,7 @@ export const LITERAL_BRACES = '{{$openingBraces}}'
 export class HttpVariables {
   readonly responses: NamedResponses
   readonly bindings: Bindings
+  readonly plainLines: Map<string, PlainValue> = new Map()
   readonly #document: HttpDocument
   readonly #environment: HttpEnvironment
   readonly #notes: ImportNotes
@@ -62,7 +64,7 @@ export class HttpVariables {
     this.#document = document
     this.#environment = environment
     this.#notes = notes
-    this.responses = new NamedResponses(document)
+    this.responses = new NamedResponses(document, this.plainLines)
     this.bindings = new Bindings(document, environment, notes)
   }
 
@@ -132,7 +134,9 @@ export class HttpVariables {
     const isSecret = (one: string): boolean => this.#declared.get(one)?.type === 'secret' || isSecretVariable(one)
     this.#declare(binding.key, binding.typed ?? value, binding.isSecret || variableNamesIn(value).some(isSecret))
     if (binding.key === name || isEarlier) return `{{${binding.key}}}`
-    needs.first.add(`pm.collectionVariables.set(${JSON.stringify(name)}, ${JSON.stringify(`{{${binding.key}}}`)})`)
+    const line = `pm.collectionVariables.set(${JSON.stringify(name)}, ${JSON.stringify(`{{${binding.key}}}`)})`
+    needs.first.add(line)
+    this.plainLines.set(line, { name, other: binding.key })
     return `{{${name}}}`
   }
 
@@ -160,10 +164,15 @@ export class HttpVariables {
     const isMs = template === '$timestamp' && this.#document.dialect === 'httpyac'
     const same = postmanDynamic(template)
     if (same !== undefined && !isMs && place.within.length === 0) return same
-    const expression = isMs ? 'Date.now()' : systemExpression(template)
-    if (expression === null) return null
+    const value = isMs ? MILLISECONDS : systemValue(template)
+    if (value === null) return null
     const variable = this.#nameFor(/\w+(?=$|[\s(])/.exec(template)?.[0] ?? 'value', place, index)
-    this.#compute(`pm.variables.set('${variable}', ${expression})`, place, place.needs.first)
+    const line = `pm.variables.set('${variable}', ${value.code})`
+    this.#compute(line, place, place.needs.first)
+    // A value of a definition is drawn at the start of the iteration, which would be too early for a time.
+    const isDrawn = place.within.length > 0
+    if (value.template !== undefined && !(isDrawn && value.isTime))
+      this.plainLines.set(line, { name: variable, template: value.template, isDrawn })
     return `{{${variable}}}`
   }
 

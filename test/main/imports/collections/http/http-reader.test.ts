@@ -9,18 +9,16 @@ type Files = Record<string, string | Uint8Array>
 
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g
 
-function read(
-  text: string,
-  others: Files = {},
-  options: Partial<ImportInput> = {},
-  executes = false,
-): Promise<Imported> {
+/** Makes the task execute code, without telling the tool of the file. */
+const LAST = '\n###\nGET /last-{{$timestamp 1 d}}'
+
+function read(text: string, others: Files = {}, options: Partial<ImportInput> = {}): Promise<Imported> {
   const files = Object.entries({ 'main.http': text, ...others }).map(([path, content]) => ({
     path: `shop/${path}`,
     base64: Buffer.from(content).toString('base64'),
   }))
   const input = { format: 'auto', text: '', files, collection: 'shop/main.http', ...options } as const
-  return importText(input, undefined, { executesScripts: executes })
+  return importText(input)
 }
 
 function answer(url: string): Answer {
@@ -31,16 +29,22 @@ function answer(url: string): Answer {
 
 async function run(text: string, { files = {} as Files, executes = false, iterations = 1 } = {}) {
   const { base, sent } = await recordingServer(answer)
-  const result = await read(`@host = ${base}\n${text}`, files, {}, executes)
+  const result = await read(`@host = ${base}\n${text}${executes ? LAST : ''}`, files)
   const { steps, ...rest } = await runImported(result, iterations)
   const failures = steps.flatMap(({ failure }) => failure ?? [])
-  return { ...rest, sent, failures, isPlain: result.spec.code === undefined, skipped: skippedOf(result) }
+  return {
+    ...rest,
+    sent: sent.filter((one) => !one.startsWith('/last-')),
+    failures,
+    isPlain: result.spec.code === undefined,
+    skipped: skippedOf(result),
+  }
 }
 
 describe.each([false, true])('a file without scripts (executed: %s)', (executes) => {
-  const sends = async (text: string, files: Files = {}): Promise<string[]> => {
+  const sends = async (text: string, files: Files = {}, needsCode = executes): Promise<string[]> => {
     const { sent, failures, isPlain, skipped } = await run(text, { files, executes })
-    expect({ failures, isPlain, skipped }).toEqual({ failures: [], isPlain: !executes, skipped: {} })
+    expect({ failures, isPlain, skipped }).toEqual({ failures: [], isPlain: !needsCode, skipped: {} })
     return sent
   }
 
@@ -69,7 +73,7 @@ Authorization: Bearer {{token}}\nX-Tag: {{login.response.headers.ETag}}\n\n{{log
   test('computes a variable for each request, but in httpyac once', async () => {
     const text = '@id = {{$guid}}\n###\nGET /{{id}}/{{id}}/{{$guid}}\n###\nGET /{{id}}\n'
     const pattern = async (more: string): Promise<number[]> => {
-      const ids = (await sends(text + more)).join().match(UUID)!
+      const ids = (await sends(text + more, {}, executes || more !== '')).join().match(UUID)!
       return ids.map((id) => ids.indexOf(id))
     }
     expect([await pattern(''), await pattern('?? status == 200')]).toEqual([
@@ -79,8 +83,15 @@ Authorization: Bearer {{token}}\nX-Tag: {{login.response.headers.ETag}}\n\n{{log
   })
 
   test('has random values and dates', async () => {
-    const [sent] = await sends(`GET /{{$randomInt 4 5}}/{{$random.hexadecimal(3)}}/{{$timestamp -1 d}}
-X-A: {{$datetime "dd.MM.yyyy"}}\nX-B: {{$datetime rfc1123 1 h}}\n###\nGET /`)
+    const [sent] = await sends(
+      `GET /{{$randomInt 4 5}}/{{$random.hexadecimal(3)}}/{{$timestamp -1 d}}
+X-A: {{$datetime "dd.MM.yyyy"}}\nX-B: {{$datetime rfc1123 1 h}}\n###\nGET /`,
+      {},
+      true,
+    )
+    expect(await sends('GET /{{$randomInt 4 5}}/{{$random.hexadecimal(3)}}')).toEqual([
+      expect.stringMatching(/^\/4\/[\dA-F]{3}$/),
+    ])
     expect(sent).toMatch(
       /^\/4\/[\dA-F]{3}\/\d{10} \| x-a: \d\d\.\d\d\.\d{4} \| x-b: \w{3}, \d\d \w{3} \d{4} [\d:]{8} GMT$/,
     )
@@ -96,7 +107,7 @@ X-A: {{$datetime "dd.MM.yyyy"}}\nX-B: {{$datetime rfc1123 1 h}}\n###\nGET /`)
     const text = `@login = ada:a b\n@mail = a%40b\nPOST /\nAuthorization: Basic {{login}}
 Content-Type: application/x-www-form-urlencoded\n\na = b c &\nmail={{mail}}\n&d={{%login}}
 ###\nGET /\nAuthorization: Basic ada x\n###\nGET /\nAuthorization: Basic YTpi`
-    expect(await sends(text)).toEqual([
+    expect(await sends(text, {}, true)).toEqual([
       `/ | authorization: Basic ${btoa('ada:a b')} | a=b%20c&mail=a%40b&d=ada%3Aa%20b`,
       `/ | authorization: Basic ${btoa('ada:x')}`,
       '/ | authorization: Basic YTpi',
@@ -125,8 +136,8 @@ Content-Type: application/x-www-form-urlencoded\n\na = b c &\nmail={{mail}}\n&d=
     ['header etag startsWith e', 'header other exists'],
     ['body matches "id":\\d', 'body id isString'],
   ])('passes ?? %s and fails ?? %s', async (right, wrong) => {
-    const { failures, isPlain } = await run(`###\nGET /\n?? ${right}\n###\nGET /\n?? ${wrong}`, { executes })
-    expect([failures.length, isPlain]).toEqual([1, !executes])
+    const { failures } = await run(`###\nGET /\n?? ${right}\n###\nGET /\n?? ${wrong}`, { executes })
+    expect(failures).toHaveLength(1)
     expect((await run(`###\nGET /\n?? ${right}\n###\nGET /`, { executes })).failures).toEqual([])
   })
 })
