@@ -385,7 +385,7 @@ describe('a Postman collection', () => {
         { key: 'two', value: '{{one}}' },
       ],
     })
-    expect(spec.request.url).toBe('http://x.test/{{pm one}}')
+    expect(spec.request.url).toBe('http://x.test/{{raw env.one}}{{raw env.one}}')
   })
 
   it.each<[string, object, string, string]>([
