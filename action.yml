@@ -16,7 +16,7 @@ inputs:
     description: Name of this test, if a workflow has several
     default: load-test
   fail-on:
-    description: 'worse: fail if the run is clearly worse than the last one on the default branch. Empty: never'
+    description: 'worse: fail if the run is clearly worse than the last one on the default branch, or cannot be compared with it. Empty: never'
     default: worse
   comment:
     description: 'true: comment on the pull request. Needs the permission pull-requests: write'
@@ -90,6 +90,10 @@ runs:
         while IFS= read -r line; do
           if [ -n "$line" ]; then flags+=("$line"); fi
         done <<< "$FLAGS"
+        if [ -n "$FAIL_ON" ] && [ ! -f "$FOLDER/baseline.json" ]; then
+          echo "There is no baseline to compare with. Run this workflow on the default branch, then repeat this job." > "$FOLDER/summary.md"
+          echo "::error::$(cat "$FOLDER/summary.md")"
+        fi
         code=0
         "$PROGRAM/node_modules/.bin/stampede" run "${flags[@]}" \
           -o "json=$FOLDER/result.json" -o "html=$FOLDER/report.html" \

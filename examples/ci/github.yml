@@ -1,5 +1,5 @@
 name: load test
-on: { push: { branches: [main] }, pull_request: {} }
+on: { push: { branches: [main] }, pull_request: {}, workflow_dispatch: {} }
 permissions: { contents: read, pull-requests: write }
 jobs:
   load-test:

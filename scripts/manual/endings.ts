@@ -11,7 +11,8 @@ const EXIT_MEANINGS: Record<keyof typeof EXIT, string> = {
     'could not start, for example because Redis or the workers were not ready; or code was in an endless loop',
   noResponse: 'no request got a response, or each iteration failed before its first request',
   outputFailed: 'the run passed, but a file of `-o`, `--request-log` or `--summary-export` could not be written',
-  worseThanBaseline: '`run --fail-on worse`: the run passed, but is worse than the baseline',
+  worseThanBaseline:
+    '`run --fail-on worse`: the run passed, but is worse than the baseline, or could not be compared with it',
   notTrustworthy:
     'the result is [not trustworthy](results.md#when-a-result-is-not-trustworthy), or the run was aborted. `capacity`: the test reached a limit before the target did',
   thresholdFailed:
@@ -42,6 +43,7 @@ const CAUSE_MEANINGS: Record<Cause, string> = {
   'teardown-error': '`teardown()` threw an error',
   'teardown-timeout': '`teardown()` took too long',
   'teardown-could-not-run': 'the process for `teardown()` failed',
+  'not-compared': '`--fail-on worse` could judge no time, or the load turned out to differ from that of the baseline',
   'counts-differ': 'the counts do not add up',
   'load-differs': 'load was lost, more was sent than planned, or another machine lowered it',
   'generator-cpu': 'the generator ran out of CPU',

@@ -161,9 +161,9 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'The [request log](request-log.md#on-a-cluster) of a run on a cluster lacks lines; once per file and cause.',
     'Raise `--request-log-limit`, log less with `--request-log-failed`, or start the run on a machine near Redis.',
   ],
-  'not-compared': [
-    '`--fail-on worse` had no baseline, one that cannot be compared, or too little data.',
-    'Store a [baseline](comparisons.md#fail-a-run-that-is-worse) with the same load, or run longer.',
+  baseline: [
+    '`--baseline last --fail-on worse` found no earlier run, or the [baseline](comparisons.md#fail-a-run-that-is-worse) has failed or was not trustworthy.',
+    'A run that is no worse than such a baseline can still be bad, so renew it.',
   ],
 }
 

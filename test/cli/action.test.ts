@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
@@ -81,13 +81,22 @@ test('the steps of the action run a task, write all results, and end with its ex
 
   const name = 'a "b" $(touch made) `touch made` $HOME'
   const run = stepWith('stampede" run')
-  const ended = await play(run, {
+  const inputs = {
     'steps.prepare.outputs.program': program,
     'steps.prepare.outputs.folder': folder,
     'inputs.task': `${silent.url}orders`,
     'inputs.target': target.url,
     'inputs.flags': `--iterations=5\n--name=${name}\n\n--threshold=requests>5\n`,
     "steps.prepare.outputs.default-branch != 'true' && inputs.fail-on || ''": 'worse',
+  }
+  const refused = await play(run, inputs)
+  expect([refused.outputs['exit-code'], await target.count()], refused.printed).toEqual(['2', 0])
+  expect(readFileSync(join(work.path, 'job.md'), 'utf8')).toContain('Run this workflow on the default branch')
+  rmSync(join(work.path, 'job.md'))
+
+  const ended = await play(run, {
+    ...inputs,
+    "steps.prepare.outputs.default-branch != 'true' && inputs.fail-on || ''": '',
   })
   expect([ended.code, ended.outputs['exit-code']], ended.printed).toEqual([0, '99'])
   expect(await target.count()).toBe(5)

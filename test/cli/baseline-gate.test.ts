@@ -1,9 +1,8 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { Summary } from '../../src/shared/results/summary.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 
@@ -33,14 +32,13 @@ const run = (...flags: string[]) =>
     ],
     options,
   )
-const readBaseline = (): Summary => JSON.parse(readFileSync(join(folder.path, 'baseline.json'), 'utf8')) as Summary
 
-test('run --fail-on worse passes without a baseline, then fails after three runs that are worse', async () => {
+test('run --fail-on worse fails after three runs that are worse', async () => {
   rmSync(join(folder.path, 'baseline.json'), { force: true })
   received = 0
   isWorse = false
-  const first = await run('-o', 'json=baseline.json')
-  expect([first.code, first.stderr]).toEqual([0, expect.stringContaining('There is no baseline yet: baseline.json')])
+  const first = await run('--baseline', 'last', '-o', 'json=baseline.json')
+  expect([first.code, first.stdout]).toEqual([0, expect.stringContaining('there is no baseline yet')])
   expect(received).toBe(140)
 
   // The baseline has no failed requests, so runs with failures are worse on any machine.
@@ -49,16 +47,6 @@ test('run --fail-on worse passes without a baseline, then fails after three runs
   expect([worse.code, worse.stderr]).toEqual([97, expect.stringMatching(/\(2 of 3\)[^]*\(3 of 3\)[^]*Errors/)])
   expect(received).toBe(4 * 140)
   expect(existsSync(join(folder.path, 'worse.json'))).toBe(true)
-})
-
-test('a run with another load passes, and a message says why it was not compared', async () => {
-  const summary = readBaseline()
-  writeFileSync(
-    join(folder.path, 'baseline.json'),
-    JSON.stringify({ ...summary, rate: { ...summary.rate, target: 100 } }),
-  )
-  const ended = await run()
-  expect([ended.code, ended.stderr]).toEqual([0, expect.stringMatching(/cannot be compared[^]*100 req\/s/)])
 })
 
 test('--fail-on without a baseline, with an invalid value or a broken file is refused and sends nothing', async () => {

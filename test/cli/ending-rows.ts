@@ -162,6 +162,16 @@ export const BY_CAUSE: Record<Cause, Row> = {
     junit: ['failure baseline'],
     says: /worse than (the baseline: |before\.).*0(\.0+)?% → 50/,
   },
+  'not-compared': {
+    ...passed,
+    task: { load: { rate: 20, iterations: 2 }, thresholds: ['errors<100%'] },
+    flags: ['--baseline', 'fast.json', '--fail-on', 'worse'],
+    fault: keptUp,
+    code: 97,
+    label: 'Failed',
+    junit: ['failure baseline'],
+    says: /too little data/,
+  },
   'counts-differ': {
     ...untrusted,
     fault: () =>
@@ -441,5 +451,9 @@ export const BY_WARNING: Record<string, Row> = {
     says: /link to Redis was too slow\. Missing lines: 5 \(w1: 5\)/,
   },
   monitor: { ...warned, task: { monitors: [{ name: 'app', url: 'URL', type: 'prometheus' }] }, says: /monitor app/i },
-  'not-compared': { ...warned, flags: ['--baseline', 'none.json', '--fail-on', 'worse'], says: /no baseline yet/ },
+  baseline: {
+    ...warned,
+    flags: ['--name', 'first run', '--baseline', 'last', '--fail-on', 'worse'],
+    says: /no baseline yet/,
+  },
 }

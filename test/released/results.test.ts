@@ -27,7 +27,7 @@ describe.each(RELEASES)('release $release', ({ release, summaries, sample, sampl
 
   test('compare reads released result files', async () => {
     const { code, stdout } = await runCommand(
-      ['compare', sample('flow.summary.json'), sample('flow.summary.json'), '--json', '--fail-on', 'worse'],
+      ['compare', sample('flow.summary.json'), sample('flow.summary.json'), '--json'],
       { dataDir },
     )
     expect([code, (JSON.parse(stdout) as Comparison).verdict]).toEqual([0, 'within-noise'])

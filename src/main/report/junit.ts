@@ -40,6 +40,7 @@ const CASE_OF_CAUSE: Record<Cause, TestCase | null> = {
   'teardown-timeout': TEARDOWN_FAILED,
   'teardown-could-not-run': TEARDOWN_FAILED,
   'worse-than-baseline': failure('not worse than the baseline', 'baseline'),
+  'not-compared': failure('compared with the baseline', 'baseline'),
   'counts-differ': error('not trustworthy'),
   'load-differs': error('not trustworthy'),
   'generator-cpu': error('not trustworthy'),

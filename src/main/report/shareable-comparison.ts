@@ -16,7 +16,7 @@ export function shareableBaseline(base: ComparableRun, run: ComparableRun): Comp
   return compareWithBaseline(shareable(base), shareable(run))
 }
 
-function shareable({ summary, spec, ...rest }: ComparableRun): ComparableRun {
+export function shareable({ summary, spec, ...rest }: ComparableRun): ComparableRun {
   const { run, scenarios } = summary
   return {
     ...rest,

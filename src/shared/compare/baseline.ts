@@ -1,4 +1,6 @@
-import type { Message } from '../messages/message.ts'
+import { msg } from '../messages/en/results.ts'
+import { Message } from '../messages/message.ts'
+import { OUTCOME_MARKS } from '../results/ending.ts'
 import { compareRuns, obstaclesOf, type ComparableRun, type Comparison } from './compare.ts'
 import { notJudged } from './judge.ts'
 import { otherCourse } from './other-load.ts'
@@ -11,11 +13,21 @@ export function whyNotCompared(base: ComparableRun, run: ComparableRun): Message
   return obstaclesOf([base.summary, run.summary])[0] ?? otherCourse(base, run)
 }
 
+/** Says that a baseline has failed or cannot be trusted, so that a run which is no worse may still be bad. */
+export function doubtOfBaseline({ summary: { verdict, ending, sentence, reason } }: ComparableRun): Message | null {
+  const why = { reason: new Message(sentence, reason) }
+  if (verdict === 'not-trustworthy') return msg('compare.untrustedBaseline', why)
+  return OUTCOME_MARKS[ending.outcome].tone === 'bad' ? msg('compare.failedBaseline', why) : null
+}
+
 /** If the run cannot be compared, the result has no changes, and the reason as its only warning. */
 export function compareWithBaseline(base: ComparableRun, run: ComparableRun): Comparison {
   const comparison = compareRuns([base, run])
   const reason = whyNotCompared(base, run)
-  if (reason === null) return comparison
+  if (reason === null) {
+    const doubt = doubtOfBaseline(base)
+    return doubt === null ? comparison : { ...comparison, warnings: [doubt, ...comparison.warnings] }
+  }
   const { schema, runs, differences, metrics } = comparison
   return {
     schema,

@@ -3,7 +3,7 @@ import type { ComparisonTextKey } from '../locales/comparison.ts'
 import type { Words } from '../locales/words.ts'
 import type { ComparedFigure, ComparedMetric, ComparedRun, Comparison } from './compare.ts'
 import type { MessageData } from '../messages/message.ts'
-import { isHeldMetric, otherMetricOf, timingOf, type RowMetric, type Timing } from './metrics.ts'
+import { isStreamMetric, otherMetricOf, timingOf, type RowMetric, type Timing } from './metrics.ts'
 import type { PartName } from './part-name.ts'
 import { RUN_LETTERS } from './run-colours.ts'
 
@@ -15,7 +15,7 @@ const NEVER_JUDGED: ReadonlySet<RowMetric> = new Set(['min', 'mean', 'max'])
 export function metricName(metric: RowMetric, words: ComparisonWords): string {
   const other = timingOf(metric)
   if (other !== null) return `${timingName(other.timing, words)} ${other.stat}`
-  if (isHeldMetric(metric)) return words(`metric.${metric}`)
+  if (isStreamMetric(metric)) return words(`metric.${metric}`)
   switch (metric) {
     case 'rate':
     case 'errors':

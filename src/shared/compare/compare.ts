@@ -23,7 +23,7 @@ import { specDifferences } from './spec-differences.ts'
 import { stepRowsOf } from '../results/views/step-rows.ts'
 import { compareSeries } from './series.ts'
 import { otherCourse, scenarioOf } from './other-load.ts'
-import { compareHeld, compareOtherMetrics } from './other-metrics.ts'
+import { compareAnswers, compareHeld, compareOtherMetrics } from './other-metrics.ts'
 import { compareTiming, matchTimings } from './timings.ts'
 
 /** A run to compare. `spec` is null if only a result file is available. */
@@ -124,7 +124,7 @@ function compareGroup(
   const metrics = METRICS.map((metric): ComparedMetric => ({
     ...compareMetric(metric, measured, { comparable, comparisons }, rateUnit),
     ...(metric === 'rate' && shownPer && { shownPer }),
-  })).concat(timings, compareHeld(summaries), compareOtherMetrics(summaries))
+  })).concat(timings, compareAnswers(summaries), compareHeld(summaries), compareOtherMetrics(summaries))
   if (!comparable) return { comparable, metrics, verdict: 'not-comparable' }
   const verdict = worst([...metrics.flatMap(({ figures }) => figures), ...scenarios, ...steps])
   return { comparable, metrics, verdict, ...cannotTellOf({ metrics, scenarios, steps }) }

@@ -19,20 +19,22 @@ export type Metric = (typeof METRICS)[number]
 export const STEP_METRICS: readonly Metric[] = ['errors', 'p50', 'p95', 'p99']
 
 /** What is measured besides response times. `iteration`: the length of visits. `trend.NAME`: a custom trend. */
-export type Timing = 'firstText' | 'firstMessage' | 'messageGap' | 'iteration' | `trend.${string}`
+export type Timing = 'firstText' | 'tokensPerSecond' | 'firstMessage' | 'messageGap' | 'iteration' | `trend.${string}`
 export const TIMING_STATS = ['p50', 'p95'] as const
 
 export const HELD_METRICS = ['openConnections', 'lostConnections', 'messagesPerSecond'] as const
-export type HeldMetric = (typeof HELD_METRICS)[number]
+/** The figures of streams that are only shown. `answerTokens`: the mean length of the answers of a language model. */
+type StreamMetric = (typeof HELD_METRICS)[number] | 'answerTokens'
 
-export function isHeldMetric(metric: RowMetric): metric is HeldMetric {
-  return HELD_METRICS.some((one) => one === metric)
+export function isStreamMetric(metric: RowMetric): metric is StreamMetric {
+  return metric === 'answerTokens' || HELD_METRICS.some((one) => one === metric)
 }
 
 /** What a row of a comparison is about, such as `p99` or `firstText.p95`. */
 export type RowMetric =
   | Metric
-  | HeldMetric
+  | StreamMetric
+  | 'tokensPerSecond.p5'
   | `${Timing}.${(typeof TIMING_STATS)[number]}`
   | `${'counter' | 'rate' | 'gauge'}.${string}.value`
 

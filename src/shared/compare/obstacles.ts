@@ -11,9 +11,22 @@ import { differentServers, mayBeSameServers, serversOfSummary } from './run-serv
 /** Target rates or numbers of virtual users that differ by more than this share count as different loads. */
 const SAME_LOAD = 0.05
 
+/** Mean lengths of answers that differ by more than this factor are named. */
+const SAME_LENGTH = 1.1
+
+/** What is known of a run before it starts. */
+export interface Plan {
+  run: Pick<Summary['run'], 'method' | 'target' | 'firstStep' | 'model' | 'users'>
+  rate: Pick<Summary['rate'], 'target'>
+}
+
+interface WithScenarios {
+  scenarios?: readonly { name: string }[] | undefined
+}
+
 /** Reports runs whose scenarios differ, because their overall figures cannot be compared. */
-export function otherScenarios([base, ...others]: readonly Summary[]): Message[] {
-  const namesOf = ({ scenarios = [] }: Summary): string =>
+export function otherScenarios([base, ...others]: readonly WithScenarios[]): Message[] {
+  const namesOf = ({ scenarios = [] }: WithScenarios): string =>
     scenarios
       .map(({ name }) => name)
       .sort()
@@ -30,32 +43,17 @@ export function otherScenarios([base, ...others]: readonly Summary[]): Message[]
  */
 export function findObstacles(summaries: readonly Summary[]): { obstacles: Message[]; remarks: Message[] } {
   const [base, ...others] = summaries
-  const obstacles: Message[] = []
   const remarks: Message[] = []
-  if (base === undefined) return { obstacles, remarks }
+  if (base === undefined) return { obstacles: [], remarks }
+  const obstacles = otherPlans(base, others)
   const differs = (pick: (summary: Summary) => unknown): Summary | undefined =>
     others.find((other) => pick(other) !== pick(base))
-  // A run with scenarios only names the target of the first. So targets are compared per scenario instead.
-  const place = base.scenarios === undefined ? others.find((other) => !isSameTarget(base, other)) : undefined
-  if (place !== undefined) obstacles.push(msg('compare.targets', { one: endpointOf(base), other: endpointOf(place) }))
-  if (differs(({ run }) => run.model) !== undefined) obstacles.push(msg('compare.models'))
   const kind = differs(({ run }) => run.profile)
   if (kind !== undefined)
     obstacles.push(msg('compare.profiles', { one: variantName(base.run), other: variantName(kind.run) }))
   const whole = summaries.find(({ timesIterations }) => timesIterations)
   if (whole !== undefined && differs(({ timesIterations }) => timesIterations) !== undefined)
     obstacles.push(msg('compare.iterations', { run: whole.run.id.slice(-8) }))
-  const rates = others.find((other) => !isSameLoad(base.rate.target, other.rate.target))
-  if (rates !== undefined && base.rate.target !== null && rates.rate.target !== null)
-    obstacles.push(
-      msg('compare.rates', {
-        one: rate(base.rate.target, unitOfSummary(base)),
-        other: rate(rates.rate.target, unitOfSummary(rates)),
-      }),
-    )
-  const users = others.find((other) => !isSameLoad(base.run.users ?? null, other.run.users ?? null))
-  if (users !== undefined)
-    obstacles.push(msg('compare.users', { one: count(base.run.users!), other: count(users.run.users!) }))
   const silent = summaries.find(({ ledger }) => ledger.completed === 0)
   if (silent !== undefined) obstacles.push(msg('compare.nothing', { run: silent.run.id.slice(-8) }))
   for (const { verdict, run } of summaries)
@@ -75,11 +73,49 @@ export function findObstacles(summaries: readonly Summary[]): { obstacles: Messa
     remarks.push(
       msg('compare.environments', { one: base.run.environment ?? '–', other: elsewhere.run.environment ?? '–' }),
     )
-  remarks.push(...otherServers(base, others))
+  remarks.push(...otherServers(base, others), ...otherLengths(summaries))
   const short = summaries.filter(({ points }) => points.length < 10)
   if (short.length > 0)
     remarks.push(msg('compare.short', { seconds: count(Math.min(...short.map(({ points }) => points.length))) }))
   return { obstacles, remarks }
+}
+
+/** Finds differences in the target and in the amount of load. */
+export function otherPlans(base: Summary, others: readonly Plan[]): Message[] {
+  const obstacles: Message[] = []
+  // A run with scenarios only names the target of the first. So targets are compared per scenario instead.
+  const place = base.scenarios === undefined ? others.find((other) => !isSameTarget(base, other)) : undefined
+  if (place !== undefined) obstacles.push(msg('compare.targets', { one: endpointOf(base), other: endpointOf(place) }))
+  if (others.some(({ run }) => run.model !== base.run.model)) obstacles.push(msg('compare.models'))
+  const rates = others.find((other) => !isSameLoad(base.rate.target, other.rate.target))
+  if (rates !== undefined) {
+    const [one, other] = [base, rates].map((plan) => rate(plan.rate.target, unitOfSummary(base)))
+    obstacles.push(msg('compare.rates', { one: one!, other: other! }))
+  }
+  const users = others.find((other) => !isSameLoad(base.run.users ?? null, other.run.users ?? null))
+  if (users !== undefined)
+    obstacles.push(msg('compare.users', { one: count(base.run.users!), other: count(users.run.users!) }))
+  return obstacles
+}
+
+/** Why no new run can be compared with this one. */
+export function obstaclesOfBase({ run, ledger, timesIterations }: Summary): Message[] {
+  if (ledger.completed === 0) return [msg('compare.nothing', { run: run.id.slice(-8) })]
+  return timesIterations ? [msg('compare.iterations', { run: run.id.slice(-8) })] : []
+}
+
+/** Shorter answers end sooner, so response times can stay the same while a language model gets slower. */
+function otherLengths(summaries: readonly Summary[]): Message[] {
+  const [one, ...others] = summaries.map(answerTokens)
+  const other = others.find((n) => n !== null && one != null && Math.max(n / one, one / n) > SAME_LENGTH)
+  return other == null
+    ? []
+    : [msg('compare.lengths', { one: count(Math.round(one!)), other: count(Math.round(other)) })]
+}
+
+/** The mean length of the answers of a language model; null unless they report their tokens. */
+export function answerTokens({ stream }: Summary): number | null {
+  return stream?.tokens && stream.answers ? stream.tokens / stream.answers : null
 }
 
 function otherServers(base: Summary, others: readonly Summary[]): Message[] {
@@ -96,7 +132,7 @@ export function isSameLoad(one: number | null, other: number | null): boolean {
 }
 
 /** If only one run has set its first step apart from its target, that step can be the target of the other. */
-function isSameTarget({ run: one }: Summary, { run: other }: Summary): boolean {
+function isSameTarget({ run: one }: Plan, { run: other }: Plan): boolean {
   const mayDiffer = one.firstStep === undefined || other.firstStep === undefined
   return isSameRequest(one, other) || (mayDiffer && isSameRequest(one.firstStep ?? one, other.firstStep ?? other))
 }
@@ -120,6 +156,6 @@ function addressOf(target: string): { protocol: Protocol; host: string; path: st
 }
 
 /** Method and URL without the query, for messages. */
-function endpointOf({ run: { method, target } }: Summary): string {
+function endpointOf({ run: { method, target } }: Plan): string {
   return `${method} ${target.split(/[?#]/)[0] ?? target}`
 }

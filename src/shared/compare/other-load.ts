@@ -12,7 +12,7 @@ import { isSameLoad } from './obstacles.ts'
 
 /** A run, or one of its scenarios. */
 interface Part {
-  summary: Pick<Summary, 'run' | 'points'>
+  summary: Pick<Summary, 'points'> & { run: Pick<Summary['run'], 'plan' | 'durationMs' | 'measuredFromMs'> }
   spec: TaskSpec | null
 }
 
@@ -52,7 +52,7 @@ function limitsText(spec: TaskSpec): string {
   return JSON.stringify(usedLimits(spec).map((name) => spec.rateLimits![name]))
 }
 
-function differenceOf(base: Part, run: Part): Message | null {
+export function differenceOf(base: Part, run: Part): Message | null {
   if (base.spec !== null && run.spec !== null && base.spec.pacing !== run.spec.pacing)
     return msg('compare.pacing', { one: base.spec.pacing ?? '–', other: run.spec.pacing ?? '–' })
   if (base.spec !== null && run.spec !== null && limitsText(base.spec) !== limitsText(run.spec))

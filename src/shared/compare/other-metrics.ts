@@ -3,6 +3,7 @@ import { isOfK6 } from '../task/thresholds/k6-metrics.ts'
 import type { ComparedFigure, ComparedMetric } from './comparison.ts'
 import { notJudged } from './judge.ts'
 import { HELD_METRICS, type RowMetric } from './metrics.ts'
+import { answerTokens } from './obstacles.ts'
 
 type Other = Exclude<MetricResult, { type: 'trend' }>
 
@@ -34,6 +35,12 @@ const OF_HELD = {
   lostConnections: 'lost',
   messagesPerSecond: 'messagesPerSecond',
 } as const
+
+/** The row for the length of answers, which depends on the prompts as much as on the target. */
+export function compareAnswers(summaries: readonly Summary[]): ComparedMetric[] {
+  const lengths = summaries.map(answerTokens)
+  return lengths.every((one) => one === null) ? [] : [unratedRow('answerTokens', '', lengths)]
+}
 
 /** Rows for held connections. Losses are judged as part of the errors. */
 export function compareHeld(summaries: readonly Summary[]): ComparedMetric[] {

@@ -1,3 +1,4 @@
+import { significant } from '../format.ts'
 import { ITERATION_DURATION } from '../results/counting/iterations.ts'
 import { GRID_PERCENTS } from '../results/counting/percentile-grid.ts'
 import { measuredMs } from '../results/run-length.ts'
@@ -12,11 +13,11 @@ import { judgeChange, notJudged } from './judge.ts'
 import { measurementsOf, ranksOf, type Measurements } from './measurements.ts'
 import { TIMING_STATS, type Timing } from './metrics.ts'
 import { secondsOf } from './noise.ts'
-import { isSameLoad } from './obstacles.ts'
+import { answerTokens, isSameLoad } from './obstacles.ts'
 import { independent } from './rank-test.ts'
 
 /**
- * Compares what a run measures besides response times: the time to the first text of a language model, the times of
+ * Compares what a run measures besides response times: the time to the first text of a language model, its speed, the times of
  * messages, the length of visits, and the trends of a script. They are not stored by second, so they are judged by their ranks, like small steps.
  */
 
@@ -65,6 +66,12 @@ export function matchTimings(
   const limits = [...thresholds, ...summaries.flatMap((summary) => summary.thresholds)]
   return [
     ...(hasText ? [matched({ timing: 'firstText', unit: 'ms', worse: 'higher' }, firstText)] : []),
+    ...(summaries.every(({ stream }) => stream?.tokensPerSecond !== undefined)
+      ? [matched({ timing: 'tokensPerSecond', unit: '', worse: 'higher' }, (run) => timesOfTokens(summaries[run]!))]
+      : hasText && !hasMessages
+        ? // Without counts of tokens, the pieces of an answer stand for them.
+          [matched({ timing: 'messageGap', unit: 'ms', worse: 'higher' }, (run) => gapsOfAnswers(summaries[run]!))]
+        : []),
     ...(hasMessages
       ? [
           matched({ timing: 'firstMessage', unit: 'ms', worse: 'higher' }, (run) =>
@@ -92,7 +99,7 @@ export function compareTiming(
   comparisons: number,
 ): ComparedMetric[] {
   const [base] = runs
-  return TIMING_STATS.map((stat) => ({
+  const rows = TIMING_STATS.map((stat): ComparedMetric => ({
     metric: `${timing}.${stat}`,
     unit,
     figures: runs.map((run, index): ComparedFigure => {
@@ -105,6 +112,40 @@ export function compareTiming(
       return { ...figure, verdict: figure.verdict === 'better' ? 'worse' : 'better' }
     }),
   }))
+  return timing === 'tokensPerSecond' ? rows.map(asSpeed) : rows
+}
+
+/** Speeds are judged as the time for this many tokens, so that their slow end is the high one, as for other times. */
+const TOKENS = 1000
+const inverse = (value: number | null): number | null => (value ? (TOKENS * 1000) / value : null)
+
+function timesOfTokens({ stream }: Summary): Values {
+  const { min, p5, p50, max } = stream!.tokensPerSecond!
+  return {
+    min: inverse(max),
+    p50: inverse(p50),
+    p95: inverse(p5),
+    max: inverse(min),
+    count: stream!.answers ?? 1,
+    grid: [],
+  }
+}
+
+function asSpeed({ metric, unit, figures }: ComparedMetric): ComparedMetric {
+  return {
+    metric: metric.endsWith('.p95') ? 'tokensPerSecond.p5' : metric,
+    unit,
+    figures: figures.map(({ value, change, ...rest }) => ({
+      ...rest,
+      value: value && significant(inverse(value)!),
+      change: change === null ? null : 1 / (1 + change) - 1,
+    })),
+  }
+}
+
+/** The gaps within one answer are alike, so the answers are counted. */
+function gapsOfAnswers({ stream }: Summary): Values | undefined {
+  return stream?.answers === undefined ? undefined : { ...stream.gap, count: stream.answers, grid: [] }
 }
 
 function measured(
@@ -121,7 +162,9 @@ function measured(
   const requests =
     timing === 'firstText' || timing === 'firstMessage'
       ? 1
-      : Math.max(1, summary.requests.sent / (summary.ledger.completed || 1))
+      : timing === 'tokensPerSecond'
+        ? TOKENS / (answerTokens(summary) ?? 1)
+        : Math.max(1, summary.requests.sent / (summary.ledger.completed || 1))
   return {
     part: { step: timing },
     model: whole.model,

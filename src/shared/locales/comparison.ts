@@ -40,6 +40,8 @@ export const comparisonText = {
   'metric.messagesPerSecond': { en: 'Messages per second', 'zh-CN': '每秒消息数' },
   'metric.messageGap': { en: 'Between messages', 'zh-CN': '消息间隔' },
   'metric.firstText': { en: 'First text', 'zh-CN': '首字时间' },
+  'metric.tokensPerSecond': { en: 'Tokens per second', 'zh-CN': '每秒 token 数' },
+  'metric.answerTokens': { en: 'Tokens per answer', 'zh-CN': '每个回答的 token 数' },
   'metric.iteration': { en: 'Visit length', 'zh-CN': '访问时长' },
   'metric.mean': { en: 'mean', 'zh-CN': '平均' },
   'metric.min': { en: 'min', 'zh-CN': '最小' },

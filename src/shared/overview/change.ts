@@ -16,6 +16,8 @@ import type { StepRow } from '../results/views/step-rows.ts'
 const MAX_CHANGES = 3
 /** Of several figures of a part that have changed, the first in this list stands for it. */
 const PREFERRED = ['p95', 'p50', 'p90', 'p99']
+/** The remarks of a comparison that change what its figures mean. */
+const SHOWN_REMARKS = /^compare\.(?:servers|lengths|\w+Baseline)$/
 
 export interface BaselineChange {
   tone: 'ok' | 'bad' | 'plain'
@@ -45,8 +47,8 @@ export interface Changed {
 /** What has changed since the baseline, which is the first run of the comparison. */
 export function changeOf(baseline: Comparison, steps: readonly StepRow[], wording: Wording): BaselineChange {
   const change = figureChanges(baseline, steps, wording)
-  const servers = baseline.comparable ? baseline.warnings.find(({ key }) => key === 'compare.servers') : undefined
-  return servers === undefined ? change : { ...change, note: `${wording.sentence(servers)} ${change.note}`.trim() }
+  const remarks = baseline.comparable ? baseline.warnings.filter(({ key }) => SHOWN_REMARKS.test(key)) : []
+  return { ...change, note: [...remarks.map((one) => wording.sentence(one)), change.note].join(' ').trim() }
 }
 
 function figureChanges(baseline: Comparison, steps: readonly StepRow[], wording: Wording): BaselineChange {

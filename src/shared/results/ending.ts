@@ -47,6 +47,7 @@ export const CAUSES = {
   'teardown-timeout': 'failed',
   'teardown-could-not-run': 'failed',
   'worse-than-baseline': 'worse',
+  'not-compared': 'failed',
   'counts-differ': 'not-trustworthy',
   'load-differs': 'not-trustworthy',
   'generator-cpu': 'not-trustworthy',
@@ -122,7 +123,7 @@ export const WARNING_KINDS = [
   'failed-steps',
   'teardown-missing',
   'teardown-step-failed',
-  'not-compared',
+  'baseline',
   'monitor',
   'request-log',
   /** A part of the task was left out, or its load went to a server that the environment does not mention. */

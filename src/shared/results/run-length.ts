@@ -6,6 +6,12 @@ export function wasStopped({ events }: { events: readonly RunEvent[] }): boolean
 }
 
 /** The length of a run without its warm-up, at least 1 ms. Divide a count by it to get a rate. */
-export function measuredMs({ run, points = [] }: Pick<Summary, 'run'> & { points?: readonly Point[] }): number {
+export function measuredMs({
+  run,
+  points = [],
+}: {
+  run: Pick<Summary['run'], 'durationMs' | 'measuredFromMs'>
+  points?: readonly Point[]
+}): number {
   return Math.max(1, run.durationMs - (run.measuredFromMs ?? points.findLast(({ warmup }) => warmup)?.atMs ?? 0))
 }

@@ -54,9 +54,12 @@ function visits(responsesMs: number, count: number, seed: number): MetricResult 
   )
   return listed
 }
-function chat(firstMs: number, seed = firstMs): Summary {
+function chat(firstMs: number, seed = firstMs, gapMs = 10): Summary {
   const firstText: Distribution = { ...around('', 'ms', firstMs, seed), unit: 'ms' }
-  return { ...RUN, stream: { chunks: 3000, answers: 300, firstChunk: firstText, gap: firstText, firstText } }
+  return {
+    ...RUN,
+    stream: { chunks: 3000, answers: 300, firstChunk: firstText, gap: around('', 'ms', gapMs, seed), firstText },
+  }
 }
 const withMetrics = (...metrics: MetricResult[]): Summary => ({ ...RUN, metrics })
 const compare = (...summaries: Summary[]): Comparison =>
@@ -74,6 +77,24 @@ test('a later first text is worse, though the answers take as long as before', (
       .verdict,
   ).toBe('worse')
   expect(figureOf(compare(RUN, chat(959)), 'firstText.p50')).toMatchObject({ change: null, verdict: 'not-judged' })
+})
+
+test('slower answers are worse, also if they are shorter by as much', () => {
+  const answering = (speed: number, length: number): Summary => {
+    const tokensPerSecond = { min: 0.9 * speed, p5: 0.95 * speed, p50: speed, mean: speed, max: 1.1 * speed }
+    return { ...RUN, stream: { ...chat(55).stream!, tokens: 300 * length, tokensPerSecond } }
+  }
+  const comparison = compare(answering(100, 40), answering(33, 14))
+  expect(worseFigures(comparison)).toEqual(['tokensPerSecond.p50', 'tokensPerSecond.p5'])
+  expect(figureOf(comparison, 'tokensPerSecond.p50')).toMatchObject({ value: 33, change: expect.closeTo(-0.67) })
+  expect(figureOf(comparison, 'answerTokens')).toMatchObject({ value: 14, unrated: true })
+  expect(comparison.warnings.map(String)).toEqual(['The answers differ in length: 40 and 14 tokens on average.'])
+  expect(compare(answering(33, 14), answering(100, 40)).verdict).toBe('better')
+  expect(compare(answering(100, 40), answering(98, 41))).toMatchObject({ verdict: 'within-noise', warnings: [] })
+})
+
+test('answers that report no tokens are rated by the time between their pieces', () => {
+  expect(worseFigures(compare(chat(55), chat(55, 55, 30)))).toEqual(['messageGap.p50', 'messageGap.p95'])
 })
 
 test('longer visits are worse, unless they have other steps', () => {

@@ -12,9 +12,14 @@ import type { Language, MessageData } from '../../../shared/messages/message.ts'
 import type { BaselineResult } from '../../../shared/results/verdict/decide-ending.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { messageOf } from '../../../shared/results/scenarios/whole-verdict.ts'
-import { shareableBaseline } from '../../report/shareable-comparison.ts'
+import { doubtOfBaseline } from '../../../shared/compare/baseline.ts'
+import { timingOf } from '../../../shared/compare/metrics.ts'
+import { whyNotPlannedAlike } from '../../../shared/compare/planned-run.ts'
+import { shareableSpec } from '../../../shared/task/secrets/mask-spec.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
+import { shareable, shareableBaseline } from '../../report/shareable-comparison.ts'
 
-/** `run --fail-on worse`: fails a run that is clearly worse than its baseline. */
+/** `run --fail-on worse`: fails a run that is clearly worse than its baseline, or could not be compared with it. */
 export interface BaselineGate {
   /** Compares a run that has not failed for another reason. */
   compare(run: ComparableRun): BaselineResult
@@ -26,29 +31,41 @@ export interface BaselineGate {
 
 /**
  * Other programs on the machine can disturb a whole run, and a single run does not reveal that. So the command fails
- * only after this many runs in a row that are worse or not trustworthy.
+ * only after this many runs in a row that are worse, not trustworthy, or too unsteady to tell.
  */
 const RUNS_TO_FAIL = 3
 
-/** Throws AppError `bad-input` for invalid flags. @param baseline null if there is no baseline yet. */
+/**
+ * Throws AppError `bad-input` for invalid flags, and if the plan of the task shows that nothing could be compared.
+ * @param baseline null if there is none. Only `--baseline last` may begin without one.
+ */
 export function openGate(
   { failOn, baseline: wanted, lang }: Pick<RunFlags, 'failOn' | 'baseline' | 'lang'>,
   baseline: ComparableRun | null,
+  spec: TaskSpec,
 ): BaselineGate {
   requireFailOn(failOn)
   if (wanted === undefined)
     throw new AppError('bad-input', '--fail-on needs a run to compare with.', { hint: 'Add --baseline FILE.' })
+  if (baseline === null && wanted !== 'last')
+    throw new AppError('bad-input', msg('baseline.missing'), { hint: msg('baseline.create', { path: wanted }) })
+  const obstacle = baseline && whyNotPlannedAlike(shareable(baseline), shareableSpec(spec))
+  if (obstacle)
+    throw new AppError('bad-input', msg('baseline.otherPlan', { reason: obstacle }), { hint: msg('baseline.renew') })
   const language = terminalLanguage(lang)
   const print = (text: string): void => void process.stderr.write(`${text}\n`)
   let runs = 0
   let last: Comparison | null = null
   return {
     compare(run) {
-      last = baseline === null ? null : shareableBaseline(baseline, run)
-      return last === null ? { type: 'not-compared', sentence: msg('warning.no-baseline') } : resultOf(last)
+      if (baseline === null) return { warning: msg('warning.no-baseline') }
+      last = shareableBaseline(baseline, run)
+      return { failure: failureOf(last), warning: doubtOfBaseline(baseline) }
     },
     needsAnotherRun(summary) {
-      const isInDoubt = ['worse', 'not-trustworthy', 'aborted'].includes(summary.ending.outcome)
+      const { outcome, cause } = summary.ending
+      const isInDoubt =
+        cause === 'not-compared' ? last?.comparable === true : ['worse', 'not-trustworthy', 'aborted'].includes(outcome)
       // A run that the user has stopped is not repeated.
       if (!isInDoubt || ++runs === RUNS_TO_FAIL || wasStopped(summary)) return false
       print(
@@ -72,17 +89,17 @@ function changeLine(comparison: Comparison, language: Language): string {
   return `${comparison.comparable ? figures : words('comparison.not-comparable')} ${note}`.trim()
 }
 
-function resultOf(comparison: Comparison): BaselineResult {
+function failureOf(comparison: Comparison): BaselineResult['failure'] {
   switch (gateResultOf(comparison)) {
     case 'not-worse':
-      return { type: 'not-worse' }
+      return undefined
     case 'worse':
-      return { type: 'worse', sentence: msg('verdict.worse', { figures: worseFigures(comparison) }) }
+      return { cause: 'worse-than-baseline', sentence: msg('verdict.worse', { figures: worseFigures(comparison) }) }
     case 'cannot-tell':
-      return { type: 'not-compared', sentence: msg('warning.cannot-tell') }
+      return { cause: 'not-compared', sentence: msg('warning.cannot-tell') }
     case 'not-comparable': {
       const [reason = ''] = comparison.warnings.map(messageOf)
-      return { type: 'not-compared', sentence: msg('warning.not-comparable', { reason }) }
+      return { cause: 'not-compared', sentence: msg('warning.not-comparable', { reason }) }
     }
   }
 }
@@ -113,11 +130,18 @@ export function requireFailOn(verdict: string | undefined): void {
     })
 }
 
-/** `cannot-tell`: nothing is worse, but no response time could be judged. */
+/** `cannot-tell`: nothing is worse, but no time could be judged. */
 export type GateResult = 'worse' | 'not-worse' | 'cannot-tell' | 'not-comparable'
 
 /** What a comparison with a baseline means for `--fail-on worse`. */
-export function gateResultOf({ verdict, cannotTell }: Comparison): GateResult {
+export function gateResultOf({ verdict, cannotTell, metrics, scenarios = [] }: Comparison): GateResult {
   if (verdict === 'worse' || verdict === 'not-comparable') return verdict
-  return cannotTell === 'all' ? 'cannot-tell' : 'not-worse'
+  // Users who hold connections get few responses, but many messages.
+  const hasTiming = [metrics, ...scenarios.map((one) => one.metrics)]
+    .flat()
+    .some(
+      ({ metric, figures }) =>
+        timingOf(metric) !== null && figures.slice(1).every((one) => one.verdict !== 'not-judged'),
+    )
+  return cannotTell === 'all' && !hasTiming ? 'cannot-tell' : 'not-worse'
 }

@@ -18,7 +18,7 @@ import { formatOfFile } from '../output/file-format.ts'
 import { ResultFile, unwritable } from '../output/result-file.ts'
 import { renderSummary } from '../output/summary.ts'
 import { terminalLanguage } from '../../config/language.ts'
-import { requireFailOn } from './baseline-gate.ts'
+import { gateResultOf, requireFailOn } from './baseline-gate.ts'
 import { withoutLog } from '../../../shared/results/run-log.ts'
 import { historyEntries, searchIdOf } from '../../../shared/results/views/history-entries.ts'
 import { readSearches, searchesOfMachine } from '../input/stored-searches.ts'
@@ -221,8 +221,9 @@ function formatOfComparison(path: string): 'html' | 'md' | 'json' {
 
 /** Runs that cannot be compared also fail a CI gate, because there is no verdict. */
 function exitCodeOfComparison(comparison: Comparison): number {
-  if (comparison.verdict !== 'not-comparable')
-    return comparison.verdict === 'worse' ? EXIT.thresholdFailed : EXIT.passed
-  process.stderr.write(`${wordsIn('en', comparisonText)('comparison.not-comparable')}\n`)
+  const result = gateResultOf(comparison)
+  if (result === 'worse' || result === 'not-worse') return result === 'worse' ? EXIT.thresholdFailed : EXIT.passed
+  const key = result === 'cannot-tell' ? 'comparison.too-few' : 'comparison.not-comparable'
+  process.stderr.write(`${wordsIn('en', comparisonText)(key)}\n`)
   return EXIT.badInput
 }

@@ -88,7 +88,7 @@ async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outp
       : await (
           await import('../input/stored.ts')
         ).readBaseline(flags.baseline, spec.name, app.api, task.prepared.environment, variantOf(spec), task.prepared)
-  const gate = flags.failOn === undefined ? null : (await import('./baseline-gate.ts')).openGate(flags, baseline)
+  const gate = flags.failOn === undefined ? null : (await import('./baseline-gate.ts')).openGate(flags, baseline, spec)
   for (;;) {
     const ended = await runOnce(app, task, flags, outputs)
     if (typeof ended === 'number') return ended

@@ -37,7 +37,7 @@ export function printSearchComparison(
     flags.json === true ? `${JSON.stringify(comparison)}\n` : searchChangeText(change, language, flags.color !== false),
   )
   if (flags.failOn === undefined) return EXIT.passed
-  if (comparison.verdict !== 'not-comparable')
+  if (comparison.verdict !== 'not-comparable' && comparison.verdict !== 'cannot-tell')
     return comparison.verdict === 'worse' ? EXIT.thresholdFailed : EXIT.passed
   process.stderr.write(`${searchChange(comparison, 'en').headline.detail}\n`)
   return EXIT.badInput

@@ -126,7 +126,10 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
   'Passing and failing:': [
     { flags: '--abort-on-fail', text: 'stop as soon as a threshold fails' },
     { flags: '--baseline <run>', text: 'compare with an earlier run: last, a run, or a results file (.json)' },
-    { flags: '--fail-on <verdict>', text: 'worse: exit with code 97 if the run is clearly worse than the baseline' },
+    {
+      flags: '--fail-on <verdict>',
+      text: 'worse: exit with code 97 if the run is clearly worse than the baseline, or nothing was compared',
+    },
     { flags: '--allow-saturated', text: 'apply thresholds even if this machine was too slow to send the load in time' },
   ],
   'Output and history:': [

@@ -1,7 +1,7 @@
 import { comparedParts } from '../../../shared/compare/cannot-tell.ts'
 import { changeFigure, metricValue, noiseFigure } from '../../../shared/compare/change-text.ts'
 import type { Change, ComparedFigure, ComparedMetric, Comparison } from '../../../shared/compare/compare.ts'
-import { isHeldMetric, otherMetricOf, timingOf, type RowMetric } from '../../../shared/compare/metrics.ts'
+import { isStreamMetric, otherMetricOf, timingOf, type RowMetric } from '../../../shared/compare/metrics.ts'
 import { metricRows, partRows, type FigureRow } from '../../../shared/compare/part-rows.ts'
 import { elapsed } from '../../../shared/format.ts'
 import type { DifferenceWords } from '../../../shared/locales/difference.ts'
@@ -103,7 +103,7 @@ function figureRows(comparison: Comparison, language: Language, paint: Paint): s
       .filter(
         ({ metric }) =>
           OF_SCENARIO.has(metric) ||
-          isHeldMetric(metric) ||
+          isStreamMetric(metric) ||
           timingOf(metric) !== null ||
           otherMetricOf(metric) !== undefined,
       )

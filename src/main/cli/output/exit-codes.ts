@@ -39,6 +39,7 @@ export const EXIT_OF_CAUSE: Record<Cause, number> = {
   'teardown-timeout': EXIT.teardownTimeout,
   'teardown-could-not-run': EXIT.couldNotStart,
   'worse-than-baseline': EXIT.worseThanBaseline,
+  'not-compared': EXIT.worseThanBaseline,
   'counts-differ': EXIT.notTrustworthy,
   'load-differs': EXIT.notTrustworthy,
   'generator-cpu': EXIT.notTrustworthy,

@@ -148,6 +148,10 @@ export const results = {
   'warning.code-sent-nothing': 'No request was sent, because code skipped the steps or failed before them.',
   'warning.teardown-missing':
     'The teardown has not been completed. If the process that started the run has ended, it will not be sent, and test data may be left behind.',
+  'baseline.missing': '--fail-on worse has nothing to compare with.',
+  'baseline.create': 'Check the path {path}. To create a first baseline, run the task once without --fail-on.',
+  'baseline.otherPlan': 'This run could not be compared with the baseline. {reason}',
+  'baseline.renew': 'Use the load of the baseline, or run the task once without --fail-on for a new one.',
   'warning.no-baseline': 'Nothing was compared, because there is no baseline yet.',
   'warning.not-comparable': 'Nothing was compared with the baseline. {reason}',
   'warning.cannot-tell':
@@ -217,6 +221,9 @@ export const results = {
   'compare.profiles': 'The runs are different kinds of test: {one} and {other}.',
   'compare.environments': 'The runs are from different environments: {one} and {other}.',
   'compare.servers': 'The runs went to different servers: {one} and {other}.',
+  'compare.lengths': 'The answers differ in length: {one} and {other} tokens on average.',
+  'compare.failedBaseline': 'The baseline had failed. {reason}',
+  'compare.untrustedBaseline': 'The baseline was not trustworthy. {reason}',
   'compare.untrusted': 'Run {run} is not trustworthy: its results include problems of the generator.',
   'compare.short':
     'A run of {seconds} s is short: only large changes can be distinguished from noise. Run for 30 s or more.',

@@ -31,7 +31,11 @@ export interface TeardownResult {
   failedSteps: readonly Text[]
 }
 
-export type BaselineResult = { type: 'not-worse' } | { type: 'worse' | 'not-compared'; sentence: Message }
+export interface BaselineResult {
+  failure?: { cause: 'worse-than-baseline' | 'not-compared'; sentence: Message } | undefined
+  /** There is no baseline yet, or it says little. */
+  warning: Message | null
+}
 
 export type Decision = Pick<Summary, 'verdict' | 'reason' | 'sentence' | 'ending'>
 
@@ -102,10 +106,11 @@ function withTeardown(judged: Judged, { failure, failedSteps }: TeardownResult):
   }
 }
 
-/** A run that is worse keeps its `verdict`, which is about its thresholds. */
-function withBaseline(judged: Judged, baseline: BaselineResult): Judged {
-  if (baseline.type === 'not-worse') return judged
-  return baseline.type === 'worse'
-    ? { ...judged, cause: 'worse-than-baseline', sentence: baseline.sentence }
-    : { ...judged, warnings: [...judged.warnings, warning('not-compared', baseline.sentence)] }
+/** The run keeps its `verdict`, which is about its thresholds. */
+function withBaseline(judged: Judged, { failure, warning: text }: BaselineResult): Judged {
+  return {
+    ...judged,
+    ...failure,
+    warnings: [...judged.warnings, ...(text === null ? [] : [warning('baseline', text)])],
+  }
 }

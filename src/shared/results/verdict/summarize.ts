@@ -177,7 +177,7 @@ function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summar
   }
 }
 
-function targetOf(spec: Run['spec']): Pick<Summary['run'], 'target' | 'method' | 'firstStep'> {
+export function targetOf(spec: Run['spec']): Pick<Summary['run'], 'target' | 'method' | 'firstStep'> {
   const [main, first] = [mainRequest(spec), spec.request]
   return {
     target: withoutSecrets(main.url),

@@ -7,7 +7,7 @@ test.each([
   ['does not start the load again after a stop', [{ kind: 'stop-requested' }], false],
 ])('--fail-on worse %s', (_, events, decision) => {
   const printing = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-  const gate = openGate({ failOn: 'worse', baseline: 'baseline.json' }, null)
+  const gate = openGate({ failOn: 'worse', baseline: 'last' }, null)
   const summary = {
     events,
     verdict: 'not-trustworthy',

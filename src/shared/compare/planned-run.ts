@@ -1,0 +1,44 @@
+import { roundedRate } from '../format.ts'
+import { msg } from '../messages/en/results.ts'
+import type { Message } from '../messages/message.ts'
+import { scenarioAsRun } from '../results/scenarios/scenario-as-run.ts'
+import type { Summary } from '../results/summary.ts'
+import { targetOf } from '../results/verdict/summarize.ts'
+import { levelsOf, peakUsers, plannedIterations } from '../task/load/load.ts'
+import { plannedRate, sendingEndMs } from '../task/load/run-rates.ts'
+import { hasScenarios, scenarioTasks } from '../task/scenarios/scenarios.ts'
+import type { TaskSpec } from '../task/task.ts'
+import { taskLoad } from '../task/workload/task-load.ts'
+import type { ComparableRun } from './compare.ts'
+import { obstaclesOfBase, otherPlans, otherScenarios, type Plan } from './obstacles.ts'
+import { differenceOf, scenarioOf } from './other-load.ts'
+
+/** Why a run of this task could not be compared with its baseline, as far as its plan tells. Null if it may be. */
+export function whyNotPlannedAlike(base: ComparableRun, spec: TaskSpec): Message | null {
+  const tasks = hasScenarios(spec) ? scenarioTasks(spec) : undefined
+  const [obstacle] = [...obstaclesOfBase(base.summary), ...otherScenarios([base.summary, { scenarios: tasks }])]
+  if (obstacle !== undefined || tasks === undefined) return obstacle ?? otherPlan(base.summary, base.spec, spec)
+  for (const { name, spec: own } of tasks) {
+    const place = base.summary.scenarios!.findIndex((one) => one.name === name)
+    const sentence = otherPlan(scenarioAsRun(base.summary, place)!, scenarioOf(base, name)!.spec, own)
+    if (sentence !== null) return msg('verdict.scenario', { name, sentence })
+  }
+  return null
+}
+
+function otherPlan(base: Summary, ofBase: TaskSpec | null, spec: TaskSpec): Message | null {
+  const { load } = taskLoad(spec)
+  const endMs = sendingEndMs(load, null)
+  // Only the run shows when such a load begins or ends.
+  const isTimed = spec.load.after === undefined && (load.model === 'open' || plannedIterations(load) === null)
+  const target = isTimed ? plannedRate(load, null, load.warmupMs, endMs) : null
+  const planned: Plan = {
+    run: { ...targetOf(spec), model: load.model, ...(load.model === 'closed' && { users: peakUsers(load) }) },
+    rate: { target: target && roundedRate(target) },
+  }
+  const course = { durationMs: endMs, measuredFromMs: load.warmupMs, ...(isTimed && { plan: levelsOf(load, endMs) }) }
+  return (
+    otherPlans(base, [planned])[0] ??
+    differenceOf({ summary: base, spec: ofBase }, { summary: { run: course, points: [] }, spec })
+  )
+}
