@@ -13,6 +13,7 @@ import { passwordFile, readKey, readPem, readSecret } from './secret.ts'
 import {
   CLUSTER_KEYS,
   givenValue,
+  listIn,
   refuse,
   type ClusterKey,
   type GivenValue,
@@ -325,7 +326,8 @@ function priorityOf(given: GivenValue): number {
 }
 
 function hostsOf(given: GivenValue<string[]> | null): string[] {
-  for (const host of given?.value ?? []) {
+  const hosts = given?.value.flatMap(listIn) ?? []
+  for (const host of hosts) {
     if (host === '*' || /^(\*\.)?[\w.-]+$|^\[?[0-9a-fA-F:.]+\]?$/.test(host)) continue
     refuse(
       { name: given?.name ?? '', source: 'flag', value: host },
@@ -333,7 +335,7 @@ function hostsOf(given: GivenValue<string[]> | null): string[] {
       'Write only the host name, e.g. api.example.com or *.example.com, or * for any host.',
     )
   }
-  return (given?.value ?? []).map((host) => withoutBrackets(host).toLowerCase())
+  return hosts.map((host) => withoutBrackets(host).toLowerCase())
 }
 
 function privateHostsOf(given: GivenValue<string[]> | null): Pick<NodeConfig, 'privateHosts'> {

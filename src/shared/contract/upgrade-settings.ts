@@ -1,3 +1,4 @@
+import { typedHosts } from '../task/request/typed-hosts.ts'
 import type { ClusterSettings, Settings } from './contract.ts'
 import { DEFAULT_SETTINGS } from './default-settings.ts'
 
@@ -12,8 +13,14 @@ export function upgradeSettings(stored: Partial<StoredSettings>): StoredSettings
   return {
     ...DEFAULT_SETTINGS,
     ...stored,
+    allowedHosts: [...new Set(stored.allowedHosts?.flatMap(mendedHosts))],
     limits: { ...DEFAULT_SETTINGS.limits, ...stored.limits },
     retention: { ...DEFAULT_SETTINGS.retention, ...stored.retention },
     cluster: { ...cluster, ...stored.cluster },
   }
+}
+
+/** Up to 0.5.0, the screens stored a wildcard as `%2A`, and a list as one host. */
+function mendedHosts(stored: string): string[] {
+  return typedHosts(stored.replaceAll(/%2a/gi, '*').replaceAll(/%2c/gi, ',')) ?? [stored]
 }

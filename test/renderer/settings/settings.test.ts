@@ -1,15 +1,6 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { newSecret, typedHost } from '../../../src/renderer/src/settings/setting-values.ts'
-
-test('finds the host in a typed URL or name', () => {
-  expect(
-    ['https://Api.Example.com/x?y', 'api.example.com:8080', ' api.example.com ', '[2001:db8::1]:80', '203.0.113.7'].map(
-      typedHost,
-    ),
-  ).toEqual(['api.example.com', 'api.example.com', 'api.example.com', '2001:db8::1', '203.0.113.7'])
-  expect(['', ' ', 'two words', 'http://'].map(typedHost)).toEqual([null, null, null, null])
-})
+import { newSecret } from '../../../src/renderer/src/settings/setting-values.ts'
 
 test('creates a secret of 256 random bits that is safe in shells and files', async () => {
   await fc.assert(

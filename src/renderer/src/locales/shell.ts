@@ -133,7 +133,7 @@ export const shellText = {
     'zh-CN': '本机与内网始终允许。公网主机需经你确认一次。',
   },
   'settings.addHost': { en: 'Allow this host', 'zh-CN': '允许该主机' },
-  'settings.addHostExample': { en: 'api.example.com', 'zh-CN': 'api.example.com' },
+  'settings.addHostExample': { en: 'api.example.com, *.example.org', 'zh-CN': 'api.example.com, *.example.org' },
   'settings.removeHost': { en: 'Remove {host}', 'zh-CN': '移除 {host}' },
   'settings.about': { en: 'About', 'zh-CN': '关于' },
   'settings.version': { en: 'Version', 'zh-CN': '版本' },

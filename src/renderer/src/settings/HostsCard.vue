@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { ref, useTemplateRef } from 'vue'
+import { typedHosts } from '../../../shared/task/request/typed-hosts.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
 import IconButton from '../components/IconButton.vue'
@@ -7,7 +8,6 @@ import { useCommandItems } from '../composables/use-commands.ts'
 import { useText } from '../locales/use-text.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
-import { typedHost } from './setting-values.ts'
 
 /** Public hosts that may be load tested from this machine. */
 const [store, notices] = [useSettings(), useNotices()]
@@ -17,15 +17,15 @@ const save = (host: string, isAllowed: boolean): Promise<void> =>
   store.setHostAllowed(host, isAllowed).catch(notices.showError)
 
 async function add(): Promise<void> {
-  const host = typedHost(text.value)
-  if (host === null) return
+  const hosts = typedHosts(text.value)
+  if (hosts === null) return
   text.value = ''
-  await save(host, true)
+  await Promise.all(hosts.map((host) => save(host, true)))
 }
 
 const field = useTemplateRef<HTMLElement>('field')
 useCommandItems(() => [
-  { label: t('settings.addHost'), run: () => (typedHost(text.value) === null ? field.value?.focus() : void add()) },
+  { label: t('settings.addHost'), run: () => (typedHosts(text.value) === null ? field.value?.focus() : void add()) },
   ...store.settings.allowedHosts.map((host) => ({
     label: t('settings.removeHost', { host }),
     run: () => void save(host, false),
@@ -54,7 +54,7 @@ useCommandItems(() => [
           data-testid="allow-host"
           @keydown.enter.prevent="add"
         />
-        <AppButton small :disabled="typedHost(text) === null" @click="add">{{ t('settings.addHost') }}</AppButton>
+        <AppButton small :disabled="typedHosts(text) === null" @click="add">{{ t('settings.addHost') }}</AppButton>
       </li>
     </ul>
   </CardBox>
