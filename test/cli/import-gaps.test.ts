@@ -71,3 +71,52 @@ describe('an assertion that is left out', () => {
     expect(refused.stderr).toContain("--drop 'order / ${name}'")
   })
 })
+
+describe('an id that an OpenAPI import has made up', () => {
+  const inPath = (schema: object) => [
+    { name: 'id', in: 'path', required: true, schema: { type: 'integer', ...schema } },
+  ]
+  const json = (name: string) => ({
+    requestBody: { content: { 'application/json': { schema: { properties: { [name]: { type: 'string' } } } } } },
+  })
+  const api = (paths: object) =>
+    project((url) => ({ 'api.json': { openapi: '3.0.3', info: { title: 'API' }, servers: [{ url }], paths } }))
+  const MANY = ['--users', '1', '-n', '100']
+
+  test('gets no write until it is given or confirmed, and one warning names all of them', async () => {
+    const { cli, sent } = await api({
+      '/users/{id}': { parameters: inPath({}), get: {}, delete: {} },
+      '/orders': { post: json('cartId') },
+    })
+    const held = await cli('run', 'api.json', ...MANY)
+    expect([held.code, sent()]).toEqual([0, ['GET /users/1']])
+    expect(held.stderr.match(/.*made-up.*/g)).toEqual([
+      expect.stringMatching(/2 requests are not sent.*users_id, cartId.*--var users_id=VALUE/),
+    ])
+    await cli('run', 'api.json', ...MANY, '--var', 'users_id=1')
+    expect(sent()).toEqual(['DELETE /users/1', 'GET /users/1'])
+  })
+
+  test('can be an example, and refuses the run and try if no request is left', async () => {
+    const { cli, sent } = await api({ '/items/{id}': { parameters: inPath({ example: 1 }), delete: {}, patch: {} } })
+    expect((await cli('import', 'api.json', '-o', 'task.yaml')).stderr).toContain('--var items_id=VALUE')
+    for (const command of [
+      ['run', 'api.json'],
+      ['run', 'task.yaml'],
+      ['try', 'api.json'],
+    ]) {
+      const refused = await cli(...command)
+      expect([refused.code, sent()]).toEqual([2, []])
+      expect(refused.stderr).toContain('--var items_id=VALUE')
+    }
+    await cli('run', 'api.json', ...MANY, '--var', 'items_id=77')
+    expect(sent()).toEqual(['DELETE /items/77', 'PATCH /items/77'])
+  })
+
+  test('does not hold back a login', async () => {
+    const { cli, sent } = await api({ '/oauth/token': { post: json('client_id') } })
+    const ended = await cli('run', 'api.json', '-n', '1')
+    expect([ended.code, sent()]).toEqual([0, ['POST /oauth/token']])
+    expect(ended.stdout + ended.stderr).not.toContain('made-up')
+  })
+})

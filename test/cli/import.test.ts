@@ -114,11 +114,12 @@ test('an OpenAPI document becomes weighted requests, and each iteration sends on
     '--select',
     'PATCH *',
   )
-  writeFileSync(file('animals.yaml'), readFileSync(file('animals.yaml'), 'utf8').replace(/^auth:\n(?: {2}.*\n)+/m, ''))
+  const saved = readFileSync(file('animals.yaml'), 'utf8').replace(/^auth:\n(?: {2}.*\n)+/m, '')
+  writeFileSync(file('animals.yaml'), saved.replace(/^ {2}animalId: .*/m, '  animalId: 7'))
   await runs(file('animals.yaml'), 40)
   const {
     'GET /animals?limit=20&tags=cat&tags=big%20dog&ids=1,2&filter[age]=3&where=%7B%22a%22%3A1%7D': gets = 0,
-    'PATCH /animals/1': patches = 0,
+    'PATCH /animals/7': patches = 0,
     ...others
   } = counts()
   expect(others).toEqual({})

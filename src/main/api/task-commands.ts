@@ -254,7 +254,7 @@ export function importCommands({
   return {
     'import.parse': async (input) => {
       // A task file can use variables that only an environment has.
-      const known = { ownEnvironments: await knownEnvironments(), isCautious: true }
+      const known = { ownEnvironments: await knownEnvironments() }
       return importText({ ...input, ...known })
     },
     'import.script': async ({ script, id, path, environment }) => {

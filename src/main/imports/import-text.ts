@@ -45,13 +45,7 @@ export interface CommandLineOptions extends Pick<
  * @param readFile reads files that the text refers to; undefined where they are not accessible.
  */
 export async function importText(
-  {
-    format,
-    text,
-    files,
-    ownEnvironments,
-    ...given
-  }: ImportInput & { ownEnvironments?: Environment[]; isCautious?: boolean },
+  { format, text, files, ownEnvironments, ...given }: ImportInput & { ownEnvironments?: Environment[] },
   readFile?: ReadFile,
   { config, readData, place, ...around }: CommandLineOptions = {},
 ): Promise<Imported> {

@@ -59,7 +59,11 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   const whole = await withDrops(read, preparing.drop ?? flags?.drop ?? [], warnings)
   requireEnabled(whole, flags?.scenario)
   if (hasStepCode(whole)) warnings.push(...(await import('./code-syntax.ts')).requireValidCode(whole, flags?.scenario))
-  const enabled = withoutDisabled(whole, (text) => warnings.push(changingResult(problem('thresholds', text))))
+  const sendable =
+    whole.imported?.leftOut !== undefined
+      ? (await import('./fields/held-writes.ts')).withHeldWrites(whole, { flags, purpose: preparing.purpose }, warnings)
+      : whole
+  const enabled = withoutDisabled(sendable, (text) => warnings.push(changingResult(problem('thresholds', text))))
   if (environment !== null) requireSecrets(enabled, environment)
   const flagged = Object.keys(parsePairs(flags?.env ?? [], '', '', []))
   const written = withCurrentBases(withCodeEnvironment(enabled, environment, flagged))

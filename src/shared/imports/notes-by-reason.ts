@@ -6,7 +6,14 @@ import { hasReason, type Reason } from './reasons.ts'
 /** At most this many items are listed for one reason. */
 const MAX_LISTED = 8
 /** Reasons that are grouped by key alone, because their sentences differ only in the variable given as an example. */
-const MISSING: readonly Reason[] = ['no-value', 'no-property', 'empty-secret', 'as-written', 'secret-as-written']
+const MISSING: readonly Reason[] = [
+  'no-value',
+  'no-property',
+  'empty-secret',
+  'as-written',
+  'secret-as-written',
+  'made-up-id',
+]
 
 /** What an import left out: each gap first, then the other items in the order of the file, together by their reason. */
 export function notesByReason(

@@ -45,8 +45,6 @@ export interface ImportOptions {
   fileName?: string | undefined
   /** The URL that serves an OpenAPI document. Its servers may be relative to it. */
   location?: string | undefined
-  /** Without `select`, an OpenAPI document loses the requests that would change a record with a made-up id. */
-  isCautious?: boolean | undefined
 }
 
 /** With `max`, only the first `max` bytes are read, and the file may have any size. */
@@ -161,7 +159,7 @@ export class ImportNotes {
     }
     const named = this.#named.get(key) ?? 0
     this.#named.set(key, named + 1)
-    // Each of these requests may harm, and has a variable of its own.
+    // Each of these ids holds requests back.
     if (named < MAX_NAMED || key === 'made-up-id') this.#skipped.push({ ...texts({ what: shown }), sentence })
     else this.#unnamed.set(key, { n: (this.#unnamed.get(key)?.n ?? 0) + 1, sentence })
   }

@@ -2,6 +2,7 @@ import { ofEach } from '../../../shared/records.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { decoded, formOf, multipartForm, multipartSpecs, urlEncodedForm, type TextPart } from '../common/bodies.ts'
 import { literally, member, record, text, type Foreign } from '../common/foreign.ts'
+import { markedInText } from './made-up-ids.ts'
 import { inQuery, scalar, type RequestParts } from './parameters.ts'
 
 /** Creates the body of an operation. */
@@ -39,8 +40,9 @@ export function operationBody(operation: Foreign, parts: RequestParts): Body | u
   const made = known === undefined ? asText(chosen, samples.exampleOf(media)) : write(chosen, media, parts)
   if (made !== undefined) return made
   const isFile = known === undefined && required === true && !chosen.includes('*')
-  if (known === undefined || required === true)
-    notes.skip(`${name}: ${chosen}`, isFile ? 'placeholder-file' : known === undefined ? 'body-type' : 'no-sample')
+  const what = `${name}: ${chosen}`
+  if (required !== true) notes.skip(what, 'optional')
+  else notes.skip({ what, step: name }, isFile ? 'placeholder-file' : 'no-sample')
   if (isFile) return asText(chosen, PLACEHOLDER)
   return required === true && /\bjson\b/i.test(chosen) ? asText(chosen, '{}') : undefined
 }
@@ -50,10 +52,12 @@ function write(contentType: string, media: Foreign, parts: RequestParts): Body |
   const type = contentType.toLowerCase()
   if (/[/+]xml\b/.test(type)) {
     const example = samples.exampleOf(media) ?? samples.schemaOf(media['schema']).example
-    return asText(contentType, text(example) ?? samples.xmlOf(media['schema'], mark))
+    const xml = text(example) ?? samples.xmlOf(media['schema'])
+    return asText(contentType, xml && markedInText(xml, mark))
   }
-  const { value } = samples.of(media, '', mark) ?? {}
-  if (value === undefined) return undefined
+  const { value: sampled } = samples.of(media, '', mark) ?? {}
+  if (sampled === undefined) return undefined
+  const value = typeof sampled === 'string' ? markedInText(sampled, mark) : sampled
   if (type.startsWith('application/x-www-form-urlencoded'))
     return asText(contentType, value) ?? asForm(contentType, record(value), media)
   if (type.startsWith('multipart/')) return asMultipart(record(value), media, parts)
@@ -103,7 +107,7 @@ function asMultipart(values: Foreign, media: Foreign, { samples, notes, name: op
     )
   for (const name of files) {
     const isNeeded = required.has(name) || parts.length === 0
-    notes.skip(`${operation}: ${name}`, isNeeded ? 'placeholder-file' : 'file-part')
+    notes.skip(`${operation}: ${name}`, isNeeded ? 'placeholder-file' : 'optional')
     if (isNeeded)
       parts.push({ name, value: PLACEHOLDER, filename: 'file.txt', contentType: typeOf(name) ?? 'text/plain' })
   }

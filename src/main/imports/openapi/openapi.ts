@@ -1,4 +1,3 @@
-import { msg } from '../../../shared/messages/en/imports.ts'
 import { READING_METHODS } from '../../../shared/task/import-record.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { assemble, nameFrom, withinLimit, type FoundRequest } from '../common/assemble.ts'
@@ -36,7 +35,7 @@ export async function parseOpenApi(document: unknown, options: ImportOptions): P
   const open = await openDocument(document, options, notes)
   const servers = new Servers(open.root, options, notes)
   const operations = operationsOf(open)
-  const kept = withoutRisky(choose(operations, options, notes), open, options, notes)
+  const kept = choose(operations, options, notes)
   const [samples, security, ids] = [new Samples(open), new Security(open, notes), new MadeUpIds()]
   const secured = security.ofAll(kept, ({ operation, item }) => servers.baseUrl(operation, item))
   const auths = new FoundAuth(
@@ -109,43 +108,33 @@ function choose(operations: readonly Operation[], { select }: ImportOptions, not
   return withinLimit(kept, ({ name }) => name, notes)
 }
 
-/** The app starts a task with one click, so it leaves out what would change a made-up record, if anything else remains. */
-function withoutRisky(
-  operations: Operation[],
-  document: OpenApiDocument,
-  { select = [], isCautious }: ImportOptions,
-  notes: ImportNotes,
-): Operation[] {
-  if (isCautious !== true || select.length > 0) return operations
-  const [samples, ignored] = [new Samples(document), new ImportNotes()]
-  const parts = { document, samples, security: new Security(document, ignored), notes: ignored }
-  const risky = operations.filter(
-    (one) =>
-      !READING_METHODS.has(one.method) &&
-      valuesOf(one, new Set(), { ...parts, ids: new MadeUpIds(), name: one.name }).ids.length > 0,
-  )
-  if (risky.length === operations.length) return operations
-  for (const { name } of risky) notes.skip(name, 'made-up-unselected')
-  return operations.filter((one) => !risky.includes(one))
-}
-
 /** The parameters and the body, with variables for their made-up ids. */
 function valuesOf(one: Operation, provided: ReadonlySet<string>, parts: RequestParts) {
   const inner = new InnerIds(parts.ids, one.path.replace(/[?#].*/s, ''))
-  const marking = { ...parts, mark: READING_METHODS.has(one.method) ? undefined : inner.mark }
+  const marking = { ...parts, mark: changesRecords(one) ? inner.mark : undefined, isLogin: isLogin(one) }
   const parameters = parametersOf(one, provided, marking)
   const query = parameters.query.length === 0 ? '' : `?${inner.inserted(parameters.query.join('&'))}`
   const marked = operationBody(one.operation, marking)
   const body = marked && withBodyTexts(marked, (written) => inner.inserted(written))
+  if (inner.hasFixed || (parameters.hasFixed && changesRecords(one)))
+    parts.notes.skip({ what: one.name, step: one.name }, 'fixed-ids')
   return { ...parameters, query, body, ids: [...parameters.ids, ...inner.names] }
+}
+
+/** The `client_id` of a login names the caller, and no record that it changes. */
+function isLogin({ method, path }: Operation): boolean {
+  return method === 'POST' && /^[^{]*\/(?:(?:access_)?token|log-?in|sign[-_]?in|authenticate)\/?$/i.test(path)
+}
+
+function changesRecords(one: Operation): boolean {
+  return !READING_METHODS.has(one.method) && !isLogin(one)
 }
 
 function requestOf(one: Operation, base: string, secured: Secured, parts: RequestParts): RequestSpec {
   const { path, query, headers: given, cookies, body, ids } = valuesOf(one, providedBy(secured), parts)
-  for (const name of READING_METHODS.has(one.method) ? [] : ids) {
-    const what = msg('openapi.madeUpId', { request: one.name, name })
-    parts.notes.skip(what, 'made-up-id', { name, value: parts.ids.vars[name]! })
-  }
+  // The mark keeps the value, so that a run can tell whether the user has changed it.
+  const marks = changesRecords(one) ? ids.map((name) => ({ name, value: parts.ids.vars[name]! })) : []
+  for (const id of marks) parts.notes.skip(`vars.${id.name}`, 'made-up-id', id)
   const headers = new ImportHeaders(parts.notes)
   for (const [name, value] of given) headers.offerIfSound(name, value)
   const accept = acceptedType(one.operation, parts.document)

@@ -18,6 +18,8 @@ interface Parameters {
   cookies: string[]
   /** The variables with made-up ids. */
   ids: string[]
+  /** True if some ids are too many for variables. */
+  hasFixed?: true
 }
 
 const PLACES = new Set(['path', 'query', 'header', 'cookie'])
@@ -31,6 +33,8 @@ export interface RequestParts {
   ids: MadeUpIds
   /** Only for a request that changes data. */
   mark?: MarkId | undefined
+  /** Its ids are no variables, because a write that shares one would hold it back. */
+  isLogin?: boolean
   notes: ImportNotes
   /** Name of the operation, for reports about what is left out. */
   name: string
@@ -51,8 +55,13 @@ export function parametersOf(
   /** What stands for each `{name}`. */
   const filled = new Map<string, string>()
   const madeUp = (name: string, value: string): string => {
-    result.ids.push(parts.ids.add(name, plainPath, value))
-    return `{{${/[,=]/.test(value) ? 'raw ' : ''}vars.${result.ids.at(-1)}}}`
+    if (parts.ids.isFull) {
+      result.hasFixed = true
+      return inPath(value)
+    }
+    const isList = /[,=]/.test(value)
+    result.ids.push(parts.ids.add(name, plainPath, isList ? inPath(value) : value))
+    return `{{${isList ? 'raw ' : ''}vars.${result.ids.at(-1)}}}`
   }
   for (const written of merged(item, operation, parts.document)) {
     const name = text(written['name']) ?? ''
@@ -63,7 +72,7 @@ export function parametersOf(
       parts.notes.skip(`${parts.name} ${name}`, 'parameter-place')
       continue
     }
-    const { value, given } = valueOf(parameter, name, parts) ?? { value: '1', given: false }
+    const { value, given, isFixed = false } = valueOf(parameter, name, parts) ?? { value: '1', given: false }
     const isReserved = place === 'header' && RESERVED.has(name.toLowerCase())
     const isWanted = place === 'path' || parameter['required'] === true || (given && value !== '' && !isReserved)
     if (!isWanted) parts.notes.skip(`${parts.name} ?${name}`, 'optional')
@@ -72,10 +81,11 @@ export function parametersOf(
     else if (place === 'cookie') result.cookies.push(`${percentEncoded(name)}=${percentEncoded(plain(value, false))}`)
     else if (place === 'path' && plainPath.includes(`{${name}}`)) {
       const content = plain(value, parameter['explode'] === true)
-      const shown = given && content !== '' ? inPath(content) : madeUp(name, content || '1')
+      const shown = isFixed && content !== '' ? inPath(content) : madeUp(name, content || '1')
       filled.set(name, prefixOf(name, parameter['style']) + shown)
     } else {
-      const isId = !given && typeof value !== 'object' && (place === 'path' || isIdName(name))
+      const isMadeUp = given ? !isFixed && parts.mark !== undefined : parts.isLogin !== true
+      const isId = isMadeUp && typeof value !== 'object' && (place === 'path' || isIdName(name))
       if (fixedQuery.includes(`{${name}}`)) filled.set(name, isId ? madeUp(name, scalar(value)) : encode(value))
       else if (place === 'query')
         result.query.push(
@@ -117,7 +127,7 @@ function valueOf(parameter: Foreign, name: string, { samples, document, mark }: 
   const [media] = Object.values(record(parameter['content']))
   if (media === undefined) {
     const own = samples.of(parameter, name, inner)
-    return isLongNumber(own?.value) ? { given: true, value: scalar(own?.value) } : own
+    return isLongNumber(own?.value) ? { ...own, given: true, value: scalar(own?.value) } : own
   }
   const sampled = samples.of(document.follow(media), '', inner)
   return sampled === undefined ? undefined : { ...sampled, value: JSON.stringify(sampled.value) }

@@ -1,5 +1,6 @@
 import { sample } from 'openapi-sampler'
 import { isLongNumber, parseExactly } from '../../../shared/long-numbers.ts'
+import { isRecord, ofEach } from '../../../shared/records.ts'
 import { isJson, list, member, number, record, text, type Foreign } from '../common/foreign.ts'
 import type { OpenApiDocument } from './document.ts'
 import { isIdName, type MarkId } from './made-up-ids.ts'
@@ -16,6 +17,8 @@ export interface Sampled {
   value: unknown
   /** True if the value is from the document, false if it was generated. */
   given: boolean
+  /** True if the document allows only certain values, or names the one that applies anyway. */
+  isFixed?: boolean
 }
 
 /** How many levels of a body get their optional properties. If the body becomes too large, the next number is tried. */
@@ -27,9 +30,6 @@ const MAX_DEPTH = 30
 const MAX_LENGTH = 5000
 /** Limits for XML, because schemas can refer to each other endlessly. */
 const XML_LIMITS = { depth: 8, references: 5000 }
-
-/** The text of an element or an attribute, whose name is captured without its prefix. */
-const XML_VALUE = /(?<=<(?:\w+:)?([\w.-]+)(?: [^<>]*)?>)[^<>&\s]+(?=<\/)|(?<= (?:\w+:)?([\w.-]+)=")[^"&]+/g
 
 /** Values of the formats that the sampler does not know. */
 const FORMATS: Foreign = {
@@ -52,7 +52,6 @@ interface Attempt {
   valuesLeft: number
   /** The schemas of the parents of the current value, outermost first. They reveal recursion. */
   around: Schema[]
-  mark: MarkId | undefined
 }
 
 export class Samples {
@@ -74,22 +73,29 @@ export class Samples {
 
   /**
    * The value of a parameter or a media type: its example, or one for its schema. Undefined if none can be created.
-   * @param name of the parameter. @param mark replaces the made-up ids in lists and objects.
+   * @param name of the parameter. @param mark replaces the ids in lists and objects.
    */
   of(holder: Foreign, name = '', mark?: MarkId): Sampled | undefined {
     const schema = this.schemaOf(holder['schema'])
     const example = this.exampleOf(holder)
-    if (example !== undefined) return { value: this.#fitted(example, schema), given: true }
+    const isFixed =
+      isListed(schema) || (!isIdName(name) && example === undefined && schema.example === schema.get('default'))
+    const sampled = (value: unknown, given: boolean): Sampled => ({
+      value: typeof value === 'object' && !isLongNumber(value) ? this.#marked(value, schema, [name, ''], mark) : value,
+      given,
+      isFixed: given && isFixed,
+    })
+    if (example !== undefined) return sampled(this.#fitted(example, schema), true)
     if (holder['schema'] === undefined) return undefined
     const given = schema.example !== undefined
     for (const optionalDepth of OPTIONAL_DEPTHS) {
       const valuesLeft = optionalDepth === 0 ? MAX_REQUIRED_VALUES : MAX_VALUES
-      const attempt = { optionalDepth, valuesLeft, around: [], mark }
+      const attempt = { optionalDepth, valuesLeft, around: [] }
       const value = this.#valueOf(schema, name, attempt)
       if (attempt.valuesLeft < 0) continue
       if (value === undefined) return undefined
       if (!given) this.made += 1
-      return { value: Array.isArray(value) ? this.#marked(value, schema, [name, ''], mark) : value, given }
+      return sampled(value, given)
     }
     return undefined
   }
@@ -101,7 +107,7 @@ export class Samples {
   }
 
   /** Undefined if none can be created. */
-  xmlOf(schema: unknown, mark?: MarkId): string | undefined {
+  xmlOf(schema: unknown): string | undefined {
     let left = XML_LIMITS.references
     // Every reference starts at the root object, so accesses to it are counted.
     const counted = new Proxy(this.#document.root, {
@@ -113,31 +119,23 @@ export class Samples {
     const xml = text(fromSampler(schema, { maxSampleDepth: XML_LIMITS.depth, format: 'xml' }, counted))
     if (xml === undefined) return undefined
     this.made += 1
-    return mark === undefined ? xml : this.#markedXml(xml, schema, mark)
+    return xml
   }
 
-  /** The sampler does not tell examples from its own values, so the names of made-up ids come from the JSON form. */
-  #markedXml(xml: string, schema: unknown, mark: MarkId): string {
-    const owners = new Map<string, string>()
-    const note: MarkId = (name, owner, value) => {
-      if (!owners.has(name)) owners.set(name, owner)
-      return value
-    }
-    const attempt = { optionalDepth: XML_LIMITS.depth, valuesLeft: MAX_REQUIRED_VALUES, around: [], mark: note }
-    this.#valueOf(this.schemaOf(schema), '', attempt)
-    return xml.replace(XML_VALUE, (value, element?: string, attribute?: string) => {
-      const name = element ?? attribute!
-      return owners.has(name) ? String(mark(name, owners.get(name)!, value)) : value
-    })
-  }
-
-  /** Marks an id, or those in a list, unless the document gives them. */
+  /** Marks the ids at any depth, unless their schema lists the allowed values. */
   #marked(value: unknown, schema: Schema, [name, owner]: [string, string], mark: MarkId | undefined): unknown {
-    if (mark === undefined || !isIdName(name) || schema.example !== undefined) return value
-    if (typeof value === 'string' || typeof value === 'number') return mark(name, owner, value)
-    if (!Array.isArray(value)) return value
-    const item = this.schemaOf(...schema.all('items'))
-    return value.map((one) => this.#marked(one, item, [name, owner], mark))
+    if (mark === undefined || value === '' || isListed(schema)) return value
+    if (typeof value === 'string' || typeof value === 'number' || isLongNumber(value))
+      return isIdName(name) ? mark(name, owner, value as Parameters<MarkId>[2]) : value
+    if (Array.isArray(value)) {
+      const item = this.schemaOf(...schema.all('items'))
+      return value.map((one) => this.#marked(one, item, [isIdName(name) ? name : name.replace(/s$/, ''), owner], mark))
+    }
+    if (!isRecord(value)) return value
+    const { properties } = schema
+    return ofEach(value, (one, key) =>
+      this.#marked(one, this.schemaOf(...(properties.get(key) ?? [])), [key, name], mark),
+    )
   }
 
   /** Undefined if the schema does not specify what to send. */
@@ -153,12 +151,12 @@ export class Samples {
     if (attempt.around.length >= MAX_DEPTH) return undefined
     if (attempt.around.some((outer) => outer.isSameAs(schema))) return undefined
     attempt.around.push(schema)
-    const value = type === 'array' ? this.#listOf(schema, name, attempt) : this.#objectOf(schema, name, attempt)
+    const value = type === 'array' ? this.#listOf(schema, name, attempt) : this.#objectOf(schema, attempt)
     attempt.around.pop()
     return value
   }
 
-  #objectOf(schema: Schema, owner: string, attempt: Attempt): Foreign {
+  #objectOf(schema: Schema, attempt: Attempt): Foreign {
     const { required, properties, discriminator } = schema
     const max = number(schema.get('maxProperties')) ?? Infinity
     let optionalLeft = attempt.around.length <= attempt.optionalDepth ? max - required.size : 0
@@ -174,8 +172,7 @@ export class Samples {
       const value = isDiscriminator ? discriminator.value : this.#valueOf(property, name, attempt)
       if (value === undefined && !isNeeded) continue
       if (!isNeeded) optionalLeft -= 1
-      const sent = value === undefined ? emptyValue(property) : value
-      members.set(name, isDiscriminator ? sent : this.#marked(sent, property, [name, owner], attempt.mark))
+      members.set(name, value === undefined ? emptyValue(property) : value)
     }
     return { ...Object.fromEntries(members), ...record(schema.example) }
   }
@@ -204,6 +201,10 @@ export class Samples {
     const parsed = type !== undefined && typeof value === 'string' && isJson(value) ? parseExactly(value) : value
     return type === 'array' && !Array.isArray(parsed) && !/,/.test(text(parsed) ?? '') ? [parsed] : parsed
   }
+}
+
+function isListed(schema: Schema): boolean {
+  return (schema.get('const') ?? schema.get('enum')) !== undefined
 }
 
 /** The value of a required property whose schema is recursive or has no type. */

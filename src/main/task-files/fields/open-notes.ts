@@ -1,15 +1,15 @@
 import type { Problem } from '../../../shared/errors.ts'
-import { isOfMadeUpId, skippedIn } from '../../../shared/imports/marks.ts'
+import { needsDecision, skippedIn } from '../../../shared/imports/marks.ts'
 import { asksForValue, hasReason } from '../../../shared/imports/reasons.ts'
-import { READING_METHODS, type ImportRecord } from '../../../shared/task/import-record.ts'
+import type { ImportRecord } from '../../../shared/task/import-record.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
-import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
 import { importWarnings } from '../sources/left-out.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { environmentValue } from '../sources/windows.ts'
 
 /**
- * Warns of the notes of an import that the task and its flags have not answered. Gaps are reported before.
+ * Warns of the notes of an import that the task and its flags have not answered. Gaps and ids are reported before.
  * @param spec `written`, with the defaults of the import.
  */
 export function openWarnings(
@@ -21,9 +21,8 @@ export function openWarnings(
   const urls = workloadsIn(spec).flatMap((one) => (one.spec.steps ?? [one.spec]).map(({ request }) => request.url))
   const open = skippedIn(imported).filter((note) => {
     const { sentence } = note
-    const { name, value, server } = sentence.params
-    if (note.gap !== undefined) return false
-    if (isOfMadeUpId(note)) return changesMadeUp(spec, String(name), String(value), flags)
+    const { name, server } = sentence.params
+    if (needsDecision(note)) return false
     if (hasReason(sentence, 'endless')) return flags?.duration === undefined
     // Artillery would not have a value either, unless this machine has one.
     if (hasReason(sentence, 'processor-variable')) return isKeptBack(String(name), spec)
@@ -31,14 +30,6 @@ export function openWarnings(
     return !hasReason(sentence, 'no-host', 'unknown-host') || urls.some((url) => url.startsWith(String(server)))
   })
   return importWarnings(open)
-}
-
-/** Whether a request still changes the record with this id, although the user has not chosen it. */
-function changesMadeUp(task: TaskSpec, name: string, value: string, flags: RunFlags | undefined): boolean {
-  if (flags?.var?.some((pair) => pair.startsWith(`${name}=`)) === true) return false
-  const changes = ({ request }: Pick<StepSpec, 'request'>): boolean =>
-    !READING_METHODS.has(request.method) && JSON.stringify(request).includes(`vars.${name}}}`)
-  return workloadsIn(task).some(({ spec }) => spec.vars?.[name] === value && (spec.steps ?? [spec]).some(changes))
 }
 
 function isKeptBack(name: string, { env = {} }: TaskSpec): boolean {

@@ -19,6 +19,7 @@ import EditorHeader from './EditorHeader.vue'
 import { provideFieldProblems } from './fields/field-problems.ts'
 import VariableMenu from './fields/VariableMenu.vue'
 import GapStrip from './GapStrip.vue'
+import IdStrip from './IdStrip.vue'
 import ImportStrip from './import/ImportStrip.vue'
 import { useImport } from './import/use-import.ts'
 import LoadSettings from './LoadSettings.vue'
@@ -327,6 +328,7 @@ async function drop(event: DragEvent): Promise<void> {
       @find-values="findValues"
     />
     <GapStrip :draft="draft" />
+    <IdStrip :draft="draft" />
     <div v-if="draft.form.script !== null" class="columns">
       <div class="column source">
         <ScriptCard :script="draft.form.script" :problems="script.problems" />

@@ -57,6 +57,12 @@ export const editorText = {
   },
   'gapList.drop': { en: 'Drop', 'zh-CN': '舍弃' },
   'gapList.dropOne': { en: 'Drop {name}', 'zh-CN': '舍弃 {name}' },
+  'idList.label': { en: 'Made-up ids', 'zh-CN': '虚构的 id' },
+  'idList.title': {
+    en: '1 request would change a record with a made-up id. It is sent only after you give or confirm the id. | {n} requests would change records with made-up ids. Each is sent only after you give or confirm its ids.',
+    'zh-CN': '有 {n} 个请求会修改虚构 id 对应的记录。在你给出或确认其 id 之后才会发送。',
+  },
+  'idList.use': { en: 'Use this id', 'zh-CN': '使用此 id' },
   'editor.method': { en: 'Method', 'zh-CN': '方法' },
   'editor.url': { en: 'URL', 'zh-CN': 'URL' },
   'editor.urlPlaceholder': {

@@ -142,11 +142,11 @@ export const imports = {
   'imports.skipped.object-in-data':
     'Lists and objects in this column are sent as JSON. newman sends a list as 1,2 and an object as [object Object].',
   'imports.skipped.made-up-id':
-    'This changes the record with the made-up id {value}, which may be a real one. Choose the id with --var {name}=VALUE, or leave the request out. In the console, open the Variables tab.',
-  'imports.skipped.made-up-unselected': 'It would change a record whose id is made up; select it to import it.',
+    'These ids are made up, so no request changes their records until you give or confirm them, as in --var {name}=VALUE.',
+  'imports.skipped.fixed-ids':
+    'It has more made-up ids than a task can have variables, and would change their records.',
   'imports.skipped.secret-shown':
     'The path in this secret variable is visible in auth.tokenUrl of the task. Before you share the task, replace its secret part by a variable of env.',
-  'openapi.madeUpId': '{request} ({name})',
   'imports.skipped.certificate-unusable': 'This certificate is not sent: {why}.',
   'imports.skipped.key-omitted':
     'The private key is not written to the task. Set it before a run, in the folder of the collection: export {name}="$({command})"',
@@ -196,8 +196,7 @@ export const imports = {
   'imports.skipped.dangling-ref': 'This $ref points to something that does not exist.',
   'imports.skipped.optional': 'Optional, and without an example.',
   'imports.skipped.parameter-place': 'It is unclear whether it belongs in the path, the query, a header or a cookie.',
-  'imports.skipped.body-type': 'A body of this type cannot be generated; add it to the task.',
-  'imports.skipped.no-sample': 'No body could be generated from its schema; add it to the task.',
+  'imports.skipped.no-sample': 'Its body is required, but none can be generated from its schema. Add it to the task.',
   'imports.skipped.deprecated': 'It is deprecated; select it to import it.',
   'imports.skipped.webhook': 'This is a request that the server sends, not one that it receives.',
   'imports.skipped.no-target': 'The options do not contain the target; set the URL.',

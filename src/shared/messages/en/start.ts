@@ -45,6 +45,11 @@ export const start = {
   'gaps.refusesRun': 'A run is refused without {flags}',
   'gaps.ofImport': 'A run is refused until you delete the gaps from imported.leftOut, or add {flags}',
   'gaps.unknown': 'No effect, because the import has no gap "{name}".',
+  'madeUp.heldOne': '1 request is not sent, because it would change a record with a made-up id ({ids}).',
+  'madeUp.held': '{n} requests are not sent, because they would change records with made-up ids ({ids}).',
+  'madeUp.refused': 'Nothing was sent. The task would change records with made-up ids ({ids}).',
+  'madeUp.refuses': 'A run is refused, because it would change records with made-up ids ({ids}).',
+  'madeUp.give': 'Give or confirm each id: --var {name}=VALUE',
   'start.fixedProperty':
     'The variable {name} of this run does not reach the property of the plan: the import has inserted its value. Run the plan itself, or edit the task and remove the name from imported.fixed.',
   'start.secretProperty':

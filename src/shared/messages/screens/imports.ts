@@ -6,6 +6,10 @@ export const importWording: Wording = {
     en: 'To run without it, open the task and choose “Drop” beside its name.',
     'zh-CN': '如需不带这些内容运行，请打开任务，并点击其名称旁的“舍弃”。',
   },
+  'madeUp.give': {
+    en: 'Enter each id at the top of the task, and choose “Use this id”.',
+    'zh-CN': '请在任务顶部填写每个 id，并点击“使用此 id”。',
+  },
   'gaps.refusesRun': {
     en: 'A run is refused until you choose “Drop” beside its name.',
     'zh-CN': '在你点击其名称旁的“舍弃”之前，运行会被拒绝。',
@@ -47,8 +51,8 @@ export const importWording: Wording = {
     'zh-CN': '将发送一个虚构的值。请在“变量”中填写真实的值。',
   },
   'imports.skipped.made-up-id': {
-    en: 'This changes the record with the made-up id {value}, which may be a real one. Choose the id under “Variables”, or leave the request out.',
-    'zh-CN': '这会修改虚构 id {value} 对应的记录，而该记录可能真实存在。请在“变量”中指定 id，或不发送该请求。',
+    en: 'These ids are made up, so no request changes their records until you confirm them in the task.',
+    'zh-CN': '这些 id 是虚构的，在你于任务中确认它们之前，不会有请求修改对应的记录。',
   },
   'imports.skipped.default-property': {
     en: 'No value, so {value} is sent, as in JMeter. Enter one under “Variables”.',

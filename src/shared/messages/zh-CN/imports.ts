@@ -135,11 +135,10 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.object-in-data':
     '此列中的列表和对象以 JSON 发送。newman 会把列表发送为 1,2，把对象发送为 [object Object]。',
   'imports.skipped.made-up-id':
-    '这会修改虚构 id {value} 对应的记录，而该记录可能真实存在。请用 --var {name}=VALUE 指定 id，或不发送该请求；在控制台中，请打开“变量”标签页。',
-  'imports.skipped.made-up-unselected': '它会修改 id 为虚构值的记录；选中后才会导入。',
+    '这些 id 是虚构的，在你给出或确认它们之前（例如 --var {name}=VALUE），不会有请求修改对应的记录。',
+  'imports.skipped.fixed-ids': '它的虚构 id 多于任务可容纳的变量，并且会修改这些记录。',
   'imports.skipped.secret-shown':
     '此机密变量中的路径在任务的 auth.tokenUrl 中可见。分享任务前，请把其中的机密部分换成 env 的变量。',
-  'openapi.madeUpId': '{request}（{name}）',
   'imports.skipped.certificate-unusable': '不会发送此证书：{why}。',
   'imports.skipped.key-omitted': '私钥不会写入任务。请在运行前于集合所在的文件夹中设置：export {name}="$({command})"',
   'imports.skipped.passphrase-omitted': '私钥的口令不会写入任务。请在运行前设置：export {name}=VALUE',
@@ -179,8 +178,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.dangling-ref': '文档中此处没有内容。',
   'imports.skipped.optional': '可选参数，且没有示例。',
   'imports.skipped.parameter-place': '未说明它位于路径、查询、请求头还是 Cookie 中。',
-  'imports.skipped.body-type': '无法生成此类型的请求体；请在任务中添加。',
-  'imports.skipped.no-sample': '无法由 schema 生成请求体；请在任务中添加。',
+  'imports.skipped.no-sample': '它必须有请求体，但无法根据其 schema 生成。请在任务中添加。',
   'imports.skipped.deprecated': '已弃用；需要时请选择它。',
   'imports.skipped.webhook': '此类请求由服务器发出。',
   'imports.skipped.no-target': '选项中未说明发送目标；请设置 URL。',

@@ -42,6 +42,11 @@ export const start: Record<keyof typeof english, string> = {
   'gaps.refusesRun': '不加 {flags} 时，运行会被拒绝',
   'gaps.ofImport': '运行会被拒绝，直到你从 imported.leftOut 中删除这些缺口，或加上 {flags}',
   'gaps.unknown': '不起作用，因为导入没有名为“{name}”的缺口。',
+  'madeUp.heldOne': '有 1 个请求不会发送，因为它会修改虚构 id（{ids}）对应的记录。',
+  'madeUp.held': '有 {n} 个请求不会发送，因为它们会修改虚构 id（{ids}）对应的记录。',
+  'madeUp.refused': '未发送任何请求。该任务会修改虚构 id（{ids}）对应的记录。',
+  'madeUp.refuses': '运行会被拒绝，因为它会修改虚构 id（{ids}）对应的记录。',
+  'madeUp.give': '请给出或确认每个 id：--var {name}=VALUE',
   'start.fixedProperty':
     '本次运行的变量 {name} 未传给测试计划的同名属性：导入时已写入其取值。请直接运行测试计划，或修改任务并从 imported.fixed 中删除该名称。',
   'start.secretProperty': '环境中的密钥 {name} 未传给测试计划的同名属性。请用不带默认值的 __P 读取它。',

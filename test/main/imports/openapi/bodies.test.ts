@@ -133,7 +133,11 @@ describe('a generated form', () => {
       schema: object({ ids, address, note: address }),
       encoding: { address: { style: 'deepObject' } },
     })
-    expect(spec.request.form).toEqual({ ids: ['1', '2'], 'address[city]': 'Bern', note: '{"city":"Bern"}' })
+    expect(spec.request.form).toEqual({
+      ids: ['{{vars.a_ids}}', '{{vars.a_ids_2}}'],
+      'address[city]': 'Bern',
+      note: '{"city":"Bern"}',
+    })
   })
 
   it('has a part for each item, a type for JSON, and a placeholder for a required file', async () => {
@@ -141,11 +145,11 @@ describe('a generated form', () => {
     const schema = { allOf: [object({ ids, address }), object({ photo: file, extra: file }, ['photo'])] }
     const result = await importedWith('multipart/form-data', { schema })
     expect(result.spec.request.multipart).toEqual([
-      { name: 'ids', value: '1' },
-      { name: 'ids', value: '2' },
+      { name: 'ids', value: '{{vars.a_ids}}' },
+      { name: 'ids', value: '{{vars.a_ids_2}}' },
       { name: 'address', value: '{"city":"Bern"}', contentType: 'application/json' },
       { name: 'photo', value: expect.stringContaining('real file'), filename: 'file.txt', contentType: 'text/plain' },
     ])
-    expect(skippedOf(result)).toEqual({ 'POST /a: photo': 'placeholder-file', 'POST /a: extra': 'file-part' })
+    expect(skippedOf(result)).toMatchObject({ 'POST /a: photo': 'placeholder-file', 'POST /a: extra': 'optional' })
   })
 })

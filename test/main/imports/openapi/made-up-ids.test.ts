@@ -1,8 +1,6 @@
 import { expect, it } from 'vitest'
 import { importText } from '../../../../src/main/imports/import-text.ts'
-import { withoutImportRecord } from '../../../../src/main/task-files/fields/imported-task.ts'
-import { NO_FLAGS } from '../../../../src/main/task-files/sources/run-flags.ts'
-import type { Problem } from '../../../../src/shared/errors.ts'
+import { heldRequests } from '../../../../src/shared/imports/open-ids.ts'
 import { requestsOf, skippedOf } from '../imported.ts'
 
 const parameters = (place: string, fields: object = {}) => [
@@ -26,26 +24,33 @@ it('each resource gets a variable for its id, and the task remembers the request
     '/users/{{vars.users_id}}',
     '/orders',
     '/orders?id={{vars.orders_id}}',
-    '/beds/9',
+    '/beds/{{vars.beds_id}}',
   ])
-  expect(result.spec.vars).toEqual({ users_id: '1', orders_id: '1' })
-  expect(result.spec.imported?.leftOut?.map(({ what }) => what)).toEqual([
-    'DELETE /users/{id} (users_id)',
-    'DELETE /orders (orders_id)',
-  ])
+  expect(result.spec.vars).toEqual({ users_id: '1', orders_id: '1', beds_id: '9' })
+  expect(heldOf(result)).toEqual(['DELETE /users/{id}', 'DELETE /orders', 'DELETE /beds/{id}'])
   expect((await read({ select: ['GET *'] })).spec.imported).toBeUndefined()
 })
 
-it('the app leaves these requests unselected, unless they are chosen or the only ones', async () => {
-  const result = await read({ isCautious: true })
-  expect(result.requests).toHaveLength(5)
-  expect(result.chosen).toEqual(['GET /users/{id}', 'POST /orders', 'DELETE /beds/{id}'])
-  expect(skippedOf(result)).toEqual({
-    'DELETE /users/{id}': 'made-up-unselected',
-    'DELETE /orders': 'made-up-unselected',
-  })
-  expect((await read({ isCautious: true, select: result.requests })).chosen).toEqual(result.requests)
-  expect((await read({ isCautious: true }, { '/users/{id}': { delete: {} } })).chosen).toEqual(['DELETE /users/{id}'])
+const heldOf = ({ spec }: Awaited<ReturnType<typeof read>>, confirmed: string[] = []) =>
+  heldRequests(spec, confirmed).map(({ step }) => step)
+
+it('a value that the document fixes is no made-up id', async () => {
+  const inPath = (schema: object) => ({ delete: { parameters: [{ name: 'kind', in: 'path', schema }] } })
+  const result = await read({}, { '/a/{kind}': inPath({ enum: ['all'] }), '/b/{kind}': inPath({ default: 'me' }) })
+  expect(Object.values(requestsOf(result)).map(({ url }) => url)).toEqual([
+    'http://api.test/a/all',
+    'http://api.test/b/me',
+  ])
+})
+
+it.each([
+  ['application/json', { to: [{ userId: 7 }], n: 7 }, '{"to":[{"userId":{{vars.userId}}}],"n":7}'],
+  ['application/json', '{ "userId": "u 7", "n": 7 }', '{ "userId": "{{vars.userId}}", "n": 7 }'],
+  ['application/xml', '<a userId="7"><n>7</n></a>', '<a userId="{{vars.userId}}"><n>7</n></a>'],
+  ['application/x-www-form-urlencoded', 'n=7&userId=7', 'n=7&userId={{vars.userId}}'],
+])('an id in the example of a body is made up too: %s %j', async (type, example, body) => {
+  const result = await read({}, { '/t': { post: { requestBody: { content: { [type]: { example } } } }, get: {} } })
+  expect([requestsOf(result)['POST /t']?.body, heldOf(result)]).toEqual([body, ['POST /t']])
 })
 
 const integer = { type: 'integer' }
@@ -53,7 +58,7 @@ const TRANSFER = {
   type: 'object',
   properties: {
     accountId: integer,
-    knownId: { ...integer, example: 5 },
+    knownId: { ...integer, enum: [5] },
     paid: integer,
     to: { type: 'object', properties: { id: { type: 'string' } } },
     tag_ids: { type: 'array', items: integer },
@@ -84,10 +89,8 @@ it.each([
   const paths = { '/t': { post, get: {} } }
   const result = await read({}, paths)
   expect(Object.values(requestsOf(result))[1]).toMatchObject(expected)
-  expect(result.spec.imported?.leftOut?.map(({ what }) => what)).toEqual(
-    ['accountId', 'to_id', 'tag_ids'].map((name) => `POST /t (${name})`),
-  )
-  expect((await read({ isCautious: true }, paths)).chosen).toEqual(['GET /t'])
+  expect(heldOf(result, ['to_id', 'tag_ids'])).toEqual(['POST /t'])
+  expect(heldOf(result, Object.keys(result.spec.vars!))).toEqual([])
 })
 
 it('a list of ids in the query is a variable only if the request changes data', async () => {
@@ -99,15 +102,10 @@ it('a list of ids in the query is a variable only if the request changes data', 
   ])
 })
 
-it('a body with more ids than a text can have variables is still imported', async () => {
+it('a body with more ids than a text can have variables is imported with a gap', async () => {
   const schema = { type: 'object', properties: { ids: { type: 'array', minItems: 300, items: integer } } }
-  const { spec } = await read({}, { '/t': { post: posting('application/json', schema) } })
+  const result = await read({}, { '/t': { post: posting('application/json', schema) } })
+  const { spec } = result
+  expect(skippedOf(result)['POST /t']).toBe('fixed-ids')
   expect(JSON.parse(spec.request.body!.replaceAll('{{vars.t_ids}}', '1'))).toEqual({ ids: Array(300).fill(1) })
-})
-
-it('a run names an id in a body until it is set', async () => {
-  const { spec } = await read({}, { '/t': { post: posting('application/json') } })
-  const warnings: Problem[] = []
-  await withoutImportRecord(spec, { ...NO_FLAGS, var: ['to_id=7', 'tag_ids=7'] }, warnings)
-  expect(warnings.map(({ path }) => path)).toEqual(['POST /t (accountId)'])
 })

@@ -48,9 +48,10 @@ describe('an OpenAPI document', () => {
       headers: { 'X-Trace': 'abc', 'Content-Type': 'application/json' },
       body: `{"name":"{{'{{'}}Rex}}","food":{"kind":"meat","grams":10},"photoUrls":["string"]}`,
     })
-    expect(requests['GET /animals/{animalId}']?.url).toBe(`${BASE}/animals/42`)
+    expect(requests['GET /animals/{animalId}']?.url).toBe(`${BASE}/animals/{{vars.animalId}}`)
+    expect(result.spec.vars).toMatchObject({ animalId: '42' })
     expect(requests['PATCH /animals/{animalId}']).toMatchObject({
-      url: `${BASE}/animals/{{vars.animalId}}`,
+      url: `${BASE}/animals/{{vars.animalId_2}}`,
       headers: {},
       form: { name: 'Rex & co', status: 'free' },
     })
@@ -63,11 +64,10 @@ describe('an OpenAPI document', () => {
       '{{env.ANIMALS_AUTH_CLIENT_ID}}': 'no-property',
       '{{env.ANIMALS_AUTH_CLIENT_SECRET}}': 'no-property',
       'GET /animals ?debug': 'optional',
-      'PATCH /animals/{animalId} (animalId)': 'made-up-id',
-      'PUT /animals/{animalId}/photo (animalId)': 'made-up-id',
-      'POST /animals/{animalId}/photo (animalId_2)': 'made-up-id',
+      'vars.animalId_2': 'made-up-id',
+      'vars.animalId_3': 'made-up-id',
       'PUT /animals/{animalId}/photo: image/png': 'placeholder-file',
-      'POST /animals/{animalId}/photo: photo': 'file-part',
+      'POST /animals/{animalId}/photo: photo': 'optional',
       'POST /animals: onAdopted': 'webhook',
     })
     expect(takenOf(result)).toMatchObject({ requests: { n: 6 }, changing: { n: 4 }, made: { n: 8 } })
@@ -151,9 +151,14 @@ describe('an OpenAPI document', () => {
     ['a number without an example', { name: 'a', in: 'query', schema: { type: 'integer' } }, '/a?a=1'],
     ['a number with a minimum', { name: 'a', in: 'query', schema: { type: 'integer', minimum: 7 } }, '/a?a=7'],
     ['a parameter without a schema', { name: 'a', in: 'query' }, '/a?a=1'],
-    ['a list in the path', { name: 'id', in: 'path', example: [1, 2] }, '/x/1,2', '/x/{id}'],
-    ['a label in the path', { name: 'id', in: 'path', style: 'label', example: 'a/b' }, '/x/.a%2Fb', '/x/{id}'],
-    ['a matrix parameter in the path', { name: 'id', in: 'path', style: 'matrix', example: 5 }, '/x/;id=5', '/x/{id}'],
+    ['a list in the path', { name: 'id', in: 'path', example: [1, 2] }, '/x/{{raw vars.x_id}}', '/x/{id}'],
+    ['a label in the path', { name: 'id', in: 'path', style: 'label', example: 'a/b' }, '/x/.{{vars.x_id}}', '/x/{id}'],
+    [
+      'a matrix parameter in the path',
+      { name: 'id', in: 'path', style: 'matrix', example: 5 },
+      '/x/;id={{vars.x_id}}',
+      '/x/{id}',
+    ],
     [
       'double braces, which are no variable here',
       { name: 'a', in: 'query', example: '{{uuid}}' },
@@ -174,7 +179,7 @@ describe('an OpenAPI document', () => {
     )
     expect(spec.request).toMatchObject({
       headers: { 'Content-Type': 'application/xml' },
-      body: expect.stringMatching(/<order>[\s\S]*<id>5<\/id>[\s\S]*a &amp; b[\s\S]*<\/order>/),
+      body: expect.stringMatching(/<order>[\s\S]*<id>\{\{vars.a_id\}\}<\/id>[\s\S]*a &amp; b[\s\S]*<\/order>/),
     })
   })
 
@@ -223,7 +228,8 @@ describe('an OpenAPI document', () => {
     [{ name: '\ud800', in: 'path', style: 'matrix', schema: { example: '\udfff' } }, '/{\ud800}'],
   ])('with an incomplete surrogate pair in %j is imported', async (parameter, path) => {
     const { spec } = await imported(api({ [path]: { get: { parameters: [{ required: true, ...parameter }] } } }))
-    expect(`${spec.request.url} ${JSON.stringify(spec.request.headers)}`).toContain('%EF%BF%BD=%EF%BF%BD')
+    const url = spec.request.url.replace('{{vars._}}', () => encodeURIComponent(spec.vars!['_']!))
+    expect(`${url} ${JSON.stringify(spec.request.headers)}`).toContain('%EF%BF%BD=%EF%BF%BD')
   })
 
   it('reports security schemes that are not supported', async () => {
@@ -325,10 +331,10 @@ describe('an OpenAPI document', () => {
     })
     expect(requests['POST /login']).toMatchObject({ form: { user: 'ada' } })
     expect(requests['POST /pets/{id}/photo']).toMatchObject({
-      url: 'https://pets.test/v1/pets/7/photo',
+      url: 'https://pets.test/v1/pets/{{vars.pets_id}}/photo',
       multipart: [{ name: 'note', value: 'hi' }],
     })
-    expect(skippedOf(result)).toMatchObject({ 'POST /pets/{id}/photo: file': 'file-part' })
+    expect(skippedOf(result)).toMatchObject({ 'POST /pets/{id}/photo: file': 'optional' })
   })
 
   it('skips an operation in another file, but follows references in the document', async () => {
@@ -435,9 +441,9 @@ paths:
                 price: { example: 1.50 }
                 month: { type: integer, example: 08 }
                 user: { example: { id: 9007199254740993 } }`
-    expect((await imported(yaml)).spec.request).toMatchObject({
-      url: expect.stringMatching(/\/1234567890123456789$/),
-      body: '{"id":9007199254740993,"zip":"00123","price":1.5,"month":8,"user":{"id":9007199254740993}}',
+    expect((await imported(yaml)).spec).toMatchObject({
+      vars: { id: '1234567890123456789', id_2: '9007199254740993', user_id: '9007199254740993' },
+      request: { body: '{"id":{{vars.id_2}},"zip":"00123","price":1.5,"month":8,"user":{"id":{{vars.user_id}}}}' },
     })
     const json = JSON.stringify(api({ '/a': { get: { parameters: [{ name: 'id', in: 'query', example: 0 }] } } }))
     const { spec } = await imported(json.replace('"example":0', '"example":9007199254740993'))

@@ -1,6 +1,7 @@
 import { computed, reactive, ref, shallowRef, watch, type Ref } from 'vue'
 import type { ImportInput } from '../../../../shared/contract/contract.ts'
 import { isCollectionFormat } from '../../../../shared/imports/collection-formats.ts'
+import { needsDecision } from '../../../../shared/imports/marks.ts'
 import { notesByReason } from '../../../../shared/imports/notes-by-reason.ts'
 import { containsMessage, type MessageData } from '../../../../shared/messages/message.ts'
 import { asksForServer, asksForValue } from '../../../../shared/imports/reasons.ts'
@@ -105,7 +106,7 @@ function useNotes(reported: Readonly<Ref<Pasted | null>>, form: Form) {
   const isAnswered = (sentence: MessageData): boolean =>
     asksForValue(sentence) && form.env.some(({ name, value }) => name === sentence.params['name'] && value !== '')
   const open = computed(() =>
-    (reported.value?.skipped ?? []).filter(({ sentence, gap }) => gap === undefined && !isAnswered(sentence)),
+    (reported.value?.skipped ?? []).filter((one) => !needsDecision(one) && !isAnswered(one.sentence)),
   )
   const all = computed(() =>
     notesByReason(open.value, language.value).toSorted(
@@ -117,9 +118,9 @@ function useNotes(reported: Readonly<Ref<Pasted | null>>, form: Form) {
     shown,
     hidden: computed(() => all.value.length - shown.value.length),
     unfold: () => (isUnfolded.value = true),
-    /** Whether a warning of the saved task repeats a note that is shown, or a gap, which has a list of its own. */
+    /** Whether a warning of the saved task repeats a note that is shown, a gap or a made-up id, which have lists of their own. */
     include: ({ messages }: StartWarning): boolean =>
-      ['gaps.refusesRun', ...shown.value.map(({ message }) => message.key)].some(
+      ['gaps.refusesRun', 'madeUp.give', ...shown.value.map(({ message }) => message.key)].some(
         (key) => messages?.['text'] !== undefined && containsMessage(messages['text'], key),
       ),
   })
