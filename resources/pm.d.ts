@@ -299,7 +299,7 @@ declare namespace Stampede {
     /** Throws for a body above 8 MiB. */
     text(): string
     /**
-     * Rounds numbers with more than 15 digits, and the log says so; `extract` keeps them. Like `text()` and `stream`, it
+     * A whole number beyond 2⁵³ is a `BigInt`, which keeps its digits. Like `text()` and `stream`, it
      * throws for a body above 8 MiB.
      * @manual
      */

@@ -105,10 +105,6 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'No streamed response contained anything, or no message arrived on connections with `hold`.',
     'Check the kind of [`stream`](protocols.md#streamed-responses), and set `expect`.',
   ],
-  'header-not-sent': [
-    '`auth` or a header for all steps waited for a value that no step and no code provided, so no request had it (`requests.sentWith`).',
-    'Look at the step that should [provide the value](steps.md#headers-for-all-steps) with `stampede try`.',
-  ],
   'refresh-refused': [
     'More than a quarter of the refreshes were refused, so the target got more logins than it would from real users.',
     'Let the [refresh](steps.md#refresh-tokens) extract the new refresh token too.',

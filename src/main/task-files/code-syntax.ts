@@ -15,6 +15,7 @@ import { parsedCode } from '../../shared/task/code/parsed-code.ts'
 import { enabledSpec } from '../../shared/task/scenarios/enabled-spec.ts'
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
+import { fixedValueProblems } from '../../shared/task/values/changing-values.ts'
 import { writtenPath, type WrittenPaths } from '../../shared/task/steps/enabled-steps.ts'
 
 /** Finds the faults of code that show without executing it. */
@@ -34,16 +35,22 @@ export function requireValidCode(task: TaskSpec, scenario?: string): Problem[] {
   const paths: WrittenPaths = new Map()
   const workloads = workloadsIn(enabledSpec(task, paths)).filter(({ name }) => ['', scenario ?? name].includes(name))
   const faults = new Map<string, Fault>()
-  for (const { name, spec } of workloads)
-    for (const place of codePlaces(spec)) {
-      const [holder, field = ''] = place.path.split(/[.[]/)
+  for (const { name, spec } of workloads) {
+    const pathOf = (inWorkload: string): string => {
+      const [holder = '', field = ''] = inWorkload.split(/[.[]/)
       const isOwn = name !== '' && (holder !== 'code' || Object.hasOwn(task.scenarios![name]!.code ?? {}, field))
-      const path = writtenPath(isOwn ? `${joinPath('scenarios', name)}.${place.path}` : place.path, paths)
+      return writtenPath(isOwn ? `${joinPath('scenarios', name)}.${inWorkload}` : inWorkload, paths)
+    }
+    for (const found of fixedValueProblems(spec))
+      faults.set(pathOf(found.path), { found: { ...found, path: pathOf(found.path) }, isCertain: true })
+    for (const place of codePlaces(spec)) {
+      const path = pathOf(place.path)
       const fault = faults.has(path)
         ? null
         : faultOf({ ...place, path }, mayFail(spec, place), requirableIn(spec, place))
       if (fault !== null) faults.set(path, fault)
     }
+  }
   const problems = [...faults.values()].flatMap(({ found, isCertain }) => (isCertain ? found : []))
   if (problems.length > 0) throw new AppError('bad-input', projectMsg('environment.taskHasProblems'), { problems })
   return [...faults.values()].map(({ found }) => found)

@@ -108,7 +108,6 @@ export const WARNING_KINDS = [
   'users-restarted',
   'users-added',
   'load-raised',
-  'header-not-sent',
   'refresh-refused',
   'retried',
   'only-redirects',

@@ -49,7 +49,7 @@ export interface RareCounts {
   rateLimits?: LimitCounts[] | undefined
   /** Where the requests that followed redirects have ended. */
   redirects?: Redirect[]
-  /** Requests with `auth` or `headers.NAME`, for those that are only sent once they have a value. It can be zero. */
+  /** Only in results of release 0.5.0: the requests with `auth` or `headers.NAME`, if these waited for a value. */
   sentWith?: Record<string, number> | undefined
 }
 
@@ -85,10 +85,6 @@ export function rareCounts(one: RareCounts, other: RareCounts = {}): RareCounts 
     if (sum > 0) sums[name] = sum
   }
   if (one.redirects ?? other.redirects) sums.redirects = mergeRedirects(one.redirects ?? [], other.redirects ?? [])
-  if (one.sentWith ?? other.sentWith) {
-    const sentWith = (sums.sentWith = { ...one.sentWith })
-    for (const [field, count] of Object.entries(other.sentWith ?? {})) sentWith[field] = (sentWith[field] ?? 0) + count
-  }
   if (one.queues ?? other.queues) sums.queues = mergeQueues(one.queues, other.queues)
   if (one.rateLimits ?? other.rateLimits) sums.rateLimits = mergeLimits(one.rateLimits, other.rateLimits)
   return sums

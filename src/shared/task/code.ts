@@ -36,6 +36,8 @@ export interface CodeSpec extends StepCode {
    * variables of the collection, `env` those of the environment, and the columns of data files the data of the iteration.
    */
   variables?: Partial<Record<VariableScope, Record<string, InitialValue>>>
+  /** Extracted values and columns that code gets as text, although they come from JSON. */
+  asText?: string[]
   /** Set when a run is prepared: requests of code to the first address go to the second, as an environment demands. */
   servers?: Record<string, string>
 }

@@ -1,6 +1,7 @@
 import { AppError } from '../errors.ts'
 import { msg } from '../messages/en/store.ts'
 import type { TaskSpec } from '../task/task.ts'
+import { withTextsForCode } from './code-texts.ts'
 import { withFormerCsvValues } from './csv-values.ts'
 
 /**
@@ -19,7 +20,7 @@ export type StoredTask = TaskSpec & { format?: number }
  */
 export type TaskMigration = (spec: TaskSpec) => TaskSpec
 
-const TO_FORMAT_2: readonly TaskMigration[] = [withFormerCsvValues]
+const TO_FORMAT_2: readonly TaskMigration[] = [withTextsForCode, withFormerCsvValues]
 
 /** The first leads from format 1 to 2, and so on. Only append, and never change one that is released. */
 const MIGRATIONS: readonly TaskMigration[] = [(spec) => TO_FORMAT_2.reduce((task, migrate) => migrate(task), spec)]

@@ -5,8 +5,9 @@ import { DEFAULT_WAIT } from '../../../shared/task/steps/with-others.ts'
 import type { FlowWaits } from '../iteration/flow-waits.ts'
 import type { Iteration } from '../iteration/iteration.ts'
 import type { QueueItem } from '../queues/queue-messages.ts'
+import { valueOfJson } from './exact-json.ts'
 import type { ScriptCall } from './script-call.ts'
-import { isJsonValue, parsedOrText, textOfVariable } from './variable-texts.ts'
+import { isJsonValue, textOfVariable } from './variable-texts.ts'
 
 /** `pm.queues`: the `put` and `take` of a flow, for code. Postman does not have it. */
 export interface CodeQueues {
@@ -40,7 +41,7 @@ export function codeQueues(
       const { call, iteration } = running()
       const { promise, resolve } = Promise.withResolvers<unknown>()
       const end = having(queue).take(iteration, queue as string, waitMs, (item) =>
-        resume(() => resolve(valueOfItem(item))),
+        resume(() => resolve(valueOfItem(item, call.keepsTypes))),
       )
       const resume = call.suspendUntil(end)
       return promise
@@ -48,6 +49,6 @@ export function codeQueues(
   }
 }
 
-function valueOfItem(item: QueueItem | null): unknown {
-  return item?.type === VALUE_TYPES.json ? parsedOrText(item.text) : item?.text
+function valueOfItem(item: QueueItem | null, keepsTypes: boolean): unknown {
+  return item?.type === VALUE_TYPES.json ? valueOfJson(item.text, keepsTypes) : item?.text
 }

@@ -5,6 +5,7 @@ import type { Exchange } from '../measure/checks.ts'
 import { withBodyLimit } from '../measure/unread-body.ts'
 import { headerValues } from '../transport/common/response-head.ts'
 import { expect } from './chai-chains.ts'
+import { reviverFor } from './exact-json.ts'
 import { sdk } from './libraries.ts'
 import { postmanHeaders } from './postman-objects.ts'
 import type { Pair } from './request-parts.ts'
@@ -35,11 +36,9 @@ export class CodeResponse {
   readonly #exchange: Exchange
   #headers: Sdk.HeaderList | undefined
   #text: string | undefined
-  readonly #parsed: ((json: string) => void) | undefined
 
-  /** @param exchange with a decoded body that stays valid. @param parsed gets the text that `json()` has read. */
-  constructor(exchange: Exchange, parsed?: (json: string) => void) {
-    this.#parsed = parsed
+  /** @param exchange with a decoded body that stays valid. */
+  constructor(exchange: Exchange) {
     this.#exchange = exchange
     this.responseTime = Math.round(exchange.responseTimeMs)
   }
@@ -104,10 +103,8 @@ export class CodeResponse {
     return (this.#text ??= this.stream.toString('utf8'))
   }
 
-  json(...options: Parameters<Sdk.Response['json']>): unknown {
-    const value: unknown = sdk.Response.prototype.json.apply(this, options)
-    this.#parsed?.(this.text())
-    return value
+  json(reviver?: unknown, strict?: boolean): unknown {
+    return sdk.Response.prototype.json.call(this, reviverFor(this.text(), reviver), strict)
   }
 
   toJSON(): unknown {

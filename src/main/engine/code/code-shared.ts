@@ -5,6 +5,7 @@ import type { Iteration } from '../iteration/iteration.ts'
 import { maskTokens } from '../measure/mask-log.ts'
 import { scrubberOfValues, type Scrub } from '../request/scrubber.ts'
 import { MAX_SHARED_MIB, type SharedStore } from '../shared-values/shared-store.ts'
+import { parseForCode } from './exact-json.ts'
 import type { ScriptCall } from './script-call.ts'
 import { refusePromise } from './variable-scopes.ts'
 
@@ -116,7 +117,7 @@ export class CodeShared {
 }
 
 function parsed(value: SharedValue | undefined): unknown {
-  return value && JSON.parse(value.json)
+  return value && parseForCode(value.json)
 }
 
 /** Refuses what JSON would turn into `{}`, null or nothing. */

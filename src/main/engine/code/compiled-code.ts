@@ -1,5 +1,6 @@
 import { compileFunction } from 'node:vm'
 import type { CodePlace } from '../../../shared/task/code.ts'
+import { usedByCode } from '../../../shared/task/code/code-mentions.ts'
 import { ANY } from '../../../shared/task/code/code-uses.ts'
 import { parsedCode } from '../../../shared/task/code/parsed-code.ts'
 import { WATCH, watchedText } from './watched-text.ts'
@@ -14,6 +15,8 @@ export interface CompiledCode extends CodePlace {
   run(scope: object, global: () => object, share: (declared: object) => void): unknown
   /** It may start promises that it does not return. */
   usesPromises: boolean
+  /** What it may read of its request, also through shared code and modules. See `request-reads.ts`. */
+  reads(): ReadonlySet<string>
 }
 
 /** The script and the line at which an exception was thrown. */
@@ -37,23 +40,35 @@ export class TaskCode {
   readonly #byLabel: ReadonlyMap<string, CodePlace>
   /** The common names that no script of the task can change. */
   readonly #constants: readonly string[]
+  readonly #places: readonly CodePlace[]
   readonly #byPath = new Map<string, CompiledCode>()
 
   constructor(places: readonly CodePlace[]) {
     this.usesPromises = places.some(usesPromises)
+    this.#places = places
     this.#constants = constantNames(places)
     this.#byLabel = new Map(places.map((place) => [place.label, place]))
   }
 
   /** @param isShared what it declares at its top level becomes global for its user. */
   compile(place: CodePlace, isShared = false): CompiledCode {
+    let reads: Set<string> | undefined
     const compiled = this.#byPath.get(place.path) ?? {
       ...place,
       usesPromises: usesPromises(place),
+      reads: () => (reads ??= this.#readsOf(place)),
       run: functionOf(place, isShared, this.#constants),
     }
     this.#byPath.set(place.path, compiled)
     return compiled
+  }
+
+  #readsOf({ text }: CodePlace): Set<string> {
+    const shared = this.#places.find(({ path }) => path === 'code.shared')?.text ?? ''
+    const words = usedByCode({ code: { shared, before: text }, onlyReached: true }, 'words')
+    const modules = words.includes('require') || shared.includes('require') ? this.#places.filter(isModule) : []
+    const all = [...words, ...modules.flatMap((module) => [...parsedCode(module.text).uses.words])]
+    return new Set(all.flatMap((word) => /^reads (.*)/s.exec(word)?.[1] ?? []))
   }
 
   /** The innermost line of a script in the stack of an error; null if there is none. */
@@ -70,6 +85,10 @@ export class TaskCode {
     }
     return null
   }
+}
+
+function isModule({ path }: CodePlace): boolean {
+  return path.startsWith('code.modules')
 }
 
 function usesPromises({ text }: CodePlace): boolean {

@@ -3,6 +3,7 @@ import * as chai from 'chai'
 import type * as Sdk from 'postman-collection'
 import { expect, speedUpChains, withCheapAssertions } from './chai-chains.ts'
 import { loadCryptoJs } from './crypto-js.ts'
+import { parseForCode } from './exact-json.ts'
 import { passWithoutChai } from './passing-assertions.ts'
 import { bytesIn } from './sent-values.ts'
 import type { CODE_MODULES } from '../../../shared/task/code-modules.ts'
@@ -132,8 +133,7 @@ export function preloadRandomValues(text: string): void {
 /** As in Postman, `parse` skips a byte order mark, which some servers send. */
 const LENIENT_JSON: unknown = Object.create(JSON, {
   parse: {
-    value: (text: unknown, reviver?: () => unknown): unknown =>
-      JSON.parse(String(text).replace(/^\uFEFF/, ''), reviver),
+    value: (text: unknown, reviver?: unknown): unknown => parseForCode(String(text).replace(/^\uFEFF/, ''), reviver),
     writable: true,
   },
 })
@@ -157,6 +157,10 @@ function xmlToJson(text: string): unknown {
 const MAX_SCHEMAS = 1000
 const validators = new Map<string, { ajv: Ajv; validate: Validator }>()
 
+function hasBigInt(value: unknown): boolean {
+  return typeof value === 'bigint' || (typeof value === 'object' && Object.values(value ?? {}).some(hasBigInt))
+}
+
 /** What `to.have.jsonSchema` needs of Ajv. It keeps compiled schemas, because compiling one takes milliseconds. */
 class SchemaCheck {
   errors: unknown = null
@@ -176,7 +180,8 @@ class SchemaCheck {
       if (validators.size >= MAX_SCHEMAS) validators.clear()
       validators.set(key, known)
     }
-    const isValid = known.validate(data)
+    // Ajv does not take a `BigInt` for an integer.
+    const isValid = known.validate(data) || (hasBigInt(data) && known.validate(JSON.parse(JSON.stringify(data))))
     this.#ajv = known.ajv
     this.errors = known.validate.errors
     return isValid

@@ -153,8 +153,8 @@ export class LiveRequest implements BodyOwner {
     return 'body' in this.#parts ? this.#parts.body?.mode : this.#source.kind
   }
 
-  asked(): ('url' | 'body')[] {
-    return (['url', 'body'] as const).filter((part) => part in this.#parts)
+  asked(): string[] {
+    return ['url', 'body', 'headers'].filter((part) => part in this.#parts)
   }
 
   /** Null if code has changed nothing. */

@@ -3,7 +3,7 @@ import { compileFunction } from 'node:vm'
 import type { CodePlace } from '../../../shared/task/code.ts'
 import { findCodeModule, isRelativeModule } from '../../../shared/task/code-modules.ts'
 import type { Iteration } from '../iteration/iteration.ts'
-import { requireLibrary } from './libraries.ts'
+import { LIBRARY_GLOBALS, requireLibrary } from './libraries.ts'
 import type { ScriptCall } from './script-call.ts'
 import { watchedText } from './watched-text.ts'
 
@@ -118,6 +118,7 @@ function moduleGlobals(surroundings: ModuleSurroundings, caller: () => Caller | 
   const { platform, version, versions, hrtime, pid } = process
   return {
     console: surroundings.console,
+    JSON: LIBRARY_GLOBALS['JSON']!(),
     process: {
       env: surroundings.env,
       argv: [],

@@ -1,6 +1,7 @@
 import { types } from 'node:util'
 import { Assertion, util } from 'chai'
 import { defineMethod, defineWord, nextLink, type ChainableMethod, type Link } from './chai-chains.ts'
+import { ScriptCall } from './script-call.ts'
 
 /**
  * Lets common assertions pass without Chai, which writes the message of a failure even for one that passes. A rule here
@@ -139,6 +140,14 @@ function hasValue(object: object, name: string, wanted: unknown): boolean | unde
   return field !== undefined && 'value' in field ? field.value === wanted : undefined
 }
 
+/** What is a number in JSON passes as one, also if its digits need a `BigInt`. */
+function withLongNumbers(ofChai: Method): Method {
+  return function (this: Link, wanted: unknown, ...others: unknown[]): unknown {
+    const isLong = wanted === 'number' && typeof this.__flags['object'] === 'bigint' && ScriptCall.latest?.keepsTypes
+    return ofChai.call(this, isLong === true ? 'bigint' : wanted, ...others)
+  }
+}
+
 function byWord(rules: Readonly<Record<string, Rule>>): (readonly [word: string, Rule, first: string])[] {
   return Object.entries(rules).flatMap(([words, rule]) =>
     words.split(' ').map((word, _, [first]) => [word, rule, first!] as const),
@@ -163,5 +172,6 @@ export function passWithoutChai(Response: abstract new (...values: never[]) => o
   const { assert, property, eql, __methods: methods } = prototype
   for (const [word, rule, first] of byWord(CHAINABLE))
     methods[word]!.method = withRule(rule, first, methods[word]!.method)
+  for (const word of ['a', 'an']) methods[word]!.method = withLongNumbers(methods[word]!.method)
   basics = { assert, property, eql, a: methods['a']!.method, an: methods['an']!.method }
 }

@@ -1,4 +1,5 @@
 import { noteRunningStep } from '../../system/running-step.ts'
+import type { Habits } from '../../../shared/task/code/habits.ts'
 import type { CompiledCode } from './compiled-code.ts'
 
 /** The longest pause of a task. A script may wait as long. */
@@ -11,6 +12,7 @@ export const LEFT = new Error('The script has ended itself.')
 export interface CallWatcher {
   /** Empty for shared code. */
   readonly stepName: string
+  readonly habits: Pick<Habits, 'keepsTypes'>
   threw(call: ScriptCall, error: unknown, isInCallback: boolean): void
   /** It has waited for a long time, and not for a timer of its own. */
   waitsLong(call: ScriptCall): void
@@ -51,6 +53,10 @@ export class ScriptCall {
     this.code = code
     this.usesPromises = code.usesPromises
     this.#watcher = watcher
+  }
+
+  get keepsTypes(): boolean {
+    return this.#watcher.habits.keepsTypes
   }
 
   /** @param ended is not called if the call is cancelled. */

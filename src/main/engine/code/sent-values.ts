@@ -38,7 +38,8 @@ export function sentText(value: unknown, place: string): string {
 export function sentContent(value: unknown, place: string): string | Buffer {
   const bytes = bytesIn(value)
   if (bytes !== undefined) return bytes
-  if (value instanceof URL || (hasOwnText(value) && !('toJSON' in Object(value)))) return value.toString()
+  if (value instanceof URL || typeof value === 'bigint' || (hasOwnText(value) && !('toJSON' in Object(value))))
+    return value.toString()
   const advice = 'give it a text, a plain object or bytes'
   if (typeof value !== 'object' || value === null) throw refusedValue(value, place, advice)
   return JSON.stringify(value, function (this: Record<string, unknown>, key, json: unknown) {

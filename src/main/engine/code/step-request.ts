@@ -11,6 +11,7 @@ import type { StepRequests } from '../iteration/step-requests.ts'
 import { withoutCredentials } from '../iteration/step-links.ts'
 import { encodedCall, withJsonBody } from './grpc-request.ts'
 import { escapedTarget, LiveRequest, type BuiltRequest } from './live-request.ts'
+import { piecesOf, piecesOfBuilt, ScriptOrder, type EndedScript, type OutdatedPart } from './outdated-parts.ts'
 import { encodedRequest, withAuthApplied, type RequestRoute } from './request-parts.ts'
 import type { VariableScope } from './variable-scopes.ts'
 
@@ -20,25 +21,12 @@ export interface StepRequest {
   readonly model: Sdk.Request
   refresh?(): void
   /** Called after each script before the request, if there are several. */
-  endScript?(label: string): OutdatedPart | null
+  endScript?(script: EndedScript, isLast: boolean): OutdatedPart | null
   /** Called after the last script before the request. Null: the step sends its usual request. Throws for a bad one. */
   finish(variables: VariableScope): CompiledRequest | null
   /** Called with the response. @param sent stays valid. */
   responded(sent: () => CompiledRequest): void
 }
-
-/** A part of the request has got another value after an earlier script had worked with it. */
-interface OutdatedPart {
-  earlier: string
-  part: Part
-  /** That script has replaced the part, so the value would not be sent at all. */
-  isLost: boolean
-}
-
-type Part = 'url' | 'body'
-
-/** A part as the step builds it, and as it would be sent. */
-type PartState = Record<'built' | 'sent', Buffer>
 
 export interface StepRequestParts {
   step: StepSpec
@@ -71,8 +59,7 @@ class FilledRequest implements StepRequest, BuiltRequest {
   /** Set when the request can no longer change. */
   #sent: (() => CompiledRequest) | null = null
   #first: CompiledRequest | null = null
-  /** Each part when a script had first asked for it, and had changed the request. */
-  #worked: Map<Part, PartState & { label: string }> | null = null
+  #order: ScriptOrder | null = null
 
   constructor(parts: StepRequestParts, iteration: Iteration, kind: string | undefined, hasHost: boolean) {
     this.#parts = parts
@@ -99,32 +86,20 @@ class FilledRequest implements StepRequest, BuiltRequest {
     this.#live?.refresh()
   }
 
-  endScript(label: string): OutdatedPart | null {
-    for (const [part, now] of this.#askedParts()) {
-      const before = this.#worked?.get(part)
-      if (before === undefined) (this.#worked ??= new Map()).set(part, { ...now, label })
-      else if (!now.built.equals(before.built))
-        return { earlier: before.label, part, isLost: now.sent.equals(before.sent) }
-    }
-    return null
-  }
-
-  /** None if code has changed nothing, or has made a request that {@link finish} refuses. */
-  #askedParts(): [Part, PartState][] {
-    const asked = this.#live?.asked() ?? []
-    if (asked.length === 0) return []
+  endScript(script: EndedScript, isLast: boolean): OutdatedPart | null {
+    if (this.#live === null) return null
+    const asked = this.#live.asked()
+    // Most scripts only add a header.
+    const mayMatter = asked.some((part) => part !== 'headers') || script.reads().size > 0
+    if (this.#order === null && (isLast || !mayMatter)) return null
     try {
-      const [changed, built] = [this.#live!.changed(), this.built()]
-      if (changed === null && built === this.#first) return []
-      const url = originText(built) + built.path
-      const body = changed === null ? built.body : changed.body?.mode === 'file' ? changed.body.bytes : null
-      const states = {
-        url: { built: Buffer.from(url), sent: Buffer.from(changed?.url ?? url) },
-        body: { built: built.body ?? NO_BYTES, sent: body ?? NO_BYTES },
-      }
-      return asked.map((part) => [part, states[part]])
+      const [changed, built] = [this.#live.changed(), piecesOfBuilt(this.built())]
+      const body = changed?.body?.mode === 'file' ? changed.body.bytes : null
+      const sent = changed === null ? built : piecesOf(changed.url, changed.headers, body)
+      return (this.#order ??= new ScriptOrder(piecesOfBuilt(this.#first!))).ended(script, { built, sent }, asked)
     } catch {
-      return []
+      // `finish` refuses such a request.
+      return null
     }
   }
 

@@ -90,7 +90,7 @@ export class StepRun implements ScriptContext, CallWatcher {
       const call = this.user.run(script, this.#iteration, this, () => {
         this.user.variables.endScript()
         this.#surroundings.noteKept(this.user.variables.keptRows)
-        if (event === 'prerequest' && scripts.length > 1) this.#checkOrder(script.label)
+        if (event === 'prerequest' && scripts.length > 1) this.#checkOrder(script, index === scripts.length - 1)
         from(index + 1)
       })
       if (!call.isOver || this.isSkipped) this.#call ??= call
@@ -98,13 +98,12 @@ export class StepRun implements ScriptContext, CallWatcher {
     from(0)
   }
 
-  /** Code for all steps comes first, so what it signs or encodes lacks the values that the step sets afterwards. */
-  #checkOrder(later: string): void {
-    const outdated = this.stepRequest?.endScript?.(later)
+  #checkOrder(script: CompiledCode, isLast: boolean): void {
+    const outdated = this.stepRequest?.endScript?.(script, isLast)
     if (outdated == null) return
     const { earlier, part, isLost } = outdated
-    if (!isLost) return this.#surroundings.warn(msg(`code.readTooEarly.${part}`, { earlier, later }))
-    this.refuseRequest(english(msg(`code.replacedTooEarly.${part}`, { earlier, later })))
+    const key = isLost ? 'code.replacedTooEarly' : 'code.readTooEarly'
+    this.refuseRequest(english(msg(key, { earlier, part: part === 'url' ? 'URL' : part, later: script.label })))
   }
 
   cancel(): void {

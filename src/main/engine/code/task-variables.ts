@@ -1,20 +1,19 @@
-import { msg } from '../../../shared/messages/en/code.ts'
-import type { Text } from '../../../shared/messages/message.ts'
 import { variableTextsIn } from '../../../shared/task/code-parts.ts'
 import { textOfInitial, type InitialValue, type VariableScope as ScopeName } from '../../../shared/task/code.ts'
+import { adaptersOf } from '../../../shared/task/code/code-mentions.ts'
 import { habitsIn } from '../../../shared/task/code/habits.ts'
-import { fieldOwner, isField } from '../../../shared/task/expressions/field-names.ts'
+import { isField } from '../../../shared/task/expressions/field-names.ts'
 import { DRAWN, parseTemplate, variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { typeNameOf, valueNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { providedValues } from '../../../shared/task/steps/code-values.ts'
 import { jsonColumnName } from '../../../shared/task/values/json-columns.ts'
 import { parseScopedName, REMOVED, type SetupScope } from '../../../shared/task/values/setup-variables.ts'
-import { variablesNamed } from '../../../shared/task/values/template-problems.ts'
-import { jsonCellOf, variableValue, type ValueSources } from '../request/variables.ts'
+import { writtenValueAt, type WrittenValue } from '../../../shared/task/values/changing-values.ts'
+import { jsonCellOf, variableValue, type Rows, type ValueSources } from '../request/variables.ts'
 import type { IterationValues } from '../iteration/conditions.ts'
 import { typedVariable, type CodeVariable } from './variable-scopes.ts'
-import { parsedOrText } from './variable-texts.ts'
+import { valueOfJson } from './exact-json.ts'
 
 /** What the variables of all users have in common: the values that they start with, and the columns of their rows. */
 
@@ -29,7 +28,9 @@ export function compilePlainText(text: string, sources: ValueSources): (n: numbe
 
 export interface Column {
   at: (n: number) => CodeVariable
-  /** The data files with `mode: auto` that it comes from. */
+  /** The data files that it comes from. */
+  files: readonly string[]
+  /** Those of them with `mode: auto`. */
   undecided: readonly string[]
 }
 
@@ -43,6 +44,8 @@ export interface Place {
   isType: boolean
   /** A step or the flow gives the variable its value, so no column stands in for it. */
   isProvided: boolean
+  /** Only for `{{vars.NAME}}` and `{{env.NAME}}`. */
+  written: WrittenValue | null
 }
 
 export class TaskVariables {
@@ -52,18 +55,21 @@ export class TaskVariables {
   readonly columns = new Map<string, Column>()
   readonly places: readonly Place[]
   readonly sources: IterationValues
-  /** Is told of each value that code sets, and whether it would hide a column of that name. */
-  readonly noteSet: (name: string, text: string, hidesColumn: boolean) => void
+  /** See `Habits`. */
+  readonly followsRows: boolean
+  /** The data files of which each user has a row of its own. */
+  readonly filesOfUsers: ReadonlySet<string>
+  readonly #keepsTypes: boolean
+  /** The names of the values that code gets as text, whatever they come from. */
+  readonly #isText: (name: string) => boolean
+  /** The names that the collection and the environment have from `vars` and `env`. */
+  readonly #startsWith: Record<WrittenValue['kind'], Set<string>>
 
-  constructor(spec: TaskSpec, sources: IterationValues, warn: (message: Text) => void) {
-    const noteFixed = fixedValueWarner(spec, warn)
-    const hidden = new Set<string>()
-    this.noteSet = (name, text, hidesColumn) => {
-      noteFixed(name, text)
-      if (!hidesColumn || !this.data.has(name) || hidden.has(name)) return
-      hidden.add(name)
-      warn(msg('code.hidesColumn', { name }))
-    }
+  constructor(spec: TaskSpec, sources: IterationValues) {
+    ;({ followsRows: this.followsRows, keepsTypes: this.#keepsTypes } = habitsIn(spec)())
+    const hasAdapter = adaptersOf(spec).length > 0
+    this.#isText = (name) => hasAdapter || spec.code?.asText?.includes(name) === true
+    this.filesOfUsers = new Set(Object.keys(spec.data ?? {}).filter((name) => spec.data![name]!.mode === 'user'))
     const { code: { variables = {} } = {}, vars = {}, env = {}, setupValues = {} } = spec
     const used = variableTextsIn({ code: { variables } }).flatMap(({ text }) => variablesOf(text))
     const unused = (kind: string, all: Record<string, string>): [string, CodeVariable][] =>
@@ -80,76 +86,84 @@ export class TaskVariables {
       environment: fixed('environment', unused('env', env)),
       local: new Map(),
     }
-    addSetupVariables(this.fixed, setupValues)
+    this.#startsWith = { vars: new Set(this.fixed.collection.keys()), env: new Set(this.fixed.environment.keys()) }
+    this.#addSetupVariables(setupValues)
     const undecidedOf = (files: string[]): string[] => files.filter((name) => spec.data?.[name]?.mode === 'auto')
     this.data = new Map(
       Object.entries(variables.data ?? {}).map(([name, one]) => {
         const files = variablesOf(textOfInitial(one)).flatMap((part) => (part.kind === 'data' ? part.data : []))
-        return [name, { at: compileInitial(one, sources), undecided: undecidedOf(files) }]
+        return [name, { at: compileInitial(one, sources), files, undecided: undecidedOf(files) }]
       }),
     )
     for (const [name, rows] of sources.data) {
       const isListed = name !== DRAWN && !used.some((one) => one.kind === 'data' && one.data === name)
       for (const [at, column] of rows.columns.entries()) {
         if (column === '' || rows.columns.some((other) => jsonColumnName(other) === column)) continue
-        const cell = (n: number): CodeVariable => {
-          if (n > rows.last) throw new RangeError(`all rows of ${name} are used, and it has mode: unique`)
-          return { value: rows.row(n)[at] ?? '' }
-        }
-        this.columns.set(`${name}.${column}`, { at: cell, undecided: undecidedOf([name]) })
+        const isTyped = this.#keepsTypes && spec.data?.[name]?.jsonl !== undefined && !this.#isText(column)
+        const cell = compileCell(name, rows, at, isTyped ? rows.columns.indexOf(jsonColumnName(column)) : -1)
+        this.columns.set(`${name}.${column}`, { at: cell, files: [name], undecided: undecidedOf([name]) })
         if (isListed && !this.data.has(column)) this.data.set(column, this.columns.get(`${name}.${column}`)!)
       }
     }
     const provided = providedValues(spec)
     this.places = (sources.stepNames ?? []).map((whole) => {
-      const [name = '', ...keys] = valueNameOf(whole).split('.')
-      return { name, keys, isType: valueNameOf(whole) !== whole, isProvided: provided.includes(fieldOwner(name)) }
+      const written = writtenValueAt(valueNameOf(whole))
+      const [name = '', ...keys] = written === null ? valueNameOf(whole).split('.') : [written.name]
+      const isProvided = written === null && provided.includes(name)
+      return { name, keys, isType: valueNameOf(whole) !== whole, isProvided, written }
     })
     this.sources = sources
   }
-}
 
-/** `{{vars.NAME}}` and `{{env.NAME}}` are the same for all users, although code has a variable of that name too. */
-function fixedValueWarner(spec: TaskSpec, warn: (message: Text) => void): (name: string, text: string) => void {
-  const habitsOf = habitsIn(spec)
-  const steps = spec.steps!.filter((step) => !habitsOf(step).fillsAfterScripts)
-  const named = steps.length === 0 ? [] : variablesNamed({ ...spec, steps })
-  const kinds = new Map(
-    named.flatMap((one) => (one.kind === 'vars' || one.kind === 'env' ? [[one.name, one.kind]] : [])),
-  )
-  return (name, text) => {
-    const kind = kinds.get(name)
-    if (kind === undefined || spec[kind]?.[name] === text) return
-    kinds.delete(name)
-    warn(msg('code.fixedValue', { name, fixed: `{{${kind}.${name}}}`, own: `{{${name}}}` }))
+  /** The variable for what a step has found, or the flow has set. @param type one of `VALUE_TYPES`. */
+  extracted(name: string, text: string | null, type: string | null): CodeVariable {
+    const variable = type === VALUE_TYPES.json && !this.#isText(name) ? this.#ofJson(text!) : { value: text }
+    return Object.assign(variable, { origin: 'step' as const, found: { text, type } })
+  }
+
+  asWritten({ kind, name }: WrittenValue): CodeVariable {
+    return { value: this.sources[kind][name], found: { text: this.sources[kind][name] ?? null, type: null } }
+  }
+
+  /** False for a value that only feeds `code.variables`. */
+  startsWith({ kind, name }: WrittenValue): boolean {
+    return this.#startsWith[kind].has(name)
+  }
+
+  /** An object stays JSON until code asks for it, so users do not share it. */
+  #ofJson(json: string, type?: string): CodeVariable {
+    if (type === undefined && /^\s*[[{]/.test(json)) return { type: 'json', value: json }
+    return typedVariable(valueOfJson(json, this.#keepsTypes), type)
+  }
+
+  /** First what the code of the setup has set, then what a step of it has extracted after that. */
+  #addSetupVariables(values: Record<string, string | null>): void {
+    const ofCode = new Set<string>()
+    for (const [key, json] of Object.entries(values)) {
+      const scoped = parseScopedName(key)
+      if (scoped === null || json === null) continue
+      const [{ name }, scope] = [scoped, this.fixed[scoped.scope]]
+      if (json === REMOVED) scope.delete(name)
+      else scope.set(name, { ...this.#ofJson(json, scope.get(name)?.type), origin: 'code' })
+      if (values[name] === json || JSON.stringify(values[name]) === json) ofCode.add(name)
+    }
+    for (const [name, text] of Object.entries(values)) {
+      if (text === null || ofCode.has(name) || isField(name) || name.includes(':')) continue
+      this.fixed.local.delete(name)
+      this.fixed.environment.set(name, this.extracted(name, text, values[typeNameOf(name)] ?? null))
+    }
   }
 }
 
-/** First what the code of the setup has set, then what a step of it has extracted after that. */
-function addSetupVariables(scopes: TaskVariables['fixed'], values: Record<string, string | null>): void {
-  const ofCode = new Set<string>()
-  for (const [key, json] of Object.entries(values)) {
-    const scoped = parseScopedName(key)
-    if (scoped === null || json === null) continue
-    const { name, scope } = scoped
-    const type = scopes[scope].get(name)?.type
-    if (json === REMOVED) scopes[scope].delete(name)
-    else scopes[scope].set(name, { ...variableOfJson(json, type), origin: 'code' })
-    if (values[name] === json || JSON.stringify(values[name]) === json) ofCode.add(name)
+/** @param jsonAt the index of the cell that has the column as JSON; −1 if it is a text. */
+function compileCell(file: string, rows: Rows, at: number, jsonAt: number): Column['at'] {
+  return (n) => {
+    if (n > rows.last) throw new RangeError(`all rows of ${file} are used, and it has mode: unique`)
+    const row = rows.row(n)
+    const json = row[jsonAt]
+    if (json === undefined || json.startsWith('"')) return { value: row[at] ?? '' }
+    return { value: valueOfJson(json, true), text: json === 'null' ? row[at] : json }
   }
-  for (const [name, text] of Object.entries(values)) {
-    if (text === null || ofCode.has(name) || isField(name) || name.includes(':')) continue
-    scopes.local.delete(name)
-    const type = values[typeNameOf(name)] ?? null
-    const variable = type === VALUE_TYPES.json ? variableOfJson(text) : { value: text }
-    scopes.environment.set(name, { ...variable, origin: 'step', found: { text, type } })
-  }
-}
-
-/** Users must not share an object, so it stays JSON until one of them reads it. */
-function variableOfJson(json: string, type?: string): CodeVariable {
-  const value = parsedOrText(json)
-  return type === undefined && typeof value === 'object' ? { type: 'json', value: json } : typedVariable(value, type)
 }
 
 const NUMBER = /^[-+]?(?:\d+(?:\.\d+)?|\.\d+)(?:e[-+]?\d+)?$/i

@@ -9,7 +9,7 @@ import type { Iteration, IterationSink } from '../iteration/iteration.ts'
 import { memberOf, parsedExactly, typeOfField, type UserValues } from '../iteration/user-values.ts'
 import type { Column, Place, TaskVariables } from './task-variables.ts'
 import { VariableScope, type CodeVariable, type InitialVariables, type ScopeOwner } from './variable-scopes.ts'
-import { isJsonValue, parsedOrText, textIfAny, textOfVariable } from './variable-texts.ts'
+import { isJsonValue, textIfAny, textOfVariable } from './variable-texts.ts'
 
 /**
  * The one store of a user with code. Scripts see it as the scopes of `pm`. Requests, checks and the flow see it as
@@ -76,12 +76,23 @@ export class UserVariables implements UserValues, ScopeOwner {
   changed(scope: SetupScope, name: string, value: unknown): void {
     this.#onChange?.()
     const text = textIfAny(value)
-    if (text !== null) {
-      this.#sink.variableSet?.(this.iteration, name, text)
-      this.#task.noteSet(name, text, scope !== 'local' && !this.habits.prefersColumns && !this.habits.keepsVariables)
-    }
+    if (text !== null) this.#sink.variableSet?.(this.iteration, name, text)
     const lostKind = value instanceof Date || (text === null && value != null) ? value.constructor?.name : undefined
     this.#sink.variableChanged?.(this.iteration, { scope, name, text, isJson: isJsonValue(value), lostKind })
+  }
+
+  rowOf(name: string): string | undefined {
+    const files = this.#task.data.get(name)?.files
+    // What shared code and the login set belongs to the user.
+    if (files === undefined || !this.#task.followsRows || !this.#whole.user.isPrepared) return undefined
+    const rowIn = (file: string): string =>
+      `${this.#task.filesOfUsers.has(file) || this.keptRows.includes(file) ? '' : this.#whole.n}+${this.#whole.roundOf(file)}`
+    return files.map(rowIn).join()
+  }
+
+  checkChange(scope: VariableScope, name: string): void {
+    if (this.habits.followsRows && (scope === this.iterationData || this.#task.columns.has(name)))
+      throw new TypeError(`code cannot change the row; give pm.variables.set a name of its own for ${name}`)
   }
 
   get(place: number): string | null {
@@ -95,10 +106,10 @@ export class UserVariables implements UserValues, ScopeOwner {
   problemOf(place: number): Text | null {
     const at = this.#task.places[place]!
     try {
-      this.#textAt({ ...at, isType: false })
-      return null
+      const isRemoved = this.#textAt({ ...at, isType: false }) === null && at.written !== null
+      return isRemoved ? msg('code.removed', { name: `${at.written!.kind}.${at.name}` }) : null
     } catch (error) {
-      const name = [at.name, ...at.keys].join('.')
+      const name = [at.written?.kind ?? 'step', at.name, ...at.keys].join('.')
       return msg('code.noText', { name, problem: String((error as Error | null)?.message).split('\n', 1)[0]! })
     }
   }
@@ -115,11 +126,10 @@ export class UserVariables implements UserValues, ScopeOwner {
   #store(name: string, text: string | null, type: string | null, lasts = false): void {
     // It would hide the newer value.
     VariableScope.store(this.variables, name, null)
-    const isJson = type === VALUE_TYPES.json
-    // An object stays a text until code asks for it.
-    const content =
-      isJson && /^\s*[[{]/.test(text!) ? { type: 'json', value: text } : { value: isJson ? parsedOrText(text!) : text }
-    VariableScope.store(this.environment, name, { ...content, origin: 'step', found: { text, type }, lasts })
+    const variable = this.#task.extracted(name, text, type)
+    variable.lasts = lasts
+    if (lasts) variable.row = this.rowOf(name)
+    VariableScope.store(this.environment, name, variable)
   }
 
   forget(isKept: readonly boolean[]): void {
@@ -152,8 +162,18 @@ export class UserVariables implements UserValues, ScopeOwner {
     }
   }
 
-  #variableAt({ name, isProvided }: Place): CodeVariable | undefined {
-    return VariableScope.find(this.variables, name, isProvided ? 'never' : 'unless set')?.variable
+  #variableAt({ name, isProvided, written }: Place): CodeVariable | undefined {
+    if (written === null) return VariableScope.find(this.variables, name, isProvided ? 'never' : 'unless set')?.variable
+    const local = VariableScope.find(this.variables, name, 'never')
+    if (local?.scope === this.variables) return local.variable
+    const home = written.kind === 'env' ? this.environment : this.collectionVariables
+    for (const scope of [this.environment, home]) {
+      const variable = VariableScope.find(scope, name, 'never')?.variable
+      if (variable?.origin === 'code') return variable
+    }
+    // Neither a column nor an extracted value of that name takes its place.
+    const isRemoved = VariableScope.find(home, name, 'never') === undefined && this.#task.startsWith(written)
+    return isRemoved ? undefined : this.#task.asWritten(written)
   }
 
   /** Throws if the value has no text. */
@@ -175,6 +195,7 @@ export class UserVariables implements UserValues, ScopeOwner {
       return type === 'json' || isJsonValue(value) ? VALUE_TYPES.json : VALUE_TYPES.string
     }
     if (text !== undefined) return text
+    if (variable.text !== undefined) return variable.text
     const now = textOfVariable(value)
     if (found === undefined) return now
     // What code has not changed keeps its spaces and digits.
@@ -235,6 +256,10 @@ class RowCell implements CodeVariable {
 
   get type(): string | undefined {
     return (this.#known ??= this.#read()).type
+  }
+
+  get text(): string | undefined {
+    return (this.#known ??= this.#read()).text
   }
 
   get isNotInserted(): true | undefined {

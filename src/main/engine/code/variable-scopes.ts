@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import { inspect } from 'node:util'
 import { cached } from '../../../shared/cached.ts'
-import { jsonIfValid } from '../../../shared/if-valid.ts'
 import { isRecord } from '../../../shared/records.ts'
 import type { Habits } from '../../../shared/task/code/habits.ts'
 import type { SetupScope } from '../../../shared/task/values/setup-variables.ts'
+import { parseForCode } from './exact-json.ts'
 import { sdk } from './libraries.ts'
 import { codeText, textIfAny, textOfVariable } from './variable-texts.ts'
 
@@ -19,6 +19,8 @@ export interface CodeVariable {
   type?: string | undefined
   /** An object as it was when the script that has set it ended. See {@link VariableScope.endScript}. */
   saved?: string
+  /** A number of a data file, with the digits that it has there. */
+  text?: string | undefined
   /** `{{name}}` stays as it is, as for null in a data file. */
   isNotInserted?: true | undefined
   /** Who has set it in the run or its setup: code, or a step or the flow. */
@@ -30,6 +32,8 @@ export interface CodeVariable {
   found?: { text: string | null; type: string | null; json?: string | undefined }
   /** A step has replaced a value of code, so this one outlasts the iteration too. */
   lasts?: boolean
+  /** The row whose column of the same name it hides, see {@link ScopeOwner.rowOf}. Default: all rows. */
+  row?: string | undefined
 }
 
 /** The variables that a scope starts with. */
@@ -41,6 +45,10 @@ export interface InitialVariables {
 export interface ScopeOwner {
   readonly habits: Pick<Habits, 'passesAsJson' | 'prefersColumns'>
   changed(scope: SetupScope, name: string, value: unknown): void
+  /** Tells the present row of a column from the next. Undefined if there is no such column, or if a value outlasts its rows. */
+  rowOf(name: string): string | undefined
+  /** Throws if code may not set or remove this variable. */
+  checkChange(scope: VariableScope, name: string): void
   markRows(): () => string[]
   keepRows(files: readonly string[]): void
 }
@@ -75,12 +83,16 @@ export function typedVariable(value: unknown, type: string | undefined): CodeVar
 
 function valueOf(variable: CodeVariable | undefined): unknown {
   if (variable?.type !== 'json') return variable?.value
-  return jsonIfValid(variable.value as string) ?? null
+  try {
+    return parseForCode(variable.value as string)
+  } catch {
+    return null
+  }
 }
 
 /** @param isLocal Postman passes on `pm.variables` as a whole, and only the calls of `set` for the other scopes. */
 function passAsJson(variable: CodeVariable, given: unknown, isLocal: boolean): void {
-  if (isLocal && given === undefined) return
+  if ((isLocal && given === undefined) || typeof given === 'bigint') return
   try {
     const json = variable.saved ?? JSON.stringify(given) ?? 'null'
     variable.value = typedVariable(JSON.parse(json), variable.type).value
@@ -114,18 +126,24 @@ export class VariableScope {
     name: string,
     columns: Columns,
   ): { variable: CodeVariable; scope: VariableScope } | undefined {
+    const [row] = scope.#outer
     const own = scope.#entry(name)
-    if (own !== undefined) return { variable: own, scope }
+    if (own !== undefined && (row === undefined || !scope.#isOutdated(name, own))) return { variable: own, scope }
     let found: ReturnType<typeof VariableScope.find>
     for (let i = 1; found === undefined && i < scope.#outer.length; i++)
       found = VariableScope.find(scope.#outer[i]!, name, columns)
-    const [row] = scope.#outer
-    const cell = row === undefined || columns === 'never' ? undefined : row.#entry(name)
+    const isOutdated = row !== undefined && found !== undefined && scope.#isOutdated(name, found.variable)
+    if (isOutdated) found = undefined
+    const cell = row === undefined || (columns === 'never' && !isOutdated && !own) ? undefined : row.#entry(name)
     if (cell === undefined) return found
     const origin = cell.origin === undefined ? found?.variable.origin : undefined
     return origin === 'step' || (origin === 'code' && columns === 'unless set')
       ? found
       : { variable: cell, scope: row! }
+  }
+
+  #isOutdated(name: string, { row }: CodeVariable): boolean {
+    return row !== undefined && row !== this.#owner.rowOf(name)
   }
 
   /** For what steps extract. @param variable null removes it, and undefined brings back the initial one. */
@@ -152,11 +170,12 @@ export class VariableScope {
     const value = valueOf(variable)
     if (variable.type !== 'json' || this.#owner.habits.passesAsJson || typeof value !== 'object') return value
     // The user gets its own copy of an initial object, which its code may change.
-    const { origin, found: extracted, lasts } = variable
+    const { origin, found: extracted, lasts, row } = variable
     const copy = {
       value,
       ...(origin && { origin }),
       ...(lasts && { lasts }),
+      ...(row && { row }),
       ...(extracted && { found: { ...extracted, json: JSON.stringify(value) } }),
     }
     VariableScope.store(scope, String(name), copy)
@@ -166,10 +185,12 @@ export class VariableScope {
   set(key: unknown, value: unknown, type?: string): void {
     const name = String(key)
     refusePromise(value, `the variable ${name}`)
+    this.#owner.checkChange(this, name)
     // Postman has no type `json`. Here it only stands for an initial value that is no text.
     const former = this.#findHere(name)
     const variable = typedVariable(value, type ?? (former?.type === 'json' ? undefined : former?.type))
     variable.origin = 'code'
+    variable.row = this.#owner.rowOf(name)
     if (former?.found?.json !== undefined && former.value === value) variable.found = former.found
     ;(this.#own ??= new Map()).set(name, variable)
     if (typeof value !== 'string') (this.#used ??= new Map()).set(variable, value)
@@ -202,6 +223,7 @@ export class VariableScope {
   }
 
   unset(key: unknown): void {
+    this.#owner.checkChange(this, String(key))
     VariableScope.store(this, String(key), null)
     this.#owner.changed(this.#kind, String(key), undefined)
   }

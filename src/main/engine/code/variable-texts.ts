@@ -34,13 +34,3 @@ export function textIfAny(value: unknown): string | null {
     return null
   }
 }
-
-export function parsedOrText(text: string): unknown {
-  try {
-    const value: unknown = JSON.parse(text)
-    // A long number would lose digits.
-    return typeof value === 'number' && String(value) !== text ? text : value
-  } catch {
-    return text
-  }
-}

@@ -9,14 +9,16 @@ import { findHeader } from '../../../shared/task/request/header-name.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { lastingValues, stepTasks } from '../../../shared/task/steps/steps.ts'
 import type { EmbeddedSpec, TaskSpec, StepSpec } from '../../../shared/task/task.ts'
-import { variablesUsed, typeNamesUsed } from '../../../shared/task/values/template-problems.ts'
+import { changingValues, placeNameOf, writtenValueAt } from '../../../shared/task/values/changing-values.ts'
+import type { WrittenValue } from '../../../shared/task/values/changing-values.ts'
+import { variablesNamed, variablesUsed, typeNamesUsed } from '../../../shared/task/values/template-problems.ts'
 import { JsonReader } from '../json/json-reader.ts'
 import { Checks } from '../measure/checks.ts'
 import { compileRequest } from '../request/compile-request.ts'
 import { DrawnRow, withDrawn } from '../request/drawn-values.ts'
 import { seededRandom } from '../request/random-values.ts'
 import { secretDrawnValues, secretsOfValues, secretStepValues } from '../request/scrubber.ts'
-import { constantText, type ValueSources, type StepValues } from '../request/variables.ts'
+import { constantText, nameAmongValues, type ValueSources, type StepValues } from '../request/variables.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { compilePattern, type Pattern } from '../transport/common/pattern.ts'
 import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
@@ -103,8 +105,6 @@ export interface CompiledStep {
   hostHeader?: string | undefined
   /** Only for a step whose `auth` or headers wait for values: its request as long as some are missing. */
   variantFor?: ReturnType<typeof compileVariants>
-  /** Those of these parts that are counted, if there are any. */
-  counted?: OptionalPart[] | undefined
   checks: Checks
   /** What to extract from the response, and the index at which each value is stored. */
   extracts: { extractor: Extractor; place: number }[]
@@ -177,7 +177,9 @@ export function compileSteps(
   const { setupValues = {} } = spec
   const extracted = [...Object.keys(setupValues), ...extractedNames(spec)]
   const fields = fieldsUsed(spec).filter((name) => extracted.includes(fieldOwner(name)))
-  const names = [...new Set([...extracted, ...fields, ...typeNamesUsed(spec)])]
+  const changing = changingValues(spec)
+  const ofChanging = changing.map(placeNameOf).flatMap((name) => [name, typeNameOf(name)])
+  const names = [...new Set([...extracted, ...fields, ...typeNamesUsed(spec), ...ofChanging])]
   const placeOf = (name: string): number => names.indexOf(name)
   const values = iterationValues(spec, sources, names, present)
   const awaited = awaitedParts(spec)
@@ -205,7 +207,7 @@ export function compileSteps(
       files: steps.some(({ embedded }) => embedded?.cache === 'user'),
       ...keptValues(spec, names, awaited.kept),
     },
-    layout: valueLayout(names, setupValues),
+    layout: valueLayout(names, { ...setupValues, ...valuesOfSetup(changing, setupValues) }),
     follow: spec.transport.follow,
     maxBodyBytes: Math.max(
       hasCode ? WHOLE_BODY_BYTES : readsBodies ? SEARCHED_BODY_BYTES : 0,
@@ -226,6 +228,19 @@ export function compileSteps(
       order,
     ),
   }
+}
+
+/** For a teardown without code: what the code of the setup has made of `vars` and `env`. */
+function valuesOfSetup(
+  changing: readonly WrittenValue[],
+  values: Record<string, string | null>,
+): Record<string, string | null> {
+  return Object.fromEntries(
+    changing.flatMap((one) => [
+      [placeNameOf(one), values[one.name] ?? null],
+      [typeNameOf(placeNameOf(one)), values[typeNameOf(one.name)] ?? null],
+    ]),
+  )
 }
 
 /** @param awaited see `AwaitedParts.kept`. */
@@ -257,6 +272,7 @@ function iterationValues(
     ...withDrawn(spec, { vars, env, seed, data, ...(startedAt && { now: startedAt }) }),
     step,
     stepNames,
+    changing: new Set(stepNames.filter((name) => writtenValueAt(name) !== null)),
     enter,
   }
   const row = values.data.get(DRAWN)
@@ -292,15 +308,18 @@ function compileEachStep(
   const withAuth = awaited.auth
   const tasks = stepTasks(spec).map(withoutRunServer)
   const authNeeds = valuesOfAuth(spec.auth).map(placeOf)
-  const sources = { ...others, data: values.data }
+  const sources = { ...others, data: values.data, changing: values.changing }
   return spec.steps.map((step, i): CompiledStep => {
     const { auth: _auth, ...anonymous } = tasks[i]!
     const task = withAuth[i] === 'never' && step.auth === undefined ? anonymous : tasks[i]!
     const own = seed ^ Math.imul(i, 0x85ebca6b)
     const json = new JsonReader()
     const optional = awaited.optionalIn(i, placeOf)
-    const needed = [...valuesSent(step, optional), ...valuesNeeded({ steps: [step], checks: spec.checks })]
-    const counted = optional.filter(({ isCounted }) => isCounted)
+    const needed = [
+      ...valuesSent(step, optional),
+      ...valuesNeeded({ steps: [step], checks: spec.checks }),
+      ...changingValuesOf(step, task, values),
+    ]
     const compile = (leftOut: readonly (string | null)[]): RequestVariant => {
       const from = leftOut.includes(null) ? anonymous : task
       const request = compileRequest(from, { ...sources, seed: own, step: values.step }, leftOut)
@@ -318,7 +337,6 @@ function compileEachStep(
       text,
       hostHeader: hostHeaderOf(task),
       variantFor: compileVariants(optional, compile),
-      counted: counted.length === 0 ? undefined : counted,
       checks,
       extracts: extractors.map((extractor) => ({ extractor, place: placeOf(extractor.name) })),
       needs: [...needed.map(placeOf), ...(withAuth[i] === 'always' ? authNeeds : [])],
@@ -405,6 +423,12 @@ function valuesSent(step: StepSpec, waiting: readonly OptionalPart[]): string[] 
   return variablesUsed({ ...step, request: { ...step.request, headers: Object.fromEntries(headers) } }).flatMap((one) =>
     one.kind !== 'step' ? [] : [one.json && isField(one.name) ? typeNameOf(one.name) : one.name],
   )
+}
+
+function changingValuesOf(step: StepSpec, { request, auth, checks }: TaskSpec, values: ValueSources): string[] {
+  if (step.postman !== undefined) return []
+  const named = variablesNamed({ request, steps: [step], checks, ...(auth && { auth }) })
+  return named.flatMap((one) => (one.kind === 'step' ? [] : (nameAmongValues(one, values) ?? [])))
 }
 
 type Order = Pick<CompiledSteps, 'first' | 'next' | 'mayContinue' | 'program'>

@@ -14,7 +14,7 @@ import type { Exchange } from '../measure/checks.ts'
 import { compileFinder, compileGroupFinder } from '../transport/common/pattern.ts'
 import { seededRandom } from '../request/random-values.ts'
 import { variableValue, type ValueSources } from '../request/variables.ts'
-import { utf8Of } from '../request/variable-places.ts'
+import { isJsonText, utf8Of } from '../request/variable-places.ts'
 import { headerValues } from '../transport/common/response-head.ts'
 import type { CookieJar } from '../../../shared/cookies.ts'
 import { msg as expressionMsg } from '../../../shared/messages/en/expressions.ts'
@@ -134,9 +134,13 @@ function compileFind(extraction: Extraction, path: string, context: Context): Ex
   const which = 'which' in extraction ? extraction.which : 1
   const decode = which === 'all' ? decodedList : decodedText
   const readsBody = IN_BODY.has(extraction.source)
+  // `$.count or "0"` stands for a number.
+  const mayBeJson = extraction.source === 'json' || which === 'all' || context.fields.length > 0
+  const typeOfFallback = mayBeJson && isJsonText(extraction.otherwise ?? '') ? VALUE_TYPES.json : VALUE_TYPES.unknown
   return (exchange, jar, n, row) => {
-    context.last.type = VALUE_TYPES.unknown
+    context.last.type = which === 'all' || context.fields.length > 0 ? VALUE_TYPES.json : VALUE_TYPES.unknown
     const found = find(exchange, jar, n, row)
+    if (found === null) context.last.type = typeOfFallback
     let value = extraction.isDecoded ? decode(found) : found
     context.last.found = value
     // A part of a body shows neither that a value is missing nor which is the last.

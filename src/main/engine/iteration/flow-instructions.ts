@@ -36,6 +36,9 @@ export class Position {
 /** @param before how often the iteration has already set or counted this value. */
 export type Assignment = (iteration: Iteration, before: number) => string | null
 
+/** The type of the text that an assignment has just given, see `VALUE_TYPES`. */
+export type TypeOf = (text: string) => QueueItem['type']
+
 export interface Pause {
   /** With variables: as last read in this thread, which is also the guess for an iteration that has failed. */
   length: ThinkTime
@@ -48,7 +51,7 @@ export const WAITING = 2 ** 20
 
 /** The instructions that `FlowWaits` executes. Unlike others, they cannot be executed ahead of the pauses before them. */
 export type WaitInstruction =
-  | { do: 'put'; queue: string; value: Assignment }
+  | { do: 'put'; queue: string; value: Assignment; type: TypeOf }
   | { do: 'take'; queue: string; waitMs: number; name: string; store: (iteration: Iteration, item: QueueItem) => void }
   | { do: 'until'; atMs: number; everyMs: number }
   | { do: 'limit'; names: string[] }
@@ -59,7 +62,7 @@ export type Instruction =
   | { do: 'wait'; for: WaitInstruction }
   | ({ do: 'pause'; seed: number } & Pause)
   /** `typeAt` is where the JSON type of an extracted value with the same name is kept, or −1. */
-  | { do: 'assign'; place: number; typeAt: number; value: Assignment; data: string | undefined }
+  | { do: 'assign'; place: number; typeAt: number; type: TypeOf; value: Assignment; data: string | undefined }
   /** Determines how often the block up to `end` is executed, and skips it for 0. */
   | { do: 'repeat'; min: number; max: number; seed: number; end: number }
   /** Ends a repeated block. Jumps back to its start while repetitions are left. */

@@ -5,6 +5,8 @@ import type { FlowBlock, FlowPart, Transaction } from '../../../shared/task/task
 import { numberInTurn } from '../request/random-values.ts'
 import type { FlowAction } from '../../../shared/task/flow-action.ts'
 import { compileAction, type ActionContext } from './flow-actions.ts'
+import { defined } from '../../../shared/records.ts'
+import type { QueueItem } from '../queues/queue-messages.ts'
 import type { Iteration } from './iteration.ts'
 import { compileLoop } from './loops.ts'
 import type { ParallelStep } from './parallel-steps.ts'
@@ -30,7 +32,7 @@ export class FlowProgram {
   /** Set before the first iteration; null if transactions are not recorded. */
   watcher: TransactionWatcher | null = null
   /** Set before the first iteration, if the flow has a `put`. */
-  put: ((iteration: Iteration, queue: string, text: string) => void) | null = null
+  put: ((iteration: Iteration, queue: string, item: QueueItem) => void) | null = null
   readonly #instructions: readonly Instruction[]
   /** Where each iteration is, by its slot. */
   readonly #positions: Position[] = []
@@ -157,7 +159,7 @@ export class FlowProgram {
     position.at = wait.do === 'put' ? at - 1 : at
     if (wait.do !== 'put' || iteration.pauseMs > 0) return WAITING
     const text = wait.value(iteration, position.executions[at]!++)
-    if (text !== null) return void this.put!(iteration, wait.queue, text)
+    if (text !== null) return void this.put!(iteration, wait.queue, defined<QueueItem>({ text, type: wait.type(text) }))
     fail(iteration, msg('queue.lacksValue', { queue: wait.queue }))
     return -1
   }
@@ -244,13 +246,15 @@ function pause(
 }
 
 function assign(instruction: Extract<Instruction, { do: 'assign' }>, position: Position, iteration: Iteration): void {
-  const { place, typeAt, value, data } = instruction
+  const { place, typeAt, type, value, data } = instruction
   const before = position.assignments[place] ?? 0
   position.assignments[place] = before + 1
   const text = value(iteration, before)
+  // It is read first, because a value may be set to a field of itself.
+  const ofText = text === null ? undefined : type(text)
   iteration.values.set(place, text)
   if (data !== undefined) (iteration.user.countedRows ??= new Map()).set(data, Math.max(1, Number(text)))
-  if (typeAt >= 0) iteration.values.set(typeAt, null)
+  if (typeAt >= 0) iteration.values.set(typeAt, ofText ?? null)
 }
 
 /** Fails the iteration. Returns a position after the last instruction. */

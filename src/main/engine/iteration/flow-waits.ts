@@ -58,8 +58,7 @@ export class FlowWaits {
     const used = usedLimits(spec).map((name) => [name, spec.rateLimits![name]!] as const)
     this.#limits =
       limits && used.length > 0 ? new LimitWaits(Object.fromEntries(used), limits, timers, countLimit) : null
-    if (parts.program !== undefined)
-      parts.program.put = (iteration, queue, text) => this.put(iteration, queue, { text })
+    if (parts.program !== undefined) parts.program.put = (iteration, queue, item) => this.put(iteration, queue, item)
   }
 
   get endsByTime(): boolean {

@@ -84,7 +84,6 @@ export async function createRecordedLane(
   if (names !== undefined || spec.steps.some(({ metrics }) => metrics !== undefined))
     sink.metrics = (await import('./metric-recorder.ts')).recordedMetrics(spec, recorder, (one) => sink.secretsOf(one))
   const withCode = names && (await import('./code-recorder.ts')).recordCode(sink, { spec, recorder, names, steps })
-  const counter = steps.some(({ counted }) => counted !== undefined) ? await import('./counted-parts.ts') : null
   const waits = await waitsOf(
     { spec, program, queues, limits: queues, secretsOf: (one) => sink.heldSecrets(one) },
     recorder,
@@ -97,7 +96,7 @@ export async function createRecordedLane(
     pausesUsers: load.model === 'closed',
     connectionScope: connectionScopeOf(spec),
     dividesConnections: spec.load.connections !== undefined,
-    sink: counter?.countOptionalParts(withCode ?? sink, recorder, steps) ?? withCode ?? sink,
+    sink: withCode ?? sink,
     ...(code && { code }),
     waits,
     holding: { seed, counter: held },

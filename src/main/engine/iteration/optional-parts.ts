@@ -16,8 +16,6 @@ export interface OptionalPart {
   needs: number[]
   /** Those of them that count only if code has set them. */
   ofCode: number[]
-  /** No step fails without it, so only a count can show that it was never sent. */
-  isCounted: boolean
 }
 
 export interface RequestVariant {
@@ -54,16 +52,15 @@ export function awaitedParts(spec: TaskSpec & { steps: StepSpec[] }): AwaitedPar
     optionalIn: (step, placeOf) =>
       all
         .filter(({ sendings }) => sendings[step] === 'sometimes')
-        .map(({ header, names, sendings, ofCode }) => ({
+        .map(({ header, names, ofCode }) => ({
           header,
           needs: names.map(placeOf),
           ofCode: ofCode[step]!.map(placeOf),
-          isCounted: !sendings.includes('always'),
         })),
   }
 }
 
-export function isLeftOut({ needs, ofCode }: OptionalPart, values: UserValues): boolean {
+function isLeftOut({ needs, ofCode }: OptionalPart, values: UserValues): boolean {
   return needs.some((place) => values.get(place) === null) || ofCode.some((place) => !values.isOfCode(place))
 }
 

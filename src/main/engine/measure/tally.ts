@@ -46,7 +46,6 @@ export class LiveTally {
   relogins = 0
   refreshes = 0
   refusedRefreshes = 0
-  sentWith: Record<string, number> | undefined
   pacingMissed = 0
   failedAtEnd = 0
   emptyIterations = 0
@@ -187,7 +186,7 @@ export class LiveTally {
     this.planned = this.started = this.dropped = this.completed = this.failed = this.cancelled = 0
     this.failedAtEnd = this.emptyIterations = this.skippedSteps = this.refusals = this.retries = this.movedUsers = 0
     this.restartedUsers = this.unplannedUsers = this.refreshes = this.refusedRefreshes = this.challenges = 0
-    this.sentWith = this.rateLimits = undefined
+    this.rateLimits = undefined
     this.punctualUsers = this.lateUsers = this.unsentAtEnd = this.cutShort = 0
     this.resent = this.relogins = this.pacingMissed = this.unstartedUsers = this.pausesSkipped = this.extraReplies = 0
     this.requests = this.bytesSent = this.bytesReceived = 0

@@ -45,10 +45,11 @@ export function compileRequest(
     data = new Map(),
     token = () => '',
     step,
+    changing,
     seedNumber,
     uuid,
     now,
-  }: Partial<Pick<ValueSources, 'seed' | 'data' | 'token' | 'step' | 'seedNumber' | 'uuid' | 'now'>> = {},
+  }: Partial<Pick<ValueSources, 'seed' | 'data' | 'token' | 'step' | 'changing' | 'seedNumber' | 'uuid' | 'now'>> = {},
   leftOut: readonly (string | null)[] = [],
 ): CompiledRequest {
   const sources = withDrawn(spec, {
@@ -57,6 +58,7 @@ export function compileRequest(
     seed,
     data,
     token,
+    changing,
     ...(step === undefined ? {} : { step }),
     ...(seedNumber === undefined ? {} : { seedNumber }),
     ...(uuid === undefined ? {} : { uuid }),

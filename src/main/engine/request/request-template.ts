@@ -21,10 +21,9 @@ import {
 } from './variable-places.ts'
 import type { Place } from './variable-places.ts'
 import type { VariableValue } from './random-values.ts'
-import { constantOf, variableValue, jsonCellOf } from './variables.ts'
+import { constantOf, variableValue, jsonCellOf, typeOfVariable } from './variables.ts'
 import type { AddedValue, ValueSources } from './variables.ts'
 import { SignedValues } from './signing.ts'
-import { typeNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { sentLength } from '../transport/common/upload.ts'
 import { uploadsOf } from '../../../shared/task/data/uploads.ts'
 import { inputError, problem } from '../../../shared/errors.ts'
@@ -292,7 +291,7 @@ function fill(
       : 'raw' in variable
         ? rawAfter(before)
         : 'json' in variable
-          ? placeOfJson(before, variable.kind === 'step' ? sources.step?.(typeNameOf(variable.name)) : undefined)
+          ? placeOfJson(before, typeOfVariable(variable, sources))
           : placeAfter(before)
     // A link may have a query of its own, which the written parameters then continue.
     const mayContinue = 'raw' in variable && before === '/' && rawAfter === rawInUrl && pieces[i + 1]!.startsWith('?')

@@ -94,12 +94,12 @@ export function placeOfJson(before: string, typeOf: () => string = () => VALUE_T
   return (value) => {
     const type = typeOf()
     if (type === VALUE_TYPES.null) return 'null'
-    const isJson = type === VALUE_TYPES.json || (type !== VALUE_TYPES.string && isJsonValue(value))
+    const isJson = type === VALUE_TYPES.json || (type !== VALUE_TYPES.string && isJsonText(value))
     return binary(isJson ? value : JSON.stringify(value))
   }
 }
 
-function isJsonValue(value: string): boolean {
+export function isJsonText(value: string): boolean {
   if (JSON_NUMBER.test(value) || value === 'true' || value === 'false' || value === 'null') return true
   if (!/^[{[]/.test(value)) return false
   try {

@@ -10,6 +10,8 @@ import { digestValue, type SignedValues } from './signing.ts'
 import { numberInTask } from '../../../shared/task/scenarios/user-numbers.ts'
 import type { UserNumbering } from '../../../shared/task/load/user-numbering.ts'
 import { jsonColumnName } from '../../../shared/task/values/json-columns.ts'
+import { placeNameOf, type WrittenValue } from '../../../shared/task/values/changing-values.ts'
+import { typeNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { mayHaveUserRows } from '../../../shared/task/users/user-rows.ts'
 import { uploadValue, type RowUpload } from './row-uploads.ts'
 
@@ -30,6 +32,8 @@ export interface ValueSources {
   step?: StepValues
   /** The names that `step` knows; default: any. */
   stepNames?: readonly string[]
+  /** The values of `vars` and `env` that code may change, by the names under which `step` has them. */
+  changing?: ReadonlySet<string> | undefined
   /** Returns the current OAuth 2.0 access token; none by default. */
   token?: () => string
   /** Set for the values of a request that contains a hash. */
@@ -43,11 +47,20 @@ export type StepValues = (name: string) => () => string
 
 const NOTHING: StepValues = () => () => ''
 
+/** The name under which `step` has a variable; null if users do not have their own value of it. */
+export function nameAmongValues(variable: Variable | AddedValue, { changing }: Partial<ValueSources>): string | null {
+  if (variable.kind === 'step') return variable.name
+  if (changing === undefined || (variable.kind !== 'vars' && variable.kind !== 'env')) return null
+  const name = placeNameOf(variable as WrittenValue)
+  return changing.has(name) ? name : null
+}
+
 /** The value of a variable that is the same in every iteration; null for all others. */
 export function constantOf(
   variable: Variable | AddedValue,
-  sources: Pick<ValueSources, 'vars' | 'env'>,
+  sources: Pick<ValueSources, 'vars' | 'env' | 'changing'>,
 ): string | null {
+  if (nameAmongValues(variable, sources) !== null) return null
   switch (variable.kind) {
     case 'vars':
       return sources.vars[variable.name] ?? ''
@@ -74,11 +87,13 @@ export function constantOf(
 /** Fills in the variables of a text. Returns null if any of them is not constant. */
 export function constantText(
   text: string,
-  { vars = {}, env = {} }: { vars?: Readonly<Record<string, string>>; env?: Readonly<Record<string, string>> },
+  { vars = {}, env = {}, changing }: Partial<Pick<ValueSources, 'vars' | 'env' | 'changing'>>,
 ): string | null {
   const parsed = parseTemplate(text)
   if (!parsed.ok) return text
-  const texts = parsed.parts.map((part) => (typeof part === 'string' ? part : constantOf(part, { vars, env })))
+  const texts = parsed.parts.map((part) =>
+    typeof part === 'string' ? part : constantOf(part, { vars, env, changing }),
+  )
   return texts.includes(null) ? null : texts.join('')
 }
 
@@ -92,12 +107,13 @@ function newValueOf(variable: Variable | AddedValue, sources: ValueSources, plac
   switch (variable.kind) {
     case 'vars':
     case 'pm':
-    case 'env': {
-      const constant = constantOf(variable, sources) ?? ''
-      return { text: () => constant }
+    case 'env':
+    case 'step': {
+      const constant = constantOf(variable, sources)
+      return {
+        text: constant === null ? (sources.step ?? NOTHING)(nameAmongValues(variable, sources)!) : () => constant,
+      }
     }
-    case 'step':
-      return { text: (sources.step ?? NOTHING)(variable.name) }
     case 'seq':
       return { text: (n) => String(n) }
     case 'uuid':
@@ -154,6 +170,12 @@ function cellOf(name: string, column: string, data: ReadonlyMap<string, Rows>): 
   const cursor = data.get(name)
   const at = cursor?.columns.indexOf(column) ?? -1
   return cursor === undefined || at < 0 ? { text: () => '' } : { text: (n) => cursor.row(n)[at] ?? '' }
+}
+
+/** Returns the type that a variable has in the current iteration, see `VALUE_TYPES`; undefined if it has none. */
+export function typeOfVariable(variable: Variable | AddedValue, sources: ValueSources): (() => string) | undefined {
+  const name = nameAmongValues(variable, sources)
+  return name === null ? undefined : sources.step?.(typeNameOf(name))
 }
 
 /** The value of `{{json …}}` as JSON, if its data file knows the type. */

@@ -54,27 +54,22 @@ export const code = {
     '{place} has been waiting for {seconds} s. Does it never call its callback, or never resolve a promise?',
   'code.passedAsJson':
     'The variable {name} is a {kind}, but virtual users get it as JSON. Set a number, text, list or plain object.',
-  'code.noText': 'step.{name} cannot be sent: {problem}',
+  'code.noText': '{name} cannot be sent: {problem}',
   'code.linesLeftOut':
     'Lines left out: {count}. Under load, code logs {most} lines per second and thread; --verbose or --console-output FILE keeps all.',
   'code.keepsRow':
     'Code has read {name} during the login, so each user keeps its row. For a new row in each iteration, give the file mode: sequential.',
-  'code.fixedValue':
-    'Code has set {name}, but {fixed} keeps its value for the whole run. To send what code sets, write {own}.',
-  'code.hidesColumn':
-    'Code has set {name}, which is also a column. pm.variables now gives that value, also in later iterations; pm.iterationData has the column.',
-  'code.roundedNumber':
-    '{step}: json() has rounded a number with more than 15 digits. To send it again, take it with extract, which keeps its digits.',
   'code.givenHeaderChanged':
     'The header {name} is not always sent as --header gives it: a script or the body of a request has changed it. To send yours, remove that from the collection.',
-  'code.readTooEarly.url':
-    '{earlier} has read the URL, and then {later} has set a value in it. If it signs the URL, make it a shared function and call that last.',
-  'code.readTooEarly.body':
-    '{earlier} has read the body, and then {later} has set a value in it. If it signs the body, make it a shared function and call that last.',
-  'code.replacedTooEarly.url':
-    '{earlier} has replaced the URL before {later} has set a value for it; make it a shared function and call that last',
-  'code.replacedTooEarly.body':
-    '{earlier} has replaced the body before {later} has set a value for it; make it a shared function and call that last',
+  'code.fixedValue': 'Code changes {name}, but {fixed} is needed here before any code runs.',
+  'code.writeHost': 'To go to the host that code sets, write {url}. Otherwise give the variable of code another name.',
+  'code.rename': 'Give the variable of code another name.',
+  'code.removed': 'code has removed {name}, which the step needs',
+  'code.neverCame': 'no code has set {name}, which auth or a header for all steps needs',
+  'code.readTooEarly':
+    '{earlier} has read the {part} before {later} has changed it, so a signature would be wrong; make it a shared function and call that last',
+  'code.replacedTooEarly':
+    '{earlier} has replaced the {part} before {later} has set a value for it; make it a shared function and call that last',
   'code.timeout': 'the script was still waiting after {seconds} s',
   'code.requestFailed': 'a request of its code failed: {problem}',
   'code.requestInvalid': 'the request cannot be sent: {problem}',

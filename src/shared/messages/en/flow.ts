@@ -136,7 +136,6 @@ export const flow = {
   'awaited.keepUsers':
     'Extract the value in an earlier step. At a rate, only a fixed number of users keeps it for the next iteration.',
   'awaited.afterLogin': 'The login is sent without the header {header}, because the flow sets step.{name} after it.',
-  'awaited.notSent': 'No request was sent with {fields}, because no step and no code provided the value in time.',
   'retry.tooLong': 'status {status} with a Retry-After of more than {most}, the longest wait for a retry',
   'retry.hidden':
     '{n} of {requests} requests were refused and sent again because of retry. These refusals are no errors, and the waits are in no response time.',

@@ -48,24 +48,20 @@ export const code: Record<keyof typeof english, string> = {
   'code.testFailed': '{name}：{problem}',
   'code.waitsLong': '{place} 已等待 {seconds} 秒。它是否从未调用回调，或有 Promise 从未完成？',
   'code.passedAsJson': '变量 {name} 是 {kind}，但虚拟用户得到的是 JSON。请设置数字、文本、列表或普通对象。',
-  'code.noText': '无法发送 step.{name}：{problem}',
+  'code.noText': '无法发送 {name}：{problem}',
   'code.linesLeftOut':
     '已省略的行数：{count}。施加负载时，代码每个线程每秒记录 {most} 行；--verbose 或 --console-output FILE 会保留全部。',
   'code.keepsRow':
     '代码在登录期间读取了 {name}，因此每个用户保留自己的一行。如需每次迭代换一行，请为该文件设置 mode: sequential。',
-  'code.fixedValue': '代码设置了 {name}，但 {fixed} 在整个运行期间保持不变。如需发送代码设置的值，请写 {own}。',
-  'code.hidesColumn':
-    '代码设置了 {name}，而它也是一个列名。此后（包括之后的迭代）pm.variables 给出所设置的值；该列可通过 pm.iterationData 读取。',
-  'code.roundedNumber':
-    '{step}：json() 对超过 15 位的数字做了舍入。如需再次发送，请用 extract 提取，它会保留全部数字。',
   'code.givenHeaderChanged':
     '请求头 {name} 并非总是按 --header 给出的值发送：脚本或请求体修改了它。要发送你给出的值，请从集合中去掉这处修改。',
-  'code.readTooEarly.url':
-    '{earlier} 读取 URL 之后，{later} 才设置其中的值。如果它对 URL 签名，请改为共享函数并最后调用。',
-  'code.readTooEarly.body':
-    '{earlier} 读取请求体之后，{later} 才设置其中的值。如果它对请求体签名，请改为共享函数并最后调用。',
-  'code.replacedTooEarly.url': '{earlier} 在 {later} 为 URL 设置值之前就替换了 URL；请改为共享函数并最后调用',
-  'code.replacedTooEarly.body': '{earlier} 在 {later} 为请求体设置值之前就替换了请求体；请改为共享函数并最后调用',
+  'code.fixedValue': '代码会修改 {name}，但此处在任何代码运行之前就需要 {fixed}。',
+  'code.writeHost': '如需发往代码设置的主机，请写 {url}。否则请为代码中的变量换一个名称。',
+  'code.rename': '请为代码中的变量换一个名称。',
+  'code.removed': '代码删除了此步骤需要的 {name}',
+  'code.neverCame': '没有代码设置 {name}，而 auth 或所有步骤共用的请求头需要它',
+  'code.readTooEarly': '{earlier} 读取 {part} 之后，{later} 又修改了它，签名会因此出错；请改为共享函数并最后调用',
+  'code.replacedTooEarly': '{earlier} 在 {later} 为 {part} 设置值之前就替换了它；请改为共享函数并最后调用',
   'code.timeout': '脚本在 {seconds} 秒后仍在等待',
   'code.requestFailed': '代码发出的请求失败：{problem}',
   'code.requestInvalid': '无法发送请求：{problem}',

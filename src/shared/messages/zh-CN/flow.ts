@@ -122,7 +122,6 @@ export const flow: Record<keyof typeof english, string> = {
   'awaited.extractEarlier': '请在更早的步骤中提取该值。',
   'awaited.keepUsers': '请在更早的步骤中提取该值。按速率运行时，只有固定数量的用户才会把它保留到下一次迭代。',
   'awaited.afterLogin': '登录请求不带请求头 {header}，因为流程在登录之后才设置 step.{name}。',
-  'awaited.notSent': '没有任何请求带上 {fields}，因为步骤和代码都没有及时提供它的值。',
   'retry.tooLong': '状态码为{status}，且 Retry-After 超过了重试的最长等待时间{most}',
   'retry.hidden': '{requests}个请求中有{n}个被拒绝，并因 retry 而重发。这些拒绝不算错误，等待也不计入响应时间。',
   'retry.unsent':

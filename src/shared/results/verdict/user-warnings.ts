@@ -73,12 +73,6 @@ export function failedLogouts({ spec, results: { steps } }: Ended): Message | nu
     : msg('leave.failed', { name: step.name, n: count(step.failed), users: count(step.requests) })
 }
 
-export function unsentHeaders({ spec, results: { requests } }: Ended): Message | null {
-  const fields = Object.entries(requests.sentWith ?? {}).flatMap(([field, sent]) => (sent === 0 ? field : []))
-  if (spec.scenarios !== undefined || fields.length === 0) return null
-  return msg('awaited.notSent', { fields: fields.join(', ') })
-}
-
 /** Sessions end now and then. A task that keeps sending its first refresh token has every second refresh refused. */
 const USUALLY_REFUSED = 0.25
 

@@ -33,7 +33,6 @@ import {
   restartedUsers,
   retriedRequests,
   unplannedUsers,
-  unsentHeaders,
   unstartedUsers,
 } from './user-warnings.ts'
 
@@ -77,7 +76,6 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['users-restarted', restartedUsers],
   ['users-added', unplannedUsers],
   ['load-raised', raisedByFailures],
-  ['header-not-sent', unsentHeaders],
   ['refresh-refused', refusedRefreshes],
   ['retried', retriedRequests],
   ['threshold-not-measured', ({ evidence }) => unmeasuredThresholds(evidence.thresholds)],

@@ -1,4 +1,5 @@
 import type { AnyNode, CallExpression } from 'acorn'
+import { partsRead } from './request-reads.ts'
 import { literalText, nameOf } from './syntax-tree.ts'
 
 /**
@@ -6,7 +7,10 @@ import { literalText, nameOf } from './syntax-tree.ts'
  * things out: what code really reads and sets shows in the run.
  */
 export interface Uses {
-  /** Its names and properties, pairs such as `shared.set`, and the keywords `await`, `if` and `this`. */
+  /**
+   * Its names and properties, pairs such as `shared.set`, and the keywords `await`, `if` and `this`. Also `changes NAME` for
+   * a variable that it surely sets or removes, and `reads PART` for what it may read of a request.
+   */
   words: Set<string>
   /** All its short texts. */
   texts: Set<string>
@@ -35,6 +39,8 @@ const MAX_TEXT = 2000
 /** Postman's older globals, as in `data.user`, and Artillery's `context.vars.user` and `process.env.KEY`. */
 const HOLDERS = new Set(['data', 'environment', 'globals', 'vars', 'env'])
 const SETTER = /^set(?:\w*Var(?:iable)?)?$/
+const CHANGES_VARIABLE =
+  /^(?:(?:variables|environment|collectionVariables)\.(?:un)?set|postman\.\w+(?<!get)EnvironmentVariable)$/
 const KEYWORDS: Readonly<Partial<Record<AnyNode['type'], string>>> = {
   AwaitExpression: 'await',
   IfStatement: 'if',
@@ -68,6 +74,7 @@ export function noteUses(node: AnyNode, path: readonly AnyNode[], isOwn: (name: 
   // `const { set } = pm.variables` counts where the object stands.
   if (node.type === 'Identifier' && isKey && Reflect.get(parent, 'value') !== node) return
   const holder = node.type === 'MemberExpression' ? nameOf(node.object) : null
+  for (const part of partsRead(name, node, path)) uses.words.add(`reads ${part}`)
   if (holder !== null) uses.words.add(`${holder}.${name}`)
   if (node.type === 'MemberExpression' && (node.computed || HOLDERS.has(holder ?? ''))) uses.names.add(name)
   noteAccess({ node, name, holder, parent, call: path.at(-2) }, isOwn, uses)
@@ -131,6 +138,8 @@ function noteCall({ callee, arguments: given }: CallExpression, uses: Uses): voi
   // Groovy's `props[name] = value` is translated to `putAt(props, name, value)`.
   if (given[0]?.type === 'Identifier') uses.words.add(`${given[0].name}.${name}`)
   if (SETTER.test(name)) uses.sets.add(first ?? ANY)
+  const method = callee.type === 'MemberExpression' ? `${nameOf(callee.object)}.${name}` : ''
+  if (first !== null && CHANGES_VARIABLE.test(method)) uses.words.add(`changes ${first}`)
   if (name === 'getEnvironmentVariable') uses.variables.add(first ?? ANY)
   if (name === 'replaceIn' && first === null) uses.words.add('replaceIn(…)')
   const isOfQueues = callee.type === 'MemberExpression' && nameOf(callee.object) === 'queues'

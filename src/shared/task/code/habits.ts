@@ -17,6 +17,10 @@ export interface Habits {
   passesAsJson: boolean
   /** `pm.variables` prefers a column to a value that code has set in the environment. */
   prefersColumns: boolean
+  /** A value from JSON has its type in code, and a long whole number all its digits. */
+  keepsTypes: boolean
+  /** Code cannot change a row. A value that it sets hides the column of that name until the next row. */
+  followsRows: boolean
   /** A test passes unless it throws. */
   ignoresResultOfTest: boolean
   /** `jar().clear(url)` leaves the cookies that are not sent to that very URL. */
@@ -52,10 +56,15 @@ export function habitsIn(task: WithCode): (step?: Step) => Habits {
   const adapters = adaptersOf(task)
   const isJmeter = adapters.includes(JMETER_ADAPTER)
   const tool = toolOf(task, adapters)
-  return ({ postman, before } = {}) => {
+  const hasImports = task.steps?.some(({ postman }) => postman !== undefined) === true
+  return (step) => {
+    const { postman, before } = step ?? {}
     // Artillery's hooks use Postman's form too. Only a collection lists `added`.
     const [isPostman, isCollection] = [postman !== undefined, postman?.added !== undefined]
+    const isOwn = adapters.length === 0 && !(step === undefined ? hasImports : isPostman)
     return {
+      keepsTypes: isOwn,
+      followsRows: isOwn,
       fillsAfterScripts: isPostman,
       goesOnAfterException: isPostman,
       runsWithoutResponse: isPostman || isJmeter,

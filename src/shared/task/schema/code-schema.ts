@@ -103,6 +103,10 @@ export const codeObject = z.strictObject({
   variables: variablesObject
     .meta({ description: 'The variables that each virtual user starts with, by scope. Texts can use vars and env.' })
     .optional(),
+  asText: z
+    .array(z.string())
+    .meta({ description: 'Extracted values and columns that code gets as text, although they come from JSON.' })
+    .optional(),
   servers: z
     .record(z.string(), z.string())
     .meta({ description: 'Where an environment sends the requests of code. Set when the run starts.' })

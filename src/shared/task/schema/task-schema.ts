@@ -72,7 +72,7 @@ import {
   writtenUrls,
   type Workload,
 } from './written-workloads.ts'
-import { awaitedWarnings } from './awaited-warnings.ts'
+import { awaitedProblems, awaitedWarnings } from './awaited-problems.ts'
 import { sameNumberWarnings, userDrawProblems } from '../users/drawn-uses.ts'
 import { withCommonHeaders } from '../users/common-headers.ts'
 import { phaseOf } from '../load/script-load.ts'
@@ -231,6 +231,7 @@ function inconsistencies(
     ]),
     ...userRowProblems(spec, specs),
     ...idleCodeProblems(spec),
+    ...awaitedProblems(spec),
     ...limitProblems(spec),
     ...metricProblems(spec),
     ...monitorProblems(spec.monitors ?? [], spec),

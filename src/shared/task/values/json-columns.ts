@@ -1,3 +1,4 @@
+import { mentionsOf } from '../code/code-mentions.ts'
 import { WHOLE_ROW } from '../expressions/template-text.ts'
 import type { TaskSpec } from '../task.ts'
 import { variablesUsed } from './template-problems.ts'
@@ -11,7 +12,7 @@ export function jsonColumnName(column: string): string {
 
 /** The columns of a data file that the task needs as JSON. */
 export function jsonColumnsOf(
-  { request, ...task }: Pick<Partial<TaskSpec>, 'data' | 'request' | 'steps'>,
+  { request, ...task }: Pick<Partial<TaskSpec>, 'data' | 'request' | 'steps' | 'code' | 'flow'>,
   name: string,
 ): string[] {
   const { jsonl, cast } = task.data?.[name] ?? {}
@@ -19,5 +20,8 @@ export function jsonColumnsOf(
   const columns = (request === undefined ? [] : variablesUsed({ ...task, request })).flatMap((one) =>
     one.kind === 'data' && one.data === name && one.json && (hasTypes || one.column === WHOLE_ROW) ? [one.column] : [],
   )
-  return [...new Set(columns)]
+  // Code gets each value with its type.
+  const { readsColumn, isOpaque } = mentionsOf(task)
+  const isRead = (column: string): boolean => isOpaque || readsColumn(column) || readsColumn(`${name}.${column}`)
+  return [...new Set([...columns, ...(hasTypes ? (task.data![name]!.columns ?? []).filter(isRead) : [])])]
 }

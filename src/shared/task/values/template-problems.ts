@@ -18,6 +18,7 @@ import type { KnownNames, Variable } from '../expressions/template-text.ts'
 import { msg as expressionMsg } from '../../messages/en/expressions.ts'
 import { protocolOf } from '../protocol.ts'
 import { expressionProblems, expressionVariables, extractedNames } from './expression-variables.ts'
+import { isField } from '../expressions/field-names.ts'
 import { typeNameOf } from '../expressions/value-types.ts'
 import { socketIoTexts } from '../socket-io.ts'
 import { rowPathsOf } from '../data/uploads.ts'
@@ -129,9 +130,13 @@ export function variablesOfCode(
   return [...declared, ...read]
 }
 
-/** The names under which the types of extracted values are kept, for those that are sent as JSON. */
+/** The names under which the types of extracted values are kept: for code, for `{{json …}}`, and for a flow to pass on. */
 export function typeNamesUsed(spec: TaskSpec): string[] {
-  return variablesUsed(spec).flatMap((one) => (one.kind === 'step' && one.json ? [typeNameOf(one.name)] : []))
+  const asJson = variablesUsed(spec).flatMap((one) => (one.kind === 'step' && one.json ? one.name : []))
+  const ofFlow = blocksIn(spec.flow).flatMap((block) => ('value' in block ? variablesOf(block.value) : []))
+  const passedOn = ofFlow.flatMap((one) => (one.kind === 'step' ? one.name : []))
+  const ofCode = hasStepCode(spec) ? providedValues(spec).filter((name) => !isField(name)) : []
+  return [...asJson, ...passedOn, ...ofCode].map(typeNameOf)
 }
 
 /** The texts after `before` and `after` in the extractions of a step. They may contain variables. */

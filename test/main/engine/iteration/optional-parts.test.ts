@@ -1,8 +1,5 @@
 import { expect, test } from 'vitest'
-import { unsentHeaders } from '../../../../src/shared/results/verdict/user-warnings.ts'
-import { english } from '../../../../src/shared/messages/message.ts'
 import { runCode } from '../../../support/code-run.ts'
-import { runFlow } from '../../../support/flow-run.ts'
 import { manualExample } from '../../../support/manual-example.ts'
 import { startSite } from '../../../support/site.ts'
 
@@ -70,19 +67,4 @@ test('a login in each iteration does not send the token of the last one', async 
   const steps = [{ request: { url }, extract: { token: '$.token' } }, { request: { url } }]
   await runCode({ headers: { 'x-token': '{{step.token}}' }, steps }, { iterations: 2 })
   expect(seen).toEqual([undefined, '1', undefined, '3'])
-})
-
-test('a run names auth and the headers whose values never came', async () => {
-  const url = await startSite(() => ({ json: { a: 1 } }))
-  const headers = { a: '{{step.a}}', b: '{{step.b}}' }
-  const task = {
-    load: { users: 1, iterations: 1 },
-    auth: { type: 'bearer', token: '{{step.b}}' },
-    headers,
-    steps: [{ name: 'get', request: { url, headers }, extract: { a: '$.a', b: '$.b or keep' } }],
-    flow: [{ repeat: 3, do: ['get'] }],
-  }
-  const requests = (await runFlow(task)).aggregate.sent()
-  expect(requests.sentWith).toEqual({ 'headers.a': 2, 'headers.b': 0, auth: 0 })
-  expect(english(unsentHeaders({ spec: task, results: { requests } })!)).toContain('with headers.b, auth, because')
 })

@@ -7,17 +7,6 @@ import type { RunSurroundings } from '../step-run.ts'
 
 /** What the log says about code, once per thread. */
 
-/** JavaScript rounds such a number, which is usually an id. */
-export function digitsWarner(step: string, warn: RunSurroundings['warn']): (json: string) => void {
-  let hasWarned = false
-  return (json) => {
-    if (hasWarned) return
-    for (const [, digits] of json.matchAll(/[:,[]\s*(-?\d{16,})\s*(?=[,}\]])/g))
-      hasWarned ||= String(Number(digits)) !== digits
-    if (hasWarned) warn(msg('code.roundedNumber', { step }))
-  }
-}
-
 export function onceWarner(log: CodeLog): RunSurroundings['warn'] {
   const said = new Set<string>()
   return (message) => {

@@ -24,6 +24,7 @@ import type { VirtualUser } from '../../iteration/virtual-user.ts'
 import { CodeResponse, copiedExchange } from '../code-response.ts'
 import { codeConsole, CodeUser, type CodeLog, type CodeSurroundings } from '../code-user.ts'
 import { TaskCode, type CompiledCode } from '../compiled-code.ts'
+import { writeBigIntsAsNumbers } from '../exact-json.ts'
 import { addSugar } from '../sugar.ts'
 import { preloadLibraries, preloadRandomValues, extendLikePostman } from '../libraries.ts'
 import { LoadedModules } from '../loaded-modules.ts'
@@ -36,7 +37,8 @@ import { StatusWatch, watchAssertions } from '../status-watch.ts'
 import { TaskVariables } from '../task-variables.ts'
 import { UserVariables } from '../user-variables.ts'
 import { hideWatching } from '../watched-text.ts'
-import { digitsWarner, keptRowsNoter, onceWarner } from './code-notes.ts'
+import { compileAwaitedCode, type Turn } from './awaited-code.ts'
+import { keptRowsNoter, onceWarner } from './code-notes.ts'
 import { scrubberOf } from '../../request/scrubber.ts'
 import { SharedStore } from '../../shared-values/shared-store.ts'
 
@@ -71,7 +73,9 @@ export async function prepareCode(spec: TaskSpec, settings: CodeSettings): Promi
   preloadLibraries(codePlaces(spec).map(({ text }) => text))
   preloadRandomValues(JSON.stringify(spec))
   extendLikePostman()
-  if (spec.steps?.map(habitsIn(spec)).some(({ hasSugar }) => hasSugar)) addSugar()
+  const habits = spec.steps?.map(habitsIn(spec)) ?? []
+  if (habits.some(({ hasSugar }) => hasSugar)) addSugar()
+  if (habits.some(({ keepsTypes }) => keepsTypes)) writeBigIntsAsNumbers()
   watchAssertions()
   hideWatching()
   const adapters = await Promise.all(adaptersOf(spec).map(async (name) => [name, await ADAPTERS[name]!()] as const))
@@ -88,7 +92,6 @@ interface CodedStep {
   checksStatus: boolean
   habits: Habits
   readPause: CompiledSteps['steps'][number]['readPause']
-  checkDigits?: (json: string) => void
 }
 
 /** Where an iteration, or one of its parallel requests, is with its code. */
@@ -117,6 +120,7 @@ class CodedSteps implements CodeOfLane {
   readonly #habits: Habits
   readonly #shared: readonly CompiledCode[]
   readonly #steps: readonly CodedStep[]
+  readonly #missingAfter: ReturnType<typeof compileAwaitedCode>
   /** By slot. */
   readonly #progress: Progress[] = []
 
@@ -125,9 +129,10 @@ class CodedSteps implements CodeOfLane {
     this.#spec = spec
     this.#isStopped = isStopped
     this.#compiled = compiled
-    const values = compiled.values!
+    // Initial values and the requests of other tools have `vars` and `env` as they are written.
+    const values = { ...compiled.values!, changing: undefined }
     const warn = onceWarner(log)
-    this.#variables = new TaskVariables(spec, values, warn)
+    this.#variables = new TaskVariables(spec, values)
     const habitsOf = habitsIn(spec)
     this.#habits = habitsOf()
     const code = new TaskCode(codePlaces(spec))
@@ -172,11 +177,11 @@ class CodedSteps implements CodeOfLane {
         }),
         habits,
         readPause: compiled.steps[i]!.readPause,
-        checkDigits: digitsWarner(step.name, warn),
         checksStatus: task.code?.after !== undefined && defaultCheckOf(task) !== null,
       }
     })
     this.#steps = [...ofTask, ...stepsOfFlowCode(spec, code, this.#habits)]
+    this.#missingAfter = compileAwaitedCode(spec, compiled)
     watchRejections(code, log)
   }
 
@@ -201,6 +206,7 @@ class CodedSteps implements CodeOfLane {
       request: null,
     }))
     run.execute(this.#shared, 'prerequest', () => {
+      this.#checkAwaited(run, 'shared')
       user.isReady = run.failure === null
       then()
     })
@@ -218,6 +224,8 @@ class CodedSteps implements CodeOfLane {
     progress.respondedAt = null
     if (ofShared != null) run.failure = ofShared
     run.execute(ofShared == null ? step.before : [], 'prerequest', () => {
+      if (ofShared == null && !run.isSkipped && this.#checkAwaited(run, `${iteration.step} before`))
+        run.isRefused = true
       if (run.stepRequest === null) return this.#endFlowCode(iteration, run, since, () => then(false))
       const isSent = ofShared == null && !run.isSkipped && this.#finishRequest(iteration, run)
       iteration.stepDueAt += performance.now() - since
@@ -246,10 +254,12 @@ class CodedSteps implements CodeOfLane {
       const { request, text } = iteration
       const ofStep = this.#compiled.steps[iteration.step]!.request
       run.stepRequest!.responded(() => request ?? (text === '' ? ofStep : { ...ofStep, ...splitRequest(text) }))
-      run.response = new CodeResponse(exchange, step.checkDigits)
+      run.response = new CodeResponse(exchange)
       run.statusWatch = CodeResponse.watch(run.response)
     }
     run.execute(after, 'test', () => {
+      // A response that has failed says more, and need not have had the value.
+      if (iteration.failure === null) this.#checkAwaited(run, `${iteration.step} after`)
       this.#report(iteration, progress)
       const { resume } = progress
       progress.resume = null
@@ -315,6 +325,13 @@ class CodedSteps implements CodeOfLane {
       progress.run?.cancel()
       progress.run = null
     }
+  }
+
+  /** Returns whether it has failed the step. */
+  #checkAwaited(run: StepRun, turn: Turn): boolean {
+    const failure = run.hasThrown ? null : this.#missingAfter(run.user, turn)
+    if (failure !== null) run.fail(failure)
+    return failure !== null
   }
 
   #endFlowCode(iteration: Iteration, run: StepRun, since: number, then: () => void): void {

@@ -43,7 +43,7 @@ function variableRow([name, value]: [string, InitialValue]): VariableRow {
 
 /** @param inherited the code of the task, for a scenario. An empty script switches off that of the task. */
 export function codeInput(form: CodeForm, inherited: CodeForm = {}): { code?: CodeSpec } {
-  const { modules, groups, variables, servers } = form
+  const { modules, groups, variables, asText, servers } = form
   const script = (field: ScriptField): Code | undefined =>
     isWritten(form[field]) || isWritten(inherited[field]) ? form[field] : undefined
   const code = defined<CodeSpec>({
@@ -53,6 +53,7 @@ export function codeInput(form: CodeForm, inherited: CodeForm = {}): { code?: Co
     modules,
     groups: groups && ofEach(groups, stepCodeInput),
     variables: variables && ofEach(variables, valuesOf),
+    asText,
     servers,
   })
   return Object.keys(code).length === 0 ? {} : { code }

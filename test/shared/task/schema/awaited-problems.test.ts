@@ -15,18 +15,27 @@ function warningsOf(task: object): Record<string, string> {
   return Object.fromEntries(parsed.warnings.map(({ path, message, hint }) => [path, `${message} ${hint}`]))
 }
 
-test('names a header and auth that no request can get', () => {
+function problemsOf(task: object): Record<string, string> {
+  return Object.fromEntries((parseTaskSpec(task).problems ?? []).map(({ path, message }) => [path, message]))
+}
+
+test('accepts those for which each step has its own', () => {
+  const own = { ...extracts, request: { ...request, headers: { 'x-id': '1' } }, auth: { type: 'bearer', token: '1' } }
+  expect(problemsOf({ ...needing, load: RATE, steps: [own] })).toEqual({})
+})
+
+test('refuses a header and auth that no request can get', () => {
   const never = { 'headers.x-id': expect.stringContaining('never sent'), auth: expect.stringContaining('never sent') }
   const inLogout = [{ request }, { ...extracts, once: 'leave' }]
-  expect(warningsOf({ ...needing, load: RATE, steps: [extracts] })).toEqual(never)
-  expect(warningsOf({ ...needing, load: USERS, steps: inLogout })).toEqual(never)
-  expect(warningsOf({ ...needing, load: USERS, steps: [extracts] })).toEqual({})
+  expect(problemsOf({ ...needing, load: RATE, steps: [extracts] })).toEqual(never)
+  expect(problemsOf({ ...needing, load: USERS, steps: inLogout })).toEqual(never)
+  expect(problemsOf({ ...needing, load: USERS, steps: [extracts] })).toEqual({})
 })
 
 test('one scenario that sends those of the task is enough, but not for those of another scenario', () => {
   const sends = { load: RATE, steps: [extracts, { request }] }
   const other = { load: RATE, headers: { own: '{{step.id}}' }, request }
-  expect(Object.keys(warningsOf({ ...needing, scenarios: { sends, other } }))).toEqual(['scenarios.other.headers.own'])
+  expect(Object.keys(problemsOf({ ...needing, scenarios: { sends, other } }))).toEqual(['scenarios.other.headers.own'])
 })
 
 test('names the form of draw for a header that the flow makes after the login', () => {

@@ -20,21 +20,16 @@ interface Use {
   header: string | null
   values: string[]
   sendings: Sending[]
+  /** Some step would send it if it had the values, because it has none of its own. */
+  isWanted: boolean
   workload: TaskSpec
 }
 
-/** Names `auth` and the headers for all steps that no request can send, or that a login lacks without need. */
-export function awaitedWarnings(task: TaskSpec): Problem[] {
-  const workloads = workloadsIn(task)
-  const uses = workloads.flatMap(({ name, spec }) => usesIn(spec, task, name))
-  if (uses.length === 0) return []
-  const provided = workloads.flatMap(({ spec }) => extractedNames(spec))
-  return [...Map.groupBy(uses, ({ path }) => path)].flatMap(([path, all]) => {
-    const { header, values, workload } = all[0]!
-    // Other names are refused.
-    if (!values.every((name) => provided.includes(name))) return []
-    if (all.some(({ sendings }) => sendings.some((one) => one !== 'never')))
-      return all.flatMap(lateForLogin).slice(0, 1)
+/** Reports `auth` and the headers for all steps whose value cannot come before any request that would send them. */
+export function awaitedProblems(task: TaskSpec): Problem[] {
+  return usesOf(task).flatMap((all) => {
+    const { path, header, values, workload } = all[0]!
+    if (!all.some(({ isWanted }) => isWanted) || all.some(isSent)) return []
     const name = values.join(', step.')
     return problem(
       path,
@@ -42,6 +37,25 @@ export function awaitedWarnings(task: TaskSpec): Problem[] {
       msg(keepsUsers(workload.load) ? 'awaited.extractEarlier' : 'awaited.keepUsers'),
     )
   })
+}
+
+/** Names the headers for all steps that a login lacks without need. */
+export function awaitedWarnings(task: TaskSpec): Problem[] {
+  return usesOf(task).flatMap((all) => (all.some(isSent) ? all.flatMap(lateForLogin).slice(0, 1) : []))
+}
+
+function isSent({ sendings }: Pick<Use, 'sendings'>): boolean {
+  return sendings.some((one) => one !== 'never')
+}
+
+/** By the place where they are written. Names that nothing provides are reported elsewhere. */
+function usesOf(task: TaskSpec): Use[][] {
+  const workloads = workloadsIn(task)
+  const uses = workloads.flatMap(({ name, spec }) => usesIn(spec, task, name))
+  if (uses.length === 0) return []
+  const provided = workloads.flatMap(({ spec }) => extractedNames(spec))
+  const known = uses.filter(({ values }) => values.every((name) => provided.includes(name)))
+  return [...Map.groupBy(known, ({ path }) => path).values()]
 }
 
 function usesIn(workload: TaskSpec, task: TaskSpec, scenario: string): Use[] {
@@ -52,12 +66,17 @@ function usesIn(workload: TaskSpec, task: TaskSpec, scenario: string): Use[] {
     if (values.length === 0) return []
     const { sendings } = awaitingOfHeader(workload, [header, value], codeValues(workload))
     const path = placed(Object.hasOwn(own?.headers ?? {}, header), joinPath('headers', header))
-    return { path, header, values, sendings, workload }
+    const isWanted = workload.steps === undefined || isSent(awaitingOfHeader(workload, [header, value], values))
+    return { path, header, values, sendings, isWanted, workload }
   })
   const values = valuesOfAuth(workload.auth).map(fieldOwner)
   if (values.length === 0) return ofHeaders
   const { sendings } = awaitingOfAuth(workload)
-  return [...ofHeaders, { path: placed(own?.auth !== undefined, 'auth'), header: null, values, sendings, workload }]
+  const isWanted = workload.steps?.some(({ auth }) => auth === undefined) !== false
+  return [
+    ...ofHeaders,
+    { path: placed(own?.auth !== undefined, 'auth'), header: null, values, sendings, isWanted, workload },
+  ]
 }
 
 /** The flow begins after the login. A value that it makes without any response could have been drawn before. */

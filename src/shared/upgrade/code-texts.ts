@@ -1,0 +1,26 @@
+import { withCodeFields } from '../task/code-parts.ts'
+import type { TaskSpec } from '../task/task.ts'
+
+type Part = Pick<Partial<TaskSpec>, 'steps' | 'flow' | 'data'>
+
+/**
+ * In format 1, code got the columns of a JSON file as text, and so it got an extracted value, unless the task also sent that
+ * as `{{json NAME}}`. Code that parses them itself goes on working with `code.asText`.
+ */
+export function withTextsForCode(spec: TaskSpec): TaskSpec {
+  const parts: Part[] = [spec, ...Object.values(spec.scenarios ?? {})]
+  const texts = JSON.stringify(parts.map(({ steps, flow }) => [steps, flow]))
+  // Imports with an adapter still get texts, and those from Postman have their own types.
+  if (/require\(\\?['"]stampede\//.test(texts + JSON.stringify(spec.code ?? {}))) return spec
+  const typed = new Set(texts.match(/(?<=\{\{\s*json\s+step\.)[\w-]+(?=\s*\}\})/g))
+  const extracted = parts
+    .flatMap(({ steps = [] }) => steps.flatMap(({ extract = {} }) => Object.entries(extract)))
+    .filter(([name, from]) => from.startsWith('$') || /\sall\b/.test(from) || name.includes('.'))
+    .map(([name]) => name.split('.')[0]!)
+  const ofFlow = JSON.stringify(parts.map(({ flow }) => flow)).match(/(?<="(?:as|set)":")[\w-]+/g) ?? []
+  const isImported = parts.every(({ steps = [] }) => steps.every(({ postman }) => postman !== undefined))
+  const files = isImported ? [] : Object.values(spec.data ?? {}).filter(({ jsonl }) => jsonl !== undefined)
+  const names = [...extracted, ...ofFlow].filter((name) => !typed.has(name))
+  const asText = [...new Set([...names, ...files.flatMap(({ columns = [] }) => columns)])]
+  return asText.length === 0 ? spec : withCodeFields(spec, () => ({ asText }))
+}

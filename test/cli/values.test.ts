@@ -1,0 +1,145 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { serve } from '../support/answering-server.ts'
+import { runCli } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
+
+const ID = '9007199254740993'
+const ORDER = `{"id":${ID},"item":{"sku":"tea"},"total":20}`
+const ONCE = { users: 1, iterations: 1 }
+
+async function run(file: string, files: Record<string, string>, flags: string[] = []) {
+  const { path, remove } = temporaryFolder()
+  onTestFinished(remove)
+  mkdirSync(join(path, 'data'))
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(path, name), text)
+  const ended = await runCli(['run', file, '--allow-saturated', ...flags], { dataDir: join(path, 'data'), cwd: path })
+  return { ...ended, read: (name: string) => JSON.parse(readFileSync(join(path, name), 'utf8')) }
+}
+
+async function runTask(taskFor: (url: string) => object, files: Record<string, string> = {}) {
+  const { url, seen } = await serve(ORDER)
+  const task = { load: ONCE, thresholds: ['errors < 1%'], ...taskFor(url) }
+  const ended = await run('task.json', { ...files, 'task.json': JSON.stringify(task) })
+  return { ...ended, seen, sent: seen.map(({ path, body }) => `${path} ${body}`.trim()) }
+}
+
+test('a 64-bit id keeps its digits through json(), the setup, shared values, queues, checks and the teardown', async () => {
+  const { code, sent, stderr } = await runTask((url) => ({
+    steps: [
+      {
+        name: 'create',
+        once: 'setup',
+        request: { url: `${url}order` },
+        after: `const order = pm.response.json()
+          pm.environment.set('order', order); pm.environment.set('id', order.id); pm.shared.set('order', order)`,
+      },
+      {
+        name: 'read',
+        request: {
+          url: `${url}orders/{{id}}`,
+          headers: { 'content-type': 'application/json' },
+          body: '{{json order}}',
+        },
+        checks: ['$.id == {{order.id}}'],
+        after: `pm.test('is the same', () => pm.response.json().id === pm.variables.get('id'))
+          pm.queues.put('orders', pm.shared.get('order'))`,
+      },
+      {
+        name: 'pay',
+        request: { method: 'POST', url: `${url}pay/{{taken.id}}` },
+        before: "pm.request.body.raw = JSON.stringify({ id: pm.variables.get('taken').id })",
+      },
+      { name: 'delete', once: 'teardown', request: { method: 'DELETE', url: `${url}orders/{{id}}` } },
+    ],
+    flow: ['read', { take: 'orders', as: 'taken' }, 'pay'],
+  }))
+  expect(sent).toEqual(['/order', `/orders/${ID} ${ORDER}`, `/pay/${ID} {"id":${ID}}`, `/orders/${ID}`])
+  expect([code, stderr]).toEqual([0, expect.not.stringContaining('warn')])
+})
+
+test('an extracted value has its type in code, also one of the setup', async () => {
+  const after = "pm.variables.set('query', `${pm.variables.get('item').sku}-${pm.variables.get('total') + 5}`)"
+  const { sent } = await runTask((url) => ({
+    steps: [
+      { once: 'setup', request: { url }, extract: { total: '$.total' } },
+      { request: { url }, extract: { item: '$.item' }, after },
+      { request: { url: `${url}pay/{{query}}` } },
+    ],
+  }))
+  expect(sent.at(-1)).toBe('/pay/tea-25')
+})
+
+describe('a value of vars that code sets', () => {
+  test('is sent by its user in each scenario, and by a teardown without code', async () => {
+    const { sent } = await runTask((url) => {
+      const request = { url: `${url}{{vars.region}}/{{vars.shop}}` }
+      const steps = [
+        { once: 'setup', request, after: "pm.collectionVariables.set('shop', 'new')" },
+        { request, before: "pm.collectionVariables.set('region', 'us')" },
+        { once: 'teardown', request },
+      ]
+      const scenarios = { coded: { load: ONCE, steps }, plain: { load: ONCE, request } }
+      return { load: undefined, vars: { region: 'eu', shop: 'old' }, scenarios }
+    })
+    expect(sent.toSorted()).toEqual(['/eu/new', '/eu/old', '/eu/old', '/us/new'])
+  })
+
+  test('is refused in the server of a URL', async () => {
+    const { code, sent, stderr } = await runTask((url) => ({
+      vars: { base: url },
+      steps: [{ request: { url: '{{vars.base}}/a' }, before: "pm.environment.set('base', 'http://localhost')" }],
+    }))
+    expect([code, sent, stderr]).toEqual([2, [], expect.stringContaining('Code changes base')])
+  })
+})
+
+test('a request is not sent with the signature of an earlier body', async () => {
+  const { code, sent, stdout } = await runTask((url) => ({
+    code: {
+      shared: "pm.variables.set('amount', 0)",
+      before: "pm.request.headers.upsert({ key: 'x-signed', value: pm.request.body.toString() })",
+    },
+    steps: [{ request: { method: 'POST', url, body: 'amount={{amount}}' }, before: "pm.variables.set('amount', 10)" }],
+  }))
+  expect(code).not.toBe(0)
+  expect([sent, stdout]).toEqual([[], expect.stringMatching(/has\s+read\s+the\s+body/)])
+})
+
+test('a new row comes before the value that code has set for the last', async () => {
+  const { sent } = await runTask(
+    (url) => ({
+      load: { users: 1, iterations: 3 },
+      data: { rows: { csv: 'ids.csv' } },
+      steps: [
+        { request: { url: `${url}{{id}}` }, after: "pm.variables.set('id', 'done-' + pm.variables.get('id'))" },
+        { request: { url: `${url}{{id}}` } },
+      ],
+    }),
+    { 'ids.csv': 'id\n1\n2\n3\n' },
+  )
+  expect(sent).toEqual(['/1', '/done-1', '/2', '/done-2', '/3', '/done-3'])
+})
+
+describe('auth whose value never comes', () => {
+  const auth = { type: 'bearer', token: '{{token}}' }
+
+  test('fails the login whose code should have set it', async () => {
+    const after = "pm.environment.set('token', pm.response.json().token)"
+    const { code, sent, stdout } = await runTask((url) => ({
+      auth,
+      steps: [{ name: 'login', once: 'user', request: { url: `${url}login` }, after }, { request: { url } }],
+    }))
+    expect([code, sent, stdout]).toEqual([99, ['/login'], expect.stringContaining('no code has set token')])
+  })
+
+  test('is refused if no step comes after the one that extracts it', async () => {
+    const { code, sent, stderr } = await runTask((url) => ({
+      load: { rate: 1, iterations: 1 },
+      auth,
+      steps: [{ request: { url }, extract: { token: '$.id' } }],
+    }))
+    expect([code, sent, stderr]).toEqual([2, [], expect.stringContaining('auth is never sent')])
+  })
+})
