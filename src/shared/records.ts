@@ -17,10 +17,15 @@ export function ofEach<T, U>(values: Record<string, T>, change: (value: T, name:
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, change(value, name)]))
 }
 
-/** Applies a change to all texts in a value. `name` is that of the field that holds the text. */
+/** Applies a change to all texts in a value. `name` is that of the field that holds the text. A key with variables is a text too. */
 export function mapStrings<T>(value: T, change: (text: string, name: string) => string, name = ''): T {
   if (typeof value === 'string') return change(value, name) as T
   if (Array.isArray(value)) return value.map((item: unknown) => mapStrings(item, change, name)) as T
   if (!isRecord(value)) return value
-  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, mapStrings(part, change, key)])) as T
+  return Object.fromEntries(
+    Object.entries(value).map(([key, part]) => [
+      key.includes('{{') ? change(key, name) : key,
+      mapStrings(part, change, key),
+    ]),
+  ) as T
 }

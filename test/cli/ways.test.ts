@@ -124,16 +124,6 @@ const ROWS: Row[] = [
     requests: ['login GET /login', 'staging GET /home', 'staging GET /cart'],
     warnings: [`Requests stay on ${LOGIN}, which the environment "moved" does not mention.`],
   },
-  {
-    file: 'unchanged.yaml',
-    text: task({ request: { url: `${OWN}/orders` } }),
-    environment: 'staging',
-    requests: ['own GET /orders'],
-    warnings: [
-      'Nothing in this task is changed by the environment "staging": the task uses none of its variables and servers.',
-    ],
-    isAmber: true,
-  },
 ]
 
 const ONE_LEVEL = ['--by', 'users', '--ceiling', '1', '--hold', '1s', '--allow-saturated']

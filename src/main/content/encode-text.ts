@@ -1,12 +1,15 @@
 import { isUtf8 } from 'node:buffer'
 import { createRequire } from 'node:module'
-import { inputError, problem } from '../../shared/errors.ts'
+import { inputError, problem, TranslatableError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/expressions.ts'
-import { isUtf16, sentCharset, type Charset } from '../../shared/task/request/charset.ts'
+import { charsetOfXml, isUtf16, sentCharset, type Charset } from '../../shared/task/request/charset.ts'
 import { encodingError, lineAt, UNREADABLE } from '../../shared/text-encoding.ts'
 import type * as Codecs from './charset-codec.ts'
 
 /** Writes the texts of requests in the charset that they declare. */
+
+/** A text has a character that its charset lacks. It is not named, because it may be a part of a secret. */
+export class UnwritableText extends TranslatableError {}
 
 export function loadCodec(charset: Charset): Codecs.Codec | null {
   const { codecOf } = createRequire(import.meta.url)('./charset-codec.ts') as typeof Codecs
@@ -15,6 +18,7 @@ export function loadCodec(charset: Charset): Codecs.Codec | null {
 
 /**
  * Returns how to encode a body; null for UTF-8. Throws AppError `bad-input` for a charset that cannot be written.
+ * The encoder throws {@link UnwritableText}.
  * @param start of the body, which may be an XML declaration.
  */
 export function textEncoder(contentType: string, start = ''): ((text: string) => Buffer) | null {
@@ -27,21 +31,30 @@ export function textEncoder(contentType: string, start = ''): ((text: string) =>
       problem('request.headers', msg('charset.unwritable', { name: charset.label }), msg('charset.sendBytes')),
     ])
   if (isUtf16(charset)) return (text) => codec.encode(text)
-  const escape = escapeFor(contentType)
+  const type = charsetOfXml(start) === null ? contentType : 'xml'
+  const escape = escapeFor(type, charset)
   const written = new Map<string, string>()
   const writable = (character: string): string => {
     if (!written.has(character))
       written.set(character, codec.encode(character)[0] === 0x3f ? escape(character) : character)
     return written.get(character)!
   }
-  return (text) => codec.encode(text.replace(/\P{ASCII}/gu, writable))
+  const encode = (text: string): Buffer => codec.encode(text.replace(/\P{ASCII}/gu, writable))
+  if (!/xml/i.test(type)) return encode
+  // A reference is no escape within CDATA.
+  const outside = (character: string): string =>
+    writable(character) === character ? character : `]]>${character}<![CDATA[`
+  return (text) => encode(text.replace(/<!\[CDATA\[[^]*?\]\]>/g, (section) => section.replace(/\P{ASCII}/gu, outside)))
 }
 
 /** How to write a character that the charset lacks. In forms, browsers use the references of HTML. */
-function escapeFor(contentType: string): (character: string) => string {
+function escapeFor(contentType: string, { label }: Charset): (character: string) => string {
   if (/json/i.test(contentType))
     return (character) => character.replace(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
-  return /^$|xml|html|urlencoded/i.test(contentType) ? (character) => `&#${character.codePointAt(0)};` : () => '?'
+  if (/xml|html|urlencoded/i.test(contentType)) return (character) => `&#${character.codePointAt(0)};`
+  return () => {
+    throw new UnwritableText(msg('charset.lacks', { name: label }))
+  }
 }
 
 /** Like {@link textEncoder}, for the parts of a form, in which UTF-16 is not possible. */

@@ -1,7 +1,7 @@
 import { cpus } from 'node:os'
 import { texts } from '../../shared/messages/message.ts'
 import { msg } from '../../shared/messages/en/engine.ts'
-import { problem, type Problem } from '../../shared/errors.ts'
+import { problem } from '../../shared/errors.ts'
 import { callsGrpc } from '../../shared/task/protocol.ts'
 import { hasScript, hasSteps, iterationSpec } from '../../shared/task/steps/steps.ts'
 import { hasCode } from '../../shared/task/code.ts'

@@ -4,6 +4,8 @@ import {
   type ReviewStep,
   type ValueChoice,
 } from '../../shared/contract/recording.ts'
+import { literalVar } from '../../shared/task/expressions/template-text.ts'
+import { ofEach } from '../../shared/records.ts'
 import { writeCsv } from '../../shared/csv.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
@@ -260,7 +262,7 @@ function variablesOf(
   const { draw, vars: marks } = withMarks(templates, saved, checks)
   const vars = [...[...texts].filter(([name]) => used.has(`vars.${name}`)), ...marks]
   return {
-    ...(vars.length === 0 ? {} : { vars: Object.fromEntries(vars) }),
+    ...(vars.length === 0 ? {} : { vars: ofEach(Object.fromEntries(vars), literalVar) }),
     ...(draw.length === 0 ? {} : { draw: Object.fromEntries(draw) }),
   }
 }

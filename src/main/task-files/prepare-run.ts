@@ -16,10 +16,11 @@ import { loadedServers } from '../../shared/environments/loaded-servers.ts'
 import type { PreparedTask, Purpose, WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import { scrubberOf, scrubberOfScript } from '../engine/request/scrubber.ts'
 import { unusedCertificates } from '../../shared/environments/unused-certificates.ts'
+import { requireWritable } from './fields/charsets.ts'
 import { environmentOf } from './fields/environment.ts'
 import { withProxy } from './fields/connection.ts'
 import { flagWarnings } from './fields/flag-warnings.ts'
-import { unreachedProperties, withDrops, withoutImportRecord } from './fields/imported-task.ts'
+import { requireReachedProperties, withDrops, withoutImportRecord } from './fields/imported-task.ts'
 import { chosenScenario } from './fields/scenarios.ts'
 import { readTask, type Reading } from './read-task.ts'
 import { parsePairs, PLAN_NAMES, type RawTask } from './sources/task-source.ts'
@@ -27,9 +28,11 @@ import { copyLocalParts } from './scripts/local-scripts.ts'
 import type { LoadVariant } from '../../shared/task/load/load-variant.ts'
 import { readVariant, type WrittenVariant } from '../../shared/task/schema/variant-fields.ts'
 import { applyVariant } from '../../shared/environments/apply-variant.ts'
-import { withoutUnmeasuredLogins } from '../../shared/task/running/unmeasured-logins.ts'
+import { requireMeasuredLogins } from '../../shared/task/running/unmeasured-logins.ts'
 import { msg } from '../../shared/messages/en/start.ts'
-import { ONCE, parseTemplate } from '../../shared/task/expressions/template-text.ts'
+import { hasVariables, ONCE, parseTemplate } from '../../shared/task/expressions/template-text.ts'
+import { EXPRESSIONS } from '../../shared/task/masking.ts'
+import { keepsBracesInVars, QUOTED } from '../../shared/task/schema/unreplaced-braces.ts'
 import { withCommonHeaders } from '../../shared/task/users/common-headers.ts'
 import { withAuthColumns } from '../../shared/task/secrets/auth-columns.ts'
 import { hasExecutor, highestInitialUser, usersInK6 } from '../../shared/task/scenarios/scenario-users.ts'
@@ -76,7 +79,7 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
     warnings.unshift(...requireNoGaps(whole, enabled, { purpose: preparing.purpose, scenario: flags?.scenario }))
   }
   const imported = (task.fields as RawTask)[PLAN_NAMES]
-  warnings.push(...unreachedProperties(written, environment, flagged, imported))
+  requireReachedProperties(written, environment, flagged, imported)
   warnings.push(...unusedCertificates(placed, filled))
   const servers = loadedServers({ written, filled, spec, imported: imported ?? [] }, environment)
   const origin = { fields: task.fields, written, environment }
@@ -88,15 +91,15 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
       ? whole
       : chosenScenario(withCommonHeaders(written), flags?.scenario, [])
   const executed = applyVariant({ spec: await withoutImportRecord(spec, flags, warnings), warnings }, variant)
-  const measured = withoutUnmeasuredLogins(executed.spec, (expression) =>
-    executed.warnings.push(changingResult(problem('thresholds', msg('start.thresholdOfLogin', { expression })))),
-  )
+  if (preparing.purpose !== 'try') requireMeasuredLogins(executed.spec)
+  const valued = withRunValues(executed.spec)
+  requireWritable(valued)
   return {
     ...servers,
-    spec: forNodes(withAuthColumns(withRunValues(measured)), written, environment),
+    spec: forNodes(withAuthColumns(valued), written, environment),
     saved: withAuthColumns(withoutSecretsOf(environment, saved)),
     ...(environment?.name && { environment: environment.name }),
-    warnings: withoutSecrets([...executed.warnings, ...furtherUsers(measured), ...waitingWarnings(measured)], placed),
+    warnings: withoutSecrets([...executed.warnings, ...furtherUsers(valued), ...waitingWarnings(valued)], placed),
     ...(hasStepCode(spec) && { writtenSteps: ofEach(whole.scenarios ?? { '': whole }, stepNamesOf) }),
   } as PreparedTask
 }
@@ -172,19 +175,18 @@ function withoutSecrets(warnings: readonly Problem[], spec: TaskSpec): Problem[]
   })
 }
 
-/** Replaces `{{once uuid}}` and the like in `vars`, so that all users, scenarios and nodes of a run get the same value. */
+/** Replaces `{{once uuid}}` and literal braces in `vars`, so that all users, scenarios and nodes of a run get the same value. */
 export function withRunValues(spec: TaskSpec): TaskSpec {
   const parts = [spec, ...Object.values(spec.scenarios ?? {})]
-  if (parts.every(({ vars = {} }) => Object.values(vars).every((text) => text.search(ONCE) < 0))) return spec
-  return { ...drawnIn(spec), ...(spec.scenarios && { scenarios: ofEach(spec.scenarios, drawnIn) }) }
-}
-
-function drawnIn<Part extends Pick<TaskSpec, 'vars'>>(part: Part): Part {
-  if (part.vars === undefined) return part
-  return {
-    ...part,
-    vars: ofEach(part.vars, (text, name) => text.replace(ONCE, (_, inner: string) => drawnValue(inner, name))),
-  }
+  if (parts.every(({ vars = {} }) => !Object.values(vars).some(hasVariables))) return spec
+  const valueOf = (text: string, name: string): string =>
+    text.replace(EXPRESSIONS, (braces, inner: string) => {
+      if (braces.search(ONCE) === 0) return drawnValue(inner.trim().slice('once '.length), name)
+      return keepsBracesInVars(spec) || !QUOTED.test(inner) ? braces : inner.trim().slice(1, -1)
+    })
+  const filled = <Part extends Pick<TaskSpec, 'vars'>>(part: Part): Part =>
+    part.vars === undefined ? part : { ...part, vars: ofEach(part.vars, valueOf) }
+  return { ...filled(spec), ...(spec.scenarios && { scenarios: ofEach(spec.scenarios, filled) }) }
 }
 
 function drawnValue(variable: string, name: string): string {

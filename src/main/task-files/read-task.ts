@@ -6,7 +6,7 @@ import {
   withVariables,
 } from '../../shared/environments/variables.ts'
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
-import { AppError, changingResult, type Problem } from '../../shared/errors.ts'
+import { AppError, type Problem } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/project.ts'
 import { containsMessage } from '../../shared/messages/message.ts'
 import { isRecord } from '../../shared/records.ts'
@@ -74,11 +74,34 @@ export async function readTask(task: WrittenTask, reading: Reading): Promise<Rea
   const parsed = parseWrittenTask(environment === null ? raw : withVariables(raw, environment), environments)
   problems.push(...(parsed.ok ? maskProblems(parsed.value) : parsed.problems.map((one) => asFlag(one, flags))))
   if (!parsed.ok || problems.length > 0) throw refusal(raw, reading, problems)
+  const spec = await withUploads(parsed.value, task)
+  const { env = {} } = spec
+  // The parser names a secret such as `{{env.PWD}}`, but cannot see whether the value really is that of the shell.
+  const isOfSystem = ({ value = '' }: Problem): boolean => isSystemVariable(value)
+  const isGiven = (name: string): boolean =>
+    name in given || flags.env?.some((pair) => pair.startsWith(`${name}=`)) === true
+  problems.push(
+    ...parsed.warnings.filter(
+      (one) =>
+        isOfSystem(one) && !isGiven(one.value!) && env[one.value!] === process.env[one.value!] && one.value! in env,
+    ),
+    ...(sendsBytes(spec) ? await (await import('./fields/sent-files.ts')).variablesInFiles(spec, task.fields) : []),
+  )
+  if (problems.length > 0) throw refusal(raw, reading, problems)
   return {
-    spec: await withUploads(parsed.value, task),
+    spec,
     flags: reading.flags && flags,
-    warnings: [...warnings, ...parsed.warnings.flatMap((one) => weighed(one, parsed.value, given))],
+    warnings: [...warnings, ...parsed.warnings.filter((one) => !isOfSystem(one))],
   }
+}
+
+function sendsBytes(spec: TaskSpec): boolean {
+  return [spec, ...Object.values(spec.scenarios ?? {})]
+    .flatMap((part) => [part, ...(part.steps ?? [])])
+    .some(
+      ({ request }) =>
+        (request?.bodyBase64 ?? request?.upload ?? request?.bodyFile ?? request?.multipart) !== undefined,
+    )
 }
 
 async function withUploads(spec: TaskSpec, { files, uploads }: WrittenTask): Promise<TaskSpec> {
@@ -87,14 +110,6 @@ async function withUploads(spec: TaskSpec, { files, uploads }: WrittenTask): Pro
   const { folder, root } = uploads ?? { folder: files?.folder, root: files?.confined?.root }
   const mayRead = (path: string): boolean => root === undefined || isReallyWithin(path, root)
   return withRowFiles(spec, folder === undefined ? undefined : { folder, mayRead })
-}
-
-/** The parser warns of a secret such as `{{env.PWD}}`, but cannot see whether the value really is that of the shell. */
-function weighed(warning: Problem, { env = {} }: TaskSpec, given: Record<string, string>): Problem[] {
-  const { value: name = '' } = warning
-  if (!isSystemVariable(name)) return [warning]
-  if (Object.hasOwn(given, name)) return []
-  return [env[name] === process.env[name] ? changingResult(warning) : warning]
 }
 
 /** Executes the init code of a script, whose options can depend on variables. Also returns the flags that remain. */

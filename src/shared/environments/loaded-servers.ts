@@ -5,7 +5,7 @@ import { scriptUrls } from './script-servers.ts'
 import { ADDRESS, hostAndPort, urlOrigin, valueServers } from './servers.ts'
 import { mapUrls, requestUrls } from './task-urls.ts'
 import { usedVariables } from './variables.ts'
-import { changingResult, problem, type Problem } from '../errors.ts'
+import { changingResult, inputError, problem, type Problem } from '../errors.ts'
 import { msg } from '../messages/en/start.ts'
 import { runServerOf } from '../task/request/run-server.ts'
 import { endpointOf } from '../task/request/url-host.ts'
@@ -31,7 +31,10 @@ export interface Placing {
   imported: readonly string[]
 }
 
-/** Finds the servers that get requests, and warns if the environment does not decide on all of them. */
+/**
+ * Finds the servers that get requests, and warns if the environment does not decide on all of them. Throws AppError
+ * `bad-input` if none of the load would go to its servers.
+ */
 export function loadedServers(
   placing: Placing,
   environment: RunEnvironment | null,
@@ -45,8 +48,12 @@ export function loadedServers(
   if (environment === null) return { ...found, warnings: [] }
   const hosts = hostsOf(environment, placing)
   const source = environmentLabel(environment)
-  if (!hasEffect(environment, placing, hosts, ofCode))
-    return { ...found, warnings: [changingResult(problem('', msg('start.noChange', { source })))] }
+  if (!hasEffect(environment, placing, hosts, ofCode)) {
+    const unchanged = msg('start.noChange', { source })
+    // An environment without an address says nothing about where the load goes.
+    if (hosts.length === 0) return { ...found, warnings: [problem('', unchanged)] }
+    throw inputError([problem('', unchanged, msg('start.nameServer'))])
+  }
   const isScript = spec.script !== undefined
   const staying = isScript ? [] : [...otherServers(spec, environment, hosts), ...ofValues(spec, environment, hosts)]
   if (!hasCode(spec) && valueServers({ ...spec }).length === 0) return { ...found, warnings: staying }

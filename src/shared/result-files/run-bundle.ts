@@ -132,6 +132,9 @@ export function bundleOf({ onlyNodeId: _, ...run }: Run, summary: Summary): RunB
   return { schema: BUNDLE_SCHEMA, run: exported, summary: withoutLog(summary) }
 }
 
+/** Earlier releases ran tasks with these problems. And in a run, `vars` have their values, which may contain braces. */
+const HARMLESS = new Set<unknown>(['variable.notHere', 'variable.noValue', 'protocol.grpcStatusOnly'])
+
 /** Parses an exported run. Throws AppError `bad-input` if the file is not a valid one. */
 export function parseRunBundle(written: string): RunBundle {
   const parsed = bundle.safeParse(jsonOf(written))
@@ -142,7 +145,8 @@ export function parseRunBundle(written: string): RunBundle {
   } = parsed.data as unknown as RunBundle
   const run = upgraded({ ...stored, spec: { ...stored.spec, format } })
   const spec = parseTaskSpec(run.spec)
-  if (!spec.ok) throw new AppError('bad-input', msg('bundle.taskInvalid'), { problems: spec.problems })
+  const problems = spec.ok ? [] : spec.problems.filter(({ messages }) => !HARMLESS.has(messages?.['message']?.key))
+  if (problems.length > 0) throw new AppError('bad-input', msg('bundle.taskInvalid'), { problems })
   return { schema: BUNDLE_SCHEMA, run, summary: upgradeSummary(summary, run.spec) }
 }
 

@@ -3,6 +3,7 @@ import { msg } from '../messages/en/store.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { withTextsForCode } from './code-texts.ts'
 import { withFormerCsvValues } from './csv-values.ts'
+import { withLiteralBraces } from './literal-braces.ts'
 
 /**
  * Converts stored tasks of any release to today's format. Stores and exported runs write a task with the number of its
@@ -20,7 +21,7 @@ export type StoredTask = TaskSpec & { format?: number }
  */
 export type TaskMigration = (spec: TaskSpec) => TaskSpec
 
-const TO_FORMAT_2: readonly TaskMigration[] = [withTextsForCode, withFormerCsvValues]
+const TO_FORMAT_2: readonly TaskMigration[] = [withLiteralBraces, withTextsForCode, withFormerCsvValues]
 
 /** The first leads from format 1 to 2, and so on. Only append, and never change one that is released. */
 const MIGRATIONS: readonly TaskMigration[] = [(spec) => TO_FORMAT_2.reduce((task, migrate) => migrate(task), spec)]

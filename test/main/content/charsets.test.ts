@@ -1,11 +1,10 @@
 import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
-import { textOfBody } from '../../../src/main/content/encode-text.ts'
+import { textEncoder, textOfBody } from '../../../src/main/content/encode-text.ts'
 import { sizeOf, type Exchange } from '../../../src/main/engine/measure/checks.ts'
 import { ContentDecoder } from '../../../src/main/engine/measure/content-decoder.ts'
 import { compileRequest } from '../../../src/main/engine/request/compile-request.ts'
 import { isForCurl } from '../../../src/shared/task/commands/to-curl.ts'
-import { warningsOf } from '../../../src/shared/task/schema/task-warnings.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 /** 张三 in GBK. */
@@ -107,10 +106,15 @@ describe('a request', () => {
     expect(sent(type, { body: textOfBody(bytes(file), 'n.xml', type) })).toBe(file.replace('{{seq}}', '1'))
   })
 
-  test('warns of variables in a file that declares no charset', () => {
-    const request = { method: 'POST', url: 'http://localhost', bodyBase64: btoa(`{{seq}}${NAME}`) }
-    const spec = requireTaskSpec({ load: { connections: 1, requests: 1 }, request })
-    expect(warningsOf(spec, [])).toMatchObject([{ message: expect.stringContaining('{{seq}}') }])
+  test('has no way to write a character that its charset lacks in plain text', () => {
+    expect(() => textEncoder('text/plain; charset=iso-8859-1')('5 €')).toThrow('iso-8859-1 lacks')
+    expect(() => textEncoder('text/plain; charset=us-ascii')('ä')).toThrow('us-ascii lacks')
+    expect([...textEncoder('text/plain; charset=windows-1252')('€')]).toEqual([0x80])
+  })
+
+  test('leaves a CDATA section for a character that its charset lacks', () => {
+    const bytes = textEncoder('text/xml; charset=iso-8859-1')('<a><![CDATA[ä€]]>€</a>')
+    expect(bytes.toString('latin1')).toBe('<a><![CDATA[ä]]>&#8364;<![CDATA[]]>&#8364;</a>')
   })
 
   test('keeps the bytes of a file that is not in its declared charset', () => {

@@ -41,11 +41,11 @@ test('an environment that only sets the load has an effect', async () => {
   expect(warnings.filter(({ changesResult }) => changesResult)).toEqual([])
 })
 
-test('a secret replaces the default of its property, or is reported', async () => {
-  const secretValues = { tenant: 'hidden-value', threads: '4' }
-  const { spec, warnings } = await prepared({ secrets: Object.keys(secretValues), secretValues })
+test('a secret replaces the default of its property, or is refused', async () => {
+  const withSecrets = (secretValues: object) => prepared({ secrets: Object.keys(secretValues), secretValues })
+  const { spec } = await withSecrets({ tenant: 'hidden-value' })
   expect(constantText(spec.request.url, spec)).toBe('http://127.0.0.1:8080/hidden-value')
-  expect(warnings.map(({ message }) => message)).toContainEqual(expect.stringContaining('The secret threads'))
+  await expect(withSecrets({ threads: '4' })).rejects.toThrow('The secret threads')
 })
 
 const SCRIPT =
@@ -59,21 +59,17 @@ test.each([
     'a condition',
     element('IfController', 'If', { 'IfController.condition': '"${__P(zone,north)}" == "south"' }, get('/south')),
   ],
-])('a property that only %s reads gets its value, and a saved import says that it does not', async (_, more) => {
+])('a property that only %s reads gets its value, and a saved import is refused', async (_, more) => {
   const variables = { zone: 'south', threads: '3', tenant: 'b', other: 'x' }
-  const unreached = ({ warnings }: Awaited<ReturnType<typeof prepared>>) =>
-    warnings.flatMap(({ message }) => /^The variable (\w+) .* does not reach/.exec(message)?.[1] ?? [])
   const direct = await prepared({ variables }, [], { more })
   expect(JSON.stringify(direct.spec)).toContain(more === SCRIPT ? '"props.zone":"{{env.zone}}"' : 'south')
-  expect(unreached(direct)).toEqual([])
-  expect(unreached(await prepared({ variables }, [], { more, isSaved: true }))).toEqual(['threads', 'zone'])
+  await expect(prepared({ variables }, [], { more, isSaved: true })).rejects.toMatchObject({
+    problems: ['threads', 'zone'].map((name) => ({ message: expect.stringContaining(`The variable ${name} `) })),
+  })
 })
 
-test('a saved import says that --env does not reach the number of threads', async () => {
-  const changing = async (isSaved: boolean) =>
-    (await prepared({}, ['threads=3', 'tenant=b'], { isSaved })).warnings.flatMap((one) =>
-      one.changesResult && one.message.includes('does not reach') ? one.message : [],
-    )
-  expect(await changing(false)).toEqual([])
-  expect(await changing(true)).toEqual([expect.stringContaining('The variable threads of this run does not reach')])
+test('a saved import is refused if --env does not reach the number of threads', async () => {
+  const run = (isSaved: boolean) => prepared({}, ['threads=3', 'tenant=b'], { isSaved })
+  await run(false)
+  await expect(run(true)).rejects.toThrow('The variable threads of this run does not reach')
 })

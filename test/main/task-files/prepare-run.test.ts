@@ -19,11 +19,11 @@ test('what an import leaves out changes the result, unless the same is sent', as
   ])
 })
 
-test('a password from a variable of the shell changes the result, but not one from the environment', async () => {
+test('a password from a variable of the shell is refused, but not one from the environment', async () => {
   vi.stubEnv('PWD', '/home/ada')
   const fields = { load, request: { ...request, method: 'POST', form: { pwd: '{{env.PWD}}' } } }
   const prepare = (environment = null) => prepareRun({ fields, files: { folder: '.' } }, { environment })
-  expect(seriousness(await prepare())).toEqual([['request.form.pwd', true]])
+  await expect(prepare()).rejects.toMatchObject({ problems: [{ path: 'request.form.pwd' }] })
   const qa = { name: 'qa', target: request.url, secrets: ['PWD'], secretValues: { PWD: 'correct-horse' } }
   expect(seriousness(await prepare(qa))).toEqual([])
 })

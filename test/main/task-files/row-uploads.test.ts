@@ -13,7 +13,7 @@ import { executed } from '../../support/prepared.ts'
 import { startSite, type Visit } from '../../support/site.ts'
 
 const load = { users: 1, iterations: 2 }
-const FILES = { 'ä.png': Buffer.of(0, 255, 13, 10, 34), 'b.txt': Buffer.from('{{seq}} ü') }
+const FILES = { 'ä.png': Buffer.of(0, 255, 13, 10, 34), 'b.txt': Buffer.from('{{title}} ü') }
 const bodyFile = 'docs/{{f.file}}'
 const dataOf = (names: string[], more = {}) => ({
   f: { csv: 'f.csv', content: ['file', ...names].join('\n'), ...more },

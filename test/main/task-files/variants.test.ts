@@ -129,13 +129,12 @@ test.each([
   expect(warnings).toMatchObject([{ path: 'thresholds', changesResult: true }])
 })
 
-test('a threshold on logins in an excluded ramp is left out with a warning', async () => {
+test('a threshold on logins in an excluded ramp is refused', async () => {
   const steps = [
     { name: 'login', once: 'user', request },
     { name: 'list', request },
   ]
   const task = { load: { ...twenty, ramp: '1m' }, steps, thresholds: ['login: p95<1s', 'list: p95<1s'] }
   expect((await prepare(task, {})).spec.thresholds).toEqual(task.thresholds)
-  const { spec, warnings } = await prepare(task, { excludeRamp: true })
-  expect([spec.thresholds, warnings]).toMatchObject([['list: p95<1s'], [{ changesResult: true }]])
+  await expect(prepare(task, { excludeRamp: true })).rejects.toThrow('login: p95<1s would have no values')
 })

@@ -29,6 +29,7 @@ import type { Message } from '../../../shared/messages/message.ts'
 import { flagWarning } from '../input/unused-flags.ts'
 import { linesForEditors } from '../output/editor-files.ts'
 import { words } from '../output/words.ts'
+import { readYaml } from '../../../shared/task-text/read-yaml.ts'
 import { taskYaml } from '../../../shared/task-text/task-yaml.ts'
 
 export interface ImportFlags extends FileFlags {
@@ -120,10 +121,12 @@ function printNotes(
 }
 
 /**
- * Writes a task as YAML for people to edit. Never overwrites a file. Throws AppError `bad-input`.
+ * Writes a task for people to edit: its YAML, or JSON if the name ends with `.json`. Never overwrites a file. Throws AppError `bad-input`.
  * @param otherName the hint of that error, which suggests another file name.
  */
 export async function writeTaskFile(file: string, text: string, otherName: string): Promise<void> {
+  if (/\.json$/i.test(file))
+    return writeNewFile(file, `${JSON.stringify(await readYaml(text, file), null, 2)}\n`, otherName)
   await writeNewFile(file, existsSync(file) ? text : `${linesForEditors(file, text)}${text}`, otherName)
 }
 

@@ -1,4 +1,5 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
+import { LaneFailure } from '../transport/common/failure.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../shared/errors.ts'
 import type { ContentDecoder } from '../measure/content-decoder.ts'
@@ -431,7 +432,13 @@ export class IterationLane implements Lane {
     const [links, { server }] = [this.#parts.links!, this.#stepOf(iteration)]
     const linked = iteration.own === null ? links.linkedServer(iteration) : null
     if (linked === null && server === undefined) return null
-    const built = iteration.own ?? links.builtFor(iteration)
+    let built
+    try {
+      built = iteration.own ?? links.builtFor(iteration)
+    } catch (error) {
+      if (error instanceof LaneFailure) return error.failure.message
+      throw error
+    }
     if (linked !== null && originText(built) !== linked) return linkFailure(linked, links.homeOf(iteration))
     iteration.own = built.host === NO_SERVER ? null : built
     return iteration.own === null ? serverFailure(server!.text(iteration.n)) : null

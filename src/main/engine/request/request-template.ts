@@ -74,9 +74,15 @@ function unusedWord(texts: readonly string[]): string {
 
 /** Applies a change to every text that may contain variables. */
 function withTexts(request: RequestSpec, change: (text: string) => string): RequestSpec {
-  const each = (values: Record<string, string | string[]>): Record<string, string | string[]> =>
+  const each = (
+    values: Record<string, string | string[]>,
+    named = (name: string) => name,
+  ): Record<string, string | string[]> =>
     Object.fromEntries(
-      Object.entries(values).map(([name, value]) => [name, Array.isArray(value) ? value.map(change) : change(value)]),
+      Object.entries(values).map(([name, value]) => [
+        named(name),
+        Array.isArray(value) ? value.map(change) : change(value),
+      ]),
     )
   const texts = (['body', 'send', 'message'] as const).flatMap((name) =>
     request[name] === undefined ? [] : [[name, change(request[name])] as const],
@@ -86,12 +92,13 @@ function withTexts(request: RequestSpec, change: (text: string) => string): Requ
     url: change(request.url),
     headers: each(request.headers),
     ...Object.fromEntries(texts),
-    ...(request.form === undefined ? {} : { form: each(request.form) }),
+    ...(request.form === undefined ? {} : { form: each(request.form, change) }),
     ...(request.multipart === undefined
       ? {}
       : {
           multipart: request.multipart.map((part) => ({
             ...part,
+            name: change(part.name),
             ...(part.value === undefined ? {} : { value: change(part.value) }),
             ...(part.filename === undefined ? {} : { filename: change(part.filename) }),
           })),
@@ -209,6 +216,10 @@ export class RequestTemplate implements RequestSource {
     if (this.#body === null) return this.#beforeLength.render(n) + this.#fixedBody
     const body = this.#body.render(n)
     return this.#beforeLength.render(n) + String(sentLength(body)) + this.#afterLength.render(n) + body
+  }
+
+  pathFor(n: number): string {
+    return this.#path.render(n)
   }
 
   isHead(): boolean {

@@ -87,6 +87,10 @@ class SignedSource implements RequestSource {
     return this.#lastRequest.request
   }
 
+  pathFor(n: number): string {
+    return this.#request.source?.pathFor?.(n) ?? this.#request.path
+  }
+
   isHead(): boolean {
     return this.#request.method === 'HEAD'
   }

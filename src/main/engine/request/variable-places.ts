@@ -1,4 +1,6 @@
-import { fieldEncoder, partEncoder } from '../../content/encode-text.ts'
+import { fieldEncoder, partEncoder, UnwritableText } from '../../content/encode-text.ts'
+import { errorReason } from '../../../shared/errors.ts'
+import { LaneFailure } from '../transport/common/failure.ts'
 import { VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
 
 /**
@@ -150,7 +152,7 @@ export function placeInBody(contentType: string, before: string): Place {
 function placeInPart(before: string): Place {
   const part = before.slice(before.lastIndexOf('\r\nContent-Disposition:') + 2)
   const end = part.indexOf('\r\n\r\n')
-  if (end === -1 && /filename="[^"]*$/.test(part)) return inFileName
+  if (end === -1 && /name="[^"]*$/.test(part)) return inFileName
   const type = /^content-type: *([^\r\n]*)/im.exec(part.slice(0, end))?.[1] ?? ''
   const start = part.slice(end + 4)
   const place = placeInBody(type, start)
@@ -158,9 +160,16 @@ function placeInPart(before: string): Place {
   return (value) => recode(place(value))
 }
 
-/** Converts binary text from UTF-8 to the charset of `encode`, if there is one. */
+/** Converts binary text from UTF-8 to the charset of `encode`, if there is one. Throws LaneFailure `other`. */
 export function recoding(encode: ((text: string) => Buffer) | null): Place {
-  return encode === null ? asIs : (bytes) => encode(utf8Of(bytes)).toString('latin1')
+  if (encode === null) return asIs
+  return (bytes) => {
+    try {
+      return encode(utf8Of(bytes)).toString('latin1')
+    } catch (error) {
+      throw error instanceof UnwritableText ? new LaneFailure('other', errorReason(error)) : error
+    }
+  }
 }
 
 /** Escapes like browsers do. Also escapes backslashes, with which many servers would not find the closing quote. */

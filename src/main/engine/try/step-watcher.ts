@@ -207,7 +207,7 @@ function targetOf(compiled: CompiledSteps, iteration: Iteration): { method: stri
   if (target.grpc !== undefined) return { method: target.method, url: sentUrl(target, target.path) }
   // Nothing was sent, so `path` is still that of an earlier step.
   compiled.values?.enter?.(iteration)
-  return { method: target.method, url: sentUrl(target, (own ?? target.source?.requestFor(n) ?? target).path) }
+  return { method: target.method, url: sentUrl(target, own?.path ?? target.source?.pathFor?.(n) ?? target.path) }
 }
 
 function valuesKnownTo({ names, rows }: CompiledSteps, { n, values }: Iteration): NamedValue[] {

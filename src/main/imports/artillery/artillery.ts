@@ -1,4 +1,6 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
+import { literalVar } from '../../../shared/task/expressions/template-text.ts'
+import { ofEach } from '../../../shared/records.ts'
 import { stepsIn } from '../../../shared/task/steps/flow.ts'
 import { MAX_STEPS } from '../../../shared/task/steps/steps.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
@@ -186,7 +188,8 @@ function workloadOf(
   if (executed === null) {
     const builder = new PlainSteps({ ...context, server })
     const built = builder.build(calls, flow)
-    return { ...built, ...builder.auth, vars: values.vars, env: values.env, hasExpectations: builder.hasExpectations }
+    const vars = ofEach(values.vars, literalVar)
+    return { ...built, ...builder.auth, vars, env: values.env, hasExpectations: builder.hasExpectations }
   }
   const builder = new ProcessorSteps({ ...context, ...executed, server })
   const steps = builder.build(calls)

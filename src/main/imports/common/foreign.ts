@@ -47,10 +47,7 @@ export function number(value: unknown): number | undefined {
   return typeof value === 'number' && Number.isFinite(value) ? value : undefined
 }
 
-/** Escapes `{{` in texts of other programs, which would otherwise start a variable. */
-export function literally(text: string): string {
-  return text.replaceAll('{{', "{{'{{'}}")
-}
+export { literally } from '../../../shared/task/expressions/template-text.ts'
 
 /** Moves a URL to another server: keeps path and query after the given base URL. */
 export function moveUrl(url: string, server: string | undefined): string {

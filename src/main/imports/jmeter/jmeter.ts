@@ -1,4 +1,6 @@
 import { AppError } from '../../../shared/errors.ts'
+import { literalVar } from '../../../shared/task/expressions/template-text.ts'
+import { ofEach } from '../../../shared/records.ts'
 import { readProperties } from '../../../shared/imports/properties.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
@@ -338,7 +340,9 @@ function planParts(
 
 function shared({ vars, env, draw }: PlanValues, { data }: PlanData, rateLimits: object): object {
   return Object.fromEntries(
-    Object.entries({ vars, env, draw, data, rateLimits }).filter(([, entries]) => Object.keys(entries).length > 0),
+    Object.entries({ vars: ofEach(vars, literalVar), env, draw, data, rateLimits }).filter(
+      ([, entries]) => Object.keys(entries).length > 0,
+    ),
   )
 }
 

@@ -64,6 +64,10 @@ export function unusedProxy(spec: TaskSpec, env: NodeJS.ProcessEnv): Problem[] {
   return first === undefined ? [] : [problem(first.name, msg('start.proxyUnused'), msg('start.useProxy'))]
 }
 
+export function hasProxyVariable(env: NodeJS.ProcessEnv): boolean {
+  return ['http_proxy', 'https_proxy', 'all_proxy'].some((name) => variable(env, name) !== null)
+}
+
 /** Returns the proxies that the environment sets for the task's URLs, leaving out hosts in NO_PROXY. */
 function proxiesFor(spec: TaskSpec, env: NodeJS.ProcessEnv): Found[] {
   if (hasScenarios(spec)) return scenarioTasks(spec).flatMap((scenario) => proxiesFor(scenario.spec, env))

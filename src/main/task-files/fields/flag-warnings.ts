@@ -1,6 +1,9 @@
 import { valuesOf, type ResolvedEnvironment } from '../../../shared/environments/environment.ts'
-import { changingResult, problem, type Problem } from '../../../shared/errors.ts'
+import { existsSync } from 'node:fs'
+import { nearest } from '../../../shared/suggest.ts'
+import { AppError, problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
+import { msg as projectMsg } from '../../../shared/messages/en/project.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import { isClosed } from '../../../shared/task/load/load.ts'
@@ -11,7 +14,7 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { parsePairs } from '../sources/task-source.ts'
 import { unusedData } from '../sources/unused-values.ts'
-import { unusedProxy } from './connection.ts'
+import { hasProxyVariable, unusedProxy } from './connection.ts'
 import { meansLogin } from './credentials.ts'
 import { requestUrls } from '../../../shared/environments/task-urls.ts'
 import { hostAndPort } from '../../../shared/environments/servers.ts'
@@ -27,23 +30,44 @@ interface Origin {
 
 type Found = (Problem | false)[]
 
-/** Warns about flags that have no effect on this task, or that work differently than in curl. */
+/**
+ * Warns about flags that have no effect on this task. Throws AppError `bad-input` for those without which other requests
+ * would be sent than were meant.
+ */
 export function flagWarnings(spec: TaskSpec, flags: RunFlags, origin: Origin): Problem[] {
-  const { script, scenarios, data: files = {} } = origin.written
-  const { data = '' } = flags
+  refuse(misunderstood(spec, flags, origin.written))
   return [
     ...ofVariables(origin, flags),
-    flags.scenario !== undefined &&
-      (script ?? scenarios) === undefined &&
-      problem('--scenario', msg('start.noScenarios')),
-    /^@\S+$/.test(data) &&
-      problem('--data', msg('start.dataIsText', { data }), msg('start.useDataFile', { file: data.slice(1) })),
-    Object.keys(files).length === 0 && ifGiven(flags, ['csvMode'], msg('flags.noData')),
+    Object.keys(origin.written.data ?? {}).length === 0 && ifGiven(flags, ['csvMode'], msg('flags.noData')),
     ...unusedData(origin.written, flags).map((names) => problem('--csv', msg('flags.variable', { names }))),
-    ofNumberAsUser(origin.written, flags) || ofAuth(origin.written, flags),
+    ofAuth(origin.written, flags),
     ...ofLoad(spec, flags),
     ...ofConnections(spec, flags),
   ].filter((one) => one !== false)
+}
+
+function refuse(found: Found): void {
+  const problems = found.filter((one) => one !== false)
+  if (problems.length > 0) throw new AppError('bad-input', projectMsg('environment.taskHasProblems'), { problems })
+}
+
+function misunderstood(spec: TaskSpec, flags: RunFlags, written: TaskSpec): Found {
+  const { data = '' } = flags
+  const isScript = spec.script !== undefined
+  return [
+    flags.scenario !== undefined &&
+      (written.script ?? written.scenarios) === undefined &&
+      problem('--scenario', msg('start.noScenarios'), msg('hint.remove')),
+    data.startsWith('@') &&
+      existsSync(data.slice(1)) &&
+      problem('--data', msg('start.dataIsText', { data }), msg('start.useDataFile', { file: data.slice(1) })),
+    ofNumberAsUser(written, flags),
+    flags.proxy === 'env' &&
+      (isScript || protocolOf(spec.request.url) !== 'http') &&
+      hasProxyVariable(process.env) &&
+      spec.transport.proxy === undefined &&
+      problem('--proxy', isScript ? msg('flags.scriptProxy') : msg('start.proxyOnlyHttp'), msg('start.nameProxy')),
+  ]
 }
 
 /** Names those of these flags that are set. */
@@ -82,6 +106,15 @@ function ofVariables({ fields, written, environment }: Origin, flags: RunFlags):
   const envs = unused('env', flags.env).filter((name) =>
     script === undefined ? Object.hasOwn(env, name) : !mayRead(script, name),
   )
+  const notGiven = (kind: string, pairs: string[] = []): string[] =>
+    [...used]
+      .flatMap((one) => (one.startsWith(`${kind}.`) ? one.slice(kind.length + 1) : []))
+      .filter((name) => !pairs.some((pair) => pair.startsWith(`${name}=`)))
+  if (script === undefined)
+    refuse([
+      ...mistyped('--var', vars, notGiven('vars', flags.var)),
+      ...mistyped('--env', envs, notGiven('env', flags.env)),
+    ])
   const why = (prefix: string, names: string[]): Message =>
     msg('flags.variable', { names: names.map((name) => `${prefix}.${name}`).join(', ') })
   return [
@@ -91,6 +124,14 @@ function ofVariables({ fields, written, environment }: Origin, flags: RunFlags):
         : problem('--var', msg('start.varInScript'), msg('start.useEnv'))),
     envs.length > 0 && problem('--env', why(script === undefined ? 'env' : '__ENV', envs)),
   ]
+}
+
+/** With a mistyped name, the run would have the task's own value. */
+function mistyped(flag: string, names: readonly string[], known: readonly string[]): Found {
+  return names.map((name) => {
+    const meant = nearest(name, known)
+    return meant !== null && problem(flag, msg('start.unusedName', { name }), msg('hint.didYouMean', { name: meant }))
+  })
 }
 
 /** A script can read a variable without naming it: through the whole of `__ENV`, or in a built-in library. */
@@ -113,7 +154,7 @@ const OF_AUTH_TYPE: Record<string, (keyof RunFlags)[]> = {
 function ofNumberAsUser({ script }: TaskSpec, flags: RunFlags): Problem | false {
   const [, users] = /^=?(\d+)$/.exec(flags.user ?? '') ?? []
   if (users === undefined || script !== undefined || meansLogin(flags)) return false
-  return changingResult(problem('--user', msg('start.numberAsUser'), msg('start.useUsers', { users })))
+  return problem('--user', msg('start.numberAsUser'), msg('start.useUsers', { users }))
 }
 
 function ofAuth({ auth }: TaskSpec, flags: RunFlags): Problem | false {
@@ -139,14 +180,9 @@ function ofLoad(spec: TaskSpec, flags: RunFlags): Found {
 }
 
 function ofConnections(spec: TaskSpec, flags: RunFlags): Found {
-  const isScript = spec.script !== undefined
   return [
-    isScript && ifGiven(flags, ['follow'], msg('flags.scriptRedirects')),
     neverUsesTls(spec) &&
       ifGiven(flags, ['insecure', 'sni', 'cacert', 'cert', 'key', 'tlsResumption', 'keyExchange'], msg('flags.noTls')),
-    flags.proxy === 'env' &&
-      (isScript || protocolOf(spec.request.url) !== 'http') &&
-      problem('--proxy', isScript ? msg('flags.scriptProxy') : msg('start.proxyOnlyHttp'), msg('start.nameProxy')),
     ...(flags.proxy === 'env' ? [] : unusedProxy(spec, process.env)),
   ]
 }

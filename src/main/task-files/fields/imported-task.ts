@@ -1,6 +1,6 @@
 import { objectFields } from '../../../shared/environments/task-urls.ts'
 import { usedVariables } from '../../../shared/environments/variables.ts'
-import { changingResult, problem, type Problem } from '../../../shared/errors.ts'
+import { inputError, problem, type Problem } from '../../../shared/errors.ts'
 import { isPostmanLike } from '../../../shared/imports/collection-formats.ts'
 import { isSame } from '../../../shared/plain-input.ts'
 import { defined } from '../../../shared/records.ts'
@@ -34,26 +34,27 @@ export function emptyNames(raw: RawTask): string[] {
 }
 
 /**
- * Warns of the values of an environment or of `--env` that do not reach their properties. An import gets no secrets,
+ * Throws AppError `bad-input` for the values of an environment or of `--env` that do not reach their properties. An import gets no secrets,
  * because the stored task would contain them.
  * @param inserted the variables of the environment that the import has got for this run, along with those of `--env`.
  * Undefined if the import was saved before.
  */
-export function unreachedProperties(
+export function requireReachedProperties(
   { imported }: TaskSpec,
   environment: ResolvedEnvironment | null,
   flagged: readonly string[],
   inserted: readonly string[] | undefined,
-): Problem[] {
+): void {
   const { secrets = [], variables = {} } = environment ?? {}
   const isGiven = (name: string): boolean =>
     inserted === undefined
       ? Object.hasOwn(variables, name) || flagged.includes(name)
       : Object.hasOwn(variables, name) && !inserted.includes(name)
-  return (imported?.fixed ?? [])
+  const [first, ...others] = (imported?.fixed ?? [])
     .filter((name) => secrets.includes(name) || isGiven(name))
     .map((name) => msg(secrets.includes(name) ? 'start.secretProperty' : 'start.fixedProperty', { name }))
-    .map((text) => changingResult(problem('', text)))
+    .map((text) => problem('', text))
+  if (first !== undefined) throw inputError([first, ...others])
 }
 
 /** The task without the gaps that `--drop` names. */

@@ -18,6 +18,7 @@ import type { UploadSpec } from '../../../shared/task/task.ts'
 import { objectFields, mapParts } from '../../../shared/environments/task-urls.ts'
 import { filledUrl } from '../../../shared/task/request/filled-url.ts'
 import { readCodeFiles } from './code-files.ts'
+import { literally } from '../../../shared/task/expressions/template-text.ts'
 import { isRowPath } from '../../../shared/task/data/uploads.ts'
 
 /** Flags override the request of the task file. @param given the values of the environment. */
@@ -255,7 +256,7 @@ async function partWithFile(part: unknown, at: string, folder: string, problems:
   const bytes = await readContent(path, at === '--form' ? at : `${at}.file`, problems)
   const type = mimeTypeOf(file)
   return {
-    filename: basename(path),
+    filename: literally(basename(path)),
     ...(type === undefined ? {} : { contentType: type }),
     ...rest,
     ...(bytes === null || Buffer.isBuffer(bytes) ? { base64: bytes?.toString('base64') ?? '' } : { upload: bytes }),

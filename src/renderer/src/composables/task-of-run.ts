@@ -1,6 +1,6 @@
 import { isSame } from '../../../shared/plain-input.ts'
 import { defined, isRecord } from '../../../shared/records.ts'
-import { ONCE } from '../../../shared/task/expressions/template-text.ts'
+import { hasVariables } from '../../../shared/task/expressions/template-text.ts'
 import { isOwnLoad, tagsWith, variantOf } from '../../../shared/task/load/load-variant.ts'
 import { MASK } from '../../../shared/task/masking.ts'
 import { archivedSpec } from '../../../shared/task/secrets/mask-spec.ts'
@@ -79,7 +79,7 @@ function recovered(sides: Sides, path: string[], recovery: Recovery): unknown {
   if (isEnv(path.slice(0, -1)) && written !== undefined) return written
   // Only an environment sets these.
   if (name === 'servers' && (parent === 'code' || path.at(-3) === 'steps')) return written
-  if (parent === 'vars' && typeof written === 'string' && written.search(ONCE) >= 0 && run !== undefined) return written
+  if (parent === 'vars' && typeof written === 'string' && hasVariables(written) && run !== undefined) return written
   if (isOfLoad(path) && run !== undefined && recovery.hasVariant) {
     recovery.isLoadUnknown = true
     return written ?? run

@@ -99,6 +99,12 @@ export const data = {
   'upload.invalid': 'upload needs the path, the size and the hash of a file.',
   'upload.useFile': 'It is set automatically. Name the file with bodyFile, or with file in a part.',
   'upload.signed': 'A body with a file larger than 4 MiB cannot be signed.',
+  'upload.hasVariable': 'The file contains {variable}, but is sent as bytes, in which no variable is replaced.',
+  'upload.makeSmaller': 'Variables work in a body of up to 4 MiB. Make the file smaller, or write the value into it.',
+  'upload.saveAsText': 'Save it as UTF-8, or name its charset in the Content-Type.',
+  'upload.useValue':
+    'Put its text into the value of the part, with a filename. To send the braces, give the file as base64.',
+  'upload.useColumn': 'Write the value into the file, or build the body from the columns of the row.',
   'upload.hashBefore': 'Compute the hash of the file before the run, and pass it as a variable.',
   'data.secretFileMissing': 'The file {path} is missing. It has secrets ({columns}), so it is passed on separately.',
   'data.supplyFile': 'Ask the author of the task for it, and save it as {path}. Or pass --csv {name}=FILE.',

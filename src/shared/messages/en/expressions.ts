@@ -96,6 +96,8 @@ export const expressions = {
   'jsonPath.filterExample': 'Compare a member with a fixed value: $.items[?(@.id == 5)].sku',
   'jsonPath.invalid': '{path} is not a valid JSON path: the problem starts at character {position}.',
   'charset.unwritable': 'Text cannot be sent in the charset {name}.',
+  'charset.lacks': 'The body has a character that the charset {name} lacks.',
+  'charset.useUtf8': 'Declare charset=utf-8, or remove the character.',
   'charset.saveAsDeclared': 'Save the file in that encoding, or change the charset of the Content-Type.',
   'charset.sendBytes': 'Declare another charset, or send the bytes as bodyBase64.',
   'selector.needsQuotes': '{language} needs a selector in quotes, but is followed by {value}.',
@@ -149,7 +151,6 @@ export const expressions = {
   'warning.formWithoutType':
     'The body looks like a form, but the request has no Content-Type, so variables in it are not escaped either.',
   'warning.useForm': 'Use form (--data-urlencode), or add the header Content-Type: application/x-www-form-urlencoded.',
-  'warning.bracesAsText': '{variable} is not a value that can be used here, so it is taken as text.',
 } as const
 
 export const msg = messagesOf({ ...common, ...expressions })

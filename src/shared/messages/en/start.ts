@@ -67,11 +67,13 @@ export const start = {
   'start.onlyCopy': 'The file of this task is not on this machine, so a copy from an earlier start is executed.',
   'start.varInScript': 'A script cannot read this variable.',
   'start.useEnv': 'Use --env instead.',
-  'start.noScenarios': 'The task has no scenarios, so all of it is executed.',
-  'start.dataIsText': '"{data}" is sent as text.',
+  'start.noScenarios': 'The task has no scenarios.',
+  'start.dataIsText': '"{data}" would be sent as text.',
+  'start.proxyOnlyHttp': 'The proxy from the environment applies only to HTTP requests.',
+  'flags.scriptProxy': 'A script cannot use the proxy from the environment.',
+  'start.unusedName': 'The task does not use {name}.',
+  'start.nameServer': "List the task's server under servers in the environment, or run without it.",
   'start.useDataFile': 'To send the content of a file, use --data-file {file}.',
-  'start.proxyOnlyHttp':
-    'The proxy from the environment applies only to HTTP requests, so the target is reached directly.',
   'start.nameProxy': 'To use a proxy, name it, e.g. --proxy http://proxy.example:3128.',
   'start.proxyUnused': 'This proxy is not used: requests are sent directly to the target.',
   'start.useProxy': 'To use it, add --proxy env.',
@@ -126,7 +128,9 @@ export const start = {
   'start.sharingWorkers': 'The run "{name}" ({runId}) is using {names} too. The runs share their CPU and network.',
   'start.furtherUsers':
     '__VU goes up to {users} here, and to about {inK6} in k6, which moves users between scenarios that overlap. The number of active users is the same.',
-  'start.thresholdOfLogin': '{expression} is left out, because users log in during the ramp, which is not measured.',
+  'start.thresholdOfLogin':
+    '{expression} would have no values, because users log in during the ramp, which is not measured.',
+  'start.measureRamp': 'Remove the threshold, or measure the ramp too.',
   'start.thresholdOfOther': 'This threshold is left out, because its scenario does not run.',
   'start.k6Feature': 'This experimental feature of k6 has no effect here.',
 
@@ -154,8 +158,6 @@ export const start = {
   'flags.noThresholds': 'No effect, because the task has no thresholds.',
   'flags.noTls': 'No effect, because the request does not use TLS.',
   'flags.authType': 'No effect on authentication of the type {type}.',
-  'flags.scriptRedirects': 'No effect, because a script follows redirects itself. Limit them with --max-redirects.',
-  'flags.scriptProxy': 'A script does not use the proxy from the environment, so its servers are reached directly.',
 } as const
 
 export const msg = messagesOf({ ...common, ...start })

@@ -91,6 +91,8 @@ export const expressions: Record<keyof typeof english, string> = {
   'jsonPath.filterExample': '请将成员与固定值比较：$.items[?(@.id == 5)].sku',
   'jsonPath.invalid': '{path}从第{position}个字符起不是 JSON 路径。',
   'charset.unwritable': '无法以字符集{name}发送文本。',
+  'charset.lacks': '请求体中含有字符集 {name} 没有的字符。',
+  'charset.useUtf8': '请声明 charset=utf-8，或删除该字符。',
   'charset.saveAsDeclared': '请以该编码保存文件，或修改 Content-Type 的 charset。',
   'charset.sendBytes': '请声明其他字符集，或以 bodyBase64 提供字节。',
   'selector.needsQuotes': '{language}后面应是带引号的选择器，而不是{value}。',
@@ -142,5 +144,4 @@ export const expressions: Record<keyof typeof english, string> = {
   'digest.nameValues': '请改为逐个写出各个值。',
   'warning.formWithoutType': '请求体看起来是表单，但请求没有 Content-Type，因此其中的变量也不会被转义。',
   'warning.useForm': '请使用 form（--data-urlencode），或添加请求头 Content-Type: application/x-www-form-urlencoded。',
-  'warning.bracesAsText': '{variable} 不是可以在此处使用的值，因此按文本处理。',
 }

@@ -62,10 +62,13 @@ export const start: Record<keyof typeof english, string> = {
   'start.onlyCopy': '此任务的文件不在本机，因此执行的是之前某次启动时的副本。',
   'start.varInScript': '脚本无法读取此变量。',
   'start.useEnv': '请改用 --env。',
-  'start.noScenarios': '任务没有场景，因此将完整执行。',
-  'start.dataIsText': '“{data}”将作为文本发送。',
+  'start.noScenarios': '该任务没有场景。',
+  'start.dataIsText': '“{data}”会作为文本发送。',
+  'start.proxyOnlyHttp': '环境变量中的代理只适用于 HTTP 请求。',
+  'flags.scriptProxy': '脚本不能使用环境变量中的代理。',
+  'start.unusedName': '该任务没有使用 {name}。',
+  'start.nameServer': '请在环境的 servers 中列出该任务的服务器，或者不使用该环境运行。',
   'start.useDataFile': '要发送文件内容，请使用 --data-file {file}。',
-  'start.proxyOnlyHttp': '环境变量中的代理只用于 HTTP 请求，因此将直接连接目标。',
   'start.nameProxy': '要使用代理，请直接指定，例如 --proxy http://proxy.example:3128。',
   'start.proxyUnused': '未使用此代理：请求直接发往目标。',
   'start.useProxy': '要使用它，请添加 --proxy env。',
@@ -116,7 +119,8 @@ export const start: Record<keyof typeof english, string> = {
   'start.sharingWorkers': '运行“{name}”（{runId}）也在使用 {names}。这些运行共用其 CPU 和网络。',
   'start.furtherUsers':
     '这里 __VU 最大为 {users}，而在 k6 中约为 {inK6}，因为 k6 会在重叠的场景之间转移用户。活跃用户数相同。',
-  'start.thresholdOfLogin': '用户在爬升期间登录，而爬升不计入结果，因此 {expression} 被略去。',
+  'start.thresholdOfLogin': '用户在爬升期间登录，而爬升不计入结果，因此 {expression} 不会有任何数值。',
+  'start.measureRamp': '请删除该阈值，或把爬升也计入结果。',
   'start.thresholdOfOther': '此通过标准所属的场景不运行，因此被略去。',
   'start.k6Feature': 'k6 的这项实验功能在此无效。',
 
@@ -142,6 +146,4 @@ export const start: Record<keyof typeof english, string> = {
   'flags.noThresholds': '不起作用，因为任务没有通过标准。',
   'flags.noTls': '不起作用，因为请求不使用 TLS。',
   'flags.authType': '对 {type} 类型的认证不起作用。',
-  'flags.scriptRedirects': '不起作用，因为脚本自行跟随重定向。可用 --max-redirects 限制次数。',
-  'flags.scriptProxy': '脚本不使用环境变量中的代理，因此会直接访问服务器。',
 }

@@ -178,11 +178,6 @@ export function isGrpcCheck(expression: string): boolean {
   return /^\s*grpc-status\b/i.test(expression)
 }
 
-/** @param expression canonical. */
-export function alwaysHoldsOverHttp(expression: string): boolean {
-  return expression.startsWith('grpc-status !=')
-}
-
 function parseGrpcStatus(rest: string): ParsedCheck {
   const example = msg('check.grpcExample')
   const match = /^(==|!=|in\b|=)\s*([^]+)$/i.exec(rest)

@@ -4,12 +4,11 @@ import { EXPRESSIONS } from '../masking.ts'
 import { parseTemplate, variablesIn, type KnownNames, type TemplatePart } from './template-text.ts'
 
 /**
- * Variables in the texts of checks, conditions, extractions and expectations. Responses can contain braces of their own,
- * such as `{{title}}`. So unlike in a request, braces that name no value of the task are text, and get a warning.
+ * Variables in the texts of checks, conditions, extractions and expectations. Unlike in a request, a lone `{{` is text.
  */
 export interface ExpressionText {
   parts: TemplatePart[]
-  /** The braces that stay text, each with a hint. */
+  /** The braces that name no value, for which the task is refused. */
   unreplaced: { written: string; hint: Text }[]
 }
 
@@ -31,7 +30,7 @@ export function parseExpressionText(text: string, known?: KnownNames): Expressio
     if (!parsed.ok) {
       unreplaced.push({ written, hint: parsed.hint })
     } else if (content.trim() === 'date' || variablesIn(parsed.parts).some(({ kind }) => UNREPEATABLE.has(kind))) {
-      unreplaced.push({ written, hint: msg('warning.useDraw') })
+      unreplaced.push({ written, hint: msg('variable.useDraw') })
     } else {
       parts.push(text.slice(from, index), ...parsed.parts)
       from = index + written.length

@@ -79,6 +79,16 @@ export function hasVariables(text: string): boolean {
   return text.includes('{{')
 }
 
+/** Escapes the braces of a text, so that it is sent as it is. */
+export function literally(text: string): string {
+  return text.replaceAll('{{', "{{'{{'}}")
+}
+
+/** Like {@link literally}, for a value of `vars`, which keeps its {@link ONCE}. */
+export function literalVar(text: string): string {
+  return text.replace(EXPRESSIONS, (braces) => (braces.search(ONCE) === 0 ? braces : literally(braces)))
+}
+
 /** Parses a text with variables. Without `known` only the syntax is checked, and any name is accepted. */
 export function parseTemplate(text: string, known?: KnownNames): ParsedTemplate {
   const parts: TemplatePart[] = []

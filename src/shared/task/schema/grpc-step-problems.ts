@@ -1,26 +1,17 @@
 import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/request.ts'
-import { alwaysHoldsOverHttp, isGrpcCheck } from '../expressions/check.ts'
+import { isGrpcCheck } from '../expressions/check.ts'
 import { callsGrpc } from '../protocol.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
 
 /** Reports what only a gRPC step can have, and what it cannot have. The fields of its request are checked elsewhere. */
 export function grpcStepProblems(spec: TaskSpec, steps: readonly StepSpec[]): Problem[] {
-  if (!steps.some(callsGrpc)) return statusChecks(spec.checks, '', (text) => !alwaysHoldsOverHttp(text))
-  return steps.flatMap((step, i) => {
+  const ofSteps = steps.flatMap((step, i) => {
     const at = `steps[${i}].`
     return callsGrpc(step) ? callProblems(spec, step, at) : statusChecks(step.checks, at)
   })
-}
-
-/** Version 0.4 accepted these checks in a task without gRPC, and its run could pass. */
-export function grpcCheckWarnings({ steps, checks }: TaskSpec): Problem[] {
-  if (steps === undefined || steps.some(callsGrpc)) return []
-  return [
-    ...statusChecks(checks, '', alwaysHoldsOverHttp),
-    ...steps.flatMap((step, i) => statusChecks(step.checks, `steps[${i}].`)),
-  ]
+  return steps.some(callsGrpc) ? ofSteps : [...statusChecks(spec.checks, ''), ...ofSteps]
 }
 
 /** The `auth` of a step is mostly that of its task, so its problems are named at the URL. */
@@ -36,10 +27,8 @@ function callProblems(spec: TaskSpec, step: StepSpec, at: string): Problem[] {
   ].filter((found) => found !== false)
 }
 
-function statusChecks(checks: readonly string[] | undefined, at: string, fits = (_: string) => true): Problem[] {
+function statusChecks(checks: readonly string[] | undefined, at: string): Problem[] {
   return (checks ?? []).flatMap((text, i) =>
-    isGrpcCheck(text) && fits(text)
-      ? problem(`${at}checks[${i}]`, msg('protocol.grpcStatusOnly'), msg('protocol.checkStatus'))
-      : [],
+    isGrpcCheck(text) ? problem(`${at}checks[${i}]`, msg('protocol.grpcStatusOnly'), msg('protocol.checkStatus')) : [],
   )
 }

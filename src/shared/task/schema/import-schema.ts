@@ -30,7 +30,8 @@ export const importObject = z.strictObject({
   fixed: z
     .array(z.string())
     .meta({
-      description: 'Properties of a JMeter plan that an environment or --env cannot change. A run warns if it has one.',
+      description:
+        'Properties of a JMeter plan that an environment or --env cannot change. A run that has one is refused.',
     })
     .optional(),
   leftOut: z

@@ -22,8 +22,8 @@ interface Names {
 
 const OF_STEP = ['request', 'checks', 'extract', 'thinkTime', 'auth']
 const OF_WORKLOAD = ['headers', 'auth', 'checks', 'flow']
-/** Their braces are text unless they name a value. */
-const MAY_BE_TEXT = new Set(['checks', 'extract', 'expect', 'filename', 'if', 'until', 'while'])
+/** Responses can have braces of their own, so here a name is not taken for one that code may set. */
+const MAY_BE_TEXT = new Set(['checks', 'extract', 'expect', 'if', 'until', 'while'])
 const NO_TEMPLATES = new Set(['code', 'transaction', 'bodyFile', 'file', 'proto'])
 /** Their arguments are names of values. */
 const TAKES_NAMES = /^(?:raw|json|base64(?:url)?|(?:hmac-)?(?:md5|sha\d+)(?:-\w+)?)(?=\s)/
@@ -81,7 +81,12 @@ function inValue(value: unknown, key: string, names: Names, groups: readonly str
   if (Array.isArray(value)) return value.map((one) => inValue(one, '', own, groups))
   // Users choose the names of these fields.
   const hasOwnKeys = key === 'form' || key === 'headers' || key === 'extract'
-  if (isRecord(value)) return ofEach(value, (one, name) => inValue(one, name, own, groups, hasOwnKeys))
+  if (isRecord(value)) {
+    const named = (name: string): unknown => (key === 'form' ? inValue(name, '', own, groups) : name)
+    return Object.fromEntries(
+      Object.entries(value).map(([name, one]) => [named(name), inValue(one, name, own, groups, hasOwnKeys)]),
+    )
+  }
   if (typeof value !== 'string' || !value.includes('{{')) return value
   return value.replace(EXPRESSIONS, (written, content: string, at: number) => {
     // A name in the host is more likely one of `vars` or `env`, which the message for it then suggests.

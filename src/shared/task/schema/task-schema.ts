@@ -44,6 +44,7 @@ import { toProblems } from './task-problems.ts'
 import { quoteWarnings } from './quote-warnings.ts'
 import { warningsOf } from './task-warnings.ts'
 import { columnsAsUsed, templateProblems } from '../values/template-problems.ts'
+import { unreplacedProblems } from './unreplaced-braces.ts'
 import { transportObject, transportConflicts, withSeparateKey } from './transport-schema.ts'
 import { pacingProblems } from './pacing-schema.ts'
 import {
@@ -227,6 +228,7 @@ function inconsistencies(
       ...(check.templates
         ? [templateProblems, codeVariableProblems, loopRowProblems, userDrawProblems].flatMap((of) => of(specs[i]!))
         : []),
+      ...unreplacedProblems(specs[i]!, spec),
       ...protocolsOf(specs[i]!, written),
     ]),
     ...userRowProblems(spec, specs),

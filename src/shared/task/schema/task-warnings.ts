@@ -14,9 +14,8 @@ import { maskVariables } from '../masking.ts'
 import type { RequestSpec, TaskSpec } from '../task.ts'
 import { holdWarnings } from './hold-schema.ts'
 import { broadcastWarnings } from './socket-schema.ts'
-import { grpcCheckWarnings } from './grpc-step-problems.ts'
 import { newUserWarnings } from './code-problems.ts'
-import { variableWarnings } from './variable-warnings.ts'
+import { systemSecrets } from './unreplaced-braces.ts'
 import { msg as expressionMsg } from '../../messages/en/expressions.ts'
 import { loopRowWarnings } from '../users/row-problems.ts'
 import { drawWarnings } from '../users/drawn-uses.ts'
@@ -47,9 +46,8 @@ export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Prob
     ...movedOnceWarnings(spec),
     ...broadcastWarnings(spec),
     ...holdWarnings(spec),
-    ...variableWarnings(spec),
+    ...systemSecrets(spec),
     ...newUserWarnings(spec),
-    ...grpcCheckWarnings(spec),
   ]
 }
 
@@ -105,7 +103,6 @@ function requestWarnings(request: RequestSpec, writtenUrl: string): Problem[] {
       problem('request.send', msg('warning.backslash'), msg('warning.writeLineBreak')),
     jsonWarning(request),
     formWarning(request),
-    request.upload !== undefined && problem('request.body', msg('warning.largeFile')),
   ]
   return warnings.filter((warning) => warning !== false)
 }

@@ -64,5 +64,9 @@ interface PlacedText {
 function placedTextsIn(value: unknown, path: string): PlacedText[] {
   if (typeof value === 'string') return value.includes('{{') || value.includes('step.') ? [{ path, text: value }] : []
   if (Array.isArray(value)) return value.flatMap((one, i) => placedTextsIn(one, joinPath(path, i)))
-  return isRecord(value) ? Object.entries(value).flatMap(([name, one]) => placedTextsIn(one, joinPath(path, name))) : []
+  return isRecord(value)
+    ? Object.entries(value).flatMap(([name, one]) =>
+        [name, one].flatMap((text) => placedTextsIn(text, joinPath(path, name))),
+      )
+    : []
 }

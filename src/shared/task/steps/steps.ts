@@ -1,5 +1,5 @@
 import { codeOfStep, flowCode, hasStepCode } from '../code.ts'
-import { alwaysHoldsOverHttp, checksOf, formatCheck, isGrpcCheck } from '../expressions/check.ts'
+import { checksOf, formatCheck, isGrpcCheck } from '../expressions/check.ts'
 import { parseDuration, formatDuration } from '../../duration.ts'
 import type { RateUnit } from '../../format.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
@@ -74,9 +74,7 @@ export function rateUnit(spec: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>)
  */
 export function stepTasks(spec: TaskSpec): TaskSpec[] {
   const { steps, stepOrder: _, flow: __, code: ___, ...task } = spec
-  // The setup and the teardown are left out, as they are in the task that nodes execute.
-  const hasCalls = steps?.some((step) => callsGrpc(step) && step.once !== 'setup' && step.once !== 'teardown') === true
-  const ofHttp = spec.checks.filter((text) => !isGrpcCheck(text) || (!hasCalls && alwaysHoldsOverHttp(text)))
+  const ofHttp = spec.checks.filter((text) => !isGrpcCheck(text))
   return steps === undefined
     ? [spec]
     : steps.map((step, i) => ({

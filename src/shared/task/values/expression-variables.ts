@@ -1,5 +1,7 @@
 import { problem, type Problem } from '../../errors.ts'
-import { msg } from '../../messages/en/expressions.ts'
+import { msg } from '../../messages/en/task.ts'
+import { english } from '../../messages/message.ts'
+import { EXPRESSIONS } from '../masking.ts'
 import { parseCheck } from '../expressions/check.ts'
 import { mapExpectationTexts, parseExpectation } from '../expressions/expect.ts'
 import { parseExpressionText, textsOf } from '../expressions/expression-text.ts'
@@ -74,7 +76,6 @@ function textsOfCheck(expression: string, path: string, steps: number[]): Placed
   return textsOf(parsed.check, mapCheck).map(({ text }) => ({ path, text, steps, further: [], needsValue }))
 }
 
-/** Includes names for which the task has no value, and which therefore stay text. */
 export function expressionVariables(workload: Workload): Variable[] {
   return placedTexts(workload).flatMap(({ text }) => variablesIn(parseExpressionText(text).parts))
 }
@@ -97,7 +98,7 @@ export function extractedNames(workload: Workload): string[] {
 }
 
 /**
- * Reports values that are used before they are extracted.
+ * Reports braces that name no value, and values that are used before they are extracted.
  * @param before the extracted values that each step can use.
  */
 export function expressionProblems(
@@ -113,19 +114,21 @@ export function expressionProblems(
       ...(placed.needsValue === true ? [parseTemplate(placed.text, { ...known, step: extracted })] : []),
       ...needed.flatMap((name) => scopes.map((scope) => parseTemplate(`{{step.${name}}}`, { ...known, ...scope }))),
     ].find((parsed) => !parsed.ok)
-    return wrong === undefined ? [] : [problem(placed.path, wrong.message, wrong.hint)]
+    return wrong === undefined
+      ? bracesProblems(placed, { ...known, step: extracted })
+      : [problem(placed.path, wrong.message, wrong.hint)]
   })
 }
 
-/** Warns of braces that name no value. */
-export function expressionWarnings(spec: Workload, known: KnownNames): Problem[] {
-  const names = { ...known, step: extractedNames(spec) }
-  return placedTexts(spec).flatMap(({ path, text }) => bracesWarnings(path, text, names))
-}
-
-export function bracesWarnings(path: string, text: string, known: KnownNames): Problem[] {
-  const [first] = parseExpressionText(text, known).unreplaced
-  return first === undefined
-    ? []
-    : [problem(path, msg('warning.bracesAsText', { variable: first.written }), first.hint)]
+function bracesProblems({ path, text }: PlacedText, known: KnownNames): Problem[] {
+  const { unreplaced } = parseExpressionText(text, known)
+  // A variable that lacks a closing brace.
+  const open = /\{\{\s*[\w-]+\.[\w.-]+\}?/.exec(text.replace(EXPRESSIONS, ''))?.[0]
+  const first = unreplaced[0] ?? (open && { written: open, hint: msg('variable.closeBraces') })
+  if (!first) return []
+  const braces = msg('variable.literalBraces')
+  const hint = english(first.hint).includes(english(braces))
+    ? first.hint
+    : msg('text.sentences', { first: first.hint, second: braces })
+  return [problem(path, msg('variable.noValue', { variable: first.written }), hint)]
 }

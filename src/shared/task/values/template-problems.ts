@@ -36,15 +36,13 @@ export function templatesOf(request: RequestSpec): { path: string; text: string 
   )
   const events = socketIoTexts(request.socketio).map(([name, text]) => ({ path: `request.socketio.${name}`, text }))
   const fields = Object.entries(request.form ?? {}).flatMap(([name, value]) =>
-    [value].flat().map((text) => ({ path: joinPath('request.form', name), text })),
+    [name, value].flat().map((text) => ({ path: joinPath('request.form', name), text })),
   )
-  const parts = (request.multipart ?? []).flatMap(({ value, filename }, index) => [
-    ...(value === undefined ? [] : [{ path: `request.multipart[${index}].value`, text: value }]),
-    // The name of a file on disk can contain other braces. They stay text, with a warning.
-    ...(filename === undefined || !parseTemplate(filename).ok
-      ? []
-      : [{ path: `request.multipart[${index}].filename`, text: filename }]),
-  ])
+  const parts = (request.multipart ?? []).flatMap((part, index) =>
+    (['name', 'value', 'filename'] as const).flatMap((key) =>
+      part[key] === undefined ? [] : [{ path: `request.multipart[${index}].${key}`, text: part[key] }],
+    ),
+  )
   return [
     { path: 'request.url', text: request.url },
     ...headers,

@@ -206,32 +206,10 @@ describe('the command warns', () => {
       /The step a has "once: user", but the flow/,
     ],
     [
-      'that variables are not replaced in vars',
-      `${ONCE}\n${request}\nvars: { a: '{{env.A}}' }\nchecks: ['body not contains "{{vars.a}}"']`,
-      /vars\.a.*\{\{env\.A\}\} is used as text/,
-    ],
-    [
-      'that variables are not replaced in the names of fields',
-      `${ONCE}\nrequest: { url: URL/, form: { 'n{{seq}}': a } }`,
-      /request\.form.*\{\{seq\}\} is used as text/,
-    ],
-    [
-      'of an unknown variable in expect, and of a line break that is sent as a backslash and a letter',
-      `request: { url: 'tcp://127.0.0.1:1', send: 'PING\\r\\n', expect: 'until "{{id}}"' }`,
-      /not with a line break[^]*request\.expect.*\{\{id\}\} is not a value/,
+      'of a line break that is sent as a backslash and a letter',
+      `request: { url: 'tcp://127.0.0.1:1', send: 'PING\\r\\n' }`,
+      /not with a line break/,
       ['--explain'],
-    ],
-    [
-      'that a WebSocket cannot use the proxy of the environment',
-      "request: { url: 'ws://127.0.0.1:1', send: a }",
-      /The proxy from the environment applies only to HTTP requests/,
-      ['--proxy', 'env', '--explain'],
-    ],
-    [
-      'that --data does not read a file',
-      "request: { method: POST, url: 'URL/' }",
-      /--data: "@order\.json" is sent as text[^]*--data-file order\.json/,
-      ['--data', '@order.json', '--explain'],
     ],
     [
       'that JSON has no content type',

@@ -43,7 +43,11 @@ it.each(['a single request', 'a step'])('checks %s with the values of its own it
   const { url } = await serve(({ path }) => sleep(5, path))
   const step = {
     request: { url: `${url}{{seq}}/{{draw.id}}` },
-    checks: ['body == "/{{seq}}/{{draw.id}}"', 'body not contains "/{{vars.odd}}/"', 'body not contains "{{title}}"'],
+    checks: [
+      'body == "/{{seq}}/{{draw.id}}"',
+      'body not contains "/{{vars.odd}}/"',
+      `body not contains "{{'{{'}}title}}"`,
+    ],
   }
   const task = {
     vars: { odd: '3' },

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { flagWarnings } from '../../../../src/main/task-files/fields/flag-warnings.ts'
 import { prepareRun } from '../../../../src/main/task-files/prepare-run.ts'
 import { readPlan } from '../../../../src/main/task-files/sources/imported.ts'
@@ -30,7 +30,7 @@ test.each<[Flags, string[], object]>([
   [{ user: 'a', tokenUrl: 'b' }, ['--user, --token-url'], { request, auth: { type: 'bearer', token: 'hunter2' } }],
   [{ user: 'a' }, [], { request, auth: { type: 'basic', password: 'hunter2' } }],
   [{ user: '5', auth: 'basic' }, [], { request }],
-  [{ user: '5', authSecretEnv: 'PATH' }, [], { request }],
+  [{ user: '5', authSecretEnv: 'VITEST' }, [], { request }],
   [{ stage: ['9s:5'] }, ['--stage'], { request, load: users }],
   [{ stage: ['9s:5'] }, ['--stage'], { request, load: { stages: ['9s:2users'] } }],
   [{ stage: ['9s:5/s'] }, [], { request, load: users }],
@@ -55,9 +55,21 @@ test.each([
   ['=5', {}],
   ['5', { auth: { type: 'bearer', token: 'hunter2' } }],
 ])('-u %s with a task that has %j names --users', async (user, auth) => {
-  expect(await warningsOf({ request, load: users, ...auth }, { user })).toMatchObject([
-    { path: '--user', hint: expect.stringContaining('--users 5'), changesResult: true },
-  ])
+  await expect(warningsOf({ request, load: users, ...auth }, { user })).rejects.toMatchObject({
+    problems: [{ path: '--user', hint: expect.stringContaining('--users 5') }],
+  })
+})
+
+test('--proxy env is refused for a WebSocket, which would not use the proxy', async () => {
+  vi.stubEnv('http_proxy', 'http://127.0.0.1:1')
+  onTestFinished(() => void vi.unstubAllEnvs())
+  await expect(warningsOf({ request: { url: 'ws://127.0.0.1/' } }, { proxy: 'env' })).rejects.toMatchObject({
+    problems: [{ path: '--proxy' }],
+  })
+})
+
+test('--data with @ is text if there is no such file', async () => {
+  expect(await warningsOf({ request: { ...request, method: 'POST' } }, { data: '@ada' })).toEqual([])
 })
 
 test('an unused variable is advice, which has its name but not its value', async () => {
@@ -85,7 +97,7 @@ test.each<[string, Flags, string[]]>([
   ['__ENV.BASE', { env: ['BASE=1'] }, []],
   ['__ENV[name]', { env: ['BASE=1'] }, []],
   ['configure(__ENV)', { env: ['BASE=1'] }, []],
-  ['sleep(1)', { follow: true, proxy: 'env', insecure: true, user: '5' }, ['--follow', '--proxy']],
+  ['sleep(1)', { follow: true, insecure: true, user: '5' }, []],
 ])('the script %s with %j gives warnings for %j', (text, flags, paths) => {
   const written = requireTaskSpec({ load: users, script: { file: 'a.js', modules: { 'a.js': text } } })
   const warnings = flagWarnings(written, { ...NO_FLAGS, ...flags }, { fields: {}, written, environment: null })

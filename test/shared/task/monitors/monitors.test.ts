@@ -161,7 +161,8 @@ describe.each([
       'http://b:1/metrics',
     ])
     expect(await urls({ target, variables: { db: 'b:1' } }, '{{vars.db}}/m')).toEqual([moved, 'http://b:1/m'])
-    expect(await urls({ variables: { base: target } })).toEqual(sends === task ? [host, url] : [])
+    if (sends === task) await expect(urls({ variables: { base: target } })).rejects.toThrow('uses none of its')
+    else expect(await urls({ variables: { base: target } })).toEqual([])
   })
 
   test('are replaced by name, with the secrets of the environment', async () => {

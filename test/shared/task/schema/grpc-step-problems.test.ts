@@ -10,9 +10,8 @@ test.each([
   [{ steps: [{ request }], checks: [check] }, 'checks[0]'],
   [{ steps: [{ request, checks: [check] }] }, 'steps[0].checks[0]'],
   [{ steps: [{ request, checks: ['grpc-status == OK'], onFailure: 'continue' }] }, 'steps[0].checks[0]'],
-])('a task of 0.4 that checks grpc-status without gRPC keeps its check, with a warning (%#)', (task, path) => {
-  expect(parseTaskSpec({ load, ...task })).toMatchObject({ ok: true, warnings: [{ path }] })
-  expect(stepTasks(requireTaskSpec({ load, ...task }))[0].checks).toHaveLength(1)
+])('a task that checks grpc-status without gRPC is refused (%#)', (task, path) => {
+  expect(parseTaskSpec({ load, ...task })).toMatchObject({ problems: [{ path }] })
 })
 
 test('beside a gRPC step, the grpc-status check of the task is only for that step', () => {

@@ -97,6 +97,8 @@ export interface RequestSource {
   textFor(n: number): string
   /** The request in parts, for lanes that encode it themselves, such as HTTP/2. */
   requestFor(n: number): CompiledRequest
+  /** The path alone, which is known even if the body cannot be built. */
+  pathFor?(n: number): string
   /** Set if all requests have this path. */
   readonly fixedPath?: string | undefined
   /** The request before it is signed, or before its gRPC message is encoded. */

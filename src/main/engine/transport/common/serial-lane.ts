@@ -1,7 +1,7 @@
 import type { Pooled } from './connection-pool.ts'
 import { renewalAt } from './connector.ts'
 import type { Destination, Dial } from './dial.ts'
-import { isClosing } from './failure.ts'
+import { isClosing, LaneFailure } from './failure.ts'
 import type { Failure } from './failure.ts'
 import type { Holder } from './holder.ts'
 import { NOT_RESENT } from './iteration-queue.ts'
@@ -243,9 +243,26 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
   protected start(connection: SerialConnection, dueAt: number, n: number, since: number, now: number): void {
     this.inFlight++
     connection.n = n
-    const bytes = connection.begin(dueAt, now, since + this.options.timeoutMs)
+    let bytes
+    try {
+      bytes = connection.begin(dueAt, now, since + this.options.timeoutMs)
+    } catch (error) {
+      if (!(error instanceof LaneFailure)) throw error
+      this.renew(connection)
+      return this.failUnbuilt(dueAt, n, error.failure)
+    }
     if (since !== now) this.pool.reschedule(connection, now)
     this.sink.sent(dueAt, now, bytes, n)
+  }
+
+  /** No request can be built from the values of the iteration. Not at once, because the caller is still within `send`. */
+  private failUnbuilt(dueAt: number, n: number, { kind, message }: Failure): void {
+    setImmediate(() => {
+      const now = performance.now()
+      this.inFlight--
+      this.sink.failed(dueAt, 0, now, kind, message, 0, n)
+      this.sink.idle(now)
+    })
   }
 
   private free(connection: SerialConnection): void {

@@ -65,26 +65,30 @@ const TASKS: Record<string, object> = {
 }
 
 describe('braces in a task', () => {
-  it.each(Object.entries(TASKS))('are replaced, refused or warned of after each word of a task with %s', (_, task) => {
+  it.each(Object.entries(TASKS))('are replaced or refused after each word of a task with %s', (_, task) => {
     const json = JSON.stringify({ ...common, ...task })
     expect(parseTaskSpec(JSON.parse(json))).toEqual({ ok: true, value: expect.anything(), warnings: [] })
     const silent = [...json.matchAll(/\w\b(?![,}])/g)].flatMap(({ index }) => {
       const before = json.slice(0, index + 1)
       const parsed = parseTaskSpec(JSON.parse(`${before}{{vars.probe}}${json.slice(index + 1)}`))
-      return parsed.ok && parsed.warnings.length + variablesUsed(parsed.value).length === 0 ? [before.slice(-40)] : []
+      return parsed.ok && variablesUsed(parsed.value).length === 0 ? [before.slice(-40)] : []
     })
     expect(silent).toEqual([])
   })
 
-  it.each(['{{title}}', '{{ user.name }}', '{{vars.none}}', '{{step.title}}', '{{date}}', '{{#each}}'])(
-    'stay text in a check for %s, with a warning',
-    (text) => {
-      expect(parseTaskSpec({ ...common, request: { url }, checks: [`body not contains "${text}"`] })).toMatchObject({
-        ok: true,
-        warnings: [{ path: 'checks[0]', message: expect.stringContaining(text) }],
-      })
-    },
-  )
+  it.each([
+    '{{title}}',
+    '{{ user.name }}',
+    '{{vars.none}}',
+    '{{step.title}}',
+    '{{date}}',
+    '{{#each}}',
+    '{{vars.probe}',
+  ])('are refused in a check for %s', (text) => {
+    expect(parseTaskSpec({ ...common, request: { url }, checks: [`body not contains "${text}"`] })).toMatchObject({
+      problems: [{ path: 'checks[0]', message: expect.stringContaining(text) }],
+    })
+  })
 
   it('are refused in a check if the value is extracted too late', () => {
     const steps = [{ request: { url }, extract: { id: '$.id' }, checks: ['$.a == {{step.id}}'] }]
@@ -101,15 +105,20 @@ it.each([
   expect(warnings.filter(({ message }) => message.includes('looks like a form'))).toHaveLength(count)
 })
 
-it('says that variables in a large body file are not replaced', () => {
-  const request = { url, upload: { path: '/big.json', bytes: 5_000_000, hash: '0'.repeat(64) } }
-  for (const sent of [{ request }, { steps: [{ request }] }])
-    expect(parseTaskSpec({ ...common, ...sent }).warnings).toMatchObject([
-      { message: expect.stringContaining('not replaced') },
-    ])
+it.each([
+  [{ vars: { a: 'k-{{uuid}}' } }, ['vars.a']],
+  [{ vars: { a: '{{title}}' } }, ['vars.a']],
+  [{ vars: { a: "{{once uuid}} {{'{{'}}title}} {{" } }, []],
+  [{ tags: { build: '{{env.BUILD}}' } }, ['tags.build']],
+  [{ name: 'Shop {{env.STAGE}}' }, ['name']],
+  [{ name: 'GET /orders/{{vars.probe}} at {{date}} for {{customer}}' }, []],
+  [{ checks: ['body not contains "{{"', `body not contains "{{'{{'}}title}}"`] }, []],
+])('%j is refused at %j', (fields, paths) => {
+  const { problems = [], warnings } = parseTaskSpec({ ...common, request: { url }, ...fields })
+  expect([problems.map(({ path }) => path), warnings]).toEqual([paths, []])
 })
 
-it('the default name gets no warning for the variables in the URL of the first scenario', () => {
+it('the default name is not refused for the variables in the URL of the first scenario', () => {
   const sending = (path: string) => ({ load: common.load, steps: [{ request: { url: url + path } }] })
-  expect(parseTaskSpec({ scenarios: { a: sending('/{{seq}}'), b: sending('') } }).warnings).toEqual([])
+  expect(parseTaskSpec({ scenarios: { a: sending('/{{seq}}'), b: sending('') } }).ok).toBe(true)
 })
