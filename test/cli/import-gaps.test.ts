@@ -120,3 +120,66 @@ describe('an id that an OpenAPI import has made up', () => {
     expect(ended.stdout + ended.stderr).not.toContain('made-up')
   })
 })
+
+const har = (url: string) => ({
+  log: { entries: [{ request: { method: 'PUT', url, bodySize: 9 }, response: { status: 200 } }] },
+})
+const artillery = (url: string, flow: object[], config = {}) => ({
+  config: { target: url, ...config },
+  scenarios: [{ name: 'buy', flow }],
+})
+const taurus = (url: string, criterion: string) => ({
+  execution: {
+    iterations: 2,
+    scenario: { 'retrieve-resources': false, requests: [url, { url: `${url}b`, assert: ['absent'] }] },
+  },
+  reporting: [{ module: 'passfail', criteria: [criterion] }],
+})
+
+test.each<[string, string, string, (url: string) => string | object]>([
+  ['a body that was not recorded', 'PUT /', 'visit.har', har],
+  ['a variable of the shell', '$ID', 'delete.txt', (url) => `curl -X DELETE "${url}users/$ID"`],
+  ['a body file that is missing', '@gone.json', 'targets.txt', (url) => `GET ${url}\n\nPOST ${url}\n@gone.json\n`],
+  [
+    'a function without its processor',
+    'buy: sign',
+    'a.yml',
+    (url) => artillery(url, [{ function: 'sign' }, { get: { url: '/' } }]),
+  ],
+  [
+    'a limit on an unknown metric',
+    'ensure: orders < 5',
+    'a.yml',
+    (url) => artillery(url, [{ get: { url: '/' } }], { ensure: { thresholds: [{ orders: 5 }] } }),
+  ],
+  ['a criterion for a time window', 'avg-rt>1m for 10s', 't.yml', (url) => taurus(url, 'avg-rt>1m for 10s')],
+  [
+    'a threshold of a script that cannot be read',
+    'checks{}: rate>0',
+    'script.js',
+    (url) => `import http from 'k6/http'
+      export const options = { thresholds: { 'checks{}': ['rate>0'] } }
+      export default function () { http.get('${url}') }`,
+  ],
+])('%s is a gap', async (_, name, file, content) => {
+  const { cli, sent } = await project((url) => ({ [file]: content(url) }))
+  const refused = await cli('run', file, '-n', '1')
+  expect([refused.code, sent()]).toEqual([2, []])
+  expect(refused.stderr).toContain(`${name}: `)
+  const dropped = await cli('run', file, '-n', '1', '--drop', name, '--allow-saturated')
+  expect([dropped.code, sent().length > 0], dropped.stderr).toEqual([0, true])
+})
+
+test('try is refused by a gap that changes a write', async () => {
+  const { cli, sent } = await project((url) => ({ 'visit.har': har(url) }))
+  expect([(await cli('try', 'visit.har')).code, sent()]).toEqual([2, []])
+})
+
+test('a criterion of Taurus limits the share of failed requests, not of iterations', async () => {
+  const { cli } = await project((url) => ({
+    'ok.yml': taurus(url, 'failures>60%'),
+    'bad.yml': taurus(url, 'failures>40%'),
+  }))
+  const codeOf = async (file: string) => (await cli('run', file, '--allow-saturated')).code
+  expect([await codeOf('ok.yml'), await codeOf('bad.yml')]).toEqual([0, 99])
+})

@@ -81,7 +81,6 @@ const EXCEPTIONS: Record<string, string[]> = {
     'curl.partInvalid',
     'curl.valueMissing',
     'data.linesExample',
-    'imports.skipped.compressed',
     'imports.skipped.not-proxied',
     'imports.skipped.processor-package',
     'sockets.moreFiles',

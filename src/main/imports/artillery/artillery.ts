@@ -6,7 +6,7 @@ import { MAX_STEPS } from '../../../shared/task/steps/steps.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { FlowPart, LoadSpec } from '../../../shared/task/task.ts'
 import { accounted, noteUnread } from '../common/accounting.ts'
-import { nameFrom, noteTaken, nothingLeft } from '../common/assemble.ts'
+import { nameFrom, noteTaken, noteTooMany, nothingLeft } from '../common/assemble.ts'
 import { givenValues } from '../common/given-values.ts'
 import { FilesBeside } from '../common/files-beside.ts'
 import { onlySteps } from '../common/flow-parts.ts'
@@ -181,7 +181,7 @@ function workloadOf(
   { options: { server }, ...context }: Context & { files: FilesBeside },
 ): Draft & { hasExpectations: boolean } {
   const { values, notes } = context
-  for (const { name } of all.slice(MAX_STEPS)) notes.skip(name, 'too-many', { most: MAX_STEPS })
+  noteTooMany(all, notes)
   const calls = all.slice(0, MAX_STEPS)
   if (calls.every(({ code, once }) => code !== undefined || once !== undefined)) throw nothingLeft(notes)
   const flow = onlySteps(parts, new Set(calls.flatMap(({ name, once }) => (once === undefined ? [name] : []))))

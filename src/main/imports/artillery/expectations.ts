@@ -5,7 +5,7 @@ import type { ImportNotes } from '../common/notes.ts'
 import { isValidCheck, xpathSelector } from '../common/selectors.ts'
 import { capturedPath } from './captures.ts'
 import { wholeExpression } from './expressions.ts'
-import type { Call } from './flow.ts'
+import { partOf, type Call } from './flow.ts'
 import { socketActionOf } from './socket-flow.ts'
 import { withVariables } from '../common/check-variables.ts'
 
@@ -75,7 +75,7 @@ function expectedOf(call: Call, plugin: ExpectPlugin | null, textOf: TextOf, not
   const expected = (written.length === 0 ? plugin.defaults : written).flatMap((one) => Object.entries(record(one)))
   return soundChecks(
     expected.map(([name, value]) => ({ name, checks: checksFor(name, value, request, textOf) })),
-    place,
+    call,
     notes,
   )
 }
@@ -93,30 +93,28 @@ function hasStrictMatch({ request }: Call): boolean {
 }
 
 /** The checks of `match`. */
-function matchedOf({ request, place }: Call, textOf: TextOf, notes: ImportNotes): string[] {
-  const matches = [request['match'] ?? []].flat().map(record)
+function matchedOf(call: Call, textOf: TextOf, notes: ImportNotes): string[] {
+  const matches = [call.request['match'] ?? []].flat().map(record)
   return soundChecks(
     matches.map((match) => ({ name: 'match', checks: matchOf(match, textOf) })),
-    place,
+    call,
     notes,
   )
 }
 
-/**
- * Returns the valid checks, and reports expectations that could not be converted.
- * @param place names the request in notes.
- */
+/** Returns the valid checks, and reports expectations that could not be converted. */
 function soundChecks(
   found: readonly { name: string; checks: string[] | null }[],
-  place: string,
+  call: Call,
   notes: ImportNotes,
 ): string[] {
   return [
     ...new Set(
-      found.flatMap(({ name, checks: marked }) => {
+      found.flatMap((one) => {
+        const { name, checks: marked } = one
         const checks = marked?.map(withVariables) ?? null
         if (checks !== null && checks.every(isValidCheck)) return checks
-        notes.skip(`${place}: ${name}`, 'check')
+        notes.skip({ ...partOf(call, name), element: one }, 'check')
         return []
       }),
     ),

@@ -4,7 +4,7 @@ import { MAX_LOOP_LIMIT, stepsIn } from '../../../shared/task/steps/flow.ts'
 import { accounted, lazyObject, peek } from '../common/accounting.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import { StepNames } from '../common/names.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import { gapOfMethod, type ImportNotes, type Item } from '../common/notes.ts'
 import { adapterCall } from './adapter-calls.ts'
 import { asElement, asList, capturedPath, capturesIn, EACH, SEVERAL } from './captures.ts'
 import { namesIn, templatePieces, replaced, splitName, valueAt } from './expressions.ts'
@@ -34,6 +34,11 @@ export interface Call {
   scenario: Scenario
   /** Set for a step that only executes this script, and sends nothing. */
   code?: string
+}
+
+/** Names a part of a request in notes. */
+export function partOf({ place, name }: Pick<Call, 'place' | 'name'>, part: string): Item {
+  return { what: `${place}: ${part}`, step: name }
 }
 
 const METHODS = new Set(['get', 'post', 'put', 'patch', 'delete', 'head', 'options'])
@@ -87,7 +92,7 @@ export class FlowReader {
     ;[this.#current, this.#once, this.#last, this.#cookies] = [scenario, once, null, {}]
     this.#socket = isSocketEngine(scenario.engine) ? new SocketFlow(scenario, this.#context.script.config) : null
     if (scenario.engine !== 'http' && this.#socket === null) {
-      notes.skip(`${scenario.name}: ${scenario.engine}`, 'not-http')
+      notes.skip({ what: `${scenario.name}: ${scenario.engine}`, gap: 'verdict' }, 'not-http')
       accounted(scenario.flow)
       return []
     }
@@ -98,7 +103,7 @@ export class FlowReader {
     const [first, last] = [beforeScenario, afterScenario].map((names) =>
       hasHooks ? names.map((name) => ({ function: name })) : [],
     )
-    const parts = this.#parts(this.#withoutLastPause([...first!, ...(this.#socket?.steps ?? scenario.flow), ...last!]))
+    const parts = this.#partsToEnd([...first!, ...(this.#socket?.steps ?? scenario.flow), ...last!])
     if (executed !== null && once === 'setup') parts.push(this.#code('share variables', adapterCall('share')))
     return stepsIn(parts).length === 0 ? [] : parts
   }
@@ -107,16 +112,12 @@ export class FlowReader {
     return this.#current.name
   }
 
-  /** A pause at the end delays no request. It only matters if the number of virtual users is limited. */
-  #withoutLastPause(flow: readonly unknown[]): readonly unknown[] {
-    const { notes, script, thinkTime } = this.#context
+  /** A pause at the end delays no request. It matters only if the number of users or the length of a session is limited. */
+  #partsToEnd(flow: readonly unknown[]): FlowPart[] {
     const end = flow.findLastIndex((step) => (member(step, 'think') ?? member(step, 'log')) === undefined) + 1
-    const hasPause = flow.slice(end).some((step) => member(step, 'think') !== undefined)
-    const isLimited = [script.config, ...list(script.config['phases'])].some(
-      (one) => member(one, 'maxVusers') !== undefined,
-    )
-    if (thinkTime && hasPause && isLimited) notes.skip(`${this.#scenario}: think`, 'last-pause')
-    return flow.slice(0, end)
+    const isLimited = /"maxVusers"|session_length/.test(peek(() => JSON.stringify(this.#context.script.config)))
+    const parts = this.#parts(flow.slice(0, end))
+    return isLimited ? [...parts, ...this.#inBlock(() => this.#parts(flow.slice(end)))] : parts
   }
 
   /** A name that no step has. */
@@ -158,7 +159,7 @@ export class FlowReader {
     const place = `${this.#scenario}: ${name}`
     // With a processor, the script of the step tests the condition.
     const isPlain = this.#context.executed === null
-    const condition = isPlain ? this.#conditionOf(request, place) : true
+    const condition = isPlain ? this.#conditionOf(request, { place, name }) : true
     const probability = Number(request['probability'] ?? 100)
     if (condition === false || probability <= 0) {
       accounted(request)
@@ -194,7 +195,7 @@ export class FlowReader {
   }
 
   /** The condition for the flow, or whether the request is always or never sent. */
-  #conditionOf(request: Foreign, place: string): string | boolean {
+  #conditionOf(request: Foreign, call: Pick<Call, 'place' | 'name'>): string | boolean {
     const written = text(request['ifTrue'])
     if (written === undefined) return true
     const isCaptured = (name: string): boolean =>
@@ -202,7 +203,7 @@ export class FlowReader {
         capturesIn(call.request).some((one) => one['as'] === name || one['as'] === splitName(name).base),
       )
     const condition = readIfTrue(written, this.#context.values, isCaptured)
-    if (condition === null) this.#context.notes.skip(`${place}: ifTrue ${written}`, 'condition')
+    if (condition === null) this.#context.notes.skip(partOf(call, `ifTrue ${written}`), 'condition')
     return condition ?? true
   }
 
@@ -240,7 +241,7 @@ export class FlowReader {
     if (this.#once === undefined) return this.#executedLoop(step, loop, executed)
     // The setup and the teardown have no flow.
     const parts = this.#plainLoop(step, loop)
-    if (parts.some((part) => typeof part !== 'string')) notes.skip(loop.place, 'once-per-iteration')
+    if (parts.some((part) => typeof part !== 'string')) notes.skip(loopItem(loop), 'once-per-iteration')
     return parts
   }
 
@@ -262,12 +263,12 @@ export class FlowReader {
 
   #plainLoop(step: Foreign, loop: Loop): FlowPart[] {
     const { notes, script, values } = this.#context
-    const { body, index, element, place } = loop
+    const { body, index, element } = loop
     const { over } = step
     const lists = typeof over === 'string' ? listsIn(script.config['variables'], over) : undefined
     if (typeof over === 'string' && lists === undefined) return this.#loopOverCaptured(loop, over)
     if (step['whileTrue'] !== undefined) {
-      notes.skip(`${place} whileTrue ${text(step['whileTrue'])}`, 'once-per-iteration')
+      notes.skip(loopItem(loop, `whileTrue ${text(step['whileTrue'])}`), 'once-per-iteration')
       return this.#repeated(1, withLoopValues(body, { [element]: 0, [index]: 0 }))
     }
     if (lists !== undefined) return this.#loopOverOneOf(loop, lists)
@@ -276,13 +277,14 @@ export class FlowReader {
   }
 
   /** A `forEach` block has no index. A loop that needs one runs once, with the first element. */
-  #loopOverCaptured({ body, index, element, place }: Loop, over: string): FlowPart[] {
+  #loopOverCaptured(loop: Loop, over: string): FlowPart[] {
+    const { body, index, element } = loop
     const { notes, values } = this.#context
     const used = [...namesIn(body)].map((name) => splitName(name).base)
     const paths = this.calls.flatMap(({ request }) => capturedPath(request, splitName(over).base) ?? [])
     const isList = paths.length > 0 && !paths.some((path) => SEVERAL.test(path)) && !over.includes(EACH)
     if (!isList || !used.includes(element) || used.includes(index) || this.#once !== undefined) {
-      notes.skip(`${place} over ${over}`, 'first-element')
+      notes.skip(loopItem(loop, `over ${over}`), 'first-element')
       return this.#repeated(1, withLoopValues(body, { [element]: `{{ ${over}[0] }}`, [index]: 0 }))
     }
     const name = `${over}${EACH}`
@@ -318,13 +320,10 @@ export class FlowReader {
   }
 
   /** For loops that are too long to write out: each repetition draws its index and element. */
-  #loopAtRandom(
-    { body, index, element, place }: Loop,
-    { from, to }: Range,
-    elements: readonly unknown[] | null,
-  ): FlowPart[] {
+  #loopAtRandom(loop: Loop, { from, to }: Range, elements: readonly unknown[] | null): FlowPart[] {
+    const { body, index, element } = loop
     const { notes, values } = this.#context
-    notes.skip(place, 'at-random')
+    notes.skip(loopItem(loop), 'at-random')
     const number = `{{ $randomNumber(${from}, ${to - 1}) }}`
     const drawn = elements === null ? number : `{{ ${values.defineList(elements)} }}`
     return this.#repeated(to - from, withLoopValues(body, { [index]: number, [element]: drawn }))
@@ -368,6 +367,23 @@ export class FlowReader {
       return names.length > 1 ? [{ parallel: names }] : parts
     if (stepsIn(parts).length > 0) this.#context.notes.skip(`${this.#scenario}: parallel`, 'one-by-one')
     return parts
+  }
+}
+
+/** A loop that is not executed as written is a gap if one of its requests writes. */
+function loopItem({ place, body }: Loop, setting = ''): Item {
+  const methodsIn = (steps: readonly unknown[]): string[] =>
+    steps
+      .flat(5)
+      .flatMap((step) => [
+        ...Object.keys(record(step)).filter((key) => METHODS.has(key.toLowerCase())),
+        ...methodsIn([...list(member(step, 'loop')), ...list(member(step, 'parallel'))]),
+      ])
+  return {
+    what: `${place} ${setting}`.trim(),
+    gap: peek(() => methodsIn(body))
+      .map(gapOfMethod)
+      .find(Boolean),
   }
 }
 

@@ -9,7 +9,7 @@ import type { ImportNotes } from '../common/notes.ts'
 import { asJson, capturedBy, capturesIn, EACH, isStrictIn, withJsonValues, type Captured } from './captures.ts'
 import { judgedBy, type TextOf } from './expectations.ts'
 import { namesIn, wholeNamesIn } from './expressions.ts'
-import type { Call } from './flow.ts'
+import { partOf, type Call } from './flow.ts'
 import { stepRequestOf } from './request.ts'
 import { functionNames, type Script } from './script.ts'
 import { followsRedirects } from './transport.ts'
@@ -56,7 +56,7 @@ export class PlainSteps {
         [...namesIn([written])].some((name) => own.includes(name)) ? null : values.compared(written, isCertain)
       for (const hook of ['beforeRequest', 'afterResponse'])
         for (const name of functionNames(calls[i]!.request[hook]))
-          notes.skip(`${calls[i]!.place}: ${hook} ${name}`, 'script')
+          notes.skip(partOf(calls[i]!, `${hook} ${name}`), 'script')
       return stepRequestOf({ call: calls[i]!, config: script.config, values, notes, files, server, isKnown })
     })
     const { judged, hasExpectations } = judgedBy(calls, texts, script.config, notes)
@@ -90,7 +90,7 @@ export class PlainSteps {
   #capturedBy(call: Call, used: ReadonlySet<string>): Captured[] {
     return capturedBy(call.request, used, isStrictIn(this.#context.script.config)).filter(
       ({ name, expression, isText }) => {
-        if (expression === null) this.#context.notes.skip(`${call.place}: ${name}`, 'extraction')
+        if (expression === null) this.#context.notes.skip(partOf(call, name), 'extraction')
         else this.#context.values.defineExtracted(this.#context.values.nameOf(name), isText)
         return expression !== null
       },

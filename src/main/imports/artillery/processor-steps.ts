@@ -10,7 +10,7 @@ import { adapterCall, Source, sourceOf } from './adapter-calls.ts'
 import { capturedWhole, capturesIn, isStrictIn } from './captures.ts'
 import { expectPluginOf, judgedBy, type TextOf } from './expectations.ts'
 import { namesIn, splitName } from './expressions.ts'
-import type { Call } from './flow.ts'
+import { partOf, type Call } from './flow.ts'
 import { ifTrueExpression } from './if-true.ts'
 import type { Processor } from './processor.ts'
 import type { ProcessorValues } from './processor-values.ts'
@@ -157,12 +157,12 @@ export class ProcessorSteps {
   }
 
   /** The name of a function or a variable, or a function of the variables. */
-  #condition({ request, place }: Call): string | Source | undefined {
-    const written = text(request['ifTrue'])
+  #condition(call: Call): string | Source | undefined {
+    const written = text(call.request['ifTrue'])
     if (written === undefined || /^[A-Za-z_$][\w$]*$/.test(written)) return written
     const expression = ifTrueExpression(written)
     if (expression !== null) return new Source(`(vars) => ${expression}`)
-    this.#context.notes.skip(`${place}: ifTrue ${written}`, 'condition')
+    this.#context.notes.skip(partOf(call, `ifTrue ${written}`), 'condition')
     return undefined
   }
 
@@ -172,7 +172,7 @@ export class ProcessorSteps {
     const capture = capturedWhole(call.request, isStrictIn(script.config)).flatMap((one) => {
       const { name, expression, isText, isStrict } = one
       if (expression === null) {
-        notes.skip(`${call.place}: ${name}`, 'extraction')
+        notes.skip(partOf(call, name), 'extraction')
         return []
       }
       const from = values.nameOf(name)

@@ -40,7 +40,7 @@ export async function executedProcessor(context: Context, readCode: ReadCode | u
   notes.take('processor', { name: processor.entry })
   for (const name of functions)
     if (!name.includes('{{') && !processor.mentions(name)) notes.skip(name, 'processor-function')
-  for (const name of data.wholeFiles) notes.skip(`payload: ${name} (loadAll)`, 'unsupported')
+  for (const name of data.wholeFiles) notes.skip({ what: `payload: ${name} (loadAll)`, gap: 'write' }, 'unsupported')
   return { processor, ofProcessor: new ProcessorValues({ ...context, config: script.config, processor, assigned }) }
 }
 

@@ -153,7 +153,7 @@ export class ProcessorValues {
     const { config, given, processor, assigned, data, notes } = this.#sources
     const name = CALL.exec(expression)?.[1] ?? (PATH.test(expression) ? splitName(expression).base : null)
     if (name === null) {
-      notes.skip(written, 'dynamic')
+      notes.skip({ what: written, gap: 'write' }, 'dynamic')
       return false
     }
     this.#used.add(name)

@@ -6,7 +6,7 @@ import { literally, member, moveUrl, percentEncoded, record, text, writtenOf, ty
 import { ImportHeaders } from '../common/headers.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { inUrl, type Part } from '../common/template-parts.ts'
-import type { Call } from './flow.ts'
+import { partOf, type Call } from './flow.ts'
 import { socketActionOf, type SocketAction } from './socket-flow.ts'
 import type { IsKnown, RequestValues } from './values.ts'
 
@@ -142,7 +142,7 @@ function bodyOf(source: RequestSource, headers: ImportHeaders): Sent {
       [value].flat().map((one): [string, string] => [name, values.template(writtenOf(one), isKnown)]),
     )
     const read = formOf(fields)
-    if (read === null) source.notes.skip(`${call.place}: form`, 'unsupported')
+    if (read === null) source.notes.skip({ ...partOf(call, 'form'), gap: 'write' }, 'unsupported')
     else if (/^application\/x-www-form-urlencoded\s*$/i.test(headers.get('Content-Type'))) headers.drop('Content-Type')
     return read === null ? {} : { form: read }
   }
@@ -163,7 +163,7 @@ function multipartOf({ call, values, isKnown, files, notes }: RequestSource, hea
         }
       const written = text(fromFile) ?? ''
       const path = values.fixed(written) ?? ''
-      if (path === '') notes.skip(`${call.place}: ${written}`, 'file-part')
+      if (path === '') notes.skip(partOf(call, written), 'file-part')
       const fileType = type ?? mimeTypeOf(path)
       return {
         name,
@@ -176,7 +176,7 @@ function multipartOf({ call, values, isKnown, files, notes }: RequestSource, hea
   )
   headers.drop('Content-Type')
   const multipart = multipartSpecs(parts)
-  if (multipart === null) notes.skip(`${call.place}: formData`, 'unsupported')
+  if (multipart === null) notes.skip({ ...partOf(call, 'formData'), gap: 'write' }, 'unsupported')
   return multipart === null ? {} : { multipart }
 }
 
@@ -225,6 +225,6 @@ function eventOf(source: RequestSource, { waits, io }: SocketAction, prefix: str
     const wanted = values.template(JSON.stringify(data).slice(1, -1), isKnown)
     return { socketio, expect: `contains ${JSON.stringify(wanted)}` }
   }
-  notes.skip(`${call.place}: data`, 'check')
+  notes.skip(partOf(call, 'data'), 'check')
   return { socketio }
 }

@@ -30,6 +30,7 @@ export function thresholdsOf(config: Foreign, notes: ImportNotes): string[] {
   ]
   if (limits.length > 0 && member(config['plugins'], 'ensure') === undefined) notes.skip('ensure', 'ensure-ignored')
   return limits.flatMap(({ metric, operator, limit }) => {
+    // Iterations also count the users that failed.
     if (metric === 'vusers.completed') notes.skip(`ensure: ${metric} ${operator} ${limit}`, 'check')
     const threshold = thresholdOf(metric, operator, limit.trim())
     if (threshold !== null && parseThreshold(threshold).ok) return [threshold]

@@ -175,7 +175,7 @@ export class ScriptValues {
     const column = this.#data?.variable(expression) ?? null
     if (column !== null) return { variable: column.variable, kind: column.isText ? 'text' : 'unknown' }
     if (!/^[A-Za-z_][\w.[\]'"-]*$/.test(expression)) {
-      this.#sources.notes.skip(written, 'dynamic')
+      this.#sources.notes.skip({ what: written, gap: 'write' }, 'dynamic')
       return written
     }
     // Usually a function of the script sets it.

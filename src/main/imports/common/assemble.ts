@@ -7,7 +7,7 @@ import type { AuthSpec, RequestSpec, StepSpec, TaskSpec } from '../../../shared/
 import { FoundAuth } from './auth.ts'
 import { moveRequest } from './foreign.ts'
 import type { DataSets } from './data-sets.ts'
-import { ImportNotes, refusal, type Found, type ImportOptions } from './notes.ts'
+import { gapOfMethod, ImportNotes, refusal, type Found, type ImportOptions } from './notes.ts'
 import { requestLabels } from './request-labels.ts'
 import { labelIn, Selection } from './selection.ts'
 import { transactionFlow, type Trigger } from './transactions.ts'
@@ -41,8 +41,9 @@ export type Around = Partial<
 export function assemble(found: readonly FoundRequest[], around: Around, notes: ImportNotes): TaskSpec {
   const { code, ...others } = around
   const { stepOrder, cookies, ...rest } = withSoundAuth(others, notes)
-  const sound = found.filter((one) => isSound(one, rest, notes))
-  for (const { name } of sound.slice(MAX_STEPS)) notes.skip(name, 'too-many', { most: MAX_STEPS })
+  const weighted = stepOrder === 'weighted'
+  const sound = found.filter((one) => isSound(one, rest, notes, weighted))
+  noteTooMany(sound, notes, weighted)
   const [first, ...more] = named(sound.slice(0, MAX_STEPS))
   if (first === undefined) throw nothingLeft(notes)
   noteTaken(first.request, more.length + 1, notes)
@@ -50,7 +51,6 @@ export function assemble(found: readonly FoundRequest[], around: Around, notes: 
     const { request, checks = [], auth = rest.auth } = first
     return requireTaskSpec({ load: defaultTaskSpec('').load, ...rest, request, checks, auth })
   }
-  const weighted = stepOrder === 'weighted'
   const steps = [first, ...more].map(({ weight, trigger: _, round: __, ...step }) =>
     weight === undefined || !weighted ? step : { ...step, weight },
   )
@@ -66,6 +66,29 @@ export function assemble(found: readonly FoundRequest[], around: Around, notes: 
     ...(weighted ? { stepOrder } : {}),
     ...(cookies === undefined ? {} : { cookies }),
   })
+}
+
+/**
+ * Reports the steps that do not fit into a task. The end of a sequence is one gap, whatever its length.
+ * @param isIndependent each iteration chooses one request, so a missing one changes only the mix.
+ */
+export function noteTooMany(steps: readonly { name: string }[], notes: ImportNotes, isIndependent = false): void {
+  const names = steps.slice(MAX_STEPS).map(({ name }) => name)
+  if (isIndependent) for (const name of names) notes.skip(name, 'too-many', { most: MAX_STEPS })
+  else if (names.length > 0) {
+    const what = names.length === 1 ? names[0]! : `${names[0]} (+${names.length - 1})`
+    notes.skip({ what, gap: 'write' }, 'too-many', { most: MAX_STEPS })
+  }
+}
+
+/** Reports a request that cannot be sent. It is a gap if it writes, or has something that can fail the run. */
+export function noteRefused(
+  { name, request, checks = [], after }: Pick<FoundRequest, 'name' | 'request' | 'checks' | 'after'>,
+  why: string,
+  notes: ImportNotes,
+): void {
+  const gap = gapOfMethod(request.method) ?? (checks.length > 0 || after !== undefined ? 'verdict' : undefined)
+  notes.skip({ what: name, gap }, 'refused', { why })
 }
 
 /** Leaves out the requests above the limit of an import, and reports them. */
@@ -104,10 +127,12 @@ const EXTRACTED = /\{\{(?:(?:raw |json )?step\.[\w-]+|base64[^{}]*)\}\}/g
 
 /** Whether a task can hold this request. An invalid one is left out, so that the others are still imported. */
 export function isSound(
-  { name, request, auth, postman }: Pick<FoundRequest, 'name' | 'request' | 'auth' | 'postman'>,
+  found: Pick<FoundRequest, 'name' | 'request' | 'auth' | 'postman' | 'checks' | 'after'>,
   around: Omit<Around, 'stepOrder' | 'cookies'>,
   notes: ImportNotes,
+  isIndependent = false,
 ): boolean {
+  const { name, request, auth, postman } = found
   // The request is validated alone, where extracted values do not exist, so they are replaced by 0.
   const alone = JSON.parse(JSON.stringify(request).replace(EXTRACTED, '0')) as RequestSpec
   const sent = postman ? { steps: [{ request: alone, auth, postman }] } : { auth: auth ?? around.auth, request: alone }
@@ -115,7 +140,8 @@ export function isSound(
   const wrong = parsed.ok ? undefined : parsed.problems.find(({ path }) => /^(?:request|steps)/.test(path))
   // Problems outside the request are reported when the whole task is parsed.
   if (wrong === undefined) return true
-  notes.skip(name, 'refused', { why: wrong.message })
+  if (isIndependent) notes.skip(name, 'refused', { why: wrong.message })
+  else noteRefused(found, wrong.message, notes)
   return false
 }
 

@@ -70,7 +70,7 @@ export class FilesBeside {
       } catch (error) {
         why ||= (error as Error).message
       }
-    this.#notes.skip(`${place}: ${path}`, 'unreadable', { why })
+    this.#notes.skip({ what: `${place}: ${path}`, gap: 'write' }, 'unreadable', { why })
     return null
   }
 

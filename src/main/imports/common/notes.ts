@@ -12,7 +12,7 @@ import type { FileBeside } from '../../../shared/imports/data-files.ts'
 import type { Skipped } from '../../../shared/imports/marks.ts'
 import { gapOfReason, type Reason } from '../../../shared/imports/reasons.ts'
 import { defined } from '../../../shared/records.ts'
-import type { Gap } from '../../../shared/task/import-record.ts'
+import { READING_METHODS, type Gap } from '../../../shared/task/import-record.ts'
 import type { LoadSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { writtenRate } from '../../../shared/task/load/rate-text.ts'
 
@@ -188,6 +188,11 @@ export class ImportNotes {
   get skipped(): Skipped[] {
     return [...this.#skipped, ...[...this.#unnamed.values()].map(({ n, sentence }) => ({ what: `+${n}`, sentence }))]
   }
+}
+
+/** For what changes a request: it is a gap if that request can write. */
+export function gapOfMethod(method: string): Gap | undefined {
+  return READING_METHODS.has(method.toUpperCase()) ? undefined : 'write'
 }
 
 /** Extends a gap to a further place where it was found. */

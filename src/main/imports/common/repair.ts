@@ -1,7 +1,9 @@
 import { stepsIn } from '../../../shared/task/steps/flow.ts'
 import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
+import type { Gap } from '../../../shared/task/import-record.ts'
 import type { Problem } from '../../../shared/errors.ts'
 import type { FlowPart, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import { noteRefused } from './assemble.ts'
 import { onlySteps } from './flow-parts.ts'
 import type { ImportNotes } from './notes.ts'
 
@@ -14,6 +16,16 @@ export type Draft = Omit<Partial<TaskSpec>, 'steps' | 'flow' | 'data' | 'transpo
 }
 
 const MAX_ATTEMPTS = 200
+/** Without any other field, the same is written and judged. */
+const GAP_OF_FIELD: Record<string, Gap> = {
+  thresholds: 'verdict',
+  flow: 'write',
+  code: 'write',
+  data: 'write',
+  vars: 'write',
+  draw: 'write',
+  headers: 'write',
+}
 
 /**
  * Leaves out whatever a task cannot hold, and reports it, so that one odd request does not stop an import. Null if no
@@ -52,12 +64,13 @@ function without(draft: Draft, { path, message }: Problem, notes: ImportNotes): 
   const step = draft.steps[Number(index ?? 0)]!
   if (index === undefined && !/^(?:request|checks)\b/.test(path)) return withoutField(draft, path, message, notes)
   if (part === undefined) {
-    notes.skip(step.name, 'refused', { why: message })
+    noteRefused(step, message, notes)
     const steps = draft.steps.filter((one) => one !== step)
     const flow = draft.flow && onlySteps(draft.flow, new Set(steps.map(({ name }) => name)))
     return { ...draft, steps, ...(flow === undefined ? {} : { flow }) }
   }
-  notes.skip(`${step.name}: ${key ?? part}`, 'refused', { why: message })
+  const gap = part === 'checks' ? 'verdict' : part === 'extract' ? 'write' : undefined
+  notes.skip({ what: `${step.name}: ${key ?? part}`, gap, step: step.name }, 'refused', { why: message })
   const { [part as 'checks']: _, ...others } = step
   const extract =
     part === 'extract' && key !== undefined
@@ -73,7 +86,7 @@ function withoutField(draft: Draft, path: string, message: Problem['message'], n
     notes.skip(looser.condition, 'condition')
     return { ...draft, flow: looser.flow }
   }
-  notes.skip(path, 'refused', { why: message })
+  notes.skip({ what: path, gap: GAP_OF_FIELD[field] }, 'refused', { why: message })
   if (field === 'load') return { ...draft, load: { connections: 1, requests: 1 } }
   const { [field as 'flow']: _, ...others } = draft
   // Without its flow, a task sends each step once.

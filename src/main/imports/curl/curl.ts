@@ -6,7 +6,7 @@ import { taskOfCopied, type CopiedRequest } from '../common/assemble.ts'
 import { NamedFiles } from '../common/bodies.ts'
 import { moveRequest, percentEncoded } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
-import { ImportNotes, refusal, shorten, type Found, type ImportOptions } from '../common/notes.ts'
+import { gapOfMethod, ImportNotes, refusal, shorten, type Found, type ImportOptions } from '../common/notes.ts'
 import { curlAwsAuth } from './aws.ts'
 import { curlBody, defaultContentType, sentAs, urlEncoded, type CurlBody } from './body.ts'
 import { commandsOf, EXAMPLE, type Command } from './commands.ts'
@@ -95,12 +95,8 @@ function requestOf(
     )
       notes.skip(flag.written, skipReason(flag))
   for (const { value } of flags.filter(({ name }) => name === 'proxy-user')) withProxyUser(transport, value)
-  const { url: target, auth } = authorized(
-    urlOf([...urls.map((word) => word.text), ...valuesOf(flags, 'url')], flags, notes),
-    flags,
-    headers,
-    notes,
-  )
+  const written = urlOf([...urls.map((word) => word.text), ...valuesOf(flags, 'url')])
+  const { url: target, auth } = authorized(written, flags, headers, notes)
   const body = curlBody(flags, headers, files)
   const inQuery = body.kind === 'data' && flags.some(({ name }) => name === 'get')
   if (body.kind === 'data' && !inQuery) headers.addDefault('Content-Type', defaultContentType(flags))
@@ -117,7 +113,7 @@ function requestOf(
     headers: headers.toRecord(),
     ...content,
   }
-  noteRest(line, flags, target, notes)
+  noteRest(line, flags, { url: target, method: request.method }, notes)
   return { request, auth, transport, taken: takenOf(request, headers, type, sent) }
 }
 
@@ -182,13 +178,11 @@ function isRequestFlag({ name }: CurlFlag): boolean {
 }
 
 /** The URL of the command. Without a scheme, curl uses http. */
-function urlOf(urls: readonly string[], flags: readonly CurlFlag[], notes: ImportNotes): string {
+function urlOf(urls: readonly string[]): string {
   if (urls.length > 1)
     throw refusal(msg('curl.severalUrls', { count: urls.length, urls: shorten(urls.join(' ')) }), msg('curl.oneUrl'))
   const [url] = urls
   if (url === undefined || url.trim() === '') throw refusal(msg('curl.urlMissing'), EXAMPLE)
-  if (/\{[^{}]{0,200},[^{}]{0,200}\}|\[\w+-\w+(?::\d+)?\]/.test(url) && !flags.some(({ name }) => name === 'globoff'))
-    notes.skip(url, 'glob')
   return /^[a-z][a-z0-9+.-]*:\/\//i.test(url) ? url : `http://${url}`
 }
 
@@ -268,7 +262,14 @@ function withQuery(url: string, query: readonly string[]): string {
   return `${base}${base.includes('?') ? '&' : '?'}${query.join('&')}${fragment}`
 }
 
-function noteRest(line: WordList, flags: readonly CurlFlag[], url: string, notes: ImportNotes): void {
+function noteRest(
+  line: WordList,
+  flags: readonly CurlFlag[],
+  { url, method }: Pick<RequestSpec, 'url' | 'method'>,
+  notes: ImportNotes,
+): void {
+  if (/\{[^{}]{0,200},[^{}]{0,200}\}|\[\w+-\w+(?::\d+)?\]/.test(url) && !flags.some(({ name }) => name === 'globoff'))
+    notes.skip({ what: url.replace(/\?[^{[]*$/s, ''), gap: gapOfMethod(method) }, 'glob')
   const used = [url, ...flags.map(({ value }) => value)]
   for (const expansion of line.expansions)
     if (used.some((text) => text.includes(expansion))) notes.skip(expansion, 'expansion')

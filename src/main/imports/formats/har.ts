@@ -53,7 +53,9 @@ export function parseHar(document: unknown, options: ImportOptions): Found {
     name: labels[i]!,
     trigger: pages[i],
     round: numbers[i]!,
-    request: requestOf(entry, kept, options, notes),
+    request: requestOf(entry, kept, options, notes, (what) =>
+      notes.skip({ what, element: entry, step: labels[i] }, 'no-body'),
+    ),
     // The visit went on after this refusal, such as a 401 before the login.
     ...(entry.status >= 400 && entry.status < 500 ? { checks: [`status in 200-399,${entry.status}`] } : {}),
   }))
@@ -116,9 +118,10 @@ function requestOf(
   kept: readonly HarEntry[],
   { server }: ImportOptions,
   notes: ImportNotes,
+  lacks: Lacks,
 ): RequestSpec {
   const headers = headersOf(entry, kept, notes)
-  const body = bodyOf(entry, headers, notes)
+  const body = bodyOf(entry, headers, lacks)
   const escaped = Object.entries(headers.toRecord()).map(
     ([name, value]) => [name, Array.isArray(value) ? value.map(literally) : literally(value)] as const,
   )
@@ -163,25 +166,28 @@ function addCookies(
   if (own.length > 0) headers.add(header, own.join('; '))
 }
 
+/** Reports a body or a file whose content was not recorded. */
+type Lacks = (what: string) => void
+
 type Sent = Pick<RequestSpec, 'body' | 'bodyBase64' | 'form' | 'multipart'>
 
-function bodyOf(entry: HarEntry, headers: ImportHeaders, notes: ImportNotes): Sent {
+function bodyOf(entry: HarEntry, headers: ImportHeaders, lacks: Lacks): Sent {
   const { method, path, post, bodySize } = entry
   if (post === null) {
-    if (bodySize > 0) notes.skip(`${method} ${path}`, 'no-body')
+    if (bodySize > 0) lacks(`${method} ${path}`)
     return {}
   }
   const type = text(post['mimeType']) ?? ''
   const { written, isBase64 } = contentOf(post)
   const isForm = list(post['params']).length > 0
-  if ((written === undefined || written === '') && isForm) return recordedForm(type, post, headers, notes)
+  if ((written === undefined || written === '') && isForm) return recordedForm(type, post, headers, lacks)
   if (written === undefined || (written === '' && type === '')) {
-    if (bodySize > 0) notes.skip(`${method} ${path}`, 'no-body')
+    if (bodySize > 0) lacks(`${method} ${path}`)
     return {}
   }
   if (type !== '') headers.addDefault('Content-Type', type)
   if (isBase64) return { bodyBase64: written }
-  if (/^multipart\//i.test(type)) for (const name of omittedFiles(written)) notes.skip(name, 'no-body')
+  if (/^multipart\//i.test(type)) for (const name of omittedFiles(written)) lacks(name)
   if (isBytes(written, entry)) return { bodyBase64: Buffer.from(written, 'latin1').toString('base64') }
   return (
     (/^application\/x-www-form-urlencoded\b/i.test(headers.get('content-type'))
@@ -212,7 +218,7 @@ function encodedForm(written: string, headers: ImportHeaders): Sent | null {
   return form === null ? null : { form }
 }
 
-function recordedForm(type: string, post: Foreign, headers: ImportHeaders, notes: ImportNotes): Sent {
+function recordedForm(type: string, post: Foreign, headers: ImportHeaders, lacks: Lacks): Sent {
   if (!/^multipart\//i.test(type)) {
     const json = jsonIn(pairs(post['params']))
     if (json !== null) headers.addDefault('Content-Type', type === '' ? 'application/json' : type)
@@ -228,7 +234,7 @@ function recordedForm(type: string, post: Foreign, headers: ImportHeaders, notes
   const params = list(post['params']).map(record)
   for (const { fileName, value } of params) {
     const name = text(fileName)
-    if (name && ['', '(binary)'].includes(text(value) ?? '')) notes.skip(name, 'no-body')
+    if (name && ['', '(binary)'].includes(text(value) ?? '')) lacks(name)
   }
   const parts = params.map(({ name, value, fileName, contentType }) => ({
     name: text(name) ?? '',

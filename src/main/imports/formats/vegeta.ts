@@ -213,7 +213,7 @@ function fromFile(
     try {
       return bodyOfBytes(Buffer.from(readFile(file)), literally)
     } catch (error) {
-      notes.skip(`@${file}`, 'unreadable', { why: (error as Error).message })
+      notes.skip({ what: `@${file}`, gap: 'write' }, 'unreadable', { why: (error as Error).message })
     }
   return null
 }

@@ -31,32 +31,36 @@ export function criteriaIn(value: unknown): unknown[] {
   return Array.isArray(value) ? [...list(value)] : text(value) === undefined ? Object.values(record(value)) : [value]
 }
 
-/**
- * @param steps names of the steps that a criterion can refer to.
- * @param hasSeveral an iteration has several requests.
- */
-export function thresholdsOf(
-  criteria: readonly unknown[],
-  steps: readonly string[],
-  notes: ImportNotes,
-  hasSeveral = steps.length > 1,
-): Criteria {
+/** @param steps names of the steps that a criterion can refer to. */
+export function thresholdsOf(criteria: readonly unknown[], steps: readonly string[], notes: ImportNotes): Criteria {
   const read = criteria.flatMap((one) => {
     const rule = ruleOf(one)
     accounted(rule)
     const shown =
       text(one) ?? [rule['label'], rule['subject'], rule['condition'], rule['threshold']].map(writtenOf).join(' ')
-    const written = flagOf(rule['fail']) === false ? null : thresholdOf(rule, steps)
+    if (flagOf(rule['fail']) === false) {
+      notes.skip(shown, 'not-strict')
+      return []
+    }
+    const written = thresholdOf(rule, steps)
     const parsed = written === null ? null : parseThreshold(written)
     if (parsed?.ok !== true) notes.skip(shown, 'metric')
     else if (text(rule['timeframe'])) notes.skip(shown, 'whole-run')
-    else if (hasSeveral && /^errors \S+ (?!0%)/.test(written!)) notes.skip(shown, 'of-iterations')
     return parsed?.ok === true
-      ? [{ written: written!, stops: flagOf(rule['stop']) !== false && Boolean(text(rule['timeframe'])) }]
+      ? [{ written: ofRequests(written!), stops: flagOf(rule['stop']) !== false && Boolean(text(rule['timeframe'])) }]
       : []
   })
   const thresholds = [...new Set(read.map(({ written }) => written))]
   return { thresholds, ...(read.length > 0 && read.every(({ stops }) => stops) ? { abortOnFail: true } : {}) }
+}
+
+/** Taurus counts failed requests, whereas `errors` of a whole run counts iterations. */
+function ofRequests(threshold: string): string {
+  return threshold.replace(
+    /^errors (\S+) (?!0%)([\d.]+)%$/,
+    (_, operator: string, percent: string) =>
+      `http_req_failed: rate${operator}${Number((Number(percent) / 100).toFixed(9))}`,
+  )
 }
 
 function ruleOf(value: unknown): Foreign {

@@ -112,7 +112,7 @@ function nodesOf(path: string, readFile: ImportOptions['readFile'], notes: Impor
       variables === undefined ? [] : [{ ...variables, tag: 'Arguments', attributes: { testname: 'variables' } }]
     return [...own, ...(inside?.children ?? [])]
   } catch (error) {
-    notes.skip(path, 'unreadable', { why: (error as Error).message })
+    notes.skip({ what: path, gap: 'verdict' }, 'unreadable', { why: (error as Error).message })
     return null
   }
 }

@@ -160,16 +160,7 @@ function withCriteria(
     ]
   })
   const whole = { ...spec, scenarios: Object.fromEntries(scenarios) as TaskSpec['scenarios'] } as TaskSpec
-  return withThresholds(
-    whole,
-    thresholdsOf(
-      common,
-      [],
-      notes,
-      Object.values(spec.scenarios).some(({ steps = [] }) => steps.length > 1),
-    ),
-    notes,
-  )
+  return withThresholds(whole, thresholdsOf(common, [], notes), notes)
 }
 
 function withThresholds(spec: TaskSpec, criteria: Criteria, notes: ImportNotes): TaskSpec {

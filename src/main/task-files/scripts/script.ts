@@ -25,6 +25,7 @@ import { SUMMARY_METRICS } from '../../../shared/task/thresholds/k6-metrics.ts'
 import { mapParts } from '../../../shared/environments/task-urls.ts'
 import { requireSecrets, scriptVariables } from '../../../shared/environments/variables.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
+import { needsDecision, withLeftOut } from '../../../shared/imports/marks.ts'
 import { scriptWarnings } from '../sources/left-out.ts'
 import { FROM_OPTIONS, mentions, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { ResolvedEnvironment } from '../../../shared/environments/environment.ts'
@@ -89,10 +90,13 @@ export async function readScriptTask(
     load: replaced.load ?? (hasSeveral && isRecord(task.load) ? task.load : null),
     scenarios,
   })
-  notes.push(...scriptWarnings(found.skipped))
+  notes.push(...scriptWarnings(found.skipped.filter(({ gap }) => gap === undefined)))
+  // The gaps of a script are thresholds, which matter only if the run has those of the script.
+  const gaps = hasThresholds && task['thresholds'] === undefined ? found.skipped.filter(needsDecision) : []
+  const marks = gaps.length === 0 ? {} : withLeftOut({ imported: { from: 'k6' } }, gaps)
   const { script: _, transport, ...others } = hasThresholds ? task : mapParts(task, withoutThresholds)
   return {
-    raw: { ...raw, ...others, transport: { ...raw.transport, ...Object(transport) } as Fields },
+    raw: { ...raw, ...marks, ...others, transport: { ...raw.transport, ...Object(transport) } as Fields },
     // Like `--insecure`, this setting also overrides a task file.
     flags: settings.values['insecureSkipTLSVerify'] === true ? { ...replaced.flags, insecure: true } : replaced.flags,
   }

@@ -25,7 +25,7 @@ import { environmentValue } from './windows.ts'
 import { objectFields } from '../../../shared/environments/task-urls.ts'
 import { givenValues } from '../../imports/common/given-values.ts'
 import { mayUse } from './unused-values.ts'
-import { importWarnings } from './left-out.ts'
+import { importWarnings, processorCauses } from './left-out.ts'
 
 /**
  * Imports files of other tools, so that they can be run like a task file. Any files that they refer to are looked up in
@@ -366,14 +366,6 @@ function foundBeside(path: string, source: string): string {
   return ['.', baseOf(source)].map((folder) => resolveWritten(folder, path)).find(existsSync) ?? path
 }
 
-const PROCESSOR_NOT_LOADED = [
-  'processor-package',
-  'processor-built-in',
-  'processor-unreadable',
-  'processor-syntax',
-  'processor-elsewhere',
-] as const
-
 function environmentHint({ format, namedEnvironments: names = [], environment }: Imported): string {
   if (!isCollectionFormat(format)) return 'the exported environment (--env FILE)'
   const others = names.filter((name) => name !== environment).map((name) => `--env ${quoteForAnyShell(name)}`)
@@ -398,6 +390,6 @@ function valuesMissing(imported: Imported, names: readonly string[]): AppError {
       : ''
   return new AppError('bad-input', `Nothing was sent. These variables have no value: ${names.join(', ')}.`, {
     hint: `${cause}${add}: --env ${names[0]}=VALUE${asWritten}`,
-    problems: importWarnings(skipped.filter(({ sentence }) => hasReason(sentence, ...PROCESSOR_NOT_LOADED))),
+    problems: importWarnings(processorCauses(skipped)),
   })
 }

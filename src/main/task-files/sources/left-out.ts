@@ -1,5 +1,5 @@
 import { AppError, changingResult, problem, type Problem } from '../../../shared/errors.ts'
-import { openGaps, type Skipped } from '../../../shared/imports/marks.ts'
+import { openGaps, skippedIn, type Skipped } from '../../../shared/imports/marks.ts'
 import { notesByReason } from '../../../shared/imports/notes-by-reason.ts'
 import { hasReason, kindOfReason, reasonOf } from '../../../shared/imports/reasons.ts'
 import { translate } from '../../../shared/locales/translate.ts'
@@ -40,11 +40,27 @@ export function requireNoGaps(
   const refusing = gaps.filter(({ gap }) => purpose === 'run' || (purpose === 'try' && gap === 'write'))
   if (refusing.length > 0)
     throw new AppError('bad-input', msg('gaps.refused'), {
-      problems: refusing.map(({ what, sentence }) => problem(what, messageOf(sentence))),
+      problems: [...refusing, ...processorCauses(skippedIn(written.imported))].map(({ what, sentence }) =>
+        problem(what, messageOf(sentence)),
+      ),
       hint: msg('gaps.drop', { flags: dropFlags(refusing) }),
     })
   return gaps.map((one) =>
     changingResult(problem(one.what, messageOf(one.sentence), msg('gaps.refusesRun', { flags: dropFlags([one]) }))),
+  )
+}
+
+/** Why the processor of an Artillery script is not loaded. Mending that closes the gaps of its functions. */
+export function processorCauses(skipped: readonly Skipped[]): Skipped[] {
+  return skipped.filter(({ sentence }) =>
+    hasReason(
+      sentence,
+      'processor-package',
+      'processor-built-in',
+      'processor-unreadable',
+      'processor-syntax',
+      'processor-elsewhere',
+    ),
   )
 }
 

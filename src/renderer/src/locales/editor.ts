@@ -52,8 +52,8 @@ export const editorText = {
   'editor.skipped': { en: 'Left out or changed:', 'zh-CN': '已跳过或更改：' },
   'gapList.title': { en: 'This task cannot run yet.', 'zh-CN': '此任务暂时无法运行。' },
   'gapList.advice': {
-    en: 'The import has left out what decides the verdict or changes a write. Drop each item to run without it.',
-    'zh-CN': '导入时略去了会决定判定结果或改变写操作的内容。逐项舍弃后，即可不带这些内容运行。',
+    en: 'The import has left out what decides the verdict or changes a write. Add each item to the task or do without it, then drop it.',
+    'zh-CN': '导入时略去了会决定判定结果或改变写操作的内容。请把每一项添加到任务中或决定不用它，然后将其舍弃。',
   },
   'gapList.drop': { en: 'Drop', 'zh-CN': '舍弃' },
   'gapList.dropOne': { en: 'Drop {name}', 'zh-CN': '舍弃 {name}' },

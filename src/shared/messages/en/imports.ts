@@ -66,11 +66,12 @@ export const imports = {
   'imports.skipped.output': 'It only affects what curl prints or stores.',
   'imports.skipped.not-proxied': 'The proxy is not used, because --noproxy names this host.',
   'imports.skipped.proxied': 'With a proxy, the proxy opens the connections.',
-  'imports.skipped.compressed': 'Only the response can be compressed; use --compressed for that.',
   'imports.skipped.auth': 'Authorization of this kind is not supported.',
   'imports.skipped.file': 'It names a file on the machine where curl ran; paste the content instead.',
   'imports.skipped.retry': 'A load test sends each request once.',
   'imports.skipped.network': 'The system chooses the network path to the host.',
+  'imports.skipped.curl-config': 'The file with further options is not read. Write them into the command.',
+  'imports.skipped.unix-socket': 'Unix sockets are not supported, so the request would go to the host in its URL.',
   'imports.skipped.socks': 'SOCKS proxies are not supported; requests are sent directly.',
   'imports.skipped.connect-timeout': 'The timeout of the whole request includes connecting.',
   'imports.skipped.unsupported': 'There is no equivalent here.',
@@ -78,7 +79,8 @@ export const imports = {
   'imports.skipped.value': 'Its value cannot be used: {value}.',
   'imports.skipped.overridden': 'A later or more specific setting replaces it.',
   'imports.skipped.password': 'curl would ask for the password; an empty one is used.',
-  'imports.skipped.expansion': 'The shell would replace this; it is sent as written.',
+  'imports.skipped.expansion':
+    'The shell would replace this, but here it is text. Write its value, or {{env.NAME}} for a variable.',
   'imports.skipped.tail': 'It comes after the command, so it is not executed.',
   'imports.skipped.not-selected': 'It was not selected.',
   'imports.skipped.too-many': 'A task can have at most {most} steps.',
@@ -236,9 +238,8 @@ export const imports = {
   'imports.skipped.k6-script': 'Run this k6 script by itself: stampede run {path}',
   'imports.skipped.plan-beside':
     'This JMeter plan cannot be read from here; use stampede import or stampede run on the machine that has the file.',
-  'imports.skipped.of-iterations':
-    'It limits the share of iterations with a failed request, which is higher than that of failed requests.',
-  'imports.skipped.whole-run': 'It is checked for the whole run, not for a time window.',
+  'imports.skipped.whole-run':
+    'It would be checked for the whole run, not for a time window, so a bad period could go unnoticed.',
   'imports.skipped.later-value': 'Its value is only known after a later request.',
   'imports.skipped.extraction': 'This value cannot be extracted; add it to the step.',
   'imports.skipped.check': 'This condition cannot be checked, or only in part.',
@@ -348,7 +349,6 @@ export const imports = {
   'imports.skipped.processor-metric': 'The metrics that a processor emits are not measured.',
   'imports.skipped.processor-variable': 'The processor gets this environment variable only with --env {name}=VALUE.',
   'imports.skipped.processor-unknown': 'Neither the script nor its processor defines this, so it has no value.',
-  'imports.skipped.last-pause': 'The final pause is left out, so each virtual user becomes free sooner.',
   'imports.skipped.first-element': 'The list comes from a response; only its first element is used.',
   'imports.skipped.not-strict': 'It does not decide whether the test passes.',
   'imports.skipped.certificate': 'Add the certificates to the task, under transport.',

@@ -287,7 +287,7 @@ describe('a cURL command', () => {
       '--connect-timeout': 'connect-timeout',
       '--frobnicate': 'unknown',
       '-Q': 'unsupported',
-      '--no-keepalive': 'network',
+      '--no-keepalive': 'automatic',
       '-m': 'value',
       '-X PUT': 'overridden',
       '-b jar.txt': 'file',

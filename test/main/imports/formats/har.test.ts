@@ -290,6 +290,7 @@ describe('a HAR file', () => {
     expect(result.skipped).toEqual([
       {
         what: 'CON NECT /two',
+        gap: 'write',
         sentence: {
           key: 'imports.skipped.refused',
           params: { why: expect.stringContaining('is not a valid method.') },
@@ -306,7 +307,7 @@ describe('a HAR file', () => {
     expect(skippedOf(result)).toEqual({ 'Content-Length;x': 'refused', bad: 'refused' })
   })
 
-  it('with too many requests is limited to 500 steps, and the number of skipped requests is reported', async () => {
+  it('with too many requests is limited to 500 steps, and the rest is one gap', async () => {
     const result = await imported(
       recording(
         ...Array.from({ length: 700 }, (_, i) => ({
@@ -316,12 +317,7 @@ describe('a HAR file', () => {
       ),
     )
     expect(result.spec.steps).toHaveLength(500)
-    expect(result.skipped).toHaveLength(26)
-    expect(result.skipped.at(-1)).toMatchObject({
-      what: expect.stringMatching(/^\+\d+$/),
-      sentence: { key: 'imports.skipped.too-many' },
-    })
-    expect(new Set(result.spec.steps?.map(({ name }) => name)).size).toBe(500)
+    expect(result.skipped).toMatchObject([{ what: expect.stringMatching(/ \(\+\d+\)$/), gap: 'write' }])
   })
 
   it.each<[string, unknown, string]>([

@@ -254,11 +254,11 @@ describe('the criteria of a Taurus test', () => {
     expect(result.spec.thresholds).toEqual([
       'mean<=150ms',
       'home: p95<1s',
-      'errors<=5%',
-      'errors<=0.5%',
+      '"http_req_failed": rate<=0.05',
+      '"http_req_failed": rate<=0.005',
       'requests>=100',
     ])
-    expect(Object.values(skippedOf(result))).toEqual(['of-iterations', 'of-iterations'])
+    expect(Object.values(skippedOf(result))).toEqual([])
     expect(takenOf(result)).toMatchObject({ thresholds: { n: 5 } })
   })
 
