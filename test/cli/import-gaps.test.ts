@@ -16,6 +16,7 @@ async function project(files: (url: string) => Record<string, string | object>) 
     writeFileSync(join(folder.path, name), typeof content === 'string' ? content : JSON.stringify(content))
   return {
     seen,
+    url,
     sent: () => [...new Set(seen.splice(0).map(({ method, path }) => `${method} ${path}`))].toSorted(),
     read: (name: string) => parse(readFileSync(join(folder.path, name), 'utf8')),
     cli: (...args: string[]) => runCli(args, { dataDir: join(folder.path, 'data'), cwd: folder.path }),
@@ -182,4 +183,15 @@ test('a criterion of Taurus limits the share of failed requests, not of iteratio
   }))
   const codeOf = async (file: string) => (await cli('run', file, '--allow-saturated')).code
   expect([await codeOf('ok.yml'), await codeOf('bad.yml')]).toEqual([0, 99])
+})
+
+test('a variable of the shell in a header of a cURL command is sent with its value, or asked for', async () => {
+  const { cli, seen, url } = await project((url) => ({ 'get.txt': `curl ${url} -H "X-Team: a-\${TEAM}"` }))
+  expect(await cli('run', 'get.txt', '-n', '1')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('--env TEAM='),
+  })
+  await cli('run', 'get.txt', '-n', '1', '--env', 'TEAM=red')
+  await cli('run', '--curl', `curl ${url} -H "X-Team: $TEAM" -H 'X-Price: $5'`, '-n', '1', '--env', 'TEAM=blue')
+  expect(seen.map(({ headers }) => headers['x-team'])).toEqual(['a-red', 'blue'])
 })

@@ -2,6 +2,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { stage } from '../main/imports/jmeter/code-plans.ts'
 import { element, group, plan } from '../main/imports/jmeter/plan-text.ts'
 import { get } from '../main/imports/jmeter/thread-elements.ts'
+import { serve } from '../support/answering-server.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
 import { dropFiles } from './drop.ts'
@@ -99,4 +100,36 @@ test('a JMeter plan asks for the property that its load needs, and takes others 
   expect(await strip.innerText()).not.toContain('No value yet')
   await openTab(page, 'yaml')
   await expect.poll(() => page.getByTestId('task-text').innerText(), TIMEOUT).toMatch(/users: 37\b[^]*: 4\b/)
+})
+
+test('a task with a gap starts only after the gap is dropped', async () => {
+  const { seen, url } = await serve()
+  const ensure = { thresholds: [{ orders: 5 }, { refunds: 1 }] }
+  const script = { config: { target: url, ensure }, scenarios: [{ flow: [{ get: { url: '/' } }] }] }
+  const page = await openWith({ 'shop.yml': JSON.stringify(script) }, 'gaps')
+  await page.getByTestId('loaded-servers').getByText('Requests go to').waitFor(TIMEOUT)
+  expect((await page.locator('main').innerText()).match(/ensure: \w+/g)).toEqual(['ensure: orders', 'ensure: refunds'])
+  expect(await violations(page)).toEqual([])
+  await page.getByRole('button', { name: 'Drop ensure: orders < 5' }).click()
+  await page.getByTestId('run-button').click()
+  await page.getByText('Nothing was sent.').first().waitFor(TIMEOUT)
+  expect(seen).toEqual([])
+  await page.getByRole('button', { name: 'Drop ensure: refunds < 1' }).click()
+  await page.getByTestId('run-button').click()
+  await expect.poll(() => seen.length, TIMEOUT).toBe(1)
+})
+
+test('a write to a made-up id is sent only after the id is given', async () => {
+  const { seen, url } = await serve()
+  const paths = { '/users/{id}': { get: {}, delete: {}, put: {} }, '/orders/{id}': { delete: {} } }
+  const api = { openapi: '3.0.3', info: { title: 'API' }, servers: [{ url }], paths }
+  const page = await openWith({ 'api.json': JSON.stringify(api) }, 'made-up-ids')
+  await page.getByTestId('loaded-servers').getByText('Requests go to').waitFor(TIMEOUT)
+  expect(await violations(page)).toEqual([])
+  await page.getByTestId('made-up-ids').getByLabel('users_id').fill('77')
+  await page.keyboard.press('Enter')
+  await page.getByText('1 request would change a record').waitFor(TIMEOUT)
+  await page.getByTestId('run-button').click()
+  const sent = () => [...new Set(seen.map(({ method, path }) => `${method} ${path}`))].toSorted()
+  await expect.poll(sent, TIMEOUT).toEqual(['DELETE /users/77', 'GET /users/77', 'PUT /users/77'])
 })

@@ -188,3 +188,12 @@ test('a program that is given to Node as text can run a task', async () => {
   await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program])
   expect(paths).toHaveLength(2)
 })
+
+test('a gap of an import refuses the run until the option drop names it', async () => {
+  const imported = { from: 'jmeter', leftOut: [{ what: 'Checksum', why: 'unchecked' }] }
+  const task = { load: { users: 1, iterations: 1 }, request: { url }, imported }
+  await expect(run(task)).rejects.toThrow('Checksum')
+  expect(paths).toEqual([])
+  await run(task, { drop: 'Checksum' })
+  expect(paths).toEqual(['/'])
+})

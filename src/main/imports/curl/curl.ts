@@ -2,7 +2,7 @@ import { msg } from '../../../shared/messages/en/imports.ts'
 import type { Imported } from '../../../shared/contract/contract.ts'
 import { defaultTaskSpec, requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { AuthSpec, RequestSpec, TransportSpec } from '../../../shared/task/task.ts'
-import { taskOfCopied, type CopiedRequest } from '../common/assemble.ts'
+import { taskOfCopied, type Around, type CopiedRequest } from '../common/assemble.ts'
 import { NamedFiles } from '../common/bodies.ts'
 import { moveRequest, percentEncoded } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
@@ -37,6 +37,7 @@ export function readCurl(text: string, options: ImportOptions): Found {
   const transport = Object.assign({}, ...requests.map((one) => one.transport)) as Partial<TransportSpec>
   const urls = requests.map(({ request }) => request.url)
   chooseRoute(transport, urls, notes)
+  const env = envOf(requests, notes)
   const [first, ...more] = requests
   if (first !== undefined && more.length === 0) {
     const { request, auth, taken } = first
@@ -46,6 +47,7 @@ export function readCurl(text: string, options: ImportOptions): Found {
         load: defaultTaskSpec('').load,
         request: moveRequest(request, options.server),
         transport,
+        ...env,
         ...(auth === null ? {} : { auth }),
       }),
       notes,
@@ -56,7 +58,7 @@ export function readCurl(text: string, options: ImportOptions): Found {
       transport.follow === true && one.transport.follow !== true ? { ...one, follow: false } : one,
     ),
     // Each command has its own cookies, because curl does not pass them on to the next one.
-    { transport, cookies: false },
+    { transport, ...env, cookies: false },
     options,
     notes,
   )
@@ -79,11 +81,12 @@ interface CurlRequest extends CopiedRequest {
 }
 
 function requestOf(
-  { flags, urls, incomplete }: CurlLine,
+  { flags: given, urls, incomplete }: CurlLine,
   line: WordList,
   files: NamedFiles,
   notes: ImportNotes,
 ): CurlRequest {
+  const flags = given.map((flag) => withVariables(flag, line))
   if (incomplete !== null) throw refusal(msg('curl.valueMissing', { flag: incomplete.written }), msg('curl.copyAgain'))
   const headers = new ImportHeaders(notes)
   const transport: Partial<TransportSpec> = {}
@@ -115,6 +118,28 @@ function requestOf(
   }
   noteRest(line, flags, { url: target, method: request.method }, notes)
   return { request, auth, transport, taken: takenOf(request, headers, type, sent) }
+}
+
+/** A variable of the shell becomes one of `env` in a header, where neither escapes its value. */
+function withVariables(flag: CurlFlag, { expansions }: WordList): CurlFlag {
+  if (flag.name !== 'header' && flag.name !== 'oauth2-bearer') return flag
+  const known = new Set(expansions)
+  const start = flag.name === 'header' ? flag.value.indexOf(':') : 0
+  if (start === -1) return flag
+  const value = flag.value
+    .slice(start)
+    .replace(/\$([A-Za-z_]\w*)|\$\{([A-Za-z_]\w*)\}/g, (written, name?: string, inBraces?: string) =>
+      known.has(written) ? `{{env.${name ?? inBraces}}}` : written,
+    )
+  return { ...flag, value: flag.value.slice(0, start) + value }
+}
+
+/** Declares the variables of `env` that the commands use. A run takes their values from its environment. */
+function envOf(requests: readonly CurlRequest[], notes: ImportNotes): Pick<Around, 'env'> {
+  const used = JSON.stringify(requests.map(({ request, auth }) => [request, auth])).match(/(?<=\{\{(?:\w+ )?env\.)\w+/g)
+  if (used === null) return {}
+  for (const name of used) notes.skip(`{{env.${name}}}`, 'no-property', { name })
+  return { env: Object.fromEntries(used.map((name) => [name, ''])) }
 }
 
 /** Reads a flag that sets a header, and returns whether it did. */

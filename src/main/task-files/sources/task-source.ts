@@ -9,9 +9,9 @@ import { isForeignPlan } from '../../../shared/imports/foreign-plan.ts'
 import { isHttpFile, isRequestList } from '../../../shared/imports/request-lines.ts'
 import { isK6Script, isScriptName } from '../../../shared/imports/k6-script.ts'
 import { decodeText, roughText } from '../../../shared/text-encoding.ts'
-import { TASK_SCHEMA, type TaskSpec } from '../../../shared/task/task.ts'
+import { TASK_SCHEMA } from '../../../shared/task/task.ts'
 import { requestFileOf } from '../../imports/collection-kinds.ts'
-import { MAX_OF_RECORDING, readBytes, readNamed } from './named-files.ts'
+import { MAX_OF_RECORDING, readBytes } from './named-files.ts'
 import type { RunFlags } from './run-flags.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { readYaml } from '../../../shared/task-text/read-yaml.ts'
@@ -123,17 +123,9 @@ function withOwnFlags(task: RawTask, what: string, flags: RunFlags): RawTask {
 }
 
 async function fromCurl(command: string, target: string | undefined, notes: Problem[]): Promise<RawTask> {
-  const { parseCurl } = await import('../../imports/curl/curl.ts')
-  const { spec: parsed, skipped } = parseCurl(
-    command === '-' ? decodeText(await buffer(process.stdin), 'standard input') : command,
-    { readFile: readNamed },
-  )
-  notes.push(...(await import('./left-out.ts')).importWarnings(skipped.filter(({ gap }) => gap === undefined)))
-  const { withLeftOut } = await import('../../../shared/imports/marks.ts')
-  const hasGaps = skipped.some(({ gap }) => gap !== undefined)
-  const { request, ...spec } = hasGaps
-    ? withLeftOut<TaskSpec>({ ...parsed, imported: { from: 'curl' } }, skipped)
-    : parsed
+  const text = command === '-' ? decodeText(await buffer(process.stdin), 'standard input') : command
+  const { curlTask } = await import('./curl-flag.ts')
+  const { request, ...spec } = curlTask(text, notes)
   if (spec.steps === undefined)
     return { ...spec, load: {}, request: target === undefined ? request : { ...request, url: target } }
   if (target !== undefined)

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { requestsOf, skippedOf } from '../imported.ts'
+import { imported, requestsOf, skippedOf } from '../imported.ts'
 import { importFlow, importScript } from './scripts.ts'
 
 const [a, b, c] = ['a', 'b', 'c'].map((name) => ({ get: { url: `/${name}`, name } })) as [object, object, object]
@@ -219,6 +219,12 @@ describe('the flow of an Artillery scenario', () => {
       { think: 5 },
     ])
     expect(spec.steps!.map(({ thinkTime }) => thinkTime)).toEqual(['1.4s-1.6s', '1s-3s', undefined])
+  })
+
+  it('keeps the last pause within the iteration if the number of users is limited', async () => {
+    const config = { target: 'http://shop.test', phases: [{ duration: 1, arrivalRate: 5, maxVusers: 2 }] }
+    const { spec, skipped } = await imported({ config, scenarios: [{ flow: [a, { think: 5 }] }] })
+    expect([spec.flow?.at(-1), skipped]).toEqual([{ pause: '5s' }, []])
   })
 
   it('keeps pauses at the start, within and after a loop, and after a request that may be skipped', async () => {

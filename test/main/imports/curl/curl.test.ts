@@ -300,7 +300,7 @@ describe('a cURL command', () => {
       ':authority': 'automatic',
       'Accept:': 'removed',
       nonsense: 'no-header',
-      $TOKEN: 'expansion',
+      '{{env.TOKEN}}': 'no-property',
       '| jq .': 'tail',
       'https://x/{a,b}': 'glob',
     })
