@@ -93,3 +93,8 @@ export function textOfBody(bytes: Buffer, name: string, contentType: string): st
   if (place >= 0) throw encodingError(name, charset.label, lineAt(text, place), msg('charset.saveAsDeclared'))
   return text
 }
+
+/** Percent-encodes as Java's `URLEncoder` does. */
+export function formEncoded(bytes: Buffer): string {
+  return percentEncoded(bytes, /[^\w.* -]/g).replaceAll(' ', '+')
+}

@@ -1,12 +1,12 @@
 import { requireTaskSpec } from '../task/schema/task-schema.ts'
 import type { DataSpec, TaskSpec } from '../task/task.ts'
-import { decodeText } from '../text-encoding.ts'
+import { decodeText, UNREADABLE } from '../text-encoding.ts'
 
 /** A file that was opened together with a plan. */
 export interface FileBeside {
   name: string
   text: string
-  /** The bytes of a file that is not UTF-8. Its `text` then shows only how it is divided. */
+  /** The bytes of a file that is not ASCII. If it is not UTF-8 either, its `text` shows only how it is divided. */
   base64?: string | undefined
 }
 
@@ -56,5 +56,7 @@ export function withDataFiles(spec: TaskSpec, files: readonly FileBeside[]): Tas
 
 /** Undefined if the user has yet to choose the encoding. */
 function textOf({ name, text, base64 }: FileBeside, { encoding }: DataSpec): string | undefined {
-  return base64 === undefined ? text : encoding && decodeText(Uint8Array.fromBase64(base64), name, { encoding })
+  if (base64 === undefined) return text
+  if (encoding === undefined) return text.includes(UNREADABLE) ? undefined : text
+  return decodeText(Uint8Array.fromBase64(base64), name, { encoding })
 }

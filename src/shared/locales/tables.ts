@@ -32,6 +32,7 @@ export const tableText = {
     en: 'Iterations that a failure ended before a sleep()',
     'zh-CN': '在 sleep() 之前因失败而结束的迭代',
   },
+  'rare.stoppedUsers': { en: 'Users that were stopped', 'zh-CN': '已停止的用户' },
   'rare.unstartedUsers': { en: 'Users that were never started', 'zh-CN': '未启动的用户' },
   'rare.restartedUsers': {
     en: 'Users without their variables of an earlier scenario',

@@ -314,6 +314,7 @@ const results = {
     emptyIterations: count.optional(),
     pacingMissed: count.optional(),
     unstartedUsers: count.optional(),
+    stoppedUsers: count.optional(),
     restartedUsers: count.optional(),
     movedUsers: count.optional(),
     unplannedUsers: count.optional(),

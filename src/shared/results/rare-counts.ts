@@ -30,6 +30,8 @@ export interface RareCounts {
   pausesSkipped?: number
   /** Virtual users that a ramp had not started when the iterations or the unique rows were used up. */
   unstartedUsers?: number
+  /** Virtual users that a failure or their code has stopped. */
+  stoppedUsers?: number
   /** Users of a script that lack their variables of an earlier scenario, which ran on another thread or node. */
   restartedUsers?: number
   /** How often a user of a task with `hold` has moved to another node, for which it closes its connections. */
@@ -66,6 +68,7 @@ export const RARE_COUNT_NAMES = [
   'emptyIterations',
   'skippedSteps',
   'unstartedUsers',
+  'stoppedUsers',
   'restartedUsers',
   'movedUsers',
   'unplannedUsers',

@@ -21,7 +21,7 @@ export interface CodeAction {
   onFailure?: (typeof ON_FAILURE)[number]
 }
 
-export const ON_FAILURE = ['stop', 'continue', 'fail-at-end', 'stop-if-missing', 'next-iteration'] as const
+export const ON_FAILURE = ['stop', 'continue', 'fail-at-end', 'stop-if-missing', 'next-iteration', 'stop-user'] as const
 
 /** The code of a whole task or scenario. `before` and `after` apply to every step. */
 export interface CodeSpec extends StepCode {

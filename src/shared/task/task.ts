@@ -365,9 +365,9 @@ export interface StepSpec extends Switchable, StepCode {
    * `stop` (the default): the iteration fails and ends. `continue`: only the step counts as failed, and the iteration
    * continues. `fail-at-end`: the iteration continues, and counts as failed. `stop-if-missing`: like `stop` without a
    * response or a value to extract, otherwise like `fail-at-end`. `next-iteration`: like `stop`, but the user does not
-   * wait out the remaining pauses.
+   * wait out the remaining pauses. `stop-user`: nor does it begin another iteration.
    */
-  onFailure?: 'stop' | 'continue' | 'fail-at-end' | 'stop-if-missing' | 'next-iteration'
+  onFailure?: 'stop' | 'continue' | 'fail-at-end' | 'stop-if-missing' | 'next-iteration' | 'stop-user'
   /**
    * The step is not part of every iteration. `user`: executed at the start of the first iteration of each virtual user,
    * for example to log in. The values that it extracts last for all iterations of the user. `setup` and `teardown`:

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { element, group, headers, http, rawBody } from '../../main/imports/jmeter/plan-text.ts'
-import { once } from '../../main/imports/jmeter/thread-elements.ts'
+import { once, timer } from '../../main/imports/jmeter/thread-elements.ts'
 import { runIn, STAMPEDE, writeFiles, type Cases } from '../programs.ts'
 import { record } from '../recording-server.ts'
 import { assertSameLoad } from '../same-load.ts'
@@ -28,6 +28,8 @@ const extract = (regex: string): string =>
   })
 const perMinute = (throughput: string, calcMode: number): string =>
   element('ConstantThroughputTimer', 'Rate', { throughput, calcMode })
+const flowControl = (action: number): string => element('TestAction', 'Leave', { 'ActionProcessor.action': action })
+const runtime = (...children: string[]): string => element('RunTime', 'Hold', { 'RunTime.seconds': '3' }, ...children)
 const [a, login, broken] = [get('/a'), get('/login'), get('/status/500')]
 
 const PLANS: Record<string, string> = {
@@ -59,6 +61,15 @@ const PLANS: Record<string, string> = {
     'stopthread',
     group({ users: 2 }, get('/a', status('201', false)), login),
   ),
+  'stopping threads that have further loops': onError('stopthread', group({ users: 2, loops: 3 }, a, broken, login)),
+  'stopping threads of a load with a duration': onError(
+    'stopthread',
+    group({ users: 2, loops: -1, seconds: 60 }, a, broken),
+  ),
+  'a Flow Control Action that stops its thread': group({ users: 2, loops: 3 }, a, flowControl(0), login),
+  'a break outside of a loop': group({ users: 2, loops: 3 }, a, flowControl(5), login),
+  'a Runtime controller as the whole load': group({ users: 2 }, runtime(a, timer(700))),
+  'a Runtime controller between requests': group({}, login, runtime(a, get('/b'), timer(700)), login),
   'an expected error status': group({}, get('/status/404', status('404', false)), a),
   'an ignored status': group({}, get('/status/404', status('404', true)), a),
   'a missing value in a body': group({}, get('/a', extract('no(ne)')), http('save', 'POST /save', rawBody('${v}'))),

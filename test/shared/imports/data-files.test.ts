@@ -15,3 +15,16 @@ test('adds the contents of files that were opened with a plan, whatever their fo
   })
   expect(() => withDataFiles(spec, [{ name: 'users.csv', text: 'Ada,1\n' }])).toThrow()
 })
+
+test.each([
+  [undefined, 'Köln\n'],
+  ['windows-1252', 'KÃ¶ln\n'],
+])('reads a file that is valid UTF-8 in the encoding that its plan states: %s', (encoding, content) => {
+  const spec = requireTaskSpec({
+    load: { rate: 1, duration: '1s' },
+    request: { url: 'http://h/{{cities.name}}' },
+    data: { cities: { csv: 'cities.csv', columns: ['name'], header: false, encoding } },
+  })
+  const file = { name: 'cities.csv', text: 'Köln\n', base64: Buffer.from('Köln\n').toString('base64') }
+  expect(withDataFiles(spec, [file]).data!['cities']!.content).toContain(content)
+})

@@ -378,6 +378,7 @@ function serversOf(
 const STOPS: Record<NonNullable<StepSpec['onFailure']>, CompiledStep['stopsIteration']> = {
   stop: true,
   'next-iteration': 'at-once',
+  'stop-user': 'user',
   'stop-if-missing': 'if-missing',
   'fail-at-end': false,
   continue: false,

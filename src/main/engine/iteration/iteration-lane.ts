@@ -611,7 +611,8 @@ export class IterationLane implements Lane {
    */
   #continue(iteration: Iteration, pauseMs: number, stepStops: Stop, now: number, dueAt = now): void {
     const { compiled, sink } = this.#parts
-    const stops = stepStops || iteration.lossStops
+    let stops = stepStops || iteration.lossStops
+    if (stops === 'user') [iteration.user.isStopped, stops] = [true, 'at-once']
     if (iteration.isLeaving) return this.#leaving!.continue(iteration, stops !== false, now)
     iteration.beginPause(dueAt, stops === 'at-once' ? 0 : pauseMs)
     const chosen = this.#code?.next(iteration)

@@ -1,5 +1,8 @@
-/** Whether a failure ends its iteration. `at-once`: the user does not wait out the remaining pauses either. */
-export type Stop = boolean | 'at-once'
+/**
+ * Whether a failure ends its iteration. `at-once`: the user does not wait out the remaining pauses either. `user`: nor does it
+ * begin another iteration.
+ */
+export type Stop = boolean | 'at-once' | 'user'
 
 /** A step that is executed in parallel with others. */
 export interface ParallelStep {

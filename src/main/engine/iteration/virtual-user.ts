@@ -59,6 +59,8 @@ export class VirtualUser {
   isPrepared = false
   /** The next iteration repeats the `once: user` steps. */
   mustPrepare = false
+  /** See `PooledUser`. */
+  isStopped = false
   /** The number of its latest iteration. */
   lastIteration = 0
   /** The slot of that iteration. */

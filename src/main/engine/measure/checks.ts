@@ -271,11 +271,26 @@ function jsonPredicate(check: Extract<Check, { subject: 'json' }>, json: JsonRea
         return isNumber && fits(json.textOf(body!, place, value, index) ?? '')
       }) === wanted
   }
+  if ('text' in check && check.operator.endsWith('matches')) {
+    const fits = textFits(check.operator, check.text)
+    return ({ body }) =>
+      json.values(body, place)?.some((value, index) => {
+        const text = Number.isInteger(value)
+          ? wholeText(value as number, json.writtenTextOf(body!, place, value, index))
+          : textOfValue(value)
+        return text !== null && fits(text)
+      }) === wanted
+  }
   const fits = jsonFits(check)
   // In gRPC's JSON mapping, 64-bit integers are strings.
   const fitsInGrpc =
     'value' in check && typeof check.value === 'number' ? (value: unknown) => fits(asNumber(value)) : fits
   return ({ body, grpc }) => json.values(body, place)?.some(grpc == null ? fits : fitsInGrpc) === wanted
+}
+
+/** A pattern sees all digits of a whole number, and can tell `5.0` from `5`. */
+function wholeText(value: number, written: string | null): string | null {
+  return written !== null && /[.e]/i.test(written) && Math.abs(value) < 1e21 ? `${value}.0` : written
 }
 
 /** Like {@link jsonPredicate}. A body that cannot be parsed fails negative comparisons too. */

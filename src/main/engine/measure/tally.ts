@@ -51,6 +51,7 @@ export class LiveTally {
   emptyIterations = 0
   skippedSteps = 0
   unstartedUsers = 0
+  stoppedUsers = 0
   restartedUsers = 0
   movedUsers = 0
   unplannedUsers = 0
@@ -188,6 +189,7 @@ export class LiveTally {
     this.restartedUsers = this.unplannedUsers = this.refreshes = this.refusedRefreshes = this.challenges = 0
     this.rateLimits = undefined
     this.punctualUsers = this.lateUsers = this.unsentAtEnd = this.cutShort = 0
+    this.stoppedUsers = 0
     this.resent = this.relogins = this.pacingMissed = this.unstartedUsers = this.pausesSkipped = this.extraReplies = 0
     this.requests = this.bytesSent = this.bytesReceived = 0
     this.statuses.fill(0)

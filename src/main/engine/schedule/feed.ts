@@ -148,7 +148,7 @@ const MORE_USERS_WITHIN_MS = 2000
 export class ClosedFeed implements Feed {
   readonly next = -Infinity
   /** Set if the lane can lack users, because those that move here have not arrived yet. */
-  laneUsers: { readonly available: number } | undefined
+  laneUsers: { readonly available: number; readonly stopped?: number } | undefined
   /** If each user has its own number of iterations, it replaces the turns. */
   userIterations: UserIterations | undefined
   /** Set if the node has a highest rate. */
@@ -240,7 +240,8 @@ export class ClosedFeed implements Feed {
 
   ended(nowMs: number): boolean {
     if (nowMs >= this.#endMs) return true
-    if (!isCounted(this.#load) || this.#hasNext || this.#pendingShares.length > 0) return false
+    const haveAllStopped = this.#stopped > 0 && this.#stopped >= this.#active.planned
+    if ((!haveAllStopped && (!isCounted(this.#load) || this.#hasNext)) || this.#pendingShares.length > 0) return false
     return this.#shareFromMs === 0 || nowMs >= this.#shareFromMs + MORE_USERS_WITHIN_MS
   }
 
@@ -324,7 +325,8 @@ export class ClosedFeed implements Feed {
     const hasFinished = this.ended(atMs) && userCount(this.#load, this.#share) > 0 && this.#pendingShares.length === 0
     return {
       ...(this.userLimit?.takeHeld(this.#usersAt(atMs)) === true && { usersHeld: true }),
-      ...(hasFinished ? {} : { activeUsers: atMs < this.#fromMs || lacksRows ? 0 : this.#usersAt(atMs) }),
+      // Users that have stopped are not missing.
+      ...(hasFinished ? {} : { activeUsers: atMs < this.#fromMs || lacksRows ? 0 : this.#plannedAt(atMs) }),
       ...(reportsProgress(this.#load) ? { users: { progress: this.#progress(), shareFromMs: this.#shareFromMs } } : {}),
     }
   }
@@ -335,7 +337,15 @@ export class ClosedFeed implements Feed {
   }
 
   #usersAt(ms: number): number {
+    return Math.max(0, this.#plannedAt(ms) - this.#stopped)
+  }
+
+  #plannedAt(ms: number): number {
     return Math.min(this.#active.at(ms), Math.max(this.#active.planned, this.limits.maxInFlight))
+  }
+
+  get #stopped(): number {
+    return this.laneUsers?.stopped ?? 0
   }
 
   get #perUser(): UserIterations | null {

@@ -95,6 +95,13 @@ export class UserIterations {
     return this.isPerUser ? ofUser * this.#users + id : n
   }
 
+  /** Only with {@link isPerUser}: takes its remaining iterations from a user. */
+  stop(id: number): void {
+    if (!this.isPerUser || this.hasNoneLeft(id)) return
+    this.#left.set(id, 0)
+    this.withWork--
+  }
+
   end(id: number): void {
     if (!this.#running.delete(id) || !this.hasNoneLeft(id)) return
     if (this.#own.some(({ first, end }) => first < id && id <= end)) this.#finished.add(id)

@@ -24,6 +24,8 @@ export interface PooledUser {
   readonly number: number
   /** Its login has failed. */
   readonly isLockedOut?: boolean
+  /** Closed model: it begins no further iteration, and no other user takes its place. */
+  isStopped?: boolean
   /** See `UserIterations.begin`. */
   readonly isNewHere?: boolean
   /** Closes what the user holds open. @param mayReturn it stays in the pool, but is not needed for now. */
@@ -72,6 +74,8 @@ export class UserPool<User extends PooledUser = PooledUser> {
   begunBefore = 0
   /** The highest number of a user that has begun an iteration. */
   highestTaken = 0
+  /** How many users have stopped here. */
+  everStopped = 0
   logouts: Logouts<User> | undefined
   /** Is told of each user that now belongs to another thread or node. */
   onMoved: (user: User) => void = () => {}
@@ -86,6 +90,8 @@ export class UserPool<User extends PooledUser = PooledUser> {
   /** Users that have moved but are still busy here, with the time of the move. Infinity if they keep no rows. */
   readonly #moved = new Map<User, number>()
   readonly #free = new FreeUsers<User>()
+  /** They stay among the own users. Those with a number of iterations of their own just have none left. */
+  readonly #stopped = new Set<User>()
   readonly #takesTurns: boolean
   /** How many of the pre-allocated users belong to this thread. */
   readonly #preAllocated: number
@@ -115,6 +121,10 @@ export class UserPool<User extends PooledUser = PooledUser> {
   /** How many users could begin an iteration now. */
   get available(): number {
     return this.#free.size + this.#room
+  }
+
+  get stopped(): number {
+    return this.#stopped.size
   }
 
   /** All users that can begin another iteration here. */
@@ -155,14 +165,29 @@ export class UserPool<User extends PooledUser = PooledUser> {
 
   release(user: User, n: number): void {
     this.#userOfIteration?.delete(n)
+    if (user.isStopped === true) this.#stop(user)
     this.iterations?.end(user.number)
     if ((this.#moved.size > 0 && this.#moved.has(user)) || this.hasNoneLeft(user)) this.#remove(user)
+    else if (user.isStopped === true) this.#park(user)
     else if (this.#takesTurns && !this.#isSpare(user)) this.#free.enqueue(user)
     // After an overload, a search must go on with the users that the target has let in.
     else if (this.#isClosedModel && this.#plan?.load.isSearch && user.isLockedOut) this.#free.putAtBottom(user, false)
     else if (this.#takesLowest) this.#free.putByNumber(user)
     // At a plain rate, each iteration is a visit of its own.
     else if (this.#isClosedModel || this.logouts?.add(user) !== true) this.#free.push(user)
+  }
+
+  /** At a rate, arrivals go on, and so does the user. */
+  #stop(user: User): void {
+    user.isStopped = this.#isClosedModel
+    if (!user.isStopped) return
+    this.everStopped++
+    this.iterations?.stop(user.number)
+  }
+
+  #park(user: User): void {
+    this.#stopped.add(user)
+    if (this.logouts?.add(user) !== true) user.disconnect()
   }
 
   /** Lets another object stand for a user that is busy. */
@@ -180,6 +205,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
   loggedOut(user: User, n: number): void {
     this.#userOfIteration?.delete(n)
     if (!this.#own.has(user) || this.hasNoneLeft(user)) return this.#remove(user)
+    if (user.isStopped === true) return user.disconnect()
     if (this.#isClosedModel) user.disconnect(true)
     this.#free.putAtBottom(user, true)
   }
@@ -229,6 +255,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
     for (const user of this.#own) {
       if (this.#ids?.owns(user.number) !== false) continue
       this.#own.delete(user)
+      if (this.#stopped.delete(user)) continue
       this.#moved.set(user, this.#userOfIteration === undefined ? Infinity : at)
       this.onMoved(user)
     }
@@ -323,5 +350,15 @@ export class UserPool<User extends PooledUser = PooledUser> {
 /** What a run needs to know of the users of its lane. */
 export type LaneUsers = Pick<
   UserPool,
-  'available' | 'setWaiting' | 'iterations' | 'setShare' | 'setLoad' | 'expectMoved' | 'tick' | 'own' | 'highestTaken'
+  | 'available'
+  | 'stopped'
+  | 'everStopped'
+  | 'setWaiting'
+  | 'iterations'
+  | 'setShare'
+  | 'setLoad'
+  | 'expectMoved'
+  | 'tick'
+  | 'own'
+  | 'highestTaken'
 >

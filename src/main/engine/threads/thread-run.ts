@@ -527,6 +527,7 @@ export class ThreadRun {
     this.#pacer.stop()
     this.#timers.clear(this.#timer)
     if (this.#feed instanceof ClosedFeed) this.#parts.recorder.tallyFor(now).unstartedUsers = this.#feed.unstartedUsers
+    if (this.#parts.users?.everStopped) this.#parts.recorder.tallyFor(now).stoppedUsers = this.#parts.users.everStopped
     this.#closeSecond(now, true)
   }
 

@@ -44,13 +44,17 @@ export function repaired(draft: Draft, notes: ImportNotes): Draft | null {
 /** Simplifies a draft: a single step becomes a plain request if possible, and a redundant flow is left out. */
 export function written({ steps, flow, ...task }: Draft): object {
   const [first, ...others] = steps
-  const { name: _, request, checks, onFailure: __, ...more } = first ?? { name: '', request: undefined }
-  const needsUsers = task.cookies === 'user' || task.pacing !== undefined || task.transport?.connectionScope === 'user'
+  const { name: _, request, checks, onFailure, ...more } = first ?? { name: '', request: undefined }
+  const needsUsers =
+    onFailure === 'stop-user' ||
+    task.cookies === 'user' ||
+    task.pacing !== undefined ||
+    task.transport?.connectionScope === 'user'
   const isAlone = others.length === 0 && Object.keys(more).length === 0 && !needsUsers && task.code === undefined
   // Only a step can fail without ending its iteration.
   const limitsStops = task.thresholds?.some((one) => one.startsWith('stopped')) === true
   if (isAlone && !limitsStops && (flow === undefined || flow.every((part) => typeof part === 'string'))) {
-    const { cookies: ___, ...rest } = task
+    const { cookies: __, ...rest } = task
     return { ...rest, request, ...(checks === undefined ? {} : { checks }) }
   }
   const inOrder = steps.flatMap(({ name, once }) => (once === undefined ? [name] : []))

@@ -1,8 +1,8 @@
 import { sentCharset } from '../../../shared/task/request/charset.ts'
-import { percentEncoded } from '../../content/encode-text.ts'
 import type { Part } from '../common/template-parts.ts'
 import { charsetNamed, type Charset } from './charset.ts'
-import { setting, usesJavaClient, type RequestSource } from './request-source.ts'
+import { setting, usesJavaClient, type RequestSource, type RequestEncoder } from './request-source.ts'
+import { formEncoded } from '../../content/encode-text.ts'
 
 /** The parameters of an HTTP sampler. Those without a name are its body. */
 
@@ -54,10 +54,18 @@ export function charsetOf(
   )
 }
 
-/** For parts that are sent in UTF-8: adds a note if the sampler wants another character set and the bytes may differ. */
-export function noteUtf8(source: RequestSource, charset: Charset | null, parts: readonly Part[]): void {
-  if (charset?.isDeclared === false && parts.some((part) => typeof part !== 'string' || !isAscii(part)))
-    source.notes.skip(charset.name, 'charset')
+/** Whether the task would send parts in UTF-8 by itself, although the sampler wants other bytes. */
+export function needsEncoding(charset: Charset | null, parts: readonly Part[]): charset is Charset {
+  const mayDiffer = (part: Part): boolean =>
+    typeof part === 'string' ? !isAscii(part) : !/^(?:seq|uuid|now|int|digits)\b(?!\.)/.test(part.variable)
+  return charset?.isDeclared === false && parts.some(mayDiffer)
+}
+
+/** Undefined if the values of the run cannot be encoded here, which is reported. */
+export function encoderFor({ encoder, notes, element }: RequestSource, charset: Charset): RequestEncoder | undefined {
+  if (charset.encode === null) return void notes.skip(`${element.place}: ${charset.name}`, 'charset')
+  if (encoder === undefined) notes.needsCode(element.place)
+  return encoder
 }
 
 export function isAscii(text: string): boolean {
@@ -65,15 +73,18 @@ export function isAscii(text: string): boolean {
 }
 
 /** Percent-encodes a name or value as Java does. */
-export function encodedParts(parts: readonly Part[], source: RequestSource, charset: Charset | null): string {
-  const encode = charset?.encode ?? null
-  noteUtf8(source, charset, encode === null ? parts : parts.filter((part) => typeof part !== 'string'))
-  const encoded = (text: string): string => encodedBytes(encode?.(text) ?? Buffer.from(text))
-  return parts.map((part) => (typeof part === 'string' ? encoded(part) : `{{${part.variable}}}`)).join('')
+export function encodedText(text: string, source: RequestSource, charset: Charset | null): string {
+  const parts = source.values.parts(text, source.place)
+  const open = charset?.encode === null ? parts : parts.filter((part) => typeof part !== 'string')
+  const variable = needsEncoding(charset, open)
+    ? encoderFor(source, charset)?.urlEncoded(text, charset.name)
+    : undefined
+  return variable === undefined ? encodedParts(parts, charset) : `{{raw ${variable}}}`
 }
 
-function encodedBytes(bytes: Buffer): string {
-  return percentEncoded(bytes, /[^\w.* -]/g).replaceAll(' ', '+')
+export function encodedParts(parts: readonly Part[], charset: Charset | null): string {
+  const encoded = (text: string): string => formEncoded(charset?.encode?.(text) ?? Buffer.from(text))
+  return parts.map((part) => (typeof part === 'string' ? encoded(part) : `{{${part.variable}}}`)).join('')
 }
 
 /** Like {@link encodedParts}, for text that is already encoded. Its bytes are kept, but `%20` becomes `+` and `%2f` `%2F`. */
@@ -81,6 +92,6 @@ export function reencodedParts(parts: readonly Part[], source: RequestSource, ch
   const pieces = parts.flatMap((part): Part[] => (typeof part === 'string' ? part.split(/(%[\da-f]{2}|\+)/i) : [part]))
   const isEncoded = (piece: Part): piece is string => typeof piece === 'string' && /^(?:%[\da-f]{2}|\+)$/i.test(piece)
   const again = (piece: string): string =>
-    piece === '+' || usesJavaClient(source.settings) ? piece : encodedBytes(Buffer.from(piece.slice(1), 'hex'))
-  return pieces.map((piece) => (isEncoded(piece) ? again(piece) : encodedParts([piece], source, charset))).join('')
+    piece === '+' || usesJavaClient(source.settings) ? piece : formEncoded(Buffer.from(piece.slice(1), 'hex'))
+  return pieces.map((piece) => (isEncoded(piece) ? again(piece) : encodedParts([piece], charset))).join('')
 }

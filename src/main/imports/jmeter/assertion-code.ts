@@ -3,7 +3,7 @@ import { arrowFunction, quoted } from './code/written-code.ts'
 import type { PlanElement } from './document/plan.ts'
 import { isValidRegex, selector } from './extractor-code.ts'
 import { lines, settingsCode, type PlanCode } from './plan-code.ts'
-import { ImportNotes } from '../common/notes.ts'
+import { PlanNotes } from './plan-notes.ts'
 import { checksIn } from './assertions.ts'
 import { readsFiles, samplesCall } from './sub-samples.ts'
 
@@ -29,9 +29,9 @@ const FIELDS = new Map([
 
 /** Whether it has values of the run, or no check can express it. */
 export function needsCode(element: PlanElement, { parts: { values } }: PlanCode): boolean {
-  const notes = new ImportNotes()
+  const notes = new PlanNotes()
   checksIn([element], { text: (text) => values.fixed(text), number: (...given) => values.number(...given) }, notes)
-  return notes.skipped.length > 0
+  return notes.forCode.size > 0
 }
 
 /** Null if code cannot test it. */
@@ -44,7 +44,7 @@ export function assertionCode(element: PlanElement, plan: PlanCode): string | nu
         ? jsonFails(element, plan)
         : null
   if (fails === null) return null
-  if (readsFiles(element)) plan.parts.notes.skip(element.place, 'unchecked')
+  if (readsFiles(element)) plan.parts.notes.gap(element, 'verdict', 'unchecked')
   const samples = samplesCall(element)
   const statements = lines(
     properties.flag('Assertion.assume_success') ? plan.call('prev.setSuccessful', 'true') : '',

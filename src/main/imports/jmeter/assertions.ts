@@ -7,11 +7,10 @@ import {
 } from '../../../shared/task/expressions/check.ts'
 import { withLooseFilters } from '../../java/json-filters.ts'
 import { isJson } from '../common/foreign.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import { escaped, jsonPathOf } from '../common/extractions.ts'
 import { isValidCheck } from '../common/selectors.ts'
 import type { PlanElement } from './document/plan.ts'
-import { isScript, plainScript } from './plain/scripts.ts'
 import { planXPath } from './selectors.ts'
 import { readsFiles, readsRedirects } from './sub-samples.ts'
 import type { PlanValues } from './values.ts'
@@ -29,7 +28,7 @@ interface AssertedValues extends Pick<PlanValues, 'number'> {
 }
 
 /** The checks of all assertions in scope. Those that a task cannot express are reported. */
-export function checksIn(scope: readonly PlanElement[], values: AssertedValues, notes: ImportNotes): string[] {
+export function checksIn(scope: readonly PlanElement[], values: AssertedValues, notes: PlanNotes): string[] {
   let checks: string[] = []
   let ignoresStatus = false
   // JMeter begins with the outermost assertions.
@@ -42,7 +41,7 @@ export function checksIn(scope: readonly PlanElement[], values: AssertedValues, 
   return [...new Set([...statusRule(checks, ignoresStatus), ...checks])]
 }
 
-function validChecks(element: PlanElement, values: AssertedValues, notes: ImportNotes): string[] {
+function validChecks(element: PlanElement, values: AssertedValues, notes: PlanNotes): string[] {
   const written = checksOf(element, values)?.map((check) => check && withLooseFilters(withVariables(check)))
   if (written === undefined) return []
   // An assertion can also apply to a variable, or to redirects and the files of a page.
@@ -52,7 +51,10 @@ function validChecks(element: PlanElement, values: AssertedValues, notes: Import
   )
   // No sub-sample takes longer than the whole.
   const hasMore = element.type !== 'DurationAssertion' && (readsRedirects(element) || readsFiles(element))
-  if (hasMore || parsed.some((one) => one?.ok !== true)) notes.skip(element.place, 'unchecked')
+  if (hasMore || parsed.some((one) => one?.ok !== true)) {
+    notes.gap(element, 'verdict', 'unchecked')
+    if (/^(?:Response|JSONPath)Assertion$/.test(element.type)) notes.needsCode(element.place)
+  }
   return parsed.flatMap((one) => (one?.ok === true ? [formatCheck(one.check)] : []))
 }
 
@@ -89,16 +91,14 @@ function checksOf(element: PlanElement, values: AssertedValues): (string | null)
     }
     case 'JSONPathAssertion':
     case 'JMESPathAssertion':
-      return [
-        jsonCheck(textOf(type === 'JSONPathAssertion' ? 'JSON_PATH' : 'JMES_PATH'), textOf('EXPECTED_VALUE'), {
-          compares: properties.flag('JSONVALIDATION'),
-          isNull: properties.flag('EXPECT_NULL'),
-          isInverted: properties.flag('INVERT'),
-          isPattern: properties.flag('ISREGEX', true),
-        }),
-      ]
+      return jsonChecks(textOf(type === 'JSONPathAssertion' ? 'JSON_PATH' : 'JMES_PATH'), textOf('EXPECTED_VALUE'), {
+        compares: properties.flag('JSONVALIDATION'),
+        isNull: properties.flag('EXPECT_NULL'),
+        isInverted: properties.flag('INVERT'),
+        isPattern: properties.flag('ISREGEX', true),
+      })
   }
-  if (isScript(element)) return plainScript(element)?.checks ?? null
+
   return /Assertion$/.test(type) ? [null] : null
 }
 
@@ -109,26 +109,24 @@ interface JsonRule {
   isPattern: boolean
 }
 
-function jsonCheck(path: string | null, expected: string | null, rule: JsonRule): string | null {
-  if (path === null) return null
+function jsonChecks(path: string | null, expected: string | null, rule: JsonRule): (string | null)[] {
+  if (path === null) return [null]
   const place = jsonPathOf(path)
-  if (!rule.compares) return `${place} ${rule.isInverted ? 'not exists' : 'exists'}`
-  if (rule.isNull) return `${place} ${rule.isInverted ? '!=' : '=='} null`
-  if (expected === null || (rule.isPattern && needsFraction(expected))) return null
+  const matches = (pattern: string): string =>
+    `${place} ${rule.isInverted ? 'not ' : ''}matches ${JSON.stringify(`^(?:${pattern})$`)}`
+  if (!rule.compares) return [`${place} ${rule.isInverted ? 'not exists' : 'exists'}`]
+  if (rule.isNull) return [`${place} ${rule.isInverted ? '!=' : '=='} null`]
+  if (expected === null) return [null]
   const isText = !/^(?:-?\d+(?:\.\d+)?|true|false)$/.test(expected) && /^[\w @/:,-]*$/.test(expected)
   // A pattern is compared with the text of the value, whatever its type.
-  if (rule.isPattern && !isText)
-    return `${place} ${rule.isInverted ? 'not ' : ''}matches ${JSON.stringify(`^(?:${expected})$`)}`
+  if (rule.isPattern && !isText) return [matches(expected)]
   const value = rule.isPattern ? expected : jsonValue(expected)
-  if (typeof value === 'object' && value !== null) return null
-  return `${place} ${rule.isInverted ? '!=' : '=='} ${JSON.stringify(value)}`
-}
-
-/** A check sees the number `5.0` as `5`, whereas JMeter keeps its fraction. */
-function needsFraction(pattern: string): boolean {
-  const regex = regexOf(`^(?:${pattern})$`)
-  const numbers = [/-?\d+/.exec(pattern)?.[0] ?? '0', '1', '12', '123', '1234']
-  return numbers.some((whole) => regex?.test(`${whole}.0`) === true && !regex.test(whole))
+  if (typeof value === 'object' && value !== null) return [null]
+  const equals = `${place} ${rule.isInverted ? '!=' : '=='} ${JSON.stringify(value)}`
+  if (!Number.isInteger(value)) return [equals]
+  // In JMeter, 5 is not 5.0, which only a pattern can tell. Two checks cannot say that either fails.
+  if (rule.isInverted || !Number.isSafeInteger(value)) return [null]
+  return [equals, matches(`${value as number}${/[.e]/i.test(expected) ? '\\.0' : ''}`)]
 }
 
 /** Parses JSON. Anything else, such as text without quotes, counts as a string. */

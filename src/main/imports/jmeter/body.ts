@@ -13,15 +13,20 @@ import {
   isAscii,
   isNamed,
   isRawBody,
-  noteUtf8,
   reencodedParts,
   type Argument,
+  encodedText,
+  encoderFor,
+  needsEncoding,
 } from './arguments.ts'
 import { usesJavaClient, type RequestSource } from './request-source.ts'
+import { expressionPieces } from './expressions.ts'
+import { parseRowPath } from '../../../shared/task/data/uploads.ts'
+import type { PartSpec } from '../../../shared/task/task.ts'
 
 /** The body of an HTTP sampler: a file, a text, a form, or a form with files. */
 
-type Sent = Pick<RequestSpec, 'body' | 'bodyBase64' | 'form' | 'multipart'>
+type Sent = Pick<RequestSpec, 'body' | 'bodyBase64' | 'bodyFile' | 'form' | 'multipart'>
 
 interface SentFile {
   path: string
@@ -38,9 +43,17 @@ function filesOf({ settings, values }: RequestSource): SentFile[] {
   }))
 }
 
-function bytesOf(path: string, { fileOf, notes }: RequestSource): Buffer | null {
+/** The content of a file, or a path with the columns of one data file. Null if there is neither, which is reported. */
+function contentOf(path: string, { fileOf, columnOf, values, notes, element }: RequestSource): Buffer | string | null {
   if (!path.includes('${')) return fileOf(path)
-  notes.skip(path.slice(path.indexOf('${')), 'computed-upload')
+  const pieces = expressionPieces(path.replace(/\\+(?!\$)|\\\\/g, '/')).map((piece) => {
+    if (typeof piece === 'string') return literally(piece)
+    const column = 'variable' in piece ? columnOf(piece.variable) : null
+    const fixed = values.fixed('variable' in piece ? `\${${piece.variable}}` : piece.written)
+    return column === null ? fixed && literally(fixed.replaceAll('\\', '/')) : `{{${column}}}`
+  })
+  if (!pieces.includes(null) && parseRowPath(pieces.join('')) !== null) return pieces.join('')
+  notes.skip(`${element.place}: ${path}`, 'computed-upload')
   return null
 }
 
@@ -62,10 +75,10 @@ export function samplerBody(source: RequestSource, headers: ImportHeaders): Sent
   if (areParts || isForced) return multipartBody(given, files, source, headers)
   if (isFileBody(source)) {
     const { path, contentType } = files[0]!
-    const bytes = bytesOf(path, source)
+    const content = contentOf(path, source)
     const type = contentType || mimeTypeOf(path)
     if (type) headers.addDefault('Content-Type', type)
-    return bytes === null ? {} : bodyOfBytes(bytes, literally)
+    return content === null ? {} : typeof content === 'string' ? { bodyFile: content } : bodyOfBytes(content, literally)
   }
   return isRawBody(source) ? rawBody(given, files, source, headers) : formBody(given, source, headers)
 }
@@ -82,12 +95,12 @@ function rawBody(
   source: RequestSource,
   headers: ImportHeaders,
 ): Sent {
-  const texts = given.map(({ value, isPlain }) => ({ parts: source.values.parts(value, source.place), isPlain }))
+  const texts = given.map(({ value, isPlain }) => ({ value, parts: source.values.parts(value, source.place), isPlain }))
   const defaultType = files[0]?.contentType || withCharset('text/plain', source)
   const charset = charsetOf(source, headers.get('Content-Type') || defaultType)
   const body = texts
-    .map(({ parts, isPlain }) =>
-      isPlain ? encodedParts(parts, source, charset) : templateOf(asWritten(parts, source)),
+    .map(({ value, parts, isPlain }) =>
+      isPlain ? encodedText(value, source, charset) : templateOf(asWritten(parts, source)),
     )
     .join('')
   headers.addDefault('Content-Type', defaultType)
@@ -96,11 +109,13 @@ function rawBody(
   const isFixed = texts.every(({ isPlain }) => !isPlain) && parts.every((part) => typeof part === 'string')
   const bytes = isFixed && !isAscii(body) ? charset?.encode?.(parts.join('')) : undefined
   if (bytes !== undefined) return { bodyBase64: bytes.toString('base64') }
-  noteUtf8(
-    source,
-    charset,
-    texts.flatMap((text) => (text.isPlain ? [] : text.parts)),
+  if (
+    needsEncoding(
+      charset,
+      texts.flatMap((text) => (text.isPlain ? [] : text.parts)),
+    )
   )
+    encoderFor(source, charset)?.encodeBody(charset.name)
   return { body }
 }
 
@@ -118,35 +133,45 @@ function multipartBody(
   headers: ImportHeaders,
 ): Sent {
   const { settings, values, place } = source
-  noteUtf8(
-    source,
-    charsetOf(source),
-    given.flatMap(({ value }) => values.parts(value, place)),
-  )
-  for (const { name } of given) if (values.fixed(name) === null) source.notes.skip(name, 'computed-setting')
+
+  for (const { name } of given)
+    if (values.fixed(name) === null) source.notes.skip({ what: name, gap: 'write' }, 'computed-setting')
   // In this mode, JMeter sends text parts without a content type, as browsers do.
   const isLikeBrowser = settings[0]?.flag('HTTPSampler.BROWSER_COMPATIBLE_MULTIPART') === true
+  const charset = charsetOf(source)
+  // A task writes a part in the charset that its type names.
+  const typeOf = (value: string, type: string): Pick<TextPart, 'contentType'> => {
+    const isOwn = !type.includes(';') && needsEncoding(charset, values.parts(value, place))
+    if (isOwn && charset.encode === null) source.notes.skip(`${source.element.place}: ${charset.name}`, 'charset')
+    else if (isOwn) return { contentType: withCharset(type || 'text/plain', source) }
+    return isLikeBrowser || /^(?:text\/plain)?$/i.test(type) ? {} : { contentType: type }
+  }
+  const uploads = files
+    .filter(({ path }) => path !== '')
+    .map((file) => ({ ...file, content: contentOf(file.path, source) }))
   const parts = [
     ...given
       .filter((one) => isNamed(one, source))
       .map(({ name, value, contentType }) => ({
         name: values.fixed(name) ?? name,
         value: values.template(value, place),
-        ...(isLikeBrowser || /^(?:text\/plain)?$/i.test(contentType) ? {} : { contentType }),
+        ...typeOf(value, contentType),
       })),
-    ...files
-      .filter(({ path }) => path !== '')
-      .map(({ path, name, contentType }): TextPart & { file: Buffer } => ({
-        name: name || 'file',
-        value: '',
-        filename: path.replace(/^.*[\\/]/s, ''),
-        file: bytesOf(path, source) ?? Buffer.alloc(0),
-        ...(contentType || mimeTypeOf(path) ? { contentType: contentType || mimeTypeOf(path)! } : {}),
-      })),
+    ...uploads.map(({ path, name, contentType, content }): TextPart & { file: Buffer } => ({
+      name: name || 'file',
+      value: '',
+      filename: path.replace(/^.*[\\/]/s, ''),
+      file: Buffer.isBuffer(content) ? content : Buffer.alloc(0),
+      ...(contentType || mimeTypeOf(path) ? { contentType: contentType || mimeTypeOf(path)! } : {}),
+    })),
   ]
   headers.drop('Content-Type')
-  const multipart = multipartSpecs(parts)
-  return multipart === null ? {} : { multipart }
+  const multipart = multipartSpecs(parts)?.map((part, i): PartSpec => {
+    const { content } = uploads[i - parts.length + uploads.length] ?? {}
+    const { filename: _, base64: __, ...others } = part
+    return typeof content === 'string' ? { ...others, file: content } : part
+  })
+  return multipart === undefined ? {} : { multipart }
 }
 
 function formBody(given: readonly Argument[], source: RequestSource, headers: ImportHeaders): Sent {
@@ -163,11 +188,16 @@ function formBody(given: readonly Argument[], source: RequestSource, headers: Im
     .filter((one) => isNamed(one, source))
     .map(({ name, value, isPlain }): [string, string] => {
       const parts = values.parts(value, place)
-      const encode = isPlain ? encodedParts : reencodedParts
-      return [
-        encode(values.fixed(name) === null ? values.parts(name, place) : [values.fixed(name)!], source, charset),
-        encode(isPlain ? parts : asWritten(parts, source), source, charset),
-      ]
+      const key = values.fixed(name) === null ? values.parts(name, place) : [values.fixed(name)!]
+      if (isPlain) return [encodedParts(key, charset), encodedText(value, source, charset)]
+      if (
+        needsEncoding(
+          charset,
+          parts.filter((part) => typeof part !== 'string'),
+        )
+      )
+        encoderFor(source, charset)?.encodeBody(charset.name)
+      return [reencodedParts(key, source, charset), reencodedParts(asWritten(parts, source), source, charset)]
     })
   if (fields.length === 0) return {}
   const form = sentCharset(type) === null ? readableForm(fields) : null

@@ -2,7 +2,6 @@ import type { Counter } from '../../../shared/task/flow-action.ts'
 import type { FlowChoice, FlowPart } from '../../../shared/task/task.ts'
 import { escaped } from '../common/extractions.ts'
 import { commonDivisor } from './shared-sequences.ts'
-import { oneOf } from './thread-variables.ts'
 
 /** Parts of a plan that only some iterations execute. */
 
@@ -56,4 +55,14 @@ export function switched(value: string, branches: readonly { name: string; parts
     { if: test('not matches', keys.join('|')), do: [replaced] },
     ...branches.map(({ parts }, i) => ({ if: test('matches', keys[i]!), do: parts })),
   ]
+}
+
+/** A condition that holds for some of the numbers from 1 to `last`. Null if they are too many. */
+function oneOf(count: string, last: number, holds: (number: number) => boolean): string | null {
+  if (last > 100_000) return null
+  const numbers = Array.from({ length: last }, (_, i) => i + 1).filter(holds)
+  if (numbers.length > 500) return null
+  return numbers.length > 1
+    ? `step.${count} matches "^(?:${numbers.join('|')})$"`
+    : `step.${count} == ${numbers[0] ?? 0}`
 }

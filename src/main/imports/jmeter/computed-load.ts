@@ -1,17 +1,18 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
-import { refusal, type ImportNotes } from '../common/notes.ts'
+import { refusal } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import type { PlanElement } from './document/plan.ts'
-import { isScript } from './plain/scripts.ts'
 import { scriptNamesOf, type ScriptNames } from './script-names.ts'
 import type { Survey } from './survey.ts'
 import { phaseOf } from './thread-code.ts'
 import type { PlanValues } from './values.ts'
+import { isScript } from './element-kinds.ts'
 
 interface Parts {
   elements: readonly PlanElement[]
   survey: Survey
   values: PlanValues
-  notes: ImportNotes
+  notes: PlanNotes
 }
 
 /**
@@ -32,7 +33,7 @@ export function requireKnownLoads(
       .filter((other) => isSerial || phaseOf(other) < phaseOf(group))
       .flatMap(inside)
     for (const name of survey.names([group], 'propertyReads').named) {
-      if (values.foreseen.properties.has(name) || values.isGiven(name)) continue
+      if (values.isGiven(name)) continue
       const setter = earlier.find((element) => setsProperty(element, name, survey))
       if (setter !== undefined) {
         const about = { name, group: group.name, setter: setter.place }

@@ -20,8 +20,8 @@ interface Round {
 }
 
 export class ControlCode {
-  /** The round that is being written. Its value is `true` until a Flow Control Action leaves it. */
-  #round: { canBreak: boolean; value?: string; breaks?: true } = { canBreak: false }
+  /** The round that is being written. Its value is `true` until a Flow Control Action leaves it. `timed`: see {@link timed}. */
+  #round: { canBreak: boolean; value?: string; breaks?: true; timed: string[] } = { canBreak: false, timed: [] }
   #exits = 0
   readonly #thread: ThreadCode
   readonly #ofSampler: Pick<StepSpec, 'onFailure'>
@@ -44,10 +44,10 @@ export class ControlCode {
     return [action]
   }
 
-  /** @param canBreak the caller can end the loop. Otherwise it is the thread group's, whose users cannot leave. */
+  /** @param canBreak the caller can end the loop. Otherwise it is the thread group's. */
   round(write: () => FlowPart[], canBreak: boolean = false): Round {
     const outer = this.#round
-    this.#round = { canBreak }
+    this.#round = { canBreak, timed: [] }
     const parts = write()
     const { value, breaks } = this.#round
     this.#round = outer
@@ -58,11 +58,35 @@ export class ControlCode {
 
   /** Nothing, unless the element leaves the round. */
   exit(element: PlanElement): FlowPart[] {
-    const [kind, round, { values, notes }] = [exitOf(element), this.#round, this.#thread.plan.parts]
+    const [kind, round, { plan }] = [exitOf(element), this.#round, this.#thread]
     if (kind === undefined) return []
     if (kind === 'break' && round.canBreak) round.breaks = true
-    else if (kind === 'break') notes.skip(element.place, 'breaks-thread')
-    return [{ set: (round.value ??= values.nameOf(`round goes on ${++this.#exits}`)), value: kind }]
+    else if (kind === 'break') return this.action(element, plan.call('stopThread'))
+    const ends = round.timed.map((set) => ({ set, value: 'false' }))
+    return [...ends, { set: (round.value ??= plan.parts.values.nameOf(`round goes on ${++this.#exits}`)), value: kind }]
+  }
+
+  /**
+   * A Runtime controller. It looks at the clock after each of its children. Flow Control Actions leave the loop around it.
+   * @param write gets a function that lets a child be executed only in time.
+   */
+  timed(
+    element: PlanElement,
+    position: string,
+    seconds: string,
+    write: (inTime: (parts: FlowPart[]) => FlowPart[]) => FlowPart[],
+  ): FlowPart[] {
+    const { plan } = this.#thread
+    const end = quoted(plan.parts.values.nameOf(`${position} end`))
+    const test = this.#decide(position, `Date.now() < pm.variables.get(${end})`)
+    const start = `pm.variables.set(${end}, Date.now() + 1000 * ${plan.call('wholeNumber', plan.text(element, seconds))})`
+    this.#round.timed.push(position)
+    const parts = write((child) => [{ if: isDecided(position), do: [...child, ...this.action(element, test)] }])
+    this.#round.timed.pop()
+    return [
+      ...this.action(element, lines(start, test)),
+      { while: isDecided(position), limit: MAX_LOOP_LIMIT, do: parts },
+    ]
   }
 
   pause(elements: readonly PlanElement[]): FlowPart[] {

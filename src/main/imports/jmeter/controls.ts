@@ -1,11 +1,11 @@
 import { textParts } from '../../java/jmeter-text.ts'
 import { MAX_LOOP_LIMIT } from '../../../shared/task/steps/flow.ts'
 import type { PlainReason } from '../common/notes.ts'
-import { readControllerCondition } from './plain/conditions.ts'
 import { listOfLoop } from './for-each.ts'
 import { exitOf, LOOP } from './loop-ends.ts'
 import type { PlanValues } from './values.ts'
 import type { Controller } from './thread-tree.ts'
+import { constantOf } from './code/constants.ts'
 
 /** How a controller executes its children, with everything decided that is known before the run. */
 export type Control =
@@ -13,8 +13,8 @@ export type Control =
   | { does: 'all' | 'endless' | 'nothing'; note?: PlainReason }
   | { does: 'transaction' | 'parallel' | 'once' | 'dropped' | 'interleave' | 'shuffle' }
   | { does: 'repeat'; min: number; max: number }
-  /** `text` is evaluated during the run. For `times`, it is the number of rounds. */
-  | { does: 'if' | 'while' | 'switch' | 'times'; text: string }
+  /** `text` is evaluated during the run. For `times`, it is the number of rounds, and for `timed` that of seconds. */
+  | { does: 'if' | 'while' | 'switch' | 'times' | 'timed'; text: string }
   | { does: 'forEach'; list: string; as: string }
   | { does: 'choose'; weights: number[] }
   | { does: 'percent' | 'total'; amount: number; isShared: boolean }
@@ -34,7 +34,7 @@ const PLAIN: Readonly<Record<string, Control>> = {
   RandomOrderController: { does: 'shuffle' },
   ParallelSampler: { does: 'parallel' },
   ParallelController: { does: 'parallel' },
-  RunTime: { does: 'all', note: 'once-per-iteration' },
+
   CriticalSectionController: { does: 'all', note: 'at-once' },
 }
 
@@ -68,19 +68,17 @@ function writtenControl(node: Controller, values: PlanValues): Control {
     case 'IfController':
     case 'WhileController': {
       const isLoop = type === 'WhileController'
-      // Only the text `false` ends a loop.
-      const text = isLoop ? setting('condition').replace(/^\$\{[^{}()]+\}$/, '"$&" != "false"') : setting('condition')
       // Outside of a function, a comparison is then only text, which is neither `true` nor `false`.
       const isText = isLoop || properties.flag('IfController.useExpression')
       if (isText && textParts(setting('condition')).some((part) => typeof part === 'string' && /[=<>"']/.test(part)))
         return { does: isLoop ? 'endless' : 'nothing', note: 'text-condition' }
-      if (values.hasCode) return codedControl(setting('condition'), isLoop, values)
-      // Without a condition, the loop ends after an error.
-      if (isLoop && /^(?:LAST)?$/i.test(text)) return { does: 'endless', note: 'after-error' }
-      const holds = readControllerCondition(text, values, () => null)
-      if (typeof holds === 'boolean') return { does: !holds ? 'nothing' : isLoop ? 'endless' : 'all' }
-      return { does: isLoop ? 'while' : 'if', text }
+      return conditionControl(setting('condition'), isLoop, isText, values)
     }
+    case 'RunTime':
+      // JMeter reads anything but a whole number as 0.
+      return /^0*[1-9]\d*$/.test(values.fixed(setting('seconds')) ?? '1')
+        ? { does: 'timed', text: setting('seconds') }
+        : { does: 'nothing' }
     case 'ForeachController':
       return { does: 'forEach', list: values.hasCode ? '' : listOfLoop(element, values)!, as: setting('returnVal') }
     case 'SwitchController':
@@ -111,6 +109,7 @@ export function runsOf(control: Control): Runs {
       return { min: control.min, max: control.max, mean: (control.min + control.max) / 2 }
     case 'while':
     case 'times':
+    case 'timed':
     case 'forEach':
       return { min: 0, max: MAX_LOOP_LIMIT, mean: 1 }
     case 'if':
@@ -126,12 +125,17 @@ export function runsOf(control: Control): Runs {
   }
 }
 
-/** Code evaluates each condition whose value is not known before the run. */
-function codedControl(text: string, isLoop: boolean, values: PlanValues): Control {
-  const fixed = isLoop ? values.fixed(text)?.trim().toLowerCase() : undefined
-  const holds = fixed === undefined ? readControllerCondition(text, values, () => null) : fixed !== 'false'
-  if (fixed === '' || fixed === 'last' || typeof holds !== 'boolean') return { does: isLoop ? 'while' : 'if', text }
-  return { does: !holds ? 'nothing' : isLoop ? 'endless' : 'all' }
+/**
+ * Code evaluates each condition whose value is not known before the run. Only the text `false` ends a loop.
+ * @param isText otherwise it is JavaScript.
+ */
+function conditionControl(text: string, isLoop: boolean, isText: boolean, values: PlanValues): Control {
+  const fixed = isText
+    ? values.fixed(text)?.trim().toLowerCase()
+    : (constantOf(text, { language: 'javascript', fixed: (one) => values.fixed(one) }) ?? undefined)
+  if (!isLoop) return fixed === undefined ? { does: 'if', text } : { does: fixed === 'true' ? 'all' : 'nothing' }
+  if (fixed === undefined || fixed === '' || fixed === 'last') return { does: 'while', text }
+  return { does: fixed === 'false' ? 'nothing' : 'endless' }
 }
 
 function loopControl(text: string, values: PlanValues): Control {

@@ -8,7 +8,7 @@ import { encodingNamed } from '../../../shared/task/request/charset.ts'
 import { UNREADABLE } from '../../../shared/text-encoding.ts'
 import { columnsOf, dataName, DELIMITERS, headerIn, type DataSets } from '../common/data-sets.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import { elementWith, type PlanElement } from './document/plan.ts'
 import type { PlanValues } from './values.ts'
 
@@ -44,7 +44,7 @@ export class PlanData {
   /** The first values of each column that is used. */
   readonly examples = new Map<string, string>()
   readonly #values: PlanValues
-  readonly #notes: ImportNotes
+  readonly #notes: PlanNotes
   readonly #files: FilesBeside
   /** The names of the data, by element or thread group, and by how it is read. */
   readonly #known = new Map<object, Map<unknown, string>>()
@@ -53,7 +53,7 @@ export class PlanData {
   readonly #headers = new Map<PlanElement, readonly string[]>()
   readonly #widths = new Map<PlanElement, number>()
 
-  constructor(values: PlanValues, notes: ImportNotes, files: FilesBeside) {
+  constructor(values: PlanValues, notes: PlanNotes, files: FilesBeside) {
     this.#values = values
     this.#notes = notes
     this.#files = files
@@ -327,7 +327,6 @@ function commonMultiple(one: number, other: number): number {
   return (one * other) / divisor(one, other)
 }
 
-/** The *File encoding* of a data set. Undefined if it is UTF-8 or unknown. */
 /** Whether JMeter reads an empty line as a row. */
 function hasEmptyRow(text: string, element: PlanElement): boolean {
   const lines = (looseOf(element).quotes ? text.replace(/"[^"]*(?:"|$)/g, '""') : text).split(/\r\n?|\n/)

@@ -1,13 +1,12 @@
 import type { PlanElement } from './document/plan.ts'
-import { isScript } from './plain/scripts.ts'
 import { isSocketAction, isSocketRequest } from './socket-elements.ts'
 
 /** What the elements of a plan do, by their class. */
 
 const HTTP = new Set(['HTTPSamplerProxy', 'HTTPSampler', 'HTTPSampler2', 'HTTP2Request', 'HTTP2Sampler'])
-/** Elements that send nothing and change no request. */
+/** Elements that send nothing and change no HTTP request. */
 const SILENT =
-  /Collector$|Visualizer$|Listener$|Summariser$|^(?:ResultSaver|ProxyControl|HttpMirrorControl|WorkBench|DebugSampler|DebugPostProcessor|JSONFormatter|TestFragmentController|PropertyDisplay|Reporter\w*|\w*Reporter|\w*GraphsGenerator\w*)$/
+  /Collector$|Visualizer$|Listener$|Summariser$|^(?:ResultSaver|ProxyControl|HttpMirrorControl|WorkBench|DebugSampler|DebugPostProcessor|JSONFormatter|TestFragmentController|PropertyDisplay|FlexibleFileWriter|ConsoleStatusLogger|\w+Uploader|PrometheusMetricsConfig|JDBCDataSource|JavaConfig|Reporter\w*|\w*Reporter|\w*GraphsGenerator\w*)$/
 /** Elements that change requests, responses or the load; each has its own converter. */
 const APPLIED =
   /^(?:Arguments|ConfigTestElement|HeaderManager|CookieManager|CacheManager|AuthManager|DNSCacheManager|CSVDataSet|RandomCSVDataSetConfig|RandomVariableConfig|CounterConfig|UserParameters|\w*Timer|\w*Assertion|(?:JSONPath|JMESPath|Regex|Boundary|Html|XPath2?)Extractor|(?:JSON|JSR223|BeanShell|BSF)PostProcessor|FifoPutPostProcessor|FifoPopPreProcessor|ResultAction|SampleTimeout)$/
@@ -20,6 +19,14 @@ export function isRequest(element: PlanElement): boolean {
 /** Whether it can make a thread wait: a timer, or a Flow Control Action. */
 export function canPause({ type }: PlanElement): boolean {
   return /Timer$|^TestAction$/.test(type)
+}
+
+export function isScript({ type }: PlanElement): boolean {
+  return /^(?:JSR223|BeanShell|BSF)/.test(type)
+}
+
+export function isOfQueue({ type }: PlanElement): boolean {
+  return type === 'FifoPutPostProcessor' || type === 'FifoPopPreProcessor'
 }
 
 export function isHttp({ type }: PlanElement): boolean {

@@ -1,6 +1,6 @@
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { EmbeddedSpec, StepSpec } from '../../../shared/task/task.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import type { Sampler } from './sampler.ts'
 import type { PlanElement, Properties } from './document/plan.ts'
 import type { PlanValues } from './values.ts'
@@ -26,7 +26,7 @@ export function embeddedIn(
   { element, scope }: Pick<Sampler, 'element' | 'scope'>,
   step: Pick<StepSpec, 'request' | 'extract' | 'checks'>,
   values: PlanValues,
-  notes: ImportNotes,
+  notes: PlanNotes,
 ): Pick<StepSpec, 'embedded'> {
   const isOn = (name: string): boolean => setting(settings, `HTTPSampler.${name}`).trim().toLowerCase() === 'true'
   const cache = cacheOf(scope)
@@ -81,7 +81,7 @@ function filterOf(
   match: string | undefined,
   exclude: string | undefined,
   place: string,
-  notes: ImportNotes,
+  notes: PlanNotes,
 ): Pick<EmbeddedSpec, 'match' | 'exclude'> {
   const without = WITHOUT.map((pattern) => pattern.exec(match ?? '')?.[1]).find((text) => text !== undefined)
   const unwanted = [without === undefined ? undefined : `.*(?:${without}).*`, exclude].filter(

@@ -42,7 +42,8 @@ export function extractorCode(element: PlanElement, thread: ThreadCode, hasSampl
   const statements = used.map(({ call, name, given, match, otherwise, template, flags = {} }) => {
     const from = subjectOf(element, plan)
     if (given === null || !hasSample) {
-      notes.skip(`${element.place}: ${name}`, 'extraction')
+      // Without its sampler, that is the gap.
+      if (hasSample) notes.skip({ what: `${element.place}: ${name}`, element, gap: 'write' }, 'extraction')
       thread.lacking.add(name.trim())
       return ''
     }

@@ -1,7 +1,6 @@
 import { escaped, jsonExtraction, jsonPathOf, onlyGroup } from '../common/extractions.ts'
 import { jsonItemsOf } from './json-lists.ts'
 import type { PlanElement } from './document/plan.ts'
-import { plainScript } from './plain/scripts.ts'
 import { jsoupSelector, planXPath } from './selectors.ts'
 import { readsRedirects } from './sub-samples.ts'
 import type { PlanValues } from './values.ts'
@@ -37,7 +36,7 @@ export function rulesOf(element: PlanElement, values: PlanValues): Rule[] {
     which: (name, otherwise) => values.number(properties.text(name), otherwise),
   }
   const rules = jsonRules(element, fields) ?? textRules(type, fields)
-  if (rules === null) return scriptRules(element)
+  if (rules === null) return []
   // A step reads only its last response.
   const isOther = /^(?:variable|children)$/.test(text('Sample.scope')) || readsRedirects(element)
   return isOther ? rules.map((rule) => ({ ...rule, write: () => null })) : rules
@@ -138,14 +137,6 @@ function textRules(type: string, { text, defaultOf, which }: Fields): Rule[] | n
     }
   }
   return null
-}
-
-function scriptRules(element: PlanElement): Rule[] {
-  return (plainScript(element)?.extracts ?? []).map(({ name, path }) => ({
-    name,
-    which: 1,
-    write: () => jsonExtraction(path, ''),
-  }))
 }
 
 function inPage(selector: string | null, which: string): string | null {

@@ -1,7 +1,7 @@
 import { parseExtraction } from '../../../shared/task/expressions/extraction.ts'
 import { isField } from '../../../shared/task/expressions/field-names.ts'
 import { withVariables } from '../common/check-variables.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import { isValidExtraction } from '../common/selectors.ts'
 import type { PlanElement } from './document/plan.ts'
 import { rulesOf, type Rule } from './extractor-rules.ts'
@@ -27,8 +27,7 @@ export type UsedNames = ReadonlyMap<string, readonly string[]>
 
 export function usedNames(names: Iterable<string>): UsedNames {
   const used = new Map<string, string[]>()
-  const all = [...names].flatMap((name) => [name, name.replace(/_matchNr$/, ' all')])
-  for (const name of new Set(all))
+  for (const name of new Set(names))
     for (const base of new Set([name, NUMBERED.exec(name)?.[1] ?? name]))
       used.set(base, [...(used.get(base) ?? []), name])
   return used
@@ -96,14 +95,13 @@ export function withSelectorVariables(expression: string, marked: (text: string)
 }
 
 /** Reports values that a task cannot extract. */
-export function noteMissing(extracted: readonly Extracted[], notes: ImportNotes): void {
+export function noteMissing(extracted: readonly Extracted[], notes: PlanNotes): void {
   for (const { element, name, expression } of extracted) {
     const place = `${element.type}.useHeaders`
     if (expression === null) {
-      notes.skip(`${element.place}: ${name}`, 'extraction')
+      notes.needsCode(`${element.place}: ${name}`)
       element.properties.ignore()
-    } else if (/^(?:unescaped|as_document)$/.test(element.properties.text(place)))
-      notes.skip(`${place} (${element.place})`, 'unread-setting')
+    } else if (/^(?:unescaped|as_document)$/.test(element.properties.text(place))) notes.needsCode(element.place)
     noteFiles(element, notes)
   }
 }

@@ -1,13 +1,13 @@
 import type { StepSpec } from '../../../shared/task/task.ts'
 import { formatStepName } from '../../../shared/task/thresholds/threshold.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import type { Draft } from '../common/repair.ts'
 import { scriptKindOf } from './code/element-code.ts'
 import { canPause } from './element-kinds.ts'
 import type { Survey } from './survey.ts'
 import type { Sampler } from './sampler.ts'
-import type { GroupLoad } from './load.ts'
 import type { PlanElement } from './document/plan.ts'
+import { LOOP, loopsOf, stopOf } from './loop-ends.ts'
 
 /** What happens after a failed request: the action of its thread group, or that of a *Result Status Action Handler*. */
 
@@ -17,9 +17,8 @@ type Action = (typeof ACTIONS)[number]
 /** By the number in a handler. Higher numbers act on the loop around the request. */
 const OF_HANDLER: readonly Action[] = ['continue', 'stopthread', 'stoptest', 'stoptest', 'startnextloop']
 const STOPS_TEST = /^(?!\s*\/\/).*(?:\.setS|'s)topTest/m
-const STOPS_THREAD = /^(?!\s*\/\/).*(?:\.setS|'s)topThread/m
 
-export function onFailureOf(sampler: Sampler, group: PlanElement, notes: ImportNotes): Pick<StepSpec, 'onFailure'> {
+export function onFailureOf(sampler: Sampler, group: PlanElement, notes: PlanNotes): Pick<StepSpec, 'onFailure'> {
   const action = actionOf(sampler, group, notes)
   // Any other value would keep the run from starting.
   if (!isOfUser(sampler)) return action === 'continue' ? { onFailure: 'continue' } : {}
@@ -34,32 +33,28 @@ export function onFailureOfCode(group: PlanElement): Pick<StepSpec, 'onFailure'>
 /** Without pauses, the default does the same as `next-iteration`. */
 function asOnFailure(action: Action, group: PlanElement): Pick<StepSpec, 'onFailure'> {
   if (action === 'continue') return { onFailure: 'fail-at-end' }
+  if (action === 'stopthread' && repeats(group)) return { onFailure: 'stop-user' }
   return action === 'startnextloop' && hasPauses(group) ? { onFailure: 'next-iteration' } : {}
 }
 
-/** The thresholds that stop the run where JMeter stops the test. Reports the actions that differ here. */
+/** The thresholds that stop the run where JMeter stops the test. */
 export function stopsOf(
   samplers: readonly Sampler[],
   group: PlanElement,
-  { users, isOnce }: Pick<GroupLoad, 'users' | 'isOnce'>,
-  notes: ImportNotes,
+
+  notes: PlanNotes,
   survey: Survey | undefined,
 ): Pick<Draft, 'thresholds' | 'abortOnFail'> {
   const own = samplers.filter(isOfUser)
   const having = (action: Action): Sampler[] => own.filter((one) => actionOf(one, group, notes) === action)
-  const groups = group.parent?.children.filter(({ type, isEnabled }) => isEnabled && /ThreadGroup$/.test(type))
-  // Stopping a user that has one iteration just ends that iteration. Stopping the only user ends the run.
-  const leaving = isOnce ? [] : having('stopthread')
-  const isOnlyUser = users === 1 && (groups?.length ?? 1) === 1
-  if (leaving.length > 0 && !isOnlyUser) notes.skip(`${group.name}: stopthread`, 'after-error')
-  const stopping = [...having('stoptest'), ...(isOnlyUser ? leaving : [])]
+  const stopping = having('stoptest')
   // Where failures do not end iterations, the stopped ones are those that a script has ended.
   const isStoppedByScript =
     having('continue').length + stopping.length === own.length &&
     [...group.all(), ...own.flatMap(({ scope }) => scope)].some((one) => {
       const written = scriptKindOf(one) === null ? undefined : survey?.script(one)
       const code = written?.ok === true ? written.code : ''
-      return STOPS_TEST.test(code) || (isOnlyUser && !isOnce && STOPS_THREAD.test(code))
+      return STOPS_TEST.test(code) || stopOf(one) === 'test'
     })
   const places =
     own.length > 0 && stopping.length === own.length ? [''] : stopping.map(({ name }) => `${formatStepName(name)}: `)
@@ -67,11 +62,19 @@ export function stopsOf(
   return thresholds.length === 0 ? {} : { thresholds, abortOnFail: true }
 }
 
+/** Otherwise the end of its iteration is that of a user anyway. */
+function repeats(group: PlanElement): boolean {
+  return (
+    loopsOf(group).trim() !== '1' ||
+    [...group.all()].some(({ type }) => LOOP.test(type) || /^(?:RunTime|ModuleController)$/.test(type))
+  )
+}
+
 function isOfUser({ once }: Sampler): boolean {
   return once !== 'setup' && once !== 'teardown'
 }
 
-function actionOf(sampler: Sampler, group: PlanElement, notes: ImportNotes): Action {
+function actionOf(sampler: Sampler, group: PlanElement, notes: PlanNotes): Action {
   const owner = isOfUser(sampler) ? group : groupAround(sampler.element)
   const ofGroup = actionOfGroup(owner)
   const ofHandlers = sampler.scope

@@ -1,9 +1,9 @@
 import { fixedResult } from '../../java/jmeter-text-functions.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import { expressionPieces, type Piece } from './expressions.ts'
 import { functionValue, type FunctionContext } from './functions.ts'
-import { textOfExpression, type Surroundings } from './plain/evaluator.ts'
-import { languageNamed, variablesReadBy } from './plain/source.ts'
+import { languageNamed } from './code/source.ts'
+import { constantOf, type Surroundings } from './code/constants.ts'
 
 /** The variables and properties of a JMeter plan, and which of its texts are known at the import, such as hosts and loads. */
 
@@ -33,22 +33,20 @@ export interface ThreadValues {
 export const NO_THREAD: ThreadValues = { changing: new Map(), constants: new Map() }
 
 export class FixedValues {
-  /** What the run will set, always to the same value. */
-  readonly foreseen = { variables: new Map<string, string>(), properties: new Map<string, string>() }
+  /** The variables that the run will set, always to the same value. */
+  readonly foreseen = new Map<string, string>()
   /** Only within `beforeRun`: the environment variables that it has taken as unset. */
   #unset: Set<string> | null = null
   /** Name in the plan → text as written. */
   protected readonly defined = new Map<string, string>()
-  /** Maps each property that thread groups share to the variable stored in it. */
-  protected readonly shared = new Map<string, string>()
   protected thread = NO_THREAD
   #isCallComputed: ((call: string, isInThread: boolean) => boolean) | undefined
   /** Whether a plan with code may ask for a variable of this name. */
   protected isRead: (name: string) => boolean = () => false
-  protected readonly notes: ImportNotes
+  protected readonly notes: PlanNotes
   protected readonly context: PlanContext
 
-  constructor(notes: ImportNotes, context: PlanContext) {
+  constructor(notes: PlanNotes, context: PlanContext) {
     this.notes = notes
     this.context = context
   }
@@ -118,19 +116,13 @@ export class FixedValues {
     return this.thread.changing.get(name) === 'extracted' && !this.isDefined(name)
   }
 
-  /** Records that a thread group stores a variable in a property, which other groups can read. */
-  share(property: string, variable: string): void {
-    this.shared.set(property.trim(), variable.trim())
-  }
-
   isDefined(name: string): boolean {
     return this.defined.has(name)
   }
 
   /** The variables of a thread that a text reads, also through `__V` and `__eval`. */
   namesIn(text: string, level = 0): string[] {
-    const inScripts = variablesReadBy(text, 'javascript')
-    const found = (level > MAX_LEVELS ? [] : expressionPieces(text)).flatMap((piece): string[] => {
+    return (level > MAX_LEVELS ? [] : expressionPieces(text)).flatMap((piece): string[] => {
       if (typeof piece === 'string') return []
       if ('variable' in piece) return [piece.variable]
       const [first = ''] = piece.given
@@ -138,7 +130,6 @@ export class FixedValues {
         piece.call === 'V' ? `\${${this.fixed(first) ?? ''}}` : piece.call === 'eval' ? this.toEvaluate(first) : ''
       return this.namesIn([...piece.given, indirect ?? ''].join('\n'), level + 1)
     })
-    return [...inScripts, ...found]
   }
 
   protected toEvaluate(text: string): string | null {
@@ -179,16 +170,15 @@ export class FixedValues {
     if ('variable' in piece)
       return this.thread === NO_THREAD && this.isDefined(piece.variable)
         ? null
-        : (this.foreseen.variables.get(piece.variable) ?? null)
+        : (this.foreseen.get(piece.variable) ?? null)
     const [name = '', , otherwise] = piece.given
     const environment = (one: string): string | null => {
       if (!this.context.given.has(one)) this.#unset?.add(one)
       return this.context.given.get(one) ?? null
     }
-    if (piece.call === 'P' || piece.call === 'property') return this.foreseen.properties.get(name) ?? null
+
     if (piece.call === 'env') return environment(name) ?? (otherwise ? this.fixed(otherwise, level) : null)
-    const scripted = this.textOfScript(piece, level, environment)
-    return scripted === null ? null : this.fixed(scripted, level)
+    return this.textOfScript(piece, level, environment)
   }
 
   protected fixedPiece(piece: Exclude<Piece, string>, level: number): string | null {
@@ -202,14 +192,14 @@ export class FixedValues {
     }
     if (this.#isCallComputed?.(piece.written, this.thread !== NO_THREAD)) return null
     if (piece.call === 'P' || piece.call === 'property') {
-      const written = this.shared.has(piece.given[0] ?? '') ? undefined : this.propertyOf(piece)
+      const written = this.propertyOf(piece)
       return written === undefined ? null : this.fixed(written, level)
     }
     if (piece.call === 'V') return this.fixedPiece({ variable: this.fixed(piece.given[0] ?? '', level) ?? '' }, level)
     if (piece.call === 'eval') return this.fixed(this.fixed(piece.given[0] ?? '', level) ?? '', level)
     if (piece.call === 'FileToString') return this.textOfFile(piece.given, level)
     const scripted = this.textOfScript(piece, level)
-    if (scripted !== null) return this.fixed(scripted, level)
+    if (scripted !== null) return scripted
     if (/^(?:threadGroup|sampler)Name$/.test(piece.call) && this.thread !== NO_THREAD) return null
     const given = piece.given.map((one) => this.fixed(one, level))
     const found = functionValue(piece.call, given, NOWHERE)
@@ -231,7 +221,7 @@ export class FixedValues {
       if (typeof piece === 'string') continue
       const isProperty = 'call' in piece && (piece.call === 'P' || piece.call === 'property')
       const written = 'variable' in piece ? this.defined.get(piece.variable) : this.propertyOf(piece)
-      if (isProperty && (written ?? '') === '' && !this.shared.has(piece.given[0] ?? '')) return piece.given[0] ?? ''
+      if (isProperty && (written ?? '') === '') return piece.given[0] ?? ''
       const inside = isProperty || 'variable' in piece ? this.missingProperty(written ?? '', level + 1) : null
       if (inside !== null) return inside
     }
@@ -266,12 +256,13 @@ export class FixedValues {
 
   #one(text: string): 1 {
     const name = this.missingProperty(text)
-    if (name === null) this.notes.skip(text, 'number-unknown', { value: 1 })
-    else this.notes.skip(`\${__P(${name})}`, 'no-number', { name, value: 1 })
+    if (name !== null) this.notes.skip(`\${__P(${name})}`, 'no-number', { name, value: 1 })
+    else if (this.hasCode) this.notes.skip(text, 'number-unknown', { value: 1 })
+    else this.notes.needsCode(text)
     return 1
   }
 
-  /** Translates a function with a script, such as `${__groovy(…)}`; null for other functions and complex scripts. */
+  /** The text of a function with a script, such as `${__groovy(…)}`; null for other functions, and unless it is constant. */
   protected textOfScript(
     { call, given: [code = ''] }: Extract<Piece, { call: string }>,
     level: number,
@@ -279,7 +270,7 @@ export class FixedValues {
   ): string | null {
     const [language, { fileName }] = [languageNamed(call), this.context]
     return language
-      ? textOfExpression(code, { language, fileName, environment, fixed: (text) => this.fixed(text, level) })
+      ? constantOf(code, { language, fileName, environment, fixed: (text) => this.fixed(text, level) })
       : null
   }
 

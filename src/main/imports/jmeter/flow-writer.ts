@@ -1,7 +1,6 @@
 import type { FlowPart } from '../../../shared/task/task.ts'
 import { blocksIn, MAX_LOOP_LIMIT, stepsIn, sumOfFlow } from '../../../shared/task/steps/flow.ts'
 import type { PlainReason } from '../common/notes.ts'
-import { readControllerCondition, remainderIn } from './plain/conditions.ts'
 import { pauseIn, thinkTimeOf, waitForAll } from './timers.ts'
 import { chosen, inRandomOrder, inShareOfTurns, switched } from './choices.ts'
 import { controlOf, type Control } from './controls.ts'
@@ -18,7 +17,6 @@ import { isComputedPause } from './pause-code.ts'
 const MAX_REPEATED = 1000
 /** Maximum number of elements that are executed in a random order. */
 const MAX_SHUFFLED = 10
-/** A condition such as `${count} % 10 == 0`, also within a function that evaluates it. */
 
 export class FlowWriter {
   readonly variables: ThreadVariables
@@ -69,7 +67,8 @@ export class FlowWriter {
     if (node.kind === 'request') {
       node.sampler.bindings = this.variables.bindings(node.calls)
       const stored = [...node.calls].flatMap(([call, name]) => (node.sampler.bindings.has(call) ? [name] : []))
-      if (new Set(stored).size < stored.length) notes.skip(node.sampler.element.place, 'last-value')
+      if (new Set(stored).size < stored.length) notes.needsCode(node.sampler.element.place)
+      this.#noteName(node.sampler.element)
       this.#hasSent = true
       return [node.sampler.name]
     }
@@ -104,6 +103,8 @@ export class FlowWriter {
         return control.note === undefined ? inside() : this.#noted(node, control.note, inside())
       case 'endless':
         return this.#noted(node, 'once-per-iteration', this.round(contentOf(node)))
+      case 'timed':
+        return this.#timed(node, control.text)
       case 'dropped': {
         const [parts, done] = [inside(), this.#position(node)]
         return parts.length === 0
@@ -122,7 +123,7 @@ export class FlowWriter {
         return [block]
       }
       case 'if':
-        return this.#code === undefined ? this.#if(node, control.text) : this.#codedIf(node, this.#code)
+        return this.#code === undefined ? this.#forCode(node, inside()) : this.#codedIf(node, this.#code)
       case 'percent':
       case 'total':
         return this.#throughput(node, control, inside())
@@ -147,7 +148,7 @@ export class FlowWriter {
   #loop(node: Controller, control: Control): FlowPart[] {
     const { values, notes, usage } = this.#context
     const limit = MAX_LOOP_LIMIT
-    const condition = control.does === 'while' ? this.#condition(control.text) : null
+
     const rounds = control.does === 'times' ? this.#valueOf(control.text) : null
     const parts = this.round(contentOf(node))
     if (parts.length === 0) return []
@@ -168,10 +169,7 @@ export class FlowWriter {
       const most = Math.min(max, limit)
       return this.#countDown(node, min >= most ? String(most) : `{{int ${min} ${most}}}`, most, parts)
     }
-    if (rounds !== null) return this.#countDown(node, rounds, limit, parts)
-    // A row or a drawn value does not change within the loop, which would never end.
-    if (condition?.includes('step.') !== true) return this.#noted(node, 'once-per-iteration', parts)
-    return [{ while: condition, limit, do: parts }]
+    return rounds === null ? this.#forCode(node, parts) : this.#countDown(node, rounds, limit, parts)
   }
 
   #codedLoop(node: Controller, control: Control, code: ControlCode): FlowPart[] {
@@ -183,6 +181,13 @@ export class FlowWriter {
     const end = ifBroken === null ? [] : [{ if: ifBroken, do: [{ set: position, value: '0' }] }]
     const [, loop] = this.#countDown(node, '', MAX_LOOP_LIMIT, [...parts, ...end])
     return [...code.value(node.element, position, control.text), loop!]
+  }
+
+  #timed(node: Controller, seconds: string): FlowPart[] {
+    if (this.#code === undefined) return this.#forCode(node, this.write(contentOf(node)))
+    return this.#code.timed(node.element, this.#position(node), seconds, (inTime) =>
+      this.write(node.start, () => node.branches.flatMap(({ nodes }) => inTime(this.write(nodes)))),
+    )
   }
 
   #codedIf(node: Controller, code: ControlCode): FlowPart[] {
@@ -198,38 +203,10 @@ export class FlowWriter {
     ]
   }
 
-  #if(node: Controller, text: string): FlowPart[] {
-    const { name = '', divisor = 0, isEqual, remainder } = remainderIn(text) ?? {}
-    const holds = (found: number): boolean => (found === remainder) === isEqual
-    const condition = divisor === 0 ? this.#condition(text) : this.variables.remainder(name, divisor, holds)
-    const parts = this.write(contentOf(node))
-    if (parts.length === 0) return []
-    if (condition === null) return this.#noted(node, 'condition', parts)
-    return this.#conditional(node, condition, parts)
-  }
-
   #conditional(node: Controller, condition: string, parts: FlowPart[]): FlowPart[] {
     // A false condition resets the controllers inside.
     const otherwise = this.#rewound(allIn(contentOf(node)), /^(?:OnceOnly|Interleave)/)
     return [{ if: condition, do: parts, ...(otherwise.length > 0 && { else: otherwise }) }]
-  }
-
-  /** Null if a task cannot express the condition, or does not have its values. */
-  #condition(text: string): string | null {
-    const { values, usage, kept } = this.#context
-    const bindings = this.variables.bindings()
-    const condition = readControllerCondition(text, values, (name) => bindings.get(name) ?? null)
-    if (condition === null || typeof condition === 'boolean' || !bindings.has(condition.name)) return null
-    const { isReadEarly, setters } = usage.of(condition.name)
-    const variable = bindings.get(condition.name)!
-    // Until it is set, such a variable holds `${name}`, as in JMeter. An empty text is a value.
-    const hasText =
-      !variable.startsWith('step.') ||
-      isReadEarly ||
-      setters.length > 0 ||
-      kept.includes(condition.name) ||
-      values.isDefined(condition.name)
-    return `${variable} ${hasText ? condition.comparison.replace(/exists$/, () => 'matches "^(?:.?$|[^$]|.[^{])"') : condition.comparison}`
   }
 
   #throughput(
@@ -260,7 +237,10 @@ export class FlowWriter {
     const parts = this.write(node.start, () => {
       const branches = node.branches.map(({ name, nodes }) => ({ name, parts: this.write(nodes) }))
       return value === null
-        ? this.#noted(node, 'at-random', chosen(branches.map((one) => ({ do: one.parts }))))
+        ? this.#forCode(
+            node,
+            branches.flatMap((one) => one.parts),
+          )
         : switched(set, branches)
     })
     return value === null ? parts : [...(this.#code?.value(node.element, set, text) ?? [{ set, value }]), ...parts]
@@ -308,9 +288,10 @@ export class FlowWriter {
 
   /** Transactions with the same name are counted together, as in JMeter, unless one is inside the other. */
   #transaction({ element }: Controller, inside: () => FlowPart[]): FlowPart[] {
+    const { names, values } = this.#context
     const known = this.#transactions.get(element.name)
     const isOpen = known !== undefined && this.#around.includes(known)
-    const name = known === undefined || isOpen ? this.#context.names.of(element.name) : known
+    const name = known === undefined || isOpen ? names.of(values.fixed(element.name)?.trim() || element.name) : known
     this.#transactions.set(element.name, name)
     this.#around.push(name)
     const parts = inside()
@@ -318,11 +299,20 @@ export class FlowWriter {
     // JMeter saves this setting only if it is off.
     const includesTimers = element.properties.flag('TransactionController.includeTimers', true)
     if (stepsIn(parts).length === 0) return parts
+    this.#noteName(element)
     if (!includesTimers || !blocksIn(parts).some((block) => 'pause' in block)) return [{ transaction: name, do: parts }]
     // A parent sample ends with its last sample.
     const isParent = element.properties.flag('TransactionController.parent')
     const end = isParent ? parts.findLastIndex((part) => stepsIn([part]).length > 0) + 1 : parts.length
     return [{ transaction: name, includePauses: true, do: parts.slice(0, end) }, ...parts.slice(end)]
+  }
+
+  /** In JMeter's results, each value of a variable in a name has a row of its own. */
+  #noteName({ name, properties }: Controller['element']): void {
+    const { values, notes, isStage } = this.#context
+    // A name that only repeats the path is meant as one request.
+    const isPath = name.endsWith(properties.peek('HTTPSampler.path').trim() || '\n')
+    if (!isStage && !isPath && values.fixed(name) === null) notes.skip(name, 'one-row')
   }
 
   /** Null if a part of the text cannot be translated. */
@@ -342,6 +332,11 @@ export class FlowWriter {
       (node) => node.kind === 'controller' && types.test(node.element.type) && this.#positions.has(node),
     )
     return found.map((node) => ({ set: this.#positions.get(node)!, value: '' }))
+  }
+
+  #forCode({ element }: Controller, parts: FlowPart[]): FlowPart[] {
+    if (parts.length > 0) this.#context.notes.needsCode(element.place)
+    return parts
   }
 
   #noted({ element }: Controller, reason: PlainReason, parts: FlowPart[]): FlowPart[] {

@@ -20,6 +20,7 @@ import { ControlCode } from './control-code.ts'
 import type { GroupCode } from './group-code.ts'
 import { stageCode } from './stage-code.ts'
 import type { ThreadCode } from './thread-code.ts'
+import { secondsOfUsers } from './load.ts'
 
 /**
  * Translates the controllers, timers and variables of a thread group. `thread-tree.ts` puts them into the order in which
@@ -78,6 +79,11 @@ export class FlowReader {
     return this.#iteration.isEndless
   }
 
+  /** How long each user runs, if a Runtime controller is all that it executes. */
+  get seconds(): number | undefined {
+    return this.#iteration.seconds
+  }
+
   /** How often a loop around all requests of the thread group repeats them. */
   get loops(): number {
     return this.#iteration.loops
@@ -112,10 +118,11 @@ export class FlowReader {
       for (const [name, text] of Object.entries(this.#parts.values.draw))
         this.#parts.data.addExample(`draw.${name}`, text)
       for (const one of blocksIn(repeated)) if ('set' in one) this.#parts.data.addExample(`step.${one.set}`, one.value)
-      if (isStage && !isSequence(once)) this.#parts.notes.skip(this.#group.name, 'plain-setup')
+
       const hasOwnPause = [...this.#group.all()].some(canPause)
-      if (isStage && hasOwnPause && blocksIn(once).some(isPause))
-        this.#parts.notes.skip(this.#group.name, 'setup-pauses')
+      // The steps of a setup have neither a flow nor pauses.
+      if (isStage && (!isSequence(once) || (hasOwnPause && blocksIn(once).some(isPause))))
+        this.#parts.notes.needsCode(this.#group.name)
       if (hasOnlyTcp && blocksIn(repeated).length > 0) this.#parts.notes.skip(this.#group.name, 'only-request')
       const lists = [once, hasOnlyTcp ? stepsIn(repeated) : repeated]
       return (selected) => selectedFlow(lists, selected, writer, this.#stage ?? 'user')
@@ -219,6 +226,7 @@ interface ThreadIteration {
   /** How many of them one iteration of the thread group has. */
   loops: number
   isEndless: boolean
+  seconds?: number
 }
 
 /**
@@ -249,8 +257,11 @@ function iterationOf(group: PlanElement, all: readonly ThreadNode[], parts: Tree
       if ('note' in control) notes.skip(node.element.place, control.note)
       return { nodes: rounds, loops: 1, isEndless: true }
     }
-    if (control.does !== 'repeat' || control.min !== control.max || control.max === 1) continue
     const isOnly = at === nodes.length - 1 && before.every(({ kind }) => kind === 'set')
+    const seconds = control.does === 'timed' && isOnly ? secondsOfUsers(group, control.text, values) : null
+    if (seconds !== null && (isOneLoop || before.every(isIdle)))
+      return { nodes: rounds, loops: 1, isEndless: true, seconds }
+    if (control.does !== 'repeat' || control.min !== control.max || control.max === 1) continue
     const hasState = allIn(nodes).some((one) => (one.kind === 'set' && !isIdle(one)) || isOfType(one, /^OnceOnly/))
     if (isOnly && (isOneLoop || !(hasState || values.hasCode)))
       return { nodes: rounds, loops: control.max, isEndless: false }

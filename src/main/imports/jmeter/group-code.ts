@@ -74,11 +74,9 @@ function serverOf({ steps }: Draft, { plan: { parts } }: ThreadCode): string {
 
 /** The load is planned before any code runs. */
 function noteLoad(group: PlanElement, { plan, elements, changing }: ThreadCode): void {
-  const { survey, notes, values } = plan.parts
+  const { survey, notes } = plan.parts
   for (const element of [group, ...elements.filter(({ type }) => type.endsWith('ThroughputTimer'))]) {
-    const properties = [...survey.names([element], 'propertyReads').named].filter(
-      (name) => plan.mayChange(name) && !values.foreseen.properties.has(name),
-    )
+    const properties = [...survey.names([element], 'propertyReads').named].filter((name) => plan.mayChange(name))
     const variables = element === group ? [] : [...survey.names([element], 'reads').named]
     for (const name of [...properties, ...variables.filter((one) => changing.has(one))])
       notes.skip(`${name} (${element.place})`, 'computed-setting')

@@ -5,7 +5,8 @@ import type { FlowPart, LoadSpec, StepSpec, TransportSpec } from '../../../share
 import { FoundAuth } from '../common/auth.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
 import { StepNames } from '../common/names.ts'
-import type { ImportNotes, ImportOptions } from '../common/notes.ts'
+import type { ImportOptions } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import { repaired, type Draft } from '../common/repair.ts'
 import { PER_ITERATION, PER_USER, type PlanData } from './data.ts'
 import { extractedBy, type UsedNames } from './extractors.ts'
@@ -37,7 +38,7 @@ interface Context {
   values: PlanValues
   data: PlanData
   files: FilesBeside
-  notes: ImportNotes
+  notes: PlanNotes
   options: ImportOptions
   used: UsedNames
   unread: UnreadParts
@@ -170,7 +171,7 @@ export class GroupReader {
 
   #build(
     group: PlanElement,
-    { load, delay, users, isOnce, isOneLoop }: GroupLoad,
+    { load, delay, isOnce, isOneLoop }: GroupLoad,
     groupSteps: GroupSteps,
     samplers: readonly Sampler[],
     written: WrittenFlow & { coded: GroupCode | undefined },
@@ -207,7 +208,7 @@ export class GroupReader {
         }
       }),
       flow,
-      ...stopsOf(sent, group, { users, isOnce }, notes, written.coded?.thread.plan.parts.survey),
+      ...stopsOf(sent, group, notes, written.coded?.thread.plan.parts.survey),
       ...found.ofTask,
       ...cookiesOf(group, sent, { hasUsers, isOnce, isOneLoop }, notes),
       transport: { ...transport, ...connectionsOf(group, sent, { load, isOnce, isOneLoop }) },
@@ -276,7 +277,7 @@ function cookiesOf(
   group: PlanElement,
   samplers: readonly Sampler[],
   { hasUsers, isOnce, isOneLoop }: Record<'hasUsers' | 'isOnce' | 'isOneLoop', boolean>,
-  notes: ImportNotes,
+  notes: PlanNotes,
 ): Pick<Draft, 'cookies'> {
   const managerOf = ({ scope }: Sampler): PlanElement | undefined => scope.find(({ type }) => type === 'CookieManager')
   const isLasting = ({ properties }: PlanElement): boolean => {
@@ -320,7 +321,7 @@ function noteCaches(
   steps: readonly StepSpec[],
   flow: readonly FlowPart[],
   isKept: (cache: PlanElement) => boolean,
-  notes: ImportNotes,
+  notes: PlanNotes,
 ): void {
   const pages = new Map(
     steps.filter(({ request }) => request.method === 'GET').map(({ name, request }) => [name, request.url]),

@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { decodeText } from '../../../shared/text-encoding.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import { Properties } from './document/plan.ts'
 import { readXml, type XmlNode } from './document/xml.ts'
 
@@ -13,7 +13,7 @@ const MAX_FILES = 200
 /** Where other plans come from. */
 interface Sources {
   files: FilesBeside
-  notes: ImportNotes
+  notes: PlanNotes
   /** False where the files of the user are not accessible. */
   canRead: boolean
 }
@@ -25,7 +25,7 @@ export function withIncluded(document: XmlNode, sources: Sources): { document: X
     const properties = new Properties(node)
     const path = properties.text('IncludeController.includepath').trim()
     const place = node.attributes['testname'] ?? node.tag
-    if (!sources.canRead) sources.notes.skip(`${place}: ${path}`, 'file-part')
+    if (!sources.canRead) sources.notes.skip({ what: `${place}: ${path}`, gap: 'write' }, 'file-part')
     const bytes = sources.canRead && texts.length < MAX_FILES ? sources.files.upload(path, place) : null
     if (bytes === null) return null
     const text = decodeText(bytes, path)
@@ -33,7 +33,7 @@ export function withIncluded(document: XmlNode, sources: Sources): { document: X
     try {
       return readXml(text, msg('import.jmeter'))
     } catch (error) {
-      sources.notes.skip(`${place}: ${path}`, 'unreadable', { why: (error as Error).message })
+      sources.notes.skip({ what: `${place}: ${path}`, gap: 'write' }, 'unreadable', { why: (error as Error).message })
       return null
     }
   }

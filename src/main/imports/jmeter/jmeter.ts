@@ -9,7 +9,8 @@ import { nameFrom, noteTaken, nothingLeft } from '../common/assemble.ts'
 import { escaped } from '../common/extractions.ts'
 import { FilesBeside } from '../common/files-beside.ts'
 import { givenValues } from '../common/given-values.ts'
-import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/notes.ts'
+import { refusal, type Found, type ImportOptions } from '../common/notes.ts'
+import { PlanNotes } from './plan-notes.ts'
 import { written as taskOf } from '../common/repair.ts'
 import { labelIn, Selection } from '../common/selection.ts'
 import { PlanData } from './data.ts'
@@ -21,7 +22,6 @@ import { GroupReader, type ReadGroup } from './group.ts'
 import { withIncluded } from './included.ts'
 import { elementsOf, PlanElement } from './document/plan.ts'
 import { UnreadParts } from './unread.ts'
-import { isScript } from './plain/scripts.ts'
 import { PlanLimits } from './rates.ts'
 import { readSettingsFiles } from './settings-files.ts'
 import { PlanValues } from './values.ts'
@@ -29,18 +29,10 @@ import { readXml } from './document/xml.ts'
 import { START_VARIABLES } from './initial-values.ts'
 import { scriptNamesOf, type ScriptNames } from './script-names.ts'
 import { PlanCode } from './plan-code.ts'
-import { losesResults, Survey, VARIABLE_NAME } from './survey.ts'
+import { elementsForCode, Survey, VARIABLE_NAME } from './survey.ts'
 import { phaseOf, ThreadCode } from './thread-code.ts'
-import {
-  exchangesVariables,
-  isLeftOut,
-  isOfLeftOut,
-  noteLostProperties,
-  noteScript,
-  noteWrittenFiles,
-} from './untranslated.ts'
-import { isSharingPlain, sharePassed } from './sharing.ts'
-import { codedStages, groupsOf, plainStages, scenariosOf } from './thread-groups.ts'
+import { noteLostProperties, noteWrittenFiles } from './untranslated.ts'
+import { codedStages, groupsOf, scenariosOf } from './thread-groups.ts'
 import { requireKnownLoads } from './computed-load.ts'
 
 /**
@@ -51,48 +43,23 @@ import { requireKnownLoads } from './computed-load.ts'
 const PROPERTY_FILES = ['jmeter.properties', 'user.properties', 'test.properties']
 /** Maximum number of characters read from a text or properties file. */
 const MAX_TEXT = 1_048_576
-/** Notes name an element and its parent, whose names are often whole URLs. */
-const MAX_PLACE = 240
 
-/** What a task without code reports, and code may be able to do. */
-const NEEDS_CODE =
-  /\.(?:script|of-left-out|dynamic|condition|at-random|once-per-iteration|number-unknown|last-value|other-group|setup-each|setup-once|plain-setup|extraction|unchecked|unsupported)$/
-/** Code has no FIFO queues either. And if an ordinary variable lacks its value, what should set it is reported too. */
-const NO_REASON = /\(queue |^\$\{(?!__|\w*START\.|JMeterThread\.)[^{}]*(?<!_(?:g?\d*|matchNr|ALL))\}\.\S*dynamic$/
-
-/** The task has code only if that brings it closer to the plan. Throws AppError `bad-input`. */
+/** The task has code only if the plan needs it. Throws AppError `bad-input`. */
 export function parseJMeter(written: string, options: ImportOptions, isRequired = (_property: string) => false): Found {
   const open = openPlan(written, options, isRequired)
-  const withCode = (): Found => {
-    // Reading marks the elements, so the plan is opened again.
-    const { setup: _, ...found } = converted(openPlan(written, options, isRequired), options, true)
-    return found
-  }
-  let withoutCode: ReturnType<typeof converted>
+  const { notes, plan, elements, survey } = open
+  for (const { place } of elementsForCode([plan, ...elements], survey)) notes.needsCode(place)
+  // A task over TCP has no steps, and so no code.
+  if (elements.some(isTcp)) return converted(open, options, false)
+  if (notes.forCode.size > 0) return converted(open, options, true)
   try {
-    withoutCode = converted(open, options, false)
+    const plain = converted(open, options, false)
+    if (notes.forCode.size === 0) return plain
   } catch (error) {
-    // All requests may depend on a value that only a script changes.
-    if (error instanceof AppError && open.elements.some(isScript)) return withCode()
-    throw error
+    if (!(error instanceof AppError) || notes.forCode.size === 0) throw error
   }
-  const { setup, ...plain } = withoutCode
-  // A task over TCP has no steps.
-  if (open.elements.some(isTcp)) return plain
-  const isWrong =
-    exchangesVariables(open.elements, open.survey) ||
-    losesResults(open.elements, open.survey) ||
-    (/props\b|etPropert/.test(open.text) && !isSharingPlain([open.plan, ...open.elements], setup, open))
-  const gaps = plain.notes.skipped.filter(
-    ({ what, sentence }) => NEEDS_CODE.test(sentence.key) && !NO_REASON.test(`${what}.${sentence.key}`),
-  )
-  if (!isWrong && gaps.length === 0) return plain
-  const coded = withCode()
-  const left = coded.notes.skipped
-  // `${id}` stays unknown if its extractor is reported as `place: id`.
-  const remains = ({ what }: { what: string }): boolean =>
-    left.some((one) => one.what === what || one.what.endsWith(`: ${what.slice(2, -1)}`))
-  return isWrong || !gaps.every(remains) ? coded : plain
+  // Reading marks the elements, so the plan is opened again.
+  return converted(openPlan(written, options, isRequired), options, true)
 }
 
 /** The properties and user defined variables to which an import can give values. */
@@ -113,18 +80,17 @@ interface OpenPlan {
   /** All that are executed. */
   elements: PlanElement[]
   values: PlanValues
-  notes: ImportNotes
+  notes: PlanNotes
   files: FilesBeside
   parts: PlanParts
   unread: UnreadParts
   survey: Survey
-  scripts: ScriptNames[]
 }
 
 function openPlan(written: string, options: ImportOptions, isRequired: (property: string) => boolean): OpenPlan {
   const own = readXml(written, msg('import.jmeter'))
   if (/ScriptWrapper$/.test(own.tag)) throw refusal(msg('jmeter.internal'), msg('jmeter.save'))
-  const notes = new ImportNotes(MAX_PLACE)
+  const notes = new PlanNotes()
   const files = new FilesBeside(options, notes)
   const { document, texts } = withIncluded(own, { files, notes, canRead: options.readFile !== undefined })
   const text = [written, ...texts].join('\n')
@@ -151,22 +117,21 @@ function openPlan(written: string, options: ImportOptions, isRequired: (property
   const roots = threadGroups.some(({ isEnabled }) => isEnabled) ? [plan] : [plan, ...threadGroups]
   const elements = roots.flatMap((root) => withModules(root, parts.elementAt))
   defineVariables(plan, elements, values)
-  const survey = new Survey(text, values, { plan: plan.name, file: (path) => files.startOf(path, MAX_TEXT) || null })
+  const survey = new Survey(text, values, {
+    plan: plan.name,
+    file: (path) => files.startOf(values.beforeRun(path)?.trim() ?? '', MAX_TEXT) || null,
+  })
   const beside = top.includes(plan) ? top.filter((one) => one.isEnabled && phaseOf(one) >= 0) : []
   elements.push(...beside.flatMap((group) => [group, ...withModules(group, parts.elementAt)]))
-  return { text, plan, top, elements, values, notes, files, parts, unread, survey, scripts }
+  return { text, plan, top, elements, values, notes, files, parts, unread, survey }
 }
 
-/** `setup`: the thread groups that have become the setup. */
-function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Found & { setup: PlanElement[] } {
-  const { plan, top, elements, values, notes, files, parts, unread, survey } = open
+function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Found {
+  const { plan, elements, values, notes, files, parts, unread } = open
   const code = hasCode ? planCodeOf(open, options) : undefined
   const data = new PlanData(values, notes, files)
   readSettingsFiles(open, data)
-  const passed = hasCode
-    ? []
-    : sharePassed([...new Set([...top.flatMap((one) => [one, ...one.all()]), ...elements])], values)
-  const used = namesUsedIn(open, passed)
+  const used = namesUsedIn(open)
   if (!hasCode) joinGroups(elements, values, used)
   const inside = (group: PlanElement): PlanElement[] => withModules(group, parts.elementAt)
   const ofPlan = plan.children.filter((one) => one.isEnabled && phaseOf(one) < 0)
@@ -177,25 +142,22 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
   const isSerial = plan.properties.flag('TestPlan.serialize_threadgroups')
   requireKnownLoads(open, isSerial, inside)
   const { groups: main, once } = groupsOf(open, (enabled) =>
-    code === undefined ? plainStages(enabled, values) : codedStages(enabled, inside, isSerial, code),
+    code === undefined ? enabled.filter((group) => phaseOf(group) !== 1) : codedStages(enabled, inside, isSerial, code),
   )
   // The first scenario has the setup.
   const first = main.find((group) => inside(group).some(isRequest)) ?? main[0]
-  const groups = main.map((group) =>
-    reader.open(group, group === first || passed.length > 0 ? once : [], group === first),
-  )
-  if (main.length > 1 && passed.length > 0) for (const { name } of once) notes.skip(name, 'setup-each')
+  const groups = main.map((group) => reader.open(group, group === first ? once : [], group === first))
+
   const known = groups.flatMap((group) => group.requests)
   const kept = new Selection(options.select).keep(known, notes)
   const read = groups.flatMap(
     (group) => group.build(new Set(kept.filter((one) => group.requests.includes(one)).map(({ step }) => step))) ?? [],
   )
-  if (hasCode && !read.some(({ group }) => group === first)) for (const { name } of once) notes.skip(name, 'code')
+  if (hasCode && !read.some(({ group }) => group === first))
+    for (const { name } of once) notes.skip({ what: name, gap: 'write' }, 'code')
   for (const element of [plan, ...main, ...once]) unread.include(element)
-  unread.report(notes, (script) => {
-    if (code === undefined ? isLeftOut(script) : !code.handled.has(script) && isOfLeftOut(script))
-      noteScript(script, survey, notes)
-  })
+  unread.report(notes)
+  if (!hasCode) for (const place of notes.forCode) notes.skip({ what: place, gap: 'write' }, 'tcp-code')
   noteLostProperties(open)
   noteWrittenFiles(elements, data, notes)
   if (read.length === 0) throw nothingIn(plan, notes)
@@ -210,17 +172,16 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
     notes,
     defaults: values.defaults,
     fixed: fixedProperties(open, code),
-    setup: once.filter((one) => phaseOf(one) < 2),
+
     requests: known.map(labelIn(known)),
     chosen: kept.map(labelIn(known)),
   }
 }
 
-function namesUsedIn({ text, scripts, elements, values }: OpenPlan, passed: readonly string[]): UsedNames {
+function namesUsedIn({ text, elements, values }: OpenPlan): UsedNames {
   return usedNames([
-    ...passed,
     ...(text.match(VARIABLE_NAME) ?? []).map((name) => name.trim()),
-    ...scripts.flatMap(({ reads }) => reads),
+
     ...elements.flatMap((element) => usedByLoop(element, values)),
   ])
 }
@@ -249,7 +210,7 @@ function planCodeOf(open: OpenPlan, { thinkTime }: ImportOptions): PlanCode {
 }
 
 /** The error for a plan without any usable request. It names the disabled requests. */
-function nothingIn(plan: PlanElement, notes: ImportNotes): Error {
+function nothingIn(plan: PlanElement, notes: PlanNotes): Error {
   const visit = (element: PlanElement, isOff: boolean): void => {
     if (isOff && isRequest(element)) notes.skip(element.place, 'disabled')
     for (const child of element.children) visit(child, isOff || !child.isEnabled)
@@ -312,12 +273,7 @@ function defineVariables(plan: PlanElement, elements: readonly PlanElement[], va
     values.define(variable.text('Argument.name'), variable.text('Argument.value'))
 }
 
-function planParts(
-  top: readonly PlanElement[],
-  values: PlanValues,
-  notes: ImportNotes,
-  unread: UnreadParts,
-): PlanParts {
+function planParts(top: readonly PlanElement[], values: PlanValues, notes: PlanNotes, unread: UnreadParts): PlanParts {
   const paths = new Map<string, PlanElement>()
   const visit = (element: PlanElement, above: readonly string[]): void => {
     const path = [...above, element.name]
@@ -346,7 +302,7 @@ function shared({ vars, env, draw }: PlanValues, { data }: PlanData, rateLimits:
   )
 }
 
-function noteParts(read: readonly ReadGroup[], { vars, env }: PlanValues, notes: ImportNotes): void {
+function noteParts(read: readonly ReadGroup[], { vars, env }: PlanValues, notes: PlanNotes): void {
   if (read.length > 1) notes.take('scenarios', { n: read.length })
   else notes.takeLoad(read[0]!.task.load!)
   const n = Object.keys(vars).length + Object.keys(env).length

@@ -1,6 +1,6 @@
 import type { RateLimit, LoadSpec, StageSpec, UserStage } from '../../../shared/task/task.ts'
 import { compileLoad, isClosed, totalIterations, until, usersUntil } from '../../../shared/task/load/load.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import { rounded, constantRate } from '../common/rounding.ts'
 import type { GroupSize } from './data.ts'
 import { loopsOf } from './loop-ends.ts'
@@ -33,10 +33,10 @@ export interface GroupLoad extends GroupSize {
  */
 export function threadGroupLoad(
   group: PlanElement,
-  inside: { isEndless: boolean; loops: number; samplers: readonly Sampler[] },
+  inside: { isEndless: boolean; seconds: number | undefined; loops: number; samplers: readonly Sampler[] },
   values: PlanValues,
   endsAfter: number,
-  notes: ImportNotes,
+  notes: PlanNotes,
 ): GroupLoad {
   const { properties } = group
   const setting = (name: string, otherwise = 0): number =>
@@ -59,7 +59,8 @@ export function threadGroupLoad(
   const written = values.number(loopsOf(group), 1)
   const isEndless = written < 0 || inside.isEndless
   const scheduled = properties.flag('ThreadGroup.scheduler') ? setting('duration') : 0
-  const seconds = endsAfter < (scheduled || Infinity) ? endsAfter : scheduled
+  const timed = inside.seconds ?? Infinity
+  const seconds = Math.min(endsAfter, timed) < (scheduled || Infinity) ? Math.min(endsAfter, timed) : scheduled
   const [planned, rampTime] = [Math.max(1, Math.round(setting('num_threads', 1))), setting('ramp_time')]
   const users = seconds > 0 && seconds < rampTime ? Math.ceil((planned * seconds) / rampTime) : planned
   if (users < planned) notes.skip(`${group.name}: ${planned}`, 'late-users', { n: users })
@@ -69,6 +70,8 @@ export function threadGroupLoad(
   const isOnce = iterations === users
   const isOneLoop = written === 1 && (inside.isEndless || inside.loops > 1)
   const whole = { users, iterations, isOnce, isOneLoop, delay }
+  if (seconds === timed && users > 1 && rampTime > 0)
+    return { load: endedAfter(inTurn(users, rampTime, timed), Math.min(endsAfter, scheduled || Infinity)), ...whole }
   const ramp = isOnce && waitForAll(inside.samplers[0], users, values) ? 0 : rampTime
   const load = {
     connections: users,
@@ -85,6 +88,19 @@ export function threadGroupLoad(
   return { load, ...whole }
 }
 
+/** Users that each run for the same time, and so leave as they have come. */
+function inTurn(users: number, ramp: number, seconds: number): LoadSpec {
+  const untilLast = (ramp * (users - 1)) / users
+  const [duration, hold] = [inSeconds(untilLast), inSeconds(seconds - untilLast)]
+  return {
+    stages: [
+      { duration, users },
+      { duration: hold, users },
+      { duration, users: 0 },
+    ],
+  }
+}
+
 /**
  * JMeter starts each user at the beginning of its part of the ramp, a task in the middle. If that would lose more than 2 %
  * of the users' time, the ramp ends where JMeter starts its last user, which gives them the same time in all.
@@ -95,6 +111,20 @@ function rampWithin(seconds: number, users: number, interval: number): number {
   return interval / 2 > 0.02 * (seconds - untilLast / 2) ? untilLast : Math.min(users * interval, seconds)
 }
 
+/**
+ * How long each user runs if a Runtime controller is all that it executes; Infinity if it is repeated without end. Null if a
+ * load cannot express that.
+ */
+export function secondsOfUsers(group: PlanElement, written: string, values: PlanValues): number | null {
+  const [seconds, loops] = [written, loopsOf(group)].map((text) => Number(values.fixed(text) ?? NaN)) as [
+    number,
+    number,
+  ]
+  if (group.type !== 'ThreadGroup' || Number.isNaN(seconds + loops)) return null
+  const all = loops < 0 ? Infinity : seconds * Math.max(1, loops)
+  return values.number(group.properties.text('ThreadGroup.ramp_time')) <= all ? all : null
+}
+
 /** Plans switch a thread group off by giving it no users or no loops, often through a property. */
 export function isIdleGroup({ properties }: PlanElement, values: PlanValues): boolean {
   const loops = properties.inner('ThreadGroup.main_controller')?.text('LoopController.loops') ?? ''
@@ -102,11 +132,11 @@ export function isIdleGroup({ properties }: PlanElement, values: PlanValues): bo
   return sizes.some((one) => values.fixed(one)?.trim() === '0')
 }
 
-/** Reports a thread group that becomes the setup or the teardown, although it has several iterations. */
-export function noteRepeated({ name, properties }: PlanElement, values: PlanValues, notes: ImportNotes): void {
+/** A setUp or tearDown group with several iterations must become a scenario, which it does in a task with code. */
+export function noteRepeated({ name, properties }: PlanElement, values: PlanValues, notes: PlanNotes): void {
   const loops = properties.inner('ThreadGroup.main_controller')?.text('LoopController.loops') ?? ''
   if ([properties.text('ThreadGroup.num_threads'), loops].some((one) => values.number(one, 1) !== 1))
-    notes.skip(name, 'setup-once')
+    notes.needsCode(name)
   const ofLoad = ['ramp_time', 'scheduler', 'duration', 'delay', 'same_user_on_next_iteration', 'on_sample_error']
   properties.ignore(...ofLoad.map((one) => `ThreadGroup.${one}`))
 }

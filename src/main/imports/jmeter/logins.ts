@@ -1,5 +1,5 @@
 import type { AuthSpec } from '../../../shared/task/task.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import { expressionPieces } from './expressions.ts'
 import type { PlanElement, Properties } from './document/plan.ts'
 import { usesJavaClient } from './request-source.ts'
@@ -20,7 +20,7 @@ interface Request {
 export function loginOf(
   { element, scope, settings, place, url }: Request,
   values: PlanValues,
-  notes: ImportNotes,
+  notes: PlanNotes,
 ): AuthSpec | null {
   const login = (username: string, password: string): AuthSpec & { type: 'basic' } => ({
     type: 'basic',
@@ -77,10 +77,7 @@ export function loginInHeader(value: string, values: PlanValues): [username: str
   if (values.hasCode) return null
   const [scheme, encoded, ...others] = expressionPieces(value.trim())
   if (scheme !== 'Basic ' || typeof encoded !== 'object' || !('call' in encoded) || others.length > 0) return null
-  const [given = ''] = encoded.given
-  const [, scripted] =
-    /^\(?"([^"]*)"\)?\.(?:bytes|getBytes\([^()]*\))\.encodeBase64\(\)(?:\.toString\(\))?$/.exec(given) ?? []
-  const text = encoded.call === 'base64Encode' ? given : scripted
+  const text = encoded.call === 'base64Encode' ? encoded.given[0] : undefined
   const [, username, password] = /^((?:\$\{[^{}]*\}|[^:$])*):([^]*)$/.exec(text ?? '') ?? []
   return username === undefined || values.fixed(text!) !== null ? null : [username, password!]
 }

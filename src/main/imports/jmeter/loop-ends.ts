@@ -25,3 +25,18 @@ export function loopsOf(group: PlanElement): string {
   const isPlain = /^(?:Setup|Post)?ThreadGroup$/.test(group.type)
   return isPlain && executed.length > 0 && executed.every(isDroppedLoop) ? '1' : written
 }
+
+/** A Flow Control Action that code or the flow executes, rather than a pause. */
+export function isJump(element: PlanElement): boolean {
+  return startsNextLoop(element) || (exitOf(element) ?? stopOf(element)) !== undefined
+}
+
+/** What a Flow Control Action stops. */
+export function stopOf({ type, properties }: PlanElement): 'thread' | 'test' | undefined {
+  if (type !== 'TestAction' || !/^[02]$/.test(properties.text('ActionProcessor.action'))) return undefined
+  return properties.text('ActionProcessor.target') === '2' ? 'test' : 'thread'
+}
+
+export function startsNextLoop({ properties }: PlanElement): boolean {
+  return properties.text('ActionProcessor.action') === '3'
+}

@@ -1,5 +1,5 @@
 import { literally } from '../common/foreign.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import type { PlanElement } from './document/plan.ts'
 import type { PlanValues } from './values.ts'
 
@@ -7,7 +7,7 @@ import type { PlanValues } from './values.ts'
 export function numberFormat(
   written: string,
   { place }: PlanElement,
-  { values, notes }: { values: PlanValues; notes: ImportNotes },
+  { values, notes }: { values: PlanValues; notes: PlanNotes },
 ): { before: string; digits: number; after: string } {
   const format = values.fixed(written)
   const [, before = '', zeros, after = ''] = /^([^0#.,;%']*)#*(0*)([^0#.,;%'E]*)$/.exec(format ?? '.') ?? []

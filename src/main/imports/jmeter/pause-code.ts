@@ -1,8 +1,8 @@
 import type { PlanElement } from './document/plan.ts'
-import { isScript } from './plain/scripts.ts'
 import { factorOf } from './pauses.ts'
 import type { PlanValues } from './values.ts'
 import type { ThreadCode } from './thread-code.ts'
+import { isScript } from './element-kinds.ts'
 
 /** Timers and Flow Control Actions whose pause is computed during the run. */
 

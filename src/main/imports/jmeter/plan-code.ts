@@ -1,9 +1,12 @@
 import { escaped } from '../common/extractions.ts'
-import { shorten, type ImportNotes } from '../common/notes.ts'
+import { shorten } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import { keyOf, quoted, type Code, type NoCode, type WrittenCode } from './code/written-code.ts'
 import type { PlanElement } from './document/plan.ts'
 import type { PlanValues } from './values.ts'
 import { extractorNames, type Names, type Survey } from './survey.ts'
+import { isScript } from './element-kinds.ts'
+import { gapOfScript } from './untranslated.ts'
 
 /** What the thread groups of a plan with code have in common. It writes single scripts and texts, or reports them. */
 
@@ -13,7 +16,7 @@ export interface CodeParts {
   elements: readonly PlanElement[]
   survey: Survey
   values: PlanValues
-  notes: ImportNotes
+  notes: PlanNotes
   hasTimers: boolean
 }
 
@@ -102,7 +105,7 @@ export class PlanCode {
   /** Null if it is not translated, which is reported. */
   translated(element: PlanElement, written: WrittenCode): string | null {
     if (written.ok) return this.#useIn(element, written)
-    noteUntranslated(element, written, this.parts.notes)
+    this.#noteUntranslated(element, written)
     return null
   }
 
@@ -125,18 +128,27 @@ export class PlanCode {
     this.handled.add(element)
     if (written.ok) return this.#useIn(element, written)
     for (const name of this.parts.survey.names([element], 'reads').named) this.readByCode.add(name)
-    return noteUntranslated(element, written, this.parts.notes)
+    return this.#noteUntranslated(element, written)
   }
-}
 
-/** Returns the comment that stands for the script. */
-export function noteUntranslated({ type, place, name }: PlanElement, refused: NoCode, notes: ImportNotes): string {
-  const { line, unknown, comment } = refused
-  notes.skip(place, type.endsWith('Assertion') ? 'unchecked-script' : 'untranslated', {
-    line,
-    unknown: shorten(unknown),
-  })
-  return `// ${shorten(name)} is not executed. Line ${line} has no translation: ${shorten(unknown)}\n${comment}`
+  /** Returns the comment that stands for the script. */
+  #noteUntranslated(element: PlanElement, { line, unknown, comment }: NoCode): string {
+    const { survey, notes, elements } = this.parts
+    const gap = isScript(element) ? gapOfScript(element, elements, survey) : 'write'
+    const [item, about] = [
+      { what: element.place, element, gap },
+      { line, unknown: shorten(unknown) },
+    ]
+    if (line === 0) notes.skip(item, 'script-file', { path: unknown })
+    else
+      notes.skip(
+        item,
+        element.type.endsWith('Assertion') ? 'unchecked-script' : gap === undefined ? 'side-script' : 'untranslated',
+        about,
+      )
+    const why = line === 0 ? 'Its file cannot be read' : `Line ${line} has no translation`
+    return `// ${shorten(element.name)} is not executed. ${why}: ${about.unknown}\n${comment}`
+  }
 }
 
 export function lines(...statements: readonly string[]): string {

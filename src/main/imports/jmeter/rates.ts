@@ -1,7 +1,7 @@
 import { MIN_RATE, writtenRate } from '../../../shared/task/load/rate-text.ts'
 import { usedLimits } from '../../../shared/task/steps/rate-limits.ts'
 import type { RateLimit, TaskSpec } from '../../../shared/task/task.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import { rounded } from '../common/rounding.ts'
 import type { PlanElement } from './document/plan.ts'
 import { RATE_TIMERS } from './timers.ts'
@@ -21,11 +21,11 @@ const MODES: [name: string, limit: Pick<RateLimit, 'per' | 'mode'>][] = [
 export class PlanLimits {
   readonly all: Record<string, RateLimit> = {}
   readonly #values: PlanValues
-  readonly #notes: ImportNotes
+  readonly #notes: PlanNotes
   /** Null for a timer without a rate. */
   readonly #names = new Map<PlanElement, string | null>()
 
-  constructor(values: PlanValues, notes: ImportNotes) {
+  constructor(values: PlanValues, notes: PlanNotes) {
     this.#values = values
     this.#notes = notes
   }

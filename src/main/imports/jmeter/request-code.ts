@@ -4,21 +4,21 @@ import type { Part } from '../common/template-parts.ts'
 import { keyOf, quoted } from './code/written-code.ts'
 import type { Piece } from './expressions.ts'
 import { isTaskInteger } from './functions.ts'
-import { setting } from './request-source.ts'
+import { setting, type RequestEncoder } from './request-source.ts'
 import { settingsOf } from './request.ts'
 import type { Sampler } from './sampler.ts'
 import { lines } from './plan-code.ts'
 import type { ThreadCode } from './thread-code.ts'
-import { isScript } from './plain/scripts.ts'
 import type { PlanElement } from './document/plan.ts'
 import { IN_REQUEST } from './thread-tree.ts'
+import { isScript } from './element-kinds.ts'
 
 /** The functions in a request that code evaluates, after the pre-processors. Each result is a value of the step. */
 
 /** With fixed arguments, a task has these itself. */
 const OF_TASK = /^(?:Random|RandomString|UUID|P|property|env|CSVRead|samplerName|threadGroupName)$/
 
-export class RequestCode {
+export class RequestCode implements RequestEncoder {
   readonly #sampler: Sampler
   /** Those whose texts are in the request. */
   readonly #elements: readonly PlanElement[]
@@ -26,6 +26,8 @@ export class RequestCode {
   /** A function of the request sets these variables, so it matters where in the request they are read. */
   readonly #stored: ReadonlySet<string>
   readonly #computed = new Map<string, string>()
+  #bodyCharset: string | null = null
+  #refusal = ''
 
   constructor(sampler: Sampler, thread: ThreadCode) {
     this.#elements = [sampler.element, ...sampler.scope.filter(({ type }) => IN_REQUEST.test(type))]
@@ -40,11 +42,11 @@ export class RequestCode {
   }
 
   /** Null if the piece needs no code. @param text the whole setting. */
-  part(piece: Exclude<Piece, string>, text: string): Part | null {
+  part(piece: Exclude<Piece, string>, text: string, isInUrl: boolean): Part | null {
     const { plan } = this.#thread
     const { values, survey } = plan.parts
     if ('variable' in piece && !this.#stored.has(piece.variable) && !piece.variable.startsWith('JMeterThread.')) {
-      const variable = this.#thread.variable(piece.variable)
+      const variable = this.#thread.variable(piece.variable, isInUrl)
       return variable === null ? null : unescaped(variable)
     }
     const written = 'call' in piece ? piece.written : `\${${piece.variable}}`
@@ -66,13 +68,25 @@ export class RequestCode {
     // The requests of a header manager share its counters.
     const key = `${keyOf(owner)} ${this.#sampler.code!.copies.get(owner)} ${owner === element ? name : owner.properties.settingTexts().indexOf(text)}`
     const code = survey.text(written, written.includes('__counter') ? key : '')
-    if (!code.ok) {
-      if (/__(?:groovy|BeanShell|jexl\d?|javaScript)\(/.test(written) && values.fixed(written) === null)
-        plan.translated(owner, code)
-      return null
-    }
+    if (!code.ok) return null
     this.#computed.set(name, `pm.variables.set(${quoted(name)}, ${plan.use(code)})`)
     return unescaped(`step.${name}`)
+  }
+
+  urlEncoded(text: string, charset: string): string {
+    const { plan } = this.#thread
+    const name = plan.parts.values.nameOf(`encoded ${this.#computed.size + 1}`)
+    const code = plan.call('urlEncoded', plan.text(this.#sampler.element, text, ` ${name}`), quoted(charset))
+    this.#computed.set(name, `pm.variables.set(${quoted(name)}, ${code})`)
+    return `step.${name}`
+  }
+
+  encodeBody(charset: string): void {
+    this.#bodyCharset = charset
+  }
+
+  refuse(parameter: string): void {
+    this.#refusal = this.#thread.plan.call('refuseUrl', quoted(parameter))
   }
 
   /** A text can be converted more than once, and only the request and its login have the result. */
@@ -81,7 +95,15 @@ export class RequestCode {
     const used = new Set(JSON.stringify([request, auth]).match(/(?<=step\.)[\w-]+/g))
     const computed = [...this.#computed].flatMap(([name, statement]) => (used.has(name) ? statement : []))
     const processors = code!.before()
-    const before = lines(...(code!.readsRequest ? computed : []), processors, ...computed, this.#urlCheck(request))
+    const bytes =
+      this.#bodyCharset && this.#thread.plan.call('bytesIn', 'pm.request.body.raw', quoted(this.#bodyCharset))
+    const before = lines(
+      ...(code!.readsRequest ? computed : []),
+      processors,
+      ...computed,
+      this.#refusal || this.#urlCheck(request),
+      bytes ? `pm.request.body.raw = ${bytes}` : '',
+    )
     this.#noteSettings()
     return before === '' ? {} : { before }
   }
@@ -111,7 +133,8 @@ export class RequestCode {
       text('domain') === '' ? (/^\$\{[^/]*/.exec(text('path'))?.[0] ?? '') : '',
     ]
     for (const one of texts)
-      if (values.isComputed(one)) notes.skip(`${one} (${this.#sampler.name})`, 'computed-setting')
+      if (values.isComputed(one))
+        notes.skip({ what: `${one} (${this.#sampler.name})`, gap: 'write' }, 'computed-setting')
   }
 }
 

@@ -1,6 +1,15 @@
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import type { PlanElement, Properties } from './document/plan.ts'
 import type { Place, PlanValues } from './values.ts'
+
+export interface RequestEncoder {
+  /** Returns the variable for a text that is percent-encoded in another charset than UTF-8. */
+  urlEncoded(text: string, charset: string): string
+  /** Has the body sent in a charset that its Content-Type does not name. */
+  encodeBody(charset: string): void
+  /** Fails the request without sending it, because Java refuses a parameter of its URL. */
+  refuse(parameter: string): void
+}
 
 /** Everything that is needed to convert a sampler to a request. */
 export interface RequestSource {
@@ -11,13 +20,17 @@ export interface RequestSource {
   scope: readonly PlanElement[]
   place: Place
   values: PlanValues
-  notes: ImportNotes
+  notes: PlanNotes
   /** Base URL instead of that in the plan. */
   server?: string | undefined
   /** Scheme, host and port of an earlier request, for a link in its response. */
   hostBefore: () => string | null
   /** Whether any request of the thread group extracts a variable. */
   isExtracted: (name: string) => boolean
+  /** The column of a data file that a variable holds; null if it can have another value. */
+  columnOf: (name: string) => string | null
+  /** In a plan with code: writes the code for what the request cannot do by itself. */
+  encoder: RequestEncoder | undefined
   /** A file of the plan; null if it is not available, which has been reported. */
   fileOf: (path: string) => Buffer | null
 }

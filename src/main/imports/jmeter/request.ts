@@ -2,14 +2,14 @@ import { isSetByTransport } from '../../../shared/task/request/header-rules.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { encodeUrlText, literally, moveUrl } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import { inUrl, templateOf, type Part } from '../common/template-parts.ts'
-import { argumentsOf, charsetOf, encodedParts, isNamed, isRawBody } from './arguments.ts'
+import { argumentsOf, charsetOf, isNamed, isRawBody, encodedText } from './arguments.ts'
 import { samplerBody, isFileBody } from './body.ts'
 import { isTcp } from './element-kinds.ts'
 import { loginInHeader } from './logins.ts'
 import type { PlanElement, Properties } from './document/plan.ts'
-import { setting, type RequestSource } from './request-source.ts'
+import { setting, type RequestSource, usesJavaClient } from './request-source.ts'
 import type { Place, PlanValues } from './values.ts'
 import { inHeader } from './setters.ts'
 import { exampleOf, runServerOf, withServer } from '../../../shared/task/request/run-server.ts'
@@ -93,7 +93,7 @@ export function noteNoHost({ values, notes, element }: RequestSource, texts: rea
 }
 
 /** If the path is a data column that holds complete URLs, returns their server. Otherwise null. */
-function serverIn(part: Part | undefined, notes: ImportNotes): string | null {
+function serverIn(part: Part | undefined, notes: PlanNotes): string | null {
   const { variable = '', examples = '' } = typeof part === 'object' ? part : {}
   const urls = examples.split('\n').filter((one) => /^https?:\/\//i.test(one))
   const [server, ...others] = new Set(urls.flatMap((url) => URL.parse(url)?.origin ?? []))
@@ -141,14 +141,19 @@ function queryOf(source: RequestSource, hasQuery: boolean): string {
   const pairs = argumentsOf(source)
     .filter((one) => isNamed(one, source))
     .map(({ name, value, isPlain, sign }) => {
-      const place: Place = isPlain ? source.place : { ...source.place, isInUrl: true }
-      const [first, last] = [values.parts(name, place), values.parts(value, place)]
       const between = value === '' ? sign : '='
-      if (!isPlain && [...first, ...last].some(isInvalidInUrl))
-        source.notes.skip(`${name} (${source.element.name})`, 'not-encoded')
-      if (!isPlain) return inUrl([...first, between, ...last])
       // In a URL, JMeter always encodes the names in UTF-8.
-      return `${encodedParts(first, source, null)}${between}${encodedParts(last, source, charsetOf(source))}`
+      if (isPlain) return `${encodedText(name, source, null)}${between}${encodedText(value, source, charsetOf(source))}`
+      const [first, last] = [name, value].map((text) => values.parts(text, { ...source.place, isInUrl: true })) as [
+        Part[],
+        Part[],
+      ]
+      if ([...first, ...last].some(isInvalidInUrl) && !usesJavaClient(source.settings)) {
+        source.notes.skip(`${name} (${source.element.name})`, 'invalid-in-url')
+        if (source.encoder === undefined) source.notes.needsCode(source.element.place)
+        source.encoder?.refuse(name)
+      }
+      return inUrl([...first, between, ...last])
     })
   return pairs.length === 0 ? '' : `${hasQuery ? '&' : '?'}${pairs.join('&')}`
 }
@@ -171,7 +176,8 @@ export function samplerHeaders(
     const own = properties.items('HeaderManager.headers').flatMap((header) => {
       const name = (values.fixed(header.text('Header.name')) ?? '').trim().replace(/:$/, '')
       const value = header.text('Header.value')
-      if (values.fixed(header.text('Header.name')) === null) notes.skip(header.text('Header.name'), 'unsupported')
+      if (values.fixed(header.text('Header.name')) === null)
+        notes.skip({ what: header.text('Header.name'), gap: 'write' }, 'computed-setting')
       return name === '' || seen.has(name.toLowerCase()) ? [] : [{ name, value }]
     })
     for (const { name, value } of own) {
@@ -202,7 +208,7 @@ function cookiesOf(scope: readonly PlanElement[], values: PlanValues, place: Pla
       const lacksTls = cookie.flag('Cookie.secure') && !/^(?:https|wss):/.test(protocol)
       // A cookie for another URL has no effect.
       cookie.ignore('Cookie.value')
-      return (domain === '' || `.${hostname}`.endsWith(`.${domain}`)) && pathname.startsWith(path) && !lacksTls
+      return domain !== '' && `.${hostname}`.endsWith(`.${domain}`) && pathname.startsWith(path) && !lacksTls
     })
     .map((cookie) => {
       const name = cookie.text('TestElement.name') || cookie.name

@@ -1,15 +1,15 @@
 import { scriptKindOf } from './code/element-code.ts'
-import { block, lines } from './plan-code.ts'
+import { block, lines, type PlanCode } from './plan-code.ts'
 import { quoted } from './code/written-code.ts'
-import { isRequest } from './element-kinds.ts'
+import { isRequest, isScript } from './element-kinds.ts'
 import type { PlanElement } from './document/plan.ts'
-import { isScript } from './plain/scripts.ts'
 import { assertionCode, needsCode } from './assertion-code.ts'
 import { extractorCode } from './extractor-code.ts'
-import { exitOf } from './loop-ends.ts'
+import { isJump, startsNextLoop, stopOf } from './loop-ends.ts'
 import { delayCode, isPause } from './pause-code.ts'
 import type { ThreadCode } from './thread-code.ts'
 import { extractorNames, isIdleListener } from './survey.ts'
+import { queueCode } from './queue-code.ts'
 
 /** The code around one sampler, in JMeter's order: pre-processors, timers, sampler, post-processors, assertions, listeners. */
 
@@ -73,7 +73,7 @@ export class SamplerCode {
   after(): string {
     const thread = this.#thread
     const processors = this.#scope.map((one) => {
-      if (one.type.startsWith('Fifo')) thread.plan.parts.notes.skip(one.place, 'unsupported')
+      if (one.type === 'FifoPutPostProcessor') return queueCode(one, thread.plan)
       return scriptKindOf(one) === 'post' ? this.#script(one) : thread.once(one, extractorCode(one, thread, true))
     })
     const listeners = this.#ofKind('listener').filter((one) => !isIdleListener(one))
@@ -91,8 +91,7 @@ export class SamplerCode {
   withoutRequest(): string {
     const [element, { plan }] = [this.#element, this.#thread]
     if (isJump(element)) element.properties.ignore()
-    if (element.type === 'TestAction')
-      return lines(this.#ofName(), startsNextLoop(element) ? plan.call('ctx.setStartNextThreadLoop', 'true') : '')
+    if (element.type === 'TestAction') return lines(this.#ofName(), actionCode(element, plan))
     if (isScript(element) && plan.parts.survey.script(element).ok)
       return lines(this.before(), plan.script(element), this.after())
     if (element.type !== 'DebugSampler' && element.type !== 'DummySampler') {
@@ -101,9 +100,8 @@ export class SamplerCode {
       return lines(this.before(), isScript(element) ? plan.script(element) : '')
     }
     const [before, after] = [this.before(), this.after()]
-    if (element.type === 'DummySampler') plan.parts.notes.skip(element.place, 'not-http')
-    else if (element.children.some(({ type }) => type.endsWith('Extractor')))
-      plan.parts.notes.skip(element.place, 'unsupported')
+    if (element.type === 'DebugSampler' && element.children.some(({ type }) => type.endsWith('Extractor')))
+      plan.parts.notes.gap(element, 'write', 'unsupported')
     const response = plan.text(element, element.properties.text('RESPONSE_DATA'))
     if (after === '' && response.startsWith("'")) return before
     return lines(before, plan.call('scriptSampler', quoted(element.name), `() => ${response}`), after)
@@ -112,6 +110,7 @@ export class SamplerCode {
   #preProcessors(): string {
     const statements = this.#scope.map((one) => {
       if (scriptKindOf(one) === 'pre') return this.#script(one)
+      if (one.type === 'FifoPopPreProcessor') return queueCode(one, this.#thread.plan)
       return one.type === 'UserParameters' && !isPerIteration(one)
         ? this.#thread.once(one, parametersCode(one, this.#thread, this.copies.get(one)))
         : ''
@@ -128,7 +127,7 @@ export class SamplerCode {
       if (isScript(one)) return this.#script(one)
       const code = !isSent || isChanged || needsCode(one, plan) ? assertionCode(one, plan) : null
       if (code !== null) this.asserted.add(one)
-      else if (!isSent) plan.parts.notes.skip(one.place, 'unchecked')
+      else if (!isSent) plan.parts.notes.gap(one, 'verdict', 'unchecked')
       return this.#thread.once(one, code ?? '')
     })
   }
@@ -150,13 +149,14 @@ export class SamplerCode {
   }
 }
 
-/** A Flow Control Action that code or the flow executes, rather than a pause. */
-export function isJump(element: PlanElement): boolean {
-  return startsNextLoop(element) || exitOf(element) !== undefined
-}
-
-function startsNextLoop({ properties }: PlanElement): boolean {
-  return properties.text('ActionProcessor.action') === '3'
+function actionCode(element: PlanElement, plan: PlanCode): string {
+  if (startsNextLoop(element)) return plan.call('ctx.setStartNextThreadLoop', 'true')
+  const stop = stopOf(element)
+  return stop === 'test'
+    ? plan.call('stopTest', quoted(element.name))
+    : stop === 'thread'
+      ? plan.call('stopThread')
+      : ''
 }
 
 export function isPerIteration({ type, properties }: PlanElement): boolean {

@@ -1,8 +1,8 @@
 import { allNodes, type Node, type Statement } from '../../java/syntax.ts'
 import { scriptSettingsOf } from './code/element-code.ts'
 import type { PlanElement } from './document/plan.ts'
-import { isScript } from './plain/scripts.ts'
-import { dottedName, languageNamed, referencesIn, treeOf } from './plain/source.ts'
+import { dottedName, languageNamed, referencesIn, treeOf } from './code/source.ts'
+import { isScript } from './element-kinds.ts'
 
 /** The variables and properties that scripts name. It needs only their syntax, so also works without a translation. */
 
@@ -10,6 +10,8 @@ export interface ScriptNames {
   reads: string[]
   /** Of a computed name such as `"id_" + i`, the beginning: `id`. */
   writes: string[]
+  /** The variables that it sets, each with its text if that is literal. */
+  puts: [name: string, text: string | undefined][]
   propertyWrites: string[]
   /** The beginnings of the computed names of properties that it sets. An empty one can be any. */
   computedProperties: string[]
@@ -58,7 +60,7 @@ function namesIn(tree: Statement[] | null, text: string): ScriptNames {
       .flatMap((word) => word.split('.'))
       .flatMap((name) => [name, accessor('get', name), accessor('set', name)])
     const mayWrite = methods.includes('vars') || methods.includes('props')
-    const names = { reads: words, writes: words, propertyWrites: words, computedProperties: [] }
+    const names = { reads: words, writes: words, puts: [], propertyWrites: words, computedProperties: [] }
     return { methods, mayWrite, ...names, writesAny: true, isGuessed: true }
   }
   const nodes = allNodes(tree)
@@ -75,6 +77,7 @@ function namesIn(tree: Statement[] | null, text: string): ScriptNames {
     writes: keys(CALLS.writes)
       .flatMap(beginningOf)
       .map((name) => name.replace(/_$/, '')),
+    puts: nodes.flatMap(putOf),
     propertyWrites: properties.filter(isLiteral).flatMap(beginningOf),
     computedProperties: [
       ...properties.filter((key) => !isLiteral(key)).map((key) => beginningOf(key)[0] ?? ''),
@@ -82,6 +85,12 @@ function namesIn(tree: Statement[] | null, text: string): ScriptNames {
     ],
     writesAny: keys(CALLS.writes).some((key) => beginningOf(key).length === 0),
   }
+}
+
+function putOf(node: Node): ScriptNames['puts'] {
+  const [name, value] = node.kind === 'call' && CALLS.writes.test(dottedName(node)) ? node.args : []
+  if (name === undefined || value === undefined || !isLiteral(name)) return []
+  return [[beginningOf(name)[0]!, isLiteral(value) ? beginningOf(value)[0] : undefined]]
 }
 
 /** The name in `props['name'] = …` and `props.name = …`. */

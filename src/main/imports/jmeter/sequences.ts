@@ -109,7 +109,7 @@ export class Sequences {
     const count = values.nameOf(`${data.fileOf(readers[0]!.element, PER_ITERATION)} row`)
     const counter = { ...counterOf(count, first + 1, by, !isPrivate || (mode !== 'thread' && isRegular)), rowOf: name }
     const row: NextRow = { data: name, isMoved: readers.length > 1, enclose: (rest) => [counter, ...rest] }
-    if (ends && (stops || rows === Infinity)) notes.skip(element.place, 'end-of-file')
+    if (ends && rows === Infinity) notes.skip(element.place, 'end-of-file')
     if (!ends || rows === Infinity) return row
     const isPastEnd = `step.${count} > ${rows}`
     return { ...row, isPastEnd }

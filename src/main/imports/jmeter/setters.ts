@@ -1,6 +1,5 @@
 import { expressionPieces } from './expressions.ts'
 import type { PlanElement } from './document/plan.ts'
-import { plainScript } from './plain/scripts.ts'
 import type { PlanData } from './data.ts'
 
 /** The elements and functions that give a value to a variable of a thread, except extractors. */
@@ -18,9 +17,9 @@ export type Setter = { element: PlanElement; names: readonly string[] } & (
 
 /** The argument that names a variable for the result, by function. */
 const RESULT_AT: Readonly<Record<string, number>> = {
-  ...{ time: 1, counter: 1, MD5: 1, base64Encode: 1, env: 1, groovy: 1, javaScript: 1, BeanShell: 1, property: 1 },
+  ...{ time: 1, counter: 1, MD5: 1, base64Encode: 1, env: 1, property: 1 },
   ...{ Random: 2, RandomString: 2, FileToString: 2, changeCase: 2, timeShift: 4, RandomDate: 4, digest: 4 },
-  ...{ samplerName: 0, chooseRandom: -1, jexl: 1, jexl2: 1, jexl3: 1 },
+  ...{ samplerName: 0, chooseRandom: -1 },
 }
 const GENERATES = /^(?:Random\w*|UUID|time\w*|chooseRandom)$/
 export const ITERATION = '__iterationNum'
@@ -58,12 +57,8 @@ export class SetterReader {
 
   /** What a pre-processor sets before each sampler in its scope. */
   before(element: PlanElement): Setter[] {
-    if (element.type !== 'UserParameters') return /PreProcessor$/.test(element.type) ? this.ofScript(element) : []
-    return element.properties.flag('UserParameters.per_iteration') ? [] : this.#parameters(element)
-  }
-
-  ofScript(element: PlanElement): Setter[] {
-    return (plainScript(element)?.sets ?? []).flatMap(({ name, text }) => this.text(element, name, [text]))
+    const isOfSampler = element.type === 'UserParameters' && !element.properties.flag('UserParameters.per_iteration')
+    return isOfSampler ? this.#parameters(element) : []
   }
 
   text(element: PlanElement, name: string, texts: readonly string[]): Setter[] {

@@ -1,13 +1,9 @@
 import type { PlanData } from './data.ts'
 import type { PlanElement } from './document/plan.ts'
-import { plainScript } from './plain/scripts.ts'
 import type { Survey } from './survey.ts'
 import type { PlanValues } from './values.ts'
 
-/**
- * Some plans keep their host or their load in a CSV file of one row. Registers its values for `PlanValues.beforeRun`, and
- * the properties into which a setUp thread group copies them.
- */
+/** Some plans keep their host or their load in a CSV file of one row. Registers its values for `PlanValues.beforeRun`. */
 export function readSettingsFiles(
   { elements, values, survey }: { elements: readonly PlanElement[]; values: PlanValues; survey: Survey },
   data: PlanData,
@@ -23,16 +19,6 @@ export function readSettingsFiles(
   for (const [name, value] of cells) {
     const agreeing = cells.filter((cell) => cell[0] === name && cell[1] === value)
     if (!written.has(name) && agreeing.length === columns.filter((one) => one === name).length)
-      values.foreseen.variables.set(name, value)
+      values.foreseen.set(name, value)
   }
-  const ofSetup = elements.filter(({ type }) => type === 'SetupThreadGroup').flatMap((group) => [...group.all()])
-  for (const script of ofSetup)
-    for (const { property, variable } of plainScript(script)?.shares ?? []) {
-      const value = values.foreseen.variables.get(variable)
-      const others = survey.names(
-        elements.filter((one) => one !== script),
-        'propertyWrites',
-      )
-      if (value !== undefined && !others.named.has(property)) values.foreseen.properties.set(property, value)
-    }
 }

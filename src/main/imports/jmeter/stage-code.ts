@@ -5,7 +5,7 @@ import { quoted } from './code/written-code.ts'
 import type { PlanElement } from './document/plan.ts'
 import type { PlanValues } from './values.ts'
 import { block, lines, type PlanCode } from './plan-code.ts'
-import { runsOnce } from './sharing.ts'
+import { isOfQueue } from './element-kinds.ts'
 
 /** A setup or a teardown has steps, but no flow. So what its flow would do becomes code before these steps. */
 
@@ -24,7 +24,16 @@ export function canBeStage(group: PlanElement, elements: readonly PlanElement[],
     /Control(?:ler)?$|^(?:RunTime|ParallelSampler)$/.test(type) &&
     !WITHOUT_FLOW.test(type) &&
     !(type === 'OnceOnlyController' && parent === group)
-  return /^(?:Setup|Post)?ThreadGroup$/.test(group.type) && runsOnce(group, values) && !elements.some(needsFlow)
+  return (
+    /^(?:Setup|Post)?ThreadGroup$/.test(group.type) &&
+    runsOnce(group, values) &&
+    !elements.some((one) => needsFlow(one) || isOfQueue(one))
+  )
+}
+
+function runsOnce({ properties }: PlanElement, values: PlanValues): boolean {
+  const loops = properties.inner('ThreadGroup.main_controller')?.text('LoopController.loops') ?? ''
+  return [properties.text('ThreadGroup.num_threads'), loops].every((one) => (values.fixed(one)?.trim() || '1') === '1')
 }
 
 /** @param start the code that begins the thread. */

@@ -4,9 +4,10 @@ import type { AuthSpec, FlowPart, RequestSpec, StepSpec } from '../../../shared/
 import { withLooseFilters } from '../../java/json-filters.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
 import { onlySteps, withKnownValues } from '../common/flow-parts.ts'
-import { ImportNotes, type ImportOptions } from '../common/notes.ts'
+import type { ImportOptions } from '../common/notes.ts'
+import { PlanNotes } from './plan-notes.ts'
 import { checksIn } from './assertions.ts'
-import { isTcp } from './element-kinds.ts'
+import { isTcp, isScript } from './element-kinds.ts'
 import { embeddedIn } from './embedded.ts'
 import { noteMissing, withSelectorVariables, type Extracted, type UsedNames } from './extractors.ts'
 import type { WrittenFlow } from './flow.ts'
@@ -21,22 +22,19 @@ import { isSocketRequest } from './socket-elements.ts'
 import { socketRequestOf, socketUrlOf } from './websocket.ts'
 import type { StepCode } from '../../../shared/task/code.ts'
 import { RequestCode } from './request-code.ts'
-import type { Survey } from './survey.ts'
 import type { ThreadCode } from './thread-code.ts'
-import { commentsOf } from './untranslated.ts'
-import { isScript } from './plain/scripts.ts'
+import { columnKey } from './thread-variables.ts'
 
 /** The requests of a thread group as steps of a task. */
 
 export interface GroupContext {
   values: PlanValues
   files: FilesBeside
-  notes: ImportNotes
+  notes: PlanNotes
   options: ImportOptions
   /** Names of the variables that the plan uses. */
   used: UsedNames
   placeOf: (variable: Place['variable'], sampler: string) => Place
-  survey: Survey
   code: ThreadCode | undefined
 }
 
@@ -53,7 +51,7 @@ interface Draft extends Sampler {
 export class GroupSteps {
   readonly #context: GroupContext
   readonly #drafts: Draft[]
-  readonly #commented = new Set<PlanElement>()
+
   readonly #extracted: ReadonlySet<string>
 
   constructor(context: GroupContext, samplers: readonly Sampler[]) {
@@ -85,7 +83,8 @@ export class GroupSteps {
     const { notes, values } = this.#context
     const placeOf = (name: string): number => ORDER.indexOf(once.get(name))
     const executed = [...new Set(stepsIn(flow))].sort((one, other) => placeOf(one) - placeOf(other))
-    for (const name of executed.slice(MAX_STEPS)) notes.skip(name, 'too-many', { most: MAX_STEPS })
+    for (const name of executed.slice(MAX_STEPS))
+      notes.skip({ what: name, gap: 'write' }, 'too-many', { most: MAX_STEPS })
     const drafts = executed.slice(0, MAX_STEPS).map((name) => this.#drafts.find((draft) => draft.name === name)!)
     const skeleton = drafts.map(
       ({ name, extracted }) =>
@@ -123,9 +122,7 @@ export class GroupSteps {
   }
 
   #codeOf(draft: Draft, request: StepSpec['request'], auth: unknown): StepCode {
-    const { survey, notes } = this.#context
-    if (isTcp(draft.element)) return {}
-    if (draft.code === undefined) return commentsOf(draft, this.#commented, survey, notes)
+    if (draft.code === undefined) return {}
     const after = draft.code.after()
     return { ...draft.computed!.before(request, auth), ...(after !== '' && { after }) }
   }
@@ -139,7 +136,7 @@ export class GroupSteps {
     const { place } = this.#sourceOf(draft, isKnown)
     const entries = Object.entries(extract).map(([name, written]): [string, string] => {
       const expression = withSelectorVariables(written, (text) => values.asserted(text, place, () => false))
-      if (expression === null) notes.skip(`${draft.element.place}: ${name}`, 'extraction')
+      if (expression === null) notes.needsCode(`${draft.element.place}: ${name}`)
       return [name, withLooseFilters(expression ?? written)]
     })
     return Object.fromEntries(entries)
@@ -152,9 +149,7 @@ export class GroupSteps {
     const isOwn = (name: string): boolean =>
       draft.code?.setsAfter(name) ?? draft.extracted.some((one) => one.name === name)
     const text = (written: string): string | null => values.asserted(written, place, isOwn)
-    const scope = draft.scope.filter(
-      (one) => draft.code === undefined || !(isScript(one) || draft.code.asserted.has(one)),
-    )
+    const scope = draft.scope.filter((one) => !isScript(one) && draft.code?.asserted.has(one) !== true)
     return checksIn(scope, { text, number: (...given) => values.number(...given) }, notes)
   }
 
@@ -171,8 +166,7 @@ export class GroupSteps {
       const decisive = different.findLastIndex(({ expression }) => !KEEPS.test(expression!))
       const chain = different.slice(Math.max(0, decisive))
       if (decisive < 0 && !values.isSetByFlow(name))
-        for (const { element } of chain.splice(0, chain.length - 1))
-          notes.skip(`${element.place}: ${name}`, 'extraction')
+        for (const { element } of chain.splice(0, chain.length - 1)) notes.needsCode(element.place)
       const nameAt = (i: number): string =>
         values.nameOf(i < 0 || i === chain.length - 1 ? name : `${name} outer ${i + 1}`)
       return chain.map(({ expression }, i): [string, string] => [
@@ -194,7 +188,7 @@ export class GroupSteps {
       return bound?.startsWith('step.') === true && !isKnown(bound.slice('step.'.length)) ? null : bound
     }
     const place = placeOf(variable, element.name)
-    if (computed !== undefined) place.computed = (piece, text) => computed.part(piece, text)
+    if (computed !== undefined) place.computed = (...piece) => computed.part(...piece)
     return {
       element,
       scope,
@@ -208,6 +202,11 @@ export class GroupSteps {
           .reduceRight<string | null>((found, one) => found ?? baseOf(settingsOf(one), values), null),
       server: options.server,
       isExtracted: (name) => this.#extracted.has(name),
+      columnOf: (name) => {
+        const bound = bindings.get(columnKey(name)) ?? bindings.get(name) ?? ''
+        return /^(?!(?:step|vars|env|draw)\.)[\w-]+\./.test(bound) ? bound : null
+      },
+      encoder: computed,
       fileOf: (path) => files.upload(path, element.name),
     }
   }
@@ -217,7 +216,7 @@ export class GroupSteps {
     if (!draft.scope.some(({ type }) => type === 'AuthManager' || type === 'HeaderManager')) return null
     const source = this.#sourceOf(draft, () => true)
     // Logins are matched against the server in the plan. Notes are dropped: a missing server is already reported.
-    const url = samplerUrl({ ...source, server: undefined, notes: new ImportNotes() })
+    const url = samplerUrl({ ...source, server: undefined, notes: new PlanNotes() })
     return loginOf({ ...source, url }, values, notes)
   }
 }
@@ -269,7 +268,7 @@ function tcpRequestOf(source: RequestSource): RequestSpec {
 }
 
 /** A TCP response has neither a status nor headers. JMeter gives each the status 200. */
-function tcpChecks(checks: readonly string[], sampler: PlanElement, notes: ImportNotes): string[] {
+function tcpChecks(checks: readonly string[], sampler: PlanElement, notes: PlanNotes): string[] {
   const ofHead = checks.filter((check) => /^(?:status|header) /.test(check))
   for (const check of ofHead)
     if (!['status == 200', 'status < 400'].includes(check)) notes.skip(`${sampler.place}: ${check}`, 'unchecked')

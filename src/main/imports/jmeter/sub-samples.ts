@@ -1,4 +1,4 @@
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import type { PlanElement } from './document/plan.ts'
 import { isHttp } from './element-kinds.ts'
 
@@ -20,7 +20,7 @@ export function readsFiles(element: PlanElement): boolean {
   return around.some((one) => isOn(one, 'image_parser'))
 }
 
-export function noteFiles(extractor: PlanElement, notes: ImportNotes): void {
+export function noteFiles(extractor: PlanElement, notes: PlanNotes): void {
   if (readsFiles(extractor)) notes.skip(extractor.place, 'page-files')
 }
 

@@ -7,11 +7,10 @@ import { codeOfText } from './code/text-code.ts'
 import type { CodeOptions, Uses, WrittenCode } from './code/written-code.ts'
 import { rulesOf } from './extractor-rules.ts'
 import type { PlanElement } from './document/plan.ts'
-import { isScript } from './plain/scripts.ts'
-import { referencesIn } from './plain/source.ts'
+import { referencesIn } from './code/source.ts'
 import { scriptNamesOf } from './script-names.ts'
 import type { PlanValues } from './values.ts'
-import { isRequest } from './element-kinds.ts'
+import { isRequest, isScript, isOfQueue } from './element-kinds.ts'
 
 /** Translates the scripts and texts of a plan, and so finds out which variables and properties its elements use. */
 
@@ -22,7 +21,7 @@ export interface Names {
 }
 
 /** Settings that name a variable which their element sets, and which it reads. */
-const SETS = ['CounterConfig.name', 'variableName', 'ForeachController.returnVal']
+const SETS = ['CounterConfig.name', 'variableName', 'ForeachController.returnVal', 'Variable']
 const READS = ['Scope.variable', 'VARIABLE', 'ForeachController.inputVal']
 
 /** The settings that a task needs before the run, with their texts or their beginnings. */
@@ -172,13 +171,23 @@ export function isIdleListener(element: PlanElement): boolean {
   return !scriptNamesOf(element).some(({ mayWrite, methods }) => mayWrite || methods.some((name) => EFFECT.test(name)))
 }
 
-/** Whether a function stores its result in a variable that is read, in a place where only code can do so. */
-export function losesResults(elements: readonly PlanElement[], survey: Survey): boolean {
-  const stored = elements.flatMap((element) => {
-    const isFollowed = isRequest(element) || /Manager$|^(?:ConfigTestElement|UserParameters)$/.test(element.type)
-    const texts = element.properties.settingTexts().filter((text) => !isFollowed || /__(?:\w+Sum|jexl)/.test(text))
-    const calls = [element.name, ...texts].filter((text) => text.includes('${__')).map((text) => survey.text(text))
-    return calls.flatMap((code) => (code.ok ? (code.writes ?? []) : []))
+/** The elements that need code whatever the rest of the plan is. */
+export function elementsForCode(elements: readonly PlanElement[], survey: Survey): PlanElement[] {
+  const read = survey.names(elements, 'reads').named
+  return elements.filter((element) => {
+    if (isScript(element)) return !isIdleListener(element)
+    if (element.type === 'DummySampler') return [...element.all()].length > 0
+    const { named, isOpen } = survey.names([element], 'propertyWrites')
+    return isOpen || named.size > 0 || isOfQueue(element) || storedBy(element, survey).some((name) => read.has(name))
   })
-  return stored.some((name) => survey.names(elements, 'reads').named.has(name))
+}
+
+/** The variables in which the functions of an element store their results, in places where only code can do so. */
+function storedBy(element: PlanElement, survey: Survey): string[] {
+  const isFollowed = isRequest(element) || /Manager$|^(?:ConfigTestElement|UserParameters)$/.test(element.type)
+  const texts = element.properties
+    .settingTexts()
+    .filter((text) => !isFollowed || /__(?:\w+Sum|jexl|groovy|javaScript|BeanShell)/.test(text))
+  const calls = [element.name, ...texts].filter((text) => text.includes('${__')).map((text) => survey.text(text))
+  return calls.flatMap((code) => (code.ok ? (code.writes ?? []) : []))
 }

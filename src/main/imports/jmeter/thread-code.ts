@@ -1,12 +1,12 @@
 import type { CodeSpec } from '../../../shared/task/code.ts'
 import { quoted } from './code/written-code.ts'
 import type { PlanData } from './data.ts'
-import { isKnown, isRequest } from './element-kinds.ts'
+import { isKnown, isRequest, isScript } from './element-kinds.ts'
 import type { PlanElement } from './document/plan.ts'
-import { isScript, plainScript } from './plain/scripts.ts'
 import { computedDefinitions, initialValues } from './initial-values.ts'
 import { block, lines, settingsCode, type PlanCode } from './plan-code.ts'
 import { extractorNames } from './survey.ts'
+import { scriptNamesOf } from './script-names.ts'
 
 /** The variables and the shared code of one scenario: a thread group, and those that are its setup and teardown. */
 
@@ -66,10 +66,17 @@ export class ThreadCode {
     }
   }
 
-  /** The variable of the task for a request or a check; null if the value is known before the run, or never. */
-  variable(name: string): string | null {
+  /**
+   * The variable of the task for a request or a check; null if the value is known before the run, or never.
+   * @param isInUrl then one without a value fails its request.
+   */
+  variable(name: string, isInUrl: boolean = false): string | null {
+    const isMissing = isInUrl && !this.plan.parts.values.isDefined(name)
     // A file that `__eval` reads can name further variables.
-    if (!this.changing.has(name) && !this.#maySet(name)) return null
+    if (!this.changing.has(name) && !this.#maySet(name)) {
+      if (!isMissing) return null
+      if (!this.lacking.has(name)) this.plan.parts.notes.skip(`\${${name}}`, 'unset-in-url')
+    }
     this.#sent.add(name)
     return `step.${this.plan.parts.values.nameOf(name)}`
   }
@@ -81,12 +88,18 @@ export class ThreadCode {
     const setters = this.elements.filter((one) => survey.names([one], 'writes').named.has(name))
     const texts = setters.flatMap((element) => {
       const at = element.properties.texts('UserParameters.names').indexOf(name)
-      const ofScript = plainScript(element)?.sets.findLast((one) => one.name === name)?.text
-      return at < 0 ? [ofScript] : element.properties.rows('UserParameters.thread_values').map((row) => row[at])
+      if (at >= 0) return element.properties.rows('UserParameters.thread_values').map((row) => row[at])
+      const puts = scriptNamesOf(element).flatMap((one) => one.puts.filter(([put]) => put === name))
+      return puts.length === 0 ? [undefined] : puts.map(([, text]) => text)
     })
     const fixed = new Set(texts.map((text) => (text === undefined ? null : values.fixed(text))))
     if (values.isDefined(name)) fixed.add(values.initial(name))
     return fixed.size === 1 ? [...fixed][0]! : null
+  }
+
+  /** Whether no code names this variable of a data set as one that it sets. */
+  isOnlyColumn(name: string): boolean {
+    return !this.plan.parts.survey.names(this.elements, 'writes').named.has(name)
   }
 
   /** Whether the flow has to set a variable of a data set, a counter or the like. */
@@ -172,7 +185,7 @@ export class ThreadCode {
     const { type, properties } = element
     if (isScript(element)) return []
     const isConverted = isRequest(element) || isKnown(element) || /Controller$|ThreadGroup$|TestPlan$/.test(type)
-    if (isConverted && !type.startsWith('Fifo')) return []
+    if (isConverted) return []
     const read = new Set([...this.plan.reads.named].flatMap(extractorNames))
     return properties
       .allText()

@@ -1,7 +1,7 @@
 import { MAX_SCENARIOS } from '../../../shared/task/schema/scenario-schema.ts'
 import type { LoadSpec } from '../../../shared/task/task.ts'
 import { uniqueName } from '../common/names.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import { written as taskOf } from '../common/repair.ts'
 import type { PlanCode } from './plan-code.ts'
 import { canBeStage } from './stage-code.ts'
@@ -10,7 +10,6 @@ import { canPause, isRequest } from './element-kinds.ts'
 import type { ReadGroup } from './group.ts'
 import { inSeconds, isIdleGroup } from './load.ts'
 import type { PlanElement } from './document/plan.ts'
-import { preparesOthers } from './sharing.ts'
 import type { PlanValues } from './values.ts'
 
 /** Decides which thread groups become scenarios, and when these begin. The others become the setup and the teardown. */
@@ -25,7 +24,7 @@ export function groupsOf(
     top,
     values,
     notes,
-  }: { plan: PlanElement; top: readonly PlanElement[]; values: PlanValues; notes: ImportNotes },
+  }: { plan: PlanElement; top: readonly PlanElement[]; values: PlanValues; notes: PlanNotes },
   stagesOf: (enabled: readonly PlanElement[]) => PlanElement[],
 ): { groups: PlanElement[]; once: PlanElement[] } {
   // JMeter also executes thread groups beside the test plan.
@@ -44,14 +43,9 @@ export function groupsOf(
   return { groups: groups.length > 0 ? once.slice(0, MAX_SCENARIOS) : [plan], once: [] }
 }
 
-export function plainStages(enabled: readonly PlanElement[], values: PlanValues): PlanElement[] {
-  const stages = enabled.filter((group) => phaseOf(group) !== 1 || preparesOthers(group, values))
-  return stages.length < enabled.length ? stages : stages.filter((group) => phaseOf(group) !== 1)
-}
-
 /**
  * A setUp or tearDown group that needs users or a flow is a scenario. An ordinary group becomes a part of the setup if it
- * sets properties before the others begin: in a plan that runs its groups one after the other, or with scripts alone.
+ * sets properties for the others: before they begin, with scripts alone, or as their login.
  */
 export function codedStages(
   enabled: readonly PlanElement[],
@@ -65,7 +59,8 @@ export function codedStages(
     const waits =
       values.number(group.properties.text('ThreadGroup.delay')) > 0 ||
       inside(group).some((one) => canPause(one) || /\bsleep\b/.test(one.properties.allText()))
-    return (isOpen || named.size > 0) && (isSerial || !(sends(group) || waits))
+    const read = survey.names(enabled.filter((other) => other !== group).flatMap(inside), 'propertyReads').named
+    return (isOpen || named.size > 0) && (isSerial || (!waits && (!sends(group) || !named.isDisjointFrom(read))))
   }
   const ordered = enabled.toSorted((one, other) => phaseOf(one) - phaseOf(other))
   const follows = (one: PlanElement, other: PlanElement): boolean =>

@@ -1,18 +1,17 @@
 import type { StepNames } from '../common/names.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import type { PlanValues } from './values.ts'
 import type { PlanData } from './data.ts'
-import { appliedIn, isApplied, isRequest, isSilent } from './element-kinds.ts'
+import { appliedIn, isApplied, isRequest, isSilent, isScript } from './element-kinds.ts'
 import type { Sampler } from './sampler.ts'
 import { firstOfLoop, listOfLoop } from './for-each.ts'
 import { elementWith, type PlanElement } from './document/plan.ts'
-import { isScript } from './plain/scripts.ts'
 import { isSocketAction } from './socket-elements.ts'
 import { ITERATION, SetterReader, type Calls, type Setter } from './setters.ts'
 import { counterCode, hasComputedLimits } from './counter-code.ts'
-import { isDroppedLoop, LOOP, loopsOf } from './loop-ends.ts'
+import { isDroppedLoop, LOOP, loopsOf, isJump } from './loop-ends.ts'
 import { isPause } from './pause-code.ts'
-import { isJump, isPerIteration, parametersCode, SamplerCode } from './sampler-code.ts'
+import { isPerIteration, parametersCode, SamplerCode } from './sampler-code.ts'
 import type { ThreadCode } from './thread-code.ts'
 
 /** What a thread of JMeter does, in JMeter's order, with modules and scopes resolved. */
@@ -38,7 +37,7 @@ export interface Controller {
 /** What a controller can refer to. */
 export interface PlanParts {
   values: PlanValues
-  notes: ImportNotes
+  notes: PlanNotes
   /** The element at a path of names from the top of the plan. */
   elementAt: (path: readonly string[]) => PlanElement | null
 }
@@ -152,9 +151,7 @@ export class TreeReader {
     const before = outerFirst.flatMap((one) => this.#setters.before(one)).map(setNode)
     const timers = scope.filter(({ type }) => type.endsWith('Timer'))
     if (element.type === 'TestAction') return [...before, { kind: 'pause', elements: [...timers, element] }]
-    const scripts = [element, ...outerFirst.filter(({ type }) => /PostProcessor$|Assertion$|Timer$/.test(type))]
-    const after = scripts.flatMap((one) => this.#setters.ofScript(one)).map(setNode)
-    if (!isRequest(element)) return [...before, { kind: 'pause', elements: timers }, ...after]
+    if (!isRequest(element)) return [...before, { kind: 'pause', elements: timers }]
     const sampler = this.#request(element, scope)
     for (const extracted of this.#parts.extractedIn(scope)) this.#extracted.add(extracted)
     const { setters, calls } = this.#setters.ofRequest([element, ...scope.filter(({ type }) => IN_REQUEST.test(type))])
@@ -163,7 +160,6 @@ export class TreeReader {
       { kind: 'pause', elements: timers, sampler },
       ...setters.map(setNode),
       { kind: 'request', sampler, calls },
-      ...after,
     ]
   }
 
@@ -181,8 +177,7 @@ export class TreeReader {
   }
 
   #request(element: PlanElement, scope: readonly PlanElement[]): Sampler {
-    const { names, values } = this.#parts
-    const name = names.of(values.fixed(element.name)?.trim() || element.name)
+    const name = this.#parts.names.of(this.#parts.values.fixed(element.name)?.trim() || element.name)
     return { name, element, scope, once: undefined, perIteration: 0, bindings: new Map() }
   }
 
@@ -212,8 +207,7 @@ export class TreeReader {
     const last = Math.min(Number(first) + MAX_VALUES - 1, values.number(setting('endIndex'), Infinity))
     const defined: string[] = []
     for (let i = Number(first); i <= last && values.isDefined(input + i); i++) defined.push(input + i)
-    if (defined.length === 0) notes.skip(element.place, 'once-per-iteration')
-    if (defined.length === MAX_VALUES) notes.skip(element.place, 'too-many', { most: MAX_VALUES })
+    if (defined.length === 0 || defined.length === MAX_VALUES) notes.needsCode(element.place)
     // All rounds share the same nodes, and so their steps and counters.
     const [index, ...content] = contentOf(this.#controller(element, levels))
     const rounds = (defined.length > 0 ? defined : [source]).map((name, i) => [

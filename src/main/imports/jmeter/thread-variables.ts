@@ -1,11 +1,11 @@
-import type { Counter } from '../../../shared/task/flow-action.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
 import type { ThreadContext } from './thread-context.ts'
-import { counterOf, isSameCounter, Sequences, type Enclose } from './sequences.ts'
+import { isSameCounter, Sequences, type Enclose } from './sequences.ts'
 import { numberFormat } from './number-format.ts'
 import type { Calls, Setter } from './setters.ts'
 import type { ThreadNode } from './thread-tree.ts'
 import { isField, fieldOwner } from '../../../shared/task/expressions/field-names.ts'
+import { shorten } from '../common/notes.ts'
 
 /**
  * Translates the variables of a thread. One that has a single source, and is always set before it is read, becomes a
@@ -14,10 +14,12 @@ import { isField, fieldOwner } from '../../../shared/task/expressions/field-name
 
 type Of<Source> = Extract<Setter, { source: Source }>
 
+/** In a plan with code, a variable is a value of the user. Under this key, the bindings also have its column. */
+export function columnKey(name: string): string {
+  return `column\n${name}`
+}
+
 export class ThreadVariables {
-  /** Counters that keep step with the counter of a variable, by the name of that variable. */
-  readonly #companions = new Map<string, Counter[]>()
-  readonly #counters = new Map<string, Counter>()
   /** Name in the plan → variable of the task, at the place that is being written. */
   readonly #bindings = new Map<string, string>()
   readonly #context: ThreadContext
@@ -82,22 +84,8 @@ export class ThreadVariables {
         return []
       const name = node.setter.names[0]!
       if (this.#sequences.restartOf(node.setter) !== when || !this.#isUsed(name)) return []
-      const counts = [this.#countOf(node.setter), ...(this.#companions.get(name) ?? []).map(({ count }) => count)]
-      return counts.map((count) => ({ set: count, value: '' }))
+      return [{ set: this.#countOf(node.setter), value: '' }]
     })
-  }
-
-  /** A condition that a counter leaves a certain remainder; null if the variable is no counter. */
-  remainder(name: string, divisor: number, holds: (remainder: number) => boolean): string | null {
-    const counter = this.#counters.get(name)
-    if (counter === undefined) return null
-    const { from = 1, by = 1, to, shared = false } = counter
-    const period = to === undefined ? divisor : Math.floor((to - from) / by) + 1
-    const count = this.#context.values.nameOf(`${name} of ${period}`)
-    const condition = oneOf(count, period, (turn) => holds((from + (turn - 1) * by) % divisor))
-    const others = (this.#companions.get(name) ?? []).filter((one) => one.count !== count)
-    if (condition !== null) this.#companions.set(name, [...others, { ...counterOf(count, 1, 1, shared), to: period }])
-    return condition
   }
 
   set(setter: Setter): Enclose {
@@ -113,15 +101,14 @@ export class ThreadVariables {
         : setter.source === 'text'
           ? this.#text(setter, name)
           : this.#random(setter, name)
-    return (rest) => [...parts, ...(this.#companions.get(name) ?? []), ...rest]
+    return (rest) => [...parts, ...rest]
   }
 
   #file(setter: Setter): Enclose {
-    const { data, usage, isStage } = this.#context
+    const { data, usage, isStage, code, notes } = this.#context
     const { element, names } = setter
-    if (!this.#sequences.readersOf(setter).some((one) => one.names.some((name) => this.#isUsed(name)))) {
-      const stops = !element.properties.flag('recycle', true) && element.properties.flag('stopThread')
-      if (stops) this.#context.notes.skip(element.place, 'end-of-file')
+    const stops = !element.properties.flag('recycle', true) && element.properties.flag('stopThread')
+    if (!stops && !this.#sequences.readersOf(setter).some((one) => one.names.some((name) => this.#isUsed(name)))) {
       element.properties.ignore()
       return (rest) => rest
     }
@@ -133,14 +120,18 @@ export class ThreadVariables {
       const column = data.columnOf(element, file, name)
       if (column === null) return this.#assign(setter, name, '')
       if (isSteady && this.#isDirect(name)) return this.#bind(name, column)
+      if (isSteady && usage.of(name).setters.length === 1 && code?.isOnlyColumn(name) === true)
+        this.#bind(columnKey(name), column)
       return [{ set: this.#ofUser(name), value: `{{${column}}}` }]
     })
+    if (isPastEnd !== undefined && stops) {
+      if (code === undefined) notes.needsCode(element.place)
+      const stop = { name: shorten(element.name), code: code?.plan.call('stopThread') ?? '' }
+      return (rest) => enclose([...(code === undefined ? [] : [{ if: isPastEnd, do: [stop] }]), ...sets, ...rest])
+    }
     if (isPastEnd === undefined || sets.length === 0) return (rest) => enclose([...sets, ...rest])
     const atEnd = used.map((name) => ({ set: this.#ofUser(name), value: '<EOF>' }))
-    const read: FlowPart = { if: isPastEnd, do: atEnd, else: sets }
-    const stops = element.properties.flag('stopThread')
-    return (rest) =>
-      enclose(stops && rest.length > 0 ? [read, { if: isPastEnd.replace('>', '<='), do: rest }] : [read, ...rest])
+    return (rest) => enclose([{ if: isPastEnd, do: atEnd, else: sets }, ...rest])
   }
 
   #counter(setter: Of<'counter'>, name: string): FlowPart[] {
@@ -148,7 +139,7 @@ export class ThreadVariables {
     const count = this.#countOf(setter)
     const { counter, template } = this.#sequences.counter(setter, count)
     if (counter === null) return this.#assign(setter, name, template)
-    if (this.#isDirect(name)) this.#counters.set(name, counter)
+
     const isIteration =
       counter.shared === true && Object.keys(counter).length === 2 && usage.reach.get(setter)!.max === 1
     const isPlain = count === values.nameOf(name)
@@ -245,14 +236,4 @@ export class ThreadVariables {
     this.#bind(name, `step.${ours}`)
     return ours
   }
-}
-
-/** A condition that holds for some of the numbers from 1 to `last`. Null if they are too many. */
-export function oneOf(count: string, last: number, holds: (number: number) => boolean): string | null {
-  if (last > 100_000) return null
-  const numbers = Array.from({ length: last }, (_, i) => i + 1).filter(holds)
-  if (numbers.length > 500) return null
-  return numbers.length > 1
-    ? `step.${count} matches "^(?:${numbers.join('|')})$"`
-    : `step.${count} == ${numbers[0] ?? 0}`
 }

@@ -1,10 +1,10 @@
 import { formatThinkTime, MAX_THINK_MS } from '../../../shared/task/steps/steps.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import type { Sampler } from './sampler.ts'
 import { factorOf, gaussianPause, pauseWith, sumOfPauses, type Pause } from './pauses.ts'
 import type { PlanElement } from './document/plan.ts'
-import { isScript } from './plain/scripts.ts'
 import type { PlanValues } from './values.ts'
+import { isScript } from './element-kinds.ts'
 
 /** Converts timers. Each timer in scope pauses before every request, so their pauses add up. */
 
@@ -23,7 +23,7 @@ export function waitForAll(sampler: Sampler | undefined, users: number, values: 
 export function pauseIn(
   scope: readonly PlanElement[],
   values: PlanValues,
-  notes: ImportNotes,
+  notes: PlanNotes,
   areTogether = false,
 ): Pause {
   const pauses = scope
@@ -47,11 +47,11 @@ export function thinkTimeOf({ minMs, maxMs }: Pause): string | undefined {
   return maxMs < 1 ? undefined : formatThinkTime({ minMs: Math.round(minMs), maxMs: Math.round(maxMs) })
 }
 
-function pauseOf(element: PlanElement, values: PlanValues, notes: ImportNotes): Pause {
+function pauseOf(element: PlanElement, values: PlanValues, notes: PlanNotes): Pause {
   const { type, properties } = element
   if (type === 'TestAction' && !/^1?$/.test(properties.text('ActionProcessor.action'))) {
     properties.ignore()
-    notes.skip(element.place, 'unsupported')
+    notes.needsCode(element.place)
     return { minMs: 0, maxMs: 0 }
   }
   const written = properties.text(type === 'TestAction' ? 'ActionProcessor.duration' : 'ConstantTimer.delay')

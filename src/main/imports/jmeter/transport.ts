@@ -1,7 +1,7 @@
 import { isIP } from 'node:net'
 import { MAX_TIMEOUT_MS } from '../../../shared/task/schema/transport-schema.ts'
 import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import { isHttp, isTcp } from './element-kinds.ts'
 import type { Sampler } from './sampler.ts'
 import { methodOf, settingsOf } from './request.ts'
@@ -17,7 +17,7 @@ export function transportOf(
   samplers: readonly Sampler[],
   steps: readonly StepSpec[],
   values: PlanValues,
-  notes: ImportNotes,
+  notes: PlanNotes,
 ): Partial<TaskSpec['transport']> {
   const follow = samplers.map(followsRedirects).includes(true)
   const insecure = steps.some(({ request }) => /^https:/i.test(request.url))
@@ -44,7 +44,7 @@ export function transportOf(
 }
 
 /** Where JMeter waits without a limit, a task waits as long as it can. Null for the default timeout. */
-function groupTimeout(samplers: readonly Sampler[], values: PlanValues, notes: ImportNotes): string | null {
+function groupTimeout(samplers: readonly Sampler[], values: PlanValues, notes: PlanNotes): string | null {
   if (samplers.length === 0) return null
   const unlimited = samplers.filter((sampler) => timeoutOf(sampler, values) === 0)
   if (unlimited.length === 0) return `${Math.max(...samplers.map((sampler) => timeoutOf(sampler, values)))}ms`
@@ -100,7 +100,7 @@ export function followsRedirects({ element: { properties } }: Pick<Sampler, 'ele
 }
 
 /** *Redirect Automatically* leaves redirects to JMeter's client, which posts again. For a plain GET, both do the same. */
-function followsAsGet(samplers: readonly Sampler[], values: PlanValues, notes: ImportNotes): boolean {
+function followsAsGet(samplers: readonly Sampler[], values: PlanValues, notes: PlanNotes): boolean {
   const concerned = samplers.filter((one) => {
     const settings = settingsOf(one)
     return followsRedirects(one) && (!/^(?:GET|HEAD)$/.test(methodOf({ settings, values })) || isRawBody({ settings }))

@@ -1,8 +1,7 @@
-import type { ImportNotes, PlainReason } from '../common/notes.ts'
-import { isApplied, isHttp, isKnown, isRequest, isSilent } from './element-kinds.ts'
+import type { PlanNotes } from './plan-notes.ts'
+import { isApplied, isHttp, isKnown, isRequest, isSilent, isScript } from './element-kinds.ts'
 import type { PlanElement } from './document/plan.ts'
 import { hasUnevenLists } from './json-lists.ts'
-import { isScript } from './plain/scripts.ts'
 
 /**
  * Reports what the import has not read of a plan. Reading a setting marks it (`Properties`), so a converter needs no
@@ -43,13 +42,10 @@ export class UnreadParts {
     }
   }
 
-  /** @param noteScript reports a script if it is left out. */
-  report(notes: ImportNotes, noteScript: (element: PlanElement) => void): void {
+  report(notes: PlanNotes): void {
     const visit = (element: PlanElement): void => {
       if (this.#unsent.has(element) && !this.#sent.has(element) && isRequest(element)) return
-      if (isScript(element)) {
-        if (this.#sent.has(element) || !this.#unsent.has(element)) noteScript(element)
-      } else if (this.#hasEffect(element)) noteUnread(element, notes)
+      if (!isScript(element) && this.#hasEffect(element)) noteUnread(element, notes)
       // Thread groups that are executed are roots.
       for (const child of element.children)
         if (child.isEnabled && !STORES.test(child.type) && !(element.parent === null && isGroup(child))) visit(child)
@@ -70,7 +66,7 @@ export class UnreadParts {
   }
 }
 
-function noteUnread(element: PlanElement, notes: ImportNotes): void {
+function noteUnread(element: PlanElement, notes: PlanNotes): void {
   const { type, properties, place } = element
   const unread = properties.unread().filter(([name, value]) => !isIdleSetting(name, value))
   const isConverted =
@@ -79,7 +75,7 @@ function noteUnread(element: PlanElement, notes: ImportNotes): void {
     WITHOUT_SETTINGS.test(type) ||
     (isKnown(element) && !/Timer$|Assertion$/.test(type))
   if (hasUnevenLists(element)) notes.skip(place, 'json-lists')
-  else if (!isConverted) notes.skip(place, reasonFor(element))
+  else if (!isConverted || type === 'DummySampler') noteUnknown(element, notes)
   // The name comes first, because a long note is cut. The value can be a secret.
   else for (const [name] of unread) notes.skip(`${name} (${place})`, 'unread-setting')
 }
@@ -101,9 +97,15 @@ function isIdleParser({ type, parent }: PlanElement): boolean {
   return ![parent, ...parent.all()].some((one) => isRequest(one) && /\.[*+]/.test(one.properties.allText()))
 }
 
-function reasonFor(element: PlanElement): PlainReason {
-  if (element.type.endsWith('Assertion')) return 'unchecked'
-  return /Sampler|Request$/.test(element.type) && !/HTTP|WebSocket/.test(element.type) ? 'not-http' : 'unsupported'
+function noteUnknown(element: PlanElement, notes: PlanNotes): void {
+  const { type, place } = element
+  if (type === 'DummySampler') notes.skip(place, 'dummy')
+  else if (type.endsWith('Assertion')) notes.gap(element, 'verdict', 'unchecked')
+  else if (/Sampler|Request$/.test(type))
+    notes.gap(element, 'write', /HTTP|WebSocket/.test(type) ? 'unsupported' : 'not-http')
+  else if (/(?:Processor|Extractor|Modifier|Parameters|(?<!Keystore)Config|DataSet)$/.test(type))
+    notes.gap(element, 'write', 'unsupported')
+  else notes.skip(place, 'unsupported')
 }
 
 /** These change neither the requests nor the verdict. Names are written without their prefix, such as `TestPlan.`. */

@@ -1,5 +1,5 @@
 import type { LoadSpec, StageSpec, UserStage } from '../../../shared/task/task.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { PlanNotes } from './plan-notes.ts'
 import { rounded } from '../common/rounding.ts'
 import type { PlanElement } from './document/plan.ts'
 import type { PlanValues } from './values.ts'
@@ -15,7 +15,7 @@ interface Point {
 const MAX_STAGES = 1000
 
 /** Null for an ordinary thread group, and for one without stages. All durations are in seconds. */
-export function groupStages(group: PlanElement, values: PlanValues, notes: ImportNotes): LoadSpec | null {
+export function groupStages(group: PlanElement, values: PlanValues, notes: PlanNotes): LoadSpec | null {
   const load = courseOf(group, values)
   if (load?.stages?.length !== 0) return load
   notes.skip(group.name, 'no-schedule')

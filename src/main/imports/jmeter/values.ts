@@ -6,15 +6,21 @@ import { expressionPieces, type Piece } from './expressions.ts'
 import { functionValue, type FunctionContext, digestOf, randomShift } from './functions.ts'
 import { markedText } from '../common/check-variables.ts'
 import { FixedValues, MAX_LEVELS, NO_THREAD } from './fixed-values.ts'
+import { languageNamed } from './code/source.ts'
+import { codeOfText } from './code/text-code.ts'
+import { shorten } from '../common/notes.ts'
 
 /** Translates the texts of a JMeter plan to templates, and collects the `vars`, `env` and `draw` that these need. */
+
+/** The variables of JMeter itself, and the further ones of an extractor. Only code has all of them. */
+const OF_CODE = /^(?:__|\w*START\.|JMeterThread\.)|_(?:g?\d*|matchNr|ALL)$/
 
 /** Where a text is used. */
 export interface Place extends FunctionContext {
   /** Translates a JMeter variable, or a call that stores its result, to a task variable without braces. Null if it is not defined here. */
   variable: (name: string) => string | null
   /** In a plan with code: the value that code gives to a piece of a text. Null if it needs none. */
-  computed?: (piece: Exclude<Piece, string>, text: string) => Part | null
+  computed?: (piece: Exclude<Piece, string>, text: string, isInUrl: boolean) => Part | null
   /** Whether a variable that is not defined here has no value in JMeter either. */
   isUnset?: (name: string) => boolean
   /** The text goes into a URL without being encoded. */
@@ -88,7 +94,10 @@ export class PlanValues extends FixedValues {
   parts(text: string, place: Place, level = 0): Part[] {
     return expressionPieces(text).flatMap((piece) => {
       if (typeof piece === 'string') return [piece]
-      return (this.#defining === null ? place.computed?.(piece, text) : null) ?? this.#parts(piece, place, level + 1)
+      return (
+        (this.#defining === null ? place.computed?.(piece, text, place.isInUrl === true) : null) ??
+        this.#parts(piece, place, level + 1)
+      )
     })
   }
 
@@ -122,9 +131,6 @@ export class PlanValues extends FixedValues {
     const result = this.#defining === null ? place.variable(written) : null
     if (result !== null) return [{ variable: result }]
     if (call === 'P' || call === 'property') {
-      const shared = place.variable(this.shared.get(given[0] ?? '') ?? '')
-      if (shared !== null) return [{ variable: shared }]
-      if (this.shared.has(given[0] ?? '')) this.notes.skip(written, 'other-group')
       const otherwise = this.propertyOf(piece)
       return otherwise === undefined || this.context.given.has(given[0] ?? '')
         ? [this.#fromUser(given[0] ?? '', call)]
@@ -134,7 +140,9 @@ export class PlanValues extends FixedValues {
       const [path = '', column = ''] = given.map((one) => this.fixed(one) ?? '')
       if (column === 'next') return []
       const variable = /^\d+$/.test(column) ? place.column(path, Number(column)) : null
-      return variable === null ? this.#unknown(written) : [{ variable }]
+      if (variable !== null || !/^\d+$/.test(column)) return variable === null ? this.#lack(written) : [{ variable }]
+      this.notes.skip({ what: written, gap: 'write' }, 'data-file')
+      return [written]
     }
     const named = call === 'V' ? this.fixed(given[0] ?? '') : null
     if (named !== null) return this.#variable(named, place, level)
@@ -145,7 +153,7 @@ export class PlanValues extends FixedValues {
     if (call === 'eval' || (call === 'urlencode' && this.fixed(given[0] ?? '') === null)) {
       const parts = this.parts(given[0] ?? '', place, level)
       const hasMore = parts.some((part) => typeof part === 'object' && part.examples?.includes('${'))
-      if (call === 'eval' && hasMore) this.notes.skip(written, 'unsupported')
+      if (call === 'eval' && hasMore) this.#lack(written, true)
       return parts
     }
     if (call === 'base64Encode' && this.fixed(given[0] ?? '') === null) {
@@ -154,11 +162,13 @@ export class PlanValues extends FixedValues {
     }
     const digest = digestOf(call, given, (text) => this.fixed(text))
     if (digest !== null) return [hashed(this.parts(digest.text, place, level), digest.name)]
-    const scripted = this.textOfScript(piece, level)
-    if (scripted !== null) return this.parts(scripted, place, level)
+    // Code reads its variables during the run, so that flags and environments can change them.
+    const isForCode = codeOfText(written, { key: '' }).ok
+    const scripted = isForCode && !this.hasCode ? null : this.textOfScript(piece, level)
+    if (scripted !== null) return [scripted]
     const fixed = given.map((one) => this.fixed(one))
     const found = functionValue(call, fixed, place) ?? (call === 'timeShift' ? randomShift(fixed, given[2]) : null)
-    if (found === null) return this.#unknown(written)
+    if (found === null) return this.#lack(written, isForCode || languageNamed(call) !== undefined)
     if ('text' in found) return [found.text]
     if (found.variable.startsWith('env.')) this.env[found.variable.slice(4)] ??= ''
     if (this.#defining === null || /^\w+\./.test(found.variable)) return [found]
@@ -182,8 +192,10 @@ export class PlanValues extends FixedValues {
     if (written === undefined) {
       // JMeter sends a variable that the plan does not define as it is written.
       if (place.isUnset?.(name) === true) return [`\${${name}}`]
-      if (this.context.isSet(name)) return this.#unknown(`\${${name}}`)
-      if (place.isInUrl === true) this.notes.skip(`\${${name}}`, 'undefined')
+      // In a URL, it fails its request. Code does that.
+      const isForCode = place.isInUrl === true || (this.context.isSet(name) && OF_CODE.test(name))
+      if (isForCode && !this.hasCode) this.notes.needsCode(`\${${name}}`)
+      else if (this.context.isSet(name)) this.notes.skip(`\${${name}}`, 'dynamic')
       return [`\${${name}}`]
     }
     const value = this.within(NO_THREAD, () => this.fixed(written))
@@ -202,8 +214,7 @@ export class PlanValues extends FixedValues {
     const ours = this.nameOf(isSecretVariable(name) ? secretVariableName(name) : name)
     const value = this.context.given.get(name)
     const what = `\${__${call}(${name})}`
-    if (value === undefined && (this.shared.has(name) || this.context.isRequired(name)))
-      this.notes.skip(what, 'no-property', { name: ours })
+    if (value === undefined && this.context.isRequired(name)) this.notes.skip(what, 'no-property', { name: ours })
     else if (value === undefined) {
       this.defaults[ours] ??= call === 'P' ? '1' : name
       this.notes.skip(what, 'default-property', { name: ours, value: this.defaults[ours] })
@@ -219,8 +230,12 @@ export class PlanValues extends FixedValues {
     return [{ variable: this.constant(name, text), value: text }]
   }
 
-  #unknown(written: string): Part[] {
-    this.notes.skip(written, 'dynamic')
+  /** A call that is sent as it is written. @param isForCode code may be able to evaluate it. */
+  #lack(written: string, isForCode = false): Part[] {
+    const code = codeOfText(written, { key: '' })
+    if (isForCode && !this.hasCode) this.notes.needsCode(written)
+    else if (code.ok) this.notes.skip({ what: written, gap: 'write' }, 'unsupported')
+    else this.notes.skip(written, 'untranslated', { line: code.line, unknown: shorten(code.unknown) })
     return [written]
   }
 

@@ -71,9 +71,18 @@ const NUMBERS: Record<string, (fields: Fields, wall: number) => number> = {
   K: (fields) => fields[3] % 12,
 }
 
-function zoneText({ zone, offset }: Moment, letter: string, count: number, old: boolean): string {
+/** English abbreviates the zones of the United States alike in Java and in JavaScript. */
+const OF_USA =
+  /^(?:America\/(?:New_York|Chicago|Denver|Los_Angeles|Phoenix|Anchorage)|US\/(?:Eastern|Central|Mountain|Pacific))$/
+const zoneNames = cached((timeZone) => new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'short' }))
+
+function zoneText({ zone, offset, wall }: Moment, letter: string, count: number, old: boolean): string {
+  if (letter === 'z' && OF_USA.test(zone))
+    return zoneNames(zone)
+      .formatToParts(wall - offset)
+      .at(-1)!.value
   if (letter === 'z')
-    return /^(?:Z|UTC|GMT)$/.test(zone) ? zone : unsupported(`the short name of the time zone ${zone}`)
+    return /^(?:Z|UTC|GMT|[EMH]ST)$/.test(zone) ? zone : unsupported(`the short name of the time zone ${zone}`)
   if (letter === 'X' && offset === 0) return 'Z'
   const text = offsetText(offset)
   if (letter === 'Z' || count === 2) return text.replace(':', '')

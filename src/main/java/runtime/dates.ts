@@ -51,12 +51,25 @@ javaClass('java.lang.System', {
   'lineSeparator(): String': () => '\n',
 })
 
+/** `ZoneId.SHORT_IDS`, without those that are offsets. */
+const SHORT_ZONES = new Map(
+  `ACT Australia/Darwin, AET Australia/Sydney, AGT America/Argentina/Buenos_Aires, ART Africa/Cairo, AST America/Anchorage,
+  BET America/Sao_Paulo, BST Asia/Dhaka, CAT Africa/Harare, CNT America/St_Johns, CST America/Chicago, CTT Asia/Shanghai,
+  EAT Africa/Addis_Ababa, ECT Europe/Paris, IET America/Indiana/Indianapolis, IST Asia/Kolkata, JST Asia/Tokyo,
+  MIT Pacific/Apia, NET Asia/Yerevan, NST Pacific/Auckland, PLT Asia/Karachi, PNT America/Phoenix, PRT America/Puerto_Rico,
+  PST America/Los_Angeles, SST Pacific/Guadalcanal, VST Asia/Ho_Chi_Minh`
+    .split(/,\s+/)
+    .map((pair) => pair.split(' ') as [string, string]),
+)
+
+/** Java takes GMT for a name that it does not know, such as `PDT`. One that it may know, and we do not, is refused. */
+function timeZone(name: string): string {
+  const isUnknown = /^(?:Z$|(?:UTC)?[+-]|[A-Z]DT$|[A-Z]{2}[DS]T$)/.test(name)
+  return momentAt(0, isUnknown ? 'GMT' : (SHORT_ZONES.get(name) ?? name)).zone
+}
+
 objectType<string>('TimeZone')
-javaClass('java.util.TimeZone', {
-  // Java takes GMT for every name that it does not know.
-  'getTimeZone(String): TimeZone': (zone) => (/^(?:Z$|(?:UTC)?[+-])/.test(zone) ? 'GMT' : zone),
-  'getDefault(): TimeZone': systemZone,
-})
+javaClass('java.util.TimeZone', { 'getTimeZone(String): TimeZone': timeZone, 'getDefault(): TimeZone': systemZone })
 
 javaClass('java.util.Date', {
   'new(long=): Date': (time) => ({ time: Number(time ?? Date.now()) }),

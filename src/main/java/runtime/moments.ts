@@ -46,14 +46,20 @@ export function offsetText(offset: number): string {
 
 export const offsetId = (offset: number): string => (offset === 0 ? 'Z' : offsetText(offset))
 
+/** Of the short names of `TimeZone`, which `ZoneId` does not know. */
+export const WITHOUT_SUMMER: ReadonlyMap<string, string> = new Map(
+  Object.entries({ EST: '-05', MST: '-07', HST: '-10' }),
+)
+
 const rulesOf = cached((zone): ((time: number) => number) => {
-  const fixed = fixedOffset(zone)
+  const fixed = fixedOffset(WITHOUT_SUMMER.get(zone) ?? zone)
   if (fixed !== undefined) return () => fixed
   if (zone === systemZone()) return (time) => (new Date(time).getTimezoneOffset() * -60_000) | 0
   const at = (time: number): Temporal.ZonedDateTime => new Temporal.ZonedDateTime(BigInt(time) * 1_000_000n, zone)
   try {
     // Unlike Temporal, Java knows a zone only in its exact spelling, and reads short names in its own way.
-    if (at(0).timeZoneId === zone && /^CET$|\//.test(zone)) return (time) => at(time).offsetNanoseconds / 1e6
+    if (at(0).timeZoneId === zone && /^(?:[CEW]ET|[CEMP]ST\d[CEMP]DT)$|\//.test(zone))
+      return (time) => at(time).offsetNanoseconds / 1e6
   } catch {
     // Reported below.
   }

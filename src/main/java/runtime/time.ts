@@ -22,6 +22,7 @@ import {
   systemZone,
   wallOf,
   weekday,
+  WITHOUT_SUMMER,
 } from './moments.ts'
 import { Instance } from './values.ts'
 
@@ -277,6 +278,7 @@ durations.java({ 'getSeconds(): long': seconds, 'equals(Object?): boolean': (a, 
 javaClass('java.time.Duration', giving('Duration', DURATIONS))
 
 function zoneId(written: string): string {
+  if (WITHOUT_SUMMER.has(written)) unsupported(`the time zone ${written}`)
   const { offset } = momentAt(0, written)
   const prefix = /^(UTC|GMT|)[+-]/.exec(written)?.[1]
   return prefix === undefined ? written : prefix + (prefix && !offset ? '' : offsetId(offset))

@@ -141,13 +141,14 @@ async function readFile(file: File, progress: Progress): Promise<ReadFile> {
   return { name, text: await chosenText(file) }
 }
 
-/** A data file that is not UTF-8 keeps its bytes: its plan may state the encoding, or the user chooses it in the editor. */
+/** A data file that is not ASCII keeps its bytes: its plan may state the encoding, or the user chooses it in the editor. */
 async function readRows(file: File, counted: Blob = file): Promise<FileBeside> {
-  const { name } = file
+  const [{ name }, isSmall] = [file, file.size <= 2 * MAX_CONTENT_CHARACTERS]
   try {
-    return { name, text: await textOfFile(counted, name) }
+    const text = await textOfFile(counted, name)
+    return isSmall && /[^\0-\x7f]/.test(text) ? { name, text, base64: (await file.bytes()).toBase64() } : { name, text }
   } catch (error) {
-    if (!isEncodingProblem(asAppError(error)) || file.size > 2 * MAX_CONTENT_CHARACTERS) throw error
+    if (!isEncodingProblem(asAppError(error)) || !isSmall) throw error
     const bytes = await file.bytes()
     return { name, text: roughText(bytes), base64: bytes.toBase64() }
   }

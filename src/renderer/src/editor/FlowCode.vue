@@ -16,7 +16,7 @@ import ScriptEditor from './step-code/ScriptEditor.vue'
 const props = defineProps<{ context: CodeContext; row: TreeRow; tried: TriedRow['response'] }>()
 const EXAMPLE = "pm.variables.set('wait', 1 + Math.random())"
 /** With any other value, the iteration goes on and counts as failed. */
-const ENDING = ['stop', 'next-iteration'] as const
+const ENDING = ['stop', 'next-iteration', 'stop-user'] as const
 const { t, fieldText } = useText()
 const failures = computed(() =>
   [...ENDING, 'fail-at-end' as const].map((value) => ({ value, label: t(`steps.failure.${value}`) })),

@@ -167,6 +167,7 @@ export const stepText = {
   'steps.failure.fail-at-end': { en: 'fail at the end', 'zh-CN': '结束时记为失败' },
   'steps.failure.stop-if-missing': { en: 'stop if no reply or value', 'zh-CN': '无响应或缺值时停止' },
   'steps.failure.next-iteration': { en: 'stop, and skip the pauses', 'zh-CN': '停止并跳过停顿' },
+  'steps.failure.stop-user': { en: 'stop the user', 'zh-CN': '停止该用户' },
   'retry.title': { en: 'Retry', 'zh-CN': '重试' },
   'retry.off': { en: 'never', 'zh-CN': '不重试' },
   'retry.on': { en: 'after some statuses', 'zh-CN': '遇到指定状态码时' },

@@ -75,7 +75,7 @@ export const code = {
   'code.requestInvalid': 'the request cannot be sent: {problem}',
   'code.nextUnknown': 'setNextRequest: no step is named {name}',
   'code.nextInFlow': 'setNextRequest works only if the steps are executed in sequence, without a flow or once',
-  'code.stopAsked': '{method} has ended the iteration; users go on unless a threshold stops the run',
+  'code.stopAsked': '{method} has stopped this user; the others go on unless a threshold stops the run',
   'code.tooManySteps': 'setNextRequest has led to more than {most} requests in one iteration',
 } as const
 

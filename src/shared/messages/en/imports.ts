@@ -97,7 +97,6 @@ export const imports = {
   'imports.skipped.conditional': 'With it, the server would only answer 304 Not Modified.',
   'imports.skipped.jar': 'An earlier response sets this cookie again in each iteration.',
   'imports.skipped.script': 'This script is not executed. Add what it does to the task.',
-  'imports.skipped.of-left-out': 'Its sampler is not executed, so neither is this script.',
   'imports.skipped.lost-property':
     'This property gets no value from "{script}", which is not executed. Without one, __P gives its default or 1. Give it with --env NAME=VALUE.',
   'imports.skipped.open-property':
@@ -106,6 +105,18 @@ export const imports = {
     'In JMeter, "{script}" seems to write {file}. Here no files are written, so it must have its rows before the run.',
   'imports.skipped.untranslated':
     'Line {line} has no translation ({unknown}), so this code is not executed. Write it in JavaScript in the task.',
+  'imports.skipped.side-script':
+    'Line {line} has no translation ({unknown}), so this script is not executed. It changes no request and no result.',
+  'imports.skipped.script-file':
+    'Its script is in {path}, which cannot be read from here. Put that file beside the plan.',
+  'imports.skipped.tcp-code': 'This needs code, which a task over TCP cannot have.',
+  'imports.skipped.dummy': 'It takes no time here, and has no row in the results.',
+  'imports.skipped.one-row':
+    'All values of the variables in this name are counted in one row. JMeter has a row for each.',
+  'imports.skipped.unset-in-url':
+    'Nothing gives it a value. As in JMeter, a request with it in its URL fails without being sent.',
+  'imports.skipped.invalid-in-url':
+    'This parameter has a character that a URL cannot contain. As in JMeter, its request fails without being sent. Tick URL Encode.',
   'imports.skipped.unchecked':
     'This assertion is not checked, or only in part. Its requests can pass although JMeter would fail them.',
   'imports.skipped.unchecked-script':
@@ -115,19 +126,14 @@ export const imports = {
     'Its lists of names, paths, match numbers and defaults do not fit together, so it sets no variable. JMeter then also leaves out the later extractors and assertions, and does not count the request.',
   'imports.skipped.unended-loop':
     'Only code that is not executed ends this loop, so the iteration fails after the first round.',
-  'imports.skipped.breaks-thread': 'It ends only the iteration. Outside of a loop, JMeter ends the thread.',
   'imports.skipped.computed-setting':
     'The plan computes this setting during the run, but a task needs it before. Set it in the task.',
   'imports.skipped.code': 'This code is not executed. If the requests need it, add what it does to the task.',
   'imports.skipped.saved-answers': 'Saved responses are not sent.',
   'imports.skipped.disabled-field': 'This field is switched off.',
   'imports.skipped.disabled': 'It is switched off.',
-  'imports.skipped.undefined':
-    'The plan does not define it, so it is sent as written. JMeter sends no request that has it in its URL.',
   'imports.skipped.request-headers':
     'It searches the headers that Stampede sends. Their order, and those that JMeter adds by itself, such as Host and User-Agent, differ.',
-  'imports.skipped.not-encoded':
-    'This parameter has a character that a URL cannot contain. It is sent encoded; in JMeter, the request fails.',
   'imports.skipped.dynamic': 'There is no such variable here; it is sent as written.',
   'imports.skipped.no-value':
     'No value yet. Import its environment too (--env FILE), or give single values: --env {name}=VALUE. In the console, open the Variables tab.',
@@ -164,8 +170,6 @@ export const imports = {
   'imports.skipped.host-value':
     'This host has no value, so {server} is used. Give it with --env {name}=VALUE, or set the server with --server URL.',
   'imports.skipped.no-number': 'No value yet, so {value} is used. Give it with --env {name}=VALUE.',
-  'imports.skipped.other-group':
-    'Another thread group sets this value while the test runs, but scenarios cannot share values.',
   'imports.skipped.first-bytes':
     'The request ends when the first bytes arrive. It does not wait for the server to close the connection.',
   'imports.skipped.least-rate': 'This rate is too low, so the lowest possible one is used: {least}.',
@@ -216,11 +220,8 @@ export const imports = {
   'imports.skipped.k6-inner': 'It only affects the output or the internals of k6.',
   'imports.skipped.glob': 'curl would send one request per value of the pattern; it is sent as written.',
   'imports.skipped.condition': 'This condition cannot be expressed, so its requests are always sent.',
-  'imports.skipped.every-nth':
-    'Its requests are sent at random, once in {n} times on average, instead of after a fixed count.',
   'imports.skipped.in-turn': 'Its parts are chosen at random, not in turn.',
   'imports.skipped.at-random': 'One of its parts is chosen at random.',
-  'imports.skipped.every-iteration': 'Its requests are sent in each iteration.',
   'imports.skipped.once-per-iteration': 'Its requests are sent once per iteration.',
   'imports.skipped.one-by-one': 'Its requests are sent one after the other.',
   'imports.skipped.in-order': 'Its requests are sent in the order of the plan.',
@@ -244,16 +245,13 @@ export const imports = {
   'imports.skipped.extraction': 'This value cannot be extracted; add it to the step.',
   'imports.skipped.check': 'This condition cannot be checked, or only in part.',
   'imports.skipped.expect-ignored': 'Artillery checks it only in scenarios, and only with expect in config.plugins.',
-  'imports.skipped.charset': 'Variables and some of the text in these requests are sent in UTF-8 instead.',
+  'imports.skipped.charset': 'Requests cannot be written in this charset. Their texts would be sent in UTF-8.',
   'imports.skipped.text-condition':
     'As in JMeter, this condition is not evaluated: an If never holds, and a While never ends. Put it into the function __jexl3.',
   'imports.skipped.taken-as-unset':
     'The import needs this environment variable, and takes it as not set. Give it with --env {name}=VALUE.',
   'imports.skipped.own-rows':
     'The number of rows is not known, so each of the {n} thread groups that share this file may use only its own part of them.',
-  // In tasks that older releases have imported.
-  'imports.skipped.large-data':
-    'The file is too large to be converted, and is read as standard CSV. JMeter reads some rows differently.',
   'imports.skipped.number-format': 'Its format is not used.',
   'imports.skipped.skips-values':
     'Users share it, but not all iterations reach it equally often. Rows or numbers may be left out or repeated, and users may reach the end of a file early.',
@@ -264,17 +262,13 @@ export const imports = {
   'imports.skipped.short-row':
     'Some rows have too few values. The missing ones are sent empty; JMeter keeps the earlier values of the thread.',
   'imports.skipped.computed-upload':
-    'The path of this upload has a variable, so an empty file is sent. In the task, take the path from a data file.',
+    'The path of an upload can have only fixed values and the columns of one data file. An empty file would be sent.',
   'imports.skipped.rows-drawn': 'A random row can repeat at once here. JMeter first uses all other rows.',
   'imports.skipped.first-file':
     'All users share the file of the first. The file of each user must be beside the plan, with at most 1 MiB and 100,000 rows in all.',
   'imports.skipped.end-of-file': 'Users do not stop at the end of the file.',
-  'imports.skipped.last-value': 'Several of its functions store their result under one name. All give the last result.',
   'imports.skipped.fewer-rounds': 'It is repeated at most {most} times.',
   'imports.skipped.whole-child': 'The chosen child is executed whole, and no other replaces it if it sends nothing.',
-  'imports.skipped.plain-setup': 'Each of its requests is sent once, without its controllers and changing variables.',
-  'imports.skipped.setup-pauses':
-    'Its requests are sent without their pauses. To wait before the load, give the thread groups a startup delay.',
   'imports.skipped.pause-spread': 'The pauses have the same mean as in JMeter, but vary less.',
   'imports.skipped.default-timeout':
     'JMeter waits for these responses without a limit. Beside WebSocket steps, the default timeout applies.',
@@ -287,12 +281,10 @@ export const imports = {
   'imports.skipped.choose-data': 'This file is needed and cannot be read from here: choose it in the Data tab.',
   'imports.skipped.data-file': 'There is no such file beside the plan. Put it there, or correct its path in the task.',
   'imports.skipped.unread-setting': 'This setting is not applied.',
-  'imports.skipped.setup-once': 'Its requests are sent once, not for each of its users and loops.',
   'imports.skipped.endless': 'It has no end in the plan, and is stopped after {duration}.',
   'imports.skipped.all-disabled': 'All of its thread groups are switched off. They are executed anyway.',
   'imports.skipped.no-users': 'It has no users or no loops, so it sends nothing.',
   'imports.skipped.no-schedule': 'Its schedule is empty or cannot be read. Set the load in the task.',
-  'imports.skipped.setup-each': 'Its requests are sent once for each scenario, not once for the whole run.',
   'imports.skipped.cookie-header':
     'This header is sent together with the cookies of responses. In JMeter, those replace it.',
   'imports.skipped.late-users':
@@ -302,10 +294,7 @@ export const imports = {
   'imports.skipped.fresh-cookies':
     'At this rate, each iteration begins without cookies. To keep them, set load.users and cookies: user.',
   'imports.skipped.one-jar': 'It applies to only some requests, but here all requests of a user share its cookies.',
-  // Only saved imports have it.
-  'imports.skipped.next-loop':
-    'After an error, a user still waits out the remaining pauses. Import the plan again to skip them.',
-  'imports.skipped.after-error': 'After an error, only the iteration ends.',
+  'imports.skipped.after-error': 'After an error, the iteration ends, and not only the loop or its round.',
   'imports.skipped.not-understood': 'It is not understood, and is left out.',
   'imports.skipped.tools-differ': 'The tools for .http files read this differently. It is read as in {tool}.',
   'imports.skipped.redefined':
@@ -323,8 +312,8 @@ export const imports = {
   'imports.skipped.no-reference': 'The file has no request of this name.',
   'httpFile.example': 'Begin a request with its method and URL: GET https://shop.example/products',
   'imports.skipped.file-filter': 'This expression cannot be used, so all files of the page are requested.',
-  'imports.skipped.cache': 'Only the files of pages are cached. The requests of the plan are always sent.',
-  'imports.skipped.at-most': 'The iteration fails if it needs more than {most} repetitions.',
+  'imports.skipped.cache':
+    'If the server lets responses be cached, JMeter does not ask for them again. Here, only the files of pages are cached.',
   'imports.skipped.too-many-groups': 'A task can have at most {most} scenarios.',
   'imports.skipped.number-unknown': 'Its value is only known when it is executed; {value} is used.',
   'imports.skipped.pause-unknown': 'The length of this pause is only known when it is executed.',

@@ -67,6 +67,6 @@ export const code: Record<keyof typeof english, string> = {
   'code.requestInvalid': '无法发送请求：{problem}',
   'code.nextUnknown': 'setNextRequest：没有名为 {name} 的步骤',
   'code.nextInFlow': 'setNextRequest 仅在步骤按顺序执行、且不使用 flow 或 once 时有效',
-  'code.stopAsked': '{method} 已结束本次迭代；除非阈值停止运行，否则用户会继续',
+  'code.stopAsked': '{method} 已停止该用户；除非阈值停止运行，否则其他用户会继续',
   'code.tooManySteps': 'setNextRequest 使一次迭代的请求超过了 {most} 个',
 }

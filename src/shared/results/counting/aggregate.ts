@@ -272,7 +272,8 @@ export class RunAggregate implements MeasuredRun {
 
   /** Adds the iterations that virtual users did not execute to the lost ones. Call it after {@link end}. */
   countUnexecuted(): void {
-    if (this.scriptFailure?.endsRun !== true) this.#comparison.countUnexecuted(this.#total.counts.planned)
+    if (this.scriptFailure?.endsRun !== true)
+      this.#comparison.countUnexecuted(this.#total.counts.planned, this.#total.rare.stoppedUsers)
   }
 
   /** Records that a node was declared lost. */

@@ -6,6 +6,7 @@ import {
   plannedTotal,
   type LoadPlan,
   type OpenLoad,
+  plannedUserCount,
 } from '../../task/load/load.ts'
 import { isHeld } from '../../task/load/held-load.ts'
 import { sendingEndMs } from '../../task/load/run-rates.ts'
@@ -133,14 +134,16 @@ export class LoadComparison {
   /**
    * Adds the iterations that virtual users did not execute to the lost ones. Call it after {@link end}.
    * @param afterWarmup iterations after the warm-up that the nodes reported.
+   * @param stoppedUsers nobody misses the iterations that they had left.
    */
-  countUnexecuted(afterWarmup: number): void {
+  countUnexecuted(afterWarmup: number, stoppedUsers: number = 0): void {
     const { load } = taskLoad(this.#task)
     const planned = plannedIterations(load)
     if (planned === null) return
     // The warm-up uses unique rows as well.
     const missing = Math.min(planned - afterWarmup, (limitingData(this.#task)?.iterations ?? Infinity) - this.#reported)
-    this.#shortfall = Shortfall.of(Math.max(0, missing))
+    const unwanted = load.model === 'closed' ? Math.ceil((planned * stoppedUsers) / plannedUserCount(load)) : 0
+    this.#shortfall = Shortfall.of(Math.max(0, missing - unwanted))
   }
 
   /**

@@ -50,7 +50,7 @@ export const ACTION_FIELDS: Record<'pause' | 'rateLimit' | keyof typeof EXAMPLES
     onFailure: {
       enum: [...ON_FAILURE],
       description:
-        'A failed test or an exception fails the iteration. Only stop, the default, and next-iteration also end it.',
+        'A failed test or an exception fails the iteration. Only stop, the default, next-iteration and stop-user also end it.',
     },
   },
   put: { put: QUEUE, value: VALUE },

@@ -112,7 +112,7 @@ export const stepObject = z.strictObject({
     .enum(ON_FAILURE)
     .meta({
       description:
-        'What happens if the step fails. stop (the default): the iteration fails and ends, and its user waits out the remaining pauses. next-iteration: the same, without these pauses. fail-at-end: it goes on, but counts as failed. stop-if-missing: the same, but it ends if the response or a value to extract is missing. continue: it goes on, and only the step counts as failed.',
+        'What happens if the step fails. stop (the default): the iteration fails and ends, and its user waits out the remaining pauses. next-iteration: the same, without these pauses. stop-user: the iteration fails and ends, and its user begins no other. fail-at-end: it goes on, but counts as failed. stop-if-missing: the same, but it ends if the response or a value to extract is missing. continue: it goes on, and only the step counts as failed.',
     })
     .optional(),
   once: z

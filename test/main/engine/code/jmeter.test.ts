@@ -131,7 +131,6 @@ describe('elements', () => {
   })
 
   test.each([
-    ['a', 'setStopThread'],
     ['500', 'setStopTest'],
     ['cut', 'setStopTestNow'],
   ])('after /%s, %s ends the iteration and is named', async (path, method) => {
@@ -143,7 +142,7 @@ describe('elements', () => {
       step('last'),
     ])
     expect([...new Set(seen)]).toEqual(['/first', '/second', `/${path}`])
-    expect(tests.join()).toContain(`${method} has ended the iteration`)
+    expect(tests.join()).toContain(`${method} has stopped this user`)
   })
 
   test('a message that may differ from that of Java can be logged, but not used', async () => {

@@ -45,7 +45,7 @@ it.each(['', pre('if (vars.get("a") == null) vars.put("a", "1");')])(
 it('says that the path of an upload has a variable', async () => {
   const files = { 'HTTPFileArgs.files': [{ 'File.path': 'photos/${photo}', 'File.paramname': 'photo' }] }
   const result = await importGroup(http('Upload', 'POST /', { 'HTTPsampler.Files': files }))
-  expect(skippedOf(result)).toEqual({ '${photo}': 'computed-upload' })
+  expect(skippedOf(result)).toEqual({ 'Users / Upload: photos/${photo}': 'computed-upload' })
 })
 
 it('says that rows in random order can repeat', async () => {

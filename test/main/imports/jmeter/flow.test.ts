@@ -53,21 +53,6 @@ describe('controllers of a JMeter plan', () => {
     expect(skipped).toEqual([])
   })
 
-  it.each([
-    ['"${role}" == "admin"', 'step.role == "admin"'],
-    ['${__jexl3("${role}" != "admin")}', 'step.role != "admin"'],
-    ['${__groovy(vars.get("role").equals("admin"))}', 'step.role == "admin"'],
-    ['${__groovy(vars.get("role") != null,)}', 'step.role exists'],
-    ['${__javaScript(${role} > 5)}', 'step.role > 5'],
-  ])('the condition %s becomes %s', async (condition, expected) => {
-    const { spec, skipped } = await importGroup(
-      login,
-      element('IfController', 'If', { 'IfController.condition': condition }, a),
-    )
-    expect(spec.flow).toEqual(['login', { if: expected, do: ['a'] }])
-    expect(skipped).toEqual([])
-  })
-
   it('a constant condition is evaluated during the import, and an unsupported one is reported', async () => {
     const when = (name: string, condition: string, ...inside: string[]): string =>
       element('IfController', name, { 'IfController.condition': condition }, ...inside)
@@ -83,7 +68,7 @@ describe('controllers of a JMeter plan', () => {
     )
     const result = await importPlan(text)
     expect(result.spec.steps!.map(({ name }) => name)).toEqual(['a', 'c'])
-    expect(skippedOf(result)).toEqual({ 'Users / odd': 'condition' })
+    expect(skippedOf(result)).toEqual({ 'Users / odd': 'untranslated' })
   })
 
   it('a loop around all requests repeats the iterations, with the same cookies', async () => {
@@ -92,25 +77,6 @@ describe('controllers of a JMeter plan', () => {
     const { spec } = await importPlan(plan({}, group({ users: 3 }, cookies, loop)))
     expect(spec).toMatchObject({ load: { connections: 3, iterationsPerUser: 5 }, cookies: 'user' })
     expect(spec.flow).toBeUndefined()
-  })
-
-  it('a loop that waits for a value ends when it is extracted', async () => {
-    const state = element('JSONPostProcessor', 'State', {
-      'JSONPostProcessor.referenceNames': 'state',
-      'JSONPostProcessor.jsonPathExprs': '$.state',
-    })
-    const wait = (condition: string): string =>
-      element('WhileController', 'Wait', { 'WhileController.condition': condition }, http('job', 'GET /job', {}, state))
-    const text = plan({ state: 'new' }, group({}, a, wait('${__jexl3("${state}" != "done")}')))
-    const result = await importPlan(text)
-    expect(result.spec.flow).toEqual([
-      { if: 'step.state not exists', do: [{ set: 'state', value: '{{vars.state}}' }] },
-      'a',
-      { while: 'step.state != "done"', limit: 10_000, do: ['job'] },
-    ])
-    expect(skippedOf(result)).toEqual({})
-    const any = await importGroup(wait('${__groovy(${state_matchNr} <= 0)}'), a)
-    expect(any.spec.flow).toMatchObject([{ while: 'step.state_all not matches "^.{3}"' }, 'a'])
   })
 
   it('requests before an endless loop or in a Once Only Controller are sent once per user', async () => {
@@ -178,11 +144,7 @@ describe('controllers of a JMeter plan', () => {
     )
     expect(result.spec).toMatchObject({
       load: { connections: 2, iterationsPerUser: 1 },
-      steps: [
-        { name: 'create', once: 'setup', extract: { token: '$.token or ""' } },
-        { name: 'use', request: { url: 'http://shop.test:8080/?key={{step.token}}' } },
-        { name: 'delete', once: 'teardown', request: { url: 'http://shop.test:8080/accounts/{{step.token}}' } },
-      ],
+      steps: [{ name: 'create', once: 'setup' }, { name: 'use' }, { name: 'delete', once: 'teardown' }],
     })
     expect(result.spec.flow).toBeUndefined()
     expect(result.skipped).toEqual([])
@@ -192,44 +154,29 @@ describe('controllers of a JMeter plan', () => {
     [
       'a property',
       element('BeanShellAssertion', 'Share', { 'BeanShellAssertion.query': '${__setProperty(key,${token})}' }),
-      [],
       '${__P(key,)}',
     ],
     [
       'a variable of a script',
       element('JSR223PostProcessor', 'Share', { script: 'String key = vars.get("token")\nprops.put("key", key)' }),
-      [],
       '${__P(key,)}',
     ],
     [
       'a part of the response',
       element('JSR223PostProcessor', 'Share', {
-        script: 'def all = new JsonSlurper().parseText(prev.getResponseDataAsString())\nprops.put("token", all.token)',
+        script:
+          'def all = new groovy.json.JsonSlurper().parseText(prev.getResponseDataAsString())\nprops.put("token", all.token)',
       }),
-      [],
       '${__property(token)}',
     ],
-    [
-      'a queue',
-      element('FifoPutPostProcessor', 'Put', { Value: '${token}', FifoName: 'Q' }),
-      [element('FifoPopPreProcessor', 'Get', { Variable: 'mine', FifoName: 'Q' })],
-      '${mine}',
-    ],
-  ])('a thread group that logs in once for others is part of the setup, with %s', async (_, share, own, value) => {
-    const use = group({ users: 2, loops: 5 }, http('use', `GET /?key=${value}`, {}, ...own))
+  ])('a thread group that logs in once for others is part of the setup, with %s', async (_, share, value) => {
+    const use = group({ users: 2, loops: 5 }, http('use', `GET /?key=${value}`))
     const result = await importPlan(plan({}, group({}, http('log in', 'POST /login', {}, token, share)), use))
     expect(result.spec).toMatchObject({
       load: { connections: 2, iterationsPerUser: 5 },
-      steps: [
-        { name: 'log in', once: 'setup', extract: { token: expect.stringContaining('$.token or ') } },
-        { name: 'use', request: { url: 'http://shop.test:8080/?key={{step.token}}' } },
-      ],
+      steps: [{ name: 'log in', once: 'setup' }, { name: 'use' }],
     })
     expect(result.skipped).toEqual([])
-    const several = group({ users: 2, name: 'Several' }, http('log in', 'POST /login', {}, token, share))
-    expect(skippedOf(await importPlan(plan({}, several, use)))).toMatchObject(
-      own.length > 0 ? { '${__P(queue Q)}': 'other-group' } : {},
-    )
   })
 
   it('a loop over variables repeats its requests for each of them', async () => {

@@ -165,6 +165,17 @@ describe('the load of a thread group', () => {
     expect(await loadOf(element(type, 'Users', settings as never, home))).toEqual(load)
   })
 
+  it('lets users leave as they have come if a Runtime controller is all that they execute', async () => {
+    const hold = element('RunTime', 'Hold', { 'RunTime.seconds': '30' }, home)
+    expect(await loadOf(group({ users: 5, ramp: 10, loops: 2 }, hold))).toEqual({
+      stages: [
+        { duration: '8s', users: 5 },
+        { duration: '52s', users: 5 },
+        { duration: '8s', users: 0 },
+      ],
+    })
+  })
+
   it('ends with the first error if the plan says so', async () => {
     const stopping = (action: string, users: object): string =>
       plan({}, group(users, home)).replace('on_sample_error">continue', `on_sample_error">${action}`)
@@ -172,9 +183,9 @@ describe('the load of a thread group', () => {
     expect(spec).toMatchObject({ thresholds: ['errors<=0%'], abortOnFail: true })
     expect(skipped).toEqual([])
     expect((await importPlan(stopping('stopthread', { users: 9 }))).skipped).toEqual([])
-    expect((await importPlan(stopping('stopthread', { loops: 5 }))).spec.abortOnFail).toBe(true)
-    expect(skippedOf(await importPlan(stopping('stopthread', { users: 2, loops: 5 })))).toEqual({
-      'Users: stopthread': 'after-error',
+    expect(await importPlan(stopping('stopthread', { users: 2, loops: 5 }))).toMatchObject({
+      spec: { steps: [{ onFailure: 'stop-user' }] },
+      skipped: [],
     })
   })
 

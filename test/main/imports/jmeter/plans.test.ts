@@ -180,7 +180,7 @@ describe('a JMeter plan', () => {
     expect(Object.keys(requestsOf(result))).toEqual(['Home'])
     expect(skippedOf(result)).toEqual({
       'Users / Foo': 'unsupported',
-      'Home / Sign': 'untranslated',
+      'Home / Sign': 'side-script',
       'Home / Bar': 'unsupported',
       'Users / Query': 'not-http',
     })
@@ -349,7 +349,7 @@ describe('an HTTP sampler', () => {
       cookie('a', 'shop.test') + cookie('b', 'other.test') + cookie('c', ''),
     )
     const { spec } = await importGroup(cookies, http('Home', 'GET /'))
-    expect(spec.request.headers).toEqual({ Cookie: 'a=1; c=1' })
+    expect(spec.request.headers).toEqual({ Cookie: 'a=1' })
   })
 
   it('with a whole URL as its path ignores the parameters', async () => {

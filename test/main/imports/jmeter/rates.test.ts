@@ -53,11 +53,11 @@ it('a user takes its turn before the pause of a sampler, whether that sends a re
   expect(spec.steps![0]).not.toHaveProperty('rateLimit')
 })
 
-it('the pauses of a setUp group that becomes the setup are reported', async () => {
+it('a setUp group with pauses of its own needs code', async () => {
   const pause = element('ConstantTimer', 'Wait', { 'ConstantTimer.delay': '500' })
-  const reasons = async (...parts: string[]) => Object.values(skippedOf(await importPlan(plan({}, ...parts))))
-  expect(await reasons(stage('Setup', 1, pause, a), group(ENDLESS, b))).toEqual(['setup-pauses'])
-  expect(await reasons(stage('Setup', 1, a), group(ENDLESS, pause, b))).toEqual([])
+  const first = async (...parts: string[]) => (await importPlan(plan({}, ...parts))).spec.steps![0]!.before
+  expect(await first(stage('Setup', 1, pause, a), group(ENDLESS, b))).toContain('await sleep(500)')
+  expect(await first(stage('Setup', 1, a), group(ENDLESS, pause, b))).toBeUndefined()
 })
 
 it('Start Next Thread Loop skips the remaining pauses, and repeats a Once Only controller that has failed', async () => {

@@ -81,6 +81,17 @@ const contains = (text: string, scope: string): string =>
   })
 const matches = (path: string, pattern: string): string =>
   get('/json', element('JSONPathAssertion', 'Is', { JSON_PATH: path, EXPECTED_VALUE: pattern, JSONVALIDATION: true }))
+const equals = (path: string, value: string, INVERT = false): string =>
+  get(
+    '/json',
+    element('JSONPathAssertion', 'Is', {
+      JSON_PATH: path,
+      EXPECTED_VALUE: value,
+      JSONVALIDATION: true,
+      ISREGEX: false,
+      INVERT,
+    }),
+  )
 const login = (domain: string): string =>
   element('AuthManager', 'Logins', {
     'AuthManager.auth_list': [
@@ -95,6 +106,7 @@ const flowControl = (action: number): string => element('TestAction', 'Leave', {
 const [nextRound, breakLoop] = [flowControl(4), flowControl(5)]
 const is = (name: string, value: number | string): string => `"\${${name}}" == "${value}"`
 const form = { 'HTTPsampler.Arguments': argumentsOf({ name: 'é' }) }
+const latin = { 'HTTPSampler.contentEncoding': 'ISO-8859-1', 'HTTPsampler.Arguments': argumentsOf({ q: '${city}' }) }
 const JAVA = { 'HTTPSampler.implementation': 'Java' }
 const AUTOMATIC = { 'HTTPSampler.auto_redirects': true, 'HTTPSampler.follow_redirects': false }
 
@@ -179,6 +191,26 @@ const OF_REQUESTS: Record<string, Reference> = {
       'POST /own | application/x-www-form-urlencoded | name=%C3%A9',
       `POST /raw | ${TEXT} | é`,
     ],
+  },
+  'the charset of a sampler applies to its variables': {
+    groups: group(
+      {},
+      defined({ city: 'Köln Süd' }),
+      send('GET /find', latin),
+      http('own', 'POST /own', latin, headers({ 'Content-Type': 'application/x-www-form-urlencoded' })),
+    ),
+    sent: ['GET /find?q=K%F6ln+S%FCd', 'POST /own | application/x-www-form-urlencoded | q=K%F6ln+S%FCd'],
+  },
+  'a URL that Java refuses is not sent': {
+    groups: group(
+      {},
+      get('/orders/${nothing}'),
+      send('GET /find', { 'HTTPsampler.Arguments': argumentsOf({ q: 'a b' }, false) }),
+      a,
+    ),
+    sent: gets('a'),
+    failed: 2,
+    notes: ['unset-in-url', 'invalid-in-url'],
   },
   'a form is encoded as in Java': {
     groups: group(
@@ -279,6 +311,28 @@ const OF_VALUES: Record<string, Reference> = {
     groups: group({}, matches('$.whole', '3.0'), matches('$.price', '1.50')),
     sent: gets('json json'),
     failed: 2,
+  },
+  'an assertion tells 5.0 from 5, and a text from a number': {
+    groups: group(
+      {},
+      equals('$.round', '5'),
+      equals('$.id', '5.0'),
+      matches('$.round', '\\d+'),
+      equals('$.text', '1.50'),
+      equals('$.id', '5', true),
+    ),
+    sent: gets('json json json json json'),
+    failed: 5,
+  },
+  'an assertion holds for a number in any spelling of its kind': {
+    groups: group(
+      {},
+      equals('$.round', '5.00'),
+      equals('$.id', '5'),
+      equals('$.price', '1.5'),
+      equals('$.round', '5', true),
+    ),
+    sent: gets('json json json json'),
   },
   'an empty boundary gives one match': {
     groups: group(

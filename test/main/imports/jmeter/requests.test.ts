@@ -143,7 +143,7 @@ describe('a request of a JMeter plan is the same as in JMeter', () => {
     const { skipped } = await importPlan(
       plan({ words: 'a b' }, group({}, http('Find', 'GET /', fields({ q }, encoded)))),
     )
-    expect(skipped.map(({ sentence }) => sentence.key)).toEqual(Array(notes).fill('imports.skipped.not-encoded'))
+    expect(skipped.map(({ sentence }) => sentence.key)).toEqual(Array(notes).fill('imports.skipped.invalid-in-url'))
   })
 
   it('with the line endings of JSON, if code could sign it', async () => {
@@ -324,22 +324,19 @@ describe('the content encoding of a sampler', () => {
     expect(skippedOf(result)).toEqual({})
   })
 
-  it.each([
-    ['GBK', { ...fields({ city: '北京' }), 'HTTPSampler.DO_MULTIPART_POST': true }],
-    ['IBM037', fields({ city: 'Мир' })],
-  ])('%s is reported where it cannot be used: %j', async (name, settings) => {
-    const result = await importGroup(http('Form', 'POST /s', { ...settings, ...encoding(name) }))
-    expect(skippedOf(result)).toEqual({ [name]: 'charset' })
+  it('is named by the parts of a form', async () => {
+    const settings = { ...fields({ city: '北京' }), 'HTTPSampler.DO_MULTIPART_POST': true, ...encoding('GBK') }
+    const { spec, skipped } = await importGroup(http('Form', 'POST /s', settings))
+    expect([spec.request.multipart, skipped]).toEqual([
+      [{ name: 'city', value: '北京', contentType: 'text/plain; charset=GBK' }],
+      [],
+    ])
   })
-})
 
-it('the fields of a form that are encoded already are not encoded again', async () => {
-  const result = await importGroup(
-    http('Names', 'POST /s', fields({ 'user%5Bname%5D': 'L%C3%B6w', rate: '5%' }, false)),
-    http('Bytes', 'POST /s', fields({ city: 'K%F6ln' }, false)),
-  )
-  expect(requestsOf(result)).toMatchObject({
-    Names: { form: { 'user[name]': 'Löw', rate: '5%' } },
-    Bytes: { body: 'city=K%F6ln' },
+  it('is a gap if it cannot be written', async () => {
+    const { skipped } = await importGroup(
+      http('Form', 'POST /s', { ...fields({ city: 'Мир' }), ...encoding('IBM037') }),
+    )
+    expect(skipped).toMatchObject([{ what: 'Users / Form: IBM037', gap: 'write' }])
   })
 })

@@ -60,13 +60,15 @@ describe('an assertion that is left out', () => {
   it.each([
     ['a script with the name of another', script('Assertion'), 'A / Script'],
     ['an unknown one', element('MD5HexAssertion', 'Hash'), 'A / Hash'],
-  ])('is the first warning of the run: %s', async (_, left, path) => {
+  ])('is named with its consequence: %s', async (_, left, path) => {
     const { skipped } = await importGroup(element('JDBCSampler', 'Query'), first(script('PreProcessor'), left))
-    expect(importWarnings(skipped)).toMatchObject([
-      { path, changesResult: true, message: expect.stringContaining('can pass although JMeter would fail') },
-      {},
-      {},
-    ])
+    expect(importWarnings(skipped)).toContainEqual(
+      expect.objectContaining({
+        path,
+        changesResult: true,
+        message: expect.stringContaining('can pass although JMeter would fail'),
+      }),
+    )
   })
 })
 

@@ -1,30 +1,21 @@
 import { describe, expect, it } from 'vitest'
 import { requestsOf, skippedOf } from '../imported.ts'
-import { element, group, http, importGroup, importPlan, plan, rawBody } from './plan-text.ts'
+import { element, http, importGroup, rawBody } from './plan-text.ts'
+import { hasStepCode } from '../../../../src/shared/task/code.ts'
+import { defined } from './thread-elements.ts'
 
 const script = (type: string, ...lines: string[]): string => element(type, 'Script', { script: lines.join('\n') })
 
 describe('a script in a JMeter plan', () => {
-  it('that sets plain values is translated', async () => {
-    const before = script(
-      'JSR223PreProcessor',
-      'import org.apache.commons.lang3.RandomStringUtils',
-      '// a new user',
-      'def name = RandomStringUtils.randomAlphabetic(6)',
-      'vars.put("email", "${name}@shop.test"); vars.put("pin", RandomStringUtils.randomNumeric(4))',
-      "vars.put('kind', 'new')",
-      'log.info("user: " + name)',
+  it.each([
+    ['JSR223PreProcessor', 'vars.put("kind", "new")'],
+    ['JSR223PostProcessor', 'log.info("done")'],
+    ['JSR223Assertion', 'assert prev.responseCode == "200"'],
+  ])('is executed, however simple it is: %s', async (type, code) => {
+    const { spec, skipped } = await importGroup(
+      http('Home', 'GET /${kind}', {}, script(type, code), defined({ kind: 'old' })),
     )
-    const result = await importGroup(
-      http('Sign up', 'POST /users', rawBody('${email} ${pin} ${kind}'), before),
-      http('Log in', 'POST /login', rawBody('${email}')),
-    )
-    expect(Object.values(requestsOf(result)).map(({ body }) => body)).toEqual([
-      '{{draw.email}} {{draw.pin}} {{vars.kind}}',
-      '{{draw.email}}',
-    ])
-    expect(result.spec.draw).toEqual({ email: '{{string 6 a-zA-Z}}@shop.test', pin: '{{digits 4}}' })
-    expect(result.skipped).toEqual([])
+    expect([hasStepCode(spec), skipped]).toEqual([true, []])
   })
 
   it.each([
@@ -36,40 +27,24 @@ describe('a script in a JMeter plan', () => {
     expect([spec.thresholds, spec.abortOnFail === true]).toEqual([thresholds, start === ''])
   })
 
+  it.each([
+    ['JSR223PostProcessor', 'new File("times.txt") << prev.getTime()', undefined],
+    ['JSR223PostProcessor', 'vars.put("unused", new File("a").text)', undefined],
+    ['JSR223Sampler', 'new File("times.txt").delete()', undefined],
+    ['JSR223PostProcessor', 'prev.successful = new File("a").exists()', 'verdict'],
+    ['JSR223PreProcessor', 'vars.put("key", new File("a").text)', 'write'],
+    ['JSR223PreProcessor', 'props.put("shelf", new File("a").text)', 'write'],
+    ['JSR223PreProcessor', 'sampler.addArgument("a", new File("a").text)', 'write'],
+    ['JSR223Sampler', 'new Socket("shop.test", 9).close()', 'write'],
+  ])('without a translation, a %s with %s is the gap %s', async (type, code, gap) => {
+    const { skipped } = await importGroup(http('Send', 'POST /', rawBody('${key} ${__P(shelf,1)}')), script(type, code))
+    expect(skipped.filter(({ what }) => what === 'Users / Script').map((one) => one.gap)).toEqual([gap])
+  })
+
   it('that shares a GString becomes code', async () => {
     const after = script('JSR223PostProcessor', 'def id = vars.get("id")', 'props.put("id", "${id}")')
     const { spec } = await importGroup(http('Home', 'GET /${__P(id)}', {}, after))
     expect(JSON.stringify(spec)).toContain('putGString')
-  })
-
-  it('that takes values from the response becomes an extraction', async () => {
-    const after = script(
-      'JSR223PostProcessor',
-      'import groovy.json.JsonSlurper',
-      'def json = new JsonSlurper().parseText(prev.getResponseDataAsString())',
-      'vars.put("token", json.data.token.toString())',
-      'vars.put("first", json.items[0].id as String)',
-    )
-    const { spec, skipped } = await importGroup(
-      http('Log in', 'POST /login', {}, after),
-      http('Item', 'GET /items/${first}?token=${token}'),
-    )
-    expect(spec.steps![0]!.extract).toEqual({ token: '$.data.token or keep', first: '$.items[0].id or keep' })
-    expect(skipped).toEqual([])
-  })
-
-  it.each([
-    ['if (prev.getResponseCode() != "200") { AssertionResult.setFailure(true) }', 'status == 200'],
-    ['if (!prev.getResponseCode().equals("201")) {\n  AssertionResult.setFailure(true);\n}', 'status == 201'],
-    ['def text = prev.getResponseDataAsString()\nassert text.contains("ok")', 'body contains "ok"'],
-    [
-      'if (SampleResult.getResponseDataAsString().contains("error")) {\n  AssertionResult.setFailure(true)\n  AssertionResult.setFailureMessage("no")\n}',
-      'body not contains "error"',
-    ],
-  ])('that checks the response becomes a check: %s', async (code, check) => {
-    const { spec, skipped } = await importGroup(http('Home', 'GET /', {}, script('JSR223Assertion', code)))
-    expect(spec.checks).toEqual([check])
-    expect(skipped).toEqual([])
   })
 
   it.each([
@@ -80,18 +55,5 @@ describe('a script in a JMeter plan', () => {
     const result = await importGroup(http('Send', 'POST /', rawBody('${x}'), script('JSR223PreProcessor', code)))
     expect(Object.values(requestsOf(result))[0]!.body).toBe('{{raw step.x}}')
     expect(skippedOf(result)).toEqual({ 'Send / Script': 'untranslated' })
-  })
-
-  it('that changes a variable applies to the requests in its scope', async () => {
-    const send = (name: string, ...code: string[]): string =>
-      http(name, 'POST /', rawBody('${x}'), ...code.map((one) => script('JSR223PreProcessor', one)))
-    const text = (...requests: string[]): string => plan({ x: '1' }, group({}, ...requests))
-    const fixed = send('Fixed', 'vars.put("x", "2")')
-    const random = send('Random', 'vars.put("x", "3")', 'vars.put("x", new Random().nextInt(5) + "")')
-    const result = await importPlan(text(fixed, random))
-    const set = (value: string): object => ({ set: 'x', value })
-    expect(result.spec.flow).toEqual([set('2'), 'Fixed', set('3'), set('{{int 0 4}}'), 'Random'])
-    expect(result.skipped).toEqual([])
-    expect(await importPlan(text(fixed, send('Other')))).toMatchObject({ spec: { vars: { x: '2' } }, skipped: [] })
   })
 })

@@ -1,17 +1,15 @@
 import { expect, it } from 'vitest'
 import { skippedOf } from '../imported.ts'
-import { element, group, http, importPlan, plan, readerOf } from './plan-text.ts'
+import { group, http, importPlan, plan, readerOf } from './plan-text.ts'
 import { csv, get } from './thread-elements.ts'
 
 const home = http('Home', 'GET /', { 'HTTPSampler.domain': '${host}' })
 const imported = (rows: string, ...groups: string[]) =>
   importPlan(plan({}, csv('a.csv', 'host,n'), ...groups), {}, readerOf({ 'a.csv': rows }))
 
-it('a file of one row gives the host and, through a property, the load', async () => {
-  const copy = element('JSR223PostProcessor', 'Copy', { script: 'props.put("n", vars.get("n"))' })
-  const setup = group({}, get('/login', copy)).replace(/ThreadGroup(?!\.)/g, 'SetupThreadGroup')
-  const { spec, skipped } = await imported('one.test,7\n', setup, group({ users: '${__P(n)}' }, home))
-  expect([spec.load.connections, spec.steps!.at(-1)!.request.url, skipped]).toEqual([7, 'http://one.test:8080/', []])
+it('a file of one row gives the host', async () => {
+  const { spec, skipped } = await imported('one.test,7\n', group({}, home))
+  expect([spec.request.url, skipped]).toEqual(['http://one.test:8080/', []])
 })
 
 it('a column with several hosts gives each iteration its own', async () => {

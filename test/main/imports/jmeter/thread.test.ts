@@ -59,7 +59,10 @@ async function executed(groups: string): Promise<(string | number)[]> {
 const [a, b, x] = [get('/a'), get('/b'), get('/${x}')]
 const think = action(0, timer(1000))
 
-it.each(Object.entries(THREAD_PLANS))('sends what JMeter sends for %s', async (_, [groups, sent]) => {
+// Conditions are code, see `with-code.test.ts`.
+const WITHOUT_CODE = Object.entries(THREAD_PLANS).filter(([, [groups]]) => !groups.includes('<IfController'))
+
+it.each(WITHOUT_CODE)('sends what JMeter sends for %s', async (_, [groups, sent]) => {
   expect((await executed(groups)).map(String).sort().join(' ')).toBe(sent)
 })
 
@@ -68,7 +71,6 @@ it.each([
   ['in a module', fragment('Think', think) + group({}, a, module('Think'), b), ['a', 1000, 'b']],
   ['before the first request, and before an action', group({}, timer(50), a, action(200), b), [50, 'a', 300, 'b']],
   ['in a loop', group({}, a, loop(2, timer(50), b), a), ['a', 50, 'b', 50, 'b', 'a']],
-  ['in a branch', group({ loops: 2 }, counter('x'), a, when('${x} == 2', timer(50), b)), ['a', 'a', 50, 'b']],
 ])('pauses for a timer %s', async (_, groups, expected) => {
   expect(await executed(groups)).toEqual(expected)
 })
@@ -168,18 +170,6 @@ it('waits as long as it can without a response timeout', async () => {
 it('defines the variables of thread groups that are all disabled', async () => {
   const { spec } = await imported(group({}, defined({ x: '7' }), x).replace('enabled="true"', 'enabled="false"'))
   expect(spec.vars).toEqual({ x: '7' })
-})
-
-it.each([
-  ['log.warn("none")', 0],
-  ['vars.put("n", "1")', 1],
-  ['prev.successful = false', 1],
-  ['log.warn(vars.remove("n"))', 1],
-  ['log.warn("${__setProperty(n,1)}")', 1],
-])('keeps a script only if it does more than log: %s', async (statement, scripts) => {
-  const script = `def n = vars.get("n")\nif (n.equals("0")) { ${statement} }`
-  const { spec } = await imported(group({}, get('/a', element('JSR223PostProcessor', 'S', { script }))))
-  expect(spec.steps?.filter(({ after }) => after) ?? []).toHaveLength(scripts)
 })
 
 it('needs no expected value for a JSON assertion that does not compare', async () => {

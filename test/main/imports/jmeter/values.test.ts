@@ -35,19 +35,9 @@ describe('texts of a JMeter plan', () => {
     ['${__timeShift(dd/MM/yyyy,31/12/2026,P2D,,)}', '02/01/2027'],
     ['${__P(name,Ada)} ${__property(x,,y)}', '{{vars.name}} {{vars.x}}'],
     ['${__counter(FALSE,)}', '{{seq}}'],
-    ['${__groovy(System.currentTimeMillis())}', '{{now}}'],
-    ['${__groovy(UUID.randomUUID().toString())}', '{{uuid}}'],
-    ['${__groovy("user" + new Random().nextInt(100))}', 'user{{int 0 99}}'],
-    ['${__groovy(new Random().nextInt(6) + 1)}', '{{int 1 6}}'],
-    ['${__groovy(new Date().format("yyyy-MM-dd"))}', '{{date yyyy-MM-dd}}'],
-    ['${__groovy(new Date().plus(3).format("yyyy-MM-dd"),day)}', '{{date +3d yyyy-MM-dd}}'],
-    ['${__groovy(vars.get("low"))}', '{{vars.low}}'],
-    ['${__BeanShell( System.getenv("TOKEN") )}', '{{env.TOKEN}}'],
-    ['${__javaScript(Math.floor(Math.random()*10))}', '{{int 0 9}}'],
     ['${__base64Encode(ada:${low})}', 'YWRhOjI='],
     ['${__base64Encode(ada:${__RandomString(10,abc1,)})}', '{{base64 "ada:" draw.__RandomString_2_0_0}}'],
     ['${__chooseRandom(a\\,b,c,)}', '{{pick "a,b" c}}'],
-    ['${__base64Encode(ada:${__BeanShell(System.getenv("TOKEN"))})}', '{{base64 "ada:" env.TOKEN}}'],
     ['${__V(low)}', '{{vars.low}}'],
     ['${__threadGroupName}/${__samplerName()}', 'Users/Send'],
     ['{{x}} ${low}', "{{'{{'}}x}} {{vars.low}}"],
@@ -71,7 +61,7 @@ describe('texts of a JMeter plan', () => {
     expect(result.spec.data).toMatchObject({
       users: { csv: 'users.csv', columns: ['column1', 'column2'], header: false },
     })
-    expect(skippedOf(result)).toEqual({ '${__CSVRead(no.csv,0)}': 'dynamic' })
+    expect(skippedOf(result)).toEqual({ '${__CSVRead(no.csv,0)}': 'data-file' })
   })
 
   it.each([
@@ -110,7 +100,7 @@ describe('texts of a JMeter plan', () => {
   it('unknown functions and undefined variables are sent as written', async () => {
     const result = await bodyOf('${__groovy(foo("a\\,b"))} ${nothing}')
     expect(result.body).toBe('${__groovy(foo("a\\,b"))} ${nothing}')
-    expect(skippedOf(result)).toEqual({ '${__groovy(foo("a\\,b"))}': 'dynamic' })
+    expect(skippedOf(result)).toEqual({ '${__groovy(foo("a\\,b"))}': 'untranslated' })
   })
 
   it('a property without a value comes from the environment', async () => {
@@ -163,14 +153,14 @@ describe('texts of a JMeter plan', () => {
       recycle: false,
       stopThread: true,
     })
-    const text = plan({}, group({}, csv, http('Send', 'GET /?q=${name}&r=${other}')))
+    const text = plan({}, group({}, csv, http('Send', 'GET /?q=${name}')))
     const result = await importPlan(text, {}, readerOf({ 'data/users.csv': 'id\tname\n1\tAda\n' }))
-    expect(result.spec.request.url).toBe('http://shop.test:8080/?q={{users.name}}&r=${other}')
+    expect(result.spec.request.url).toBe('http://shop.test:8080/?q={{users.name}}')
     expect(result.spec.data).toEqual({ users: { csv: 'data/users.csv', delimiter: '\t', mode: 'unique' } })
-    expect(skippedOf(result)).toEqual({ '${other}': 'undefined' })
+    expect(result.skipped).toEqual([])
     // The console cannot read files, but knows those that were opened with the plan.
     const opened = await importPlan(text, { dataFiles: [{ name: 'users.csv', text: 'id\tname\n1\tAda\n' }] })
-    expect(opened.spec.request.url).toBe('http://shop.test:8080/?q={{users.name}}&r=${other}')
+    expect(opened.spec.request.url).toBe('http://shop.test:8080/?q={{users.name}}')
     expect(opened.spec.data).toEqual(result.spec.data)
   })
 
@@ -349,7 +339,7 @@ describe('extractors of a JMeter plan', () => {
       http('B', 'GET /b/${v}'),
     )
     expect(result.spec.steps![0]).not.toHaveProperty('extract')
-    expect(skippedOf(result)).toEqual({ 'A / J: v': 'extraction', 'A / Query': 'unsupported', '${v}': 'dynamic' })
+    expect(skippedOf(result)).toEqual({ 'A / J: v': 'extraction', 'A / Query': 'unsupported' })
   })
 
   it('apply to all requests in their scope, and the nearest wins', async () => {
@@ -427,7 +417,7 @@ describe('assertions of a JMeter plan', () => {
         JSONVALIDATION: true,
         ISREGEX: false,
       }),
-      ['$.n == 5'],
+      ['$.n == 5', '$.n matches "^(?:5)$"'],
     ],
     [
       'a pattern at a JSON path',

@@ -8,9 +8,9 @@ import { totalIterations } from '../../../../src/shared/task/load/load.ts'
 import { portOf } from '../../../support/closing.ts'
 import { runCode } from '../../../support/code-run.ts'
 import { skippedOf } from '../imported.ts'
-import { CODE_PLANS, post, pre, sampler, stage, STAGE_PLANS } from './code-plans.ts'
+import { CODE_PLANS, post, pre, sampler, STAGE_PLANS } from './code-plans.ts'
 import { argumentsOf, element, group, http, importPlan, plan, rawBody, readerOf } from './plan-text.ts'
-import { counter, csv, defined, extractor, get, loop, parameter, timer } from './thread-elements.ts'
+import { counter, csv, defined, get, loop, parameter, timer } from './thread-elements.ts'
 import { FILES, THREAD_PLANS } from './thread-plans.ts'
 
 let sent: string[] = []
@@ -140,18 +140,17 @@ it('reports what searches the headers of a request', async () => {
 })
 
 it.each([
-  ['log.info(vars.get("x")); // vars.put(name, "1");', 'undefined'],
+  ['log.info(vars.get("x")); // vars.put(name, "1");', undefined],
   ['not a script (', 'dynamic'],
 ])('tells by its syntax whether a script may set a variable: %s', async (script, reason) => {
-  expect(skippedOf(await imported(group({}, get('/${x}', pre(script)))))['${x}']).toBe(reason)
+  expect(skippedOf(await imported(group({}, send('${x}', pre(script)))))['${x}']).toBe(reason)
 })
 
 const UNKNOWN = pre('int n = 1;\nvars.put("x", new com.example.Signer().sign());')
 
-it('keeps a script without a translation as a comment, which needs no rights', async () => {
+it('keeps a script without a translation as a comment', async () => {
   const { spec, skipped } = await imported(group({}, get('/a', UNKNOWN)))
   expect(spec.steps![0]!.before).toContain('// int n = 1;')
-  expect(hasStepCode(spec)).toBe(false)
   expect(skipped).toMatchObject([
     { what: '/a / Before', sentence: { params: { line: 2, unknown: 'com.example.Signer' } } },
   ])
@@ -205,13 +204,11 @@ it('executes the setup once, and a larger one as an earlier scenario', async () 
 })
 
 it.each([
-  ['is extracted before', [extractor('x', '(.)'), post('props.put("t", vars.get("x"));')], '', false],
-  ['is extracted afterwards', [post('props.put("t", vars.get("x"));'), extractor('x', '(.)')], '', true],
-  ['is extracted again', [extractor('x', '(.)'), post('props.put("t", vars.get("x"));')], extractor('x', '(..)'), true],
-  ['is a fixed text', [post('${__setProperty(t,1)};')], '', true],
-])('has code for a property only if it needs it: the value %s', async (_, ofLogin, ofUser, hasCode) => {
-  const { spec } = await imported(stage('Setup', 1, get('/in', ...ofLogin)) + group({}, get('/${__P(t,0)}', ofUser)))
-  expect(hasStepCode(spec)).toBe(hasCode)
+  ['${__groovy(vars.get("low"))}', /^2$/],
+  ['${__groovy("user" + new Random().nextInt(100))}', /^user\d\d?$/],
+  ['${__javaScript(Math.floor(Math.random()*10))}', /^\d$/],
+])('executes the function %s', async (text, expected) => {
+  expect((await run(group({}, defined({ low: '2' }), send(text)))).sent).toMatch(expected)
 })
 
 it('reports a method that code computes, and takes a host from it', async () => {
@@ -258,7 +255,7 @@ it('names what depends on a script without a translation, with its whole place',
   expect(skippedOf(await imported(users))).toEqual({
     [`${name} / Script`]: 'untranslated',
     [`${name} / codes.txt: codes.txt`]: 'written-file',
-    'Script / After': 'of-left-out',
+
     key: 'lost-property',
   })
 })
@@ -279,9 +276,9 @@ it.each([
   expect(skipped).toMatchObject([{ sentence: { params: { unknown } } }])
 })
 
-it('says that a thread does not end at a break outside of a loop', async () => {
+it('ends a thread at a break outside of a loop', async () => {
   const leave = element('TestAction', 'Leave', { 'ActionProcessor.action': 5 })
-  expect(await run(group({}, CODE, get('/a'), leave, get('/b')))).toMatchObject({ sent: 'a', notes: ['breaks-thread'] })
+  expect(await run(group({}, CODE, get('/a'), leave, get('/b')))).toMatchObject({ sent: 'a', notes: [] })
 })
 
 it('does not mask the name of a variable without a value', async () => {

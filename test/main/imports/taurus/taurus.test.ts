@@ -165,13 +165,17 @@ describe('a Taurus scenario', () => {
         },
       },
     })
-    expect(result.spec.flow).toEqual([
+    expect(result.spec.flow).toMatchObject([
       `${SHOP}/login`,
       { transaction: 'buy', do: [`${SHOP}/cart`, { repeat: 3, do: [`${SHOP}/pay`] }] },
-      { if: 'step.role == "admin"', do: [`${SHOP}/admin`] },
-      { if: 'step.role != "admin"', do: [`${SHOP}/home`] },
-      { while: 'step.role == "new"', limit: 10_000, do: [`${SHOP}/wait`] },
-      { forEach: 'step.xs_all', as: 'x', limit: 10_000, do: [`${SHOP}/x`] },
+      { code: expect.stringContaining(`jsString('role') == "admin"`) },
+      { do: [`${SHOP}/admin`] },
+      { code: expect.stringContaining(`jsString('role') != "admin"`) },
+      { do: [`${SHOP}/home`] },
+      { code: expect.any(String) },
+      { while: expect.any(String), do: [`${SHOP}/wait`, {}] },
+      { code: expect.any(String) },
+      { while: expect.any(String), do: [`${SHOP}/x`, {}] },
     ])
     expect(skippedOf(result)).toEqual({ 'login / store-cookie': 'one-jar', 'shop / set-variables a': 'unsupported' })
   })

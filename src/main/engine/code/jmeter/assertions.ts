@@ -27,12 +27,15 @@ export const ASSERTIONS = {
     const items = found.length === 1 && found[0]!.startsWith('[') ? jsonTexts('$[*]', found[0]!) : []
     return [...found, ...items].some((json) => {
       if (expected === null) return json === 'null'
-      if (json.startsWith('"')) return RULES[rule](JSON.parse(json) as string, expected)
+      // Unless it is a pattern, JMeter reads what it expects as JSON, so 5 is not "5".
+      if (json.startsWith('"'))
+        return !(rule === 'equals' && NO_TEXT.test(expected)) && RULES[rule](JSON.parse(json) as string, expected)
       return RULES[rule](numberText(json), rule === 'equals' ? numberText(expected) : expected)
     })
   },
 }
 
+const NO_TEXT = /^(?:-?\d+(?:\.\d+)?|true|false)$/
 const FRACTIONS = new Intl.NumberFormat('en', {
   useGrouping: false,
   minimumFractionDigits: 1,

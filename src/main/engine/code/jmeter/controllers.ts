@@ -53,6 +53,8 @@ export const CONTROLLERS = {
     return String(count)
   },
 
+  stopThread: (thread: Thread): void => thread.stop(),
+  stopTest: (thread: Thread, element: string): void => thread.stop(element),
   wholeNumber: (_: Thread, text: string): number => wholeNumber(text),
 
   /** An endless loop goes on until the flow reports its limit. */

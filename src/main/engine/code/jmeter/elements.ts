@@ -172,6 +172,8 @@ export const ELEMENTS = {
       return context.refuseRequest(`${name} in the URL ${problem}`)
     }
   },
+  refuseUrl: ({ context }: Thread, parameter: string): void =>
+    context.refuseRequest(`the parameter ${parameter} has a character that a URL cannot contain`),
   keepResult: (thread: Thread) => void begin(thread, ''),
   /** JMeter compiles a script once, with the values that its `${…}` had then. */
   firstValue: ({ memory }: Thread, key: string, text: string) => memory.get(key) ?? memory.set(key, text).get(key),

@@ -14,6 +14,9 @@ import { TEXT_FUNCTIONS } from '../../../java/jmeter-text-functions.ts'
 import { TIME_FUNCTIONS } from '../../../java/jmeter-time-functions.ts'
 import { environmentText, propertyText, wholeNumber, wholeOrNull, writeLog } from './thread-objects.ts'
 import type { Thread } from './thread.ts'
+import { loadCodec, formEncoded } from '../../../content/encode-text.ts'
+import type { Codec } from '../../../content/charset-codec.ts'
+import { charsetNamed } from '../../../../shared/task/request/charset.ts'
 
 /** JMeter's functions. They take and give texts. As in JMeter, a request is not sent if one of its functions throws. */
 
@@ -140,9 +143,18 @@ function counter(thread: Thread, key: string, isOfUser: string, variable = ''): 
   return stored(thread, variable.trim(), String(count))
 }
 
-export const FUNCTIONS: Record<string, OfThread> = {
+function bytesIn(text: string, charset: string): Buffer {
+  return codecs.getOrInsertComputed(charset, () => loadCodec(charsetNamed(charset)!)!).encode(text)
+}
+
+const codecs = new Map<string, Codec>()
+
+export const FUNCTIONS: Record<string, (thread: Thread, ...given: string[]) => unknown> = {
+  bytesIn: (_, text, charset) => bytesIn(text, charset),
   ...Object.fromEntries(Object.keys(JMETER_FUNCTIONS).map((name) => [name, call.bind(null, name as FunctionName)])),
   variable: variableText,
+  // For a sampler whose *Content encoding* is not UTF-8.
+  urlEncoded: (_, text, charset) => formEncoded(bytesIn(text, charset)),
   // `jexlString('id')` is "${id}" in a script of JEXL, and `jexlValue('id')` is the same outside of a string.
   ...Object.fromEntries(
     Object.entries(PASTED_PREFIXES).flatMap(([reader, prefix]): [string, OfThread][] => {

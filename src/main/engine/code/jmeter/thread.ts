@@ -142,9 +142,20 @@ export class Thread {
     })
   }
 
+  /** @param ofTest the method or the element that stops the test. Its failure makes a threshold stop the run. */
+  stop(ofTest?: string, context: ScriptContext = this.context): void {
+    this.user.variables.iteration.user.isStopped = true
+    if (ofTest === undefined) context.setNext(null)
+    else context.abort(msg('code.stopAsked', { method: ofTest }))
+  }
+
   #end(sample: Sample, context: ScriptContext): void {
-    const method = Object.keys(sample.stops).find((name) => sample.stops[name])
-    if (method !== undefined) context.abort(msg('code.stopAsked', { method }))
+    const methods = Object.keys(sample.stops).filter((name) => sample.stops[name])
+    if (methods.length > 0)
+      this.stop(
+        methods.find((name) => name !== 'setStopThread'),
+        context,
+      )
     sample.applyChecks()
     sample.isCounted = true
     this.lastSampleOk = sample.isSuccessful

@@ -1,7 +1,7 @@
 import { globalsOfElement, type ScriptKind } from '../../../java/jmeter-names.ts'
 import { textParts } from '../../../java/jmeter-text.ts'
 import type { PlanElement } from '../document/plan.ts'
-import { languageNamed } from '../plain/source.ts'
+import { languageNamed } from './source.ts'
 import { CodeWriter } from './text-code.ts'
 import {
   arrowFunction,
@@ -45,7 +45,7 @@ export function codeOfElement(element: PlanElement, options: CodeOptions = {}): 
   try {
     if (kind === null) throw new UnknownCode(element.type)
     const isFile = settings.file !== ''
-    if (isFile) text = fileText(writer, settings.file, options)
+    if (isFile) text = fileText(settings.file, options)
     const language = languageNamed(settings.language)
     if (language === undefined) throw new UnknownCode(settings.language || 'scriptLanguage')
     const globals = globalsOfElement(kind, element.type.startsWith('BeanShell'))
@@ -87,10 +87,9 @@ export function scriptSettingsOf({ type, properties }: PlanElement): Settings {
   }
 }
 
-function fileText(writer: CodeWriter, written: string, options: CodeOptions): string {
-  const path = writer.fixed(textParts(written))
-  const text = path === null ? null : options.file?.(path)
-  if (text == null) throw new UnknownCode(written)
+function fileText(written: string, options: CodeOptions): string {
+  const text = options.file?.(written)
+  if (text == null) throw new UnknownCode(written, 0)
   return text.replace(/^\uFEFF/, '')
 }
 

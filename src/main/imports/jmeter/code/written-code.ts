@@ -3,7 +3,7 @@ import type { PlanElement } from '../document/plan.ts'
 export interface CodeOptions {
   /** The text of one whole `${…}`, if it is fixed at the import and no secret. */
   fixed?(written: string): string | null
-  /** The text of a script file. */
+  /** The text of a script file. Its path can have variables. */
   file?(path: string): string | null
   /** The names of where the code stands. */
   group?: string
@@ -35,6 +35,7 @@ export interface Code extends Uses {
 
 export interface NoCode {
   ok: false
+  /** 0 if the file of the script cannot be read. `unknown` is then its path. */
   line: number
   /** A class, method or construct; never a value. */
   unknown: string

@@ -1,6 +1,6 @@
 import { textParts, type Reference, type TextPart } from '../../../java/jmeter-text.ts'
 import { parseScript } from '../../../java/parse.ts'
-import { allNodes, type Language, type Node, type Statement } from '../../../java/syntax.ts'
+import type { Language, Node, Statement } from '../../../java/syntax.ts'
 
 /** Gives the text of a `${…}`; null if it is only known during the run. */
 export type Fixed = (written: string) => string | null
@@ -33,26 +33,8 @@ export function referencesIn(text: string | readonly TextPart[]): Reference[] {
   )
 }
 
-/** The name, if the text is one variable and nothing else. */
-export function onlyVariable(text = ''): string | undefined {
-  return /^\$\{(?!__(?!jm__))([^{}()]+)\}$/.exec(text)?.[1]?.trim()
-}
-
 /** `vars.put` for a call of it, `java.io.File` for these names. */
 export function dottedName(node: Node | null): string {
   if (node?.kind === 'name' || (node?.kind === 'call' && node.target === null)) return node.name
   return node?.kind === 'call' || node?.kind === 'property' ? `${dottedName(node.target)}.${node.name}` : ''
-}
-
-/** The variables that the code in a text reads with `vars.get`. @param language if the text itself is code. */
-export function variablesReadBy(text: string, language?: Language): string[] {
-  if (!text.includes('vars.get')) return []
-  const trees = referencesIn(text).map(({ name, given }) => {
-    const inner = languageNamed(name.slice(2))
-    return inner && treeOf(given?.[0] ?? [], inner)
-  })
-  return allNodes([language && treeOf(text, language), trees]).flatMap((node) => {
-    const [name] = node.kind === 'call' && dottedName(node).startsWith('vars.get') ? node.args : []
-    return name?.kind === 'string' && name.parts.length === 1 && typeof name.parts[0] === 'string' ? name.parts[0] : []
-  })
 }
