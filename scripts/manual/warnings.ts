@@ -78,16 +78,12 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'If the warning names a [limit](limits.md#load) or a [rate limit](flow.md#limit-the-rate), raise it. Otherwise [find the cause](../guide/capacity-and-cause.md#find-the-cause) in the target.',
   ],
   'threshold-not-measured': [
-    'A threshold of a script passed without any value, or one on a 3xx status cannot see the redirects that were followed.',
-    'Check the spelling of its metric and tags, or do not follow redirects.',
+    'A threshold of a script passed without any value, as in k6.',
+    'Check the spelling of its metric and tags.',
   ],
   'names-grouped': [
     'A script used more than 1,000 names for its requests, groups or checks, or the code of a step more than 100 for its tests. Or code made too many names for [metrics](metrics.md), or gave one name two types.',
     'Give requests of one kind the same tag `name`, and keep changing values out of the names of tests and metrics.',
-  ],
-  'large-bundle': [
-    'A file of a script has over 100 kB of code; its calls [cost more CPU](scripts.md#packages-from-npm) than in Node.',
-    'This matters only if the generator runs out of CPU. Then import less, or add a worker.',
   ],
   'nothing-sent': [
     'A script sent no request, code skipped every step, or the run ended before anything was measured.',

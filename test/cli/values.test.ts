@@ -143,3 +143,64 @@ describe('auth whose value never comes', () => {
     expect([code, sent, stderr]).toEqual([2, [], expect.stringContaining('auth is never sent')])
   })
 })
+
+test('a threshold on redirects is refused if they are followed', async () => {
+  const task = (follow?: false) => (url: string) => ({
+    transport: { follow: true },
+    thresholds: ['requests{status:302} < 1'],
+    steps: [{ request: { url }, follow }],
+  })
+  expect(await runTask(task())).toMatchObject({ code: 2, sent: [], stderr: expect.stringContaining('cannot see') })
+  expect(await runTask(task(false))).toMatchObject({ code: 0, sent: ['/'] })
+})
+
+describe('a script, as in k6,', () => {
+  const SCENARIOS = "{ a: { executor: 'shared-iterations' }, b: { executor: 'shared-iterations' } }"
+
+  test.for([
+    ["throw new Error('not ready')", 107, 'undefined'],
+    ["exec.test.abort('not ready')", 108, SCENARIOS],
+  ])('writes its summaries after %s in setup()', async ([failure, exitCode, scenarios]) => {
+    const { url, seen } = await serve()
+    const script = `import http from 'k6/http'
+      import exec from 'k6/execution'
+      import { check } from 'k6'
+      export const options = { thresholds: { checks: ['rate==1'] }, scenarios: ${scenarios} }
+      export function setup() { check(http.get('${url}'), { 'is ready': () => false }); ${failure} }
+      export default function () { http.get('${url}load') }
+      export function teardown() { http.get('${url}teardown') }
+      export const handleSummary = ({ root_group }) => ({ 'own.json': JSON.stringify(root_group.groups) })`
+    const { code, stderr, read } = await run('a.js', { 'a.js': script }, [
+      '--summary-export',
+      'k6.json',
+      '-o',
+      'r.json',
+    ])
+    expect([code, stderr, seen.length]).toEqual([exitCode, expect.stringContaining('not ready'), 1])
+    expect(read('own.json')).toMatchObject([{ name: 'setup', checks: [{ name: 'is ready', fails: 1 }] }])
+    expect(read('k6.json').metrics).toMatchObject({
+      http_reqs: { count: 1 },
+      checks: { fails: 1, thresholds: { 'rate==1': true } },
+    })
+    expect(read('r.json').ending.outcome).toBe('could-not-run')
+  })
+
+  test('gets a BigInt of setup() as a number, and sends and hashes the bytes of a body that is not UTF-8', async () => {
+    const bytes = Buffer.from('61d5c562c3a9e28263', 'hex')
+    const { url, seen } = await serve(() => bytes)
+    const script = `import http from 'k6/http'
+      import { md5 } from 'k6/crypto'
+      export const setup = () => ({ id: ${ID}n })
+      export default function ({ id }) {
+        const { body } = http.get('${url}' + typeof id + '/' + id)
+        for (const sent of [body, body.slice(0, 3), { f: body }, md5(body, 'hex')]) http.post('${url}', sent)
+      }`
+    expect((await run('a.js', { 'a.js': script })).code).toBe(0)
+    expect([seen[0].path, seen[1].bytes]).toEqual(['/number/9007199254740992', bytes])
+    expect(seen.slice(2).map(({ body }) => body)).toEqual([
+      'a\ufffd\ufffd',
+      'f=a%D5%C5b%C3%A9%E2%82c',
+      '164e62c594875fc565a760b0fae66322',
+    ])
+  })
+})

@@ -33,11 +33,11 @@ const REQUESTS = [
 ]
 
 const BEFORE = [
-  header('x-title', "pm.iterationData.get('title')"),
+  header('x-title', "pm.iterationData.get('title') + pm.variables.get('title')"),
   header('x-count', 'String((globalThis.count = (globalThis.count ?? 0) + 1))'),
   header('x-known', 'typeof unknown'),
   header('x-sign', "require('crypto').hash('md5', String(pm.request.body ?? ''))"),
-  header('x-id', "String(pm.variables.get('id'))"),
+  header('x-id', "JSON.stringify(pm.variables.get('id'))"),
   "pm.variables.get('cart').items.push(pm.info.iteration)",
 ]
 
@@ -66,7 +66,7 @@ export function generateCodedTask(seed: number, origin: string): CodedTask {
   return {
     shared: ["pm.environment.set('cart', { items: [] })"],
     steps: [...(chance(0.8) ? [loginStep(origin, dice)] : []), ...steps],
-    fields: { data, load: { users: 2, iterationsPerUser: 3 }, transport: { timeout: '5m' } },
+    fields: { data, vars: { shop: 'north' }, load: { users: 2, iterationsPerUser: 3 }, transport: { timeout: '5m' } },
   }
 }
 
@@ -83,7 +83,7 @@ function loginStep(origin: string, { chance, pick }: Dice): CodedStep {
 }
 
 function repeatedStep(name: string, origin: string, { chance, pick }: Dice): CodedStep {
-  const query = `product={{products.id}}&name={{accounts.name}}${chance(0.5) ? '&cart={{step.cart}}' : ''}`
+  const query = `product={{products.id}}&shop={{vars.shop}}&name={{accounts.name}}${chance(0.5) ? '&cart={{step.cart}}' : ''}`
   return {
     name,
     request: { url: `${origin}/${name}?${query}`, ...pick(REQUESTS) },

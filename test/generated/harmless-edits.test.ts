@@ -27,6 +27,14 @@ const EDITS: Record<string, (task: CodedTask) => CodedTask> = {
   'logging the status': adding([], ['console.debug(pm.response.code, pm.response.status)']),
   'code that only reads': adding([READ_VARIABLES, READ_REQUEST], [READ_VARIABLES, READ_REQUEST, READ_RESPONSE]),
   'another header': adding(["pm.request.headers.add({ key: 'x-added', value: '1' })"], []),
+  'giving a value of vars its own value': adding(["pm.variables.set('shop', pm.variables.get('shop'))"], []),
+  'a value for a column at the end of the iteration': (task) => {
+    const last = task.steps.at(-1)!
+    return {
+      ...task,
+      steps: task.steps.with(-1, { ...last, after: ["pm.variables.set('title', 'old')", ...last.after] }),
+    }
+  },
   'shared functions': (task) => {
     const shared = [...task.shared]
     const moved = (line: string) => `f${shared.push(`function f${shared.length + 1}() { ${line} }`)}()`

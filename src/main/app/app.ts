@@ -50,7 +50,7 @@ export interface App {
   /** Whether this process has started the run. */
   hasStarted(runId: string): boolean
   /** Calls into the script of a run that was started here, after the run has ended. */
-  readonly scripts: Pick<ScriptStages, 'scrubberOf' | 'handleSummary'>
+  readonly scripts: Pick<ScriptStages, 'scrubberOf' | 'handleSummary' | 'failedSetup'>
   /** Waits for the teardown of a run that was started here and has ended. Resolves with the error of a script's. */
   tearDown(runId: string): Promise<Error | null>
   /** What a command needs if it loses the cluster of its run; null on a single machine. */

@@ -169,7 +169,7 @@ async function executeScript(command: ScriptCommand): Promise<void> {
   const isClean = await prepareStage(command.spec.script, command.isFollowed === true)
   if (command.type === 'generate') {
     const { generatedArrays } = await import('../script/load/generated-arrays.ts')
-    const sharedArrays = await generatedArrays(command.spec, log)
+    const sharedArrays = await generatedArrays(command.spec)
     return node.send({ type: 'generated', sharedArrays, isReusable: isClean() })
   }
   const wrap = command.isWatched ? await watcher() : await httpDebugOf(command.spec.script)

@@ -1,6 +1,13 @@
+import { originalBytes } from './body-text.ts'
+
 /** URL-encodes the name or value of a form field as k6 does: spaces become `+`. */
 export function escapeField(text: string): string {
-  return encodeURIComponent(text.toWellFormed())
+  const bytes = originalBytes(text)?.toString('latin1')
+  return (bytes?.replace(/[^\w.~-]/g, escaped) ?? encodeURIComponent(text.toWellFormed()))
     .replace(/%20/g, '+')
-    .replace(/[!'()*]/g, (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`)
+    .replace(/[!'()*]/g, escaped)
+}
+
+function escaped(byte: string): string {
+  return `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`
 }

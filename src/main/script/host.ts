@@ -91,6 +91,8 @@ export interface ScriptRequest {
   isExpected(status: number): boolean
 }
 
+export const MAX_BODY_MIB = 64
+
 export interface ScriptReply {
   /** 0 without a response. */
   status: number
@@ -101,6 +103,8 @@ export interface ScriptReply {
   setsCookies?: boolean
   /** Decoded, if the response was compressed. Null if the script does not need it. */
   body: Uint8Array | null
+  /** The body is longer than {@link MAX_BODY_MIB}, so `body` has only its beginning. */
+  isCut?: boolean
   /** The body as UTF-8, from a host that has it at a lower cost than the bytes. */
   text?: string | undefined
   /** The body with one character per byte, if it is valid UTF-8. */

@@ -113,7 +113,6 @@ export const WARNING_KINDS = [
   'only-redirects',
   'threshold-not-measured',
   'names-grouped',
-  'large-bundle',
   'nothing-sent',
   'no-response',
   'connections-lost',

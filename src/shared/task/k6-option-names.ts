@@ -7,6 +7,12 @@ export const K6_OPTION_NAMES: readonly string[] =
   'batch batchPerHost blacklistIPs blockHostnames discardResponseBodies dns duration executionSegment handleSummaryTimeout hosts httpDebug httpDebugRedact insecureSkipTLSVerify iterations localIPs maxRedirects minIterationDuration noConnectionReuse noCookiesReset noSetup noSummary noTeardown noVUConnectionReuse rps scenarios setupTimeout stages summaryTimeUnit summaryTrendStats systemTags tags teardownTimeout throw thresholds tlsAuth tlsCipherSuites tlsVersion userAgent vus'.split(
     ' ',
   )
+
+/** Whether a field of `options` is probably misspelt. `k6 run` has no use for those of its cloud either. */
+export function isUnknownOption(name: string): boolean {
+  return !K6_OPTION_NAMES.includes(name) && !/^(?:cloud|ext|noUsageReport|noColor)$/.test(name)
+}
+
 const SCENARIO =
   'duration env exec executor gracefulRampDown gracefulStop iterations maxDuration maxVUs options preAllocatedVUs rate stages startRate startTime startVUs tags timeUnit vus'.split(
     ' ',

@@ -3,6 +3,7 @@ import { msg } from '../messages/en/store.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { withTextsForCode } from './code-texts.ts'
 import { withFormerCsvValues } from './csv-values.ts'
+import { withFormerExtractedTypes } from './extracted-types.ts'
 import { withLiteralBraces } from './literal-braces.ts'
 
 /**
@@ -21,7 +22,12 @@ export type StoredTask = TaskSpec & { format?: number }
  */
 export type TaskMigration = (spec: TaskSpec) => TaskSpec
 
-const TO_FORMAT_2: readonly TaskMigration[] = [withLiteralBraces, withTextsForCode, withFormerCsvValues]
+const TO_FORMAT_2: readonly TaskMigration[] = [
+  withLiteralBraces,
+  withFormerExtractedTypes,
+  withTextsForCode,
+  withFormerCsvValues,
+]
 
 /** The first leads from format 1 to 2, and so on. Only append, and never change one that is released. */
 const MIGRATIONS: readonly TaskMigration[] = [(spec) => TO_FORMAT_2.reduce((task, migrate) => migrate(task), spec)]

@@ -106,14 +106,15 @@ test('the variables of the setup reach all users in their scopes, and the teardo
     pm.environment.set('token', token)
     pm.collectionVariables.set('shop', { id, visits: 0 })
     pm.globals.set('api.version', 2)
-    pm.variables.set('until', new Date())
+    pm.variables.set('until', new Date(5))
+    pm.variables.set('known', new Map())
     pm.collectionVariables.unset('old')
     pm.environment.set('id', Number(pm.environment.get('id')) + 1)`
   const work = `pm.collectionVariables.get('shop').visits++
     const [globals, collection] = [pm.globals.toObject(), pm.collectionVariables.toObject()]
     pm.request.body = { mode: 'raw', raw: JSON.stringify([globals, collection, Object.keys(pm.environment.toObject()).sort()]) }`
   const tell =
-    "pm.variables.set('text', [pm.summary.schema, pm.summary.verdict, pm.summary.ending.warnings.some(({ kind }) => kind === 'teardown-missing'), pm.summary.ledger.completed, pm.globals.get('api.version')].join(' '))"
+    "pm.variables.set('text', [pm.summary.schema, pm.summary.verdict, pm.summary.ending.warnings.some(({ kind }) => kind === 'teardown-missing'), pm.summary.ledger.completed, pm.globals.get('api.version'), pm.variables.get('until').getTime()].join(' '))"
   const spec = {
     ...COMMON,
     load: { users: 2, iterationsPerUser: 2 },
@@ -139,7 +140,7 @@ test('the variables of the setup reach all users in their scopes, and the teardo
   })
   expect(lines).toEqual([
     { level: 'info', text: 'got •••', stage: 'setup' },
-    { level: 'warn', text: expect.stringContaining('until is a Date'), stage: 'setup' },
+    { level: 'warn', text: expect.stringContaining('known is a Map'), stage: 'setup' },
     { level: 'info', text: 'told', stage: 'teardown' },
   ])
   const ofVisit = (visits: number) =>
@@ -150,7 +151,7 @@ test('the variables of the setup reach all users in their scopes, and the teardo
       .slice(1)
       .map(({ path, body }) => `${path} ${body}`)
       .sort(),
-  ).toEqual([...[1, 1, 2, 2].map(ofVisit), '/chat stampede.summary/1 failed false 4 2'])
+  ).toEqual([...[1, 1, 2, 2].map(ofVisit), '/chat stampede.summary/1 failed false 4 2 5'])
   expect(JSON.stringify(await api['run.export']({ id }))).not.toContain(TOKEN)
 })
 

@@ -20,12 +20,6 @@ test('a missed wait aborts the run, although the script catches the error', asyn
   expect(paths).not.toContain('/second')
 })
 
-test('the result of a large bundle says that its calls cost more', async () => {
-  const { code, output } = await run(`${VISIT}export default () => visit('a')\n${'Date.now();'.repeat(10_000)}`)
-  expect(code).toBe(0)
-  expect(output).toContain('contains a large bundle or library')
-})
-
 describe('a script that imports k6/browser', () => {
   const options = `export const options = { scenarios: { api: { executor: 'shared-iterations' },
     ui: { executor: 'shared-iterations', exec: 'ui', options: { browser: { type: 'chromium' } } } } }`

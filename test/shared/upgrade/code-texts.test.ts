@@ -21,6 +21,22 @@ test('the code of a stored task gets as text what it got as text', async () => {
   expect((await runCode(upgradeTask(stored))).log).toEqual(['string,number,string,string'])
 })
 
+test('a stored task sends a text from a page as the JSON that it looks like, and its code gets the text', async () => {
+  const { url, seen } = await serve('id=7')
+  const stored = requireTaskSpec({
+    load,
+    steps: [
+      {
+        request: { url },
+        extract: { id: 'body "id=(.)" or "none"' },
+        after: "console.log(typeof pm.variables.get('id'))",
+      },
+      { request: { url, body: '[{{json id}}]' } },
+    ],
+  })
+  expect([(await runCode(upgradeTask(stored))).log, seen[1].body]).toEqual([['string'], '[7]'])
+})
+
 test('a task without code gets none', () => {
   const stored = requireTaskSpec({ load, steps: [{ request: { url: 'http://127.0.0.1/' }, extract: { id: '$.id' } }] })
   expect(upgradeTask(stored)).toEqual(stored)

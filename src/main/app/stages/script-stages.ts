@@ -55,6 +55,15 @@ export interface ScriptTeardown {
   error: Error | null
 }
 
+export interface FailedSetup {
+  runId: string
+  spec: ScriptTask
+  setup: StageResults
+  error: unknown
+  startedAt: number
+  ms: number
+}
+
 interface StartedRun {
   spec: ScriptTask
   setup: StageResults
@@ -67,6 +76,8 @@ interface StartedRun {
  * node on which the run was started. Stages that follow each other soon share a process.
  */
 export class ScriptStages {
+  /** The latest, if summaries are called. */
+  failedSetup: FailedSetup | null = null
   readonly #parts: ScriptStagesParts
   /** Ends a `setup()` when the app is closed. */
   readonly #closing = new AbortController()
@@ -83,8 +94,7 @@ export class ScriptStages {
     for (const [id, { teardown }] of this.#runs) if (teardown !== null) this.#runs.delete(id)
     const kept = new KeptProcess(this.#closing.signal)
     const script = await this.#withArrays({ ...spec, script: withPlannedUsers(spec, spec.script) }, kept)
-    const called = await this.#execute('setup', runId, { spec: { ...spec, script }, kept })
-    refuseFailed('setup', called)
+    const called = await this.#setUp(runId, { ...spec, script }, kept)
     const setupData = JSON.stringify(called?.value)
     const ready: ScriptTask = { ...spec, script: { ...script, ...(setupData === undefined ? {} : { setupData }) } }
     this.#runs.set(runId, { spec: ready, setup: called?.results ?? NO_RESULTS, kept, teardown: null })
@@ -95,6 +105,23 @@ export class ScriptStages {
       this.#parts.onSetup?.(runId, called.results)
     }
     return ready
+  }
+
+  async #setUp(runId: string, spec: ScriptTask, kept: KeptProcess): Promise<CalledScript | null> {
+    const startedAt = Date.now()
+    let called: CalledScript | null = null
+    try {
+      called = await this.#execute('setup', runId, { spec, kept })
+      refuseFailed('setup', called)
+      return called
+    } catch (error) {
+      const setup = called?.results ?? NO_RESULTS
+      // As in k6, there is no teardown, but a summary.
+      this.#runs.set(runId, { spec, setup, kept, teardown: Promise.resolve({ stages: null, error: null }) })
+      if (this.#parts.callsSummary === true && !this.#closing.signal.aborted)
+        this.failedSetup = { runId, spec, setup, error, startedAt, ms: Math.max(1, Date.now() - startedAt) }
+      throw error
+    }
   }
 
   /** Adds the shared arrays that each thread would otherwise create differently (`generated-arrays.ts`). */

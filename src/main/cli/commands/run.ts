@@ -90,7 +90,10 @@ async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outp
         ).readBaseline(flags.baseline, spec.name, app.api, task.prepared.environment, variantOf(spec), task.prepared)
   const gate = flags.failOn === undefined ? null : (await import('./baseline-gate.ts')).openGate(flags, baseline, spec)
   for (;;) {
-    const ended = await runOnce(app, task, flags, outputs)
+    const ended = await runOnce(app, task, flags, outputs).catch(async (error: unknown) => {
+      await reportFailedSetup(app, task, spec, flags, outputs)
+      throw error
+    })
     if (typeof ended === 'number') return ended
     const { runId, signal } = ended
     // The run is over, so ignore a single Ctrl-C or SIGTERM: it would only lose the result.
@@ -116,6 +119,22 @@ async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outp
       signals.close()
     }
   }
+}
+
+/** As in k6, a script whose `setup()` has failed gets its summaries. A pipeline would otherwise read those of an earlier run. */
+async function reportFailedSetup(
+  app: App,
+  task: SingleTask,
+  spec: TaskSpec,
+  flags: RunFlags,
+  outputs: Outputs,
+): Promise<void> {
+  const failed = app.scripts.failedSetup
+  if (failed === null) return
+  const summary = (await import('../../app/stages/failed-setup.ts')).summaryOfFailedSetup(failed, task.id)
+  const printed = await summaryOfScript(app, spec.script!, failed.runId, summary)
+  const source = { summary, spec, run: null, baseline: null }
+  await outputs.summary(source, terminalLanguage(flags.lang), flags.color, printed ?? '')
 }
 
 /** Prints the headline on stderr if the run has failed or has warnings, which a script's own summary does not say. */

@@ -8,7 +8,7 @@ import { typeNameOf, valueNameOf, VALUE_TYPES } from '../../../shared/task/expre
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { providedValues } from '../../../shared/task/steps/code-values.ts'
 import { jsonColumnName } from '../../../shared/task/values/json-columns.ts'
-import { parseScopedName, REMOVED, type SetupScope } from '../../../shared/task/values/setup-variables.ts'
+import { DATE, parseScopedName, REMOVED, type SetupScope } from '../../../shared/task/values/setup-variables.ts'
 import { writtenValueAt, type WrittenValue } from '../../../shared/task/values/changing-values.ts'
 import { jsonCellOf, variableValue, type Rows, type ValueSources } from '../request/variables.ts'
 import type { IterationValues } from '../iteration/conditions.ts'
@@ -133,6 +133,7 @@ export class TaskVariables {
   /** An object stays JSON until code asks for it, so users do not share it. */
   #ofJson(json: string, type?: string): CodeVariable {
     if (type === undefined && /^\s*[[{]/.test(json)) return { type: 'json', value: json }
+    if (json.startsWith(DATE)) return typedVariable(new Date(JSON.parse(json.slice(DATE.length)) as string), type)
     return typedVariable(valueOfJson(json, this.#keepsTypes), type)
   }
 
@@ -145,7 +146,11 @@ export class TaskVariables {
       const [{ name }, scope] = [scoped, this.fixed[scoped.scope]]
       if (json === REMOVED) scope.delete(name)
       else scope.set(name, { ...this.#ofJson(json, scope.get(name)?.type), origin: 'code' })
-      if (values[name] === json || JSON.stringify(values[name]) === json) ofCode.add(name)
+      if (
+        values[name] === json ||
+        JSON.stringify(values[name]) === (json.startsWith(DATE) ? json.slice(DATE.length) : json)
+      )
+        ofCode.add(name)
     }
     for (const [name, text] of Object.entries(values)) {
       if (text === null || ofCode.has(name) || isField(name) || name.includes(':')) continue

@@ -77,8 +77,9 @@ export class UserVariables implements UserValues, ScopeOwner {
     this.#onChange?.()
     const text = textIfAny(value)
     if (text !== null) this.#sink.variableSet?.(this.iteration, name, text)
-    const lostKind = value instanceof Date || (text === null && value != null) ? value.constructor?.name : undefined
-    this.#sink.variableChanged?.(this.iteration, { scope, name, text, isJson: isJsonValue(value), lostKind })
+    const lostKind = text === null && value != null ? value.constructor?.name : undefined
+    const isDate = value instanceof Date && !this.habits.passesAsJson
+    this.#sink.variableChanged?.(this.iteration, { scope, name, text, isJson: isJsonValue(value), isDate, lostKind })
   }
 
   rowOf(name: string): string | undefined {

@@ -134,21 +134,28 @@ function compileFind(extraction: Extraction, path: string, context: Context): Ex
   const which = 'which' in extraction ? extraction.which : 1
   const decode = which === 'all' ? decodedList : decodedText
   const readsBody = IN_BODY.has(extraction.source)
+  const { source, isJson } = extraction
+  const isTyped = which === 'all' || context.fields.length > 0 || source === 'status' || source === 'timing'
   // `$.count or "0"` stands for a number.
-  const mayBeJson = extraction.source === 'json' || which === 'all' || context.fields.length > 0
-  const typeOfFallback = mayBeJson && isJsonText(extraction.otherwise ?? '') ? VALUE_TYPES.json : VALUE_TYPES.unknown
+  const typeOfFallback =
+    isTyped || isJson || source === 'json' ? typeByLook(extraction.otherwise ?? '') : VALUE_TYPES.string
   return (exchange, jar, n, row) => {
-    context.last.type = which === 'all' || context.fields.length > 0 ? VALUE_TYPES.json : VALUE_TYPES.unknown
+    context.last.type = isTyped ? VALUE_TYPES.json : VALUE_TYPES.string
     const found = find(exchange, jar, n, row)
-    if (found === null) context.last.type = typeOfFallback
     let value = extraction.isDecoded ? decode(found) : found
     context.last.found = value
+    if (value === null) context.last.type = typeOfFallback
+    else if (isJson) context.last.type = typeByLook(value)
     // A part of a body shows neither that a value is missing nor which is the last.
     if (!readsBody || exchange.unread == null) value ??= extraction.otherwise ?? null
     else if (which === 'last' || which === 'all' || reachesEnd(found, exchange)) value = null
     if (value === null) context.last.type = context.last.found = null
     return value
   }
+}
+
+function typeByLook(text: string): string {
+  return isJsonText(text) || /^-?[1-9]\d*$/.test(text) ? VALUE_TYPES.json : VALUE_TYPES.string
 }
 
 /** Whether a value may go on in the part of the body that was not read. */
@@ -238,9 +245,12 @@ function objectFinderOf(extraction: Extraction, path: string, { fields, seed }: 
       const scope = { ...exchange, ...item, unread: null }
       const members = fields.flatMap((field) => {
         const value = field.find(scope, jar, n, row)
-        const isList =
-          'which' in field.extraction && field.extraction.which === 'all' && value !== field.extraction.otherwise
-        return value === null ? [] : [`"${field.name}":${isList ? value : JSON.stringify(value)}`]
+        if (value === null) return []
+        const { extraction: own } = field
+        const isJson = own.isJson
+          ? typeByLook(value) === VALUE_TYPES.json
+          : 'which' in own && own.which === 'all' && value !== own.otherwise
+        return [`"${field.name}":${isJson ? value : JSON.stringify(value)}`]
       })
       return `{${members.join(',')}}`
     }

@@ -78,7 +78,8 @@ export interface VariableChange {
   text: string | null
   /** The value is no string, and the text is its JSON. */
   isJson: boolean
-  /** Such as `Date` or `Map`, if the value is of a kind that JSON does not have. */
+  isDate: boolean
+  /** Such as `Map`, if the value has no text. */
   lostKind?: string | undefined
 }
 

@@ -231,7 +231,7 @@ function resultsIn(tally: Tally, spec: TaskSpec): StageResults {
 
 /**
  * Converts what `setup()` returned to plain JSON values. k6 does this in Go, which keeps more than `JSON.stringify()`:
- * undefined fields, sets, maps and bytes. Throws if the value has a cycle.
+ * undefined fields, sets, maps, bytes, and a `BigInt` as a rounded number. Throws if the value has a cycle.
  */
 function plainSetupData(returned: unknown): unknown {
   const text = returned === undefined ? undefined : JSON.stringify(returned, (_, value: unknown) => asInGo(value))
@@ -239,6 +239,7 @@ function plainSetupData(returned: unknown): unknown {
 }
 
 function asInGo(value: unknown): unknown {
+  if (typeof value === 'bigint') return Number(value)
   if (typeof value !== 'object' || value === null) return value ?? null
   if (value instanceof Set || value instanceof Map) return [...value]
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')

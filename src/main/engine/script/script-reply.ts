@@ -86,6 +86,7 @@ function fieldsOf(head: string): ScriptReply['headers'] {
 export class Reply implements ScriptReply {
   readonly status: number
   readonly error: Failure | null
+  isCut = false
   private kept: KeptBody | null
   private readonly head: string
   private fields: ScriptReply['headers'] | null = null

@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../shared/errors.ts'
-import type { ScriptHost, ScriptReply, ScriptRequest } from '../../script/host.ts'
+import type { ScriptReply, ScriptRequest } from '../../script/host.ts'
 import type { Exchange as CollectedResponse } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
 import { micros } from '../measure/recorder.ts'
@@ -76,7 +76,6 @@ export interface ScriptRequestSink<User> {
 
 export type ScriptRequestsParts<User> = Pick<ScriptTargetsParts, 'spec' | 'options' | 'mayReach' | 'perUser'> & {
   sink: ScriptRequestSink<User>
-  log: ScriptHost['log']
 }
 
 /** Sends the requests of all virtual users of a thread, and gives each of them its reply. */
@@ -84,7 +83,6 @@ export class ScriptRequests<
   User extends { readonly connections: UserConnections; readonly isCancelled?: boolean },
 > implements RequestSource {
   readonly #sink: ScriptRequestSink<User>
-  readonly #log: ScriptHost['log']
   readonly #targets: ScriptTargets
   readonly #exchanges: ScriptExchange<User>[] = []
   readonly #free: ScriptExchange<User>[] = []
@@ -93,9 +91,8 @@ export class ScriptRequests<
   /** Timings of the connection that has just opened. Its first request is sent synchronously and picks them up. */
   #opened = KEPT_CONNECTION
 
-  constructor({ sink, log, ...parts }: ScriptRequestsParts<User>) {
+  constructor({ sink, ...parts }: ScriptRequestsParts<User>) {
     this.#sink = sink
-    this.#log = log
     this.#targets = new ScriptTargets({
       ...parts,
       source: this,
@@ -272,12 +269,11 @@ export class ScriptRequests<
       const wrong = this.#decoder.decode(response, headText)
       if (wrong !== null) return this.#fail(exchange, { kind: 'protocol', message: wrong }, now)
       content = response.body
-      if (content.length === MAX_BODY_BYTES)
-        this.#log('warn', `${exchange.name}: a script gets only the first ${MAX_BODY_BYTES / 2 ** 20} MiB of a body.`)
     }
     this.#sink.responded(exchange, status, head, body)
     const kept = content === null ? null : keepBody(content, content !== body)
     const reply = new Reply(status, headText, kept, null, timesOf(exchange), target!)
+    reply.isCut = content?.length === MAX_BODY_BYTES
     const { resolve, user } = exchange
     this.#release(exchange)
     if (user?.isCancelled !== true) resolve(reply)

@@ -1,3 +1,4 @@
+import { MAX_BODY_MIB } from '../../script/host.ts'
 import { isIP } from 'node:net'
 import { errorReason } from '../../../shared/errors.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -70,7 +71,8 @@ const LONGEST_TIMEOUT_MS = 2 ** 30
 /** Makes a lane for all timeouts notice them within 20 ms. */
 const WATCH_MS = 2_000
 /** Larger responses are cut off. */
-export const MAX_BODY_BYTES = 64 * 1024 * 1024
+/** One byte more than a script can read, which shows that a body is too long. */
+export const MAX_BODY_BYTES: number = MAX_BODY_MIB * 2 ** 20 + 1
 
 /** One lane for each target of a script, created when the script first sends to it. */
 export class ScriptTargets {

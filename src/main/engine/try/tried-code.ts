@@ -3,7 +3,7 @@ import { english } from '../../../shared/messages/message.ts'
 import type { TriedCode, TryStep } from '../../../shared/contract/try-event.ts'
 import { typeNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
 import { secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
-import { REMOVED, scopedName } from '../../../shared/task/values/setup-variables.ts'
+import { DATE, REMOVED, scopedName } from '../../../shared/task/values/setup-variables.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { secretsKeeper } from '../iteration/code-secrets.ts'
 import type { CodeLog } from '../code/code-user.ts'
@@ -112,11 +112,14 @@ export class CodeWatcher {
     return step
   }
 
-  #changed(iteration: Iteration, { scope, name, text, isJson, lostKind }: VariableChange): void {
+  #changed(iteration: Iteration, { scope, name, text, isJson, isDate, lostKind }: VariableChange): void {
     if (lostKind !== undefined && this.#passesValues)
-      this.log('warn', english(msg('code.passedAsJson', { name, kind: lostKind })))
+      this.log('warn', english(msg('code.notPassedOn', { name, kind: lostKind })))
     const { variables } = this.#of(iteration)
-    this.values.set(scopedName(name, scope), text === null ? REMOVED : isJson ? text : JSON.stringify(text))
+    this.values.set(
+      scopedName(name, scope),
+      text === null ? REMOVED : isJson ? text : (isDate ? DATE : '') + JSON.stringify(text),
+    )
     if (text === null) {
       variables.delete(name)
       this.values.delete(name)

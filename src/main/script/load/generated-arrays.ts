@@ -1,6 +1,7 @@
+import { AppError } from '../../../shared/errors.ts'
+import { msg } from '../../../shared/messages/en/script.ts'
 import { MAX_ARRAYS_CHARACTERS, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import type { ScriptHost } from '../host.ts'
 import { programOf } from './script-program.ts'
 import { compiledOf } from './compiled-scripts.ts'
 
@@ -14,12 +15,11 @@ import { compiledOf } from './compiled-scripts.ts'
 const CLOCK_SHIFT_MS = 61_001
 
 /**
- * Executes the init code twice, and returns the shared arrays that came out differently, as JSON texts by name.
- * @param log receives a warning for each such array that is too large.
+ * Executes the init code twice, and returns the shared arrays that came out differently, as JSON texts by name. One that is
+ * too large is left to each thread. Throws AppError `bad-input` if `setup()` or `teardown()` could then see other values.
  */
 export async function generatedArrays(
   task: Pick<TaskSpec, 'transport'> & { script: ScriptSpec },
-  log: ScriptHost['log'],
 ): Promise<Record<string, string>> {
   const script = await compiledOf(task.script)
   const create = async (): Promise<Map<string, string>> => (await programOf(task, script, () => {})).readArrays()
@@ -30,8 +30,9 @@ export async function generatedArrays(
   for (const [name, json] of first) {
     if (json === second.get(name)) continue
     if (json.length > room) {
-      log('warn', `The SharedArray "${name}" is too large to share. setup() and each thread generate different values.`)
-      continue
+      const { functions } = await (await programOf(task, script, () => {})).readExports(() => undefined)
+      if (!functions.includes('setup') && !functions.includes('teardown')) continue
+      throw new AppError('bad-input', msg('script.arrayTooLarge', { name }), { hint: msg('script.fixedArray') })
     }
     found.push([name, json])
     room -= json.length

@@ -1,5 +1,5 @@
 import { AppError, problem, type Problem } from '../../../shared/errors.ts'
-import { K6_OPTION_NAMES, withUsualNames } from '../../../shared/task/k6-option-names.ts'
+import { isUnknownOption, K6_OPTION_NAMES, withUsualNames } from '../../../shared/task/k6-option-names.ts'
 import { isRecord } from '../../../shared/records.ts'
 import type { ReadScript } from './read-script.ts'
 import { lineFinder, optionProblems } from './script-options.ts'
@@ -87,7 +87,7 @@ async function configuredOptions(text: string, path: string, notes: Problem[]): 
   if (isRecord(content)) {
     const options = withUsualNames(withoutNulls(content))
     for (const [name, value] of Object.entries(options))
-      if (isSet(value) && !K6_OPTION_NAMES.includes(name)) notes.push(problem(name, msg('k6.noEffect')))
+      if (isSet(value) && isUnknownOption(name)) notes.push(problem(name, msg('k6.noEffect')))
     return onlyOptions(options)
   }
   throw new AppError('bad-input', `${path} does not contain k6 options.`, {

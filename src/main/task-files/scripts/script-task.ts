@@ -1,4 +1,4 @@
-import { AppError } from '../../../shared/errors.ts'
+import { AppError, inputError, problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
 import { withMaskedTags } from '../../../shared/task/secrets/mask-script.ts'
@@ -11,7 +11,7 @@ import type { ReadScript } from './read-script.ts'
 import { lineFinder, optionProblems } from './script-options.ts'
 import { divideThresholds, joinThresholds } from '../../../shared/task/thresholds/scenario-thresholds.ts'
 import { k6Duration } from '../../../shared/task/k6-duration.ts'
-import { K6_OPTION_NAMES } from '../../../shared/task/k6-option-names.ts'
+import { isUnknownOption } from '../../../shared/task/k6-option-names.ts'
 import { totalIterations } from '../../../shared/task/load/load.ts'
 
 /** Turns a k6 script into a task. Its options become the load, thresholds, connection settings and tags. */
@@ -21,7 +21,7 @@ type Fields = Record<string, unknown>
 /** The default timeout of a request in k6. */
 const TIMEOUT = '60s'
 /** Options of k6 that have no effect here, besides those that Stampede does not know. */
-const WITHOUT_EFFECT = ['dns', 'executionSegment', 'localIPs', 'systemTags', 'tlsCipherSuites', 'tlsVersion']
+const WITHOUT_EFFECT = ['dns', 'localIPs', 'systemTags', 'tlsCipherSuites', 'tlsVersion']
 
 /** Throws AppError `bad-input` with the places of wrong options. */
 export function checkOptions({ script, options, metrics }: ReadScript): void {
@@ -47,6 +47,8 @@ export function taskOfScript(
 ): { task: Fields & { transport: Fields }; notes: ImportNotes } {
   const notes = new ImportNotes()
   const { options } = read
+  if (isSet(options['executionSegment']))
+    throw inputError([problem('options.executionSegment', msg('script.noSegments'), msg('script.useWorkers'))])
   const scenarios = scenariosOf(options)
   const names = scenario === undefined ? Object.keys(scenarios) : [scenario]
   if (given === null && load === null) for (const one of names) refuseBrowser(one, scenarios[one])
@@ -59,8 +61,7 @@ export function taskOfScript(
           ? severalScenarios(read, scenarios, notes)
           : singleScenario(read, scenarios, names[0], notes)
   for (const [option, value] of Object.entries(options))
-    if (isSet(value) && (WITHOUT_EFFECT.includes(option) || !K6_OPTION_NAMES.includes(option)))
-      notes.skip(option, 'unsupported')
+    if (isSet(value) && (WITHOUT_EFFECT.includes(option) || isUnknownOption(option))) notes.skip(option, 'unsupported')
   const transport = { timeout: TIMEOUT, ...k6Transport(options, notes), follow: false }
   return { task: { name, ...workload, transport }, notes }
 }

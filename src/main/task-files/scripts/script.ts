@@ -213,6 +213,8 @@ function withFlaggedOptions(written: Fields, { load, flags, firstUsers }: Flagge
 
 /** Variables that are read elsewhere, or that ask for what Stampede does anyway. */
 const READ_ELSEWHERE = /^K6_(VUS|DURATION|ITERATIONS|STAGES|LOCAL_IPS|SUMMARY_EXPORT|NO_USAGE_REPORT|CSV_FILENAME)$/
+/** Of the cloud and the browser of k6, and of outputs that are refused or named where they are chosen. */
+const OF_OTHER_PARTS = /^K6_(CLOUD|BROWSER|PROMETHEUS_RW|INFLUXDB|STATSD|KAFKA)_|^K6_VERSION$/
 const OF_OUTPUTS = /^K6_(OUT|WEB_DASHBOARD(_EXPORT)?)$/
 const OF_OTLP =
   /^K6_OTEL_(EXPORTER_(PROTOCOL|TYPE)|(GRPC|HTTP)_EXPORTER_(ENDPOINT|INSECURE)|HTTP_EXPORTER_URL_PATH|EXPORT_INTERVAL|HEADERS|SERVICE_(NAME|VERSION)|TLS_(CERTIFICATE|CLIENT_(CERTIFICATE|KEY)|INSECURE_SKIP_VERIFY)|METRIC_PREFIX)$/
@@ -224,6 +226,7 @@ export function unusedSettings({ env: read = {} }: ScriptSpec, flags: RunFlags, 
       ? flags.readsK6Outputs === true
       : READ_ELSEWHERE.test(name) ||
         OF_OTLP.test(name) ||
+        OF_OTHER_PARTS.test(name) ||
         Object.hasOwn(read, name) ||
         K6_SETTINGS.some(({ variable }) => variable === name)
   const unused = Object.keys(env).filter((name) => name.startsWith('K6_') && env[name] !== '' && !isUsed(name))

@@ -96,7 +96,7 @@ export const K6_SETTINGS: readonly K6Setting[] = [
   },
   { name: 'noUsageReport', kind: 'switch', flags: '--no-usage-report', ignored: 'silently' },
   { name: 'out', kind: 'text', variable: 'K6_OUT' },
-  { name: 'profilingEnabled', kind: 'switch', flags: '--profiling-enabled', ignored: 'warning' },
+  { name: 'profilingEnabled', kind: 'switch', flags: '--profiling-enabled', ignored: 'silently' },
   { name: 'secretSource', kind: 'text', flags: '--secret-source', variable: 'K6_SECRET_SOURCE' },
   { name: 'systemTags', kind: 'list', flags: '--system-tags', ignored: 'warning' },
   { name: 'tracesOutput', kind: 'text', flags: '--traces-output', ignored: 'warning' },

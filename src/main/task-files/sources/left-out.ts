@@ -22,8 +22,7 @@ export function importWarnings(skipped: readonly Skipped[]): Problem[] {
 export function scriptWarnings(skipped: readonly Skipped[]): Problem[] {
   // Of the options of a script, these concern its load or its thresholds. The script itself is executed whole.
   const isOfLoad = ({ what, sentence }: Skipped): boolean =>
-    hasReason(sentence, 'abort', 'executor', 'metric', 'one-scenario', 'submetric') ||
-    /^(?:executionSegment|hosts)\b/.test(what)
+    hasReason(sentence, 'abort', 'executor', 'metric', 'one-scenario', 'submetric') || /^hosts\b/.test(what)
   return skipped.map((one) => warningOf(one.what, one.sentence, isOfLoad(one)))
 }
 

@@ -138,6 +138,7 @@ export const taskFieldText = {
   'extract.form.plain': { en: 'text', 'zh-CN': '文本' },
   'extract.form.as json': { en: 'JSON, with quotes', 'zh-CN': 'JSON（带引号）' },
   'extract.form.as string': { en: 'a JavaScript string', 'zh-CN': 'JavaScript 字符串' },
+  'extract.form.parsed': { en: 'JSON, such as a number', 'zh-CN': 'JSON（例如数字）' },
   'extract.form.joined': { en: 'values with commas', 'zh-CN': '逗号分隔的值' },
   'extract.decoded': { en: 'Undo URL, HTML or script encoding', 'zh-CN': '还原 URL、HTML 或脚本编码' },
   'accounts.title': { en: 'Give each user an account', 'zh-CN': '为每个用户分配账号' },

@@ -52,8 +52,8 @@ export const code = {
   'code.testFailed': '{name}: {problem}',
   'code.waitsLong':
     '{place} has been waiting for {seconds} s. Does it never call its callback, or never resolve a promise?',
-  'code.passedAsJson':
-    'The variable {name} is a {kind}, but virtual users get it as JSON. Set a number, text, list or plain object.',
+  'code.notPassedOn':
+    'The variable {name} is a {kind}, which virtual users do not get. Set a number, text, date, list or plain object.',
   'code.noText': '{name} cannot be sent: {problem}',
   'code.linesLeftOut':
     'Lines left out: {count}. Under load, code logs {most} lines per second and thread; --verbose or --console-output FILE keeps all.',

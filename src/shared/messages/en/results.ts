@@ -124,8 +124,6 @@ export const results = {
   'verdict.died': 'The run was aborted at {at}, because its process died or its nodes stopped responding.',
   'verdict.teardown': '{reason}',
   'verdict.worse': 'The run is worse than the baseline: {figures}.',
-  'warning.large-bundle':
-    'The script contains a large bundle or library. Stampede checks after its calls whether they wait for a response, so this code needs more CPU than it would in Node.',
   'warning.names-grouped':
     'The script used too many different names, so further results are added up as {names}. Give similar requests the same name tag, and keep changing values out of the names of groups and checks.',
   'warning.tests-grouped':
@@ -140,8 +138,6 @@ export const results = {
   'warning.errors': 'The error rate was {errors}. To fail such a run, add a threshold such as errors<1%.',
   'warning.cancelled':
     '{n} of {started} iterations were still in progress at the end, and were cancelled. Their unanswered requests count neither as errors nor in the response times.',
-  'warning.redirects-followed':
-    'The threshold {expression} sees only the last status of a request, and {n} followed a redirect. To count redirects, do not follow them.',
   'warning.redirects':
     'All responses were redirects ({statuses}), so the pages behind them were not measured. Check the login, follow the redirects, or add a check for this status.',
   'warning.script-sent-nothing': 'The script sent no request. Its log may show why.',

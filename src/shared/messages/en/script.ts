@@ -24,6 +24,11 @@ export const script = {
   'script.runAlone': 'Run the script file itself, or make its files smaller.',
   'script.archiveInvalid': '{file} is damaged, or is not an archive of k6.',
   'script.createArchive': 'Create one with: k6 archive script.js',
+  'script.arrayTooLarge':
+    'The SharedArray "{name}" has random values or times, and is too large to be the same for setup(), teardown() and all users.',
+  'script.fixedArray': 'Keep such arrays below 4 MiB, compute their values from the index, or read them from a file.',
+  'script.noSegments': 'Stampede cannot send only a segment of the load.',
+  'script.useWorkers': 'Remove this option. To divide the load among machines, use workers.',
   'script.stageFailed': '{name}() failed: {reason}',
   'script.needsNode': 'The script has a setup() or teardown(), which this command cannot execute.',
   'script.startElsewhere': 'Start the task in the console, or run the script with stampede run.',

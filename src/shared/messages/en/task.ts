@@ -165,6 +165,9 @@ export const task = {
   'threshold.notOfTransactions': 'Transactions have only times, errors and counts, and no status.',
   'threshold.noTransactions': 'There are no transactions to which this threshold could apply.',
   'threshold.addTransaction': 'Put steps into a transaction, or name a step instead.',
+  'threshold.missesRedirects':
+    'The threshold {threshold} cannot see redirects that are followed, because a request counts with its last status.',
+  'threshold.doNotFollow': 'Do not follow redirects, or give the step follow: false and name it in the threshold.',
   'threshold.needsRate': '{threshold} needs a target rate, but the load has virtual users.',
   'threshold.addRate': 'Add load.rate, or remove the threshold.',
   'warning.method': '{method} is not a standard method.',

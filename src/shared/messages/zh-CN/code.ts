@@ -47,7 +47,7 @@ export const code: Record<keyof typeof english, string> = {
   'code.error': '{place}：{problem}',
   'code.testFailed': '{name}：{problem}',
   'code.waitsLong': '{place} 已等待 {seconds} 秒。它是否从未调用回调，或有 Promise 从未完成？',
-  'code.passedAsJson': '变量 {name} 是 {kind}，但虚拟用户得到的是 JSON。请设置数字、文本、列表或普通对象。',
+  'code.notPassedOn': '变量 {name} 是 {kind}，虚拟用户得不到它。请设置数字、文本、日期、列表或普通对象。',
   'code.noText': '无法发送 {name}：{problem}',
   'code.linesLeftOut':
     '已省略的行数：{count}。施加负载时，代码每个线程每秒记录 {most} 行；--verbose 或 --console-output FILE 会保留全部。',

@@ -99,8 +99,6 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.died': '运行在 {at} 中止，因为其进程已退出或其节点不再响应。',
   'verdict.teardown': '{reason}',
   'verdict.worse': '本次运行比基线更差：{figures}。',
-  'warning.large-bundle':
-    '脚本包含较大的打包文件或库。Stampede 会在其调用之后检查是否需要等待响应，因此这些代码比在 Node 中消耗更多 CPU。',
   'warning.names-grouped':
     '脚本使用的名称过多，其余结果已合并计入 {names}。请为同类请求设置相同的 name 标签，并避免在分组和检查的名称中使用变化的值。',
   'warning.tests-grouped': '代码使用的测试名称过多，其余测试已合并计入 {names}。请避免在这些名称中使用变化的值。',
@@ -113,8 +111,6 @@ export const results: Record<keyof typeof english, string> = {
   'warning.errors': '错误率为 {errors}。要让这样的运行失败，请添加 errors<1% 之类的通过标准。',
   'warning.cancelled':
     '{started} 次迭代中有 {n} 次在结束时仍在进行，已被取消。其中未得到响应的请求既不计为错误，也不计入响应时间。',
-  'warning.redirects-followed':
-    '通过标准 {expression} 只统计请求的最终状态码，而有 {n} 个请求跟随了重定向。如需统计重定向，请不要跟随。',
   'warning.redirects':
     '所有响应都是重定向（{statuses}），其后的页面未被测量。请检查登录、跟随重定向，或为该状态码添加检查。',
   'warning.script-sent-nothing': '脚本未发送任何请求。其日志可能会说明原因。',

@@ -21,6 +21,11 @@ export const script: Record<keyof typeof english, string> = {
   'script.runAlone': '请直接运行脚本文件，或缩小这些文件。',
   'script.archiveInvalid': '{file} 已损坏，或不是 k6 归档文件。',
   'script.createArchive': '可用此命令创建：k6 archive script.js',
+  'script.arrayTooLarge':
+    'SharedArray“{name}”含有随机值或时间，且体积太大，无法保证 setup()、teardown() 和所有用户得到相同的值。',
+  'script.fixedArray': '请将此类数组控制在 4 MiB 以内，或根据下标计算其值，或从文件中读取。',
+  'script.noSegments': 'Stampede 无法只发送负载的一个分段。',
+  'script.useWorkers': '请删除此选项。如需在多台机器间分配负载，请使用工作节点。',
   'script.stageFailed': '{name}() 失败：{reason}',
   'script.needsNode': '脚本包含 setup() 或 teardown()，此命令无法执行它们。',
   'script.startElsewhere': '请在控制台启动该任务，或用 stampede run 运行脚本。',

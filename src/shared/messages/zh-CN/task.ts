@@ -160,6 +160,8 @@ export const task: Record<keyof typeof english, string> = {
   'threshold.notOfTransactions': '事务只有时间、错误率和次数，没有状态码。',
   'threshold.noTransactions': '没有可应用此通过标准的事务。',
   'threshold.addTransaction': '请把步骤放入事务，或改为指定某个步骤。',
+  'threshold.missesRedirects': '通过标准 {threshold} 看不到被跟随的重定向，因为请求只按最终状态码统计。',
+  'threshold.doNotFollow': '请不要跟随重定向，或为步骤设置 follow: false 并在通过标准中指明该步骤。',
   'threshold.needsRate': '{threshold}与目标速率比较，而使用虚拟用户时没有目标速率。',
   'threshold.addRate': '请添加 load.rate，或删除该通过标准。',
   'warning.method': '{method}不是标准方法。',

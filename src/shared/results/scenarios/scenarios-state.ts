@@ -1,6 +1,7 @@
 import { hasScenarios, scenarioTasks } from '../../task/scenarios/scenarios.ts'
 import { taskLoad } from '../../task/workload/task-load.ts'
 import type { LoadPlan } from '../../task/load/load.ts'
+import type { Text } from '../../messages/message.ts'
 import { RunAggregate } from '../counting/aggregate.ts'
 import type { Interruption } from '../interruptions.ts'
 import type { Run } from '../run.ts'
@@ -53,6 +54,22 @@ export function summaryOfDeadRun(
   })
   const events = eventsUntil(saved?.events ?? [], results.atMs, interruption)
   return summarizeScenarios(results, { version: saved?.version ?? '', run, events, points }, ended)
+}
+
+/** The summary of a run that has failed before it began. */
+export function summaryOfUnstarted(run: Run, version: string, failure: Text): Summary {
+  const failed = (state: Omit<RunState, 'aggregate'>, aggregate: RunAggregate): Summary => {
+    aggregate.end(0)
+    return resultOf({ ...state, version }, aggregate, [], { status: 'failed', failure })
+  }
+  if (!hasScenarios(run.spec)) {
+    const { load } = taskLoad(run.spec)
+    return failed({ version, run, load, lane: '', nodes: [], events: [] }, new RunAggregate(run.spec, load))
+  }
+  const scenarios = notBegun(run)
+  const results = new ScenarioResults(run.spec, scenarios)
+  const ended = scenarios.map(({ name, aggregate, state }) => ({ name, summary: failed(state, aggregate) }))
+  return summarizeScenarios(results, { version, run, events: [], points: [] }, ended)
 }
 
 function notBegun({ id, taskId, spec, startedAt }: Run) {

@@ -3,7 +3,7 @@ import { msg as flowMsg } from '../../messages/en/flow.ts'
 import { msg } from '../../messages/en/results.ts'
 import { msg as socketMsg } from '../../messages/en/sockets.ts'
 import type { Message } from '../../messages/message.ts'
-import { hasLargeBundle, hasTeardown } from '../../task/stored/large-texts.ts'
+import { hasTeardown } from '../../task/stored/large-texts.ts'
 import { hasStepCode } from '../../task/code.ts'
 import { holdsConnections } from '../../task/steps/hold.ts'
 import type { TaskSpec } from '../../task/task.ts'
@@ -79,7 +79,6 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['refresh-refused', refusedRefreshes],
   ['retried', retriedRequests],
   ['threshold-not-measured', ({ evidence }) => unmeasuredThresholds(evidence.thresholds)],
-  ['threshold-not-measured', followedRedirects],
   ['names-grouped', ({ spec, results }) => groupedNames(results, hasStepCode(spec))],
   ['names-grouped', ({ results }) => incompleteMetrics(results)],
   ['empty-streams', emptyStreams],
@@ -89,10 +88,6 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['failed-steps', failedLogouts],
   ['stopped', stoppedEarly],
   ['teardown-missing', missingTeardown],
-  [
-    'large-bundle',
-    ({ spec, isScenario }) => (!isScenario && hasLargeBundle(spec) ? msg('warning.large-bundle') : null),
-  ],
 ]
 
 /** Finds what the verdict does not show, but makes the result look better than it is. */
@@ -193,21 +188,6 @@ function onlyRedirects({ results: { statusCodes, checks } }: WarningInput): Mess
   if (statuses.length === 0 || !statuses.every((status) => REDIRECT.test(status))) return null
   const isExpected = checks.some(({ expression }) => statuses.some((status) => expression.includes(status)))
   return isExpected ? null : msg('warning.redirects', { statuses: statuses.join(', ') })
-}
-
-/** Only the last status of a request that follows redirects is counted. A script counts each, as k6 does. */
-function followedRedirects({ spec, evidence, results }: WarningInput): Message | null {
-  const { redirects = [] } = results.requests
-  if (spec.script !== undefined) return null
-  for (const { expression, scenario } of evidence.thresholds) {
-    const parsed = parseThreshold(expression)
-    if (!parsed.ok || scenario !== undefined) continue
-    const { status = '', step } = parsed.threshold
-    const followed = redirectedRequests(redirects.filter((one) => step === undefined || one.step === step))
-    if (followed > 0 && (status === '3xx' || REDIRECT.test(status)))
-      return msg('warning.redirects-followed', { expression, n: count(followed) })
-  }
-  return null
 }
 
 /** The texts blame the target or a limit, so they need a result that can be trusted. */

@@ -29,7 +29,7 @@ import type { JsonPath } from './json-path.ts'
  * nearest to a text. A cookie and an expression in quotes can be followed by `decoded`. All can end with `or "text"`,
  * which is the value if nothing is found, or with `or keep`, which then keeps the value of an earlier step.
  *
- * A path and its choice can be followed by a {@link JsonForm}.
+ * A path and its choice can be followed by a {@link JsonForm}. What the others find is a text, unless `as json` follows.
  *
  * {@link parseExtraction} parses it, {@link formatExtraction} writes the canonical form, which parses to the same
  * extraction.
@@ -48,6 +48,8 @@ export type Extraction = (
 ) & {
   /** Undoes the encoding of the value in a URL, in HTML or in a script. */
   isDecoded?: true
+  /** Not for a path. A text that is valid JSON, such as a number, has that type for code and for `{{json …}}`. */
+  isJson?: true
   /** The fallback if nothing is found. Without it, the step fails, or keeps the earlier value if `keeps` is set. */
   otherwise?: string
   keeps?: true
@@ -96,6 +98,13 @@ export function parseExtraction(expression: string): ParsedExtraction {
 }
 
 function parseSource(written: string): ParsedExtraction {
+  const isTyped = !written.startsWith('$') && written.length <= MAX_LENGTH
+  const typed = isTyped ? /^([^]*\S)\s+as\s+json$/i.exec(written)?.[1] : undefined
+  const parsed = parseDecoded(typed ?? written)
+  return typed === undefined || !parsed.ok ? parsed : accept({ ...parsed.extraction, isJson: true })
+}
+
+function parseDecoded(written: string): ParsedExtraction {
   const encoded = written.length > MAX_LENGTH ? undefined : DECODED.exec(written)?.[1]
   const parsed = parseNear(encoded ?? written)
   return encoded === undefined || !parsed.ok ? parsed : accept({ ...parsed.extraction, isDecoded: true })
@@ -157,10 +166,11 @@ function parsePlain(text: string): ParsedExtraction {
 
 /** Writes an extraction in its canonical form. */
 export function formatExtraction(extraction: Extraction): string {
-  const { isDecoded, otherwise, keeps } = extraction
+  const { isDecoded, isJson, otherwise, keeps } = extraction
   return (
     formatSource(extraction) +
     (isDecoded ? ' decoded' : '') +
+    (isJson ? ' as json' : '') +
     (keeps ? ' or keep' : '') +
     (otherwise === undefined ? '' : ` or ${JSON.stringify(otherwise)}`)
   )

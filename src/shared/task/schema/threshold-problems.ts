@@ -9,6 +9,7 @@ import { problem, type Problem } from '../../errors.ts'
 import { mayHaveTransactions, transactionsIn } from '../steps/flow.ts'
 import { FAILED_REQUESTS, ITERATION_DURATION, K6_METRICS } from '../thresholds/k6-metrics.ts'
 import { isClosed } from '../load/load.ts'
+import { workloadsIn } from '../scenarios/scenarios.ts'
 import { socketUses } from '../steps/socket-steps.ts'
 import { codeParts, fileParts } from '../steps/steps.ts'
 import { didYouMean, nearest, show } from '../../suggest.ts'
@@ -37,6 +38,8 @@ export function thresholdProblems(spec: TaskSpec): Problem[] {
     const isOfGroup = isGroupDuration(parsed.threshold, spec)
     const step = isOfRun || isOfGroup ? undefined : parsed.threshold.step
     const path = `thresholds[${index}]`
+    if (missesRedirects(spec, parsed.threshold))
+      return [problem(path, msg('threshold.missesRedirects', { threshold: expression }), msg('threshold.doNotFollow'))]
     if (step === EACH_TRANSACTION && !names.includes(step)) return eachProblems(path, parsed.threshold, spec)
     // The requests and groups of a script are only known while it runs.
     if (step !== undefined && spec.script === undefined && !names.includes(step))
@@ -62,6 +65,16 @@ export function thresholdProblems(spec: TaskSpec): Problem[] {
     return metric === 'rate' && isAllClosed
       ? [problem(path, msg('threshold.needsRate', { threshold: expression }), msg('threshold.addRate'))]
       : []
+  })
+}
+
+/** Only the last status of a request that follows redirects is counted. A script counts each, as k6 does. */
+function missesRedirects(task: TaskSpec, { status = '', step }: Threshold): boolean {
+  if (task.script !== undefined || !/^3(?:xx|0[12378])$/.test(status)) return false
+  return workloadsIn(task).some(({ name, spec: { transport, steps, relogin } }) => {
+    if (!transport.follow || [relogin?.status].flat().includes(Number(status))) return false
+    const isWhole = step === undefined || step === name
+    return steps?.some((one) => one.follow !== false && (isWhole || one.name === step)) ?? isWhole
   })
 }
 

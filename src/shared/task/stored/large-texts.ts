@@ -22,8 +22,6 @@ interface Missing extends DataSpec {
   teardown?: true
   /** Set if the script reads the numbers of its iterations. */
   numbers?: true
-  /** Set if the script contains a large bundle or library. */
-  bundle?: true
 }
 
 type Fields = Record<string, unknown>
@@ -79,7 +77,6 @@ export function lightSpec(spec: TaskSpec, keep: (text: string) => string): TaskS
     parts,
     uses: dataUsed(spec),
     ...(readsIterationNumbers(spec) ? { numbers: true } : {}),
-    ...(hasLargeBundle(spec) ? { bundle: true } : {}),
     ...(hasTeardownFunction(spec) ? { teardown: true } : {}),
     ...(spec.scenarios === undefined ? {} : { usesOf: dataOfScenarios(spec) }),
   }
@@ -183,17 +180,6 @@ export function readsIterationNumbers({ script, data }: Pick<TaskSpec, 'script' 
   return Object.hasOwn(script, 'modules')
     ? mentions(script, /__ITER|iterationIn[A-Z]/)
     : missingIn({ data })?.numbers === true
-}
-
-/** In characters. Files that people write are smaller. */
-const LARGE_MODULE = 100_000
-
-/** Whether the script of a whole or light task contains a large bundle or library. */
-export function hasLargeBundle({ script, data }: Pick<TaskSpec, 'script' | 'data'>): boolean {
-  if (script === undefined) return false
-  return Object.hasOwn(script, 'modules')
-    ? Object.entries(script.modules).some(([file, text]) => text.length > LARGE_MODULE && !/\.json$/i.test(file))
-    : missingIn({ data })?.bundle === true
 }
 
 /** The data of a whole or light task, without the entry for its missing parts. */

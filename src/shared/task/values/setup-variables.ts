@@ -12,6 +12,9 @@ export type SetupScope = (typeof SETUP_SCOPES)[number]
 /** Instead of JSON, if the setup has removed the variable. */
 export const REMOVED = ''
 
+/** Before the JSON of a `Date`. */
+export const DATE = 'Date '
+
 /** No name in a task can end like this. */
 export function scopedName(name: string, scope: SetupScope): string {
   return `${name}:${scope}`

@@ -199,7 +199,7 @@ test('the flags for the internals of k6 are accepted, and only those that users 
   const flags = ['--http-debug-redact', '--type', 'js', '-t', 'js', '--traces-output=otel', '--profiling-enabled']
   const { code, stderr } = await run([path('a.js'), ...flags, '--allow-saturated'], { K6_HTTP_DEBUG_REDACT: 'true' })
   expect(code).toBe(0)
-  expect(stderr).toMatch(/--profiling-enabled[^]*--traces-output/)
+  expect(stderr).toMatch(/--traces-output/)
   expect(stderr).not.toMatch(/redact|--type/i)
 })
 

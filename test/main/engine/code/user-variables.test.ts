@@ -102,8 +102,16 @@ describe('a value from JSON has its type in code', () => {
     ['$.missing or "0"', '0'],
     ['$.missing or "none"', '"none"'],
     ['cookie top', '"2"'],
-  ])('%s is %s', async ([from, json]) => {
-    expect((await run((url) => [{ request: { url }, extract: { a: from }, after: logged('a') }])).log).toEqual([json])
+    ['cookie top as json', '2'],
+    ['cookie top decoded as json or "0"', '2'],
+    ['body "(order)" as json', '"order"'],
+    ['status', '200'],
+  ])('%s is %s, there and in a body', async ([from, json]) => {
+    const { log, seen } = await run((url) => [
+      { request: { url }, extract: { a: from }, after: logged('a') },
+      { request: { url, body: '[{{json a}}]' } },
+    ])
+    expect([log, JSON.stringify(JSON.parse(seen[1].body)[0])]).toEqual([[json], json])
   })
 
   test('also in a loop, and after the flow has passed it on', async () => {

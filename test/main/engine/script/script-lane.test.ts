@@ -77,13 +77,15 @@ describe('a script', () => {
     },
   )
 
-  it('is warned if a body is cut off', async () => {
-    const { url } = await startServer((_, response) => response.end(Buffer.alloc(65 * 2 ** 20)))
-    const { logs } = await runScript(users(1, 1), async (host) => {
-      await host.send(get(`${url}/discarded`, { needsBody: false }))
-      await host.send(get(`${url}/video`))
+  it('learns that a body is cut off, but not of one that just fits', async () => {
+    const { url } = await startServer(({ url: path }, response) =>
+      response.end(Buffer.alloc(64 * 2 ** 20 + Number(path.slice(1)))),
+    )
+    const cut = []
+    await runScript(users(1, 1), async (host) => {
+      for (const more of [0, 5]) cut.push((await host.send(get(`${url}/${more}`))).isCut)
     })
-    expect(logs).toEqual(['warn: GET /video: a script gets only the first 64 MiB of a body.'])
+    expect(cut).toEqual([false, true])
   })
 
   it('executes every iteration once, counts its requests by name and its checks by group', async () => {

@@ -78,15 +78,13 @@ describe('a response', () => {
     expect(await read('[r.error_code, r.error]', reply)).toEqual([code, text])
   })
 
-  test.each([
-    ['bytes that are not UTF-8', Buffer.from([0xd5, 0xc5]), 1],
-    ['a replacement character of its own', '\ufffd', 0],
-  ])('with %s gives %d warnings, however often it is read as text', async (_, body, warnings) => {
-    const host = new ScriptedHost(() => ({ body }))
-    await execute(`for (const key of [1, 2]) (await http.get('http://a.test/x?key=' + key)).body`, host)
-    expect(host.events.filter((event) => event.startsWith('warn'))).toEqual(
-      Array(warnings).fill(expect.stringContaining('GET http://a.test/x: the body is not UTF-8')),
-    )
+  test('that is not UTF-8 has the text of k6, with U+FFFD for each invalid byte', async () => {
+    const body = Buffer.from('61d5c562c3a9e28263f09f9880f09f98', 'hex')
+    expect(await read('r.body', { body })).toBe('a\ufffd\ufffdbé\ufffd\ufffdc😀\ufffd\ufffd\ufffd')
+  })
+
+  test('that is cut off cannot be read', async () => {
+    await expect(read('r.body', { body: 'a', isCut: true })).rejects.toThrow('cannot read a body above 64 MiB')
   })
 
   test.each([

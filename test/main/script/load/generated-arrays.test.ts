@@ -3,17 +3,16 @@ import { generatedArrays } from '../../../../src/main/script/load/generated-arra
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 /** @param values for each shared array, the code of its only value. */
-async function generate(values) {
+async function generate(values, more = '') {
   const arrays = Object.entries(values).map(([name, value]) => `new SharedArray('${name}', () => [${value}])`)
-  const code = ["import { SharedArray } from 'k6/data'", ...arrays, 'export default () => {}'].join('\n')
+  const code = ["import { SharedArray } from 'k6/data'", ...arrays, 'export default () => {}', more].join('\n')
   const task = requireTaskSpec({ load: { rate: 1, requests: 1 }, script: { file: 'a.js', modules: { 'a.js': code } } })
-  const warnings = []
-  return { found: await generatedArrays(task, (_, text) => warnings.push(text)), warnings }
+  return generatedArrays(task)
 }
 
 test('finds the arrays that depend on random numbers or the time, and generates them with the real clock', async () => {
   const RealDate = Date
-  const { found } = await generate({
+  const found = await generate({
     fixed: 'new Date(0)',
     random: 'Math.random()',
     seconds: 'Math.floor(Date.now() / 1000)',
@@ -24,10 +23,10 @@ test('finds the arrays that depend on random numbers or the time, and generates 
   expect(Date).toBe(RealDate)
 })
 
-test('warns about a generated array that no longer fits, but not about a large one that is always the same', async () => {
+test('a generated array that no longer fits is refused if setup() could need it, unlike one that is always the same', async () => {
   const large = "'x'.repeat(3e6)"
   const random = `${large} + Math.random()`
-  const { found, warnings } = await generate({ first: random, second: random, fixed: large, small: 'Math.random()' })
-  expect(Object.keys(found)).toEqual(['first', 'small'])
-  expect(warnings).toEqual([expect.stringContaining('"second" is too large')])
+  const arrays = { first: random, fixed: large, second: random, small: 'Math.random()' }
+  expect(Object.keys(await generate(arrays))).toEqual(['first', 'small'])
+  await expect(generate(arrays, 'export function setup() {}')).rejects.toThrow('"second" has random values')
 })

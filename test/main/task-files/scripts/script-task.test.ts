@@ -128,7 +128,8 @@ test('a function that the script does not export is refused', () => {
 
 test('options that have no effect are reported, also unknown ones', () => {
   const options = { dns: { ttl: '0' }, tlsVersion: 'tls1.2', noVUConnectionReuse: false, cloud: { name: 'a' } }
-  expect(taskOf(options).skipped).toEqual(['dns', 'tlsVersion', 'cloud'])
+  expect(taskOf(options).skipped).toEqual(['dns', 'tlsVersion'])
+  expect(() => taskOf({ executionSegment: '0:1/2' })).toThrow('only a segment')
 })
 
 test('a threshold for a group applies to the k6 metric group_duration, which includes pauses', () => {

@@ -51,16 +51,6 @@ test.each([
   )
 })
 
-test.each([
-  ['requests{status:3xx}<1', 1000, true],
-  ['requests{status:302}<1', 1000, true],
-  ['requests{status:304}<1', 1000, false],
-  ['requests{status:3xx}<1', 0, false],
-])('with the threshold %s and %i followed redirects, a warning says that it misses them: %s', (one, count, isSaid) => {
-  const redirects = count === 0 ? {} : { redirects: [{ step: '', to: '/login', count }] }
-  expect(summaryOf(spec(LOAD, [one]), redirects).reason.includes('1,000 followed a redirect')).toBe(isSaid)
-})
-
 describe('a step with onFailure: continue', () => {
   function judged(failed: number, thresholds: string[]): Summary {
     const task: TaskSpec = { ...spec(LOAD, thresholds), steps: [{ name: 'Log in', request, onFailure: 'continue' }] }

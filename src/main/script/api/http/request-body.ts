@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { brotliCompressSync, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib'
 import { multipartBody, partHead } from '../../../content/multipart.ts'
+import { originalBytes } from '../../body-text.ts'
 import { escapeField } from '../../escape-field.ts'
 import { bytesOf } from '../../library/bytes.ts'
 import { OTHER_ERROR, RequestError } from './failures.ts'
@@ -32,7 +33,7 @@ const NO_BODY: EncodedBody = { data: null, contentType: null }
 /** Encodes what the script gave as the body: text, bytes, or an object with the fields of a form. */
 export function encodeBody(body: unknown): EncodedBody {
   if (body === null || body === undefined) return NO_BODY
-  if (typeof body === 'string') return { data: body, contentType: null }
+  if (typeof body === 'string') return { data: originalBytes(body) ?? body, contentType: null }
   if (body instanceof ArrayBuffer || ArrayBuffer.isView(body)) return { data: bytesOf(body), contentType: null }
   if (typeof body !== 'object' || Array.isArray(body)) {
     const type = Array.isArray(body) ? 'an array' : `a ${typeof body}`
@@ -59,7 +60,7 @@ function encodeMultipart(fields: [name: string, value: unknown][]): EncodedBody 
           head: partHead({ name, filename: value.filename, contentType: value.content_type }, quoted),
           content: bytesOf(value.data),
         }
-      : { head: partHead({ name }, quoted), content: fieldText(value) },
+      : { head: partHead({ name }, quoted), content: bytesOf(fieldText(value)) },
   )
   const { bytes, contentType } = multipartBody(parts, randomBytes(30).toString('hex'))
   return { data: bytes, contentType }

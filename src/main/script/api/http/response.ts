@@ -1,7 +1,8 @@
 import { isUtf8 } from 'node:buffer'
 import { findHeader } from '../../../../shared/task/request/header-name.ts'
 import { PARSE_UTF8, type HtmlSelection, type HttpResponse, type UserContext } from '../../user-context.ts'
-import type { ScriptReply, ScriptRequest } from '../../host.ts'
+import { textOfInvalid } from '../../body-text.ts'
+import { MAX_BODY_MIB, type ScriptReply, type ScriptRequest } from '../../host.ts'
 import { allowAssignments, DROP_BODY, LazyFields, MAKE_FIELDS_OWN } from '../../lazy-fields.ts'
 import { responseCookies, type ResponseCookie } from './cookies.ts'
 import { errorCodeOf, errorTextOf, UnsentReply } from './failures.ts'
@@ -11,11 +12,6 @@ import { MISSING, selectJson } from './select-json.ts'
 
 /** As in k6, the body is an empty array if the request had an invalid URL or invalid parameters. */
 type Body = string | ArrayBuffer | never[] | null
-
-const NOT_UTF8 =
-  "the body is not UTF-8, so its text has lost bytes, which k6 would keep. To hash it or send parts of it again, use responseType: 'binary'."
-/** The users of a thread have the same options, and get one warning together. */
-const warnedOfBytes = new WeakSet<object>()
 
 /** The result of `http.get()`. Most scripts read few fields, so each field is computed on first use. */
 export class Response extends LazyFields implements HttpResponse {
@@ -148,20 +144,12 @@ export class Response extends LazyFields implements HttpResponse {
     return (options) => this.#clickLink(options)
   }
 
-  /** k6 keeps invalid bytes inside a text, so that they can be hashed or sent again. JavaScript cannot. */
   #decodedBody(): Body {
     const body = decodeBody(this.#reply, this.#type)
-    const { options, host } = this.#user
-    if (
-      typeof body === 'string' &&
-      !warnedOfBytes.has(options) &&
-      body.includes('\ufffd') &&
-      !isUtf8(this.#reply.body!)
-    ) {
-      warnedOfBytes.add(options)
-      host.log('warn', `${this.#request.method} ${this.url.split('?')[0]}: ${NOT_UTF8}`)
-    }
-    return body
+    if (this.#reply.isCut === true)
+      throw new RangeError(`${this.#request.method} ${this.url}: a script cannot read a body above ${MAX_BODY_MIB} MiB`)
+    if (typeof body !== 'string' || !body.includes('\ufffd') || isUtf8(this.#reply.body!)) return body
+    return textOfInvalid(Buffer.from(this.#reply.body!))
   }
 
   /** As in k6, each call returns the same value. */

@@ -6,7 +6,14 @@ import FieldGrid from '../fields/FieldGrid.vue'
 import MoreFields from '../fields/MoreFields.vue'
 import SelectField from '../fields/SelectField.vue'
 import TextField from '../fields/TextField.vue'
-import { canDecode, matchChoices, optionsOf, type ExtractOptions, type ExtractRow } from './extract-form.ts'
+import {
+  canDecode,
+  formChoices,
+  matchChoices,
+  optionsOf,
+  type ExtractOptions,
+  type ExtractRow,
+} from './extract-form.ts'
 
 /** Which match an extraction takes, how it is converted, and what happens if there is none. */
 const props = defineProps<{ row: ExtractRow; path: string }>()
@@ -23,7 +30,10 @@ const fallbacks = computed(() =>
   (['fail', 'default', 'keep'] as const).map((value) => ({ value, label: t(`extract.missing.${value}`) })),
 )
 const forms = computed(() =>
-  (['plain', 'as json', 'as string', 'joined'] as const).map((value) => ({ value, label: t(`extract.form.${value}`) })),
+  formChoices(props.row).map((value) => {
+    const isParsed = value === 'as json' && props.row.source !== 'json'
+    return { value, label: t(isParsed ? 'extract.form.parsed' : `extract.form.${value}`) }
+  }),
 )
 
 function option<Name extends keyof ExtractOptions>(name: Name) {
@@ -48,7 +58,7 @@ function option<Name extends keyof ExtractOptions>(name: Name) {
         :path="path"
         :label="t('extract.near')"
       />
-      <SelectField v-if="row.source === 'json'" v-model="form" :options="forms" :label="t('extract.form')" />
+      <SelectField v-if="forms.length > 0" v-model="form" :options="forms" :label="t('extract.form')" />
       <SelectField v-model="ifMissing" :options="fallbacks" :label="t('extract.missing')" />
       <TextField
         v-if="ifMissing === 'default'"

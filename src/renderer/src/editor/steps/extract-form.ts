@@ -75,6 +75,11 @@ export function matchChoices({ source, pattern }: Fields): ExtractOptions['which
   return ['first', 'last', 'random', 'all', 'number', ...(source === 'body' ? (['before', 'after'] as const) : [])]
 }
 
+export function formChoices({ source }: Fields): ExtractOptions['form'][] {
+  if (source === 'status' || source === 'timing') return []
+  return source === 'json' ? ['plain', 'as json', 'as string', 'joined'] : ['plain', 'as json']
+}
+
 export function canDecode({ source, pattern }: Fields): boolean {
   return source === 'cookie' || source === 'group' || source === 'body' || (source === 'header' && pattern !== '')
 }
@@ -141,7 +146,7 @@ function optionFields(extraction: Extraction): Partial<ExtractOptions> {
   const { isDecoded, otherwise, keeps } = extraction
   const which = 'which' in extraction ? extraction.which : 1
   const near = extraction.source === 'body' ? extraction.near : undefined
-  const form = extraction.source === 'json' ? extraction.form : undefined
+  const form = extraction.source === 'json' ? extraction.form : extraction.isJson && 'as json'
   return {
     ...(typeof which === 'string' ? { which } : which > 1 && { which: 'number', position: String(which) }),
     ...(near && { which: near.side, near: near.text }),
@@ -162,6 +167,7 @@ export function extractText(row: Fields): string {
     (which === 'before' || which === 'after') && JSON.stringify(near),
     row.source === 'json' && form !== 'plain' && form,
     isDecoded && canDecode(row) && 'decoded',
+    row.source !== 'json' && form === 'as json' && form,
     ifMissing !== 'fail' && `or ${ifMissing === 'keep' ? 'keep' : JSON.stringify(otherwise)}`,
   ]
   return words.filter((word) => word !== false).join(' ')
