@@ -74,7 +74,7 @@ test.concurrent('an endless loop on one worker ends the run, and the verdict nam
   expect(ledger.completed).toBeGreaterThan(0)
 })
 
-test.concurrent('a command whose Redis stays away writes the result so far, without a teardown', async ({
+test.concurrent('a command whose Redis stays away waits for its teardown, until its user stops it', async ({
   cluster,
   nginx,
   terminal,
@@ -84,6 +84,8 @@ test.concurrent('a command whose Redis stays away writes the result so far, with
   const command = startTask(terminal, shopWithScenarios(nginx.url), '-o', junit)
   await untilLoad(command)
   await cluster.redis.crash()
+  await command.waitForOutput(/The teardown follows then/)
+  command.child.kill('SIGINT')
   const ended = await command.ended
   const { reason, ending, ledger, points } = summaryOf(ended)
 

@@ -8,7 +8,7 @@ export type Loss = Pick<Interruption, 'cause' | 'reason'>
 
 /** Redis is tested after this many seconds without news of the run. */
 const QUIET_S = 2
-/** A command gives up after this many seconds without contact, so that it has ended within a minute. */
+/** A command gives up after this many seconds without contact, so that it ends within a minute unless it must wait. */
 const GIVE_UP_S = 55
 /** A replaced code never works again. The command only waits until the workers have stopped, for its teardown. */
 const REPLACED_S = TIMINGS.lostAfterMs / 1000
@@ -19,6 +19,7 @@ const REPLACED_S = TIMINGS.lostAfterMs / 1000
  */
 export class RunContact {
   readonly #probe: () => Promise<Loss | void>
+  readonly #mustWait: () => boolean
   readonly #lost = Promise.withResolvers<void>()
   readonly #timer: NodeJS.Timeout
   #silentS = 0
@@ -28,8 +29,10 @@ export class RunContact {
   /**
    * @param probe writes to the cluster. Throws AppError `store-unavailable` if that is not possible, and resolves with a
    * loss if the cluster cannot continue the run.
+   * @param mustWait is asked each second once it is time to give up a cluster that cannot be reached.
    */
-  constructor(probe: () => Promise<Loss | void>) {
+  constructor(probe: () => Promise<Loss | void>, mustWait: () => boolean = () => false) {
+    this.#mustWait = mustWait
     this.#probe = probe
     this.#timer = setInterval(() => this.#tick(), 1000).unref()
   }
@@ -62,7 +65,7 @@ export class RunContact {
   #tick(): void {
     this.#silentS += 1
     const limitS = this.#loss?.cause === 'secret-replaced' ? REPLACED_S : GIVE_UP_S
-    if (this.#loss !== null && this.#silentS >= limitS) {
+    if (this.#loss !== null && this.#silentS >= limitS && !(this.#loss.cause === 'cluster-lost' && this.#mustWait())) {
       this.close()
       this.#lost.resolve()
     } else if (this.#silentS >= QUIET_S && !this.#isProbing) void this.#test()

@@ -7,6 +7,7 @@ import { withoutLog } from '../../../shared/results/run-log.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import type { Loss, RunContact } from './run-contact.ts'
 import type { RunCopy } from './run-copy.ts'
+import type { SendingEnd } from './sending-end.ts'
 import type { App } from '../app.ts'
 import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
 
@@ -48,7 +49,7 @@ export class RunWatch {
   #hasSeenRun = false
   #hasEnded = false
   /** Only in a cluster. */
-  #remote: { contact: RunContact; copy: RunCopy } | null = null
+  #remote: { contact: RunContact; copy: RunCopy; end: SendingEnd } | null = null
   #receive: (update: Update) => void = (update) => void this.#early.push(update)
 
   constructor(app: App, task: SingleTask) {
@@ -88,8 +89,21 @@ export class RunWatch {
   async follow(runId: string, listener: RunListener): Promise<void> {
     const { cluster } = this.#app
     if (cluster !== null) {
-      const [{ RunContact }, { RunCopy }] = await Promise.all([import('./run-contact.ts'), import('./run-copy.ts')])
-      this.#remote = { contact: new RunContact(() => this.#probe(cluster)), copy: new RunCopy(cluster.savedRun) }
+      const [{ RunContact }, { RunCopy }, { SendingEnd }] = await Promise.all([
+        import('./run-contact.ts'),
+        import('./run-copy.ts'),
+        import('./sending-end.ts'),
+      ])
+      const end = new SendingEnd(this.#task.prepared.spec, (notice) => listener.notice(notice))
+      const contact = new RunContact(
+        () => this.#probe(cluster),
+        () => !this.#isStopping && end.isAwaited(),
+      )
+      this.#remote = { contact, copy: new RunCopy(cluster.savedRun), end }
+      this.#app.api['node.list']({}).then(
+        (rows) => end.readNodes(rows),
+        () => undefined,
+      )
     }
     this.#receive = (update) => this.#deliver(update, runId, listener)
     this.#early.splice(0).forEach(this.#receive)
@@ -125,7 +139,8 @@ export class RunWatch {
     }
     const soFar = this.#remote?.copy.result({ ...loss, machine: loss.cause === 'cluster-lost' ? app.cluster.name : '' })
     if (soFar == null) throw new AppError('store-unavailable', loss.reason ?? msg('run.secretChanged'))
-    return { summary: withoutLog(await app.cluster.giveUp(soFar, loss.cause !== 'cluster-lost')), teardownError: null }
+    const isOver = loss.cause !== 'cluster-lost' || this.#remote!.end.leftMs() <= 0
+    return { summary: withoutLog(await app.cluster.giveUp(soFar, isOver)), teardownError: null }
   }
 
   /** Stops the run. Waits until the master has opened it first, because an earlier stop would leave no result. */
@@ -160,6 +175,7 @@ export class RunWatch {
     this.#hasEnded = update.view.run.endedAt !== null
     this.#remote?.contact.heard()
     this.#remote?.copy.addView(update.view)
+    this.#remote?.end.readView(update.view)
     listener.view(update.view)
     if (this.#hasEnded) this.#ended.resolve()
   }

@@ -15,7 +15,9 @@ export const interruptions = {
   'interruption.endless-code.more': '{reason}',
   'interruption.cluster-lost': '{machine} lost its cluster at {at}, so this is the result until then.',
   'interruption.cluster-lost.more':
-    '{reason} Later requests are not counted. Workers that reach Redis continue the run.',
+    '{reason} Later requests are not counted. Workers that reach Redis continue to the end of the run.',
+  'interruption.teardownWaits':
+    'Redis is still away, but workers may be sending for another {time}. The teardown follows then. If you stop now, it is not executed.',
   'interruption.redis-full': 'Results from {at} on were lost, because Redis was full.',
   'interruption.redis-full.more': 'Raise its maxmemory.',
   'interruption.redis-disk': 'The load stopped at {at}, because Redis could not write to its disk.',

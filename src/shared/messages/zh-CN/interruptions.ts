@@ -12,7 +12,9 @@ export const interruptions: Record<keyof typeof english, string> = {
   'interruption.endless-code': '运行在 {at} 因 {machine} 上的代码而中止。',
   'interruption.endless-code.more': '{reason}',
   'interruption.cluster-lost': '{machine} 在 {at} 与集群失去联系，这是截至那时的结果。',
-  'interruption.cluster-lost.more': '{reason}此后的请求未计入。能连上 Redis 的工作节点会继续该运行。',
+  'interruption.cluster-lost.more': '{reason}此后的请求未计入。能连上 Redis 的工作节点会继续到该运行结束。',
+  'interruption.teardownWaits':
+    'Redis 仍无法连接，但工作节点可能还会发送 {time}。之后将执行清理。如果现在停止，则不会执行清理。',
   'interruption.redis-full': '由于 Redis 内存已满，{at} 起的部分结果已丢失。',
   'interruption.redis-full.more': '请调高其 maxmemory。',
   'interruption.redis-disk': '负载在 {at} 停止，因为 Redis 无法写入磁盘。',

@@ -46,3 +46,15 @@ test('after a replaced code, it waits only until the workers have stopped', asyn
   await pass(2)
   expect([isLost, contact.loss]).toEqual([true, { cause: 'secret-replaced' }])
 })
+
+test('a command that must wait keeps trying, and gives up only afterwards', async () => {
+  let mustWait = true
+  const probe = vi.fn(() => Promise.reject(explainRedis(new Error('ECONNREFUSED'), 'redis://x')))
+  const [patient, lost] = [new RunContact(probe, () => mustWait), vi.fn()]
+  void patient.lost.then(lost)
+  await pass(300)
+  expect([lost.mock.calls.length, probe.mock.calls.length]).toEqual([0, 299])
+  mustWait = false
+  await pass(1)
+  expect(lost).toHaveBeenCalled()
+})
