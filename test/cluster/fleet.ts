@@ -1,4 +1,5 @@
 import type { ClusterState } from '../../src/main/backend/cluster-state.ts'
+import type { Engine } from '../../src/main/engine/plan.ts'
 import type { MasterDeps, Term } from '../../src/main/node/common/driver.ts'
 import { stressDrivers, type DriverKit } from '../../src/main/node/drivers.ts'
 import { StressMasterDriver } from '../../src/main/node/coordinator/master-driver.ts'
@@ -49,6 +50,8 @@ export interface Defects {
   wallClockLeases?: boolean
   /** Changes the dependencies of masters. */
   master?: (deps: MasterDeps) => MasterDeps
+  /** Adds to the engine of each node. */
+  engine?: (node: SimulatedNode, fleet: Fleet) => Engine
   /** Fraction of the notifications that arrive. */
   notifications?: number
 }
@@ -241,7 +244,7 @@ export class Fleet {
     return {
       cluster: this.#defects.seen?.(cluster) ?? cluster,
       tasks: node.link.remote(() => this.redis.tasks),
-      engine: node.engine,
+      engine: this.#defects.engine?.(node, this) ?? node.engine,
       vitals: async () => vitals,
       identity: { id, name: id, boot, startedAt: this.time.wall(node), role, priority, version: '0.1.0' },
       drivers: { kit: this.#kit(node) },

@@ -5,7 +5,6 @@ import { Schedule } from '../../src/main/engine/schedule/schedule.ts'
 import type { AppError } from '../../src/shared/errors.ts'
 import type { Share } from '../../src/shared/cluster/cluster.ts'
 import type { LoadPlan, LoadProfile } from '../../src/shared/task/load/load.ts'
-import type { LimitPart } from '../../src/shared/task/steps/rate-limits.ts'
 import type { Sample, UserProgress } from '../../src/shared/results/sample.ts'
 import { sampleOf, tallyOf } from '../contract/fixtures.ts'
 import { BORN, type VirtualProcess, type VirtualTime } from '../main/node/virtual-time.ts'
@@ -65,7 +64,6 @@ export class SimulatedRun implements EngineRun {
   readonly threads = 1
   readonly runId: string
   share: Share
-  limitParts: Record<string, LimitPart> = {}
   /** True after the last sample. */
   ended = false
   /** Number of started requests in each reported sample, by second. */
@@ -136,10 +134,6 @@ export class SimulatedRun implements EngineRun {
     this.catchUp()
     this.#leaseUntil = untilMs
     this.#leaseUntilWall = this.#world.time.wall(this.#world.process) + untilMs - steady(this.#world)
-  }
-
-  setLimitParts(parts: Record<string, LimitPart>): void {
-    this.limitParts = parts
   }
 
   setProfile(profile: LoadProfile): void {

@@ -8,7 +8,6 @@ import type { Share } from '../../src/shared/cluster/cluster.ts'
 import { mergeLimits } from '../../src/shared/results/limit-counts.ts'
 import type { Sample } from '../../src/shared/results/sample.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
-import type { LimitPart } from '../../src/shared/task/steps/rate-limits.ts'
 import { longestIterationMs } from '../../src/shared/task/steps/steps.ts'
 import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
 import { FakeTimers } from './fake-timers.ts'
@@ -60,8 +59,6 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
     share = ALL,
     parts: Partial<ThreadRunParts> = {},
     turns?: SharedArrayBuffer,
-    /** Makes it a machine of its own, with these parts of the rate limits. */
-    limitParts?: Record<string, LimitPart>,
   ): Promise<ThreadRun> {
     const userOfIteration = new Map<number, number>()
     vi.spyOn(http1, 'createHttp1Lane').mockImplementation((request, _, sink) => {
@@ -92,12 +89,7 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
     const names = queueUses(spec).map(({ queue }) => queue)
     const reply = (_: number, one: QueueAnswer) => timers.nextTurn(() => queues.receive([one]))
     const client = machine.join(names, reply)
-    const limited = (limitParts ? new RunLimits(timers) : limits).join(
-      JSON.stringify(share),
-      spec.rateLimits ?? {},
-      reply,
-    )
-    if (limitParts) limited.setParts(limitParts)
+    const limited = limits.join(JSON.stringify(share), spec.rateLimits ?? {}, reply)
     const queues = new ThreadQueues((requests) => {
       client.request(
         0,

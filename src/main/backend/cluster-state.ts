@@ -1,5 +1,6 @@
 import type { MessageData, Text, Translatable } from '../../shared/messages/message.ts'
 import type { Intent, Lease, Manifest, NodeInfo, ReportBatch } from '../../shared/cluster/cluster.ts'
+import type { GivenTurns, TurnRequest } from '../../shared/cluster/limit-turns.ts'
 import type { Run, RunView } from '../../shared/results/run.ts'
 import type { Sample } from '../../shared/results/sample.ts'
 import type { Point, RunEvent, Summary } from '../../shared/results/summary.ts'
@@ -65,6 +66,9 @@ export interface ClusterState {
   savedState(run: Pick<Run, 'id' | 'spec'>): Promise<string | null>
   /** Deletes the samples and counts of a finished run. */
   forget(runId: string): Promise<void>
+
+  /** Gives a node the next turns of a rate limit. No turn is given twice. */
+  takeTurns(request: TurnRequest): Promise<GivenTurns>
 
   /** Sends a user's command to the master. */
   request(intent: Intent): Promise<void>

@@ -1,4 +1,5 @@
 import type { Share } from '../../shared/cluster/cluster.ts'
+import type { GivenTurns, TurnRequest } from '../../shared/cluster/limit-turns.ts'
 import type { Problem } from '../../shared/errors.ts'
 import type { Sample, UserProgress } from '../../shared/results/sample.ts'
 import type { LoadPlan, LoadProfile, LoadGrowth } from '../../shared/task/load/load.ts'
@@ -29,6 +30,8 @@ export interface EnginePlan {
   requestLog?: LogTarget
   /** Receives what users ask of their queues and rate limits, see `with-queues.ts`. Their threads are numbered from 0. */
   onQueueRequests?: (thread: number, requests: ThreadRequest[]) => void
+  /** Asks the cluster for turns of a rate limit that other nodes share. */
+  takeTurns?: (request: Omit<TurnRequest, 'boot'>) => Promise<GivenTurns>
   /** Receives the progress of the preparation. Only a script has users to create. */
   onUsers?: (users: InitialUsers) => void
 }

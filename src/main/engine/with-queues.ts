@@ -1,3 +1,4 @@
+import { steadyNow } from '../../shared/clock.ts'
 import { decorated } from '../../shared/decorated.ts'
 import { mergeLimits } from '../../shared/results/limit-counts.ts'
 import type { Sample } from '../../shared/results/sample.ts'
@@ -8,6 +9,7 @@ import type { Engine, EnginePlan, EngineRun } from './plan.ts'
 import type { LimitRequest, QueueAnswer, QueueRequest } from './queues/queue-messages.ts'
 import { RunLimits } from './queues/run-limits.ts'
 import { RunQueues } from './queues/run-queues.ts'
+import { SYSTEM_TIMERS, type Timers } from './schedule/pacer.ts'
 
 /** A node can get a part of a run again after it had none. Its values wait for this long, ms. */
 const KEPT_MS = 60_000
@@ -22,11 +24,12 @@ interface Kept {
 /**
  * Gives the scenarios of each run the same queues and rate limits, wherever the engine executes them. Their counts
  * go into the samples.
+ * @param now the clock of the start and of leases.
  */
-export function withQueues(engine: Engine): Engine {
+export function withQueues(engine: Engine, timers: Timers = SYSTEM_TIMERS, now: () => number = steadyNow): Engine {
   const ofRuns = new Map<string, Kept>()
   return {
-    async prepare(plan, onNote, signal) {
+    async prepare({ takeTurns, ...plan }, onNote, signal) {
       const names = queueUses(plan.spec).map(({ queue }) => queue)
       const shared = sharedLimits(plan.spec).map((name) => [name, plan.spec.rateLimits![name]!] as const)
       if (names.length + shared.length === 0) return engine.prepare(plan, onNote, signal)
@@ -42,13 +45,13 @@ export function withQueues(engine: Engine): Engine {
       }
       const run: EngineRun = await engine.prepare({ ...plan, onQueueRequests }, onNote, signal)
       const id = wholeOf(plan.runId)?.id ?? plan.runId
-      const kept = ofRuns.get(id) ?? { queues: new RunQueues(), limits: new RunLimits(), scenarios: 0 }
+      const kept = ofRuns.get(id) ?? { queues: new RunQueues(timers), limits: new RunLimits(timers), scenarios: 0 }
       ofRuns.set(id, kept)
       clearTimeout(kept.expiry)
       kept.scenarios++
-      const answer = inBatches(run)
+      const answer = inBatches(run, timers)
       const queues = kept.queues.join(names, answer)
-      const limits = kept.limits.join(plan.runId, Object.fromEntries(shared), answer)
+      const limits = kept.limits.join(plan.runId, Object.fromEntries(shared), answer, takeTurns)
       let isOpen = true
       const close = (): void => {
         queues.close()
@@ -73,6 +76,14 @@ export function withQueues(engine: Engine): Engine {
       return decorated(run, {
         samples,
         kill: () => run.kill().finally(close),
+        begin(startAt, fromMs) {
+          limits.begin(startAt - now())
+          run.begin(startAt, fromMs)
+        },
+        extendLease(untilMs) {
+          limits.extendLease(untilMs - now())
+          run.extendLease(untilMs)
+        },
         setLimitParts: (parts) => limits.setParts(parts),
       })
     },
@@ -80,14 +91,14 @@ export function withQueues(engine: Engine): Engine {
 }
 
 /** The answers of one turn of the event loop travel in one message for each thread. */
-function inBatches(run: EngineRun): (thread: number, answer: QueueAnswer) => void {
+function inBatches(run: EngineRun, timers: Timers): (thread: number, answer: QueueAnswer) => void {
   const unsent = new Map<number, QueueAnswer[]>()
   const flush = (): void => {
     for (const [thread, answers] of unsent) run.answerTakers?.(thread, answers)
     unsent.clear()
   }
   return (thread, answer) => {
-    if (unsent.size === 0) setImmediate(flush)
+    if (unsent.size === 0) timers.nextTurn(flush)
     if (unsent.get(thread)?.push(answer) === undefined) unsent.set(thread, [answer])
   }
 }

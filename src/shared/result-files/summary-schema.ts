@@ -236,14 +236,7 @@ export const monitoringSchema: z.ZodType = z.looseObject({
 })
 
 const rateLimits = z.array(
-  z.looseObject({
-    name: text,
-    waitedMs: count,
-    stillWaiting: count,
-    afterStages: count,
-    turns: count,
-    awaitedTurns: count,
-  }),
+  z.looseObject({ name: text, waitedMs: count, stillWaiting: count, afterStages: count, turns: count }),
 )
 
 const queues = z.array(

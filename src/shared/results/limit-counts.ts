@@ -7,19 +7,16 @@ export interface LimitCounts {
   stillWaiting: number
   /** Users who got no turn, because their load went on after the last stage. */
   afterStages: number
-  /** The turns that users have shared. This count and the next include the warm-up. */
+  /** The turns that users have shared. This count includes the warm-up. */
   turns: number
-  /** The turns of the whole limit, as it is written, that were due while a machine had a waiting user. */
-  awaitedTurns: number
 }
 
-const LIMIT_COUNT_NAMES = ['waitedMs', 'stillWaiting', 'afterStages', 'turns', 'awaitedTurns'] as const
+const LIMIT_COUNT_NAMES = ['waitedMs', 'stillWaiting', 'afterStages', 'turns'] as const
 export type LimitCount = (typeof LIMIT_COUNT_NAMES)[number]
 
 export function addToLimit(all: LimitCounts[], name: string, what: LimitCount, amount: number): void {
   let counts = all.find((one) => one.name === name)
-  if (counts === undefined)
-    all.push((counts = { name, waitedMs: 0, stillWaiting: 0, afterStages: 0, turns: 0, awaitedTurns: 0 }))
+  if (counts === undefined) all.push((counts = { name, waitedMs: 0, stillWaiting: 0, afterStages: 0, turns: 0 }))
   counts[what] += amount
 }
 

@@ -55,7 +55,7 @@ export class VirtualTime {
     const { setTimeout, clearTimeout, setInterval } = this.#real
     const set = (callback: () => void, ms = 0): unknown => {
       const owner = OWNER.getStore()
-      return owner === undefined ? setTimeout(callback, ms) : this.#add(ms, callback, owner, true)
+      return owner === undefined ? setTimeout(callback, ms) : withUnref(this.#add(ms, callback, owner, true))
     }
     const clear = (timer: Timer | NodeJS.Timeout | undefined): void => {
       if (timer !== undefined && 'cancelled' in timer) this.cancel(timer)
@@ -184,7 +184,7 @@ export class VirtualTime {
       callback()
     }
     const timer = this.#add(ms, tick, owner, true)
-    return Object.assign(timer, { unref: () => timer })
+    return withUnref(timer)
   }
 
   #mine(clock: (process: VirtualProcess) => number, real: () => number): number {
@@ -263,4 +263,12 @@ export function randomOf(seed: number): () => number {
     mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32
   }
+}
+
+function withUnref(timer: Timer): Timer {
+  return Object.assign(timer, { unref: itself })
+}
+
+function itself(this: Timer): Timer {
+  return this
 }

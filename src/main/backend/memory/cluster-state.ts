@@ -2,6 +2,7 @@ import { isOwnRelease } from '../../../shared/cluster/releases.ts'
 import { randomUUID } from 'node:crypto'
 import { steadyNow } from '../../../shared/clock.ts'
 import type { Intent, Lease, Manifest, NodeInfo, ReportBatch } from '../../../shared/cluster/cluster.ts'
+import type { GivenTurns, TurnRequest } from '../../../shared/cluster/limit-turns.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import type {
   Acquired,
@@ -23,6 +24,7 @@ import type {
 } from '../cluster-state.ts'
 import { Notifications } from '../notifications.ts'
 import { MemoryJobs } from './jobs.ts'
+import { MemoryTurns } from './limit-turns.ts'
 import { MemoryResults } from './results.ts'
 import { MemorySentinels } from './sentinels.ts'
 
@@ -60,6 +62,7 @@ export class MemoryClusterState implements ClusterState {
     guarded: (lease, step) => this.#guarded(lease, step),
     notify: (topic) => this.#notifications.notify(topic),
   })
+  readonly #turns = new MemoryTurns()
   readonly #nodes = new Map<string, NodeInfo>()
   readonly #lastHeartbeats = new Map<string, LastHeartbeat>()
   readonly #connected = new Map<string, boolean>()
@@ -233,6 +236,10 @@ export class MemoryClusterState implements ClusterState {
     this.#intents.push(intent)
     if (this.#intents.length > KEPT_INTENTS) this.#intents.shift()
     this.#notifications.notify('intents')
+  }
+
+  async takeTurns(request: TurnRequest): Promise<GivenTurns> {
+    return this.#turns.take(request, this.#now())
   }
 
   async stop(record: StopRecord): Promise<void> {

@@ -2,6 +2,7 @@ import { SENTINEL_TIMES } from '../../../shared/cluster/timings.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import { randomUUID } from 'node:crypto'
 import type { Intent, Lease, Manifest, NodeInfo, ReportBatch } from '../../../shared/cluster/cluster.ts'
+import type { GivenTurns, TurnRequest } from '../../../shared/cluster/limit-turns.ts'
 import { AppError, errorReason } from '../../../shared/errors.ts'
 import type { Run, RunView } from '../../../shared/results/run.ts'
 import { VERSION } from '../../../shared/version.ts'
@@ -43,6 +44,7 @@ import type { RedisLink } from './connection.ts'
 import { Envelopes, Vault } from './envelopes.ts'
 import { explainRedis } from './failures.ts'
 import { RedisJobs } from './jobs.ts'
+import { takeTurns } from './limit-turns.ts'
 import { NodeList, nodePlace } from './node-list.ts'
 import { agoOf, positionsOf, RedisResults } from './results.ts'
 import { RunViews } from './run-views.ts'
@@ -352,6 +354,10 @@ export class RedisClusterState implements ClusterState {
 
   async request(intent: Intent): Promise<void> {
     await this.#space.aside.run(request, [this.#vault.seal('intent', 'req', intent)])
+  }
+
+  takeTurns(asked: TurnRequest): Promise<GivenTurns> {
+    return takeTurns(this.#space, asked)
   }
 
   async stop(record: StopRecord): Promise<void> {

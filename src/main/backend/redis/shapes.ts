@@ -71,7 +71,7 @@ export const manifestShape = z.looseObject({
       share,
       shareFromMs: finite,
       returned: z.looseObject({ times: whole, samples: whole }).optional(),
-      limitParts: z.record(text, z.looseObject({ size: finite, rank: whole })).optional(),
+      limitParts: z.record(text, z.looseObject({ scale: finite, size: finite, rank: whole })).optional(),
       phase,
       startAt: finite,
       stopAtMs: finite.nullable(),

@@ -95,7 +95,7 @@ export class LimitWaits {
     this.#waiters.set(iteration.slot, waiter)
     const [startAt, passedAt] = [time.startedAt + time.loadStartMs, limit.passedAt.get(iteration.user)]
     if (limit.schedule !== null) {
-      const at = startAt + limit.schedule.take(dueAt - startAt, 0, passedAt === undefined ? null : dueAt - passedAt)
+      const at = startAt + limit.schedule.ownTurn(dueAt - startAt, passedAt === undefined ? null : dueAt - passedAt)
       return at > dueAt + 0.01 ? this.#hold(waiter, at) : this.#wake(iteration.slot, dueAt)
     }
     const now = this.#timers.now()

@@ -16,7 +16,7 @@ export type PartsOf = (participant: Participant) => Record<string, LimitPart> | 
 
 /**
  * Divides the rate limits of a run among its nodes, in proportion to their active users in the scenarios that share a
- * limit. So no request needs a round trip, and those who still run get all of it. The parts change at most once a second.
+ * limit. The parts change at most once a second. Most of the time, nodes take turns instead (`limit-turns.ts`).
  * @param all the runs of this master, among them the other scenarios.
  */
 export function limitParts(run: ActiveRunState, all: readonly ActiveRunState[], now: number): PartsOf {
@@ -30,15 +30,17 @@ export function limitParts(run: ActiveRunState, all: readonly ActiveRunState[], 
     // A factor that is set during the run changes the limits as one at its start does.
     const scale = Math.max(...sharing.map(({ load }) => load.change?.scale ?? 1))
     const present = weightsOf(sharing, (one) => Math.floor(elapsedOf(one, now) / 1000) * 1000 + 500)
-    return { name, scale, weights: present.size > 0 ? present : weightsOf(sharing, () => null) }
+    // Nodes that were given up count too, because they may still be sending.
+    const isShared = new Set(sharing.flatMap(({ participants }) => participants.map(bootKey))).size > 1
+    return { name, scale, isShared, weights: present.size > 0 ? present : weightsOf(sharing, () => null) }
   })
   return (participant) => {
     const key = bootKey(participant)
-    const parts = limits.flatMap(({ name, scale, weights }) => {
+    const parts = limits.flatMap(({ name, scale, isShared, weights }) => {
       const total = [...weights.values()].reduce((sum, weight) => sum + weight, 0)
-      const size = total === 0 ? scale : (scale * (weights.get(key) ?? 0)) / total
+      const size = isShared ? (weights.get(key) ?? 0) / Math.max(total, Number.MIN_VALUE) : 1
       const rank = Math.max(0, [...weights.keys()].indexOf(key))
-      return size === 1 && rank === 0 ? [] : [[name, { size, rank }] as const]
+      return scale === 1 && !isShared ? [] : [[name, { scale, isShared, size, rank }] as const]
     })
     return parts.length === 0 ? undefined : Object.fromEntries(parts)
   }

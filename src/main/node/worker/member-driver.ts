@@ -471,6 +471,7 @@ export class StressWorkDriver extends MemberDriver {
           admit: (assignment) => admitRun({ name, limits, admit }, assignment),
           whole: (spec) => wholeTask(spec, whole),
           withFiles: deps.withFiles,
+          takeTurns: (request) => cluster.takeTurns({ ...request, boot }),
         }),
     )
   }

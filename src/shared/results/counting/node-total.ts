@@ -4,7 +4,6 @@ import type { Sample } from '../sample.ts'
 import type { Ledger } from '../summary.ts'
 import { repeatsIn } from './repeated-requests.ts'
 import { addCounts, noCounts, type Counts } from './tally-total.ts'
-import { mergeLimits, type LimitCounts } from '../limit-counts.ts'
 import { mergeQueues, type QueueCounts } from '../queue-counts.ts'
 import { mergeSharedUses, type SharedUses } from '../shared-uses.ts'
 
@@ -16,7 +15,6 @@ export interface NodeTotal {
   /** Further attempts of its requests, also in the warm-up. Missing if there were none. */
   repeats?: number
   queues?: QueueCounts[]
-  rateLimits?: LimitCounts[]
   sharedValues?: SharedUses
   /** Number of seconds for which samples have arrived. */
   seconds: number
@@ -42,7 +40,6 @@ export function addSample(node: NodeTotal, { tally, warmup, vitals, last, shared
   const repeats = repeatsIn(tally) + repeatsIn(warmup)
   if (repeats > 0) node.repeats = (node.repeats ?? 0) + repeats
   if (tally.queues !== undefined) node.queues = mergeQueues(node.queues, tally.queues)
-  if (tally.rateLimits !== undefined) node.rateLimits = mergeLimits(node.rateLimits, tally.rateLimits)
   if (sharedValues !== undefined) node.sharedValues = mergeSharedUses(node.sharedValues, sharedValues)
   const { carriedOver } = tally
   if (carriedOver !== undefined) addCounts(node.counts, { ...noCounts(), ...carriedOver, planned: carriedOver.started })

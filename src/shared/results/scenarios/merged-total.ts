@@ -9,7 +9,6 @@ import { StreamTotal } from '../counting/stream-total.ts'
 import { addCounts, TallyTotal } from '../counting/tally-total.ts'
 import type { TimedCheck } from '../counting/without-delay.ts'
 import { causeKey, type HealthRange } from '../health-ranges.ts'
-import { mergeLimits } from '../limit-counts.ts'
 import { mergeQueues } from '../queue-counts.ts'
 import { mergeSharedUses } from '../shared-uses.ts'
 
@@ -134,7 +133,6 @@ function addNode(to: NodeTotal, node: NodeTotal): void {
   addCounts(to.counts, counts)
   if (warmupRequests !== undefined) to.warmupRequests = (to.warmupRequests ?? 0) + warmupRequests
   if (node.repeats !== undefined) to.repeats = (to.repeats ?? 0) + node.repeats
-  if (node.rateLimits !== undefined) to.rateLimits = mergeLimits(to.rateLimits, node.rateLimits)
   if (node.queues !== undefined) to.queues = mergeQueues(to.queues, node.queues)
   if (node.sharedValues !== undefined) to.sharedValues = mergeSharedUses(to.sharedValues, node.sharedValues)
   to.seconds += seconds

@@ -38,7 +38,6 @@ import { mainRequest } from '../../task/steps/main-request.ts'
 import { rareCounts, type RareCounts } from '../rare-counts.ts'
 import { withLeft } from '../queue-counts.ts'
 import { queueWarnings } from './queue-warnings.ts'
-import { unusedParts } from './limit-warnings.ts'
 import { sharedWarnings } from './shared-warnings.ts'
 import { isHeld } from '../../task/load/held-load.ts'
 
@@ -279,9 +278,7 @@ function judge(
       ...(run.spec.scenarios === undefined && status === 'finished' ? lostAtEnd(aggregate, nodes, cause) : []),
       ...warningsOn({ spec: run.spec, cause, evidence, results, stoppedAtMs, isScenario }),
       ...absent.warnings,
-      ...(isScenario || status === 'failed'
-        ? []
-        : [...queueWarnings(results), ...sharedWarnings(results), ...unusedParts(aggregate, results)]),
+      ...(isScenario || status === 'failed' ? [] : [...queueWarnings(results), ...sharedWarnings(results)]),
       ...ofMonitors.map((problem) => warning('monitor', problem)),
     ],
     remarks: [

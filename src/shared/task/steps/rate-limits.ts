@@ -9,13 +9,19 @@ import { blocksIn } from './flow.ts'
 export const LIMIT_SCOPES = ['run', 'scenario', 'user'] as const
 export const LIMIT_MODES = ['steady', 'catch-up', 'lenient', 'equal-parts'] as const
 
-/** The part of a limit that one node has. */
+/** What one node has of a limit. */
 export interface LimitPart {
-  /** As a fraction of the written rate. */
+  /** The limit as a multiple of the written rate. */
+  scale: number
+  /** Other nodes take part in the run, so the turns come from the cluster. */
+  isShared: boolean
+  /** Its fraction of the active users. It has this fraction of the limit with `equal-parts`, and while it is cut off. */
   size: number
-  /** So many nodes have their first turn before this one. */
+  /** So many nodes then have their first turn before this one. */
   rank: number
 }
+
+export const WHOLE_LIMIT: LimitPart = { scale: 1, isShared: false, size: 1, rank: 0 }
 
 type Workload = Pick<TaskSpec, 'steps' | 'flow' | 'rateLimits'>
 

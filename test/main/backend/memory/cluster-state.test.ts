@@ -1,6 +1,7 @@
 import { MemoryClusterState } from '../../../../src/main/backend/memory/cluster-state.ts'
 import { describeClusterState } from '../../../contract/cluster-state.contract.ts'
 import { describeJobState } from '../../../contract/job-state.contract.ts'
+import { describeLimitTurns } from '../../../contract/limit-turns.contract.ts'
 import { describeSentinelState, type SentinelsUnderTest } from '../../../contract/sentinel-state.contract.ts'
 
 async function open(): Promise<SentinelsUnderTest> {
@@ -11,5 +12,6 @@ async function open(): Promise<SentinelsUnderTest> {
 }
 
 describeClusterState('MemoryClusterState', open)
+describeLimitTurns('MemoryClusterState', open)
 describeSentinelState('MemoryClusterState', open)
 describeJobState('MemoryClusterState', open)

@@ -3,6 +3,7 @@ import { openRedisClusterState } from '../../../../src/main/backend/redis/cluste
 import { connectRedis, type RedisLink } from '../../../../src/main/backend/redis/connection.ts'
 import { describeClusterState } from '../../../contract/cluster-state.contract.ts'
 import { describeJobState } from '../../../contract/job-state.contract.ts'
+import { describeLimitTurns } from '../../../contract/limit-turns.contract.ts'
 import { describeSentinelState, type SentinelsUnderTest } from '../../../contract/sentinel-state.contract.ts'
 import { documentedUser } from '../../../support/documented-user.ts'
 import { startRedis, type RedisServer } from '../../../support/redis.ts'
@@ -52,5 +53,6 @@ async function open(over = link): Promise<SentinelsUnderTest> {
 }
 
 describeClusterState('RedisClusterState', open)
+describeLimitTurns('RedisClusterState', () => open(timed))
 describeSentinelState('RedisClusterState', () => open(timed))
 describeJobState('RedisClusterState', open)

@@ -57,12 +57,12 @@ test('in the lenient mode, each first pass is free, but takes a turn', () => {
   expect(passed['a']).toEqual([0, 0, 0, 2800, 3800, 4800])
 })
 
-test.each(['steady', 'catch-up'] as const)('a node has its part, and makes up no turns of others (%s)', (mode) => {
-  const { timers, passed, join } = machine({ rate: 2, mode })
+test('nobody passes while the lease of the node has ended', () => {
+  const { timers, passed, join } = machine({ rate: 1 })
   const client = join('a', 1)
-  client.setParts({ api: { size: 0, rank: 0 } })
-  timers.advanceTo(3000)
-  client.setParts({ api: { size: 0.5, rank: 1 } })
-  timers.advanceTo(5600)
-  expect(passed['a']).toEqual([3500, 4500, 5500])
+  client.extendLease(1500)
+  timers.advanceTo(5000)
+  client.extendLease(1500)
+  timers.advanceTo(9000)
+  expect(passed['a']).toEqual([0, 1000, 5000, 6000])
 })

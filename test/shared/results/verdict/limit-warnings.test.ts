@@ -1,19 +1,16 @@
 import { expect, test } from 'vitest'
-import type { Share } from '../../../../src/shared/cluster/cluster.ts'
 import { summarize } from '../../../../src/shared/results/verdict/summarize.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
-import { ALL, simulateUsers, step } from '../../../support/simulated-users.ts'
+import { simulateUsers, step } from '../../../support/simulated-users.ts'
 import { endingText } from '../ending-text.ts'
 
 const limited = (name: string, more: object = {}) => step(name, { rateLimit: 'api', ...more })
 
-/** @param shares of machines that have equal parts of the limit. */
-async function resultOf(task: object, shares: Share[] = [ALL]) {
+async function resultOf(task: object) {
   const { addNode, timers, aggregate, samples } = await simulateUsers(task)
-  for (const [rank, share] of shares.entries())
-    await addNode(share, {}, undefined, { api: { size: 1 / shares.length, rank } })
+  await addNode()
   const seconds = (): number => Math.max(0, ...samples.map(({ second }) => second + 1))
-  for (let second = 0; samples.filter(({ last }) => last).length < shares.length; second++) {
+  for (let second = 0; !samples.some(({ last }) => last); second++) {
     timers.advanceTo(1000 * second + 1500)
     aggregate.closeSecond(second)
   }
@@ -74,13 +71,4 @@ test('users who get no turn are no requests without a response', async () => {
   const rateLimits = { api: { stages: ['0s:0', '5s:0', '1s:5'] } }
   const { text } = await resultOf({ rateLimits, load: { users: 2, duration: '2s' }, steps: [limited('a')] })
   expect(text).toBe('No request was sent, because nobody got a turn at the rate limit api.')
-})
-
-test.each([
-  ['only one is busy', [[{ from: 0, to: 0.5 }], []], true],
-  ['both are busy', [[{ from: 0, to: 0.5 }], [{ from: 0.5, to: 1 }]], false],
-])('of two machines with half of a limit each, %s', async (_, shares, warns) => {
-  const task = { rateLimits: { api: { rate: 12 } }, load: { users: 2, duration: '8s' }, steps: [limited('a')] }
-  const { kinds } = await resultOf(task, shares)
-  expect(kinds).toEqual(warns ? ['rate-limit'] : [])
 })
