@@ -22,8 +22,8 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'Let the run last several times as long as an iteration, with its waits. Check that its loops end.',
   ],
   'rate-limit': [
-    'The load outlasted the stages of a [rate limit](flow.md#limit-the-rate), or users waited on one machine while the part of another was unused.',
-    'Make the stages as long as the load. In a cluster, give each scenario enough users for all machines, or use one machine.',
+    'The load outlasted the stages of a [rate limit](flow.md#limit-the-rate).',
+    'Make the stages as long as the load.',
   ],
   'load-raised': [
     'Iterations of a script failed before their `sleep()`, so their users sent more load than planned.',
@@ -38,8 +38,8 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'After a late start, add a `warmup`. Otherwise end the run by a `duration` with enough rows, or use one machine and `--threads 1`.',
   ],
   'users-restarted': [
-    'Users of a script lack their [variables of an earlier scenario](scripts.md#virtual-users).',
-    'Let each scenario log in by itself, or use one machine and `--threads 1`.',
+    'Users of a script lack their [variables of an earlier scenario](scripts.md#virtual-users), because a scenario with a rate had several threads.',
+    'Let each scenario log in by itself, or use `--threads 1`.',
   ],
   'users-added': [
     'A rate needed more users than `preAllocatedVUs`, for which k6 would have dropped iterations.',
@@ -58,12 +58,8 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     '`stampede try` shows which path an iteration takes.',
   ],
   queue: [
-    'Users found a [queue](flow.md#pass-values-between-users) empty, or its values were dropped, lost with a worker, or on a machine without takers.',
-    'Balance the users who put and take, so that each machine has both. The table of queues has the counts.',
-  ],
-  'shared-values': [
-    'Users may have missed a change of a [shared value](code.md#values-for-all-users), because it was made on another machine or in another process.',
-    'Set the value in a setup, or use one machine.',
+    'Users found a [queue](flow.md#pass-values-between-users) empty, or it was full.',
+    'Balance the users who put and take. The table of queues has the counts.',
   ],
   'users-late': [
     'Users reached a [`pauseUntil`](flow.md#act-at-the-same-moment) after its moment.',

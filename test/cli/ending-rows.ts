@@ -32,7 +32,6 @@ export interface Row {
 }
 
 const measured = RunAggregate.prototype
-const { nodes } = measured
 const problem = (kind) =>
   vi.spyOn(measured, 'health').mockReturnValue([{ node: 'n', kind, detail: '', atMs: 0, untilMs: 9000 }])
 const heldBack = (unsent) => vi.spyOn(measured, 'heldBack').mockReturnValue({ unsent, saturated: 0 })
@@ -280,14 +279,6 @@ export const BY_WARNING: Record<string, Row> = {
     },
     says: /Users gave up 1 of 2 times, because the queue .+ was empty/,
   },
-  'shared-values': {
-    ...warned,
-    fault: () =>
-      vi.spyOn(measured, 'nodes').mockImplementation(function () {
-        return new Map([...nodes.call(this)].map(([id, node]) => [id, { ...node, sharedValues: { late: ['stock'] } }]))
-      }),
-    says: /may have seen old shared values/,
-  },
   'users-late': {
     ...warned,
     task: {
@@ -341,7 +332,8 @@ export const BY_WARNING: Record<string, Row> = {
         first: { executor: 'per-vu-iterations', vus: 4, maxDuration: '5s', gracefulStop: '0s' },
         second: { executor: 'constant-arrival-rate', rate: 4, duration: '1s', preAllocatedVUs: 4, startTime: '5s' },
       } }
-      export default function () { http.get(url) }`,
+      let visits = 0
+      export default function () { http.get(url + '?' + visits++) }`,
     flags: ['--threads', '2'],
     fault: keptUp,
     says: /without their variables from an earlier scenario/,

@@ -53,6 +53,7 @@ const node = connectToParent<
   (ProcessCommand & OfRun) | ScriptCommand | OnceCommand | CompiledMessage
 >()
 const runs = new Map<OfRun['run'], EngineRun>()
+const spreadRuns = new Set<OfRun['run']>()
 const commonParts = new CommonParts()
 let compiledByNode: CompiledScript | undefined
 let compiling: Promise<void> | undefined
@@ -80,8 +81,13 @@ async function executeRun(plan: EnginePlan, given: ProcessInput, index: OfRun['r
     plan.onQueueRequests = (thread, requests) => send({ type: 'queue', thread, requests })
     const run = await engine.prepare(plan, (note) => send({ type: 'note', note }))
     runs.set(index, run)
+    if (plan.isSpread) spreadRuns.add(index)
     send({ type: 'ready', lane: run.lane, threads: run.threads })
-    for await (const sample of run.samples()) send({ type: 'sample', sample: sharedValues?.complete(sample) ?? sample })
+    for await (const sample of run.samples()) {
+      // The node needs all values for the teardown before it gets the last sample.
+      sharedValues?.sendChanges()
+      send({ type: 'sample', sample })
+    }
   } catch (error) {
     scrub = plan.spec.script === undefined ? scrubberOfTask(plan.spec) : scrubberOfScript(plan.spec.script)
     fail(error, index)
@@ -204,6 +210,7 @@ function execute(command: Exclude<ProcessCommand, { type: 'plan' }> & OfRun): vo
   const run = runs.get(command.run)
   switch (command.type) {
     case 'begin':
+      if (sharedValues !== undefined) SharedStore.ofProcess().begin(spreadRuns.has(command.run))
       return run?.begin(command.startAt + clockDifference, command.fromMs)
     case 'lease':
       return run?.extendLease(command.untilMs + clockDifference)

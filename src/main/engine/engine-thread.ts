@@ -333,6 +333,7 @@ async function laneForScript(
   if (group !== undefined && !scenarioGroups.has(group)) scenarioGroups.set(group, new ScenarioGroup())
   const recorded = createScriptLane(spec, {
     group: scenarioGroups.get(group),
+    keepsValues: script!.keepsValues,
     requestLimit: plan.requestLimit,
     load,
     share,

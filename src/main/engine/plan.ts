@@ -30,6 +30,8 @@ export interface EnginePlan {
   requestLog?: LogTarget
   /** Receives what users ask of their queues and rate limits, see `with-queues.ts`. Their threads are numbered from 0. */
   onQueueRequests?: (thread: number, requests: ThreadRequest[]) => void
+  /** Other nodes may send the run too, so its code must not change shared values. */
+  isSpread?: true
   /** Asks the cluster for turns of a rate limit that other nodes share. */
   takeTurns?: (request: Omit<TurnRequest, 'boot'>) => Promise<GivenTurns>
   /** Receives the progress of the preparation. Only a script has users to create. */

@@ -10,7 +10,6 @@ import { CommonParts } from './threads/common-parts.ts'
 import type { OfRun } from './threads/thread-messages.ts'
 import { shareCompiled, type CompiledMessage } from './share-compiled.ts'
 import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
-import { mergeSharedUses } from '../../shared/results/shared-uses.ts'
 import { RunValues } from './shared-values/run-values.ts'
 import type { SharedChanges } from './shared-values/shared-store.ts'
 import { sharedValuesIn } from '../../shared/task/values/shared-values.ts'
@@ -87,8 +86,6 @@ export class RunProcess {
   #receive(report: ProcessReport & OfRun): void {
     if (report.type === 'users' || report.type === 'ready') this.#limit?.restart()
     if (report.type === 'shared') return this.#values?.change(report.changes, this.#sendValues)
-    if (report.type === 'sample' && report.sample.sharedValues !== undefined && this.#values !== undefined)
-      this.#values.uses = mergeSharedUses(this.#values.uses, report.sample.sharedValues)
     if (typeof report.run === 'number') {
       this.#listeners[report.run]?.(report)
       this.#runs[report.run]?.receive(report)

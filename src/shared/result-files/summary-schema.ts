@@ -5,7 +5,6 @@ import type { Summary } from '../results/summary.ts'
 import { diagnosisSchema, serverTimingSchema, tracingResultSchema } from './evidence-schema.ts'
 import { PROFILES } from '../task/load/load-variant.ts'
 import { upgradeSummary } from '../upgrade/run.ts'
-import { SHARED_USES } from '../results/shared-uses.ts'
 
 /**
  * Validates result files, which may come from anywhere, so that reports and comparisons can rely on their structure.
@@ -396,7 +395,6 @@ const summary = z.looseObject({
       warmupRequests: count.optional(),
       repeats: count.optional(),
       queues: queues.optional(),
-      sharedValues: z.partialRecord(z.enum(SHARED_USES), z.array(z.string())).optional(),
       cpuPercent: number,
       loopLagMsP99: number,
       lostAtMs: number.nullable(),

@@ -100,7 +100,6 @@ export const WARNING_KINDS = [
   'pacing-missed',
   'empty-iterations',
   'queue',
-  'shared-values',
   'users-late',
   'users-held-back',
   'users-idle',

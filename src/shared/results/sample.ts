@@ -6,7 +6,6 @@ import type { WithLog } from './run-log.ts'
 import type { TracingTally } from './tracing.ts'
 import type { WithServers } from '../environments/reached-servers.ts'
 import type { CarriedOver } from './carried-over.ts'
-import type { SharedUses } from './shared-uses.ts'
 
 /**
  * A sample: the measurements of one node in one second of a run. Plain data that can be merged in any order without
@@ -30,8 +29,6 @@ export interface Sample extends WithServers, WithLog {
   /** Open connections at the end of the second. */
   connections: number
   vitals: GeneratorVitals
-  /** All so far, of the whole process. Missing if there are no new ones. */
-  sharedValues?: SharedUses
   /** Problems of the generator in this second; empty if there were none. */
   problems: HealthProblem[]
   /** A few failed exchanges per group of failures and minute, with secrets masked. */

@@ -12,7 +12,6 @@ import type { Diagnosis } from './diagnosis.ts'
 import type { ServerTimingPoint, WithTracing } from './tracing.ts'
 import type { CountUnit, Part } from '../task/thresholds/judgement.ts'
 import type { ProfileName } from '../task/load/load-variant.ts'
-import type { SharedUses } from './shared-uses.ts'
 
 /**
  * Results of a run, as shown on screens, in the terminal, by `--json` and in the report. They are computed in
@@ -460,7 +459,6 @@ export interface Summary extends WithLog, WithTracing {
     repeats?: number
     /** Each machine has its own queues. */
     queues?: RareCounts['queues']
-    sharedValues?: SharedUses
     cpuPercent: number
     loopLagMsP99: number
     lostAtMs: number | null

@@ -550,6 +550,8 @@ export interface TaskSpec {
   code?: CodeSpec
   /** Only for the engine: the values of the setup, see `iterationSpec`. Null if the setup has not extracted a value. */
   setupValues?: Record<string, string | null>
+  /** Only for a scenario that is executed: the uploads of the others with code, whose process it shares. */
+  otherUploads?: UploadSpec[]
   /**
    * Whether cookies are kept during an iteration with steps. With true, each iteration starts with an empty cookie jar;
    * with `user`, each virtual user keeps its cookies. Default: `user` if a step is executed once per user, otherwise true.
@@ -661,6 +663,10 @@ export interface Starter extends Partial<Omit<Sender, 'nodeIds'>> {
   nodeId: string
   /** Only the nodes with this `machine` may send the run, because the others cannot reach its servers. */
   onlyMachine?: string
+  /** The scenarios that stay on one node, see `kept-together.ts`. */
+  together?: { scenarios: string[]; isForTeardown: boolean }
+  /** Several nodes may send the other scenarios, so their code must not change shared values. */
+  isSpread?: true
 }
 
 /** A run begins only if `count` nodes accept it, apart from the node with the id `startedBy`. */

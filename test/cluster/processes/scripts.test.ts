@@ -73,9 +73,7 @@ test('the console has the log of all workers and scenarios, and keeps it out of 
   expect(JSON.stringify([summary, exported])).not.toMatch(/logged key|cm-content/)
 })
 
-test('users keep their variables for a later scenario on their machine, and the others are counted', async ({
-  cluster,
-}) => {
+test('users keep their variables for a later scenario, because both stay on one machine', async ({ cluster }) => {
   const env = { STAMPEDE_ALLOW_SCRIPTS: 'true' }
   const serve = await cluster.serve('console', { env, args: ['--strategy', 'even'] })
   await cluster.worker('one', { env })
@@ -89,8 +87,7 @@ test('users keep their variables for a later scenario on their machine, and the 
   const script = { file: 'a.js', modules: { 'a.js': source } }
   const { runId } = await startRun(serve, (await serve.call('import.script', { script })).spec)
   const { scenarios } = await resultOf(serve, runId)
-  // User 3 is in the second half of four users, but in the first half of six.
-  expect(scenarios![1]).toMatchObject({ checks: [{ passed: 3 }], requests: { restartedUsers: 1 } })
+  expect(scenarios![1]!.checks).toMatchObject([{ passed: 4 }])
 })
 
 test('a script whose users log in keeps its rate when a worker is killed, and each iteration is counted', async ({

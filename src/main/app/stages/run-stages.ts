@@ -81,9 +81,7 @@ export class RunStages {
     ])
     const markedAsFailed = stages?.setup.failure ?? stages?.teardown.failure
     const summary = await results.summaryOf(runId)
-    const unseen = steps.unseenValues(runId, summary?.nodes ?? [])
-    for (const text of [...steps.toleratedFailures(runId), unseen])
-      if (text !== null) this.warn(runId, { ...texts({ text }), changesResult: true })
+    for (const text of steps.toleratedFailures(runId)) this.warn(runId, { ...texts({ text }), changesResult: true })
     const requestLog = await logs?.finish(runId, summary)
     await results.add(
       runId,

@@ -25,8 +25,6 @@ import { warningPrinter } from '../../config/print-warning.ts'
 import { withSharedValues, type SharedEntries } from '../../../shared/task/values/shared-values.ts'
 import type { Inspection } from '../../engine/once-process.ts'
 import { RunValues } from '../../engine/shared-values/run-values.ts'
-import { maybeAmong, namesText } from '../../../shared/results/shared-uses.ts'
-import { msg as codeMsg } from '../../../shared/messages/en/code.ts'
 
 type StepTask = TaskSpec & { steps: StepSpec[] }
 
@@ -70,8 +68,6 @@ interface Part {
   scenario: string | undefined
   /** The same object in all parts of a run. */
   shared: PassedValues
-  /** The names of the shared values that the teardown has read. */
-  read?: string[] | undefined
   /** What the code has logged. */
   logs: Partial<Record<Stage, WithLog>>
   /** The values of custom metrics. */
@@ -163,18 +159,6 @@ export class StepStages {
     return this.#runs.get(runId)?.parts.flatMap(({ tolerated }) => Object.values(tolerated)) ?? []
   }
 
-  /** A warning if the teardown has read shared values that users of other nodes have set. */
-  unseenValues(runId: string, nodes: Summary['nodes']): Text | null {
-    const { parts = [], kept } = this.#runs.get(runId) ?? {}
-    const sets = (name: string, set: string[] | undefined): number => maybeAmong([name], set).length
-    const unseen = parts
-      .flatMap(({ read = [] }) => read)
-      .filter(
-        (name) => nodes.filter((node) => sets(name, node.sharedValues?.set)).length > sets(name, kept?.values.uses.set),
-      )
-    return unseen.length === 0 ? null : codeMsg('shared.teardown', { names: namesText(unseen) })
-  }
-
   /** What the setup and the teardown have logged and recorded, in the form of a script's results; null if nothing. */
   resultsOf(runId: string): Stages | null {
     const { parts = [] } = this.#runs.get(runId) ?? {}
@@ -241,8 +225,7 @@ export class StepStages {
       stage,
       readSummary,
     )
-    if (shared !== undefined) part.shared.entries = shared.entries
-    if (stage === 'teardown') part.read = shared?.read
+    if (shared !== undefined) part.shared.entries = shared
     const results = (result.steps ?? []).map((step) => withThrownPath(step, { steps }, stepNamesOf(spec)))
     const scrub = scrubberFor(() => secrets)
     this.#options.listener?.({ stage, scenario, result: { ...result, steps: results }, scrub })

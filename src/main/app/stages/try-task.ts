@@ -140,7 +140,7 @@ async function tryRequests(task: TaskSpec, options: TryOptions, left: LeftByTrie
       ).onceInProcess(entry, { spec, allowedHosts, items: left.items }, { inspection })
     : await tryOnce(spec, allowedHosts, left.items)
   left.items = items ?? left.items
-  left.entries = shared?.entries ?? left.entries
+  left.entries = shared ?? left.entries
   const { method, url } = result.sent ?? spec.request
   const steps = result.steps ?? [{ ...result, name: '', method, url: maskUrl(url), extracted: {} }]
   showSteps(

@@ -156,7 +156,13 @@ export const taskShape = z.looseObject({
   stopAtErrors: finite.nullable().optional(),
   allowSaturatedIn: text.optional(),
   starter: z
-    .looseObject({ nodeId: text, onlyMachine: text.optional(), runId: text, ...sender.partial().shape })
+    .looseObject({
+      nodeId: text,
+      onlyMachine: text.optional(),
+      together: z.looseObject({ scenarios: z.array(z.string()) }).optional(),
+      runId: text,
+      ...sender.partial().shape,
+    })
     .optional(),
   stop: z.looseObject({ runId: text, from: sender.optional() }).optional(),
   loadChange: z.looseObject({ revision: whole, from: sender }).optional(),

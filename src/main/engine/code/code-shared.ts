@@ -1,18 +1,17 @@
-import type { SharedUse } from '../../../shared/results/shared-uses.ts'
 import type { SharedValue } from '../../../shared/task/values/shared-values.ts'
 import { CodeSecrets, secretsOfNamed, secretsPassedOn } from '../iteration/code-secrets.ts'
 import type { Iteration } from '../iteration/iteration.ts'
-import { maskTokens } from '../measure/mask-log.ts'
-import { scrubberOfValues, type Scrub } from '../request/scrubber.ts'
+import type { Scrub } from '../request/scrubber.ts'
 import { MAX_SHARED_MIB, type SharedStore } from '../shared-values/shared-store.ts'
 import { parseForCode } from './exact-json.ts'
-import type { ScriptCall } from './script-call.ts'
 import { refusePromise } from './variable-scopes.ts'
 
 /** Of one value. */
 const MAX_SECRETS = 100
 const MAX_SECRET_CHARACTERS = 4096
 const MAX_ATTEMPTS = 10_000
+const UNFORESEEN =
+  'Users on other machines would miss this change of a shared value. Write pm.shared.set(…), or props.put(…) in JMeter, in the script itself: its scenario then stays on one machine'
 
 export interface Sharing {
   store: SharedStore
@@ -21,9 +20,9 @@ export interface Sharing {
   secretsOf: (iteration: Iteration) => readonly string[]
 }
 
-type Running = () => { call: ScriptCall; iteration: Iteration }
+type Running = () => { iteration: Iteration }
 
-/** `pm.shared` of one user: JSON values for all users of a run on this machine. Postman does not have it. */
+/** `pm.shared` of one user: JSON values for all users of a run. Postman does not have it. */
 export class CodeShared {
   readonly #sharing: Sharing
   readonly #running: Running
@@ -31,13 +30,6 @@ export class CodeShared {
   constructor(sharing: Sharing, running: Running) {
     this.#sharing = sharing
     this.#running = running
-  }
-
-  /** For an adapter that returns the value which it replaces. That does not count as a use of the value. */
-  static peek(shared: CodeShared, name: string): unknown {
-    const value = shared.#sharing.store.values.get(name)
-    if (value !== undefined) shared.#learn(name, value)
-    return parsed(value)
   }
 
   /** Returns a copy. */
@@ -73,22 +65,19 @@ export class CodeShared {
   }
 
   #read(name: string): SharedValue | undefined {
-    const { call } = this.#running()
-    this.#note('read', name)
     const value = this.#sharing.store.values.get(name)
     if (value === undefined) return undefined
-    ;(call.sharedReads ??= new Map()).set(name, value.json)
     this.#learn(name, value)
     return value
   }
 
   #write(name: string, value: SharedValue | null, accepts?: (present: SharedValue | undefined) => boolean): boolean {
-    const read = this.#running().call.sharedReads?.get(name)
+    const { store } = this.#sharing
+    // Changes that the syntax shows keep their scenarios on one machine, see `kept-together.ts`.
+    if (store.isFrozen && store.values.get(name)?.json !== value?.json) throw new Error(UNFORESEEN)
     if (value !== null) this.#learn(name, value)
-    const outcome = this.#sharing.store.values.set(name, value, accepts)
+    const outcome = store.values.set(name, value, accepts)
     if (outcome === 'full') throw new RangeError(`pm.shared is full: it holds at most ${MAX_SHARED_MIB} MiB`)
-    this.#note('set', name)
-    if (accepts !== undefined || (read !== undefined && read !== value?.json)) this.#note('changed', name)
     return outcome === 'done'
   }
 
@@ -106,13 +95,6 @@ export class CodeShared {
   #learn(name: string, { json, secrets }: SharedValue): void {
     if (secrets !== undefined)
       (this.#running().iteration.user.codeSecrets ??= new CodeSecrets()).set(`shared ${name}`, json, secrets)
-  }
-
-  #note(use: SharedUse, name: string): void {
-    const { store, scrub, secretsOf } = this.#sharing
-    store.note(use, name, (text) =>
-      maskTokens(scrubberOfValues([...secretsOf(this.#running().iteration)])(scrub(text))),
-    )
   }
 }
 

@@ -37,8 +37,6 @@ export class ScriptCall {
   globals: Map<string, unknown> | null = null
   /** Promises may be about to continue, so the end must wait for the next turn of the event loop. */
   usesPromises: boolean
-  /** The JSON of the values of `pm.shared` that it has read. */
-  sharedReads: Map<string, string> | null = null
   isOver = false
   readonly #watcher: CallWatcher
   #ended: (() => void) | null = null

@@ -34,6 +34,8 @@ export interface ScriptLaneParts extends Pick<
   /** Both are set if other scenarios have the same users. */
   group?: ScenarioGroup | undefined
   numbering?: UserNumbering | undefined
+  /** False if users lose nothing when they begin anew. */
+  keepsValues?: boolean | undefined
   /** Minimum duration of an iteration. If it ends sooner, its virtual user waits for the rest of this time. */
   minIterationMs: number
   requestLimit: RequestLimit | null
@@ -193,8 +195,8 @@ export class ScriptLane implements Lane {
 
   /** Counts the users that begin in another way than in k6. */
   #countNew(user: ScriptUser): void {
-    const { numbering, userPlan } = this.#parts
-    if (numbering !== undefined && wasElsewhere(user, numbering)) user.tally.restartedUsers++
+    const { numbering, userPlan, keepsValues = true } = this.#parts
+    if (keepsValues && numbering !== undefined && wasElsewhere(user, numbering)) user.tally.restartedUsers++
     if (this.users.isUnplanned(user) && !userPlan.load.isSearch) user.tally.unplannedUsers++
   }
 

@@ -1,4 +1,3 @@
-import type { SharedUses } from '../../../shared/results/shared-uses.ts'
 import type { SharedEntries, SharedValue } from '../../../shared/task/values/shared-values.ts'
 import { MAX_SHARED_MIB, type SharedChanges } from './shared-store.ts'
 
@@ -12,12 +11,10 @@ type Listener = (changes: SharedChanges) => void
 const ofRuns = new Map<string, RunValues>()
 
 /**
- * The node's copy of the shared values of a run. The teardown reads it, and it passes changes on if the run has more than
- * one restricted process here: for a scenario with other large files, or for one that has moved to this machine.
+ * The node's copy of the shared values of a run. The teardown reads it, and so does a new restricted process, for
+ * example after the machine has slept.
  */
 export class RunValues {
-  /** What the users of this node have done. */
-  uses: SharedUses = {}
   readonly #runId: string
   readonly #values = new Map<string, SharedValue>()
   readonly #listeners = new Set<Listener>()

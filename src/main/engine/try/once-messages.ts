@@ -45,8 +45,8 @@ export interface ExecutedOnce extends TryResult {
   secrets: string[]
   /** Only for a tried iteration with queues: what they hold afterwards. Contains secrets. */
   items?: TriedItems
-  /** Only with code: the values of `pm.shared` in the end, with their secrets, and the names that were read. */
-  shared?: { entries: SharedEntries; read: string[] }
+  /** Only with code: the values of `pm.shared` in the end, with their secrets. */
+  shared?: SharedEntries
   /** Only for a stage with code: what it passes on in the end, see `setup-variables.ts`. */
   passedOn?: Record<string, string>
 }

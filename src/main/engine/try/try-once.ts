@@ -77,7 +77,7 @@ export async function tryOnce(
   const { token, data } = await valuesFor(spec)
   const result = await attempt(iterationSpec(spec), { token, data, items }, allowedHosts)
   const secrets = [token, ...secretsOfAllRounds(spec, data), ...items.flatMap(([, item]) => item.secrets ?? [])]
-  secrets.push(...secretsOfShared(result.shared?.entries))
+  secrets.push(...secretsOfShared(result.shared))
   const left = result.items?.map(([queue, item]): TriedItems[number] => [
     queue,
     { ...item, secrets: secrets.filter((secret) => secret !== '' && item.text.includes(secret)) },
@@ -103,10 +103,7 @@ export async function executeOnce(
   const tokens = [token]
   const log = logTo && (await import('../threads/thread-log.ts')).openThreadLog(logTo, spec, data, () => tokens)
   const result = await attempt(spec, { token, data }, allowedHosts, log?.steps, code).finally(() => log?.close())
-  return {
-    ...result,
-    secrets: [token, ...secretsOfRows(spec, data, FIRST), ...secretsOfShared(result.shared?.entries)],
-  }
+  return { ...result, secrets: [token, ...secretsOfRows(spec, data, FIRST), ...secretsOfShared(result.shared)] }
 }
 
 /**

@@ -122,7 +122,7 @@ function leftIn(
   code: CodeWatcher | undefined,
 ): Pick<ExecutedOnce, 'items' | 'emptyQueue' | 'shared'> {
   return {
-    ...(code && { shared: { entries: code.store.values.entries(), read: code.store.uses.read ?? [] } }),
+    ...(code && { shared: code.store.values.entries() }),
     ...(queues && { items: queues.items }),
     ...(queues?.empty !== undefined && { emptyQueue: queues.empty }),
   }

@@ -69,6 +69,7 @@ import {
 } from './active-run-state.ts'
 import { leavesGap } from './departures.ts'
 import { outcomeOfRun, type Outcome } from './end-report.ts'
+import { needsHome } from './home-node.ts'
 import { LastSamples, OVERDUE_MS, type Hold } from './last-samples.ts'
 import { STARTER } from '../../../shared/results/verdict/lost-starter.ts'
 import { interruptionEvent, type Interruption, type InterruptionCause } from '../../../shared/results/interruptions.ts'
@@ -193,6 +194,8 @@ export class ActiveRun {
       this.#state.participants = this.#state.participants.filter(
         (participant) => participant.status !== 'in' || fractionOf(participant) > 0,
       )
+    if (needsHome(this.#state))
+      this.#state.participants = this.#state.participants.filter((one) => one.status === 'out' || fractionOf(one) > 0)
     this.#startAt(Math.ceil(now) + leadMs)
     this.#state.run = { ...this.#state.run, startedAt: wall + leadMs }
     const assigned = activeParticipants(this.#state).reduce((sum, participant) => sum + fractionOf(participant), 0)
@@ -343,6 +346,7 @@ export class ActiveRun {
       ...(former.length === 0 ? {} : { former }),
       ...(participant.assignedProgress === undefined ? {} : { users: participant.assignedProgress }),
       ...(participant.returned === undefined ? {} : { returned: participant.returned }),
+      ...(this.#state.starter?.isSpread && !needsHome(this.#state) && { isSpread: true }),
       startAt,
       ...phaseOf(this.#state, participant),
     }

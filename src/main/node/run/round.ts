@@ -10,7 +10,8 @@ import type { ClusterNodes } from '../master/cluster-nodes.ts'
 import type { Stamp } from '../shares/assignments.ts'
 import { firstShares } from '../shares/sharing.ts'
 import type { Strategy } from '../shares/strategies.ts'
-import { elapsedOf, fractionOf, type ActiveRunState } from './active-run-state.ts'
+import { elapsedOf, fractionOf, hasBegun, type ActiveRunState } from './active-run-state.ts'
+import { homeOf, isHome, needsHome } from './home-node.ts'
 
 interface RoundView {
   /** Cluster clock, ms. */
@@ -75,8 +76,22 @@ export class Round {
   }
 
   /** Usable nodes that are meant to send this run. */
-  usableFor({ starter }: ActiveRunState): NodeInfo[] {
-    return this.usable().filter((node) => isMeantFor(node, starter))
+  usableFor(state: ActiveRunState): NodeInfo[] {
+    const hasHome = needsHome(state) && hasBegun(state)
+    return this.usable().filter((node) => isMeantFor(node, state.starter) && (!hasHome || isHome(state, node)))
+  }
+
+  /** The only node that may get the load of a run, see `home-node.ts`. Undefined if none can. */
+  homeOf(state: ActiveRunState): NodeInfo | undefined {
+    const nodes = this.usableFor(state)
+    const weights = this.weights(nodes)
+    const ranked = nodes.map((node, index) => ({ node, cap: this.cap(node, state), weight: weights[index] ?? 0 }))
+    ranked.sort((one, other) => other.cap - one.cap || other.weight - one.weight)
+    return homeOf(
+      state,
+      this.#runs,
+      ranked.map(({ node }) => node),
+    )
   }
 
   /** Usable nodes that have not taken part in this run yet. A restarted node counts as new. */
@@ -124,6 +139,12 @@ export class Round {
   firstShares(nodes: readonly NodeInfo[], run: ActiveRunState): Share[] {
     const sharesBy = (weights: readonly number[]): Share[] =>
       firstShares(nodes.map((node, index) => ({ weight: weights[index] ?? 0, cap: this.cap(node, run) })))
+    if (needsHome(run)) {
+      const home = this.homeOf(run)
+      return nodes.map((node) =>
+        node.id === home?.id ? firstShares([{ weight: 1, cap: this.cap(node, run) }])[0]! : [],
+      )
+    }
     const { load } = run
     const shares = sharesBy(this.weights(nodes))
     const { userPool } = run.run.spec.load

@@ -20,6 +20,7 @@ import {
   type Participant,
 } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
+import { needsHome } from './home-node.ts'
 import { loweredGoals, placeHolders, replacementsFor } from './replacements.ts'
 import type { Round } from './round.ts'
 import { startOf } from '../../../shared/task/load/held-load.ts'
@@ -164,6 +165,7 @@ export class RunShares {
 
   /** Whether drained nodes may leave now. They wait briefly for the nodes that are getting ready to replace them. */
   #mayRelease(state: ActiveRunState, round: Round): boolean {
+    if (needsHome(state)) return false
     const joining = state.participants.filter(
       (participant) => participant.status === 'joining' && !round.isDrained(participant),
     )

@@ -15,6 +15,7 @@ import {
 } from './active-run-state.ts'
 import type { MonitoredSeries } from '../../../shared/results/counting/monitored-series.ts'
 import type { ActiveRun } from './active-run.ts'
+import { isHome, needsHome } from './home-node.ts'
 import { lackOfRoom, notReady, reportedProblems, sentences } from './refusals.ts'
 import type { Round } from './round.ts'
 import { LONGEST_LEAD_MS } from '../common/run-times.ts'
@@ -97,11 +98,12 @@ function getReady(run: ActiveRun, round: Round): boolean {
   removeUnable(run, round)
   for (const participant of activeParticipants(state))
     if (isLate(state, participant, round)) run.postpone(participant, round.now)
-  if (activeParticipants(state).length !== state.dividedAmong) divideAgain(run, round)
+  if (activeParticipants(state).length !== state.dividedAmong || !isAtHome(state, round)) divideAgain(run, round)
   const participants = activeParticipants(state)
   const areAllReady =
     participants.length > 0 &&
     participants.length === state.dividedAmong &&
+    isAtHome(state, round) &&
     participants.every((participant) => isReadyNow(participant, round))
   if (!areAllReady) return false
   const lack = lackOfWorkers(state, round)
@@ -131,6 +133,12 @@ function isLate(state: ActiveRunState, participant: Participant, { now }: Round)
     now - state.openedAt >= (participant.report === null ? REPORTS_WITHIN_MS : READY_WITHIN_MS) &&
     activeParticipants(state).some(isReady)
   )
+}
+
+function isAtHome(state: ActiveRunState, round: Round): boolean {
+  if (!needsHome(state)) return true
+  const home = round.homeOf(state)
+  return home !== undefined && isHome(state, home)
 }
 
 function divideAgain(run: ActiveRun, round: Round): void {

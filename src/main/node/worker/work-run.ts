@@ -286,7 +286,7 @@ export class WorkRun {
           threads: this.#deps.threads(),
           maxInFlight: this.#deps.maxInFlight(),
           seed: seedOf(runId),
-          ...defined({ takeTurns: this.#deps.takeTurns }),
+          ...defined({ takeTurns: this.#deps.takeTurns, isSpread: this.#assignment.isSpread }),
           onUsers: (users) => {
             if (!signal.aborted) this.#initialUsers = users
           },

@@ -1,4 +1,5 @@
 import type { CompiledScript, ScriptSource } from './compiled-script.ts'
+import { keepsValues } from './kept-values.ts'
 import { missingExports } from './link-modules.ts'
 import { globalVariables } from './print-globals.ts'
 import { printModule, type Positions } from './print-module.ts'
@@ -23,6 +24,7 @@ export function compileScript(entry: string, source: ScriptSource): CompiledScri
     modules: modules.map((module) => printModule(module, waits, positions, variables, unread)),
     unloadable: Object.fromEntries(unloadable),
     computesRequire: modules.some(computesRequire),
+    keepsValues: keepsValues(modules),
     missingExports: missingExports(modules),
   }
 }

@@ -20,6 +20,8 @@ export interface CompiledScript {
   unloadable?: Record<string, string>
   /** Whether the init code can ask for modules that the compiler has not seen. */
   computesRequire?: boolean
+  /** Whether a user may keep something from one iteration for a later one. */
+  keepsValues?: boolean
   /** Imports of names that their module does not export. */
   missingExports?: { used: Problem[]; unused: Problem[] }
 }

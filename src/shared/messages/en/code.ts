@@ -39,15 +39,6 @@ export const code = {
   'code.moduleUnknown': '{place}, line {line}: there is no module {name}.',
   'code.modules': 'Code can require {names}. Other functions can be copied into shared code.',
 
-  'shared.setElsewhere':
-    'The users on {nodes} read shared values that users set only on other machines: {names}. Each machine has its own: set them in a setup, or use one machine.',
-  'shared.changedApart':
-    'The users on {nodes} changed the same shared values: {names}. Each machine has its own, so a counter or a list covers only its machine.',
-  'shared.late':
-    'The users on {nodes} may have seen old shared values: {names}. Scenarios with different large files, or that have moved, run in separate processes, which exchange values with a delay.',
-  'shared.teardown':
-    'The teardown read shared values without the changes that workers made to them: {names}. It sees only those of the setup and of its own process.',
-
   'code.error': '{place}: {problem}',
   'code.testFailed': '{name}: {problem}',
   'code.waitsLong':

@@ -47,11 +47,6 @@ export const flow = {
   'queue.neverTaken': 'Users put into the queue "{queue}", but nothing in this run takes from it.',
   'queue.tryEmpty':
     'The queue "{queue}" was empty, so the user gave up. Nothing that was tried before has put a value into it.',
-  'queue.noGivers':
-    'The users on {nodes} waited for the queue "{queue}", but none there put into it. Each machine has its own queues: use more users who put, or fewer machines.',
-  'queue.noTakers':
-    'The users on {nodes} put values into the queue "{queue}" ({n}), but none there took from it. Each machine has its own queues: use more users who take, or fewer machines.',
-  'queue.lost': 'Values of the queue "{queue}" were lost when {nodes} left the run: about {n}.',
   'queue.stayedEmpty': 'Users waited for the queue "{queue}", but no value was put into it.',
   'queue.givenUp':
     'Users gave up {n} of {tries} times, because the queue "{queue}" was empty. They sent less load than planned.',
@@ -76,8 +71,6 @@ export const flow = {
     'Scenarios that begin at different times share the rate limit {name}, but its time counts from the start of the first. A later one may get no turns, or many at once. With per: scenario, each counts from its own start.',
   'rateLimit.outlasted':
     'The stages of the rate limit {name} end after {time}, but the load went on. Nobody passed it after that.',
-  'rateLimit.unusedParts':
-    'The rate limit {name} let users pass only {n} times, although they waited through {possible} turns. It is divided among the machines by their users, so some waited while the part of another machine was unused.',
   'iterations.cutShort':
     '{n} of {completed} iterations were cut short at the end of the load. They count as completed, but their later steps were not tested.',
   'rateLimit.replaced': 'The rate replaces the users of the task, so its rate limits are disabled: {names}.',
@@ -118,7 +111,7 @@ export const flow = {
   'leave.useOnce': 'Give the step "once: leave", and remove it from the flow. It then runs when the user leaves.',
   'leave.failed': 'The step {name} failed for {n} of {users} users who left. They may still be logged in.',
   'users.restarted':
-    'Users who began without their variables from an earlier scenario: {n}. That scenario had them on another thread or machine. To keep the variables, as k6 does, run on one machine with --threads 1.',
+    'Users who began without their variables from an earlier scenario: {n}. That scenario had them on another thread. To keep the variables, as k6 does, use --threads 1.',
   'users.unplanned':
     'The rate needed {n} more than the users in preAllocatedVUs. k6 drops an iteration for each user that it adds; here these iterations ran. Raise preAllocatedVUs. Added users can have higher __VU numbers than in k6.',
   'users.heldBack':

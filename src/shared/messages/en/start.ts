@@ -94,6 +94,15 @@ export const start = {
   'start.usePool': 'To keep users logged in, set their number with --users.',
   'start.thresholdOfAll': 'This threshold counts all scenarios together, so it is left out.',
   'start.keptHere': 'As chosen for this run, only this machine sends the load.',
+  'start.together': 'The users pass values to each other, so {machine} sends the whole load.',
+  'start.together.of': 'The users of {names} pass values to each other, so {machine} sends all of their load.',
+  'start.together.users':
+    'The scenarios {names} have the same users, who keep variables, so one machine sends all of their load.',
+  'start.together.any': 'one machine',
+  'start.together.here': 'this machine, whose teardown reads them,',
+  'start.teardownApart':
+    'The teardown reads shared values that users change, so this machine has to send their load, but it sends none.',
+  'start.teardownApart.hint': 'Leave out --no-local-load, or resume this machine.',
   'start.noNodeHere': 'This machine cannot send the load alone, because its node is drained or not connected.',
   'start.thresholdOfRate': 'This threshold is left out, because virtual users have no target rate.',
   'start.staysHere':

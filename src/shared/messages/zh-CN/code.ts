@@ -36,14 +36,6 @@ export const code: Record<keyof typeof english, string> = {
   'code.moduleUnknown': '{place}，第 {line} 行：没有模块 {name}。',
   'code.modules': '代码可以 require {names}。其他函数可以复制到共享代码中。',
 
-  'shared.setElsewhere':
-    '{nodes} 上的用户读取了只由其他机器上的用户设置的共享值：{names}。每台机器各有一份：请在准备步骤中设置，或只用一台机器。',
-  'shared.changedApart':
-    '{nodes} 上的用户修改了相同的共享值：{names}。每台机器各有一份，因此计数器或列表只涵盖所在的机器。',
-  'shared.late':
-    '{nodes} 上的用户可能读到了旧的共享值：{names}。使用不同大文件或迁移过的场景在不同进程中运行，进程之间交换值有延迟。',
-  'shared.teardown': '清理步骤读取的共享值不含工作节点所做的修改：{names}。它只能看到准备步骤和本进程的值。',
-
   'code.error': '{place}：{problem}',
   'code.testFailed': '{name}：{problem}',
   'code.waitsLong': '{place} 已等待 {seconds} 秒。它是否从未调用回调，或有 Promise 从未完成？',

@@ -43,11 +43,6 @@ export const flow: Record<keyof typeof english, string> = {
   'queue.neverFilled': '用户从队列“{queue}”取值，但本次运行中没有任何部分向其放入值。这些用户将会放弃。',
   'queue.neverTaken': '用户向队列“{queue}”放入值，但本次运行中没有任何部分从中取值。',
   'queue.tryEmpty': '队列“{queue}”为空，用户已放弃。此前试发的部分没有向其放入值。',
-  'queue.noGivers':
-    '{nodes} 上的用户在等待队列“{queue}”，但那里没有用户向其放入值。每台机器有各自的队列：请增加放入值的用户，或减少机器。',
-  'queue.noTakers':
-    '{nodes} 上的用户向队列“{queue}”放入了 {n} 个值，但那里没有用户取值。每台机器有各自的队列：请增加取值的用户，或减少机器。',
-  'queue.lost': '{nodes} 离开运行时，队列“{queue}”中约 {n} 个值丢失。',
   'queue.stayedEmpty': '用户在等待队列“{queue}”，但没有任何值被放入。',
   'queue.givenUp': '队列“{queue}”为空，用户在 {tries} 次取值中放弃了 {n} 次，发出的负载低于计划。',
   'queue.full': '队列“{queue}”已满，{tries} 个值中有 {n} 个被丢弃。',
@@ -68,8 +63,6 @@ export const flow: Record<keyof typeof english, string> = {
   'rateLimit.starts':
     '开始时间不同的场景共享速率限制 {name}，但它的时间从第一个场景开始时算起。后开始的场景可能得不到次数，或一次得到很多。使用 per: scenario 后，每个场景从自己的开始时间算起。',
   'rateLimit.outlasted': '速率限制 {name} 的阶段在 {time} 后结束，但负载仍在继续。此后没有用户能通过它。',
-  'rateLimit.unusedParts':
-    '速率限制 {name} 只放行了 {n} 次，而用户等待期间本可放行 {possible} 次。该限制按用户数分给各台机器，因此有用户在等待时，另一台机器的份额却未被使用。',
   'iterations.cutShort': '{completed} 次迭代中有 {n} 次在负载结束时被截断。它们计为已完成，但其后续步骤未经测试。',
   'rateLimit.replaced': '速率取代了任务的用户，因此其速率限制已停用：{names}。',
   'loop.empty': '流程没有发送请求，因为其中的循环没有可重复的内容',
@@ -105,7 +98,7 @@ export const flow: Record<keyof typeof english, string> = {
   'leave.useOnce': '请为该步骤设置 "once: leave"，并将它从流程中移除。它会在用户离开时执行。',
   'leave.failed': '离开的{users}个用户中有{n}个在步骤 {name} 失败，他们可能仍处于登录状态。',
   'users.restarted':
-    '有{n}个用户开始时没有先前场景中的变量，因为该场景在另一个线程或机器上运行这些用户。要像 k6 那样保留变量，请在一台机器上使用 --threads 1 运行。',
+    '有{n}个用户开始时没有先前场景中的变量，因为该场景在另一个线程上运行这些用户。要像 k6 那样保留变量，请使用 --threads 1 运行。',
   'users.unplanned':
     '该速率所需的用户比 preAllocatedVUs 多{n}个。k6 每增加一个用户就丢弃一次迭代，而这里执行了这些迭代。请提高 preAllocatedVUs。新增用户的 __VU 可能比在 k6 中更大。',
   'users.heldBack':

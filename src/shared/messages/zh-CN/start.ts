@@ -88,6 +88,13 @@ export const start: Record<keyof typeof english, string> = {
   'start.usePool': '要让用户保持登录，请用 --users 设置用户数。',
   'start.thresholdOfAll': '此通过标准统计的是所有场景的总和，因此被略去。',
   'start.keptHere': '按本次运行的选择，仅由本机发送负载。',
+  'start.together': '用户之间会传递值，因此全部负载由{machine}发送。',
+  'start.together.of': '{names} 的用户之间会传递值，因此其全部负载由{machine}发送。',
+  'start.together.users': '场景 {names} 使用相同的用户，且这些用户会保留变量，因此其全部负载由一台机器发送。',
+  'start.together.any': '一台机器',
+  'start.together.here': '本机（其清理会读取这些值）',
+  'start.teardownApart': '清理会读取用户更改的共享值，因此必须由本机发送这些用户的负载，但本机不发送负载。',
+  'start.teardownApart.hint': '请去掉 --no-local-load，或恢复本机。',
   'start.noNodeHere': '本机的节点已排空或未连接，因此无法单独发送负载。',
   'start.thresholdOfRate': '虚拟用户没有目标速率，因此此通过标准被略去。',
   'start.staysHere':

@@ -5,7 +5,6 @@ import type { Ledger } from '../summary.ts'
 import { repeatsIn } from './repeated-requests.ts'
 import { addCounts, noCounts, type Counts } from './tally-total.ts'
 import { mergeQueues, type QueueCounts } from '../queue-counts.ts'
-import { mergeSharedUses, type SharedUses } from '../shared-uses.ts'
 
 /** Results of one node in a run. Plain data. */
 export interface NodeTotal {
@@ -15,7 +14,6 @@ export interface NodeTotal {
   /** Further attempts of its requests, also in the warm-up. Missing if there were none. */
   repeats?: number
   queues?: QueueCounts[]
-  sharedValues?: SharedUses
   /** Number of seconds for which samples have arrived. */
   seconds: number
   /** Sum of the CPU usage of its busiest thread over these seconds, in % of a core. */
@@ -34,13 +32,12 @@ export function newNodeTotal(): NodeTotal {
   return { counts: noCounts(), seconds: 0, cpuSum: 0, loopLagMs: 0, gap: false, ended: false, lostAtMs: null }
 }
 
-export function addSample(node: NodeTotal, { tally, warmup, vitals, last, sharedValues }: Sample): void {
+export function addSample(node: NodeTotal, { tally, warmup, vitals, last }: Sample): void {
   addCounts(node.counts, tally)
   if (warmup !== null) node.warmupRequests = (node.warmupRequests ?? 0) + warmup.requests
   const repeats = repeatsIn(tally) + repeatsIn(warmup)
   if (repeats > 0) node.repeats = (node.repeats ?? 0) + repeats
   if (tally.queues !== undefined) node.queues = mergeQueues(node.queues, tally.queues)
-  if (sharedValues !== undefined) node.sharedValues = mergeSharedUses(node.sharedValues, sharedValues)
   const { carriedOver } = tally
   if (carriedOver !== undefined) addCounts(node.counts, { ...noCounts(), ...carriedOver, planned: carriedOver.started })
   node.seconds++

@@ -10,7 +10,6 @@ import { addCounts, TallyTotal } from '../counting/tally-total.ts'
 import type { TimedCheck } from '../counting/without-delay.ts'
 import { causeKey, type HealthRange } from '../health-ranges.ts'
 import { mergeQueues } from '../queue-counts.ts'
-import { mergeSharedUses } from '../shared-uses.ts'
 
 /** The combined measurements of all scenarios, in the same form as those of a single run. */
 export interface MergedTotal {
@@ -134,7 +133,6 @@ function addNode(to: NodeTotal, node: NodeTotal): void {
   if (warmupRequests !== undefined) to.warmupRequests = (to.warmupRequests ?? 0) + warmupRequests
   if (node.repeats !== undefined) to.repeats = (to.repeats ?? 0) + node.repeats
   if (node.queues !== undefined) to.queues = mergeQueues(to.queues, node.queues)
-  if (node.sharedValues !== undefined) to.sharedValues = mergeSharedUses(to.sharedValues, node.sharedValues)
   to.seconds += seconds
   to.cpuSum += cpuSum
   to.loopLagMs = Math.max(to.loopLagMs, loopLagMs)

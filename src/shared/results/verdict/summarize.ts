@@ -38,7 +38,6 @@ import { mainRequest } from '../../task/steps/main-request.ts'
 import { rareCounts, type RareCounts } from '../rare-counts.ts'
 import { withLeft } from '../queue-counts.ts'
 import { queueWarnings } from './queue-warnings.ts'
-import { sharedWarnings } from './shared-warnings.ts'
 import { isHeld } from '../../task/load/held-load.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
@@ -278,7 +277,7 @@ function judge(
       ...(run.spec.scenarios === undefined && status === 'finished' ? lostAtEnd(aggregate, nodes, cause) : []),
       ...warningsOn({ spec: run.spec, cause, evidence, results, stoppedAtMs, isScenario }),
       ...absent.warnings,
-      ...(isScenario || status === 'failed' ? [] : [...queueWarnings(results), ...sharedWarnings(results)]),
+      ...(isScenario || status === 'failed' ? [] : queueWarnings(results)),
       ...ofMonitors.map((problem) => warning('monitor', problem)),
     ],
     remarks: [
@@ -434,7 +433,6 @@ function nodesOf(aggregate: MeasuredRun, { nodes }: SummaryMeta): Summary['nodes
       ...(node?.warmupRequests ? { warmupRequests: node.warmupRequests } : {}),
       ...(node?.repeats ? { repeats: node.repeats } : {}),
       ...(node?.queues && { queues: node.queues }),
-      ...(node?.sharedValues && { sharedValues: node.sharedValues }),
       cpuPercent: node === undefined || node.seconds === 0 ? 0 : significant(node.cpuSum / node.seconds),
       loopLagMsP99: significant(node?.loopLagMs ?? 0),
       lostAtMs: node?.lostAtMs ?? null,

@@ -1,5 +1,6 @@
 import type { AnyNode, CallExpression } from 'acorn'
 import { partsRead } from './request-reads.ts'
+import { noteJMeterCall, noteSharedUse } from './shared-uses.ts'
 import { literalText, nameOf } from './syntax-tree.ts'
 
 /**
@@ -26,6 +27,8 @@ export interface Uses {
   queues: Set<string>
   /** The calls of `pm.metrics`, such as `time backend`. */
   metrics: Set<string>
+  /** Such as `set orders`, see `shared-uses.ts`. */
+  shared: Set<string>
 }
 
 /** Among the columns, variables, sets and metrics: it computes a name. */
@@ -50,7 +53,18 @@ const KEYWORDS: Readonly<Partial<Record<AnyNode['type'], string>>> = {
 }
 
 export function newUses(): Uses {
-  const kinds = ['words', 'texts', 'names', 'braces', 'columns', 'variables', 'sets', 'queues', 'metrics'] as const
+  const kinds = [
+    'words',
+    'texts',
+    'names',
+    'braces',
+    'columns',
+    'variables',
+    'sets',
+    'queues',
+    'metrics',
+    'shared',
+  ] as const
   return Object.fromEntries(kinds.map((kind) => [kind, new Set()])) as unknown as Uses
 }
 
@@ -105,6 +119,9 @@ function noteAccess(access: Access, isOwn: (name: string) => boolean, uses: Uses
     uses.columns.add(property ?? ANY)
   if (isGlobal && name === 'environment' && isMember) uses.variables.add(property ?? ANY)
   if (isOfPm && name === 'metrics') noteMetric(access, property, uses.metrics)
+  const method = access.call?.type === 'CallExpression' && access.call.callee === parent ? access.call : null
+  const takesShared = name === 'pm' && parent.type === 'VariableDeclarator' && takes(parent.id, 'shared')
+  if (takesShared || (isOfPm && name === 'shared')) noteSharedUse(property, method, uses.shared)
   const isCalled = parent.type === 'CallExpression' && parent.callee === node
   if (SETTER.test(name) && holder !== null && !isCalled) uses.sets.add(ANY)
   const isApi = /^(?:pm|postman|insomnia|globalThis)$/.test(name) || (isGlobal && name === 'data')
@@ -131,7 +148,8 @@ function noteRead({ parent, call }: Access, method: string | null, read: Set<str
   else read.add(method === 'get' || method === 'has' ? (text ?? ANY) : ANY)
 }
 
-function noteCall({ callee, arguments: given }: CallExpression, uses: Uses): void {
+function noteCall(call: CallExpression, uses: Uses): void {
+  const { callee, arguments: given } = call
   const [name, first] = [nameOf(callee), literalText(given[0])]
   for (const text of given.map(literalText)) if (text !== null && text.length <= MAX_TEXT) uses.names.add(text)
   if (name === null) return
@@ -140,6 +158,7 @@ function noteCall({ callee, arguments: given }: CallExpression, uses: Uses): voi
   if (SETTER.test(name)) uses.sets.add(first ?? ANY)
   const method = callee.type === 'MemberExpression' ? `${nameOf(callee.object)}.${name}` : ''
   if (first !== null && CHANGES_VARIABLE.test(method)) uses.words.add(`changes ${first}`)
+  noteJMeterCall(call, name, uses.shared)
   if (name === 'getEnvironmentVariable') uses.variables.add(first ?? ANY)
   if (name === 'replaceIn' && first === null) uses.words.add('replaceIn(…)')
   const isOfQueues = callee.type === 'MemberExpression' && nameOf(callee.object) === 'queues'

@@ -51,15 +51,20 @@ interface Requests {
   steps?: readonly { request: RequestSpec }[]
 }
 
-/** The large files that the request or the steps of a task send. */
-export function uploadsOf(task: Requests & { data?: TaskSpec['data'] | undefined }): UploadSpec[] {
+/** The large files that the request or the steps of a task send, and those that its process may read for others. */
+export function uploadsOf(
+  task: Requests & { data?: TaskSpec['data'] | undefined } & Pick<TaskSpec, 'otherUploads'>,
+): UploadSpec[] {
   const ofRows = [...new Set(rowPathsIn(task).map(({ data }) => data))].flatMap((name) =>
     Object.values(task.data?.[name]?.files ?? {}),
   )
   return [task, ...(task.steps ?? [])]
     .flatMap(({ request }) => [request, ...(request?.multipart ?? [])])
     .flatMap((holder) => holder?.upload ?? [])
-    .concat(ofRows.filter((file) => typeof file !== 'string'))
+    .concat(
+      ofRows.filter((file) => typeof file !== 'string'),
+      task.otherUploads ?? [],
+    )
 }
 
 /** The paths of uploads that depend on a row, in a task and its scenarios. */

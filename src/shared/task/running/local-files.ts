@@ -41,6 +41,7 @@ export function withFilesAt(spec: TaskSpec, pathOf: (file: UploadSpec) => string
   return {
     ...spec,
     request: ofRequest(spec.request),
+    ...(spec.otherUploads && { otherUploads: spec.otherUploads.map(moved) }),
     ...(spec.steps && { steps: spec.steps.map((step) => ({ ...step, request: ofRequest(step.request) })) }),
     ...(spec.data && { data: ofEach(spec.data, ofData) }),
   }
@@ -58,5 +59,15 @@ function fileOfData({ csv, jsonl, content, hash, bytes }: DataSpec): UploadSpec 
  * scenario, and compares them with their hashes before it executes any code.
  */
 export function processKindOf(spec: TaskSpec): string {
-  return hasCode(spec) ? JSON.stringify(localFilesOf(spec)) : ''
+  const files = hasCode(spec) && new Set(localFilesOf(spec).map(({ path, hash }) => `${hash} ${path}`))
+  return files ? JSON.stringify([...files].sort()) : ''
+}
+
+/** Lets all scenarios with code read the same files, so that they share a process, and with it `pm.shared`. */
+export function withOtherUploads(spec: TaskSpec, scenarios: readonly TaskSpec[]): TaskSpec {
+  if (!hasCode(spec)) return spec
+  const own = new Set(uploadsOf(spec).map(({ path }) => path))
+  const all = new Map(scenarios.filter(hasCode).flatMap((one) => uploadsOf(one).map((file) => [file.path, file])))
+  const otherUploads = [...all.values()].filter(({ path }) => !own.has(path))
+  return otherUploads.length === 0 ? spec : { ...spec, otherUploads }
 }

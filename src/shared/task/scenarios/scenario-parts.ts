@@ -1,4 +1,6 @@
 import { withRowOffsets } from '../users/user-rows.ts'
+import { uploadsOf } from '../data/uploads.ts'
+import { withOtherUploads } from '../running/local-files.ts'
 import { userOffsets, userShares } from './scenario-users.ts'
 import { hasScenarios, scenarioTasks } from './scenarios.ts'
 import type { LoadChange, Task, TaskSpec } from '../task.ts'
@@ -41,6 +43,7 @@ export function executedParts(task: Task): TaskPart[] {
   const specs = scenarios.map(({ spec }) => spec)
   const offsets = task.spec.script === undefined ? [] : userOffsets(specs)
   const shares = rpsOf(task.spec.script) === null ? null : userShares(specs)
+  const uploading = specs.filter((spec) => uploadsOf(spec).length > 0)
   return scenarios.map(({ name, spec }, index) => ({
     scenario: name,
     numberings: () => numberingsOf(specs, index),
@@ -51,7 +54,7 @@ export function executedParts(task: Task): TaskPart[] {
       runId: task.runId === null ? null : partId(task.runId, index),
       spec:
         spec.script === undefined
-          ? withRowOffsets(spec, specs, index)
+          ? withOtherUploads(withRowOffsets(spec, specs, index), uploading)
           : {
               ...spec,
               script: { ...spec.script, userOffset: offsets[index]!, ...(shares && { rpsShare: shares[index]! }) },

@@ -24,7 +24,7 @@ const EXAMPLES = {
   pauseUntil: '{ pauseUntil: 30s, every: 1m }',
   code: '{ code: { file: total.js }, name: total, onFailure: fail-at-end }',
 }
-const QUEUE = { type: 'string', description: 'The name of the queue. Each machine has its own.' }
+const QUEUE = { type: 'string', description: 'The name of the queue.' }
 const VALUE = { type: ['string', 'number', 'boolean'], description: 'A text with variables.' }
 const time = (description: string): object => ({ type: ['string', 'number'], description })
 const NAME = { type: 'string', description: 'Later steps and iterations of the user read the value as {{step.NAME}}.' }

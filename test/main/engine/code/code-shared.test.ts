@@ -5,7 +5,6 @@ import { MemoryMap } from '../../../../src/main/engine/shared-values/memory-map.
 import { ProcessValues } from '../../../../src/main/engine/shared-values/process-values.ts'
 import { RunValues } from '../../../../src/main/engine/shared-values/run-values.ts'
 import { SharedStore } from '../../../../src/main/engine/shared-values/shared-store.ts'
-import { sharedWarnings } from '../../../../src/shared/results/verdict/shared-warnings.ts'
 import { runCode } from '../../../support/code-run.ts'
 import { giversFirst } from '../../../../src/shared/task/steps/with-others.ts'
 
@@ -55,7 +54,7 @@ describe('pm.shared', () => {
     expect(Object.fromEntries(map.entries())).toEqual({ '名\n': 'kept', n: 30_000 })
   })
 
-  test('reaches another process of the run, which notes the values that it had used before', () => {
+  test('reaches another process of the run', () => {
     const values = RunValues.of('two processes', [['a', { json: '0' }]])
     const [one, other] = [new SharedStore(), new SharedStore()].map((store) => {
       const link = new ProcessValues(store, (changes) => values.change(changes, receive))
@@ -63,24 +62,10 @@ describe('pm.shared', () => {
       values.keep(receive)
       return { store, link }
     })
-    other.store.note('read', 'a')
     one.store.values.set('a', null)
     one.store.values.set('b', { json: '1' })
     one.link.sendChanges()
     expect(other.store.values.entries()).toEqual([['b', { json: '1' }]])
-    expect(other.store.uses.late).toEqual(['a'])
-  })
-
-  test.each([
-    [[{ read: ['a'] }, { read: ['a'] }], 0],
-    [[{ read: ['a'], set: ['a'] }, { set: ['a'] }], 0],
-    [[{ read: ['a'], set: ['a'], changed: ['a'] }, undefined], 0],
-    [[{ read: ['a'] }, { set: ['a'] }], 1],
-    [[{ read: ['a'] }, { set: ['b', '…'] }], 1],
-    [[{ changed: ['a'] }, { changed: ['a'] }], 1],
-    [[{ late: ['a'] }], 1],
-  ])('with the uses %j on its machines, a run has %i warnings', (uses, count) => {
-    expect(sharedWarnings({ nodes: uses.map((sharedValues) => ({ name: 'n', sharedValues })) })).toHaveLength(count)
   })
 })
 

@@ -1,6 +1,5 @@
 import { JavaError, Unsupported } from '../../../java/runtime/errors.ts'
 import { fromStored, toStored } from '../../../java/runtime/stored.ts'
-import { CodeShared } from '../code-shared.ts'
 import type { CodeUser } from '../code-user.ts'
 
 interface Held {
@@ -77,7 +76,7 @@ export class SharedProperties {
 
   #replace(name: string, stored: unknown): unknown {
     const { shared } = this.#user.pm
-    const before = CodeShared.peek(shared, name)
+    const before = shared.get(name)
     this.#held.delete(name)
     if (stored === undefined) shared.unset(name)
     else shared.set(name, stored)
