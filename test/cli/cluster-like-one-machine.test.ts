@@ -13,7 +13,7 @@ async function prepare(cluster: ClusterProcesses) {
   const seen: string[] = []
   const options = { env: { STAMPEDE_ALLOW_SCRIPTS: 'true' }, args: ['--threads', '2'] }
   await Promise.all(['w1', 'w2'].map((name) => cluster.worker(name, options)))
-  return { seen, url: await startSite(({ method, path }) => ({ json: seen.push(`${method} ${path}`) })) }
+  return { seen, url: await startSite(({ asked }) => ({ json: seen.push(asked) })) }
 }
 
 function start({ options }: Terminal, task: object, flags = ON_WORKERS) {
@@ -41,7 +41,7 @@ test(
       { name: 'remove', once: 'teardown', request: { method: 'DELETE', url: `${url}/account` } },
     ]
     const command = start(terminal, { load: { rate: 2, duration: '20s' }, steps }, [])
-    await until('some load', () => seen.length > 6)
+    await until('some load', async () => seen.length > 6)
     await cluster.redis.crash()
     const ended = await command.ended
 

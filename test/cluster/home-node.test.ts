@@ -41,13 +41,14 @@ function withRun(script: (fleet: Fleet) => Promise<void>, refuses: Record<string
 
 test('scenarios that pass values have one node, and keep it when it is drained or the master dies', () =>
   withRun(async (fleet) => {
-    expect(sendersIn(fleet)).toEqual(['a', 'abc', 'a'])
-    await fleet.redis.cluster.request({ id: 'drain a', op: 'drain', nodeId: 'a' })
+    const [home] = sendersIn(fleet)
+    expect(sendersIn(fleet)).toEqual([expect.stringMatching(/^[abc]$/), 'abc', home])
+    await fleet.redis.cluster.request({ id: 'drain home', op: 'drain', nodeId: home })
     await fleet.pass(8000)
-    expect(sendersIn(fleet)).toEqual(['a', 'bc', 'a'])
+    expect(sendersIn(fleet)).toEqual([home, 'abc'.replace(home!, ''), home])
     fleet.kill(fleet.nodes.get('m')!)
     await fleet.pass(15_000)
-    expect(sendersIn(fleet).filter((_, i) => i !== 1)).toEqual(['a', 'a'])
+    expect(sendersIn(fleet).filter((_, i) => i !== 1)).toEqual([home, home])
     await fleet.pass(20_000)
     expect((await fleet.redis.tasks.summary('run'))!.ledger).toMatchObject({ completed: 1200, lost: 0 })
   }))
@@ -70,9 +71,10 @@ test('a run fails without sending if no node accepts them', () =>
 
 test('their load is lost with their node, and does not begin again on another or after its restart', () =>
   withRun(async (fleet) => {
-    fleet.kill(fleet.nodes.get('a')!)
+    const [home] = sendersIn(fleet)
+    fleet.kill(fleet.nodes.get(home!)!)
     await fleet.pass(2000)
-    fleet.node('a')
+    fleet.node(home!)
     await fleet.pass(12_000)
     expect(sendersIn(fleet).filter((_, i) => i !== 1)).toEqual(['', ''])
     await fleet.pass(40_000)

@@ -36,5 +36,7 @@ export async function takeTurns(space: RedisSpace, request: TurnRequest): Promis
   const { key, boot, size, count, originMs, from, step, maxStep } = request
   const reply = await space.run(turns, [key, boot, size, count, originMs, from, step, maxStep])
   const [origin = NaN, given = 0, first = 0, distance = step] = replyList(reply).map((one) => Number(replyText(one)))
-  return { originMs: origin, count: given, first, step: distance }
+  // The counter is not signed. Whatever it holds, a node gets no more than the whole limit.
+  const isValid = first >= from && distance >= step && Number.isFinite(first + distance)
+  return { originMs: origin, count: isValid ? given : 0, first, step: distance }
 }

@@ -90,9 +90,10 @@ function getReady(run: ActiveRun, round: Round): boolean {
       round.newFor(state).filter((node) => round.cap(node, state) > 0),
       round.now,
     )
-  const noRoom = lackOfRoom(activeParticipants(state).filter((participant) => !round.isDrained(participant)))
-  if (noRoom !== null) {
-    run.refuse(noRoom)
+  const refusal =
+    lackOfRoom(activeParticipants(state).filter((participant) => !round.isDrained(participant))) ?? lackOfHome(state, round)
+  if (refusal !== null) {
+    run.refuse(refusal)
     return false
   }
   removeUnable(run, round)
@@ -133,6 +134,12 @@ function isLate(state: ActiveRunState, participant: Participant, { now }: Round)
     now - state.openedAt >= (participant.report === null ? REPORTS_WITHIN_MS : READY_WITHIN_MS) &&
     activeParticipants(state).some(isReady)
   )
+}
+
+/** Why no node can be the home of a run that needs one; null if that is not so, or the reason lies in another scenario. */
+function lackOfHome(state: ActiveRunState, round: Round): Text | null {
+  const reasons = needsHome(state) && round.homeOf(state) === undefined ? reportedProblems(state.participants) : []
+  return reasons.length === 0 ? null : sentences(reasons)
 }
 
 function isAtHome(state: ActiveRunState, round: Round): boolean {
