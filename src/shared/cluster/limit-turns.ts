@@ -34,6 +34,12 @@ export interface GivenTurns {
  * A node without an answer for `aloneMs` uses its part by itself, until its lease ends. The others leave that part unused
  * while the node has been silent for between `silentMs` and `lostMs`. So the limit holds, whoever is cut off.
  */
-export const TURN_TIMES: Readonly<Record<'askMs' | 'silentMs' | 'aloneMs' | 'lostMs' | 'keptMs', number>> = { askMs: 400, silentMs: 1200, aloneMs: 1500, lostMs: TIMINGS.lostAfterMs, keptMs: 60_000 }
+export const TURN_TIMES: Readonly<Record<'askMs' | 'silentMs' | 'aloneMs' | 'lostMs' | 'keptMs', number>> = {
+  askMs: 400,
+  silentMs: 1200,
+  aloneMs: 1500,
+  lostMs: TIMINGS.lostAfterMs,
+  keptMs: 60_000,
+}
 /** If silent nodes have more of a limit, the others get no turns, which would be very far apart. */
 export const MAX_SILENT = 0.9

@@ -91,7 +91,8 @@ function getReady(run: ActiveRun, round: Round): boolean {
       round.now,
     )
   const refusal =
-    lackOfRoom(activeParticipants(state).filter((participant) => !round.isDrained(participant))) ?? lackOfHome(state, round)
+    lackOfRoom(activeParticipants(state).filter((participant) => !round.isDrained(participant))) ??
+    lackOfHome(state, round)
   if (refusal !== null) {
     run.refuse(refusal)
     return false
