@@ -1,5 +1,5 @@
 import type { Share } from '../../shared/cluster/cluster.ts'
-import type { GivenTurns, TurnRequest } from '../../shared/cluster/limit-turns.ts'
+import type { TakeTurnsOf } from '../../shared/cluster/limit-turns.ts'
 import type { Problem } from '../../shared/errors.ts'
 import type { Sample, UserProgress } from '../../shared/results/sample.ts'
 import type { LoadPlan, LoadProfile, LoadGrowth } from '../../shared/task/load/load.ts'
@@ -33,7 +33,7 @@ export interface EnginePlan {
   /** Other nodes may send the run too, so its code must not change shared values. */
   isSpread?: true
   /** Asks the cluster for turns of a rate limit that other nodes share. */
-  takeTurns?: (request: Omit<TurnRequest, 'boot'>) => Promise<GivenTurns>
+  takeTurns?: TakeTurnsOf
   /** Receives the progress of the preparation. Only a script has users to create. */
   onUsers?: (users: InitialUsers) => void
 }

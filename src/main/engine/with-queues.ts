@@ -7,7 +7,7 @@ import { sharedLimits } from '../../shared/task/steps/rate-limits.ts'
 import { queueUses } from '../../shared/task/steps/with-others.ts'
 import type { Engine, EnginePlan, EngineRun } from './plan.ts'
 import type { LimitRequest, QueueAnswer, QueueRequest } from './queues/queue-messages.ts'
-import { RunLimits } from './queues/run-limits.ts'
+import { RunLimits, type LimitClient } from './queues/run-limits.ts'
 import { RunQueues } from './queues/run-queues.ts'
 import { SYSTEM_TIMERS, type Timers } from './schedule/pacer.ts'
 
@@ -73,20 +73,23 @@ export function withQueues(engine: Engine, timers: Timers = SYSTEM_TIMERS, now: 
           close()
         }
       }
-      return decorated(run, {
-        samples,
-        kill: () => run.kill().finally(close),
-        begin(startAt, fromMs) {
-          limits.begin(startAt - now())
-          run.begin(startAt, fromMs)
-        },
-        extendLease(untilMs) {
-          limits.extendLease(untilMs - now())
-          run.extendLease(untilMs)
-        },
-        setLimitParts: (parts) => limits.setParts(parts),
-      })
+      return decorated(run, { ...withLimits(run, limits, now), samples, kill: () => run.kill().finally(close) })
     },
+  }
+}
+
+/** The methods of a run that its rate limits follow too. */
+function withLimits(run: EngineRun, limits: LimitClient, now: () => number): Partial<EngineRun> {
+  return {
+    begin(startAt, fromMs) {
+      limits.begin(startAt - now())
+      run.begin(startAt, fromMs)
+    },
+    extendLease(untilMs) {
+      limits.extendLease(untilMs - now())
+      run.extendLease(untilMs)
+    },
+    setLimitParts: (parts) => limits.setParts(parts),
   }
 }
 

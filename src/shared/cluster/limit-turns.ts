@@ -30,6 +30,9 @@ export interface GivenTurns {
   step: number
 }
 
+/** Asks for the process in which it is called. */
+export type TakeTurnsOf = (request: Omit<TurnRequest, 'boot'>) => Promise<GivenTurns>
+
 /**
  * A node without an answer for `aloneMs` uses its part by itself, until its lease ends. The others leave that part unused
  * while the node has been silent for between `silentMs` and `lostMs`. So the limit holds, whoever is cut off.

@@ -11,7 +11,7 @@ export class MemoryTurns {
   readonly #counters = new Map<string, Counter>()
 
   take({ key, boot, size, count, originMs, from, step, maxStep }: TurnRequest, now: number): GivenTurns {
-    const counter = this.#counters.get(key) ?? { originMs: null, next: 0, nodes: new Map() }
+    const counter: Counter = this.#counters.get(key) ?? { originMs: null, next: 0, nodes: new Map() }
     this.#counters.set(key, counter)
     counter.nodes.set(boot, { at: now, size })
     if (count > 0) counter.originMs ??= originMs

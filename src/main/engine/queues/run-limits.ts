@@ -1,9 +1,9 @@
+import type { TakeTurnsOf } from '../../../shared/cluster/limit-turns.ts'
 import { addToLimit, type LimitCounts } from '../../../shared/results/limit-counts.ts'
 import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { WHOLE_LIMIT, type LimitPart } from '../../../shared/task/steps/rate-limits.ts'
 import type { RateLimit } from '../../../shared/task/task.ts'
 import { SYSTEM_TIMERS, type Timers } from '../schedule/pacer.ts'
-import type { EnginePlan } from '../plan.ts'
 import { LimitGate } from './limit-gate.ts'
 import type { LimitRequest, QueueAnswer } from './queue-messages.ts'
 
@@ -39,7 +39,7 @@ export class RunLimits {
     scenario: string,
     limits: Record<string, RateLimit>,
     answer: (thread: number, answer: QueueAnswer) => void,
-    takeTurns?: EnginePlan['takeTurns'],
+    takeTurns?: TakeTurnsOf,
   ): LimitClient {
     const gates = new Map(Object.entries(limits).map(([name, one]) => [name, this.#gateOf(name, one, scenario)]))
     /** Active users, by thread. */

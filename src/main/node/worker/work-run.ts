@@ -15,7 +15,8 @@ import {
 import type { Absence, Sample } from '../../../shared/results/sample.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { Applied } from '../../backend/cluster-state.ts'
-import type { Engine, EnginePlan, EngineRun } from '../../engine/plan.ts'
+import type { Engine, EngineRun } from '../../engine/plan.ts'
+import type { TakeTurnsOf } from '../../../shared/cluster/limit-turns.ts'
 import { measure } from '../../../shared/cluster/split.ts'
 import { reportsProgress, userCount } from '../../../shared/cluster/user-progress.ts'
 import { seedOf } from '../../../shared/seed.ts'
@@ -40,7 +41,7 @@ export interface WorkRunDeps {
   /** Adds the large parts that an assignment leaves out. Throws AppError if one cannot be read. */
   whole: (spec: TaskSpec) => Promise<TaskSpec>
   withFiles?: WorkDeps['withFiles']
-  takeTurns?: NonNullable<EnginePlan['takeTurns']>
+  takeTurns?: TakeTurnsOf
   /** Whether other nodes may execute parts of the same run, so that all have to follow one clock. */
   isShared: boolean
   outage?: CarriedHooks['outage']

@@ -62,12 +62,3 @@ export function processKindOf(spec: TaskSpec): string {
   const files = hasCode(spec) && new Set(localFilesOf(spec).map(({ path, hash }) => `${hash} ${path}`))
   return files ? JSON.stringify([...files].sort()) : ''
 }
-
-/** Lets all scenarios with code read the same files, so that they share a process, and with it `pm.shared`. */
-export function withOtherUploads(spec: TaskSpec, scenarios: readonly TaskSpec[]): TaskSpec {
-  if (!hasCode(spec)) return spec
-  const own = new Set(uploadsOf(spec).map(({ path }) => path))
-  const all = new Map(scenarios.filter(hasCode).flatMap((one) => uploadsOf(one).map((file) => [file.path, file])))
-  const otherUploads = [...all.values()].filter(({ path }) => !own.has(path))
-  return otherUploads.length === 0 ? spec : { ...spec, otherUploads }
-}

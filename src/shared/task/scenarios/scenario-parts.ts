@@ -1,6 +1,6 @@
 import { withRowOffsets } from '../users/user-rows.ts'
 import { uploadsOf } from '../data/uploads.ts'
-import { withOtherUploads } from '../running/local-files.ts'
+import { hasCode } from '../code.ts'
 import { userOffsets, userShares } from './scenario-users.ts'
 import { hasScenarios, scenarioTasks } from './scenarios.ts'
 import type { LoadChange, Task, TaskSpec } from '../task.ts'
@@ -62,6 +62,15 @@ export function executedParts(task: Task): TaskPart[] {
       ...wantedOf(task, name),
     },
   }))
+}
+
+/** Lets all scenarios with code read the same files, so that they share a process, and with it `pm.shared`. */
+function withOtherUploads(spec: TaskSpec, scenarios: readonly TaskSpec[]): TaskSpec {
+  if (!hasCode(spec)) return spec
+  const own = new Set(uploadsOf(spec).map(({ path }) => path))
+  const all = new Map(scenarios.filter(hasCode).flatMap((one) => uploadsOf(one).map((file) => [file.path, file])))
+  const otherUploads = [...all.values()].filter(({ path }) => !own.has(path))
+  return otherUploads.length === 0 ? spec : { ...spec, otherUploads }
 }
 
 /**
