@@ -10,16 +10,12 @@ import { msg } from '../../../shared/messages/en/start.ts'
 import { monitoredHosts } from '../../../shared/task/monitors/filled-monitors.ts'
 import { isIpAddress, isLoopbackAddress, type Resolve } from '../../../shared/task/request/allowed-hosts.ts'
 import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
-import { keptTogether, type KeptTogether } from '../../../shared/task/scenarios/kept-together.ts'
-import { userReuse } from '../../../shared/task/scenarios/scenario-users.ts'
-import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
-import type { ScriptSpec } from '../../../shared/task/script.ts'
-import type { Starter, TaskSpec } from '../../../shared/task/task.ts'
-import { compiledOf } from '../../script/load/compiled-scripts.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
 import { machineId } from '../../system/machine.ts'
 import { byCapacity, strategies } from '../../node/shares/strategies.ts'
 import { lookUpBriefly } from '../../system/look-up.ts'
 import { withSocketWarnings, type NodeShare } from './socket-check.ts'
+import { starterOf } from './starter.ts'
 
 /** The process that starts a run in a cluster. */
 export interface Starting {
@@ -83,35 +79,6 @@ export async function placed(
   if (!staysHere) return { ...warned, starter }
   const name = nodes.find(({ id }) => id === nodeId)?.name ?? machine.name
   return { ...warned, starter: { ...starter, onlyMachine: machine.id }, machine: name }
-}
-
-/** Keeps the scenarios that pass values to each other on one node, and says so. Throws AppError if that is impossible. */
-async function starterOf(
-  spec: TaskSpec,
-  nodeId: string,
-  senders: readonly NodeInfo[],
-  warnings: Problem[],
-): Promise<Starter> {
-  const together = spec.script === undefined ? keptTogether(spec) : await keptForUsers(spec, spec.script)
-  const { scenarios, isForTeardown } = together
-  if (isForTeardown && !senders.some(({ id }) => id === nodeId))
-    throw new AppError('cannot-start', msg('start.teardownApart'), { hint: msg('start.teardownApart.hint') })
-  const isSpread = senders.length > 1
-  if (isSpread && scenarios.length > 0) {
-    const machine = msg(isForTeardown ? 'start.together.here' : 'start.together.any')
-    const names = scenarios.join(', ')
-    const ofSteps = names === '' ? msg('start.together', { machine }) : msg('start.together.of', { machine, names })
-    warnings.push(problem('', spec.script === undefined ? ofSteps : msg('start.together.users', { names })))
-  }
-  return { nodeId, ...(scenarios.length > 0 && { together }), ...(isSpread && { isSpread }) }
-}
-
-/** The scenarios of a script that have the same users, if these keep values. Their variables cannot leave a node. */
-async function keptForUsers(spec: TaskSpec, script: ScriptSpec): Promise<KeptTogether> {
-  const all = scenarioTasks(spec)
-  const specs = all.map((one) => one.spec)
-  const names = all.filter((_, index) => userReuse(specs, index) !== undefined).map(({ name }) => name)
-  return { scenarios: names.length > 0 && (await compiledOf(script)).keepsValues ? names : [], isForTeardown: false }
 }
 
 /** The shares that the master would give the nodes now. */

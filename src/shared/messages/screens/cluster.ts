@@ -18,10 +18,6 @@ export const clusterWording: Wording = {
     en: [/With --no-local-load.*/, 'Keep it awake and connected until a run has ended.'],
     'zh-CN': [/加上 --no-local-load.*/, '请让它在运行结束前保持唤醒和连接。'],
   }),
-  'start.teardownApart.hint': {
-    en: 'Start the run on a machine that sends load.',
-    'zh-CN': '请在会发送负载的机器上启动该运行。',
-  },
   'admission.shorten': {
     en: 'Shorten the task, or raise “Maximum duration” in the settings of the node.',
     'zh-CN': '请缩短任务，或在该节点的设置中提高“最长时长”。',
@@ -29,6 +25,10 @@ export const clusterWording: Wording = {
   'admission.raiseLimit': {
     en: 'Use fewer virtual users, or raise “Maximum in flight” in the settings of the node.',
     'zh-CN': '请减少虚拟用户数，或在该节点的设置中提高“最大在途请求数”。',
+  },
+  'start.teardownApart.hint': {
+    en: 'Start the run on a machine that sends load.',
+    'zh-CN': '请在会发送负载的机器上启动该运行。',
   },
   ...withAdvice(['monitored.notAllowed'], {
     en: [/Start the nodes.*/, 'Add it to “Allowed public hosts” in the settings of the nodes that may become master.'],
