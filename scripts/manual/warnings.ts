@@ -2,7 +2,7 @@ import type { WarningKind } from '../../src/shared/results/ending.ts'
 
 const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
   task: [
-    'A threshold, a monitor or a part of an imported file was left out, a secret came from a variable of the shell such as `PWD`, or [the load missed its environment](environments.md#where-the-load-goes).',
+    'A threshold, a monitor or a part of an imported file was left out, or [a part of the load missed its environment](environments.md#where-the-load-goes).',
     '`--explain` shows these warnings without sending anything.',
   ],
   errors: [

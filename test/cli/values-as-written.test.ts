@@ -8,7 +8,7 @@ import { temporaryFolder } from '../support/folder.ts'
 
 /** What a task and its files say is what is sent. Otherwise nothing is. */
 
-type Files = Record<string, string | Buffer | object>
+type Files = Record<string, string | object>
 
 /** In a file, URL stands for the server. */
 async function project(files: Files, answer = '{"name":"张三"}') {
@@ -211,6 +211,14 @@ test.each([
     },
   })
   expect(await run(['task.json', ...flags])).toMatchObject(refusal(message))
+})
+
+test.each([
+  ['capacity', 'task.json', '--fail-on', 'worse'],
+  ['demo', '--target', 'http://127.0.0.1:1'],
+])('%s refuses a flag for a gate or a server that it would ignore', async (...args) => {
+  const { cli } = await project(task({ request: { url: 'URL/' } }))
+  expect(await cli(args)).toMatchObject({ code: 2, stderr: expect.stringContaining(`${args.at(-2)}: No effect`) })
 })
 
 test('the properties of a JMeter plan are read with the escapes of Java', async () => {

@@ -1,11 +1,12 @@
 import type { Command, OptionValues } from 'commander'
+import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import { mayHaveCluster } from '../../config/node-flags.ts'
 import { K6_SETTINGS } from '../../task-files/sources/k6-flags.ts'
 
 /**
- * Flags that a command accepts, but does not use. They are not refused, so that existing command lines keep working.
+ * Flags that a command does not use. Most are accepted, so that one command line serves several commands.
  * Those whose effect depends on the task are in `task-files/fields/flag-warnings.ts`.
  */
 
@@ -16,6 +17,9 @@ interface UnusedFlags {
   /** Without this, the commands never use the flags, and `--help` leaves them out. */
   when?: (values: OptionValues, args: string[]) => boolean
 }
+
+/** Without these, a gate would pass unjudged, or the load would go to another server. */
+const REFUSED = ['--fail-on', '--target', '--environment']
 
 const RUNS = ['run', 'demo', 'capacity']
 const CHANGES = ['stop', 'rate', 'users', 'scale', 'task stop', 'task rate', 'task delete']
@@ -150,12 +154,23 @@ export function hideUnusedFlags(command: Command): void {
   command.commands.forEach(hideUnusedFlags)
 }
 
-/** One warning for each reason. Only typed flags count, because a variable may be set for other commands. */
+/**
+ * One warning for each reason. Only typed flags count, because a variable may be set for other commands. Throws AppError
+ * `bad-input` for those that are {@link REFUSED}.
+ */
 export function unusedFlagWarnings(command: Command): Message[] {
   const named = new Set<string>()
   return rowsOf(command).flatMap(({ flags, why, when }) => {
     const typed = flags.filter((flag) => !named.has(flag) && isTyped(flag, command))
     if (typed.length === 0 || when?.(command.opts(), command.args) === false) return []
+    const [refusal] =
+      when === undefined
+        ? flagWarning(
+            typed.filter((flag) => REFUSED.includes(flag)),
+            why,
+          )
+        : []
+    if (refusal !== undefined) throw new AppError('bad-input', refusal, { hint: msg('hint.remove') })
     for (const flag of typed) named.add(flag)
     return flagWarning(typed, why)
   })

@@ -16,12 +16,12 @@ export function jsonColumnsOf(
   name: string,
 ): string[] {
   const { jsonl, cast } = task.data?.[name] ?? {}
-  const hasTypes = jsonl !== undefined || cast !== true
+  const isCast = jsonl === undefined && cast === true
   const columns = (request === undefined ? [] : variablesUsed({ ...task, request })).flatMap((one) =>
-    one.kind === 'data' && one.data === name && one.json && (hasTypes || one.column === WHOLE_ROW) ? [one.column] : [],
+    one.kind === 'data' && one.data === name && one.json && (!isCast || one.column === WHOLE_ROW) ? [one.column] : [],
   )
-  // Code gets each value with its type.
+  // Code gets each value of a JSON file with its type.
   const { readsColumn, isOpaque } = mentionsOf(task)
   const isRead = (column: string): boolean => isOpaque || readsColumn(column) || readsColumn(`${name}.${column}`)
-  return [...new Set([...columns, ...(hasTypes ? (task.data![name]!.columns ?? []).filter(isRead) : [])])]
+  return [...new Set([...columns, ...(jsonl !== undefined ? (task.data![name]!.columns ?? []).filter(isRead) : [])])]
 }

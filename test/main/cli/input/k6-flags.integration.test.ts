@@ -230,14 +230,14 @@ test.each([
   })
 })
 
-test('for a URL, flags of k6 are refused and --scenario gets a warning', async () => {
+test('for a URL, flags of k6 and --scenario are refused', async () => {
   const refused = await run(['http://127.0.0.1/', '--no-thresholds', '--explain'])
   expect([refused.code, refused.stderr]).toEqual([
     2,
     expect.stringContaining('--no-thresholds: This flag applies only'),
   ])
-  const warned = await run(['http://127.0.0.1/', '--scenario', 'a', '--explain'])
-  expect([warned.code, warned.stderr]).toEqual([0, expect.stringContaining('--scenario: The task has no scenarios')])
+  const chosen = await run(['http://127.0.0.1/', '--scenario', 'a', '--explain'])
+  expect([chosen.code, chosen.stderr]).toEqual([2, expect.stringContaining('--scenario: The task has no scenarios')])
 })
 
 test('tlsAuth sends a client certificate, and no secret of the options is in a report or a shown task', async () => {

@@ -40,7 +40,7 @@ test.each([
   ['capacity a -z 1s -n 5 -o a.html --no-summary=true --no-setup', ['--duration, --iterations', '--no-summary']],
   ['run a -d 1s -o a.html --no-summary', []],
   ['try a.js --no-thresholds --no-setup', ['--no-thresholds']],
-  ['demo --target a -e A=1', ['--target']],
+  ['demo -e A=1', []],
   ['demo --bottleneck -e A=1', ['--env']],
   ['run a --local --workers 2 --namespace n', ['--workers, --namespace']],
   ['run a --workers-timeout 1s --csv-columns a', ['--csv-columns', '--workers-timeout']],
