@@ -137,6 +137,8 @@ test('a Postman collection uses the token of its login, and environment variable
     'POST *',
     '--select',
     'Get',
+    '--drop',
+    'Orders / Upload: /home/me/a.pdf',
   )
   expect(stderr).toContain(
     '{{unknownThing}}: It has no value, so it is sent as written. In a URL, its braces may be percent-encoded. If the requests need one, import the environment too (--env FILE) or give it with --env unknownThing=VALUE.',
@@ -331,9 +333,9 @@ test('an Artillery script runs as it is, with the data file beside it and one of
   }
   writeFileSync(file('artillery.json'), JSON.stringify(script))
   writeFileSync(file('people.csv'), 'Ada,1\nBo,2\n')
-  const ended = await runCommand(['run', file('artillery.json'), '--env', 'local', '--json', '--quiet'], options)
+  const flags = ['--env', 'local', '--drop', 'scenario 1: choose', '--json', '--quiet']
+  const ended = await runCommand(['run', file('artillery.json'), ...flags], options)
   expect(summaryOf(ended).ledger, ended.stderr).toMatchObject({ completed: 4, failed: 0 })
-  expect(ended.stderr).toContain('warning: scenario 1: choose: This script is not executed')
   expect(counts()).toEqual({ 'POST /login': 4, 'GET /orders/7': 4 })
   expect(seen.flatMap(({ body }) => (body === '' ? [] : [body])).sort()).toEqual([
     '{"user":"Ada","pin":1}',

@@ -76,7 +76,8 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   const spec = chosenScenario(placed, flags?.scenario, warnings)
   if (whole.imported?.leftOut !== undefined) {
     const { requireNoGaps } = await import('./sources/left-out.ts')
-    warnings.unshift(...requireNoGaps(whole, enabled, { purpose: preparing.purpose, scenario: flags?.scenario }))
+    const use = { purpose: preparing.purpose, scenario: flags?.scenario }
+    warnings.unshift(...requireNoGaps(whole, enabled, use, scrubberOf(placed)))
   }
   const imported = (task.fields as RawTask)[PLAN_NAMES]
   requireReachedProperties(written, environment, flagged, imported)

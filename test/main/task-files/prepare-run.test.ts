@@ -13,10 +13,7 @@ afterEach(() => void vi.unstubAllEnvs())
 
 test('what an import leaves out changes the result, unless the same is sent', async () => {
   const task = await prepareTarget(undefined, { ...NO_FLAGS, curl: 'curl https://shop.test/ -o a --ntlm' }, {})
-  expect(seriousness(task)).toEqual([
-    ['--ntlm', true],
-    ['-o', false],
-  ])
+  expect(seriousness(task)).toEqual([['--ntlm', true]])
 })
 
 test('a password from a variable of the shell is refused, but not one from the environment', async () => {
@@ -95,4 +92,16 @@ test('a second port in a script is named before the start', async () => {
   }
   const { warnings } = await prepared({ load, script }, { name: 'qa', target: 'http://shop.test:83' })
   expect(warnings).toMatchObject([{ message: expect.stringContaining('also names http://shop.test:82,') }])
+})
+
+test('the warnings that change the result come first', async () => {
+  const leftOut = [
+    { what: 'expect', why: 'expect-ignored' },
+    { what: 'plugin', why: 'unsupported' },
+  ]
+  const fields = { request: { url: 'https://shop.test/' }, imported: { from: 'artillery', leftOut } }
+  expect(seriousness(await prepareTarget(fields, NO_FLAGS, {}))).toEqual([
+    ['plugin', true],
+    ['expect', false],
+  ])
 })

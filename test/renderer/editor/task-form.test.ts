@@ -294,3 +294,15 @@ test.each([
   expect(JSON.stringify(formWithoutSecrets(form))).not.toContain('s3cret')
   expect(withSecrets(formWithoutSecrets(form), form)).toEqual(form)
 })
+
+test('an import into one scenario keeps the gaps of the others', () => {
+  const load = { users: 1, iterations: 1 }
+  const request = { url: 'http://shop.test/' }
+  const marked = (what: string) => ({ from: 'jmeter', leftOut: [{ what, why: 'unchecked' }] })
+  const form = taskForm(
+    requireTaskSpec({ scenarios: { a: { load, request }, b: { load, request } }, imported: marked('a') }),
+  )
+  const spec = requireTaskSpec({ load, request, imported: marked('b') })
+  importInto(form, { spec, taken: [], skipped: [] }, false, form.scenarios[1])
+  expect(form.imported?.leftOut?.map(({ what }) => what)).toEqual(['a', 'b'])
+})

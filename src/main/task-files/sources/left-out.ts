@@ -29,11 +29,13 @@ export function scriptWarnings(skipped: readonly Skipped[]): Problem[] {
 /**
  * Throws AppError `bad-input` if the task has gaps that refuse its purpose. Returns the others as warnings.
  * @param enabled the task without its disabled parts.
+ * @param scrub masks the secrets that a reason may quote.
  */
 export function requireNoGaps(
   written: TaskSpec,
   enabled: TaskSpec,
   { purpose = 'run', scenario }: { purpose?: Purpose | undefined; scenario?: string | undefined },
+  scrub: (text: string) => string,
 ): Problem[] {
   const gaps = openGaps(written, enabled, scenario)
   const refusing = gaps.filter(({ gap }) => purpose === 'run' || (purpose === 'try' && gap === 'write'))
@@ -43,7 +45,7 @@ export function requireNoGaps(
         problem(what, messageOf(sentence)),
       ),
       hint: msg('gaps.drop', { flags: dropFlags(refusing) }),
-    })
+    }).mapMessages(scrub)
   return gaps.map((one) =>
     changingResult(problem(one.what, messageOf(one.sentence), msg('gaps.refusesRun', { flags: dropFlags([one]) }))),
   )

@@ -1,6 +1,5 @@
 import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
 import { fileNamed, startsOf, withDataFiles, type FileBeside } from '../../../shared/imports/data-files.ts'
-import { withLeftOut } from '../../../shared/imports/marks.ts'
 import { hasReason } from '../../../shared/imports/reasons.ts'
 import type { Pasted } from '../stores/tasks.ts'
 
@@ -9,13 +8,7 @@ export function withFiles(parsed: Pasted, beside: readonly FileBeside[]): Pasted
   const isThere = ({ what, sentence }: Imported['skipped'][number]): boolean =>
     hasReason(sentence, 'choose-data', 'data-file') && fileNamed(what, beside) !== undefined
   const skipped = parsed.skipped.filter((one) => !isThere(one))
-  const spec = withDataFiles(parsed.spec, beside)
-  return {
-    ...parsed,
-    spec: skipped.length === parsed.skipped.length ? spec : withLeftOut(spec, skipped),
-    skipped,
-    beside,
-  }
+  return { ...parsed, spec: withDataFiles(parsed.spec, beside), skipped, beside }
 }
 
 /** Returns the beginning of each data file, as the `dataFiles` field of an import. */

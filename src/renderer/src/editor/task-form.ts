@@ -154,7 +154,7 @@ export function importInto(
   const isIntoScenario = scenario !== undefined && imported.script === null && imported.scenarios.length === 0
   // A command has only a request. Other files bring the code that belongs to their steps.
   if (!COPIED.includes(format)) (isIntoScenario ? scenario : form).code = imported.code
-  if (!isIntoScenario || imported.imported !== null) form.imported = imported.imported
+  form.imported = isIntoScenario ? withEarlierMarks(imported.imported, form.imported) : imported.imported
   if (isIntoScenario) return importIntoScenario(form, scenario, imported)
   const { script, auth, transport, scenarios, vars, env, draw, data, load, checks, thresholds, abortOnFail } = imported
   Object.assign(form, requestsOf(imported), { script, auth, transport, scenarios, headers: imported.headers })
@@ -172,6 +172,13 @@ export function importInto(
 }
 
 /** Imports into one scenario. Variables and data are merged with those of the task, which other scenarios may use. */
+/** The other scenarios keep their gaps and made-up ids. */
+function withEarlierMarks(record: TaskForm['imported'], earlier: TaskForm['imported']): TaskForm['imported'] {
+  if (record == null || earlier?.leftOut === undefined) return record ?? earlier
+  const marks = new Map([...earlier.leftOut, ...(record.leftOut ?? [])].map((one) => [JSON.stringify(one), one]))
+  return { ...record, leftOut: [...marks.values()] }
+}
+
 function importIntoScenario(form: TaskForm, scenario: ScenarioForm, imported: TaskForm): void {
   const { auth, transport, headers } = imported
   Object.assign(scenario, requestsOf(imported), { headers }, auth.type === 'none' ? {} : { auth })

@@ -15,7 +15,8 @@ function textOf({ text, sentence, error, question }: NoticeRow): string {
   if (error === undefined) return text ?? ''
   const first = error.problems[0]
   if (first === undefined || first.message === error.message) return messageText(error)
-  return sentences([fieldText(error, 'message'), messageText(first)])
+  const hint = first.hint === undefined && error.hint !== undefined ? [fieldText(error, 'hint')] : []
+  return sentences([fieldText(error, 'message'), messageText(first), ...hint])
 }
 
 function act(row: NoticeRow): void {

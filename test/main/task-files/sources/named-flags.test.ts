@@ -173,22 +173,3 @@ it('a column gives a value that is missing', async () => {
   writeFiles(place, { 'rows.csv': 'password\nx\n' })
   expect(await send({ csv: [join(place, 'rows.csv')] })).toEqual({ sent: ['/a x'], warnings: [] })
 })
-
-it('an OpenAPI document names the requests that change a made-up record, until its id is chosen', async () => {
-  const { send, saved } = await collection((base) => ({
-    'c.json': JSON.stringify({ openapi: '3.0.0', servers: [{ url: base }], paths: { '/users/{id}': { delete: {} } } }),
-  }))
-  for (const file of [undefined, await saved()]) {
-    const warnings = [expect.stringMatching(/^DELETE \/users\/\{id\} .*--var users_id=VALUE/)]
-    expect(await send({}, file)).toEqual({ sent: ['/users/1'], warnings })
-    expect(await send({ var: ['users_id=7'] }, file)).toEqual({ sent: ['/users/7'], warnings: [] })
-  }
-})
-
-it('warnings that change the result come first', async () => {
-  const request = { header: pairs({ 'Content-Length': '0' }) }
-  const { send } = await collection((base) => ({
-    'c.json': JSON.stringify({ variable: pairs({ base }), item: [item('/a', {}, request), item('/{{token}}')] }),
-  }))
-  expect((await send()).warnings.map((one) => one.split(':')[0])).toEqual(['{{token}}', 'Content-Length'])
-})

@@ -42,8 +42,8 @@ function askProperties(): void {
 </script>
 
 <template>
-  <div class="strip" :class="{ 'with-notes': hasNotes }" role="status" data-testid="import-strip">
-    <i aria-hidden="true">{{ hasNotes ? '▲' : '✓' }}</i>
+  <div class="strip" :class="{ 'with-notes': notes.differs }" role="status" data-testid="import-strip">
+    <i aria-hidden="true">{{ notes.differs ? '▲' : '✓' }}</i>
     <div class="content">
       <div class="text">
         <p>

@@ -4,7 +4,7 @@ import { isCollectionFormat } from '../../../../shared/imports/collection-format
 import { needsDecision } from '../../../../shared/imports/marks.ts'
 import { notesByReason } from '../../../../shared/imports/notes-by-reason.ts'
 import { containsMessage, type MessageData } from '../../../../shared/messages/message.ts'
-import { asksForServer, asksForValue } from '../../../../shared/imports/reasons.ts'
+import { asksForServer, asksForValue, hasReason, kindOfReason, reasonOf } from '../../../../shared/imports/reasons.ts'
 import type { StartWarning } from '../../../../shared/task/preparation.ts'
 import { useText } from '../../locales/use-text.ts'
 import { thresholdText, type ThresholdRow } from '../checks/threshold-form.ts'
@@ -117,6 +117,13 @@ function useNotes(reported: Readonly<Ref<Pasted | null>>, form: Form) {
   return reactive({
     shown,
     hidden: computed(() => all.value.length - shown.value.length),
+    /** False if there are only plain notes, such as headers that are set automatically. A missing file needs a look. */
+    differs: computed(() =>
+      open.value.some(
+        ({ sentence }) =>
+          kindOfReason(reasonOf(sentence)) !== 'note' || hasReason(sentence, 'choose-data', 'data-file'),
+      ),
+    ),
     unfold: () => (isUnfolded.value = true),
     /** Whether a warning of the saved task repeats a note that is shown, a gap or a made-up id, which have lists of their own. */
     include: ({ messages }: StartWarning): boolean =>
