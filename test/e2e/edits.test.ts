@@ -15,9 +15,9 @@ test('the editor shows warnings at their fields, focuses what is added, and lose
   const task = {
     schema: 'stampede.task/1',
     load: { users: 1, iterations: 2 },
-    vars: { colour: '{{pick a b}}' },
+    data: { rows: { csv: 'rows.csv', content: 'colour\nred\n', mode: 'unique' } },
     steps: [
-      { name: 'look', request: { url: `${origin}/{{vars.colour}}` }, checks: ['body not contains "{{title}}"'] },
+      { name: 'look', request: { method: 'GET', url: `${origin}/{{rows.colour}}`, body: 'a' }, checks: ['size < 1kb'] },
       { name: 'store', request: { url: `${origin}/save` } },
     ],
     flow: ['look', { transaction: 'Save', do: ['store'] }],
@@ -34,12 +34,15 @@ test('the editor shows warnings at their fields, focuses what is added, and lose
     .setInputFiles({ name: 'shop.json', mimeType: 'application/json', buffer: Buffer.from(JSON.stringify(task)) })
 
   await row('look').getByLabel('has a warning').waitFor(TIMEOUT)
-  await page.getByRole('tab', { name: /^Variables.*has a warning/ }).click()
-  await page.getByRole('tabpanel').getByText('{{pick a b}}').waitFor(TIMEOUT)
+  await page.getByRole('tab', { name: /^Data.*has a warning/ }).click()
+  await page.getByRole('tabpanel').getByText('has only 1 rows').waitFor(TIMEOUT)
   await warnings.getByRole('button', { name: 'Go to the field' }).click()
-  await page.getByTestId('check-row').getByText('{{title}} is not a value').waitFor(TIMEOUT)
-  await page.getByRole('tab', { name: /^Checks.*has a warning/ }).waitFor(TIMEOUT)
+  await page.getByRole('tab', { name: /^Body.*has a warning/, selected: true }).waitFor(TIMEOUT)
 
+  await page
+    .getByRole('tab', { name: /^Checks/ })
+    .first()
+    .click()
   await page.getByRole('button', { name: 'Add check' }).first().click()
   await page.getByRole('menuitem', { name: 'Body' }).click()
   await page.locator('[data-path="steps[0].checks[1]"]:focus').fill('ok', TIMEOUT)
