@@ -37,9 +37,6 @@ export const expressions = {
   'condition.noValue': 'A condition must start with the name of a value, such as step.NAME, but this one is {value}.',
   'condition.null': 'An extracted value is never null; a null in a response counts as missing.',
   'expression.empty': 'The expression is empty.',
-  'expression.twoBackslashes':
-    'In these single quotes, \\\\ stands for one backslash. In double quotes, this pattern would keep both.',
-  'expression.writeBackslash': 'To find a backslash, write \\x5c. Write other escapes with one backslash: \\d.',
   'expression.example': 'For example, write: body matches "^ok"',
   'expression.tooLong': 'The expression is longer than {most} characters.',
   'expression.shorten': 'Look for a shorter, distinctive part.',

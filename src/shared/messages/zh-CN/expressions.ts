@@ -34,8 +34,6 @@ export const expressions: Record<keyof typeof english, string> = {
   'condition.noValue': '条件必须以值的名称开头（例如 step.NAME），但这里是{value}。',
   'condition.null': '提取的值不会是 null；响应中的 null 视为没有值。',
   'expression.empty': '表达式为空。',
-  'expression.twoBackslashes': '在这对单引号中，\\\\ 表示一个反斜杠；若用双引号，此表达式会保留两个。',
-  'expression.writeBackslash': '要匹配反斜杠，请写 \\x5c。其他转义只写一个反斜杠：\\d。',
   'expression.example': '例如：body matches "^ok"',
   'expression.tooLong': '表达式超过{most}个字符。',
   'expression.shorten': '请改用较短且有代表性的内容。',

@@ -34,8 +34,16 @@ export function unquotePattern(text: string): string | null {
   const isJson = text.startsWith('"') && unquote(text) !== null
   // Only this way to write a backspace means one.
   const written = isJson ? text.replace(/\\u0008|\\[^]/g, (one) => (one === '\\u0008' ? '\\\\x08' : one)) : text
-  const pattern = unquoteExpression(written)
+  // As in double quotes, an escape such as `\d` shows that backslashes are not doubled.
+  const isAsWritten = text.startsWith("'") && isQuoted(text) && hasEscapeOfPattern(text)
+  const pattern = isAsWritten
+    ? text.slice(1, -1).replace(/\\[^]/g, (escape) => (escape === "\\'" ? "'" : escape))
+    : unquoteExpression(written)
   return pattern === null ? null : plainPattern(pattern)
+}
+
+function hasEscapeOfPattern(quoted: string): boolean {
+  return (quoted.match(/\\[^]/g) ?? []).some((escape) => !/[\\"'/bfnrtu]$/.test(escape))
 }
 
 /**

@@ -41,7 +41,6 @@ import { thresholdProblems } from './threshold-problems.ts'
 import { TASK_SCHEMA } from '../task.ts'
 import { field, readLine } from './task-fields.ts'
 import { toProblems } from './task-problems.ts'
-import { quoteWarnings } from './quote-warnings.ts'
 import { warningsOf } from './task-warnings.ts'
 import { columnsAsUsed, templateProblems } from '../values/template-problems.ts'
 import { unreplacedProblems } from './unreplaced-braces.ts'
@@ -192,7 +191,6 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
   ]
   const warnings = [
     ...userRowWarnings(spec, specs),
-    ...problemsOfAll(workloads, (workload) => quoteWarnings(workload.written)),
     ...awaitedWarnings(spec),
     ...limitWarnings(spec, specs),
     ...sameNumberWarnings(specs),

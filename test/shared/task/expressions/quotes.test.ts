@@ -12,7 +12,7 @@ import { formatCondition, parseCondition } from '../../../../src/shared/task/exp
 import { formatExpectation, parseExpectation } from '../../../../src/shared/task/expressions/expect.ts'
 import { formatExtraction, parseExtraction } from '../../../../src/shared/task/expressions/extraction.ts'
 import { unquotePattern } from '../../../../src/shared/task/expressions/quotes.ts'
-import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { runUsers, step } from '../../../support/simulated-users.ts'
 
 const raw = String.raw
@@ -88,11 +88,13 @@ describe('a pattern', () => {
     )
   })
 
-  it('keeps its released meaning, unless that had a backspace', async () => {
+  it('keeps its released meaning, unless that had a backspace or depended on its quotes', async () => {
     const pieces = fc.constantFrom(...raw`a \d \\d \\\\ \\b \n \\n \" \' \/ \\. [\\\\]`.split(' '))
     await fc.assert(
       fc.property(fc.array(pieces, { minLength: 1, maxLength: 5 }), fc.constantFrom('"', "'"), (parts, quote) => {
         const text = quote + parts.join('') + quote
+        const isMixed = parts.includes(raw`\d`) && parts.some((part) => part.includes(raw`\\`))
+        fc.pre(quote === '"' || !isMixed)
         expect(unquotePattern(text)).toBe(asReleased(text) ?? unquotePattern(text))
       }),
     )
@@ -115,17 +117,11 @@ describe('a pattern', () => {
   })
 
   it.each([
-    [raw`'\\"id\\":(\d+)'`, ['checks[0]', 'steps[0].extract.id', 'flow[1].do[0].if']],
-    [raw`"\\\"id\\\":(\d+)"`, []],
-    [raw`'\\d+\n'`, []],
-  ])('in the form %s has a warning at %j', (quoted, paths) => {
-    const { warnings } = parseTaskSpec({
-      load: { rate: 1, duration: '1s' },
-      checks: [`body matches ${quoted}`],
-      steps: [step('a', { extract: { id: `body ${quoted}` } })],
-      flow: ['a', { repeat: 2, do: [{ if: `step.id matches ${quoted}`, do: ['a'] }] }],
-    })
-    expect(warnings.map(({ path }) => path)).toEqual(paths)
+    [raw`'\\"id\\":(\d+)'`, raw`\\"id\\":(\d+)`],
+    [raw`"\\\"id\\\":(\d+)"`, raw`\\"id\\":(\d+)`],
+    [raw`'\\d+\n'`, raw`\d+\n`],
+  ])('in the form %s is %s', (quoted, pattern) => {
+    expect(unquotePattern(quoted)).toBe(pattern)
   })
 })
 
