@@ -1,6 +1,7 @@
 import { onTestFinished } from 'vitest'
 import { createScriptLane } from '../../src/main/engine/script/create-script-lane.ts'
 import type { MayReach } from '../../src/main/engine/transport/common/lane.ts'
+import { RequestTurns } from '../../src/main/engine/schedule/request-turns.ts'
 import { ThreadRun } from '../../src/main/engine/threads/thread-run.ts'
 import type { IterationEnd, IterationNumbers, ScriptHost, ScriptRequest } from '../../src/main/script/host.ts'
 import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
@@ -75,12 +76,14 @@ export async function runScript(
   if (plan.load.model === 'closed') limits.maxConnections = limits.maxInFlight = plan.load.connections
   const [ids, logs]: [number[], string[]] = [[], []]
   const hosts = new Map<number, ScriptHost>()
+  const turns = new RequestTurns(true)
   const { lane, recorder, users } = createScriptLane(spec, {
     ...plan,
     options: Object.assign(limits, {
       timeoutMs: 60_000,
       keepAlive: spec.transport.keepAlive,
       connectsPerTurn: 8,
+      turns,
       maySend: options.maySend ?? (() => true),
     }),
     mayReach: options.mayReach ?? (async () => true),
@@ -97,6 +100,7 @@ export async function runScript(
   const aggregate = new RunAggregate(spec, plan.load)
   const ended = Promise.withResolvers<void>()
   const run = new ThreadRun({
+    turns,
     plan,
     lane,
     users,

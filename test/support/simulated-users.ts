@@ -2,6 +2,7 @@ import { onTestFinished, vi } from 'vitest'
 import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
 import { createRecordedLane } from '../../src/main/engine/iteration/iteration-recorder.ts'
 import { SYSTEM_TIMERS } from '../../src/main/engine/schedule/pacer.ts'
+import { RequestTurns } from '../../src/main/engine/schedule/request-turns.ts'
 import { ThreadRun, type ThreadRunParts } from '../../src/main/engine/threads/thread-run.ts'
 import * as http1 from '../../src/main/engine/transport/http1/http1-lane.ts'
 import type { Share } from '../../src/shared/cluster/cluster.ts'
@@ -84,7 +85,13 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
       }
       return lane
     })
-    const options = { ...LIMITS, timeoutMs: 10_000, keepAlive: true, connectsPerTurn: 8 }
+    const options = {
+      ...LIMITS,
+      timeoutMs: 10_000,
+      keepAlive: true,
+      connectsPerTurn: 8,
+      turns: new RequestTurns(true, timers),
+    }
     const iterations = spec.load.iterationsPerUser ? new UserIterations(load, share, true, parts.lastRow) : undefined
     const names = queueUses(spec).map(({ queue }) => queue)
     const reply = (_: number, one: QueueAnswer) => timers.nextTurn(() => queues.receive([one]))
@@ -118,6 +125,7 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
       ...recorded,
       plan: { load, share, seed: 1 },
       limits: options,
+      turns: options.turns,
       ticker: null,
       timers,
       vitals: { tick: () => {}, drain: () => VITALS },

@@ -23,7 +23,7 @@ export const priority = field((value, refuse) => readCount(0, 100)(value, refuse
 
 const maxRate = field((value, refuse) => readRate(value, refuse), {
   type: ['number', 'string'],
-  description: 'Highest rate of this node, in iterations per second.',
+  description: 'Highest rate of this node, in requests per second.',
 })
 const limits = z.strictObject({
   maxRate: maxRate.nullable().optional(),

@@ -22,6 +22,7 @@ import type { LaneUsers, UserPlan } from './schedule/user-pool.ts'
 import { warmConnections } from './thread-plans.ts'
 import { SharedLease } from './threads/run-lease.ts'
 import type { OfRun, ThreadPlan, ThreadCommand, ThreadReport } from './threads/thread-messages.ts'
+import { RequestTurns } from './schedule/request-turns.ts'
 import { ThreadRun, HOUSEKEEPING_MS, type ThreadRunParts } from './threads/thread-run.ts'
 import { LinkedTicker } from './threads/ticker.ts'
 import { VitalsMeter } from './threads/vitals.ts'
@@ -106,7 +107,9 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
   const requestLog = (hosted.requestLog = await requestLogOf(plan, data, hosted))
   const ticker = tickerOf(plan)
   const findsHosts = spec.transport.follow || hasStepCode(spec) || findsServers(spec)
+  const turns = new RequestTurns(hasScript(spec) || hasSteps(spec))
   const options: CommonOptions = {
+    turns: turns.isOfLane ? turns : undefined,
     maxConnections: plan.maxConnections,
     maxInFlight: plan.maxInFlight,
     timeoutMs: parseDuration(spec.transport.timeout) ?? 10_000,
@@ -133,6 +136,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
     ...recorded,
     waits: withUserCount(spec, recorded.waits, hosted),
     limits: options,
+    turns,
     lease,
     pauses: watchPauses(hosted),
     ticker,

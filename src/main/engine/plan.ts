@@ -82,8 +82,8 @@ export interface EngineRun {
    */
   stop(atMs: number, graceMs: number): void
   /**
-   * Closed model: the virtual users of all scenarios of the run start at most this many iterations per second on this
-   * node. By default, and with null, there is no limit.
+   * The run sends at most this many requests per second on this node; its scenarios with virtual users do so together. By
+   * default, and with null, there is no limit.
    */
   limitUsers?(perSecond: number | null): void
   /** This node's parts of the rate limits, by name. By default it has the whole of each. */

@@ -17,7 +17,7 @@ import type { EnginePlan, EngineRun } from './plan.ts'
 import type { QueueAnswer } from './queues/queue-messages.ts'
 import type { TokenRenewer } from './request/access-token.ts'
 import { newNodeCounter, type NodeCounter } from './schedule/node-turns.ts'
-import type { RequestLimit } from './schedule/request-limit.ts'
+import { RequestLimit } from './schedule/request-limit.ts'
 import { withShares, type Part } from './schedule/thread-parts.ts'
 import { turnsOfRun } from './schedule/user-limit.ts'
 import { ARRIVE_MS } from './schedule/user-pool.ts'
@@ -206,7 +206,7 @@ export class ThreadedRun implements EngineRun {
 
   limitUsers(perSecond: number | null): void {
     if (perSecond === null) return this.#send({ type: 'userLimit', turns: undefined })
-    this.#turns ??= turnsOfRun(this.#plan.runId)
+    this.#turns ??= this.#plan.load.model === 'open' ? new RequestLimit() : turnsOfRun(this.#plan.runId)
     this.#send({ type: 'userLimit', turns: perSecond === 0 ? null : this.#turns.setRate(perSecond).buffer })
   }
 

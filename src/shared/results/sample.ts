@@ -37,7 +37,7 @@ export interface Sample extends WithServers, WithLog {
   failure?: ScriptFailure
   /** The node's own limit of iterations in progress, if that limit made it drop arrivals in this second. */
   reachedLimit?: number
-  /** Virtual users have waited for the node's `--max-rate` in this second. The node adds its value as `maxRate`. */
+  /** The node's `--max-rate` has held the load back in this second. The node adds its value as `maxRate`. */
   usersHeld?: true
   maxRate?: number
   /** Only with `once: leave` steps: when the last iteration of the node ended, ms of the run. */

@@ -11,7 +11,7 @@ const CLUSTER: [flags: string, text: string][] = [
 
 const NODE: [flags: string, text: string][] = [
   ['--priority <n>', 'preference as master, from 0 (never) to 100'],
-  ['--max-rate <n>', 'highest rate of this node, per second'],
+  ['--max-rate <n>', 'the most requests per second of this node'],
   ['--max-duration <time>', 'longest run that this node accepts'],
   ['--node-max-in-flight <n>', 'maximum iterations waiting or in flight on this node, per run'],
   ['--local-ips <list>', 'source addresses of this node: addresses, ranges (a-b) or CIDR, with commas'],

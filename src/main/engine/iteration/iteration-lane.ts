@@ -99,6 +99,8 @@ export class IterationLane implements Lane {
    */
   readonly #over: Iteration[] = []
   readonly #thinking: ThinkQueue
+  /** The requests that wait for their turn. One that is cancelled leaves, because its object is used again. */
+  readonly #inLine = new Map<Iteration, unknown>()
   /** Null if no step loads the files of its page. */
   readonly #loader: PageLoader | null
   /** For each extracted value, the error message of a step that cannot be sent because the value is missing. */
@@ -393,7 +395,7 @@ export class IterationLane implements Lane {
     request.beginStep(now)
     request.own = own
     request.ofCode = answer
-    this.#sendOn(this.#laneTo(own, iteration.step, true), request)
+    this.#sendInTurn(this.#laneTo(own, iteration.step, true), request)
   }
 
   #sendStep(iteration: Iteration, now: number): void {
@@ -419,7 +421,7 @@ export class IterationLane implements Lane {
   /** @param other null for the request of the step as the task has it. */
   #sendTo(other: CompiledRequest | null, iteration: Iteration): void {
     const { step } = iteration
-    this.#sendOn(other === null ? this.#stepLanes[step]! : this.#laneTo(other, step, true), iteration)
+    this.#sendInTurn(other === null ? this.#stepLanes[step]! : this.#laneTo(other, step, true), iteration)
   }
 
   #refuse(iteration: Iteration, message: Text, now: number): void {
@@ -442,6 +444,23 @@ export class IterationLane implements Lane {
     if (linked !== null && originText(built) !== linked) return linkFailure(linked, links.homeOf(iteration))
     iteration.own = built.host === NO_SERVER ? null : built
     return iteration.own === null ? serverFailure(server!.text(iteration.n)) : null
+  }
+
+  /** The wait for `--max-rate` is no part of the time of the request. */
+  #sendInTurn(lane: Lane, iteration: Iteration): void {
+    const { turns } = this.#parts.options
+    if (turns === undefined || turns.take()) return this.#sendOn(lane, iteration)
+    const waiter = (waitedMs: number): boolean => {
+      if (this.#inLine.get(iteration) !== waiter) return false
+      this.#inLine.delete(iteration)
+      iteration.stepDueAt += waitedMs
+      const mayGoOn = !this.#closed && !this.#mustStop(iteration, (this.#parts.timers ?? SYSTEM_TIMERS).now())
+      if (mayGoOn) this.#sendOn(lane, iteration)
+      else this.#cancelOrDrop(iteration)
+      return mayGoOn
+    }
+    this.#inLine.set(iteration, waiter)
+    turns.wait(waiter)
   }
 
   #sendOn(lane: Lane, iteration: Iteration): void {
@@ -689,6 +708,7 @@ export class IterationLane implements Lane {
     const { sink } = this.#parts
     const { whole } = iteration
     if (!iteration.isActive || this.holds?.cancel(iteration) === true) return
+    this.#inLine.delete(iteration)
     if (iteration.file !== null) return this.#loader!.cancelled(iteration)
     if (iteration.ofCode !== null) {
       this.#freeRequest(iteration)

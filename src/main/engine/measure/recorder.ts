@@ -91,6 +91,7 @@ export class Recorder implements LaneSink {
   readonly #warmup: LiveTally | null
   readonly #quota = new SampleQuota()
   #samples: ErrorSample[] = []
+  #drainedRequests = 0
   readonly #decoder: ContentDecoder
   readonly #cleanMessages = new Map<string, Text>()
   readonly #details = new ExchangeDetails()
@@ -364,6 +365,7 @@ export class Recorder implements LaneSink {
   drain(): { tally: Tally; warmup: Tally | null; errorSamples: ErrorSample[]; failure?: ScriptFailure } & WithLog &
     WithServers {
     this.beforeDrain?.()
+    this.#drainedRequests = this.requests
     const errorSamples = this.#samples
     this.#samples = []
     const warmup = this.#warmup === null || this.#warmup.empty ? null : this.#warmup.drain()
@@ -376,6 +378,11 @@ export class Recorder implements LaneSink {
       ...(this.#servers.size > 0 && { servers: [...this.#servers] }),
       ...(failure === undefined ? {} : { failure }),
     }
+  }
+
+  /** How many requests were sent, with those of the warm-up. */
+  get requests(): number {
+    return this.#drainedRequests + this.#main.requests + (this.#warmup?.requests ?? 0)
   }
 
   /** Converts an instant to ms since the start of the run. */

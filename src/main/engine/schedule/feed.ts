@@ -209,7 +209,7 @@ export class ClosedFeed implements Feed {
     const wanted = (this.#wanted = this.#usersAt(nowMs))
     const places = wanted + this.keepUsers(wanted) - (this.#perUser?.finished ?? 0)
     let free = Math.min(places - this.#outstanding(), this.laneUsers?.available ?? Infinity)
-    for (; free > 0 && this.#hasNext && this.#admits(free, nowMs); free--) {
+    for (; free > 0 && this.#hasNext && this.#admits(free); free--) {
       const n = this.#perUser === null ? this.#turns.next() : null
       if (n === 0) break
       this.#hasStarted = true
@@ -232,10 +232,10 @@ export class ClosedFeed implements Feed {
     return Math.min(addedMs, this.userLimit?.nextMs(nowMs) ?? Infinity)
   }
 
-  #admits(waiting: number, nowMs: number): boolean {
+  #admits(waiting: number): boolean {
     if (this.userLimit === undefined) return true
     this.onWaiting(waiting)
-    return this.userLimit.admits(nowMs)
+    return this.userLimit.admits()
   }
 
   ended(nowMs: number): boolean {

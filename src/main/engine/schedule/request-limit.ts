@@ -24,14 +24,22 @@ export class RequestLimit {
     return this
   }
 
-  /** Reserves the next turn, and returns the wait for it in ms. Unused turns are not saved up. */
-  reserve(nowNs: bigint = process.hrtime.bigint()): number {
+  /** Reserves the next turns, and returns the wait for the first in ms. Unused turns are not saved up. */
+  reserve(nowNs: bigint = process.hrtime.bigint(), count = 1): number {
     for (;;) {
       const next = Atomics.load(this.#cells, NEXT)
       const turn = next > nowNs ? next : nowNs
-      if (Atomics.compareExchange(this.#cells, NEXT, next, turn + Atomics.load(this.#cells, GAP)) === next)
+      if (
+        Atomics.compareExchange(this.#cells, NEXT, next, turn + BigInt(count) * Atomics.load(this.#cells, GAP)) === next
+      )
         return Number(turn - nowNs) / 1e6
     }
+  }
+
+  /** The wait for a turn after this many others that are not reserved yet, ms. */
+  backlogMs(others: number): number {
+    const reservedNs = Math.max(0, Number(Atomics.load(this.#cells, NEXT) - process.hrtime.bigint()))
+    return (reservedNs + others * Number(Atomics.load(this.#cells, GAP))) / 1e6
   }
 }
 

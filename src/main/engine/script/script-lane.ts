@@ -277,7 +277,25 @@ export class ScriptLane implements Lane {
     if (user.sockets !== null) for (const socket of user.sockets) socket.abandon()
   }
 
+  /** The wait for `--max-rate` is a pause too. A redirect does not wait, because it is part of a response time. */
   #send(user: ScriptUser, request: ScriptRequest): Promise<ScriptReply> {
+    const { turns } = this.#parts.options
+    if (turns === undefined || request.spentMs !== undefined || request.flaw !== undefined || turns.take())
+      return this.#sendNow(user, request)
+    return new Promise((resolve) =>
+      turns.wait((waitedMs) => {
+        if (!user.isActive || user.isCancelled) return false
+        const now = this.#timers.now()
+        // The requests of a batch wait at the same time.
+        user.pausedMs += Math.max(0, Math.min(waitedMs, now - user.limitedUntil))
+        user.limitedUntil = Math.max(user.limitedUntil, now)
+        resolve(this.#sendNow(user, request))
+        return true
+      }),
+    )
+  }
+
+  #sendNow(user: ScriptUser, request: ScriptRequest): Promise<ScriptReply> {
     const now = this.#timers.now()
     const dueAt = this.#dueAt(user, now)
     return user.isActive ? this.#network.requests.send(user, request, now, dueAt) : never()

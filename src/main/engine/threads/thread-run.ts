@@ -21,6 +21,7 @@ import type { ListedUsers } from '../../../shared/cluster/added-users.ts'
 import { divideArrivals, divideUsers, type Part } from '../schedule/thread-parts.ts'
 import type { Handover, TakeOver, ThreadPlan, ThreadSecond } from './thread-messages.ts'
 import { RunPauses } from './run-pauses.ts'
+import { RequestTurns } from '../schedule/request-turns.ts'
 import { UserLimit } from '../schedule/user-limit.ts'
 import { StartedNumbers } from '../schedule/started-numbers.ts'
 import type { RunWaits } from '../schedule/run-time.ts'
@@ -44,6 +45,8 @@ export interface ThreadRunParts {
   lane: Lane
   users?: LaneUsers | undefined
   waits?: RunWaits | undefined
+  /** Those that the lane has among its options. */
+  turns?: RequestTurns
   /** The object from which the lane reads its limits. It is changed in place when the share changes. */
   limits: Limits
   /** Unlimited by default. */
@@ -85,6 +88,9 @@ export class ThreadRun {
   readonly #lease: Lease
   readonly #pauses: RunPauses
   readonly #limits: ShareLimits
+  readonly #turns: RequestTurns
+  /** An arrival was dropped for the `--max-rate` of the node in this second. */
+  #isHeld = false
   #share: Share
   #listed: ListedUsers | undefined
   /** With the changes of its start and of the number of users. */
@@ -121,6 +127,8 @@ export class ThreadRun {
     this.#lease = parts.lease ?? ENDLESS
     this.#pauses = parts.pauses ?? new RunPauses()
     this.#limits = new ShareLimits(parts.limits, () => parts.recorder.outstanding)
+    this.#turns = parts.turns ?? new RequestTurns(false, this.#timers)
+    this.#turns.sent = () => parts.recorder.requests
     this.#share = parts.plan.share
     this.#load = parts.plan.load
     this.#feed = this.#feedOf(parts.plan)
@@ -128,6 +136,7 @@ export class ThreadRun {
       this.#feed.laneUsers = parts.users
       this.#feed.onWaiting = (users) => parts.users?.setWaiting(users)
       this.#feed.limits = parts.limits
+      this.#turns.onFree = () => this.#whenUserIdle()
       this.#feed.keepUsers = (wanted) => parts.lane.keepUsers?.(wanted, this.#passAt) ?? 0
       this.#feed.userIterations = parts.users?.iterations
     } else if (this.#feed instanceof OpenFeed && parts.lane.numbersOnlyStarted)
@@ -272,8 +281,9 @@ export class ThreadRun {
   /** See EngineRun.limitUsers. @param turns null if the rate is 0, undefined without a limit. */
   limitUsers(turns: SharedArrayBuffer | null | undefined): void {
     const feed = this.#feed
+    this.#turns.share(turns)
     if (!(feed instanceof ClosedFeed)) return
-    feed.userLimit = turns === undefined ? undefined : (feed.userLimit ?? new UserLimit()).share(turns)
+    feed.userLimit = turns === undefined ? undefined : (feed.userLimit ?? new UserLimit(this.#turns))
     if (turns === undefined) feed.onWaiting(0)
     if (this.#skipped > 0) this.#replan()
   }
@@ -321,7 +331,9 @@ export class ThreadRun {
     // An arrival that is started early, in a batch, counts as due now.
     const dueAt = Math.min(this.#startedAt + dueMs, now)
     recorder.planned(dueAt, now)
-    const isAccepted = n <= lastRow && lane.send(dueAt, n)
+    const isHeld = this.#load.model === 'open' && !this.#turns.admitsArrival()
+    this.#isHeld ||= isHeld
+    const isAccepted = !isHeld && n <= lastRow && lane.send(dueAt, n)
     if (isAccepted) this.#limits.countStarted()
     else recorder.dropped(dueAt)
     return isAccepted
@@ -525,6 +537,7 @@ export class ThreadRun {
     if (this.#ended) return
     this.#ended = true
     this.#pacer.stop()
+    this.#turns.close()
     this.#timers.clear(this.#timer)
     if (this.#feed instanceof ClosedFeed) this.#parts.recorder.tallyFor(now).unstartedUsers = this.#feed.unstartedUsers
     if (this.#parts.users?.everStopped) this.#parts.recorder.tallyFor(now).stoppedUsers = this.#parts.users.everStopped
@@ -547,11 +560,13 @@ export class ThreadRun {
       connections,
       vitals,
       ...users,
+      ...(this.#isHeld && { usersHeld: true }),
       ...(absence && { absences: [absence] }),
       ...paused,
       ...(this.#leavingFromMs < Infinity && { leavingFromMs: this.#leavingFromMs }),
       last,
     })
+    this.#isHeld = false
     this.#tune(now - this.#startedAt, vitals.cpuPercent)
   }
 

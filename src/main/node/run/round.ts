@@ -1,4 +1,5 @@
 import type { NodeInfo, Share } from '../../../shared/cluster/cluster.ts'
+import { iterationRequests } from '../../../shared/task/workload/iteration-requests.ts'
 import { isMeantFor } from '../../../shared/cluster/load-nodes.ts'
 import { isCounted, userCount } from '../../../shared/cluster/user-progress.ts'
 import { instantOf, peakRate, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
@@ -165,7 +166,7 @@ export class Round {
 
   /** The largest fraction of a run's arrivals that a node may execute, given its limit and its other runs. */
   cap({ id, maxRate }: NodeInfo, run: ActiveRunState): number {
-    const peak = peakOf(run.load, elapsedOf(run, this.now))
+    const peak = peakOf(run.load, elapsedOf(run, this.now)) * iterationRequests(run.run.spec).least
     if (maxRate === null || peak === 0) return 1
     const own =
       run.participants.reduce(
@@ -175,7 +176,7 @@ export class Round {
     return Math.min(1, Math.max(0, maxRate - (this.#ratesByNode(run).get(id) ?? 0) + own) / peak)
   }
 
-  /** Highest rate that all runs together can demand of each node while this one sends load, per second. */
+  /** Highest rate that all runs together can demand of each node while this one sends load, requests per second. */
   #ratesByNode({ run: { id, scenarioOf }, load }: ActiveRunState): Map<string, number> {
     const key = scenarioOf === undefined ? '' : id
     const known = this.#rates.get(key)
@@ -184,7 +185,8 @@ export class Round {
     for (const run of this.#runs) {
       const isSibling = scenarioOf !== undefined && run.run.scenarioOf?.runId === scenarioOf.runId
       const nowMs = elapsedOf(run, this.now)
-      const peak = isSibling ? peakDuring(run.load, load, nowMs) : peakOf(run.load, nowMs)
+      const iterations = isSibling ? peakDuring(run.load, load, nowMs) : peakOf(run.load, nowMs)
+      const peak = iterations * iterationRequests(run.run.spec).least
       for (const participant of run.participants)
         rates.set(participant.nodeId, (rates.get(participant.nodeId) ?? 0) + fractionOf(participant) * peak)
     }

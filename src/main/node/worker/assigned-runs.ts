@@ -4,7 +4,7 @@ import type { Applied, ClusterState, HeartbeatReply } from '../../backend/cluste
 import type { Carried, Delivery } from '../common/driver.ts'
 import type { SampleRing } from './sample-ring.ts'
 import { WorkRun, type WorkRunDeps } from './work-run.ts'
-import { rateForUsers } from './rate-for-users.ts'
+import { ratesOfRuns } from './rates-of-runs.ts'
 
 /**
  * How long a run's samples are kept after the run has left the manifest, ms. They are sent again if the cluster state
@@ -187,8 +187,11 @@ export class AssignedRuns implements Carried {
   #limitUsers(): void {
     const maxRate = this.#deps.maxRate?.() ?? null
     const demands = maxRate === null ? [] : this.#all.flatMap(({ demand }) => demand ?? [])
-    const limit = maxRate === null ? null : { maxRate, perSecond: rateForUsers(maxRate, demands) }
-    for (const run of this.#all) run.limitUsers(limit)
+    const rates = maxRate === null ? null : ratesOfRuns(maxRate, demands)
+    for (const run of this.#all) {
+      const perSecond = rates?.get(run.demand?.runId ?? '')
+      run.limitUsers(perSecond === undefined ? null : { maxRate: maxRate!, perSecond })
+    }
   }
 
   #drop(runId: string, run: WorkRun): void {

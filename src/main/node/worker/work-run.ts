@@ -26,7 +26,7 @@ import type { CarriedHooks, WorkDeps } from '../common/driver.ts'
 import { SampleRing } from './sample-ring.ts'
 import { UserHandover } from './user-handover.ts'
 import { RunSleep } from './run-sleep.ts'
-import type { RateDemand } from './rate-for-users.ts'
+import type { RateDemand } from './rates-of-runs.ts'
 import { defined } from '../../../shared/records.ts'
 import { isHeld, movedTo, startOf } from '../../../shared/task/load/held-load.ts'
 
@@ -208,9 +208,9 @@ export class WorkRun {
     return this.#complete ? null : { ...this.#assignment, elapsedMs: Math.max(0, this.elapsed ?? 0) }
   }
 
-  /** @param limit `perSecond` is the part of the node's `maxRate` that the virtual users of this run may use. */
+  /** @param limit `perSecond` is the part of the node's `maxRate` that this run may use. */
   limitUsers(limit: { perSecond: number; maxRate: number } | null): void {
-    if (this.#complete || this.#assignment.load.model === 'open') return
+    if (this.#complete) return
     if (limit?.perSecond !== this.#userLimit?.perSecond) this.#engineRun?.limitUsers?.(limit?.perSecond ?? null)
     this.#userLimit = limit
   }

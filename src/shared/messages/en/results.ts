@@ -166,6 +166,7 @@ export const results = {
     'Only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.users with a pool).',
   'warning.rate-limit':
     'Only {achieved} of {target} were reached, because iterations waited at the rate limit {name}. Raise that limit, or lower the rate of the load.',
+  'warning.max-rate': 'Only {achieved} of {target} were reached, because the maximum rate of a machine is {rate}.',
   'warning.node-limit':
     'Only {achieved} of {target} were reached, because a node allows only {iterations} iterations in progress. If the target can handle more at once, raise its --node-max-in-flight.',
   'remark.small-delay': '{name} was {value}, of which up to {delay} may be the generator’s own delay.',

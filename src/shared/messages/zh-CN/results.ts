@@ -137,6 +137,7 @@ export const results: Record<keyof typeof english, string> = {
     '仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs；使用用户池时为 load.users）提高上限。',
   'warning.rate-limit':
     '仅达到 {achieved}（目标 {target}），因为迭代在速率限制 {name} 处等待。请提高该限制，或降低负载的速率。',
+  'warning.max-rate': '仅达到 {achieved}（目标 {target}），因为某台机器的最高速率为 {rate}。',
   'warning.node-limit':
     '仅达到 {achieved}（目标 {target}），有节点最多只允许 {iterations} 次迭代同时进行。若被测服务能同时处理更多请求，请提高该节点的 --node-max-in-flight。',
   'remark.small-delay': '{name} 为 {value}，其中最多 {delay} 可能是发压端自身的延迟。',

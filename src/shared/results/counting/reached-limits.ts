@@ -18,7 +18,7 @@ export interface HoldingLimits {
   iterations: number | null
   /** The value of `--node-max-in-flight` on a node that dropped arrivals or added no more users because of it. */
   ofNode: number | null
-  /** The value of `--max-rate` on a node whose virtual users waited because of it. */
+  /** The value of `--max-rate` on a node where it has held the load back. */
   maxRate: number | null
 }
 

@@ -2,7 +2,7 @@ import { count, rate } from '../../format.ts'
 import { msg } from '../../messages/en/flow.ts'
 import { msg as apiMsg } from '../../messages/en/api.ts'
 import { texts, type Message } from '../../messages/message.ts'
-import { writtenIterations } from '../../task/load/load.ts'
+import { isClosed, writtenIterations } from '../../task/load/load.ts'
 import { workloadsIn } from '../../task/scenarios/scenarios.ts'
 import { missingAccounts, usersWithRows } from '../../task/scenarios/user-numbers.ts'
 import type { RunEvent, Summary } from '../summary.ts'
@@ -12,7 +12,6 @@ import { lastingUsers, rowsOfUsers } from '../../task/users/user-rows.ts'
 import { SIGNIFICANT_SHARE } from './verdict.ts'
 import { taskLoad } from '../../task/workload/task-load.ts'
 import type { Evidence } from '../counting/evidence.ts'
-import { rateUnit } from '../../task/steps/steps.ts'
 import type { Run } from '../run.ts'
 import type { Judged } from './decide-ending.ts'
 
@@ -92,8 +91,9 @@ export function retriedRequests({ spec, results: { requests } }: Ended): Message
 
 export function heldUsers({ spec, evidence }: Ended): Message | null {
   const { maxRate } = evidence.limits
-  if (spec.scenarios !== undefined || maxRate === null) return null
-  return msg('users.heldBack', { rate: rate(maxRate, rateUnit(spec)) })
+  // A load with a rate has the warning that it was not reached.
+  if (spec.scenarios !== undefined || maxRate === null || !isClosed(spec.load)) return null
+  return msg('users.heldBack', { rate: rate(maxRate, 'req/s') })
 }
 
 /** Adds a remark if users that were added during the run had to share accounts, which `reuse` allows. */

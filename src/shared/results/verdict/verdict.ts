@@ -336,6 +336,7 @@ export function shortOfRateText(key: 'warning' | 'live', evidence: Evidence): Me
   const missing = totals.planned * (1 - totals.achievedRate / (totals.targetRate ?? Infinity))
   if (key === 'warning' && unanswered >= 0.7 * missing && unanswered > 0)
     return msg('warning.unanswered', { ...figures, n: count(unanswered) })
+  if (limits.maxRate !== null) return msg('warning.max-rate', { ...figures, rate: rate(limits.maxRate, 'req/s') })
   if (waitedAt?.isBottleneck === true) return msg(`${key}.rate-limit`, { ...figures, name: waitedAt.name })
   if (limits.connections !== null)
     return msg(`${key}.connections`, { ...figures, connections: count(limits.connections) })

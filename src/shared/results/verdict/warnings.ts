@@ -185,7 +185,10 @@ const REDIRECT = /^30[12378]$/
 function onlyRedirects({ results: { statusCodes, checks } }: WarningInput): Message | null {
   const statuses = Object.keys(statusCodes)
   if (statuses.length === 0 || !statuses.every((status) => REDIRECT.test(status))) return null
-  const isExpected = checks.some(({ expression }) => statuses.some((status) => expression.includes(status)))
+  const isExpected = checks.some(
+    ({ expression }) =>
+      statuses.some((status) => expression.includes(status)) || /status in .*\b3(?:xx|00-)/.test(expression),
+  )
   return isExpected ? null : msg('warning.redirects', { statuses: statuses.join(', ') })
 }
 

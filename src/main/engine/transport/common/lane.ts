@@ -9,6 +9,7 @@ import type { UserConnections } from './user-connections.ts'
 import type { ModelAnswer } from '../../../../shared/results/counting/stream-total.ts'
 import type { LaneName } from './lane-choice.ts'
 import type { ExchangeDetails } from './exchange-details.ts'
+import type { RequestTurns } from '../../schedule/request-turns.ts'
 import type { Holder } from './holder.ts'
 import type { Tracer } from './traceparent.ts'
 import type { TransportSpec } from '../../../../shared/task/task.ts'
@@ -176,6 +177,8 @@ export interface LaneOptions {
    * waits is `dropped`. By default sending is allowed.
    */
   maySend?: (now: number) => boolean
+  /** For the lanes of steps and scripts: the turns that `--max-rate` gives to their requests. */
+  turns?: RequestTurns | undefined
   /** The sink executes code between a response and the next request, so the time of that response is out of date. */
   executesCode?: boolean
   /** Adds `traceparent` to HTTP requests and gRPC calls. */
