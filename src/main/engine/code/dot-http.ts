@@ -1,4 +1,4 @@
-import { isBound } from '../../../shared/task/expressions/status-rule.ts'
+import { isBound } from '../../../shared/task/status-rule.ts'
 import { randomInt } from 'node:crypto'
 import { cached } from '../../../shared/cached.ts'
 import { compileJsonQuery, compileSelector } from '../../content/selectors.ts'

@@ -1,6 +1,6 @@
 import { Assertion } from 'chai'
 import type { Relation, StatusUse } from '../../../shared/task/code/watched-places.ts'
-import { firstAbove, namesRange, type Bound } from '../../../shared/task/expressions/status-rule.ts'
+import { firstAbove, namesRange, type Bound } from '../../../shared/task/status-rule.ts'
 import type { Link } from './chai-chains.ts'
 
 /** The counts of a watch before an expression. */

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { parseCheck } from '../../../shared/task/expressions/check.ts'
-import { namesStatuses } from '../../../shared/task/expressions/status-rule.ts'
+import { namesStatuses } from '../../../shared/task/status-rule.ts'
 import { useText } from '../locales/use-text.ts'
 import { codeFor, isWritten } from './code/code-form.ts'
 import type { Draft } from './draft.ts'

@@ -1,5 +1,5 @@
 import type { AnyNode, Program, SwitchStatement } from 'acorn'
-import { isBound, type Bound } from '../expressions/status-rule.ts'
+import { isBound, type Bound } from '../status-rule.ts'
 import { boundBy, isFunction, literalText, nameOf, namesOfPattern, rootOf, walk } from './syntax-tree.ts'
 
 /** Finds the expressions of a script that the engine has to watch, see `watched-text.ts`. Only the run shows what they do. */

@@ -8,7 +8,7 @@ import { formatJsonPath, type JsonPath } from './json-path.ts'
 import { formatJsonTest, isJsonTest, JSON_KINDS, type JsonTest } from './json-test.ts'
 import { unquote, unquotePattern } from './quotes.ts'
 import { formatSelector, parseSelector, type Selector } from './selector.ts'
-import { namesStatuses } from './status-rule.ts'
+import { namesStatuses } from '../status-rule.ts'
 import { GRPC_STATUSES, grpcStatusOf, protocolOf } from '../protocol.ts'
 import { didYouMean, show } from '../../suggest.ts'
 

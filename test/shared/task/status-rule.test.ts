@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { defaultCheckOf } from '../../../../src/shared/task/expressions/check.ts'
+import { defaultCheckOf } from '../../../src/shared/task/expressions/check.ts'
 
 test.each([
   'status == 404',
