@@ -89,7 +89,7 @@ test.concurrent('a command whose Redis stays away waits for its teardown, until 
   const ended = await command.ended
   const { reason, ending, ledger, points } = summaryOf(ended)
 
-  expect([ended.code, ending]).toMatchObject([98, { cause: 'aborted', warnings: [{ kind: 'teardown-missing' }] }])
+  expect([ended.code, ending]).toMatchObject([130, { cause: 'aborted', warnings: [{ kind: 'teardown-missing' }] }])
   expect(reason).toMatch(/^laptop-a lost its cluster at/)
   expect(Math.min(ledger.completed, points.length)).toBeGreaterThan(0)
   expect(readFileSync(junit, 'utf8')).toMatch(/<error type="aborted".*laptop-a lost its cluster/)

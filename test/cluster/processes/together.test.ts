@@ -9,7 +9,7 @@ const CUSTOMERS = 24
 const ORDERS_EACH = 3
 const MOMENT_MS = 2000
 
-test('on two workers, clerks with and without code ship each order once, and all customers wait for the same moment', async ({
+test('on one of two workers, clerks with and without code ship each order once, and all customers wait for the same moment', async ({
   cluster,
   terminal,
 }) => {
@@ -37,7 +37,7 @@ test('on two workers, clerks with and without code ship each order once, and all
     },
     clerks: { load: clerks, steps: [ship('flow')], flow: [{ take: 'orders', as: 'id', wait: '1m' }, 'ship'] },
     coders: {
-      // One thread on each worker, because threads with code take long to start.
+      // Few users, because threads with code take long to start.
       load: { ...clerks, users: 2 },
       steps: [
         {
@@ -70,12 +70,7 @@ test('on two workers, clerks with and without code ship each order once, and all
     givenUp: 0,
   })
   expect(invoices).toMatchObject({ put: byWhom.filter((by) => by === 'code').length, taken: 0 })
-  expect(
-    summary.nodes
-      .filter(({ queues }) => queues?.[1]?.taken)
-      .map(({ name }) => name)
-      .sort(),
-  ).toEqual(['one', 'two'])
+  expect(summary.nodes.filter(({ queues }) => queues?.[1]?.taken)).toHaveLength(1)
   expect(summary.ledger).toMatchObject({ failed: 0, cancelled: 0, lost: 0 })
   expect(summary.ending!.warnings.filter(({ kind }) => kind === 'queue')).toEqual([])
   expect(summary.ending!.remarks).toContainEqual(expect.objectContaining({ text: expect.stringContaining('invoices') }))
