@@ -290,13 +290,19 @@ test('a JMeter plan runs as it is, with the data file beside it', async () => {
   const { hostname, port } = new URL(base)
   const text = plan(
     {},
-    group({ users: 2, loops: 2 }, csv, login, order, element('JSR223Sampler', 'Script', { script: 'sign(vars)' })),
+    group(
+      { users: 2, loops: 2 },
+      csv,
+      login,
+      order,
+      element('JSR223Sampler', 'Script', { script: 'new File("a").delete()' }),
+    ),
   )
   writeFileSync(file('plan.jmx'), text.replace('shop.test', hostname).replace('8080', port))
   writeFileSync(file('users.csv'), 'Ada,1\nBo,2\n')
   const ended = await runCommand(['run', file('plan.jmx'), '--json', '--quiet'], options)
   expect(summaryOf(ended).ledger, ended.stderr).toMatchObject({ completed: 4, failed: 0 })
-  expect(ended.stderr).toContain('warning: Users / Script: Line 1 has no translation (sign())')
+  expect(ended.stderr).toContain('warning: Users / Script: Line 1 has no translation (File)')
   expect(counts()).toEqual({ 'POST /login': 4, 'GET /orders/7': 4 })
   expect(seen.find(({ line }) => line === 'GET /orders/7')).toMatchObject({ authorization: 'Bearer 7' })
   expect(seen.flatMap(({ body }) => (body === '' ? [] : [body])).sort()).toEqual([

@@ -68,7 +68,13 @@ test.each([undefined, ''])('a number of users from a setUp script must be given 
   const file = write('plan.jmx', plan({}, plans.usersFromSetup(first)))
   const refused = await command('run', file)
   expect([refused.code, answered, refused.stderr]).toEqual([2, [], expect.stringContaining('--env shoppers=VALUE')])
-  const { stderr } = await command('run', file, '--env', 'shoppers=6')
+  const { stderr } = await command(
+    'run',
+    file,
+    '--env',
+    'shoppers=6',
+    ...(first === '' ? [] : ['--drop', 'Setup / Script']),
+  )
   expect(answered, stderr).toEqual(times(6, '/a'))
 })
 

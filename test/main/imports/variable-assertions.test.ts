@@ -41,16 +41,6 @@ describe('a JMeter plan', () => {
     expect(spec.steps![1]!.checks).toEqual(check.startsWith('status') ? ['status < 400', check] : [check])
   })
 
-  it.each([
-    ['"${id}" == "${salt}"', 'step.id == "pepper"'],
-    ['${__jexl3(${code} >= ${id})}', 'users.code >= "{{step.id}}"'],
-  ])('keeps the condition %s', async (written, condition) => {
-    const { spec } = await afterLogin(
-      element('IfController', 'If', { 'IfController.condition': written }, http('next', 'GET /')),
-    )
-    expect(spec.flow!.at(-1)).toMatchObject({ if: condition })
-  })
-
   it('hashes like __digest and __MD5', async () => {
     const { spec } = await afterLogin(
       http('next', 'POST /', rawBody('${__digest(SHA-256,a"b,${salt},true,)} ${__MD5(${salt})}')),

@@ -24,7 +24,7 @@ const PLANS: Record<string, Plan> = {
   'hosts from a file': { text: (base) => planFor(base, plans.SERVERS_FROM_FILE) },
   'users from a setUp script': {
     text: (base) => planFor(base, plans.usersFromSetup()),
-    flags: ['--env', 'shoppers=6'],
+    flags: ['--env', 'shoppers=6', '--drop', 'Setup / Script'],
   },
 }
 

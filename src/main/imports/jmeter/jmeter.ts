@@ -27,7 +27,6 @@ import { readSettingsFiles } from './settings-files.ts'
 import { PlanValues } from './values.ts'
 import { readXml } from './document/xml.ts'
 import { START_VARIABLES } from './initial-values.ts'
-import { scriptNamesOf, type ScriptNames } from './script-names.ts'
 import { PlanCode } from './plan-code.ts'
 import { elementsForCode, Survey, VARIABLE_NAME } from './survey.ts'
 import { phaseOf, ThreadCode } from './thread-code.ts'
@@ -100,10 +99,9 @@ function openPlan(written: string, options: ImportOptions, isRequired: (property
   if (plan.children.length === 0)
     throw plan.type === 'TestPlan' ? nothingIn(plan, notes) : refusal(msg('jmeter.invalid'), msg('jmeter.save'))
   const properties = propertiesBeside(text, files)
-  // Reading marks the settings of an element, so this reads a copy.
-  const scripts = scriptsIn(elementsOf(structuredClone(document)))
+
   const values = new PlanValues(notes, {
-    isSet: settersIn(text, scripts),
+    isSet: settersIn(text),
     given: new Map(Object.entries(givenValues(options.environments))),
     properties,
     isRequired,
@@ -219,26 +217,18 @@ function nothingIn(plan: PlanElement, notes: PlanNotes): Error {
   return nothingLeft(notes)
 }
 
-/** Also those of disabled elements, which a module controller can execute. */
-function scriptsIn(elements: readonly PlanElement[]): ScriptNames[] {
-  return elements.flatMap((element) => [...scriptNamesOf(element), ...scriptsIn(element.children)])
-}
-
 /**
  * Returns a test for whether the plan may set a variable. That is assumed if its name appears anywhere outside of
- * `${…}` and `vars.get`. If the plan can set unknown names, such as through an included file, it is assumed for every variable.
+ * `${…}`. If the plan can set unknown names, such as through an included file, it is assumed for every variable.
  */
-function settersIn(text: string, scripts: readonly ScriptNames[]): (name: string) => boolean {
+function settersIn(text: string): (name: string) => boolean {
   const others = text.replace(VARIABLE_NAME, ' ')
-  const setsAny =
-    /name="variableNames"(?:\s*\/>|><\/)|<IncludeController/.test(text) || scripts.some(({ writesAny }) => writesAny)
-  const reads = scripts.flatMap((one) => one.reads)
+  const setsAny = /name="variableNames"(?:\s*\/>|><\/)|<IncludeController/.test(text)
+
   return (name) => {
     const [, base = name] = /^(.+)_(?:g?\d+|matchNr|ALL)$/s.exec(name) ?? []
     const isBuiltIn = /^(?:__jm__|START\.|TESTSTART\.|JMeterThread\.)/.test(name)
-    if (setsAny || isBuiltIn) return true
-    const mentions = others.match(new RegExp(`(?<![\\w-])${escaped(base)}(?![\\w-])`, 'g')) ?? []
-    return mentions.length > reads.filter((one) => one === base).length
+    return setsAny || isBuiltIn || new RegExp(`(?<![\\w-])${escaped(base)}(?![\\w-])`).test(others)
   }
 }
 

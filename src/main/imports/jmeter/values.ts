@@ -12,9 +12,6 @@ import { shorten } from '../common/notes.ts'
 
 /** Translates the texts of a JMeter plan to templates, and collects the `vars`, `env` and `draw` that these need. */
 
-/** The variables of JMeter itself, and the further ones of an extractor. Only code has all of them. */
-const OF_CODE = /^(?:__|\w*START\.|JMeterThread\.)|_(?:g?\d*|matchNr|ALL)$/
-
 /** Where a text is used. */
 export interface Place extends FunctionContext {
   /** Translates a JMeter variable, or a call that stores its result, to a task variable without braces. Null if it is not defined here. */
@@ -192,10 +189,8 @@ export class PlanValues extends FixedValues {
     if (written === undefined) {
       // JMeter sends a variable that the plan does not define as it is written.
       if (place.isUnset?.(name) === true) return [`\${${name}}`]
-      // In a URL, it fails its request. Code does that.
-      const isForCode = place.isInUrl === true || (this.context.isSet(name) && OF_CODE.test(name))
-      if (isForCode && !this.hasCode) this.notes.needsCode(`\${${name}}`)
-      else if (this.context.isSet(name)) this.notes.skip(`\${${name}}`, 'dynamic')
+      // Code knows whether it is set by now, and fails a request that has it in its URL.
+      if (!this.hasCode && (place.isInUrl === true || this.context.isSet(name))) this.notes.needsCode(`\${${name}}`)
       return [`\${${name}}`]
     }
     const value = this.within(NO_THREAD, () => this.fixed(written))

@@ -139,11 +139,9 @@ it('reports what searches the headers of a request', async () => {
   ])
 })
 
-it.each([
-  ['log.info(vars.get("x")); // vars.put(name, "1");', undefined],
-  ['not a script (', 'dynamic'],
-])('tells by its syntax whether a script may set a variable: %s', async (script, reason) => {
-  expect(skippedOf(await imported(group({}, send('${x}', pre(script)))))['${x}']).toBe(reason)
+it('sends a variable as it is written until its thread has set it, without a note', async () => {
+  const result = await run(group({}, send('${x}'), get('/a', post('vars.put("x", "1");')), send('${x}')))
+  expect(result).toMatchObject({ sent: '${x} a 1', notes: [] })
 })
 
 const UNKNOWN = pre('int n = 1;\nvars.put("x", new com.example.Signer().sign());')

@@ -47,7 +47,14 @@ const COLLECTIONS = [
 const PLANS = [
   written(
     'plan.jmx',
-    plan({}, group({ users: 2, loops: 2 }, http('a', 'GET /a'), element('JSR223Sampler', 'b', { script: 'f()' }))),
+    plan(
+      {},
+      group(
+        { users: 2, loops: 2 },
+        http('a', 'GET /a'),
+        element('JSR223Sampler', 'b', { script: 'new File("a").delete()' }),
+      ),
+    ),
   ),
   written('script.json', {
     config: { target: base, phases: [{ duration: 1, arrivalRate: 1 }], other: 1 },
