@@ -57,7 +57,7 @@ const FILES: Record<string, string[]> = {
 
 const FOR_SCRIPTS = [OWN_FILES, 'script-parts']
 const FOR_COMMANDS = ['command-parts', 'app-parts']
-const IMPORTS = idOf('imports')
+const IMPORTS = ['imports', '../shared/imports'].map(idOf)
 
 /** The ids of modules are real paths, with slashes on every system. */
 function idOf(path: string): string {
@@ -97,7 +97,8 @@ function assign(graph: Rolldown.ChunkingContext): Map<string, string> {
 /** Where a module goes that `file` needs. Null: it stays where it is. */
 function placeOf(id: string, file: string, earlier: string | undefined): string | null {
   // The thread for imports must not load the app with these.
-  if (earlier === undefined) return file === 'reading-parts' && normalizePath(id).startsWith(IMPORTS) ? null : file
+  if (earlier === undefined)
+    return file === 'reading-parts' && IMPORTS.some((folder) => normalizePath(id).startsWith(folder)) ? null : file
   if (FOR_SCRIPTS.includes(file) && FOR_COMMANDS.includes(earlier)) return 'process-parts'
   return file === 'script-parts' && earlier === OWN_FILES ? 'user-parts' : null
 }
