@@ -14,6 +14,7 @@ import {
   stepWithoutSecrets,
   type Scrub,
 } from '../../engine/request/scrubber.ts'
+import { isJwt, loginValues, namesLogin, tokensIn, tokensInHead } from '../../../shared/task/secrets/issued-tokens.ts'
 import { maskLog } from '../../engine/measure/mask-log.ts'
 import type { Inspection } from '../../engine/once-process.ts'
 import { tryOnce } from '../../engine/try/try-once.ts'
@@ -180,6 +181,8 @@ function tokensOfCode(steps: readonly TryStep[]): string[] {
     const isToken = ([name, value]: [string, string]): boolean =>
       maskNamed(name, '') === MASK ||
       (body.includes(value) && !shownBody.includes(value)) ||
+      // The responses to the requests of code are not kept.
+      (code.requests.length > 0 && tokensIn(JSON.stringify({ [name]: value }), true).length > 0) ||
       credentials.some((text) => text.includes(value))
     return Object.entries(extracted)
       .filter(isToken)
@@ -187,14 +190,28 @@ function tokensOfCode(steps: readonly TryStep[]): string[] {
   })
 }
 
-/** Returns a listener that masks the secrets of the task, and the tokens that its steps have extracted so far. */
+/** The secrets that the response of a step has given. */
+function tokensOfStep({ name, url, head, body, extracted }: TryStep, specs: readonly TaskSpec[]): string[] {
+  const written = specs.flatMap(({ steps = [] }) => steps).find((step) => step.name === name)
+  const ofLogin =
+    written === undefined ? (namesLogin(`${name} ${URL.parse(url)?.pathname}`) ? [] : null) : loginValues(written)
+  const values = (names: Iterable<string>): string[] => [...names].flatMap((one) => extracted[one] ?? [])
+  return [
+    ...specs.flatMap((spec) => values(secretStepValues(spec))),
+    ...Object.values(extracted).filter(isJwt),
+    ...values(ofLogin ?? []).flatMap((value) => tokensIn(value, true)),
+    ...(/^\s*[[{]/.test(body) || ofLogin !== null ? tokensIn(body, ofLogin !== null) : []),
+    ...(ofLogin === null ? [] : tokensInHead(head)),
+  ]
+}
+
+/** Returns a listener that masks the secrets of the task, and the tokens that it has got so far. */
 function withoutSecrets(task: TaskSpec, { listener, showsTokens }: TryOptions): TryListener {
   const specs = workloadsOf(task).map(({ spec }) => spec)
   const scrubbers = specs.map((spec) => (hasScript(spec) ? scrubberOfScript(spec.script) : scrubberOf(spec)))
-  const tokens = showsTokens ? [] : specs.flatMap((spec) => [...secretStepValues(spec)])
   const scrub: Scrub = (text, isCut) => scrubbers.reduce((clean, next) => next(clean, isCut), text)
   return (event) => {
-    const found = event.type === 'request' ? tokens.flatMap((name) => event.step.extracted[name] ?? []) : []
+    const found = event.type === 'request' && !showsTokens ? tokensOfStep(event.step, specs) : []
     if (found.length > 0) scrubbers.push(scrubberOfValues(found))
     listener(scrubbedEvent(event, scrub))
   }

@@ -37,21 +37,24 @@ export function secretsOfNamed(name: string, text: string): string[] {
   return [...secretsIn(text.slice(0, MAX_CHARACTERS)), ...ofFields, ...items]
 }
 
-/** The secrets that the code of one user has put into variables, and those in the values that it has from others. */
+/** The secrets in a value, or how to find them. Most are never asked for. */
+type Found = readonly string[] | (() => readonly string[])
+
+/** The secrets of one user: those that its code has put into variables, its tokens, and those in values from others. */
 export class CodeSecrets {
   /** By the name of the variable, the one that was changed last at the end. A response may still have the former value. */
-  readonly #variables = new Map<string, { value: string; present: string[]; former: string[] }>()
+  readonly #variables = new Map<string, { value: string | null; present: Found; former: Found }>()
   #all: string[] | null = null
 
-  /** @param secrets those in the value, if they are known. */
-  set(name: string, value: string, secrets?: string[]): void {
+  /** @param value null if it is always a new one. @param secrets those in the value, if not all of it is secret. */
+  set(name: string, value: string | null, secrets?: Found): void {
     const known = this.#variables.get(name)
-    if (known?.value === value) return
+    if (value !== null && known?.value === value) return
     this.#variables.delete(name)
     if (this.#variables.size >= MAX_NAMES) this.#variables.delete(this.#variables.keys().next().value!)
     this.#variables.set(name, {
       value,
-      present: secrets ?? secretsIn(value.slice(0, MAX_CHARACTERS)),
+      present: secrets ?? secretsIn(value!.slice(0, MAX_CHARACTERS)),
       former: known?.present ?? [],
     })
     this.#all = null
@@ -59,8 +62,9 @@ export class CodeSecrets {
 
   /** The longest first, so that a secret that contains another one is masked whole. */
   get all(): readonly string[] {
+    const read = (found: Found): readonly string[] => (typeof found === 'function' ? found() : found)
     return (this.#all ??= [...this.#variables.values()]
-      .flatMap(({ present, former }) => [...present, ...former])
+      .flatMap((one) => [...(one.present = read(one.present)), ...(one.former = read(one.former))])
       .sort((a, b) => b.length - a.length))
   }
 

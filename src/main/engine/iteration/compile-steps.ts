@@ -14,6 +14,7 @@ import type { WrittenValue } from '../../../shared/task/values/changing-values.t
 import { variablesNamed, variablesUsed, typeNamesUsed } from '../../../shared/task/values/template-problems.ts'
 import { JsonReader } from '../json/json-reader.ts'
 import { Checks } from '../measure/checks.ts'
+import { loginValues } from '../../../shared/task/secrets/issued-tokens.ts'
 import { compileRequest } from '../request/compile-request.ts'
 import { DrawnRow, withDrawn } from '../request/drawn-values.ts'
 import { seededRandom } from '../request/random-values.ts'
@@ -131,6 +132,8 @@ export interface CompiledStep {
   url: string
   /** Indexes of the extracted values that error samples must not show. */
   secrets: readonly number[]
+  /** Null unless it is a login: the indexes of its other values that are secret if they look like a token. */
+  login: readonly number[] | null
   /** The same for the values of `draw`, if any is secret. */
   drawnSecrets?: ((iteration: Iteration) => string[]) | undefined
   /** The rate limits at which the user waits before it. */
@@ -349,11 +352,20 @@ function compileEachStep(
       ...afterFailure(step),
       followsRedirects: task.transport.follow,
       url: maskUrl(step.request.url),
-      secrets,
+      ...secretPlaces(step, secrets, placeOf),
       drawnSecrets,
       ...pauseOf(step, own ^ 0x7f4a7c15, { values, placeOf }),
     }
   })
+}
+
+function secretPlaces(
+  step: StepSpec,
+  secrets: readonly number[],
+  placeOf: (name: string) => number,
+): Pick<CompiledStep, 'secrets' | 'login'> {
+  const ofLogin = loginValues(step)?.map(placeOf)
+  return { secrets, login: ofLogin?.filter((place) => !secrets.includes(place)) ?? null }
 }
 
 function withoutRunServer(task: TaskSpec): TaskSpec {

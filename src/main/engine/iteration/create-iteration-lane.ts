@@ -261,6 +261,7 @@ function singleStep(request: CompiledRequest, maxBodyBytes: number): CompiledSte
     needs: [],
     awaits: [],
     secrets: [],
+    login: null,
     readsResponse: false,
     readsBody: false,
     stopsIteration: true,

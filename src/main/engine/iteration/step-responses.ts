@@ -1,6 +1,8 @@
 import { msg } from '../../../shared/messages/en/holds.ts'
 import type { Text } from '../../../shared/messages/message.ts'
+import { namesLogin } from '../../../shared/task/secrets/issued-tokens.ts'
 import type { Exchange } from '../measure/checks.ts'
+import { pathPattern } from '../measure/url-pattern.ts'
 import { withBodyLimit } from '../measure/unread-body.ts'
 import type { ContentDecoder } from '../measure/content-decoder.ts'
 import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
@@ -14,6 +16,7 @@ import type { Iteration, IterationSink } from './iteration.ts'
 import type { PageLoader } from './page-loader.ts'
 import { canFollow, followRedirect, isRedirect } from './redirects.ts'
 import { storeStepCookies } from './step-cookies.ts'
+import { keepResponseTokens, keepValueTokens } from './user-tokens.ts'
 
 const NO_RESPONSE: Exchange = { n: 0, status: 0, head: null, body: null, bytesReceived: 0, responseTimeMs: 0 }
 
@@ -100,6 +103,8 @@ export class StepResponses {
     if (iteration.ofCode !== null) {
       this.#parts.decoder?.decode(exchange)
       iteration.stepStatus = status
+      const path = pathPattern(iteration.own!.path)
+      keepResponseTokens(iteration.user, path, exchange, namesLogin(path))
       return iteration.ofCode.responded(exchange)
     }
     if (isRefusal || this.#stepOf(iteration).retries?.refuses(iteration, exchange) === true) {
@@ -108,12 +113,13 @@ export class StepResponses {
       if (iteration.failure !== null) this.extractNothing(iteration)
       return
     }
-    const { readsBody, checks, embedded, readPause } = this.#stepOf(iteration)
+    const { name, login, readsBody, checks, embedded, readPause } = this.#stepOf(iteration)
     const undecoded = readsBody ? (this.#parts.decoder?.decode(exchange) ?? null) : null
     if (undecoded !== null && !checks.refusesStatus(status)) {
       iteration.failure = { kind: 'protocol', status: 0, message: undecoded, hasNoResponse: true }
       return
     }
+    if (this.#code !== null) keepResponseTokens(iteration.user, name, exchange, login !== null)
     const wrong = sink.judge(iteration, exchange)
     const missing = this.#extract(iteration, exchange)
     const unfit = sink.metrics?.ofStep(iteration, this.#stepOf(iteration).extracts) ?? null
@@ -139,7 +145,8 @@ export class StepResponses {
   /** Extracts all values. Returns the error message of the first one that was not found, or null. */
   #extract(iteration: Iteration, exchange: Exchange): Text | null {
     let failure: Text | null = null
-    for (const { extractor, place } of this.#stepOf(iteration).extracts) {
+    const { extracts, login } = this.#stepOf(iteration)
+    for (const { extractor, place } of extracts) {
       const found = extractor.find(exchange, iteration.jar, iteration.seedNumber, iteration.n)
       if (found === null) {
         const mayBeUnread = extractor.readsBody && exchange.unread != null
@@ -147,7 +154,7 @@ export class StepResponses {
         if (problem === null) continue
         failure ??= problem
         if (iteration.values.get(place) !== null) iteration.noteMissing(place)
-      }
+      } else keepValueTokens(iteration.user, extractor.name, found, login?.includes(place) === true)
       iteration.values.set(place, found)
     }
     return failure

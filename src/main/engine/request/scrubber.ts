@@ -8,6 +8,7 @@ import { spellingsOf, type Spellings } from '../../../shared/task/secrets/secret
 import { scriptsIn, textOfCode } from '../../../shared/task/code-parts.ts'
 import { textOfInitial } from '../../../shared/task/code.ts'
 import { secretLiterals } from '../../../shared/task/secrets/code-secrets.ts'
+import { valuesOfSecretFields } from '../../../shared/task/secrets/issued-tokens.ts'
 import { echoesOf } from '../../../shared/task/secrets/secret-fields.ts'
 import { secretValues, withNamedSecrets } from '../../../shared/task/secrets/secret-columns.ts'
 import type { TaskSpec, AuthSpec, StepSpec, RequestSpec } from '../../../shared/task/task.ts'
@@ -62,14 +63,15 @@ export function scrubberOfScript(script: Parameters<typeof secretsOfScript>[0]):
   return scrubberFor(() => secretsOfScript(script).certain)
 }
 
-/** Names of the extracted values and variables of code that are secret, by their own name or by where they are sent. */
+/** Names of the extracted values and variables of code that are secret: by their name, their source, or where they are sent. */
 export function secretStepValues({ auth, steps = [], flow }: Pick<TaskSpec, 'auth' | 'steps' | 'flow'>): Set<string> {
   const places = secretPlaces(auth, steps)
   const sent = places.flatMap((text) => [...text.matchAll(USED_VALUE)].map(([, ...names]) => names.find(Boolean)!))
   const extracted = steps.flatMap(({ extract = {} }) => Object.keys(extract))
   const fields = steps[0] === undefined ? [] : fieldsUsed({ request: steps[0].request, steps })
   const isSecret = (name: string): boolean => maskNamed(name.split('.').at(-1)!, '') === MASK
-  return new Set([...sent, ...[...extracted, ...fields, ...assignedValues(flow)].filter(isSecret)])
+  const named = [...extracted, ...fields, ...assignedValues(flow)].filter(isSecret)
+  return new Set([...sent, ...named, ...steps.flatMap(valuesOfSecretFields)])
 }
 
 /** Names of the values of `draw` that are secret in the same ways, such as a password or the verifier of PKCE. */
@@ -159,6 +161,7 @@ function secretsOf({
       .map(([, value]) => value),
     ...[request, ...steps.map((step) => step.request)].flatMap(namedIn).map(constant),
     ...initialSecrets(code, auth, steps).map(constant),
+    ...steps.flatMap((step) => (step.values ? valuesOfSecretFields(step).map((name) => step.values![name] ?? '') : [])),
     ...scriptsIn({ code, steps, flow }).flatMap((one) =>
       secretLiterals(textOfCode(one.code) ?? '').map(({ value }) => value),
     ),

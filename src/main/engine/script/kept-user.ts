@@ -1,4 +1,5 @@
 import type { VirtualUser } from '../../script/host.ts'
+import type { CodeSecrets } from '../iteration/code-secrets.ts'
 import { UserConnections } from '../transport/common/user-connections.ts'
 
 /** A gRPC connection. */
@@ -13,6 +14,8 @@ export class KeptUser<Host = unknown> {
   program: Promise<VirtualUser> | null = null
   /** The host to which the program reports. */
   host: Host | null = null
+  /** The tokens that it has got; null until the first one. */
+  codeSecrets: CodeSecrets | null = null
   /** Its HTTP connections. */
   readonly connections = new UserConnections()
   /** Null until it opens the first one. */

@@ -33,11 +33,11 @@ export class LoggedMeasurements {
   }
 
   /** @param own later ones take precedence. */
-  tagsOf({ groups }: ScriptUser, own: readonly (ScriptTags | null)[] = []): Tags {
+  tagsOf(user: ScriptUser, own: readonly (ScriptTags | null)[] = []): Tags {
     const tags: Tags = {}
-    for (const source of [this.#common, { group: groups.map(({ name }) => `::${name}`).join('') }, ...own])
+    for (const source of [this.#common, { group: user.groups.map(({ name }) => `::${name}`).join('') }, ...own])
       for (const [name, value] of Object.entries(source ?? {}))
-        if (value !== undefined && value !== null) tags[name] = this.#clean(`${value as string}`)
+        if (value !== undefined && value !== null) tags[name] = this.#clean(user.withoutTokens(`${value as string}`))
     return tags
   }
 

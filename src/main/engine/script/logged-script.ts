@@ -27,9 +27,10 @@ export function loggedScript(
     const request = new LoggedRequest()
     request.user = numberOf(user!.id)
     request.iteration = user!.n
-    request.step = cleanName(exchange.name)
+    request.step = cleanName(user!.withoutTokens(exchange.name))
     request.method = exchange.request.method
     request.url = target === null ? exchange.request.url : target.origin + exchange.path
+    request.secrets = user!.tokens
     request.dueAt = exchange.dueAt
     request.sentAt = exchange.sentAt
     request.opening = exchange.opening

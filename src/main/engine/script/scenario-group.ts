@@ -95,6 +95,7 @@ function sinkByUser(): ScriptRequestSink<ScriptUser> {
       sink.sent(exchange, bytes)
     },
     resent: (exchange, bytes) => exchange.user!.services.sink.resent(exchange, bytes),
+    read: (exchange, status, head, body) => exchange.user!.services.sink.read?.(exchange, status, head, body),
     responded: (exchange, status, head, body) => exchange.user!.services.sink.responded(exchange, status, head, body),
     failed: (exchange, failure) => exchange.user!.services.sink.failed(exchange, failure),
     cancelled: (user) => user.services.sink.cancelled(user),

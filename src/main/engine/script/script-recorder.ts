@@ -1,5 +1,7 @@
+import { cached } from '../../../shared/cached.ts'
+import { namesLogin } from '../../../shared/task/secrets/issued-tokens.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
-import { english, type Text } from '../../../shared/messages/message.ts'
+import { english, mapText, type Text } from '../../../shared/messages/message.ts'
 import type { FoundNames } from '../../../shared/results/counting/found-names.ts'
 import { errorCodeOf, errorTextOf } from '../../script/api/http/failures.ts'
 import type { IterationEnd, ScriptMetric, ScriptTags } from '../../script/host.ts'
@@ -15,6 +17,7 @@ import type { ThresholdMetrics } from './threshold-metrics.ts'
 import type { LoggedMeasurements } from './logged-measurements.ts'
 import type { LiveTally } from '../measure/tally.ts'
 import { isRedirect } from '../iteration/redirects.ts'
+import { keepResponseTokens } from '../iteration/user-tokens.ts'
 
 type Exchange = ScriptExchange<ScriptUser>
 
@@ -81,6 +84,11 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     this.transferred(user!, bytes, 0)
   }
 
+  read({ user, name, request, path }: Exchange, status: number, head: Buffer | null, body: Buffer | null): void {
+    const isLogin = isLoginName(name) || (request.name !== null && request.method === 'POST' && namesLogin(path))
+    keepResponseTokens(user!.kept, name, { status, head, body }, isLogin)
+  }
+
   responded(exchange: Exchange, status: number, head: Buffer | null, body: Buffer | null): void {
     const isExpected = exchange.request.isExpected(status)
     this.answered(exchange, status, isExpected ? null : { kind: 'check', message: statusText(status) }, head, body)
@@ -139,7 +147,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     const { tally, groups } = user
     let path = name
     for (let i = groups.length - 1; i >= 0; i--) path = `${groups[i]!.name}: ${path}`
-    const label = shortName(path)
+    const label = shortName(nameWithoutTokens(user, path))
     tally.found!.check(this.#names.placeOfCheck(label), passed)
     this.#limit(user, 'checks', passed ? 1 : 0, now, [{ check: name }, tags])
     if (passed) return
@@ -172,14 +180,16 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   ended(user: ScriptUser, { error: thrown, abort, failsRun }: IterationEnd, now: number): void {
     const tally = this.#recorder.tallyFor(user.dueAt)
     const error = abort === undefined ? thrown : msg('script.aborted', { reason: abort })
-    if (abort !== undefined) this.#recorder.failure = { reason: this.#cleaned(abort), endsRun: true }
-    else if (failsRun !== undefined) this.#failRun(failsRun)
+    if (abort !== undefined)
+      this.#recorder.failure = { reason: this.#cleaned(user.withoutTokens(abort)), endsRun: true }
+    else if (failsRun !== undefined) this.#failRun(user.withoutTokens(failsRun))
     this.#recorder.outstanding--
     tally.completed++
     if (user.failed || error !== null) tally.failed++
     this.#recorder.endCarriedOver(user, error !== null)
     if (user.isCarriedOver) this.#countAt(user, now)
-    if (error !== null) user.tally.errors.count('script', 0, this.#recorder.cleaned(error))
+    if (error !== null)
+      user.tally.errors.count('script', 0, this.#recorder.cleaned(mapText(error, (text) => user.withoutTokens(text))))
     this.#recorder.iterationEnded(user.dueAt, now, user.isUnanswered)
     this.#limit(user, 'iterations', 1, now)
     // The duration of an iteration that was carried over is partly that of the warm-up.
@@ -248,7 +258,18 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     if (!tally.tracing.record(place, name, endedAt - dueAt, details)) return
     const { headAt, grpcStatus, request: written } = exchange
     const atMs = this.#recorder.runMs(dueAt)
-    const request = { atMs, dueAt, sentAt, headAt, endedAt, status, grpcStatus, failed, written, secrets: [] }
+    const request = {
+      atMs,
+      dueAt,
+      sentAt,
+      headAt,
+      endedAt,
+      status,
+      grpcStatus,
+      failed,
+      written,
+      secrets: [...user!.tokens],
+    }
     tally.tracing.keep(place, name, details, request)
   }
 
@@ -282,7 +303,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     const { user, name, received } = exchange
     const { tally } = user!
     if (!this.#limited.isEmpty) this.#limitRequest(exchange, status, failure, head)
-    const place = this.#names.placeOfRequest(name)
+    const place = this.#names.placeOfRequest(nameWithoutTokens(user!, name))
     this.#names.executedIn(place, innermostGroup(user!))
     const step = tally.found!.step(place)
     this.transferred(user!, 0, received)
@@ -300,7 +321,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     const { name, method, url: first } = redirectedFrom!
     const { origin, pathname } = new URL(first)
     const place = this.#names.placeOfRequest(name === null ? nameOfRequest(method, pathname) : shortName(name))
-    user!.tally.redirected.count(this.#names.steps[place]!.name, origin, url, () => [])
+    user!.tally.redirected.count(this.#names.steps[place]!.name, origin, url, () => [...user!.tokens])
   }
 
   #failure(
@@ -318,7 +339,10 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     }
     const message = this.#recorder.cleaned(last.message)
     user!.tally.errors.count(kind, status, message)
-    this.#recorder.sample(kind, status, message, endedAt, endedAt - dueAt, head, body, { written: request })
+    this.#recorder.sample(kind, status, message, endedAt, endedAt - dueAt, head, body, {
+      written: request,
+      secrets: () => [...user!.tokens],
+    })
   }
 }
 
@@ -328,6 +352,14 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
  */
 function failedAfterSending({ sentAt }: Exchange, failure: Failure | null): boolean {
   return sentAt > 0 && (failure?.kind === 'timeout' || failure?.kind === 'reset' || failure?.kind === 'eof')
+}
+
+const isLoginName = cached(namesLogin)
+const mayHoldToken = cached((name) => name.split(/[\s/]/).some((word) => word.length >= 8 && /\d/.test(word)))
+
+/** Names are made for every request and check, so the tokens of the user are searched only in those that may have one. */
+function nameWithoutTokens(user: ScriptUser, name: string): string {
+  return user.kept.codeSecrets !== null && mayHoldToken(name) ? user.withoutTokens(name) : name
 }
 
 function innermostGroup({ groups }: ScriptUser): string | null {

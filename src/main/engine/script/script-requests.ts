@@ -67,6 +67,8 @@ export interface ScriptRequestSink<User> {
   resent(exchange: ScriptExchange<User>, bytes: number): void
   /** There is a response. Head and body are only valid during the call. */
   responded(exchange: ScriptExchange<User>, status: number, head: Buffer | null, body: Buffer | null): void
+  /** Precedes {@link responded}, with the body as the script gets it. */
+  read?(exchange: ScriptExchange<User>, status: number, head: Buffer | null, body: Buffer | null): void
   /** There is no response. */
   failed(exchange: ScriptExchange<User>, failure: Failure): void
   /** The run ends, or nothing may be sent any more. */
@@ -270,6 +272,7 @@ export class ScriptRequests<
       if (wrong !== null) return this.#fail(exchange, { kind: 'protocol', message: wrong }, now)
       content = response.body
     }
+    this.#sink.read?.(exchange, status, head, content)
     this.#sink.responded(exchange, status, head, body)
     const kept = content === null ? null : keepBody(content, content !== body)
     const reply = new Reply(status, headText, kept, null, timesOf(exchange), target!)

@@ -19,6 +19,8 @@ import type { KeptUser } from './kept-user.ts'
 import type { ScriptExchange, ScriptRequestSink } from './script-requests.ts'
 import type { Failure } from '../transport/common/failure.ts'
 
+const NO_TOKENS: readonly string[] = []
+
 /** A group that the script has entered and not left. */
 export interface OpenGroup {
   name: string
@@ -181,7 +183,16 @@ export class ScriptUser implements ScriptHost, PooledUser {
     if (group !== undefined && this.isActive) this.services.groupEnded(this, group)
   }
 
-  log(...line: Parameters<ScriptHost['log']>): void {
-    this.services.log(...line)
+  log(...[level, text, source]: Parameters<ScriptHost['log']>): void {
+    this.services.log(level, this.withoutTokens(text), source)
+  }
+
+  /** Those that servers have issued to this user. */
+  get tokens(): readonly string[] {
+    return this.kept.codeSecrets?.all ?? NO_TOKENS
+  }
+
+  withoutTokens(text: string): string {
+    return this.kept.codeSecrets?.maskIn(text) ?? text
   }
 }

@@ -1,0 +1,41 @@
+import { isJwt, tokensIn, tokensInHead } from '../../../shared/task/secrets/issued-tokens.ts'
+import { CodeSecrets } from './code-secrets.ts'
+
+/** Keeps the tokens that a user is given with its other secrets, where the masking finds them. */
+
+interface Holder {
+  codeSecrets: CodeSecrets | null
+}
+
+/** A larger response is a page or a list, bytes. */
+const MAX_OF_LOGIN = 16_384
+const MAX_OF_OTHERS = 4096
+/** A larger response is searched at once, because it would have to be kept until then. */
+const MAX_KEPT = 2048
+/** The end of a name such as `access_token` or `idToken`. Looking for it is cheap enough for every response. */
+const TOKEN_FIELD = Buffer.from('oken"')
+
+/**
+ * For a response that code can read. Code may keep a token anywhere, so only the response shows it.
+ * @param source the step or request. A user keeps the last two responses of each.
+ */
+export function keepResponseTokens(
+  user: Holder,
+  source: string,
+  { status, head, body }: { status: number; head: Buffer | null; body: Buffer | null },
+  isLogin: boolean,
+): void {
+  const isSearched = body !== null && body.length <= (isLogin ? MAX_OF_LOGIN : MAX_OF_OTHERS)
+  if (status >= 400 || !(isLogin || (isSearched && body.includes(TOKEN_FIELD)))) return
+  const [headText, text] = [(isLogin && head?.toString('latin1')) || '', isSearched ? body.toString() : '']
+  // Copied, because a substring would keep the whole response in memory.
+  const find = (): string[] =>
+    [...tokensIn(text, isLogin), ...tokensInHead(headText)].map((token) => Buffer.from(token).toString())
+  ;(user.codeSecrets ??= new CodeSecrets()).set(`response ${source}`, null, text.length > MAX_KEPT ? find() : find)
+}
+
+/** For a value that a step has extracted. */
+export function keepValueTokens(user: Holder, name: string, value: string, isOfLogin: boolean): void {
+  if (isOfLogin ? value.length >= 16 : isJwt(value))
+    (user.codeSecrets ??= new CodeSecrets()).set(`extracted ${name}`, value, () => tokensIn(value, true))
+}
