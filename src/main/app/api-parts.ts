@@ -123,7 +123,6 @@ function environmentParts({
     folder: () => options.project?.root ?? null,
     dataDir: options.dataDir,
     changed: () => hub.emit('environment:changed', {}),
-    notify: (notice) => hub.emit('notice', notice),
   })
   return {
     environmentStore,

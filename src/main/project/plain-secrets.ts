@@ -32,14 +32,16 @@ export function secretNamesIn(text: string): string[] {
   )
 }
 
-/** Turns the variables of an environment that look like secrets into secrets. */
-export function withoutPlainSecrets(given: Environment): {
-  environment: Environment
-  secretValues: Record<string, string>
-} {
+/** Turns the variables of an environment that look like secrets into secrets, unless its `former` version has them too. */
+export function withoutPlainSecrets(
+  given: Environment,
+  former?: Environment,
+): { environment: Environment; secretValues: Record<string, string> } {
   const { variables = {}, secrets = [] } = given
   const secretValues = Object.fromEntries(
-    Object.entries(variables).filter(([name, value]) => isPlainSecret(name, value)),
+    Object.entries(variables).filter(
+      ([name, value]) => isPlainSecret(name, value) && value !== former?.variables?.[name],
+    ),
   )
   const names = Object.keys(secretValues)
   if (names.length === 0) return { environment: given, secretValues }
@@ -49,7 +51,7 @@ export function withoutPlainSecrets(given: Environment): {
 
 /**
  * The names of values that look like secrets, in a task as it is saved. These are in places where a reference could
- * change what is sent: `vars`, scripts, code, body files, and values with escapes.
+ * change what is sent: `vars` that code reads, scripts, code, body files, and values with escapes.
  */
 export function plainSecretsIn(spec: TaskSpec): string[] {
   const names = new Set<string>()

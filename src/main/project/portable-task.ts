@@ -1,13 +1,11 @@
 import { dirname, isAbsolute, join, posix } from 'node:path'
 import { objectFields, mapParts } from '../../shared/environments/task-urls.ts'
-import { withVariables } from '../../shared/environments/variables.ts'
 import { fileNameOf } from '../../shared/file-name.ts'
-import { defined, isRecord, ofEach, mapStrings } from '../../shared/records.ts'
+import { defined, ofEach, mapStrings } from '../../shared/records.ts'
 import { mapScripts, textOfCode, withCodeFields } from '../../shared/task/code-parts.ts'
 import { withAuthColumns } from '../../shared/task/secrets/auth-columns.ts'
 import { secretLiterals } from '../../shared/task/secrets/code-secrets.ts'
 import { hasSecretColumns, withNamedSecrets } from '../../shared/task/secrets/secret-columns.ts'
-import { isSystemVariable } from '../../shared/task/secrets/system-variables.ts'
 import type { DataSpec, TaskSpec, UploadSpec } from '../../shared/task/task.ts'
 import { mentionsOf } from '../../shared/task/code/code-mentions.ts'
 import { baseNameOf } from '../../shared/task/data/uploads.ts'
@@ -18,8 +16,8 @@ import type { Fields } from '../task-files/sources/task-source.ts'
 import type { Changes } from './changes.ts'
 import { isForeignFolder } from './file-ids.ts'
 import { isFree } from './folder-files.ts'
-import { isPlainSecret } from './plain-secrets.ts'
 import { pathFrom } from './read-file.ts'
+import { withSecretVars } from './secret-vars.ts'
 import { mapRequests, objectsInList, requestsOf, usedEnvNames, without } from './task-parts.ts'
 
 /**
@@ -39,27 +37,6 @@ export async function portableTask(changes: Changes, path: string, spec: TaskSpe
 interface Place {
   changes: Changes
   path: string
-}
-
-/** Moves values such as a password from `vars` to `env`, unless that could change what is sent. */
-function withSecretVars(spec: TaskSpec): TaskSpec {
-  const all = [spec, ...Object.values(spec.scenarios ?? {})].flatMap(({ vars = {} }) => Object.entries(vars))
-  const ofCode = mentionsOf(spec)
-  const secrets = all.filter(
-    ([name, value]) =>
-      isPlainSecret(name, value) &&
-      all.every(([other, its]) => other !== name || its === value) &&
-      !(Object.hasOwn(spec.env ?? {}, name) || isSystemVariable(name)) &&
-      !(ofCode.names.has(name) || ofCode.readsAnyVariable),
-  )
-  if (secrets.length === 0) return spec
-  const secretValues = Object.fromEntries(secrets)
-  const names = Object.keys(secretValues)
-  const renamed = withVariables({ ...spec }, { name: '', secrets: names, secretValues })
-  const task = mapParts(renamed, (part) =>
-    isRecord(part['vars']) ? { ...part, vars: without(part['vars'], ...names) } : part,
-  )
-  return { ...(task as unknown as TaskSpec), env: { ...spec.env, ...secretValues } }
 }
 
 /** A run takes only those variables from its machine that the task file names. So it must name those of code too. */

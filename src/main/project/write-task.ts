@@ -12,6 +12,7 @@ import { readInside } from './folder-files.ts'
 import { encodedLike } from './file-encoding.ts'
 import { LinkedFiles } from './linked-files.ts'
 import { invalid, openFile, pathFrom, projectFileSource, type OpenedFile, type Reading } from './read-file.ts'
+import { movedToEnv, secretVarsOf, withSecretVars } from './secret-vars.ts'
 import { mapRequests, without } from './task-parts.ts'
 import { withMasks, withoutMasks, splitSecrets, type TaskSecrets } from './task-secrets.ts'
 import { objectFields } from '../../shared/environments/task-urls.ts'
@@ -40,7 +41,9 @@ export async function writeNewTask(
   spec: TaskSpec,
   origin: OpenedFile | null = null,
 ): Promise<Written> {
-  const { task, secrets } = splitSecrets((await LinkedFiles.of(writing.changes, path, origin)).withPaths(spec))
+  const { task, secrets } = splitSecrets(
+    (await LinkedFiles.of(writing.changes, path, origin)).withPaths(withSecretVars(spec)),
+  )
   const text = taskYaml(task as unknown as TaskSpec)
   await readAgain(writing, path, text, secrets)
   return write(writing, path, text, secrets)
@@ -57,7 +60,7 @@ export async function writeEditedTask(
   if (path === file.path) linked.saveBodies(file.spec, spec, writing.kept)
   const before = splitSecrets(linked.withPaths(file.spec), file.written).task
   if (path === file.path) linked.saveCode(spec)
-  const { task: after, secrets } = splitSecrets(linked.withPaths(spec), file.written)
+  const { task: after, secrets } = splitSecrets(linked.withPaths(withSecretVars(spec, file.written)), file.written)
   const orderOf = (task: Fields): string[] => Object.keys(objectFields(task['scenarios']))
   if (isSame([before, orderOf(before)], [after, orderOf(after)])) return write(writing, path, file.text, secrets)
   const text = editedTask(file.text, formatOf(path), before as unknown as TaskSpec, after as unknown as TaskSpec)
@@ -81,10 +84,18 @@ export async function writeText(
   const { path } = file
   if (typed === shownText(file)) return { path, secrets: stored }
   const { written } = await projectFileSource(writing.root, path, typed)
-  const { task, secrets: added } = splitSecrets(withoutMasks(written, file.written), file.written)
-  const secrets = { env: { ...stored.env, ...added.env }, transport: { ...stored.transport, ...added.transport } }
-  const text = editedText(typed, formatOf(path), written, task)
-  const problems = maskProblems((await readAgain(writing, path, text, secrets)).spec)
+  const read = async (fields: Fields): Promise<{ text: string; secrets: TaskSecrets; spec: TaskSpec }> => {
+    const { task, secrets: added } = splitSecrets(fields, file.written)
+    const secrets = { env: { ...stored.env, ...added.env }, transport: { ...stored.transport, ...added.transport } }
+    const text = editedText(typed, formatOf(path), written, task)
+    return { text, secrets, spec: (await readAgain(writing, path, text, secrets)).spec }
+  }
+  const fields = withoutMasks(written, file.written)
+  // Only the whole task shows whether code reads a variable.
+  const first = await read(fields)
+  const moved = movedToEnv(fields, secretVarsOf(first.spec, file.written))
+  const { text, secrets, spec } = moved === fields ? first : await read(moved)
+  const problems = maskProblems(spec)
   if (problems.length > 0) throw invalid(path, problems)
   return write(writing, path, text, secrets)
 }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { serve } from '../../support/answering-server.ts'
 import { openProject } from '../../support/project-folder.ts'
 
 const load = { connections: 1, requests: 1 }
@@ -6,9 +7,13 @@ const url = 'http://127.0.0.1:9/'
 const script = (code: string) => ({
   script: { file: 'a.js', modules: { 'a.js': `import 'k6'\nexport default function () { ${code} }` } },
 })
+const READ_BY_CODE = {
+  vars: { password: 'hunter2' },
+  steps: [{ request: { url }, before: "console.log(pm.variables.get('password').length)" }],
+}
 
 test.each([
-  ['password', { request: { url }, vars: { password: 'hunter2', region: 'eu' } }],
+  ['password', READ_BY_CODE],
   ['token', { request: { url: `${url}?token=hunter2%2Fabc` } }],
   ['pwd', { steps: [{ request: { url, body: '{"pwd":"hunter2\\n"}' } }] }],
   ['password', { request: { url, body: '<a><password>hunter2&amp;</password></a>' } }],
@@ -31,19 +36,48 @@ test.each([
 
 test('the warning does not return for a screen that connects later', async () => {
   const { api, on, notices } = await openProject()
-  await api['task.create']({ spec: { load, request: { url }, vars: { password: 'hunter2' } } })
+  await api['task.create']({ spec: { load, ...READ_BY_CODE } })
   const later: unknown[] = []
   on('notice', (notice) => later.push(notice))
   expect([notices.length, later]).toEqual([1, []])
 })
 
-test('a secret among the variables of an environment gives one warning', async () => {
+test('a password among the variables of a task stays out of its file, and is still sent', async () => {
+  const [{ api, save, notices }, target] = [await openProject(), await serve()]
+  const request = { url: `${target.url}{{vars.region}}?p={{vars.password}}` }
+  const sentBy = async ({ id, file }) => {
+    expect(file.text).not.toContain('hunter')
+    await api['task.tryOnce']({ id, spec: (await api['task.get']({ id })).spec })
+    return target.seen.at(-1).path
+  }
+  const created = await api['task.create']({ spec: { load, request, vars: { password: 'hunter2', region: 'eu' } } })
+  expect(created.file.text).toContain('{{vars.region}}?p={{env.password}}')
+  expect(await sentBy(created)).toBe('/eu?p=hunter2')
+  // The form still has the variable in which the user has typed.
+  const edited = await save(created, { request, env: undefined, vars: { password: 'hunter3', region: 'us' } })
+  expect(await sentBy(edited)).toBe('/us?p=hunter3')
+  const text = JSON.stringify({
+    load,
+    request: { url: `${target.url}?k={{vars.api_key}}` },
+    vars: { api_key: 'hunter4' },
+  })
+  const typed = await api['project.saveText']({ id: edited.id, version: edited.file.version, text })
+  expect([await sentBy(typed), notices]).toEqual(['/?k=hunter4', []])
+})
+
+test('a password among the variables of an environment becomes one of its secrets', async () => {
   const { api, notices } = await openProject()
   const variables = { password: 'pw', api_key: 'abc123', max_tokens: '100', tokenUrl: 'https://a.test/' }
-  const environment = { name: 'staging', variables }
-  await api['environment.save']({ environment })
-  await api['environment.save']({ environment: { ...environment, name: 'test' }, replaces: environment })
-  expect(notices).toEqual([expect.stringContaining('look like secrets: password, api_key.')])
+  await api['environment.save']({ environment: { name: 'staging', variables } })
+  const [saved] = (await api['environment.list']({})).environments
+  expect([saved.secrets, Object.keys(saved.variables)]).toEqual([
+    ['password', 'api_key'],
+    ['max_tokens', 'tokenUrl'],
+  ])
+  const target = await serve()
+  const spec = { load, request: { url: `${target.url}?p={{vars.password}}` } }
+  await api['task.tryOnce']({ spec, environment: 'staging' })
+  expect([target.seen[0].path, notices]).toEqual(['/?p=pw', []])
 })
 
 test('short tokens become references, and settings stay', async () => {

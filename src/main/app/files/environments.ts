@@ -1,4 +1,3 @@
-import type { Notice } from '../../../shared/contract/contract.ts'
 import type { EnvironmentChange, EnvironmentList } from '../../../shared/contract/environments.ts'
 import type { CopiedEnvironments } from '../../../shared/contract/project.ts'
 import { documentOf, parseEnvironments } from '../../../shared/environments/environment-schema.ts'
@@ -23,7 +22,6 @@ interface Parts extends Pick<ApiParts, 'settings' | 'secrets'> {
   /** Undefined for the default one. */
   dataDir: string | undefined
   changed?: () => void
-  notify?: (notice: Notice) => void
 }
 
 const SETTING = 'environments'
@@ -63,15 +61,20 @@ export class Environments implements EnvironmentStore {
     return { ...environment, secretValues: await this.#secretValues(environment) }
   }
 
-  save({ environment, replaces, secretValues }: EnvironmentChange): Promise<void> {
+  /** In a project, a new variable such as a password becomes a secret, because the file is shared. */
+  save({ environment: given, replaces, secretValues }: EnvironmentChange): Promise<void> {
     return this.#change(async (source) => {
-      const { name, secrets = [] } = environment
       const former = source.environments.find((one) => one.name === replaces?.name)
+      const { environment, secretValues: moved } =
+        this.#parts.folder() === null
+          ? { environment: given, secretValues: {} }
+          : (await import('../../project/plain-secrets.ts')).withoutPlainSecrets(given, former)
+      const { name, secrets = [] } = environment
       if (replaces !== undefined && !isSame(former, replaces))
         throw new AppError('conflict', msg('environment.changed', { name: replaces.name }))
       if (source.environments.some((one) => one !== former && one.name === name))
         throw new AppError('conflict', msg('environment.nameTaken', { name }))
-      const values = Object.entries({ ...(former && (await this.#stored(former.name))), ...secretValues })
+      const values = Object.entries({ ...(former && (await this.#stored(former.name))), ...secretValues, ...moved })
       await this.#store(
         name,
         values.filter(([secret]) => secrets.includes(secret)),
@@ -81,7 +84,6 @@ export class Environments implements EnvironmentStore {
         former === undefined ? [...others, environment] : others.with(others.indexOf(former), environment),
       )
       if (former !== undefined && former.name !== name) await this.#store(former.name, [])
-      if (this.#parts.folder() !== null) await this.#warnOfNewSecrets(environment, former)
     })
   }
 
@@ -119,15 +121,6 @@ export class Environments implements EnvironmentStore {
   async #change(change: (source: EnvironmentSource) => Promise<void>): Promise<void> {
     await this.#changes.run(async () => change(await this.#read()))
     this.#parts.changed?.()
-  }
-
-  async #warnOfNewSecrets({ variables = {} }: Environment, former?: Environment): Promise<void> {
-    const { isPlainSecret } = await import('../../project/plain-secrets.ts')
-    const added = Object.entries(variables).filter(([name, value]) => value !== former?.variables?.[name])
-    const names = added.flatMap(([name, value]) => (isPlainSecret(name, value) ? name : [])).join(', ')
-    if (names === '') return
-    const sentence = msg('project.plainVariables', { path: ENVIRONMENTS_FILE, names })
-    this.#parts.notify?.({ id: sentence.text, level: 'warn', sentence, isOnce: true })
   }
 
   async #read(): Promise<EnvironmentSource> {

@@ -7,8 +7,6 @@ export const project = {
   'project.copyInside': 'Copy the file into the folder, and name it by a relative path.',
   'project.plainSecrets':
     '{path} was saved with values that look like secrets: {names}. Replace them with secret variables before you commit the folder.',
-  'project.plainVariables':
-    '{path} was saved with variables that look like secrets: {names}. Move them to Secrets before you commit the folder.',
   'project.notFolder': '{path} is not a folder.',
   'project.smallFile': '{path} is not larger than 4 MiB. Choose it as a file instead of entering its path.',
   'project.notFile': 'There is no file {path}.',

@@ -4,7 +4,6 @@ export const project: Record<keyof typeof english, string> = {
   'project.outside': '{path}在项目文件夹之外。',
   'project.copyInside': '请把该文件复制到文件夹内，并使用相对路径。',
   'project.plainSecrets': '{path}中保存了疑似机密的值：{names}。提交文件夹之前，请改用机密变量。',
-  'project.plainVariables': '{path}中保存了疑似机密的变量：{names}。提交文件夹之前，请把它们移到“密钥”中。',
   'project.notFolder': '{path}不是文件夹。',
   'project.smallFile': '{path} 未超过 4 MiB。请直接选择该文件，无需输入路径。',
   'project.notFile': '文件{path}不存在。',
