@@ -281,7 +281,10 @@ async function hashesInRedis(): Promise<{ where: string; text: string }[]> {
 }
 
 test('every node of a cluster sends the secrets, prints none, and --remove-task leaves none in Redis', async () => {
-  const cluster = { ...options, env: { ...env, STAMPEDE_REDIS_URL: redis.url, STAMPEDE_NAMESPACE: 'secrets' } }
+  const cluster = {
+    ...options,
+    env: { ...env, STAMPEDE_REDIS_URL: redis.url, STAMPEDE_NAMESPACE: 'secrets', STAMPEDE_SECRET: 'of the cluster' },
+  }
   const worker = startCli(['worker', '--name', 'w1'], { ...cluster, dataDir: join(folder.path, 'w1') })
   await worker.waitForOutput(/joined/)
   seen.clear()

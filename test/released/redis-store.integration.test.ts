@@ -13,6 +13,7 @@ describe.each(RELEASES)('release $release', ({ release, copySample }) => {
   const notices: string[] = []
   let server: RedisServer
   let parts: RedisParts
+  let before
   beforeAll(async () => {
     copySample('dump.rdb', join(folder.path, 'dump.rdb'))
     server = await startRedis({ dir: folder.path, dbfilename: 'dump.rdb' })
@@ -20,6 +21,7 @@ describe.each(RELEASES)('release $release', ({ release, copySample }) => {
       { address: server.url, namespace: 'default', secret: '' },
       { onNotice: (text) => void notices.push(english(text)) },
     )
+    before = [await parts.tasks.tasks(), await parts.tasks.runs({})]
   })
   afterAll(async () => {
     await parts.cluster.close()
@@ -80,6 +82,21 @@ describe.each(RELEASES)('release $release', ({ release, copySample }) => {
     expect(await parts.cluster.commitAggregate(lease, commit)).toMatchObject({ ok: true })
     const { view, summary } = (await parts.cluster.live(id, -1))!
     expect([view.run.ending, summary!.ending]).toEqual([ending, ending])
+  })
+
+  test('a master encrypts the tasks and runs, which stay the same', async () => {
+    const { commands } = parts.link
+    await commands.del('{stampede:default}:master', '{stampede:default}:nodes')
+    await parts.cluster.renew((await parts.cluster.acquire('node', 0, 'token')).lease)
+    await expect.poll(() => commands.hget('{stampede:default}:meta', 'encrypted')).toBe('1')
+    const stored = []
+    for (const name of await commands.keys(key('*')))
+      if (name !== key('settings') && (await commands.type(name)) === 'hash')
+        stored.push(...(await commands.hvals(name)))
+    expect(stored.filter((text) => text.startsWith('1.'))).toEqual([])
+    expect([await parts.tasks.tasks(), await parts.tasks.runs({})]).toEqual(before)
+    const [{ taskName, id }] = before[1]
+    expect(await parts.tasks.runs({ taskName })).toContainEqual(expect.objectContaining({ id }))
   })
 
   test.runIf(release === 'c9ef0b4')('a task has its large data file, which is stored separately', async () => {

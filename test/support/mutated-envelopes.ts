@@ -10,6 +10,7 @@ import {
   stopShape,
   viewShape,
 } from '../../src/main/backend/redis/shapes.ts'
+import { bytesToJson } from '../../src/shared/bytes-json.ts'
 import { manifestOf, nodeOf, openRunOf, sampleOf, tallyOf, viewOf } from '../contract/fixtures.ts'
 
 const SECRET = 'the secret of the cluster'
@@ -68,9 +69,7 @@ export class MutatedEnvelopes {
     const kind = KINDS[index] as Kind
     const original = this.#sealed[index] ?? ''
     const signed = this.#below(2) === 0
-    const text = signed
-      ? this.#signed(kind, this.#mutated(original.slice(original.indexOf('{'))))
-      : this.#mutated(original)
+    const text = signed ? this.#signed(kind, this.#mutated(bytesToJson(kind.value))) : this.#mutated(original)
     return {
       kind,
       text,

@@ -81,7 +81,7 @@ export function capacityCommands(
 
   return {
     search: start,
-    'capacity.start': async (input) => start(input, await prepareStored(parts.tasks, parts, input)),
+    'capacity.start': async (input) => start(input, await prepareStored(parts, parts, input)),
     'capacity.stop': async ({ id }) => {
       if (current?.search.view.id !== id) throw new AppError('not-found', msg('capacity.notRunning', { id }))
       await current.load.stop()

@@ -108,6 +108,10 @@ export interface ApiParts {
   startProblems: (spec: TaskSpec) => Promise<Problem[]>
   /** Executes the setup of a task, then calls `start` with a spec that contains the values from the setup. */
   startAfterSetup: (task: Task, runId: string, start: (spec: TaskSpec) => Promise<void>) => Promise<void>
+  /** Whether a stored task has code of another machine, which this one has no permission to execute. */
+  barsCode?: ((task: Task) => Promise<boolean>) | undefined
+  /** Whether starting a task certainly executes its code on this machine. */
+  executesCode?: (task: PreparedTask) => boolean
   /** Whether this process gathers the request log of the runs that it starts. */
   gathersLog?: boolean
   /** Publishes the progress of a search for capacity. */

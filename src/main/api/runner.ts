@@ -5,6 +5,8 @@ import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
 import { withThrownPath } from '../../shared/contract/thrown-paths.ts'
 import { hasStages } from '../../shared/task/steps/steps.ts'
 import { preparationOf } from '../../shared/task/running/prepared-task.ts'
+import { hasCode } from '../../shared/task/code.ts'
+import { foreignCodeError } from '../../shared/task/running/foreign-code.ts'
 import { transition } from '../../shared/task/running/transition.ts'
 import { unknownScenario } from '../../shared/task/scenarios/scenario-rates.ts'
 import { requireOwnRelease } from './own-release.ts'
@@ -16,7 +18,16 @@ import { giversOf } from '../../shared/task/steps/with-others.ts'
 type Start = Extract<TaskEvent, { type: 'start' }>
 export type RunnerParts = Pick<
   ApiParts,
-  'tasks' | 'cluster' | 'prepare' | 'place' | 'tryOnce' | 'startProblems' | 'startAfterSetup' | 'gathersLog' | 'newId'
+  | 'tasks'
+  | 'cluster'
+  | 'prepare'
+  | 'place'
+  | 'tryOnce'
+  | 'startProblems'
+  | 'startAfterSetup'
+  | 'executesCode'
+  | 'gathersLog'
+  | 'newId'
 >
 
 /**
@@ -41,6 +52,7 @@ export function taskRunner(
       const prepared = await place(given)
       const { spec, environment, starter, hasForeignCode } = prepared
       const task = await existing(tasks, id)
+      if (hasForeignCode && parts.executesCode?.(prepared) === true) throw foreignCodeError()
       await admit(spec)
       const problems = await parts.startProblems(spec)
       if (problems.length > 0) throw invalidTask(problems)
@@ -63,6 +75,7 @@ export function taskRunner(
       const { monitors: _, ...spec } = workloadOf(prepared.spec, scenario)
       const scenarios = scenarioTasks(prepared.spec)
       const givers = giversOf(scenarios, scenario ?? scenarios[0]?.name)
+      if (prepared.hasForeignCode && [...givers, spec].some(hasCode)) throw foreignCodeError()
       for (const one of [...givers, spec]) await admit(one, allow)
       const result = await parts.tryOnce({ ...prepared, spec }, allow, givers)
       const written = prepared.writtenSteps?.[scenario ?? Object.keys(prepared.spec.scenarios ?? {})[0] ?? '']

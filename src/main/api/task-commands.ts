@@ -3,7 +3,7 @@ import { msg } from '../../shared/messages/en/api.ts'
 import type { Api, Input, Output, TaskRow } from '../../shared/contract/contract.ts'
 import { scriptVariables } from '../../shared/environments/variables.ts'
 import { NEXT_HEARTBEAT_MS } from '../../shared/cluster/timings.ts'
-import { hasCode } from '../../shared/task/code.ts'
+import { foreignCodeError } from '../../shared/task/running/foreign-code.ts'
 import { AppError, type Problem } from '../../shared/errors.ts'
 import { endedWithoutResponse, isEnded } from '../../shared/results/outcome.ts'
 import { masked, maskProblems, maskSpec, maskStored, unmasked } from '../../shared/task/secrets/mask-spec.ts'
@@ -34,7 +34,7 @@ import { allAsStarted } from '../../shared/task/load/scenario-order.ts'
 const RECENT_RUNS = 8
 
 type TaskCommand = Extract<keyof Api, `task.${string}`>
-type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'newId'> &
+type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'newId' | 'barsCode'> &
   Partial<Pick<ApiParts, 'knownEnvironments'>> & { live: Pick<ApiParts['live'], 'view'> }
 
 /**
@@ -42,7 +42,7 @@ type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'newId'> &
  * later.
  */
 export function taskCommands(
-  { tasks, cluster, live, newId, knownEnvironments }: Parts,
+  { tasks, cluster, live, newId, knownEnvironments, barsCode }: Parts,
   stops: Stops,
   runner: TaskRunner,
 ): Pick<Api, TaskCommand> {
@@ -67,8 +67,8 @@ export function taskCommands(
     },
     'task.restore': async ({ id }) => masked(await tasks.restore(id)),
     'task.prepare': async (input) =>
-      shownPreview(await runner.place(await prepareStored(tasks, runner, input, 'explain')), input),
-    'task.start': async (input) => runner.start(input.id, await prepareStored(tasks, runner, input)),
+      shownPreview(await runner.place(await prepareStored({ tasks, barsCode }, runner, input, 'explain')), input),
+    'task.start': async (input) => runner.start(input.id, await prepareStored({ tasks, barsCode }, runner, input)),
     'task.stop': ({ id }) => stops.stop(id),
     'task.setRate': async ({ id, rate, scenario }) => {
       const task = await changeableTask(tasks, id)
@@ -93,25 +93,33 @@ export function taskCommands(
       await cluster.request({ id: newId(), op: 'look' })
       return {}
     },
-    'task.tryOnce': async ({ spec, id, environment, ...choice }) => {
-      const filled = id === undefined ? spec : secrets.unmasked(id, spec, (await existing(tasks, id)).spec)
-      const fields = await parsed(knownEnvironments, filled)
-      requireEnabled(fields, choice.scenario)
-      return runner.tryOnce(await runner.prepare({ fields }, environment, undefined, 'try'), choice)
+    'task.tryOnce': async ({ spec, id, ...choice }) => {
+      const stored = id === undefined ? null : await existing(tasks, id)
+      const fields = await parsed(knownEnvironments, stored ? secrets.unmasked(stored.id, spec, stored.spec) : spec)
+      return tryWritten(runner, { fields, hasForeignCode: !!stored && (await barsCode?.(stored)) === true }, choice)
     },
   }
 }
 
+async function tryWritten(
+  runner: TaskRunner,
+  task: { fields: TaskSpec; hasForeignCode: boolean },
+  { environment, ...choice }: Omit<Input<'task.tryOnce'>, 'spec' | 'id'>,
+): ReturnType<Api['task.tryOnce']> {
+  requireEnabled(task.fields, choice.scenario)
+  return runner.tryOnce(await runner.prepare(task, environment, undefined, 'try'), choice)
+}
+
 export async function prepareStored(
-  tasks: TaskStore,
+  { tasks, barsCode }: Pick<ApiParts, 'tasks' | 'barsCode'>,
   { prepare }: Pick<TaskRunner, 'prepare'>,
   { id, environment, profile, scale, duration, onThisMachine }: Input<'task.start'>,
   purpose?: Purpose,
 ): Promise<PreparedTask> {
   const task = await existing(tasks, id)
-  const prepared = await prepare({ fields: task.spec }, environment, { profile, scale, duration }, purpose)
-  const hasForeignCode = hasCode(prepared.spec) && (await tasks.isSavedHere?.(task)) === false
-  return { ...prepared, ...(hasForeignCode && { hasForeignCode }), ...(onThisMachine && { onThisMachine }) }
+  const written = { fields: task.spec, hasForeignCode: (await barsCode?.(task)) === true }
+  const prepared = await prepare(written, environment, { profile, scale, duration }, purpose)
+  return { ...prepared, ...(onThisMachine && { onThisMachine }) }
 }
 
 export function shownPreview(prepared: PreparedTask, { withSpec }: Input<'task.prepare'>): Output<'task.prepare'> {
@@ -247,9 +255,10 @@ export function importCommands({
   formerTask,
   knownEnvironments,
   environmentStore,
+  barsCode,
 }: Pick<
   ApiParts,
-  'tasks' | 'knownEnvironments' | 'environmentStore' | 'importText' | 'importScript' | 'formerTask'
+  'tasks' | 'knownEnvironments' | 'environmentStore' | 'importText' | 'importScript' | 'formerTask' | 'barsCode'
 >): Pick<Api, ImportCommand> {
   return {
     'import.parse': async (input) => {
@@ -258,7 +267,9 @@ export function importCommands({
       return importText({ ...input, ...known })
     },
     'import.script': async ({ script, id, path, environment }) => {
-      const stored = id === undefined ? null : (await existing(tasks, id)).spec
+      const task = id === undefined ? null : await existing(tasks, id)
+      if (task !== null && (await barsCode?.(task)) === true) throw foreignCodeError()
+      const stored = task?.spec ?? null
       const { script: whole } = unmasked({ script }, stored) as { script: ScriptSpec }
       const imported = await importScript(whole, path).catch(async (error: unknown) => {
         if (environment === undefined || !mentions(whole, '__ENV')) throw error

@@ -6,6 +6,8 @@ import { urlHost } from '../../shared/task/request/url-host.ts'
 import type { ApiParts, SecretStore } from '../api/parts.ts'
 import { currentRecording } from '../api/record-commands.ts'
 import { guardTargets, requireListed } from '../api/target-guard.ts'
+import { hasForeignCode } from '../backend/code-origin.ts'
+import type { Task } from '../../shared/task/task.ts'
 import { dataDirOf } from '../config/sources.ts'
 import { VERSION } from '../../shared/version.ts'
 import type { DemoTargets } from './demo-targets.ts'
@@ -80,6 +82,7 @@ export function apiParts(
     startProblems,
     gathersLog: options.requestLog !== undefined && backend.logs !== null,
     startAfterSetup: (...args) => stages.startAfterSetup(...args),
+    executesCode: ({ spec, onThisMachine }) => mode === 'local' || onThisMachine === true || stages.executesCode(spec),
     publishCapacity: (view) => hub.emit('capacity:changed', view),
     recordings: recordingsWith(options.openRecordedWindow),
     recording: options.recording ?? currentRecording((view) => hub.emit('record:changed', view)),
@@ -115,7 +118,7 @@ function environmentParts({
   tasks,
 }: Pick<Context, 'options' | 'hub' | 'backend' | 'secrets' | 'tasks'>): Pick<
   ApiParts,
-  'environmentStore' | 'knownEnvironments' | 'prepare' | 'projectCommands' | 'handOver'
+  'environmentStore' | 'knownEnvironments' | 'barsCode' | 'prepare' | 'projectCommands' | 'handOver'
 > {
   const environmentStore = new Environments({
     settings: backend.local,
@@ -124,10 +127,16 @@ function environmentParts({
     dataDir: options.dataDir,
     changed: () => hub.emit('environment:changed', {}),
   })
+  // A file of the project is this machine's own, whatever a colleague has done to its copy in the cluster.
+  const barsCode = async (task: Task): Promise<boolean> =>
+    options.cluster?.node.allowScripts !== true &&
+    options.project?.memory.isOfFile(task.id) !== true &&
+    hasForeignCode(backend.local, task)
   return {
     environmentStore,
+    barsCode,
     projectCommands: (commands, runner) =>
-      options.project?.commands(commands, runner, { tasks, environmentStore }, hub),
+      options.project?.commands(commands, runner, { tasks, environmentStore, barsCode }, hub),
     handOver: async () =>
       (await import('./hand-overs.ts')).handOverCommands(options, tasks, () => environmentStore.all()),
     knownEnvironments: () => environmentStore.all().catch(() => []),

@@ -21,7 +21,7 @@ import { RunStages } from './stages/run-stages.ts'
 import { ScriptStages } from './stages/script-stages.ts'
 import { StepStages } from './stages/step-stages.ts'
 import type { OpenRecordedWindow } from './recordings.ts'
-import { OwnRuns, TemporaryTasks } from './own-runs.ts'
+import { OwnRuns, TemporaryTasks, type TemporaryKind } from './own-runs.ts'
 import type { OwnNodeOptions } from './nodes/own-node.ts'
 import { secretsIn, storePathOf } from './files/stored-data.ts'
 import type { Project } from '../project/project.ts'
@@ -62,14 +62,14 @@ export interface AppOptions extends OwnNodeOptions {
   chosenFiles?: ReadonlySet<string>
   /** Only in the desktop app. */
   saveDialogs?: SaveDialogs
-  /** Extra permissions for the runs that this process starts: public hosts to load, and whether scripts may run. */
-  allowForOwnRuns?: { hosts: readonly string[]; scripts: boolean }
+  /** Further public hosts that the runs which this process starts may load. */
+  hostsOfOwnRuns?: readonly string[]
   /** In a cluster, the runs that this process starts are stopped above this error rate, whichever node is master. */
   stopOwnRunsAtErrors?: number
   /** In a cluster, the runs that this process starts fail unless this many other nodes accept them. */
   requiredWorkers?: number
-  /** In a cluster, the tasks that this process creates are removed when it closes. Their runs stay. */
-  temporaryTasks?: boolean
+  /** In a cluster, which of the tasks that this process creates are removed when it closes. Their runs stay. */
+  temporaryTasks?: TemporaryKind
   /** The caller will ask for `scripts.handleSummary()` after each run. */
   callsSummary?: boolean
   /** Receives the warnings that arise while the app closes. */
@@ -115,8 +115,7 @@ export async function openContext(options: AppOptions): Promise<Context> {
   const results: LateResults = new LateResults(opened.live, opened.tasks, announceTask, hasStopped)
   const backend = decorated(opened, { live: results.live })
   const ownRuns = new OwnRuns(options.stopOwnRunsAtErrors, backend.mode === 'redis' && options.allowSaturated === true)
-  const { discardTask } = backend
-  const temporary = options.temporaryTasks === true && discardTask !== null ? new TemporaryTasks(discardTask) : null
+  const temporary = temporaryTasksOf(backend, options)
   const shown = await shownStore(backend, options)
   const files = await filesOf(backend, options)
   const offering = files?.offered.watching(shown) ?? shown
@@ -124,7 +123,7 @@ export async function openContext(options: AppOptions): Promise<Context> {
   const secrets = secretsIn(options)
   const settings = (): Promise<Settings> => readSettings({ settings: backend.local, secrets })
   const allowedHosts = async (runId?: string): Promise<string[]> => [
-    ...(runId === undefined || ownRuns.has(runId) ? (options.allowForOwnRuns?.hosts ?? []) : []),
+    ...(runId === undefined || ownRuns.has(runId) ? (options.hostsOfOwnRuns ?? []) : []),
     ...(options.cluster?.node.allowHosts ?? []),
     ...(await settings()).allowedHosts,
   ]
@@ -161,10 +160,14 @@ export async function openContext(options: AppOptions): Promise<Context> {
   }
 }
 
-async function shownStore({ combined, tasks, mode }: Backend, { cluster, dataDir }: AppOptions): Promise<TaskStore> {
-  if (mode === 'local') return tasks
+function temporaryTasksOf({ discardTask }: Backend, { temporaryTasks }: AppOptions): TemporaryTasks | null {
+  return discardTask === null || temporaryTasks === undefined ? null : new TemporaryTasks(discardTask, temporaryTasks)
+}
+
+async function shownStore({ shown, mode }: Backend, { cluster, dataDir }: AppOptions): Promise<TaskStore> {
+  if (mode === 'local') return shown
   const { withSender } = await import('./cluster/sender.ts')
-  return withSender(combined?.store ?? tasks, { name: cluster?.node.name, dataDir })
+  return withSender(shown, { name: cluster?.node.name, dataDir })
 }
 
 async function gatheredLogsOf(

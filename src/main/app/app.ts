@@ -7,6 +7,8 @@ import { msg } from '../../shared/messages/en/cluster.ts'
 import { texts } from '../../shared/messages/message.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import { hasCode } from '../../shared/task/code.ts'
+import { foreignCodeError } from '../../shared/task/running/foreign-code.ts'
+import { noteCreated } from '../backend/code-origin.ts'
 import { createApi } from '../api/api.ts'
 import type { NoticeSender, On } from '../api/events.ts'
 import { withChangeListener, feedCluster, feedRuns, feedTasks } from '../api/feeds.ts'
@@ -90,7 +92,6 @@ export async function createApp(options: AppOptions): Promise<App> {
   const limits = new Limits(
     config,
     options.stays === true ? await context.settings() : null,
-    backend.mode === 'local' || options.host === 'desktop' || options.allowForOwnRuns?.scripts === true,
     (settings) => backend.mode === 'redis' && sendsOwnRunsOnly(options, settings),
   )
   const node = await startNodeOf(context, limits)
@@ -186,12 +187,10 @@ function sendsOwnRunsOnly({ stays, host, cluster, carriesLoad }: AppOptions, set
 
 function admission({ options, ownRuns, allowedHosts }: Context, limits: Limits): OwnNodeParts['admit'] {
   return async (spec, runId) => {
-    const allowScripts = options.cluster?.node.allowScripts === true
     if (!ownRuns.has(runId)) {
       if (limits.ownRunsOnly) throw new AppError('conflict', msg('admission.ownRunsOnly'))
-      checkScriptsAllowed({ allowScripts }, spec)
-    } else if (!allowScripts && ownRuns.hasForeignCode(runId) && hasCode(spec))
-      throw new AppError('conflict', msg('admission.foreignCode'), { hint: msg('admission.duplicate') })
+      checkScriptsAllowed({ allowScripts: options.cluster?.node.allowScripts === true }, spec)
+    } else if (ownRuns.hasForeignCode(runId) && hasCode(spec)) throw foreignCodeError()
     await nodeGuard(() => allowedHosts(runId))(spec)
   }
 }
@@ -202,8 +201,8 @@ function placement({ options, backend }: Context, nodeId: string, nodes: () => P
   const hasJoinCode = options.cluster?.redis?.fromJoinCode === true
   const mayStayHere = hasJoinCode && options.requiredWorkers === undefined
   const isPersonal = !hasJoinCode && (options.stays !== true || options.host === 'desktop')
-  return async (task) =>
-    (await import('./cluster/placement.ts')).placed(task, await nodes(), { nodeId, address, mayStayHere, isPersonal })
+  const starting = { nodeId, address, mayStayHere, isPersonal, lacksSecret: options.cluster?.redis?.secret === '' }
+  return async (task) => (await import('./cluster/placement.ts')).placed(task, await nodes(), starting)
 }
 
 /** The screen of a search has no preview of its highest level. */
@@ -219,15 +218,18 @@ function announcingSearches(board: NoticeSender, place: ApiParts['place']): ApiP
 }
 
 async function storeTask(
-  { options, tasks, backend, board, temporary }: Context,
+  { options, tasks, backend, board }: Context,
   { saved }: PreparedTask,
   target: unknown,
 ): Promise<string> {
-  const isKept = typeof target === 'string' && temporary === null && options.memoryStore !== true
+  const isKept = typeof target === 'string' && options.temporaryTasks !== 'all' && options.memoryStore !== true
   const id = isKept ? await projectTaskOf(target, dataDirOf(options.dataDir)) : null
   // After a crash, the file's task would look as if it were still running.
   if (id !== null) await closeOrphanedRuns(backend, board)
-  return id !== null && (await requireCopy(tasks, id, saved)) ? id : (await tasks.create(saved)).id
+  if (id !== null && (await requireCopy(tasks, id, saved))) return id
+  const task = await tasks.create(saved)
+  if (backend.mode === 'redis') await noteCreated(backend.local, task)
+  return task.id
 }
 
 /** Starts the watchers of tasks, runs and nodes, which emit the events. Returns the function that stops them. */

@@ -3,7 +3,7 @@ import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import type { Text } from '../../shared/messages/message.ts'
-import type { RequiredWorkers, Starter } from '../../shared/task/task.ts'
+import type { RequiredWorkers, Starter, Task } from '../../shared/task/task.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 
 /**
@@ -72,13 +72,17 @@ export class OwnRuns {
   }
 }
 
-/** The tasks that `stampede run --remove-task` stores in a cluster only to execute them. They can contain secrets. */
+export type TemporaryKind = 'all' | 'with-secrets'
+
+/** The tasks that a single run stores in a cluster only to execute them. */
 export class TemporaryTasks {
   readonly #ids = new Set<string>()
   readonly #discard: (id: string) => Promise<void>
+  readonly #kind: TemporaryKind
 
-  constructor(discard: (id: string) => Promise<void>) {
+  constructor(discard: (id: string) => Promise<void>, kind: TemporaryKind) {
     this.#discard = discard
+    this.#kind = kind
   }
 
   /** Returns a store that notes each task that is created. */
@@ -86,10 +90,20 @@ export class TemporaryTasks {
     return decorated(store, {
       create: async (spec) => {
         const task = await store.create(spec)
-        this.#ids.add(task.id)
+        await this.#note({ ...task, spec })
         return task
       },
+      // The first run of a project's file.
+      putBack: async (task) => {
+        await store.putBack(task)
+        await this.#note(task)
+      },
     })
+  }
+
+  async #note({ id, spec }: Task): Promise<void> {
+    const { firstSecretIn } = await import('../../shared/task/secrets/first-secret.ts')
+    if (this.#kind === 'all' || firstSecretIn(spec) !== null) this.#ids.add(id)
   }
 
   /** Removes the tasks. A running task is only stopped. Resolves with a warning for each task that was not removed. */

@@ -184,6 +184,8 @@ export interface Snapshot {
   ended?: { runId: string; agoMs: number }[]
   /** Runs that a master of another release has left unfinished. They are not in `aggregates`. */
   foreign?: { runId: string; revision: number }[]
+  /** The last manifests are those of a release without encryption, whose master could not see our tasks. */
+  wasLedBlindly?: boolean
   /** The last heartbeat of each node. */
   heard: LastHeartbeat[]
 }

@@ -23,6 +23,14 @@ export interface TaskSync {
   deleted?: true
 }
 
+/** Where the code of a task comes from that has no {@link TaskSync}. */
+export interface CodeOrigin {
+  /** A command of this machine has created the task in a cluster, with the spec that has this hash. */
+  createdAs?: string
+  /** The task is a copy of one with code from the cluster. */
+  isForeign?: true
+}
+
 export type RunNotes = Required<Pick<Run, 'note' | 'tags' | 'pinned' | 'baseline'>>
 
 /** What this machine knows about a run of a cluster. */
@@ -37,6 +45,9 @@ export interface RunSync {
 export interface SyncRecords {
   /** @param cluster its address and namespace. */
   tasks(cluster: string): Records<TaskSync>
+  /** The records of a task for all clusters that this machine has joined. */
+  ofTask(id: string): TaskSync[]
+  origins: Records<CodeOrigin>
   runs: Records<RunSync>
 }
 

@@ -45,8 +45,6 @@ export interface TaskStore {
   pending(): Promise<Task[]>
   /** Adds the large parts to a task that lacks them. */
   whole(spec: TaskSpec): Promise<TaskSpec>
-  /** Only in an app's store in a cluster: whether the code of this version of a task was saved on this machine. */
-  isSavedHere?: (task: Task) => Promise<boolean>
 
   runs(filter: RunFilter): Promise<Run[]>
   run(id: string): Promise<Run | null>

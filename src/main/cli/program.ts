@@ -487,6 +487,7 @@ function addTasks(program: Command, entries: Entries, done: (code: number) => vo
   )
     .addOption(withVariable(new Option('--environment <name>', 'use the addresses and variables of this environment')))
     .option('--allow-host <host>', 'cluster: allow load on this public host, * for any; repeatable', collect)
+    .addOption(new Option('--allow-scripts', 'execute code here that another machine has saved').preset('true'))
     .option('--drop <name>', 'run without this gap of its import; repeatable', collect)
   for (const { flags, text } of VARIANT_FLAGS) start.addOption(withVariable(new Option(flags, text)))
   start.option('-d, --duration <time>', 'length of the profile')

@@ -16,7 +16,7 @@ export function readSecret(sources: ValueSources, warnings: string[]): string {
   return file === null ? '' : secretIn(file, warnings)
 }
 
-function secretIn(file: GivenValue, warnings: string[]): string {
+export function secretIn(file: GivenValue, warnings: string[]): string {
   const bytes = readBytes(file)
   // A secret is a key, not a text: any bytes will do. Another reading would lock a cluster out of what it has signed.
   const secret = bytes.toString('utf8').trim()

@@ -4,6 +4,7 @@ import type { Api, Input, TaskRow } from '../../shared/contract/contract.ts'
 import type { MovedTask, ResolvedConflict } from '../../shared/contract/project.ts'
 import { AppError } from '../../shared/errors.ts'
 import { isSame } from '../../shared/plain-input.ts'
+import { foreignCodeError } from '../../shared/task/running/foreign-code.ts'
 import { isLive } from '../../shared/task/running/transition.ts'
 import { maskSpec } from '../../shared/task/secrets/mask-spec.ts'
 import type { Task, TaskSpec, UploadSpec } from '../../shared/task/task.ts'
@@ -37,7 +38,7 @@ export interface Folders {
   use<T>(work: (folder: TaskFolder) => Promise<T>): Promise<T>
 }
 
-export type ProjectParts = Pick<ApiParts, 'tasks' | 'environmentStore'>
+export type ProjectParts = Pick<ApiParts, 'tasks' | 'environmentStore' | 'barsCode'>
 
 /** The task commands for files. */
 export class ProjectCommands {
@@ -46,8 +47,10 @@ export class ProjectCommands {
   readonly #runner: Runner
   readonly #tasks: TaskStore
   readonly #environments: EnvironmentStore
+  readonly #barsCode: ProjectParts['barsCode']
 
-  constructor(project: Folders, stored: Api, runner: Runner, { tasks, environmentStore }: ProjectParts) {
+  constructor(project: Folders, stored: Api, runner: Runner, { tasks, environmentStore, barsCode }: ProjectParts) {
+    this.#barsCode = barsCode
     this.#environments = environmentStore
     this.#project = project
     this.#stored = stored
@@ -160,7 +163,9 @@ export class ProjectCommands {
   async #moveWithEnvironments({ id, environment }: Input<'project.move'>): Promise<MovedTask> {
     const { memory, root } = this.#project
     if (root === null) throw new AppError('not-found', msg('project.notOpen'))
-    if (!memory.isOfFile(id)) idleTask(await existing(this.#tasks, id), 'changed')
+    const stored = memory.isOfFile(id) ? null : idleTask(await existing(this.#tasks, id), 'changed')
+    // The code of a file is executed, and the init code of a script even when it is opened.
+    if (stored !== null && (await this.#barsCode?.(stored)) === true) throw foreignCodeError()
     const ofMachine = await this.#environments.copyToFolder()
     const task = await this.#move(id)
     const { needsOf } = await import('./task-needs.ts')

@@ -11,7 +11,7 @@ import type { TaskSpec } from '../../shared/task/task.ts'
 import { withHosts, withServers, type RunEnvironment } from '../../shared/environments/apply-environment.ts'
 import { withCurrentBases } from '../../shared/environments/postman-bases.ts'
 import { withCodeEnvironment, withRemovedEnv } from '../../shared/environments/code-environment.ts'
-import { hasStepCode } from '../../shared/task/code.ts'
+import { hasCode, hasStepCode } from '../../shared/task/code.ts'
 import { loadedServers } from '../../shared/environments/loaded-servers.ts'
 import type { PreparedTask, Purpose, WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import { scrubberOf, scrubberOfScript } from '../engine/request/scrubber.ts'
@@ -100,6 +100,7 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
     spec: forNodes(withAuthColumns(valued), written, environment),
     saved: withAuthColumns(withoutSecretsOf(environment, saved)),
     ...(environment?.name && { environment: environment.name }),
+    ...(task.hasForeignCode === true && hasCode(valued) && { hasForeignCode: true }),
     warnings: withoutSecrets([...executed.warnings, ...furtherUsers(valued), ...waitingWarnings(valued)], placed),
     ...(hasStepCode(spec) && { writtenSteps: ofEach(whole.scenarios ?? { '': whole }, stepNamesOf) }),
   } as PreparedTask

@@ -114,14 +114,14 @@ async function withUploads(spec: TaskSpec, { files, uploads }: WrittenTask): Pro
 
 /** Executes the init code of a script, whose options can depend on variables. Also returns the flags that remain. */
 async function withScript(
-  { fields, files }: WrittenTask,
+  { fields, files, hasForeignCode }: WrittenTask,
   { process, dataDir, flags = NO_FLAGS, environment = null }: Reading,
   warnings: Problem[],
 ): Promise<{ raw: RawTask; flags: RunFlags }> {
   const raw: RawTask = { ...fields }
   if (isRecord(raw['script'])) {
     const { readStoredScript } = await import('./scripts/stored-script.ts')
-    return { raw: await readStoredScript(raw, environment, process, warnings), flags }
+    return { raw: await readStoredScript(raw, environment, hasForeignCode === true ? null : process, warnings), flags }
   }
   if (typeof raw['script'] !== 'string' || files === undefined) return { raw, flags }
   const { readScriptTask } = await import('./scripts/script.ts')

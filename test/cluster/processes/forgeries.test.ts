@@ -35,10 +35,11 @@ test.concurrent('without the secret, writes to Redis cannot start, raise, redire
 
     const current = (await cluster.operator.hget(cluster.key('want'), id)) ?? ''
     const envelope = current.slice(current.indexOf('\n') + 1)
-    const manifest = JSON.parse(envelope.slice(envelope.indexOf('{'))) as {
-      epoch: number
-      assignments: { share: unknown }[]
-    }
+    const { value: manifest } = new Envelopes(SECRET.STAMPEDE_SECRET, cluster.namespace).open(
+      'manifest',
+      `want/${id}`,
+      envelope,
+    )
     const forger = new Envelopes('another secret', cluster.namespace)
     const raised = {
       ...manifest,

@@ -8,9 +8,10 @@ test('after the master is killed, the next one watches on with the same indexes,
   withCluster(async ({ cluster, nginx }) => {
     let metrics = 'early 7\n'
     const exporter = await serve(() => metrics)
-    const first = await cluster.worker('first', { priority: 9, args: ['--may-lead'] })
+    const env = { STAMPEDE_SECRET: 'protects the token' }
+    const first = await cluster.worker('first', { env, priority: 9, args: ['--may-lead'] })
     await cluster.masterOtherThan()
-    const next = await cluster.serve('next')
+    const next = await cluster.serve('next', { env })
     await cluster.joined(next, 'first', 'next')
     // A master that began anew would give `late` the first index.
     const series = ['late', 'early'].map((name) => ({ name, query: name }))

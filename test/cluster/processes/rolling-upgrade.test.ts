@@ -106,15 +106,18 @@ describe.skipIf(!hasReleased())('a cluster with the last release and this one', 
       const master = await cluster.serve('master', { args: ['--no-local-load'] })
       await cluster.worker('worker')
       await cluster.joined(master, 'worker')
-      const oldApp = await cluster.serve('old app', { cli: released.path, args: ['--no-local-load'] })
+      await cluster.serve('old app', { cli: released.path, args: ['--no-local-load'] })
       const { taskId, runId } = await startRun(master, numberedLoad(nginx.url, RATE))
 
       await master.kill()
-      await until('the loss', async () => (await oldApp.call('task.get', { id: taskId })).status === 'aborted')
+      await until('its manifests', async () =>
+        (await cluster.operator.hvals(cluster.key('want'))).some((manifest) => manifest.includes('\n1.')),
+      )
       const next = await cluster.serve('next', { args: ['--no-local-load'] })
       const summary = await resultOf(next, runId)
       expect(summary.reason).toContain('the cluster changed to another release')
       expect(summary.ledger.completed).toBeGreaterThan(0)
+      await until('the task', async () => (await next.call('task.get', { id: taskId })).status === 'aborted')
       await until('the end of the load', async () => (await cluster.nodes()).every(({ work }) => work.length === 0))
     }))
 })

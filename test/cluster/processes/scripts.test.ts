@@ -53,7 +53,7 @@ test('a script runs on the workers that allow it, if they are as many as --worke
 test('the console has the log of all workers and scenarios, and keeps it out of exported results', async ({
   cluster,
 }) => {
-  const env = { STAMPEDE_ALLOW_SCRIPTS: 'true' }
+  const env = { STAMPEDE_ALLOW_SCRIPTS: 'true', STAMPEDE_SECRET: 'protects the key' }
   const serve = await cluster.serve('console', { env, args: ['--strategy', 'even'] })
   await cluster.worker('one', { env })
   await cluster.joined(serve, 'console', 'one')

@@ -195,8 +195,7 @@ describe.concurrent('two apps in one cluster', () => {
   })
 
   test('execute only their own scripts, if that is all that they allow', async ({ place }) => {
-    const options = { allowForOwnRuns: { hosts: [], scripts: true } }
-    const [desk] = [await place.joined('desk', options), await place.joined('other', options)]
+    const [desk] = [await place.joined('desk'), await place.joined('other')]
     await until('both are listed', async () => (await desk.api['node.list']({})).length === 2)
     const code = `import http from 'k6/http'\nexport default () => http.get('${place.url}')`
     const spec = { load: { rate: 10, requests: 10 }, script: { file: 'a.js', modules: { 'a.js': code } } }
@@ -260,10 +259,8 @@ describe.concurrent('two apps in one cluster', () => {
       const edited = await desk.api['task.create']({ spec: coded(place.url) })
       await other.api['task.update']({ id: edited.id, spec: coded(place.url, 'pm.test("other", () => true)') })
       for (const { id } of [theirs, edited, edited])
-        expect(await run(desk, id, { onThisMachine: true })).toMatchObject({
-          status: 'failed',
-          reason: expect.stringContaining('may come from another machine'),
-        })
+        await expect(run(desk, id, { onThisMachine: true })).rejects.toThrow('may come from another machine')
+      expect(await run(desk, theirs.id)).toMatchObject({ status: 'failed' })
       expect(place.served).toBe(0)
       expect(sendersOf(await run(desk, (await desk.api['task.clone']({ id: edited.id })).id))).toEqual(['desk'])
     })

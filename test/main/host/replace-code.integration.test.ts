@@ -128,7 +128,7 @@ test('a replaced code is useless, and all that was stored stays, also after an i
     expect((await cluster.nodes()).map(({ name }) => name)).toEqual(['first'])
   })
   // Fails if the store gets a new kind of key that is not signed again.
-  const signature = `1.${new Envelopes(leaked.secret, 'default').keyId}.`
+  const signature = `.${new Envelopes(leaked.secret, 'default').keyId}.`
   expect(await asAdministrator((redis) => keysWith(redis, signature))).toEqual([])
   await installWorker(second, async () => code, {})
 }, 120_000)

@@ -221,22 +221,15 @@ export const cases: Cases = {
   async cluster(folder) {
     installRedis()
     const redis = await startRedis()
+    const secretFile = join(folder, 'cluster.secret')
+    writeFileSync(secretFile, 'protects the keys', { mode: 0o600 })
+    const cluster = ['--redis', redis.url, '--secret-file', secretFile]
     const workers = ['a', 'b'].map((name) => {
-      const flags = [
-        'worker',
-        '--redis',
-        redis.url,
-        '--name',
-        name,
-        '--may-lead',
-        '--allow-scripts',
-        '--data-dir',
-        name,
-      ]
+      const flags = ['worker', ...cluster, '--name', name, '--may-lead', '--allow-scripts', '--data-dir', name]
       return endWithTests(spawn(CLI[0], [CLI[1], ...flags], { cwd: folder, stdio: 'ignore' }), 'SIGTERM')
     })
     try {
-      return await runTask(folder, ['--redis', redis.url, '--workers', '2', '--no-local-load'])
+      return await runTask(folder, [...cluster, '--workers', '2', '--no-local-load'])
     } finally {
       for (const worker of workers) worker.kill()
       await redis.stop()

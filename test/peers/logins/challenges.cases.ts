@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { freePort, untilListens } from '../../support/ports.ts'
@@ -166,7 +166,9 @@ const onCluster = inApache('ntlm', async (folder, apache) => {
   const port = await freePort()
   const redis = spawn('redis-server', ['--bind', '127.0.0.1', '--port', `${port}`, '--save', ''], { stdio: 'ignore' })
   await untilListens(redis, port)
-  const address = ['--redis', `redis://127.0.0.1:${port}`]
+  const secretFile = join(folder, 'cluster.secret')
+  writeFileSync(secretFile, 'protects the passwords', { mode: 0o600 })
+  const address = ['--redis', `redis://127.0.0.1:${port}`, '--secret-file', secretFile]
   const env = { ...process.env, STAMPEDE_DATA_DIR: join(folder, '.worker') }
   const worker = spawn(STAMPEDE[0], [STAMPEDE[1], 'worker', '--name', 'w1', ...address], { env, stdio: 'ignore' })
   try {

@@ -72,6 +72,8 @@ const EXCEPTIONS: Record<string, string[]> = {
     'node.startMayLead',
     'record.own',
     'record.useOwnMachine',
+    'redis.sameSecret',
+    'redis.setSecret',
   ],
   'it explains the command that the user has asked for': ['export.scriptOnly', 'handOver.target', 'join.commandsToo'],
   'it quotes another program': [

@@ -3,7 +3,7 @@ import { ulid } from 'ulid'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { checkHeartbeats } from '../../../shared/cluster/membership.ts'
 import { QUIET_MS } from '../../../shared/cluster/timings.ts'
-import { AppError } from '../../../shared/errors.ts'
+import { AppError, errorReason } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
 import { msg as taskMsg } from '../../../shared/messages/en/task.ts'
 import { mentions } from '../../../shared/task/script.ts'
@@ -16,6 +16,7 @@ import { guardTargets } from '../../api/target-guard.ts'
 import type { ClusterState } from '../../backend/cluster-state.ts'
 import type { RedisAccess } from '../../../shared/cluster/redis-access.ts'
 import type { LocalTaskStore, TaskStore } from '../../backend/task-store.ts'
+import { guardedStore } from '../../backend/without-secrets.ts'
 import { OfferedFiles } from '../nodes/offered-files.ts'
 import { withSender, type SenderOptions } from './sender.ts'
 import { startProblems } from './start-problems.ts'
@@ -52,11 +53,12 @@ export async function connectToCluster(
   const { openRedisBackend } = await import('../../backend/redis/backend.ts')
   const {
     cluster,
-    tasks: shared,
+    tasks: stored,
     files,
     link,
   } = await openRedisBackend({ ...redis, name: 'stampede-command' }, { onNotice })
   const { clusterKeyOf, combineStores } = await import('../../backend/combined/combined-store.ts')
+  const shared = guardedStore(stored, redis.secret)
   const clusterKey = clusterKeyOf(link.label, redis.namespace)
   const tasks = local === undefined ? shared : combineStores({ local, cluster: shared, clusterKey, onNotice }).store
   const offered = new OfferedFiles(files)
@@ -75,6 +77,7 @@ export async function connectToCluster(
         address: link.label,
         mayStayHere: redis.fromJoinCode === true,
         isPersonal: redis.fromJoinCode !== true,
+        lacksSecret: redis.secret === '',
       }),
     startProblems,
     startAfterSetup: async ({ spec }, _runId, start) => start(withoutStages(spec)),
@@ -145,6 +148,34 @@ export async function readClusterStatus({ namespace, secret, ...login }: RedisAc
     return { nodes, aheadMs: await clockOffsetOf(() => link.commands.time()) }
   } finally {
     await cluster.close()
+    link.close()
+  }
+}
+
+/**
+ * Gives a cluster the secret of `access`, and keeps its tasks and runs. Throws AppError unless the cluster has the `former`
+ * secret, and all its nodes are stopped.
+ */
+export async function changeClusterSecret(access: RedisAccess, former: string): Promise<void> {
+  const { namespace, secret, ...login } = access
+  const [{ connectRedis }, { openRedisClusterState }, { changeSecret }] = await Promise.all([
+    import('../../backend/redis/connection.ts'),
+    import('../../backend/redis/cluster-state.ts'),
+    import('../../backend/redis/change-secret.ts'),
+  ])
+  const link = await connectRedis({ ...login, name: 'stampede-command' })
+  try {
+    const cluster = await openRedisClusterState(link, { namespace, secret: former }).catch((error: unknown) => {
+      if (!(error instanceof AppError) || error.cause !== undefined) throw error
+      throw new AppError(error.code, errorReason(error), { hint: 'Name its present secret with --former-secret-file.' })
+    })
+    const { alive } = await checkHeartbeats(() => cluster.nodes(), QUIET_MS).finally(() => cluster.close())
+    if (alive.length > 0)
+      throw new AppError('conflict', `These nodes are running: ${alive.map(({ name }) => name).join(', ')}.`, {
+        hint: 'Stop them, and repeat the command.',
+      })
+    await changeSecret(link, { namespace, from: former, to: secret })
+  } finally {
     link.close()
   }
 }

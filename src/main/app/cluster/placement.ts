@@ -11,6 +11,7 @@ import { monitoredHosts } from '../../../shared/task/monitors/filled-monitors.ts
 import { isIpAddress, isLoopbackAddress, type Resolve } from '../../../shared/task/request/allowed-hosts.ts'
 import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
+import { requireNoSecret } from '../../backend/without-secrets.ts'
 import { machineId } from '../../system/machine.ts'
 import { byCapacity, strategies } from '../../node/shares/strategies.ts'
 import { lookUpBriefly } from '../../system/look-up.ts'
@@ -30,6 +31,8 @@ export interface Starting {
   mayStayHere: boolean
   /** A tester's machine may sleep or be switched off during a run. The Redis of a join code is never on one. */
   isPersonal: boolean
+  /** The cluster has no secret. */
+  lacksSecret?: boolean
 }
 
 export interface Machine {
@@ -50,6 +53,7 @@ export async function placed(
   machine: Machine = thisMachine(),
 ): Promise<PreparedTask> {
   const { nodeId, mayStayHere } = starting
+  if (starting.lacksSecret === true) requireNoSecret(task.spec)
   const live = rows.filter(({ state }) => state !== 'lost' && state !== 'incompatible')
   const nodes = live.map(({ info }) => info)
   const master = live.find(({ isMaster }) => isMaster)?.info

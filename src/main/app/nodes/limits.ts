@@ -2,32 +2,27 @@ import type { Api, Settings } from '../../../shared/contract/contract.ts'
 import type { NodeConfig } from '../../config/cluster.ts'
 import type { NodeLimits } from '../../node/common/driver.ts'
 
-type Given = Pick<NodeConfig, Exclude<keyof NodeLimits, 'threads' | 'ownRunsOnly'>>
-type NumericLimit = Exclude<keyof Given, 'allowScripts'>
+type Given = Pick<NodeConfig, Exclude<keyof NodeLimits, 'threads' | 'ownRunsOnly' | 'allowScripts'>>
 
 /**
  * The limits of this node. Flags, environment and configuration take precedence over the settings, which may change at
- * any time.
+ * any time. Whether it executes code depends on the run, so the app decides that.
  */
 export class Limits implements NodeLimits {
-  readonly allowScripts: boolean
   readonly #given: Given | undefined
   readonly #isPersonal: (settings: Settings | null) => boolean
   #settings: Settings | null
 
   /**
    * @param settings null for a process that ignores the settings.
-   * @param hasOwnScripts whether the user of this machine may start scripts on it.
    * @param isPersonal whether the node sends only the runs that it has started.
    */
   constructor(
     given: Given | undefined,
     settings: Settings | null,
-    hasOwnScripts: boolean,
     isPersonal: (settings: Settings | null) => boolean = () => false,
   ) {
     this.#isPersonal = isPersonal
-    this.allowScripts = hasOwnScripts || given?.allowScripts === true
     this.#given = given
     this.#settings = settings
   }
@@ -72,7 +67,7 @@ export class Limits implements NodeLimits {
     }
   }
 
-  #of(name: NumericLimit): number | null {
+  #of(name: keyof Given): number | null {
     return this.#given?.[name] ?? this.#settings?.limits[name] ?? null
   }
 }

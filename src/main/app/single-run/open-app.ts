@@ -67,9 +67,9 @@ export async function withApp<R>(
       threads,
       allowSaturated: flags.allowSaturated === true,
       targetConsent: true,
-      temporaryTasks: flags.removeTask === true,
+      temporaryTasks: flags.removeTask === true ? 'all' : 'with-secrets',
       carriesLoad: flags.localLoad !== false,
-      ...(isStored ? {} : { allowForOwnRuns: permissionsFor(task.spec) }),
+      ...(isStored ? {} : { hostsOfOwnRuns: hostsAllowedFor(task.spec) }),
       warn,
       ...place,
       ...storage,
@@ -122,10 +122,8 @@ async function refuseStart(error: unknown, { cluster }: Pick<AppOptions, 'cluste
 }
 
 /** A task from the command line may send load to the hosts that it names. As in k6, a script may reach any host. */
-export function permissionsFor(spec: TaskSpec): NonNullable<AppOptions['allowForOwnRuns']> {
-  return hasScript(spec)
-    ? { hosts: ['*'], scripts: true }
-    : { hosts: [...reachedHosts(spec), ...monitoredHosts(spec)].map(({ host }) => host), scripts: hasCode(spec) }
+export function hostsAllowedFor(spec: TaskSpec): string[] {
+  return hasScript(spec) ? ['*'] : [...reachedHosts(spec), ...monitoredHosts(spec)].map(({ host }) => host)
 }
 
 interface RequiredNodes {

@@ -1,5 +1,8 @@
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
 import type { StartWarning } from '../../../shared/task/preparation.ts'
+import { hasStepCode } from '../../../shared/task/code.ts'
+import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
+import { hasScript } from '../../../shared/task/steps/steps.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
 import type { LiveRuns } from '../../backend/live-runs.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
@@ -51,6 +54,13 @@ export class RunStages {
     const starting = this.#start(task, runId, start)
     this.#starts.add(starting)
     await starting.finally(() => this.#starts.delete(starting))
+  }
+
+  /** Whether this machine executes code of the task before or after its run. */
+  executesCode(spec: TaskSpec): boolean {
+    return hasScript(spec)
+      ? this.#parts.scripts.executes(spec.script)
+      : [{ spec }, ...scenarioTasks(spec)].some(hasCodeInStages)
   }
 
   /** Adds a warning to the result of a run that was started here and has not ended yet. */
@@ -134,6 +144,11 @@ export class RunStages {
     this.#waiting.get(runId)?.stopWatching()
     this.#waiting.delete(runId)
   }
+}
+
+function hasCodeInStages({ spec: { code, steps = [] } }: { spec: TaskSpec }): boolean {
+  const ofStages = steps.filter(({ once }) => once === 'setup' || once === 'teardown')
+  return ofStages.length > 0 && hasStepCode({ steps: ofStages, ...(code && { code }) })
 }
 
 function failureOf(error: Error | null): TeardownResult['failure'] {

@@ -124,10 +124,15 @@ export class ScriptStages {
     }
   }
 
+  /** Whether any code of the script is executed before or after its run. */
+  executes(script: ScriptSpec): boolean {
+    return mayGenerateArrays(script) || this.#callsAny(STAGES, script)
+  }
+
   /** Adds the shared arrays that each thread would otherwise create differently (`generated-arrays.ts`). */
   async #withArrays(spec: ScriptTask, kept: KeptProcess): Promise<ScriptSpec> {
     const { script } = spec
-    if (!mentions(script, 'SharedArray') || !mentions(script, RANDOM_OR_TIME)) return script
+    if (!mayGenerateArrays(script)) return script
     const { inScriptProcess } = await import('../../task-files/scripts/script-process.ts')
     const command = { type: 'generate', spec, isFollowed: this.#callsAny(STAGES, script) } as const
     const { sharedArrays } = await inScriptProcess(this.#parts.entry, command, 'generated', {
@@ -240,6 +245,10 @@ function refuseFailed(name: Stage, end: CalledScript | null): void {
       end?.abort === undefined ? 'script-failed' : 'script-aborted',
       msg('script.stageFailed', { name, reason: problem }),
     )
+}
+
+function mayGenerateArrays(script: ScriptSpec): boolean {
+  return mentions(script, 'SharedArray') && mentions(script, RANDOM_OR_TIME)
 }
 
 function mayCall(name: Stage, script: ScriptSpec): boolean {

@@ -5,7 +5,6 @@ import type { Text } from '../../../shared/messages/message.ts'
 import type { ClusterTaskStore, LocalTaskStore, TaskStore } from '../task-store.ts'
 import { CombinedRuns } from './combined-runs.ts'
 import { CombinedTasks } from './combined-tasks.ts'
-import { isSavedHere } from './task-sync.ts'
 import { nullIfUnavailable } from '../../../shared/null-if.ts'
 
 interface CombinedParts {
@@ -41,7 +40,6 @@ export function combineStores({ local, cluster, clusterKey, onNotice }: Combined
     update: (id, spec) => tasks.update(id, spec),
     delete: (id) => tasks.delete(id),
     restore: (id) => tasks.restore(id),
-    isSavedHere: (task) => isSavedHere(sides, task),
     putBack: (task) => local.putBack(task),
     change: async (id, event) => {
       const task = await tasks.change(id, event)

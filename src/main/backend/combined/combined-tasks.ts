@@ -2,6 +2,7 @@ import { SerialQueue } from '../../../shared/serial-queue.ts'
 import { hasCode } from '../../../shared/task/code.ts'
 import { isLive, transition } from '../../../shared/task/running/transition.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../../shared/task/task.ts'
+import { hasForeignCode } from '../code-origin.ts'
 import { existingTask, idleTask } from '../task-store.ts'
 import { nullIf, nullIfUnavailable } from '../../../shared/null-if.ts'
 import { keepTask, needsSync, publishTask, syncTask, type TaskSides } from './task-sync.ts'
@@ -58,9 +59,10 @@ export class CombinedTasks {
       if (own !== null && !(await this.#isShared(idleTask(own, 'changed')))) return local.update(id, spec)
       const former = own ?? (await cluster.task(id))
       const hadNoCode = former !== null && !hasCode(former.spec)
+      const wasOwn = own === null && former !== null && !(await hasForeignCode(local, former))
       const shared = await cluster.update(id, spec)
       // Without a copy here, a record may be left from an earlier version, and says nothing about this code.
-      if (own === null) await keepTask(this.#sides, shared, 'other', hadNoCode)
+      if (own === null) await keepTask(this.#sides, shared, 'other', wasOwn)
       else await keepTask(this.#sides, shared, 'alone', hadNoCode || undefined)
       return this.#shown((await local.task(id)) ?? shared, shared)
     })

@@ -4,9 +4,8 @@ import { nextName } from '../../../shared/task/next-name.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
-import type { Task, TaskSpec } from '../../../shared/task/task.ts'
-import { lightSpec, wholeSpec } from '../../../shared/task/stored/large-texts.ts'
-import { hashOf } from '../large-texts.ts'
+import type { Task } from '../../../shared/task/task.ts'
+import { hasForeignCode, specHashOf } from '../code-origin.ts'
 import type { Records, TaskSync } from '../sync-records.ts'
 import { existingTask, type ClusterTaskStore, type LocalTaskStore } from '../task-store.ts'
 import { nullIf } from '../../../shared/null-if.ts'
@@ -44,7 +43,7 @@ export async function syncTask(sides: TaskSides, id: string): Promise<void> {
   }
   const ours = specHashOf(own.spec)
   if (ours !== theirs && !isEditedThere) return keepTask(sides, await cluster.update(id, own.spec), record.origin)
-  if (ours !== theirs && ours !== record.specHash) await setAside(sides, own.spec)
+  if (ours !== theirs && ours !== record.specHash) await setAside(sides, own)
   if (ours !== theirs) records.set(id, { ...record, onlyOwnCode: !hasCode(shared.spec) })
   await keepTask(sides, shared, record.origin)
 }
@@ -96,24 +95,13 @@ export async function keepTask(
   }
 }
 
-/** Whether the code of this version of a task was saved on this machine. Editing a colleague's task does not adopt its code. */
-export async function isSavedHere({ local, records }: TaskSides, { id, spec }: Task): Promise<boolean> {
-  const [own, record] = [await local.task(id), records.get(id)]
-  return own !== null && specHashOf(own.spec) === specHashOf(spec) && (record === null || record.onlyOwnCode === true)
-}
-
-async function setAside({ local, onNotice }: TaskSides, spec: TaskSpec): Promise<void> {
+async function setAside({ local, onNotice }: TaskSides, own: Task): Promise<void> {
+  const { spec } = own
   const copy = nextName(
     spec.name,
     (await local.tasks()).map((task) => task.spec.name),
   )
-  await local.create({ ...spec, name: copy })
+  const { id } = await local.create({ ...spec, name: copy })
+  if (await hasForeignCode(local, own)) local.sync.origins.set(id, { isForeign: true })
   onNotice(msg('store.taskEditedTwice', { name: spec.name, copy }))
-}
-
-/** Storing large texts separately moves their fields, so the hash is taken of the spec as a store would return it. */
-function specHashOf(spec: TaskSpec): string {
-  const texts: string[] = []
-  const light = lightSpec(spec, (text) => String(texts.push(text) - 1))
-  return hashOf(JSON.stringify(wholeSpec(light, (index) => texts[Number(index)] ?? null)))
 }

@@ -20,6 +20,8 @@ export interface Backend {
   cluster: ClusterState
   /** Tasks of the whole cluster, which any master can read. */
   tasks: TaskStore
+  /** The store for the commands of the user. */
+  shown: TaskStore
   /** Null without a cluster or without the option `combine`. */
   combined: CombinedStore | null
   /** Null without a cluster. */
@@ -78,7 +80,7 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
 
 function aloneWith(local: LocalTaskStore, notices: Text[], clock: { now?: () => number }): Backend {
   const cluster = new MemoryClusterState({ ...clock, leaseTtlMs: ALONE.leaseTtlMs })
-  const live = followLiveRuns(cluster)
+  const [live, tasks] = [followLiveRuns(cluster), recordingDeletions(local)]
   const close = async (): Promise<void> => {
     live.close()
     await cluster.close()
@@ -86,7 +88,8 @@ function aloneWith(local: LocalTaskStore, notices: Text[], clock: { now?: () => 
   }
   return {
     cluster,
-    tasks: recordingDeletions(local),
+    tasks,
+    shown: tasks,
     combined: null,
     discardTask: null,
     files: null,
@@ -129,7 +132,8 @@ async function inCluster(
     onNotice,
     onChanged: (summary) => options.onChangedSummary?.(summary),
   })
-  const sides = { local, cluster: tasks, clusterKey: clusterKeyOf(link.label, redis.namespace), onNotice }
+  const guarded = (await import('../without-secrets.ts')).guardedStore(tasks, redis.secret)
+  const sides = { local, cluster: guarded, clusterKey: clusterKeyOf(link.label, redis.namespace), onNotice }
   const combined =
     options.combine === undefined ? null : { all: combineStores, runs: combineRuns }[options.combine](sides)
   // Reads do not have to wait for this, because each compares what it reads.
@@ -146,6 +150,7 @@ async function inCluster(
   return {
     cluster,
     tasks,
+    shown: combined?.store ?? guarded,
     combined,
     discardTask: (id) => tasks.discard(id),
     files,

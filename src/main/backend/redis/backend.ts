@@ -10,6 +10,7 @@ import type { LogMailbox } from '../log-mailbox.ts'
 import { SENDING_TASK, type ClusterTaskStore } from '../task-store.ts'
 import { openRedisClusterState } from './cluster-state.ts'
 import { connectRedis, type RedisLink } from './connection.ts'
+import { encryptingEarlier } from './encrypt-earlier.ts'
 import { Envelopes, Vault } from './envelopes.ts'
 import { redisFileExchange } from './file-exchange.ts'
 import { RedisSpace } from './space.ts'
@@ -71,13 +72,11 @@ async function openParts(redis: RedisAccess, options: OpenOptions): Promise<Redi
     })
     if (options.ifRefused !== undefined) await checkCommands(link, namespace, options)
     followOutages(link, redis, options.onNotice)
-    const [space, vault] = [
-      new RedisSpace(link, namespace),
-      new Vault(new Envelopes(secret, namespace), options.onNotice),
-    ]
+    const [space, envelopes] = [new RedisSpace(link, namespace), new Envelopes(secret, namespace)]
+    const vault = new Vault(envelopes, options.onNotice)
     const savedRun: RedisParts['savedRun'] = (run) => new RedisSavedRun(space, vault, run)
     return {
-      cluster,
+      cluster: encryptingEarlier(cluster, space.aside, envelopes),
       tasks,
       savedRun,
       files: redisFileExchange(space, vault),

@@ -38,11 +38,11 @@ const PLACES = new Map<string, (id: string, field: string) => Signed | null>([
 const PAGE = 500
 const NEW_LINE = 0x0a
 
-/** Signs an envelope with the new secret. Null if the old secret has not signed it. */
+/** Seals an envelope with the new secret. Null if the old secret has not signed it. */
 type Resign = (field: string, envelope: string) => string | null
 
 /**
- * Moves a namespace to another secret. Stored tasks and runs are signed again. All else is deleted, and running tests
+ * Moves a namespace to another secret. Stored tasks and runs are sealed again. All else is deleted, and running tests
  * are aborted, because whoever knew the old secret may have started them. If this is interrupted, it can be repeated.
  *
  * No node may be connected, and the Redis user needs more rights than a node. Throws AppError if Redis fails.
@@ -56,7 +56,8 @@ export async function changeSecret(
   // First, because the counts of a running test are among what is deleted.
   await abortRunning(openRedisTaskStore(link, { namespace, secret: from }), space, new Vault(former, () => undefined))
   await space.transfer(async (redis) => {
-    for (const key of await redis.keys(`${space.prefix}*`)) {
+    // In a script, which a Redis Cluster sends to the node that has the namespace.
+    for (const key of (await redis.eval(`return redis.call('KEYS', KEYS[1] .. '*')`, 1, space.prefix)) as string[]) {
       const [area, name = '', ...id] = key.slice(space.prefix.length).split(':')
       const placeOf = PLACES.get(name)
       // A key that expires is only a copy, such as the pieces of a large text.

@@ -41,7 +41,7 @@ import {
   stop,
 } from './cluster-scripts.ts'
 import type { RedisLink } from './connection.ts'
-import { Envelopes, Vault } from './envelopes.ts'
+import { Envelopes, isReadable, Vault } from './envelopes.ts'
 import { explainRedis } from './failures.ts'
 import { RedisJobs } from './jobs.ts'
 import { takeTurns } from './limit-turns.ts'
@@ -154,7 +154,7 @@ export class RedisClusterState implements ClusterState {
       })
     if (incarnation?.split('.')[0] === this.#envelopes.keyId) return
     throw new AppError('cannot-start', msg('redis.otherSecret', { namespace: where }), {
-      hint: msg('redis.sameSecret', { prefix: this.#space.prefix }),
+      hint: msg('redis.sameSecret'),
     })
   }
 
@@ -259,8 +259,12 @@ export class RedisClusterState implements ClusterState {
       aggregates: this.#results.aggregates(aggregates),
       ended: pairsOf(ended).map(([runId, ttl]) => ({ runId, agoMs: agoOf(numberOf(ttl)) })),
       foreign: pairsOf(foreign).map(([runId, saved]) => ({ runId, revision: numberOf(saved) })),
+      ...(pairsOf(manifests).some(([, stamped]) => isReadable(afterLine(replyText(stamped)))) && {
+        wasLedBlindly: true,
+      }),
       heard: pairsOf(heartbeats).flatMap(([id, last]) => lastHeartbeatOf(id, last) ?? []),
     }
+    this.#results.foreign = new Set(snapshot.foreign.map(({ runId }) => runId))
     return { acquired: true, lease: { nodeId, epoch: numberOf(epoch), token, renews: 0 }, snapshot }
   }
 

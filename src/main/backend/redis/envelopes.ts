@@ -6,6 +6,8 @@ import type { z } from 'zod'
 import { bytesFromJson, bytesToJson } from '../../../shared/bytes-json.ts'
 import { AppError, TranslatableError, errorReason } from '../../../shared/errors.ts'
 import type { Notify } from '../cluster-state.ts'
+import { decrypt, encrypt } from './encryption.ts'
+import { readableFieldsOf } from './labels.ts'
 
 /**
  * Refused entries are reported for at most this many keys, so that forged entries cannot fill the memory or the log.
@@ -15,9 +17,9 @@ const REMEMBERED = 1000
 const ALARM_AT = 10
 
 /**
- * Signs the entries written to Redis, and checks the entries read from it. An entry counts as missing if its signature
- * is wrong or was made for another place (key or field). Such entries are reported once per place. If there are many,
- * the user also gets a warning.
+ * Encrypts and signs the entries written to Redis, and checks the entries read from it. An entry counts as missing if its
+ * signature is wrong or was made for another place (key or field). Such entries are reported once per place. If there are
+ * many, the user also gets a warning.
  */
 export class Vault {
   readonly #envelopes: Envelopes
@@ -36,8 +38,18 @@ export class Vault {
     return this.#refused
   }
 
-  seal(purpose: Purpose, place: string, value: unknown): string {
-    return this.#envelopes.seal(purpose, place, value)
+  seal(purpose: Purpose, place: string, value: unknown, staysReadable?: boolean): string {
+    return this.#envelopes.seal(purpose, place, value, staysReadable)
+  }
+
+  /** For pieces of files and logs, to which an envelope would add a third. */
+  sealBytes(purpose: Purpose, place: string, bytes: Uint8Array): Buffer {
+    return this.#envelopes.encrypt(purpose, place, bytes)
+  }
+
+  /** Returns null for a refused entry. */
+  openBytes(purpose: Purpose, place: string, sealed: Buffer): Buffer | null {
+    return this.#envelopes.decrypt(purpose, place, sealed) ?? this.#refuse(purpose, place, msg('envelope.signature'))
   }
 
   /** `isRight`: whether the value belongs to this place. Returns null for an empty text and for a refused entry. */
@@ -103,7 +115,14 @@ export type Purpose = keyof typeof CAPS
 
 type Opened = { ok: true; value: unknown } | { ok: false; why: Text }
 
-const VERSION = '1'
+/** These hold no secrets. Points are most of what Redis stores, and nodes of other releases must read the others. */
+const READABLE: ReadonlySet<Purpose> = new Set(['node', 'stop', 'intent', 'point'])
+
+/** The versions of an envelope. */
+const SIGNED = '1'
+const ENCRYPTED = '2'
+/** UTF-8 and base64 turn a character into at most four, and labels are added. */
+const GROWTH = 5
 /** Length of 32 bytes in base64url. */
 const MAC_LENGTH = 43
 const MAX_DEPTH = 64
@@ -112,71 +131,109 @@ const FORBIDDEN_KEYS = new Set(['__proto__', 'constructor', 'prototype'])
 const SUSPICIOUS = /__proto__|constructor|prototype|\\u/
 
 /**
- * Everything in Redis that nodes act on is wrapped in a signed envelope: `1.<kid>.<mac>.<json>`, with mac =
- * HMAC-SHA256(key, purpose ‖ 0 ‖ namespace ‖ 0 ‖ place ‖ 0 ‖ json). The key is derived from the cluster's secret and
- * the namespace. The JSON is signed exactly as it is sent, so no canonical form is needed.
+ * Everything in Redis that nodes act on is wrapped in a signed envelope: `<version>.<kid>.<mac>.<json>`, with mac =
+ * HMAC-SHA256(key, purpose ‖ 0 ‖ namespace ‖ 0 ‖ place ‖ 0 ‖ json). In version 1, the JSON is the value. In version 2,
+ * its field `data` has the value encrypted with AES-256-GCM, and its other fields are labels (`labels.ts`). The keys are
+ * derived from the cluster's secret and the namespace. The JSON is signed exactly as it is sent, so no canonical form is
+ * needed.
  *
- * Guarantees: write access to Redis without the secret is enough to disturb a cluster, but not to command it. An
- * envelope that was copied to another place, namespace or purpose is refused. The content is not encrypted. An older
- * envelope can be put back into its own place; epochs, revisions and boots protect against that.
+ * Guarantees: access to Redis without the secret is enough to disturb a cluster, but not to command it or to read its
+ * tasks. An envelope that was copied to another place, namespace or purpose is refused. An older envelope can be put back
+ * into its own place; epochs, revisions and boots protect against that.
  */
 export class Envelopes {
   /** Fingerprint of secret and namespace. It shows whether an envelope was signed with another secret or is damaged. */
   readonly keyId: string
   readonly #namespace: string
-  /** A KeyObject, because with plain bytes Node.js would create one for each envelope, which is three times as slow. */
-  readonly #key: KeyObject
+  /** KeyObjects, because with plain bytes Node.js would create one for each envelope, which is three times as slow. */
+  readonly #signingKeys: Record<string, KeyObject>
+  readonly #cipherKey: KeyObject
 
-  /** `secret`: the cluster's secret. With an empty one, damage is still detected, but everyone can sign. */
+  /** `secret`: the cluster's secret. With an empty one, damage is still detected, but everyone can sign and read. */
   constructor(secret: string, namespace: string) {
+    const derived = (use: string, bytes: number): Buffer =>
+      Buffer.from(hkdfSync('sha256', secret, namespace, `stampede ${use}`, bytes))
     this.#namespace = namespace
-    this.#key = createSecretKey(Buffer.from(hkdfSync('sha256', secret, namespace, 'stampede envelope', 32)))
-    this.keyId = Buffer.from(hkdfSync('sha256', secret, namespace, 'stampede key id', 4)).toString('hex')
+    this.#signingKeys = {
+      [SIGNED]: createSecretKey(derived('envelope', 32)),
+      [ENCRYPTED]: createSecretKey(derived('encrypted envelope', 32)),
+    }
+    this.#cipherKey = createSecretKey(derived('encryption', 32))
+    this.keyId = derived('key id', 4).toString('hex')
   }
 
   /**
    * `place`: the key or field where the envelope is stored. Throws AppError `bad-input` for a value that is too big to
    * be read again.
    */
-  seal(purpose: Purpose, place: string, value: unknown): string {
+  seal(purpose: Purpose, place: string, value: unknown, staysReadable: boolean = READABLE.has(purpose)): string {
     const json = bytesToJson(value)
     if (json.length > CAPS[purpose])
       throw new AppError(
         'bad-input',
         msg('envelope.tooLarge', { what: purpose, count: json.length, most: CAPS[purpose] }),
       )
-    return `${VERSION}.${this.keyId}.${this.#mac(purpose, place, json)}.${json}`
+    if (staysReadable) return this.#signed(SIGNED, purpose, place, json)
+    const data = this.encrypt(purpose, place, Buffer.from(json)).toString('base64')
+    return this.#signed(ENCRYPTED, purpose, place, JSON.stringify({ data, ...readableFieldsOf(purpose, value) }))
   }
 
   /** Never throws. */
   open(purpose: Purpose, place: string, text: string): Opened {
-    const [version, keyId = '', mac = ''] = text.slice(0, 128).split('.', 3)
-    if (version !== VERSION || mac.length !== MAC_LENGTH)
+    const [version = '', keyId = '', mac = ''] = text.slice(0, 128).split('.', 3)
+    if (version !== SIGNED && version !== ENCRYPTED)
       return refused(
-        /^\d{1,3}$/.test(version ?? '') && version !== VERSION
-          ? msg('envelope.version', { version: version ?? '', ours: VERSION })
-          : msg('envelope.invalid'),
+        /^\d{1,3}$/.test(version) ? msg('envelope.version', { version, ours: ENCRYPTED }) : msg('envelope.invalid'),
       )
+    if (mac.length !== MAC_LENGTH) return refused(msg('envelope.invalid'))
     if (keyId !== this.keyId) return refused(msg('envelope.otherSecret'))
-    const json = text.slice(VERSION.length + keyId.length + mac.length + 3)
-    if (json.length > CAPS[purpose]) return refused(msg('envelope.tooLong', { most: CAPS[purpose] }))
-    if (!isSame(mac, this.#mac(purpose, place, json))) return refused(msg('envelope.signature'))
-    return parsePlain(json)
+    const json = text.slice(version.length + keyId.length + mac.length + 3)
+    if (json.length > CAPS[purpose] * (version === SIGNED ? 1 : GROWTH))
+      return refused(msg('envelope.tooLong', { most: CAPS[purpose] }))
+    if (!isSame(mac, this.#mac(version, purpose, place, json))) return refused(msg('envelope.signature'))
+    if (version === SIGNED) return parsePlain(json)
+    const plain = this.decrypt(purpose, place, Buffer.from(json.split('"', 4)[3] ?? '', 'base64'))
+    return plain === null ? refused(msg('envelope.signature')) : parsePlain(plain.toString())
   }
 
-  /** Signs the content of an envelope of `former` with this secret. Null unless that envelope is valid. */
+  /** Seals the content of an envelope of `former` with this secret. Null unless that envelope is valid. */
   takeOver(former: Envelopes, purpose: Purpose, place: string, text: string): string | null {
-    if (!former.open(purpose, place, text).ok) return null
-    const json = text.slice(VERSION.length + former.keyId.length + MAC_LENGTH + 3)
-    return `${VERSION}.${this.keyId}.${this.#mac(purpose, place, json)}.${json}`
+    const opened = former.open(purpose, place, text)
+    try {
+      return opened.ok ? this.seal(purpose, place, opened.value) : null
+    } catch {
+      // Whoever has the former secret can sign a run without its fields.
+      return null
+    }
   }
 
-  #mac(purpose: Purpose, place: string, json: string): string {
-    return createHmac('sha256', this.#key)
-      .update(`${purpose}\0${this.#namespace}\0${place}\0`)
+  encrypt(purpose: Purpose, place: string, bytes: Uint8Array): Buffer {
+    return encrypt(this.#cipherKey, this.#contextOf(purpose, place), bytes)
+  }
+
+  decrypt(purpose: Purpose, place: string, bytes: Buffer): Buffer | null {
+    return decrypt(this.#cipherKey, this.#contextOf(purpose, place), bytes)
+  }
+
+  #signed(version: string, purpose: Purpose, place: string, json: string): string {
+    return `${version}.${this.keyId}.${this.#mac(version, purpose, place, json)}.${json}`
+  }
+
+  #mac(version: string, purpose: Purpose, place: string, json: string): string {
+    return createHmac('sha256', this.#signingKeys[version]!)
+      .update(this.#contextOf(purpose, place))
       .update(json)
       .digest('base64url')
   }
+
+  #contextOf(purpose: Purpose, place: string): string {
+    return `${purpose}\0${this.#namespace}\0${place}\0`
+  }
+}
+
+/** Whether an envelope is only signed, as all were up to release 0.5.0. */
+export function isReadable(envelope: string): boolean {
+  return envelope.startsWith(`${SIGNED}.`)
 }
 
 /** Compares in constant time, so that the duration does not reveal where the texts differ. */

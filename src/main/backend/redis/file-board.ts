@@ -68,7 +68,7 @@ export function byPlace(a: string, b: string): number {
 /**
  * The place where the files of one run travel: what each receiver wants, who sends, and a channel for each receiver. If
  * one of them cannot listen, the pieces are stored in a hash instead.
- * Pieces are not signed, because each file is verified against the hash in its signed task.
+ * Each piece is encrypted for its place, and each file is verified against the hash in its signed task.
  */
 export class FileBoard {
   readonly piecesKey: string
@@ -118,7 +118,12 @@ export class FileBoard {
   }
 
   async putPieces(redis: RedisClient, pieces: Map<string, Buffer>): Promise<void> {
-    await putTransient(this.#space, redis, `files:${this.#runId}:pieces`, pieces, KEPT_MS)
+    await putTransient(this.#space, redis, `files:${this.#runId}:pieces`, new Map(this.#sealed(pieces)), KEPT_MS)
+  }
+
+  /** The content of a piece that was read or has arrived; empty if it is forged or damaged. */
+  opened(name: string, sealed: Buffer): Buffer {
+    return this.#vault.openBytes('piece', this.#placeOf(name), sealed) ?? Buffer.of()
   }
 
   channelOf(receiver: string): string {
@@ -127,7 +132,7 @@ export class FileBoard {
 
   /** Each piece is one message: its name, a line feed and its bytes. It crosses the link once for all receivers. */
   async publish(redis: RedisClient, receivers: readonly string[], pieces: Map<string, Buffer>): Promise<void> {
-    const messages = [...pieces].map(([name, bytes]) => Buffer.concat([Buffer.from(`${name}\n`), bytes]))
+    const messages = this.#sealed(pieces).map(([name, bytes]) => Buffer.concat([Buffer.from(`${name}\n`), bytes]))
     await this.#space.runForBytes(redis, publishPieces, [receivers.length, ...receivers, ...messages])
   }
 
@@ -144,8 +149,13 @@ export class FileBoard {
     })
   }
 
-  #placeOf(receiver: string): string {
-    return `files/${this.#runId}/${receiver}`
+  #sealed(pieces: Map<string, Buffer>): [name: string, sealed: Buffer][] {
+    return [...pieces].map(([name, bytes]) => [name, this.#vault.sealBytes('piece', this.#placeOf(name), bytes)])
+  }
+
+  /** @param name of a receiver or a piece. */
+  #placeOf(name: string): string {
+    return `files/${this.#runId}/${name}`
   }
 }
 

@@ -86,7 +86,7 @@ export class FileReceiver {
     this.#canListen = await subscribeToPieces(redis, this.#board, this.#id, (name, bytes) => {
       room.notePiece()
       if (!isWithin(this.#ranges(), name)) return
-      this.#arrived.set(name, bytes)
+      this.#arrived.set(name, this.#board.opened(name, bytes))
       this.#progressAt = performance.now()
       hasNews = true
       wake()
@@ -139,7 +139,7 @@ export class FileReceiver {
     const found = pieces.filter((piece) => piece !== null).length
     names.forEach((name, i) => {
       asked.delete(name)
-      if (pieces[i]) this.#arrived.set(name, pieces[i])
+      if (pieces[i]) this.#arrived.set(name, this.#board.opened(name, pieces[i]))
     })
     if (found > 0) this.#progressAt = performance.now()
     const longer = found === 0 ? Math.min(LONGEST_PAUSE_MS, 2 * this.#pauseMs) : 0

@@ -1,3 +1,4 @@
+import { ulid } from 'ulid'
 import { z } from 'zod'
 import { AppError } from '../../../shared/errors.ts'
 import { bytes } from '../../../shared/format.ts'
@@ -74,15 +75,17 @@ export class RedisLargeTexts {
   async #store(hash: string, owner: string, sealed: string): Promise<boolean> {
     const space = this.#space
     if (sealed !== '') await takeRoom(space, Buffer.byteLength(sealed))
-    const pieces = sealed === '' ? 0 : await space.transfer((redis) => this.#upload(redis, hash, Buffer.from(sealed)))
-    const isThere = (await space.run(keepText, [hash, owner, pieces])) === 1
+    // Each process encrypts the same text to other bytes, so their pieces must not mix.
+    const key = `store:upload:${ulid()}`
+    const pieces = sealed === '' ? 0 : await space.transfer((redis) => this.#upload(redis, key, Buffer.from(sealed)))
+    const isThere = (await space.run(keepText, [hash, owner, pieces, key])) === 1
     // Neither a replica nor the file of Redis has the pieces.
     if (!isThere && pieces > 0) throw new AppError('store-unavailable', msg('task.partLost'))
     return isThere
   }
 
   /** Resolves with the number of pieces. */
-  async #upload(redis: RedisClient, hash: string, sealed: Buffer): Promise<number> {
+  async #upload(redis: RedisClient, key: string, sealed: Buffer): Promise<number> {
     const count = pieceCount(sealed.length)
     const pieceOf = (number: number): Buffer => sealed.subarray(number * PIECE_BYTES, (number + 1) * PIECE_BYTES)
     let [sent, shownAt] = [0, performance.now()]
@@ -90,7 +93,7 @@ export class RedisLargeTexts {
       await LinkPace.of(redis)
     ).carryAll(count, async (numbers) => {
       const pieces = new Map(numbers.map((number) => [`${number}`, pieceOf(number)]))
-      await putTransient(this.#space, redis, `store:upload:${hash}`, pieces, PIECES_KEPT_MS)
+      await putTransient(this.#space, redis, key, pieces, PIECES_KEPT_MS)
       sent = Math.min(sealed.length, sent + numbers.length * PIECE_BYTES)
       if (performance.now() - shownAt < PROGRESS_EVERY_MS) return
       shownAt = performance.now()
@@ -150,7 +153,7 @@ function placeOf(hash: string): string {
  * Records that a task or run uses a large text, and joins the text from its uploaded pieces.
  *
  * KEYS 1 prefix
- * ARGV 1 hash · 2 task or run · 3 number of pieces, or 0 to check first whether it is there
+ * ARGV 1 hash · 2 task or run · 3 number of pieces, or 0 to check first whether it is there · 4 their key
  * returns 1 if the text is there now, else 0
  */
 const keepText = script(
@@ -158,14 +161,14 @@ const keepText = script(
   `
 local text = P .. 'store:text:' .. ARGV[1]
 redis.call('HSET', text, 'of:' .. ARGV[2], '1')
-local upload, pieces = P .. 'store:upload:' .. ARGV[1], {}
+local upload, pieces = P .. ARGV[4], {}
 for n = 1, whole(ARGV[3]) do
   pieces[n] = redis.call('HGET', upload, n - 1)
   if not pieces[n] then return redis.call('HEXISTS', text, 'text') end
 end
 if #pieces > 0 then
-  redis.call('DEL', upload, P .. 'store:pieces:' .. ARGV[1])
-  redis.call('HSET', text, 'text', table.concat(pieces))
+  redis.call('DEL', upload)
+  if redis.call('HSETNX', text, 'text', table.concat(pieces)) == 1 then redis.call('DEL', P .. 'store:pieces:' .. ARGV[1]) end
 end
 return redis.call('HEXISTS', text, 'text')
 `,

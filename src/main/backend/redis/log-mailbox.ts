@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import { z } from 'zod'
 import { OMISSIONS } from '../../../shared/results/logged-lines.ts'
 import type { Delivery, LogConnection, LogMailbox, LogOrder, LogPiece, Receipt, SenderReport } from '../log-mailbox.ts'
@@ -14,7 +13,6 @@ const LIVES_MS = 60_000
 /** How long it then tells senders that the reader has finished, ms. */
 const OVER_LIVES_MS = 10_000
 const MAX_FILES = 100
-const LINE_FEED = 10
 
 const whole = z.number().int().min(0)
 const orderShape = z.looseObject({
@@ -32,7 +30,6 @@ const reportShape = z.looseObject({
   files: z.array(z.looseObject({ lines: whole, dropped: droppedShape })).max(MAX_FILES),
   isHeldUp: z.boolean(),
 })
-const labelShape = z.looseObject({ file: whole, hash: z.string() })
 
 export function redisLogMailbox(space: RedisSpace, vault: Vault): LogMailbox {
   return {
@@ -90,24 +87,15 @@ class RedisLogConnection implements LogConnection {
     this.#open = null
   }
 
-  /** A signed label and a line feed precede the bytes. Inside the envelope, base64 would add a third to them. */
+  /** The number of the file is one byte before the lines. */
   #pack(sender: string, { seq, file, bytes }: LogPiece): Buffer {
-    const label = this.#vault.seal('log', `${this.#placeOf(sender)}/${seq}`, { file, hash: hashOf(bytes) })
-    return Buffer.concat([Buffer.from(`${label}\n`), bytes])
+    return this.#vault.sealBytes('log', `${this.#placeOf(sender)}/${seq}`, Buffer.concat([Buffer.of(file), bytes]))
   }
 
   #unpack(sender: string, seq: number, packed: unknown): LogPiece | null {
     if (!Buffer.isBuffer(packed)) return null
-    const end = packed.indexOf(LINE_FEED) + 1
-    const bytes = packed.subarray(end)
-    const label = this.#vault.open<z.infer<typeof labelShape>>(
-      'log',
-      `${this.#placeOf(sender)}/${seq}`,
-      packed.toString('utf8', 0, Math.max(0, end - 1)),
-      labelShape,
-      ({ hash }) => hash === hashOf(bytes),
-    )
-    return label && { seq, file: label.file, bytes }
+    const opened = this.#vault.openBytes('log', `${this.#placeOf(sender)}/${seq}`, packed)
+    return opened && { seq, file: opened[0]!, bytes: opened.subarray(1) }
   }
 
   #placeOf(sender: string): string {
@@ -150,8 +138,4 @@ function bySender<T>(
 
 function textOf(reply: unknown): string {
   return Buffer.isBuffer(reply) ? reply.toString() : replyText(reply)
-}
-
-function hashOf(bytes: Uint8Array): string {
-  return createHash('sha256').update(bytes).digest('base64url')
 }

@@ -6,7 +6,7 @@ import { textOfState } from '../../../shared/changes/edition.ts'
 import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { VERSION } from '../../../shared/version.ts'
 import type { AggregateCommit, Guarded, Poll, Snapshot } from '../cluster-state.ts'
-import type { Vault } from './envelopes.ts'
+import { isReadable, type Vault } from './envelopes.ts'
 import { Journal, journalUpdate, type HashUpdate, type RunJournals } from './journal.ts'
 import { script } from './script.ts'
 import { sampleShape, stateShape } from './shapes.ts'
@@ -46,6 +46,8 @@ type Result = Poll['results'][number]
 
 /** Samples and counts of runs in Redis. `RunViews` reads their views. */
 export class RedisResults {
+  /** The runs of other releases that this process has found when it became master. */
+  foreign: ReadonlySet<string> = new Set()
   readonly #space: RedisSpace
   readonly #vault: Vault
   /** Of the runs that this process has committed in the term of this epoch. */
@@ -92,13 +94,14 @@ export class RedisResults {
 
   async commit(lease: Lease, aggregate: AggregateCommit): Promise<Guarded<'done' | 'conflict'>> {
     const { runId, state, view, points, events, summary } = aggregate
-    const seal = this.#vault.seal.bind(this.#vault)
+    const staysReadable = (this.foreign.has(runId) && (await this.#isStoredReadably(runId))) || undefined
+    const seal: Vault['seal'] = (purpose, place, value) => this.#vault.seal(purpose, place, value, staysReadable)
     if (lease.epoch !== this.#epoch) this.#journals.clear()
     this.#epoch = lease.epoch
     const { replaces, fields, removed, journals }: HashUpdate & { journals?: RunJournals } =
       typeof state !== 'string' && view.run.endedAt === null
         ? journalUpdate(this.#vault, { runId, state, view }, this.#journals.get(runId))
-        : this.#wholeUpdate(aggregate)
+        : this.#wholeUpdate(aggregate, seal)
     const trimmed = positionsOf(aggregate.cursor).get(runId)
     const reply = await this.#space.run(commitAggregate, [
       lease.epoch,
@@ -124,12 +127,18 @@ export class RedisResults {
     return outcome
   }
 
-  #wholeUpdate({ runId, state: saved, view: shown }: AggregateCommit): HashUpdate {
+  /** The command of a release without encryption may be waiting for the end of such a run. */
+  async #isStoredReadably(runId: string): Promise<boolean> {
+    const key = `${this.#space.prefix}store:run:${runId}`
+    return isReadable(replyText(await this.#space.aside.ask((redis) => redis.hget(key, 'run'))))
+  }
+
+  #wholeUpdate({ runId, state: saved, view: shown }: AggregateCommit, seal: Vault['seal']): HashUpdate {
     const whole = { state: textOfState(saved), view: shown }
     const { state, view } = shown.run.endedAt === null ? whole : withoutSecrets(whole)
     const fields: HashUpdate['fields'] = [
-      ['state', this.#vault.seal('state', `state/${runId}`, state)],
-      ['view', this.#vault.seal('view', `view/${runId}`, view)],
+      ['state', seal('state', `state/${runId}`, state)],
+      ['view', seal('view', `view/${runId}`, view)],
     ]
     return { replaces: true, fields, removed: [] }
   }

@@ -121,10 +121,9 @@ export class RedisSentinels implements SentinelState {
   }
 
   #seal(record: Omit<ElectionRecord, 'at'>): string {
-    return this.#vault.seal('event', 'elections', {
-      ...record,
-      considered: record.considered.slice(0, KEPT_CONSIDERED),
-    })
+    // Nodes of other releases read it too.
+    const kept = { ...record, considered: record.considered.slice(0, KEPT_CONSIDERED) }
+    return this.#vault.seal('event', 'elections', kept, true)
   }
 }
 

@@ -12,6 +12,7 @@ import { readAllPoints } from '../run-points.ts'
 import { partOfRunsNamed } from '../../../shared/task/steps/main-request.ts'
 import { filteredRuns, unfinishedRun, unknownRun, type PointPage } from '../task-store.ts'
 import type { Vault } from './envelopes.ts'
+import { nameLabel } from './labels.ts'
 import type { RedisLargeTexts } from './large-texts.ts'
 import { isNearlyFull, serverFacts } from './connection.ts'
 import { script } from './script.ts'
@@ -48,10 +49,11 @@ export class StoredRuns {
   /** Without large texts. */
   async list(filter: RunFilter): Promise<Run[]> {
     return filteredRuns(async ({ taskId = '', taskName, baseline, before, limit }) => {
-      const named = JSON.stringify(taskName === undefined ? '' : partOfRunsNamed(taskName)).slice(1, -1)
-      const part = baseline ? '"baseline":true' : named
+      const named = taskName === undefined ? '' : partOfRunsNamed(taskName)
+      const [label, written] = [named && `"${nameLabel(named)}"`, JSON.stringify(named).slice(1, -1)]
+      const parts = baseline ? ['"baseline":true', '"baseline":true'] : [label, written]
       const upTo = before === undefined ? '+inf' : `(${before}`
-      const found = pairsOf(await this.#space.aside.run(listRuns, [taskId, upTo, limit, part]))
+      const found = pairsOf(await this.#space.aside.run(listRuns, [taskId, upTo, limit, ...parts]))
       const sealed = await this.#values.listed(
         found.map(([id, fields]) => ({ ...fieldOf(id, 'run'), offer: replyText(replyList(fields)[0]) })),
       )
@@ -287,7 +289,7 @@ return found
  *
  * KEYS 1 prefix
  * ARGV 1 their task, '' for all · 2 upper limit of their start, as for ZRANGEBYSCORE · 3 most runs to return
- *      4 text that their envelopes contain
+ *      4 text that their envelopes contain if they are encrypted · 5 if they are only signed
  * returns {run, {mark, '1' if it has begun}, …}
  */
 const listRuns = script(
@@ -298,7 +300,8 @@ local found = {}
 for _, run in ipairs(redis.call('ZREVRANGEBYSCORE', list, ARGV[2], '-inf', 'LIMIT', 0, ARGV[4] == '' and ARGV[3] or -1)) do
   if #found >= 2 * ARGV[3] then break end
   local fields = redis.call('HMGET', P .. 'store:run:' .. run, 'run', 'begun')
-  if string.find(fields[1] or '', ARGV[4], 1, true) then
+  local raw = fields[1] or ''
+  if string.find(raw, string.sub(raw, 1, 2) == '1.' and ARGV[5] or ARGV[4], 1, true) then
     found[#found + 1] = run
     found[#found + 1] = { markOf(fields[1]), fields[2] }
   end

@@ -1,11 +1,12 @@
 import { msg } from '../../../shared/messages/en/store.ts'
 import { createHash } from 'node:crypto'
 import { AppError } from '../../../shared/errors.ts'
+import { isSame } from '../../../shared/plain-input.ts'
 import { hashesIn, lightSpec } from '../../../shared/task/stored/large-texts.ts'
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
 import { storedTask, upgradeTask } from '../../../shared/upgrade/task.ts'
 import { VERSION } from '../../../shared/version.ts'
-import type { Vault } from './envelopes.ts'
+import { isReadable, type Vault } from './envelopes.ts'
 import type { RedisLargeTexts } from './large-texts.ts'
 import { script } from './script.ts'
 import { deletedShape, taskShape } from './shapes.ts'
@@ -14,7 +15,7 @@ import type { Offered, StoredValues } from './stored-values.ts'
 import type { TaskHint } from '../task-store.ts'
 import { SerialQueue } from '../../../shared/serial-queue.ts'
 import { mapSpecs } from '../../../shared/task/running/saved-task.ts'
-import { settled } from '../../../shared/task/running/transition.ts'
+import { isLive, settled } from '../../../shared/task/running/transition.ts'
 
 /**
  * Maximum number of attempts for a change that conflicts with writes of other processes. This many conflicts in a row
@@ -97,7 +98,7 @@ export class StoredTasks {
       const known = this.#openDeleted(id, await this.#values.one({ key: DELETED, name: id }))
       const before = { task: this.#open(id, read), deleted: known }
       const wanted = await this.#written(id, decide(before))
-      if (!(await this.#swap(id, read, wanted))) continue
+      if (!(await this.#swap(id, read, wanted, isReadable(read) && isOfSameRun(before.task, wanted.task)))) continue
       const needed = new Set(textsOf(wanted))
       await this.#texts.release(
         textsOf(before).filter((hash) => !needed.has(hash)),
@@ -133,8 +134,9 @@ export class StoredTasks {
     }
   }
 
-  async #swap(id: string, read: string, { task, deleted }: TaskSlot): Promise<boolean> {
-    const sealed = task === null ? '' : this.#vault.seal('task', `store/task/${id}`, converted(task, storedTask))
+  async #swap(id: string, read: string, { task, deleted }: TaskSlot, staysReadable: boolean): Promise<boolean> {
+    const sealed =
+      task === null ? '' : this.#vault.seal('task', `store/task/${id}`, converted(task, storedTask), staysReadable)
     this.#values.remember(sealed)
     const outcome = await this.#space.aside.run(swapTask, [
       id,
@@ -185,6 +187,12 @@ export class StoredTasks {
     )
     return deleted && { ...deleted, task: converted(deleted.task, upgradeTask) }
   }
+}
+
+/** A release without encryption that has started a task must be able to read how its run goes on and ends. */
+function isOfSameRun(before: Task | null, after: Task | null): boolean {
+  if (before === null || after === null) return false
+  return isLive(before.status) || (before.runId === after.runId && isSame(before.spec, after.spec))
 }
 
 function converted(task: Task, convert: (spec: TaskSpec) => TaskSpec): Task {

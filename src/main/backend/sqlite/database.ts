@@ -9,7 +9,7 @@ import type { Task, TaskStatus } from '../../../shared/task/task.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
 import { upgradeRun, type StoredRun } from '../../../shared/upgrade/run.ts'
 import { storedTask, upgradeTask, type StoredTask } from '../../../shared/upgrade/task.ts'
-import type { Records, SyncRecords } from '../sync-records.ts'
+import type { Records, SyncRecords, TaskSync } from '../sync-records.ts'
 
 /** How long a statement waits for another process to finish writing, ms. This thread is blocked meanwhile. */
 const BUSY_MS = 1000
@@ -352,6 +352,14 @@ function executedOf({ spec, savedSpec, environment, preparation, wantedLoads }: 
 export function syncRecordsIn(database: SqliteDatabase): SyncRecords {
   return {
     tasks: (cluster) => recordsUnder(database, `sync/tasks/${encodeURIComponent(cluster)}/`),
+    ofTask: (id) =>
+      database.map(
+        "SELECT value FROM settings WHERE key > 'sync/tasks/' AND key < 'sync/tasks0' AND substr(key, ?) = ?",
+        ({ value }) => JSON.parse(value as string) as TaskSync,
+        -id.length - 1,
+        `/${id}`,
+      ),
+    origins: recordsUnder(database, 'sync/origins/'),
     runs: recordsUnder(database, 'sync/runs/'),
   }
 }

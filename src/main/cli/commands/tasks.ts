@@ -28,6 +28,7 @@ import { chosenEnvironment } from '../../app/single-run/prepare-target.ts'
 import { warningText, type PreparedTask } from '../../../shared/task/running/prepared-task.ts'
 import { announced, planLines } from '../output/preparation.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
+import { isForeignTo, noteCreatedIn } from '../../app/files/own-code.ts'
 import { prepareRun } from '../../task-files/prepare-run.ts'
 import { NO_FLAGS } from '../../task-files/sources/run-flags.ts'
 import { savedTask } from '../../../shared/task/running/saved-task.ts'
@@ -88,7 +89,11 @@ export async function create(
     entries.process,
   )
   warnings.map(warningText).forEach(warningPrinter())
-  const task = await withAccess(flags, ({ store }) => store.create(spec))
+  const task = await withAccess(flags, async ({ store, cluster }) => {
+    const created = await store.create(spec)
+    if (cluster !== null) await noteCreatedIn(flags.dataDir, created)
+    return created
+  })
   if (flags.json === true) return printJson(masked(task))
   process.stdout.write(`Created ${task.id}. Run it: stampede task start ${shortId(task.id)}\n`)
   return 0
@@ -99,14 +104,20 @@ export async function create(
  * the command to the master.
  */
 export async function start(id: string, flags: StoreFlags & { drop?: string[] }, entries: Entries): Promise<number> {
+  let allowsScripts = false
   const prepare = async (task: Task): Promise<PreparedTask> => {
     const { writtenTaskOf } = await import('../../project/file-of-task.ts')
     const written = await writtenTaskOf(savedTask(task), dataDirOf(flags.dataDir))
     const environment = await chosenEnvironment(flags, written.file)
     const { dataDir, drop } = flags
-    return prepareRun(written, { environment, variant: flags, process: entries.process, dataDir, drop })
+    const hasForeignCode = !allowsScripts && !written.origin && (await isForeignTo(dataDir, savedTask(task)))
+    return prepareRun(
+      { ...written, hasForeignCode },
+      { environment, variant: flags, process: entries.process, dataDir, drop },
+    )
   }
-  const local = await withAccess(flags, async ({ store, cluster, commands }) => {
+  const local = await withAccess(flags, async ({ store, cluster, commands }, { node }) => {
+    allowsScripts = node.allowScripts
     const task = await findTask(store, id)
     if (cluster === null || commands === null) return task
     // This command has no progress, so pipelines may take anything on stderr for a problem.

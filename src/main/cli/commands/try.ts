@@ -8,7 +8,7 @@ import { EXIT } from '../output/exit-codes.ts'
 import { painter } from '../output/terminal.ts'
 import { terminalLanguage } from '../../config/language.ts'
 import { eventLines, resultLine } from '../output/try-text.ts'
-import { permissionsFor, type Entries } from '../../app/single-run/open-app.ts'
+import { hostsAllowedFor, type Entries } from '../../app/single-run/open-app.ts'
 import { withScriptLog } from '../output/with-script-log.ts'
 import { prepareTarget } from '../../app/single-run/prepare-target.ts'
 import { announced } from '../output/preparation.ts'
@@ -33,7 +33,7 @@ async function tryOnce(target: string | undefined, flags: TryFlags, entries: Ent
   const style = { language, showsTokens, isFull: flags.full === true, paint: painter(process.stdout, flags.color) }
   const hasPassed = await tryTask(task, {
     entry: entries.process,
-    allowedHosts: [...permissionsFor(task.spec).hosts, ...(flags.allowHost ?? [])],
+    allowedHosts: [...hostsAllowedFor(task.spec), ...(flags.allowHost ?? [])],
     showsTokens,
     listener: (event) => process.stdout.write(`${eventLines(event, style).join('\n')}\n`),
     warn: warningPrinter(flags),

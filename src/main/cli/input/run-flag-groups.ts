@@ -195,7 +195,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     { flags: '--workers <n>', text: 'wait for n other load nodes; fail if fewer accept the run (default: 0)' },
     { flags: '--workers-timeout <time>', text: 'longest time to wait for --workers (default: 1m)' },
     { flags: '--no-local-load', text: 'generate no load on this machine' },
-    { flags: '--remove-task', text: 'remove the task and its secrets when the command ends' },
+    { flags: '--remove-task', text: 'remove the task when the command ends, even if it has no secrets' },
     { flags: '--local', text: 'ignore the cluster, run on this machine' },
   ],
 }

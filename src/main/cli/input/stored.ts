@@ -41,6 +41,7 @@ export interface StoreFlags extends ClusterFlags {
   json?: boolean
   /** Only for `task start`. */
   allowHost?: string[]
+  allowScripts?: string
   /** For `task start`, `history` and `trend`. */
   environment?: string
   /** For `task start` and `trend`. */
@@ -70,10 +71,11 @@ type LocalStore = NonNullable<Parameters<typeof connectToCluster>[3]>
  */
 export async function withAccess<T>(
   flags: StoreFlags,
-  use: (access: StoreAccess) => Promise<T>,
+  work: (access: StoreAccess, config: ClusterConfig) => Promise<T>,
   onlyReads = false,
 ): Promise<T> {
   const config = await clusterOf(flags)
+  const use = (access: StoreAccess): Promise<T> => work(access, config)
   const { redis } = config
   if (redis === null || flags.local === true) return withLocal(flags, (local) => use(localAccess(local)))
   if (config.chosenBy?.source !== 'joined') return withClient(await connect(flags, { ...config, redis }), use)

@@ -26,7 +26,8 @@ export async function endForeignRuns(snapshot: Snapshot, deps: Deps): Promise<Sn
     manifests.flatMap(({ assignments }) => assignments.map(({ runId }) => wholeOf(runId)?.id ?? runId)),
   )
   const unassigned = manifests.length === 0 ? [] : aggregates.filter((own) => isWhole(own) && !assigned.has(own.runId))
-  for (const own of unassigned) if (await wasGivenUp(own.runId, deps)) cutOff.push(own)
+  for (const own of unassigned)
+    if (snapshot.wasLedBlindly === true || (await wasGivenUp(own.runId, deps))) cutOff.push(own)
   if (cutOff.length === 0) return snapshot
   for (const saved of cutOff) if (!(await end(saved, deps))) return null
   const isCutOff = ({ runId }: Saved): boolean => cutOff.some((one) => one.runId === (wholeOf(runId)?.id ?? runId))

@@ -4,6 +4,7 @@ import { requireSecrets, scriptVariables } from '../../../shared/environments/va
 import { AppError, type Problem } from '../../../shared/errors.ts'
 import { isSame } from '../../../shared/plain-input.ts'
 import { defined } from '../../../shared/records.ts'
+import { foreignCodeError } from '../../../shared/task/running/foreign-code.ts'
 import { scriptField } from '../../../shared/task/schema/script-schema.ts'
 import { FROM_OPTIONS, mentions, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -16,11 +17,12 @@ import { unreadScriptTask } from '../../../shared/task/schema/unread-script.ts'
 /**
  * Reads a task that contains its script. A script can compute its options from variables, as in `vus: __ENV.USERS`, so
  * in an environment its init code is executed again. Throws AppError `bad-input`.
+ * @param process null if the script must not be executed here. Throws AppError `conflict` if that is needed.
  */
 export async function readStoredScript(
   task: RawTask,
   environment: ResolvedEnvironment | null,
-  process: URL,
+  process: URL | null,
   warnings: Problem[],
 ): Promise<RawTask> {
   const script = scriptField.safeParse(task['script']).data
@@ -28,6 +30,7 @@ export async function readStoredScript(
   const canDiffer = environment !== null && Object.keys(valuesOf(environment)).length > 0 && mentions(script, '__ENV')
   const { file, modules, files, scenario } = script
   const read = async (env: ScriptSpec['env'], found: Problem[] = []): Promise<Imported> => {
+    if (process === null) throw foreignCodeError()
     const given = await readGiven(process, defined<ScriptSpec>({ file, modules, files, scenario, env }))
     found.push(...given.missingExports, ...given.warnings)
     return importedFrom(given, script)

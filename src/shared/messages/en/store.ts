@@ -232,7 +232,11 @@ export const store = {
   'redis.updateOrNamespace': 'Update this one, or use another namespace.',
   'redis.otherSecret': '{namespace} belongs to a cluster with another secret.',
   'redis.sameSecret':
-    'Give this node the same secret, or use another namespace. To change the secret of a cluster that is switched off, and lose access to its tasks and runs: redis-cli DEL "{prefix}meta"',
+    'Give this node the same secret, or use another namespace. To give the cluster this secret, stop its nodes and run: stampede cluster secret',
+  'redis.secretInTask':
+    'The task has a secret ({place}). Redis and its files would hold it readably, because the cluster has no secret to encrypt it with.',
+  'redis.setSecret':
+    'Give the cluster a secret: stop its nodes, set STAMPEDE_SECRET for all of them, and run "stampede cluster secret" once with it.',
   'redis.endlessMaster':
     '{name} would stay master in Redis at {label} forever. If that node no longer exists: redis-cli DEL "{prefix}master"',
   'redis.tooOld': 'Redis at {label} has version {version}; the cluster needs {oldest} or newer.',

@@ -18,6 +18,10 @@ export const clusterWording: Wording = {
     en: [/With --no-local-load.*/, 'Keep it awake and connected until a run has ended.'],
     'zh-CN': [/加上 --no-local-load.*/, '请让它在运行结束前保持唤醒和连接。'],
   }),
+  'admission.duplicate': {
+    en: 'Read the code. If you trust it, duplicate the task and run the copy.',
+    'zh-CN': '请先阅读代码；如果信任它，请复制任务并运行副本。',
+  },
   'admission.shorten': {
     en: 'Shorten the task, or raise “Maximum duration” in the settings of the node.',
     'zh-CN': '请缩短任务，或在该节点的设置中提高“最长时长”。',
@@ -53,6 +57,11 @@ export const clusterWording: Wording = {
   'node.namedDrained': {
     en: 'Drained: {names}. To use a node again, choose “Resume” in its menu under “Nodes”.',
     'zh-CN': '已排空：{names}。如需再次使用，请在“节点”页该节点的菜单中选择“恢复”。',
+  },
+  'redis.setSecret': {
+    en: 'Give the cluster a secret: stop its nodes, run "stampede cluster secret" once with it, and enter it in “Settings” as the “Cluster secret”.',
+    'zh-CN':
+      '请为集群设置密钥：停止其节点，用该密钥执行一次 "stampede cluster secret"，再在“设置”的“集群密钥”中输入它。',
   },
   'cluster.taskStays': {
     en: 'The secrets of the task could not be removed from the cluster. {reason} Delete the task under “Tasks”.',

@@ -220,7 +220,10 @@ export const store: Record<keyof typeof english, string> = {
   'redis.updateOrNamespace': '请升级此版本，或使用其他命名空间。',
   'redis.otherSecret': '{namespace}属于使用其他密钥的集群。',
   'redis.sameSecret':
-    '请为此节点提供相同的密钥，或使用其他命名空间。若要更改已关闭集群的密钥（其任务和运行将无法再读取）：redis-cli DEL "{prefix}meta"',
+    '请为此节点提供相同的密钥，或使用其他命名空间。若要让集群改用此密钥，请停止其节点并执行：stampede cluster secret',
+  'redis.secretInTask': '任务含有机密信息（{place}）。集群没有可用于加密的密钥，Redis 及其文件会以可读形式保存它。',
+  'redis.setSecret':
+    '请为集群设置密钥：停止其节点，为所有节点设置 STAMPEDE_SECRET，并用它执行一次 "stampede cluster secret"。',
   'redis.endlessMaster':
     '{name}在{label}上 Redis 中的主节点身份永不过期。若该节点已不存在：redis-cli DEL "{prefix}master"',
   'redis.tooOld': '{label}的 Redis 版本为{version}，集群需要{oldest}或更新版本。',

@@ -15,6 +15,8 @@ export interface WrittenTask {
   files?: TaskFiles
   /** For an unsaved task of a project: it can still read the uploads that its rows name, inside `root`. */
   uploads?: { folder: string; root: string }
+  /** Its code was saved on another machine of a cluster, and this one has no permission to execute it. */
+  hasForeignCode?: boolean
 }
 
 export interface TaskFiles {
@@ -45,7 +47,7 @@ export interface PreparedTask extends Omit<Preparation, 'warnings'> {
   searchPeak?: TaskSpec
   /** `warnings` has those about the machines that send the task too. */
   isPlaced?: true
-  /** Its code was saved on another machine of the cluster, so starting it here does not allow that code. */
+  /** As in {@link WrittenTask}. Other machines may still execute it. */
   hasForeignCode?: true
   /** The user has chosen to leave out the other machines of the cluster. */
   onThisMachine?: true

@@ -44,6 +44,15 @@ export function partOfRunsNamed(name: string): string {
   return path || host
 }
 
+/** What {@link partOfRunsNamed} returns for the names that a run belongs to. */
+export function partsOfRunNames({ taskName, spec }: { taskName: string; spec: Requests }): string[] {
+  const main = mainRequest(spec)
+  if (main === spec.request) return [partOfRunsNamed(taskName)]
+  const { host, path } = partsOf(nameOfUrl(main.url))
+  const endings = [...path.matchAll(/\//g)].map(({ index }) => path.slice(index))
+  return [...new Set([partOfRunsNamed(taskName), partsOf(taskName).host, host, ...endings])]
+}
+
 interface Parts {
   host: string
   path: string

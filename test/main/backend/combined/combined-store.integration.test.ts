@@ -1,4 +1,5 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
+import { hasForeignCode, noteCreated } from '../../../../src/main/backend/code-origin.ts'
 import { combineStores, type CombinedStore } from '../../../../src/main/backend/combined/combined-store.ts'
 import { forCopies, recordingDeletions } from '../../../../src/main/backend/combined/copied-runs.ts'
 import { connectRedis, type RedisLink } from '../../../../src/main/backend/redis/connection.ts'
@@ -96,7 +97,7 @@ describe('tasks', () => {
 
   describe('with code', () => {
     const coded = (name: string) => specOf({ name, script: { file: 'a.js', modules: { 'a.js': '1' } } as never })
-    const isOwn = async (store: TaskStore, id: string) => store.isSavedHere?.((await store.task(id))!)
+    const isOwn = async (store: TaskStore, id: string) => !(await hasForeignCode(alone, (await store.task(id))!))
 
     test('are own if their code was written here', async () => {
       const before = await alone.create(coded('before joining'))
@@ -124,8 +125,28 @@ describe('tasks', () => {
         await store.update(id, coded('renamed'))
         expect(await isOwn(store, id)).toBe(false)
         await alone.update(id, coded('renamed apart'))
-        expect(await isOwn(store, id)).toBe(false)
+        expect([await isOwn(alone, id), await isOwn(store, id)]).toEqual([false, false])
       }
+    })
+
+    test('of a colleague do not become own in the copy that a conflict leaves', async () => {
+      const { store } = await join()
+      const { id } = await cluster.create(coded('theirs'))
+      await store.update(id, coded('renamed'))
+      await alone.update(id, coded('here'))
+      await cluster.update(id, coded('there'))
+      const copy = (await store.tasks()).find((task) => task.id !== id)
+      expect(await isOwn(store, copy.id)).toBe(false)
+    })
+
+    test('that a command has created are own, until a colleague changes them', async () => {
+      const { store } = await join()
+      const [kept, changed] = [await cluster.create(coded('kept')), await cluster.create(coded('changed'))]
+      for (const task of [kept, changed]) await noteCreated(alone, task)
+      await cluster.update(changed.id, coded('changed there'))
+      expect([await isOwn(store, kept.id), await isOwn(store, changed.id)]).toEqual([true, false])
+      await store.update(kept.id, coded('edited'))
+      expect(await isOwn(store, kept.id)).toBe(true)
     })
 
     test('are not own if an older release has copied them', async () => {

@@ -55,9 +55,9 @@ describe('Envelopes', () => {
   })
 
   test('refuses another version and names it', () => {
-    expect(inEnglish(ours.open('stop', 'a', ours.seal('stop', 'a', {}).replace(/^1\./, '2.')))).toEqual({
+    expect(inEnglish(ours.open('stop', 'a', ours.seal('stop', 'a', {}).replace(/^1\./, '3.')))).toEqual({
       ok: false,
-      why: 'it has version 2, this node reads version 1',
+      why: 'it has version 3, this node reads version 2',
     })
   })
 
@@ -99,21 +99,48 @@ describe('Envelopes', () => {
     })
   })
 
-  test('refuses an envelope with any changed character, without throwing', async () => {
-    const sealed = ours.seal('intent', 'req', { id: 'i', op: 'drain', nodeId: 'b' })
-    await fc.assert(
-      fc.property(
-        fc.nat(sealed.length - 1),
-        fc.string({ minLength: 0, maxLength: 3, unit: 'binary' }),
-        (at, insert) => {
-          const changed = sealed.slice(0, at) + insert + sealed.slice(at + 1)
-          fc.pre(changed !== sealed)
-          expect(ours.open('intent', 'req', changed).ok).toBe(false)
-        },
-      ),
-      { numRuns: 500 },
-    )
+  test('encrypts a value to other bytes each time, and leaves only the labels of a task readable', () => {
+    const task = { status: 'running', runId: 'r1', spec: { env: { TOKEN: 'tok-9f8e7d6c' } } }
+    const [one, other] = [1, 2].map(() => ours.seal('task', 'a', task))
+    const { data, ...labels } = JSON.parse(one.slice(one.indexOf('{')))
+    expect(labels).toEqual({ status: 'running', runId: 'r1' })
+    expect(Buffer.from(data, 'base64').includes('tok-')).toBe(false)
+    expect(other).not.toBe(one)
+    expect(ours.open('task', 'a', other)).toEqual({ ok: true, value: task })
   })
+
+  test('opens the largest value, although its encrypted form is longer', () => {
+    const text = '密'.repeat((64 << 10) - 2)
+    expect(ours.open('event', 'a', ours.seal('event', 'a', text)).value === text).toBe(true)
+  })
+
+  test('decrypts bytes only in their place, unchanged and with the same secret', () => {
+    const sealed = ours.encrypt('piece', 'a', Buffer.from('rows'))
+    expect(String(ours.decrypt('piece', 'a', sealed))).toBe('rows')
+    expect(ours.decrypt('piece', 'b', sealed)).toBeNull()
+    expect(new Envelopes('another', 'default').decrypt('piece', 'a', sealed)).toBeNull()
+    for (const length of [0, 5, 20, sealed.length - 1])
+      expect(ours.decrypt('piece', 'a', sealed.subarray(0, length))).toBeNull()
+  })
+
+  test.each(['intent', 'manifest'] as const)(
+    'refuses an envelope (%s) with any changed character, without throwing',
+    async (purpose) => {
+      const sealed = ours.seal(purpose, 'req', { id: 'i', op: 'drain', nodeId: 'b' })
+      await fc.assert(
+        fc.property(
+          fc.nat(sealed.length - 1),
+          fc.string({ minLength: 0, maxLength: 3, unit: 'binary' }),
+          (at, insert) => {
+            const changed = sealed.slice(0, at) + insert + sealed.slice(at + 1)
+            fc.pre(changed !== sealed)
+            expect(ours.open(purpose, 'req', changed).ok).toBe(false)
+          },
+        ),
+        { numRuns: 500 },
+      )
+    },
+  )
 
   test('refuses random text, without throwing', async () => {
     await fc.assert(

@@ -1,9 +1,15 @@
 import type { Command } from 'commander'
 import type { Entries } from '../../../app/single-run/open-app.ts'
+import { addClusterFlags } from '../../input/cluster-flags.ts'
 import { addCode, addForegroundHost, addInitCluster, leaveAnyCluster, orAsWorker } from './add-host-commands.ts'
+import type { SecretFlags } from './change-secret.ts'
 import type { JoinFlags } from './membership.ts'
 
 const DATA_DIR = 'folder for tasks and runs'
+
+const SECRET = `
+Give the new secret with --secret-file or STAMPEDE_SECRET. Stop all nodes first. The Redis user needs all commands
+for this. If it is interrupted, repeat it before you start a node.`
 
 /** Adds `stampede cluster`. The code of each command is loaded only when it runs. */
 export function addCluster(program: Command, entries: Entries, done: (code: number) => void): void {
@@ -30,4 +36,8 @@ export function addCluster(program: Command, entries: Entries, done: (code: numb
     async (flags: JoinFlags) => (await import('./membership.ts')).leaveCluster(flags),
   )
   addCode(add('code', 'on the first host: print the join code again, or replace it'), entries, done)
+  addClusterFlags(add('secret', 'with your own Redis: set or change the secret, and keep tasks and runs'))
+    .option('--former-secret-file <file>', 'file with the secret so far (default: the cluster has none)')
+    .addHelpText('after', SECRET)
+    .action(async (flags: SecretFlags) => done(await (await import('./change-secret.ts')).changeSecretCommand(flags)))
 }
