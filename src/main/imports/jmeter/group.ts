@@ -171,7 +171,7 @@ export class GroupReader {
 
   #build(
     group: PlanElement,
-    { load, delay, isOnce, isOneLoop }: GroupLoad,
+    { load, delay, isOnce, isOneLoop, isTimed }: GroupLoad,
     groupSteps: GroupSteps,
     samplers: readonly Sampler[],
     written: WrittenFlow & { coded: GroupCode | undefined },
@@ -194,7 +194,7 @@ export class GroupReader {
     const transport = transportOf(sent, steps, values, notes)
     const { follow } = transport
     const draft: Draft = {
-      load: outlastsDuration(load, steps, flow) ? { ...load, cutOff: true } : load,
+      load: outlastsDuration(load, steps, flow) && !(isTimed && steps.length === 1) ? { ...load, cutOff: true } : load,
       steps: steps.map((step, i): StepSpec => {
         const sampler = sent.find(({ name }) => name === step.name)!
         const checks = [...(step.checks ?? []), ...timeChecks(sampler, sent, values)]

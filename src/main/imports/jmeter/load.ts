@@ -23,6 +23,8 @@ export interface GroupLoad extends GroupSize {
   isOnce: boolean
   /** Each user executes the thread group once, with a loop inside. */
   isOneLoop: boolean
+  /** A Runtime controller ends the load. It lets a request follow the pause that has begun. */
+  isTimed?: boolean
   /** Time until the group starts, in seconds. */
   delay: number
 }
@@ -69,7 +71,7 @@ export function threadGroupLoad(
   const iterations = isEndless ? Infinity : users * Math.max(1, Math.round(written)) * inside.loops
   const isOnce = iterations === users
   const isOneLoop = written === 1 && (inside.isEndless || inside.loops > 1)
-  const whole = { users, iterations, isOnce, isOneLoop, delay }
+  const whole = { users, iterations, isOnce, isOneLoop, delay, isTimed: seconds === timed }
   if (seconds === timed && users > 1 && rampTime > 0)
     return { load: endedAfter(inTurn(users, rampTime, timed), Math.min(endsAfter, scheduled || Infinity)), ...whole }
   const ramp = isOnce && waitForAll(inside.samplers[0], users, values) ? 0 : rampTime
