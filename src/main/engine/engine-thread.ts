@@ -152,11 +152,14 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
       if (second.last) setImmediate(() => close(plan, lane, ticker, hosted))
     },
   })
+  await Promise.all([ticker?.ready, atMost(WARM_LIMIT_MS, lane.warm(firstConnections(plan)))])
+  return run
+}
+
+function firstConnections(plan: ThreadPlan): number {
   // These lanes need one unused connection to find out whether the server sends a greeting first.
   const fewest = plan.lane === 'tcp' || plan.lane === 'websocket' ? 1 : 0
-  const connections = plan.isAdded === true && plan.load.model === 'closed' ? 0 : warmConnections(plan)
-  await Promise.all([ticker?.ready, atMost(WARM_LIMIT_MS, lane.warm(Math.max(fewest, connections)))])
-  return run
+  return Math.max(fewest, plan.isAdded === true && plan.load.model === 'closed' ? 0 : warmConnections(plan))
 }
 
 /** The code for scripts is loaded first, because loading it needs functions that a restricted thread lacks. */

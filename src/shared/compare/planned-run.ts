@@ -1,6 +1,7 @@
 import { roundedRate } from '../format.ts'
 import { msg } from '../messages/en/results.ts'
 import type { Message } from '../messages/message.ts'
+import { measuredMs } from '../results/run-length.ts'
 import { scenarioAsRun } from '../results/scenarios/scenario-as-run.ts'
 import type { Summary } from '../results/summary.ts'
 import { targetOf } from '../results/verdict/summarize.ts'
@@ -36,7 +37,9 @@ function otherPlan(base: Summary, ofBase: TaskSpec | null, spec: TaskSpec): Mess
     run: { ...targetOf(spec), model: load.model, ...(load.model === 'closed' && { users: peakUsers(load) }) },
     rate: { target: target && roundedRate(target) },
   }
-  const course = { durationMs: endMs, measuredFromMs: load.warmupMs, ...(isTimed && { plan: levelsOf(load, endMs) }) }
+  // Which seconds count as warm-up also depends on the other scenarios, so the course is then left to the run.
+  const isAllMeasured = load.warmupMs === 0 && measuredMs(base) === base.run.durationMs
+  const course = { durationMs: endMs, ...(isTimed && isAllMeasured && { plan: levelsOf(load, endMs) }) }
   return (
     otherPlans(base, [planned])[0] ??
     differenceOf({ summary: base, spec: ofBase }, { summary: { run: course, points: [] }, spec })

@@ -12,6 +12,12 @@ test('a task with the load of its baseline may run, also for longer', () => {
   expect(reasonFor({ buy: { ...buy, load: { rate: 51, duration: '2m' } }, browse })).toBeUndefined()
 })
 
+test('a scenario that starts later has the load of its own earlier run', () => {
+  const load = { startAfter: '10s', startRate: 5, stages: [{ duration: '10s', target: 50 }] }
+  const run = new ScenarioRun({ browse, buy: { ...buy, load } }, [])
+  expect(whyNotPlannedAlike({ summary: run.until(20).end(), spec: null }, run.run.spec)).toBeNull()
+})
+
 test.each([
   [{ rate: 80, duration: '20s' }, /buy.*50 req\/s and 80 req\/s/],
   [{ connections: 5, duration: '20s' }, /buy.*the other has virtual users/],
