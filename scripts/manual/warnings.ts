@@ -161,8 +161,7 @@ export function warningsPage(): string[] {
     '# Warnings',
     'A warning makes the headline amber: *Passed with warnings* or *Finished with warnings*. It changes neither the exit ' +
       'code nor `verdict`. To accept only runs without warnings, check that `ending.outcome` is `passed`. Advice from ' +
-      'before the run, such as an option without effect, is in `ending.remarks` and leaves the headline as it is. ' +
-      'A result of an earlier release keeps the warnings that it got, also those that are not listed here.',
+      'before the run, such as an option without effect, is in `ending.remarks` and leaves the headline as it is.',
     ...Object.entries(WARNINGS)
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .flatMap(([kind, sentences]) => [`## ${kind}`, sentences.join(' ')]),
