@@ -205,7 +205,7 @@ export const POSTMAN_COLLECTIONS: Record<string, PostmanCollection> = {
   ]),
   placeholders: once(
     [post('/templates/{{kind}}?of={{plant}}', json('{"text":"Dear {{1}}, your {{plant}} has come. {{greeting}}"}'))],
-    { warns: /\{\{kind\}\}, \{\{plant\}\}, \{\{1\}\}, \{\{First Name\}\}.*sent as written/ },
+    {},
     pairs({ greeting: 'Bye, {{First Name}}' }),
   ),
   'tokens and keys without a value': once(
@@ -216,10 +216,9 @@ export const POSTMAN_COLLECTIONS: Record<string, PostmanCollection> = {
     ],
     { warns: /\{\{hookSecret\}\}.*This secret has no value/ },
   ),
-  'a placeholder that a script asks for': once(
-    [get('/{{plant}}/{{has}}', '', {}, "pm.variables.set('has', String(pm.variables.get('plant')))")],
-    { warns: /\{\{plant\}\}.*sent as written/ },
-  ),
+  'a placeholder that a script asks for': once([
+    get('/{{plant}}/{{has}}', '', {}, "pm.variables.set('has', String(pm.variables.get('plant')))"),
+  ]),
   'what Postman does not send either': once(
     [
       {

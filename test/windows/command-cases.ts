@@ -153,7 +153,7 @@ function fileCases({ url, received }: Target): Cases {
       const info = { name: 'Login', schema: 'https://schema.getpostman.com/json/collection/v2.1.0/collection.json' }
       const request = { method: 'POST', url, body: { mode: 'raw', raw: '{{username}} {{path}}' } }
       write('login.json', JSON.stringify({ info, item: [{ name: 'Log in', request }] }))
-      await expectEnd(cmd(`stampede run login.json ${ONCE}`), 0, 'sent as written')
+      await expectEnd(cmd(`stampede run login.json ${ONCE}`), 0)
       await expectEnd(cmd(`stampede run "${url}/{{env.username}}" ${ONCE}`), 2, 'username')
       assert.deepEqual(received, ['/ {{username}} {{path}}'])
     },

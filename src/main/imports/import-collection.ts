@@ -1,10 +1,12 @@
 import { posix } from 'node:path'
 import type { CollectionFormat } from '../../shared/imports/collection-formats.ts'
+import { asksForServer, asksForValue } from '../../shared/imports/reasons.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
 import { isJson, record } from './common/foreign.ts'
 import { flaggedValues } from './common/given-values.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from './common/notes.ts'
 import { parsePostman } from './postman/postman.ts'
+import { RequestNotes } from './postman/request-notes.ts'
 import { BoundedFiles } from './collections/bounded-files.ts'
 import { below, givenTree, joined, parentOf, withOpenedText, type FileTree } from './collections/file-tree.ts'
 import { collectionOfFile, collectionOfFolder, type FoundCollection } from './find-collection.ts'
@@ -63,13 +65,13 @@ async function importFound(
   const files = bounded.from(root)
   const name = alone !== undefined && part !== '' ? part : posix.basename(root) || bounded.tree.name
   const opened = { files, name, part }
-  const notes = new ImportNotes()
-  if (alone === 'lost') notes.skip(name, 'no-collection')
+  const ofReader = new RequestNotes()
+  if (alone === 'lost') ofReader.skip(name, 'no-collection')
   const names = reader.environments(opened)
-  const environment = chosenEnvironment(names, reader.defaultEnvironment?.(opened), options, notes)
+  const environment = chosenEnvironment(names, reader.defaultEnvironment?.(opened), options)
   const given = new Map(Object.entries(flaggedValues(options.environments)))
   const { machine, omitsKeys } = options
-  const read = await reader.read(opened, { environment, given, machine, omitsKeys, notes })
+  const read = await reader.read(opened, { environment, given, machine, omitsKeys, notes: ofReader })
   requireOwn(options.environmentFile, bounded, names)
   const own = [asExported('environment', read.environment, environment), asExported('globals', read.globals)]
   const { shared, adapter, plainLines } = read
@@ -83,6 +85,11 @@ async function importFound(
     { tool: format === 'postman-yaml' ? 'postman' : format, shared, adapter, plainLines },
   )
   const whole = read.completed?.(found.spec) ?? found.spec
+  const notes = new ImportNotes()
+  ofReader.repeatIn(notes, found.unsent)
+  const lacks = found.notes.skipped.some(({ sentence }) => asksForValue(sentence) || asksForServer(sentence))
+  if (lacks && environment === undefined && names.length > 1 && !hasChosen(options))
+    notes.skip(names.join(', '), 'environment-open')
   for (const [path, why] of bounded.unread) {
     const rest = below(root, path)
     if (rest !== null && alone !== 'file') notes.skip(rest || name, 'unreadable', { why })
@@ -100,19 +107,21 @@ function chosenEnvironment(
   names: readonly string[],
   usual: string | undefined,
   { environment, environmentFile, environments = [] }: CollectionOptions,
-  notes: ImportNotes,
 ): string | undefined {
   const wanted = environment ?? (environmentFile && posix.parse(environmentFile.path.replaceAll('\\', '/')).name)
   if (wanted === '') return undefined
   if (wanted === undefined) {
     if (environments.some(isEnvironmentFile)) return undefined
     if (usual !== undefined && names.includes(usual)) return usual
-    if (names.length > 1) notes.skip(names.join(', '), 'environment-open', { name: names[0]! })
     return names.length === 1 ? names[0] : undefined
   }
   const found = names.includes(wanted) ? wanted : names.find((one) => one.toLowerCase() === wanted.toLowerCase())
   if (found === undefined) throw unknownEnvironment(environmentFile?.path ?? wanted, names)
   return found
+}
+
+function hasChosen({ environment, environments = [] }: CollectionOptions): boolean {
+  return environment !== undefined || environments.some(isEnvironmentFile)
 }
 
 /** Unlike globals, and the single values of `--env`. */

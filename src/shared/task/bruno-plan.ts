@@ -24,6 +24,8 @@ export interface BeforePlan {
   host?: { written: string; filled: string }
   /** The body is a file, in which no variables are filled in. */
   sendsFile?: true
+  /** A file of its form that did not exist. The request is not sent, and fails. */
+  missingFile?: string
   encodeUrl?: true
   /** The end of the URL from `#`, which `encodeUrl` makes a part of the request. */
   fragment?: string
@@ -64,14 +66,10 @@ export interface CalledRequest {
   after: AfterPlan
 }
 
-/** The members of `bru` that the adapter has. */
-export const OF_BRU: readonly string[] =
-  `getVar setVar hasVar deleteVar getAllVars deleteAllVars getEnvVar setEnvVar hasEnvVar
-  deleteEnvVar getAllEnvVars deleteAllEnvVars getGlobalEnvVar setGlobalEnvVar hasGlobalEnvVar deleteGlobalEnvVar
-  getAllGlobalEnvVars deleteAllGlobalEnvVars getCollectionVar setCollectionVar hasCollectionVar deleteCollectionVar
-  getAllCollectionVars deleteAllCollectionVars getFolderVar getRequestVar getProcessEnv getOauth2CredentialVar
-  resetOauth2Credential interpolate getEnvName getCollectionName cwd isSafeMode sleep setNextRequest runner sendRequest
-  runRequest cookies getTestResults getAssertionResults visualize clearVisualizations utils`.split(/\s+/)
+/** The module that stands for an npm package of the collection. */
+export function packageModule(specifier: string): string {
+  return `packages/${specifier.replaceAll('/', '+')}.js`
+}
 
 /** What its scripts can require besides the libraries of all code. */
 export const BRUNO_LIBRARIES = ['ajv-formats', 'axios', 'nanoid'] as const

@@ -141,9 +141,21 @@ export function mapFlowCode<Parts>(
   }) as Parts
 }
 
-/** Whether the task executes JavaScript of its author, and so needs a restricted process and `--allow-scripts`. */
+/** Whether the task needs the restricted process. */
 export function hasCode(spec: WithCode & { script?: object | undefined }): boolean {
   return spec.script !== undefined || hasStepCode(spec)
+}
+
+/** Whether it executes JavaScript of its author, and so needs `--allow-scripts`. Steps from Postman may have none. */
+export function needsScriptRights(spec: WithCode & { script?: object | undefined }): boolean {
+  const { script, code = {}, steps = [], flow, scenarios = {} } = spec
+  return (
+    script !== undefined ||
+    Object.keys(code).some((key) => key !== 'variables' && key !== 'servers') ||
+    steps.some(({ before, after }) => isExecuted(before) || isExecuted(after)) ||
+    hasFlowCode(flow) ||
+    Object.values(scenarios).some(needsScriptRights)
+  )
 }
 
 /** Where a script is written. */

@@ -45,6 +45,20 @@ test('code runs on the workers that allow it, with few rights and the values of 
   expectRefused(['worker'])
 })
 
+test('a collection without scripts runs on any worker, also with the random values of Postman', async ({
+  cluster,
+  terminal,
+}) => {
+  const { url, seen } = await serveRequests()
+  const { folder } = await rightsProbe()
+  const file = join(folder, 'cities.json')
+  writeFileSync(file, JSON.stringify({ item: [{ name: 'city', request: `${url}?city={{$randomCity}}` }] }))
+  await cluster.worker('careful')
+  const flags = ['--users', '1', '-n', '2', '--workers', '1', '--no-local-load', '--allow-saturated']
+  expect(await terminal.run('run', file, ...flags)).toMatchObject({ code: 0 })
+  expect(seen.map(({ path }) => /^\/\?city=\w/.test(path))).toEqual([true, true])
+})
+
 const USERS = 20
 const SECRET = 'open-sesame-42'
 const SCOPES = ['environment', 'collectionVariables', 'globals']

@@ -67,9 +67,7 @@ test('of several environments, none is used until one is chosen by its name or i
   const at = repository({ ...FILES, ...environment('prod') })
   await expect(read(at())).rejects.toMatchObject({ hint: expect.stringContaining('--env dev, --env prod') })
   await expect(read(at(), 'test')).rejects.toMatchObject({ hint: 'Available: dev, prod.' })
-  expect((await read(at(), 'base=http://given.test', 'apiKey=k')).warnings).toEqual([
-    expect.stringContaining('None of these environments is used'),
-  ])
+  expect((await read(at(), 'base=http://given.test', 'apiKey=k')).warnings).toEqual([])
   for (const chosen of ['PROD', at('postman/environments/prod.environment.yaml')])
     expect(await read(at(), chosen)).toMatchObject({ secrets: { apiKey: 'of-prod' }, warnings: [] })
   expect((await read(at(), 'prod', 'base=http://given.test')).urls[0]).toBe('http://given.test/')

@@ -73,7 +73,7 @@ export function sameAsBruno(collection: BrunoCollection, stored: BrunoOutcome): 
       assert.deepEqual(ours.sent, theirs.sent, ours.sent.length === 0 ? new Error(ours.output) : undefined)
       assert.deepEqual(ourVerdicts(folder).toSorted(), theirs.verdicts)
       assert.equal(ours.code, fails ? 99 : 0, ours.output)
-      assert.doesNotMatch(ours.output, /^warning:(?! --env|.*request\.body)/m)
+      assert.doesNotMatch(ours.output, /^warning:(?! --env|.*sent in quotes)/m)
     }
     return `${theirs.sent.length} requests, ${theirs.verdicts.length} tests, ${fails ? 'failed' : 'passed'}`
   }

@@ -9,8 +9,8 @@ function fileCase(name: string, comparison: Comparison, others: Record<string, s
   return sameAsHttpyac({ 'main.http': text, ...others }, comparison)
 }
 
-const failing = (check: string, isPlain = true): Case =>
-  sameAsHttpyac({ 'main.http': `GET BASE/login\n\n${check}\n\n###\nGET BASE/next\n` }, { fails: true, isPlain })
+const failing = (check: string): Case =>
+  sameAsHttpyac({ 'main.http': `GET BASE/login\n\n${check}\n\n###\nGET BASE/next\n` }, { fails: true, isPlain: false })
 
 export const cases: Cases = {
   'rest-client': fileCase('rest-client', { isPlain: true }, { '.env': 'SHOP_PASSWORD="s3 cret"\n' }),
@@ -30,7 +30,7 @@ export const cases: Cases = {
   ),
   httpyac: fileCase(
     'httpyac',
-    { isPlain: true },
+    { isPlain: false },
     { 'auth.http': '@user = ada\n###\n# @name login\nPOST BASE/login\n' },
   ),
   'httpyac-scripts': fileCase('httpyac-scripts', { isPlain: false }, { '.env': 'SIGNING_KEY=k1\n' }),
@@ -38,5 +38,5 @@ export const cases: Cases = {
   'only-a-request': sameAsHttpyac({ 'main.http': 'GET BASE/items/:id\nX-Id: 1\n' }, { isPlain: true, isList: true }),
   'wrong-status': failing('?? status == 201'),
   'wrong-member': failing('?? body zip == 1234'),
-  'wrong-test': failing('> {% client.test("id", () => client.assert(response.body.id === 2)) %}', false),
+  'wrong-test': failing('> {% client.test("id", () => client.assert(response.body.id === 2)) %}'),
 }

@@ -98,6 +98,7 @@ export class BrunoRequest implements AxiosRequest {
     const values = Object.entries(this.#filledAuth(variables)).map(([key, value]) => ({ key, value }))
     if (body === undefined && this.data != null && this.data !== '' && /^(?:GET|HEAD)$/i.test(this.method))
       throw new Error(`a script cannot add a body to a ${this.method} request; give the request a body`)
+    if (typeof this.data !== 'string' && this.data !== FILE) this.#addBoundary()
     writeLikeAxios(model, this.data === FILE ? { ...this.#plain(), data: undefined } : this.#plain(), this.#omitted)
     const auth = /^(?:noauth|basic|bearer|apikey)$/.test(type) ? undefined : { type, [type]: values }
     return Object.assign(model, { auth }, this.data === FILE && { body })
@@ -153,6 +154,14 @@ export class BrunoRequest implements AxiosRequest {
       getTimeout: () => undefined,
     }
     return req
+  }
+
+  /** Bruno makes a form for any multipart type, even of nothing. */
+  #addBoundary(): void {
+    const name = Object.keys(this.headers).findLast((one) => one.toLowerCase() === 'content-type') ?? ''
+    const type = headerIn(this.headers, 'content-type') ?? ''
+    if (/^\s*multipart\/(?!.*boundary=)/is.test(type) && bytesIn(this.data) === undefined)
+      this.headers[name] = `${type}; boundary=${'-'.repeat(26)}${randomBytes(12).toString('hex')}`
   }
 
   #plain(): AxiosRequest {

@@ -1,6 +1,6 @@
 import * as chai from 'chai'
 import { randomBytes } from 'node:crypto'
-import type { BRUNO_LIBRARIES } from '../../../shared/task/bruno-plan.ts'
+import { packageModule, type BRUNO_LIBRARIES } from '../../../shared/task/bruno-plan.ts'
 import { findCodeModule, isRelativeModule } from '../../../shared/task/code-modules.ts'
 import { axiosOf, sendLikeAxios, type AxiosConfig, type AxiosResponse } from './bruno-axios.ts'
 import { nanoid } from './bruno-variables.ts'
@@ -117,8 +117,9 @@ export class BrunoSandbox {
   /** A file of the collection is executed again in each sandbox, and sees its names. */
   require(specifier: string, from: string): unknown {
     if (Object.hasOwn(LIBRARIES, specifier)) return LIBRARIES[specifier]!(this)
-    if (!isRelativeModule(specifier)) return requireLibrary(specifier)
     const { modules } = this.user.surroundings
+    if (modules.has(packageModule(specifier))) return modules.require(`./${packageModule(specifier)}`)
+    if (!isRelativeModule(specifier)) return requireLibrary(specifier)
     const name = findCodeModule(specifier, from, (one) => modules.has(one))
     if (name === undefined) throw new Error(`Cannot find module '${specifier}'.`)
     if (!this.#modules.has(name)) {

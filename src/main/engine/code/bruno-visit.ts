@@ -53,13 +53,14 @@ export class BrunoVisit {
 
   /** Returns the request to send. Null if it is skipped, or if there was an error, which is reported. */
   *before(): Work<Sdk.Request | null> {
-    const { scripts, oauth2 } = this.#plan
+    const { scripts, oauth2, missingFile } = this.#plan
     if (!(yield* this.#execute(scripts, 'before'))) return null
     if (this.isSkipped) {
       this.next = undefined
       return null
     }
     try {
+      if (missingFile !== undefined) throw new Error(`there is no file ${missingFile} to upload`)
       this.request.fill(this.#variables)
       if (oauth2 !== undefined) yield* this.#authorize(oauth2)
       withoutCookiesOf(this.#around.user.variables.iteration.jar, this.request.url, this.request.headers)

@@ -111,6 +111,8 @@ class Bruno {
   /** Unlike in Postman, the first request with a name counts, and an unknown name changes nothing. */
   #chooseNext({ next, isStopped }: BrunoVisit): void {
     const { context } = this.#user.running
+    // `stopExecution` ends a whole `bru run`, for which each user stands.
+    if (isStopped) this.#user.variables.iteration.user.isStopped = true
     if (isStopped || next === null) return context.setNext(null)
     if (next === undefined) return
     const step = this.#thread.steps.find(({ postman }) => postman?.name === next)

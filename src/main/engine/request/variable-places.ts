@@ -1,4 +1,5 @@
 import { fieldEncoder, partEncoder, UnwritableText } from '../../content/encode-text.ts'
+import { encodeFormField } from '../../../shared/task/request/form-text.ts'
 import { errorReason } from '../../../shared/errors.ts'
 import { LaneFailure } from '../transport/common/failure.ts'
 import { VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
@@ -138,7 +139,7 @@ const NEXT_CDATA = ']]><![CDATA['
 export function placeInBody(contentType: string, before: string): Place {
   const type = contentType.toLowerCase()
   if (type.startsWith('multipart/')) return placeInPart(before)
-  if (type.includes('x-www-form-urlencoded')) return fieldEncoder(type) ?? inUrl
+  if (type.includes('x-www-form-urlencoded')) return fieldEncoder(type) ?? encodeFormField
   if (/\bxml\b/.test(type) || (type === '' && /^\s*<[?!a-z]/i.test(before)))
     return before.lastIndexOf('<![CDATA[') > before.lastIndexOf(']]>') ? inCdata : inXml
   // One JSON document, or one per line (ndjson, jsonl, json-seq). gRPC messages are written as JSON and encoded

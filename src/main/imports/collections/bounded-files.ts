@@ -8,6 +8,8 @@ import { refusal } from '../common/notes.ts'
 import { below, joined, parentOf, type FileTree, type TreeEntry } from './file-tree.ts'
 import type { CollectionFiles } from './reader.ts'
 
+export const NO_SUCH_FILE = 'there is no such file'
+
 const MAX_ENTRIES = 200_000
 const MAX_FILES = 10_000
 const MAX_BYTES = 64 * 2 ** 20
@@ -25,6 +27,8 @@ export class BoundedFiles {
   /** The links that were not followed, and the folders that could not be listed, with the reason. */
   readonly unread = new Map<string, string>()
   readonly #lists = new Map<string, Map<string, TreeEntry>>()
+  /** The lists of folders with their `node_modules`. */
+  readonly #withPackages = new Map<string, TreeEntry[]>()
   #entries = 0
   #files = 0
   #bytes = 0
@@ -51,12 +55,37 @@ export class BoundedFiles {
         return isOwn || !posix.basename(path).startsWith('.') ? this.#text(path) : null
       },
       named: (written) => this.#named(root, written.replaceAll('\\', '/')),
+      ofPackage: (written) => this.#ofPackage(root, joined(root, written)),
     }
+  }
+
+  #ofPackage(root: string, path: string): string | null {
+    const own = below(root, path) ?? below(this.tree.own, path)
+    if (own === null || !/(?:^|\/)node_modules\//.test(own) || /(?:^|\/)\./.test(own)) return null
+    let entry: TreeEntry | undefined = { name: '', isFolder: true }
+    let folder = ''
+    for (const name of path.split('/')) {
+      if (entry?.isFolder !== true) return null
+      entry = this.#withPackages
+        .getOrInsertComputed(folder, (one) => this.#listed(one))
+        .find((one) => one.name === name)
+      folder = joined(folder, name)
+    }
+    const bytes = entry?.isFolder === false && entry.link !== 'outside' ? this.#bytesOf(path) : null
+    return bytes && new TextDecoder().decode(bytes)
   }
 
   #text(path: string): string | null {
     const known = this.texts.get(path)
     if (known !== undefined || this.#entry(path)?.isFolder !== false) return known ?? null
+    const bytes = this.#bytesOf(path)
+    if (bytes === null) return null
+    const text = decodeText(bytes, this.tree.shown(path)).replace(/\r\n?/g, '\n')
+    this.texts.set(path, text)
+    return text
+  }
+
+  #bytesOf(path: string): Uint8Array | null {
     let bytes: Uint8Array | null
     try {
       bytes = this.tree.read(path, MAX_OF_TEXT)
@@ -64,11 +93,8 @@ export class BoundedFiles {
       const values = { path: this.tree.shown(path), reason: (error as Error).message }
       throw refusal(msg('collection.unreadable', values), msg('collection.openPart'))
     }
-    if (bytes === null) return null
-    this.#count(bytes)
-    const text = decodeText(bytes, this.tree.shown(path)).replace(/\r\n?/g, '\n')
-    this.texts.set(path, text)
-    return text
+    if (bytes !== null) this.#count(bytes)
+    return bytes
   }
 
   #named(root: string, written: string): Uint8Array {
@@ -82,7 +108,7 @@ export class BoundedFiles {
     const entry = this.#entry(path)
     if (entry?.isFolder === true) throw new Error('it is a folder')
     const bytes = entry === undefined ? null : this.tree.read(path, MAX_BODY_BYTES)
-    if (bytes === null) throw new Error(this.unread.get(path) ?? 'there is no such file')
+    if (bytes === null) throw new Error(this.unread.get(path) ?? NO_SUCH_FILE)
     this.#count(bytes)
     return bytes
   }

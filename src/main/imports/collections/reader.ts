@@ -1,5 +1,5 @@
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { RequestNotes } from '../postman/request-notes.ts'
 import type { AdapterCode, PlainLines } from '../postman/request.ts'
 
 /**
@@ -32,6 +32,8 @@ export interface CollectionFiles {
    * Error whose message is the reason, for `notes.skip(what, 'unreadable', { why })`.
    */
   named(path: string): Uint8Array
+  /** The text of a file within a `node_modules` of the collection or its repository; null if there is none. */
+  ofPackage(path: string): string | null
 }
 
 export interface OpenedCollection {
@@ -79,7 +81,7 @@ export interface ReadOptions {
   /** For a task file, which may be committed: it gets no private key and no passphrase. */
   omitsKeys?: boolean | undefined
   /** For all that affects the load and is not in the returned collection. */
-  notes: ImportNotes
+  notes: RequestNotes
 }
 
 /** Both methods throw only AppError `bad-input`, see `refusal`. */

@@ -21,8 +21,8 @@ export interface ChosenEnvironment {
 const MAX_DEPTH = 20
 
 /**
- * Merges the variables of the base environment, the chosen environment and other files. If none is chosen, it is
- * unknown which one Insomnia used, so the environments only fill in variables that have no value yet.
+ * Merges the variables of the base environment, the chosen environment and other files. Of several environments, none
+ * is used until the user chooses, because it may be that of production.
  */
 export async function chosenEnvironment(
   { base, others }: InsomniaFile,
@@ -31,16 +31,12 @@ export async function chosenEnvironment(
   const only = others.length === 1 ? others[0]!.data : null
   const chosen = environment === undefined ? only : namedEnvironment(environment, others)
   const files = await Promise.all(environments.toReversed().map(variablesOfFile))
-  const gaps = chosen === null ? others.map(({ data }) => data) : []
   const variables = new Map([base, chosen ?? {}].flatMap((data) => variablesIn(data)))
-  for (const [path, value] of gaps.flatMap((data) => variablesIn(data)))
-    if (!variables.get(path)) variables.set(path, value)
   for (const [path, value] of files.flatMap((data) => variablesIn(data))) variables.set(path, value)
   const merged = (...layers: Foreign[]): Foreign => Object.fromEntries(layers.flatMap((one) => Object.entries(one)))
-  const filled = (data: Foreign): Foreign => Object.fromEntries(Object.entries(data).filter(([, one]) => one !== ''))
   return {
     variables,
-    base: chosen === null ? merged(base, ...[...gaps.toReversed(), base].map(filled), ...files) : base,
+    base: chosen === null ? merged(base, ...files) : base,
     name: others.find(({ data }) => data === chosen)?.name,
     chosen: chosen && merged(chosen, ...files),
     unused: environment === undefined && others.length > 1 ? others.map(({ name }) => name) : [],

@@ -1,9 +1,10 @@
+import { asksForServer, asksForValue } from '../../../shared/imports/reasons.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { accounted, noteUnread, tracked } from '../common/accounting.ts'
 import { record, text, type Foreign } from '../common/foreign.ts'
 import { flaggedValues } from '../common/given-values.ts'
-import { refusal, type Found, type ImportNotes, type ImportOptions } from '../common/notes.ts'
-import { parsePostman } from '../postman/postman.ts'
+import { gapOfMethod, refusal, type Found, type ImportNotes, type ImportOptions } from '../common/notes.ts'
+import { parsePostman, type FoundInCollection } from '../postman/postman.ts'
 import type { PlainValue } from '../postman/request.ts'
 import { chosenEnvironment, declaredVariables, variablesIn, type Variables } from './environments.ts'
 import { postmanRequest } from './request.ts'
@@ -36,11 +37,10 @@ export async function parseInsomnia(exported: unknown, options: ImportOptions): 
   if (sent.length === 0) throw refusal(msg('insomnia.noRequests'), msg('insomnia.exportCollection'))
   const environment = await chosenEnvironment(file, options)
   const { variables, unused } = environment
-  const unknown = new Set<string>()
   const setByScripts = new Set(sent.flatMap((leaf) => namesSetIn(scriptsAround(leaf))))
-  const templates = new Templates(variables, setByScripts, (written) => unknown.add(written))
+  const templates = new Templates(variables, setByScripts)
   const plainLines = new Map<string, PlainValue>()
-  const item = collectionItems(sent, file, variables, templates, { ...options, plainLines })
+  const { item, unknown } = collectionItems(sent, file, variables, templates, { ...options, plainLines })
   const found = parsePostman(
     { info: { name: file.name }, item },
     { ...options, environments: [] },
@@ -56,11 +56,12 @@ export async function parseInsomnia(exported: unknown, options: ImportOptions): 
   const used = new Set(sent.flatMap(({ folders }) => folders))
   for (const folder of foldersIn(file.items)) if (!used.has(folder)) accounted(folder.fields)
   for (const leaf of leaves) if (!sent.includes(leaf)) noteLeaf(leaf, found.notes)
-  for (const written of unknown) found.notes.skip(written, 'dynamic')
-  if (unused.length > 0) found.notes.skip(unused.join(', '), 'environment', { name: unused[0]! })
+  for (const { leaf, written } of unknown) noteTag(leaf, written, found)
+  const lacks = found.notes.skipped.some(({ sentence }) => asksForValue(sentence) || asksForServer(sentence))
+  if (unused.length > 0 && lacks) found.notes.skip(unused.join(', '), 'environment-open')
   if (file.cookies.length > 0) found.notes.skip(file.cookies.join(', '), 'stored-cookies')
   noteUnread(document, NO_EFFECT, found.notes)
-  return { ...found, namedEnvironments: file.others.map(({ name }) => name) }
+  return { ...found, namedEnvironments: file.others.map(({ name }) => name), environment: environment.name }
 }
 
 function leavesIn(items: readonly InsomniaItem[], folders: readonly InsomniaItem[]): Leaf[] {
@@ -89,6 +90,12 @@ function noteFolderVariables(leaf: Leaf, declared: Variables, notes: ImportNotes
       if (read.includes(name) && declared.get(name) !== value) notes.skip(`${folder}: _.${name}`, 'missing-api')
 }
 
+function noteTag({ item, folders }: Leaf, what: string, { notes, unsent }: FoundInCollection): void {
+  const step = [...folders, item].map(({ name }) => name).join(' / ')
+  const gap = gapOfMethod(text(item.fields['method']) ?? 'GET')
+  if (!unsent.has(step)) notes.skip({ what, step, gap }, 'dynamic')
+}
+
 /** Reports a request that cannot be sent. */
 function noteLeaf({ item, folders }: Leaf, notes: ImportNotes): void {
   accounted(item.fields)
@@ -102,7 +109,7 @@ function collectionItems(
   variables: Variables,
   templates: Templates,
   { readFile, plainLines }: Pick<TagPlace, 'readFile' | 'plainLines'>,
-): object[] {
+): { item: object[]; unknown: { leaf: Leaf; written: string }[] } {
   const responses = new ResponseValues(
     leaves.map(({ item }) => item),
     plainLines,
@@ -122,7 +129,10 @@ function collectionItems(
     })
     const around = folders.map(({ fields }): Foreign => fields)
     const request = postmanRequest(item.fields, around, (written) => templates.translated(written, scope, tag))
-    return { item, folders, request, before }
+    // Those of disabled headers and parameters are not sent.
+    const sent = JSON.stringify(request, (_, value: unknown) => (record(value)['disabled'] === true ? null : value))
+    const tags = templates.unknown.splice(0).filter((one) => sent.includes(JSON.stringify(one).slice(1, -1)))
+    return { item, folders, request, before, tags }
   })
   // This needs a second pass, because the first one finds out which values are taken from each response.
   const items = read.map(({ item, folders, request, before }): CollectionItem => {
@@ -136,7 +146,8 @@ function collectionItems(
       after: [responses.scriptOf(item.id).join('\n'), own.join('\n'), text(item.fields['afterResponseScript']) ?? ''],
     }
   })
-  return inOrder(items).map(postmanItem)
+  const unknown = read.flatMap((leaf) => leaf.tags.map((written) => ({ leaf, written })))
+  return { item: inOrder(items).map(postmanItem), unknown }
 }
 
 /** Wraps each request in its own copy of its folders, because requests may have been reordered. */

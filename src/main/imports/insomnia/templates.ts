@@ -22,15 +22,14 @@ export type TagReader = (
 export class Templates {
   /** All variables that were used, with their values, as Postman declares them. */
   readonly declared = new Map<string, string>()
-  readonly #unknown: (written: string) => void
+  /** The templates that have no equivalent. */
+  readonly unknown: string[] = []
   readonly #ofEnvironment: Variables
   readonly #setByScripts: ReadonlySet<string>
 
-  /** @param unknown is called with each template that has no equivalent. */
-  constructor(ofEnvironment: Variables, setByScripts: ReadonlySet<string>, unknown: (written: string) => void) {
+  constructor(ofEnvironment: Variables, setByScripts: ReadonlySet<string>) {
     this.#ofEnvironment = ofEnvironment
     this.#setByScripts = setByScripts
-    this.#unknown = unknown
   }
 
   /** @param scope the variables at this place. */
@@ -46,7 +45,7 @@ export class Templates {
   }
 
   #left(whole: string): string {
-    this.#unknown(whole)
+    this.unknown.push(whole)
     return whole
   }
 

@@ -48,6 +48,8 @@ export class DeclaredVariables {
   environmentName: string | undefined
   /** The tool sends a variable without a value as it is written. The others refuse to send the request. */
   sendsPlaceholders = false
+  /** The chosen environment has given some request its server. */
+  hasServer = false
   /** Values of `--env` whose names the collection does not contain. They may mean a variable by its name in the task. */
   readonly unnamed: Set<string> = new Set()
   readonly #tokens = new Set<string>()
@@ -57,6 +59,15 @@ export class DeclaredVariables {
     const isPassword = this.#passwords.has(name) || isPasswordName(name) || OTHER_PASSWORD.test(name)
     if (isPassword || !this.sendsPlaceholders) return 'no-value'
     return this.#tokens.has(name) || isSecretVariable(name) ? 'secret-as-written' : 'as-written'
+  }
+
+  /**
+   * The variable that a host lacks, if its request fails while the others are sent, as in its tool. Otherwise such a host
+   * refuses the run.
+   */
+  failingHost(resolved: string): string | undefined {
+    const [name] = this.hasServer && this.sendsPlaceholders ? variableNamesIn(resolved) : []
+    return name !== undefined && this.find(name) === undefined && this.lackOf(name) !== 'no-value' ? name : undefined
   }
 
   /** The variables in a password, a token or a key are secrets whatever their names, and so are those in their values. */

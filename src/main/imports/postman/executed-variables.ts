@@ -84,6 +84,8 @@ export class ExecutedVariables implements RequestTexts {
     if (name === '$openingBraces') return literally('{{')
     if (name.includes('"') && name.includes("'")) return literally(written)
     this.#use(name)
+    if (name.startsWith('$') && !DYNAMIC.test(name) && !this.#declared.find(name) && !this.#isLate(name))
+      this.#notes.skip(written, this.#declared.sendsPlaceholders ? 'no-such-variable' : 'dynamic')
     return `{{pm ${/^[\w$.-]+$/.test(name) ? name : name.includes('"') ? `'${name}'` : `"${name}"`}}}`
   }
 
@@ -101,7 +103,12 @@ export class ExecutedVariables implements RequestTexts {
   }
 
   laterServer(written: string): string | null {
-    return this.isKnownLater(written) ? this.server : null
+    return this.isKnownLater(written) || this.failingHost(written) !== undefined ? this.server : null
+  }
+
+  /** See `DeclaredVariables.failingHost`. */
+  failingHost(written: string): string | undefined {
+    return this.isKnownLater(written) ? undefined : this.#declared.failingHost(this.resolved(written))
   }
 
   /** Whether scripts or rows of data give a value to all variables that have none. */
@@ -150,8 +157,6 @@ export class ExecutedVariables implements RequestTexts {
       if (this.#isLate(name)) continue
       if (text === '' && isSecret === true)
         this.#notes.skip(`{{${name}}}`, 'empty-secret', { name: this.values.nameOf(name, true) })
-      else if (text === undefined && name.startsWith('$') && !DYNAMIC.test(name))
-        this.#notes.skip(`{{${name}}}`, 'dynamic')
       else if (text !== undefined || !looksLikeVariable(name)) continue
       else if (this.#setsAnyName) this.#notes.skip(`{{${name}}}`, 'perhaps-set')
       else if (!this.#scopes['environment']!.has(name)) this.#missing(name, this.#declared.lackOf(name))

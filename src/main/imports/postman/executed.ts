@@ -19,13 +19,15 @@ export function executedSteps(leaves: readonly Leaf[], conversion: Conversion): 
   const levels = [...new Set(leaves.flatMap(({ scripts }) => scripts))]
   const scripts = [...new Set(levels.flatMap(({ before, after }) => [...before, ...after]))]
   const joined = scripts.join('\n')
-  for (const level of levels) noteMissingApi(level, joined, notes)
+  for (const level of levels) noteMissingApi(level, joined, stepsWith(level, leaves), notes)
   const texts = [...scripts, ...Object.values(adapter?.modules ?? {})]
   const variables = new ExecutedVariables(declared, texts, notes, adapter)
   variables.server = firstServer(leaves, texts, conversion)
   const steps = leaves.map((leaf) => {
     const step = postmanStep(leaf, variables, conversion)
     variables.server = step.address.origin ?? variables.server
+    const unknown = step.address.origin === null ? variables.failingHost(step.address.front.text) : undefined
+    if (unknown !== undefined) notes.skip(leaf.name, 'host-fails', { name: unknown })
     return { ...step, origin: originOf(step, variables, conversion.options.server) }
   })
   const auths = authsOf(steps, leaves, variables, conversion)
@@ -66,6 +68,10 @@ export function executedSteps(leaves: readonly Leaf[], conversion: Conversion): 
   return { requests, around: { vars, env, code, ...auths.ofTask }, empty, defaults }
 }
 
+function stepsWith(level: Scripts, leaves: readonly Leaf[]): () => string[] {
+  return () => leaves.flatMap(({ name, scripts }) => (scripts.includes(level) ? name : []))
+}
+
 function nameLine({ environmentName }: DeclaredVariables): string | undefined {
   return environmentName && `pm.environment.name = ${JSON.stringify(environmentName)}`
 }
@@ -77,7 +83,7 @@ function originOf(
   server: string | undefined,
 ): Pick<PostmanOrigin, 'base' | 'server'> {
   if (!front.text.includes('{{') || !request.url.startsWith(front.url)) return {}
-  if (origin === null && !variables.isKnownLater(front.text)) {
+  if (origin === null && !variables.isKnownLater(front.text) && variables.failingHost(front.text) === undefined) {
     // Scripts often build their own requests from this variable.
     const [, name] = /^\{\{([^{}]+)\}\}$/.exec(variables.resolved(front.text)) ?? []
     if (name === undefined) return {}

@@ -1,7 +1,7 @@
 import type { AuthSpec } from '../../../shared/task/task.ts'
 import { list, record, text, type Foreign } from '../common/foreign.ts'
-import type { ImportNotes } from '../common/notes.ts'
 import { postmanAuth } from './auth.ts'
+import { RequestNotes } from './request-notes.ts'
 
 /** The requests of a collection in order, each with what it inherits from its folders. */
 
@@ -11,6 +11,8 @@ export interface Leaf {
   name: string
   folders: readonly string[]
   auth: AuthSpec | null
+  /** What its authentication has lost. It counts only if the request is sent. */
+  authNotes: RequestNotes
   /** Postman's settings for sending (`protocolProfileBehavior`), combined with those of its folders. */
   behavior: Foreign
   /** Those of the collection, of each folder, and last its own. */
@@ -25,14 +27,19 @@ export interface Scripts {
 }
 
 /** @param declare is called with the variables of the collection and of each folder. */
-export function leavesOf(collection: Foreign, declare: (variables: unknown) => void, notes: ImportNotes): Leaf[] {
+export function leavesOf(collection: Foreign, declare: (variables: unknown) => void): Leaf[] {
   const leaves: Leaf[] = []
-  const visit = (node: Foreign, folders: string[], outer: Pick<Leaf, 'auth' | 'behavior' | 'scripts'>): void => {
+  const visit = (
+    node: Foreign,
+    folders: string[],
+    outer: Pick<Leaf, 'auth' | 'authNotes' | 'behavior' | 'scripts'>,
+  ): void => {
     const name = [...folders, text(node['name']) ?? 'request'].join(' / ')
     const place = node === collection ? 'collection' : name
-    const auth = postmanAuth(record(node['request'])['auth'] ?? node['auth'], place, notes)
+    const authNotes = new RequestNotes()
+    const auth = postmanAuth(record(node['request'])['auth'] ?? node['auth'], place, authNotes)
     const around = {
-      auth: auth === undefined ? outer.auth : auth,
+      ...(auth === undefined ? { auth: outer.auth, authNotes: outer.authNotes } : { auth, authNotes }),
       behavior: { ...outer.behavior, ...behaviorOf(node) },
       scripts: [...outer.scripts, { place, before: scriptsOf(node, 'prerequest'), after: scriptsOf(node, 'test') }],
     }
@@ -41,7 +48,7 @@ export function leavesOf(collection: Foreign, declare: (variables: unknown) => v
     for (const child of list(node['item']))
       visit(record(child), node === collection ? [] : [...folders, text(node['name']) ?? 'folder'], around)
   }
-  visit(collection, [], { auth: null, behavior: {}, scripts: [] })
+  visit(collection, [], { auth: null, authNotes: new RequestNotes(), behavior: {}, scripts: [] })
   return leaves
 }
 

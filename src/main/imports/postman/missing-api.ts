@@ -1,12 +1,13 @@
 import { tokenizer, tokTypes } from 'acorn'
 import { msg } from '../../../shared/messages/en/imports.ts'
-import { CODE_MODULES } from '../../../shared/task/code-modules.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { Scripts } from './leaves.ts'
 
 /** Names what scripts use of Postman or Insomnia, and the code of a task does not have. */
 
 const REQUIRE = /(?<![\w$])(pm\s*\.\s*)?require\s*\(\s*(["'`])([^"'`\n]+)\2/g
+/** Any other module that code lacks fails in Postman too. */
+const ONLY_IN_POSTMAN = /^(?:node:)?(?:backbone|cheerio|csv-parse\/lib\/sync|json|punycode|stream|timers)$/
 /** The task has neither these functions, nor these parts of a request. */
 const MISSING = new RegExp(
   [
@@ -46,11 +47,18 @@ function isOwnMethod(method: string, before: string, scripts: string): boolean {
   return definition.test(scripts) || /\b_(?:\.chain)?\([^;]*\)\s*$/.test(before.slice(-500))
 }
 
-/** @param scripts all of the collection. */
-export function noteMissingApi({ place, before, after }: Scripts, scripts: string, notes: ImportNotes): void {
+/** @param scripts all of the collection. @param steps returns those that execute these scripts. */
+export function noteMissingApi(
+  { place, before, after }: Scripts,
+  scripts: string,
+  steps: () => string[],
+  notes: ImportNotes,
+): void {
   const note = (script: string, side: string): void => {
     const code = withoutComments(script)
-    const modules = [...code.matchAll(REQUIRE)].filter(([, ofPm, , name]) => ofPm !== undefined || !isModule(name!))
+    const modules = [...code.matchAll(REQUIRE)].filter(
+      ([, ofPm, , name]) => ofPm !== undefined || ONLY_IN_POSTMAN.test(name!),
+    )
     const found = [
       ...modules.map(({ index, 1: ofPm, 3: name }) => ({ index, name: `${ofPm ? 'pm.' : ''}require('${name}')` })),
       ...[...code.matchAll(MISSING)].map(({ index, 0: name }) => ({ index, name })),
@@ -60,15 +68,13 @@ export function noteMissingApi({ place, before, after }: Scripts, scripts: strin
     ]
     for (const [name, [first]] of Map.groupBy(found, (one) => one.name)) {
       const line = code.slice(0, first!.index).split('\n').length
-      notes.skip(msg('postman.line', { name, place: `${place}: ${side}`, line }), 'missing-api')
+      const what = msg('postman.line', { name, place: `${place}: ${side}`, line })
+      // A request is sent even if its script has failed.
+      for (const step of steps()) notes.skip({ what, step, gap: side === 'test' ? 'verdict' : 'write' }, 'missing-api')
     }
   }
   for (const script of before) note(script, 'prerequest')
   for (const script of after) note(script, 'test')
-}
-
-function isModule(name: string): boolean {
-  return (CODE_MODULES as readonly string[]).includes(name.replace(/^node:/, ''))
 }
 
 /** Keeps the lines. A script with a syntax error keeps its comments from there on. */

@@ -103,7 +103,7 @@ export class PlainVariables implements RequestTexts {
     const fixed = this.resolved(written).replace(/\{\{[^{}]*\}\}/g, '')
     this.isExact &&=
       !/[\\^|`]|\/\.\.?(?:$|[/?])|\?.*[{}]/.test(fixed) &&
-      !/\{\{(?:'|now iso)/.test(text) &&
+      !/\{\{(?:'|now iso|date [^{}]*(?:iso|[:,/]))/.test(text) &&
       this.valuesIn(path).every(
         (value) => !ODD_IN_URL.test(value.replace(/[{}`]/g, '')) && !/\?.*['{}`]/.test(value),
       ) &&
@@ -127,7 +127,7 @@ export class PlainVariables implements RequestTexts {
 
   /** The host of a step is fixed. */
   laterServer(written: string): null {
-    this.isExact &&= !this.isOfRun(written)
+    this.isExact &&= !this.isOfRun(written) && this.#declared.failingHost(this.resolved(written)) === undefined
     return null
   }
 
@@ -214,7 +214,7 @@ export class PlainVariables implements RequestTexts {
   #dynamic(name: string): string {
     if (Object.hasOwn(DYNAMIC, name)) return DYNAMIC[name]!
     this.isExact &&= !/^\$random[A-Z]/.test(name)
-    this.#notes.skip(`{{${name}}}`, 'dynamic')
+    this.#notes.skip(`{{${name}}}`, this.#declared.sendsPlaceholders ? 'no-such-variable' : 'dynamic')
     return literally(`{{${name}}}`)
   }
 

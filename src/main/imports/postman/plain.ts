@@ -96,10 +96,10 @@ function authorized(
   const request = withoutHeaderOf(auth.type === 'api-key' ? { ...auth, name } : auth, written, notes)
   const credentials = credentialsOf(auth)
   const isInQuery = auth.type === 'api-key' && auth.in === 'query'
-  // Postman sends no header for an empty token, and encodes few characters of a key.
-  if (auth.type === 'bearer' || isInQuery) {
-    const known = variables.filled(variables.translated(credentials))
-    variables.isExact &&= isInQuery ? /^[\w.~-]*$/.test(known) && !request.url.includes(`${name}=`) : known !== ''
+  // Postman encodes fewer characters of a key than `auth` does, and replaces a parameter of its name.
+  if (isInQuery) {
+    const key = variables.filled(variables.translated(credentials))
+    variables.isExact &&= /^[\w.~-]*$/.test(key) && !request.url.includes(`${name}=`)
   }
   if (!variables.isOfRun(credentials)) return { auth, request }
   const value = variables.translated(credentials)

@@ -6,7 +6,7 @@ import { assemble, nameFrom, withinLimit } from '../common/assemble.ts'
 import { escaped } from '../common/extractions.ts'
 import { flaggedValues } from '../common/given-values.ts'
 import { record, text, type Foreign } from '../common/foreign.ts'
-import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/notes.ts'
+import { refusal, type Found, type ImportNotes, type ImportOptions } from '../common/notes.ts'
 import { Selection, type Selectable } from '../common/selection.ts'
 import { credentialTexts } from './credential-texts.ts'
 import { DeclaredVariables } from './declared.ts'
@@ -15,7 +15,9 @@ import { declareData } from './iteration-data.ts'
 import { leavesOf, type Leaf } from './leaves.ts'
 import { PlainVariables } from './plain-variables.ts'
 import { plainSteps } from './plain.ts'
-import { postmanHead, type AdapterCode, type Conversion, type Converted, type PlainLines } from './request.ts'
+import { RequestNotes } from './request-notes.ts'
+import { postmanHead, urlOf, type AdapterCode, type Conversion, type Converted, type PlainLines } from './request.ts'
+import { isEmptyUrl } from './url.ts'
 
 /**
  * Converts a Postman collection (v2.0, v2.1) to requests in the order of the collection. Its scripts become the code
@@ -33,6 +35,11 @@ export interface CollectionSource {
   shared?: string | undefined
   adapter?: AdapterCode | undefined
   plainLines?: PlainLines | undefined
+}
+
+export interface FoundInCollection extends Found {
+  /** The names of the requests that are not in the task. */
+  unsent: ReadonlySet<string>
 }
 
 /** See `noteUnread`. */
@@ -66,7 +73,11 @@ function isOldCollection(document: unknown): boolean {
 }
 
 /** Throws AppError `bad-input`. */
-export function parsePostman(document: unknown, options: ImportOptions, source: CollectionSource = {}): Found {
+export function parsePostman(
+  document: unknown,
+  options: ImportOptions,
+  source: CollectionSource = {},
+): FoundInCollection {
   const plain = source.adapter === undefined ? parseAs(plainSteps, document, options, source) : null
   return plain ?? parseAs(executedSteps, document, options, source)!
 }
@@ -76,15 +87,15 @@ function parseAs(
   document: unknown,
   options: ImportOptions,
   source: CollectionSource,
-): Found | null {
+): FoundInCollection | null {
   // The API of Postman wraps the collection in an object.
   const collection = tracked(record(record(document)['collection'] ?? document))
   if (isOldCollection(collection)) throw refusal(msg('postman.version1'), msg('postman.exportV2'))
   if (!Array.isArray(collection['item'])) throw refusal(msg('postman.invalid'), msg('postman.exportCollection'))
-  const notes = new ImportNotes()
+  const notes = new RequestNotes()
   const declared = declaredOutside(document, options, source)
   const data = declareData(options.dataFiles?.[0], declared, source.adapter === undefined)
-  const leaves = leavesOf(collection, (variables) => declared.add('collection', variables), notes)
+  const leaves = leavesOf(collection, (variables) => declared.add('collection', variables))
   const { tool = 'postman', shared: sharedCode, adapter, plainLines = new Map() } = source
   const conversion: Conversion = { tool, options, declared, data, notes, shared: sharedCode, adapter, plainLines }
   const { read, kept } = selectRequests(leaves, conversion)
@@ -117,7 +128,12 @@ function parseAs(
   noteValues(spec.vars ?? {}, spec.env ?? {}, notes)
   for (const leaf of leaves) if (!limited.includes(leaf)) accounted(leaf.item)
   noteUnread(collection, NO_EFFECT, notes)
-  return { spec, notes, empty, defaults, requests: read.map(labelOf), chosen: kept.map(labelOf) }
+  const unsent = namesOf(leaves).difference(namesOf(limited))
+  return { spec, notes, unsent, empty, defaults, requests: read.map(labelOf), chosen: kept.map(labelOf) }
+}
+
+function namesOf(leaves: readonly Leaf[]): Set<string> {
+  return new Set(leaves.map(({ name }) => name))
 }
 
 /** The variables of environments and globals. */
@@ -144,18 +160,28 @@ function selectRequests(
 ): Record<'read' | 'kept', { leaf: Leaf; selectable: Selectable }[]> {
   const { options, declared, notes } = conversion
   const selection = new Selection(options.select)
-  const ignored = new ImportNotes()
+  const ignored = new RequestNotes()
   const texts = new PlainVariables(declared, ignored)
-  const read = leaves.map((leaf) => {
-    const { method, url, path, unshown } = postmanHead(leaf, texts, { ...conversion, notes: ignored })
+  const read = leaves.flatMap((leaf) => {
+    if (isEmptyUrl(urlOf(leaf))) {
+      notes.skip(leaf.name, 'no-request')
+      return []
+    }
+    const { method, url, path, unshown, origin } = postmanHead(leaf, texts, { ...conversion, notes: ignored })
     const name = text(leaf.item['name']) ?? ''
-    return { leaf, selectable: { method, url: url.replace(/\?.*$/s, ''), path, unshown, name, folders: leaf.folders } }
+    return {
+      leaf,
+      origin,
+      selectable: { method, url: url.replace(/\?.*$/s, ''), path, unshown, name, folders: leaf.folders },
+    }
   })
   const kept = read.filter(({ selectable, leaf }) => {
     const isKept = selection.takes(selectable)
     if (!isKept) notes.skip(leaf.name, 'not-selected')
     return isKept
   })
+  declared.hasServer =
+    declared.environmentName !== undefined && options.server === undefined && kept.some(({ origin }) => origin !== null)
   selection.requireMatches(read.map(({ selectable }) => selectable))
   return { read, kept }
 }

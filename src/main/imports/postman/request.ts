@@ -10,10 +10,11 @@ import { withHostScope } from './auth.ts'
 import type { DataSets } from '../common/data-sets.ts'
 import { record, text } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
-import type { ImportNotes, ImportOptions } from '../common/notes.ts'
+import type { ImportOptions } from '../common/notes.ts'
 import { enabled, postmanBody } from './body.ts'
 import type { Credential, DeclaredVariables, RequestTexts } from './declared.ts'
 import type { Leaf } from './leaves.ts'
+import type { RequestNotes } from './request-notes.ts'
 import { postmanUrl, type PostmanUrl } from './url.ts'
 
 /** Converts a request of a collection, for plain steps as well as for those with code. */
@@ -50,7 +51,7 @@ export interface Conversion {
   options: ImportOptions
   declared: DeclaredVariables
   data: { data?: DataSets }
-  notes: ImportNotes
+  notes: RequestNotes
   /** See `CodeSpec.shared`. */
   shared: string | undefined
   adapter: AdapterCode | undefined
@@ -75,7 +76,16 @@ export interface PostmanStep extends Pick<FoundRequest, 'name' | 'request' | 'fo
 }
 
 export function postmanStep(leaf: Leaf, variables: RequestTexts, conversion: Conversion): PostmanStep {
+  return conversion.notes.about({ name: leaf.name, method: methodOf(leaf) }, () => stepOf(leaf, variables, conversion))
+}
+
+export function methodOf({ item }: Leaf): string {
+  return (text(record(item['request'])['method']) ?? 'GET').trim().toUpperCase() || 'GET'
+}
+
+function stepOf(leaf: Leaf, variables: RequestTexts, conversion: Conversion): PostmanStep {
   const { notes } = conversion
+  leaf.authNotes.repeatIn(notes)
   const { method, ...address } = postmanHead(leaf, variables, conversion)
   const { url, login } = address
   const { added, ...content } = contentOf(leaf, method, variables, conversion)
@@ -96,13 +106,15 @@ export function postmanStep(leaf: Leaf, variables: RequestTexts, conversion: Con
 }
 
 export function postmanHead(
-  { item: { request } }: Leaf,
+  leaf: Leaf,
   variables: RequestTexts,
   { declared, options: { server }, notes }: Conversion,
 ): PostmanUrl & { method: string } {
-  const method = (text(record(request)['method']) ?? 'GET').trim().toUpperCase() || 'GET'
-  const written = typeof request === 'string' ? request : record(request)['url']
-  return { method, ...postmanUrl(written, variables, declared, server, notes) }
+  return { method: methodOf(leaf), ...postmanUrl(urlOf(leaf), variables, declared, server, notes) }
+}
+
+export function urlOf({ item: { request } }: Leaf): unknown {
+  return typeof request === 'string' ? request : record(request)['url']
 }
 
 function contentOf(
@@ -120,8 +132,8 @@ function contentOf(
   const headers = new ImportHeaders(notes)
   const written = writtenHeaders(request['header']).filter(([key]) => mayBeShown(key, conversion))
   for (const [key, value] of written)
-    // A connection is kept anyway.
-    if (!/^connection: *keep-alive$/i.test(`${key}:${value}`))
+    // A connection is kept anyway, and the length is that of the body.
+    if (!/^(?:connection: *keep-alive$|content-length:)/i.test(`${key}:${value}`))
       headers.addIfSound(variables.resolved(key, true), variables.translated(value))
   const isOff = (header: string): boolean => behavior[`no ${header.toLowerCase()}`] === true
   const [, ownType] = written.findLast(([key]) => /^content-type$/i.test(key)) ?? []

@@ -87,6 +87,10 @@ function hiddenPath(inside: string, name: string, variables: RequestTexts): stri
   )
 }
 
+export function isEmptyUrl(value: unknown): boolean {
+  return (typeof value === 'string' ? value : fromParts(value)).trim() === ''
+}
+
 /** The password before the host; empty if there is none. */
 export function writtenPassword(value: unknown): string {
   const login = loginIn(typeof value === 'string' ? value : fromParts(value))

@@ -7,7 +7,7 @@ import { AppError, errorReason } from '../../../shared/errors.ts'
 import { hashesIn } from '../../../shared/task/stored/large-texts.ts'
 import { HELD_MS, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { hasCode } from '../../../shared/task/code.ts'
+import { needsScriptRights } from '../../../shared/task/code.ts'
 import type { NodeLimits } from '../common/driver.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { plannedCount } from '../../../shared/cluster/added-users.ts'
@@ -47,7 +47,7 @@ export async function admitRun(
 
 /** Throws AppError if the task has a script or code that must not be executed. */
 export function checkScriptsAllowed({ allowScripts = true }: Pick<NodeLimits, 'allowScripts'>, spec: TaskSpec): void {
-  if (allowScripts || !hasCode(spec)) return
+  if (allowScripts || !needsScriptRights(spec)) return
   const reason = msg(spec.script === undefined ? 'admission.noCode' : 'admission.noScripts')
   throw new AppError('conflict', reason, { hint: msg('admission.allowScripts') })
 }

@@ -19,6 +19,7 @@ import { resolveWritten } from '../../data/written-path.ts'
 import type { ReadFile } from '../../imports/common/notes.ts'
 import { flaggedData, type DataFlags, type FlaggedData } from './data-flags.ts'
 import { givenEnvironments, type GivenEnvironments } from './env-flag.ts'
+import { environmentAdvice } from './environment-advice.ts'
 import { codeFileReader, isFolderPath, isUrl, placeOf, referencedFileReader, readSource } from './import-source.ts'
 import { readNamed, unreadableFileReason } from './named-files.ts'
 import { environmentValue } from './windows.ts'
@@ -238,13 +239,17 @@ export async function readPlan(
     origin === undefined
       ? found
       : await importedFrom(text, source, found.format === 'openapi' ? flags : { ...flags, server: origin }, origin)
-  requireServer(imported)
+  const advise: Advise = (lacking) =>
+    environmentAdvice(imported, lacking, flags.env, (name) =>
+      importedFrom(text, source, { ...flags, env: [...flags.env, name] }),
+    )
+  await requireServer(imported, advise)
   if (!flags.csv?.length) requireWrittenFiles(imported)
   const spec = withDataPaths(imported.spec, flags.config ?? source, source === '-' ? '.' : baseOf(source))
   const env = Object.entries(spec.env ?? {})
   const isNeeded = ([name, value]: [string, string]): boolean => value === '' && !isOptional(name, spec.imported)
   const missing = env.filter(isNeeded).flatMap(([name]) => (environmentValue(name) === undefined ? [name] : []))
-  if (missing.length > 0) throw valuesMissing(imported, missing)
+  if (missing.length > 0) throw await valuesMissing(imported, missing, advise)
   const isGiven = ({ sentence }: Imported['skipped'][number]): boolean =>
     hasReason(sentence, 'endless')
       ? given.duration !== undefined
@@ -252,7 +257,11 @@ export async function readPlan(
   const isUnset = ({ sentence }: Imported['skipped'][number]): boolean =>
     hasReason(sentence, 'processor-variable') && environmentValue(String(sentence.params['name'])) === undefined
   notes.push(...importWarnings(imported.skipped.filter((one) => !isGiven(one) && !isUnset(one) && !needsDecision(one))))
-  if (imported.environment !== undefined && (given.env ?? []).every((one) => one.includes('=')))
+  if (
+    imported.environment !== undefined &&
+    imported.format !== 'insomnia' &&
+    (given.env ?? []).every((one) => one.includes('='))
+  )
     notes.push(problem('--env', msg('start.onlyEnvironment', { name: imported.environment })))
   const { values, files } = imported.unused
   if (files.length > 0) notes.push(problem('--env', msg('flags.variable', { names: files.join(', ') })))
@@ -301,7 +310,10 @@ function requireWrittenFiles({ skipped }: Imported): void {
     throw new AppError('bad-input', 'Nothing was sent. A data file is missing.', { problems: importWarnings(written) })
 }
 
-function requireServer(imported: Imported): void {
+/** See `environmentAdvice`. */
+type Advise = (lacking: string) => Promise<string | null>
+
+async function requireServer(imported: Imported, advise: Advise): Promise<void> {
   const { format } = imported
   const found = noteOnServer(imported)
   if (found === undefined) return
@@ -312,11 +324,12 @@ function requireServer(imported: Imported): void {
       { hint: 'Add the server: --server URL' },
     )
   const isCollection = isPostmanLike(format) || format === 'insomnia'
-  const name = hasReason(found.sentence, 'host-value') ? found.sentence.params['name'] : undefined
-  const environment =
-    name !== undefined ? `, or the host: --env ${name}=VALUE` : isCollection ? `, or ${environmentHint(imported)}` : ''
+  const ofMachine = hasReason(found.sentence, 'host-value') ? String(found.sentence.params['name']) : undefined
+  const advice = isCollection && ofMachine === undefined ? await advise(found.what) : null
+  const name = ofMachine ?? (isCollection ? /\{\{([^{}]+)\}\}/.exec(found.what)?.[1] : undefined)
+  const other = advice ?? (name && `the host: --env ${quoteForAnyShell(`${name}=VALUE`)}`)
   throw new AppError('bad-input', `Nothing was sent. The file does not name the server (${found.what}).`, {
-    hint: `Add the server: --server URL${environment}`,
+    hint: `Add the server: --server URL${other ? `, or ${other}` : ''}`,
   })
 }
 
@@ -366,24 +379,17 @@ function foundBeside(path: string, source: string): string {
   return ['.', baseOf(source)].map((folder) => resolveWritten(folder, path)).find(existsSync) ?? path
 }
 
-function environmentHint({ format, namedEnvironments: names = [], environment }: Imported): string {
-  if (!isCollectionFormat(format)) return 'the exported environment (--env FILE)'
-  const others = names.filter((name) => name !== environment).map((name) => `--env ${quoteForAnyShell(name)}`)
-  if (others.length > 0) return `an environment of the collection (${others.join(', ')})`
-  // Its empty values hide those of the collection.
-  return `an environment (--env FILE${environment === undefined ? '' : `; --env "" runs without ${environment}`})`
-}
-
-function valuesMissing(imported: Imported, names: readonly string[]): AppError {
+async function valuesMissing(imported: Imported, names: readonly string[], advise: Advise): Promise<AppError> {
   const { format, skipped } = imported
-  const add =
-    isPostmanLike(format) || format === 'insomnia'
-      ? `Add ${environmentHint(imported)}, ${isPostmanLike(format) ? 'a data file (--csv FILE), ' : ''}or single values`
-      : 'Add the values'
   const cause = skipped.some(({ sentence }) => hasReason(sentence, 'script'))
     ? 'They may be set by code of the file, which is not executed; "stampede import" lists it. '
     : ''
   const { what = '' } = skipped.find(({ sentence }) => sentence.params['name'] === names[0]) ?? {}
+  const advice = isPostmanLike(format) || format === 'insomnia' ? await advise(what) : null
+  const add =
+    advice === null
+      ? 'Add the values'
+      : `Add ${advice}, ${isPostmanLike(format) ? 'a data file (--csv FILE), ' : ''}or single values`
   const asWritten =
     isPostmanLike(format) && /^\{\{.*\}\}$/.test(what)
       ? `. To send it as written: --env ${quoteForAnyShell(`${names[0]}=${what}`)}`

@@ -143,12 +143,8 @@ export const imports = {
     'It has no value, so it is sent as written. In a URL, its braces may be percent-encoded. If the requests need one, import the environment too (--env FILE) or give it with --env {name}=VALUE. In the console, open the Variables tab.',
   'imports.skipped.secret-as-written':
     'This secret has no value, so it is sent as written. If the requests need one, import the environment too (--env FILE) or give it with --env {name}=VALUE. In the console, open the Variables tab.',
-  'imports.skipped.number-as-written':
-    'Numbers such as 007 or 1.50 in this column are sent as written; newman sends 7 and 1.5. Put them in quotes, and both send them as written.',
   'imports.skipped.number-shortened':
     'Numbers such as 007 or 1.50 in this column are sent as 7 and 1.5, as in newman. To send them as written, put them in quotes.',
-  'imports.skipped.object-in-data':
-    'Lists and objects in this column are sent as JSON. newman sends a list as 1,2 and an object as [object Object].',
   'imports.skipped.made-up-id':
     'These ids are made up, so no request changes their records until you give or confirm them, as in --var {name}=VALUE.',
   'imports.skipped.fixed-ids':
@@ -160,7 +156,6 @@ export const imports = {
     'The private key is not written to the task. Set it before a run, in the folder of the collection: export {name}="$({command})"',
   'imports.skipped.passphrase-omitted':
     'The passphrase of the key is not written to the task. Set it before a run: export {name}=VALUE',
-  'imports.skipped.null-in-data': 'It is sent as an empty text. Postman leaves the variable as it is written.',
   'imports.skipped.path-value': 'It has no value; 1 is used.',
   'imports.skipped.no-host': 'It has no host, so {server} is used. Set the server with --server URL.',
   'imports.skipped.variable-host':
@@ -232,8 +227,6 @@ export const imports = {
     'No value, so {value} is sent, as in JMeter. Give one with --env {name}=VALUE. In the console, open the Variables tab.',
   'imports.skipped.no-property':
     'No value yet. Give it with --env {name}=VALUE. In the console, open the Variables tab.',
-  'imports.skipped.environment':
-    'These environments are only used for variables that have no value. Choose one: --env "{name}".',
   'imports.skipped.stored-cookies': 'Stored cookies are not sent; the responses set them again.',
   'imports.skipped.other-script': 'This test is for another tool and cannot be imported.',
   'imports.skipped.k6-script': 'Run this k6 script by itself: stampede run {path}',
@@ -385,8 +378,6 @@ export const imports = {
   'imports.skipped.no-file': 'No file is chosen for it, so the request is sent without one.',
   'collection.openPart': 'Open the folder of the collection itself, or one of the folders in it.',
   'collection.environmentUnknown': 'The collection has no environment "{name}".',
-  'imports.skipped.environment-open':
-    'None of these environments is used. Choose one: --env "{name}". In the console, open "Choose requests…".',
   'imports.skipped.no-collection':
     'Its collection was not found, so the variables, headers, authentication and scripts of that are missing. Open the whole folder.',
   'import.setFileEncoding': 'Save the file as UTF-8, or set the “File encoding” of {name} in the plan.',
@@ -499,10 +490,18 @@ export const imports = {
   'openapi.servers': 'Available: {servers}.',
   'bruno.noRequests': 'This Bruno collection has no requests here.',
   'bruno.mendFile': 'Correct the file, or open it in Bruno and save it again.',
+  'imports.skipped.environment-open':
+    'None of these environments is used. Choose one with --env NAME. In the console, open "Choose requests…".',
+  'imports.skipped.prompt': 'The request asks a person for this value, so it is not sent, as in bru run.',
+  'imports.skipped.no-upload': 'This file does not exist, so its request is not sent and fails, as in Bruno.',
+  'imports.skipped.json-in-quotes':
+    'Its body is not valid JSON, so it is sent in quotes, as one JSON text, as in Bruno.',
+  'imports.skipped.package': 'This package cannot be loaded: {why}.',
+  'imports.skipped.no-such-variable': 'Its own tool has no such variable either, so it is sent as written.',
+  'imports.skipped.host-fails':
+    'Its server needs the variable {name}, which has no value, so this request fails. Correct the name, or give it with --env {name}=VALUE.',
   'imports.skipped.upload-type':
     'It is sent as application/octet-stream. If it needs another type, name that in the form.',
-  'imports.skipped.prompt': 'The request asks a person for this value, so it is not sent. Use a variable instead.',
-  'imports.skipped.ends-iteration': 'It ends only the iteration of its user, not the whole run.',
   'insomnia.noRequests': 'This Insomnia export contains no requests.',
   'insomnia.exportCollection': 'Export the collection. Use an exported environment with --env FILE.',
   'insomnia.environmentUnknown': 'The export has no environment {name}.',

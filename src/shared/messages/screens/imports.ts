@@ -91,9 +91,9 @@ export const importWording: Wording = {
     en: 'This is the document’s base path, which is missing from your server address. To include it, enter {server} under “Choose requests…”.',
     'zh-CN': '这是文档的基础路径，你给出的服务器地址中没有它。要保留它，请在“选择请求…”中填写 {server}。',
   },
-  'imports.skipped.environment': {
-    en: 'These environments are only used for variables that have no value. Choose one under “Choose requests…”.',
-    'zh-CN': '这些环境仅用于没有取值的变量。请在“选择请求…”中选择一个。',
+  'imports.skipped.host-fails': {
+    en: 'Its server needs the variable {name}, which has no value, so this request fails. Enter it under “Variables”.',
+    'zh-CN': '其服务器需要变量 {name}，但该变量没有取值，因此此请求会失败。请在“变量”中填写。',
   },
   'imports.skipped.environment-open': {
     en: 'None of these environments is used. Choose one under “Choose requests…”.',

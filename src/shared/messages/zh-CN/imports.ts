@@ -133,12 +133,8 @@ export const imports: Record<keyof typeof english, string> = {
     '没有取值，因此按原样发送。在 URL 中，花括号可能会被百分号编码。如果请求需要取值，请一并导入环境（--env FILE），或用 --env {name}=VALUE 提供；在控制台中，请打开“变量”标签页。',
   'imports.skipped.secret-as-written':
     '这个机密值没有取值，因此会按原样发送。如果请求需要它，请同时导入其环境文件（--env FILE），或用 --env {name}=VALUE 给出。在控制台中，请打开“变量”选项卡。',
-  'imports.skipped.number-as-written':
-    '此列中 007、1.50 之类的数字按原样发送；newman 发送的是 7 和 1.5。给它们加上引号，两者就都会按原样发送。',
   'imports.skipped.number-shortened':
     '此列中 007、1.50 之类的数字会像 newman 一样发送为 7 和 1.5。要按原样发送，请给它们加上引号。',
-  'imports.skipped.object-in-data':
-    '此列中的列表和对象以 JSON 发送。newman 会把列表发送为 1,2，把对象发送为 [object Object]。',
   'imports.skipped.made-up-id':
     '这些 id 是虚构的，在你给出或确认它们之前（例如 --var {name}=VALUE），不会有请求修改对应的记录。',
   'imports.skipped.fixed-ids': '它的虚构 id 多于任务可容纳的变量，并且会修改这些记录。',
@@ -147,7 +143,6 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.certificate-unusable': '不会发送此证书：{why}。',
   'imports.skipped.key-omitted': '私钥不会写入任务。请在运行前于集合所在的文件夹中设置：export {name}="$({command})"',
   'imports.skipped.passphrase-omitted': '私钥的口令不会写入任务。请在运行前设置：export {name}=VALUE',
-  'imports.skipped.null-in-data': '它会作为空文本发送。Postman 会保留变量的原始写法。',
   'imports.skipped.path-value': '没有取值；使用了 1。',
   'imports.skipped.no-host': '未说明主机；使用了 {server}。请指定发送地址（--server URL）。',
   'imports.skipped.variable-host':
@@ -208,7 +203,6 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.default-property':
     '没有取值，因此与 JMeter 一样发送 {value}。请给出取值：--env {name}=VALUE。在控制台中，请打开“变量”选项卡。',
   'imports.skipped.no-property': '尚无取值。请给出取值：--env {name}=VALUE。在控制台中，请打开“变量”选项卡。',
-  'imports.skipped.environment': '这些环境仅用于没有取值的变量。请选择其中一个：--env "{name}"。',
   'imports.skipped.stored-cookies': '不发送已存储的 Cookie；响应会重新设置它们。',
   'imports.skipped.other-script': '其他工具的测试，无法导入。',
   'imports.skipped.k6-script': '请单独运行此 k6 脚本：stampede run {path}',
@@ -339,7 +333,6 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.no-file': '没有为它选择文件，因此请求不带文件发送。',
   'collection.openPart': '请打开集合本身的文件夹，或其中的一个子文件夹。',
   'collection.environmentUnknown': '集合中没有环境“{name}”。',
-  'imports.skipped.environment-open': '未使用其中任何环境。请选择一个：--env "{name}"。在控制台中，请打开“选择请求…”。',
   'imports.skipped.no-collection': '未找到它所属的集合，因此缺少集合的变量、请求头、认证和脚本。请打开整个文件夹。',
   'import.setFileEncoding': '请将文件另存为 UTF-8，或在测试计划中设置{name}的“文件编码”。',
   'import.jmeter': 'JMeter 测试计划',
@@ -448,9 +441,15 @@ export const imports: Record<keyof typeof english, string> = {
   'openapi.servers': '现有：{servers}。',
   'bruno.noRequests': '此 Bruno 集合在这里没有请求。',
   'bruno.mendFile': '请修正该文件，或在 Bruno 中打开后重新保存。',
+  'imports.skipped.environment-open': '未使用其中任何环境。请用 --env NAME 选择一个。在控制台中，请打开“选择请求…”。',
+  'imports.skipped.prompt': '该请求需要人工输入此值，因此与 bru run 一样不会发送。',
+  'imports.skipped.no-upload': '此文件不存在，因此与 Bruno 一样，其请求不会发送，并记为失败。',
+  'imports.skipped.json-in-quotes': '其请求体不是有效的 JSON，因此与 Bruno 一样，会加上引号作为一个 JSON 字符串发送。',
+  'imports.skipped.package': '无法加载此软件包：{why}。',
+  'imports.skipped.no-such-variable': '原工具也没有此变量，因此按原文发送。',
+  'imports.skipped.host-fails':
+    '其服务器需要变量 {name}，但该变量没有取值，因此此请求会失败。请更正名称，或用 --env {name}=VALUE 提供取值。',
   'imports.skipped.upload-type': '它以 application/octet-stream 发送。如需其他类型，请在表单中指明。',
-  'imports.skipped.prompt': '该请求需要人工输入这个值，因此不会发送。请改用变量。',
-  'imports.skipped.ends-iteration': '它只结束该用户的本次迭代，不会结束整个运行。',
   'insomnia.noRequests': '此 Insomnia 导出文件不含请求。',
   'insomnia.exportCollection': '请导出集合。导出的环境可通过 --env FILE 使用。',
   'insomnia.environmentUnknown': '导出文件中没有环境 {name}。',

@@ -30,7 +30,7 @@ test.each(Object.keys(BRUNO_COLLECTIONS).filter((name) => name !== 'rows'))('%s:
     test === 'status < 400' ? [] : `${problem === null ? 'pass' : 'fail'} ${test}`,
   )
   expect({ sent, verdicts: verdicts.toSorted() }).toEqual(brunoOutcomes()[name])
-  expect(notes).toEqual([])
+  expect(notes.map(({ what }) => what)).toEqual(name === 'bodies' ? ['broken'] : [])
 })
 
 test('an exception names the line of its file, in both formats', async () => {
@@ -120,12 +120,4 @@ test('a request that calls itself ends with an error', async () => {
     a: bruRequest('get /a'),
   })
   expect((await visit({ files })).steps[0].failure).toMatch(/calls itself without end/)
-})
-
-test('the adapter has every member of bru that the import lets pass', async () => {
-  const { OF_BRU } = await import('../../../../src/shared/task/bruno-plan.ts')
-  const files = bruFiles({
-    a: bruRequest('get /a', { tests: `console.log(${JSON.stringify(OF_BRU)}.filter((one) => !bru[one]))` }),
-  })
-  expect((await visit({ files })).log).toEqual(['[]'])
 })

@@ -236,13 +236,11 @@ describe('environments of Insomnia', () => {
     })
   })
 
-  it('only fill gaps if none is chosen', async () => {
-    const result = await imported(text)
-    expect(result.spec).toMatchObject({
-      request: { url: 'http://local.test/{{vars.region}}' },
-      vars: { region: 'base' },
+  it('give no value, and so no server, if none is chosen', async () => {
+    expect(skippedOf(await imported(text))).toEqual({
+      '{{host}}/{{region}}': 'unknown-host',
+      'Local, Staging': 'environment-open',
     })
-    expect(skippedOf(result)).toEqual({ 'Local, Staging': 'environment' })
   })
 })
 

@@ -46,7 +46,7 @@ describe.each([false, true])('with executed scripts: %s', (executes) => {
   })
 
   it('another variable without a value is only advice', () => {
-    expect(reasonsOf(header('X-Bed', '{{bed}}'))).toEqual([['imports.skipped.as-written', false]])
+    expect(reasonsOf(header('X-Bed', '{{bed}}'))).toEqual([])
   })
 })
 

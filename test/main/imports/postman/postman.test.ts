@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest'
 import { compileRequest } from '../../../../src/main/engine/request/compile-request.ts'
 import { importText } from '../../../../src/main/imports/import-text.ts'
 import { corpus, imported, requestsOf, skippedOf, takenOf } from '../imported.ts'
-import { environment } from './collections.ts'
 
 const SHOP = 'https://shop.example.com:8443/api'
 
@@ -116,7 +115,7 @@ describe('a request of a Postman collection', () => {
 describe('a Postman collection', () => {
   it('of version 2.1 becomes its requests in order, with folders, variables and inherited authorization', async () => {
     const withoutScripts = JSON.parse(corpus('shop-2.1.postman.json'), (key, value) => (key === 'event' ? [] : value))
-    const result = await imported(withoutScripts, { environments: [environment({ accessToken: 't' })] })
+    const result = await imported(withoutScripts)
     const requests = requestsOf(result)
     expect(result.spec.name).toBe('Shop')
     expect(Object.keys(requests)).toEqual([
@@ -159,10 +158,11 @@ describe('a Postman collection', () => {
     expect(requests['Orders / Signed']?.headers).toEqual(defaultHeaders)
     expect(result.spec).toMatchObject({ vars: { region: 'eu' }, env: { apiSecret: 's3cr3t', unknownThing: '' } })
     expect(skippedOf(result)).toEqual({
+      '{{accessToken}}': 'empty-secret',
       'Orders / Signed: awsv4': 'auth-value',
       '{{nowhere}}/blob': 'unknown-host',
       '{{unknownThing}}': 'as-written',
-      '{{$loremText}}': 'dynamic',
+      '{{$loremText}}': 'no-such-variable',
       'Orders / Upload: /home/me/a.pdf': 'file-part',
       'Orders / Raw file: /tmp/blob.bin': 'file-part',
     })

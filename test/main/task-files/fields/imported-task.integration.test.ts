@@ -38,7 +38,6 @@ const PEERS = join(import.meta.dirname, '../../../peers')
 const COLLECTIONS = [
   ...readdirSync(join(PEERS, 'postman/files')).map((name) => join(PEERS, 'postman/files', name)),
   written('warned.json', { variable: pairs({ base }), item: [item('/a', {}, hawk), item('/b')] }),
-  written('lacking.json', { variable: pairs({ base }), item: [item('/a', { test: "require('cheerio')" })] }),
   written('insomnia.json', {
     type: 'collection.insomnia.rest/5.0',
     collection: [{ url: `${base}/{% mine %}` }, { url: base }],

@@ -78,11 +78,6 @@ const http =
   (base) => ({ 'c.http': `POST ${base}/a HTTP/1.1\n\n${text}` })
 
 describe.each<[string, Files, isRefused: boolean]>([
-  ['a placeholder', postman('{{1}}'), false],
-  ['a placeholder, executed', executed(postman('{{1}}')), false],
-  ['a placeholder with a space, executed', executed(postman('{{First Name}}')), false],
-  ['a placeholder within a variable', postman('{{outer}}', { outer: '{{in-ner}}' }), false],
-  ['a placeholder of Bruno', bruno('{{1}}'), false],
   ['an empty secret', postman('{{api-key}}', { 'api-key': '' }), false],
   ['an empty secret, executed', executed(postman('{{api-key}}', { 'api-key': '' })), false],
   ['a variable of the machine', bruno('{{process.env.SHOP_REGION}}'), false],
@@ -112,7 +107,7 @@ it.each([postman('{{1}} {{First Name}}'), executed(postman('{{1}} {{First Name}}
   async (files) => {
     const { send, saved } = await collection(files)
     expect(await send({ env: ['1=x', 'First Name=y'] })).toEqual({ sent: ['/a x y'], warnings: [] })
-    const asWritten = { sent: ['/a {{1}} {{First Name}}'], warnings: [expect.stringContaining('sent as written')] }
+    const asWritten = { sent: ['/a {{1}} {{First Name}}'], warnings: [] }
     expect([await send(), await send({}, await saved())]).toEqual([asWritten, asWritten])
   },
 )

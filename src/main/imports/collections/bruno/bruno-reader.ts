@@ -2,12 +2,16 @@ import { msg } from '../../../../shared/messages/en/imports.ts'
 import { CALLED_REQUESTS, PROCESS_ENV, type CalledRequest } from '../../../../shared/task/bruno-plan.ts'
 import { BRUNO_ADAPTER } from '../../../../shared/task/code-modules.ts'
 import { secretVariableName } from '../../../../shared/task/secrets/system-variables.ts'
-import { refusal, type ImportNotes } from '../../common/notes.ts'
+import type { TaskSpec } from '../../../../shared/task/task.ts'
+import { isJson } from '../../common/foreign.ts'
+import { ImportNotes, refusal } from '../../common/notes.ts'
 import { variableNamesIn, type Credential } from '../../postman/declared.ts'
+import type { RequestNotes } from '../../postman/request-notes.ts'
+import { NO_SUCH_FILE } from '../bounded-files.ts'
 import type { CollectionFiles, CollectionReader, CollectionVariable, OpenedCollection } from '../reader.ts'
 import { withCertificates } from './certificates.ts'
 import { EnvironmentFolder, processVariables, workspaceEnvironments } from './environments.ts'
-import type { Config } from './model.ts'
+import type { Body, Config } from './model.ts'
 import { convertedRequest } from './request.ts'
 import { BrunoScripts } from './scripts.ts'
 import { BrunoTree, configOf, formatOf, type PlacedRequest } from './tree.ts'
@@ -19,6 +23,13 @@ import { BrunoTree, configOf, formatOf, type PlacedRequest } from './tree.ts'
 
 interface Converted extends CalledRequest {
   placed: PlacedRequest
+}
+
+interface Reading {
+  config: Config
+  scripts: BrunoScripts
+  files: CollectionFiles
+  notes: RequestNotes
 }
 
 const PROMPT = /\{\{\?[^{}]+\}\}/
@@ -37,7 +48,7 @@ export const brunoReader: CollectionReader = {
     const config = configOf(files, tree.format)
     const name = config.name || opened.name.replace(/\.(?:bru|yml)$/, '')
     const scripts = new BrunoScripts(files, notes)
-    const convert = (placed: PlacedRequest): Converted[] => converted(placed, config, scripts, notes)
+    const convert = (placed: PlacedRequest): Converted[] => converted(placed, { config, scripts, files, notes })
     const all = tree.requestsOf(part)
     if (all.length === 0 && notes.skipped.length === 0) throw refusal(msg('bruno.noRequests'), msg('collection.kinds'))
     const sent = all.flatMap(convert)
@@ -64,7 +75,12 @@ export const brunoReader: CollectionReader = {
       globals,
       shared: `const bruno = require('${BRUNO_ADAPTER}').use(${JSON.stringify({ collection: name, environment: chosen })})`,
       completed: (spec) =>
-        withCertificates(spec, config.certificates, { files, variables: declared, omitsKeys, notes }),
+        withCertificates(withModules(spec, scripts.packages.modules), config.certificates, {
+          files,
+          variables: declared,
+          omitsKeys,
+          notes,
+        }),
       adapter: {
         modules,
         scripts: scripts.count,
@@ -76,6 +92,12 @@ export const brunoReader: CollectionReader = {
       },
     }
   },
+}
+
+/** Packages are added last, so that the names in their code are not taken for variables of the collection. */
+function withModules(spec: TaskSpec, modules: Record<string, string>): TaskSpec {
+  if (Object.keys(modules).length === 0) return spec
+  return { ...spec, code: { ...spec.code, modules: { ...spec.code?.modules, ...modules } } }
 }
 
 function ownEnvironments({ files, part }: OpenedCollection): EnvironmentFolder {
@@ -90,24 +112,58 @@ function globalsOf(files: CollectionFiles, chosen: string | undefined, notes: Im
 }
 
 /** Empty for a request that is left out, which is noted. */
-function converted(placed: PlacedRequest, config: Config, scripts: BrunoScripts, notes: ImportNotes): Converted[] {
+function converted(placed: PlacedRequest, { config, scripts, files, notes }: Reading): Converted[] {
   const { request, collection, folders } = placed
-  const { path, kind, url } = request
+  const { path, kind, url, method, body } = request
+  const step = { name: [...folders, placed].map(({ name }) => name).join(' / '), method }
   if (kind !== 'http' || url.trim() === '') {
     notes.skip(path, kind === 'websocket' ? kind : kind === 'http' ? 'no-request' : 'not-http')
     return []
   }
-  const result = convertedRequest(placed, config, notes)
-  const [prompt] = PROMPT.exec(JSON.stringify(result)) ?? []
+  const [prompt] = PROMPT.exec(JSON.stringify(convertedRequest(placed, config, new ImportNotes()))) ?? []
   if (prompt !== undefined) {
     notes.skip(`${path}: ${prompt}`, 'prompt')
     return []
   }
-  for (const level of [collection, ...folders, request]) scripts.add(level)
-  const { assert = [], vars = {} } = result.after
-  for (const expression of [...assert.map(([left]) => left), ...Object.values(vars)])
-    scripts.examineExpression(expression, path)
-  return [{ ...result, placed }]
+  for (const level of [collection, ...folders]) scripts.add(level)
+  return notes.about(step, () => {
+    const missingFile = missingUpload(body, files)
+    if (missingFile !== undefined) notes.skip(`${step.name}: ${missingFile}`, 'no-upload')
+    const sent = missingFile === undefined ? request : { ...request, body: { mode: 'none' as const } }
+    const result = convertedRequest({ ...placed, request: sent }, config, notes)
+    if (isSentInQuotes(result)) notes.skip(step.name, 'json-in-quotes')
+    scripts.add(request)
+    const { assert = [], vars = {} } = result.after
+    for (const expression of [...assert.map(([left]) => left), ...Object.values(vars)])
+      scripts.examineExpression(expression, path)
+    return [{ ...result, placed, before: { ...result.before, ...(missingFile !== undefined && { missingFile }) } }]
+  })
+}
+
+/** The first file of a form that does not exist. Bruno does not send such a request. */
+function missingUpload(body: Body, files: CollectionFiles): string | undefined {
+  const paths = body.mode === 'multipart' ? body.parts.flatMap(({ value }) => (Array.isArray(value) ? value : [])) : []
+  return paths
+    .map((path) => path.trim())
+    .find((path) => {
+      try {
+        files.named(path)
+        return false
+      } catch (error) {
+        return path !== '' && (error as Error).message === NO_SUCH_FILE
+      }
+    })
+}
+
+/** Bruno makes a JSON text of a body that is no JSON. Variables and scripts may still make it valid. */
+function isSentInQuotes({ request }: CalledRequest): boolean {
+  const { header, body: { raw = '' } = {} } = request as {
+    header: { key: string; value: string }[]
+    body?: { raw?: string }
+  }
+  const hasType = header.some(({ key, value }) => /^content-type$/i.test(key) && value.includes('application/json'))
+  const isValidWith = (value: string): boolean => isJson(raw.replace(/\{\{[^{}]*\}\}/g, value))
+  return hasType && raw !== '' && !['0', '"a":0', ''].some(isValidWith)
 }
 
 /** Those that scripts name in `bru.runRequest`, or all if one computes the name. Their own scripts may name more. */

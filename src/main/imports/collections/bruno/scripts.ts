@@ -1,5 +1,6 @@
+import { isBuiltin } from 'node:module'
 import { msg } from '../../../../shared/messages/en/imports.ts'
-import { BRUNO_LIBRARIES, OF_BRU } from '../../../../shared/task/bruno-plan.ts'
+import { BRUNO_LIBRARIES } from '../../../../shared/task/bruno-plan.ts'
 import { CODE_MODULES, findCodeModule, isRelativeModule } from '../../../../shared/task/code-modules.ts'
 import { decodeText, isEncodingProblem } from '../../../../shared/text-encoding.ts'
 import { AppError } from '../../../../shared/errors.ts'
@@ -7,6 +8,7 @@ import type { ImportNotes } from '../../common/notes.ts'
 import { withoutComments } from '../../postman/missing-api.ts'
 import type { CollectionFiles } from '../reader.ts'
 import type { Level, Request, Script } from './model.ts'
+import { BrunoPackages } from './packages.ts'
 import { NO_REDIRECTS } from './request.ts'
 
 /**
@@ -22,19 +24,22 @@ const SETTING = new RegExp(String.raw`\.set(?:Env|GlobalEnv|Collection)?Var\s*\(
 const CALLING = new RegExp(String.raw`\.runRequest\s*\((?:${LITERAL}\))?`, 'g')
 const MISSING = new RegExp(
   [
-    String.raw`bru\.(?!(?:${OF_BRU.join('|')})\b)\w+`,
     String.raw`bru\.utils\.minifyXml|bru\.runner\.iterationData\.(?:set|unset)`,
     String.raw`bru\.cookies\.(?:idx|indexOf|find|filter|each|map|reduce|toJSON)`,
-    String.raw`req\.(?:headerList|setMaxRedirects|setTimeout|getTimeout)|res\.jq`,
+    String.raw`req\.headerList|res\.jq`,
     String.raw`axios\.(?:create|defaults|interceptors|all)|uuid\.(?!v4)(?:v\d|validate)|jwt\.(?:sign|verify|decode)`,
-    String.raw`(?:httpsAgent|httpAgent|paramsSerializer|transformRequest|transformResponse)(?=\s*[:,}])|fetch(?=\s*\()`,
+    String.raw`(?:paramsSerializer|transformRequest|transformResponse)(?=\s*[:,}])|fetch(?=\s*\()`,
   ]
     .map((one) => String.raw`(?<![\w$.])(?:${one})\b`)
     .join('|'),
   'g',
 )
 
+/** These only change how requests are sent. */
+const IGNORED = /(?<![\w$.])(?:req\.set(?:MaxRedirects|Timeout)\b|https?Agent(?=\s*[:,}]))/g
+
 export class BrunoScripts {
+  readonly packages: BrunoPackages
   readonly modules: Record<string, string> = {}
   /** The variables that they set. */
   readonly setNames = new Set<string>()
@@ -47,6 +52,7 @@ export class BrunoScripts {
   readonly #notes: ImportNotes
 
   constructor(files: CollectionFiles, notes: ImportNotes) {
+    this.packages = new BrunoPackages(files)
     this.#files = files
     this.#notes = notes
   }
@@ -86,16 +92,21 @@ export class BrunoScripts {
       if (!noted.has(name) && !isDeclared) this.#notes.skip(at(name, index), 'missing-api')
       noted.add(name)
     }
-    for (const { 0: name, index } of code.matchAll(/\bbru\.runner\.stopExecution\b/g))
-      this.#notes.skip(at(name, index), 'ends-iteration')
+    for (const { 0: name, index } of code.matchAll(IGNORED)) this.#notes.skip(at(name, index), 'unread-setting')
     for (const { 1: joined, 2: inserted, 3: name, index } of code.matchAll(REQUIRE)) {
-      const place = at(name === undefined ? 'require(…)' : `require('${name}')`, index)
+      const place = {
+        what: at(name === undefined ? 'require(…)' : `require('${name}')`, index),
+        gap: 'verdict',
+      } as const
       const isOfCollection = (joined ?? inserted) !== undefined
       if (name !== undefined && (isOfCollection || isRelativeModule(name))) {
         const why = this.#addFile(isOfCollection ? `.${name}` : name, isOfCollection ? '' : from)
         if (why !== null) this.#notes.skip(place, 'unreadable', { why })
-      } else if (![...CODE_MODULES, ...BRUNO_LIBRARIES].some((one) => one === name?.replace(/^node:/, '')))
-        this.#notes.skip(place, 'missing-api')
+      } else if (name === undefined || (isBuiltin(name) && !isLibrary(name))) this.#notes.skip(place, 'missing-api')
+      else if (!isLibrary(name)) {
+        const why = this.packages.add(name)
+        if (why !== null) this.#notes.skip(place, 'package', { why })
+      }
     }
     this.#findSettings(code)
     for (const [, , called] of code.matchAll(CALLING))
@@ -131,4 +142,8 @@ export class BrunoScripts {
     if (!name.endsWith('.json')) this.#examine({ text: content, line: 1 }, name, name)
     return null
   }
+}
+
+function isLibrary(name: string): boolean {
+  return [...CODE_MODULES, ...BRUNO_LIBRARIES].some((one) => one === name.replace(/^node:/, ''))
 }

@@ -1,7 +1,8 @@
 import { posix } from 'node:path'
 import { msg } from '../../../../shared/messages/en/imports.ts'
 import { DOT_HTTP_ADAPTER } from '../../../../shared/task/code-modules.ts'
-import { refusal, type ImportNotes } from '../../common/notes.ts'
+import { refusal } from '../../common/notes.ts'
+import type { RequestNotes } from '../../postman/request-notes.ts'
 import type { CollectionFiles, CollectionReader } from '../reader.ts'
 import { isExpression, isHttpScript, readHttpDocument, type HttpDocument } from './document.ts'
 import { EnvironmentFiles, type HttpEnvironment } from './environments.ts'
@@ -55,12 +56,12 @@ class HttpItems {
   readonly #document: HttpDocument
   readonly #environment: HttpEnvironment
   readonly #files: CollectionFiles
-  readonly #notes: ImportNotes
+  readonly #notes: RequestNotes
   readonly #read = new Map<Section, ReadSection>()
   /** The scripts that httpyac executes for each request. */
   readonly #forAll: (readonly [Statement, Section])[]
 
-  constructor(document: HttpDocument, environment: HttpEnvironment, files: CollectionFiles, notes: ImportNotes) {
+  constructor(document: HttpDocument, environment: HttpEnvironment, files: CollectionFiles, notes: RequestNotes) {
     this.#document = document
     this.#environment = environment
     this.#files = files
@@ -83,7 +84,7 @@ class HttpItems {
       waiting = read.request === null ? [...waiting, read] : []
     }
     if (waiting.some(({ before }) => before.some((piece) => typeof piece === 'string')))
-      this.#notes.skip(waiting.at(-1)!.needs.section.title || this.#document.own[0]!.file, 'code')
+      this.#notes.skip(waiting.at(-1)!.needs.section.title || this.#document.own[0]!.file, 'unsupported')
     return items
   }
 
@@ -103,13 +104,22 @@ class HttpItems {
     const needs = new Needs(section)
     const read: ReadSection = { needs, request: null, before: [], atSending: [], after: [] }
     this.#read.set(section, read)
+    const request =
+      section.request === null ? undefined : { name: nameOf(section), method: section.request.method || 'GET' }
+    this.#notes.about(request, () => this.#fill(read))
+    return read
+  }
+
+  #fill(read: ReadSection): void {
+    const { needs } = read
+    const { section } = needs
     this.#settings(read)
     const { request } = section
     const { dialect } = this.#document
     if (request !== null) for (const [one, other] of this.#forAll) this.#statement(one, other, read, read.before)
     for (const side of ['before', 'after'] as const)
       for (const one of section[side]) if (!isForAll(one)) this.#statement(one, section, read, read[side])
-    if (request === null) return read
+    if (request === null) return
     for (const code of request.spread) read.before.push(this.#code(`Object.assign(request.headers, ${code})`, needs))
     const place = {
       ...{ section, request, name: nameOf(section), dialect, files: this.#files, notes: this.#notes },
@@ -118,7 +128,6 @@ class HttpItems {
         this.variables.bindings.expanded(written, section, isWanted),
     }
     read.request = httpRequest(place, this.#environment)
-    return read
   }
 
   #settings({ needs, before }: ReadSection): void {
@@ -153,7 +162,7 @@ class HttpItems {
     const { event = '' } = statement
     // It changes only what httpyac shows.
     if (event === 'responselogging') return
-    if (event === 'streaming') return this.#notes.skip(where, 'code')
+    if (event === 'streaming') return this.#notes.skip(where, 'unsupported')
     const pieces = event === '' ? side : event === 'request' ? read.atSending : read.after
     this.variables.provide(statement.text, read.needs, pieces === read.after)
     pieces.push(adaptedScript(statement, section, this.#notes))

@@ -86,12 +86,24 @@ function timeValue(written: string): SystemValue | null {
   const isLocal = kind === 'localdatetime'
   const now = `require('moment')${isLocal ? '().local()' : '.utc()'}`
   const time = amount === undefined ? now : `${now}.add(${Number(amount)}, '${unit}')`
-  if (format === undefined) return { code: `${time}.unix()` }
-  const template = isLocal || amount !== undefined ? undefined : '{{now iso}}'
-  if (format === 'iso8601') return { code: `${time}.${isLocal ? 'format' : 'toISOString'}()`, template, isTime: true }
+  const offset = amount === undefined ? '' : `${Number(amount) < 0 ? '' : '+'}${Number(amount)}${unit} `
+  const valueOf = (call: string, ofTask: string | null): SystemValue => {
+    const isKnown = ofTask !== null && !isLocal && /^[dhms]?$/.test(unit ?? '')
+    return { code: `${time}.${call}`, template: isKnown ? `{{date ${offset}${ofTask}}}` : undefined, isTime: true }
+  }
+  if (format === undefined) return valueOf('unix()', 's')
+  if (format === 'iso8601') return valueOf(isLocal ? 'format()' : 'toISOString()', 'iso')
   const rfc1123 = `ddd, DD MMM YYYY HH:mm:ss ${isLocal ? 'ZZ' : '[GMT]'}`
   const pattern = format === 'rfc1123' ? rfc1123 : momentPattern(format.slice(1, -1))
-  return { code: `${time}.format(${JSON.stringify(pattern)})` }
+  return valueOf(`format(${JSON.stringify(pattern)})`, taskPattern(pattern))
+}
+
+/** The pattern of moment.js for `{{date}}`; null if it has a field that a task lacks. */
+function taskPattern(pattern: string): string | null {
+  const fields = pattern.match(/\[[A-Z]+\]|(.)\1*/g) ?? []
+  if (!fields.every((one) => /^(?:YYYY|YY|M{1,3}|DD?|ddd|HH|mm|ss|SSS|\[[A-Z]+\]|[-/.,: T])$/.test(one))) return null
+  const converted = fields.map((one) => (one === 'ddd' ? 'EEE' : /^[YD]/.test(one) ? one.toLowerCase() : one))
+  return `"${converted.join('').replace(/[[\]]/g, "'")}"`
 }
 
 const OF_DOT_NET: Readonly<Record<string, string>> = {

@@ -13,15 +13,14 @@ async function notesOf(files: Record<string, string>, options?: object): Promise
 test('what scripts do not have is named with the line of its file', async () => {
   const script = `// require('fs') in a comment
 const fs = require('fs')
-bru.getSecretVar('a'); req.setTimeout(5)
+bru.utils.minifyXml('a'); req.setTimeout(5)
 require('./missing')
 bru.runner.stopExecution()
 await bru.runRequest('nowhere')`
   const files = bruFiles({ a: bruRequest('get /a', { 'script:pre-request': script, assert: "res.jq('a'): eq 1" }) })
   expect(await notesOf(files(BASE))).toEqual([
-    'missing-api: bru.getSecretVar (a.bru, line 15)',
-    'missing-api: req.setTimeout (a.bru, line 15)',
-    'ends-iteration: bru.runner.stopExecution (a.bru, line 17)',
+    'missing-api: bru.utils.minifyXml (a.bru, line 15)',
+    'unread-setting: req.setTimeout (a.bru, line 15)',
     "missing-api: require('fs') (a.bru, line 14)",
     "unreadable: require('./missing') (a.bru, line 16)",
     'missing-api: a.bru: res.jq',

@@ -10,7 +10,7 @@ type Files = Record<string, string | Uint8Array>
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g
 
 /** Makes the task execute code, without telling the tool of the file. */
-const LAST = '\n###\nGET /last-{{$timestamp 1 d}}'
+const LAST = '\n###\nGET /last-{{$timestamp 1 y}}'
 
 function read(text: string, others: Files = {}, options: Partial<ImportInput> = {}): Promise<Imported> {
   const files = Object.entries({ 'main.http': text, ...others }).map(([path, content]) => ({
@@ -86,12 +86,7 @@ Authorization: Bearer {{token}}\nX-Tag: {{login.response.headers.ETag}}\n\n{{log
     const [sent] = await sends(
       `GET /{{$randomInt 4 5}}/{{$random.hexadecimal(3)}}/{{$timestamp -1 d}}
 X-A: {{$datetime "dd.MM.yyyy"}}\nX-B: {{$datetime rfc1123 1 h}}\n###\nGET /`,
-      {},
-      true,
     )
-    expect(await sends('GET /{{$randomInt 4 5}}/{{$random.hexadecimal(3)}}')).toEqual([
-      expect.stringMatching(/^\/4\/[\dA-F]{3}$/),
-    ])
     expect(sent).toMatch(
       /^\/4\/[\dA-F]{3}\/\d{10} \| x-a: \d\d\.\d\d\.\d{4} \| x-b: \w{3}, \d\d \w{3} \d{4} [\d:]{8} GMT$/,
     )
