@@ -40,8 +40,9 @@ function deviationOf(values: readonly number[]): number {
   return Math.sqrt(values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / (values.length - 1))
 }
 
-/** In a normal distribution, p90 is 1.28 standard deviations above the median. */
+/** In a normal distribution, p90 is 1.28 standard deviations above the median, and p95 1.64. Speeds have only the latter. */
 function spreadOf(quantiles: Ranks['quantiles']): number {
-  const [p50 = 0, p90 = 0] = [0.5, 0.9].map((wanted) => quantiles.find(({ share }) => share === wanted)?.ms)
-  return p50 > 0 && p90 >= p50 ? Math.log(p90 / p50) / 1.28 : MAX_DRIFT
+  const [p50 = 0, p90, p95 = 0] = [0.5, 0.9, 0.95].map((wanted) => quantiles.find(({ share }) => share === wanted)?.ms)
+  const [high, deviations] = p90 === undefined ? [p95, 1.64] : [p90, 1.28]
+  return p50 > 0 && high >= p50 ? Math.log(high / p50) / deviations : MAX_DRIFT
 }

@@ -82,7 +82,7 @@ test('a later first text is worse, though the answers take as long as before', (
 test('slower answers are worse, also if they are shorter by as much', () => {
   const answering = (speed: number, length: number): Summary => {
     const tokensPerSecond = { min: 0.9 * speed, p5: 0.95 * speed, p50: speed, mean: speed, max: 1.1 * speed }
-    return { ...RUN, stream: { ...chat(55).stream!, tokens: 300 * length, tokensPerSecond } }
+    return { ...runOfSteps(stepsOf(1), 1, 10), stream: { ...chat(55).stream!, tokens: 300 * length, tokensPerSecond } }
   }
   const comparison = compare(answering(100, 40), answering(33, 14))
   expect(worseFigures(comparison)).toEqual(['tokensPerSecond.p50', 'tokensPerSecond.p5'])
