@@ -70,7 +70,7 @@ export function sameAsBruno(collection: BrunoCollection, stored: BrunoOutcome): 
     }
     for (const run of [() => runIn(folder, [...STAMPEDE, ...source, ...load]), saved]) {
       const ours = await visit(folder, collection, run)
-      assert.deepEqual(ours.sent, theirs.sent, ours.sent.length === 0 ? new Error(ours.output) : undefined)
+      assert.deepEqual(ours.sent, theirs.sent, ...(ours.sent.length === 0 ? [new Error(ours.output)] : []))
       assert.deepEqual(ourVerdicts(folder).toSorted(), theirs.verdicts)
       assert.equal(ours.code, fails ? 99 : 0, ours.output)
       assert.doesNotMatch(ours.output, /^warning:(?! --env|.*sent in quotes)/m)

@@ -85,7 +85,7 @@ export function sameAsHttpyac(
     }
     for (const run of [() => runIn(folder, [...STAMPEDE, ...file, ...load]), saved]) {
       const ours = await visit(run)
-      assert.deepEqual(ours.sent, theirs.sent, ours.sent.length === 0 ? new Error(ours.output) : undefined)
+      assert.deepEqual(ours.sent, theirs.sent, ...(ours.sent.length === 0 ? [new Error(ours.output)] : []))
       assert.equal(ours.code, fails ? 99 : 0, ours.output)
       assert.doesNotMatch(ours.output, /^warning:/m)
     }

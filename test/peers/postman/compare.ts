@@ -61,7 +61,7 @@ export function sameAsNewman(collection: (base: string) => string, comparison: C
       assert.deepEqual(
         lines(ours.sent),
         lines(theirs.sent),
-        ours.sent.length === 0 ? new Error(ours.output) : undefined,
+        ...(ours.sent.length === 0 ? [new Error(ours.output)] : []),
       )
       assert.equal(ours.code, fails ? 99 : 0, ours.output)
       const warnings = ours.output.match(/^warning:(?!.*this script fails each time).*/gm) ?? []

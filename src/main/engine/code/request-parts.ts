@@ -2,7 +2,7 @@ import { createRequire } from 'node:module'
 import type * as Sdk from 'postman-collection'
 import { FORM_TYPE, isFormType } from '../../../shared/task/collection-headers.ts'
 import { awsOfPostman } from '../../../shared/task/request/aws-auth.ts'
-import { encodeFormField } from '../../../shared/task/request/form-text.ts'
+import { encodeFormField, inPostmanOrder } from '../../../shared/task/request/form-text.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { PartSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { fieldEncoder } from '../../content/encode-text.ts'
@@ -399,7 +399,9 @@ export function contentOfParts(body: PartsBody | null, headers: readonly Pair[])
       }
     case 'urlencoded': {
       const encode = fieldEncoder(type ?? '') ?? encodeFormField
-      const text = body.fields.map(([name, value]) => `${encode(name)}=${encode(value)}`).join('&')
+      const text = inPostmanOrder(body.fields)
+        .map(([name, value]) => `${encode(name)}=${encode(value)}`)
+        .join('&')
       return text === '' ? null : { bytes: Buffer.from(text, 'latin1'), contentType: FORM_TYPE }
     }
     case 'formdata':

@@ -1,8 +1,8 @@
 import stripJsonComments from 'strip-json-comments'
-import { FORM_TYPE } from '../../../shared/task/collection-headers.ts'
+import { FORM_TYPE, type CollectionTool } from '../../../shared/task/collection-headers.ts'
 import { POSTMAN_BODIES, type PostmanOrigin } from '../../../shared/task/code.ts'
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
-import { encodeFormField } from '../../../shared/task/request/form-text.ts'
+import { encodeFormField, inPostmanOrder } from '../../../shared/task/request/form-text.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { accounted } from '../common/accounting.ts'
 import { bodyOfBytes, formOf, multipartForm, multipartSpecs } from '../common/bodies.ts'
@@ -23,6 +23,7 @@ const MODES = ['raw', 'urlencoded', 'formdata', 'graphql', 'file']
 const JSON_TYPE = /^application\/(\S+\+)?json/
 
 interface BodyParts {
+  tool: CollectionTool
   headers: ImportHeaders
   variables: RequestTexts
   notes: ImportNotes
@@ -105,12 +106,10 @@ function rawBody(body: Foreign, { headers, variables }: BodyParts): string | und
 }
 
 /** The fields of a form in a task cannot have variables in their names; such a body stays text. */
-function formBody(body: Foreign, { headers, variables, correctsType }: BodyParts): Sent {
+function formBody(body: Foreign, { headers, variables, correctsType, tool }: BodyParts): Sent {
   const written = text(body['urlencoded'])
-  const fields =
-    written === undefined
-      ? enabled(body['urlencoded']).map(({ key, value }) => [text(key) ?? '', text(value) ?? ''] as const)
-      : []
+  const listed = enabled(body['urlencoded']).map(({ key, value }) => [text(key) ?? '', text(value) ?? ''] as const)
+  const fields = tool === 'postman' ? inPostmanOrder(listed) : listed
   if (fields.length === 0 && !written) return {}
   if (correctsType) headers.replace('Content-Type', FORM_TYPE)
   const form = formOf(fields.map(([key, value]) => [key, variables.translated(value)]))

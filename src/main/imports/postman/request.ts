@@ -142,7 +142,9 @@ function contentOf(
   const isPruned = BODILESS_IN_POSTMAN.has(method) && behavior['disableBodyPruning'] !== true
   const hadType = headers.has('Content-Type')
   if (isPruned) accounted(request['body'])
-  const body = isPruned ? {} : postmanBody(request['body'], { headers, variables, notes, name, readFile, correctsType })
+  const body = isPruned
+    ? {}
+    : postmanBody(request['body'], { tool, headers, variables, notes, name, readFile, correctsType })
   const type = headers.has('Content-Type') && !hadType ? ['Content-Type'] : []
   if (isOff('Content-Type') && type.length > 0) headers.drop('Content-Type')
   const added = ADDED_HEADERS[tool].filter(([key]) => !headers.has(key) && !isOff(key))

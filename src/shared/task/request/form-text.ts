@@ -17,6 +17,11 @@ export function formText(
     .join('&')
 }
 
+/** Postman keeps the fields of a form in an object, so those of one name follow each other, and numbers come first. */
+export function inPostmanOrder<Field extends readonly [string, string]>(fields: readonly Field[]): Field[] {
+  return Object.values(Object.groupBy(fields, ([name]) => name)).flatMap((group) => group ?? [])
+}
+
 /** One pair for each value, in order; a field with several values is repeated. */
 export function formPairs(form: NonNullable<RequestSpec['form']>): [name: string, value: string][] {
   return Object.entries(form).flatMap(([name, values]) =>

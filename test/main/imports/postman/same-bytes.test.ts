@@ -39,8 +39,8 @@ it.each(Object.entries(PLACES))('%s', async (place, requestWith) => {
     }
 })
 
-it('fields of a form keep their order', async () => {
+it('fields of a form have the order that newman gives them', async () => {
   const urlencoded = ['b', '1', 'b'].map((key, value) => ({ key, value }))
   for (const executes of [false, true])
-    expect((await sentBy(post({ mode: 'urlencoded', urlencoded }), '', executes)).sent).toEqual(['/ | b=0&1=1&b=2'])
+    expect((await sentBy(post({ mode: 'urlencoded', urlencoded }), '', executes)).sent).toEqual(['/ | 1=1&b=0&b=2'])
 })
