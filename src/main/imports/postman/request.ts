@@ -79,7 +79,7 @@ export function postmanStep(leaf: Leaf, variables: RequestTexts, conversion: Con
   return conversion.notes.about({ name: leaf.name, method: methodOf(leaf) }, () => stepOf(leaf, variables, conversion))
 }
 
-export function methodOf({ item }: Leaf): string {
+function methodOf({ item }: Leaf): string {
   return (text(record(item['request'])['method']) ?? 'GET').trim().toUpperCase() || 'GET'
 }
 
