@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { Envelopes } from '../../../src/main/backend/redis/envelopes.ts'
 import { serve } from '../../support/answering-server.ts'
 import { constantLoad, resultOf, startRun } from '../../support/cluster-runs.ts'
 import { until } from '../../support/until.ts'
@@ -29,7 +30,12 @@ test('after the master is killed, the next one watches on with the same indexes,
         { withinMs: 60_000, everyMs: 200 },
       )
     await untilShown('7')
-    const manifests = (await cluster.operator.hvals(cluster.key('want'))).join()
+    const envelopes = new Envelopes(env.STAMPEDE_SECRET, cluster.namespace)
+    const manifests = JSON.stringify(
+      Object.entries(await cluster.operator.hgetall(cluster.key('want'))).map(([id, stamped]) =>
+        envelopes.open('manifest', `want/${id}`, stamped.split('\n')[1]),
+      ),
+    )
     expect(manifests).toContain(nginx.url)
     expect(manifests).not.toMatch(/monitor|only-for-the-master/)
 

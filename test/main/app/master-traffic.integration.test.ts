@@ -96,10 +96,10 @@ test('lists fetch each task and run once, and not over the connection of the hea
   const [first] = (await tasks.tasks()).filter(({ runId }) => runId === null)
   expect(await bytesOf(() => tasks.tasks())).toBeLessThan(100)
   await direct.tasks.update(first!.id, { ...SPEC, name: 'renamed' })
-  expect(await bytesOf(() => tasks.tasks())).toBeLessThan(TASK_BYTES + 100 * COUNT)
+  expect(await bytesOf(() => tasks.tasks())).toBeLessThan(1.5 * TASK_BYTES + 100 * COUNT)
   expect((await tasks.tasks())[0]!.spec.name).toBe('renamed')
 
-  expect(await bytesOf(() => tasks.runs({ taskName: 'checkout', limit: 1 }))).toBeLessThan(3 * TASK_BYTES)
+  expect(await bytesOf(() => tasks.runs({ taskName: 'checkout', limit: 1 }))).toBeLessThan(4 * TASK_BYTES)
   expect(await tasks.runs({ limit: COUNT })).toHaveLength(COUNT)
   expect(await bytesOf(() => tasks.runs({ limit: COUNT }))).toBeLessThan(100 * COUNT)
 

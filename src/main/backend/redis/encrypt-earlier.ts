@@ -72,15 +72,27 @@ async function encryptEntry(space: RedisSpace, envelopes: Envelopes, entry: Entr
 }
 
 /**
+ * Returns the ids of what is still readable.
+ *
  * KEYS 1 prefix
- * returns {{task, …}, {deleted task, …}, {run, …}}, or {} if all are encrypted
+ * returns {{task, …}, {deleted task, …}, {run, …}}, or {} if all are known to be encrypted
  */
 const storedIds = script(
   'stored-ids',
   `
 if redis.call('HEXISTS', P .. 'meta', 'encrypted') == 1 then return {} end
-local runs = redis.call('ZREVRANGEBYSCORE', P .. 'store:runs', '+inf', '-inf')
-return { redis.call('HKEYS', P .. 'store:tasks'), redis.call('HKEYS', P .. 'store:deleted'), runs }
+local function isReadable(key, field) return string.sub(redis.call('HGET', P .. key, field) or '', 1, 2) == '1.' end
+local found = { {}, {}, {} }
+for i, key in ipairs({ 'store:tasks', 'store:deleted' }) do
+  for _, task in ipairs(redis.call('HKEYS', P .. key)) do
+    if isReadable(key, task) then table.insert(found[i], task) end
+  end
+end
+for _, run in ipairs(redis.call('ZREVRANGEBYSCORE', P .. 'store:runs', '+inf', '-inf')) do
+  local key = 'store:run:' .. run
+  if isReadable(key, 'run') or isReadable(key, 'summary') then table.insert(found[3], run) end
+end
+return found
 `,
 )
 

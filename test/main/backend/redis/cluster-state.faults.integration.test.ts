@@ -352,7 +352,7 @@ describe('protection of the namespace', () => {
     await expect(join({ secret: 'guessed' })).rejects.toMatchObject({
       code: 'cannot-start',
       message: expect.stringContaining('another secret'),
-      hint: expect.stringContaining('redis-cli'),
+      hint: expect.stringContaining('stampede cluster secret'),
     })
   })
 
@@ -371,11 +371,7 @@ describe('protection of the namespace', () => {
     const lease = await lead(victim, 'a')
     await victim.commit(lease, commitFor(lease, 'a', 1))
     const stamped = (await admin.commands.hget(key('want'), 'a')) ?? ''
-    await admin.commands.hset(
-      key('want'),
-      'a',
-      stamped.replace('"assignments":[]', '"assignments":[{"taskId":"evil"}]'),
-    )
+    await admin.commands.hset(key('want'), 'a', stamped.replace('"data":"', '"data":"evil'))
     await admin.commands.hset(key('stop'), 'task', '9\n1.abcd.xyz.{"taskId":"task","orderNo":9}')
     await admin.commands.xadd(key('req'), '*', 'data', '{"id":"x","op":"drain","nodeId":"a"}')
     for (let beat = 1; beat <= 3; beat += 1)
