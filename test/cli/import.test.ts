@@ -236,7 +236,7 @@ test('a Postman collection is imported with its environment, and missing variabl
     }),
   )
   const alone = await runCommand(['import', file('collection.json')], options)
-  expect(alone.stderr).toMatch(/\{\{user\}\}: .*--env FILE[^]*\{\{baseUrl\}\}\/orders: .*--env FILE.*--server URL/)
+  expect(alone.stderr).toMatch(/\{\{baseUrl\}\}\/orders: .*--env FILE.*--server URL[^]*\{\{user\}\}: .*--env FILE/)
   const ended = await runCommand(
     ['import', file('collection.json'), '--env', file('staging.json'), '-o', file('staging.yaml')],
     options,

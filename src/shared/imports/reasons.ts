@@ -143,7 +143,6 @@ const KINDS: Record<Reason, ReasonKind> = {
   'auth-gone': 'note',
   'aws-query': 'warning',
   'certificate-unusable': 'warning',
-  'disabled-field': 'note',
   'empty-secret': 'warning',
   'environment-open': 'advice',
   'file-variables': 'warning',
@@ -169,12 +168,10 @@ const KINDS: Record<Reason, ReasonKind> = {
   'over-environment': 'warning',
   package: 'verdict',
   'passphrase-omitted': 'warning',
-  'path-value': 'warning',
   'perhaps-set': 'note',
   prompt: 'note',
   redefined: 'warning',
   'same-name': 'warning',
-  'saved-answers': 'note',
   'secret-as-written': 'warning',
   'secret-shown': 'advice',
   'stored-cookies': 'advice',
@@ -254,6 +251,8 @@ const KINDS: Record<Reason, ReasonKind> = {
  * today's import would not. Those that are not listed are warnings. All have the text of `outdated`.
  */
 const FORMER: Record<string, Exclude<ReasonKind, 'warning'>> = {
+  'disabled-field': 'note',
+  'saved-answers': 'note',
   'ends-iteration': 'note',
   environment: 'note',
   'at-most': 'advice',

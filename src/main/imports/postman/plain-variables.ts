@@ -174,7 +174,8 @@ export class PlainVariables implements RequestTexts {
     }
     const cells = this.#cellsOf(name)
     if (cells !== undefined) {
-      const isText = (cell: unknown): boolean => typeof cell !== 'object' && !String(cell).includes('{{')
+      const isText = (cell: unknown): boolean =>
+        typeof cell === 'string' ? !cell.includes('{{') : typeof cell !== 'object'
       this.isExact &&= cells.every(isText) && !this.#declared.isShortened(name)
       return `{{${this.#declared.data!.name}.${columnsOf([name])[0]!}}}`
     }

@@ -129,8 +129,6 @@ export const imports = {
   'imports.skipped.computed-setting':
     'The plan computes this setting during the run, but a task needs it before. Set it in the task.',
   'imports.skipped.code': 'This code is not executed. If the requests need it, add what it does to the task.',
-  'imports.skipped.saved-answers': 'Saved responses are not sent.',
-  'imports.skipped.disabled-field': 'This field is switched off.',
   'imports.skipped.disabled': 'It is switched off.',
   'imports.skipped.request-headers':
     'It searches the headers that Stampede sends. Their order, and those that JMeter adds by itself, such as Host and User-Agent, differ.',
@@ -156,7 +154,6 @@ export const imports = {
     'The private key is not written to the task. Set it before a run, in the folder of the collection: export {name}="$({command})"',
   'imports.skipped.passphrase-omitted':
     'The passphrase of the key is not written to the task. Set it before a run: export {name}=VALUE',
-  'imports.skipped.path-value': 'It has no value; 1 is used.',
   'imports.skipped.no-host': 'It has no host, so {server} is used. Set the server with --server URL.',
   'imports.skipped.variable-host':
     'This part of the address must be known before the run, or has no value, so {server} is used. Set the server with --server URL.',

@@ -119,8 +119,6 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.unended-loop': '只有未执行的代码才能结束此循环，因此迭代会在第一轮之后失败。',
   'imports.skipped.computed-setting': '测试计划在运行期间才计算此设置，而任务在运行前就需要它。请在任务中设置。',
   'imports.skipped.code': '不会执行这段代码。如果请求需要它，请在任务中补上它的作用。',
-  'imports.skipped.saved-answers': '已保存的响应不会发送。',
-  'imports.skipped.disabled-field': '此字段已停用。',
   'imports.skipped.disabled': '已停用。',
   'imports.skipped.request-headers':
     '它搜索的是 Stampede 发送的请求头。其顺序以及 JMeter 自动添加的请求头（如 Host 和 User-Agent）有所不同。',
@@ -143,7 +141,6 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.certificate-unusable': '不会发送此证书：{why}。',
   'imports.skipped.key-omitted': '私钥不会写入任务。请在运行前于集合所在的文件夹中设置：export {name}="$({command})"',
   'imports.skipped.passphrase-omitted': '私钥的口令不会写入任务。请在运行前设置：export {name}=VALUE',
-  'imports.skipped.path-value': '没有取值；使用了 1。',
   'imports.skipped.no-host': '未说明主机；使用了 {server}。请指定发送地址（--server URL）。',
   'imports.skipped.variable-host':
     '地址的这一部分必须在运行前确定，或者没有取值；使用了 {server}。请指定发送地址（--server URL）。',
