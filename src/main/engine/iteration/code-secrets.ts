@@ -43,21 +43,32 @@ type Found = readonly string[] | (() => readonly string[])
 /** The secrets of one user: those that its code has put into variables, its tokens, and those in values from others. */
 export class CodeSecrets {
   /** By the name of the variable, the one that was changed last at the end. A response may still have the former value. */
-  readonly #variables = new Map<string, { value: string | null; present: Found; former: Found }>()
+  readonly #variables = new Map<string, { value: string | null; present: Found; former: Found; kind: string }>()
   #all: string[] | null = null
 
-  /** @param value null if it is always a new one. @param secrets those in the value, if not all of it is secret. */
-  set(name: string, value: string | null, secrets?: Found): void {
+  /**
+   * @param value null if it is always a new one.
+   * @param secrets those in the value, if not all of it is secret.
+   * @param kind the most frequent one makes room for a new name, so many page tokens cannot displace that of the login.
+   */
+  set(name: string, value: string | null, secrets?: Found, kind = ''): void {
     const known = this.#variables.get(name)
     if (value !== null && known?.value === value) return
     this.#variables.delete(name)
-    if (this.#variables.size >= MAX_NAMES) this.#variables.delete(this.#variables.keys().next().value!)
+    if (this.#variables.size >= MAX_NAMES) this.#makeRoom()
     this.#variables.set(name, {
       value,
       present: secrets ?? secretsIn(value!.slice(0, MAX_CHARACTERS)),
       former: known?.present ?? [],
+      kind,
     })
     this.#all = null
+  }
+
+  #makeRoom(): void {
+    const kinds = Map.groupBy(this.#variables, ([, { kind }]) => kind)
+    const [oldest] = kinds.values().reduce((most, one) => (one.length > most.length ? one : most))
+    this.#variables.delete(oldest![0])
   }
 
   /** The longest first, so that a secret that contains another one is masked whole. */

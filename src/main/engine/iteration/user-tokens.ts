@@ -13,11 +13,13 @@ const MAX_OF_OTHERS = 4096
 /** A larger response is searched at once, because it would have to be kept until then. */
 const MAX_KEPT = 2048
 /** The end of a name such as `access_token` or `idToken`. Looking for it is cheap enough for every response. */
-const TOKEN_FIELD = Buffer.from('oken"')
+const FIELD_END = 'oken"'
+const TOKEN_FIELD = Buffer.from(FIELD_END)
 
 /**
  * For a response that code can read. Code may keep a token anywhere, so only the response shows it.
- * @param source the step or request. A user keeps the last two responses of each.
+ * @param source the step or request. A user keeps the last two responses of each, by the name of their token: with GraphQL,
+ * the login and all lists have the same URL.
  */
 export function keepResponseTokens(
   user: Holder,
@@ -31,7 +33,15 @@ export function keepResponseTokens(
   // Copied, because a substring would keep the whole response in memory.
   const find = (): string[] =>
     [...tokensIn(text, isLogin), ...tokensInHead(headText)].map((token) => Buffer.from(token).toString())
-  ;(user.codeSecrets ??= new CodeSecrets()).set(`response ${source}`, null, text.length > MAX_KEPT ? find() : find)
+  const kind = `response ${tokenFieldIn(text)}`
+  ;(user.codeSecrets ??= new CodeSecrets()).set(`${kind} ${source}`, null, text.length > MAX_KEPT ? find() : find, kind)
+}
+
+/** The first letters of its name, which are too few to keep the response in memory. Empty if there is none. */
+function tokenFieldIn(text: string): string {
+  const end = text.indexOf(FIELD_END)
+  const start = text.lastIndexOf('"', end) + 1
+  return end < 0 ? '' : text.slice(start, Math.min(end, start + 12))
 }
 
 /** For a value that a step has extracted. */
