@@ -17,8 +17,13 @@ export function hasLongNumber(text: string): boolean {
 export function parseExactly(text: string, keep: (digits: string) => unknown = rawJSON): unknown {
   if (!hasLongNumber(text)) return JSON.parse(text)
   return JSON.parse(text, (_, value: unknown, { source = '' }: { source?: string } = {}) =>
-    typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(source) ? keep(source) : value,
+    isRoundedInteger(value, source) ? keep(source) : value,
   )
+}
+
+/** @param source the text from which `JSON.parse` has made the value. */
+export function isRoundedInteger(value: unknown, source: string): boolean {
+  return typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(source)
 }
 
 /** Whether a JSON text may contain a number that JavaScript writes differently, such as `10.50` or `1e3`. */

@@ -1,4 +1,4 @@
-import { parseExactly } from '../../../shared/long-numbers.ts'
+import { isRoundedInteger, parseExactly } from '../../../shared/long-numbers.ts'
 import { ScriptCall } from './script-call.ts'
 
 /** JSON for code. A whole number that a `number` would round, usually an id, is a `BigInt`, and is written with its digits. */
@@ -17,8 +17,7 @@ export function reviverFor(json: string, own?: unknown): Reviver | undefined {
   const given = typeof own === 'function' ? (own as Reviver) : undefined
   if (ScriptCall.latest?.keepsTypes !== true || !hasUnsafeInteger(json)) return given
   return function (key, value, context) {
-    const isRounded = typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(context?.source ?? '')
-    const exact = isRounded ? BigInt(context!.source!) : value
+    const exact = isRoundedInteger(value, context?.source ?? '') ? BigInt(context!.source!) : value
     return given === undefined ? exact : given.call(this, key, exact, context)
   }
 }

@@ -70,7 +70,6 @@ const USUAL_TIMEOUT_MS = 60_000
 const LONGEST_TIMEOUT_MS = 2 ** 30
 /** Makes a lane for all timeouts notice them within 20 ms. */
 const WATCH_MS = 2_000
-/** Larger responses are cut off. */
 /** One byte more than a script can read, which shows that a body is too long. */
 export const MAX_BODY_BYTES: number = MAX_BODY_MIB * 2 ** 20 + 1
 
