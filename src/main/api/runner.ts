@@ -5,7 +5,7 @@ import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
 import { withThrownPath } from '../../shared/contract/thrown-paths.ts'
 import { hasStages } from '../../shared/task/steps/steps.ts'
 import { preparationOf } from '../../shared/task/running/prepared-task.ts'
-import { hasCode } from '../../shared/task/code.ts'
+import { needsScriptRights } from '../../shared/task/code.ts'
 import { foreignCodeError } from '../../shared/task/running/foreign-code.ts'
 import { transition } from '../../shared/task/running/transition.ts'
 import { unknownScenario } from '../../shared/task/scenarios/scenario-rates.ts'
@@ -75,7 +75,7 @@ export function taskRunner(
       const { monitors: _, ...spec } = workloadOf(prepared.spec, scenario)
       const scenarios = scenarioTasks(prepared.spec)
       const givers = giversOf(scenarios, scenario ?? scenarios[0]?.name)
-      if (prepared.hasForeignCode && [...givers, spec].some(hasCode)) throw foreignCodeError()
+      if (prepared.hasForeignCode && [...givers, spec].some(needsScriptRights)) throw foreignCodeError()
       for (const one of [...givers, spec]) await admit(one, allow)
       const result = await parts.tryOnce({ ...prepared, spec }, allow, givers)
       const written = prepared.writtenSteps?.[scenario ?? Object.keys(prepared.spec.scenarios ?? {})[0] ?? '']

@@ -6,7 +6,7 @@ import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import { texts } from '../../shared/messages/message.ts'
 import type { RunView } from '../../shared/results/run.ts'
-import { hasCode } from '../../shared/task/code.ts'
+import { needsScriptRights } from '../../shared/task/code.ts'
 import { foreignCodeError } from '../../shared/task/running/foreign-code.ts'
 import { noteCreated } from '../backend/code-origin.ts'
 import { createApi } from '../api/api.ts'
@@ -20,7 +20,7 @@ import type { Cipher } from '../backend/secrets.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { dataDirOf } from '../config/sources.ts'
 import type { NodeNotice } from '../node/common/driver.ts'
-import { checkScriptsAllowed } from '../node/worker/admission.ts'
+import { requireNoCode } from '../node/worker/admission.ts'
 import { DemoTargets } from './demo-targets.ts'
 import { endRuns, endSearches } from './ending.ts'
 import { Limits } from './nodes/limits.ts'
@@ -189,8 +189,8 @@ function admission({ options, ownRuns, allowedHosts }: Context, limits: Limits):
   return async (spec, runId) => {
     if (!ownRuns.has(runId)) {
       if (limits.ownRunsOnly) throw new AppError('conflict', msg('admission.ownRunsOnly'))
-      checkScriptsAllowed({ allowScripts: options.cluster?.node.allowScripts === true }, spec)
-    } else if (ownRuns.hasForeignCode(runId) && hasCode(spec)) throw foreignCodeError()
+      if (options.cluster?.node.allowScripts !== true) requireNoCode(spec)
+    } else if (ownRuns.hasForeignCode(runId) && needsScriptRights(spec)) throw foreignCodeError()
     await nodeGuard(() => allowedHosts(runId))(spec)
   }
 }

@@ -1,5 +1,5 @@
 import { nullIfUnavailable } from '../../shared/null-if.ts'
-import { hasCode } from '../../shared/task/code.ts'
+import { needsScriptRights } from '../../shared/task/code.ts'
 import { lightSpec, wholeSpec } from '../../shared/task/stored/large-texts.ts'
 import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import { hashOf } from './large-texts.ts'
@@ -10,7 +10,7 @@ import type { LocalTaskStore } from './task-store.ts'
  * leaving the cluster adopts its code.
  */
 export async function hasForeignCode(local: LocalTaskStore, { id, spec }: Task): Promise<boolean> {
-  if (!hasCode(spec)) return false
+  if (!needsScriptRights(spec)) return false
   const [own, origin, hash] = [await local.task(id), local.sync.origins.get(id), specHashOf(spec)]
   if (origin?.createdAs === hash) return false
   if (own === null || specHashOf(own.spec) !== hash || origin?.isForeign === true) return true
@@ -19,7 +19,7 @@ export async function hasForeignCode(local: LocalTaskStore, { id, spec }: Task):
 
 /** Notes that a command has created a task in a cluster, of which this machine keeps no copy. */
 export async function noteCreated(local: LocalTaskStore, { id, spec }: Task): Promise<void> {
-  if (hasCode(spec))
+  if (needsScriptRights(spec))
     await Promise.try(() => local.sync.origins.set(id, { createdAs: specHashOf(spec) })).catch(nullIfUnavailable)
 }
 

@@ -1,5 +1,5 @@
 import { nullIfUnavailable } from '../../../shared/null-if.ts'
-import { hasCode } from '../../../shared/task/code.ts'
+import { needsScriptRights } from '../../../shared/task/code.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import { hasForeignCode, noteCreated } from '../../backend/code-origin.ts'
 import type { LocalTaskStore } from '../../backend/task-store.ts'
@@ -8,11 +8,11 @@ import { openTasks } from './stored-data.ts'
 /** What the data folder knows about the code of tasks, for short commands, which may have opened only a cluster's store. */
 
 export async function noteCreatedIn(dataDir: string | undefined, task: Task): Promise<void> {
-  if (hasCode(task.spec)) await inStore(dataDir, (store) => noteCreated(store, task)).catch(nullIfUnavailable)
+  if (needsScriptRights(task.spec)) await inStore(dataDir, (store) => noteCreated(store, task)).catch(nullIfUnavailable)
 }
 
 export async function isForeignTo(dataDir: string | undefined, task: Task): Promise<boolean> {
-  return hasCode(task.spec) && inStore(dataDir, (store) => hasForeignCode(store, task))
+  return needsScriptRights(task.spec) && inStore(dataDir, (store) => hasForeignCode(store, task))
 }
 
 async function inStore<T>(dataDir: string | undefined, use: (store: LocalTaskStore) => Promise<T>): Promise<T> {

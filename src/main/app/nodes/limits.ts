@@ -2,11 +2,11 @@ import type { Api, Settings } from '../../../shared/contract/contract.ts'
 import type { NodeConfig } from '../../config/cluster.ts'
 import type { NodeLimits } from '../../node/common/driver.ts'
 
-type Given = Pick<NodeConfig, Exclude<keyof NodeLimits, 'threads' | 'ownRunsOnly' | 'allowScripts'>>
+type Given = Pick<NodeConfig, Exclude<keyof NodeLimits, 'threads' | 'ownRunsOnly'>>
 
 /**
  * The limits of this node. Flags, environment and configuration take precedence over the settings, which may change at
- * any time. Whether it executes code depends on the run, so the app decides that.
+ * any time.
  */
 export class Limits implements NodeLimits {
   readonly #given: Given | undefined

@@ -1,6 +1,6 @@
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
 import type { StartWarning } from '../../../shared/task/preparation.ts'
-import { hasStepCode } from '../../../shared/task/code.ts'
+import { needsScriptRights } from '../../../shared/task/code.ts'
 import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import { hasScript } from '../../../shared/task/steps/steps.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
@@ -148,7 +148,7 @@ export class RunStages {
 
 function hasCodeInStages({ spec: { code, steps = [] } }: { spec: TaskSpec }): boolean {
   const ofStages = steps.filter(({ once }) => once === 'setup' || once === 'teardown')
-  return ofStages.length > 0 && hasStepCode({ steps: ofStages, ...(code && { code }) })
+  return ofStages.length > 0 && needsScriptRights({ steps: ofStages, ...(code && { code }) })
 }
 
 function failureOf(error: Error | null): TeardownResult['failure'] {

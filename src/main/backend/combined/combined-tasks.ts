@@ -1,5 +1,5 @@
 import { SerialQueue } from '../../../shared/serial-queue.ts'
-import { hasCode } from '../../../shared/task/code.ts'
+import { needsScriptRights } from '../../../shared/task/code.ts'
 import { isLive, transition } from '../../../shared/task/running/transition.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../../shared/task/task.ts'
 import { hasForeignCode } from '../code-origin.ts'
@@ -58,7 +58,7 @@ export class CombinedTasks {
       const own = await local.task(id)
       if (own !== null && !(await this.#isShared(idleTask(own, 'changed')))) return local.update(id, spec)
       const former = own ?? (await cluster.task(id))
-      const hadNoCode = former !== null && !hasCode(former.spec)
+      const hadNoCode = former !== null && !needsScriptRights(former.spec)
       const wasOwn = own === null && former !== null && !(await hasForeignCode(local, former))
       const shared = await cluster.update(id, spec)
       // Without a copy here, a record may be left from an earlier version, and says nothing about this code.

@@ -1,5 +1,5 @@
 import { errorReason } from '../../../shared/errors.ts'
-import { hasCode } from '../../../shared/task/code.ts'
+import { needsScriptRights } from '../../../shared/task/code.ts'
 import { nextName } from '../../../shared/task/next-name.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
@@ -44,7 +44,7 @@ export async function syncTask(sides: TaskSides, id: string): Promise<void> {
   const ours = specHashOf(own.spec)
   if (ours !== theirs && !isEditedThere) return keepTask(sides, await cluster.update(id, own.spec), record.origin)
   if (ours !== theirs && ours !== record.specHash) await setAside(sides, own)
-  if (ours !== theirs) records.set(id, { ...record, onlyOwnCode: !hasCode(shared.spec) })
+  if (ours !== theirs) records.set(id, { ...record, onlyOwnCode: !needsScriptRights(shared.spec) })
   await keepTask(sides, shared, record.origin)
 }
 

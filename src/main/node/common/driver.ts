@@ -206,8 +206,6 @@ export interface NodeLimits {
   maxInFlight: number | null
   /** Engine threads of the next runs, unless the node was started with a number. By default the engine chooses. */
   threads?: number | null
-  /** Whether it executes tasks with a script. Default: true. */
-  allowScripts?: boolean
   /** Whether it asks masters for no runs but those that it has started. Default: false. */
   ownRunsOnly?: boolean
   /**

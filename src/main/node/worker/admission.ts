@@ -17,7 +17,7 @@ export interface Admission {
   /** Display name of the node. */
   name: string
   limits: NodeLimits
-  /** Throws AppError for a target that this node must not load. */
+  /** Throws AppError for a target that this node must not load, and for code that it must not execute. */
   admit: (spec: TaskSpec, runId: string) => Promise<void>
 }
 
@@ -30,7 +30,6 @@ export async function admitRun(
   { runId, spec, load, share }: Pick<Assignment, 'runId' | 'spec' | 'load' | 'share'>,
 ): Promise<void> {
   try {
-    checkScriptsAllowed(limits, spec)
     checkDuration(limits, load)
     checkUsers(limits, load, share)
     await admit(spec, runId)
@@ -45,9 +44,9 @@ export async function admitRun(
   }
 }
 
-/** Throws AppError if the task has a script or code that must not be executed. */
-export function checkScriptsAllowed({ allowScripts = true }: Pick<NodeLimits, 'allowScripts'>, spec: TaskSpec): void {
-  if (allowScripts || !needsScriptRights(spec)) return
+/** For a node without `--allow-scripts`. Throws AppError if the task has a script or code. */
+export function requireNoCode(spec: TaskSpec): void {
+  if (!needsScriptRights(spec)) return
   const reason = msg(spec.script === undefined ? 'admission.noCode' : 'admission.noScripts')
   throw new AppError('conflict', reason, { hint: msg('admission.allowScripts') })
 }

@@ -56,7 +56,7 @@ export const cluster = {
   'admission.allowScripts':
     'Start it with this flag. For a service, repeat "stampede cluster init" or "cluster join --worker" with the flag on its host.',
   'admission.foreignCode': 'The task has code that may come from another machine.',
-  'admission.duplicate': 'Read the code. If you trust it, allow it with --allow-scripts.',
+  'admission.readCode': 'Read the code. If you trust it, allow it with --allow-scripts.',
   'admission.endless': 'this one has no end',
   'admission.lasts': 'this one takes {duration}',
   'admission.tooLong': 'The node accepts runs of at most {most}, but {asked}.',

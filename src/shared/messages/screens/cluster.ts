@@ -18,7 +18,7 @@ export const clusterWording: Wording = {
     en: [/With --no-local-load.*/, 'Keep it awake and connected until a run has ended.'],
     'zh-CN': [/加上 --no-local-load.*/, '请让它在运行结束前保持唤醒和连接。'],
   }),
-  'admission.duplicate': {
+  'admission.readCode': {
     en: 'Read the code. If you trust it, duplicate the task and run the copy.',
     'zh-CN': '请先阅读代码；如果信任它，请复制任务并运行副本。',
   },

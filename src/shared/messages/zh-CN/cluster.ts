@@ -53,7 +53,7 @@ export const cluster: Record<keyof typeof english, string> = {
   'admission.allowScripts':
     '请以此参数启动该节点。如果它是服务，请在其主机上带此参数再次执行“stampede cluster init”或“cluster join --worker”。',
   'admission.foreignCode': '此任务含有可能来自其他机器的代码。',
-  'admission.duplicate': '请先阅读代码；如果信任它，请用 --allow-scripts 允许它。',
+  'admission.readCode': '请先阅读代码；如果信任它，请用 --allow-scripts 允许它。',
   'admission.endless': '此任务没有终点',
   'admission.lasts': '此任务需要{duration}',
   'admission.tooLong': '该节点最多执行{most}的运行，而{asked}。',

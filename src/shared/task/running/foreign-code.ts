@@ -3,5 +3,5 @@ import { msg } from '../../messages/en/cluster.ts'
 
 /** The refusal to execute the code of another machine without the permission. */
 export function foreignCodeError(): AppError {
-  return new AppError('conflict', msg('admission.foreignCode'), { hint: msg('admission.duplicate') })
+  return new AppError('conflict', msg('admission.foreignCode'), { hint: msg('admission.readCode') })
 }

@@ -113,6 +113,16 @@ describe('tasks', () => {
       }
     })
 
+    test('need no permission if they only have steps from Postman without scripts', async () => {
+      const { store } = await join()
+      const steps = [{ name: 'one', request: specOf({}).request, postman: {} }]
+      const { id } = await cluster.create(specOf({ name: 'theirs', steps }))
+      expect(await isOwn(store, id)).toBe(true)
+      await store.update(id, specOf({ name: 'renamed', steps }))
+      await cluster.update(id, specOf({ name: 'theirs', steps: [{ ...steps[0], after: 'console.log(1)' }] }))
+      expect(await isOwn(store, id)).toBe(false)
+    })
+
     test('of a colleague do not become own by an edit', async () => {
       const { store } = await join()
       const [theirs, changed] = [await cluster.create(coded('theirs')), await store.create(specOf({ name: 'mine' }))]
