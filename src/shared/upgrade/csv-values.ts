@@ -1,4 +1,5 @@
 import { ofEach } from '../records.ts'
+import { lacksRequestParts } from '../task/stored/large-texts.ts'
 import type { TaskSpec } from '../task/task.ts'
 
 /**
@@ -9,7 +10,7 @@ export function withFormerCsvValues(spec: TaskSpec): TaskSpec {
   if (spec.data === undefined) return spec
   const texts = JSON.stringify({ ...spec, data: undefined, script: undefined })
   // A body that is stored apart cannot be searched.
-  const lacksBody = /\.(?:body|message|send)"/.test(JSON.stringify(spec.data['large.parts'] ?? {}))
+  const lacksBody = lacksRequestParts(spec)
   const inJson = new Set(texts.match(/(?<=\{\{\s*json\s+)[\w-]+(?=\.)/g))
   const data = ofEach(spec.data, (file, name) =>
     file.csv === undefined || name.includes('.')

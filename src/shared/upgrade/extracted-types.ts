@@ -1,15 +1,16 @@
 import { ofEach } from '../records.ts'
 import { formatExtraction, parseExtraction } from '../task/expressions/extraction.ts'
+import { lacksRequestParts } from '../task/stored/large-texts.ts'
 import type { TaskSpec } from '../task/task.ts'
 
-type Part = Pick<Partial<TaskSpec>, 'steps' | 'flow'>
+type Part = Pick<Partial<TaskSpec>, 'steps' | 'flow' | 'headers' | 'auth'>
 
 /** In format 1, `{{json step.id}}` took a text from a page or a header for what it looks like. That needs `as json` now. */
 export function withFormerExtractedTypes(spec: TaskSpec): TaskSpec {
   // A body that is stored apart cannot be searched.
-  const lacksBody = /\.(?:body|message|send)"/.test(JSON.stringify(spec.data?.['large.parts'] ?? {}))
+  const lacksBody = lacksRequestParts(spec)
   const parts: Part[] = [spec, ...Object.values(spec.scenarios ?? {})]
-  const texts = JSON.stringify(parts.map(({ steps, flow }) => [steps, flow]))
+  const texts = JSON.stringify(parts.map(({ steps, flow, headers, auth }) => [steps, flow, headers, auth]))
   if (!lacksBody && !/\{\{\s*json\s+step\./.test(texts)) return spec
   // A flow passes a value on under another name.
   const names = new Set(texts.match(/(?<=\{\{\s*json\s+step\.|"value":"\{\{\s*step\.)[\w-]+(?=\s*\}\})/g))
