@@ -51,8 +51,8 @@ export function fileForMasks(entry: unknown): string | undefined {
 function withFileForMasks(entry: unknown, folder: string): unknown {
   const file = fileForMasks(entry)
   if (file === undefined || !existsSync(join(folder, file))) return entry
-  const { mode, reuse, cast, secret, files, jsonl, encoding } = entry as RawData
-  return defined({ [jsonl === undefined ? 'csv' : 'jsonl']: file, mode, reuse, cast, secret, files, encoding })
+  const { mode, reuse, trim, cast, secret, files, jsonl, encoding } = entry as RawData
+  return defined({ [jsonl === undefined ? 'csv' : 'jsonl']: file, mode, reuse, trim, cast, secret, files, encoding })
 }
 
 function otherRows(name: string, masked: DataSpec, read: DataSpec): Problem[] {

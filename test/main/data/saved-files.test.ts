@@ -7,6 +7,7 @@ import { afterAll, describe, expect, it, test } from 'vitest'
 import { FileCache } from '../../../src/main/data/file-cache.ts'
 import { hasContent } from '../../../src/main/data/upload-files.ts'
 import { openData } from '../../../src/main/data/open-data.ts'
+import { readDataFiles } from '../../../src/main/task-files/fields/values.ts'
 import { readData } from '../../../src/main/data/read-data.ts'
 import { RowTable } from '../../../src/main/data/row-table.ts'
 import type { Problem } from '../../../src/shared/errors.ts'
@@ -309,4 +310,19 @@ test('the file beside an exported task with masked rows is read in the encoding 
   const problems: Problem[] = []
   const data = await readData({ d: maskColumns(spec) }, folder, problems, problems)
   expect([problems, data]).toMatchObject([[], { d: { content: 'name,pin\nJürgen,1\n' } }])
+})
+
+test('the file beside an exported task with masked rows is trimmed as that task says', async () => {
+  const { spec } = await read(Buffer.from('name,pin\nAda, 1\n'), { trim: true, secret: ['pin'] })
+  const problems: Problem[] = []
+  const data = await readData({ d: { ...maskColumns(spec), trim: true } }, folder, problems, problems)
+  expect([problems, data]).toMatchObject([[], { d: { content: 'name,pin\nAda,1\n' } }])
+})
+
+test('a file that --csv puts in the place of another is trimmed as the task says', async () => {
+  const { spec } = await read(Buffer.from('name,pin\nAda, 1\n'), { trim: true })
+  const raw = { data: { d: { csv: 'other.csv', trim: false } } }
+  const problems: Problem[] = []
+  await readDataFiles(raw, folder, { csv: [`d=${join(folder, spec.csv!)}`] }, problems, problems)
+  expect([problems, raw.data]).toMatchObject([[], { d: { content: 'name,pin\nAda," 1"\n' } }])
 })

@@ -105,6 +105,7 @@ export class ScriptData {
     const delimiter = this.#delimiterOf(payload)
     this.data[name] = {
       csv: path,
+      trim: record(payload['options'])['trim'] === true,
       ...(payload['cast'] !== false && { cast: true }),
       ...(payload['order'] === 'sequence' ? {} : { mode: 'random' as const }),
       ...(delimiter === undefined || delimiter === ',' ? {} : { delimiter }),

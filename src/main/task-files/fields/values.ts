@@ -49,9 +49,15 @@ export async function readDataFiles(
   const flagged = flaggedData(flags)
   const others = Object.fromEntries(Object.entries(written).filter(([name]) => !Object.hasOwn(flagged, name)))
   for (const [name, entry] of Object.entries(flagged)) {
-    // When --csv replaces a file of the task, the task's `secret`, `mode`, `reuse` and `cast` still apply.
-    const { secret, mode, reuse, cast } = isRecord(written[name]) ? written[name] : {}
-    assignDefined(entry, { secret, reuse, cast, mode: flags.csvMode ?? mode })
+    // When --csv replaces a file of the task, its settings still apply, except what was detected in that file.
+    const { secret, mode, reuse, cast, trim, hash } = isRecord(written[name]) ? written[name] : {}
+    assignDefined(entry, {
+      secret,
+      reuse,
+      cast,
+      trim: hash === undefined ? trim : undefined,
+      mode: flags.csvMode ?? mode,
+    })
   }
   if (flags.csv === undefined)
     for (const entry of Object.values(others).filter(isRecord)) assignDefined(entry, { mode: flags.csvMode })

@@ -70,6 +70,15 @@ describe('the data files of an Artillery script', () => {
     expect(spec.data!['users']!.columns).toEqual(['name', 'column_2', 'column_3'])
   })
 
+  it.each([
+    [{}, false],
+    [{ trim: true }, true],
+  ])('keep the spaces around their values, unless the options say otherwise: %j', async (options, trim) => {
+    const payload = { path: 'users.csv', fields: ['name', 'pin'], options }
+    const { spec, skipped } = await bodyOf(['{{ pin }}'], { payload }, { 'users.csv': 'ada, x\n' })
+    expect([spec.data!['users']!.trim, skipped]).toEqual([trim, []])
+  })
+
   it('get the names of their columns from the script', async () => {
     const payload = [
       { path: './data/users.csv', fields: ['name', 'pin'], order: 'sequence', skipHeader: true, delimiter: ';' },
@@ -81,13 +90,14 @@ describe('the data files of an Artillery script', () => {
     expect(spec.data).toEqual({
       users: {
         csv: 'data/users.csv',
+        trim: false,
         cast: true,
         mode: 'sequential',
         delimiter: ';',
         columns: ['name', 'pin'],
         header: true,
       },
-      words: { csv: 'words.csv', mode: 'random', columns: ['word'], header: false },
+      words: { csv: 'words.csv', trim: false, mode: 'random', columns: ['word'], header: false },
     })
     expect(skipped).toEqual([])
   })
