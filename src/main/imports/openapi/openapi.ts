@@ -142,7 +142,7 @@ function requestOf(one: Operation, base: string, secured: Secured, parts: Reques
   const { contentType = null, ...content } = body ?? {}
   if (contentType !== null) headers.replace('Content-Type', contentType)
   else if (body !== undefined) headers.drop('Content-Type')
-  for (const cookie of cookies) headers.add('Cookie', literally(cookie))
+  for (const cookie of cookies) headers.add('Cookie', cookie)
   for (const { place, name, value } of secured.keys)
     if (place === 'cookie') headers.add('Cookie', `${name}=${value}`)
     else if (place === 'header') headers.addIfSound(name, value)

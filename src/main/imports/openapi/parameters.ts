@@ -22,6 +22,8 @@ interface Parameters {
   hasFixed?: true
 }
 
+/** These ids in a header or a cookie name the call itself, and no record. */
+const OF_CALL = /request|correlation|trace|span|message|interaction|idempoten/i
 const PLACES = new Set(['path', 'query', 'header', 'cookie'])
 /** OpenAPI says to ignore parameters for these headers, but many documents describe them only in this way. */
 const RESERVED = new Set(['accept', 'content-type', 'authorization'])
@@ -54,13 +56,13 @@ export function parametersOf(
   const result: Parameters = { path: '', query: [], headers: [], cookies: [], ids: [] }
   /** What stands for each `{name}`. */
   const filled = new Map<string, string>()
-  const madeUp = (name: string, value: string): string => {
+  const madeUp = (name: string, value: string, escaped = inPath): string => {
     if (parts.ids.isFull) {
       result.hasFixed = true
-      return inPath(value)
+      return literally(escaped(value))
     }
     const isList = /[,=]/.test(value)
-    result.ids.push(parts.ids.add(name, plainPath, isList ? inPath(value) : value))
+    result.ids.push(parts.ids.add(name, plainPath, isList ? escaped(value) : value))
     return `{{${isList ? 'raw ' : ''}vars.${result.ids.at(-1)}}}`
   }
   for (const written of merged(item, operation, parts.document)) {
@@ -75,9 +77,16 @@ export function parametersOf(
     const { value, given, isFixed = false } = valueOf(parameter, name, parts) ?? { value: '1', given: false }
     const isReserved = place === 'header' && RESERVED.has(name.toLowerCase())
     const isWanted = place === 'path' || parameter['required'] === true || (given && value !== '' && !isReserved)
+    const namesRecord =
+      parts.mark !== undefined && !isFixed && typeof value !== 'object' && isIdName(name) && !OF_CALL.test(name)
+    const isSecret = !given && maskHeader(name, scalar(value)) === MASK
     if (!isWanted) parts.notes.skip(`${parts.name} ?${name}`, 'optional')
+    else if (place === 'header' && namesRecord && !isSecret)
+      result.headers.push([name, madeUp(name, scalar(value), String)])
     else if (place === 'header')
       addHeader(result, name, { value: plain(value, parameter['explode'] === true), given }, parts)
+    else if (place === 'cookie' && namesRecord)
+      result.cookies.push(`${percentEncoded(name)}=${madeUp(name, percentEncoded(scalar(value)), String)}`)
     else if (place === 'cookie') result.cookies.push(`${percentEncoded(name)}=${percentEncoded(plain(value, false))}`)
     else if (place === 'path' && plainPath.includes(`{${name}}`)) {
       const content = plain(value, parameter['explode'] === true)

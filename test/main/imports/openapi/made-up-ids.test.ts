@@ -109,3 +109,21 @@ it('a body with more ids than a text can have variables is imported with a gap',
   expect(skippedOf(result)['POST /t']).toBe('fixed-ids')
   expect(JSON.parse(spec.request.body!.replaceAll('{{vars.t_ids}}', '1'))).toEqual({ ids: Array(300).fill(1) })
 })
+
+it('an id in a header or a cookie of a write is made up too, unless it names the call', async () => {
+  const named = (place: string, name: string) => parameters(place, { name })
+  const ofAccount = [...named('header', 'X-Account-Id'), ...named('cookie', 'cart_id')]
+  const result = await read(
+    {},
+    {
+      '/account': { parameters: ofAccount, get: {}, delete: {} },
+      '/notes': { post: { parameters: named('header', 'X-Request-Id') } },
+    },
+  )
+  expect(Object.values(requestsOf(result)).map(({ headers }) => headers)).toEqual([
+    { 'X-Account-Id': '1', Cookie: 'cart_id=1' },
+    { 'X-Account-Id': '{{vars.X_Account_Id}}', Cookie: 'cart_id={{vars.cart_id}}' },
+    { 'X-Request-Id': '1' },
+  ])
+  expect(heldOf(result)).toEqual(['DELETE /account'])
+})
