@@ -281,3 +281,16 @@ it('a JSON document in one line is not mistaken for a list of requests', async (
     'vegeta',
   )
 })
+
+it('a name with a variable that a task has too does not refuse the import', async () => {
+  const item = ['Order {{seq}}', 'Login {{env.user}} {{user.id}}'].map((name) => ({
+    name,
+    request: 'http://api.test/',
+  }))
+  const { spec } = await imported({ info: { name: 'Shop {{seq}}' }, item }, { format: 'postman' })
+  expect([spec.name, ...spec.steps!.map(({ name }) => name)]).toEqual([
+    'Shop {seq}',
+    'Order {seq}',
+    'Login {env.user} {{user.id}}',
+  ])
+})

@@ -26,3 +26,8 @@ test('a mistyped variable of a stored task is refused, instead of becoming text'
   const upgraded = upgradeTask({ ...task, vars: { sku: 'a' }, checks: ['body not contains "{{var.sku}}"'] })
   expect(parseTaskSpec(upgraded)).toMatchObject({ problems: [{ path: 'checks[0]' }] })
 })
+
+test('a stored import keeps the names of its file', () => {
+  const stored = { ...task, imported: { from: 'postman' }, steps: [{ name: 'Order {{seq}}', request: task.request }] }
+  expect(parseTaskSpec(upgradeTask(stored))).toMatchObject({ ok: true })
+})

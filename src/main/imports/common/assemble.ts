@@ -7,6 +7,7 @@ import type { AuthSpec, RequestSpec, StepSpec, TaskSpec } from '../../../shared/
 import { FoundAuth } from './auth.ts'
 import { moveRequest } from './foreign.ts'
 import type { DataSets } from './data-sets.ts'
+import { withoutVariables } from './names.ts'
 import { gapOfMethod, ImportNotes, refusal, type Found, type ImportOptions } from './notes.ts'
 import { requestLabels } from './request-labels.ts'
 import { labelIn, Selection } from './selection.ts'
@@ -99,8 +100,8 @@ export function withinLimit<T>(found: readonly T[], nameOf: (one: T) => string, 
 
 /** Returns the name of a task from a title in a file, or nothing if the title is empty. */
 export function nameFrom(title: string | undefined): Pick<Around, 'name'> {
-  const name = title
-    ?.replace(/[\u0000-\u001f\u007f]+/g, ' ')
+  const name = withoutVariables(title?.slice(0, 1000) ?? '')
+    .replace(/[\u0000-\u001f\u007f]+/g, ' ')
     .trim()
     .slice(0, 200)
     .toWellFormed()
@@ -170,8 +171,7 @@ function named(found: readonly FoundRequest[]): FoundRequest[] {
 
 function cleaned(name: string): string {
   return (
-    name
-      .slice(0, 1000)
+    withoutVariables(name.slice(0, 1000))
       .toWellFormed()
       .replace(/[\u0000-\u001f\u007f\s]+/g, ' ')
       .trim()

@@ -1,4 +1,5 @@
 import { isVariableName } from '../../../shared/task/schema/names-schema.ts'
+import { variableInLabel } from '../../../shared/task/schema/unreplaced-braces.ts'
 
 /**
  * Returns a unique name for a scenario or step, ignoring case.
@@ -11,8 +12,14 @@ export function uniqueName(written: string, taken: readonly string[], otherwise:
   return name
 }
 
+/** A task refuses one of its own variables in a name, such as `{{seq}}`, so that loses a pair of braces. */
+export function withoutVariables(name: string): string {
+  const braces = variableInLabel(name, { vars: [], env: null, data: {}, hasAnyStep: true })
+  return braces === undefined ? name : withoutVariables(name.replaceAll(braces, () => braces.slice(1, -1)))
+}
+
 function cleaned(written: string): string {
-  return written
+  return withoutVariables(written.slice(0, 1000))
     .toWellFormed()
     .replace(/[\u0000-\u001f\u007f\s]+/g, ' ')
     .trim()

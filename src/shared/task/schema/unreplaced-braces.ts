@@ -59,6 +59,8 @@ export function unreplacedProblems(spec: TaskSpec, task: TaskSpec): Problem[] {
     if (REPLACED.some((pattern) => pattern.test(path))) return []
     if (path.startsWith('vars.')) return keepsBracesInVars(task) ? [] : problemsInVar(path, text)
     if (!LABEL.test(path)) return REFERENCE.test(path) ? [] : refused(path, text.match(EXPRESSIONS)?.[0])
+    // The names of an import are those of its file.
+    if (task.imported !== undefined) return []
     const names = { ...knownNames(spec), env: null, step: extractedNames(spec) }
     return path === 'name' && hasUrlAsName ? [] : refused(path, variableInLabel(text, names))
   })
@@ -78,7 +80,7 @@ function problemsInVar(path: string, text: string): Problem[] {
 }
 
 /** A name may show the pattern of a path. Imported ones contain the variables of other tools, such as `{{date}}`. */
-function variableInLabel(label: string, names: KnownNames): string | undefined {
+export function variableInLabel(label: string, names: KnownNames): string | undefined {
   const braces = label.replace(/\S*\/\S*/g, '').match(EXPRESSIONS)
   return braces?.find(
     (written) => !/^\{\{\s*(?:uuid|date|now)\s*\}\}$/.test(written) && parseTemplate(written, names).ok,
