@@ -1,7 +1,7 @@
 import { basename } from 'node:path'
 import { msg } from '../../shared/messages/en/imports.ts'
 import type { Imported, ImportFormat, ImportInput } from '../../shared/contract/contract.ts'
-import { isCollectionFormat, isPostmanLike, type CollectionFormat } from '../../shared/imports/collection-formats.ts'
+import { isCollectionFormat, isOfApiClient, type CollectionFormat } from '../../shared/imports/collection-formats.ts'
 import type { FileBeside } from '../../shared/imports/data-files.ts'
 import { remembered, withLeftOut } from '../../shared/imports/marks.ts'
 import { readTargetUrl } from '../../shared/task/request/target-url.ts'
@@ -153,8 +153,8 @@ function importedOf(
     ...(fixed.length > 0 && { fixed }),
   }
   // A collection needs its record even without notes, because its runner keeps cookies.
-  const isCollection = isPostmanLike(format) || format === 'insomnia'
-  const isRecorded = isCollection || remembered(format, notes.skipped).length + Object.keys(optional).length > 0
+  const isRecorded =
+    isOfApiClient(format) || remembered(format, notes.skipped).length + Object.keys(optional).length > 0
   return {
     format,
     spec: isRecorded ? withLeftOut({ ...spec, imported: { from: format, ...optional } }, notes.skipped) : spec,

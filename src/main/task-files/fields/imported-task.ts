@@ -1,7 +1,7 @@
 import { objectFields } from '../../../shared/environments/task-urls.ts'
 import { usedVariables } from '../../../shared/environments/variables.ts'
 import { inputError, problem, type Problem } from '../../../shared/errors.ts'
-import { isPostmanLike } from '../../../shared/imports/collection-formats.ts'
+import { isOfApiClient } from '../../../shared/imports/collection-formats.ts'
 import { isSame } from '../../../shared/plain-input.ts'
 import { defined } from '../../../shared/records.ts'
 import type { ImportRecord } from '../../../shared/task/import-record.ts'
@@ -16,14 +16,10 @@ import { msg } from '../../../shared/messages/en/start.ts'
 
 /** Makes an imported task run like the file that it came from, whether it was saved in between or not. */
 
-function isCollection(from: unknown): boolean {
-  return isPostmanLike(from) || from === 'insomnia'
-}
-
 /** A collection has no load. Users replace the rate that its import has chosen, which they would otherwise only serve. */
 export function dropDefaultLoad(raw: RawTask, { users, connections, iterationsPerUser }: RunFlags): void {
   const isDefault = [FLOW_LOAD, defaultTaskSpec('').load].some((load) => isSame(load, raw.load))
-  if (isCollection(objectFields(raw['imported'])['from']) && isDefault && (users ?? connections ?? iterationsPerUser))
+  if (isOfApiClient(objectFields(raw['imported'])['from']) && isDefault && (users ?? connections ?? iterationsPerUser))
     raw.load = {}
 }
 
@@ -76,7 +72,7 @@ export async function withoutImportRecord(
   const spec = withDefaults(written, imported)
   if (imported.leftOut !== undefined)
     warnings.unshift(...(await import('./open-notes.ts')).openWarnings(imported, written, spec, flags))
-  if (!isCollection(imported.from) || spec.scenarios !== undefined) return spec
+  if (!isOfApiClient(imported.from) || spec.scenarios !== undefined) return spec
   // Their runners keep cookies from one iteration to the next. At a rate, each iteration is a new user.
   const keepsCookies = spec.steps !== undefined && spec.cookies === undefined && keepsUsers(spec.load)
   const empty = (imported.empty ?? []).filter((name) => spec.env?.[name] === '').map((name) => `{{env.${name}}}`)
@@ -89,7 +85,7 @@ function withDefaults(spec: TaskSpec, { from, defaults = {} }: ImportRecord): Ta
   if (open.length === 0) return spec
   const { code } = spec
   const env = { ...spec.env, ...Object.fromEntries(open) }
-  if (!isCollection(from) || code?.variables?.environment === undefined) return { ...spec, env }
+  if (!isOfApiClient(from) || code?.variables?.environment === undefined) return { ...spec, env }
   const entries = Object.entries(code.variables.environment)
   const unset = open.map(([name]) => name).filter((name) => entries.some(([, one]) => one === `{{env.${name}}}`))
   const environment = Object.fromEntries(entries.filter(([, one]) => !unset.some((name) => one === `{{env.${name}}}`)))

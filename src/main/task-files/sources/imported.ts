@@ -3,7 +3,7 @@ import { existsSync, lstatSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
 import { AppError, inputError, problem, type Problem } from '../../../shared/errors.ts'
-import { isCollectionFormat, isPostmanLike } from '../../../shared/imports/collection-formats.ts'
+import { isCollectionFormat, isOfApiClient, isPostmanLike } from '../../../shared/imports/collection-formats.ts'
 import { fileNamed, MAX_OF_DATA_FILE, type FileBeside } from '../../../shared/imports/data-files.ts'
 import { environmentOf } from '../../../shared/imports/properties.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
@@ -323,7 +323,7 @@ async function requireServer(imported: Imported, advise: Advise): Promise<void> 
       `Nothing was sent. A part of an address must be known before the run, or has no value (${found.what}).`,
       { hint: 'Add the server: --server URL' },
     )
-  const isCollection = isPostmanLike(format) || format === 'insomnia'
+  const isCollection = isOfApiClient(format)
   const ofMachine = hasReason(found.sentence, 'host-value') ? String(found.sentence.params['name']) : undefined
   const advice = isCollection && ofMachine === undefined ? await advise(found.what) : null
   const name = ofMachine ?? (isCollection ? /\{\{([^{}]+)\}\}/.exec(found.what)?.[1] : undefined)
@@ -385,7 +385,7 @@ async function valuesMissing(imported: Imported, names: readonly string[], advis
     ? 'They may be set by code of the file, which is not executed; "stampede import" lists it. '
     : ''
   const { what = '' } = skipped.find(({ sentence }) => sentence.params['name'] === names[0]) ?? {}
-  const advice = isPostmanLike(format) || format === 'insomnia' ? await advise(what) : null
+  const advice = isOfApiClient(format) ? await advise(what) : null
   const add =
     advice === null
       ? 'Add the values'

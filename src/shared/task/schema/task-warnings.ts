@@ -1,7 +1,7 @@
 import { msg } from '../../messages/en/task.ts'
 import type { Text } from '../../messages/message.ts'
 import { problem, type Problem } from '../../errors.ts'
-import type { ImportRecord } from '../import-record.ts'
+import { isOfApiClient } from '../../imports/collection-formats.ts'
 import { hasBody } from './body-schema.ts'
 import { stepsIn } from '../steps/flow.ts'
 import { formatDuration } from '../../duration.ts'
@@ -24,13 +24,11 @@ import { logoutWarnings } from '../users/logout.ts'
 import { itemWarnings } from '../values/item-problems.ts'
 import { linkWarnings } from '../steps/followed-links.ts'
 
-const COLLECTIONS = new Set<ImportRecord['from'] | undefined>(['postman', 'postman-yaml', 'insomnia', 'bruno', 'http'])
-
 /** Warnings about settings that are allowed but probably not intended. */
 export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Problem[] {
   if (spec.script !== undefined) return []
   // The tool of a collection sends its odd requests alike, and its scripts may still change them.
-  const isOfCollection = COLLECTIONS.has(spec.imported?.from)
+  const isOfCollection = isOfApiClient(spec.imported?.from)
   const requests = isOfCollection ? [] : (spec.steps?.map(({ request }) => request) ?? [spec.request])
   const ofRequests = requests.flatMap((request, i) => {
     const warnings = requestWarnings(request, writtenUrls[i] ?? '')
