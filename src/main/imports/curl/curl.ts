@@ -96,7 +96,11 @@ function requestOf(
       !readHeaderFlag(flag, headers, files, notes) &&
       !isRequestFlag(flag)
     )
-      notes.skip(flag.written, skipReason(flag))
+      // Such a flag is another one, whose value has the variables of curl.
+      notes.skip(
+        { what: flag.written, gap: flag.written.startsWith('--expand-') ? 'write' : undefined },
+        skipReason(flag),
+      )
   for (const { value } of flags.filter(({ name }) => name === 'proxy-user')) withProxyUser(transport, value)
   const written = urlOf([...urls.map((word) => word.text), ...valuesOf(flags, 'url')])
   const { url: target, auth } = authorized(written, flags, headers, notes)

@@ -1,3 +1,4 @@
+import { gapOfMethod } from '../common/notes.ts'
 import type { PlanNotes } from './plan-notes.ts'
 import { isApplied, isHttp, isKnown, isRequest, isSilent, isScript } from './element-kinds.ts'
 import type { PlanElement } from './document/plan.ts'
@@ -105,7 +106,12 @@ function noteUnknown(element: PlanElement, notes: PlanNotes): void {
     notes.gap(element, 'write', /HTTP|WebSocket/.test(type) ? 'unsupported' : 'not-http')
   else if (/(?:Processor|Extractor|Modifier|Parameters|(?<!Keystore)Config|DataSet)$/.test(type))
     notes.gap(element, 'write', 'unsupported')
+  else if (/Control(?:ler)?$/.test(type) && [...element.all()].some(writes)) notes.gap(element, 'write', 'unsupported')
   else notes.skip(place, 'unsupported')
+}
+
+function writes(element: PlanElement): boolean {
+  return isHttp(element) && gapOfMethod(element.properties.peek('HTTPSampler.method') || 'GET') !== undefined
 }
 
 /** These change neither the requests nor the verdict. Names are written without their prefix, such as `TestPlan.`. */

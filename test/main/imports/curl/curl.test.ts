@@ -440,3 +440,8 @@ describe('random curl commands', () => {
     }
   })
 })
+
+it('a value with the variables of curl is a gap', () => {
+  const { skipped } = parseCurl("curl -X PUT http://api.test/ --variable a=b --expand-data '{{a}}'")
+  expect(skipped.filter(({ gap }) => gap === 'write').map(({ what }) => what)).toEqual(['--expand-data'])
+})

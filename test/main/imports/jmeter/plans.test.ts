@@ -186,6 +186,15 @@ describe('a JMeter plan', () => {
     })
   })
 
+  it('has a gap for an unknown controller around a request that writes', async () => {
+    const around = (name: string, line: string) => element('org.example.OddController', name, {}, http(name, line))
+    const { skipped } = await importGroup(around('Read', 'GET /a'), around('Write', 'DELETE /a'))
+    expect(skipped.map(({ what, gap }) => [what, gap])).toEqual([
+      ['Users / Read', undefined],
+      ['Users / Write', 'write'],
+    ])
+  })
+
   it('leaves out link parsers that have nothing to replace', async () => {
     const parser = element('AnchorModifier', 'Links')
     const result = await importGroup(http('Home', 'GET /home', {}, parser), http('Any', 'GET /.*', {}, parser))
