@@ -11,11 +11,6 @@ export function isPostmanLike(format: unknown): boolean {
   return format === 'postman' || isCollectionFormat(format)
 }
 
-/** Whether the format holds the requests of an API client, whose runner keeps cookies and has no load. */
-export function isOfApiClient(format: unknown): boolean {
-  return isPostmanLike(format) || format === 'insomnia'
-}
-
 /** No collection has its files in these folders, which can be huge. */
 export function isSkippedFolder(name: string): boolean {
   return name === 'node_modules' || name === '.git'

@@ -52,6 +52,11 @@ export const IMPORT_FORMATS = [
   'http',
 ] as const
 
+/** Whether the format holds the requests of an API client, whose runner keeps cookies and has no load. */
+export function isOfApiClient(format: unknown): boolean {
+  return ['postman', 'postman-yaml', 'insomnia', 'bruno', 'http'].some((one) => one === format)
+}
+
 /** Whether a run can start although this name in `env` has no value. */
 export function isOptional(name: string, { empty = [], defaults = {} }: Partial<ImportRecord> = {}): boolean {
   return empty.includes(name) || Object.hasOwn(defaults, name)

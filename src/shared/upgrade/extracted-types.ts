@@ -3,14 +3,14 @@ import { formatExtraction, parseExtraction } from '../task/expressions/extractio
 import { lacksRequestParts } from '../task/stored/large-texts.ts'
 import type { TaskSpec } from '../task/task.ts'
 
-type Part = Pick<Partial<TaskSpec>, 'steps' | 'flow' | 'headers' | 'auth'>
+type Part = Pick<Partial<TaskSpec>, 'steps' | 'flow' | 'headers'>
 
 /** In format 1, `{{json step.id}}` took a text from a page or a header for what it looks like. That needs `as json` now. */
 export function withFormerExtractedTypes(spec: TaskSpec): TaskSpec {
   // A body that is stored apart cannot be searched.
   const lacksBody = lacksRequestParts(spec)
   const parts: Part[] = [spec, ...Object.values(spec.scenarios ?? {})]
-  const texts = JSON.stringify(parts.map(({ steps, flow, headers, auth }) => [steps, flow, headers, auth]))
+  const texts = JSON.stringify(parts.map(({ steps, flow, headers }) => [steps, flow, headers]))
   if (!lacksBody && !/\{\{\s*json\s+step\./.test(texts)) return spec
   // A flow passes a value on under another name.
   const names = new Set(texts.match(/(?<=\{\{\s*json\s+step\.|"value":"\{\{\s*step\.)[\w-]+(?=\s*\}\})/g))

@@ -78,12 +78,11 @@ export interface Found {
 type Key = keyof typeof imports
 type Suffix<P extends string> = Key extends infer K ? (K extends `${P}${infer Rest}` ? Rest : never) : never
 type TakenKey = Suffix<'imports.taken.'>
-export type SkippedKey = Reason
 
 /** The reasons for `skip` whose messages have no placeholders. */
 export type PlainReason = {
-  [K in SkippedKey]: Values<(typeof imports)[`imports.skipped.${K}`]> extends [] ? K : never
-}[SkippedKey]
+  [K in Reason]: Values<(typeof imports)[`imports.skipped.${K}`]> extends [] ? K : never
+}[Reason]
 
 /** An item of a file, with what is needed if it is a gap. */
 export interface Item {
@@ -106,8 +105,8 @@ const MAX_GAP_NAME = 160
 export class ImportNotes {
   readonly taken: MessageData[] = []
   readonly #skipped: Skipped[] = []
-  readonly #unnamed = new Map<SkippedKey, { n: number; sentence: Message }>()
-  readonly #named = new Map<SkippedKey, number>()
+  readonly #unnamed = new Map<Reason, { n: number; sentence: Message }>()
+  readonly #named = new Map<Reason, number>()
   readonly #seen = new Set<string>()
   /** By their label, then by their element or their reason. */
   readonly #gaps = new Map<string, Map<object | string, Skipped>>()
@@ -140,11 +139,7 @@ export class ImportNotes {
    * Reports an item. `shared/imports/reasons.ts` says what its reason means for a run.
    * @param item as the user wrote it, shortened for display; never a secret.
    */
-  skip<K extends SkippedKey>(
-    item: Text | Item,
-    key: K,
-    ...values: Values<(typeof imports)[`imports.skipped.${K}`]>
-  ): void {
+  skip<K extends Reason>(item: Text | Item, key: K, ...values: Values<(typeof imports)[`imports.skipped.${K}`]>): void {
     const whole: Item = typeof item === 'object' && 'what' in item ? item : { what: item }
     const { what, gap = gapOfReason(key) } = whole
     const shown = typeof what === 'string' ? shorten(what, this.#maxCharacters) : what

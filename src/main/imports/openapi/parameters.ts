@@ -77,16 +77,12 @@ export function parametersOf(
     const { value, given, isFixed = false } = valueOf(parameter, name, parts) ?? { value: '1', given: false }
     const isReserved = place === 'header' && RESERVED.has(name.toLowerCase())
     const isWanted = place === 'path' || parameter['required'] === true || (given && value !== '' && !isReserved)
-    const namesRecord =
-      parts.mark !== undefined && !isFixed && typeof value !== 'object' && isIdName(name) && !OF_CALL.test(name)
-    const isSecret = !given && maskHeader(name, scalar(value)) === MASK
     if (!isWanted) parts.notes.skip(`${parts.name} ?${name}`, 'optional')
-    else if (place === 'header' && namesRecord && !isSecret)
-      result.headers.push([name, madeUp(name, scalar(value), String)])
-    else if (place === 'header')
+    else if (parts.mark !== undefined && !isFixed && isIdOfHeader(place, name, { value, given })) {
+      if (place === 'header') result.headers.push([name, madeUp(name, scalar(value), String)])
+      else result.cookies.push(`${percentEncoded(name)}=${madeUp(name, percentEncoded(scalar(value)), String)}`)
+    } else if (place === 'header')
       addHeader(result, name, { value: plain(value, parameter['explode'] === true), given }, parts)
-    else if (place === 'cookie' && namesRecord)
-      result.cookies.push(`${percentEncoded(name)}=${madeUp(name, percentEncoded(scalar(value)), String)}`)
     else if (place === 'cookie') result.cookies.push(`${percentEncoded(name)}=${percentEncoded(plain(value, false))}`)
     else if (place === 'path' && plainPath.includes(`{${name}}`)) {
       const content = plain(value, parameter['explode'] === true)
@@ -112,6 +108,12 @@ export function parametersOf(
   const fixed = fixedQuery === '' ? [] : fixedQuery.split('&').map(withValues)
   const query = [...fixed, ...result.query.filter((pair) => !fixed.some((one) => nameOf(one) === nameOf(pair)))]
   return { ...result, path: withValues(plainPath), query }
+}
+
+/** Whether a header or a cookie names a record. A generated key is a secret instead, see {@link addHeader}. */
+function isIdOfHeader(place: string, name: string, { value, given }: Sampled): boolean {
+  if (typeof value === 'object' || !isIdName(name) || OF_CALL.test(name)) return false
+  return place === 'cookie' || (place === 'header' && (given || maskHeader(name, scalar(value)) !== MASK))
 }
 
 /** The server would refuse a generated key or token, so such a header gets a variable that the user can set. */

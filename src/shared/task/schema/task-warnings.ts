@@ -1,7 +1,7 @@
 import { msg } from '../../messages/en/task.ts'
 import type { Text } from '../../messages/message.ts'
 import { problem, type Problem } from '../../errors.ts'
-import { isOfApiClient } from '../../imports/collection-formats.ts'
+import { isOfApiClient } from '../import-record.ts'
 import { hasBody } from './body-schema.ts'
 import { stepsIn } from '../steps/flow.ts'
 import { formatDuration } from '../../duration.ts'
