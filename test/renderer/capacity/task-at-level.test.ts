@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { taskAtLevel } from '../../../src/renderer/src/capacity/task-at-level.ts'
+import { requireMeasuredLogins } from '../../../src/shared/task/running/unmeasured-logins.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const request = { url: 'http://shop.test/' }
@@ -24,4 +25,17 @@ test.each([
   ],
 ] as const)('a task with %s, searched by %s, is saved at %d', (_, by, level, task, saved) => {
   expect(requireTaskSpec(taskAtLevel(requireTaskSpec({ name: 'shop', ...task }), by, level))).toMatchObject(saved)
+})
+
+test.each([
+  ['login', undefined],
+  ['list', true],
+])('with a threshold on %s, the saved task can run, and excludeRamp is %s', (step, excludeRamp) => {
+  const judged = { ...users(6), thresholds: [`${step}: p95<1s`] }
+  for (const task of [judged, { scenarios: { a: judged, b: users(6) } }]) {
+    const saved = requireTaskSpec(taskAtLevel(requireTaskSpec({ name: 'shop', ...task }), 'users', 48))
+    expect(() => requireMeasuredLogins(saved)).not.toThrow()
+    const { load } = saved.scenarios?.a ?? saved
+    expect([load.ramp, load.excludeRamp]).toEqual(['36s', excludeRamp])
+  }
 })

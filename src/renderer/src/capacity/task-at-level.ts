@@ -10,6 +10,7 @@ import { MAX_USERS } from '../../../shared/task/schema/load-schema.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { ratePeriod, visitLength } from '../../../shared/task/workload/visit-length.ts'
 import { peakOf } from '../../../shared/task/load/scaled-load.ts'
+import { thresholdOfLogin } from '../../../shared/task/running/unmeasured-logins.ts'
 
 /** A task for regular tests, a little below the capacity. */
 
@@ -43,7 +44,8 @@ export function taskAtLevel(written: TaskSpec, by: SearchBy, level: number): Tas
     const connections = Math.max(1, Math.round(amount + owed))
     owed += amount - connections
     // As in the search, users are spread over a visit. Otherwise they would send bursts.
-    const ramp = visitMs > 0 && { ramp: formatDuration(visitMs), excludeRamp: true }
+    // They log in during that ramp, so a threshold on the login needs it measured.
+    const ramp = visitMs > 0 && { ramp: formatDuration(visitMs), ...(!thresholdOfLogin(own) && { excludeRamp: true }) }
     const thresholds = isClosed(own.load) ? own.thresholds : own.thresholds?.filter(isForUsers)
     return defined<ScenarioSpec>({ ...own, pacing, thresholds, load: { connections, ...ramp, duration } })
   })
