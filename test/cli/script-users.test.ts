@@ -77,11 +77,11 @@ test('a user that a ramp has interrupted returns with its variables and its conn
 
 test('a gRPC client stays connected in a later scenario, and its calls are no HTTP requests', async () => {
   const { port } = await grpcServer({ reflection: true })
-  const { code, metrics, stderr } = await run(`import grpc from 'k6/net/grpc'
+  const { code, metrics } = await run(`import grpc from 'k6/net/grpc'
     const one = { executor: 'per-vu-iterations', maxDuration: '5s', gracefulStop: '0s' }
-    export const options = { scenarios: { a: { ...one, env: { EARLY: '1' } }, b: { ...one, startTime: '5s' } },
+    export const options = { scenarios: { a: one, b: { ...one, startTime: '5s' } },
       thresholds: { http_reqs: ['count<1'], http_req_failed: ['rate<0.1'], 'grpc_req_duration{scenario:b}': ['max>0'] } }
-    const [client, early] = [new grpc.Client(), __ENV.EARLY]
+    const client = new grpc.Client()
     export default function () {
       if (__ITER === 0) client.connect('127.0.0.1:${port}', { plaintext: true, reflect: true })
       client.invoke('shop.v1.Cart/Fail', { count: 5 })
@@ -92,7 +92,7 @@ test('a gRPC client stays connected in a later scenario, and its calls are no HT
     http_req_duration: { max: 0 },
     'grpc_req_duration{scenario:b}': { count: 1 },
   })
-  expect([code, stderr]).toEqual([0, expect.stringContaining('The init code reads EARLY')])
+  expect(code).toBe(0)
 })
 
 test('WebSockets are no part of the http_* metrics in thresholds, summaries and outputs', async () => {

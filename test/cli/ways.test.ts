@@ -111,9 +111,9 @@ const ROWS: Row[] = [
   },
   {
     file: 'unused-option.js',
-    text: script("export const options = { tlsVersion: 'tls1.2', dns: { ttl: '0' } }", `'${OWN}'`),
+    text: script("export const options = { tlsVersion: 'tls1.2', dns: { ttl: '0' }, users: 5 }", `'${OWN}'`),
     requests: ['own GET /orders'],
-    warnings: ['tlsVersion: There is no equivalent here.', 'dns: There is no equivalent here.'],
+    warnings: ['users: There is no equivalent here.'],
   },
   {
     file: 'two-ports.yaml',

@@ -1,7 +1,7 @@
 import type { ResolvedEnvironment } from '../../shared/environments/environment.ts'
 import { mapParts, requestUrls, type Fields } from '../../shared/environments/task-urls.ts'
 import { requireSecrets, scriptVariables, undefinedVariables } from '../../shared/environments/variables.ts'
-import { AppError, changingResult, explanationOf, problem, type Problem } from '../../shared/errors.ts'
+import { AppError, inputError, changingResult, explanationOf, problem, type Problem } from '../../shared/errors.ts'
 import { english, mapText } from '../../shared/messages/message.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { defined, isRecord, ofEach } from '../../shared/records.ts'
@@ -40,6 +40,7 @@ import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import { stepNamesOf } from '../../shared/contract/thrown-paths.ts'
 import { variableValue } from '../engine/request/variables.ts'
 import { waitingWarnings } from '../../shared/task/running/waiting-warnings.ts'
+import { mentions } from '../../shared/task/script.ts'
 
 export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'> {
   environment?: ResolvedEnvironment | null
@@ -95,23 +96,30 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   if (preparing.purpose !== 'try') requireMeasuredLogins(executed.spec)
   const valued = withRunValues(executed.spec)
   requireWritable(valued)
+  if (preparing.purpose !== 'try') requireUserNumbers(valued)
   return {
     ...servers,
     spec: forNodes(withAuthColumns(valued), written, environment),
     saved: withAuthColumns(withoutSecretsOf(environment, saved)),
     ...(environment?.name && { environment: environment.name }),
     ...(task.hasForeignCode === true && hasCode(valued) && { hasForeignCode: true }),
-    warnings: withoutSecrets([...executed.warnings, ...furtherUsers(valued), ...waitingWarnings(valued)], placed),
+    warnings: withoutSecrets([...executed.warnings, ...waitingWarnings(valued)], placed),
     ...(hasStepCode(spec) && { writtenSteps: ofEach(whole.scenarios ?? { '': whole }, stepNamesOf) }),
   } as PreparedTask
 }
 
-/** A script may have only as many accounts as k6 has users for it. */
-function furtherUsers(spec: TaskSpec): Problem[] {
+/** The number of a user in a line that neither limits nor logs it. */
+const UNLIMITED_NUMBER = /^(?!.*(?:%|\bconsole\.)|\s*(?:\/\/|\/?\*)).*\b(?:__VU|idIn(?:Test|Instance))\b/m
+
+/** A script may have only as many accounts as k6 has users for it. Throws AppError `bad-input`. */
+function requireUserNumbers(spec: TaskSpec): void {
   const scenarios = workloadsIn(spec).map((one) => one.spec)
-  if (scenarios.length < 2 || !scenarios.every(hasExecutor)) return []
+  if (scenarios.length < 2 || !scenarios.every(hasExecutor) || !mentions(spec.script!, UNLIMITED_NUMBER)) return
   const [users, inK6] = [highestInitialUser(scenarios), usersInK6(scenarios)]
-  return users > inK6 ? [problem('options.scenarios', msg('start.furtherUsers', { users, inK6 }))] : []
+  if (users > inK6)
+    throw inputError([
+      problem('__VU', msg('start.furtherUsers', { users, inK6 }), msg('start.limitUserNumber', { inK6 })),
+    ])
 }
 
 /** With a profile, `--duration` is its length, and no longer changes the task. */

@@ -9,6 +9,7 @@ import { LaneFailure } from '../transport/common/failure.ts'
 import { secureContextOf } from '../transport/common/tls-context.ts'
 import type { MayReach } from '../transport/common/lane.ts'
 import { constantText } from './variables.ts'
+import type { TlsLimits } from '../transport/common/tls-offer.ts'
 
 /**
  * The TLS, proxy and routing settings for connections to a target of the task.
@@ -41,6 +42,9 @@ function withSecrets(certificate: HostCertificate, { transport, vars = {}, env =
   return { ...own, passphrase: constantText(transport.passphrase, { vars, env }) ?? '' }
 }
 
+/** The options of a script can limit TLS further. */
+export type ScriptTransport = TransportSpec & { limits?: TlsLimits | undefined }
+
 type Tls = NonNullable<CompiledRequest['tls']>
 
 /** A certificate for this server replaces that of the task. */
@@ -57,8 +61,8 @@ export function withHostCertificate(
 }
 
 /** The settings that apply to every server, also after a redirect. */
-function trustOf({ insecure, cacert, keyExchange }: TransportSpec): NonNullable<CompiledRequest['trust']> {
-  return { rejectUnauthorized: !insecure, ca: cacert, ...(keyExchange && { keyExchange }) }
+function trustOf({ insecure, cacert, keyExchange, limits }: ScriptTransport): NonNullable<CompiledRequest['trust']> {
+  return { rejectUnauthorized: !insecure, ca: cacert, ...(keyExchange && { keyExchange }), ...(limits && { limits }) }
 }
 
 function tlsOf({ transport, vars = {}, env = {} }: TaskSpec, host: string): NonNullable<CompiledRequest['tls']> {

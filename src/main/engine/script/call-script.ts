@@ -31,7 +31,7 @@ import type { WithLog } from '../../../shared/results/run-log.ts'
 import { keptLog } from './limited-log.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
 import type { WithServers } from '../../../shared/environments/reached-servers.ts'
-import { earlyScenarioVariables } from '../../script/load/scenario-variables.ts'
+import { requireLateScenarioVariables } from '../../script/load/scenario-variables.ts'
 import type { ResponseCookie } from '../../script/api/http/cookies.ts'
 
 /** Executes a script outside of a load: its init code, `setup()`, `teardown()` and `handleSummary()`. */
@@ -83,8 +83,13 @@ export async function inspectScript(
       log(level, scrub(text), source),
     )
     if ('needs' in found) return found
-    const early = earlyScenarioVariables(envWatcher.names, found.exports.options, Object.values(modules))
-    return { ...found, files, variables: envWatcher.used(), refused: [...refused.values(), ...early] }
+    requireLateScenarioVariables(
+      envWatcher.names,
+      { ...localEnv, ...env },
+      found.exports.options,
+      Object.values(modules),
+    )
+    return { ...found, files, variables: envWatcher.used(), refused: [...refused.values()] }
   } catch (error) {
     if (!(error instanceof AppError)) throw error
     // A refusal that the script has caught is often the cause of its error.

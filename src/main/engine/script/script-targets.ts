@@ -18,6 +18,8 @@ import { tlsOf, type Origin } from './script-reply.ts'
 import { inBackground } from './in-background.ts'
 import { connectionScopeOf } from '../../../shared/task/running/connection-scope.ts'
 import type { UserConnections } from '../transport/common/user-connections.ts'
+import type { ScriptTransport } from '../request/destination.ts'
+import { tlsLimitsOf } from './script-tls.ts'
 
 /** A server to which the script sends requests. If users share connections, it has a target for each range of timeouts. */
 export interface ScriptTarget extends RequestTarget, Origin {
@@ -205,7 +207,8 @@ function laneTimeoutFor(timeoutMs: number): number {
 }
 
 /** A task that sends to one target of a script, with its transport settings. Scripts follow redirects themselves. */
-export function specOfTarget({ schema, name, load, tags, transport }: TaskSpec, origin: string): TaskSpec {
+export function specOfTarget({ schema, name, load, tags, transport, script }: TaskSpec, origin: string): TaskSpec {
+  const own: ScriptTransport = { ...transport, follow: false, limits: tlsLimitsOf(script?.options) }
   return {
     schema,
     name,
@@ -214,6 +217,6 @@ export function specOfTarget({ schema, name, load, tags, transport }: TaskSpec, 
     checks: [],
     thresholds: [],
     request: { method: 'GET', url: `${origin}/`, headers: {} },
-    transport: { ...transport, follow: false },
+    transport: own,
   }
 }

@@ -16,6 +16,8 @@ import { compileScript } from '../compile/compile-script.ts'
 import { firstReading } from './first-reading.ts'
 import { readingFrom } from './read-modules.ts'
 import { withRequiredModules, type NeededModule } from './required-modules.ts'
+import { requireLateScenarioVariables } from './scenario-variables.ts'
+import { VariableReads } from './used-variables.ts'
 
 export interface GivenScript {
   exports: ScriptExports
@@ -56,9 +58,11 @@ async function read(
     const content = contents.use(path) ?? contents.add(path, base64Of(texts.use(path))) ?? missing(path)
     return Buffer.from(content, 'base64')
   }
+  const envWatcher = new VariableReads([])
   // Discard the script's log output. The script is read after every edit, so the output would be repeated.
-  const found = await firstReading(compiled, { readFile, env }, () => undefined)
+  const found = await firstReading(compiled, { readFile, env, envWatcher }, () => undefined)
   if ('needs' in found) return found
+  requireLateScenarioVariables(envWatcher.names, env, found.exports.options, Object.values(texts.all()))
   const { used = [], unused = [] } = compiled.missingExports ?? {}
   const lacking = found.lacking.map((path) => {
     const reason = texts.has(path) ? compiled.unloadable?.[path] : undefined

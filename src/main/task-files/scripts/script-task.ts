@@ -20,8 +20,6 @@ type Fields = Record<string, unknown>
 
 /** The default timeout of a request in k6. */
 const TIMEOUT = '60s'
-/** Options of k6 that have no effect here, besides those that Stampede does not know. */
-const WITHOUT_EFFECT = ['dns', 'localIPs', 'systemTags', 'tlsCipherSuites', 'tlsVersion']
 
 /** Throws AppError `bad-input` with the places of wrong options. */
 export function checkOptions({ script, options, metrics }: ReadScript): void {
@@ -61,7 +59,8 @@ export function taskOfScript(
           ? severalScenarios(read, scenarios, notes)
           : singleScenario(read, scenarios, names[0], notes)
   for (const [option, value] of Object.entries(options))
-    if (isSet(value) && (WITHOUT_EFFECT.includes(option) || isUnknownOption(option))) notes.skip(option, 'unsupported')
+    // k6 takes `localIPs` only from a flag or a variable.
+    if (isSet(value) && (option === 'localIPs' || isUnknownOption(option))) notes.skip(option, 'unsupported')
   const transport = { timeout: TIMEOUT, ...k6Transport(options, notes), follow: false }
   return { task: { name, ...workload, transport }, notes }
 }

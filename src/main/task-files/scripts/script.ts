@@ -34,6 +34,7 @@ import { msg as storeMsg } from '../../../shared/messages/en/store.ts'
 import type { TaskFiles } from '../../../shared/task/running/prepared-task.ts'
 import { DEFAULT_SOURCE, secretName } from '../../../shared/task/secret-sources.ts'
 import { K6_SETTINGS } from '../sources/k6-flags.ts'
+import { requireFollowedOptions } from './unfollowed-options.ts'
 
 export interface ScriptFileReading extends TaskFiles {
   /** Entry of the process that executes the init code. */
@@ -75,6 +76,7 @@ export async function readScriptTask(
   checkOptions(written)
   const combined = await combinedOptions(written, settings, notes)
   const { options, ...replaced } = applyFlags(combined, flags, settings.values, task, notes, variables)
+  requireFollowedOptions(options)
   const overridden = FROM_OPTIONS.filter((name) => name !== 'transport' && task[name] !== undefined)
   const canDiffer = overridden.length > 0 && mentions(written.script, '__ENV')
   const read = { ...written, options, script: { ...written.script, ...(canDiffer && { overridden }) } }

@@ -13,6 +13,8 @@ import type { RawTask } from '../sources/task-source.ts'
 import { importedFrom, readGiven } from './import-script.ts'
 import { taskOfOptions } from './script-task.ts'
 import { unreadScriptTask } from '../../../shared/task/schema/unread-script.ts'
+import { needsDecision, withLeftOut } from '../../../shared/imports/marks.ts'
+import { requireFollowedOptions } from './unfollowed-options.ts'
 
 /**
  * Reads a task that contains its script. A script can compute its options from variables, as in `vus: __ENV.USERS`, so
@@ -36,17 +38,15 @@ export async function readStoredScript(
     return importedFrom(given, script)
   }
   if (!canDiffer || script.withheldFiles !== undefined) {
-    warnings.push(...warningsOfOptions(script))
     // An error that the script does not catch is reported by the run.
     if (mayCatchMissingFile(script)) await read(script.env, warnings).catch(() => null)
-    return task
+    return checked(task, warnings)
   }
   requireSecrets({ script }, environment)
-  const { spec: after, skipped } = await read({ ...script.env, ...scriptVariables(environment) }, warnings)
-  warnings.push(...scriptWarnings(skipped))
-  if (isSame(after.script!.options, script.options)) return task
+  const { spec: after } = await read({ ...script.env, ...scriptVariables(environment) }, warnings)
+  if (isSame(after.script!.options, script.options)) return checked(task, warnings)
   const before = await read(script.env).catch(() => null)
-  return withOptionsOf(after, before?.spec ?? null, task, script)
+  return checked(withOptionsOf(after, before?.spec ?? null, task, script), warnings)
 }
 
 /** Such a script falls back to its defaults if the task lacks a file, and these may name another system. */
@@ -78,11 +78,31 @@ function withOptionsOf(after: TaskSpec, before: TaskSpec | null, task: RawTask, 
   return { ...changed, script: { ...script, exec, options: { ...options, ...Object.fromEntries(flagged) } } }
 }
 
-function warningsOfOptions(script: ScriptSpec): Problem[] {
+/**
+ * Treats the options as the command treats those of a file. The thresholds that cannot be read become gaps, unless the task
+ * has others than the script, or has a record of its import, in which the user has dealt with them.
+ */
+function checked(task: RawTask, warnings: Problem[]): RawTask {
+  const script = task['script'] as ScriptSpec
+  requireFollowedOptions(script.options)
+  const found = ofOptions(script)
+  if (found === null) return task
+  const { skipped } = found.notes
+  const [ofScript, ofTask] = [found.task, task].map(({ thresholds = [] }) => [thresholds].flat()) as [
+    unknown[],
+    unknown[],
+  ]
+  const isReplaced = ofScript.length === 0 ? ofTask.length > 0 : !ofScript.some((one) => ofTask.includes(one))
+  const gaps = isReplaced || task['imported'] !== undefined ? [] : skipped.filter(needsDecision)
+  warnings.push(...scriptWarnings(skipped.filter((one) => !gaps.includes(one))))
+  return gaps.length === 0 ? task : { ...task, ...withLeftOut({ imported: { from: 'k6' } }, gaps) }
+}
+
+function ofOptions(script: ScriptSpec): ReturnType<typeof taskOfOptions> | null {
   try {
-    return scriptWarnings(taskOfOptions(script).notes.skipped)
+    return taskOfOptions(script)
   } catch (error) {
-    if (error instanceof AppError) return [] // the task has replaced the options that cannot be used
+    if (error instanceof AppError) return null // the task has replaced the options that cannot be used
     throw error
   }
 }

@@ -98,7 +98,7 @@ export const K6_SETTINGS: readonly K6Setting[] = [
   { name: 'out', kind: 'text', variable: 'K6_OUT' },
   { name: 'profilingEnabled', kind: 'switch', flags: '--profiling-enabled', ignored: 'silently' },
   { name: 'secretSource', kind: 'text', flags: '--secret-source', variable: 'K6_SECRET_SOURCE' },
-  { name: 'systemTags', kind: 'list', flags: '--system-tags', ignored: 'warning' },
+  { name: 'systemTags', kind: 'list', flags: '--system-tags', variable: 'K6_SYSTEM_TAGS' },
   { name: 'tracesOutput', kind: 'text', flags: '--traces-output', ignored: 'warning' },
   { name: 'type', kind: 'text', flags: '-t, --type', ignored: 'silently' },
   { name: 'verbose', kind: 'switch', flags: '-v, --verbose' },

@@ -136,7 +136,8 @@ export const start = {
     'The run "{name}" ({runId}) was using {names} at the same time. The runs shared their CPU and network.',
   'start.sharingWorkers': 'The run "{name}" ({runId}) is using {names} too. The runs share their CPU and network.',
   'start.furtherUsers':
-    '__VU goes up to {users} here, and to about {inK6} in k6, which moves users between scenarios that overlap. The number of active users is the same.',
+    '__VU goes up to {users} here, and to about {inK6} in k6, which moves users between scenarios that overlap.',
+  'start.limitUserNumber': 'Keep the number within your accounts, as in (__VU - 1) % {inK6} + 1.',
   'start.thresholdOfLogin':
     '{expression} would have no values, because users log in during the ramp, which is not measured.',
   'start.measureRamp': 'Remove the threshold, or measure the ramp too.',

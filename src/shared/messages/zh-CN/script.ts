@@ -3,8 +3,7 @@ import type { script as english } from '../en/script.ts'
 export const script: Record<keyof typeof english, string> = {
   'script.abortsAtStart': '脚本{file}在测试开始前中止了测试。',
   'script.throwsAtStart': '脚本{file}在测试开始前抛出错误。',
-  'script.earlyScenarioVariable':
-    '初始化代码读取了由场景设置的 {name}。在 k6 中它得不到该值，而这里会得到该用户某个场景的值。请在函数内读取。',
+  'script.earlyScenarioVariable': '初始化代码读取了由场景设置的 {name}。在 k6 中它得不到该值。请在函数内读取。',
   'script.noFunction': '脚本{file}没有导出名为{name}的函数。',
   'script.exportFunction': '例如：export default function () { http.get("https://…") }',
   'script.hasErrors': '未发送任何请求。脚本有错误：',
@@ -33,6 +32,16 @@ export const script: Record<keyof typeof english, string> = {
 
   'script.tooLong': '脚本在 {limit} 后被停止。',
   'script.checkLoops': '请检查是否有无限循环，或目标没有响应。',
+  'option.dnsChoice': '不支持 {setting}：连接会分散到一个名称的所有地址。',
+  'option.useHosts': '请删除它。如需指定地址，请写在 options.hosts 中。',
+  'option.noCipher': '这里没有其中任何一个密码套件。',
+  'option.addCipher': '请添加一个现行的套件，例如 TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256。',
+  'option.oneCertificate': '脚本只能有一个客户端证书。',
+  'option.useCertificates': '请只保留一个，其余的按主机写在任务文件的 transport.certificates 中。',
+  'option.tagMissing': '这里不测量标签 {tag}，因此该阈值不会判定任何内容。',
+  'option.removeThreshold': '请从阈值中去掉该标签。',
+  'option.tagRemoved': 'systemTags 不含 {tag}，因此在 k6 中该阈值不会判定任何内容。',
+  'option.addTag': '请把 {tag} 加入 systemTags。',
   'option.wrong': '{name} 不能是 {value}。',
   'option.write': '请写{wanted}。',
   'option.number': '数字，例如 10',

@@ -124,8 +124,8 @@ export const start: Record<keyof typeof english, string> = {
     '连接关闭后，其端口最多还会被占用 {seconds} 秒。请复用连接，以管理员身份扩大端口范围（{command}），用 --local-ips 增加源地址，或增加工作节点。',
   'start.sharedWorkers': '运行“{name}”（{runId}）同时在使用 {names}。这些运行共用了其 CPU 和网络。',
   'start.sharingWorkers': '运行“{name}”（{runId}）也在使用 {names}。这些运行共用其 CPU 和网络。',
-  'start.furtherUsers':
-    '这里 __VU 最大为 {users}，而在 k6 中约为 {inK6}，因为 k6 会在重叠的场景之间转移用户。活跃用户数相同。',
+  'start.furtherUsers': '这里 __VU 最大为 {users}，而在 k6 中约为 {inK6}，因为 k6 会在重叠的场景之间转移用户。',
+  'start.limitUserNumber': '请把该编号限制在账号数量之内，例如 (__VU - 1) % {inK6} + 1。',
   'start.thresholdOfLogin': '用户在爬升期间登录，而爬升不计入结果，因此 {expression} 不会有任何数值。',
   'start.measureRamp': '请删除该阈值，或把爬升也计入结果。',
   'start.thresholdOfOther': '此通过标准所属的场景不运行，因此被略去。',

@@ -127,8 +127,14 @@ test('a function that the script does not export is refused', () => {
 })
 
 test('options that have no effect are reported, also unknown ones', () => {
-  const options = { dns: { ttl: '0' }, tlsVersion: 'tls1.2', noVUConnectionReuse: false, cloud: { name: 'a' } }
-  expect(taskOf(options).skipped).toEqual(['dns', 'tlsVersion'])
+  const options = {
+    dns: { ttl: '0' },
+    localIPs: '127.0.0.2',
+    users: 5,
+    noVUConnectionReuse: false,
+    cloud: { name: 'a' },
+  }
+  expect(taskOf(options).skipped).toEqual(['localIPs', 'users'])
   expect(() => taskOf({ executionSegment: '0:1/2' })).toThrow('only a segment')
 })
 

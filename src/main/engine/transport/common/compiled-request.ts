@@ -1,6 +1,7 @@
 import type { Expectation } from '../../../../shared/task/expressions/expect.ts'
 import type { ChallengeAuthSpec, HostCertificate, TransportSpec } from '../../../../shared/task/task.ts'
 import type { Pattern } from './pattern.ts'
+import type { TlsLimits } from './tls-offer.ts'
 
 /** A request prepared once, so that sending it costs one write. Made by `compile-request.ts`, used by every lane. */
 export interface CompiledRequest {
@@ -28,9 +29,10 @@ export interface CompiledRequest {
     pfx?: string
     passphrase?: string
     keyExchange?: TransportSpec['keyExchange']
+    limits?: TlsLimits
   } | null
   /** The settings for TLS if `tls` is null, but a redirect or the proxy uses HTTPS. */
-  trust?: { rejectUnauthorized: boolean; ca: string | undefined; keyExchange?: TransportSpec['keyExchange'] }
+  trust?: Pick<NonNullable<CompiledRequest['tls']>, 'rejectUnauthorized' | 'ca' | 'keyExchange' | 'limits'>
   /** With the values of their secrets. For redirects and the requests of code. */
   certificates?: readonly HostCertificate[]
   proxy: string | null

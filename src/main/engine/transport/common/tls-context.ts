@@ -20,17 +20,17 @@ const MAX_RECENT = 3 + MAX_CERTIFICATES
  * Throws AppError `bad-input` if a certificate, a key or a key exchange cannot be used.
  */
 export function secureContextOf({ tls: trust }: Pick<CompiledRequest, 'tls'>): Tls.SecureContext {
-  const { ca, cert, key, pfx, passphrase, keyExchange, rejectUnauthorized = true } = trust ?? {}
+  const { ca, cert, key, pfx, passphrase, keyExchange, limits, rejectUnauthorized = true } = trust ?? {}
   const own = {
     ...(cert === undefined ? {} : { cert }),
     ...(key === undefined ? {} : { key }),
     ...(pfx === undefined ? {} : { pfx: Buffer.from(pfx, 'base64') }),
   }
-  const settings = JSON.stringify([ca, cert, key, pfx, passphrase, rejectUnauthorized, keyExchange])
+  const settings = JSON.stringify([ca, cert, key, pfx, passphrase, rejectUnauthorized, keyExchange, limits])
   const cached = recent.get(settings)
   if (cached !== undefined) return cached
   const trusted = trustOf(ca, rejectUnauthorized, cert !== undefined || pfx !== undefined)
-  const offer = offerOf(keyExchange)
+  const offer = offerOf(keyExchange, limits)
   try {
     const context = contextWith({ ...trusted, ...own, ...offer }, passphrase)
     if (recent.size >= MAX_RECENT) recent.delete(recent.keys().next().value!)

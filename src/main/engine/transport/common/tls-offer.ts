@@ -6,6 +6,14 @@ import { loadTls, usesBoringSsl } from '../../../system/tls.ts'
 
 /** What a handshake offers. Its choices decide how much work a server has, so they follow those of Chrome. */
 
+/** What a script has chosen. */
+export interface TlsLimits {
+  minVersion?: Tls.SecureVersion
+  maxVersion?: Tls.SecureVersion
+  /** For TLS up to 1.2, by their names in OpenSSL. As in k6, those of TLS 1.3 cannot be chosen. */
+  ciphers?: string[]
+}
+
 /** Chrome's first ciphers, in its order. Node prefers AES-256. */
 const BROWSER_CIPHERS = [
   'TLS_AES_128_GCM_SHA256',
@@ -52,17 +60,23 @@ export function requireGroups(groups: readonly KeyExchangeGroup[] | undefined): 
 }
 
 /** Throws like {@link requireGroups}. */
-export function offerOf(groups: readonly KeyExchangeGroup[] | undefined): Tls.SecureContextOptions {
+export function offerOf(
+  groups: readonly KeyExchangeGroup[] | undefined,
+  limits: TlsLimits = {},
+): Tls.SecureContextOptions {
   requireGroups(groups)
-  if (usesBoringSsl())
-    return { ciphers: ciphers(), sigalgs: SIGNATURES, ecdhCurve: (groups ?? BROWSER_GROUPS).join(':') }
-  return { ciphers: ciphers(), ...(groups ? { ecdhCurve: withKeyShares(groups).join(':') } : OPENSSL_GROUPS) }
+  const chosen = { ...limits, ciphers: ciphers(limits) }
+  if (usesBoringSsl()) return { ...chosen, sigalgs: SIGNATURES, ecdhCurve: (groups ?? BROWSER_GROUPS).join(':') }
+  return { ...chosen, ...(groups ? { ecdhCurve: withKeyShares(groups).join(':') } : OPENSSL_GROUPS) }
 }
 
-/** Changes only the order of Node's list, so that all servers stay reachable and `--tls-cipher-list` still counts. */
-function ciphers(): string {
+/** Without a choice, it changes only the order of Node's list, so that all servers stay reachable and `--tls-cipher-list` still counts. */
+function ciphers({ ciphers: chosen, minVersion = 'TLSv1.2' }: TlsLimits): string {
   const usual = loadTls().DEFAULT_CIPHERS.split(':')
-  return [...new Set([...BROWSER_CIPHERS.filter((cipher) => usual.includes(cipher)), ...usual])].join(':')
+  const ordered = [...new Set([...BROWSER_CIPHERS.filter((cipher) => usual.includes(cipher)), ...usual])]
+  const offered = chosen === undefined ? ordered : [...ordered.filter((cipher) => cipher.startsWith('TLS_')), ...chosen]
+  // Only at this level does OpenSSL accept the signatures of TLS before 1.2.
+  return [...offered, ...(minVersion < 'TLSv1.2' && !usesBoringSsl() ? ['@SECLEVEL=0'] : [])].join(':')
 }
 
 /**
