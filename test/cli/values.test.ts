@@ -204,3 +204,51 @@ describe('a script, as in k6,', () => {
     ])
   })
 })
+
+test('the values of vars, env, draw and a flow have the same type in a body and in code, whatever they look like', async () => {
+  const drawn = ['n', 'cell', 'cast', 'id', 'mine'].map((name) => `draw.${name}`)
+  const names = ['vars.zip', 'env.PIN', ...drawn, 'step.text', 'step.copy', 'step.i', 'step.taken']
+  const inCode = JSON.stringify(names.map((name) => name.replace(/^(?:vars|env|step)\./, '')))
+  const { code, sent, stderr } = await runTask(
+    (url) => ({
+      vars: { zip: '12345' },
+      env: { PIN: '1234' },
+      data: { a: { csv: 'a.csv' }, b: { csv: 'b.csv', cast: true }, c: { jsonl: 'c.jsonl' } },
+      draw: {
+        n: '{{int 7 7}}',
+        cell: '{{a.house}}',
+        cast: '{{b.age}}',
+        id: '{{c.id}}',
+        mine: { value: '{{pick 3}}', once: 'user' },
+      },
+      steps: [
+        { name: 'template', request: { url, body: `[${names.map((name) => `{{json ${name}}}`).join()}]` } },
+        {
+          name: 'code',
+          before: `pm.variables.set('all', JSON.stringify(${inCode}.map((name) => pm.variables.get(name))))`,
+          request: { url, body: '{{raw step.all}}' },
+        },
+      ],
+      flow: [
+        { set: 'text', value: '5' },
+        { set: 'copy', value: '{{draw.n}}' },
+        { count: 'i' },
+        { put: 'ids', value: '{{c.id}}' },
+        { take: 'ids', as: 'taken' },
+        'template',
+        'code',
+      ],
+    }),
+    { 'a.csv': 'house\n12\n', 'b.csv': 'age\n30\n', 'c.jsonl': `{"id":${ID}}\n` },
+  )
+  expect(code, stderr).toBe(0)
+  expect(sent).toEqual(Array(2).fill(`/ ["12345","1234",7,"12",30,${ID},3,"5",7,1,${ID}]`))
+})
+
+test('a number in vars that {{json}} would put in quotes is refused', async () => {
+  const { code, sent, stderr } = await runTask((url) => ({
+    vars: { limit: 20 },
+    request: { url, body: '[{{json vars.limit}}]' },
+  }))
+  expect([code, sent, stderr]).toEqual([2, [], expect.stringContaining('write {{vars.limit}}')])
+})

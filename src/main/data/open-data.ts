@@ -19,7 +19,7 @@ import { jsonColumnsOf } from '../../shared/task/values/json-columns.ts'
 export async function openData({
   data = {},
   ...task
-}: Pick<Partial<TaskSpec>, 'data' | 'request' | 'steps' | 'flow'>): Promise<SharedRows[]> {
+}: Pick<Partial<TaskSpec>, 'data' | 'request' | 'steps' | 'flow' | 'draw'>): Promise<SharedRows[]> {
   await verifyUploads(uploadsOf({ ...task, data }))
   const rows: SharedRows[] = []
   for (const [name, spec] of Object.entries(data)) {
@@ -27,6 +27,7 @@ export async function openData({
     rows.push({
       ...opened,
       ...(spec.rowsPerUser === undefined ? orderOf(task, opened) : { stride: spec.rowsPerUser }),
+      cast: spec.cast,
       jsonColumns: jsonColumnsOf({ ...task, data }, name),
     })
   }

@@ -8,6 +8,7 @@ import type { Encoding } from '../../shared/text-encoding.ts'
 import type { DataSpec } from '../../shared/task/task.ts'
 import { WHOLE_ROW } from '../../shared/task/expressions/template-text.ts'
 import { losesDigits, parseAsWritten } from '../../shared/long-numbers.ts'
+import { isJsonText } from '../../shared/task/expressions/value-types.ts'
 
 /** Rows that every thread can read; the memory is shared, not copied. */
 export interface SharedRows {
@@ -24,6 +25,8 @@ export interface SharedRows {
   titles?: string[] | undefined
   /** Their cells follow those of `columns`, see `json-columns.ts`. */
   jsonColumns?: string[]
+  /** See `DataSpec`. */
+  cast?: boolean | undefined
   rows: number
   /** Null: JSON lines. */
   delimiter: Delimiter | null
@@ -93,7 +96,9 @@ export class RowTable {
         .filter((line) => line.trim() !== '')
         .map((line) => cellsOfLine(line, columns, jsonColumns))
     const rows = loose === undefined ? parseCsv(text, delimiter, trim).rows : looseRows(text, loose, columns, trim)
-    return jsonColumns.length === 0 ? rows : rows.map((row) => withJsonCells(row, columns, titles, jsonColumns))
+    return jsonColumns.length === 0
+      ? rows
+      : rows.map((row) => withJsonCells(row, columns, titles, jsonColumns, this.shared.cast))
   }
 
   #bytes(from: number, length: number): Uint8Array {
@@ -120,19 +125,22 @@ function cellsOfLine(line: string, columns: readonly string[], jsonColumns: read
   )
 }
 
-/** The values of a CSV file are text, whatever they look like. */
+/** The values of a CSV file are text, unless it has `cast`. */
 function withJsonCells(
   row: readonly string[],
   columns: readonly string[],
   titles: readonly string[],
   jsonColumns: readonly string[],
+  cast = false,
 ): string[] {
   const cells = columns.map((_, i) => row[i] ?? '')
   const whole = (): object => Object.fromEntries(columns.map((column, i) => [titles[i] ?? column, cells[i]]))
   return cells.concat(
-    jsonColumns.map((column) =>
-      JSON.stringify(column === WHOLE_ROW ? whole() : (cells[columns.indexOf(column)] ?? '')),
-    ),
+    jsonColumns.map((column) => {
+      if (column === WHOLE_ROW) return JSON.stringify(whole())
+      const cell = cells[columns.indexOf(column)] ?? ''
+      return cast && isJsonText(cell) ? cell : JSON.stringify(cell)
+    }),
   )
 }
 

@@ -305,7 +305,7 @@ export interface DataSpec {
   loose?: { delimiter: string; quotes: boolean }
   /** Whether spaces around the values of a CSV file are removed. Filled in for a file that is read in place. */
   trim?: boolean
-  /** In `{{json users.age}}`, a CSV cell that looks like a number or other JSON is that, instead of text. */
+  /** For `{{json users.age}}` and for code, a CSV cell that looks like a number or other JSON is that, instead of text. */
   cast?: boolean
   /** Of the file, and filled in when it is read. A byte order mark counts first. `content` is already text. */
   encoding?: Encoding

@@ -5,6 +5,7 @@ import { withTextsForCode } from './code-texts.ts'
 import { withFormerCsvValues } from './csv-values.ts'
 import { withFormerExtractedTypes } from './extracted-types.ts'
 import { withLiteralBraces } from './literal-braces.ts'
+import { withFormerWrittenTypes } from './written-types.ts'
 
 /**
  * Converts stored tasks of any release to today's format. Stores and exported runs write a task with the number of its
@@ -27,6 +28,7 @@ const TO_FORMAT_2: readonly TaskMigration[] = [
   withFormerExtractedTypes,
   withTextsForCode,
   withFormerCsvValues,
+  withFormerWrittenTypes,
 ]
 
 /** The first leads from format 1 to 2, and so on. Only append, and never change one that is released. */

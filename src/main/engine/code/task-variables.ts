@@ -11,6 +11,7 @@ import { jsonColumnName } from '../../../shared/task/values/json-columns.ts'
 import { DATE, parseScopedName, REMOVED, type SetupScope } from '../../../shared/task/values/setup-variables.ts'
 import { writtenValueAt, type WrittenValue } from '../../../shared/task/values/changing-values.ts'
 import { jsonCellOf, variableValue, type Rows, type ValueSources } from '../request/variables.ts'
+import { typeOfTemplate, type TypeOf } from '../request/variable-types.ts'
 import type { IterationValues } from '../iteration/conditions.ts'
 import { typedVariable, type CodeVariable } from './variable-scopes.ts'
 import { valueOfJson } from './exact-json.ts'
@@ -99,8 +100,11 @@ export class TaskVariables {
       const isListed = name !== DRAWN && !used.some((one) => one.kind === 'data' && one.data === name)
       for (const [at, column] of rows.columns.entries()) {
         if (column === '' || rows.columns.some((other) => jsonColumnName(other) === column)) continue
-        const isTyped = this.#keepsTypes && spec.data?.[name]?.jsonl !== undefined && !this.#isText(column)
-        const cell = compileCell(name, rows, at, isTyped ? rows.columns.indexOf(jsonColumnName(column)) : -1)
+        const isTyped = this.#keepsTypes && !this.#isText(name === DRAWN ? `${name}.${column}` : column)
+        const cell =
+          isTyped && name === DRAWN
+            ? compileDrawn(rows, at, typeOfTemplate(sources.draw?.[column] ?? '', sources))
+            : compileCell(name, rows, at, isTyped ? rows.columns.indexOf(jsonColumnName(column)) : -1)
         this.columns.set(`${name}.${column}`, { at: cell, files: [name], undecided: undecidedOf([name]) })
         if (isListed && !this.data.has(column)) this.data.set(column, this.columns.get(`${name}.${column}`)!)
       }
@@ -168,6 +172,15 @@ function compileCell(file: string, rows: Rows, at: number, jsonAt: number): Colu
     const json = row[jsonAt]
     if (json === undefined || json.startsWith('"')) return { value: row[at] ?? '' }
     return { value: valueOfJson(json, true), text: json === 'null' ? row[at] : json }
+  }
+}
+
+function compileDrawn(rows: Rows, at: number, typeOf: TypeOf): Column['at'] {
+  return (n) => {
+    const text = rows.row(n)[at] ?? ''
+    const type = typeOf(text, n)
+    if (type === VALUE_TYPES.string) return { value: text }
+    return { value: type === VALUE_TYPES.null ? null : valueOfJson(text, true), text }
   }
 }
 

@@ -7,16 +7,17 @@ import {
   variablesOf,
   type Variable,
 } from '../../../shared/task/expressions/template-text.ts'
-import { typeNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
+import { typeNameOf, VALUE_TYPES, type ValueType } from '../../../shared/task/expressions/value-types.ts'
 import type { Counter, FlowAction, Take } from '../../../shared/task/flow-action.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
 import { sumOfFlow } from '../../../shared/task/steps/flow.ts'
 import { MAX_THINK_MS, parseThinkTime } from '../../../shared/task/steps/steps.ts'
 import { numberInTurn, turnOf, type VariableValue } from '../request/random-values.ts'
-import { isJsonText, isWithinString, placeInBody, placeOfJson, utf8Of } from '../request/variable-places.ts'
-import { jsonCellOf, nameAmongValues, typeOfVariable, variableValue, type ValueSources } from '../request/variables.ts'
+import { placeInBody, utf8Of } from '../request/variable-places.ts'
+import { asJson, typeOfTemplate } from '../request/variable-types.ts'
+import { nameAmongValues, variableValue, type ValueSources } from '../request/variables.ts'
 import type { IterationValues } from './conditions.ts'
-import type { Assignment, Instruction, Pause, TypeOf, WaitInstruction } from './flow-instructions.ts'
+import type { Assignment, Instruction, Pause, WaitInstruction } from './flow-instructions.ts'
 import type { Iteration } from './iteration.ts'
 import { timesOfMoment, waitMsOf } from '../../../shared/task/steps/with-others.ts'
 import { limitsOf } from '../../../shared/task/steps/rate-limits.ts'
@@ -48,25 +49,21 @@ export function compileAction(
   if ('take' in action) return { do: 'wait', for: compileTake(action, context) }
   if ('put' in action) {
     const value = compileValue(action.value, seed, context, escapedAsInBody)
-    return { do: 'wait', for: { do: 'put', queue: action.put, value, type: compileType(action.value, context) } }
+    return {
+      do: 'wait',
+      for: { do: 'put', queue: action.put, value, type: typeOfTemplate(action.value, context.values) },
+    }
   }
   const name = 'set' in action ? action.set : action.count
   const [place, typeAt] = [context.placeOf(name), context.placeOf(typeNameOf(name))]
   const value = 'set' in action ? compileValue(action.value, seed, context) : compileCounter(action, context)
-  const type = 'set' in action ? compileType(action.value, context) : () => undefined
+  const type = 'set' in action ? typeOfTemplate(action.value, context.values) : () => typeOfCounter(action)
   return { do: 'assign', place, typeAt, type, value, data: 'count' in action ? action.rowOf : undefined }
 }
 
-/** A value that is passed on alone keeps its type, and a text that is written as JSON is JSON. */
-function compileType(template: string, { values }: ValueNames): TypeOf {
-  const parsed = parseTemplate(template)
-  const [first, ...others] = parsed.ok ? parsed.parts : [template]
-  const isAlone = typeof first === 'object' && others.length === 0
-  if (isAlone && 'json' in first) return () => VALUE_TYPES.json
-  const typeOf = isAlone ? typeOfVariable(first, values) : undefined
-  if (typeOf !== undefined) return () => (typeOf() || undefined) as QueueItem['type']
-  const isWrittenAsJson = typeof first === 'string' && /^\s*[[{]/.test(first)
-  return (text) => (isWrittenAsJson && isJsonText(text.trim()) ? VALUE_TYPES.json : undefined)
+/** With leading zeros, it is a text. */
+function typeOfCounter({ digits = 1 }: Counter): ValueType {
+  return digits > 1 ? VALUE_TYPES.string : VALUE_TYPES.json
 }
 
 function compileTake(take: Take, { placeOf }: ValueNames): WaitInstruction {
@@ -100,10 +97,9 @@ type Escape = (value: VariableValue, variable: Variable, before: string, sources
 
 /** So a value cannot break the JSON or XML around it. */
 const escapedAsInBody: Escape = (value, variable, before, sources) => {
-  const cell = isWithinString(before) ? null : jsonCellOf(variable, sources)
-  if (cell !== null) return cell
-  const place = 'json' in variable ? placeOfJson(before, typeOfVariable(variable, sources)) : placeInBody('', before)
-  return { text: (n) => utf8Of(place(value.text(n))) }
+  const [inserted, place] =
+    'json' in variable ? asJson(variable, value, before, sources) : [value, placeInBody('', before)]
+  return { text: (n) => utf8Of(place(inserted.text(n))) }
 }
 
 /** If a value in the text is missing, so is the result. */

@@ -1,3 +1,4 @@
+import type { TypeOf } from '../request/variable-types.ts'
 import type { Transaction } from '../../../shared/task/task.ts'
 import type { ThinkTime } from '../../../shared/task/steps/steps.ts'
 import type { Text } from '../../../shared/messages/message.ts'
@@ -35,9 +36,6 @@ export class Position {
 
 /** @param before how often the iteration has already set or counted this value. */
 export type Assignment = (iteration: Iteration, before: number) => string | null
-
-/** The type of the text that an assignment has just given, see `VALUE_TYPES`. */
-export type TypeOf = (text: string) => QueueItem['type']
 
 export interface Pause {
   /** With variables: as last read in this thread, which is also the guess for an iteration that has failed. */

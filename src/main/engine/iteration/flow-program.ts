@@ -159,7 +159,8 @@ export class FlowProgram {
     position.at = wait.do === 'put' ? at - 1 : at
     if (wait.do !== 'put' || iteration.pauseMs > 0) return WAITING
     const text = wait.value(iteration, position.executions[at]!++)
-    if (text !== null) return void this.put!(iteration, wait.queue, defined<QueueItem>({ text, type: wait.type(text) }))
+    if (text !== null)
+      return void this.put!(iteration, wait.queue, defined<QueueItem>({ text, type: wait.type(text, iteration.n) }))
     fail(iteration, msg('queue.lacksValue', { queue: wait.queue }))
     return -1
   }
@@ -251,7 +252,7 @@ function assign(instruction: Extract<Instruction, { do: 'assign' }>, position: P
   position.assignments[place] = before + 1
   const text = value(iteration, before)
   // It is read first, because a value may be set to a field of itself.
-  const ofText = text === null ? undefined : type(text)
+  const ofText = text === null ? undefined : type(text, iteration.n)
   iteration.values.set(place, text)
   if (data !== undefined) (iteration.user.countedRows ??= new Map()).set(data, Math.max(1, Number(text)))
   if (typeAt >= 0) iteration.values.set(typeAt, ofText ?? null)

@@ -1,4 +1,4 @@
-import type { VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
+import type { ValueType } from '../../../shared/task/expressions/value-types.ts'
 
 /**
  * The queues and rate limits of a run are kept by its node, because only that reaches all threads and restricted processes. Threads
@@ -7,8 +7,8 @@ import type { VALUE_TYPES } from '../../../shared/task/expressions/value-types.t
 
 export interface QueueItem {
   text: string
-  /** Only code knows the type of what it puts. */
-  type?: typeof VALUE_TYPES.string | typeof VALUE_TYPES.json
+  /** Default: a text. */
+  type?: ValueType
   /** What the giver would have masked in the text. */
   secrets?: string[]
 }

@@ -84,9 +84,11 @@ export class DrawnRow implements Rows {
 }
 
 /** Adds the drawn values to the data of a task, unless they are there already or need data that is not open yet. */
-export function withDrawn({ draw }: Pick<TaskSpec, 'draw'>, sources: ValueSources): ValueSources {
-  if (draw === undefined || sources.data.has(DRAWN)) return sources
-  const isOpen = Object.values(drawTemplates(draw))
+export function withDrawn({ draw }: Pick<TaskSpec, 'draw'>, given: ValueSources): ValueSources {
+  if (draw === undefined) return given
+  const sources = { ...given, draw: drawTemplates(draw) }
+  if (sources.data.has(DRAWN)) return sources
+  const isOpen = Object.values(sources.draw)
     .flatMap(variablesOf)
     .every((variable) => variable.kind !== 'data' || variable.data === DRAWN || sources.data.has(variable.data))
   return isOpen

@@ -7,21 +7,11 @@ import type { Variable } from '../../../shared/task/expressions/template-text.ts
 import { textEncoder } from '../../content/encode-text.ts'
 import { wireOf } from '../transport/common/compiled-request.ts'
 import type { RequestSource, CompiledRequest } from '../transport/common/compiled-request.ts'
-import {
-  inUrl,
-  rawInUrl,
-  placeInHeader,
-  placeInBody,
-  placeOfJson,
-  asIs,
-  binary,
-  recoding,
-  utf8Of,
-  isWithinString,
-} from './variable-places.ts'
+import { inUrl, rawInUrl, placeInHeader, placeInBody, asIs, binary, recoding, utf8Of } from './variable-places.ts'
 import type { Place } from './variable-places.ts'
 import type { VariableValue } from './random-values.ts'
-import { constantOf, variableValue, jsonCellOf, typeOfVariable } from './variables.ts'
+import { asJson } from './variable-types.ts'
+import { constantOf, variableValue } from './variables.ts'
 import type { AddedValue, ValueSources } from './variables.ts'
 import { SignedValues } from './signing.ts'
 import { sentLength } from '../transport/common/upload.ts'
@@ -295,20 +285,16 @@ function fill(
     }
     const number = Number(piece)
     const variable = variables[number]!
-    const json = jsonCellOf(variable, sources)
-    if (json !== null && !isWithinString(before)) return into.addValue(json, binary)
-    const place = isPlain(variable)
-      ? asIs
-      : 'raw' in variable
-        ? rawAfter(before)
-        : 'json' in variable
-          ? placeOfJson(before, typeOfVariable(variable, sources))
-          : placeAfter(before)
+    const constant = constantOf(variable, sources)
+    if ('json' in variable) {
+      const [value, place] = asJson(variable, variableValue(variable, sources, number), before, sources)
+      return constant === null ? into.addValue(value, place) : into.addLiteral(place(value.text(1)))
+    }
+    const place = isPlain(variable) ? asIs : 'raw' in variable ? rawAfter(before) : placeAfter(before)
     // A link may have a query of its own, which the written parameters then continue.
     const mayContinue = 'raw' in variable && before === '/' && rawAfter === rawInUrl && pieces[i + 1]!.startsWith('?')
     if (mayContinue) pieces[i + 1] = pieces[i + 1]!.slice(1)
     const placed = mayContinue ? (value: string) => withQueryOpen(place(value)) : place
-    const constant = constantOf(variable, sources)
     if (constant === null) into.addValue(variableValue(variable, sources, number), placed)
     else into.addLiteral(placed(constant))
     if (mayContinue) before += '?'

@@ -2,7 +2,6 @@ import { fieldEncoder, partEncoder, UnwritableText } from '../../content/encode-
 import { encodeFormField } from '../../../shared/task/request/form-text.ts'
 import { errorReason } from '../../../shared/errors.ts'
 import { LaneFailure } from '../transport/common/failure.ts'
-import { VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
 
 /**
  * Encodes the value of a variable for the place where it is inserted. The result is binary text, one character per
@@ -81,36 +80,8 @@ function inCookie(value: string): string {
 }
 
 /** Inside a JSON string. */
-function inJsonString(value: string): string {
+export function inJsonString(value: string): string {
   return JSON_PLAIN.test(value) ? value : binary(JSON.stringify(value).slice(1, -1))
-}
-
-/** Longer numbers are taken for ids and sent as strings, because a JSON number would lose digits. */
-const JSON_NUMBER = /^-?(?:0|[1-9]\d{0,14})(?:\.\d{1,15})?(?:[eE][+-]?\d{1,3})?$/
-
-/**
- * Returns how to encode a variable that stands for a JSON value. A value of unknown type is taken for what it looks like.
- * @param before the JSON text before it. @param typeOf returns the type of the current value.
- */
-export function placeOfJson(before: string, typeOf: () => string = () => VALUE_TYPES.unknown): Place {
-  if (isWithinString(before)) return inJsonString
-  return (value) => {
-    const type = typeOf()
-    if (type === VALUE_TYPES.null) return 'null'
-    const isJson = type === VALUE_TYPES.json || (type !== VALUE_TYPES.string && isJsonText(value))
-    return binary(isJson ? value : JSON.stringify(value))
-  }
-}
-
-export function isJsonText(value: string): boolean {
-  if (JSON_NUMBER.test(value) || value === 'true' || value === 'false' || value === 'null') return true
-  if (!/^[{[]/.test(value)) return false
-  try {
-    JSON.parse(value)
-    return true
-  } catch {
-    return false
-  }
 }
 
 /** Escapes a value for an XML element or attribute. Includes line breaks, which a parser could turn into spaces. */

@@ -11,7 +11,6 @@ import { numberInTask } from '../../../shared/task/scenarios/user-numbers.ts'
 import type { UserNumbering } from '../../../shared/task/load/user-numbering.ts'
 import { jsonColumnName } from '../../../shared/task/values/json-columns.ts'
 import { placeNameOf, type WrittenValue } from '../../../shared/task/values/changing-values.ts'
-import { typeNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { mayHaveUserRows } from '../../../shared/task/users/user-rows.ts'
 import { uploadValue, type RowUpload } from './row-uploads.ts'
 
@@ -22,6 +21,8 @@ export interface ValueSources {
   /** The same on every node, so that an iteration gets the same values wherever it is executed. */
   seed: number
   data: ReadonlyMap<string, Rows>
+  /** The templates of `draw`, which give its values their types. */
+  draw?: Readonly<Record<string, string>>
   /** Returns the number that seeds the random values of a request; default: the number of the iteration. */
   seedNumber?: () => number
   /** Returns the time for dates, ms since 1970; default: the current time. */
@@ -172,13 +173,7 @@ function cellOf(name: string, column: string, data: ReadonlyMap<string, Rows>): 
   return cursor === undefined || at < 0 ? { text: () => '' } : { text: (n) => cursor.row(n)[at] ?? '' }
 }
 
-/** Returns the type that a variable has in the current iteration, see `VALUE_TYPES`; undefined if it has none. */
-export function typeOfVariable(variable: Variable | AddedValue, sources: ValueSources): (() => string) | undefined {
-  const name = nameAmongValues(variable, sources)
-  return name === null ? undefined : sources.step?.(typeNameOf(name))
-}
-
-/** The value of `{{json …}}` as JSON, if its data file knows the type. */
+/** The value of `{{json …}}` as JSON, if it is a cell of a data file. */
 export function jsonCellOf(variable: Variable | AddedValue, { data }: ValueSources): VariableValue | null {
   if (variable.kind !== 'data' || !variable.json) return null
   const column = jsonColumnName(variable.column)

@@ -249,6 +249,9 @@ export const task = {
   'variable.rawRemove': 'Remove "raw".',
   'variable.jsonInvalid': '{{json}} needs the name of one value.',
   'variable.jsonExample': 'For example, write {{json step.id}}.',
+  'variable.jsonOfText': '{variable} would send this value in quotes, because a value that the task writes is a text.',
+  'variable.jsonOrQuote':
+    'To send it without quotes, write {variable}. If it is meant as a text, put the value in quotes.',
   'variable.jsonPlace': '{{json}} works only in a JSON body, and in the value of put.',
   'variable.jsonRemove': 'Remove the word "json" from the variable.',
   'variable.encodedEmpty': '{variable} needs the name of a value, or quoted text.',

@@ -240,6 +240,8 @@ export const task: Record<keyof typeof english, string> = {
   'variable.rawRemove': '请去掉 raw，只写名称。',
   'variable.jsonInvalid': '{{json}} 需要一个值的名称。',
   'variable.jsonExample': '例如：{{json step.id}}。',
+  'variable.jsonOfText': '任务中写出的值是文本，因此 {variable} 会带引号发送该值。',
+  'variable.jsonOrQuote': '如需不带引号发送，请写 {variable}。如果它本就是文本，请给该值加上引号。',
   'variable.jsonPlace': '{{json}} 只能用于 JSON 请求体和 put 的值。',
   'variable.jsonRemove': '请去掉 json，只写名称。',
   'variable.encodedEmpty': '{variable} 需要一个值的名称，或带引号的文本。',

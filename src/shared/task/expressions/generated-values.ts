@@ -9,13 +9,21 @@ export type Generated =
   | { kind: 'seq' | 'uuid' }
   /** With `digits`, numbers are padded with leading zeros to that length. */
   | { kind: 'int'; from: number; to: number; digits?: number }
-  | { kind: 'pick'; values: string[] }
+  /** `texts`: the values that are texts only because they are written in quotes. */
+  | { kind: 'pick'; values: string[]; texts?: string[] }
   | { kind: 'digits'; length: number }
   /** Without `characters`: letters and digits. */
   | { kind: 'string'; length: number; characters?: string }
   | { kind: 'now'; format: 'ms' | 's' | 'iso' }
   /** A time between two offsets from now, in ms. If they differ, it is random, in whole steps of `stepMs`. */
   | { kind: 'date'; fromMs: number; toMs: number; stepMs: number; format: string }
+
+/** Whether a variable always gives a number. With leading zeros it is a text. */
+export function isNumeric(variable: { kind: string; digits?: number; format?: string }): boolean {
+  const { kind, digits, format } = variable
+  if (kind === 'now' || kind === 'date') return format === 'ms' || format === 's'
+  return kind === 'seq' || (kind === 'int' && digits === undefined)
+}
 
 export type ParsedGenerated = { ok: true; part: Generated } | Refusal
 

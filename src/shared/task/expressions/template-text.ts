@@ -5,6 +5,7 @@ import { exampleOf, GENERATED_EXAMPLES, parseGenerated, unquoted, wordsOf, type 
 import { EXPRESSIONS } from '../masking.ts'
 import { parseDigest, type Digest, type SentPart } from './digest.ts'
 import { fieldOwner } from './field-names.ts'
+import { isJsonText } from './value-types.ts'
 
 /**
  * Variables in text, replaced in each request:
@@ -128,6 +129,8 @@ function parseVariable(text: string, known: KnownNames | undefined): ParsedVaria
   const words = written.map(unquoted)
   const [word = ''] = words
   if (word === 'base64' || word === 'base64url') return parseEncoded(word, written.slice(1), known)
+  const texts = word === 'pick' ? words.filter((one, i) => one !== written[i] && isJsonText(one)) : []
+  if (texts.length > 0) return { ok: true, part: { kind: 'pick', values: words.slice(1), texts } }
   if (word === 'pm' && words.length === 2) return { ok: true, part: { kind: 'pm', name: words[1]! } }
   if (word === 'raw' || word === 'json') return parseInserted(word, words[1], words.length, known)
   return (

@@ -105,7 +105,10 @@ export const codeObject = z.strictObject({
     .optional(),
   asText: z
     .array(z.string())
-    .meta({ description: 'Extracted values and columns that code gets as text, although they come from JSON.' })
+    .meta({
+      description:
+        'Extracted values, columns and drawn values (draw.NAME) that code gets as text, whatever their type is.',
+    })
     .optional(),
   servers: z
     .record(z.string(), z.string())

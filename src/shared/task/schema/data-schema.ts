@@ -80,7 +80,7 @@ export const dataObject = z
       .boolean()
       .meta({
         description:
-          'In {{json users.age}}, send a CSV cell that looks like a number or other JSON as that. Default: as text.',
+          'For {{json users.age}} and for code, a CSV cell that looks like a number or other JSON is that. Default: as text.',
       })
       .optional(),
     encoding: z

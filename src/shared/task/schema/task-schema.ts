@@ -78,6 +78,7 @@ import { withCommonHeaders } from '../users/common-headers.ts'
 import { phaseOf } from '../load/script-load.ts'
 import { mainRequest, nameOfUrl } from '../steps/main-request.ts'
 import { pathInSingleRequest, withNeededSteps } from '../request/run-server.ts'
+import { typedLiteralProblems } from './typed-literals.ts'
 
 /**
  * Validates tasks from files, screens and scripts. The result is a canonical {@link TaskSpec}, or a list of all
@@ -226,6 +227,7 @@ function inconsistencies(
       ...(check.templates
         ? [templateProblems, codeVariableProblems, loopRowProblems, userDrawProblems].flatMap((of) => of(specs[i]!))
         : []),
+      ...typedLiteralProblems(asObject(written), specs[i]!),
       ...unreplacedProblems(specs[i]!, spec),
       ...protocolsOf(specs[i]!, written),
     ]),

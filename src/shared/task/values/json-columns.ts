@@ -1,5 +1,7 @@
 import { mentionsOf } from '../code/code-mentions.ts'
-import { WHOLE_ROW } from '../expressions/template-text.ts'
+import { drawTemplates } from '../draw.ts'
+import { blocksIn } from '../steps/flow.ts'
+import { variablesOf, WHOLE_ROW } from '../expressions/template-text.ts'
 import type { TaskSpec } from '../task.ts'
 import { variablesUsed } from './template-problems.ts'
 
@@ -12,16 +14,20 @@ export function jsonColumnName(column: string): string {
 
 /** The columns of a data file that the task needs as JSON. */
 export function jsonColumnsOf(
-  { request, ...task }: Pick<Partial<TaskSpec>, 'data' | 'request' | 'steps' | 'code' | 'flow'>,
+  { request, ...task }: Pick<Partial<TaskSpec>, 'data' | 'request' | 'steps' | 'code' | 'flow' | 'draw'>,
   name: string,
 ): string[] {
   const { jsonl, cast } = task.data?.[name] ?? {}
-  const isCast = jsonl === undefined && cast === true
-  const columns = (request === undefined ? [] : variablesUsed({ ...task, request })).flatMap((one) =>
-    one.kind === 'data' && one.data === name && one.json && (!isCast || one.column === WHOLE_ROW) ? [one.column] : [],
+  const hasTypes = jsonl !== undefined || cast === true
+  const ofFlow = blocksIn(task.flow).flatMap((block) => ('value' in block ? block.value : []))
+  // A draw and the flow pass on the type of a cell.
+  const passedOn = hasTypes ? [...Object.values(drawTemplates(task.draw)), ...ofFlow].flatMap(variablesOf) : []
+  const asJson = (request === undefined ? [] : variablesUsed({ ...task, request })).filter((one) => 'json' in one)
+  const columns = [...asJson, ...passedOn].flatMap((one) =>
+    one.kind === 'data' && one.data === name ? one.column : [],
   )
-  // Code gets each value of a JSON file with its type.
+  // Code gets each value with its type.
   const { readsColumn, isOpaque } = mentionsOf(task)
   const isRead = (column: string): boolean => isOpaque || readsColumn(column) || readsColumn(`${name}.${column}`)
-  return [...new Set([...columns, ...(jsonl !== undefined ? (task.data![name]!.columns ?? []).filter(isRead) : [])])]
+  return [...new Set([...columns, ...(hasTypes ? (task.data![name]!.columns ?? []).filter(isRead) : [])])]
 }

@@ -7,7 +7,6 @@ import { longestThinkMs } from '../../../../src/shared/task/steps/steps.ts'
 import { visitLength } from '../../../../src/shared/task/workload/visit-length.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 import { startSite } from '../../../support/site.ts'
-import { variableWarnings } from '../../../../src/shared/task/schema/variable-warnings.ts'
 
 const load = { users: 2, iterationsPerUser: 2 }
 const data = { codes: { csv: 'codes.csv', content: 'code\nA\nB\nC\n' } }
@@ -83,13 +82,13 @@ it('comes back unchanged from the editor', () => {
 })
 
 it('draws {{once …}} in vars anew for each run', () => {
-  const spec = requireTaskSpec({ ...taskOf(twice({ count: 'n' })), vars: { run: 'r{{once digits 12}}{{uuid}}' } })
-  expect(withRunValues(spec).vars!['run']).toMatch(/^r\d{12}\{\{uuid\}\}$/)
+  const spec = requireTaskSpec({ ...taskOf(twice({ count: 'n' })), vars: { run: 'r{{once digits 12}}' } })
+  expect(withRunValues(spec).vars!['run']).toMatch(/^r\d{12}$/)
   expect(withRunValues(spec)).not.toEqual(withRunValues(spec))
   expect(() => withRunValues({ ...spec, vars: { run: '{{once uid}}' } })).toThrow('uid')
 })
 
 it('does not warn of the variables that it replaces', () => {
   const task = { ...taskOf(twice({ set: 'n', value: '{{vars.run}}' })), vars: { run: '{{once uuid}}' } }
-  expect(variableWarnings(requireTaskSpec(task))).toEqual([])
+  expect(parseTaskSpec(task).warnings).toEqual([])
 })

@@ -142,22 +142,28 @@ describe('texts in Base64', () => {
 })
 
 describe('JSON values', () => {
-  it.each([
-    ['42', 42],
-    ['-1.5', -1.5],
-    ['true', true],
-    ['null', null],
-    ['[1,"a"]', [1, 'a']],
-    ['{"a":1}', { a: 1 }],
-    ['007', '007'],
-    ['12345678901234567890', '12345678901234567890'],
-    ['say "hi" ü', 'say "hi" ü'],
-    ['[draft', '[draft'],
-    ['', ''],
-  ])('write %j as %j', (v, expected) => {
+  it.each(['42', 'true', 'null', '[1,"a"]', '007', 'say "hi" ü', ''])('write %j of vars as a text', (v) => {
     const body = '{"value":{{json vars.v}},"text":"<{{json vars.v}}>"}'
     const sent = read(sourceOf({ method: 'POST', url: 'http://shop.example/', body }, { vars: { v } }).textFor(1)).body
-    expect(JSON.parse(sent.toString())).toEqual({ value: expected, text: `<${v}>` })
+    expect(JSON.parse(sent.toString())).toEqual({ value: v, text: `<${v}>` })
+  })
+
+  it.each([
+    ['{{int 7 7}}', 7],
+    ['{{int 07 07}}', '07'],
+    ['{{seq}}', 1],
+    ['{{seq}}0', '10'],
+    ['{{string 2 5}}', '55'],
+    ['{{pick 1.5}}', 1.5],
+    ['{{pick true}}', true],
+    ['{{pick "2"}}', '2'],
+    ['{{vars.zip}}', '12345'],
+    ['{{draw.first}}', 1],
+    ['[{{seq}}]', [1]],
+  ])('write a drawn %s as %j', (v, expected) => {
+    const request = { method: 'POST', url: 'http://shop.example/', body: '[{{json draw.v}}]' }
+    const source = sourceOf(request, { vars: { zip: '12345' }, draw: { first: '{{seq}}', v } })
+    expect(JSON.parse(read(source.textFor(1)).body.toString())).toEqual([expected])
   })
 })
 
