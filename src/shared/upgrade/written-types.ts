@@ -7,11 +7,12 @@ import { isJsonText } from '../task/expressions/value-types.ts'
 import { blocksIn } from '../task/steps/flow.ts'
 import type { TaskSpec } from '../task/task.ts'
 
-type Part = Pick<Partial<TaskSpec>, 'vars' | 'env' | 'draw' | 'flow'>
+type Part = Pick<Partial<TaskSpec>, 'vars' | 'env' | 'draw' | 'flow' | 'steps' | 'code'>
 
 const AS_JSON = /\{\{\s*json\s+((?:vars|env|draw|step)\.[\w-]+)\s*\}\}/g
 /** The fields in which `{{json …}}` works. */
 const TEMPLATES = new Set(['body', 'message', 'send', 'value'])
+const UNKNOWN = '?'
 /** Values of a flow can refer to each other in a circle. */
 const MAX_DEPTH = 8
 
@@ -31,7 +32,13 @@ export function withFormerWrittenTypes(spec: TaskSpec): TaskSpec {
     const visit = (value: unknown, key: string): unknown => {
       if (typeof value === 'string') return TEMPLATES.has(key) ? value.replace(AS_JSON, inserted) : value
       if (Array.isArray(value)) return value.map((one) => visit(one, key))
-      return isRecord(value) ? ofEach(value, visit) : value
+      if (!isRecord(value)) return value
+      // A first value, which a step or code replaces later, needs its own type.
+      const isFirst = sources.get(`step.${String(value['set'])}`)?.includes(UNKNOWN) === true
+      const literal = String(value['value'])
+      return isFirst && /^[\w.-]+$/.test(literal) && isJsonText(literal)
+        ? { ...value, value: `{{pick ${literal}}}` }
+        : ofEach(value, visit)
     }
     return ofEach(part as Record<string, unknown>, (value, key) =>
       key === 'request' || key === 'steps' || key === 'flow' ? visit(value, key) : value,
@@ -55,8 +62,14 @@ function sourcesOf(task: Part, own: Part): Map<string, string[]> {
   const puts = [task, ...Object.values(scenarios)].flatMap(({ flow }) => blocksIn(flow)).filter((one) => 'put' in one)
   const add = (name: string, text: string): void =>
     void sources.set(`step.${name}`, [...(sources.get(`step.${name}`) ?? []), text])
+  const code = blocks.length === 0 ? '' : JSON.stringify([own.steps, own.flow, own.code, task.code])
+  const hasOtherSource = (name: string): boolean =>
+    own.steps?.some(({ extract = {} }) => name in extract) === true ||
+    code.includes(`set('${name}'`) ||
+    code.includes(`set(\\"${name}\\"`)
   for (const block of blocks) {
     if ('set' in block) add(block.set, block.value)
+    if ('set' in block && hasOtherSource(block.set)) add(block.set, UNKNOWN)
     if ('count' in block) add(block.count, (block.digits ?? 1) > 1 ? '01' : '1')
     if ('take' in block) for (const { put, value } of puts) if (put === block.take) add(block.as, value)
   }
@@ -69,7 +82,7 @@ function sourcesOf(task: Part, own: Part): Map<string, string[]> {
  */
 function samplesOf(name: string, sources: Map<string, string[]>, cast: Set<string>, depth: number): string[] {
   const templates = depth < MAX_DEPTH ? sources.get(name) : undefined
-  return (templates ?? ['?']).flatMap((template) => {
+  return (templates ?? [UNKNOWN]).flatMap((template) => {
     const parsed = parseTemplate(template)
     const parts = parsed.ok ? parsed.parts : [template]
     const samplesOfPart = (part: TemplatePart): string[] => {
@@ -81,10 +94,10 @@ function samplesOf(name: string, sources: Map<string, string[]>, cast: Set<strin
         return ['2'.repeat(part.format.length)]
       if (part.kind === 'vars' || part.kind === 'env' || part.kind === 'step')
         return samplesOf(`${part.kind}.${part.name}`, sources, cast, depth + 1)
-      if (part.kind !== 'data') return [isNumeric(part) ? '1' : '?']
+      if (part.kind !== 'data') return [isNumeric(part) ? '1' : UNKNOWN]
       if (part.data === DRAWN) return samplesOf(`${DRAWN}.${part.column}`, sources, cast, depth + 1)
       if (parts.length === 1) cast.add(part.data)
-      return ['?']
+      return [UNKNOWN]
     }
     const all = parts.map((part) => [...new Set(samplesOfPart(part))])
     const count = Math.max(1, ...all.map(({ length }) => length))

@@ -40,3 +40,17 @@ test('a stored task sends its own values as the JSON that they look like, and it
   expect(seen[0].body).toBe('[12345,"Köln",[1,"a"],true,7,7.5,30,"Ann",1,12345,1,1]')
   expect(log).toEqual(['string,string,string,string,string,string'])
 })
+
+test('a value that the flow sets first and a step extracts later keeps both types', async () => {
+  const { url, seen } = await serve('{"next":"abc"}')
+  const stored = requireTaskSpec({
+    load: { users: 1, iterations: 1 },
+    steps: [{ name: 'page', request: { url, body: '[{{json step.from}}]' }, extract: { from: '$.next' } }],
+    flow: [
+      { set: 'from', value: '0' },
+      { repeat: 2, do: ['page'] },
+    ],
+  })
+  await runCode(upgradeTask(stored))
+  expect(seen.map(({ body }) => body)).toEqual(['[0]', '["abc"]'])
+})
