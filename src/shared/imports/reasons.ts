@@ -181,7 +181,7 @@ const KINDS: Record<Reason, ReasonKind> = {
 
   // Of JMeter plans.
   'after-error': 'warning',
-  'all-disabled': 'warning',
+  'all-disabled': 'write',
   'at-once': 'warning',
   'at-random': 'warning',
   cache: 'advice',

@@ -272,7 +272,7 @@ export const imports = {
   'imports.skipped.data-file': 'There is no such file beside the plan. Put it there, or correct its path in the task.',
   'imports.skipped.unread-setting': 'This setting is not applied.',
   'imports.skipped.endless': 'It has no end in the plan, and is stopped after {duration}.',
-  'imports.skipped.all-disabled': 'All of its thread groups are switched off. They are executed anyway.',
+  'imports.skipped.all-disabled': 'All of its thread groups are switched off. If you drop this, all are executed.',
   'imports.skipped.no-users': 'It has no users or no loops, so it sends nothing.',
   'imports.skipped.no-schedule': 'Its schedule is empty or cannot be read. Set the load in the task.',
   'imports.skipped.cookie-header':

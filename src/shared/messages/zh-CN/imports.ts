@@ -241,7 +241,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.data-file': '计划旁边没有此文件。请将其放在那里，或在任务中更正路径。',
   'imports.skipped.unread-setting': '此设置未被应用。',
   'imports.skipped.endless': '它在计划中没有结束时间，将在 {duration} 后停止。',
-  'imports.skipped.all-disabled': '其所有线程组均已禁用，但仍会全部执行。',
+  'imports.skipped.all-disabled': '其所有线程组均已禁用。舍弃此项后，它们会全部执行。',
   'imports.skipped.no-users': '它的用户数或循环次数为 0，因此不发送任何请求。',
   'imports.skipped.no-schedule': '其负载计划为空或无法读取。请在任务中设置负载。',
   'imports.skipped.cookie-header': '此请求头会与响应设置的 Cookie 一起发送；在 JMeter 中，后者会取代它。',
