@@ -264,6 +264,7 @@ describe('a JMeter plan', () => {
     const result = await importPlan(plan({}, off('A'), off('B')))
     expect(Object.keys(result.spec.scenarios!)).toEqual(['A', 'B'])
     expect(skippedOf(result)).toEqual({ Shop: 'all-disabled' })
+    expect(result.skipped[0].gap).toBe('write')
   })
 
   it('can be a thread group that was saved by itself', async () => {
