@@ -17,6 +17,7 @@ import { machineId } from '../../system/machine.ts'
 import { createVitals } from '../../system/vitals.ts'
 import { VERSION } from '../../../shared/version.ts'
 import { DeliveredResults, infoMetric } from './node-metrics.ts'
+import { requireNoCode } from '../../node/worker/admission.ts'
 import { resolveNodeId } from './node-id.ts'
 import { LogSenders } from '../request-log/log-senders.ts'
 import type { NodeLog } from '../request-log/node-log.ts'
@@ -88,7 +89,10 @@ export function joinAsWorker(options: WorkerOptions): Promise<Member> {
         priority,
       },
       threads: options.threads,
-      admit: nodeGuard(async () => config.allowHosts),
+      admit: async (spec) => {
+        if (!config.allowScripts) requireNoCode(spec)
+        await nodeGuard(async () => config.allowHosts)(spec)
+      },
       watchMonitors: monitorWatcher(options.entries.monitor, async () => config.allowHosts),
       limits: config,
       rebalance: config.rebalance,
