@@ -14,6 +14,10 @@ export class CookieJar {
     return [...new Set(this.#cookies.map(({ name }) => name))]
   }
 
+  get values(): string[] {
+    return this.#cookies.map(({ value }) => value)
+  }
+
   /** @param host only the cookies for this host, with any path. */
   clear(host?: string): void {
     if (this.#cookies.length === 0) return

@@ -118,6 +118,17 @@ describe('a token that a login has given', () => {
     expect(Object.keys(outputs).filter((where) => outputs[where].includes(TOKEN))).toEqual([])
   })
 
+  test('is masked in an error page that shows the cookie of the login', async () => {
+    const { url } = await serve(({ path, headers }) =>
+      path === '/enter' ? [200, '', { 'set-cookie': `sid=${TOKEN}` }] : [500, `no session for ${headers.cookie}`],
+    )
+    const steps = `[{ once: user, request: { url: '${url}enter' } }, { request: { url: '${url}files' } }]`
+    const { run } = machine({ 'task.yaml': `{ load: { users: 1, iterations: 1 }, steps: ${steps} }` }, {})
+    const { stdout } = await run('run', 'task.yaml', '--json')
+    expect(stdout).toContain('no session for sid=•••')
+    expect(stdout).not.toContain(TOKEN)
+  })
+
   test('is masked in the lines of workers, while the id of the user stays readable', async () => {
     const [{ url }, { env }] = await Promise.all([shop(), cluster()])
     const task = `scenarios:

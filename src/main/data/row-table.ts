@@ -117,9 +117,9 @@ export class RowTable {
 
 function cellsOfLine(line: string, columns: readonly string[], jsonColumns: readonly string[]): string[] {
   const object = objectOf(line)
-  const cells = columns.map((column) => textOfValue(memberOf(object, column)))
-  if (jsonColumns.length === 0) return cells
   const exact = object !== null && losesDigits(line) ? (parseAsWritten(line) as typeof object) : object
+  const cells = columns.map((column) => textOfValue(memberOf(exact, column)))
+  if (jsonColumns.length === 0) return cells
   return cells.concat(
     jsonColumns.map((column) => (column === WHOLE_ROW ? line.trim() : JSON.stringify(memberOf(exact, column)))),
   )

@@ -10,7 +10,13 @@ import { otherCourse } from './other-load.ts'
  * a pair, so this is stricter than a comparison that a user asks for.
  */
 export function whyNotCompared(base: ComparableRun, run: ComparableRun): Message | null {
-  return obstaclesOf([base.summary, run.summary])[0] ?? otherCourse(base, run)
+  return obstaclesOf([base.summary, run.summary])[0] ?? otherCourse(base, run) ?? otherLimit(base, run)
+}
+
+/** Users whom a machine has held back send less, however fast the target is. */
+function otherLimit(...runs: [ComparableRun, ComparableRun]): Message | null {
+  const [one, other] = runs.map(({ summary }) => summary.ending.warnings.some(({ kind }) => kind === 'users-held-back'))
+  return one === other ? null : msg('compare.heldBack')
 }
 
 /** Says that a baseline has failed or cannot be trusted, so that a run which is no worse may still be bad. */

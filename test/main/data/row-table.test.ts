@@ -29,3 +29,11 @@ it('does not keep all rows of a file with large rows', async () => {
   for (let id = 1; id < 20; id++) table.row(id)
   expect(table.row(0) === first).toBe(false)
 })
+
+it('keeps the digits of the numbers in a JSON line', async () => {
+  const content = '{"price":19.90,"share":0.123456789012345678,"list":[1.0]}\n'
+  const [shared] = await openData({
+    data: { d: { jsonl: 'd.jsonl', mode: 'random', columns: ['price', 'share', 'list'], rows: 1, content } },
+  })
+  expect(new RowTable(shared!).row(0)).toEqual(['19.90', '0.123456789012345678', '[1.0]'])
+})

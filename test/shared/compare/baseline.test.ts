@@ -45,6 +45,17 @@ test('the same load is compared, also if it lasts longer or begins with a short 
   expect(reason(users(SLOW, 0, 0, 5, 20, 60, 20))).toBeUndefined()
 })
 
+test('users whom the maximum rate of a machine has held back are another load', () => {
+  const { summary } = STEADY
+  const ending = { ...summary.ending, warnings: [{ kind: 'users-held-back', text: '' }] }
+  const held = { summary: { ...summary, ending }, spec: null }
+  expect([reason(held), reason(STEADY, held), reason(held, held)]).toEqual([
+    'compare.heldBack',
+    'compare.heldBack',
+    undefined,
+  ])
+})
+
 test('other stages with the same peak are another load, which an explicit comparison still rates', () => {
   const ramp = users(SLOW, 0, 0, 60, 20)
   expect(reason(ramp)).toBe('compare.stages')

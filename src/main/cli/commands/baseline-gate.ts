@@ -1,5 +1,7 @@
 import { metricValue } from '../../../shared/compare/change-text.ts'
 import type { ComparableRun, Comparison } from '../../../shared/compare/compare.ts'
+import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
+import { limitingData } from '../../../shared/task/workload/task-load.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import { changeOf } from '../../../shared/overview/change.ts'
@@ -54,6 +56,8 @@ export function openGate(
     throw new AppError('bad-input', msg('baseline.otherPlan', { reason: obstacle }), { hint: msg('baseline.renew') })
   const language = terminalLanguage(lang)
   const print = (text: string): void => void process.stderr.write(`${text}\n`)
+  // Another run would send the same unique rows again.
+  const canRepeat = workloadsIn(spec).every((one) => limitingData(one.spec) === null)
   let runs = 0
   let last: Comparison | null = null
   return {
@@ -67,7 +71,7 @@ export function openGate(
       const isInDoubt =
         cause === 'not-compared' ? last?.comparable === true : ['worse', 'not-trustworthy', 'aborted'].includes(outcome)
       // A run that the user has stopped is not repeated.
-      if (!isInDoubt || ++runs === RUNS_TO_FAIL || wasStopped(summary)) return false
+      if (!isInDoubt || !canRepeat || ++runs === RUNS_TO_FAIL || wasStopped(summary)) return false
       print(
         `${translate(language, summary.sentence)} Running it again to confirm this (${runs + 1} of ${RUNS_TO_FAIL}).`,
       )

@@ -1,4 +1,5 @@
 import { english, mapText, type Text } from '../../../shared/messages/message.ts'
+import { tokensIn } from '../../../shared/task/secrets/issued-tokens.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { FoundNames } from '../../../shared/results/counting/found-names.ts'
 import { addToLimit } from '../../../shared/results/limit-counts.ts'
@@ -420,6 +421,11 @@ class IterationRecorder implements IterationSink {
     head: Buffer | null,
     body: Buffer | null,
   ): void {
+    // An error page may show the cookies of its request.
+    const secrets = (): string[] => [
+      ...this.secretsOf(iteration),
+      ...(iteration.jar?.values ?? []).flatMap((value) => tokensIn(value, true)),
+    ]
     this.#recorder.sample(
       failure.kind,
       failure.status,
@@ -428,7 +434,7 @@ class IterationRecorder implements IterationSink {
       responseTimeMs,
       head,
       body,
-      { written: this.#written(iteration), details: iteration.details, secrets: () => this.secretsOf(iteration) },
+      { written: this.#written(iteration), details: iteration.details, secrets },
     )
   }
 }

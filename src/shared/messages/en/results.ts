@@ -88,7 +88,7 @@ export const results = {
   'live.lost.part': 'Not trustworthy so far: {part} of the load was never sent.',
   'verdict.died.full': 'The results after {at} are missing, because Redis was full. Raise its maxmemory.',
   'verdict.lost.caps':
-    'Not trustworthy: {part} of the load, {n} iterations, was never sent, because the nodes reached their limits.',
+    'Not trustworthy: {part} of the load, {n} iterations, was never sent, because the nodes reached their maximum rate or another limit.',
   'pause.one': '{node} was paused for {time} at {at}',
   'pause.several': '{node} had {n} pauses of {time} in total, the first at {at}',
   'verdict.paused': 'Not trustworthy: {pause}, and {part} of the load was not sent.',
@@ -199,7 +199,7 @@ export const results = {
   'live.lost.nodes':
     'Not trustworthy so far: {part} of the load, {n} iterations, was never sent, because {nodes} stopped responding.',
   'live.lost.caps':
-    'Not trustworthy so far: {part} of the load, {n} iterations, was never sent, because the nodes reached their limits.',
+    'Not trustworthy so far: {part} of the load, {n} iterations, was never sent, because the nodes reached their maximum rate or another limit.',
   'live.unanswered': 'No request has received a response yet: {message}.',
   'compare.targets': 'The targets differ, so the runs cannot be compared: {one} and {other}.',
   'compare.scenarios':
@@ -218,6 +218,7 @@ export const results = {
   'compare.profiles': 'The runs are different kinds of test: {one} and {other}.',
   'compare.environments': 'The runs are from different environments: {one} and {other}.',
   'compare.servers': 'The runs went to different servers: {one} and {other}.',
+  'compare.heldBack': 'The maximum rate of a machine held the users of only one of the runs back.',
   'compare.lengths': 'The answers differ in length: {one} and {other} tokens on average.',
   'compare.failedBaseline': 'The baseline had failed. {reason}',
   'compare.untrustedBaseline': 'The baseline was not trustworthy. {reason}',
