@@ -266,12 +266,13 @@ test('a run of a project file belongs to the task of that file, and has its base
 })
 
 test('a file that is running shows its warnings, and can be run a second time', async () => {
-  const long = task({ load: { rate: 1, duration: '2m' }, request: { url: OWN } })
+  const steps = [step('home', '{{vars.base}}'), step('login', LOGIN)]
+  const long = task({ load: { rate: 1, duration: '2m' }, vars: { base: OWN }, steps })
   const { api, root, dataDir, get } = await openProject({ ...BESIDE, 'a.yaml': long })
   const { id } = await get('a.yaml')
   const { runId } = await api['task.start']({ id, environment: 'staging' })
   const { stdout } = await runCommand(['run', 'a.yaml', '--json', '-n', '1'], { dataDir, cwd: root })
-  expect(JSON.parse(stdout).requests.sent).toBe(1)
+  expect(JSON.parse(stdout).requests.sent).toBe(2)
   expect((await api['run.get']({ id: runId })).run).toMatchObject({
     status: 'running',
     environment: 'staging',

@@ -273,9 +273,8 @@ test('Postman collection: becomes steps, and reports what was skipped', async ()
       buffer: Buffer.from(JSON.stringify(collection)),
     })
   await page.getByTestId('import-strip').waitFor(TIMEOUT)
-  await expect
-    .poll(() => page.getByTestId('import-strip').innerText())
-    .toMatch(/Imported from Postman.*Left out or changed/s)
+  await expect.poll(() => page.getByTestId('import-strip').innerText()).toMatch(/Imported from Postman: 2 requests/)
+  await page.getByText('This task cannot run yet').waitFor(TIMEOUT)
   await expect
     .poll(() => page.getByTestId('step-row').allInnerTexts())
     .toEqual(expect.arrayContaining([expect.stringContaining('login'), expect.stringContaining('orders')]))

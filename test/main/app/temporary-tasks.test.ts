@@ -7,7 +7,7 @@ import { specOf } from '../../contract/fixtures.ts'
 function open() {
   const store = openSqliteTaskStore(':memory:')
   onTestFinished(() => store.close())
-  const temporary = new TemporaryTasks((id) => store.delete(id))
+  const temporary = new TemporaryTasks((id) => store.delete(id), 'all')
   return { store, temporary, tasks: temporary.watching(store) }
 }
 

@@ -120,6 +120,7 @@ describe('auth flags', () => {
 describe('body flags and files', () => {
   it('read files relative to the task file, and include them in the task', async () => {
     file('order.json', '{"id":{{seq}}}')
+    file('fixed.json', '{"id":1}')
     file('photo.png', Buffer.from([0x89, 0x50, 0xff]))
     expect(await read({}, file('body.yaml', `request: { url: '${URL}', bodyFile: order.json }\n`))).toMatchObject({
       request: { method: 'POST', body: '{"id":{{seq}}}' },
@@ -129,12 +130,12 @@ describe('body flags and files', () => {
     })
     const parts = file(
       'parts.yaml',
-      `request:\n  url: ${URL}\n  multipart: [{ name: title, value: hello }, { name: photo, file: photo.png }, { name: data, file: order.json, contentType: text/x, filename: o }]\n`,
+      `request:\n  url: ${URL}\n  multipart: [{ name: title, value: hello }, { name: photo, file: photo.png }, { name: data, file: fixed.json, contentType: text/x, filename: o }]\n`,
     )
     expect((await read({}, parts)).request.multipart).toEqual([
       { name: 'title', value: 'hello' },
       { name: 'photo', base64: 'iVD/', filename: 'photo.png', contentType: 'image/png' },
-      { name: 'data', base64: Buffer.from('{"id":{{seq}}}').toString('base64'), filename: 'o', contentType: 'text/x' },
+      { name: 'data', base64: Buffer.from('{"id":1}').toString('base64'), filename: 'o', contentType: 'text/x' },
     ])
     const steps = file(
       'steps.yaml',

@@ -145,7 +145,17 @@ const shared = {
   },
   data: {
     users: { csv: 'users.csv', mode: 'user', reuse: true, delimiter: ';', secret: ['pin'], content: 'name;pin\na;1\n' },
-    goods: { csv: '/goods.csv', encoding: 'utf-16le', columns: ['id'], header: true, rows: 9, bytes: 99, hash },
+    goods: {
+      csv: '/goods.csv',
+      encoding: 'utf-16le',
+      columns: ['id'],
+      header: true,
+      trim: true,
+      cast: true,
+      rows: 9,
+      bytes: 99,
+      hash,
+    },
     pairs: { csv: '/pairs.txt', columns: ['a'], loose: { delimiter: '::', quotes: false }, rows: 9, bytes: 99, hash },
     events: {
       jsonl: 'events.jsonl',
@@ -159,6 +169,7 @@ const script = { file: 'a.js', modules: { 'a.js': 'export function buy() {}' } }
 
 const typed = { value: '1', type: 'number' }
 const code = {
+  asText: ['id'],
   shared: { file: 'shared.js', text: 'function sign() {}\n' },
   before: { file: 'before.js', text: 'sign()' },
   after: { file: 'after.js', text: 'pm.test("a", () => {})' },

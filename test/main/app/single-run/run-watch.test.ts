@@ -5,7 +5,9 @@ import { RunWatch } from '../../../../src/main/app/single-run/run-watch.ts'
 import '../../../../src/main/app/single-run/notices.ts'
 import '../../../../src/main/app/single-run/run-contact.ts'
 import '../../../../src/main/app/single-run/run-copy.ts'
+import '../../../../src/main/app/single-run/sending-end.ts'
 import { AppError } from '../../../../src/shared/errors.ts'
+import { specOf } from '../../../contract/fixtures.ts'
 
 const gone = new AppError('store-unavailable', 'Redis is not available.')
 const running = new AppError('conflict', 'The run has not ended.')
@@ -25,10 +27,10 @@ function follow(
     address: 'redis://10.0.0.5',
     tearDown: async () => null,
     on: () => () => undefined,
-    api: { 'run.summary': ask, 'task.get': async () => task },
+    api: { 'run.summary': ask, 'task.get': async () => task, 'node.list': async () => [] },
   } as unknown as App
   const listener = { view: vi.fn(), point: vi.fn(), notice: vi.fn() }
-  const watch = new RunWatch(app, 'task')
+  const watch = new RunWatch(app, { id: 'task', prepared: { spec: specOf() } })
   const ended = watch
     .follow('run', listener)
     .then(() => watch.result('run'))

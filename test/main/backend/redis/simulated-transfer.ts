@@ -98,6 +98,7 @@ export async function simulateTransfer(
       hasWants: () => link.ask(() => wants.size > 0),
       wants: () => link.ask(() => new Map(wants)),
       putPieces: (_, more) => link.ask(() => more.forEach((piece, name) => pieces.set(name, piece)), more.values()),
+      opened: (_, piece) => piece,
       channelOf: (id) => id,
       echo: (id) => link.ask(() => void (way === 'published' && channels.get(id)!(Buffer.alloc(0)))),
       publish: (_, ids, more) =>

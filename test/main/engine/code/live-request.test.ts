@@ -95,6 +95,11 @@ describe('generated requests', () => {
       const url = `/p${path}${query === null ? '' : `?${query}`}z`
       const request = { url, headers: { ...(type && { 'Content-Type': type }), ...headers }, ...rest }
       const run = (before?: string) => sent(request, before, {}, { vars: { v }, transport: { keepAlive } })
+      // A text with a character that its charset lacks is not sent.
+      const texts = [[type, rest.body], ...(rest.multipart ?? []).map((one) => [one.contentType, one.value])]
+      fc.pre(
+        texts.every(([own, text]) => !/charset=[GIS]/.test(own) || !/[é北😀]/u.test(text?.replaceAll('{{vars.v}}', v))),
+      )
       const { wire, body } = await run()
       const expectSent = async (change: string, wanted: string): Promise<void> => {
         const { wire: got, log, failure } = await run(`{ ${READ} } ${change}; ${READ}`)
@@ -173,7 +178,7 @@ describe('reading the body', () => {
 
   test('after the response, it is what was sent', async () => {
     const after = 'console.log(pm.request.body.mode, pm.request.body.raw)'
-    expect((await sent(FORM, undefined, { after })).log).toEqual(["urlencoded a=1%202&b=(x)'"])
+    expect((await sent(FORM, undefined, { after })).log).toEqual(['urlencoded a=1%202&b=%28x%29%27'])
     expect((await sent(FORM, "pm.request.body.raw = '{}'", { after })).log).toEqual(['raw {}'])
   })
 })
@@ -305,10 +310,10 @@ describe('what code sends', () => {
     [
       FORM,
       'const { urlencoded } = pm.request.body; urlencoded.repopulate(urlencoded.all().reverse())',
-      "b=(x)'&a=1%202",
+      'b=%28x%29%27&a=1%202',
     ],
-    [FORM, "pm.request.body.urlencoded.one('a').disabled = true", "b=(x)'"],
-    [FORM, "pm.request.body.urlencoded.upsert({ key: 'a', value: undefined, disabled: true })", "b=(x)'"],
+    [FORM, "pm.request.body.urlencoded.one('a').disabled = true", 'b=%28x%29%27'],
+    [FORM, "pm.request.body.urlencoded.upsert({ key: 'a', value: undefined, disabled: true })", 'b=%28x%29%27'],
   ])('in %j after %s', async (request, before, body) => {
     expect(await sent(request, before)).toMatchObject({ failure: null, body })
   })

@@ -7,6 +7,6 @@ test.each([...Map.groupBy(ROWS, ({ section }) => section)])('gives the values of
   expect(rows.map((row) => [row.text, outcomeOf(row)])).toEqual(rows.map((row) => [row.text, row.expected]))
 })
 
-test.each(['Europe/BERLIN', 'EST', 'Europe/Nowhere'])('does not guess the time zone %s', (zone) => {
+test.each(['Europe/BERLIN', 'est', 'Europe/Nowhere'])('does not guess the time zone %s', (zone) => {
   expect(() => momentAt(0, zone)).toThrow(`the time zone ${zone}`)
 })

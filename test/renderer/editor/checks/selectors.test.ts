@@ -18,7 +18,7 @@ test.each([
 })
 
 test('options that another source lacks are left out', () => {
-  expect(extractText({ ...extractFields('$.a all as json or keep'), source: 'cookie', where: 'a' })).toBe(
+  expect(extractText({ ...extractFields('$.a all as string or keep'), source: 'cookie', where: 'a' })).toBe(
     'cookie a or keep',
   )
 })
