@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { runCli, startCli, summaryOf } from '../support/cli.ts'
@@ -30,8 +30,10 @@ function newFolder(): string {
   return folder.path
 }
 
-function startWorker(args: string[]): void {
-  const { child, ended } = startCli([...args, '--name', 'second'], { dataDir: newFolder() })
+function startWorker(args: string[], secret: string): void {
+  const cwd = newFolder()
+  writeFileSync(join(cwd, args[args.indexOf('--secret-file') + 1]!), secret, { mode: 0o600 })
+  const { child, ended } = startCli([...args, '--name', 'second'], { dataDir: newFolder(), cwd })
   onTestFinished(async () => {
     child.kill('SIGKILL')
     await ended

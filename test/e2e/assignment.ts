@@ -16,7 +16,7 @@ export interface Assignment {
   /** Uses the wiki while it is recorded. */
   visit: (page: Page) => Promise<void>
   /** Starts `stampede` with the arguments that the screen shows. */
-  startWorker: (args: string[]) => void
+  startWorker: (args: string[], secret: string) => void
   /** Called when a screen is complete. */
   onScreen?: (name: string) => Promise<void>
 }
@@ -129,11 +129,13 @@ export async function addWorker({ host: { page }, redisUrl, startWorker, onScree
   await page.getByRole('radio', { name: 'Cluster' }).click()
   await page.getByLabel('Redis address').fill(redisUrl)
   await page.keyboard.press('Enter')
+  await page.getByTestId('generate-secret').click()
+  const secret = await page.getByTestId('fresh-secret').innerText()
   const apply = page.getByRole('button', { name: 'Apply now' })
   await apply.click()
   await apply.waitFor({ state: 'hidden' })
   await page.getByRole('link', { name: 'Add a worker' }).click()
-  startWorker((await page.getByTestId('join-command').innerText()).trim().split(/\s+/).slice(1))
+  startWorker((await page.getByTestId('join-command').innerText()).trim().split(/\s+/).slice(1), secret)
   await page.getByTestId('node-row').nth(1).waitFor()
   await onScreen?.('nodes')
 }

@@ -204,8 +204,8 @@ export const shellText = {
   'cluster.file': { en: 'a file that only you can read', 'zh-CN': '仅你可读的文件' },
   'cluster.secret': { en: 'Cluster secret', 'zh-CN': '集群密钥' },
   'cluster.secretNote': {
-    en: 'Commands from nodes without this secret are ignored. Not needed if Redis is on this machine.',
-    'zh-CN': '没有此密钥的节点发出的指令会被忽略。Redis 在本机时无需设置。',
+    en: 'It signs commands and encrypts tasks. Needed for tasks with secrets, and for a Redis on another machine.',
+    'zh-CN': '用于签名指令和加密任务。任务含有机密信息或 Redis 在其他机器上时必须设置。',
   },
   'cluster.secretSet': { en: 'Set. Stored in {place}.', 'zh-CN': '已设置，保存在{place}中。' },
   'cluster.secretPaste': { en: 'paste the cluster secret', 'zh-CN': '粘贴集群的密钥' },

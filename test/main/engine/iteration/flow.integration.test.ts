@@ -48,8 +48,8 @@ describe('a flow', () => {
     const { aggregate } = await runFlow({
       load: { connections: 2, requests: 10 },
       draw: { user: '{{string 8}}{{now}}' },
-      steps: [step('{{string 8}}-{{draw.user}}')],
-      flow: [{ repeat: 3, do: ['{{string 8}}-{{draw.user}}'] }],
+      steps: [step('{{string 8}}-{{draw.user}}', { name: 'drawn' })],
+      flow: [{ repeat: 3, do: ['drawn'] }],
     })
     expect(aggregate.ledger()).toMatchObject({ completed: 10, failed: 0 })
     const values = [...ways.values()].map((way) => way.map((one) => one.split('-')))
