@@ -36,8 +36,9 @@ const SUGAR_METHODS = `groupBy inGroups inGroupsOf least most randomize removeAt
 const SUGAR_FUNCTIONS = `Array.create Date.(?:create|future|past|range) Number.random
   Object.(?:clone|each|equal|extended|has|merge|reject|select|size|(?:from|to)QueryString|is(?:Array|Boolean|Date|Empty|Function|Number|Object|String))`
 const anyOf = (names: string): string => names.split(/\s+/).join('|').replaceAll('.', '\\.')
+/** `at.least` and `at.most` are Chai's. */
 const OF_SUGAR = new RegExp(
-  String.raw`(?<!\b(?:_|lodash|Object))\.(${anyOf(SUGAR_METHODS)})(?=\()|\b(?:${anyOf(SUGAR_FUNCTIONS)})(?=\()`,
+  String.raw`(?<!\b(?:_|lodash|Object)|\.(?:at|be)\s*)\.(${anyOf(SUGAR_METHODS)})(?=\()|\b(?:${anyOf(SUGAR_FUNCTIONS)})(?=\()`,
   'g',
 )
 

@@ -64,6 +64,7 @@ it('the manual lists the headers that are not compared', () => {
 it.each([
   ["rows.sortBy('n'); 'a'.padLeft(2); new Date().beginningOfDay()", ['.sortBy()', '.padLeft()', '.beginningOfDay()']],
   ["_.sortBy(rows); _(rows).sortBy('n'); Object.assign({}, {}); rows.each(f); moment().add(1, 'd')", []],
+  ['pm.expect(1).to.be.at.most(2).and.at.least(0); pm.expect([]).to.have.lengthOf.at.most(5)', []],
   ['const tools = { words(text) {}, pad: () => {} }; tools.words(); tools.pad()', []],
 ])('names the methods of Sugar.js that scripts lack: %s', async (test, names) => {
   const { skipped } = await importCollection({
