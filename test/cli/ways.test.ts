@@ -273,11 +273,9 @@ test('a file that is running shows its warnings, and can be run a second time', 
   const { runId } = await api['task.start']({ id, environment: 'staging' })
   const { stdout } = await runCommand(['run', 'a.yaml', '--json', '-n', '1'], { dataDir, cwd: root })
   expect(JSON.parse(stdout).requests.sent).toBe(2)
-  expect((await api['run.get']({ id: runId })).run).toMatchObject({
-    status: 'running',
-    environment: 'staging',
-    preparation: { warnings: [{ changesResult: true }] },
-  })
+  await expect
+    .poll(async () => (await api['run.get']({ id: runId })).run)
+    .toMatchObject({ status: 'running', environment: 'staging', preparation: { warnings: [{ changesResult: true }] } })
 })
 
 test('`task start` runs what a project file says now, without the flags of earlier runs', async () => {

@@ -111,10 +111,14 @@ test('a collection that signs its requests outlives the master, and its users ke
   })
   const file = join(cluster.newDataDir(), 'signed.postman.json')
   writeFileSync(file, JSON.stringify(signingCollection(url)))
+  const secured = { STAMPEDE_SECRET: 'protects the key of the collection' }
+  Object.assign(terminal.options.env, secured)
   // It executes no code, so all users live on the other two.
-  const master = await cluster.worker('master', { priority: 9, args: ['--may-lead'] })
+  const master = await cluster.worker('master', { priority: 9, env: secured, args: ['--may-lead'] })
   await cluster.untilMaster('master')
-  await Promise.all(['one', 'two'].map((name) => cluster.worker(name, { env, args: ['--may-lead'] })))
+  await Promise.all(
+    ['one', 'two'].map((name) => cluster.worker(name, { env: { ...env, ...secured }, args: ['--may-lead'] })),
+  )
 
   const load = ['--users', `${USERS}`, '--duration', '10m', '--allow-saturated']
   const running = terminal.run('run', file, ...load, '--workers', '2', '--no-local-load', '--json')

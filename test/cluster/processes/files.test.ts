@@ -86,7 +86,8 @@ test('a task with 3.5 MB of rows crosses a slow link in pieces, with progress', 
   const args = ['run', `${nginx.url}?{{rows.id}}`, '--csv', 'rows=rows.csv', '-n', '20', '--redis', link.url, ...FLAGS]
   const ended = await runCli(args, { ...terminal.options, cwd })
   expect(summaryOf(ended).ledger).toMatchObject({ completed: 20, lost: 0 })
-  expect(ended.stderr).toMatch(/Sending the task to Redis: [\d.]+ .B of 3\.\d+ MB/)
+  // Encrypted, it is a third larger.
+  expect(ended.stderr).toMatch(/Sending the task to Redis: [\d.]+ .B of 4\.\d+ MB/)
   // The task as a whole would fill the queue for 6 s. `link-pace.test.ts` checks how short the queue stays.
   expect(link.longestWaitMs).toBeLessThan(5000)
 })

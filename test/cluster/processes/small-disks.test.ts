@@ -52,7 +52,7 @@ describe.skipIf(!mayMount)('on small disks (mounting them needs root on Linux)',
       expect(summaryOf(await run(mark, 12, '--workers', '1')).ledger).toMatchObject({ completed: 10, lost: 0 })
     const folder = join(disk, 'appendonlydir')
     const written = readdirSync(folder).map((name) => readFileSync(join(folder, name), 'latin1'))
-    expect([/task\.json|"rows"/.test(written.join()), /day-xxx/.test(written.join())]).toEqual([true, false])
+    expect([/store:tasks/.test(written.join()), /day-xxx/.test(written.join())]).toEqual([true, false])
     expect(await cluster.operator.info('persistence')).toContain('aof_last_write_status:ok')
   }, 120_000)
 
