@@ -1,6 +1,5 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { ulid } from 'ulid'
-import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { QUIET_MS } from '../../../shared/cluster/timings.ts'
 import type { HeartbeatReply, LastHeartbeat } from '../../backend/cluster-state.ts'
 import { VERSION } from '../../../shared/version.ts'
