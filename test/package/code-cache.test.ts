@@ -29,7 +29,9 @@ afterAll(async () => {
 
 /** A message of the libraries for code then tells whether they ran from the cache or from their source. */
 function changeSourceBehindCache(): void {
-  const path = globSync(join(main, 'chunks', '*.cjs')).find((file) => readFileSync(file, 'utf8').includes(CACHED))!
+  const path = globSync(join(main, 'chunks', 'libraries-*.cjs')).find((file) =>
+    readFileSync(file, 'utf8').includes(CACHED),
+  )!
   const source = readFileSync(path, 'utf8').replace(CACHED, WRITTEN)
   writeFileSync(path, source)
   const cache = join(main, 'compiled', `${basename(path)}.main`)
