@@ -2,32 +2,29 @@ import { hostname } from 'node:os'
 import { ulid } from 'ulid'
 import type { Summary } from '../../shared/results/summary.ts'
 import type { Api, NodeRow, Settings } from '../../shared/contract/contract.ts'
-import { AppError, errorReason } from '../../shared/errors.ts'
+import { errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import { texts } from '../../shared/messages/message.ts'
 import type { RunView } from '../../shared/results/run.ts'
-import { needsScriptRights } from '../../shared/task/code.ts'
-import { foreignCodeError } from '../../shared/task/running/foreign-code.ts'
 import { noteCreated } from '../backend/code-origin.ts'
 import { createApi } from '../api/api.ts'
 import type { NoticeSender, On } from '../api/events.ts'
 import { withChangeListener, feedCluster, feedRuns, feedTasks } from '../api/feeds.ts'
 import type { ApiParts, Runner } from '../api/parts.ts'
 import { applyRetention } from '../api/settings.ts'
-import { nodeGuard } from '../api/target-guard.ts'
 import type { Backend } from '../backend/open/backend.ts'
 import type { Cipher } from '../backend/secrets.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { dataDirOf } from '../config/sources.ts'
 import type { NodeNotice } from '../node/common/driver.ts'
-import { requireNoCode } from '../node/worker/admission.ts'
 import { DemoTargets } from './demo-targets.ts'
 import { endRuns, endSearches } from './ending.ts'
 import { Limits } from './nodes/limits.ts'
+import { requiringRights } from './nodes/run-rights.ts'
 import { SharedWorkers } from './nodes/shared-workers.ts'
 import type { ScriptStages } from './stages/script-stages.ts'
 import type { OtherProcesses } from './other-processes.ts'
-import { startOwnNode, type OwnNode, type OwnNodeParts } from './nodes/own-node.ts'
+import { startOwnNode, type OwnNode } from './nodes/own-node.ts'
 import type { BaselineResult } from '../../shared/results/verdict/decide-ending.ts'
 import { warningText, type PreparedTask } from '../../shared/task/running/prepared-task.ts'
 import { projectTaskOf, requireCopy } from '../project/stored-copy.ts'
@@ -91,9 +88,10 @@ export async function createApp(options: AppOptions): Promise<App> {
   const config = options.cluster?.node
   const limits = new Limits(
     config,
-    options.stays === true ? await context.settings() : null,
+    options.stays === true ? context.settings : async () => null,
     (settings) => backend.mode === 'redis' && sendsOwnRunsOnly(options, settings),
   )
+  await limits.refresh()
   const node = await startNodeOf(context, limits)
   if (options.requiredWorkers !== undefined)
     context.ownRuns.requireWorkers({ count: options.requiredWorkers, startedBy: node.id })
@@ -159,7 +157,7 @@ function clusterOfRuns({ options, backend, results, stages }: Context, lost: Abo
 }
 
 function startNodeOf(context: Context, limits: Limits): Promise<OwnNode> {
-  const { options, hub, board, backend, allowedHosts } = context
+  const { options, hub, board, backend, allowedHosts, ownRuns } = context
   const config = options.cluster?.node
   return startOwnNode(options, {
     backend,
@@ -168,10 +166,10 @@ function startNodeOf(context: Context, limits: Limits): Promise<OwnNode> {
     limits,
     dataDir: dataDirOf(options.dataDir),
     isTemporary: options.memoryStore === true,
-    admit: admission(context, limits),
+    admit: requiringRights({ allowScripts: config?.allowScripts === true, allowedHosts, limits, ownRuns }),
     allowedHosts,
     files: context.files,
-    isOwn: (runId) => context.ownRuns.has(runId),
+    isOwn: (runId) => ownRuns.has(runId),
     onNotice: ({ level, text, ...rest }) => board.notify(level, text, rest),
   })
 }
@@ -183,16 +181,6 @@ function startNodeOf(context: Context, limits: Limits): Promise<OwnNode> {
 function sendsOwnRunsOnly({ stays, host, cluster, carriesLoad }: AppOptions, settings: Settings | null): boolean {
   if (stays !== true || carriesLoad === false) return true
   return host === 'desktop' && !(settings?.sharesLoad ?? cluster?.redis?.fromJoinCode !== true)
-}
-
-function admission({ options, ownRuns, allowedHosts }: Context, limits: Limits): OwnNodeParts['admit'] {
-  return async (spec, runId) => {
-    if (!ownRuns.has(runId)) {
-      if (limits.ownRunsOnly) throw new AppError('conflict', msg('admission.ownRunsOnly'))
-      if (options.cluster?.node.allowScripts !== true) requireNoCode(spec)
-    } else if (ownRuns.hasForeignCode(runId) && needsScriptRights(spec)) throw foreignCodeError()
-    await nodeGuard(() => allowedHosts(runId))(spec)
-  }
 }
 
 function placement({ options, backend }: Context, nodeId: string, nodes: () => Promise<NodeRow[]>): ApiParts['place'] {
@@ -295,9 +283,9 @@ function watchSharedWorkers({ hub, board, backend, ownRuns, stages }: Context): 
   return hub.on('node:changed', (rows) => shared.read(rows))
 }
 
-async function followOtherProcesses({ hub, backend, settings }: Context, limits: Limits): Promise<OtherProcesses> {
+async function followOtherProcesses({ hub, backend }: Context, limits: Limits): Promise<OtherProcesses> {
   const { OtherProcesses } = await import('./other-processes.ts')
-  return new OtherProcesses({ store: backend.local, hub, onChange: async () => limits.update(await settings()) })
+  return new OtherProcesses({ store: backend.local, hub, onChange: () => limits.refresh() })
 }
 
 export type { AppOptions, Cipher, NodeNotice, TaskStore }

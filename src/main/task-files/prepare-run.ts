@@ -11,7 +11,7 @@ import type { TaskSpec } from '../../shared/task/task.ts'
 import { withHosts, withServers, type RunEnvironment } from '../../shared/environments/apply-environment.ts'
 import { withCurrentBases } from '../../shared/environments/postman-bases.ts'
 import { withCodeEnvironment, withRemovedEnv } from '../../shared/environments/code-environment.ts'
-import { hasCode, hasStepCode } from '../../shared/task/code.ts'
+import { hasStepCode } from '../../shared/task/code.ts'
 import { loadedServers } from '../../shared/environments/loaded-servers.ts'
 import type { PreparedTask, Purpose, WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import { scrubberOf, scrubberOfScript } from '../engine/request/scrubber.ts'
@@ -102,7 +102,7 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
     spec: forNodes(withAuthColumns(valued), written, environment),
     saved: withAuthColumns(withoutSecretsOf(environment, saved)),
     ...(environment?.name && { environment: environment.name }),
-    ...(task.hasForeignCode === true && hasCode(valued) && { hasForeignCode: true }),
+    ...(task.hasForeignCode === true && { hasForeignCode: true }),
     warnings: withoutSecrets([...executed.warnings, ...waitingWarnings(valued)], placed),
     ...(hasStepCode(spec) && { writtenSteps: ofEach(whole.scenarios ?? { '': whole }, stepNamesOf) }),
   } as PreparedTask

@@ -3,7 +3,7 @@ import { describe, expect } from 'vitest'
 import { TIMINGS } from '../../../src/shared/cluster/timings.ts'
 import { AppError } from '../../../src/shared/errors.ts'
 import { NO_LIMITS } from '../../../src/main/node/node.ts'
-import { requireNoCode } from '../../../src/main/node/worker/admission.ts'
+import { requiringRights } from '../../../src/main/app/nodes/run-rights.ts'
 import type { ScriptedEngine } from './scripted-engine.ts'
 import { test } from './world-test.ts'
 import type { World } from './world.ts'
@@ -118,7 +118,11 @@ describe('before the start of a run', () => {
   })
 
   test('a node that does not execute scripts is left out of a task with one', async ({ world }) => {
-    const [a, b] = await fleet(world, {}, { admit: async (spec) => requireNoCode(spec) })
+    const [a, b] = await fleet(
+      world,
+      {},
+      { admit: requiringRights({ allowScripts: false, allowedHosts: async () => [] }) },
+    )
     const script = { file: 'load.js', modules: { 'load.js': 'export default () => {}' } }
     const { taskId, runId } = await world.start({
       script,

@@ -1,4 +1,5 @@
 import type { Api, Settings } from '../../../shared/contract/contract.ts'
+import { SerialQueue } from '../../../shared/serial-queue.ts'
 import type { NodeConfig } from '../../config/cluster.ts'
 import type { NodeLimits } from '../../node/common/driver.ts'
 
@@ -11,20 +12,22 @@ type Given = Pick<NodeConfig, Exclude<keyof NodeLimits, 'threads' | 'ownRunsOnly
 export class Limits implements NodeLimits {
   readonly #given: Given | undefined
   readonly #isPersonal: (settings: Settings | null) => boolean
-  #settings: Settings | null
+  readonly #read: () => Promise<Settings | null>
+  readonly #reads = new SerialQueue()
+  #settings: Settings | null = null
 
   /**
-   * @param settings null for a process that ignores the settings.
+   * @param read resolves with null in a process that ignores the settings.
    * @param isPersonal whether the node sends only the runs that it has started.
    */
   constructor(
     given: Given | undefined,
-    settings: Settings | null,
-    isPersonal: (settings: Settings | null) => boolean = () => false,
+    read: () => Promise<Settings | null>,
+    isPersonal: (settings: Settings | null) => boolean,
   ) {
-    this.#isPersonal = isPersonal
     this.#given = given
-    this.#settings = settings
+    this.#read = read
+    this.#isPersonal = isPersonal
   }
 
   get maxRate(): number | null {
@@ -51,8 +54,9 @@ export class Limits implements NodeLimits {
     return this.#isPersonal(this.#settings)
   }
 
-  update(settings: Settings): void {
-    if (this.#settings !== null) this.#settings = settings
+  /** Reads the settings. Reads never overlap, because a slow one would bring back limits that have since changed. */
+  refresh(): Promise<void> {
+    return this.#reads.run(async () => void (this.#settings = await this.#read()))
   }
 
   /** Wraps the api so that changed settings take effect at once. */
@@ -61,7 +65,7 @@ export class Limits implements NodeLimits {
       ...api,
       'settings.set': async (wanted) => {
         const settings = await api['settings.set'](wanted)
-        this.update(settings)
+        await this.refresh()
         return settings
       },
     }

@@ -3,7 +3,6 @@ import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { createEngine } from '../../engine/engine.ts'
 import type { EngineEntries } from '../../engine/threads/thread-supply.ts'
 import type { MetricFamily } from '../../api/http/metrics-text.ts'
-import { nodeGuard } from '../../api/target-guard.ts'
 import { claimNodeId } from '../../backend/node-file.ts'
 import { awaitRedisBackend, type RedisParts } from '../../backend/redis/backend.ts'
 import type { Notify } from '../../backend/cluster-state.ts'
@@ -17,10 +16,10 @@ import { machineId } from '../../system/machine.ts'
 import { createVitals } from '../../system/vitals.ts'
 import { VERSION } from '../../../shared/version.ts'
 import { DeliveredResults, infoMetric } from './node-metrics.ts'
-import { requireNoCode } from '../../node/worker/admission.ts'
 import { resolveNodeId } from './node-id.ts'
 import { LogSenders } from '../request-log/log-senders.ts'
 import type { NodeLog } from '../request-log/node-log.ts'
+import { requiringRights } from './run-rights.ts'
 import { RunFiles } from './run-files.ts'
 import { useLocalIps } from '../../system/local-ips.ts'
 import { usePrivateHosts } from '../../system/private-hosts.ts'
@@ -89,10 +88,7 @@ export function joinAsWorker(options: WorkerOptions): Promise<Member> {
         priority,
       },
       threads: options.threads,
-      admit: async (spec) => {
-        if (!config.allowScripts) requireNoCode(spec)
-        await nodeGuard(async () => config.allowHosts)(spec)
-      },
+      admit: requiringRights({ allowScripts: config.allowScripts, allowedHosts: async () => config.allowHosts }),
       watchMonitors: monitorWatcher(options.entries.monitor, async () => config.allowHosts),
       limits: config,
       rebalance: config.rebalance,

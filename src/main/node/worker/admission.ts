@@ -7,7 +7,6 @@ import { AppError, errorReason } from '../../../shared/errors.ts'
 import { hashesIn } from '../../../shared/task/stored/large-texts.ts'
 import { HELD_MS, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { needsScriptRights } from '../../../shared/task/code.ts'
 import type { NodeLimits } from '../common/driver.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { plannedCount } from '../../../shared/cluster/added-users.ts'
@@ -42,13 +41,6 @@ export async function admitRun(
       hint === undefined ? {} : { hint },
     )
   }
-}
-
-/** For a node without `--allow-scripts`. Throws AppError if the task has a script or code. */
-export function requireNoCode(spec: TaskSpec): void {
-  if (!needsScriptRights(spec)) return
-  const reason = msg(spec.script === undefined ? 'admission.noCode' : 'admission.noScripts')
-  throw new AppError('conflict', reason, { hint: msg('admission.allowScripts') })
 }
 
 function checkDuration({ maxDurationMs }: NodeLimits, load: LoadPlan): void {
