@@ -12,6 +12,7 @@ import { recordTimes, type Recorder } from '../measure/recorder.ts'
 import { VaryingTexts } from '../measure/varying-texts.ts'
 import { originText } from '../transport/common/compiled-request.ts'
 import { secretsKeeper } from './code-secrets.ts'
+import { keepSentTokens } from './user-tokens.ts'
 import type { CompiledStep } from './compile-steps.ts'
 import { hasTime, type Iteration, type IterationSink, type StepFailure } from './iteration.ts'
 
@@ -76,7 +77,8 @@ class CodeRecorder {
     skipped: ({ stepDueAt }, isPlaceholder) => {
       if (!isPlaceholder) this.#parts.recorder.tallyFor(stepDueAt).skippedSteps++
     },
-    codeSent: ({ own, redirect, stepDueAt }, sentAt, bytes) => {
+    codeSent: ({ user, own, redirect, stepDueAt }, sentAt, bytes) => {
+      keepSentTokens(user, own!.path, own!)
       this.#parts.recorder.reached(originText(redirect ?? own!))
       this.#parts.recorder.sentFurther(stepDueAt, sentAt, bytes)
     },

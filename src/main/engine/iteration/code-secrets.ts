@@ -1,10 +1,12 @@
 import { cached } from '../../../shared/cached.ts'
 import { MASK, maskNamed, secretsInBody } from '../../../shared/task/masking.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { secretsOfValues, secretStepValues, type Scrub } from '../request/scrubber.ts'
+import { secretsOfValues, secretStepValues, sentVariables, type Scrub } from '../request/scrubber.ts'
 
 /** A user can set any number of variables, but only the secrets of the latest ones are searched for. */
 const MAX_NAMES = 32
+/** The kind of the secrets that are sent as credentials. Only others of this kind displace them. */
+export const SENT = 'sent'
 /** Of a longer value, only the beginning is searched for. */
 const MAX_CHARACTERS = 4096
 const MAX_OF_JSON = 8
@@ -15,10 +17,11 @@ const SEPARATORS = /[",&]/
 export function secretsKeeper(
   spec: TaskSpec,
 ): (iteration: { user: { codeSecrets: CodeSecrets | null } }, name: string, value: string) => void {
-  const sentAsSecret = secretStepValues(spec)
-  const isSecret = cached((name) => sentAsSecret.has(name) || maskNamed(name, '') === MASK)
+  const [sent, secret] = [sentVariables(spec), secretStepValues(spec)]
+  const isSecret = cached((name) => sent.has(name) || secret.has(name) || maskNamed(name, '') === MASK)
   return ({ user }, name, value) => {
-    if (isSecret(name)) (user.codeSecrets ??= new CodeSecrets()).set(name, value)
+    if (!isSecret(name)) return
+    ;(user.codeSecrets ??= new CodeSecrets()).set(name, value, undefined, sent.has(name) ? SENT : '')
   }
 }
 
@@ -67,6 +70,7 @@ export class CodeSecrets {
 
   #makeRoom(): void {
     const kinds = Map.groupBy(this.#variables, ([, { kind }]) => kind)
+    if ((kinds.get(SENT)?.length ?? 0) <= MAX_NAMES / 2) kinds.delete(SENT)
     const [oldest] = kinds.values().reduce((most, one) => (one.length > most.length ? one : most))
     this.#variables.delete(oldest![0])
   }

@@ -34,6 +34,7 @@ import { holdsConnections } from '../../../shared/task/steps/hold.ts'
 import type { RunWaits } from '../schedule/run-time.ts'
 import type { Holds } from './holds.ts'
 import { awaitsRetry, withRetries } from './retries.ts'
+import { keepSentTokens } from './user-tokens.ts'
 import { WAITING } from './flow-instructions.ts'
 import type { FlowWaitParts, FlowWaits } from './flow-waits.ts'
 
@@ -184,6 +185,7 @@ class IterationRecorder implements IterationSink {
     const { dueAt, sentAt: before, stepDueAt, stepSentAt } = iteration
     const { secrets } = this.#steps[iteration.step]!
     for (let i = 0; i < secrets.length; i++) iteration.sentSecrets[i] = iteration.values.get(secrets[i]!)
+    if (iteration.own !== null) keepSentTokens(iteration.user, iteration.own.path, iteration.own)
     this.#carryOver(iteration)
     if (before === 0) this.#recorder.tallyFor(dueAt).started++
     this.#recorder.sentFurther(stepDueAt, sentAt, bytes)

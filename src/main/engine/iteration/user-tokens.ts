@@ -1,5 +1,10 @@
+import { unescape } from 'node:querystring'
+import { cached } from '../../../shared/cached.ts'
+import { secretsInBody } from '../../../shared/task/masking.ts'
+import { isSecretHeader, isSecretName } from '../../../shared/task/secret-names.ts'
 import { isJwt, tokensIn, tokensInHead } from '../../../shared/task/secrets/issued-tokens.ts'
-import { CodeSecrets } from './code-secrets.ts'
+import { secretsOfHeaders, secretsOfValues } from '../request/scrubber.ts'
+import { CodeSecrets, SENT } from './code-secrets.ts'
 
 /** Keeps the tokens that a user is given with its other secrets, where the masking finds them. */
 
@@ -35,6 +40,34 @@ export function keepResponseTokens(
     [...tokensIn(text, isLogin), ...tokensInHead(headText)].map((token) => Buffer.from(token).toString())
   const kind = `response ${tokenFieldIn(text)}`
   ;(user.codeSecrets ??= new CodeSecrets()).set(`${kind} ${source}`, null, text.length > MAX_KEPT ? find() : find, kind)
+}
+
+/** The names under which credentials are kept; empty for other headers and parameters. */
+const nameOfHeader = cached((name) => (isSecretHeader(name) ? `header ${name}` : ''))
+const nameOfParameter = cached((name) => (isSecretName(name) ? `parameter ${name}` : ''))
+
+/** For a request that code has made. The response that gave its credentials may be forgotten long before they expire. */
+export function keepSentTokens(
+  { codeSecrets }: Holder,
+  path: string,
+  { headers, body }: { headers: readonly (readonly [string, string])[]; body: unknown },
+): void {
+  if (codeSecrets === null) return
+  for (const header of headers) {
+    const name = nameOfHeader(header[0])
+    if (name !== '') codeSecrets.set(name, header[1], () => secretsOfHeaders([header]), SENT)
+  }
+  for (let at = path.indexOf('?'); at >= 0; at = path.indexOf('&', at + 1)) {
+    const start = path.indexOf('=', at) + 1
+    const name = start === 0 ? '' : nameOfParameter(path.slice(at + 1, start - 1))
+    if (name === '') continue
+    const value = path.slice(start).split('&', 1)[0]!
+    codeSecrets.set(name, value, () => secretsOfValues([unescape(value)]), SENT)
+  }
+  if ((typeof body === 'string' || Buffer.isBuffer(body)) && body.length <= MAX_KEPT && body.includes('oken')) {
+    const text = body.toString()
+    codeSecrets.set('body of request', text, () => secretsOfValues(secretsInBody(text)), SENT)
+  }
 }
 
 /** The first letters of its name, which are too few to keep the response in memory. Empty if there is none. */

@@ -65,13 +65,21 @@ export function scrubberOfScript(script: Parameters<typeof secretsOfScript>[0]):
 
 /** Names of the extracted values and variables of code that are secret: by their name, their source, or where they are sent. */
 export function secretStepValues({ auth, steps = [], flow }: Pick<TaskSpec, 'auth' | 'steps' | 'flow'>): Set<string> {
-  const places = secretPlaces(auth, steps)
-  const sent = places.flatMap((text) => [...text.matchAll(USED_VALUE)].map(([, ...names]) => names.find(Boolean)!))
+  const sent = secretPlaces(auth, steps).flatMap(valuesUsedIn)
   const extracted = steps.flatMap(({ extract = {} }) => Object.keys(extract))
   const fields = steps[0] === undefined ? [] : fieldsUsed({ request: steps[0].request, steps })
   const isSecret = (name: string): boolean => maskNamed(name.split('.').at(-1)!, '') === MASK
   const named = [...extracted, ...fields, ...assignedValues(flow)].filter(isSecret)
   return new Set([...sent, ...named, ...steps.flatMap(valuesOfSecretFields)])
+}
+
+/** Names of the variables that are sent in `auth` or under a secret name. Code can also change those of `vars` and `env`. */
+export function sentVariables({ auth, steps = [] }: Pick<TaskSpec, 'auth' | 'steps'>): Set<string> {
+  return new Set(secretPlaces(auth, steps).flatMap((text) => valuesUsedIn(text.replace(/\b(?:vars|env)\./g, 'step.'))))
+}
+
+function valuesUsedIn(text: string): string[] {
+  return [...text.matchAll(USED_VALUE)].map(([, ...names]) => names.find(Boolean)!)
 }
 
 /** Names of the values of `draw` that are secret in the same ways, such as a password or the verifier of PKCE. */

@@ -17,7 +17,7 @@ import type { ThresholdMetrics } from './threshold-metrics.ts'
 import type { LoggedMeasurements } from './logged-measurements.ts'
 import type { LiveTally } from '../measure/tally.ts'
 import { isRedirect } from '../iteration/redirects.ts'
-import { keepResponseTokens } from '../iteration/user-tokens.ts'
+import { keepResponseTokens, keepSentTokens } from '../iteration/user-tokens.ts'
 
 type Exchange = ScriptExchange<ScriptUser>
 
@@ -60,8 +60,9 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   }
 
   sent(exchange: Exchange, bytes: number): void {
-    this.watcher?.sent(exchange, bytes)
     const { user, dueAt, sentAt } = exchange
+    keepSentTokens(user!.kept, exchange.path, exchange.request)
+    this.watcher?.sent(exchange, bytes)
     const tally = this.#countAt(user!, exchange.plannedAt)
     tally.requests++
     if (exchange.isHttp) user!.inFlight++
