@@ -8,6 +8,7 @@ import type { TaskStore } from '../task-store.ts'
 import type { RedisClient } from './clients.ts'
 import type { RedisLink } from './connection.ts'
 import { Envelopes, Vault, type Purpose } from './envelopes.ts'
+import { storedBytes } from './labels.ts'
 import { RedisSavedRun } from './saved-runs.ts'
 import { idAfter, RedisSpace, streamEntries } from './space.ts'
 import { openRedisTaskStore } from './task-store.ts'
@@ -81,7 +82,7 @@ async function resignHash(redis: RedisClient, key: string, resign: Resign): Prom
     // In a block of points, binary data follows the envelope.
     const end = value.includes(NEW_LINE) ? value.indexOf(NEW_LINE) : value.length
     const envelope = resign(field, value.subarray(0, end).toString())
-    if (envelope !== null) await redis.hset(key, field, Buffer.concat([Buffer.from(envelope), value.subarray(end)]))
+    if (envelope !== null) await redis.hset(key, field, Buffer.concat([storedBytes(envelope), value.subarray(end)]))
   }
 }
 

@@ -6,6 +6,7 @@ import { hashesIn } from '../../../shared/task/stored/large-texts.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { isReadable, type Envelopes, type Purpose } from './envelopes.ts'
+import { storedBytes } from './labels.ts'
 import { script } from './script.ts'
 import { replyList, replyText, type RedisSpace } from './space.ts'
 
@@ -67,7 +68,7 @@ async function encryptEntry(space: RedisSpace, envelopes: Envelopes, entry: Entr
   for (const hash of [spec, savedSpec, task?.spec].flatMap((one) => hashesIn(one ?? {})))
     await encryptEntry(space, envelopes, [`store:text:${hash}`, 'text', 'text', `store/text/${hash}`])
   const digest = createHash('sha1').update(earlier).digest('hex')
-  const args = [key, field, digest, envelopes.seal(purpose, place, opened.value)]
+  const args = [key, field, digest, storedBytes(envelopes.seal(purpose, place, opened.value))]
   return (await space.run(replaceField, args)) === 'done'
 }
 

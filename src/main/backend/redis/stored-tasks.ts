@@ -7,6 +7,7 @@ import type { Task, TaskSpec } from '../../../shared/task/task.ts'
 import { storedTask, upgradeTask } from '../../../shared/upgrade/task.ts'
 import { VERSION } from '../../../shared/version.ts'
 import { isReadable, type Vault } from './envelopes.ts'
+import { storedBytes } from './labels.ts'
 import type { RedisLargeTexts } from './large-texts.ts'
 import { script } from './script.ts'
 import { deletedShape, taskShape } from './shapes.ts'
@@ -140,8 +141,8 @@ export class StoredTasks {
     this.#values.remember(sealed)
     const outcome = await this.#space.aside.run(swapTask, [
       id,
-      read === '' ? '' : createHash('sha1').update(read).digest('hex'),
-      sealed,
+      read === '' ? '' : createHash('sha1').update(storedBytes(read)).digest('hex'),
+      storedBytes(sealed),
       task !== null && PENDING.has(task.status) ? VERSION : '',
       deleted === null
         ? ''

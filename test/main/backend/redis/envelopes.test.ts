@@ -103,7 +103,7 @@ describe('Envelopes', () => {
     const task = { status: 'running', runId: 'r1', spec: { env: { TOKEN: 'tok-9f8e7d6c' } } }
     const [one, other] = [1, 2].map(() => ours.seal('task', 'a', task))
     const { data, ...labels } = JSON.parse(one.slice(one.indexOf('{')))
-    expect(labels).toEqual({ status: 'running', runId: 'r1' })
+    expect(labels).toEqual({ guard: '\uFFFD', status: 'running', runId: 'r1' })
     expect(Buffer.from(data, 'base64').includes('tok-')).toBe(false)
     expect(other).not.toBe(one)
     expect(ours.open('task', 'a', other)).toEqual({ ok: true, value: task })

@@ -1,5 +1,6 @@
 import { english } from '../../../../src/shared/messages/message.ts'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { changeSecret } from '../../../../src/main/backend/redis/change-secret.ts'
 import { openRedisTaskStore } from '../../../../src/main/backend/redis/task-store.ts'
 import { connectRedis, type RedisLink } from '../../../../src/main/backend/redis/connection.ts'
 import type { TaskStore } from '../../../../src/main/backend/task-store.ts'
@@ -73,6 +74,17 @@ describe('tasks and runs in RedisTaskStore', () => {
     await here.change(id, { type: 'start', runId: 'run' })
     await here.close()
     expect(await there.pending()).toMatchObject([{ id, status: 'pending-run' }])
+  })
+
+  test('cannot be replaced by a release that reads them as text, also after a change of the secret', async () => {
+    const { id } = await opened().create(specOf())
+    const isUnchangedByReading = async () =>
+      Buffer.from(await admin.commands.hget(key('tasks'), id)).equals(await admin.commands.hgetBuffer(key('tasks'), id))
+    expect(await isUnchangedByReading()).toBe(false)
+    await changeSecret(admin, { namespace, from: 'secret', to: 'next' })
+    expect(await isUnchangedByReading()).toBe(false)
+    await opened('next').change(id, { type: 'start', runId: 'run' })
+    expect(await opened('next').tasks({ runId: 'run' })).toMatchObject([{ id }])
   })
 
   test('are not closed when a master dies, so that its successor can continue them', async () => {
