@@ -50,8 +50,8 @@ export function withoutPlainSecrets(
 }
 
 /**
- * The names of values that look like secrets, in a task as it is saved. These are in places where a reference could
- * change what is sent: `vars` that code reads, scripts, code, body files, and values with escapes.
+ * The names of values that look like secrets, in a task as it is saved. The user has written them into its file, or a
+ * reference could change what is sent, as in scripts, code, body files, and values with escapes.
  */
 export function plainSecretsIn(spec: TaskSpec): string[] {
   const names = new Set<string>()

@@ -12,7 +12,7 @@ import { readInside } from './folder-files.ts'
 import { encodedLike } from './file-encoding.ts'
 import { LinkedFiles } from './linked-files.ts'
 import { invalid, openFile, pathFrom, projectFileSource, type OpenedFile, type Reading } from './read-file.ts'
-import { movedToEnv, secretVarsOf, withSecretVars } from './secret-vars.ts'
+import { withoutSecretVars, withSecretVars } from './secret-vars.ts'
 import { mapRequests, without } from './task-parts.ts'
 import { withMasks, withoutMasks, splitSecrets, type TaskSecrets } from './task-secrets.ts'
 import { objectFields } from '../../shared/environments/task-urls.ts'
@@ -93,7 +93,7 @@ export async function writeText(
   const fields = withoutMasks(written, file.written)
   // Only the whole task shows whether code reads a variable.
   const first = await read(fields)
-  const moved = movedToEnv(fields, secretVarsOf(first.spec, file.written))
+  const moved = withoutSecretVars(fields, first.spec, file.written)
   const { text, secrets, spec } = moved === fields ? first : await read(moved)
   const problems = maskProblems(spec)
   if (problems.length > 0) throw invalid(path, problems)

@@ -7,13 +7,8 @@ const url = 'http://127.0.0.1:9/'
 const script = (code: string) => ({
   script: { file: 'a.js', modules: { 'a.js': `import 'k6'\nexport default function () { ${code} }` } },
 })
-const READ_BY_CODE = {
-  vars: { password: 'hunter2' },
-  steps: [{ request: { url }, before: "console.log(pm.variables.get('password').length)" }],
-}
 
 test.each([
-  ['password', READ_BY_CODE],
   ['token', { request: { url: `${url}?token=hunter2%2Fabc` } }],
   ['pwd', { steps: [{ request: { url, body: '{"pwd":"hunter2\\n"}' } }] }],
   ['password', { request: { url, body: '<a><password>hunter2&amp;</password></a>' } }],
@@ -36,7 +31,7 @@ test.each([
 
 test('the warning does not return for a screen that connects later', async () => {
   const { api, on, notices } = await openProject()
-  await api['task.create']({ spec: { load, ...READ_BY_CODE } })
+  await api['task.create']({ spec: { load, ...script("const password = 'hunter2'") } })
   const later: unknown[] = []
   on('notice', (notice) => later.push(notice))
   expect([notices.length, later]).toEqual([1, []])
