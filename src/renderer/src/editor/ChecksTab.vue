@@ -1,13 +1,12 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { parseCheck } from '../../../shared/task/expressions/check.ts'
-import { namesStatuses } from '../../../shared/task/status-rule.ts'
+import { defaultCheckOf } from '../../../shared/task/expressions/check.ts'
 import { useText } from '../locales/use-text.ts'
 import { codeFor, isWritten } from './code/code-form.ts'
 import type { Draft } from './draft.ts'
 import SectionTitle from './fields/SectionTitle.vue'
 import ExtractRows from './steps/ExtractRows.vue'
-import { checkText, type CheckRow, type CheckSubject } from './checks/check-form.ts'
+import { checkText, type CheckRow } from './checks/check-form.ts'
 import CheckRows from './checks/CheckRows.vue'
 
 /**
@@ -47,7 +46,8 @@ const scopes = computed<Scope[]>(() => {
 /** The default check, which applies unless another one replaces it. */
 const defaultCheck = computed(() => {
   const { protocol } = props.draft
-  if (protocol === 'tcp' || isNamed(protocol === 'grpc' ? 'grpc-status' : 'status')) return ''
+  const checks = scopes.value.flatMap(({ rows }) => rows.map((row) => checkText(row)))
+  if (defaultCheckOf({ checks }, protocol) === null) return ''
   if (protocol === 'grpc') return t('editor.defaultGrpcCheck')
   return t(hasCodeAfter() ? 'stepCode.defaultCheck' : 'editor.defaultCheck')
 })
@@ -56,12 +56,6 @@ function hasCodeAfter(): boolean {
   const { form, scenario, step } = props.draft
   const code = codeFor(form, scenario)
   return [code, step, ...(step.groups ?? []).map((name) => code.groups?.[name])].some((one) => isWritten(one?.after))
-}
-
-function isNamed(subject: CheckSubject): boolean {
-  return scopes.value
-    .flatMap(({ rows }) => rows.map((row) => parseCheck(checkText(row))))
-    .some((parsed) => parsed.ok && parsed.check.subject === subject && namesStatuses(parsed.check))
 }
 </script>
 

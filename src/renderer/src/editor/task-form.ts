@@ -171,7 +171,6 @@ export function importInto(
   makeStepsForCode(form)
 }
 
-/** Imports into one scenario. Variables and data are merged with those of the task, which other scenarios may use. */
 /** The other scenarios keep their gaps and made-up ids. */
 function withEarlierMarks(record: TaskForm['imported'], earlier: TaskForm['imported']): TaskForm['imported'] {
   if (record == null || earlier?.leftOut === undefined) return record ?? earlier
@@ -179,6 +178,7 @@ function withEarlierMarks(record: TaskForm['imported'], earlier: TaskForm['impor
   return { ...record, leftOut: [...marks.values()] }
 }
 
+/** Imports into one scenario. Variables and data are merged with those of the task, which other scenarios may use. */
 function importIntoScenario(form: TaskForm, scenario: ScenarioForm, imported: TaskForm): void {
   const { auth, transport, headers } = imported
   Object.assign(scenario, requestsOf(imported), { headers }, auth.type === 'none' ? {} : { auth })

@@ -144,7 +144,7 @@ interface CheckedTask {
 export function checksOf(spec: CheckedTask): Check[] {
   const checks = parsedChecks(spec.checks)
   // A test may name the status, so the default check waits for the code.
-  const expression = spec.code?.after === undefined ? defaultBeside(checks, spec.request) : null
+  const expression = spec.code?.after === undefined ? defaultBeside(checks, protocolIn(spec)) : null
   if (expression === null) return checks
   const [added] = parsedChecks([expression])
   DEFAULT_CHECKS.add(added!)
@@ -152,12 +152,15 @@ export function checksOf(spec: CheckedTask): Check[] {
 }
 
 /** The default check of the protocol. Null if a check names the statuses that it accepts, and for TCP, which has none. */
-export function defaultCheckOf({ checks, request }: CheckedTask): string | null {
-  return defaultBeside(parsedChecks(checks), request)
+export function defaultCheckOf(task: CheckedTask, protocol: string = protocolIn(task)): string | null {
+  return defaultBeside(parsedChecks(task.checks), protocol)
 }
 
-function defaultBeside(checks: readonly Check[], request: CheckedTask['request']): string | null {
-  const protocol = request === undefined ? 'http' : protocolOf(request.url)
+function protocolIn({ request }: CheckedTask): string {
+  return request === undefined ? 'http' : protocolOf(request.url)
+}
+
+function defaultBeside(checks: readonly Check[], protocol: string): string | null {
   const subject = protocol === 'grpc' ? 'grpc-status' : 'status'
   if (protocol === 'tcp' || checks.some((check) => check.subject === subject && namesStatuses(check))) return null
   return protocol === 'grpc' ? DEFAULT_GRPC_CHECK : DEFAULT_STATUS_CHECK

@@ -43,3 +43,8 @@ test.each([
   expect(await selectorProblem(language, valid)).toBeUndefined()
   expect((await selectorProblem(language, invalid))?.message).toContain('is not valid')
 })
+
+test('an option that the new source of an extraction does not offer is not written', () => {
+  const fields = extractFields('header x-count as json')
+  expect(extractText({ ...fields, source: 'status' })).toBe('status')
+})

@@ -66,7 +66,12 @@ const DEFAULT_OPTIONS: ExtractOptions = {
 
 export function optionsOf(row: Fields): ExtractOptions {
   const options = { ...DEFAULT_OPTIONS, ...row.options }
-  return matchChoices(row).includes(options.which) ? options : { ...options, which: 'first' }
+  // What was chosen for another source stays in the row, but does not count.
+  return {
+    ...options,
+    ...(!matchChoices(row).includes(options.which) && { which: 'first' }),
+    ...(!formChoices(row).includes(options.form) && { form: 'plain' }),
+  }
 }
 
 /** Empty if the source has only one value. */
@@ -167,7 +172,7 @@ export function extractText(row: Fields): string {
     (which === 'before' || which === 'after') && JSON.stringify(near),
     row.source === 'json' && form !== 'plain' && form,
     isDecoded && canDecode(row) && 'decoded',
-    row.source !== 'json' && form === 'as json' && form,
+    row.source !== 'json' && form !== 'plain' && form,
     ifMissing !== 'fail' && `or ${ifMissing === 'keep' ? 'keep' : JSON.stringify(otherwise)}`,
   ]
   return words.filter((word) => word !== false).join(' ')
