@@ -53,7 +53,7 @@ declare namespace Stampede {
     /** The last scope. Like all others, it belongs to one user; `pm.shared` is for all. */
     readonly globals: Scope
     /**
-     * JSON values for all users and scenarios of a run on one machine.
+     * JSON values for all users and scenarios of a run.
      * @manual code.md#values-for-all-users
      */
     readonly shared: Shared
