@@ -133,7 +133,7 @@ export function bundleOf({ onlyNodeId: _, ...run }: Run, summary: Summary): RunB
 }
 
 /** Earlier releases ran tasks with these problems. And in a run, `vars` have their values, which may contain braces. */
-const HARMLESS = new Set<unknown>(['variable.notHere', 'variable.noValue', 'protocol.grpcStatusOnly'])
+const HARMLESS = /^(?:variable\.|awaited\.|protocol\.grpcStatusOnly|threshold\.missesRedirects)/
 
 /** Parses an exported run. Throws AppError `bad-input` if the file is not a valid one. */
 export function parseRunBundle(written: string): RunBundle {
@@ -145,7 +145,9 @@ export function parseRunBundle(written: string): RunBundle {
   } = parsed.data as unknown as RunBundle
   const run = upgraded({ ...stored, spec: { ...stored.spec, format } })
   const spec = parseTaskSpec(run.spec)
-  const problems = spec.ok ? [] : spec.problems.filter(({ messages }) => !HARMLESS.has(messages?.['message']?.key))
+  const problems = spec.ok
+    ? []
+    : spec.problems.filter(({ messages }) => !HARMLESS.test(messages?.['message']?.key ?? ''))
   if (problems.length > 0) throw new AppError('bad-input', msg('bundle.taskInvalid'), { problems })
   return { schema: BUNDLE_SCHEMA, run, summary: upgradeSummary(summary, run.spec) }
 }

@@ -1,4 +1,5 @@
 import { withCodeFields } from '../task/code-parts.ts'
+import { adaptersOf } from '../task/code/code-mentions.ts'
 import type { TaskSpec } from '../task/task.ts'
 
 type Part = Pick<Partial<TaskSpec>, 'steps' | 'flow' | 'data'>
@@ -10,8 +11,6 @@ type Part = Pick<Partial<TaskSpec>, 'steps' | 'flow' | 'data'>
 export function withTextsForCode(spec: TaskSpec): TaskSpec {
   const parts: Part[] = [spec, ...Object.values(spec.scenarios ?? {})]
   const texts = JSON.stringify(parts.map(({ steps, flow }) => [steps, flow]))
-  // Imports with an adapter still get texts, and those from Postman have their own types.
-  if (/require\(\\?['"]stampede\//.test(texts + JSON.stringify(spec.code ?? {}))) return spec
   const typed = new Set(texts.match(/(?<=\{\{\s*json\s+step\.)[\w-]+(?=\s*\}\})/g))
   const all = parts.flatMap(({ steps = [] }) => steps.flatMap(({ extract = {} }) => Object.entries(extract)))
   const ofPaths = all.filter(([, from]) => from.startsWith('$') && !/\sall\b/.test(from)).map(([name]) => name)
@@ -20,9 +19,15 @@ export function withTextsForCode(spec: TaskSpec): TaskSpec {
     .filter(([name, from]) => /^(?:status|timing)\b|\sall\b|^[^$].*\sas json\b/.test(from) || name.includes('.'))
     .map(([name]) => name.split('.')[0]!)
   const ofFlow = JSON.stringify(parts.map(({ flow }) => flow)).match(/(?<="(?:as|set)":")[\w-]+/g) ?? []
+  // Imports from Postman have their own types.
   const isImported = parts.every(({ steps = [] }) => steps.every(({ postman }) => postman !== undefined))
   const files = isImported ? [] : Object.values(spec.data ?? {}).filter(({ jsonl }) => jsonl !== undefined)
   const names = [...[...ofPaths, ...ofFlow].filter((name) => !typed.has(name)), ...others]
-  const asText = [...new Set([...names, ...files.flatMap(({ columns = [] }) => columns)])]
-  return asText.length === 0 ? spec : withCodeFields(spec, () => ({ asText }))
+  return withTextsNamed(spec, [...names, ...files.flatMap(({ columns = [] }) => columns)])
+}
+
+/** Adds names to `code.asText`. Imports with an adapter get texts anyway. */
+export function withTextsNamed(spec: TaskSpec, names: readonly string[]): TaskSpec {
+  if (names.length === 0 || adaptersOf(spec).length > 0) return spec
+  return withCodeFields(spec, ({ asText = [] }) => ({ asText: [...new Set([...asText, ...names])] }))
 }

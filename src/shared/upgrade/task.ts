@@ -4,6 +4,7 @@ import type { TaskSpec } from '../task/task.ts'
 import { withTextsForCode } from './code-texts.ts'
 import { withFormerCsvValues } from './csv-values.ts'
 import { withFormerExtractedTypes } from './extracted-types.ts'
+import { withFixedNames } from './fixed-names.ts'
 import { withLiteralBraces } from './literal-braces.ts'
 import { withFormerWrittenTypes } from './written-types.ts'
 
@@ -29,6 +30,7 @@ const TO_FORMAT_2: readonly TaskMigration[] = [
   withTextsForCode,
   withFormerCsvValues,
   withFormerWrittenTypes,
+  withFixedNames,
 ]
 
 /** The first leads from format 1 to 2, and so on. Only append, and never change one that is released. */

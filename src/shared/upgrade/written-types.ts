@@ -1,11 +1,11 @@
 import { isRecord, ofEach } from '../records.ts'
-import { withCodeFields } from '../task/code-parts.ts'
 import { drawTemplates } from '../task/draw.ts'
 import { isNumeric } from '../task/expressions/generated-values.ts'
 import { DRAWN, parseTemplate, variablesOf, type TemplatePart } from '../task/expressions/template-text.ts'
 import { isJsonText } from '../task/expressions/value-types.ts'
 import { blocksIn } from '../task/steps/flow.ts'
 import type { TaskSpec } from '../task/task.ts'
+import { withTextsNamed } from './code-texts.ts'
 
 type Part = Pick<Partial<TaskSpec>, 'vars' | 'env' | 'draw' | 'flow' | 'steps' | 'code'>
 
@@ -115,8 +115,5 @@ function withTexts(spec: TaskSpec): TaskSpec {
       .flatMap((one) => ('count' in one ? one.count : 'set' in one && isOwn(one.value) ? one.set : [])),
     ...Object.values(spec.data ?? {}).flatMap(({ cast, columns = [] }) => (cast === true ? columns : [])),
   ]
-  // Imports with an adapter get texts anyway.
-  const hasAdapter = (): boolean => /require\(\\?['"]stampede\//.test(JSON.stringify({ ...spec, data: undefined }))
-  if (names.length === 0 || hasAdapter()) return spec
-  return withCodeFields(spec, ({ asText = [] }) => ({ asText: [...new Set([...asText, ...names])] }))
+  return withTextsNamed(spec, names)
 }

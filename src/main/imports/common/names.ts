@@ -1,5 +1,5 @@
 import { isVariableName } from '../../../shared/task/schema/names-schema.ts'
-import { variableInLabel } from '../../../shared/task/schema/unreplaced-braces.ts'
+import { withoutVariables } from '../../../shared/task/schema/unreplaced-braces.ts'
 
 /**
  * Returns a unique name for a scenario or step, ignoring case.
@@ -10,12 +10,6 @@ export function uniqueName(written: string, taken: readonly string[], otherwise:
   let name = base
   for (let n = 2; taken.some((one) => one.toLowerCase() === name.toLowerCase()); n += 1) name = `${base} ${n}`
   return name
-}
-
-/** A task refuses one of its own variables in a name, such as `{{seq}}`, so that loses a pair of braces. */
-export function withoutVariables(name: string): string {
-  const braces = variableInLabel(name, { vars: [], env: null, data: {}, hasAnyStep: true })
-  return braces === undefined ? name : withoutVariables(name.replaceAll(braces, () => braces.slice(1, -1)))
 }
 
 function cleaned(written: string): string {

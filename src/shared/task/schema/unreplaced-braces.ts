@@ -51,10 +51,6 @@ export function keepsBracesInVars({ steps = [], scenarios = {} }: Pick<TaskSpec,
  * @param spec a task without scenarios, or one of those of `task`.
  */
 export function unreplacedProblems(spec: TaskSpec, task: TaskSpec): Problem[] {
-  // The default name repeats a URL, perhaps of another scenario.
-  const hasUrlAsName = [spec.request, mainRequest(spec)].some(
-    ({ url }) => hasVariables(url) && url.includes(spec.name.split('/')[0]!),
-  )
   return bracedTexts(spec).flatMap(({ path, text }) => {
     if (REPLACED.some((pattern) => pattern.test(path))) return []
     if (path.startsWith('vars.')) return keepsBracesInVars(task) ? [] : problemsInVar(path, text)
@@ -62,8 +58,15 @@ export function unreplacedProblems(spec: TaskSpec, task: TaskSpec): Problem[] {
     // The names of an import are those of its file.
     if (task.imported !== undefined) return []
     const names = { ...knownNames(spec), env: null, step: extractedNames(spec) }
-    return path === 'name' && hasUrlAsName ? [] : refused(path, variableInLabel(text, names))
+    return path === 'name' && hasUrlAsName(spec) ? [] : refused(path, variableInLabel(text, names))
   })
+}
+
+/** The default name repeats a URL, perhaps of another scenario. */
+export function hasUrlAsName(spec: TaskSpec): boolean {
+  return [spec.request, mainRequest(spec)].some(
+    ({ url }) => hasVariables(url) && url.includes(spec.name.split('/')[0]!),
+  )
 }
 
 function refused(path: string, braces: string | undefined, hint = msg('variable.writeValue')): Problem[] {
@@ -80,11 +83,25 @@ function problemsInVar(path: string, text: string): Problem[] {
 }
 
 /** A name may show the pattern of a path. Imported ones contain the variables of other tools, such as `{{date}}`. */
-export function variableInLabel(label: string, names: KnownNames): string | undefined {
+function variableInLabel(label: string, names: KnownNames): string | undefined {
   const braces = label.replace(/\S*\/\S*/g, '').match(EXPRESSIONS)
   return braces?.find(
     (written) => !/^\{\{\s*(?:uuid|date|now)\s*\}\}$/.test(written) && parseTemplate(written, names).ok,
   )
+}
+
+/** A task refuses one of its own variables in a name, such as `{{seq}}`, so that loses a pair of braces. */
+export function withoutVariables(
+  name: string,
+  known: KnownNames = { vars: [], env: null, data: {}, hasAnyStep: true },
+): string {
+  const braces = variableInLabel(name, known)
+  return braces === undefined
+    ? name
+    : withoutVariables(
+        name.replaceAll(braces, () => braces.slice(1, -1)),
+        known,
+      )
 }
 
 /** The texts and the names of fields that have braces. */

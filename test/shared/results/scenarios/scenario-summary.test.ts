@@ -122,6 +122,21 @@ describe('the summary of a run with scenarios', () => {
     )
   })
 
+  it('opens again if its task has a threshold or a header that a run now refuses', () => {
+    const request = { url: 'http://127.0.0.1:8080/' }
+    const steps = [{ request, extract: { id: '$.id' } }]
+    const valid = requireTaskSpec({
+      name: 'shop',
+      scenarios: { browse: { load, steps }, buy: { load, steps } },
+      transport: { follow: true },
+    })
+    const spec = { ...valid, thresholds: ['requests{status:302} < 1'], headers: { 'x-id': '{{step.id}}' } }
+    expect(() => requireTaskSpec(spec)).toThrow('more')
+    const summary = summaryOf({ browse: { load, each: steady(100, 10) }, buy: { load, each: steady(100, 20) } })
+    const run = endedRun(newRun({ id: 'T1', spec }, 'R1', 0), summary)
+    expect(parseRunBundle(JSON.stringify({ schema: BUNDLE_SCHEMA, run, summary })).run.spec).toEqual(spec)
+  })
+
   it('becomes the view of the ended run with a view of each scenario', () => {
     const run = new ScenarioRun({
       browse: { load, thresholds: ['p99<20ms'], each: steady(100, 10) },
