@@ -86,7 +86,7 @@ async function importFound(
   )
   const whole = read.completed?.(found.spec) ?? found.spec
   const notes = new ImportNotes()
-  ofReader.repeatIn(notes, found.unsent)
+  ofReader.repeatIn(notes, found.unsent, Boolean(options.select?.length))
   const lacks = found.notes.skipped.some(({ sentence }) => asksForValue(sentence) || asksForServer(sentence))
   if (lacks && environment === undefined && names.length > 1 && !hasChosen(options))
     notes.skip(names.join(', '), 'environment-open')

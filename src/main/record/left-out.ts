@@ -1,6 +1,6 @@
 import { canSave, isRoutine, type LeftOutRequest } from '../../shared/contract/recording.ts'
 import { urlPattern } from '../../shared/task/request/url-pattern.ts'
-import { literally } from '../imports/common/foreign.ts'
+import { literally } from '../../shared/task/expressions/template-text.ts'
 import { requestLabels, type LabeledRequest } from '../imports/common/request-labels.ts'
 import { isStatic, siteOf, unsendable } from '../imports/formats/har-entries.ts'
 import { isGone } from './fewer-steps.ts'

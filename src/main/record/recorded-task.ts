@@ -4,7 +4,7 @@ import {
   type ReviewStep,
   type ValueChoice,
 } from '../../shared/contract/recording.ts'
-import { literalVar } from '../../shared/task/expressions/template-text.ts'
+import { literally, literalVar } from '../../shared/task/expressions/template-text.ts'
 import { ofEach } from '../../shared/records.ts'
 import { writeCsv } from '../../shared/csv.ts'
 import { AppError } from '../../shared/errors.ts'
@@ -15,7 +15,6 @@ import { MAX_STEPS } from '../../shared/task/steps/steps.ts'
 import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
 import type { FlowPart, StepSpec, TaskSpec } from '../../shared/task/task.ts'
 import type { RecordedResponses } from '../../shared/task/upkeep/merge-types.ts'
-import { literally } from '../imports/common/foreign.ts'
 import { StepNames } from '../imports/common/names.ts'
 import { requestLabels } from '../imports/common/request-labels.ts'
 import { transactionFlow, type Trigger } from '../imports/common/transactions.ts'

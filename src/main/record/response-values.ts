@@ -1,5 +1,5 @@
 import { escaped } from '../imports/common/extractions.ts'
-import { literally } from '../imports/common/foreign.ts'
+import { literally } from '../../shared/task/expressions/template-text.ts'
 import { beganDuring } from '../imports/formats/har-overlaps.ts'
 import { assignedName, ownSources } from './own-objects.ts'
 import type { EnteredValues } from './entered-values.ts'

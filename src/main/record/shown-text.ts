@@ -1,6 +1,6 @@
 import { formatJsonPath, ALL } from '../../shared/task/expressions/json-path.ts'
 import { encodedPattern } from '../engine/iteration/text-place.ts'
-import { literally } from '../imports/common/foreign.ts'
+import { literally } from '../../shared/task/expressions/template-text.ts'
 import type { JsonKey } from './json-leaves.ts'
 import { holds } from './proposed-checks.ts'
 import type { Answer } from './recorded-request.ts'

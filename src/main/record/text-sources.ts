@@ -1,7 +1,7 @@
 import { decodeHTMLAttribute } from 'entities'
 import { formatExtraction } from '../../shared/task/expressions/extraction.ts'
 import { escaped } from '../imports/common/extractions.ts'
-import { literally } from '../imports/common/foreign.ts'
+import { literally } from '../../shared/task/expressions/template-text.ts'
 import { encodedPattern, placeOfText } from '../engine/iteration/text-place.ts'
 import { htmlValues } from '../engine/iteration/html-values.ts'
 import type { Answer } from './recorded-request.ts'

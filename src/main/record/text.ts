@@ -1,4 +1,4 @@
-import { literally } from '../imports/common/foreign.ts'
+import { literally } from '../../shared/task/expressions/template-text.ts'
 
 /** Part of a text in a task: text as it is, or a variable, such as `step.token`. */
 export type Piece = string | { variable: string }

@@ -16,6 +16,7 @@ import { loadedServers } from '../../shared/environments/loaded-servers.ts'
 import type { PreparedTask, Purpose, WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import { scrubberOf, scrubberOfScript } from '../engine/request/scrubber.ts'
 import { unusedCertificates } from '../../shared/environments/unused-certificates.ts'
+import type { Text } from '../../shared/messages/message.ts'
 import { requireWritable } from './fields/charsets.ts'
 import { environmentOf } from './fields/environment.ts'
 import { withProxy } from './fields/connection.ts'
@@ -63,11 +64,12 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   const whole = await withDrops(read, preparing.drop ?? flags?.drop ?? [], warnings)
   requireEnabled(whole, flags?.scenario)
   if (hasStepCode(whole)) warnings.push(...(await import('./code-syntax.ts')).requireValidCode(whole, flags?.scenario))
-  const sendable =
-    whole.imported?.leftOut !== undefined
-      ? (await import('./fields/held-writes.ts')).withHeldWrites(whole, { flags, purpose: preparing.purpose }, warnings)
-      : whole
-  const enabled = withoutDisabled(sendable, (text) => warnings.push(changingResult(problem('thresholds', text))))
+  const warn = (text: Text): number => warnings.push(changingResult(problem('thresholds', text)))
+  let enabled = withoutDisabled(whole, warn)
+  if (whole.imported?.leftOut !== undefined) {
+    const { withHeldWrites } = await import('./fields/held-writes.ts')
+    enabled = withoutDisabled(withHeldWrites(enabled, { flags, purpose: preparing.purpose }, warnings), warn)
+  }
   if (environment !== null) requireSecrets(enabled, environment)
   const flagged = Object.keys(parsePairs(flags?.env ?? [], '', '', []))
   const written = withCurrentBases(withCodeEnvironment(enabled, environment, flagged))
@@ -96,6 +98,7 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   if (preparing.purpose !== 'try') requireMeasuredLogins(executed.spec)
   const valued = withRunValues(executed.spec)
   requireWritable(valued)
+  if (whole.imported?.from === 'openapi') (await import('./fields/number-ids.ts')).requireNumberIds(valued)
   if (preparing.purpose !== 'try') requireUserNumbers(valued)
   return {
     ...servers,

@@ -24,6 +24,7 @@ import { readRequestFiles } from './fields/request.ts'
 import { readDataFiles, readVariables } from './fields/values.ts'
 import { NO_FLAGS, type RunFlags } from './sources/run-flags.ts'
 import type { RawTask } from './sources/task-source.ts'
+import { systemSecrets } from '../../shared/task/schema/unreplaced-braces.ts'
 import { isSystemVariable } from '../../shared/task/secrets/system-variables.ts'
 import { rowPathsIn } from '../../shared/task/data/uploads.ts'
 
@@ -75,24 +76,17 @@ export async function readTask(task: WrittenTask, reading: Reading): Promise<Rea
   problems.push(...(parsed.ok ? maskProblems(parsed.value) : parsed.problems.map((one) => asFlag(one, flags))))
   if (!parsed.ok || problems.length > 0) throw refusal(raw, reading, problems)
   const spec = await withUploads(parsed.value, task)
-  const { env = {} } = spec
-  // The parser names a secret such as `{{env.PWD}}`, but cannot see whether the value really is that of the shell.
-  const isOfSystem = ({ value = '' }: Problem): boolean => isSystemVariable(value)
   const isGiven = (name: string): boolean =>
     name in given || flags.env?.some((pair) => pair.startsWith(`${name}=`)) === true
+  const ofShell = Object.entries(spec.env ?? {})
+    .filter(([name, value]) => isSystemVariable(name) && !isGiven(name) && value === process.env[name])
+    .map(([name]) => name)
   problems.push(
-    ...parsed.warnings.filter(
-      (one) =>
-        isOfSystem(one) && !isGiven(one.value!) && env[one.value!] === process.env[one.value!] && one.value! in env,
-    ),
+    ...systemSecrets(spec, ofShell),
     ...(sendsBytes(spec) ? await (await import('./fields/sent-files.ts')).variablesInFiles(spec, task.fields) : []),
   )
   if (problems.length > 0) throw refusal(raw, reading, problems)
-  return {
-    spec,
-    flags: reading.flags && flags,
-    warnings: [...warnings, ...parsed.warnings.filter((one) => !isOfSystem(one))],
-  }
+  return { spec, flags: reading.flags && flags, warnings: [...warnings, ...parsed.warnings] }
 }
 
 function sendsBytes(spec: TaskSpec): boolean {

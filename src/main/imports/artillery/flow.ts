@@ -253,7 +253,7 @@ export class FlowReader {
     const isSeen = [index, element].some((name) => used.includes(name) || processor.mentions(name))
     const isCounted = (over ?? whileTrue) === undefined
     if (isCounted && (!count || (!isSeen && ofProcessor.fixed(text(count) ?? '') !== null)))
-      return this.#countedLoop(loop, this.#countOf(step, this.#context.values), null)
+      return this.#countedLoop(loop, this.#countOf(step, loop), null)
     const goesOn = this.#context.values.nameOf(`loop ${++this.#loops}`)
     const settings = ofProcessor.use({ count, over, whileTrue, loopValue, loopElement })
     const test = this.#code(text(whileTrue) ?? 'loop', adapterCall('loop', goesOn, settings))
@@ -262,7 +262,7 @@ export class FlowReader {
   }
 
   #plainLoop(step: Foreign, loop: Loop): FlowPart[] {
-    const { notes, script, values } = this.#context
+    const { notes, script } = this.#context
     const { body, index, element } = loop
     const { over } = step
     const lists = typeof over === 'string' ? listsIn(script.config['variables'], over) : undefined
@@ -273,7 +273,7 @@ export class FlowReader {
     }
     if (lists !== undefined) return this.#loopOverOneOf(loop, lists)
     if (Array.isArray(over)) return this.#loopOverOneOf(loop, [over])
-    return this.#countedLoop(loop, this.#countOf(step, values), null)
+    return this.#countedLoop(loop, this.#countOf(step, loop), null)
   }
 
   /** A `forEach` block has no index. A loop that needs one runs once, with the first element. */
@@ -329,20 +329,22 @@ export class FlowReader {
     return this.#repeated(to - from, withLoopValues(body, { [index]: number, [element]: drawn }))
   }
 
-  #countOf(step: Foreign, values: ScriptValues): Range {
-    const written = values.fixed(text(step['count']) ?? '')?.trim() ?? ''
+  #countOf(step: Foreign, loop: Loop): Range {
+    const written = this.#context.values.fixed(text(step['count']) ?? '')?.trim() ?? ''
     const [, from, to] = /^(\d+)\s*-\s*(\d+)$/.exec(written) ?? []
     if (from !== undefined) return { from: Number(from), to: Number(to) }
     const count = Number(written)
     if (written !== '' && count > 0) return { from: 0, to: Math.round(count) }
-    this.#context.notes.skip(`${this.#scenario}: loop ${written}`.trim(), 'once-per-iteration')
+    this.#context.notes.skip(loopItem(loop, written), 'once-per-iteration')
     return { from: 0, to: 1 }
   }
 
   #repeated(count: number, body: readonly unknown[]): FlowPart[] {
     const parts = count === 1 ? this.#parts(body) : this.#inBlock(() => this.#parts(body))
     if (count > MAX_REPETITIONS)
-      this.#context.notes.skip(`${this.#scenario}: loop ${count}`, 'fewer-rounds', { most: MAX_REPETITIONS })
+      this.#context.notes.skip(loopItem({ place: `${this.#scenario}: loop`, body }, String(count)), 'fewer-rounds', {
+        most: MAX_REPETITIONS,
+      })
     if (parts.length === 0 || count < 1) return []
     return count === 1 ? parts : [{ repeat: Math.min(count, MAX_REPETITIONS), do: parts }]
   }
@@ -371,7 +373,7 @@ export class FlowReader {
 }
 
 /** A loop that is not executed as written is a gap if one of its requests writes. */
-function loopItem({ place, body }: Loop, setting = ''): Item {
+function loopItem({ place, body }: Pick<Loop, 'place' | 'body'>, setting = ''): Item {
   const methodsIn = (steps: readonly unknown[]): string[] =>
     steps
       .flat(5)

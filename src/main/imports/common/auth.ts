@@ -38,7 +38,7 @@ export class FoundAuth {
     const clients = [...kinds.values()].filter(({ type }) => type === 'oauth2')
     const only = clients[0] ?? [...kinds.values()].find((auth) => this.#onlyOfTask(auth))
     const common = only ?? (kinds.size === 1 && first !== undefined && !auths.includes(null) ? first : undefined)
-    if (clients.length > 1) notes.skip('oauth2', 'auth-for-all')
+    noteClients(clients, notes)
     if (first !== undefined)
       notes.take('auth-kind', { kind: [...new Set([...kinds.values()].map(({ type }) => type))].join(', ') })
     this.ofTask = common === undefined ? {} : { auth: this.#translated(common) }
@@ -151,4 +151,13 @@ export function withoutHeaderOf(auth: AuthSpec, request: RequestSpec, notes: Imp
   if (own === undefined) return request
   notes.skip(`${request.method} ${request.url.replace(/\?.*$/s, '')}: ${own}`, 'overridden')
   return { ...request, headers: Object.fromEntries(Object.entries(request.headers).filter(([name]) => name !== own)) }
+}
+
+/** Reports OAuth 2.0 logins that differ. It is a gap if requests would be sent as another client. */
+export function noteClients(auths: readonly AuthSpec[], notes: ImportNotes): void {
+  const clients = auths.filter((auth) => auth.type === 'oauth2')
+  const differ = (key: (client: (typeof clients)[number]) => string): boolean => new Set(clients.map(key)).size > 1
+  if (!differ((one) => JSON.stringify(one))) return
+  const gap = differ(({ tokenUrl, clientId }) => `${tokenUrl} ${clientId}`) ? 'write' : undefined
+  notes.skip({ what: 'oauth2', gap }, 'auth-for-all')
 }

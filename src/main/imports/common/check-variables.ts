@@ -1,4 +1,4 @@
-import { literally } from './foreign.ts'
+import { literally } from '../../../shared/task/expressions/template-text.ts'
 import type { Part } from './template-parts.ts'
 
 /**

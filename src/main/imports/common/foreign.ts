@@ -47,8 +47,6 @@ export function number(value: unknown): number | undefined {
   return typeof value === 'number' && Number.isFinite(value) ? value : undefined
 }
 
-export { literally } from '../../../shared/task/expressions/template-text.ts'
-
 /** Moves a URL to another server: keeps path and query after the given base URL. */
 export function moveUrl(url: string, server: string | undefined): string {
   return server === undefined

@@ -107,3 +107,18 @@ export class ImportHeaders {
     this.#notes.skip(`${name}:`, 'removed')
   }
 }
+
+/**
+ * Reports the `Upgrade` of an HTTP request in a test, which a task cannot send. A server only acts on it if `Connection`
+ * names it, so only then does it decide the verdict.
+ */
+export function noteUpgrade(
+  written: readonly (readonly [name: string, value: string])[],
+  url: string,
+  request: string,
+  notes: ImportNotes,
+): void {
+  const has = (line: RegExp): boolean => written.some(([name, value]) => line.test(`${name}:${value}`))
+  if (/^wss?:/i.test(url) || !has(/^upgrade:/i)) return
+  notes.skip({ what: `${request}: Upgrade`, gap: has(/^connection:.*\bupgrade\b/i) ? 'verdict' : undefined }, 'upgrade')
+}

@@ -1,4 +1,5 @@
-import { encodeUrlText, literally } from './foreign.ts'
+import { literally } from '../../../shared/task/expressions/template-text.ts'
+import { encodeUrlText } from './foreign.ts'
 
 /** Texts of other tools with their variables translated. */
 

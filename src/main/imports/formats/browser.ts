@@ -1,6 +1,7 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { taskOfCopied, type CopiedRequest } from '../common/assemble.ts'
-import { isJson, literally, member, record, text } from '../common/foreign.ts'
+import { literally } from '../../../shared/task/expressions/template-text.ts'
+import { isJson, member, record, text } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, refusal, shorten, type Found, type ImportOptions } from '../common/notes.ts'
 import { powershellEscape } from '../curl/windows-words.ts'

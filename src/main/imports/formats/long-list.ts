@@ -6,7 +6,7 @@ import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { MAX_STEPS } from '../../../shared/task/steps/steps.ts'
 import { FLOW_LOAD } from '../../../shared/task/steps/steps.ts'
-import { literally } from '../common/foreign.ts'
+import { literally } from '../../../shared/task/expressions/template-text.ts'
 import { refusal, type ImportNotes, type ImportOptions } from '../common/notes.ts'
 
 /**

@@ -3,6 +3,7 @@ import { msg } from '../../../shared/messages/en/imports.ts'
 import { accounted, noteUnread, tracked } from '../common/accounting.ts'
 import { record, text, type Foreign } from '../common/foreign.ts'
 import { flaggedValues } from '../common/given-values.ts'
+import { noteOtherProtocol } from '../common/other-protocols.ts'
 import { gapOfMethod, refusal, type Found, type ImportNotes, type ImportOptions } from '../common/notes.ts'
 import { parsePostman, type FoundInCollection } from '../postman/postman.ts'
 import type { PlainValue } from '../postman/request.ts'
@@ -55,7 +56,7 @@ export async function parseInsomnia(exported: unknown, options: ImportOptions): 
   for (const leaf of sent) noteFolderVariables(leaf, templates.declared, found.notes)
   const used = new Set(sent.flatMap(({ folders }) => folders))
   for (const folder of foldersIn(file.items)) if (!used.has(folder)) accounted(folder.fields)
-  for (const leaf of leaves) if (!sent.includes(leaf)) noteLeaf(leaf, found.notes)
+  for (const leaf of leaves) if (!sent.includes(leaf)) noteLeaf(leaf, file, options, found.notes)
   for (const { leaf, written } of unknown) noteTag(leaf, written, found)
   const lacks = found.notes.skipped.some(({ sentence }) => asksForValue(sentence) || asksForServer(sentence))
   if (unused.length > 0 && lacks) found.notes.skip(unused.join(', '), 'environment-open')
@@ -97,10 +98,19 @@ function noteTag({ item, folders }: Leaf, what: string, { notes, unsent }: Found
 }
 
 /** Reports a request that cannot be sent. */
-function noteLeaf({ item, folders }: Leaf, notes: ImportNotes): void {
+function noteLeaf(
+  { item, folders }: Leaf,
+  { tests }: InsomniaFile,
+  { select }: ImportOptions,
+  notes: ImportNotes,
+): void {
   accounted(item.fields)
-  const reason = item.kind === 'websocket' ? 'websocket' : item.kind === 'http' ? 'no-request' : 'not-http'
-  notes.skip([...folders, item].map(({ name }) => name).join(' / '), reason)
+  const what = [...folders, item].map(({ name }) => name).join(' / ')
+  if (item.kind === 'http') return notes.skip(what, 'no-request')
+  if (select?.length) return notes.skip(what, 'not-selected')
+  const { afterResponseScript, protoMethodName } = item.fields
+  const hasTests = Boolean(text(afterResponseScript)?.trim()) || tests.some(({ request }) => request === item.id)
+  noteOtherProtocol(what, { isWebSocket: item.kind === 'websocket', hasTests, call: text(protoMethodName) }, notes)
 }
 
 function collectionItems(

@@ -3,7 +3,7 @@ import { sentCharset } from '../../../shared/task/request/charset.ts'
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { bodyOfBytes, decoded, formOf, multipartSpecs, type Form, type TextPart } from '../common/bodies.ts'
-import { literally } from '../common/foreign.ts'
+import { literally } from '../../../shared/task/expressions/template-text.ts'
 import type { ImportHeaders } from '../common/headers.ts'
 import { templateOf, type Part } from '../common/template-parts.ts'
 import {

@@ -5,6 +5,9 @@ import { commonDivisor } from './shared-sequences.ts'
 
 /** Parts of a plan that only some iterations execute. */
 
+/** Maximum number of turns that a condition names. */
+const MAX_LISTED = 500
+
 /** Builds a flow that executes one of the choices at random. Choices with weight 0 are dropped. */
 export function chosen(choices: FlowChoice[]): FlowPart[] {
   const possible = choices.filter(({ weight = 1 }) => weight > 0)
@@ -24,18 +27,28 @@ export function inRandomOrder(lists: readonly FlowPart[][]): FlowPart[] {
   return chosen([...orders.values()].map((order) => ({ do: order })))
 }
 
-/** A Throughput controller is executed whenever that brings its share closer to the goal. Null for a long pattern. */
-export function inShareOfTurns(counter: Counter, percent: number, parts: FlowPart[]): FlowPart[] | null {
-  const share = Math.round(percent * 100)
+/** A Throughput controller is executed whenever that brings its share closer to the goal. */
+export function inShareOfTurns(counter: Counter, percent: number, parts: FlowPart[]): FlowPart[] {
+  const share = Math.max(1, Math.round(percent * 100))
   const period = 10_000 / commonDivisor(10_000, share)
-  const executionsAfter = (turns: number): number => Math.ceil((turns * share - 5000) / 10_000)
-  const condition = oneOf(counter.count, period, (turn) => executionsAfter(turn) > executionsAfter(turn - 1))
-  return condition === null || share === 0
-    ? null
-    : [
-        { ...counter, to: period },
-        { if: condition, do: parts },
-      ]
+  const turns = Array.from({ length: period }, (_, i) => i + 1).filter((turn) => (turn * share + 4999) % 10_000 < share)
+  const matching = (pattern: string): string => `step.${counter.count} matches "${pattern}"`
+  if (turns.length <= MAX_LISTED) {
+    const condition = turns.length > 1 ? matching(`^(?:${turns.join('|')})$`) : `step.${counter.count} == ${turns[0]}`
+    return [
+      { ...counter, to: period },
+      { if: condition, do: parts },
+    ]
+  }
+  // The counter adds up the shares instead, and its last four digits are the remainder.
+  const digits = String(share).padStart(4, '0')
+  const below = [...digits].flatMap((digit, i) =>
+    digit === '0' ? [] : `${digits.slice(0, i)}[0-${Number(digit) - 1}]${'.'.repeat(3 - i)}`,
+  )
+  return [
+    { ...counter, from: share + 4999, by: share },
+    { if: matching(`(?:${below.join('|')})$`), do: parts },
+  ]
 }
 
 /** The value selects a child by its index or its name. Other numbers select the first child, other names `default`. */
@@ -55,14 +68,4 @@ export function switched(value: string, branches: readonly { name: string; parts
     { if: test('not matches', keys.join('|')), do: [replaced] },
     ...branches.map(({ parts }, i) => ({ if: test('matches', keys[i]!), do: parts })),
   ]
-}
-
-/** A condition that holds for some of the numbers from 1 to `last`. Null if they are too many. */
-function oneOf(count: string, last: number, holds: (number: number) => boolean): string | null {
-  if (last > 100_000) return null
-  const numbers = Array.from({ length: last }, (_, i) => i + 1).filter(holds)
-  if (numbers.length > 500) return null
-  return numbers.length > 1
-    ? `step.${count} matches "^(?:${numbers.join('|')})$"`
-    : `step.${count} == ${numbers[0] ?? 0}`
 }

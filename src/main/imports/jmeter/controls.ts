@@ -1,6 +1,5 @@
 import { textParts } from '../../java/jmeter-text.ts'
 import { MAX_LOOP_LIMIT } from '../../../shared/task/steps/flow.ts'
-import type { PlainReason } from '../common/notes.ts'
 import { listOfLoop } from './for-each.ts'
 import { exitOf, LOOP } from './loop-ends.ts'
 import type { PlanValues } from './values.ts'
@@ -9,9 +8,9 @@ import { constantOf } from './code/constants.ts'
 
 /** How a controller executes its children, with everything decided that is known before the run. */
 export type Control =
-  /** `note`: it does more in JMeter. */
-  | { does: 'all' | 'endless' | 'nothing'; note?: PlainReason }
-  | { does: 'transaction' | 'parallel' | 'once' | 'dropped' | 'interleave' | 'shuffle' }
+  /** `note`: why its condition is never tested. */
+  | { does: 'all' | 'endless' | 'nothing'; note?: 'text-condition' }
+  | { does: 'transaction' | 'parallel' | 'once' | 'dropped' | 'interleave' | 'shuffle' | 'locked' }
   | { does: 'repeat'; min: number; max: number }
   /** `text` is evaluated during the run. For `times`, it is the number of rounds, and for `timed` that of seconds. */
   | { does: 'if' | 'while' | 'switch' | 'times' | 'timed'; text: string }
@@ -34,8 +33,7 @@ const PLAIN: Readonly<Record<string, Control>> = {
   RandomOrderController: { does: 'shuffle' },
   ParallelSampler: { does: 'parallel' },
   ParallelController: { does: 'parallel' },
-
-  CriticalSectionController: { does: 'all', note: 'at-once' },
+  CriticalSectionController: { does: 'locked' },
 }
 
 export function controlOf(node: Controller, values: PlanValues): Control {

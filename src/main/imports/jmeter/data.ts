@@ -8,7 +8,7 @@ import { encodingNamed } from '../../../shared/task/request/charset.ts'
 import { UNREADABLE } from '../../../shared/text-encoding.ts'
 import { columnsOf, dataName, DELIMITERS, headerIn, type DataSets } from '../common/data-sets.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
-import type { PlanNotes } from './plan-notes.ts'
+import { affecting, topOf, type PlanNotes } from './plan-notes.ts'
 import { elementWith, type PlanElement } from './document/plan.ts'
 import type { PlanValues } from './values.ts'
 
@@ -127,7 +127,7 @@ export class PlanData {
     const repeats = shared === true ? 1 : size.users
     const length = Math.min(size.iterations, repeats * (to === undefined ? Infinity : Math.floor((to - from) / by) + 1))
     if (length > MAX_NUMBERS) {
-      this.#notes.skip(element.place, 'counter')
+      this.#notes.skip(affecting(element.parent, element.place), 'counter')
       return 'seq'
     }
     const rows = Array.from({ length }, (_, row) => [
@@ -249,12 +249,18 @@ export class PlanData {
   #noteRows(element: PlanElement, text: string, user = 1): void {
     const [loose, file] = [looseOf(element), `${element.name}: ${this.writtenPath(element, user)}`]
     if (allowsQuotes(element) && !loose.quotes && text.includes('"'))
-      this.#notes.skip(`${element.place}: quotedData`, 'unsupported')
+      this.#notes.skip(affecting(element.parent, `${element.place}: quotedData`), 'unsupported')
     if (hasEmptyRow(text, element)) this.#notes.skip(file, 'empty-line')
     const width = Math.min(this.variablesOf(element).length, this.#widthOf(element))
     const end = isCut(text, MAX_OF_DATA_FILE) ? -1 : undefined
     const rows = looseRows(text, loose).slice(Number(this.#hasHeader(element, user)), end)
-    if (rows.some(({ length }) => length < width)) this.#notes.skip(file, 'short-row')
+    const shortest = rows.reduce((least, { length }) => Math.min(least, length), width)
+    if (
+      this.variablesOf(element)
+        .slice(shortest, width)
+        .some((name) => isNamedBeside(element, name))
+    )
+      this.#notes.skip(affecting(element.parent, file), 'short-row')
   }
 
   /** Undefined for UTF-8. So is an encoding that we lack, which is noted; its file is refused unless it fits UTF-8. */
@@ -331,6 +337,13 @@ function commonMultiple(one: number, other: number): number {
 function hasEmptyRow(text: string, element: PlanElement): boolean {
   const lines = (looseOf(element).quotes ? text.replace(/"[^"]*(?:"|$)/g, '""') : text).split(/\r\n?|\n/)
   return lines.slice(Number(element.properties.flag('ignoreFirstLine')), -1).includes('')
+}
+
+/** Whether another element may read a variable of a data set. */
+function isNamedBeside(element: PlanElement, name: string): boolean {
+  const names = (one: PlanElement): boolean =>
+    (one !== element && one.properties.allText().includes(name)) || one.children.some(names)
+  return names(topOf(element))
 }
 
 function allowsQuotes({ type, properties }: PlanElement): boolean {

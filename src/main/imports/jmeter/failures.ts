@@ -1,6 +1,6 @@
 import type { StepSpec } from '../../../shared/task/task.ts'
 import { formatStepName } from '../../../shared/task/thresholds/threshold.ts'
-import type { PlanNotes } from './plan-notes.ts'
+import { affecting, groupAround, type PlanNotes } from './plan-notes.ts'
 import type { Draft } from '../common/repair.ts'
 import { scriptKindOf } from './code/element-code.ts'
 import { canPause } from './element-kinds.ts'
@@ -14,8 +14,10 @@ import { LOOP, loopsOf, stopOf } from './loop-ends.ts'
 /** If several apply, the later one in this list wins. */
 const ACTIONS = ['continue', 'startnextloop', 'stopthread', 'stoptest'] as const
 type Action = (typeof ACTIONS)[number]
-/** By the number in a handler. Higher numbers act on the loop around the request. */
+/** By the number in a handler. */
 const OF_HANDLER: readonly Action[] = ['continue', 'stopthread', 'stoptest', 'stoptest', 'startnextloop']
+/** These continue or break the loop around the request. Without another, that is the loop of the thread group. */
+const OF_LOOP: Readonly<Record<number, Action>> = { 5: 'startnextloop', 6: 'stopthread' }
 const STOPS_TEST = /^(?!\s*\/\/).*(?:\.setS|'s)topTest/m
 
 export function onFailureOf(sampler: Sampler, group: PlanElement, notes: PlanNotes): Pick<StepSpec, 'onFailure'> {
@@ -41,7 +43,6 @@ function asOnFailure(action: Action, group: PlanElement): Pick<StepSpec, 'onFail
 export function stopsOf(
   samplers: readonly Sampler[],
   group: PlanElement,
-
   notes: PlanNotes,
   survey: Survey | undefined,
 ): Pick<Draft, 'thresholds' | 'abortOnFail'> {
@@ -80,15 +81,21 @@ function actionOf(sampler: Sampler, group: PlanElement, notes: PlanNotes): Actio
   const ofHandlers = sampler.scope
     .filter(({ type }) => type === 'ResultAction')
     .map(({ properties, place }) => {
-      const action = OF_HANDLER[Number(properties.text('OnError.action'))]
-      if (action === undefined) notes.skip(place, 'after-error')
+      const number = Number(properties.text('OnError.action'))
+      const action = OF_HANDLER[number] ?? (mayBeInLoop(sampler.element, owner) ? undefined : OF_LOOP[number])
+      if (action === undefined) notes.skip(affecting(owner, place), 'after-error')
       return action ?? 'startnextloop'
     })
   return ACTIONS.findLast((one) => one === ofGroup || ofHandlers.includes(one)) ?? 'continue'
 }
 
-function actionOfGroup(group: PlanElement | null): Action {
-  const written = group?.properties.text('ThreadGroup.on_sample_error').trim().toLowerCase().replace(/now$/, '')
+/** A request from outside of its thread group is reached through a module, which may be in a loop. */
+function mayBeInLoop({ parent }: PlanElement, group: PlanElement): boolean {
+  return parent !== group && (parent === null || LOOP.test(parent.type) || mayBeInLoop(parent, group))
+}
+
+function actionOfGroup(group: PlanElement): Action {
+  const written = group.properties.text('ThreadGroup.on_sample_error').trim().toLowerCase().replace(/now$/, '')
   return ACTIONS.find((one) => one === written) ?? 'continue'
 }
 
@@ -98,8 +105,4 @@ const pausing = new WeakMap<PlanElement, boolean>()
 function hasPauses(group: PlanElement): boolean {
   const plan = group.parent ?? group
   return pausing.getOrInsertComputed(plan, () => [...plan.all()].some(canPause))
-}
-
-function groupAround({ parent }: PlanElement): PlanElement | null {
-  return parent === null || /ThreadGroup$/.test(parent.type) ? parent : groupAround(parent)
 }

@@ -1,6 +1,7 @@
 import type { FlowPart } from '../../../shared/task/task.ts'
 import { blocksIn, MAX_LOOP_LIMIT, stepsIn, sumOfFlow } from '../../../shared/task/steps/flow.ts'
-import type { PlainReason } from '../common/notes.ts'
+import type { Item, PlainReason } from '../common/notes.ts'
+import { affecting, groupAround } from './plan-notes.ts'
 import { pauseIn, thinkTimeOf, waitForAll } from './timers.ts'
 import { chosen, inRandomOrder, inShareOfTurns, switched } from './choices.ts'
 import { controlOf, type Control } from './controls.ts'
@@ -100,9 +101,15 @@ export class FlowWriter {
         if (control.note !== undefined) this.#context.notes.skip(node.element.place, control.note)
         return []
       case 'all':
-        return control.note === undefined ? inside() : this.#noted(node, control.note, inside())
+        return inside()
+      case 'locked':
+        return this.#locked(node, inside())
       case 'endless':
-        return this.#noted(node, 'once-per-iteration', this.round(contentOf(node)))
+        return this.#noted(
+          affecting(groupAround(node.element), node.element.place),
+          'once-per-iteration',
+          this.round(contentOf(node)),
+        )
       case 'timed':
         return this.#timed(node, control.text)
       case 'dropped': {
@@ -148,7 +155,6 @@ export class FlowWriter {
   #loop(node: Controller, control: Control): FlowPart[] {
     const { values, notes, usage } = this.#context
     const limit = MAX_LOOP_LIMIT
-
     const rounds = control.does === 'times' ? this.#valueOf(control.text) : null
     const parts = this.round(contentOf(node))
     if (parts.length === 0) return []
@@ -165,7 +171,7 @@ export class FlowWriter {
           sumOfFlow(parts, 'max', () => 1, 1),
         )
       if (requests <= MAX_REPEATED) return [{ repeat: min === max ? max : `${min}-${max}`, do: parts }]
-      if (max > limit) notes.skip(node.element.place, 'fewer-rounds', { most: limit })
+      if (max > limit) notes.skip(itemOf(node), 'fewer-rounds', { most: limit })
       const most = Math.min(max, limit)
       return this.#countDown(node, min >= most ? String(most) : `{{int ${min} ${most}}}`, most, parts)
     }
@@ -221,14 +227,23 @@ export class FlowWriter {
     const counter = counterOf(this.#position(node), 1, 1, isShared && (size.users > 1 || min === max))
     const isExact = isRegular || counter.shared !== true
     if (does === 'total') {
-      if (!isExact) notes.skip(node.element.place, 'skips-values')
+      if (!isExact) notes.skip(itemOf(node), 'skips-values')
       return [counter, { if: `step.${counter.count} <= ${amount}`, do: parts }]
     }
-    const atRandom = chosen([
+    if (isExact) return inShareOfTurns(counter, amount, parts)
+    // In JMeter, too, chance decides which user has its turn. Only a counted run has a fixed number of them.
+    if (size.iterations < Infinity) notes.skip(itemOf(node), 'in-turn')
+    return chosen([
       { weight: amount, do: parts },
       { weight: 100 - amount, do: [] },
     ])
-    return (isExact ? inShareOfTurns(counter, amount, parts) : null) ?? this.#noted(node, 'in-turn', atRandom)
+  }
+
+  /** A user who is alone with a lock never waits for it. */
+  #locked(node: Controller, parts: FlowPart[]): FlowPart[] {
+    const { size, shared } = this.#context
+    const isAlone = size.users === 1 && shared.groupsWith(({ type }) => type === node.element.type) === 1
+    return isAlone ? parts : this.#noted(itemOf(node), 'at-once', parts)
   }
 
   /** The value is read before the elements of the controller set theirs. */
@@ -255,12 +270,14 @@ export class FlowWriter {
       return []
     })
     if (control.does === 'shuffle')
-      return lists.length > MAX_SHUFFLED ? this.#noted(node, 'in-order', lists.flat()) : inRandomOrder(lists)
+      return lists.length > MAX_SHUFFLED
+        ? this.#noted(node.element.place, 'in-order', lists.flat())
+        : inRandomOrder(lists)
     if (/^(?:Interleave|Random)/.test(type)) {
       const hasControllers = node.branches.map(({ nodes }) => nodes.some(({ kind }) => kind === 'controller'))
       const mayBeEmpty = lists.some((list, i) => hasControllers[i] && sumOfFlow(list, 'min', () => 1) === 0)
       const takesOne = properties.text('InterleaveControl.style') === '0' && hasControllers.includes(true)
-      if (mayBeEmpty || takesOne) this.#context.notes.skip(node.element.place, 'whole-child')
+      if (mayBeEmpty || takesOne) this.#context.notes.skip(itemOf(node), 'whole-child')
     }
     if (control.does === 'choose')
       return chosen(lists.map((list, i) => ({ ...(type !== 'RandomController' && { weight: weights[i]! }), do: list })))
@@ -282,7 +299,7 @@ export class FlowWriter {
     const areSingle =
       lists.every((list) => stepsIn(list).length <= 1) &&
       parts.filter((part) => typeof part !== 'string').length === turns.length + pauses.length
-    if (!areSingle) return this.#noted(node, 'one-by-one', parts)
+    if (!areSingle) return this.#noted(node.element.place, 'one-by-one', parts)
     return names.length > 1 ? [...turns, ...pauses.slice(0, 1), { parallel: names }] : parts
   }
 
@@ -339,10 +356,14 @@ export class FlowWriter {
     return parts
   }
 
-  #noted({ element }: Controller, reason: PlainReason, parts: FlowPart[]): FlowPart[] {
-    if (parts.length > 0) this.#context.notes.skip(element.place, reason)
+  #noted(item: Item | string, reason: PlainReason, parts: FlowPart[]): FlowPart[] {
+    if (parts.length > 0) this.#context.notes.skip(item, reason)
     return parts
   }
+}
+
+function itemOf({ element }: Controller): Item {
+  return affecting(element, element.place)
 }
 
 function elementsIn(node: ThreadNode): Controller['element'][] {

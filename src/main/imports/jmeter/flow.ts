@@ -118,7 +118,6 @@ export class FlowReader {
       for (const [name, text] of Object.entries(this.#parts.values.draw))
         this.#parts.data.addExample(`draw.${name}`, text)
       for (const one of blocksIn(repeated)) if ('set' in one) this.#parts.data.addExample(`step.${one.set}`, one.value)
-
       const hasOwnPause = [...this.#group.all()].some(canPause)
       // The steps of a setup have neither a flow nor pauses.
       if (isStage && (!isSequence(once) || (hasOwnPause && blocksIn(once).some(isPause))))

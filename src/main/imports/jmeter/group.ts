@@ -6,7 +6,7 @@ import { FoundAuth } from '../common/auth.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
 import { StepNames } from '../common/names.ts'
 import type { ImportOptions } from '../common/notes.ts'
-import type { PlanNotes } from './plan-notes.ts'
+import { affecting, type PlanNotes } from './plan-notes.ts'
 import { repaired, type Draft } from '../common/repair.ts'
 import { PER_ITERATION, PER_USER, type PlanData } from './data.ts'
 import { extractedBy, type UsedNames } from './extractors.ts'
@@ -148,7 +148,7 @@ export class GroupReader {
     const moving = samplers.filter(({ element, scope }) => [element, ...scope].some(moves))
     const order = moving.length > 0 || [...group.all()].some(moves) ? PER_ITERATION : PER_USER
     if (moving.reduce((sum, { perIteration }) => sum + perIteration, 0) > 1)
-      notes.skip('${__CSVRead(…,next)}', 'row-per-iteration')
+      notes.skip(affecting(group, '${__CSVRead(…,next)}'), 'row-per-iteration')
     return (variable, sampler = '') => ({
       plan: plan.name,
       group: group.name,

@@ -170,7 +170,6 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
     notes,
     defaults: values.defaults,
     fixed: fixedProperties(open, code),
-
     requests: known.map(labelIn(known)),
     chosen: kept.map(labelIn(known)),
   }
@@ -179,7 +178,6 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
 function namesUsedIn({ text, elements, values }: OpenPlan): UsedNames {
   return usedNames([
     ...(text.match(VARIABLE_NAME) ?? []).map((name) => name.trim()),
-
     ...elements.flatMap((element) => usedByLoop(element, values)),
   ])
 }

@@ -1,5 +1,5 @@
 import type { AuthSpec } from '../../../shared/task/task.ts'
-import type { PlanNotes } from './plan-notes.ts'
+import { affecting, type PlanNotes } from './plan-notes.ts'
 import { expressionPieces } from './expressions.ts'
 import type { PlanElement, Properties } from './document/plan.ts'
 import { usesJavaClient } from './request-source.ts'
@@ -48,7 +48,7 @@ export function loginOf(
   if (found === undefined) return null
   const mechanism = found.text('Authorization.mechanism')
   if (mechanism === 'KERBEROS') {
-    notes.skip(`${element.place}: ${mechanism}`, 'auth-kind')
+    notes.skip(affecting(element, `${element.place}: ${mechanism}`), 'auth-kind')
     return null
   }
   const domain = found.text('Authorization.domain')

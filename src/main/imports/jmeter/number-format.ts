@@ -1,4 +1,4 @@
-import { literally } from '../common/foreign.ts'
+import { literally } from '../../../shared/task/expressions/template-text.ts'
 import type { PlanNotes } from './plan-notes.ts'
 import type { PlanElement } from './document/plan.ts'
 import type { PlanValues } from './values.ts'

@@ -1,12 +1,13 @@
 import { isSetByTransport } from '../../../shared/task/request/header-rules.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
-import { encodeUrlText, literally, moveUrl } from '../common/foreign.ts'
-import { ImportHeaders } from '../common/headers.ts'
+import { literally } from '../../../shared/task/expressions/template-text.ts'
+import { encodeUrlText, moveUrl } from '../common/foreign.ts'
+import { ImportHeaders, noteUpgrade } from '../common/headers.ts'
 import type { PlanNotes } from './plan-notes.ts'
 import { inUrl, templateOf, type Part } from '../common/template-parts.ts'
 import { argumentsOf, charsetOf, isNamed, isRawBody, encodedText } from './arguments.ts'
 import { samplerBody, isFileBody } from './body.ts'
-import { isTcp } from './element-kinds.ts'
+import { isHttp, isTcp } from './element-kinds.ts'
 import { loginInHeader } from './logins.ts'
 import type { PlanElement, Properties } from './document/plan.ts'
 import { setting, type RequestSource, usesJavaClient } from './request-source.ts'
@@ -22,6 +23,9 @@ const IN_URL = new Set(['GET', 'DELETE', 'OPTIONS'])
 /** JMeter never sends a body with these methods. With DELETE, it sends the parameters in the URL and as a body. */
 const WITHOUT_BODY = new Set(['HEAD', 'TRACE', 'OPTIONS'])
 
+/** What the implementation *Java* asks for on Java 17, unless the plan has its own `Accept`. */
+const JAVA_ACCEPT = 'text/html, image/gif, image/jpeg, */*; q=0.2'
+
 const OF_ADDRESS = ['protocol', 'domain', 'port'].map((name) => `HTTPSampler.${name}`)
 const OF_BODY = ['postBodyRaw', 'contentEncoding', 'DO_MULTIPART_POST', 'BROWSER_COMPATIBLE_MULTIPART'].map(
   (name) => `HTTPSampler.${name}`,
@@ -31,6 +35,7 @@ export function samplerRequest(source: RequestSource): RequestSpec {
   const method = methodOf(source)
   const url = samplerUrl(source)
   const headers = samplerHeaders(source, url)
+  if (usesJavaClient(source.settings)) headers.addDefault('Accept', JAVA_ACCEPT)
   const hasBody = !WITHOUT_BODY.has(method) && (method !== 'GET' || isRawBody(source) || isFileBody(source))
   // They are read where JMeter sends them.
   for (const one of source.settings) one.ignore(...OF_BODY)
@@ -167,27 +172,29 @@ function isInvalidInUrl(part: Part): boolean {
 
 /** The headers of all managers in scope; for each name the nearest manager decides. */
 export function samplerHeaders(
-  { scope, values, place, notes, isExtracted }: RequestSource,
+  { element, scope, values, place, notes, isExtracted }: RequestSource,
   url: string,
 ): ImportHeaders {
   const headers = new ImportHeaders(notes)
-  const seen = new Set<string>()
-  for (const { properties } of scope.filter(({ type }) => type === 'HeaderManager')) {
-    const own = properties.items('HeaderManager.headers').flatMap((header) => {
+  const seen = new Map<string, string>()
+  for (const manager of scope.filter(({ type }) => type === 'HeaderManager')) {
+    const own = manager.properties.items('HeaderManager.headers').flatMap((header) => {
       const name = (values.fixed(header.text('Header.name')) ?? '').trim().replace(/:$/, '')
       const value = header.text('Header.value')
       if (values.fixed(header.text('Header.name')) === null)
         notes.skip({ what: header.text('Header.name'), gap: 'write' }, 'computed-setting')
+      else if (name === '' && isHttp(element)) notes.skip(manager.place, 'nameless-header')
       return name === '' || seen.has(name.toLowerCase()) ? [] : [{ name, value }]
     })
     for (const { name, value } of own) {
-      seen.add(name.toLowerCase())
+      seen.set(name.toLowerCase(), value)
       if (loginInHeader(value, values) !== null) continue
       if (isSetByTransport(name)) continue
       const variable = (one: string): string | null => place.variable(one.startsWith('${') ? inHeader(name, one) : one)
       headers.addIfSound(name, values.template(value, { ...place, variable, isUnset: isExtracted }).trim())
     }
   }
+  noteUpgrade([...seen], url, element.place, notes)
   if (seen.has('cookie') && scope.some(({ type }) => type === 'CookieManager')) notes.skip('Cookie', 'cookie-header')
   const cookies = cookiesOf(scope, values, place, url)
   if (cookies !== '') headers.add('Cookie', cookies)

@@ -1,5 +1,7 @@
 import type { Counter } from '../../../shared/task/flow-action.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
+import type { Item } from '../common/notes.ts'
+import { affecting } from './plan-notes.ts'
 import { numberFormat } from './number-format.ts'
 import { PER_ITERATION, PER_USER } from './data.ts'
 import type { PlanElement } from './document/plan.ts'
@@ -56,9 +58,9 @@ export class Sequences {
     // It only matters at the end of a file.
     element.properties.ignore('stopThread')
     const recycles = element.properties.flag('recycle', true)
-    if (!recycles && files.lengths.some((rows) => rows < most)) notes.skip(element.place, 'end-of-file')
+    if (!recycles && files.lengths.some((rows) => rows < most)) notes.skip(itemOf(element), 'end-of-file')
     const isAlone = /^(?:thread|group)$/.test(sharingOf(element))
-    if (!isAlone && shared.groupsWith((one) => this.#keyOf(one) === key) > 1) notes.skip(element.place, 'own-counter')
+    if (!isAlone && shared.groupsWith((one) => this.#keyOf(one) === key) > 1) notes.skip(itemOf(element), 'own-counter')
     const count = values.nameOf(`${readers[0]!.element.name} row`)
     const start = {
       if: `step.${count} not exists`,
@@ -96,20 +98,21 @@ export class Sequences {
     if (recycles && by > 1 && rows === Infinity) notes.skip(element.place, 'own-rows', { n: groups })
     const ends =
       !recycles && (rows === Infinity || first + by * (mode === 'thread' ? total / size.users : total) > rows)
-    if (!isRegular && (!isPrivate || groups > 1)) notes.skip(element.place, 'skips-values')
+    // A file that begins again repeats its rows in JMeter, too.
+    if (!isRegular && (!isPrivate || groups > 1)) notes.skip(recycles ? element.place : itemOf(element), 'skips-values')
     if (isAlone && first === 0 && by === 1 && !this.#reach(setter).once && (isRegular || !isPrivate)) {
       if (!recycles && stops && isRegular && (most === 1 || (ends && rows % most === 0))) return inOrder('unique')
       if (!ends) return inOrder('sequential')
     }
     const name = data.fileOf(element, PER_ITERATION)
     if (this.#context.isTcp) {
-      notes.skip(element.place, 'row-per-iteration')
+      notes.skip(itemOf(element), 'row-per-iteration')
       return { data: name }
     }
     const count = values.nameOf(`${data.fileOf(readers[0]!.element, PER_ITERATION)} row`)
     const counter = { ...counterOf(count, first + 1, by, !isPrivate || (mode !== 'thread' && isRegular)), rowOf: name }
     const row: NextRow = { data: name, isMoved: readers.length > 1, enclose: (rest) => [counter, ...rest] }
-    if (ends && rows === Infinity) notes.skip(element.place, 'end-of-file')
+    if (ends && rows === Infinity) notes.skip(itemOf(element), 'end-of-file')
     if (!ends || rows === Infinity) return row
     const isPastEnd = `step.${count} > ${rows}`
     return { ...row, isPastEnd }
@@ -138,7 +141,7 @@ export class Sequences {
     if (isShared && !isRegular && (size.users > 1 || groups > 1)) notes.skip(element.place, 'skips-values')
     const { first, by } = groups === 1 ? { first: 0, by: 1 } : this.#share(element, total, groups)
     const wraps = hasEnd && start + step * (first + by * (total - 1)) > end
-    if (wraps && first + by > 1) notes.skip(element.place, 'own-counter')
+    if (wraps && first + by > 1) notes.skip(itemOf(element), 'own-counter')
     const from = wraps ? start : start + first * step
     const isTogether = isShared && (isRegular || size.users > 1)
     const counter = {
@@ -189,6 +192,10 @@ export class Sequences {
   #reach(setter: Setter): Reach {
     return this.#context.usage.reach.get(setter)!
   }
+}
+
+function itemOf({ parent, place }: PlanElement): Item {
+  return affecting(parent, place)
 }
 
 export function isSameCounter(one: Setter, other: CounterSetter): boolean {

@@ -2,6 +2,7 @@ import type { CodeSpec } from '../../../shared/task/code.ts'
 import { quoted } from './code/written-code.ts'
 import type { PlanData } from './data.ts'
 import { isKnown, isRequest, isScript } from './element-kinds.ts'
+import { affecting } from './plan-notes.ts'
 import type { PlanElement } from './document/plan.ts'
 import { computedDefinitions, initialValues } from './initial-values.ts'
 import { block, lines, settingsCode, type PlanCode } from './plan-code.ts'
@@ -135,7 +136,7 @@ export class ThreadCode {
     const all = lines(scripts, this.#named(group), ...functions)
     // In JMeter, that leaves the loop whose rounds are the iterations here.
     if (isOneLoop && /Next(?:Thread)?Loop|LogicalAction/.test(all))
-      plan.parts.notes.skip(`${group.name}: Start Next Thread Loop`, 'unsupported')
+      plan.parts.notes.skip(affecting(group, `${group.name}: Start Next Thread Loop`), 'unsupported')
     const { definitions, collection } = initialValues(plan, all, this.#sent, this.lacking)
     const start = lines(plan.call('beginThread', ...this.#settings(isOneLoop)), ...definitions)
     const declared = [

@@ -19,7 +19,7 @@ interface Request {
 const STORES = /^(?:TestFragmentController|WorkBench|ProxyControl)$/
 /** Elements that are converted without reading a setting. */
 const WITHOUT_SETTINGS =
-  /^(?:(?:Generic|Recording|Transaction|OnceOnly|Random|RandomOrder|Parallel)Controller|InterleaveControl|ParallelSampler|(?:jmeter)?TestPlan|(?:Setup|Post)?ThreadGroup)$/
+  /^(?:(?:Generic|Recording|Transaction|OnceOnly|Random|RandomOrder|Parallel|CriticalSection)Controller|InterleaveControl|ParallelSampler|(?:jmeter)?TestPlan|(?:Setup|Post)?ThreadGroup)$/
 /** A request uses only the nearest of these. */
 const SINGLE = /^(?:Cookie|Cache)Manager$/
 

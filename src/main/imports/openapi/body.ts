@@ -1,7 +1,8 @@
 import { ofEach } from '../../../shared/records.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { decoded, formOf, multipartForm, multipartSpecs, urlEncodedForm, type TextPart } from '../common/bodies.ts'
-import { literally, member, record, text, type Foreign } from '../common/foreign.ts'
+import { literally } from '../../../shared/task/expressions/template-text.ts'
+import { member, record, text, type Foreign } from '../common/foreign.ts'
 import { markedInText } from './made-up-ids.ts'
 import { inQuery, scalar, type RequestParts } from './parameters.ts'
 

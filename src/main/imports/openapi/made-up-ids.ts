@@ -1,4 +1,4 @@
-import { literally } from '../common/foreign.ts'
+import { literally } from '../../../shared/task/expressions/template-text.ts'
 import { free } from '../common/names.ts'
 
 const ID = /(?:^|[_-])(?:(?:uu|gu)?id|I[dD]|[UG]UID)s?$|[a-z](?:I[dD]|[UG]uid|[UG]UID)s?$/

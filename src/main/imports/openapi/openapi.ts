@@ -2,7 +2,8 @@ import { READING_METHODS } from '../../../shared/task/import-record.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { assemble, nameFrom, withinLimit, type FoundRequest } from '../common/assemble.ts'
 import { FoundAuth, withParameter } from '../common/auth.ts'
-import { literally, member, record, text, type Foreign } from '../common/foreign.ts'
+import { literally } from '../../../shared/task/expressions/template-text.ts'
+import { member, record, text, type Foreign } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, type Found, type ImportOptions } from '../common/notes.ts'
 import { Selection } from '../common/selection.ts'
@@ -111,7 +112,7 @@ function choose(operations: readonly Operation[], { select }: ImportOptions, not
 /** The parameters and the body, with variables for their made-up ids. */
 function valuesOf(one: Operation, provided: ReadonlySet<string>, parts: RequestParts) {
   const inner = new InnerIds(parts.ids, one.path.replace(/[?#].*/s, ''))
-  const marking = { ...parts, mark: changesRecords(one) ? inner.mark : undefined, isLogin: isLogin(one) }
+  const marking = { ...parts, mark: changesRecords(one) ? inner.mark : undefined, asksForToken: asksForToken(one) }
   const parameters = parametersOf(one, provided, marking)
   const query = parameters.query.length === 0 ? '' : `?${inner.inserted(parameters.query.join('&'))}`
   const marked = operationBody(one.operation, marking)
@@ -121,13 +122,13 @@ function valuesOf(one: Operation, provided: ReadonlySet<string>, parts: RequestP
   return { ...parameters, query, body, ids: [...parameters.ids, ...inner.names] }
 }
 
-/** The `client_id` of a login names the caller, and no record that it changes. */
-function isLogin({ method, path }: Operation): boolean {
+/** Its `client_id` names the caller, and no record. `namesLogin` is too wide here: it also takes `POST /authorizations`. */
+function asksForToken({ method, path }: Operation): boolean {
   return method === 'POST' && /^[^{]*\/(?:(?:access_)?token|log-?in|sign[-_]?in|authenticate)\/?$/i.test(path)
 }
 
 function changesRecords(one: Operation): boolean {
-  return !READING_METHODS.has(one.method) && !isLogin(one)
+  return !READING_METHODS.has(one.method) && !asksForToken(one)
 }
 
 function requestOf(one: Operation, base: string, secured: Secured, parts: RequestParts): RequestSpec {

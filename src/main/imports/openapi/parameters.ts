@@ -1,6 +1,7 @@
 import { isLongNumber } from '../../../shared/long-numbers.ts'
 import { MASK, maskHeader } from '../../../shared/task/masking.ts'
-import { list, literally, percentEncoded, record, text, type Foreign } from '../common/foreign.ts'
+import { literally } from '../../../shared/task/expressions/template-text.ts'
+import { list, percentEncoded, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { OpenApiDocument } from './document.ts'
 import { isIdName, type MadeUpIds, type MarkId } from './made-up-ids.ts'
@@ -36,7 +37,7 @@ export interface RequestParts {
   /** Only for a request that changes data. */
   mark?: MarkId | undefined
   /** Its ids are no variables, because a write that shares one would hold it back. */
-  isLogin?: boolean
+  asksForToken?: boolean
   notes: ImportNotes
   /** Name of the operation, for reports about what is left out. */
   name: string
@@ -89,7 +90,7 @@ export function parametersOf(
       const shown = isFixed && content !== '' ? inPath(content) : madeUp(name, content || '1')
       filled.set(name, prefixOf(name, parameter['style']) + shown)
     } else {
-      const isMadeUp = given ? !isFixed && parts.mark !== undefined : parts.isLogin !== true
+      const isMadeUp = given ? !isFixed && parts.mark !== undefined : parts.asksForToken !== true
       const isId = isMadeUp && typeof value !== 'object' && (place === 'path' || isIdName(name))
       if (fixedQuery.includes(`{${name}}`)) filled.set(name, isId ? madeUp(name, scalar(value)) : encode(value))
       else if (place === 'query')

@@ -2,7 +2,7 @@ import type { CodeSpec, InitialValue } from '../../../shared/task/code.ts'
 import { isSecretVariable } from '../../../shared/task/secret-names.ts'
 import { columnsOf } from '../common/data-sets.ts'
 import { escaped } from '../common/extractions.ts'
-import { literally } from '../common/foreign.ts'
+import { literally } from '../../../shared/task/expressions/template-text.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import {
   looksLikeVariable,

@@ -1,3 +1,4 @@
+import { noteClients } from '../common/auth.ts'
 import type { CodeSpec, PostmanOrigin, StepCode } from '../../../shared/task/code.ts'
 import { defined } from '../../../shared/records.ts'
 import type { AuthSpec, StepSpec } from '../../../shared/task/task.ts'
@@ -145,7 +146,7 @@ function authsOf(
 ): { ofTask: { auth?: AuthSpec }; ofSteps: Pick<StepSpec, 'auth'>[] } {
   const auths = steps.flatMap(({ auth }) => auth ?? [])
   const clients = auths.filter((auth) => auth.type === 'oauth2')
-  if (new Set(clients.map((one) => JSON.stringify(one))).size > 1) notes.skip('oauth2', 'auth-for-all')
+  noteClients(clients, notes)
   if (auths.length > 0) notes.take('auth-kind', { kind: [...new Set(auths.map(({ type }) => type))].join(', ') })
   const converted = (auth: AuthSpec): AuthSpec => {
     const entries = Object.entries(auth).map(([key, value]: [string, string]) => {

@@ -1,6 +1,6 @@
 import type { InitialValue } from '../../../shared/task/code.ts'
 import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'
-import { literally } from '../common/foreign.ts'
+import { literally } from '../../../shared/task/expressions/template-text.ts'
 import { taskVariableName, type DeclaredValue } from './declared.ts'
 import { free } from '../common/names.ts'
 

@@ -1,7 +1,8 @@
 import { isSecretVariable } from '../../../shared/task/secret-names.ts'
 import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'
 import { columnsOf } from '../common/data-sets.ts'
-import { encodeUrlText, literally } from '../common/foreign.ts'
+import { literally } from '../../../shared/task/expressions/template-text.ts'
+import { encodeUrlText } from '../common/foreign.ts'
 import { free } from '../common/names.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import {

@@ -8,6 +8,7 @@ const CHANGING: ReadonlySet<Reason> = new Set([
   'dynamic',
   'list-value',
   'machine-name',
+  'refused',
   'unreadable',
   'unsupported',
 ])
@@ -43,8 +44,15 @@ export class RequestNotes extends ImportNotes {
     super.skip(whole, reason, ...values)
   }
 
-  /** Notes everything again in other notes, apart from what belongs to these requests. */
-  repeatIn(notes: ImportNotes, unsent: ReadonlySet<string> = new Set()): void {
-    for (const { name, given } of this.#calls) if (name === undefined || !unsent.has(name)) notes.skip(...given)
+  /**
+   * Notes everything again in other notes, apart from what belongs to these requests.
+   * @param isSelected the user has chosen the requests, and cannot have chosen one of another protocol.
+   */
+  repeatIn(notes: ImportNotes, unsent: ReadonlySet<string> = new Set(), isSelected = false): void {
+    for (const { name, given } of this.#calls) {
+      if (isSelected && ['websocket', 'not-http'].includes(given[1]))
+        notes.skip((given[0] as Item).what, 'not-selected')
+      else if (name === undefined || !unsent.has(name)) notes.skip(...given)
+    }
   }
 }

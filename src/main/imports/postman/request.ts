@@ -9,7 +9,7 @@ import { hasHeader } from '../common/auth.ts'
 import { withHostScope } from './auth.ts'
 import type { DataSets } from '../common/data-sets.ts'
 import { record, text } from '../common/foreign.ts'
-import { ImportHeaders } from '../common/headers.ts'
+import { ImportHeaders, noteUpgrade } from '../common/headers.ts'
 import type { ImportOptions } from '../common/notes.ts'
 import { enabled, postmanBody } from './body.ts'
 import type { Credential, DeclaredVariables, RequestTexts } from './declared.ts'
@@ -90,6 +90,7 @@ function stepOf(leaf: Leaf, variables: RequestTexts, conversion: Conversion): Po
   const { url, login } = address
   const { added, ...content } = contentOf(leaf, method, variables, conversion)
   const request = { method, url, ...content }
+  noteUpgrade(writtenHeaders(record(leaf.item['request'])['header']), url, leaf.name, notes)
   const hasOwnAuth = leaf.auth !== null || hasHeader(request, 'Authorization')
   if (login !== null && hasOwnAuth) notes.skip(`${leaf.name}: user:password@`, 'overridden')
   // Postman follows redirects unless that is switched off.

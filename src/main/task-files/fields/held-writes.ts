@@ -3,7 +3,6 @@ import { heldRequests, idsOf, type HeldRequest } from '../../../shared/imports/o
 import { msg } from '../../../shared/messages/en/start.ts'
 import { ofEach } from '../../../shared/records.ts'
 import type { Purpose } from '../../../shared/task/running/prepared-task.ts'
-import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
@@ -13,15 +12,15 @@ const MAX_NAMED = 8
 /**
  * Disables the requests that would change a record with a made-up id. Throws AppError `bad-input` if the task makes no
  * sense without them: if they are all of its requests, or parts of a sequence.
+ * @param task without its disabled parts.
  */
 export function withHeldWrites(
   task: TaskSpec,
   { flags, purpose }: { flags: RunFlags | undefined; purpose: Purpose | undefined },
   warnings: Problem[],
 ): TaskSpec {
-  const enabled = enabledSpec(task)
   const confirmed = (flags?.var ?? []).map((pair) => pair.split('=')[0]!)
-  const held = heldRequests(enabled, confirmed).filter(({ scenario }) =>
+  const held = heldRequests(task, confirmed).filter(({ scenario }) =>
     ['', flags?.scenario ?? scenario].includes(scenario),
   )
   if (held.length === 0) return task
@@ -30,7 +29,7 @@ export function withHeldWrites(
   const ids = names.slice(0, MAX_NAMED).join(', ') + more
   const hint = msg('madeUp.give', { name: names[0]! })
   const byScenario = Map.groupBy(held, ({ scenario }) => scenario)
-  const canRun = workloadsIn(enabled).every(({ name, spec }) => canDoWithout(spec, byScenario.get(name) ?? []))
+  const canRun = workloadsIn(task).every(({ name, spec }) => canDoWithout(spec, byScenario.get(name) ?? []))
   if (!canRun && purpose !== 'explain') throw new AppError('bad-input', msg('madeUp.refused', { ids }), { hint })
   const text = held.length === 1 ? msg('madeUp.heldOne', { ids }) : msg('madeUp.held', { n: held.length, ids })
   warnings.unshift(changingResult(problem('', canRun ? text : msg('madeUp.refuses', { ids }), hint)))

@@ -69,8 +69,11 @@ export async function withoutImportRecord(
   if (whole.imported === undefined) return whole
   const { imported, ...written } = whole
   const spec = withDefaults(written, imported)
-  if (imported.leftOut !== undefined)
-    warnings.unshift(...(await import('./open-notes.ts')).openWarnings(imported, written, spec, flags))
+  if (imported.leftOut !== undefined) {
+    const { skippedIn } = await import('../../../shared/imports/marks.ts')
+    const { openWarnings } = await import('../sources/open-notes.ts')
+    warnings.unshift(...openWarnings(skippedIn(imported), spec, flags ?? {}, (name) => Boolean(written.env?.[name])))
+  }
   if (!isOfApiClient(imported.from) || spec.scenarios !== undefined) return spec
   // Their runners keep cookies from one iteration to the next. At a rate, each iteration is a new user.
   const keepsCookies = spec.steps !== undefined && spec.cookies === undefined && keepsUsers(spec.load)

@@ -10,7 +10,7 @@ import { msg } from '../../../shared/messages/en/start.ts'
 import { quoteForAnyShell } from '../../../shared/shell-command.ts'
 import { isEncodingProblem, roughText } from '../../../shared/text-encoding.ts'
 import { needsDecision, withLeftOut } from '../../../shared/imports/marks.ts'
-import { asksForServer, asksForValue, hasReason } from '../../../shared/imports/reasons.ts'
+import { asksForServer, hasReason } from '../../../shared/imports/reasons.ts'
 import { isOfApiClient, isOptional } from '../../../shared/task/import-record.ts'
 import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
@@ -26,6 +26,7 @@ import { environmentValue } from './windows.ts'
 import { objectFields } from '../../../shared/environments/task-urls.ts'
 import { givenValues } from '../../imports/common/given-values.ts'
 import { mayUse } from './unused-values.ts'
+import { openWarnings } from './open-notes.ts'
 import { importWarnings, processorCauses } from './left-out.ts'
 
 /**
@@ -250,13 +251,7 @@ export async function readPlan(
   const isNeeded = ([name, value]: [string, string]): boolean => value === '' && !isOptional(name, spec.imported)
   const missing = env.filter(isNeeded).flatMap(([name]) => (environmentValue(name) === undefined ? [name] : []))
   if (missing.length > 0) throw await valuesMissing(imported, missing, advise)
-  const isGiven = ({ sentence }: Imported['skipped'][number]): boolean =>
-    hasReason(sentence, 'endless')
-      ? given.duration !== undefined
-      : asksForValue(sentence) && environmentValue(String(sentence.params['name'])) !== undefined
-  const isUnset = ({ sentence }: Imported['skipped'][number]): boolean =>
-    hasReason(sentence, 'processor-variable') && environmentValue(String(sentence.params['name'])) === undefined
-  notes.push(...importWarnings(imported.skipped.filter((one) => !isGiven(one) && !isUnset(one) && !needsDecision(one))))
+  notes.push(...openWarnings(imported.skipped, spec, given, (name) => environmentValue(name) !== undefined))
   if (
     imported.environment !== undefined &&
     imported.format !== 'insomnia' &&

@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { openGaps, withoutGaps } from '../../../shared/imports/marks.ts'
 import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
 import AppButton from '../components/AppButton.vue'
+import NoticeStrip from '../components/NoticeStrip.vue'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 
@@ -23,8 +24,8 @@ function drop(name: string): void {
 </script>
 
 <template>
-  <section v-if="gaps.length > 0" :aria-label="t('gapList.title')" data-testid="gaps">
-    <p><span class="bad" aria-hidden="true">■</span> <b>{{ t('gapList.title') }}</b> {{ t('gapList.advice') }}</p>
+  <NoticeStrip v-if="gaps.length > 0" tone="bad" :label="t('gapList.title')" data-testid="gaps">
+    <template #title><b>{{ t('gapList.title') }}</b> {{ t('gapList.advice') }}</template>
     <ul>
       <li v-for="({ what, sentence }, i) in gaps" :key="`${i} ${what}`">
         <span><b>{{ what }}</b> – {{ sentenceText(sentence) }}</span>
@@ -33,21 +34,10 @@ function drop(name: string): void {
         }}</AppButton>
       </li>
     </ul>
-  </section>
+  </NoticeStrip>
 </template>
 
 <style scoped>
-section {
-  flex: none;
-  margin-bottom: 12px;
-  padding: 7px 8px 7px 12px;
-  border-radius: var(--radius-banner);
-  background: var(--bad-bg);
-}
-ul {
-  max-height: 160px;
-  overflow: auto;
-}
 li {
   display: flex;
   align-items: center;
@@ -57,9 +47,5 @@ li {
 li span {
   flex: 1;
   min-width: 0;
-  overflow-wrap: anywhere;
-}
-b {
-  font-weight: 600;
 }
 </style>

@@ -3,6 +3,7 @@ import { computed, reactive } from 'vue'
 import { heldRequests, idsOf, withConfirmedId, type OpenId } from '../../../shared/imports/open-ids.ts'
 import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
 import AppButton from '../components/AppButton.vue'
+import NoticeStrip from '../components/NoticeStrip.vue'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 
@@ -29,41 +30,28 @@ function confirm({ name, value: madeUp }: OpenId): void {
 </script>
 
 <template>
-  <section v-if="held.length > 0" :aria-label="t('idList.label')" data-testid="made-up-ids">
-    <p><span class="warn" aria-hidden="true">▲</span> {{ t('idList.title', { n: held.length }) }}</p>
-    <div class="ids">
-      <form v-for="id in idsOf(held)" :key="id.name" @submit.prevent="confirm(id)">
-        <label>
-          <b class="mono truncate" :title="id.name">{{ id.name }}</b>
-          <input
-            :value="typed.get(id.name) ?? id.value"
-            type="text"
-            class="text-box mono"
-            required
-            spellcheck="false"
-            autocomplete="off"
-            @input="typed.set(id.name, ($event.target as HTMLInputElement).value)"
-          />
-        </label>
-        <AppButton type="submit" small>{{ t('idList.use') }}</AppButton>
-        <span class="dim truncate" :title="requestsOf(id.name)">{{ requestsOf(id.name) }}</span>
-      </form>
-    </div>
-  </section>
+  <NoticeStrip v-if="held.length > 0" tone="warn" :label="t('idList.label')" data-testid="made-up-ids">
+    <template #title>{{ t('idList.title', { n: held.length }) }}</template>
+    <form v-for="id in idsOf(held)" :key="id.name" @submit.prevent="confirm(id)">
+      <label>
+        <b class="mono truncate" :title="id.name">{{ id.name }}</b>
+        <input
+          :value="typed.get(id.name) ?? id.value"
+          type="text"
+          class="text-box mono"
+          required
+          spellcheck="false"
+          autocomplete="off"
+          @input="typed.set(id.name, ($event.target as HTMLInputElement).value)"
+        />
+      </label>
+      <AppButton type="submit" small>{{ t('idList.use') }}</AppButton>
+      <span class="dim truncate" :title="requestsOf(id.name)">{{ requestsOf(id.name) }}</span>
+    </form>
+  </NoticeStrip>
 </template>
 
 <style scoped>
-section {
-  flex: none;
-  margin-bottom: 12px;
-  padding: 7px 12px;
-  border-radius: var(--radius-banner);
-  background: var(--warn-bg);
-}
-.ids {
-  max-height: 108px;
-  overflow: auto;
-}
 form,
 label {
   display: flex;
@@ -79,7 +67,6 @@ button {
 }
 b {
   width: 140px;
-  font-weight: 600;
 }
 input {
   width: 200px;

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import type { ProjectView } from '../../../shared/contract/project.ts'
+import NoticeStrip from '../components/NoticeStrip.vue'
 import { useText } from '../locales/use-text.ts'
 
 /** Task files that cannot be read, each with its errors. */
@@ -12,11 +13,11 @@ const onlyLacksSecrets = ({ error }: ProjectView['broken'][number]): boolean =>
 </script>
 
 <template>
-  <section v-if="files.length > 0" class="card" tabindex="0" :aria-label="t('folder.broken', { n: files.length })">
-    <p>
+  <NoticeStrip v-if="files.length > 0" :label="t('folder.broken', { n: files.length })">
+    <template #title>
       <b class="bad">{{ t('folder.broken', { n: files.length }) }}</b>
       <span v-if="!files.every(onlyLacksSecrets)" class="dim">{{ t('folder.brokenHint', { n: files.length }) }}</span>
-    </p>
+    </template>
     <div v-for="{ path, error } in files" :key="path" class="file" data-testid="broken-file">
       <span class="mono">{{ path }}</span>
       <div>
@@ -26,20 +27,12 @@ const onlyLacksSecrets = ({ error }: ProjectView['broken'][number]): boolean =>
         </div>
       </div>
     </div>
-  </section>
+  </NoticeStrip>
 </template>
 
 <style scoped>
-section {
-  flex: none;
-  max-height: 190px;
-  margin-bottom: 8px;
-  padding: 10px 14px;
-  overflow: auto;
-}
 b {
   margin-right: 10px;
-  font-weight: 600;
 }
 .file {
   display: grid;
@@ -47,6 +40,5 @@ b {
   align-items: baseline;
   gap: 14px;
   margin-top: 6px;
-  overflow-wrap: anywhere;
 }
 </style>

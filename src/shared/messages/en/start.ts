@@ -49,6 +49,8 @@ export const start = {
   'madeUp.held': '{n} requests are not sent, because they would change records with made-up ids ({ids}).',
   'madeUp.refused': 'Nothing was sent. The task would change records with made-up ids ({ids}).',
   'madeUp.refuses': 'A run is refused, because it would change records with made-up ids ({ids}).',
+  'madeUp.noNumber': 'A JSON body has this id as a number, so its value would make the body invalid.',
+  'madeUp.giveNumber': 'Give a number without leading zeros, such as 7.',
   'madeUp.give': 'Give or confirm each id: --var {name}=VALUE',
   'start.fixedProperty':
     'The variable {name} of this run does not reach the property of the plan: the import has inserted its value. Run the plan itself, or edit the task and remove the name from imported.fixed.',

@@ -46,6 +46,8 @@ export const start: Record<keyof typeof english, string> = {
   'madeUp.held': '有 {n} 个请求不会发送，因为它们会修改虚构 id（{ids}）对应的记录。',
   'madeUp.refused': '未发送任何请求。该任务会修改虚构 id（{ids}）对应的记录。',
   'madeUp.refuses': '运行会被拒绝，因为它会修改虚构 id（{ids}）对应的记录。',
+  'madeUp.noNumber': '此 id 在 JSON 请求体中是数字，当前的值会使请求体无效。',
+  'madeUp.giveNumber': '请给出不带前导零的数字，例如 7。',
   'madeUp.give': '请给出或确认每个 id：--var {name}=VALUE',
   'start.fixedProperty':
     '本次运行的变量 {name} 未传给测试计划的同名属性：导入时已写入其取值。请直接运行测试计划，或修改任务并从 imported.fixed 中删除该名称。',

@@ -16,7 +16,6 @@ import type { RequestSpec, TaskSpec } from '../task.ts'
 import { holdWarnings } from './hold-schema.ts'
 import { broadcastWarnings } from './socket-schema.ts'
 import { newUserWarnings } from './code-problems.ts'
-import { systemSecrets } from './unreplaced-braces.ts'
 import { msg as expressionMsg } from '../../messages/en/expressions.ts'
 import { loopRowWarnings } from '../users/row-problems.ts'
 import { drawWarnings } from '../users/drawn-uses.ts'
@@ -49,7 +48,6 @@ export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Prob
     ...movedOnceWarnings(spec),
     ...broadcastWarnings(spec),
     ...holdWarnings(spec),
-    ...systemSecrets(spec),
     ...newUserWarnings(spec),
   ]
 }

@@ -5,7 +5,7 @@ import { ONCE, hasVariables, parseTemplate, type KnownNames } from '../expressio
 import { EXPRESSIONS } from '../masking.ts'
 import { isPasswordName, isSecretHeader } from '../secret-names.ts'
 import { secretKindOf } from '../secrets/secret-fields.ts'
-import { isSystemVariable, secretVariableName } from '../secrets/system-variables.ts'
+import { secretVariableName } from '../secrets/system-variables.ts'
 import { mainRequest } from '../steps/main-request.ts'
 import type { TaskSpec } from '../task.ts'
 import { extractedNames } from '../values/expression-variables.ts'
@@ -105,7 +105,7 @@ export function withoutVariables(
 }
 
 /** The texts and the names of fields that have braces. */
-function bracedTexts(spec: TaskSpec): Braced[] {
+function bracedTexts(spec: { steps?: unknown; request?: unknown }): Braced[] {
   const found: Braced[] = []
   const visit = (value: unknown, path: string, isSecret: () => boolean): void => {
     if (typeof value === 'string' ? !hasVariables(value) : typeof value !== 'object') return
@@ -119,7 +119,7 @@ function bracedTexts(spec: TaskSpec): Braced[] {
       }
   }
   // In a task with steps, `request` repeats the first one.
-  visit({ ...spec, ...(spec.steps && { request: undefined }) }, '', () => false)
+  visit({ ...spec, ...(spec.steps !== undefined && { request: undefined }) }, '', () => false)
   return found
 }
 
@@ -132,14 +132,19 @@ function isSecretPlace(holder: unknown, path: string, name: string): boolean {
 /** The name of the field whose value begins here, in a query, a form, JSON or XML. */
 const FIELD_BEFORE = /([\w.[\]-]+)\\?["']?\s*[=:>]\s*\\?["']?$/
 
-/** The secrets whose variables the shell sets too, such as `PWD`. `readTask` refuses those that have its value. */
-export function systemSecrets(spec: TaskSpec): Problem[] {
-  return bracedTexts(spec).flatMap(({ path, text, isSecret }) => {
+/** The secrets that would get a value of the shell. @param ofShell the names in `env` that have one, such as `PWD`. */
+export function systemSecrets(spec: TaskSpec, ofShell: readonly string[]): Problem[] {
+  if (ofShell.length === 0) return []
+  const ofScenarios = Object.entries(spec.scenarios ?? {}).flatMap(([name, scenario]) =>
+    bracedTexts(scenario).map((one) => ({ ...one, path: `${joinPath('scenarios', name)}.${one.path}` })),
+  )
+  const own = bracedTexts(spec.scenarios === undefined ? spec : { ...spec, request: undefined })
+  return [...own, ...ofScenarios].flatMap(({ path, text, isSecret }) => {
     const names = [...text.matchAll(EXPRESSIONS)].flatMap(({ 0: expression, index }) => {
       const field = (): string => FIELD_BEFORE.exec(text.slice(Math.max(0, index - 100), index))?.[1] ?? ''
       const used: string[] = expression.match(/(?<=(?<![\w.-])env\.)\w+/g) ?? []
       return used.filter(
-        (name) => isSystemVariable(name) && (isSecret || isPasswordName(name) || isSecretHeader(field())),
+        (name) => ofShell.includes(name) && (isSecret || isPasswordName(name) || isSecretHeader(field())),
       )
     })
     return [...new Set(names)].map((name) =>
@@ -147,7 +152,6 @@ export function systemSecrets(spec: TaskSpec): Problem[] {
         path,
         msg('warning.systemVariable', { name }),
         msg('warning.renameVariable', { name: secretVariableName(name) }),
-        name,
       ),
     )
   })

@@ -198,7 +198,7 @@ describe('the load of a thread group', () => {
     expect(next.skipped).toEqual([])
     expect((await stepsFor('0')).spec.steps![0]).toMatchObject({ onFailure: 'fail-at-end' })
     expect((await stepsFor('2')).spec).toMatchObject({ thresholds: ['A: errors<=0%'], abortOnFail: true })
-    expect(skippedOf(await stepsFor('6'))).toEqual({ 'A / ResultAction': 'after-error' })
+    expect(skippedOf(await stepsFor('6'))).toEqual({})
   })
 
   it('begins later if thread groups run one after the other', async () => {

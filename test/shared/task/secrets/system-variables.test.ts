@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { importEnvironment } from '../../../../src/main/imports/postman/import-environment.ts'
 import { splitSecrets } from '../../../../src/main/project/task-secrets.ts'
+import { systemSecrets } from '../../../../src/shared/task/schema/unreplaced-braces.ts'
 import { parseTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { secretVariableName } from '../../../../src/shared/task/secrets/system-variables.ts'
 import { imported } from '../../../main/imports/imported.ts'
@@ -62,13 +63,19 @@ test.each([
     ['auth.password'],
     { request: { url }, auth: { type: 'basic', username: '{{env.USER}}', password: '{{env.USER}}' } },
   ],
+  [
+    ['scenarios.a.request.form.p'],
+    {
+      load: undefined,
+      scenarios: { a: { load: { rate: 1, duration: '1s' }, request: { url, form: { p: '{{env.PWD}}' } } } },
+    },
+  ],
   [[], { request: { url: `${url}?by={{env.USER}}&pwd={{env.TASK_PWD}}` } }],
-])('a secret from a variable of the system gives a warning at %j', (paths, task) => {
-  const { ok, warnings } = parseTaskSpec({
+])('a secret from a variable of the system is found at %j', (paths, task) => {
+  const { value } = parseTaskSpec({
     load: { rate: 1, duration: '1s' },
     env: { PWD: 'a', USER: 'b', TASK_PWD: 'c' },
     ...task,
   })
-  const found = warnings.filter(({ messages }) => messages?.['message']?.key === 'warning.systemVariable')
-  expect([ok, found.map(({ path }) => path)]).toEqual([true, paths])
+  expect(systemSecrets(value, ['PWD', 'USER']).map(({ path }) => path)).toEqual(paths)
 })

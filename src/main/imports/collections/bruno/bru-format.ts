@@ -34,7 +34,7 @@ export const BRU_FORMAT: Format = {
   },
   request(written, path) {
     const file = parsed(written, (one) => lang.bruToJsonV2(one))
-    const { method, url, auth, body } = record(file['http'])
+    const { method, url, auth, body } = record(file['http'] ?? file['grpc'])
     const { type } = record(file['meta'])
     const { encodeUrl, timeout, followRedirects, maxRedirects, omitHeaders } = record(file['settings'])
     if (type === 'app') return null

@@ -4,6 +4,7 @@ import { BRUNO_ADAPTER } from '../../../../shared/task/code-modules.ts'
 import { secretVariableName } from '../../../../shared/task/secrets/system-variables.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { isJson } from '../../common/foreign.ts'
+import { noteOtherProtocol } from '../../common/other-protocols.ts'
 import { ImportNotes, refusal } from '../../common/notes.ts'
 import { variableNamesIn, type Credential } from '../../postman/declared.ts'
 import type { RequestNotes } from '../../postman/request-notes.ts'
@@ -117,7 +118,14 @@ function converted(placed: PlacedRequest, { config, scripts, files, notes }: Rea
   const { path, kind, url, method, body } = request
   const step = { name: [...folders, placed].map(({ name }) => name).join(' / '), method }
   if (kind !== 'http' || url.trim() === '') {
-    notes.skip(path, kind === 'websocket' ? kind : kind === 'http' ? 'no-request' : 'not-http')
+    const hasTests = request.assertions.length > 0 || request.scripts.tests !== undefined
+    if (kind === 'http') notes.skip(path, 'no-request')
+    else
+      noteOtherProtocol(
+        path,
+        { isWebSocket: kind === 'websocket', hasTests, call: kind === 'other' ? method : undefined },
+        notes,
+      )
     return []
   }
   const [prompt] = PROMPT.exec(JSON.stringify(convertedRequest(placed, config, new ImportNotes()))) ?? []

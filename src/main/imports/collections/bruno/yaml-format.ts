@@ -159,7 +159,7 @@ function requestOf(file: YamlFile, path: string, type: string): Request {
   return {
     ...levelOf(file, path, request, 'runtime', auth),
     kind: type === 'websocket' ? type : type === 'grpc' ? 'other' : 'http',
-    method: text(method) ?? (type === 'graphql' ? 'POST' : 'GET'),
+    method: text(method) ?? (type === 'graphql' ? 'POST' : type === 'grpc' ? '' : 'GET'),
     url: stringOf(url),
     pathParams: pairsOf(list(params).filter((one) => record(one)['type'] === 'path')),
     body:

@@ -2,6 +2,7 @@ import { posix } from 'node:path'
 import { msg } from '../../../../shared/messages/en/imports.ts'
 import { DOT_HTTP_ADAPTER } from '../../../../shared/task/code-modules.ts'
 import { refusal } from '../../common/notes.ts'
+import { noteOtherProtocol } from '../../common/other-protocols.ts'
 import type { RequestNotes } from '../../postman/request-notes.ts'
 import type { CollectionFiles, CollectionReader } from '../reader.ts'
 import { isExpression, isHttpScript, readHttpDocument, type HttpDocument } from './document.ts'
@@ -94,7 +95,14 @@ class HttpItems {
     const isOff = /^(?:true)?$/.test(settingOf(section, 'disabled') ?? 'false')
     const isOther =
       OTHER_PROTOCOL.test(request?.method ?? '') || /^(?:wss?|grpcs?|mqtts?|amqps?):/i.test(request?.url ?? '')
-    if (isOff || isOther) this.#notes.skip(nameOf(section), isOff ? 'disabled' : 'not-http')
+    if (isOff) this.#notes.skip(nameOf(section), 'disabled')
+    else if (isOther) {
+      const hasTests = section.after.some(
+        (one) => one.kind === 'assertion' || ('text' in one && /\b(?:test|assert)\b/.test(one.text)),
+      )
+      const call = /^grpc/i.test(request!.method || request!.url) ? request!.url : undefined
+      noteOtherProtocol(nameOf(section), { isWebSocket: false, hasTests, call }, this.#notes)
+    }
     return !isOff && !isOther
   }
 

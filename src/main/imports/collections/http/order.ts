@@ -23,7 +23,7 @@ export function sendingOrder(
   const add = (section: Section): void => {
     if (open.has(section) || !isSent(section)) return
     if (order.length > MAX_SECTIONS || open.size > MAX_STEPS)
-      return notes.skip(section.file, 'too-many', { most: MAX_STEPS })
+      return notes.skip({ what: section.file, gap: 'write' }, 'too-many', { most: MAX_STEPS })
     open.add(section)
     for (const { name, value } of section.settings.filter((one) => /^(?:ref|forceRef)$/.test(one.name))) {
       const other = named.get(value)

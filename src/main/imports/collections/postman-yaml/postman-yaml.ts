@@ -1,5 +1,6 @@
 import { msg } from '../../../../shared/messages/en/imports.ts'
 import { accounted, noteUnread } from '../../common/accounting.ts'
+import { noteOtherProtocol } from '../../common/other-protocols.ts'
 import { list, record, text, type Foreign } from '../../common/foreign.ts'
 import { refusal, type ImportNotes } from '../../common/notes.ts'
 import type { CollectionReader } from '../reader.ts'
@@ -113,7 +114,16 @@ function itemOf(node: TreeNode, around: Around): object[] {
     if (protocol !== undefined) notes.skip(place, 'disabled')
     else if (kind === '') notes.skip(place, 'unreadable', { why: 'it has no $kind' })
     else if (/^(?:http|graphql)-request$/.test(kind)) notes.skip(place, 'no-request')
-    else notes.skip(place, kind === 'websocket-request' ? 'websocket' : 'not-http')
+    else {
+      const hasTests = list(fields['scripts']).some((one) =>
+        /\bpm\.(?:test|expect)\b/.test(text(record(one)['code']) ?? ''),
+      )
+      noteOtherProtocol(
+        place,
+        { isWebSocket: kind === 'websocket-request', hasTests, call: text(fields['methodPath']) },
+        notes,
+      )
+    }
     return []
   }
   const request = protocol === 'http' ? httpRequest(fields, place, notes) : graphqlRequest(fields)
