@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { findHeader } from '../../../../shared/task/request/header-name.ts'
 import { PARSE_UTF8, type HtmlSelection, type HttpResponse, type UserContext } from '../../user-context.ts'
-import { textOfInvalid } from '../../body-text.ts'
+import { textOfInvalid, withoutMarks } from '../../body-text.ts'
 import { MAX_BODY_MIB, type ScriptReply, type ScriptRequest } from '../../host.ts'
 import { allowAssignments, DROP_BODY, LazyFields, MAKE_FIELDS_OWN } from '../../lazy-fields.ts'
 import { responseCookies, type ResponseCookie } from './cookies.ts'
@@ -244,7 +244,7 @@ export class Response extends LazyFields implements HttpResponse {
       const reason = this.error !== '' ? this.error : 'it was not read, or the server sent none'
       throw new Error(`${method} needs a body, but ${this.#request.method} ${this.url} has none: ${reason}.`)
     }
-    return typeof body === 'string' ? body : Buffer.from(body).toString()
+    return typeof body === 'string' ? withoutMarks(body) : Buffer.from(body).toString()
   }
 }
 
