@@ -167,7 +167,7 @@ export interface Assignment {
   returned?: { times: number; samples: number }
   /** The node's parts of the rate limits, by name. It has the whole of those that are not listed. */
   limitParts?: Record<string, LimitPart>
-  /** Other nodes may send the run too, so its code must not change shared values. */
+  /** Other nodes may send the run too, now or when they join, so its code must not change shared values. */
   isSpread?: true
   phase: AssignmentPhase
   /** Start of the run by the cluster clock, ms since the epoch; 0 until all nodes are ready. */

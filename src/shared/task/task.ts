@@ -665,8 +665,6 @@ export interface Starter extends Partial<Omit<Sender, 'nodeIds'>> {
   onlyMachine?: string
   /** The scenarios that stay on one node, see `kept-together.ts`. */
   together?: { scenarios: string[]; isForTeardown: boolean }
-  /** Several nodes may send the other scenarios, so their code must not change shared values. */
-  isSpread?: true
 }
 
 /** A run begins only if `count` nodes accept it, apart from the node with the id `startedBy`. */

@@ -19,14 +19,13 @@ export async function starterOf(
   const { scenarios, isForTeardown } = together
   if (isForTeardown && !senders.some(({ id }) => id === nodeId))
     throw new AppError('cannot-start', msg('start.teardownApart'), { hint: msg('start.teardownApart.hint') })
-  const isSpread = senders.length > 1
-  if (isSpread && scenarios.length > 0) {
+  if (senders.length > 1 && scenarios.length > 0) {
     const machine = msg(isForTeardown ? 'start.together.here' : 'start.together.any')
     const names = scenarios.join(', ')
     const ofSteps = names === '' ? msg('start.together', { machine }) : msg('start.together.of', { machine, names })
     warnings.push(problem('', spec.script === undefined ? ofSteps : msg('start.together.users', { names })))
   }
-  return { nodeId, ...(scenarios.length > 0 && { together }), ...(isSpread && { isSpread }) }
+  return { nodeId, ...(scenarios.length > 0 && { together }) }
 }
 
 /** The scenarios of a script that have the same users, if these keep values. Their variables cannot leave a node. */

@@ -346,7 +346,7 @@ export class ActiveRun {
       ...(former.length === 0 ? {} : { former }),
       ...(participant.assignedProgress === undefined ? {} : { users: participant.assignedProgress }),
       ...(participant.returned === undefined ? {} : { returned: participant.returned }),
-      ...(this.#state.starter?.isSpread && !needsHome(this.#state) && { isSpread: true }),
+      ...(this.#state.starter !== undefined && !needsHome(this.#state) && { isSpread: true }),
       startAt,
       ...phaseOf(this.#state, participant),
     }

@@ -61,7 +61,7 @@ describe('a target on 127.0.0.1', () => {
     expect(warnings).toMatchObject([
       { changesResult: true, text: expect.stringMatching(/of w1 do.*--target.*--local/) },
     ])
-    expect(starter).toEqual({ nodeId: 'me', isSpread: true })
+    expect(starter).toEqual({ nodeId: 'me' })
   })
 
   test.each<[string, NodeRow[]]>([
