@@ -5,6 +5,8 @@ const { rawJSON, isRawJSON } = JSON as unknown as {
   isRawJSON(this: void, value: unknown): boolean
 }
 
+export { rawJSON }
+
 /** Whether a text may contain a number that loses digits when it is parsed. */
 export function hasLongNumber(text: string): boolean {
   return /\d{16}|\de\+\d\d/.test(text)

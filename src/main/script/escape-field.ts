@@ -1,11 +1,10 @@
+import { encodeFormField } from '../../shared/task/request/form-text.ts'
 import { originalBytes } from './body-text.ts'
 
 /** URL-encodes the name or value of a form field as k6 does: spaces become `+`. */
 export function escapeField(text: string): string {
   const bytes = originalBytes(text)?.toString('latin1')
-  return (bytes?.replace(/[^\w.~-]/g, escaped) ?? encodeURIComponent(text.toWellFormed()))
-    .replace(/%20/g, '+')
-    .replace(/[!'()*]/g, escaped)
+  return (bytes?.replace(/[^\w.~-]/g, escaped) ?? encodeFormField(text)).replaceAll('%20', '+')
 }
 
 function escaped(byte: string): string {

@@ -1,4 +1,4 @@
-import { isRoundedInteger, parseExactly } from '../../../shared/long-numbers.ts'
+import { isRoundedInteger, parseExactly, rawJSON } from '../../../shared/long-numbers.ts'
 import { ScriptCall } from './script-call.ts'
 
 /** JSON for code. A whole number that a `number` would round, usually an id, is a `BigInt`, and is written with its digits. */
@@ -39,7 +39,6 @@ export function valueOfJson(json: string, keepsTypes: boolean): unknown {
 
 /** Lets `JSON.stringify` write a `BigInt` as a number, in the whole thread. So libraries do it too. */
 export function writeBigIntsAsNumbers(): void {
-  const { rawJSON } = JSON as unknown as { rawJSON(this: void, text: string): object }
   Object.defineProperty(BigInt.prototype, 'toJSON', {
     value(this: bigint): object {
       return rawJSON(String(this))

@@ -1,5 +1,4 @@
 import { createHash, randomBytes } from 'node:crypto'
-import { cached } from './user/cached.ts'
 import type { User } from './user/virtual-user.ts'
 import { withoutSourceSecrets } from '../../../shared/task/secret-sources.ts'
 
@@ -86,7 +85,10 @@ function withheldGuard(withheld: string): EnvWatcher {
   return {
     read(name, user) {
       if (known.size > MAX_CACHED_NAMES) known.clear()
-      if (Object.hasOwn(user.shared.env, name) || !cached(known, name, () => hashes.includes(hashOf(salt, name))))
+      if (
+        Object.hasOwn(user.shared.env, name) ||
+        !known.getOrInsertComputed(name, () => hashes.includes(hashOf(salt, name)))
+      )
         return
       user.abort(
         `The variable ${name} was set when the task was created, but is not part of it. Pass it with -e ${name}=VALUE. In the app, add it under Variables.`,

@@ -4,7 +4,6 @@ import { fileOfUrl } from '../compile/file-url.ts'
 import { createWebCrypto } from '../library/web-crypto.ts'
 import { asJob } from '../waiting/callbacks.ts'
 import { createConsole } from './modules/console.ts'
-import { cached } from './user/cached.ts'
 import type { User } from './user/virtual-user.ts'
 import { envFactory, type EnvSource } from './environment.ts'
 import { decodeText, markLength } from '../../../shared/text-encoding.ts'
@@ -38,8 +37,8 @@ export function globalNames(source: GlobalSource): Readonly<Record<string, Globa
   const buffers = source.data?.buffers ?? new Map<string, ArrayBuffer>()
   const read = (place: string, mode?: string): string | ArrayBuffer =>
     mode === 'b'
-      ? cached(buffers, place, () => new Uint8Array(source.readFile(place)).buffer)
-      : cached(texts, place, () => openedText(source.readFile(place), place))
+      ? buffers.getOrInsertComputed(place, () => new Uint8Array(source.readFile(place)).buffer)
+      : texts.getOrInsertComputed(place, () => openedText(source.readFile(place), place))
   const open = (user: User, file: string, path: string, mode?: string): string | ArrayBuffer => {
     if (user.isStarted) throw new Error('open() can only be used outside of functions.')
     // k6 starts from the module that is being loaded, and has announced a change to the file with the call.
@@ -95,7 +94,7 @@ function ownMath(user: User): Math {
 /** Returns the user's own copy of a built-in object, so that changes to it do not affect other users or the engine. */
 function ownCopy(user: User, builtIn: object, replaced: object = {}): object {
   user.ownBuiltIns ??= new Map()
-  return cached(user.ownBuiltIns, builtIn, () => Object.assign(Object.create(builtIn) as object, replaced))
+  return user.ownBuiltIns.getOrInsertComputed(builtIn, () => Object.assign(Object.create(builtIn) as object, replaced))
 }
 
 /** Resolves a path that the script opens against the file `from`. The result uses `/`. */

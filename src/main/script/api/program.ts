@@ -9,7 +9,6 @@ import { globalNames, resolvePath, type FileWatcher, type GlobalSource } from '.
 import { frozenArray } from './modules/data.ts'
 import { isBuiltInModule, loadModules } from './modules/registry.ts'
 import { withUsualNames } from '../../../shared/task/k6-option-names.ts'
-import { cached } from './user/cached.ts'
 import { httpSettings } from './user/http-settings.ts'
 import { showOnlyScriptInStacks } from './user/script-stacks.ts'
 import { describeError } from './user/script-error.ts'
@@ -164,7 +163,7 @@ function fileReader(file: string, input: ProgramInput): SharedState['readFile'] 
   return (path) => {
     const place = resolvePath(file, path)
     try {
-      return cached(opened, place, () => input.readFile(place))
+      return opened.getOrInsertComputed(place, () => input.readFile(place))
     } catch (error) {
       // A gRPC client tries several folders.
       if (!place.endsWith('.proto')) input.watcher?.lacks(place)
@@ -216,7 +215,7 @@ function stateOf({
   usesPromises = false,
 }: Omit<ProgramInput, 'readFile'>): Omit<SharedState, 'files' | 'modules' | 'readFile' | 'findModule' | 'globalsOf'> {
   const arrays = data?.arrays ?? new Map<string, readonly unknown[]>()
-  for (const [name, json] of Object.entries(sharedArrays)) cached(arrays, name, () => frozenArray(json))
+  for (const [name, json] of Object.entries(sharedArrays)) arrays.getOrInsertComputed(name, () => frozenArray(json))
   const seen = testOptions(options)
   const scenarios = seen.scenarios as Record<string, Record<string, unknown>>
   const scenario = scenarioName({ options, scenario: chosen })

@@ -3,7 +3,7 @@ import { msg } from '../../../shared/messages/en/expressions.ts'
 import { msg as projectMsg } from '../../../shared/messages/en/project.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
 import { parseTemplate } from '../../../shared/task/expressions/template-text.ts'
-import { charsetOfType, contentTypeOf } from '../../../shared/task/request/charset.ts'
+import { charsetNamed, charsetNameIn, contentTypeOf } from '../../../shared/task/request/charset.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { partEncoder, textEncoder, UnwritableText } from '../../content/encode-text.ts'
@@ -33,13 +33,13 @@ function problemsOf(
   type = '',
   encoderOf = textEncoder,
 ): Problem[] {
-  const [, name] = /;\s*charset\s*=\s*["']?([\w.:-]+)/i.exec(type) ?? []
+  const name = charsetNameIn(type)
   const parsed = name === undefined || /^utf-?8$/i.test(name) ? null : parseTemplate(template)
   if (!parsed?.ok) return []
   const text = parsed.parts
     .map((part) => (typeof part === 'string' ? part : (constantOf(part, { vars, env }) ?? '')))
     .join('')
-  if (charsetOfType(type) === null)
+  if (charsetNamed(name) === null)
     return /\P{ASCII}/u.test(text)
       ? [problem(path, msg('charset.unwritable', { name: name! }), msg('charset.sendBytes'))]
       : []

@@ -45,8 +45,13 @@ export function isUtf16({ encoding }: Charset): boolean {
   return encoding.startsWith('utf-16')
 }
 
+/** As it is written, even if it is unknown. */
+export function charsetNameIn(contentType: string): string | undefined {
+  return /;\s*charset\s*=\s*["']?([\w.:-]+)/i.exec(contentType)?.[1]
+}
+
 export function charsetOfType(contentType: string): Charset | null {
-  return charsetNamed(/;\s*charset\s*=\s*["']?([\w.:-]+)/i.exec(contentType)?.[1])
+  return charsetNamed(charsetNameIn(contentType))
 }
 
 /** The charset of an XML declaration. One that could be read as ASCII is not in UTF-16, whatever it says. */

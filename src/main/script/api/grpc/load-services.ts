@@ -3,7 +3,6 @@ import { TranslatableError } from '../../../../shared/errors.ts'
 import { messageOfField } from '../../../../shared/messages/message.ts'
 import { decodeText } from '../../../../shared/text-encoding.ts'
 import type { DescribeProto, ProtoSource } from '../../../proto/read-proto.ts'
-import { cached } from '../user/cached.ts'
 import type { SharedState } from '../user/shared-state.ts'
 import type { User } from '../user/virtual-user.ts'
 import { Services } from './services.ts'
@@ -26,7 +25,7 @@ function loadedBy({ shared }: User): Loaded {
 
 /** Returns the services in a FileDescriptorSet. */
 export function servicesIn(user: User, descriptor: Buffer): Services {
-  return cached(loadedBy(user).services, descriptor.toString('latin1'), () => new Services(descriptor))
+  return loadedBy(user).services.getOrInsertComputed(descriptor.toString('latin1'), () => new Services(descriptor))
 }
 
 /**
@@ -39,7 +38,7 @@ export function loadProtos(
   folders: readonly string[],
   files: readonly string[],
 ): Buffer {
-  return cached(loadedBy(user).descriptors, JSON.stringify([folders, files]), () => {
+  return loadedBy(user).descriptors.getOrInsertComputed(JSON.stringify([folders, files]), () => {
     const sources = files.map((file) => find(user, folders, file))
     const read = describe(sources, (name) => findImport(user, folders, name), '')
     if (!read.ok) throw new TranslatableError(messageOfField(read.problem, 'message'))
@@ -49,7 +48,7 @@ export function loadProtos(
 
 /** Reads a FileDescriptorSet that protoc has written. */
 export function loadProtoset(user: User, file: string): Buffer {
-  return cached(loadedBy(user).descriptors, file, () => Buffer.from(user.readFile(file)))
+  return loadedBy(user).descriptors.getOrInsertComputed(file, () => Buffer.from(user.readFile(file)))
 }
 
 function find(user: User, folders: readonly string[], name: string): ProtoSource {

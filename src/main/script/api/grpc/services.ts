@@ -2,7 +2,6 @@ import { decodeMessage } from '../../../proto/decode-message.ts'
 import { MessageEncoder } from '../../../proto/encode-message.ts'
 import { PREFIX_BYTES, writePrefix } from '../../../proto/grpc-prefix.ts'
 import { readFields, Schema, type Method } from '../../../proto/schema.ts'
-import { cached } from '../user/cached.ts'
 
 /** What `client.load()` returns for each method. The fields are named as in k6. */
 export interface MethodInfo {
@@ -35,8 +34,7 @@ export class Services {
     const info = this.methods.find((method) => method.full_method === path)
     if (info === undefined) return null
     const [, service = '', name = ''] = path.split('/')
-    return cached(
-      this.#callable,
+    return this.#callable.getOrInsertComputed(
       path,
       () => new CallableMethod(path, this.#schema.method(service, name), this.#schema),
     )

@@ -2,7 +2,6 @@ import { SourceMap, type SourceMapPayload } from 'node:module'
 import { posix } from 'node:path'
 import { decode, type SourceMapSegment } from '@jridgewell/sourcemap-codec'
 import type { CompiledModule } from '../../compile/compiled-script.ts'
-import { cached } from './cached.ts'
 
 /** Turns a position in compiled code into `file:line` of the user's source. Null without a source map. From 1. */
 export type FindSource = (file: string, line: number, column: number) => string | null
@@ -34,7 +33,7 @@ export function sourceFinder(modules: readonly CompiledModule[], readFile: (path
       return () => null
     }
   }
-  return (file, line, column) => cached(finders, file, () => load(file))(file, line, column)
+  return (file, line, column) => finders.getOrInsertComputed(file, () => load(file))(file, line, column)
 }
 
 function finderOf({ file, code, edits }: CompiledModule, readFile: (path: string) => Uint8Array): FindSource {
