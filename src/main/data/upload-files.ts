@@ -11,10 +11,26 @@ interface Content {
   bytes: number
 }
 
+const withoutBraces = new Set<string>()
+
 /** Describes a file that is too large to be part of its task. Rejects if it cannot be read. */
 export async function describeUpload(path: string): Promise<UploadSpec> {
-  const { content, bytes } = await contentOf(path)
-  return { path, bytes, hash: content.digest('hex') }
+  let hasBraces = false
+  const { content, bytes } = await contentOf(path, (block) => (hasBraces ||= mayHaveBraces(block)))
+  const hash = content.digest('hex')
+  if (withoutBraces.size >= MAX_HASHES) withoutBraces.clear()
+  if (!hasBraces) withoutBraces.add(hash)
+  return { path, bytes, hash }
+}
+
+/** Whether {@link describeUpload} has seen that a file has no `{{`. It need not be read again to look for variables. */
+export function lacksBraces({ hash }: UploadSpec): boolean {
+  return withoutBraces.has(hash)
+}
+
+/** Also in UTF-16, and across the end of the block. */
+function mayHaveBraces(block: Buffer): boolean {
+  return block.includes('{{') || block.includes('{\0{') || block.includes('{', -2)
 }
 
 /**
@@ -44,10 +60,13 @@ export async function hasContent({ path, bytes, hash }: UploadSpec): Promise<boo
   return false
 }
 
-async function contentOf(path: string): Promise<Content> {
+async function contentOf(path: string, see?: (block: Buffer) => unknown): Promise<Content> {
   const content = createHash('sha256')
   // Large blocks, because each takes a turn of the event loop, in which a scan of a data file can run for a long time.
   const stream = createReadStream(path, { highWaterMark: 1_048_576 })
-  for await (const block of stream) content.update(block as Buffer)
+  for await (const block of stream as AsyncIterable<Buffer>) {
+    content.update(block)
+    see?.(block)
+  }
   return { content, bytes: stream.bytesRead }
 }

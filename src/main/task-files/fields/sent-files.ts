@@ -11,6 +11,7 @@ import type { RequestSpec, TaskSpec, UploadSpec } from '../../../shared/task/tas
 import { extractedNames } from '../../../shared/task/values/expression-variables.ts'
 import { knownNames } from '../../../shared/task/values/template-problems.ts'
 import { encodingOf } from '../../../shared/text-encoding.ts'
+import { lacksBraces } from '../../data/upload-files.ts'
 
 /** Some files are sent as bytes: large ones, those that are no UTF-8, those of parts and those that rows name. */
 
@@ -79,6 +80,7 @@ async function variableIn(
   content: string | UploadSpec,
   isVariable: (braces: string) => boolean,
 ): Promise<string | undefined> {
+  if (typeof content !== 'string' && lacksBraces(content)) return undefined
   const chunks =
     typeof content === 'string'
       ? [Buffer.from(content, 'base64')]
