@@ -34,12 +34,8 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'Add rows, shorten the ramp, or use `iterationsPerUser`.',
   ],
   'users-idle': [
-    'Users started late because their machine did, or used up their part of the iterations or unique rows before the others.',
-    'After a late start, add a `warmup`. Otherwise end the run by a `duration` with enough rows, or use one machine and `--threads 1`.',
-  ],
-  'users-restarted': [
-    'Users of a script lack their [variables of an earlier scenario](scripts.md#virtual-users), because a scenario with a rate had several threads.',
-    'Let each scenario log in by itself, or use `--threads 1`.',
+    'In a cluster, a machine started late, or finished its part of the iterations or unique rows before the others.',
+    'After a late start, add a `warmup`. Otherwise end the run by a `duration` with enough rows, or use machines that are equally fast and near.',
   ],
   'users-added': [
     'A rate needed more users than `preAllocatedVUs`, for which k6 would have dropped iterations.',

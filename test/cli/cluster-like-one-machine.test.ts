@@ -9,10 +9,10 @@ import { until } from '../support/until.ts'
 
 const ON_WORKERS = ['--workers', '2', '--no-local-load']
 
-async function prepare(cluster: ClusterProcesses) {
+async function prepare(cluster: ClusterProcesses, workers = 2) {
   const seen: string[] = []
   const options = { env: { STAMPEDE_ALLOW_SCRIPTS: 'true' }, args: ['--threads', '2'] }
-  await Promise.all(['w1', 'w2'].map((name) => cluster.worker(name, options)))
+  await Promise.all(['w1', 'w2'].slice(0, workers).map((name) => cluster.worker(name, options)))
   return { seen, url: await startSite(({ asked }) => ({ json: seen.push(asked) })) }
 }
 
@@ -146,9 +146,17 @@ test('a teardown sees what the users have changed, or the run is refused before 
   expect([(await start(terminal, task, ['--workers', '2']).ended).code, seen.at(-1)]).toEqual([0, 'GET /close/8'])
 })
 
-test('a change of a shared value that no script shows fails its step', async ({ cluster, terminal }) => {
-  const { seen, url } = await prepare(cluster)
-  const steps = [{ request: { url }, before: "pm[['sha', 'red'].join('')].set('n', 1)" }]
-  const { errors } = summaryOf(await start(terminal, { load: { users: 2, iterationsPerUser: 1 }, steps }).ended)
-  expect([seen, JSON.stringify(errors)]).toEqual([[], expect.stringContaining('other machines would miss this change')])
-})
+test.for([2, 0])(
+  'a change of a shared value that no script shows fails its step with %d workers',
+  async (workers, { cluster, terminal }) => {
+    const { seen, url } = await prepare(cluster, workers)
+    const steps = [{ request: { url }, before: "pm[['sha', 'red'].join('')].set('n', 1)" }]
+    const { errors } = summaryOf(
+      await start(terminal, { load: { users: 2, iterationsPerUser: 1 }, steps }, workers > 0 ? ON_WORKERS : []).ended,
+    )
+    expect([seen, JSON.stringify(errors)]).toEqual([
+      [],
+      expect.stringContaining('other machines would miss this change'),
+    ])
+  },
+)

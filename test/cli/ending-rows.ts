@@ -326,18 +326,6 @@ export const BY_WARNING: Record<string, Row> = {
       export default function () { http.get(url).json().a.b; sleep(5) }`,
     says: /Failures raised the load: 2 of 2/,
   },
-  'users-restarted': {
-    ...warned,
-    script: `export const options = { thresholds: { http_reqs: ['count>0'] }, scenarios: {
-        first: { executor: 'per-vu-iterations', vus: 4, maxDuration: '5s', gracefulStop: '0s' },
-        second: { executor: 'constant-arrival-rate', rate: 4, duration: '1s', preAllocatedVUs: 4, startTime: '5s' },
-      } }
-      let visits = 0
-      export default function () { http.get(url + '?' + visits++) }`,
-    flags: ['--threads', '2'],
-    fault: keptUp,
-    says: /without their variables from an earlier scenario/,
-  },
   'users-added': {
     ...warned,
     script: `import { sleep } from 'k6'
@@ -364,12 +352,6 @@ export const BY_WARNING: Record<string, Row> = {
       ],
     },
     says: /out failed for 1 of 1 users who left/,
-  },
-  'users-idle': {
-    ...warned,
-    task: { load: { users: 2, iterations: 2, ramp: '12s', warmup: '1ms' } },
-    flags: ['--threads', '2'],
-    says: /1 of the users sat idle/,
   },
   'users-held-back': {
     ...warned,

@@ -152,7 +152,10 @@ describe('--max-rate counts requests', () => {
   })
 
   test.for([
-    ['steps at a rate', (url: string) => written({ load: rate, steps: ['a', 'b', 'c', 'd'].map(step(url)) })],
+    [
+      'steps of users',
+      (url: string) => written({ load: { ...users, iterations: 9 }, steps: ['a', 'b', 'c', 'd'].map(step(url)) }),
+    ],
     ['a loop of users', (url: string) => written({ load: users, ...loop(url) })],
     ['code at a rate', (url: string) => written({ load: rate, ...sending(url) })],
     [
@@ -172,5 +175,50 @@ describe('--max-rate counts requests', () => {
     expect(ledger.failed).toBe(0)
     expect(seen.length).toBeGreaterThanOrEqual(20)
     expect(seen.length).toBeLessThanOrEqual(4 + (20 * durationMs) / 1000)
+  })
+
+  test('and refuses a rate whose requests exceed it, before the setup', async () => {
+    const { url, seen } = await serve()
+    const steps = [step(url, { once: 'setup' })('login'), ...['a', 'b'].map(step(url))]
+    const { code, stderr } = await run(written({ load: rate, steps }), '--max-rate', '39')
+    expect([code, seen, stderr]).toEqual([3, [], expect.stringMatching(/needs 40 requests per second.* only 39/)])
+  })
+
+  const once = { users: 1, iterations: 1 }
+  const follows = (url: string) => ({ load: once, transport: { follow: true }, request: { url: `${url}5` } })
+  const getting = (url: string) => `import http from 'k6/http'\nconst get = () => void http.get('${url}5')\n`
+  const inSetup = (url: string, more = {}) => {
+    const { request, ...task } = follows(url)
+    return written({ ...task, steps: [{ once: 'setup', request, ...more }, step(`${url}0`)('a')] })
+  }
+
+  test.for([
+    ['the redirects of a request', (url: string) => written(follows(url))],
+    [
+      'the redirects of a step',
+      (url: string) => written({ ...follows(url), request: undefined, steps: [step(`${url}5`)('a')] }),
+    ],
+    ['the files of a page', (url: string) => written({ load: once, steps: [step(url, { embedded: true })('a')] })],
+    ['the redirects of a script', (url: string) => written(`${getting(url)}export default get`, 'js')],
+    ['a setup', (url: string) => inSetup(url)],
+    ['a setup with code', (url: string) => inSetup(url, { after: "pm.variables.set('a', 1)" })],
+    [
+      'setup()',
+      (url: string) =>
+        written(`${getting(url)}export const setup = get\nexport default () => http.get('${url}0')`, 'js'),
+    ],
+  ] as const)('and spaces %s, outside of the response time', async ([, fileFor]) => {
+    const times: number[] = []
+    const page = [1, 2, 3, 4, 5].map((n) => `<img src="/0?${n}">`).join('')
+    const { url } = await serve(({ path }) => {
+      times.push(performance.now())
+      const hops = Number.parseInt(path.slice(1))
+      return hops > 0 ? [302, '', { location: `/${hops - 1}` }] : [200, page, { 'content-type': 'text/html' }]
+    })
+    const { ledger, responseTime } = summaryOf(await run(fileFor(url), '--max-rate', '2', '--json'))
+    expect([ledger.completed, ledger.failed]).toEqual([1, 0])
+    // The waits take 2.5 s.
+    expect(times[5] - times[0]).toBeGreaterThan(1500)
+    expect(responseTime.max).toBeLessThan(times[5] - times[0] - 500)
   })
 })

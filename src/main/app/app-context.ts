@@ -17,6 +17,7 @@ import type { GatheredLogs } from './request-log/gathered-logs.ts'
 import { BackgroundWork } from './ending.ts'
 import { LateResults } from './stages/late-results.ts'
 import type { RunFiles } from './nodes/run-files.ts'
+import { Limits } from './nodes/limits.ts'
 import { RunStages } from './stages/run-stages.ts'
 import { ScriptStages } from './stages/script-stages.ts'
 import { StepStages } from './stages/step-stages.ts'
@@ -88,6 +89,7 @@ export interface Context {
   background: BackgroundWork
   secrets: SecretStore
   settings: () => Promise<Settings>
+  limits: Limits
   ownRuns: OwnRuns
   /** The tasks to remove when the app closes; null if tasks are kept. */
   temporary: TemporaryTasks | null
@@ -129,7 +131,8 @@ export async function openContext(options: AppOptions): Promise<Context> {
   ]
   const background = new BackgroundWork()
   const onSetup = results.showSetupLog.bind(results)
-  const ofStages = { entry: options.entries.process, requestLog: options.requestLog, onSetup }
+  const limits = await limitsOf(options, backend, settings)
+  const ofStages = { entry: options.entries.process, requestLog: options.requestLog, onSetup, limits }
   const scripts = new ScriptStages({ ...ofStages, allowedHosts, callsSummary: options.callsSummary })
   const steps = new StepStages(allowedHosts, (text) => board.notify('warn', text), ofStages)
   const stages = new RunStages({
@@ -150,6 +153,7 @@ export async function openContext(options: AppOptions): Promise<Context> {
     background,
     secrets,
     settings,
+    limits,
     ownRuns,
     temporary,
     allowedHosts,
@@ -158,6 +162,25 @@ export async function openContext(options: AppOptions): Promise<Context> {
     results,
     files,
   }
+}
+
+async function limitsOf(options: AppOptions, { mode }: Backend, settings: Context['settings']): Promise<Limits> {
+  const limits = new Limits(
+    options.cluster?.node,
+    options.stays === true ? settings : async () => null,
+    (read) => mode === 'redis' && sendsOwnRunsOnly(options, read),
+  )
+  await limits.refresh()
+  return limits
+}
+
+/**
+ * A command leaves when its run ends, so it takes no other. Nor does a console that sends no load. The desktop app does
+ * so if its user wants it. Without a choice, it shares the load only in a cluster that was set up by its address, as such machines always have.
+ */
+function sendsOwnRunsOnly({ stays, host, cluster, carriesLoad }: AppOptions, settings: Settings | null): boolean {
+  if (stays !== true || carriesLoad === false) return true
+  return host === 'desktop' && !(settings?.sharesLoad ?? cluster?.redis?.fromJoinCode !== true)
 }
 
 function temporaryTasksOf({ discardTask }: Backend, { temporaryTasks }: AppOptions): TemporaryTasks | null {

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import { ulid } from 'ulid'
 import type { Summary } from '../../shared/results/summary.ts'
-import type { Api, NodeRow, Settings } from '../../shared/contract/contract.ts'
+import type { Api, NodeRow } from '../../shared/contract/contract.ts'
 import { errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import { texts } from '../../shared/messages/message.ts'
@@ -19,7 +19,6 @@ import { dataDirOf } from '../config/sources.ts'
 import type { NodeNotice } from '../node/common/driver.ts'
 import { DemoTargets } from './demo-targets.ts'
 import { endRuns, endSearches } from './ending.ts'
-import { Limits } from './nodes/limits.ts'
 import { requiringRights } from './nodes/run-rights.ts'
 import { SharedWorkers } from './nodes/shared-workers.ts'
 import type { ScriptStages } from './stages/script-stages.ts'
@@ -83,20 +82,13 @@ export interface ClusterOfRuns {
 /** Puts all parts together. Those that the first request does not need are loaded on demand. */
 export async function createApp(options: AppOptions): Promise<App> {
   const context = await openContext(options)
-  const { hub, board, backend, background } = context
+  const { hub, board, backend, background, limits } = context
   if (options.stays === true) await closeOrphanedRuns(backend, board)
-  const config = options.cluster?.node
-  const limits = new Limits(
-    config,
-    options.stays === true ? context.settings : async () => null,
-    (settings) => backend.mode === 'redis' && sendsOwnRunsOnly(options, settings),
-  )
-  await limits.refresh()
-  const node = await startNodeOf(context, limits)
+  const node = await startNodeOf(context)
   if (options.requiredWorkers !== undefined)
     context.ownRuns.requireWorkers({ count: options.requiredWorkers, startedBy: node.id })
   const demo = new DemoTargets(options.entries.cli, backend.local)
-  const others = options.stays === true ? await followOtherProcesses(context, limits) : null
+  const others = options.stays === true ? await followOtherProcesses(context) : null
   const place = announcingSearches(
     board,
     placement(context, node.id, () => api['node.list']({})),
@@ -156,8 +148,8 @@ function clusterOfRuns({ options, backend, results, stages }: Context, lost: Abo
   }
 }
 
-function startNodeOf(context: Context, limits: Limits): Promise<OwnNode> {
-  const { options, hub, board, backend, allowedHosts, ownRuns } = context
+function startNodeOf(context: Context): Promise<OwnNode> {
+  const { limits, options, hub, board, backend, allowedHosts, ownRuns } = context
   const config = options.cluster?.node
   return startOwnNode(options, {
     backend,
@@ -174,18 +166,18 @@ function startNodeOf(context: Context, limits: Limits): Promise<OwnNode> {
   })
 }
 
-/**
- * A command leaves when its run ends, so it takes no other. Nor does a console that sends no load. The desktop app does
- * so if its user wants it. Without a choice, it shares the load only in a cluster that was set up by its address, as such machines always have.
- */
-function sendsOwnRunsOnly({ stays, host, cluster, carriesLoad }: AppOptions, settings: Settings | null): boolean {
-  if (stays !== true || carriesLoad === false) return true
-  return host === 'desktop' && !(settings?.sharesLoad ?? cluster?.redis?.fromJoinCode !== true)
-}
-
-function placement({ options, backend }: Context, nodeId: string, nodes: () => Promise<NodeRow[]>): ApiParts['place'] {
+function placement(
+  { options, backend, limits }: Context,
+  nodeId: string,
+  nodes: () => Promise<NodeRow[]>,
+): ApiParts['place'] {
   const { address } = backend
-  if (address === null) return (task) => withSocketWarnings(task, ONLY_THIS_MACHINE)
+  if (address === null)
+    return async (task) => {
+      const { maxRate } = limits
+      if (maxRate !== null) (await import('./cluster/rate-check.ts')).requireRateFits(task, [maxRate])
+      return withSocketWarnings(task, ONLY_THIS_MACHINE)
+    }
   const hasJoinCode = options.cluster?.redis?.fromJoinCode === true
   const mayStayHere = hasJoinCode && options.requiredWorkers === undefined
   const isPersonal = !hasJoinCode && (options.stays !== true || options.host === 'desktop')
@@ -283,7 +275,7 @@ function watchSharedWorkers({ hub, board, backend, ownRuns, stages }: Context): 
   return hub.on('node:changed', (rows) => shared.read(rows))
 }
 
-async function followOtherProcesses({ hub, backend }: Context, limits: Limits): Promise<OtherProcesses> {
+async function followOtherProcesses({ hub, backend, limits }: Context): Promise<OtherProcesses> {
   const { OtherProcesses } = await import('./other-processes.ts')
   return new OtherProcesses({ store: backend.local, hub, onChange: () => limits.refresh() })
 }

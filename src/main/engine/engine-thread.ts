@@ -107,7 +107,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
   const requestLog = (hosted.requestLog = await requestLogOf(plan, data, hosted))
   const ticker = tickerOf(plan)
   const findsHosts = spec.transport.follow || hasStepCode(spec) || findsServers(spec)
-  const turns = new RequestTurns(hasScript(spec) || hasSteps(spec))
+  const turns = new RequestTurns(hasScript(spec) || hasSteps(spec) || spec.transport.follow)
   const options: CommonOptions = {
     turns: turns.isOfLane ? turns : undefined,
     maxConnections: plan.maxConnections,
@@ -340,7 +340,6 @@ async function laneForScript(
   if (group !== undefined && !scenarioGroups.has(group)) scenarioGroups.set(group, new ScenarioGroup())
   const recorded = createScriptLane(spec, {
     group: scenarioGroups.get(group),
-    keepsValues: script!.keepsValues,
     requestLimit: plan.requestLimit,
     load,
     share,

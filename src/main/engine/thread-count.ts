@@ -36,13 +36,17 @@ const USERS_IN_HEAP = { task: 20_000, script: 1000 }
 /** So little beyond the full threads gets no further one. */
 const SMALL_EXCESS = 0.01
 
-/** As requested, or as many as the beginning of the load needs, leaving one core free. */
-export function initialThreads(plan: Plan, cores: number): number {
+/**
+ * As requested, or as many as the beginning of the load needs, leaving one core free.
+ * @param keepsValues the users of a script keep values from one iteration to the next.
+ */
+export function initialThreads(plan: Plan, cores: number, keepsValues = false): number {
+  const reuse = reuseOf(plan.load)
+  // A scenario with a rate finds only the users of its own thread, with their variables and connections.
+  const isEnough = plan.threads === 0 && (reuse?.groupUsers ?? 0) <= USERS.pausing
+  if (reuse?.groupHasRate === true && (keepsValues || isEnough)) return 1
   const most = mostThreads(plan)
   if (plan.threads > 0) return Math.min(plan.threads, most)
-  const reuse = reuseOf(plan.load)
-  // A scenario with a rate finds only the users of its own thread.
-  if (reuse?.groupHasRate === true && reuse.groupUsers <= USERS.pausing) return 1
   return Math.max(1, Math.min(Math.floor(cores) - 1, Math.ceil(initialLoad(plan) - SMALL_EXCESS), most))
 }
 

@@ -116,7 +116,7 @@ export class ThreadedRun implements EngineRun {
     this.#cores = machine.cores
     this.lane = lanes.choice
     this.#usedLanes = new UsedLanes(lanes.steps ?? (hasScript(plan.spec) ? [] : null))
-    const threads = initialThreads(plan, machine.cores)
+    const threads = initialThreads(plan, machine.cores, given.script?.keepsValues)
     this.#divide = (share) => sharesOfThreads(plan.load, share, threads)
     const shares = this.#divide(plan.share)
     const parts = [...shares.values()].map((share) => ({ share }))

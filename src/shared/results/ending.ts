@@ -104,7 +104,6 @@ export const WARNING_KINDS = [
   'users-held-back',
   'users-idle',
   'users-not-started',
-  'users-restarted',
   'users-added',
   'load-raised',
   'refresh-refused',

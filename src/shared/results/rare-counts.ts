@@ -32,7 +32,7 @@ export interface RareCounts {
   unstartedUsers?: number
   /** Virtual users that a failure or their code has stopped. */
   stoppedUsers?: number
-  /** Users of a script that lack their variables of an earlier scenario, which ran on another thread or node. */
+  /** Only in results of release 0.5.0: users of a script that lacked their variables of an earlier scenario. */
   restartedUsers?: number
   /** How often a user of a task with `hold` has moved to another node, for which it closes its connections. */
   movedUsers?: number

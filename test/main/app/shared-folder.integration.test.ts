@@ -93,7 +93,7 @@ test('a limit that another console has set applies', async () => {
   const other = await createApp({ entries, dataDir })
   const noticed = new Promise((resolve) => app.on('task:changed', resolve))
   await other.api['settings.set']({ limits: { maxRate: 2 } })
-  const { id } = await other.api['task.create']({ spec: { request: { url }, load: { rate: 20, duration: '1s' } } })
+  const { id } = await other.api['task.create']({ spec: { request: { url }, load: { users: 1, duration: '1s' } } })
   await Promise.all([other.close(), noticed])
   const { runId } = await api['task.start']({ id })
   await vi.waitFor(() => api['run.summary']({ id: runId }), WAIT)

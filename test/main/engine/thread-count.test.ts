@@ -49,6 +49,15 @@ describe('the first threads', () => {
     expect(reusing.map((plan) => initialThreads(plan, 8))).toEqual([6, 6])
     expect(reusing.map(canAddThreads)).toEqual([false, false])
   })
+
+  it('are one if a scenario with a rate has users that keep values from another', () => {
+    const reuse = { offset: 0, count: 900, group: 0, groupUsers: 900, groupHasRate: true, earlier: [] }
+    const numberings = { [OF_SCRIPT]: { counts: [], index: 0, planned: 900, reuse } }
+    const plan = planOf({ users: 900, duration: '1m' }, script(''))
+    const threadsOf = (threads, keepsValues) =>
+      initialThreads({ ...plan, threads, load: { ...plan.load, numberings } }, 8, keepsValues)
+    expect([threadsOf(0, true), threadsOf(4, true), threadsOf(0, false), threadsOf(4, false)]).toEqual([1, 1, 7, 4])
+  })
 })
 
 describe('further threads', () => {

@@ -15,6 +15,7 @@ import { requireNoSecret } from '../../backend/without-secrets.ts'
 import { machineId } from '../../system/machine.ts'
 import { byCapacity, strategies } from '../../node/shares/strategies.ts'
 import { lookUpBriefly } from '../../system/look-up.ts'
+import { requireRateFits } from './rate-check.ts'
 import { withSocketWarnings, type NodeShare } from './socket-check.ts'
 import { starterOf } from './starter.ts'
 
@@ -78,6 +79,10 @@ export async function placed(
     warnings.push(problem('', msg('start.redisHere', { address: starting.address, names: about.names })))
   const chosen = staysHere ? senders.filter(isHere) : senders
   const starter = await starterOf(task.spec, nodeId, chosen, warnings)
+  requireRateFits(
+    { ...task, starter },
+    chosen.map(({ maxRate }) => maxRate),
+  )
   const shares = expectedShares(chosen, master, nodeId)
   const warned = await withSocketWarnings({ ...task, warnings: [...task.warnings, ...warnings] }, shares)
   if (!staysHere) return { ...warned, starter }

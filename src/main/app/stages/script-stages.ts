@@ -41,6 +41,7 @@ export interface ScriptStagesParts {
   /** Public hosts that they may send requests to. */
   allowedHosts: () => Promise<readonly string[]>
   requestLog?: NodeLog | undefined
+  limits?: { readonly maxRate: number | null }
   /** Sees the requests and checks of the functions. */
   listener?: TryListener
   onLog?: ScriptProcessOptions['onLog']
@@ -218,6 +219,7 @@ export class ScriptStages {
         name,
         argument,
         allowedHosts: await allowedHosts(),
+        maxRate: this.#parts.limits?.maxRate,
         requestLog: log?.settings,
         isWatched: listener !== undefined,
         isFollowed: this.#callsAny(STAGES.slice(STAGES.indexOf(name) + 1), spec.script),

@@ -47,6 +47,7 @@ export interface StepStagesOptions {
   /** Sees all steps, with the log of their code, which is then not printed. */
   listener?: (executed: ExecutedStage) => void
   requestLog?: NodeLog | undefined
+  limits?: { readonly maxRate: number | null }
   /** Receives what the code of a setup has logged. */
   onSetup?: (runId: string, log: WithLog) => void
   /** For Try once, whose iterations change it too. A run has its own. */
@@ -246,11 +247,21 @@ export class StepStages {
     const { runId, seed, scenario = null } = part
     const { entry, listener, requestLog, inspection } = this.#options
     const allowedHosts = await this.#allowedHosts()
+    const maxRate = this.#options.limits?.maxRate
     const log = requestLog?.target({ run: runId, scenario, stage })
     if (entry === undefined || !hasStepCode(spec))
-      return (await import('../../engine/try/try-once.ts')).executeOnce(spec, allowedHosts, seed, log)
+      return (await import('../../engine/try/try-once.ts')).executeOnce(spec, allowedHosts, seed, {
+        logTo: log,
+        maxRate,
+      })
     const { onceInProcess } = await import('../../engine/once-process.ts')
-    const given = { seed, requestLog: log?.settings, summary: await readSummary?.(), printsLog: listener === undefined }
+    const given = {
+      seed,
+      maxRate,
+      requestLog: log?.settings,
+      summary: await readSummary?.(),
+      printsLog: listener === undefined,
+    }
     return onceInProcess(entry, { spec, allowedHosts, stage: given }, { onRequests: log?.write, inspection })
   }
 }

@@ -284,26 +284,49 @@ function singleStep(request: CompiledRequest, maxBodyBytes: number): CompiledSte
   }
 }
 
+/** The due time decides where an exchange is counted. So a wait for `--max-rate` is taken from the later times instead. */
 function asExchanges(sink: LaneSink, server: string): IterationSink {
   const describe = (n: number, { target, message, serverTiming }: Iteration['details']): void =>
     sink.detailsOf?.(n)?.set(target, message, serverTiming)
   return {
     wantsContent: ({ n }, status) => sink.wantsContent(status, n),
-    sent: ({ dueAt, sentAt: before, n, redirect }, sentAt, bytes) =>
+    sent: ({ dueAt, sentAt: before, n, redirect, waitedMs }, sentAt, bytes) =>
       before === 0
-        ? sink.sent(dueAt, sentAt, bytes, n)
+        ? sink.sent(dueAt, sentAt - waitedMs, bytes, n)
         : sink.redirected?.(bytes, redirect === null ? server : originText(redirect)),
     resent: ({ dueAt, n }, bytes, challenge) => sink.resent?.(dueAt, bytes, n, challenge),
     judge: () => null,
-    responded: ({ dueAt, sentAt, stepHeadAt, n, details }, { status, bytesReceived, head, body }, now) => {
+    responded: (
+      { dueAt, stepSentAt, stepHeadAt, n, details, waitedMs },
+      { status, bytesReceived, head, body },
+      now,
+    ) => {
       describe(n, details)
-      sink.done(dueAt, sentAt, stepHeadAt, now, status, bytesReceived, head, body, n)
+      sink.done(
+        dueAt,
+        stepSentAt - waitedMs,
+        stepHeadAt - waitedMs,
+        now - waitedMs,
+        status,
+        bytesReceived,
+        head,
+        body,
+        n,
+      )
     },
-    stepEnded: ({ dueAt, sentAt, failure, received, n, details, redirect }, now) => {
+    stepEnded: ({ dueAt, stepSentAt, failure, received, n, details, redirect, waitedMs }, now) => {
       if (redirect !== null) sink.redirectsEnded?.(dueAt, server, originText(redirect) + redirect.path, n)
       if (failure === null) return
       describe(n, details)
-      sink.failed(dueAt, sentAt, now, failure.kind, failure.message, received, n)
+      sink.failed(
+        dueAt,
+        stepSentAt && stepSentAt - waitedMs,
+        now - waitedMs,
+        failure.kind,
+        failure.message,
+        received,
+        n,
+      )
     },
     ended: () => {},
     cancelled: ({ dueAt, sentAt, n }) => sink.cancelled(dueAt, sentAt, n),

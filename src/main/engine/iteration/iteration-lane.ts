@@ -271,7 +271,7 @@ export class IterationLane implements Lane {
       },
       newRequest: () => this.#freeParallel.pop() ?? this.#newIteration(iterations),
       send: (lane, file, now) =>
-        options.maySend?.(now) === false ? this.#cancelOrDrop(file) : this.#sendOn(lane, file),
+        options.maySend?.(now) === false ? this.#cancelOrDrop(file) : this.#sendInTurn(lane, file),
       release: (file) => this.#freeRequest(file),
       pageOver: (page, now) => this.#stepOver(page, now),
       cancel: (page) => this.#cancelOrDrop(page),
@@ -453,7 +453,7 @@ export class IterationLane implements Lane {
     const waiter = (waitedMs: number): boolean => {
       if (this.#inLine.get(iteration) !== waiter) return false
       this.#inLine.delete(iteration)
-      iteration.stepDueAt += waitedMs
+      iteration.leaveOut(waitedMs)
       const mayGoOn = !this.#closed && !this.#mustStop(iteration, (this.#parts.timers ?? SYSTEM_TIMERS).now())
       if (mayGoOn) this.#sendOn(lane, iteration)
       else this.#cancelOrDrop(iteration)
@@ -542,11 +542,11 @@ export class IterationLane implements Lane {
   #freed(now: number): void {
     const iteration = this.#over.pop()
     if (iteration === undefined) return
-    const { redirect, step } = iteration
+    const { redirect } = iteration
     if (iteration.failure !== null || redirect === null || redirect === iteration.request)
       this.#exchangeOver(iteration, now)
     else if (this.#closed) this.#cancelOrDrop(iteration)
-    else this.#sendOn(this.#laneTo(redirect, step, true), iteration)
+    else this.#sendTo(redirect, iteration)
   }
 
   #exchangeOver(iteration: Iteration, now: number): void {

@@ -187,6 +187,8 @@ export class Iteration {
   /** When the first request of the step was sent; 0: not yet. */
   stepSentAt = 0
   stepHeadAt = 0
+  /** How long the step has waited for `--max-rate`. For a file, also the files whose place it has taken. */
+  waitedMs = 0
   /** Status of the step's response; 0: none yet. */
   stepStatus = 0
   failure: StepFailure | null = null
@@ -368,11 +370,19 @@ export class Iteration {
     return this.failure
   }
 
+  /** Takes a wait for `--max-rate` out of the times of the step. */
+  leaveOut(waitedMs: number): void {
+    this.waitedMs += waitedMs
+    this.stepDueAt += waitedMs
+    if (this.stepSentAt > 0) this.stepSentAt += waitedMs
+    if (this.stepHeadAt > 0) this.stepHeadAt += waitedMs
+  }
+
   beginStep(dueAt: number): void {
     this.details.clear()
     this.stepDueAt = dueAt
     this.stepSentAt = 0
-    this.stepHeadAt = 0
+    this.stepHeadAt = this.waitedMs = 0
     this.stepStatus = 0
     this.received = 0
     this.failure = null

@@ -22,6 +22,8 @@ export class PageLoad {
   open = 0
   /** All files are loaded, or the iteration was cancelled. */
   isOver = false
+  /** When the latest file would have ended without the waits for `--max-rate`; 0 until one has ended. */
+  endedAt = 0
   readonly #known = new Set<string>()
 
   /** Adds the files that the page has not loaded yet. @param from the request whose response names them. */

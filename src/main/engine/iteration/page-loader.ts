@@ -57,8 +57,8 @@ export class PageLoader {
     return load.waiting.length === 0 ? null : load
   }
 
-  /** Sends as many requests as are allowed at the same time. */
-  loadNext(page: Iteration, now: number): void {
+  /** Sends as many requests as are allowed at the same time. @param waitedMs of the file that has just ended. */
+  loadNext(page: Iteration, now: number, waitedMs = 0): void {
     const { embeddedIn, laneTo, newRequest, send, pageOver } = this.#parts
     const load = page.loading!
     const { parallel } = embeddedIn(page.step)!
@@ -70,10 +70,12 @@ export class PageLoader {
       const request = newRequest()
       request.join(page, page, file)
       request.beginStep(now)
+      request.waitedMs = waitedMs
       send(laneTo(file.request), request, now)
     }
     if (load.isOver || load.open > 0) return
     load.isOver = true
+    if (load.endedAt > 0) page.leaveOut(now - load.endedAt)
     pageOver(page, now)
   }
 
@@ -98,7 +100,7 @@ export class PageLoader {
   /** A file is loaded or has failed, and its connection is free. */
   ended(file: Iteration, now: number): void {
     const { sink, embeddedIn, release } = this.#parts
-    const { whole, failure } = file
+    const { whole, failure, waitedMs } = file
     const { load, request } = file.file!
     const page = whole!
     const refused = refusedHost(failure)
@@ -107,6 +109,7 @@ export class PageLoader {
     if (refused === null || file.stepSentAt > 0) sink.fileEnded?.(file, now)
     if (!load.isOver) {
       load.open--
+      load.endedAt = Math.max(load.endedAt, now - waitedMs)
       if (failure !== null && refused === null && page.failure === null && !embeddedIn(page.step)!.ignoresFailures) {
         const problem = msg('page.fileFailed', { file: nameOf(request), problem: failure.message })
         page.failure = { ...failure, message: problem, hasNoResponse: false }
@@ -114,7 +117,7 @@ export class PageLoader {
       }
     }
     release(file)
-    if (!load.isOver) this.loadNext(page, now)
+    if (!load.isOver) this.loadNext(page, now, waitedMs)
   }
 
   /** The request for a file was cancelled or dropped. Cancels the whole iteration. */

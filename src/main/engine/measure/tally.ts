@@ -52,7 +52,6 @@ export class LiveTally {
   skippedSteps = 0
   unstartedUsers = 0
   stoppedUsers = 0
-  restartedUsers = 0
   movedUsers = 0
   unplannedUsers = 0
   pausesSkipped = 0
@@ -186,7 +185,7 @@ export class LiveTally {
   #clear(): void {
     this.planned = this.started = this.dropped = this.completed = this.failed = this.cancelled = 0
     this.failedAtEnd = this.emptyIterations = this.skippedSteps = this.refusals = this.retries = this.movedUsers = 0
-    this.restartedUsers = this.unplannedUsers = this.refreshes = this.refusedRefreshes = this.challenges = 0
+    this.unplannedUsers = this.refreshes = this.refusedRefreshes = this.challenges = 0
     this.rateLimits = undefined
     this.punctualUsers = this.lateUsers = this.unsentAtEnd = this.cutShort = 0
     this.stoppedUsers = 0

@@ -10,8 +10,8 @@ const MAX_BACKLOG_MS = 1000
 type Waiter = (waitedMs: number) => boolean
 
 /**
- * Keeps the requests of a thread within the `--max-rate` of its node. Lanes of steps and scripts take a turn before each
- * request. Other requests, such as redirects and the files of a page, are paid for afterwards: they delay the next ones.
+ * Keeps the requests of a thread within the `--max-rate` of its node. Lanes take a turn before each request.
+ * One that a connection repeats at once, to answer a challenge or because it was closed, delays the next ones instead.
  */
 export class RequestTurns {
   /** Is called when nobody waits any more. */
@@ -113,6 +113,14 @@ export class RequestTurns {
     this.#timers.clear(this.#timer)
     if (this.#limit !== null) this.#timer = this.#timers.set(this.#release, (this.#turnAt ?? 0) - this.#timers.now())
   }
+}
+
+/** The turns for a setup or a teardown, which has the whole rate of its node. */
+export function turnsOfStage(maxRate: number | null = null): RequestTurns | undefined {
+  if (maxRate === null) return undefined
+  const turns = new RequestTurns(true)
+  turns.share(new RequestLimit().setRate(maxRate).buffer)
+  return turns
 }
 
 function catchingUp(): bigint {

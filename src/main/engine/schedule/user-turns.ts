@@ -77,6 +77,7 @@ export class UserTurns {
     if (this.#isCounting) return
     this.#queue = this.#current()
     this.#isCounting = true
+    this.#ofNode?.startCounting()
     this.#beginTurn()
   }
 

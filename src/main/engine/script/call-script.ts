@@ -14,6 +14,7 @@ import type { NeededModule } from '../../script/load/required-modules.ts'
 import { programOf } from '../../script/load/script-program.ts'
 import { mayReachFor } from '../request/destination.ts'
 import { scrubberOf, scrubberOfScript, type Scrub } from '../request/scrubber.ts'
+import { turnsOfStage } from '../schedule/request-turns.ts'
 import { createScriptLane } from './create-script-lane.ts'
 import { never } from './script-user.ts'
 import { withoutScenarioTags } from './threshold-metrics.ts'
@@ -110,6 +111,8 @@ export interface ScriptCall {
   /** Public hosts that it may send requests to. */
   allowedHosts: readonly string[]
   requestLog?: LogSettings | undefined
+  /** The `--max-rate` of the node. */
+  maxRate?: number | null | undefined
 }
 
 /** What `setup()` or `teardown()` of a script has measured. */
@@ -130,7 +133,7 @@ export interface CalledScript extends CallEnd {
 
 /** Calls an exported function once. Returns null if the script does not export it. */
 export async function callScript(
-  { spec, name, argument, allowedHosts, requestLog: settings }: ScriptCall,
+  { spec, name, argument, allowedHosts, requestLog: settings, maxRate }: ScriptCall,
   write: ScriptHost['log'],
   writeRequests: WriteLines = () => {},
   wrap = (host: ScriptHost): ScriptHost => host,
@@ -148,6 +151,7 @@ export async function callScript(
     return program.call(name, host, argument)
   }
   const requestLog = settings && new RequestLog({ settings, write: writeRequests }, scrubberOf(spec))
+  const turns = turnsOfStage(maxRate)
   const ended = Promise.withResolvers<CallEnd>()
   const { lane, recorder } = createScriptLane(outsideOfScenario(spec), {
     load: { model: 'closed', connections: 1, durationMs: null, requests: 1, warmupMs: 0 },
@@ -159,6 +163,7 @@ export async function callScript(
       keepAlive: spec.transport.keepAlive,
       connectsPerTurn: CONNECTIONS,
       tracer: tracerOf(spec),
+      turns,
     },
     mayReach: mayReachFor(spec, allowedHosts),
     log,
@@ -183,6 +188,7 @@ export async function callScript(
     return { ...withPlainValue(name, withoutSecrets(end, scrub)), results }
   } finally {
     clearInterval(timer)
+    turns?.close()
     lane.close()
     requestLog?.close()
   }

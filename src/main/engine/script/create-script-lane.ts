@@ -21,7 +21,7 @@ import type { MayReach } from '../transport/common/lane.ts'
 
 export interface RecordedScriptParts extends Pick<
   ScriptLaneParts,
-  'options' | 'mayReach' | 'createUser' | 'resumeUser' | 'group' | 'keepsValues' | 'log' | 'timers' | 'watcher'
+  'options' | 'mayReach' | 'createUser' | 'resumeUser' | 'group' | 'log' | 'timers' | 'watcher'
 > {
   load: LoadPlan
   share: Share

@@ -20,8 +20,6 @@ export class KeptUser<Host = unknown> {
   readonly connections = new UserConnections()
   /** Null until it opens the first one. */
   channels: Set<KeptChannel> | null = null
-  /** The indexes of the scenarios that have had this user on this thread. */
-  scenarios: readonly number[] = []
   #claims = 0
 
   get isGone(): boolean {
@@ -29,9 +27,8 @@ export class KeptUser<Host = unknown> {
   }
 
   /** Keeps the user until the scenario calls {@link release}. */
-  claim(scenario: number): this {
+  claim(): this {
     this.#claims++
-    this.scenarios = this.scenarios.concat(scenario)
     return this
   }
 

@@ -1,4 +1,4 @@
-import type { UserNumbering, UserReuse } from '../../../shared/task/load/user-numbering.ts'
+import type { UserReuse } from '../../../shared/task/load/user-numbering.ts'
 import { KeptUser } from './kept-user.ts'
 import { ScriptRequests, type ScriptRequestSink, type ScriptRequestsParts } from './script-requests.ts'
 import { usersOwnConnections } from './script-targets.ts'
@@ -62,15 +62,6 @@ export class ScenarioGroup {
       noteLane: (lane) => members.forEach((_, { options }) => options.noteLane?.(lane)),
     }
   }
-}
-
-/** Whether an earlier scenario has had this user on another thread or node, so that its variables are not here. */
-export function wasElsewhere({ id, kept }: ScriptUser, { reuse }: UserNumbering): boolean {
-  return (
-    reuse !== undefined &&
-    id <= reuse.count &&
-    earlierOf(id, reuse).some(({ index }) => !kept.scenarios.includes(index))
-  )
 }
 
 /** As in k6, a scenario begins with the users that others have used least. Unplanned ones come last. */

@@ -16,7 +16,7 @@ import { inBackground } from './in-background.ts'
 import { gracefulRampDownMs } from '../../../shared/task/load/script-load.ts'
 import { UserPool, type UserPlan } from '../schedule/user-pool.ts'
 import { KeptUser } from './kept-user.ts'
-import { rankOf, wasElsewhere, type ScenarioGroup } from './scenario-group.ts'
+import { rankOf, type ScenarioGroup } from './scenario-group.ts'
 import { RampDown } from './ramp-down.ts'
 import { ScriptNetwork } from './script-network.ts'
 import type { UserNumbering } from '../../../shared/task/load/user-numbering.ts'
@@ -34,8 +34,6 @@ export interface ScriptLaneParts extends Pick<
   /** Both are set if other scenarios have the same users. */
   group?: ScenarioGroup | undefined
   numbering?: UserNumbering | undefined
-  /** False if users lose nothing when they begin anew. */
-  keepsValues?: boolean | undefined
   /** Minimum duration of an iteration. If it ends sooner, its virtual user waits for the rest of this time. */
   minIterationMs: number
   requestLimit: RequestLimit | null
@@ -188,16 +186,14 @@ export class ScriptLane implements Lane {
 
   /** Only the users that are created before the start serve several scenarios. */
   #newUser(id: number): ScriptUser {
-    const { reuse, index = 0 } = this.#parts.numbering ?? {}
+    const reuse = this.#parts.numbering?.reuse
     const known = reuse !== undefined && id <= reuse.count ? this.#parts.group?.userOf(reuse.offset + id) : undefined
-    return new ScriptUser(id, this.#services, (known ?? new KeptUser<ScriptUser>()).claim(index))
+    return new ScriptUser(id, this.#services, (known ?? new KeptUser<ScriptUser>()).claim())
   }
 
   /** Counts the users that begin in another way than in k6. */
   #countNew(user: ScriptUser): void {
-    const { numbering, userPlan, keepsValues = true } = this.#parts
-    if (keepsValues && numbering !== undefined && wasElsewhere(user, numbering)) user.tally.restartedUsers++
-    if (this.users.isUnplanned(user) && !userPlan.load.isSearch) user.tally.unplannedUsers++
+    if (this.users.isUnplanned(user) && !this.#parts.userPlan.load.isSearch) user.tally.unplannedUsers++
   }
 
   /** Executes the init code, or takes the program over from its previous host. */
@@ -277,11 +273,10 @@ export class ScriptLane implements Lane {
     if (user.sockets !== null) for (const socket of user.sockets) socket.abandon()
   }
 
-  /** The wait for `--max-rate` is a pause too. A redirect does not wait, because it is part of a response time. */
+  /** The wait for `--max-rate` is a pause too. */
   #send(user: ScriptUser, request: ScriptRequest): Promise<ScriptReply> {
     const { turns } = this.#parts.options
-    if (turns === undefined || request.spentMs !== undefined || request.flaw !== undefined || turns.take())
-      return this.#sendNow(user, request)
+    if (turns === undefined || request.flaw !== undefined || turns.take()) return this.#sendNow(user, request)
     return new Promise((resolve) =>
       turns.wait((waitedMs) => {
         if (!user.isActive || user.isCancelled) return false

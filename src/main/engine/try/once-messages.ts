@@ -17,6 +17,7 @@ export interface OnceCall {
   /** Only for a setup or teardown, see `executeOnce`. Otherwise an iteration is tried. */
   stage?: {
     seed: number
+    maxRate?: number | null | undefined
     requestLog: LogSettings | undefined
     /** The result of the run, for its teardown. */
     summary: Summary | undefined

@@ -34,9 +34,9 @@ export async function answerOnce(call: OnceCall, send: Send): Promise<void> {
 
 async function execute({ spec, allowedHosts, stage, items }: OnceCall, send: Send): Promise<ExecutedOnce> {
   if (stage === undefined) return { ...(await tryOnce(spec, allowedHosts, items)), secrets: [] }
-  const { seed, requestLog: settings, summary, printsLog } = stage
+  const { seed, maxRate, requestLog: settings, summary, printsLog } = stage
   const logTo = settings && { settings, write: (lines: string) => send({ type: 'requests', lines }) }
   const piped = pipedLog(scrubberOf(spec), () => undefined)
   const log: CodeLog = (level, text) => piped(level, text, 'console')
-  return executeOnce(spec, allowedHosts, seed, logTo, { summary, log: printsLog ? log : undefined })
+  return executeOnce(spec, allowedHosts, seed, { logTo, maxRate, code: { summary, log: printsLog ? log : undefined } })
 }

@@ -29,6 +29,7 @@ import { shownValues, valuesOfRows } from './shown-values.ts'
 import { added, judgeChecks, shownGrpcStatus, shownResponseBody, PAGE_BYTES } from './try-report.ts'
 import type { IterationOptions } from '../iteration/iteration-lane.ts'
 import type { LogTarget } from '../measure/log/request-log.ts'
+import { turnsOfStage } from '../schedule/request-turns.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
 import { rowsPerIteration } from '../../../shared/task/steps/loop-rows.ts'
 import { countersIn, MAX_LOOP_LIMIT } from '../../../shared/task/steps/flow.ts'
@@ -52,6 +53,13 @@ interface Values {
   /** See `trySteps`. */
   items?: TriedItems
   iterations?: Iterations
+}
+
+interface StageParts {
+  logTo?: LogTarget | undefined
+  code?: CodeOfStage
+  /** The `--max-rate` of the node. */
+  maxRate?: number | null | undefined
 }
 
 /** The result of the iteration. */
@@ -94,15 +102,15 @@ export async function executeOnce(
   spec: TaskSpec,
   allowedHosts: readonly string[],
   seed: number = randomInt(2 ** 32),
-  logTo?: LogTarget,
-  code?: CodeOfStage,
+  { logTo, code, maxRate }: StageParts = {},
 ): Promise<ExecutedOnce> {
   const { vars = {}, env = {} } = spec
   const { token, data: rows } = await valuesFor(spec, undefined, logTo)
   const { data } = withDrawn(spec, { vars, env, seed, data: rows })
   const tokens = [token]
   const log = logTo && (await import('../threads/thread-log.ts')).openThreadLog(logTo, spec, data, () => tokens)
-  const result = await attempt(spec, { token, data }, allowedHosts, log?.steps, code).finally(() => log?.close())
+  const ofLane = { watch: log?.steps, turns: turnsOfStage(maxRate) }
+  const result = await attempt(spec, { token, data }, allowedHosts, ofLane, code).finally(() => log?.close())
   return { ...result, secrets: [token, ...secretsOfRows(spec, data, FIRST), ...secretsOfShared(result.shared)] }
 }
 
@@ -145,7 +153,7 @@ async function attempt(
   given: TaskSpec,
   { token, data, items, iterations }: Values,
   allowedHosts: readonly string[],
-  watch?: IterationOptions['watch'],
+  ofLane: Pick<IterationOptions, 'watch' | 'turns'> = {},
   code?: CodeOfStage,
 ): Promise<Omit<ExecutedOnce, 'secrets'>> {
   const [mayReach, mayStillReach] = [mayReachFor(given, allowedHosts), mayStillReachFor(allowedHosts)]
@@ -155,7 +163,7 @@ async function attempt(
       spec,
       data,
       token,
-      { mayReach, mayStillReach, mayLoadFrom: mayLoadFor(given, allowedHosts), watch },
+      { mayReach, mayStillReach, mayLoadFrom: mayLoadFor(given, allowedHosts), ...ofLane },
       code,
       items,
       iterations,

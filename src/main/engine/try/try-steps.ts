@@ -58,7 +58,7 @@ export async function trySteps(
   spec: TaskSpec & { steps: StepSpec[] },
   data: ValueSources['data'],
   token: string,
-  guards: Pick<IterationOptions, 'mayReach' | 'mayStillReach' | 'mayLoadFrom' | 'watch'>,
+  guards: Pick<IterationOptions, 'mayReach' | 'mayStillReach' | 'mayLoadFrom' | 'watch' | 'turns'>,
   stage?: CodeOfStage,
   items?: TriedItems,
   { count, pauseMs = 0, signal, userPlan }: Iterations = { count: 1 },

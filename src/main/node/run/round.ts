@@ -2,7 +2,7 @@ import type { NodeInfo, Share } from '../../../shared/cluster/cluster.ts'
 import { iterationRequests } from '../../../shared/task/workload/iteration-requests.ts'
 import { isMeantFor } from '../../../shared/cluster/load-nodes.ts'
 import { isCounted, userCount } from '../../../shared/cluster/user-progress.ts'
-import { instantOf, peakRate, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
+import { peakDuring, peakOf } from '../../../shared/task/load/peak-rates.ts'
 import type { Rebalance } from '../common/driver.ts'
 import { bootKey, type Boot } from '../common/process.ts'
 import { leadTimes, type LeadTimes } from '../common/run-times.ts'
@@ -193,15 +193,4 @@ export class Round {
     this.#rates.set(key, rates)
     return rates
   }
-}
-
-/** Returns the highest rate of the scenario `load` while the scenario `other` is also sending. */
-function peakDuring(load: LoadPlan, other: LoadPlan, fromMs: number): number {
-  if (load.model === 'closed' || other.model === 'closed') return peakOf(load, fromMs)
-  const beginsMs = instantOf(other.profile, other.profile.phase ?? 0.5)
-  return peakRate(load.profile, Math.max(fromMs, beginsMs), profileDuration(other.profile))
-}
-
-function peakOf(load: LoadPlan, fromMs: number): number {
-  return load.model === 'closed' ? 0 : peakRate(load.profile, fromMs)
 }

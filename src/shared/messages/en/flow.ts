@@ -104,14 +104,12 @@ export const flow = {
   'users.startedLate':
     'The load was about {part} lower than planned: {n} of the users started up to {time} late, because their machine learned of the start late.',
   'users.ranOutEarly':
-    'The load was about {part} lower than planned: {n} of the users sat idle for up to {time}, because they had used up their part of the iterations or unique rows before the others. On one machine, --threads 1 lets all users share them.',
+    'The load was about {part} lower than planned: {n} of the users sat idle for up to {time}, because their machine had finished its part of the iterations or unique rows before the other machines.',
   'leave.inFlow': 'The step {name} runs when a user leaves, so it cannot be part of the flow.',
   'leave.repeated':
     'The step {name} logs out in each iteration, but each user logs in only once. Its later iterations have no session.',
   'leave.useOnce': 'Give the step "once: leave", and remove it from the flow. It then runs when the user leaves.',
   'leave.failed': 'The step {name} failed for {n} of {users} users who left. They may still be logged in.',
-  'users.restarted':
-    'Users who began without their variables from an earlier scenario: {n}. That scenario had them on another thread. To keep the variables, as k6 does, use --threads 1.',
   'users.unplanned':
     'The rate needed {n} more than the users in preAllocatedVUs. k6 drops an iteration for each user that it adds; here these iterations ran. Raise preAllocatedVUs. Added users can have higher __VU numbers than in k6.',
   'users.heldBack':

@@ -105,6 +105,11 @@ export const start = {
   'start.teardownApart':
     'The teardown reads shared values that users change, so this machine has to send their load, but it sends none.',
   'start.teardownApart.hint': 'Leave out --no-local-load, or resume this machine.',
+  'start.aboveMaxRate.ofMachine':
+    'The planned load needs {needed} requests per second, but its machine may send only {limit} (--max-rate).',
+  'start.aboveMaxRate.ofCluster':
+    'The planned load needs {needed} requests per second, but the machines together may send only {limit} (--max-rate).',
+  'start.aboveMaxRate.hint': 'Lower the rate of the task, or raise that limit.',
   'start.noNodeHere': 'This machine cannot send the load alone, because its node is drained or not connected.',
   'start.thresholdOfRate': 'This threshold is left out, because virtual users have no target rate.',
   'start.staysHere':

@@ -59,11 +59,7 @@ export const runWording: Wording = {
     en: [/(?<=; ).*/, 'set “Threads” to {threads} in “Settings”'],
     'zh-CN': [/(?<=；).*/, '可在“设置”中把“线程数”设为 {threads}'],
   }),
-  ...withAdvice(['users.ranOutEarly', 'users.restarted'], {
-    en: ['--threads 1', 'the value 1 for “Threads” in “Settings”'],
-    'zh-CN': [/(?:可用|使用) --threads 1 /, '把“设置”中的“线程数”设为 1，以此'],
-  }),
-  ...withAdvice(['users.heldBack'], {
+  ...withAdvice(['users.heldBack', 'start.aboveMaxRate.ofMachine', 'start.aboveMaxRate.ofCluster'], {
     en: ['--max-rate', '“Maximum rate” in its settings'],
     'zh-CN': ['--max-rate', '其设置中的“最高速率”'],
   }),

@@ -92,13 +92,11 @@ export const flow: Record<keyof typeof english, string> = {
   'users.rowsUsedUp': '{users}个用户中有{n}个从未启动，因为其他用户已用完不可重复的数据行。',
   'users.startedLate': '负载比计划低约{part}：{n}个用户最多晚启动了{time}，因为其所在机器较晚才收到开始指令。',
   'users.ranOutEarly':
-    '负载比计划低约{part}：{n}个用户最多空闲了{time}，因为他们先于其他用户用完了分到的迭代次数或不可重复的数据行。在单台机器上，可用 --threads 1 让所有用户共用。',
+    '负载比计划低约{part}：{n}个用户最多空闲了{time}，因为其所在机器先于其他机器用完了分到的迭代次数或不可重复的数据行。',
   'leave.inFlow': '步骤 {name} 在用户离开时执行，因此不能放在流程中。',
   'leave.repeated': '步骤 {name} 在每次迭代中都会退出登录，但每个用户只登录一次，因此之后的迭代没有会话。',
   'leave.useOnce': '请为该步骤设置 "once: leave"，并将它从流程中移除。它会在用户离开时执行。',
   'leave.failed': '离开的{users}个用户中有{n}个在步骤 {name} 失败，他们可能仍处于登录状态。',
-  'users.restarted':
-    '有{n}个用户开始时没有先前场景中的变量，因为该场景在另一个线程上运行这些用户。要像 k6 那样保留变量，请使用 --threads 1 运行。',
   'users.unplanned':
     '该速率所需的用户比 preAllocatedVUs 多{n}个。k6 每增加一个用户就丢弃一次迭代，而这里执行了这些迭代。请提高 preAllocatedVUs。新增用户的 __VU 可能比在 k6 中更大。',
   'users.heldBack':

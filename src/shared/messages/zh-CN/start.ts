@@ -97,6 +97,11 @@ export const start: Record<keyof typeof english, string> = {
   'start.together.here': '本机（其清理会读取这些值）',
   'start.teardownApart': '清理会读取用户更改的共享值，因此必须由本机发送这些用户的负载，但本机不发送负载。',
   'start.teardownApart.hint': '请去掉 --no-local-load，或恢复本机。',
+  'start.aboveMaxRate.ofMachine':
+    '计划的负载需要每秒 {needed} 个请求，但其所在机器最多只能发送 {limit} 个（--max-rate）。',
+  'start.aboveMaxRate.ofCluster':
+    '计划的负载需要每秒 {needed} 个请求，但所有机器合计最多只能发送 {limit} 个（--max-rate）。',
+  'start.aboveMaxRate.hint': '请降低任务的速率，或提高该上限。',
   'start.noNodeHere': '本机的节点已排空或未连接，因此无法单独发送负载。',
   'start.thresholdOfRate': '虚拟用户没有目标速率，因此此通过标准被略去。',
   'start.staysHere':

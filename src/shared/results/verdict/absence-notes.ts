@@ -7,7 +7,7 @@ import type { MeasuredRun } from '../counting/measured-run.ts'
 import { warning } from './decide-ending.ts'
 import { SIGNIFICANT_SHARE } from './verdict.ts'
 
-/** The limits are parts of the planned time of all users. Threads differ in speed, so one always runs out a bit early. */
+/** The limits are parts of the planned time of all users. Machines differ in speed, so one always runs out a bit early. */
 const RULES = [
   { cause: 'late-start', key: 'users.startedLate', remarkAbove: 0, warnAbove: SIGNIFICANT_SHARE },
   { cause: 'used-up', key: 'users.ranOutEarly', remarkAbove: SIGNIFICANT_SHARE / 2, warnAbove: 2 * SIGNIFICANT_SHARE },

@@ -45,11 +45,6 @@ export function lateForMoment({ spec, results: { requests } }: Ended): Message |
   return msg('moment.late', { n: count(lateUsers), all: count(all) })
 }
 
-export function restartedUsers({ spec, results: { requests } }: Ended): Message | null {
-  if (spec.scenarios !== undefined || requests.restartedUsers === undefined) return null
-  return msg('users.restarted', { n: count(requests.restartedUsers) })
-}
-
 /** k6 drops an iteration for each user that it adds. That matters if they are many, or if a threshold counts them. */
 export function unplannedUsers({ spec, results: { requests, ledger } }: Ended): Message | null {
   const { unplannedUsers: users } = requests

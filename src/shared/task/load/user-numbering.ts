@@ -29,5 +29,5 @@ export interface UserReuse extends NumberRange {
   group: number
   groupUsers: number
   groupHasRate: boolean
-  earlier: (NumberRange & { index: number })[]
+  earlier: NumberRange[]
 }

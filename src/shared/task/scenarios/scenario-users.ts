@@ -109,7 +109,7 @@ export function scriptUsers(scenario: Scenario): number {
 export function userReuse(scenarios: readonly TaskSpec[], index: number): UserReuse | undefined {
   if (!scenarios.every(hasExecutor)) return undefined
   if (new Set(scenarios.map(({ transport }) => JSON.stringify(transport))).size > 1) return undefined
-  const all = userOffsets(scenarios).map((offset, i) => ({ ...usersOf(scenarios[i]!), offset, index: i }))
+  const all = userOffsets(scenarios).map((offset, i) => ({ ...usersOf(scenarios[i]!), offset }))
   const own = all[index]!
   const linkedTo = (one: typeof own): typeof all =>
     all.filter((other) => overlap(one.offset, one.initial, other.offset, other.initial) > 0)
@@ -125,7 +125,7 @@ export function userReuse(scenarios: readonly TaskSpec[], index: number): UserRe
     groupHasRate: [...group].some(({ hasRate }) => hasRate),
     earlier: linkedTo(own)
       .filter(({ fromMs }) => fromMs < own.fromMs)
-      .map((one) => ({ index: one.index, offset: one.offset, count: one.initial })),
+      .map((one) => ({ offset: one.offset, count: one.initial })),
   }
 }
 

@@ -70,9 +70,29 @@ describe('the threads of a node', () => {
     )
   })
 
-  it('count their own iterations after a warm-up', () => {
-    const { threads } = threadsOf(compileLoad({ connections: 3, requests: 9, warmup: '1s' }), WHOLE)
-    expect(threads.map((turns) => rest(turns).length)).toEqual([3, 3, 3])
+  /** One thread sends `before` iterations in the warm-up. The others have not noticed its end yet. */
+  function warmedUp(plain, share, before, counter) {
+    const parts = counter === undefined ? [share] : subdivide(share, 3)
+    const threads = parts.map((part) => new UserTurns({ ...plain, warmupMs: 1000 }, part, Infinity, counter))
+    const warmup = Array.from({ length: before }, () => threads[0].next())
+    threads[0].startCounting()
+    return { parts, threads, warmup }
+  }
+
+  it('share the iterations that follow a warm-up, also if the share changes meanwhile', async () => {
+    await fc.assert(
+      fc.property(loads, shares, fc.nat(50), takers, fc.boolean(), (load, share, before, order, changes) => {
+        const { parts, threads, warmup } = warmedUp(load, share, before, newNodeCounter(share))
+        expect(threads[1].next()).toBe(0)
+        for (const turns of threads) turns.startCounting()
+        const first = order.map((i) => threads[i].next()).filter((n) => n > 0)
+        if (changes) threads[0].setShare(parts[0])
+        const numbers = [...warmup, ...first, ...(changes ? threads.flatMap(rest) : rest(threads[2]))]
+        const alone = warmedUp(load, share, before, undefined)
+        const expected = [...alone.warmup, ...rest(alone.threads[0])]
+        expect(numbers.sort((a, b) => a - b)).toEqual(expected.sort((a, b) => a - b))
+      }),
+    )
   })
 })
 

@@ -27,7 +27,7 @@ test('a scenario gets the users of another only after its gracefulStop', () => {
       1,
     )
   expect(reuseAt('89s')).toBeUndefined()
-  expect(reuseAt('90s')).toMatchObject({ offset: 0, groupUsers: 3, earlier: [{ index: 0, offset: 0, count: 2 }] })
+  expect(reuseAt('90s')).toMatchObject({ offset: 0, groupUsers: 3, earlier: [{ offset: 0, count: 2 }] })
 })
 
 test('pre-allocated users come first, then those up to maxVUs, then those of a raised load', () => {

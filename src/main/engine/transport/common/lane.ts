@@ -177,7 +177,7 @@ export interface LaneOptions {
    * waits is `dropped`. By default sending is allowed.
    */
   maySend?: (now: number) => boolean
-  /** For the lanes of steps and scripts: the turns that `--max-rate` gives to their requests. */
+  /** For the lanes of steps, scripts and redirects: the turns that `--max-rate` gives to their requests. */
   turns?: RequestTurns | undefined
   /** The sink executes code between a response and the next request, so the time of that response is out of date. */
   executesCode?: boolean
