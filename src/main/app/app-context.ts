@@ -130,8 +130,7 @@ export async function openContext(options: AppOptions): Promise<Context> {
     ...(await settings()).allowedHosts,
   ]
   const background = new BackgroundWork()
-  const onSetup = results.showSetupLog.bind(results)
-  const limits = await limitsOf(options, backend, settings)
+  const [onSetup, limits] = [results.showSetupLog.bind(results), await limitsOf(options, backend, settings)]
   const ofStages = { entry: options.entries.process, requestLog: options.requestLog, onSetup, limits }
   const scripts = new ScriptStages({ ...ofStages, allowedHosts, callsSummary: options.callsSummary })
   const steps = new StepStages(allowedHosts, (text) => board.notify('warn', text), ofStages)
