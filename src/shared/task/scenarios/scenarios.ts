@@ -4,6 +4,7 @@ import { valuesOfAuth } from '../values/used-values.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
 import { dataForScenario } from '../stored/large-texts.ts'
 import type { ScenarioSpec, TaskSpec } from '../task.ts'
+import type { NamedWorkload, Workload } from '../workload.ts'
 import { withoutMonitors } from './without-monitors.ts'
 import { fieldOwner } from '../expressions/field-names.ts'
 import { mergedHeaders } from '../request/header-name.ts'
@@ -20,7 +21,7 @@ export function hasScenarios(spec: TaskSpec): spec is TaskSpec & { scenarios: Re
  * Converts each scenario to an ordinary task, including the fields that it inherits. Unlike ordinary tasks, these can
  * have `load.after` and `load.startAfter`. Returns an empty list for a task without scenarios.
  */
-export function scenarioTasks(whole: TaskSpec): { name: string; spec: TaskSpec }[] {
+export function scenarioTasks(whole: TaskSpec): NamedWorkload[] {
   const { scenarios = {}, data, ...task } = withoutMonitors(whole)
   const logsIn = (scenario: ScenarioSpec): boolean => providesAuth(scenario, task)
   // Like the steps before a login, scenarios without one do not send its token.
@@ -38,8 +39,8 @@ export function scenarioTasks(whole: TaskSpec): { name: string; spec: TaskSpec }
 }
 
 /** The scenarios of a task, or else the task itself with an empty name. */
-export function workloadsIn(spec: TaskSpec): { name: string; spec: TaskSpec }[] {
-  return hasScenarios(spec) ? scenarioTasks(spec) : [{ name: '', spec }]
+export function workloadsIn(spec: TaskSpec): NamedWorkload[] {
+  return hasScenarios(spec) ? scenarioTasks(spec) : [{ name: '', spec: spec as Workload }]
 }
 
 /** Whether a scenario extracts a value that the authentication of its task needs, or has code that may set it. */
@@ -52,7 +53,7 @@ export function providesAuth(scenario: ScenarioSpec, task: Pick<TaskSpec, 'auth'
   return isExtracted || needed.some((name) => declared.includes(name) || settableBy(whole)(name))
 }
 
-function scenarioTask(task: TaskSpec, name: string, { script, auth, ...own }: ScenarioSpec): TaskSpec {
+function scenarioTask(task: TaskSpec, name: string, { script, auth, ...own }: ScenarioSpec): Workload {
   return {
     ...withOwnAuth(task, auth),
     ...own,
@@ -75,7 +76,7 @@ function scenarioTask(task: TaskSpec, name: string, { script, auth, ...own }: Sc
             ...merged('env', task.script.env, script?.env),
           },
         }),
-  }
+  } as Workload
 }
 
 /** Values of the task and of the scenario; those of the scenario replace others of the same name. */
