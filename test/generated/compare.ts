@@ -105,12 +105,12 @@ function compareCounts({ aggregate }: Measured, { counts, planned, requests }: I
   const { completed, failed, cancelled, dropped } = aggregate.ledger()
   same('completed, failed and cancelled', [completed, failed, cancelled], [counts.iterations, counts.failed, 0])
   if (planned !== undefined) same('completed and dropped', completed + dropped, planned)
-  same('requests', aggregate.sent().requests, requests.length)
+  same('requests', aggregate.figures.sent().requests, requests.length)
   for (const name of ['relogins', 'refreshes', 'refusedRefreshes', 'retries'] as const)
-    same(name, aggregate.sent()[name] ?? 0, counts[name])
-  const { put = 0, taken = 0, givenUp = 0, stillWaiting = 0 } = aggregate.sent().queues?.[0] ?? {}
+    same(name, aggregate.figures.sent()[name] ?? 0, counts[name])
+  const { put = 0, taken = 0, givenUp = 0, stillWaiting = 0 } = aggregate.figures.sent().queues?.[0] ?? {}
   same('queue', { put, taken, withoutValue: givenUp + stillWaiting }, countsOfQueue(counts.passed))
-  const executed = aggregate.steps().filter((part) => part.requests > 0)
+  const executed = aggregate.figures.steps().filter((part) => part.requests > 0)
   const parts = executed.map((part) => [part.name, { requests: part.requests, failed: part.failed }])
   same('steps and transactions', Object.fromEntries(parts), counts.parts)
   const tooShort = executed.filter(({ name, responseTime }) => (responseTime.max ?? 0) < (counts.pausedMs[name] ?? 0))
@@ -118,7 +118,7 @@ function compareCounts({ aggregate }: Measured, { counts, planned, requests }: I
   const statuses: Record<number, number> = {}
   for (const { status } of requests.map(({ answer }) => answer))
     if (![0, 302, 307].includes(status)) statuses[status] = (statuses[status] ?? 0) + 1
-  same('statuses', aggregate.statusCodes(), statuses)
+  same('statuses', aggregate.figures.statusCodes(), statuses)
 }
 
 /** The log knows the number of each user and the server its row, so this also checks `mode: user`. */

@@ -63,7 +63,7 @@ describe.for(SEEDS)('generated task %i', (seed) => {
     server.requests.length = 0
     const [{ aggregate }] = await runGenerated(sharingEngine(), writtenTask(task) as never, seed, 1)
     const { completed, failed } = aggregate.ledger()
-    const steps = aggregate.steps().map(({ name, requests, failed }) => ({ name, requests, failed }))
+    const steps = aggregate.figures.steps().map(({ name, requests, failed }) => ({ name, requests, failed }))
     return { sent: server.requests.map((wire) => wire.replace(ADDED, '')).sort(), completed, failed, steps }
   }
 

@@ -1,6 +1,7 @@
 import { createEngine } from '../../src/main/engine/engine.ts'
 import type { LaneChoice } from '../../src/main/engine/transport/common/lane-choice.ts'
 import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
+import type { RunFigures } from '../../src/shared/results/counting/run-figures.ts'
 import { steadyNow } from '../../src/shared/clock.ts'
 import type { Sample } from '../../src/shared/results/sample.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
@@ -21,7 +22,7 @@ export async function runFlow(
     threads = 1,
     stop,
   }: { threads?: number; stop?: { atMs: number; graceMs: number; after?: (run: Prepared) => Promise<unknown> } } = {},
-): Promise<{ aggregate: RunAggregate; lane: LaneChoice; samples: Sample[] }> {
+): Promise<{ aggregate: RunFigures; lane: LaneChoice; samples: Sample[]; saved: () => string }> {
   const secure = JSON.stringify(task).includes('"https://')
   const spec = requireTaskSpec({
     ...task,
@@ -50,5 +51,5 @@ export async function runFlow(
   }
   if (stop !== undefined) aggregate.stop(stoppedAt)
   aggregate.end(samples.length * 1000)
-  return { aggregate, lane: run.lane, samples }
+  return { aggregate: aggregate.figures, lane: run.lane, samples, saved: () => aggregate.serialize() }
 }

@@ -5,6 +5,7 @@ import { RequestTurns } from '../../src/main/engine/schedule/request-turns.ts'
 import { ThreadRun } from '../../src/main/engine/threads/thread-run.ts'
 import type { IterationEnd, IterationNumbers, ScriptHost, ScriptRequest } from '../../src/main/script/host.ts'
 import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
+import type { RunFigures } from '../../src/shared/results/counting/run-figures.ts'
 import type { Sample, UserProgress } from '../../src/shared/results/sample.ts'
 import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
@@ -55,7 +56,7 @@ export async function runScript(
   load: object,
   iterate: Iterate,
   options: ScriptRunOptions = {},
-): Promise<{ aggregate: RunAggregate; ids: number[]; logs: string[] }> {
+): Promise<{ aggregate: RunFigures; ids: number[]; logs: string[] }> {
   useRunningClock()
   const spec = requireTaskSpec({
     load,
@@ -120,7 +121,7 @@ export async function runScript(
   options.started?.(run)
   await ended.promise
   aggregate.end(aggregate.atMs)
-  return { aggregate, ids, logs }
+  return { aggregate: aggregate.figures, ids, logs }
 }
 
 const VITALS = { windowMs: 1000, cpuPercent: 10, busyPercent: 20, loopLagMs: 0, latenessMs: 0 }

@@ -96,7 +96,7 @@ export class HealthRanges {
 }
 
 /** The same for all ranges in which one node had the same problem. */
-export function causeKey({ node, kind, paused }: Pick<HealthRange, 'node' | 'kind' | 'paused'>): string {
+function causeKey({ node, kind, paused }: Pick<HealthRange, 'node' | 'kind' | 'paused'>): string {
   return `${paused === true ? 'paused' : kind} ${node}`
 }
 
@@ -126,4 +126,15 @@ export function coveredMs(ranges: readonly HealthRange[], fromMs: number, toMs: 
     reached = Math.max(reached, to)
   }
   return covered
+}
+
+/** Merges the generator problems of all scenarios, ordered by their start. Overlapping duplicates become one range. */
+export function mergeHealth(scenarios: readonly HealthRange[][]): HealthRange[] {
+  const merged: HealthRange[] = []
+  for (const range of scenarios.flat().sort((a, b) => a.atMs - b.atMs)) {
+    const last = merged.findLast((earlier) => causeKey(earlier) === causeKey(range))
+    if (last === undefined || last.untilMs < range.atMs) merged.push({ ...range })
+    else last.untilMs = Math.max(last.untilMs, range.untilMs)
+  }
+  return merged
 }

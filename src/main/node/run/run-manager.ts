@@ -288,7 +288,7 @@ export class RunManager implements ScenarioRun {
   #checkThresholds(): boolean {
     const { spec, stoppedBy } = this.run.state.run
     if (stoppedBy !== undefined) return true
-    const failing = mayAbort(spec) ? this.aggregate.failingThreshold : null
+    const failing = mayAbort(spec) ? this.aggregate.figures.failingThreshold : null
     if (failing !== null) this.run.failThreshold(failing)
     return failing !== null
   }
@@ -297,7 +297,7 @@ export class RunManager implements ScenarioRun {
   #checkErrorLimit(): boolean {
     const { aggregate } = this.#results
     const limit = this.#errorLimit
-    const errorRate = limit === Infinity ? null : aggregate.recentErrorRate()
+    const errorRate = limit === Infinity ? null : aggregate.figures.recentErrorRate()
     if (errorRate === null || errorRate <= limit) return false
     if (!this.#hasEvent('error-limit')) this.run.reportErrorLimit(aggregate.atMs, errorRate, limit)
     return true

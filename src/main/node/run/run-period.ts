@@ -57,7 +57,7 @@ export class RunPeriod {
     const { aggregate, fromMs, number } = this
     const { atMs } = aggregate
     if (atMs === (this.view?.summary.run.durationMs ?? 0)) return
-    const errorRate = aggregate.recentErrorRate() ?? 0
+    const errorRate = aggregate.figures.recentErrorRate() ?? 0
     if (errorRate > errorLimit && this.#events.length === 0)
       this.#events.push({ atMs, kind: 'error-limit', detail: { errorRate, limit: errorLimit } })
     const events = [...eventsSince(meta.events, fromMs), ...this.#events]
@@ -93,7 +93,7 @@ export class WholePeriod {
       { ...meta, run, events: eventsSince(meta.events, fromMs), points: [] },
       scenarios.map(({ scenario: name, period }) => ({ name, summary: period!.view!.summary })),
     )
-    return { number, fromMs, summary, limits: reached(this.#results.holdingLimits()) }
+    return { number, fromMs, summary, limits: reached(this.#results.figures.holdingLimits()) }
   }
 }
 

@@ -150,7 +150,7 @@ export class WholeRun {
     const due = this.#waiting.filter((run) => run.state.run.spec.load.after!.every(hasEnded) && isSynced(run))
     if (due.length === 0 || this.task?.status === 'pending-stop') return
     // The last second of a scenario is not closed yet for the whole run, so its thresholds have not seen it.
-    if (this.mustStop(stoppingThreshold(this.#run.spec, this.#results, true))) return
+    if (this.mustStop(stoppingThreshold(this.#run.spec, this.#results.figures, true))) return
     const leadMs = Math.max(...due.map(({ state }) => round.leadTimes(state).commandMs))
     for (const run of due) run.startHeld(round.now, leadMs)
   }
@@ -182,7 +182,8 @@ export class WholeRun {
     const { spec, stoppedBy } = this.#run
     if (stoppedBy !== undefined || this.#scenarios.some(({ summary }) => summary?.status === 'failed')) return true
     if (this.#waiting.length > 0 && this.#scenarios.some(wasCutShort)) return true
-    const failing = mayAbort(spec) && !(SEARCH_TAG in spec.tags) ? (failingNow ?? this.#results.failingThreshold) : null
+    const failing =
+      mayAbort(spec) && !(SEARCH_TAG in spec.tags) ? (failingNow ?? this.#results.figures.failingThreshold) : null
     if (failing !== null) this.#run = { ...this.#run, stoppedBy: failing }
     return failing !== null
   }
@@ -194,7 +195,7 @@ export class WholeRun {
 
   /** The points that {@link end} needs. */
   history(): Promise<Point[]> {
-    return this.#commits.history(this.#results.atMs)
+    return this.#commits.history(this.#results.figures.atMs)
   }
 
   /** Ends the run. What is committed and stored afterwards is final. */
@@ -313,7 +314,7 @@ function wasCutShort({ aggregate, summary, view }: ScenarioRun): boolean {
   return (
     summary?.status === 'aborted' ||
     aggregate.scriptFailure?.endsRun === true ||
-    (mayAbort(view.run.spec) && aggregate.failingThreshold !== null) ||
+    (mayAbort(view.run.spec) && aggregate.figures.failingThreshold !== null) ||
     // Nodes that have finished their part of this scenario can still execute the next one.
     view.events.some(
       ({ kind, detail }) => kind === 'error-limit' || (kind === 'stop-requested' && detail['cause'] !== 'no-node-left'),

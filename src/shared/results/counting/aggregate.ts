@@ -1,70 +1,38 @@
 import { sumOfLimits } from '../limit-counts.ts'
 import { mayStay } from '../../task/steps/hold.ts'
-import type { RareCounts } from '../rare-counts.ts'
 import { msg } from '../../messages/en/results.ts'
 import { bytesFromJson } from '../../bytes-json.ts'
-import type { RunTotals } from '../run.ts'
 import { parseDuration } from '../../duration.ts'
 import { ErrorGroups } from './error-groups.ts'
 import { AppError } from '../../errors.ts'
 import { statMs } from './figures.ts'
 import { namedInThresholds } from './found-names.ts'
 import { roundedRate } from '../../format.ts'
-import { GeneratorDelay, type HeldBack, type SavedDelay } from './generator-delay.ts'
+import { GeneratorDelay, type SavedDelay } from './generator-delay.ts'
 import { healthEvent, HealthRanges, type HealthRange } from '../health-ranges.ts'
-import { readCells, type Histogram } from '../histogram.ts'
-import { isShortOfTarget, ITERATION_DURATION, requestsPerSecond } from './iterations.ts'
+import { readCells } from '../histogram.ts'
+import { ITERATION_DURATION } from './iterations.ts'
 import { profileDuration, type LoadPlan } from '../../task/load/load.ts'
 import { JsonText } from '../../changes/change.ts'
 import { LoadComparison, type SavedComparison } from './load-comparison.ts'
-import type { MeasuredRun } from './measured-run.ts'
+import type { Measurement, Sums } from './measurement.ts'
+import { RunFigures, type MeasuredRun } from './run-figures.ts'
 import { addSample, ledgerOf, newNodeTotal, type NodeTotal } from './node-total.ts'
-import { timesOf, type MergedSecond, type SavedSecond, OpenSeconds } from './open-second.ts'
-import { percentileGrid } from './percentile-grid.ts'
-import { errorRateOf, recentTotals } from './recent-totals.ts'
-import {
-  achievedRate,
-  begunRate,
-  dueRate,
-  isRateUnknown,
-  plannedRate,
-  sendingEndMs,
-  sendingMsOf,
-  targetRate,
-  type RateBasis,
-} from '../../task/load/run-rates.ts'
+import { type MergedSecond, type SavedSecond, OpenSeconds } from './open-second.ts'
+import { RECENT_SECONDS } from './recent-totals.ts'
+import { plannedRate, sendingEndMs, type RateBasis } from '../../task/load/run-rates.ts'
 import type { Sample, ScriptFailure } from '../sample.ts'
 import { ReachedLimits, type HoldingLimits, type SavedLimits } from './reached-limits.ts'
 import { sampleWithoutRepeats } from './repeated-requests.ts'
-import { metricResult } from './metric-results.ts'
-import type {
-  ErrorGroup,
-  Ledger,
-  MetricResult,
-  Point,
-  RunEvent,
-  StepResult,
-  Summary,
-  ThresholdResult,
-} from '../summary.ts'
+import type { ErrorGroup, Ledger, Point, RunEvent, Summary } from '../summary.ts'
 import { checkLabels, hasScript, iterationSpec, maxRequests } from '../../task/steps/steps.ts'
 import { hasStepCode } from '../../task/code.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { defaultChecksOf } from './check-share.ts'
 import { CodeResults } from './code-results.ts'
-import { foundParts, measuredParts, NO_STEP, type MeasuredPart } from './measured-parts.ts'
-import { TallyTotal, TIMES, type SavedTotal, type TimeName } from './tally-total.ts'
-import type { ThresholdFigures } from '../../task/thresholds/threshold.ts'
-import { figuresOfStep } from './status-results.ts'
-import { stoppingThreshold } from './threshold-stop.ts'
-import { endedRequestsIn, figuresOf, ThresholdWatch } from './threshold-watch.ts'
-import {
-  timedChecks,
-  delayOfPercentiles,
-  withoutDelay,
-  type TimedCheck,
-  type PercentileDelays,
-} from './without-delay.ts'
+import { foundParts, measuredParts, type MeasuredPart } from './measured-parts.ts'
+import { TallyTotal, TIMES, type SavedTotal } from './tally-total.ts'
+import { timedChecks, type TimedCheck } from './without-delay.ts'
 import { durationTrend } from '../../task/load/duration-trend.ts'
 import { answeredIn } from './answers.ts'
 import {
@@ -77,30 +45,9 @@ import {
 } from './run-gauges.ts'
 import { logFrom, mergeLogs, type WithLog } from '../run-log.ts'
 import { mergeServers, type WithServers } from '../../environments/reached-servers.ts'
-import { ShownRates, type RunRates } from './shown-rates.ts'
 import { recentFailures, type RecentFailures } from './recent-failures.ts'
 import { absencesAfter, NO_ABSENCES, type Absences } from './absent-users.ts'
-import { hasFailedUnsent } from './unsent-run.ts'
-import { heldOfRun, noneHeldNow } from './held-points.ts'
-import { OpenConnections, type SavedConnections } from './open-connections.ts'
-import { failureRate } from '../failed-requests.ts'
-
-const RECENT_SECONDS = 5
-/** During a run, this many iterations can be in progress by chance, without the target falling behind. */
-const FEW_ITERATIONS = 5
-
-/** The measurements of a run, see {@link RunAggregate.measured}. They must not be changed. */
-export interface Measured {
-  total: TallyTotal
-  delay: GeneratorDelay
-  /** The steps and transactions, in the order of `total.steps`. */
-  parts: readonly MeasuredPart[]
-  /** Maximum number of requests of one iteration. */
-  maxRequests: number
-  timedChecks: readonly TimedCheck[]
-  basis: RateBasis
-  figures: ThresholdFigures
-}
+import { OpenConnections, type HeldInWarmup, type SavedConnections } from './open-connections.ts'
 
 /** The saved state, as written by {@link RunAggregate.serialize}. The load is stored separately. */
 interface Saved extends SavedComparison, SavedGauges, SavedLimits, WithLog, WithServers {
@@ -125,17 +72,19 @@ interface Saved extends SavedComparison, SavedGauges, SavedLimits, WithLog, With
 }
 
 /**
- * The results of one run, merged from all its nodes. Counts are exact; percentiles come from merged histograms.
+ * Collects the samples of one workload from all its nodes: counts are added, histograms merged. {@link figures} has
+ * what follows from them.
  *
  * A sample is added to the totals as soon as it arrives. When a second is closed, it becomes a {@link Point}; samples
  * that arrive later are added to the totals only. Each sample must be added once; the collector discards repeated ones.
  */
-export class RunAggregate implements MeasuredRun {
+export class RunAggregate implements Measurement, MeasuredRun {
+  figures: RunFigures
+  readonly measurements: readonly Measurement[] = [this]
   absences: Absences = NO_ABSENCES
   readonly #spec: TaskSpec
   gauges: RunGauges
   openConnections = new OpenConnections()
-  readonly #shown: ShownRates
   /** Labels of the checks; null for a script, whose tallies contain the names of its checks and steps. */
   readonly #expressions: string[] | null
   readonly #parts: MeasuredPart[] | null
@@ -145,18 +94,19 @@ export class RunAggregate implements MeasuredRun {
   readonly #declaredRequests: number | null
   #load: LoadPlan
   readonly #timedChecks: TimedCheck[]
-  /** Number of samples added so far. The measurements change only when this number does. */
-  samples = 0
+  /** Null after a new sample. */
+  #sums: Sums | null = null
+  /** Null after any change, by which {@link figures} notices that. */
+  #basis: RateBasis | null = null
   #total: TallyTotal
   #delay: GeneratorDelay
   #limits: ReachedLimits
   #errors = new ErrorGroups()
   #health = new HealthRanges()
-  #watch: ThresholdWatch
   #nodes = new Map<string, NodeTotal>()
   #open = new OpenSeconds()
   #comparison: LoadComparison
-  /** The closed seconds that are still needed: the last 5 for {@link recent}, and all from `#keptFrom` on. */
+  /** The closed seconds that are still needed: the last 5, and all from `#keptFrom` on. */
   #closed: MergedSecond[] = []
   #keptFrom = Infinity
   /** First second that is not closed yet. */
@@ -167,7 +117,6 @@ export class RunAggregate implements MeasuredRun {
   #stopAtMs: number | null = null
   #endedAtMs: number | null = null
   #events: RunEvent[] = []
-  /** Set when the script has marked the run as failed. */
   scriptFailure: ScriptFailure | null = null
   log: WithLog = {}
   reached: WithServers = {}
@@ -177,7 +126,6 @@ export class RunAggregate implements MeasuredRun {
     const isScript = hasScript(spec)
     this.#spec = spec
     this.gauges = new RunGauges(spec)
-    this.#shown = new ShownRates(spec, () => this.#total)
     this.#total = new TallyTotal(namedInThresholds(spec), defaultChecksOf(spec))
     this.#expressions = isScript ? null : checkLabels(spec)
     this.#parts = isScript ? null : measuredParts(spec)
@@ -185,10 +133,10 @@ export class RunAggregate implements MeasuredRun {
     this.#declaredRequests = isScript ? null : maxRequests(spec)
     this.#timedChecks = isScript ? [] : timedChecks(spec)
     this.#limits = newLimits(spec)
-    this.#watch = new ThresholdWatch(spec.thresholds, { isScript })
     this.#delay = newDelay(spec, load)
     this.#load = load
     this.#comparison = this.#newComparison(task)
+    this.figures = new RunFigures(spec, this)
   }
 
   /** Throws AppError `bad-input` for a sample with damaged histograms, without counting any part of it. */
@@ -198,7 +146,7 @@ export class RunAggregate implements MeasuredRun {
     if (warmup !== null) for (const name of TIMES) readCells(warmup[name])
     readCells(tally.late)
     const cells = this.#total.add(tally)
-    this.samples++
+    this.#sums = this.#basis = null
     this.openConnections.add(sample, this.#parts ?? [], this.#load.warmupMs)
     this.openConnections.writeTo(this.#total, this.#parts ?? [])
     if (failure !== undefined && this.scriptFailure?.endsRun !== true) this.scriptFailure = failure
@@ -229,14 +177,14 @@ export class RunAggregate implements MeasuredRun {
     const target = plannedRate(this.#load, this.#stopAtMs, second * 1000, (second + 1) * 1000) ?? 0
     const warmup = (second + 1) * 1000 <= this.#load.warmupMs
     this.#comparison.closeSecond(second, this.#open.dueIn(second), reportedShare)
-    const merged = this.#open.close({ second, warmup, target: roundedRate(target, this.#shown.period) })
+    const merged = this.#open.close({ second, warmup, target: roundedRate(target, this.figures.ratePeriod) })
     this.#next = Math.max(this.#next, second + 1)
     this.#closed.push(merged)
     this.gauges.closeSecond(merged.point)
     this.openConnections.closeSecond(merged.point)
-    this.#shown.add(merged.point)
     this.#dropClosed()
-    if (!warmup) this.#events.push(...this.#watch.judge(this.#figures(), merged.point.atMs))
+    this.#basis = null
+    this.#events.push(...this.figures.judgeSecond(merged.point))
     if (!warmup) this.#limits.addPoint(merged.point, this.#load)
     return merged.point
   }
@@ -244,6 +192,7 @@ export class RunAggregate implements MeasuredRun {
   /** Replaces the load after a change of the target rate. It applies to the seconds closed from now on. */
   setLoad(load: LoadPlan): void {
     this.#load = load
+    this.#basis = null
   }
 
   /**
@@ -252,6 +201,7 @@ export class RunAggregate implements MeasuredRun {
    */
   stop(atMs: number): void {
     this.#stopAtMs = atMs
+    this.#basis = null
   }
 
   /**
@@ -266,12 +216,14 @@ export class RunAggregate implements MeasuredRun {
       for (let second = this.#next; second * 1000 < sendingMs; second++)
         this.#comparison.closeSecond(second, this.#open.dueIn(second), this.#open.has(second) ? 1 : 0)
     this.#endedAtMs = atMs
+    this.#basis = null
     this.#comparison.end(this.#total.counts.planned)
     if (isAbandoned) this.#comparison.countRest(Math.max(this.#next, Math.ceil(sendingMs / 1000)) * 1000)
   }
 
   /** Adds the iterations that virtual users did not execute to the lost ones. Call it after {@link end}. */
   countUnexecuted(): void {
+    this.#basis = null
     if (this.scriptFailure?.endsRun !== true)
       this.#comparison.countUnexecuted(this.#total.counts.planned, this.#total.rare.stoppedUsers)
   }
@@ -302,24 +254,8 @@ export class RunAggregate implements MeasuredRun {
     return ledgerOf(this.#nodes.values(), this.#comparison.lost, this.#endedAtMs !== null)
   }
 
-  /** Arrivals executed in excess of those that were due, because two nodes executed the same ones or stopped late. */
   get overload(): number {
     return this.#comparison.excess
-  }
-
-  get keptUp(): boolean {
-    const basis = this.#basis()
-    const sendingMs = sendingMsOf(basis)
-    if (this.#load.model === 'closed' || sendingMs <= 0) return true
-    if (isRateUnknown(basis) && this.#total.times.response.count > 0) return true
-    const expected = Math.min(targetRate(basis) ?? 0, dueRate(basis) ?? 0)
-    const achieved = achievedRate(basis)
-    const isNegligible = !this.ended && ((expected - achieved) * sendingMs) / 1000 <= FEW_ITERATIONS
-    return isNegligible || !isShortOfTarget({ targetRate: expected, achievedRate: achieved })
-  }
-
-  get unanswered(): number {
-    return this.#total.unanswered + this.#total.carriedOver.unanswered
   }
 
   /** How many iterations of the ledger began in the warm-up. */
@@ -327,21 +263,16 @@ export class RunAggregate implements MeasuredRun {
     return this.#total.carriedOver.started
   }
 
-  /** Iterations of the ledger that have begun, and may still end. */
   get inProgress(): number {
     const { started, completed, cancelled } = this.ledger()
     // Users who stay connected have mostly begun before a period of a search.
     const staying =
-      this.load.isSteady === true && mayStay(this.#spec) ? (this.#recent.at(-1)?.point.held?.open ?? 0) : 0
+      this.load.isSteady === true && mayStay(this.#spec) ? (this.recentSeconds.at(-1)?.point.held?.open ?? 0) : 0
     const counted = Math.max(0, started - completed - cancelled)
     // An iteration that has held its connection since the warm-up enters the ledger only when that ends.
     const sinceWarmup = (this.#total.stream?.fromWarmup ?? 0) - this.carriedOver
-    const holding = Math.min(counted + sinceWarmup, this.#recent.at(-1)?.point.inFlight ?? 0)
+    const holding = Math.min(counted + sinceWarmup, this.recentSeconds.at(-1)?.point.inFlight ?? 0)
     return this.ended ? 0 : Math.max(staying, counted, holding)
-  }
-
-  get hasFailedUnsent(): boolean {
-    return hasFailedUnsent(this.#spec, this)
   }
 
   get hasOnlyWarmup(): boolean {
@@ -352,69 +283,13 @@ export class RunAggregate implements MeasuredRun {
     return this.#comparison.missingUsers
   }
 
-  /** Results of the whole run so far, without the warm-up. */
-  totals(): RunTotals {
-    const { planned, started, completed, failed, dropped } = this.ledger()
-    const { response, service, lag } = this.#total.times
-    const { requestRate, ...rates } = this.rates()
-    return {
-      ...rates,
-      ...(this.isSingleRequest ? {} : { requestRate, endedRequests: endedRequestsIn(this.#total, this.#measured) }),
-      planned,
-      started,
-      completed,
-      failed,
-      dropped,
-      ...errorRateOf({ completed, failed }, this.inProgress),
-      ...timesOf(response, service, lag),
-      inFlight: this.#recent.at(-1)?.point.inFlight ?? 0,
-      bytesReceived: this.#total.counts.bytesReceived,
-      ...heldOfRun(this.stream(), this.ended ? undefined : this.#recent.at(-1)?.point),
-    }
+  recentFailures(fromMs: number): RecentFailures {
+    const points = this.recentSeconds.map(({ point }) => point).filter(({ atMs }) => atMs > fromMs)
+    return recentFailures(points, this.sums.parts, this.#total)
   }
 
-  /** Results of the last 5 closed seconds, including the warm-up; after the end, those of the whole run. */
-  recent(): RunTotals {
-    if (this.#endedAtMs !== null || this.#recent.length === 0) return this.totals()
-    const recent = recentTotals(this.#recent, this.#load.model === 'open', this.recentFailures())
-    return { ...noneHeldNow(this.#total), ...this.#shown.recent(recent) }
-  }
-
-  /** The failures of the last 5 closed seconds, as far as they are after `fromMs`. */
-  recentFailures(fromMs = 0): RecentFailures {
-    const points = this.#recent.map(({ point }) => point).filter(({ atMs }) => atMs > fromMs)
-    return recentFailures(points, this.#measured, this.#total)
-  }
-
-  /**
-   * Share of failed iterations in the last 5 closed seconds, 0–1. Null if fewer seconds are closed or nothing happened
-   * in them.
-   */
-  recentErrorRate(): number | null {
-    if (this.#recent.length < RECENT_SECONDS) return null
-    const { iterations, failed } = this.recentFailures()
-    return failureRate({ failed, completed: iterations })
-  }
-
-  /** Rates of the run so far, without the warm-up, rounded for display. */
-  rates(): RunRates {
-    const target = targetRate(this.#basis())
-    const achieved = achievedRate(this.#basis())
-    const { counts } = this.#total
-    return this.#shown.rounded(
-      target,
-      achieved,
-      requestsPerSecond({ achieved, seconds: this.#judgedSeconds, hasSteps: !this.isSingleRequest }, counts),
-    )
-  }
-
-  /** Groups of failures, the most frequent first. */
   errors(): ErrorGroup[] {
     return this.#errors.list()
-  }
-
-  statusCodes(): Record<string, number> {
-    return { ...this.#total.statuses }
   }
 
   checks(): Summary['checks'] {
@@ -427,49 +302,14 @@ export class RunAggregate implements MeasuredRun {
     return this.#code?.byStep(checks) ?? checks
   }
 
-  /** Timing of streamed responses; null if there were none. */
-  stream(): Summary['stream'] | null {
-    return this.#total.stream?.result(this.#judgedSeconds) ?? null
-  }
-
   /** The steps and transactions, in the order of the step tallies. */
   get #measured(): MeasuredPart[] {
     const parts = this.#parts ?? foundParts(this.#total)
     return this.#code === null ? parts : [...parts, ...this.#code.parts(this.#total.names.steps)]
   }
 
-  /** Results of each step and transaction; empty for a task without steps. */
-  steps(): StepResult[] {
-    // The last parts can be requests that a threshold names, and that code has not sent.
-    const shown = this.#measured.slice(0, (this.#parts?.length ?? 0) + this.#total.names.steps.length)
-    return shown.map(({ name, transaction, includesPauses, within }, i) => {
-      const step = this.#total.steps[i] ?? NO_STEP
-      const { requests, failed, retried, response } = step
-      const { times, statuses } = figuresOfStep(step)
-      return {
-        name,
-        ...(transaction === undefined ? {} : { transaction }),
-        ...(includesPauses && { includesPauses }),
-        ...(within === undefined ? {} : { within }),
-        requests,
-        ...(retried > 0 && { retried }),
-        failed,
-        ...times,
-        ...(this.ended || this.#load.isSteady ? { percentiles: percentileGrid(response) } : {}),
-        ...statuses,
-        ...(step.stream?.held && { stream: step.stream.result(this.#judgedSeconds) }),
-      }
-    })
-  }
-
-  /** Metrics that a script has created; empty for other tasks. */
-  metrics(): MetricResult[] {
-    return this.#total.metrics.all().map((metric) => metricResult(metric, this.#judgedSeconds))
-  }
-
-  /** Duration of the run so far, without the warm-up. */
-  get #judgedSeconds(): number {
-    return Math.max(0, this.atMs - this.#load.warmupMs) / 1000
+  get listedParts(): number {
+    return (this.#parts?.length ?? 0) + this.#total.names.steps.length
   }
 
   /** Maximum number of requests of one iteration. A script has no such limit, so its mean is used. */
@@ -478,7 +318,6 @@ export class RunAggregate implements MeasuredRun {
     return this.#declaredRequests ?? Math.ceil(requests / Math.max(1, completed))
   }
 
-  /** Whether every iteration is a single request. */
   get isSingleRequest(): boolean {
     return this.#parts?.length === 0
   }
@@ -487,50 +326,16 @@ export class RunAggregate implements MeasuredRun {
     return this.#expressions === null
   }
 
-  thresholds(): ThresholdResult[] {
-    const figures = this.#figures()
-    return this.#watch.results(
-      figures,
-      withoutDelay(figures, this.#total, this.#delay, this.#timedChecks, this.#measured, this.#maxRequests),
-      this.#endedAtMs !== null,
-    )
-  }
-
-  /** The failing threshold that stops the run if `abortOnFail` is set, or null. */
-  get failingThreshold(): string | null {
-    return stoppingThreshold(this.#spec, this, this.#watch.isFailing)
-  }
-
-  /** How much of the response times may be delay caused by the generators. */
-  ownDelay(): PercentileDelays {
-    return delayOfPercentiles(this.#total.times.response, this.#delay.delays)
-  }
-
-  /** See `heldBack` in `Evidence`. */
-  heldBack(): HeldBack {
-    return this.#delay.heldBack
-  }
-
   holdingLimits(): HoldingLimits {
     return this.#limits.limits(this.#load, this.atMs)
   }
 
-  /** Problems of the generators, ordered by their start. */
   health(): HealthRange[] {
     return this.#health.list().sort((a, b) => a.atMs - b.atMs)
   }
 
   nodes(): ReadonlyMap<string, Readonly<NodeTotal>> {
     return this.#nodes
-  }
-
-  time(name: TimeName): Histogram {
-    return this.#total.times[name]
-  }
-
-  sent(): { requests: number; bytesSent: number; bytesReceived: number } & RareCounts {
-    const { requests, bytesSent, bytesReceived } = this.#total.counts
-    return { requests, ...this.#total.rare, bytesSent, bytesReceived }
   }
 
   /** Progress of the run in ms: its end, or the end of the last closed second. */
@@ -570,17 +375,26 @@ export class RunAggregate implements MeasuredRun {
     return this.#next
   }
 
-  /** The measurements behind the results of this run. They are merged with those of other scenarios. */
-  measured(): Measured {
-    return {
+  get recentSeconds(): MergedSecond[] {
+    return this.#closed.slice(-RECENT_SECONDS)
+  }
+
+  get heldInWarmup(): HeldInWarmup {
+    return this.openConnections.inWarmup
+  }
+
+  get sums(): Sums {
+    return (this.#sums ??= {
       total: this.#total,
       delay: this.#delay,
       parts: this.#measured,
       maxRequests: this.#maxRequests,
       timedChecks: this.#timedChecks,
-      basis: this.#basis(),
-      figures: this.#figures(),
-    }
+    })
+  }
+
+  get basis(): RateBasis {
+    return (this.#basis ??= this.#newBasis())
   }
 
   /** Returns the events about thresholds and generators since the last call. */
@@ -599,7 +413,7 @@ export class RunAggregate implements MeasuredRun {
       total: this.#total.save(),
       errors: this.#errors.list(),
       health: this.#health.list(),
-      failingSinceMs: this.#watch.save(),
+      failingSinceMs: this.figures.save(),
       ...this.gauges.save(),
       ...this.openConnections.save(),
       nodes: [...this.#nodes],
@@ -636,7 +450,7 @@ export class RunAggregate implements MeasuredRun {
     this.#total = TallyTotal.restore(saved.total, namedInThresholds(spec), defaultChecksOf(this.#spec))
     this.#errors = ErrorGroups.restore(saved.errors)
     this.#health = HealthRanges.restore(saved.health)
-    this.#watch = new ThresholdWatch(spec.thresholds, { isScript: this.isScript, failingSinceMs: saved.failingSinceMs })
+    this.figures = new RunFigures(this.#spec, this, saved.failingSinceMs)
     this.#nodes = new Map(saved.nodes)
     this.#open = OpenSeconds.restore(saved.open)
     this.#comparison = this.#newComparison(spec, saved)
@@ -658,10 +472,6 @@ export class RunAggregate implements MeasuredRun {
     this.reached = mergeServers([saved])
   }
 
-  get #recent(): MergedSecond[] {
-    return this.#closed.slice(-RECENT_SECONDS)
-  }
-
   #dropClosed(): void {
     const unused = this.#closed.length - RECENT_SECONDS
     const kept = this.#closed.findIndex(({ point }) => point.atMs > this.#keptFrom * 1000)
@@ -672,13 +482,15 @@ export class RunAggregate implements MeasuredRun {
     return new LoadComparison(task, this, (event) => this.#events.push(event), saved)
   }
 
+  /** The results of a node, in order to change them. */
   #node(nodeId: string): NodeTotal {
+    this.#basis = null
     const node = this.#nodes.get(nodeId) ?? newNodeTotal()
     this.#nodes.set(nodeId, node)
     return node
   }
 
-  #basis(): RateBasis {
+  #newBasis(): RateBasis {
     const { counts, unanswered, durations, carriedOver, rare } = this.#total
     const { planned, dropped, lost } = this.#reported()
     // A rate is compared with the arrivals after the warm-up. Virtual users spend measured time on earlier ones too.
@@ -703,18 +515,6 @@ export class RunAggregate implements MeasuredRun {
       },
       minMs: minIterationMs(this.#total, this.#delay),
     }
-  }
-
-  #figures(): ThresholdFigures {
-    const basis = this.#basis()
-    const due = dueRate(basis)
-    const achieved = achievedRate(basis)
-    const ofTarget = due === null || due === 0 || isRateUnknown(basis) ? null : achieved / due
-    const begun = begunRate(basis)
-    const rates = { ofTarget, achieved, begun, seconds: this.#judgedSeconds, hasSteps: !this.isSingleRequest }
-    return this.gauges.addTo(
-      figuresOf(this.#total, { ...rates, isScript: this.isScript, inProgress: this.inProgress }, this.#measured),
-    )
   }
 }
 

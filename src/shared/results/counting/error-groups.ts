@@ -66,3 +66,13 @@ export class ErrorGroups {
 export function errorKey({ kind, status, message }: Pick<ErrorTally, 'kind' | 'status' | 'message'>): string {
   return `${kind} ${status} ${message}`
 }
+
+/** The groups of several scenarios together. */
+export function mergeErrors(scenarios: readonly ErrorGroup[][]): ErrorGroup[] {
+  const groups = new ErrorGroups()
+  for (const { firstAtMs, samples, ...cause } of scenarios.flat()) {
+    groups.add([cause], firstAtMs)
+    groups.keep(samples)
+  }
+  return groups.list()
+}

@@ -19,7 +19,7 @@ export interface Evidence {
   errors: readonly ErrorGroup[]
   /** Number of responses with any status. */
   responses: number
-  /** See `MeasuredRun`. */
+  /** See `RunFigures`. */
   hasFailedUnsent?: boolean
   /** Problems of the generators; `node` is the display name. */
   health: readonly HealthRange[]

@@ -80,3 +80,34 @@ export function imbalanceOf({ planned, started, dropped, lost, completed, cancel
   if (started !== completed + cancelled) return msg('ledger.started', { started, completed, cancelled })
   return null
 }
+
+export function sumOfLedgers(ledgers: readonly Ledger[]): Ledger {
+  const sum: Ledger = { planned: 0, started: 0, dropped: 0, lost: 0, completed: 0, failed: 0, cancelled: 0 }
+  for (const name of Object.keys(sum) as (keyof Ledger)[]) for (const ledger of ledgers) sum[name] += ledger[name]
+  return sum
+}
+
+/** Adds up each node's results over all scenarios. */
+export function mergeNodes(scenarios: readonly ReadonlyMap<string, Readonly<NodeTotal>>[]): Map<string, NodeTotal> {
+  const nodes = new Map<string, NodeTotal>()
+  for (const [id, node] of scenarios.flatMap((one) => [...one])) {
+    const known = nodes.get(id)
+    if (known === undefined) nodes.set(id, structuredClone(node))
+    else addNode(known, node)
+  }
+  return nodes
+}
+
+function addNode(to: NodeTotal, node: NodeTotal): void {
+  const { counts, warmupRequests, seconds, cpuSum, loopLagMs, gap, ended, lostAtMs } = node
+  addCounts(to.counts, counts)
+  if (warmupRequests !== undefined) to.warmupRequests = (to.warmupRequests ?? 0) + warmupRequests
+  if (node.repeats !== undefined) to.repeats = (to.repeats ?? 0) + node.repeats
+  if (node.queues !== undefined) to.queues = mergeQueues(to.queues, node.queues)
+  to.seconds += seconds
+  to.cpuSum += cpuSum
+  to.loopLagMs = Math.max(to.loopLagMs, loopLagMs)
+  to.gap ||= gap
+  to.ended &&= ended
+  to.lostAtMs = to.lostAtMs === null || lostAtMs === null ? (to.lostAtMs ?? lostAtMs) : Math.min(to.lostAtMs, lostAtMs)
+}

@@ -1,3 +1,4 @@
+import { sum } from '../../sum.ts'
 import type { LoadPlan } from '../../task/load/load.ts'
 import type { Sample } from '../sample.ts'
 import type { Point } from '../summary.ts'
@@ -94,5 +95,17 @@ export class ReachedLimits {
       ...(this.#rateLimit === undefined ? {} : { rateLimit: this.#rateLimit }),
       ...(this.#nodeLimit === undefined ? {} : { nodeLimit: this.#nodeLimit }),
     }
+  }
+}
+
+/** The limits of several scenarios together. Those of a scenario add up; those of a node are the same for all. */
+export function mergeLimits(scenarios: readonly HoldingLimits[]): HoldingLimits {
+  const reached = <Name extends keyof HoldingLimits>(name: Name) => scenarios.flatMap((one) => one[name] ?? [])
+  const total = (limits: number[]): number | null => (limits.length === 0 ? null : sum(limits))
+  return {
+    connections: total(reached('connections')),
+    iterations: total(reached('iterations')),
+    ofNode: reached('ofNode')[0] ?? null,
+    maxRate: reached('maxRate')[0] ?? null,
   }
 }

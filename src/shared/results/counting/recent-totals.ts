@@ -8,6 +8,9 @@ import { heldOfSeconds } from './held-points.ts'
 import { highestField } from './own-lag.ts'
 import type { RecentFailures } from './recent-failures.ts'
 
+/** The live results are those of this many closed seconds. */
+export const RECENT_SECONDS = 5
+
 /** Results of a few closed seconds: counts are added, histograms merged. `open`: the run has a target rate. */
 export function recentTotals(seconds: readonly MergedSecond[], open: boolean, failures: RecentFailures): RunTotals {
   const sum = (of: (point: Point) => number): number => seconds.reduce((total, { point }) => total + of(point), 0)

@@ -2,9 +2,17 @@ import { hasStepCode } from '../../task/code.ts'
 import { habitsIn } from '../../task/code/habits.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { isLoss } from './error-causes.ts'
-import type { MeasuredRun } from './measured-run.ts'
+import type { RareCounts } from '../rare-counts.ts'
+import type { ErrorGroup, Ledger, StepResult } from '../summary.ts'
 
-type Counted = Pick<MeasuredRun, 'sent' | 'statusCodes' | 'ledger' | 'errors' | 'isScript' | 'steps'>
+interface Counted {
+  isScript: boolean
+  sent(): { requests: number } & RareCounts
+  statusCodes(): Record<string, number>
+  ledger(): Ledger
+  errors(): ErrorGroup[]
+  steps(): StepResult[]
+}
 
 /** A script does not count a WebSocket as a request, but it counts its status. */
 export function hasSentNothing(run: Counted): boolean {

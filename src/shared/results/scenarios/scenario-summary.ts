@@ -30,7 +30,9 @@ export function summarizeScenarios(
   meta: Pick<SummaryMeta, 'version' | 'run' | 'events' | 'points' | 'allowSaturated'>,
   scenarios: readonly EndedScenario[],
 ): Summary {
-  const summaries = scenarios.map(scenarioSummary).map((one) => withSlowLogin(one, meta.run.spec, results.thresholds()))
+  const summaries = scenarios
+    .map(scenarioSummary)
+    .map((one) => withSlowLogin(one, meta.run.spec, results.figures.thresholds()))
   const judged = summaries.map(judgedScenario)
   const whole = summarize(results, {
     ...meta,
@@ -91,7 +93,7 @@ function statusOf(scenarios: readonly EndedScenario[]): { status: Summary['statu
 }
 
 /** When each scenario was stopped. Empty if the whole run was stopped. */
-function separateStops({ scenarios, stoppedAtMs, scriptFailure }: ScenarioResults): (number | null)[] {
+function separateStops({ scenarios, figures: { stoppedAtMs, scriptFailure } }: ScenarioResults): (number | null)[] {
   return stoppedAtMs !== null || scriptFailure !== null ? [] : scenarios.map(({ aggregate }) => aggregate.stoppedAtMs)
 }
 

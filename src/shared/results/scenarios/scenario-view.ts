@@ -86,8 +86,8 @@ function judge(
     tone,
     thresholds,
   }))
-  const own = judgeLive(results, { ...meta, scenarioThresholds: decisiveThresholds(judged) }, results.queued)
-  return judgeLiveWhole(own, results.thresholds(), judged)
+  const own = judgeLive(results, { ...meta, scenarioThresholds: decisiveThresholds(judged) }, results.figures.queued)
+  return judgeLiveWhole(own, results.figures.thresholds(), judged)
 }
 
 function commonScale(views: readonly RunView[]): Pick<RunView, 'scale'> {

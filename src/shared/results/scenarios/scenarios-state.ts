@@ -52,7 +52,7 @@ export function summaryOfDeadRun(
     const events = eventsUntil(state.events, aggregate.atMs, interruption)
     return { name, summary: summary ?? resultOf({ ...state, events }, aggregate, [], { status: 'aborted' }) }
   })
-  const events = eventsUntil(saved?.events ?? [], results.atMs, interruption)
+  const events = eventsUntil(saved?.events ?? [], results.figures.atMs, interruption)
   return summarizeScenarios(results, { version: saved?.version ?? '', run, events, points }, ended)
 }
 

@@ -3,7 +3,7 @@ import { msg } from '../../messages/en/flow.ts'
 import { texts } from '../../messages/message.ts'
 import type { Remark, Warning } from '../ending.ts'
 import { missedLoad, NO_ABSENCES } from '../counting/absent-users.ts'
-import type { MeasuredRun } from '../counting/measured-run.ts'
+import type { RunFigures } from '../counting/run-figures.ts'
 import { warning } from './decide-ending.ts'
 import { SIGNIFICANT_SHARE } from './verdict.ts'
 
@@ -14,7 +14,7 @@ const RULES = [
 ] as const
 
 /** Says that the load was lower than planned, because virtual users started late or ran out of iterations early. */
-export function absenceNotes({ absences = NO_ABSENCES, load, atMs }: MeasuredRun): {
+export function absenceNotes({ absences = NO_ABSENCES, load, atMs }: RunFigures): {
   warnings: Warning[]
   remarks: Remark[]
 } {

@@ -1,6 +1,6 @@
 import { msg } from '../../messages/en/interruptions.ts'
 import { sendingEndMs } from '../../task/load/run-rates.ts'
-import type { MeasuredRun } from '../counting/measured-run.ts'
+import type { RunFigures } from '../counting/run-figures.ts'
 import type { Cause, Warning } from '../ending.ts'
 import { warning } from './decide-ending.ts'
 import { namesOf } from './verdict.ts'
@@ -14,7 +14,7 @@ const NAMING_LOSS: readonly Cause[] = ['aborted', 'load-differs', 'endless-code'
  * Warns of nodes that were given up at the end, without their final sample. Hardly any load counts as lost then, so the
  * verdict does not show it.
  */
-export function lostAtEnd(run: MeasuredRun, nodes: readonly { id: string; name: string }[], cause: Cause): Warning[] {
+export function lostAtEnd(run: RunFigures, nodes: readonly { id: string; name: string }[], cause: Cause): Warning[] {
   if (NAMING_LOSS.includes(cause)) return []
   const endMs = Math.min(sendingEndMs(run.load, run.stoppedAtMs), run.atMs - END_MS)
   const lost = nodes.filter(({ id }) => {

@@ -8,7 +8,7 @@ import { isOfK6 } from '../../task/thresholds/k6-metrics.ts'
 import type { MetricResult } from '../summary.ts'
 import type { Run } from '../run.ts'
 import { distributionOf, statMs } from '../counting/figures.ts'
-import { roundedRate, significant } from '../../format.ts'
+import { significant } from '../../format.ts'
 import { english, texts, type Text } from '../../messages/message.ts'
 import { hasScenarios } from '../../task/scenarios/scenarios.ts'
 import { arrivalsBetween, levelsOf, peakRate, peakUsers, plannedIterations } from '../../task/load/load.ts'
@@ -16,10 +16,10 @@ import { isSingleRequest } from '../../task/steps/steps.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { statusTimesOf } from '../counting/status-results.ts'
 import { imbalanceOf } from '../counting/node-total.ts'
-import type { Ledger, Point, RunEvent, StepResult, Summary } from '../summary.ts'
+import type { Ledger, Point, RunEvent, Summary } from '../summary.ts'
 import { smallDelayOf, wereGeneratorsHealthy } from './doubt.ts'
 import type { Evidence, JudgedThreshold } from '../counting/evidence.ts'
-import type { MeasuredRun } from '../counting/measured-run.ts'
+import type { MeasuredRun, RunFigures } from '../counting/run-figures.ts'
 import { warningsOn, withLiveErrors, type WarningInput } from './warnings.ts'
 import type { RunView } from '../run.ts'
 import { liveVerdict, verdictOf, type LiveVerdict } from './verdict.ts'
@@ -82,7 +82,7 @@ type LiveMeta = Pick<SummaryMeta, 'nodes' | 'events' | 'scenarioThresholds'>
 /**
  * Creates the summary of a run after its end. Times are rounded here and in the aggregate, not later.
  */
-export function summarize(aggregate: MeasuredRun, meta: SummaryMeta): Summary {
+export function summarize({ figures: aggregate }: Pick<MeasuredRun, 'figures'>, meta: SummaryMeta): Summary {
   const ledger = aggregate.ledger()
   const imbalance = imbalanceOf(ledger) ?? (meta.complete === true ? shortOfProfile(aggregate, meta, ledger) : null)
   const evidence = evidenceOf(aggregate, meta, imbalance)
@@ -93,7 +93,7 @@ export function summarize(aggregate: MeasuredRun, meta: SummaryMeta): Summary {
   return { schema, version, run, status, ...decideEnding(judged), ...figures }
 }
 
-function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence): WarningInput['results'] {
+function resultsOf(aggregate: RunFigures, meta: SummaryMeta, evidence: Evidence): WarningInput['results'] {
   const { run } = meta
   const { imbalance } = evidence
   const ledger = aggregate.ledger()
@@ -124,7 +124,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
     phases: phasesOf(aggregate),
     bytes: { sent: bytesSent, received: bytesReceived },
     statusCodes: aggregate.statusCodes(),
-    ...statusTimesOf(aggregate.measured().total),
+    ...statusTimesOf(aggregate.sums.total),
     errors: aggregate.errors(),
     checks: aggregate.checks(),
     thresholds: aggregate.thresholds(),
@@ -140,7 +140,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
             serviceTime: distributionOf(aggregate.time('service')),
           },
         ]
-      : stepsOf(aggregate),
+      : aggregate.steps(),
     ...tracingOf(aggregate, run.spec),
     nodes: nodesOf(aggregate, meta),
     health: { ok: wereGeneratorsHealthy(evidence), problems: [...evidence.health] },
@@ -151,7 +151,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
   }
 }
 
-function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summary['run'] {
+function describeRun(aggregate: RunFigures, { run, lane }: SummaryMeta): Summary['run'] {
   const { duration: _, ...variant } = variantOf(run.spec)
   return {
     id: run.id,
@@ -186,15 +186,7 @@ export function targetOf(spec: Run['spec']): Pick<Summary['run'], 'target' | 'me
   }
 }
 
-function stepsOf(aggregate: MeasuredRun): StepResult[] {
-  const seconds = (aggregate.atMs - aggregate.load.warmupMs) / 1000
-  const { shownPer } = aggregate.rates()
-  return aggregate
-    .steps()
-    .map((step) => ({ ...step, perSecond: seconds > 0 ? roundedRate(step.requests / seconds, shownPer) : 0 }))
-}
-
-function phasesOf(aggregate: MeasuredRun): Summary['phases'] {
+function phasesOf(aggregate: RunFigures): Summary['phases'] {
   return {
     dns: distributionOf(aggregate.time('dns')),
     connect: distributionOf(aggregate.time('connect')),
@@ -207,14 +199,18 @@ function phasesOf(aggregate: MeasuredRun): Summary['phases'] {
  * The current explanation of the verdict while the run continues.
  * @param queued iterations waiting for a connection in the last closed second.
  */
-export function judgeLive(aggregate: MeasuredRun, meta: LiveMeta, queued: number): LiveVerdict {
+export function judgeLive(
+  { figures: aggregate }: Pick<MeasuredRun, 'figures'>,
+  meta: LiveMeta,
+  queued: number,
+): LiveVerdict {
   const evidence = { ...evidenceOf(aggregate, meta, null), queued }
   return withLiveErrors(liveVerdict(evidence), aggregate, evidence)
 }
 
 /** The figures that the view of an active run shows. */
 export function resultsSoFar(
-  aggregate: MeasuredRun,
+  { figures: aggregate }: Pick<MeasuredRun, 'figures'>,
   isScenario = false,
 ): Pick<
   RunView,
@@ -240,20 +236,20 @@ export function resultsSoFar(
     ...aggregate.log,
     errors: aggregate.errors(),
     statusCodes: aggregate.statusCodes(),
-    ...statusTimesOf(aggregate.measured().total),
+    ...statusTimesOf(aggregate.sums.total),
     checks: aggregate.checks(),
-    steps: stepsOf(aggregate),
+    steps: aggregate.steps(),
     ...rareCounts(aggregate.sent()),
     ...(!isScenario && withLeft(aggregate.sent())),
     ...metricsOf(aggregate),
-    ...aggregate.measured().total.tracing.result(),
+    ...aggregate.sums.total.tracing.result(),
     ...monitoringOf(aggregate),
     ...streamOf(aggregate),
   }
 }
 
 function judge(
-  aggregate: MeasuredRun,
+  aggregate: RunFigures,
   { run, status, failure, events, nodes, allowSaturated = false }: SummaryMeta,
   evidence: Evidence,
   results: WarningInput['results'],
@@ -290,7 +286,7 @@ function judge(
 }
 
 function evidenceOf(
-  aggregate: MeasuredRun,
+  aggregate: RunFigures,
   { nodes, events, scenarioThresholds = [] }: LiveMeta,
   imbalance: Text | null,
 ): Evidence {
@@ -320,7 +316,7 @@ function evidenceOf(
     missingUsers: aggregate.missingUsers,
     keptUp: aggregate.keptUp,
     peakRate: aggregate.load.model === 'open' ? peakRate(aggregate.load.profile, 0, aggregate.atMs) : undefined,
-    heldInWarmup: aggregate.openConnections?.inWarmup,
+    heldInWarmup: aggregate.heldInWarmup,
     endedInWarmup: aggregate.hasOnlyWarmup ? { data: exhaustedData(events) } : null,
     errorLimit: errorLimitOf(events),
     isScript: aggregate.isScript,
@@ -335,7 +331,7 @@ function evidenceOf(
 }
 
 /** See `Evidence.waitedAt`. */
-function longestWaitedAt(aggregate: MeasuredRun): Evidence['waitedAt'] {
+function longestWaitedAt(aggregate: RunFigures): Evidence['waitedAt'] {
   const [limit] = (aggregate.sent().rateLimits ?? []).toSorted((a, b) => b.waitedMs - a.waitedMs)
   if (limit === undefined || limit.waitedMs === 0) return undefined
   const responses = aggregate.time('response')
@@ -362,7 +358,7 @@ function errorLimitOf(events: readonly RunEvent[]): Evidence['errorLimit'] {
  * exactly at the end of the warm-up may be counted or not. Random arrivals are skipped: only their total including the
  * warm-up is fixed, and the aggregate checks that.
  */
-function shortOfProfile(aggregate: MeasuredRun, meta: SummaryMeta, ledger: Ledger): Text | null {
+function shortOfProfile(aggregate: RunFigures, meta: SummaryMeta, ledger: Ledger): Text | null {
   const { load } = aggregate
   if (load.model === 'closed' || load.arrivals === 'poisson') return null
   if (meta.status !== 'finished' || aggregate.stoppedAtMs !== null) return null
@@ -370,7 +366,7 @@ function shortOfProfile(aggregate: MeasuredRun, meta: SummaryMeta, ledger: Ledge
     const { first, end } = arrivalsBetween(load.profile, fromMs, Infinity)
     return end - first
   }
-  const planned = ledger.planned - aggregate.measured().total.carriedOver.started
+  const planned = ledger.planned - aggregate.sums.total.carriedOver.started
   // Excess arrivals were either executed twice, or only too early because a lower rate arrived late.
   const withoutExcess = planned - aggregate.overload
   if (withoutExcess > held(load.warmupMs - TOLERANCE_MS))
@@ -379,25 +375,25 @@ function shortOfProfile(aggregate: MeasuredRun, meta: SummaryMeta, ledger: Ledge
   return null
 }
 
-function monitoringOf({ gauges: { monitored }, ended }: MeasuredRun): Pick<Summary, 'monitoring'> {
+function monitoringOf({ gauges: { monitored }, ended }: RunFigures): Pick<Summary, 'monitoring'> {
   return monitored === null ? {} : { monitoring: monitored.monitoring(ended) }
 }
 
-function tracingOf(aggregate: MeasuredRun, spec: TaskSpec): Pick<Summary, 'tracing'> {
-  const { tracing } = aggregate.measured().total.tracing.result()
+function tracingOf(aggregate: RunFigures, spec: TaskSpec): Pick<Summary, 'tracing'> {
+  const { tracing } = aggregate.sums.total.tracing.result()
   const link = spec.tracing?.link
   if (tracing === undefined) return {}
   return { tracing: link === undefined ? tracing : { link: withoutSecrets(link), ...tracing } }
 }
 
 /** Timing of streamed responses, if there were any. */
-function streamOf(aggregate: MeasuredRun): Pick<Summary, 'stream'> {
+function streamOf(aggregate: RunFigures): Pick<Summary, 'stream'> {
   const stream = aggregate.stream()
   return stream == null ? {} : { stream }
 }
 
 /** @param withValues custom trends keep their histograms, to which the values of the setup and the teardown are added. */
-export function metricsOf(aggregate: MeasuredRun, withValues = false): Pick<Summary, 'metrics'> {
+export function metricsOf(aggregate: RunFigures, withValues = false): Pick<Summary, 'metrics'> {
   const metrics = aggregate
     .metrics()
     .map((one) => (withValues && !isOfK6(one.name) ? withHistogram(one, aggregate) : one))
@@ -405,8 +401,8 @@ export function metricsOf(aggregate: MeasuredRun, withValues = false): Pick<Summ
 }
 
 /** A script keeps its histograms, for the values of `setup()` and `teardown()` and for the percentiles of its summary. */
-function metricsWithValues(aggregate: MeasuredRun, spec: TaskSpec): Pick<Summary, 'metrics' | 'requestMetrics'> {
-  const { total, parts } = aggregate.measured()
+function metricsWithValues(aggregate: RunFigures, spec: TaskSpec): Pick<Summary, 'metrics' | 'requestMetrics'> {
+  const { total, parts } = aggregate.sums
   const metrics = aggregate.metrics().map((metric) => withHistogram(metric, aggregate))
   return {
     ...(metrics.length === 0 ? {} : { metrics }),
@@ -414,12 +410,12 @@ function metricsWithValues(aggregate: MeasuredRun, spec: TaskSpec): Pick<Summary
   }
 }
 
-function withHistogram(metric: MetricResult, aggregate: MeasuredRun): MetricResult {
-  const values = aggregate.measured().total.metrics.get(metric.name)?.values
+function withHistogram(metric: MetricResult, aggregate: RunFigures): MetricResult {
+  const values = aggregate.sums.total.metrics.get(metric.name)?.values
   return metric.type !== 'trend' || values == null ? metric : { ...metric, histogram: values.encode().toBase64() }
 }
 
-function nodesOf(aggregate: MeasuredRun, { nodes }: SummaryMeta): Summary['nodes'] {
+function nodesOf(aggregate: RunFigures, { nodes }: SummaryMeta): Summary['nodes'] {
   return nodes.map(({ id, name, share }) => {
     const node = aggregate.nodes().get(id)
     const { started, completed, requests } = node?.counts ?? { started: 0, completed: 0, requests: 0 }

@@ -13,7 +13,7 @@ import { CAUSES, type Cause, type Warning, type WarningKind } from '../ending.ts
 import type { Summary } from '../summary.ts'
 import { isSuccess, warning } from './decide-ending.ts'
 import { fallsShort, type Evidence, type JudgedThreshold } from '../counting/evidence.ts'
-import type { MeasuredRun } from '../counting/measured-run.ts'
+import type { RunFigures } from '../counting/run-figures.ts'
 import { groupedNames, incompleteMetrics, slowPart } from './name-warnings.ts'
 import { shownErrors, shownThreshold } from '../counting/threshold-value.ts'
 import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE, type LiveVerdict } from './verdict.ts'
@@ -269,12 +269,12 @@ function missingTeardown({ spec, isScenario }: WarningInput): Message | null {
  * Turns the verdict of an active run into a warning while many requests fail. Its thresholds may ignore errors, or
  * average them over a long run.
  */
-export function withLiveErrors(verdict: LiveVerdict, run: MeasuredRun, evidence: Evidence): LiveVerdict {
+export function withLiveErrors(verdict: LiveVerdict, run: RunFigures, evidence: Evidence): LiveVerdict {
   const sentence = verdict.tone === 'ok' || verdict.tone === 'plain' ? manyLiveErrors(run, evidence) : null
   return sentence === null ? verdict : { ...verdict, sentence, tone: 'warn' }
 }
 
-function manyLiveErrors(run: MeasuredRun, { totals, thresholds }: Evidence): Message | null {
+function manyLiveErrors(run: RunFigures, { totals, thresholds }: Evidence): Message | null {
   const recent = run.recent()
   if ((recent.errorRate ?? 0) > SIGNIFICANT_SHARE) return msg('live.errors.recent', { errors: shownErrors(recent) })
   if (thresholds.some(judgesErrors)) return null

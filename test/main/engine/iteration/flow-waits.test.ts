@@ -25,8 +25,8 @@ describe('queues', () => {
       flow: roles(['order', { put: 'q', value: '{"id":7}' }], [{ take: 'q', as: 'item' }, 'ship']),
     })
     expect(of('ship').map(({ at, text }) => [at, /id=(\d+)/.exec(text)![1]])).toEqual([[2010, '7']])
-    expect(aggregate.time('response').percentile(100)).toBeLessThan(11_000)
-    expect(aggregate.sent().queues).toMatchObject([{ put: 1, taken: 1, givenUp: 0 }])
+    expect(aggregate.figures.time('response').percentile(100)).toBeLessThan(11_000)
+    expect(aggregate.figures.sent().queues).toMatchObject([{ put: 1, taken: 1, givenUp: 0 }])
   })
 
   test.each(['{"who":"{{vars.who}}"}', '{"who":{{json vars.who}}}'])('%s is put as valid JSON', async (value) => {
@@ -48,8 +48,8 @@ describe('queues', () => {
     })
     expect(times(of('look'))).toEqual([0, 1000, 2000])
     expect(aggregate.ledger()).toMatchObject({ completed: 3, failed: 0 })
-    expect(aggregate.steps().map(({ requests }) => requests)).toEqual([3, 0, 0])
-    expect(aggregate.sent().queues).toMatchObject([{ givenUp: 3 }])
+    expect(aggregate.figures.steps().map(({ requests }) => requests)).toEqual([3, 0, 0])
+    expect(aggregate.figures.sent().queues).toMatchObject([{ givenUp: 3 }])
   })
 
   test('without any pause, giving up is still no busy loop', async () => {
@@ -71,7 +71,7 @@ describe('queues', () => {
     finish()
     expect(samples).toHaveLength(3)
     expect(aggregate.ledger()).toMatchObject({ completed: 3, cancelled: 0 })
-    expect(aggregate.sent().queues).toMatchObject([{ givenUp: 0, stillWaiting: 3 }])
+    expect(aggregate.figures.sent().queues).toMatchObject([{ givenUp: 0, stillWaiting: 3 }])
   })
 
   test('the last of a number of arrivals may still wait', async () => {
@@ -93,7 +93,7 @@ describe('queues', () => {
       },
       () => ({ body: ids }),
     )
-    expect(aggregate.sent().queues).toMatchObject([{ put: 9999 }])
+    expect(aggregate.figures.sent().queues).toMatchObject([{ put: 9999 }])
     expect(aggregate.errors()[0]!.message).toBe('nothing was put into the queue q, because a value is missing')
   })
 
@@ -131,14 +131,14 @@ describe('pauseUntil', () => {
     const expected = [...inTime!.map(() => 2200), ...late!.map((at) => at + 10)]
     expect(times(of('buy')).sort()).toEqual([...expected, ...expected.map((at) => at + 10)].sort())
     expect(late!.length).toBeGreaterThan(0)
-    expect(aggregate.sent()).toMatchObject({ punctualUsers: inTime!.length, lateUsers: late!.length })
+    expect(aggregate.figures.sent()).toMatchObject({ punctualUsers: inTime!.length, lateUsers: late!.length })
   })
 
   test('with every, a user who misses a moment waits for the next, and none after the end takes place', async () => {
     const moment = { pauseUntil: '1s', every: '1s' }
     const { of, aggregate, samples } = await runUsers(sale({ users: 1, duration: '6s' }, moment, { pause: '1.5s' }))
     expect(times(of('buy'))).toEqual([2000, 4000])
-    expect(aggregate.sent()).toMatchObject({ punctualUsers: 2, lateUsers: 3 })
+    expect(aggregate.figures.sent()).toMatchObject({ punctualUsers: 2, lateUsers: 3 })
     expect(aggregate.ledger()).toMatchObject({ completed: 3, failed: 0, cancelled: 0 })
     expect(samples).toHaveLength(6)
   })
@@ -151,15 +151,15 @@ describe('pauseUntil', () => {
     timers.advanceTo(990)
     timers.stall(210)
     finish()
-    expect(aggregate.steps()[1]!.responseTime.max).toBeCloseTo(210, -1)
-    expect(aggregate.sent().lateUsers).toBeUndefined()
+    expect(aggregate.figures.steps()[1]!.responseTime.max).toBeCloseTo(210, -1)
+    expect(aggregate.figures.sent().lateUsers).toBeUndefined()
   })
 
   test('at a plain rate, the arrivals before the moment gather, and later ones are not late', async () => {
     const task = { load: { rate: 2, duration: '3s' }, steps: [step('buy')], flow: [{ pauseUntil: '1.9s' }, 'buy'] }
     const { of, aggregate } = await runUsers(task)
     expect(times(of('buy')).filter((at) => at <= 1900)).toEqual([1900, 1900, 1900, 1900])
-    expect([aggregate.sent().punctualUsers, aggregate.sent().lateUsers]).toEqual([4, undefined])
+    expect([aggregate.figures.sent().punctualUsers, aggregate.figures.sent().lateUsers]).toEqual([4, undefined])
   })
 
   test('the time includes the warm-up, and users who began in it count', async () => {
@@ -167,7 +167,7 @@ describe('pauseUntil', () => {
       sale({ users: 2, warmup: '1s', duration: '2s' }, { pauseUntil: '2s', every: '1m' }),
     )
     expect(times(of('buy'))).toEqual([2000, 2000])
-    expect(aggregate.sent()).toMatchObject({ requests: 2, punctualUsers: 2 })
+    expect(aggregate.figures.sent()).toMatchObject({ requests: 2, punctualUsers: 2 })
   })
 
   test.each([
@@ -183,8 +183,8 @@ describe('pauseUntil', () => {
     pauses.add({ at: 999, ms })
     finish()
     expect(times(of('buy'))).toEqual([at])
-    expect(aggregate.sent()).toMatchObject(counts)
-    expect(aggregate.steps()[1]!.responseTime.max).toBeLessThan(11)
+    expect(aggregate.figures.sent()).toMatchObject(counts)
+    expect(aggregate.figures.steps()[1]!.responseTime.max).toBeLessThan(11)
   })
 
   test('a user that moves to another node acts only there', async () => {

@@ -13,12 +13,12 @@ it.each([1, 3])('lets each user of a ramp log in and execute %i iterations', asy
   const { of, aggregate, samples } = await runUsers({ load: { users: 10, iterationsPerUser, ramp: '20s' }, steps })
   expect(of('login').map(({ at }) => at / 1000)).toEqual([1, 3, 5, 7, 9, 11, 13, 15, 17, 19])
   expect(countsOf(of('exam'))).toEqual(Array(10).fill(iterationsPerUser))
-  expect([aggregate.sent().unstartedUsers, samples.length]).toEqual([undefined, 20])
+  expect([aggregate.figures.sent().unstartedUsers, samples.length]).toEqual([undefined, 20])
 })
 
 it('counts the users for whom a shared total has left nothing', async () => {
   const { of, aggregate } = await runUsers({ load: { users: 10, iterations: 10, ramp: '5s' }, steps })
-  expect([of('login').length, aggregate.sent().unstartedUsers]).toEqual([2, 8])
+  expect([of('login').length, aggregate.figures.sent().unstartedUsers]).toEqual([2, 8])
 })
 
 it('counts after the warm-up', async () => {

@@ -37,9 +37,9 @@ describe('a user logs out', () => {
     const { seen, of, aggregate } = await runUsers({ load: own, steps }, session)
     expect(stories(seen)).toEqual([VISIT, VISIT, VISIT])
     for (const { user, text } of of('logout')) expect(text).toMatch(new RegExp(`token=t${user} .*sid=s${user}`, 's'))
-    expect(aggregate.steps()[2]).toMatchObject({ name: 'logout', requests: 3, failed: 0 })
+    expect(aggregate.figures.steps()[2]).toMatchObject({ name: 'logout', requests: 3, failed: 0 })
     expect(aggregate.ledger()).toMatchObject({ started: of('use').length, completed: of('use').length })
-    expect(aggregate.sent().requests).toBe(seen.length)
+    expect(aggregate.figures.sent().requests).toBe(seen.length)
   })
 
   it('right after its last iteration', async () => {
@@ -99,7 +99,7 @@ describe('a user logs out', () => {
   it('without lowering the rates of the run', async () => {
     const { aggregate } = await runUsers({ load: { users: 200, duration: '500ms' }, steps }, session)
     aggregate.end(600)
-    expect([aggregate.atMs, aggregate.rates().achievedRate]).toEqual([500, 400])
+    expect([aggregate.atMs, aggregate.figures.rates().achievedRate]).toEqual([500, 400])
   })
 
   it('only if it has logged in, and never logs in for that', async () => {
@@ -119,7 +119,7 @@ describe('a user logs out', () => {
     timers.advanceTo(505)
     timers.stall(31_000)
     finish()
-    expect([aggregate.steps()[2], samples.at(-1)]).toMatchObject([{ requests: 50, failed: 42 }, { last: true }])
+    expect([aggregate.figures.steps()[2], samples.at(-1)]).toMatchObject([{ requests: 50, failed: 42 }, { last: true }])
   })
 
   it.each([200, 500])('in Try once, with the status %i', async (status) => {

@@ -12,9 +12,9 @@ test('users take turns, the wait is no response time, and the end cancels those 
   const { of, aggregate, samples } = await run({ rate: 2 }, { users: 5, duration: '2s' })
   expect(times(of('a'))).toEqual([0, 500, 1000, 1500])
   expect(new Set(of('a').map(({ user }) => user)).size).toBe(4)
-  expect(aggregate.time('response').percentile(100)).toBeLessThan(11_000)
+  expect(aggregate.figures.time('response').percentile(100)).toBeLessThan(11_000)
   expect(aggregate.ledger()).toMatchObject({ completed: 4, cancelled: 5, failed: 0, dropped: 0 })
-  expect(aggregate.sent().unsentAtEnd).toBe(5)
+  expect(aggregate.figures.sent().unsentAtEnd).toBe(5)
   expect(samples).toHaveLength(2)
 })
 
@@ -62,7 +62,7 @@ test('users of a wave share their limit from the start, and send nothing after t
   const stages = ['0s:2users', '1500ms:2users', '0s:0users', '2550ms:0users', '0s:2users', '1500ms:2users']
   const { seen, aggregate } = await run({ rate: 2, mode: 'equal-parts' }, { stages })
   expect(times(seen)).toEqual([0, 0, 1000, 1000, 4050, 4050, 5050, 5050])
-  expect(aggregate.sent().unsentAtEnd).toBe(aggregate.ledger().cancelled)
+  expect(aggregate.figures.sent().unsentAtEnd).toBe(aggregate.ledger().cancelled)
 })
 
 test('a user whose turn comes after the end of the load leaves its part to the others', async () => {
@@ -100,7 +100,7 @@ test.each([
   const { seen, aggregate, samples } = await runUsers(given, () => ({ status: 500 }))
   expect(seen).toHaveLength(1)
   expect(aggregate.ledger()).toMatchObject({ completed: 1, failed: 1, cancelled: 0 })
-  expect(aggregate.steps().map(({ requests }) => requests)).toEqual([1, 0, 0])
+  expect(aggregate.figures.steps().map(({ requests }) => requests)).toEqual([1, 0, 0])
   expect(samples.length).toBeLessThanOrEqual(3)
 })
 
@@ -120,16 +120,16 @@ test('a login that has become too old has its own turn, and the step that it int
 test('the waits of parallel steps are no part of a transaction, and those who get no turn are cancelled', async () => {
   const flow = [{ transaction: 'both', do: [{ parallel: ['a', 'b'] }] }]
   const { aggregate } = await run({ rate: 2 }, { users: 10, duration: '3s' }, [limited('a'), limited('b')], { flow })
-  const both = aggregate.steps().at(-1)!
+  const both = aggregate.figures.steps().at(-1)!
   expect([both.requests, Math.round(both.responseTime.max)]).toEqual([3, 10])
   expect(aggregate.ledger()).toMatchObject({ completed: 3, cancelled: 10 })
-  expect(aggregate.sent().unsentAtEnd).toBe(10)
+  expect(aggregate.figures.sent().unsentAtEnd).toBe(10)
 })
 
 test('counted iterations that the last stage leaves half done are cancelled, so the result warns', async () => {
   const { aggregate } = await run({ stages: ['0s:5', '1s:5'] }, { users: 2, iterations: 50 }, [step('a'), limited('b')])
   expect(aggregate.ledger()).toMatchObject({ completed: 5, cancelled: 45 })
-  expect(aggregate.sent().unsentAtEnd).toBeUndefined()
+  expect(aggregate.figures.sent().unsentAtEnd).toBeUndefined()
 })
 
 test.each(['run', 'user'])(

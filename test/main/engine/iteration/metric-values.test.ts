@@ -33,7 +33,7 @@ describe('a step', () => {
     const steps = [step('home', { extract: { backend: 'header x-v' } })]
     const task = { load: load(2), steps, thresholds: [`backend: p95 < ${limit}`] }
     const { aggregate } = await runUsers(task, header('40', '0.04s'))
-    expect(aggregate.thresholds()).toMatchObject([{ value: 40, unit: 'ms', ok }])
+    expect(aggregate.figures.thresholds()).toMatchObject([{ value: 40, unit: 'ms', ok }])
   })
 
   test('fails for a value that is no number, and shows the first few', async () => {
@@ -41,7 +41,7 @@ describe('a step', () => {
     const { aggregate } = await runUsers({ load: load(6), steps }, header('1,5', '7', 'b', 'c', 'd', 'e'))
     const shown = aggregate.errors().map(({ message, count }) => `${count} ${message.split('but got ')[1]}`)
     expect(shown.sort()).toEqual(['1 "1,5"', '1 "b"', '1 "c"', '2 another text'])
-    expect(aggregate.metrics()).toContainEqual(expect.objectContaining({ name: 'v', count: 1, min: 7 }))
+    expect(aggregate.figures.metrics()).toContainEqual(expect.objectContaining({ name: 'v', count: 1, min: 7 }))
   })
 
   test('does not show a secret that is no number', async () => {
@@ -56,7 +56,7 @@ describe('a step', () => {
     const steps = [step('a', { extract: { v: `header x-v ${fallback}` }, metrics: { v: 'time' } })]
     const { aggregate } = await runUsers({ load: load(3), steps }, header('8', null, '0'))
     expect(aggregate.ledger().failed).toBe(0)
-    expect(aggregate.metrics()).toContainEqual(expect.objectContaining({ name: 'v', count: 2, mean: 4 }))
+    expect(aggregate.figures.metrics()).toContainEqual(expect.objectContaining({ name: 'v', count: 2, mean: 4 }))
   })
 
   test('records each match, Server-Timing, and the values of a response that fails its check', async () => {
@@ -64,7 +64,7 @@ describe('a step', () => {
     const steps = [step('a', { extract, metrics: { price: 'counter', db: 'time' } })]
     const fields = ['Server-Timing: app;dur=9, db;dur=0.1;desc="a, b"', 'Server-Timing: db;dur=0.2']
     const { aggregate } = await runUsers({ load: load(1), steps }, () => ({ status: 500, fields, body: '[1,"2.5"]' }))
-    expect(aggregate.metrics().slice(0, 2)).toMatchObject([
+    expect(aggregate.figures.metrics().slice(0, 2)).toMatchObject([
       { name: 'price', count: 3.5 },
       { name: 'db', max: 0.3 },
     ])
@@ -78,10 +78,10 @@ describe('a step', () => {
     ]
     const task = { load: { users: 1, duration: '4s', warmup: '2s' }, steps, thresholds: ['logins: count < 1000'] }
     const { aggregate } = await runUsers(task)
-    expect(aggregate.metrics().find(({ name }) => name === 'sum')).toMatchObject({
-      count: 200 * aggregate.steps()[1].requests,
+    expect(aggregate.figures.metrics().find(({ name }) => name === 'sum')).toMatchObject({
+      count: 200 * aggregate.figures.steps()[1].requests,
     })
-    expect(aggregate.thresholds()).toMatchObject([{ value: null }])
+    expect(aggregate.figures.thresholds()).toMatchObject([{ value: null }])
   })
 })
 

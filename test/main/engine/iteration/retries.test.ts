@@ -25,13 +25,15 @@ test('waits for Retry-After, sends the same request, and checks only the last re
   )
   expect(sent(seen)).toEqual(['a 0', 'a 2010', 'a 2020', 'b 3030'])
   expect(new Set(seen.slice(0, 3).map(({ text }) => text)).size).toBe(1)
-  expect(aggregate.sent()).toMatchObject({ requests: 4, retries: 2 })
+  expect(aggregate.figures.sent()).toMatchObject({ requests: 4, retries: 2 })
   expect(aggregate.ledger()).toMatchObject({ completed: 1, failed: 0 })
-  expect(aggregate.steps().map((one) => [one.requests, one.failed, Math.round(one.responseTime.max!)])).toEqual([
-    [3, 0, 10],
-    [1, 0, 10],
-    [1, 0, 40],
-  ])
+  expect(aggregate.figures.steps().map((one) => [one.requests, one.failed, Math.round(one.responseTime.max!)])).toEqual(
+    [
+      [3, 0, 10],
+      [1, 0, 10],
+      [1, 0, 40],
+    ],
+  )
   const warning = retriedRequests({ spec: {}, results: { requests: { sent: 4, retries: 2 } } })
   expect(warning?.params).toEqual({ n: '2', requests: '4' })
 })
@@ -40,8 +42,8 @@ test('a refused attempt is no success of its step', async () => {
   const thresholds = ['a: succeeded > 1', 'a: errors < 30%', 'a: requests > 1']
   const task = { load: { users: 1, iterations: 2 }, steps: [step('a', { retry: true })], thresholds }
   const { aggregate } = await runUsers(task, inTurn({ a: Array(5).fill(after('0')) }))
-  expect(aggregate.thresholds().map(({ value }) => value)).toEqual([1, 50, 6])
-  expect(aggregate.steps()).toMatchObject([{ requests: 6, failed: 1, retried: 4 }])
+  expect(aggregate.figures.thresholds().map(({ value }) => value)).toEqual([1, 50, 6])
+  expect(aggregate.figures.steps()).toMatchObject([{ requests: 6, failed: 1, retried: 4 }])
 })
 
 test('each execution of a step has UUIDs of its own', async () => {
@@ -77,7 +79,7 @@ test('a parallel step keeps the values that it has sent, and the group lasts as 
     inTurn({ first: [{ body: '{"v":1}' }], a: [after('5')], b: [{ body: '{"v":2}' }] }),
   )
   expect(of('a').map(({ text }) => /v=\d/.exec(text)?.[0])).toEqual(['v=1', 'v=1'])
-  expect(Math.round(aggregate.steps().at(-1)!.responseTime.max!)).toBe(20)
+  expect(Math.round(aggregate.figures.steps().at(-1)!.responseTime.max!)).toBe(20)
 })
 
 test('each attempt takes a turn at a rate limit, and a new login is followed by new attempts', async () => {
@@ -87,7 +89,7 @@ test('each attempt takes a turn at a rate limit, and a new login is followed by 
     inTurn({ a: [after('0'), { status: 401 }, after('0')] }),
   )
   expect(sent(seen)).toEqual(['login 0', 'a 10', 'a 1010', 'login 1020', 'a 2010', 'a 3010'])
-  expect(aggregate.sent()).toMatchObject({ retries: 2, relogins: 1 })
+  expect(aggregate.figures.sent()).toMatchObject({ retries: 2, relogins: 1 })
   expect(aggregate.ledger().failed).toBe(0)
 })
 
@@ -107,8 +109,11 @@ test.each([
   expect(sent(seen)).toEqual(requests)
   expect(samples.length).toBeLessThan(10)
   expect(aggregate.ledger()).toMatchObject({ started: 1, completed: 0, cancelled: 1 })
-  expect(aggregate.sent()).toMatchObject(counts)
-  const warning = retriedRequests({ spec: {}, results: { requests: { ...aggregate.sent(), sent: seen.length } } })
+  expect(aggregate.figures.sent()).toMatchObject(counts)
+  const warning = retriedRequests({
+    spec: {},
+    results: { requests: { ...aggregate.figures.sent(), sent: seen.length } },
+  })
   expect(warning?.params).toMatchObject({ n: String(seen.length), left: '1' })
 })
 
@@ -116,7 +121,7 @@ test('a request that calls for a new login is no success of its step', async () 
   const steps = [step('login', { once: 'user' }), step('a')]
   const task = { load: ONCE, steps, relogin: { status: 401 }, thresholds: ['a: succeeded > 0', 'a: errors < 60%'] }
   const { aggregate } = await runUsers(task, (seen) => (seen.step === 'a' ? { status: 401 } : {}))
-  expect(aggregate.thresholds().map(({ value }) => value)).toEqual([0, 100])
+  expect(aggregate.figures.thresholds().map(({ value }) => value)).toEqual([0, 100])
 })
 
 test('a logout waits as long as the server asks', async () => {

@@ -16,7 +16,7 @@ const timed = (...parts: unknown[]) => ({ transaction: 't', includePauses: true,
 
 async function resultOf(task: object, answer?: Parameters<typeof runUsers>[1]) {
   const { aggregate } = await runUsers({ load, steps: [a, b], ...task }, answer)
-  const { responseTime, serviceTime, failed } = aggregate.steps().find(({ name }) => name === 't')!
+  const { responseTime, serviceTime, failed } = aggregate.figures.steps().find(({ name }) => name === 't')!
   return { ms: [responseTime.min, responseTime.max], serviceMs: serviceTime.max, failed }
 }
 
@@ -57,7 +57,7 @@ describe('a transaction with its pauses', () => {
     const flow = [timed({ repeat: '4-5', do: ['a'] })]
     const simulation = await runUsers({ load: { users: 20, iterations: 20 }, steps, flow, thresholds: ['t: p90<13m'] })
     simulation.timers.advanceTo(2_000_000)
-    expect(simulation.aggregate.thresholds()).toMatchObject([{ ok: false, value: expect.closeTo(960_050, -3) }])
+    expect(simulation.aggregate.figures.thresholds()).toMatchObject([{ ok: false, value: expect.closeTo(960_050, -3) }])
   })
 })
 
@@ -79,9 +79,9 @@ describe('a job that takes 2 s', () => {
         return { body: JSON.stringify({ state: at - submitted.get(n)! >= 2000 ? 0 : 2 }) }
       },
     )
-    const rows = stepRowsOfView({ steps: aggregate.steps(), totals: {} })
+    const rows = stepRowsOfView({ steps: aggregate.figures.steps(), totals: {} })
     const labels = foldLines(stepLines(rows, wordsIn('en', comparisonText))).map(({ label }) => label)
-    return { labels, judged: aggregate.thresholds() }
+    return { labels, judged: aggregate.figures.thresholds() }
   }
 
   it('has that time as its group_duration, as in a script', async () => {
@@ -103,7 +103,7 @@ describe('a job that takes 2 s', () => {
 
 it('a pause does not make a transaction miss a limit of the whole run', async () => {
   const { aggregate } = await runUsers({ load, steps: [a, b], flow: [timed('a', 'b')], thresholds: ['p95<500ms'] })
-  expect(aggregate.thresholds().map(({ ok, missedBy }) => [ok, missedBy])).toEqual([[true, undefined]])
+  expect(aggregate.figures.thresholds().map(({ ok, missedBy }) => [ok, missedBy])).toEqual([[true, undefined]])
 })
 
 describe('a threshold on group_duration', () => {
@@ -114,7 +114,7 @@ describe('a threshold on group_duration', () => {
   it('chooses transactions by their path', async () => {
     const paths = ['::pay', '::shop::pay', '::shop', '::cart']
     const { aggregate } = await runUsers(task(...paths.map((path) => `group_duration{group:${path}}: max<1`)))
-    expect(aggregate.thresholds().map(({ value }) => value)).toEqual([1020, 2020, 3030, 10])
+    expect(aggregate.figures.thresholds().map(({ value }) => value)).toEqual([1020, 2020, 3030, 10])
   })
 
   it.each([

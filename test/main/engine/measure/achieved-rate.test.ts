@@ -38,20 +38,20 @@ function hold(rate: number, server: Server, { timeoutMs = 30_000, duration = '17
     }
     run.add('node', sample(second, {}, recorder.drain()))
     run.closeSecond(second)
-    live.push({ ok: run.thresholds()[0]!.ok, rate: run.recent().achievedRate })
-    const thresholds = run
+    live.push({ ok: run.figures.thresholds()[0]!.ok, rate: run.figures.recent().achievedRate })
+    const thresholds = run.figures
       .thresholds()
       .slice(0, 1)
       .map((one) => ({ ...one, failingSinceMs: one.failingSinceMs && one.failingSinceMs - 3000 }))
     isStoppedEarly ||= hasClearlyFailed(
-      { run: { durationMs: run.atMs - 3000 }, thresholds, responseTime: run.totals() },
+      { run: { durationMs: run.atMs - 3000 }, thresholds, responseTime: run.figures.totals() },
       17_000,
       true,
     )
     if (second === 10) run = RunAggregate.restore(task, load, run.serialize())
   }
   run.end(endMs)
-  return { run, live, isStoppedEarly, achieved: run.rates().achievedRate }
+  return { run, live, isStoppedEarly, achieved: run.figures.rates().achievedRate }
 }
 
 const slow =
@@ -70,13 +70,18 @@ const SEEDS = Array.from({ length: 10 }, (_, i) => i + 1)
 describe('requests that time out', () => {
   it('count with the time that they waited', () => {
     const { run } = hold(30, (_, n) => (n % 3 === 0 ? Infinity : 80), { timeoutMs: 2000 })
-    expect(run.thresholds()[1]).toMatchObject({ ok: false, value: 2000 })
-    expect(run.time('firstByte').max).toBe(80_000)
+    expect(run.figures.thresholds()[1]).toMatchObject({ ok: false, value: 2000 })
+    expect(run.figures.time('firstByte').max).toBe(80_000)
   })
 
   it('are not handled', () => {
     const { run, live, achieved } = hold(20, (_, n) => (n % 10 === 0 ? 1 : Infinity), { timeoutMs: 500 })
-    expect([achieved, live[12]!.rate, run.keptUp, run.thresholds()[0]!.ok]).toEqual([2, 2, false, false])
+    expect([achieved, live[12]!.rate, run.figures.keptUp, run.figures.thresholds()[0]!.ok]).toEqual([
+      2,
+      2,
+      false,
+      false,
+    ])
   })
 })
 

@@ -38,8 +38,8 @@ test('failures are failed checks, missing values and missing responses, whatever
     { name: 'reset', request: { url: `${url}/reset` } },
   ]
   const task = { ...common, steps: steps.map((step) => ({ ...step, onFailure: 'fail-at-end' })) }
-  const { aggregate } = await runFlow(task, { threads: 2 })
-  const restored = RunAggregate.restore(requireTaskSpec(task), aggregate.load, aggregate.serialize())
+  const { aggregate, saved } = await runFlow(task, { threads: 2 })
+  const restored = RunAggregate.restore(requireTaskSpec(task), aggregate.load, saved()).figures
   for (const one of [aggregate, restored]) expect(one.thresholds()[0]).toMatchObject({ value: 16, ok: false })
   expect(aggregate.thresholds()[2]).toMatchObject({ value: 0.833333, ok: true })
 })

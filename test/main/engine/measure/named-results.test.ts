@@ -19,7 +19,7 @@ const load = { rate: 100, requests: 8 }
 describe('response times are recorded by status', () => {
   it('for single requests on several threads', async () => {
     const { aggregate } = await runFlow({ load, request: { url: `${await startServer()}/limited` } }, { threads: 2 })
-    const byStatus = aggregate.measured().total.times.response.byStatus()
+    const byStatus = aggregate.sums.total.times.response.byStatus()
     expect(Object.fromEntries(byStatus.map(([status, { count }]) => [status, count]))).toEqual({ 200: 2, 429: 6 })
   })
 

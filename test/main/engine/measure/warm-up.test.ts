@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
+import type { RunFigures } from '../../../../src/shared/results/counting/run-figures.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 import { get, runScript } from '../../../support/script-run.ts'
 
@@ -24,7 +24,7 @@ const task = (home: number, order: number) => ({
   thresholds: ['errors<1%'],
 })
 
-const ways: Record<string, (home: number, order: number) => Promise<{ aggregate: RunAggregate }>> = {
+const ways: Record<string, (home: number, order: number) => Promise<{ aggregate: RunFigures }>> = {
   steps: (home, order) => runFlow(task(home, order), { threads: 2 }),
   script: (home, order) =>
     runScript(
@@ -40,7 +40,7 @@ const ways: Record<string, (home: number, order: number) => Promise<{ aggregate:
     ),
 }
 
-const countsOf = (run: RunAggregate) =>
+const countsOf = (run: RunFigures) =>
   Object.fromEntries(run.steps().map(({ name, requests, failed }) => [name, [requests, failed]]))
 
 describe.each(Object.entries(ways))('a visit of the warm-up (%s)', (_, run) => {

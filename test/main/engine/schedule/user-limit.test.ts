@@ -27,7 +27,7 @@ it('holds the requests of two threads to one rate, and lets all users take turns
   expect(mostPerSecond(seen)).toBeLessThanOrEqual(11)
   for (const own of Map.groupBy(of('use'), ({ user }) => user).values()) expect(own.length).toBeGreaterThanOrEqual(3)
   expect(samples.filter(({ second }) => second < 6).every(({ usersHeld }) => usersHeld)).toBe(true)
-  expect(aggregate.thresholds()).toMatchObject([{ ok: true }])
+  expect(aggregate.figures.thresholds()).toMatchObject([{ ok: true }])
 })
 
 it('holds the requests within one iteration, outside of the time of their transaction', async () => {
@@ -35,7 +35,7 @@ it('holds the requests within one iteration, outside of the time of their transa
   const task = { load: { users: 2, iterations: 2 }, steps: [step('a'), step('b')], flow }
   const { seen, aggregate } = await limited(10, { ...task, thresholds: ['all: max < 110ms'] })
   expect([seen.length, mostPerSecond(seen) <= 11]).toEqual([40, true])
-  expect(aggregate.thresholds()).toMatchObject([{ ok: true }])
+  expect(aggregate.figures.thresholds()).toMatchObject([{ ok: true }])
 })
 
 it('drops the arrivals of a rate for which there are no turns', async () => {

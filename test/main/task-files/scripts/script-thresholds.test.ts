@@ -21,7 +21,7 @@ function stopOf(thresholds) {
   for (let second = 0; second < 9; second++) {
     run.add('a', { ...sample(second, { response: times(10, 50_000) }), inFlight: 2 })
     run.closeSecond(second)
-    if (mayAbort(spec) && run.failingThreshold !== null) return second + 1
+    if (mayAbort(spec) && run.figures.failingThreshold !== null) return second + 1
   }
   return null
 }

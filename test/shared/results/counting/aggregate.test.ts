@@ -72,7 +72,7 @@ describe('RunAggregate', () => {
     expect(run.closeSecond(0).completed).toBe(5)
     run.add('b', sample(0, { response: times(5, 1000) }))
     expect(run.closeSecond(1).completed).toBe(0)
-    expect(run.totals()).toMatchObject({ planned: 20, completed: 10 })
+    expect(run.figures.totals()).toMatchObject({ planned: 20, completed: 10 })
     expect(run.ledger()).toMatchObject({ planned: 20, started: 10, completed: 10, lost: 10 })
   })
 
@@ -122,7 +122,7 @@ describe('RunAggregate', () => {
         const { planned, started, dropped, lost, completed, cancelled } = run.ledger()
         expect(planned).toBe(started + dropped + lost)
         expect(started).toBe(completed + cancelled)
-        const total = run.totals()
+        const total = run.figures.totals()
         const course = [total.p50, total.p90, total.p95, total.p99, total.p999, total.max].filter((ms) => ms !== null)
         expect(course).toEqual(course.toSorted((a, b) => a - b))
         expect(completed).toBe(seconds.flat().reduce((sum, { response }) => sum + response.length, 0))
@@ -135,10 +135,10 @@ describe('RunAggregate', () => {
     const run = aggregateOf({ rate: 10, duration: '2s', warmup: '1s' })
     run.add('a', sample(0, {}, { warmup: tally({ response: times(10, 400_000) }) }))
     expect(run.closeSecond(0)).toMatchObject({ warmup: true, completed: 10, p50: 400, target: 10 })
-    expect(run.totals()).toMatchObject({ planned: 0, completed: 0, p50: null })
+    expect(run.figures.totals()).toMatchObject({ planned: 0, completed: 0, p50: null })
     run.add('a', sample(1, { response: times(10, 1000) }))
     expect(run.closeSecond(1)).toMatchObject({ warmup: false, completed: 10 })
-    expect(run.totals()).toMatchObject({ planned: 10, completed: 10, p50: 1, max: 1, targetRate: 10 })
+    expect(run.figures.totals()).toMatchObject({ planned: 10, completed: 10, p50: 1, max: 1, targetRate: 10 })
   })
 
   it('returns the target rate of the profile after a change, and none in the closed model', () => {
@@ -150,7 +150,7 @@ describe('RunAggregate', () => {
     expect([3, 4].map((s) => run.closeSecond(s).target)).toEqual([15, 0])
     const closed = aggregateOf({ connections: 5, duration: '10s' })
     expect(closed.closeSecond(0).target).toBe(0)
-    expect([closed.totals().targetRate, closed.recent().targetRate]).toEqual([null, null])
+    expect([closed.figures.totals().targetRate, closed.figures.recent().targetRate]).toEqual([null, null])
   })
 
   it('distinguishes the last five seconds from the whole run until it has ended', () => {
@@ -159,7 +159,7 @@ describe('RunAggregate', () => {
       run.add('a', sample(s, { response: times(10, s < 5 ? 1000 : 8000) }))
       run.closeSecond(s)
     }
-    expect(run.recent()).toMatchObject({
+    expect(run.figures.recent()).toMatchObject({
       p50: 8,
       planned: 50,
       completed: 50,
@@ -167,9 +167,9 @@ describe('RunAggregate', () => {
       targetRate: 10,
       errorRate: 0,
     })
-    expect(run.totals()).toMatchObject({ p50: 1, p90: 8, planned: 100, completed: 100 })
+    expect(run.figures.totals()).toMatchObject({ p50: 1, p90: 8, planned: 100, completed: 100 })
     run.end(10_000)
-    expect(run.recent()).toEqual(run.totals())
+    expect(run.figures.recent()).toEqual(run.figures.totals())
   })
 
   it.each([
@@ -181,7 +181,7 @@ describe('RunAggregate', () => {
       run.add('a', sample(second, i < completed ? { response: [1000] } : { dropped: 1 }))
     for (let second = 0; second < 10; second++) run.closeSecond(second)
     run.end(10_000)
-    expect(run.thresholds()).toMatchObject([{ ok }])
+    expect(run.figures.thresholds()).toMatchObject([{ ok }])
   })
 
   it('does not fail the rate if fewer random arrivals fall after the warm-up than on average', () => {
@@ -190,13 +190,13 @@ describe('RunAggregate', () => {
     for (const second of [1, 2]) run.add('a', sample(second, { response: times(8, 1000) }))
     for (const second of [0, 1, 2]) run.closeSecond(second)
     run.end(3000)
-    expect(run.thresholds()).toMatchObject([{ ok: true, value: 100 }])
+    expect(run.figures.thresholds()).toMatchObject([{ ok: true, value: 100 }])
   })
 
   it('reports since when a threshold fails, and when it holds again', () => {
     const run = aggregateOf({ rate: 10, duration: '10s' }, ['p50<5ms', 'errors<1%'])
     const counts = [10, 30, 100]
-    expect(run.thresholds()).toMatchObject([
+    expect(run.figures.thresholds()).toMatchObject([
       { value: null, ok: true },
       { value: null, ok: true },
     ])
@@ -204,7 +204,7 @@ describe('RunAggregate', () => {
       run.add('a', sample(s, { response: times(n, s === 1 ? 20_000 : 1000) }))
       run.closeSecond(s)
       if (s === 1)
-        expect(run.thresholds()[0]).toEqual({
+        expect(run.figures.thresholds()[0]).toEqual({
           expression: 'p50<5ms',
           value: 20,
           unit: 'ms',
@@ -212,7 +212,7 @@ describe('RunAggregate', () => {
           failingSinceMs: 2000,
         })
     })
-    expect(run.thresholds()[0]).toMatchObject({ value: 1, ok: true, failingSinceMs: null })
+    expect(run.figures.thresholds()[0]).toMatchObject({ value: 1, ok: true, failingSinceMs: null })
     expect(run.takeEvents().map(({ kind, atMs }) => [kind, atMs])).toEqual([
       ['threshold-crossed', 2000],
       ['threshold-recovered', 3000],
@@ -224,7 +224,7 @@ describe('RunAggregate', () => {
     const run = aggregateOf({ rate: 10, duration: '1s' }, ['p99<5ms'])
     run.closeSecond(0)
     run.end(1000)
-    expect(run.thresholds()).toEqual([
+    expect(run.figures.thresholds()).toEqual([
       { expression: 'p99<5ms', value: null, unit: 'ms', ok: false, failingSinceMs: null },
     ])
   })
@@ -377,7 +377,7 @@ describe('RunAggregate', () => {
     expect(() => run.add('a', damaged)).toThrow(AppError)
     const badWarmup = sample(0, { response: times(10, 1000) }, { warmup: { ...tally(), lag: new Uint8Array([9]) } })
     expect(() => run.add('a', badWarmup)).toThrow(AppError)
-    expect(run.totals()).toMatchObject({ completed: 0, p50: null })
+    expect(run.figures.totals()).toMatchObject({ completed: 0, p50: null })
     expect(run.closeSecond(0).completed).toBe(0)
   })
 
@@ -404,19 +404,19 @@ describe('RunAggregate', () => {
       expect(saved.closeSecond(s)).toEqual(uninterrupted.closeSecond(s))
     }
     expect([
-      saved.totals(),
-      saved.recent(),
+      saved.figures.totals(),
+      saved.figures.recent(),
       saved.errors(),
-      saved.thresholds(),
+      saved.figures.thresholds(),
       saved.health(),
       saved.takeEvents(),
       saved.ledger(),
       saved.checks(),
     ]).toEqual([
-      uninterrupted.totals(),
-      uninterrupted.recent(),
+      uninterrupted.figures.totals(),
+      uninterrupted.figures.recent(),
       uninterrupted.errors(),
-      uninterrupted.thresholds(),
+      uninterrupted.figures.thresholds(),
       uninterrupted.health(),
       uninterrupted.takeEvents(),
       uninterrupted.ledger(),

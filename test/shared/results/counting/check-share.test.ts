@@ -34,14 +34,14 @@ describe('the figure `checks`', () => {
     ['is the share of the default check without any other', {}, [4], 96],
     ['includes `status < 400` if the task has written it', { checks: [...checks, 'status < 400'] }, [4, 0], 98],
   ])('%s', (_, task, failures, value) => {
-    expect(runOf(task, failures).thresholds()).toMatchObject([{ value, ok: false }])
+    expect(runOf(task, failures).figures.thresholds()).toMatchObject([{ value, ok: false }])
   })
 
   test('is not lifted by the default check that follows code, also after a change of the master', () => {
     const steps = [step('a', { after: '1' }), step('b', { after: '1', checks: ['status == 200'] })]
     const run = runOf({ steps }, [0, 0, 6, 0], ['a: status < 400', 'a: paid', 'b: status < 400'])
     for (const one of [run, RunAggregate.restore({ ...base, steps }, load, run.serialize())]) {
-      expect(one.thresholds()).toMatchObject([{ value: 98 }])
+      expect(one.figures.thresholds()).toMatchObject([{ value: 98 }])
       expect(one.checks().filter(({ isDefault }) => isDefault)).toMatchObject([{ expression: 'a: status < 400' }])
     }
   })
@@ -50,12 +50,12 @@ describe('the figure `checks`', () => {
     const scenarios = [runOf({}, [0]), runOf({ checks }, [2, 0])].map((aggregate, i) => ({ name: `s${i}`, aggregate }))
     const whole = new ScenarioResults(base, scenarios)
     whole.closeSeconds()
-    expect(whole.thresholds()).toMatchObject([{ value: 98, ok: false }])
+    expect(whole.figures.thresholds()).toMatchObject([{ value: 98, ok: false }])
   })
 
   test('stops a run with abortOnFail', () => {
     const steps = [step('a'), step('b'), step('c', { checks })]
-    expect(runOf({ steps, abortOnFail: true }, [0, 0, 2, 0]).failingThreshold).toBe('checks>99%')
+    expect(runOf({ steps, abortOnFail: true }, [0, 0, 2, 0]).figures.failingThreshold).toBe('checks>99%')
   })
 })
 

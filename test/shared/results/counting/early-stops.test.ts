@@ -49,8 +49,8 @@ function watch(load: LoadSpec, fails: Fails) {
     const { tone, sentence } = judgeLive(run, { nodes: [], events: [] }, 0)
     return {
       second,
-      aborts: run.failingThreshold,
-      stops: (run.recentErrorRate() ?? 0) > 0.5,
+      aborts: run.figures.failingThreshold,
+      stops: (run.figures.recentErrorRate() ?? 0) > 0.5,
       tone,
       text: sentence.text,
     }

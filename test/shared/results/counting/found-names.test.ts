@@ -39,7 +39,7 @@ const found = (steps, checks = {}) => ({
   checks: Object.values(checks).map((passed) => ({ passed, failed: 1 })),
 })
 const at = (second, own, warmup = null) => ({ ...sample(second), tally: own, warmup })
-const requestsOf = (run) => Object.fromEntries(run.steps().map(({ name, requests }) => [name, requests]))
+const requestsOf = (run) => Object.fromEntries(run.figures.steps().map(({ name, requests }) => [name, requests]))
 
 describe('results with names that are only known during the run', () => {
   it('are added by name when nodes find them in another order', () => {
@@ -57,7 +57,7 @@ describe('results with names that are only known during the run', () => {
     const run = new RunAggregate(script(), compileLoad(load))
     run.add('a', at(0, found({ login: step(1) }), found({ ready: step(5), login: step(2) })))
     run.add('b', at(0, found({ ready: step(10), login: step(20) })))
-    expect(run.steps().map(({ name }) => name)).toEqual(['login', 'ready'])
+    expect(run.figures.steps().map(({ name }) => name)).toEqual(['login', 'ready'])
     expect(run.closeSecond(0).steps.map(({ completed }) => completed)).toEqual([23, 15])
     run.add('b', at(1, found({ ready: step(7) })))
     expect(run.closeSecond(1).steps.map(({ completed }) => completed)).toEqual([0, 7])
@@ -80,12 +80,12 @@ describe('results with names that are only known during the run', () => {
     const task = script(['login: p50<5ms', 'checkout: p50<5ms'])
     const run = new RunAggregate(task, compileLoad(load))
     run.add('a', at(0, found({ '[login]': step(1, 9000), login: step(1, 1000), '[checkout]': step(1, 9000) })))
-    expect(run.steps()).toMatchObject([
+    expect(run.figures.steps()).toMatchObject([
       { name: 'login', transaction: true, responseTime: { p50: 9 } },
       { name: 'login', responseTime: { p50: 1 } },
       { name: 'checkout', transaction: true },
     ])
-    expect(run.thresholds()).toMatchObject([
+    expect(run.figures.thresholds()).toMatchObject([
       { value: 1, ok: true },
       { value: 9, ok: false },
     ])
@@ -104,7 +104,7 @@ describe('results with names that are only known during the run', () => {
     const second = RunAggregate.restore(task, compileLoad(load), first.serialize())
     second.add('b', at(0, { ...found(late), statusTimes: 200 }))
     expect(requestsOf(second)).toMatchObject({ pay: 2, checkout: 2, 'other requests': 1, 'other groups': 1 })
-    expect(second.thresholds()).toMatchObject([{ value: 9, ok: false }])
+    expect(second.figures.thresholds()).toMatchObject([{ value: 9, ok: false }])
   })
 
   it('add up everything beyond the limit under one name', () => {

@@ -60,7 +60,7 @@ describe('goals per hour', () => {
     const run = new RunAggregate(task, compileLoad(task.load))
     for (let at = 3; at < 13; at++) run.add('node', sample(at, second()))
     run.end(13_000)
-    expect(run.thresholds()).toMatchObject([{ value: 7200, ok: true }])
+    expect(run.figures.thresholds()).toMatchObject([{ value: 7200, ok: true }])
   })
 
   it('agree with the achieved rate if visits reach over both ends of the measurement', () => {

@@ -77,7 +77,7 @@ it('a busy generator may have delayed each request of a script, not only one per
   const vitals = { ...late.vitals, loopLagMs: 40 }
   const counts = { planned: 10, started: 10, completed: 10, requests: 100 }
   run.add('a', { ...late, vitals, tally: { ...late.tally, ...tally({ response: times(100, 50_000) }), ...counts } })
-  expect(run.ownDelay()).toMatchObject({ p50: 40, p99: 40 })
+  expect(run.figures.ownDelay()).toMatchObject({ p50: 40, p99: 40 })
 })
 
 describe('metrics of a script', () => {
@@ -89,12 +89,12 @@ describe('metrics of a script', () => {
     ['duration_of_search: max>1ms', false],
   ])('without values, the threshold %s counts as in k6', (threshold, ok) => {
     const { run } = finished(threshold)
-    expect(run.thresholds()).toMatchObject([{ value: null, ok }])
+    expect(run.figures.thresholds()).toMatchObject([{ value: null, ok }])
   })
 
   it('are added up over nodes, seconds and masters', () => {
     const { run } = finished()
-    expect(run.metrics().toSorted((a, b) => (a.name < b.name ? -1 : 1))).toEqual([
+    expect(run.figures.metrics().toSorted((a, b) => (a.name < b.name ? -1 : 1))).toEqual([
       { name: 'logins', type: 'rate', passed: 3, total: 4 },
       { name: 'orders', type: 'counter', count: 2.5, perSecond: 1.25 },
       expect.objectContaining({
@@ -109,7 +109,7 @@ describe('metrics of a script', () => {
       { name: 'stock', type: 'gauge', value: 7, min: 4, max: 9 },
       expect.objectContaining({ name: 'waiting', type: 'trend', unit: 'ms', count: 2, p50: 16, p95: 19.6 }),
     ])
-    expect(run.metrics().map(metricText)).toEqual([
+    expect(run.figures.metrics().map(metricText)).toEqual([
       '7 (4 – 9)',
       '2.5 (1.25/s)',
       '75% (3 / 4)',
@@ -129,7 +129,7 @@ describe('metrics of a script', () => {
       'stock: p(95)<8',
       'other: avg<1',
     )
-    const results = run.thresholds()
+    const results = run.figures.thresholds()
     expect(results.map(({ expression, value, ok }) => [expression, value, ok])).toEqual([
       ['waiting: p95<30ms', 19.6, true],
       ['size: max<=2000', 3e9, false],
@@ -171,6 +171,6 @@ describe('metrics of a script', () => {
     const damaged = second(0, [ORDERS, 1], [SIZE, 1])
     damaged.tally.metrics[1].values = Uint8Array.of(1, 2, 3)
     expect(() => run.add('a', damaged)).toThrow('Damaged histogram')
-    expect([run.metrics(), run.ledger().completed]).toEqual([[], 0])
+    expect([run.figures.metrics(), run.ledger().completed]).toEqual([[], 0])
   })
 })

@@ -152,9 +152,9 @@ describe('thresholds', () => {
   test('fail live and can stop the run, unless only the end decides them', () => {
     const run = new Watched(APP, ['monitor.a.last<1', 'monitor.a.max>9', 'monitor.b.max<1', 'monitor.a.max<5'])
     run.second({ a: 2 })
-    expect(run.aggregate.failingThreshold).toBeNull()
+    expect(run.aggregate.figures.failingThreshold).toBeNull()
     run.second({ a: 6 })
-    expect(run.aggregate.failingThreshold).toBe('monitor.a.max<5')
+    expect(run.aggregate.figures.failingThreshold).toBe('monitor.a.max<5')
     expect(run.aggregate.takeEvents().filter(({ kind }) => kind === 'threshold-crossed')).toMatchObject([
       { atMs: 2000 },
     ])

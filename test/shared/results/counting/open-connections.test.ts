@@ -22,8 +22,8 @@ describe('held connections', () => {
     run.add('b', heldSample(1, { opened: 10, open: 40, messages: 50 }))
     expect(run.closeSecond(1).held).toEqual({ open: 95, lost: 5, messages: 110 })
     const held = { opened: 100, lost: 5, mostOpen: 95, messagesPerSecond: 100 }
-    expect([run.stream()?.held, run.steps()[0]?.stream?.held]).toEqual([held, held])
-    expect(run.recent().held).toEqual({ open: 95, lost: 5, messagesPerSecond: 100 })
+    expect([run.figures.stream()?.held, run.figures.steps()[0]?.stream?.held]).toEqual([held, held])
+    expect(run.figures.recent().held).toEqual({ open: 95, lost: 5, messagesPerSecond: 100 })
   })
 
   it('count in their own second if their sample is late', () => {
@@ -33,7 +33,7 @@ describe('held connections', () => {
       run.closeSecond(second)
     }
     for (const second of [0, 1]) run.add('b', heldSample(second, { open: 40 }))
-    expect(run.stream()?.held?.mostOpen).toBe(100)
+    expect(run.figures.stream()?.held?.mostOpen).toBe(100)
   })
 
   it('are shown in the warm-up, but count only if they are still open after it', () => {
@@ -42,7 +42,13 @@ describe('held connections', () => {
     run.add('a', heldSample(1, {}, { lost: 30, open: 70 }))
     run.add('a', heldSample(2, { opened: 10, open: 10 }, { open: 70 }))
     expect([0, 1, 2].map((second) => run.closeSecond(second).held?.open)).toEqual([100, 70, 80])
-    expect(run.stream()?.held).toEqual({ opened: 10, fromWarmup: 70, lost: 0, mostOpen: 80, messagesPerSecond: 0 })
+    expect(run.figures.stream()?.held).toEqual({
+      opened: 10,
+      fromWarmup: 70,
+      lost: 0,
+      mostOpen: 80,
+      messagesPerSecond: 0,
+    })
   })
 
   it('are added over scenarios second by second', () => {
@@ -55,19 +61,22 @@ describe('held connections', () => {
       for (const run of [early, late]) run.closeSecond(second)
     }
     expect(results.closeSeconds().map(({ held }) => held?.open)).toEqual([110, 115])
-    expect(results.stream()?.held).toMatchObject({ mostOpen: 115, messagesPerSecond: 3 })
-    expect(results.steps().map(({ stream }) => stream?.held?.mostOpen)).toEqual([100, 95])
+    expect(results.figures.stream()?.held).toMatchObject({ mostOpen: 115, messagesPerSecond: 3 })
+    expect(results.figures.steps().map(({ stream }) => stream?.held?.mostOpen)).toEqual([100, 95])
   })
 
   it('add nothing to a run that holds none', () => {
     const run = runOf(spec(LOAD))
     run.add('a', sample(0, { response: times(2, 5000) }))
-    expect([run.closeSecond(0), run.totals(), run.recent()].filter((figures) => 'held' in figures)).toEqual([])
+    expect(
+      [run.closeSecond(0), run.figures.totals(), run.figures.recent()].filter((figures) => 'held' in figures),
+    ).toEqual([])
   })
 })
 
 describe('thresholds on held connections', () => {
-  const valuesOf = (run: Pick<RunAggregate, 'thresholds'>) => run.thresholds().map(({ value, ok }) => [value, ok])
+  const valuesOf = (run: Pick<RunAggregate, 'thresholds'>) =>
+    run.figures.thresholds().map(({ value, ok }) => [value, ok])
 
   it('judge the run and a step, although no iteration has ended', () => {
     const limits = ['stream.open>=100', 'stream.lost<1', 'stream.chunks>80/s', 'stream.gap.max<2s']
@@ -100,10 +109,10 @@ describe('thresholds on held connections', () => {
     const run = runOf({ ...holdingTask(LOAD, ['stream.open>=100', 'stream.lost<1']), abortOnFail: true })
     run.add('a', heldSample(0, { opened: 10, open: 10 }))
     run.closeSecond(0)
-    expect(run.failingThreshold).toBeNull()
+    expect(run.figures.failingThreshold).toBeNull()
     run.add('a', heldSample(1, { opened: 10, open: 19, lost: 1 }))
     run.closeSecond(1)
-    expect(run.failingThreshold).toBe('stream.lost<1')
+    expect(run.figures.failingThreshold).toBe('stream.lost<1')
   })
 
   it.each([
@@ -136,7 +145,7 @@ describe('thresholds on held connections', () => {
       run.add('a', heldSample(second, second === 6 ? { lost: 2, opened: 2, open: 98 } : { open: 98 }))
       run.closeSecond(second)
     }
-    expect(run.recentErrorRate()).toBe(0.02)
+    expect(run.figures.recentErrorRate()).toBe(0.02)
   })
 
   it('refuse a rate of open connections', () => {

@@ -15,5 +15,8 @@ test('a run that has ended has p5, p10, … p95 of each step', () => {
   aggregate.add('a', sample(0, {}, { tally: { ...tally({}), steps } }))
   aggregate.end(1000)
   const expected = ms.slice(0, 19)
-  expect(aggregate.steps().map(({ percentiles }) => percentiles)).toEqual([expected, expected.map((one) => 2 * one)])
+  expect(aggregate.figures.steps().map(({ percentiles }) => percentiles)).toEqual([
+    expected,
+    expected.map((one) => 2 * one),
+  ])
 })

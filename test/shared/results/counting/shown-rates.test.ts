@@ -19,7 +19,7 @@ test.each([
     aggregate.add('a', sample(second, { response: second % interval === interval / 2 ? [1000] : [] }))
     return aggregate.closeSecond(second)
   })
-  const { achievedRate, targetRate, shownPer } = aggregate.recent()
+  const { achievedRate, targetRate, shownPer } = aggregate.figures.recent()
   const rates = [achievedRate, targetRate, ...meanRateLines(points, shownPer)!.columns.achieved]
   expect(new Set(rates.map((rate) => rateNumber(rate, shownPer)))).toEqual(new Set([String(perHour)]))
   aggregate.end(seconds * 1000)
@@ -46,5 +46,5 @@ test('the live rate of users follows a change within one visit', () => {
     aggregate.add('a', sample(second, { response: second < 30 ? [1000] : [1000, 1000, 1000] }))
     aggregate.closeSecond(second)
   }
-  expect(aggregate.recent()).toMatchObject({ achievedRate: 3, rateSeconds: 10 })
+  expect(aggregate.figures.recent()).toMatchObject({ achievedRate: 3, rateSeconds: 10 })
 })

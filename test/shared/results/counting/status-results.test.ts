@@ -35,7 +35,7 @@ describe('a threshold by status', () => {
     ['requests{status:429}<5%', 96, false],
   ])('%s measures %s', (expression, value, ok) => {
     const samples = [answered(429, 96, 1), answered(200, 2, 800), answered(204, 1, 100), answered(0, 1, 2000)]
-    expect(runOf(samples, [expression]).thresholds()).toMatchObject([{ expression, value, ok }])
+    expect(runOf(samples, [expression]).figures.thresholds()).toMatchObject([{ expression, value, ok }])
   })
 
   it('applies to one scenario or to all', () => {
@@ -44,6 +44,6 @@ describe('a threshold by status', () => {
       { name: 'read', aggregate: runOf([answered(200, 50, 5), answered(0, 50, 2000)]) },
       { name: 'buy', aggregate: runOf([answered(200, 100, 800)]) },
     ])
-    expect(results.thresholds().map(({ value }) => value)).toEqual([800, 5, 75])
+    expect(results.figures.thresholds().map(({ value }) => value)).toEqual([800, 5, 75])
   })
 })

@@ -39,24 +39,24 @@ const second = (at: number, login: StepTally, pay: StepTally, late: number[] = [
 describe('thresholds of a step or transaction', () => {
   it('fail and recover with the results of their step only', () => {
     const run = new RunAggregate(specOf('login: p50<5ms', 'pay: p50<5ms', 'checkout: errors<10%'), compileLoad(load))
-    expect(run.thresholds()).toMatchObject([
+    expect(run.figures.thresholds()).toMatchObject([
       { value: null, ok: true },
       { value: null, ok: true },
       { value: null, ok: true },
     ])
     run.add('a', second(0, stepTally(9000), stepTally(1000, 2)))
     run.closeSecond(0)
-    expect(run.thresholds()).toMatchObject([
+    expect(run.figures.thresholds()).toMatchObject([
       { expression: 'login: p50<5ms', value: 9, ok: false, failingSinceMs: 1000 },
       { value: 1, ok: true },
       { value: 20, unit: '%', ok: false, failingSinceMs: 1000 },
     ])
-    expect(run.failingThreshold).not.toBeNull()
+    expect(run.figures.failingThreshold).not.toBeNull()
     for (const at of [1, 2]) {
       run.add('a', second(at, stepTally(1000), stepTally(1000)))
       run.closeSecond(at)
     }
-    expect(run.thresholds().map(({ ok }) => ok)).toEqual([true, true, true])
+    expect(run.figures.thresholds().map(({ ok }) => ok)).toEqual([true, true, true])
     expect(run.takeEvents().map(({ kind, detail }) => [kind, detail.expression])).toEqual([
       ['threshold-crossed', 'login: p50<5ms'],
       ['threshold-crossed', 'checkout: errors<10%'],
@@ -70,19 +70,23 @@ describe('thresholds of a step or transaction', () => {
     const run = new RunAggregate(specOf(...expressions), compileLoad(load))
     run.add('a', second(0, stepTally(1000), stepTally(1000)))
     run.closeSecond(0)
-    expect(run.thresholds()).toMatchObject([
+    expect(run.figures.thresholds()).toMatchObject([
       { value: 10, unit: '', ok: true, pending: true, failingSinceMs: null },
       { value: 10, ok: true },
       { unit: '/s', ok: true },
     ])
-    expect(run.thresholds()[2]).not.toHaveProperty('pending')
-    expect(run.failingThreshold).toBeNull()
+    expect(run.figures.thresholds()[2]).not.toHaveProperty('pending')
+    expect(run.figures.failingThreshold).toBeNull()
     run.add('a', second(1, { ...stepTally(1000), requests: 2 }, stepTally(1000)))
     run.closeSecond(1)
-    expect(run.thresholds()).toMatchObject([{ pending: true }, { value: 20, ok: false, failingSinceMs: 2000 }, {}])
-    expect(run.failingThreshold).not.toBeNull()
+    expect(run.figures.thresholds()).toMatchObject([
+      { pending: true },
+      { value: 20, ok: false, failingSinceMs: 2000 },
+      {},
+    ])
+    expect(run.figures.failingThreshold).not.toBeNull()
     run.end(10_000)
-    expect(run.thresholds()[0]).toEqual({
+    expect(run.figures.thresholds()[0]).toEqual({
       expression: 'login: requests>15',
       value: 12,
       unit: '',
@@ -94,20 +98,20 @@ describe('thresholds of a step or transaction', () => {
   it('fail without a value only when the run has ended', () => {
     const run = new RunAggregate(specOf('pay: p99<5ms'), compileLoad(load))
     run.closeSecond(0)
-    expect(run.failingThreshold).toBeNull()
+    expect(run.figures.failingThreshold).toBeNull()
     run.end(10_000)
-    expect(run.thresholds()).toMatchObject([{ value: null, ok: false }])
+    expect(run.figures.thresholds()).toMatchObject([{ value: null, ok: false }])
   })
 
   it('are in doubt only if the generator delay is long enough to explain the failure', () => {
     const run = new RunAggregate(specOf('login: p50<5ms', 'pay: p50<5ms'), compileLoad(load))
     run.add('a', second(0, stepTally(9000), stepTally(50_000), times(10, 8000)))
     run.closeSecond(0)
-    const [login, pay] = run.thresholds()
+    const [login, pay] = run.figures.thresholds()
     expect(login).toMatchObject({ ok: false, withoutDelay: expect.closeTo(1, 1) })
     expect(pay).toMatchObject({ ok: false })
     expect(pay).not.toHaveProperty('withoutDelay')
-    expect(run.failingThreshold).not.toBeNull()
+    expect(run.figures.failingThreshold).not.toBeNull()
   })
 })
 
@@ -125,13 +129,15 @@ describe('a threshold on iteration_duration', () => {
     for (const ms of [1200, 1300]) metrics.record(ITERATION_DURATION, ms, 0)
     const { steps } = specOf()
     const run = seconds(['p95<100ms', 'iteration_duration: p95<1s'], { steps }, metrics.encoded())
-    expect(run.thresholds()).toMatchObject([
+    expect(run.figures.thresholds()).toMatchObject([
       { expression: 'p95<100ms', value: 50, ok: true },
       { expression: 'iteration_duration: p95<1s', value: 1300, unit: 'ms', ok: false },
     ])
   })
 
   it('limits the response time if every iteration is a single request', () => {
-    expect(seconds(['iteration_duration: p95<1s'], {}, {}).thresholds()).toMatchObject([{ value: 50, ok: true }])
+    expect(seconds(['iteration_duration: p95<1s'], {}, {}).figures.thresholds()).toMatchObject([
+      { value: 50, ok: true },
+    ])
   })
 })

@@ -23,13 +23,17 @@ describe('chunks of streamed responses', () => {
     first.add('b', streamSample(0, 2, [1000, 9000], []))
     const second = RunAggregate.restore(task, compileLoad(task.load), first.serialize())
     second.add('a', streamSample(1, 5, [1000, 1000], [10_000, 20_000, 10_000]))
-    expect(second.stream()).toMatchObject({ chunks: 10, firstChunk: { p50: 1, max: 9 }, gap: { p50: 10, max: 20 } })
+    expect(second.figures.stream()).toMatchObject({
+      chunks: 10,
+      firstChunk: { p50: 1, max: 9 },
+      gap: { p50: 10, max: 20 },
+    })
   })
 
   it('are null if no response was a stream', () => {
     const aggregate = new RunAggregate(task, compileLoad(task.load))
     aggregate.add('a', sample(0, { response: times(2, 5000) }))
-    expect(aggregate.stream()).toBeNull()
+    expect(aggregate.figures.stream()).toBeNull()
   })
 
   it('are refused together with the rest of a damaged sample', () => {
@@ -37,7 +41,7 @@ describe('chunks of streamed responses', () => {
     const damaged = streamSample(0, 3, [1000], [1000])
     damaged.tally.stream.gap = Uint8Array.of(255, 255, 1)
     expect(() => aggregate.add('a', damaged)).toThrow()
-    expect(aggregate.stream()).toBeNull()
+    expect(aggregate.figures.stream()).toBeNull()
     expect(aggregate.ledger().completed).toBe(0)
   })
 })

@@ -62,11 +62,18 @@ describe('ScenarioResults', () => {
         ],
       },
     ])
-    expect(results.totals()).toMatchObject({ planned: 15, completed: 15, failed: 2, p50: 1, p90: 900, max: 1000 })
-    expect(results.recent()).toMatchObject({ targetRate: 15, achievedRate: 15, p50: 1, p90: 900 })
-    expect(results.statusCodes()).toEqual({ 200: 13, 503: 2 })
-    expect(results.errors()).toMatchObject([{ status: 503, count: 2 }])
-    expect(results.steps()).toMatchObject([
+    expect(results.figures.totals()).toMatchObject({
+      planned: 15,
+      completed: 15,
+      failed: 2,
+      p50: 1,
+      p90: 900,
+      max: 1000,
+    })
+    expect(results.figures.recent()).toMatchObject({ targetRate: 15, achievedRate: 15, p50: 1, p90: 900 })
+    expect(results.figures.statusCodes()).toEqual({ 200: 13, 503: 2 })
+    expect(results.figures.errors()).toMatchObject([{ status: 503, count: 2 }])
+    expect(results.figures.steps()).toMatchObject([
       { name: 'browse', requests: 10, failed: 0, responseTime: { p50: 1 } },
       { name: 'buy', requests: 5, failed: 2, responseTime: { p50: 900 } },
     ])
@@ -85,8 +92,18 @@ describe('ScenarioResults', () => {
           for (const run of [browse, buy, one]) run.closeSecond(i)
         })
         results.closeSeconds()
-        const { started, completed, p50, p90, p99, p999, max, lagP99, bytesReceived } = one.totals()
-        expect(results.totals()).toMatchObject({ started, completed, p50, p90, p99, p999, max, lagP99, bytesReceived })
+        const { started, completed, p50, p90, p99, p999, max, lagP99, bytesReceived } = one.figures.totals()
+        expect(results.figures.totals()).toMatchObject({
+          started,
+          completed,
+          p50,
+          p90,
+          p99,
+          p999,
+          max,
+          lagP99,
+          bytesReceived,
+        })
       }),
       { numRuns: 30 },
     )
@@ -113,7 +130,7 @@ describe('ScenarioResults', () => {
     }).until(4)
     run.end()
     // 80 iterations in 4 s.
-    expect(run.results.rates()).toMatchObject({ targetRate: 20, achievedRate: 20 })
+    expect(run.results.figures.rates()).toMatchObject({ targetRate: 20, achievedRate: 20 })
     expect(run.results.load).toMatchObject({
       model: 'open',
       profile: { startRate: 30, pieces: [{ durationMs: 2000, target: 30 }, { target: 10 }, { durationMs: 2000 }] },
@@ -125,7 +142,7 @@ describe('ScenarioResults', () => {
       browse: { load: { rate: 10, duration: '2s' }, each: steady(10, 1) },
       buy: { load: { connections: 3, duration: '2s' }, each: steady(50, 1) },
     }).until(2)
-    expect(run.results.rates()).toMatchObject({ targetRate: null, achievedRate: 60 })
+    expect(run.results.figures.rates()).toMatchObject({ targetRate: null, achievedRate: 60 })
     expect(run.points[0]).toMatchObject({ target: 0, completed: 60 })
   })
 
@@ -138,7 +155,7 @@ describe('ScenarioResults', () => {
       ['p50<20ms', 'browse: p99<20ms', 'buy: p50<100ms', 'buy: requests>=20', 'iteration_duration: max<600ms'],
     ).until(2)
     run.end()
-    expect(run.results.thresholds()).toMatchObject([
+    expect(run.results.figures.thresholds()).toMatchObject([
       { ok: true, value: 10 },
       { ok: true, value: 10 },
       { ok: false, value: 500, failingSinceMs: 1000 },
@@ -159,7 +176,7 @@ describe('ScenarioResults', () => {
       ['buy: requests>9/s', 'requests>9/s'],
     ).until(4)
     run.end()
-    expect(run.results.thresholds()).toMatchObject([
+    expect(run.results.figures.thresholds()).toMatchObject([
       { ok: true, value: expect.closeTo(10, 0) },
       { ok: true, value: expect.closeTo(25, 0) },
     ])
@@ -188,10 +205,10 @@ describe('ScenarioResults', () => {
       results.save().toJSON(),
     )
     expect(restored.closeSeconds()).toEqual(results.closeSeconds())
-    expect(restored.recent()).toEqual(results.recent())
-    expect(restored.totals()).toEqual(results.totals())
-    expect(restored.thresholds()).toEqual(results.thresholds())
-    expect(restored.thresholds()).toMatchObject([{ ok: false, failingSinceMs: 1000 }])
+    expect(restored.figures.recent()).toEqual(results.figures.recent())
+    expect(restored.figures.totals()).toEqual(results.figures.totals())
+    expect(restored.figures.thresholds()).toEqual(results.figures.thresholds())
+    expect(restored.figures.thresholds()).toMatchObject([{ ok: false, failingSinceMs: 1000 }])
   })
 
   it('lists a problem of a node once, although each scenario reports it', () => {
@@ -199,6 +216,6 @@ describe('ScenarioResults', () => {
     browse.add('a', sample(0, {}, { problems: [cpu] }))
     buy.add('a', sample(0, {}, { problems: [cpu] }))
     buy.add('a', sample(1, {}, { problems: [cpu] }))
-    expect(results.health()).toMatchObject([{ node: 'a', kind: 'cpu', atMs: 0, untilMs: 2000 }])
+    expect(results.figures.health()).toMatchObject([{ node: 'a', kind: 'cpu', atMs: 0, untilMs: 2000 }])
   })
 })

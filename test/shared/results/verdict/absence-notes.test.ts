@@ -23,7 +23,7 @@ describe('users that run out before the others', () => {
       })
     finish()
     aggregate.end(seen.at(-1)!.at + 10)
-    return absenceNotes(aggregate)
+    return absenceNotes(aggregate.figures)
   }
 
   it.each([

@@ -214,8 +214,8 @@ test('errors that the generator may have caused make the result not trustworthy,
 test('a threshold in doubt does not end the run, also after saving and restoring', () => {
   const counts: Counts = { response: times(100, 60_000), service: times(100, 20_000), late: times(100, 40_000) }
   const run = runOf(['p95<50ms'], (s) => [sample(s, counts)])
-  expect(run.failingThreshold).toBeNull()
-  expect(runOf(['p95<15ms'], (s) => [sample(s, counts)]).failingThreshold).not.toBeNull()
+  expect(run.figures.failingThreshold).toBeNull()
+  expect(runOf(['p95<15ms'], (s) => [sample(s, counts)]).figures.failingThreshold).not.toBeNull()
   const again = RunAggregate.restore(spec(LOAD, ['p95<50ms']), compileLoad(LOAD), run.serialize())
   expect(summaryFor(again).verdict).toBe('not-trustworthy')
 })
@@ -294,7 +294,7 @@ test('a level of a search that is far too high has the rate that the target hand
     run.add('a', { ...one, tally: { ...one.tally, planned: 32, started: 32 } })
     run.closeSecond(s)
   }
-  expect(run.totals().achievedRate).toBe(20)
+  expect(run.figures.totals().achievedRate).toBe(20)
 })
 
 test('an outage is not blamed on a generator that was late for a moment', () => {

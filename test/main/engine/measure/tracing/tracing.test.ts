@@ -95,7 +95,7 @@ test('the results of nodes are merged, also if the master changes within a secon
   add(next, 'b', [40, 50])
   add(next, 'older', [])
   expect(next.closeSecond(0).serverTiming).toEqual([{ name: 'db', count: 6, mean: 35, max: 60 }])
-  expect(next.measured().total.tracing.result().tracing).toMatchObject({
+  expect(next.sums.total.tracing.result().tracing).toMatchObject({
     serverTiming: [{ step: 's0', name: 'db', count: 6, p50: 30, p99: 60 }],
     slowest: [60, 50, 40, 30, 20].map((ms) => ({ phases: { blocked: 1, waiting: ms - 3, receiving: 2 } })),
   })
