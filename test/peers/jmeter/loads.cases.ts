@@ -15,10 +15,16 @@ import { generateLoadPlan, SECONDS, type LoadPlan } from './load-generator.ts'
 import { planFor } from './real-plans.ts'
 
 /** The first request of a JVM is slow. This one is sent before the thread groups start, and is not counted. */
-const WARM_UP = group({ name: 'Warm-up' }, http('warm', 'GET /warm')).replaceAll(
-  /(?<=<\/?|")ThreadGroup(?=[ >"G])/g,
-  'SetupThreadGroup',
-)
+function warmUp(...after: string[]): string {
+  const threadGroup = group({ name: 'Warm-up' }, http('warm', 'GET /warm'), ...after)
+  return threadGroup.replaceAll(/(?<=<\/?|")ThreadGroup(?=[ >"G])/g, 'SetupThreadGroup')
+}
+/** Moves the start of JMeter's test behind the warm-up. A Precise Throughput Timer would catch up on that time. */
+const NEW_START = element('BeanShellSampler', 'New start', {
+  'BeanShellSampler.query': `start = org.apache.jmeter.threads.JMeterContextService.class.getDeclaredField("testStart");
+    start.setAccessible(true);
+    start.get(null).set(System.currentTimeMillis());`,
+})
 /** Requests are also compared in periods of this length, with twice the tolerance. */
 const PERIOD_MS = 4000
 const AT_ONCE = 4
@@ -33,7 +39,7 @@ function jmeterCommand(): string[] {
 async function sentBy(command: string[], folder: string, { elements, delayMs, properties = '' }: Plan) {
   const { requests, result } = await record(
     (base) => {
-      writeFiles(folder, { 'plan.jmx': planFor(base, WARM_UP + elements), 'user.properties': properties })
+      writeFiles(folder, { 'plan.jmx': planFor(base, elements), 'user.properties': properties })
       return runIn(folder, command, { JVM_ARGS: '-XX:TieredStopAtLevel=1', GC_ALGO: '-XX:+UseSerialGC' })
     },
     ({ url }) => ({ status: url.startsWith('/fail') ? 500 : 200, body: '{"kind":"plain"}', delayMs }),
@@ -59,8 +65,11 @@ function differences(
 /** Throws if the loads differ without a warning. */
 async function compare(folder: string, plan: Plan, flags: string[] = [], byPeriod = false): Promise<'same' | 'warned'> {
   mkdirSync(folder, { recursive: true })
-  const theirs = await sentBy(jmeterCommand(), folder, plan)
-  const ours = await sentBy([...STAMPEDE, 'plan.jmx', ...flags], folder, plan)
+  const theirs = await sentBy(jmeterCommand(), folder, { ...plan, elements: warmUp(NEW_START) + plan.elements })
+  const ours = await sentBy([...STAMPEDE, 'plan.jmx', ...flags], folder, {
+    ...plan,
+    elements: warmUp() + plan.elements,
+  })
   const periodOf = ({ at }: Recorded, first: Recorded): string =>
     `period ${Math.floor((at - first.at + 100) / PERIOD_MS)}`
   const found = [
