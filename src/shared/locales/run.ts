@@ -180,6 +180,13 @@ export const runText = {
   'error.check': { en: 'Check failed: {check}', 'zh-CN': '检查未通过：{check}' },
   'error.status': { en: 'Unexpected status: {status}', 'zh-CN': '非预期的状态：{status}' },
   'error.requestBody': { en: 'Request body in the task', 'zh-CN': '任务中的请求体' },
+  'error.about': { en: 'about {count}', 'zh-CN': '约 {count}' },
+  'error.times': { en: '{times} with this answer, such as:', 'zh-CN': '{times} 个是这种应答，例如：' },
+  'error.others': { en: '{times} with other answers.', 'zh-CN': '{times} 个是其他应答。' },
+  'error.otherAnswers': { en: 'other answers', 'zh-CN': '其他应答' },
+  'error.noText': { en: 'no text', 'zh-CN': '没有文本' },
+  'error.pageText': { en: 'Only the text of this page is shown.', 'zh-CN': '只显示此页面的文字。' },
+  'error.cut': { en: 'Cut after {count} characters.', 'zh-CN': '在 {count} 个字符处截断。' },
   'error.response': { en: 'Response', 'zh-CN': '响应' },
 } as const
 

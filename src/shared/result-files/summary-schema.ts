@@ -43,8 +43,16 @@ const sample = z.looseObject({
   responseTimeMs: number,
   head: text,
   body: text,
+  answer: text.optional(),
 })
-const group = z.looseObject({ kind, status: number, message: text, count, firstAtMs: number, samples: z.array(sample) })
+const failures = z.looseObject({
+  kind,
+  status: number,
+  message: text,
+  count,
+  answers: z.record(text, count).optional(),
+})
+const group = failures.extend({ firstAtMs: number, samples: z.array(sample) })
 export const monitoredSchema: z.ZodType = z.array(number.nullable())
 export const metricPointsSchema: z.ZodType = z
   .array(
@@ -94,7 +102,7 @@ const point = z.looseObject({
   queued: count,
   connections: count,
   bytesReceived: count,
-  errors: z.array(z.looseObject({ kind, status: number, message: text, count })),
+  errors: z.array(failures),
   statuses: counts,
   heat: z.array(count),
   cpuPercent: count,

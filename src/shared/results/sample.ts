@@ -31,7 +31,7 @@ export interface Sample extends WithServers, WithLog {
   vitals: GeneratorVitals
   /** Problems of the generator in this second; empty if there were none. */
   problems: HealthProblem[]
-  /** A few failed exchanges per group of failures and minute, with secrets masked. */
+  /** A failed exchange for each answer of a group of failures, every few seconds. Secrets are masked. */
   errorSamples: ErrorSample[]
   /** A script has marked the run as failed. */
   failure?: ScriptFailure
@@ -265,6 +265,13 @@ export interface ErrorTally extends Translatable {
    */
   message: string
   count: number
+  /**
+   * How many of these failures had each answer, by {@link ErrorSample.answer}. Rare answers may be left out. Missing if no
+   * response was read.
+   */
+  answers?: Record<string, number>
+  /** There were too many responses, or too many different ones, to count `answers` exactly. */
+  isEstimated?: true
 }
 
 export interface ErrorSample extends Translatable {
@@ -278,8 +285,14 @@ export interface ErrorSample extends Translatable {
   responseTimeMs: number
   /** Response head as text, at most 2 KiB, with secrets masked; empty without a response. */
   head: string
-  /** The first 4 KiB of the response body as text. */
+  /** The response body as text, at most 4,096 characters. */
   body: string
+  /** The body went on. */
+  isCut?: true
+  /** The body was a long HTML page, and `body` has only its words. */
+  isPageText?: true
+  /** The same for all bodies that differ only in ids, times and secrets. Missing without a response. */
+  answer?: string
   /** The node that recorded it. Filled in by the master. */
   nodeId?: string
 }

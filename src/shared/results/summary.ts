@@ -1,9 +1,8 @@
 import type { RareCounts } from './rare-counts.ts'
 import type { MessageData, Translatable } from '../messages/message.ts'
 import type { OwnMetric } from '../task/metric-types.ts'
-import type { ErrorKind } from '../errors.ts'
 import type { HealthRange } from './health-ranges.ts'
-import type { HealthKind, ErrorSample, MetricGap } from './sample.ts'
+import type { HealthKind, ErrorSample, ErrorTally, MetricGap } from './sample.ts'
 import type { Ending } from './ending.ts'
 import type { WithLog } from './run-log.ts'
 import type { LoggedLines } from './logged-lines.ts'
@@ -111,7 +110,7 @@ export interface Point {
   connections: number
   bytesReceived: number
   /** Failures of this second, by group. */
-  errors: { kind: ErrorKind; status: number; message: string; count: number }[]
+  errors: ErrorTally[]
   statuses: Record<string, number>
   /** Cells of the latency heat map: `[bin, count, bin, count, …]`, with the bins of `heat.ts`. */
   heat: number[]
@@ -274,13 +273,10 @@ export interface ThresholdResult {
 }
 
 /** Failures with the same cause. */
-export interface ErrorGroup extends Translatable {
-  kind: ErrorKind
-  status: number
-  message: string
-  count: number
+export interface ErrorGroup extends ErrorTally {
   /** In ms since the start of the run. */
   firstAtMs: number
+  /** One for each answer, the most frequent first. */
   samples: ErrorSample[]
 }
 

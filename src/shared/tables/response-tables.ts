@@ -3,6 +3,11 @@ import { count, elapsed } from '../format.ts'
 import { QUEUE_COUNT_NAMES, type QueueCounts } from '../results/queue-counts.ts'
 import { RARE_COUNT_NAMES } from '../results/rare-counts.ts'
 import { firstRedirects, redirectText } from '../results/redirects.ts'
+import type { Words } from '../locales/words.ts'
+import { countOfAnswer } from '../results/counting/error-groups.ts'
+import { bodyLine } from '../results/error-bodies.ts'
+import type { ErrorSample } from '../results/sample.ts'
+import { sum } from '../sum.ts'
 import type { ErrorGroup, Summary } from '../results/summary.ts'
 import { errorLabel } from '../results/views/labels.ts'
 import { byFailures, mostImportant, sortedIfLong } from '../results/views/long-lists.ts'
@@ -122,8 +127,10 @@ const SHOWN_ERRORS = { short: 8, full: 20 }
 export function errorTable({ errors }: TableSource, reader: Reader): Table {
   const { words, isShort } = reader
   const all = errorCells(errors, reader)
-  const shown = all.slice(0, isShort ? SHOWN_ERRORS.short : SHOWN_ERRORS.full)
-  const leftOut = all.length - shown.length
+  const groups = all.slice(0, isShort ? SHOWN_ERRORS.short : SHOWN_ERRORS.full)
+  const leftOut = all.length - groups.length
+  // The full form is followed by the samples themselves.
+  const shown = isShort ? groups.flatMap((cells, i) => [cells, ...answerCells(errors[i]!, cells, words)]) : groups
   return {
     id: 'errors',
     title: words('run.errors'),
@@ -138,6 +145,56 @@ export function errorTable({ errors }: TableSource, reader: Reader): Table {
   }
 }
 
+const SHORT_ANSWERS = { count: 3, characters: 70 }
+
+/** Rows for the most frequent answers of a group that has several. */
+function answerCells(group: ErrorGroup, cells: ErrorCells, words: Reader['words']): ErrorCells[] {
+  if (Object.keys(group.answers ?? {}).length < 2) return []
+  const { shown, others } = errorAnswers({ ...group, samples: group.samples.slice(0, SHORT_ANSWERS.count) }, words)
+  const row = (text: string, times: string, first: Cell): ErrorCells => ({
+    ...cells,
+    cause: { text: `↳ ${text}` },
+    count: { text: times },
+    first,
+  })
+  return [
+    ...shown.map(({ sample, times }) =>
+      row(bodyLine(sample, SHORT_ANSWERS.characters) || words('error.noText'), times, firstCell(sample.atMs, words)),
+    ),
+    ...(others === '' ? [] : [row(words('error.otherAnswers'), others, { text: '' })]),
+  ]
+}
+
+/** A sample, how often the group had its answer, and what it lacks of the body. Both texts may be empty. */
+export interface ShownAnswer {
+  sample: ErrorSample
+  times: string
+  cut: string
+}
+
+/** The samples of a group with their counts. `others` is the count of all further answers, or empty. */
+export function errorAnswers(
+  group: ErrorGroup,
+  words: Words<'error.about' | 'error.pageText' | 'error.cut'>,
+): { shown: ShownAnswer[]; others: string } {
+  const times = (n: number): string =>
+    n <= 0 ? '' : group.isEstimated && n < group.count ? words('error.about', { count: count(n) }) : count(n)
+  const counts = group.samples.map((sample) => countOfAnswer(group, sample))
+  const shown = group.samples.map((sample, i) => {
+    const cut = [
+      sample.isPageText && words('error.pageText'),
+      sample.isCut && words('error.cut', { count: count(sample.body.length) }),
+    ]
+    return { sample, times: times(counts[i]!), cut: cut.filter(Boolean).join(' ') }
+  })
+  return { shown, others: sum(counts) === 0 ? '' : times(group.count - sum(counts)) }
+}
+
+function firstCell(atMs: number, words: Reader['words']): Cell {
+  const time = elapsed(atMs)
+  return { text: time, value: atMs, inline: words('errors.firstAt', { time }) }
+}
+
 export type ErrorCells = Record<'cause' | 'kind' | 'count' | 'share' | 'first', Cell>
 
 /** Also for the screen, whose rows open to show samples. */
@@ -146,7 +203,6 @@ export function errorCells(errors: readonly ErrorGroup[], { words, fieldText }: 
   return errors.map((group) => {
     const { kind, status, firstAtMs } = group
     const text = errorLabel(group, fieldText(group, 'message'), words)
-    const time = elapsed(firstAtMs)
     return {
       cause: {
         text,
@@ -156,7 +212,7 @@ export function errorCells(errors: readonly ErrorGroup[], { words, fieldText }: 
       kind: { text: kind },
       count: countCell(group.count),
       share: shareCell(group.count / total),
-      first: { text: time, value: firstAtMs, inline: words('errors.firstAt', { time }) },
+      first: firstCell(firstAtMs, words),
     }
   })
 }

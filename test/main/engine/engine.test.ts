@@ -219,7 +219,7 @@ describe.concurrent('a run', () => {
       expect(error).toMatchObject({ kind: 'check', status: 503, message: '503 Service Unavailable' })
     expect(errors.reduce((total, { count }) => total + count, 0)).toBe(100)
     const errorSamples = samples.flatMap((sample) => sample.errorSamples)
-    expect(errorSamples).toHaveLength(5)
+    expect(new Set(errorSamples.map(({ answer }) => answer)).size).toBe(1)
     expect(errorSamples[0]?.head).toMatch(/^HTTP\/1\.1 503/)
     expect(errorSamples[0]?.head).not.toContain('secret')
     expect(errorSamples[0]?.body).toBe('busy')

@@ -14,6 +14,7 @@ import { furtherServers } from '../../../shared/environments/reached-servers.ts'
 import { measuredMs } from '../../../shared/results/run-length.ts'
 import type { Distribution, Summary } from '../../../shared/results/summary.ts'
 import { isHealthUnknown } from '../../../shared/results/outcome.ts'
+import { bodyLine } from '../../../shared/results/error-bodies.ts'
 import { busyUsers } from '../../../shared/results/views/busy-users.ts'
 import { resultTables, sourceOfSummary, type Topic } from '../../../shared/tables/result-tables.ts'
 import { tableReader } from '../../../shared/tables/table.ts'
@@ -71,7 +72,7 @@ export function renderSummary(
     ...tables('metrics'),
     ...tables('tracing'),
     '',
-    ...(errors.length === 0 ? [] : [...errors, ...firstFailureRows(summary, row), '']),
+    ...(errors.length === 0 ? [] : [...errors, ...exampleRows(summary, row), '']),
     ...busyUserRows(summary, spec ?? {}, row, language),
     ...tables('checks'),
     ...tables('generators'),
@@ -214,16 +215,15 @@ type Row = (label: Word | '', ...cells: string[]) => string
 
 const MAX_SAMPLE_WIDTH = 300
 
-/** The start of the first response that failed, which often says why. */
-function firstFailureRows({ errors }: Summary, row: Row): string[] {
-  const responses = errors.flatMap(({ samples }) => samples).filter(({ head, body }) => head + body !== '')
-  const [first] = responses.sort((a, b) => a.atMs - b.atMs)
-  if (first === undefined) return []
-  const { method, url, head, body } = first
-  return [`${method} ${url}`, head.split('\r\n')[0]!, body.includes('\0') ? '' : body]
+/** The start of the most frequent answer of the most frequent error, which often says why. */
+function exampleRows({ errors }: Summary, row: Row): string[] {
+  const sample = errors.flatMap(({ samples }) => samples).find(({ head, body }) => head + body !== '')
+  if (sample === undefined) return []
+  const { method, url, head } = sample
+  return [`${method} ${url}`, head.split('\r\n')[0]!, bodyLine(sample, MAX_SAMPLE_WIDTH)]
     .map((text) => fit(visible(text.replace(/\s+/g, ' ').trim()), MAX_SAMPLE_WIDTH))
     .filter((text) => text !== '')
-    .map((text, index) => row(index === 0 ? 'firstFailure' : '', text))
+    .map((text, index) => row(index === 0 ? 'example' : '', text))
 }
 
 function busyUserRows(summary: Summary, spec: Pick<TaskSpec, 'data'>, row: Row, language: Language): string[] {

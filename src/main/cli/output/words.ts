@@ -20,7 +20,7 @@ const WORDS = {
   errors: { en: 'errors', 'zh-CN': '错误' },
   ofIterations: { en: '{share} of iterations', 'zh-CN': '占迭代的 {share}' },
   ofRequests: { en: '{share} of requests', 'zh-CN': '占请求的 {share}' },
-  firstFailure: { en: 'example', 'zh-CN': '失败示例' },
+  example: { en: 'example', 'zh-CN': '失败示例' },
   generator: { en: 'generator', 'zh-CN': '发压端' },
   ownLag: { en: 'own delay', 'zh-CN': '自身延迟' },
   lag: { en: 'schedule lag', 'zh-CN': '发送延迟' },

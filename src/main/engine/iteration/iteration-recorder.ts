@@ -429,6 +429,7 @@ class IterationRecorder implements IterationSink {
       ...(iteration.jar?.values ?? []).flatMap((value) => tokensIn(value, true)),
     ]
     this.#recorder.sample(
+      this.#recorder.tallyFor(iteration.stepDueAt),
       failure.kind,
       failure.status,
       this.#messageOf(iteration, failure),

@@ -29,7 +29,7 @@ export interface CheckFailure {
   isUntested?: true
 }
 
-/** Limit of a body collected for an error sample. */
+/** Limit of the body in an error sample. */
 export const SAMPLE_BODY_BYTES = 4096
 /**
  * The compiled checks of a task. Which statuses fail is computed in advance, so that a typical task costs one look-up

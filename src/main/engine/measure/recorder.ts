@@ -13,7 +13,8 @@ import { statusText } from '../transport/common/response-head.ts'
 import type { GrpcOutcome } from '../transport/common/response-reader.ts'
 import type { Checks, Exchange, CheckFailure } from './checks.ts'
 import { ContentDecoder } from './content-decoder.ts'
-import { LiveTally, maskedExchange, SampleQuota, type FailedRequest } from './tally.ts'
+import { ErrorSampler, type FailedRequest } from './error-sampler.ts'
+import { LiveTally } from './tally.ts'
 import { recordDuration } from '../../../shared/task/load/duration-trend.ts'
 import { isTimeout } from '../transport/common/failure.ts'
 import type { ModelAnswer } from '../../../shared/results/counting/stream-total.ts'
@@ -89,7 +90,7 @@ export class Recorder implements LaneSink {
   readonly #servers = new Set<string>()
   readonly #main: LiveTally
   readonly #warmup: LiveTally | null
-  readonly #quota = new SampleQuota()
+  readonly #sampler: ErrorSampler
   #samples: ErrorSample[] = []
   #drainedRequests = 0
   readonly #decoder: ContentDecoder
@@ -114,6 +115,7 @@ export class Recorder implements LaneSink {
     this.scrub = options.scrub ?? ((text) => text)
     // The first use prepares the search for secrets, which must not delay the load.
     this.scrub(options.url)
+    this.#sampler = new ErrorSampler(this.scrub)
     this.#decoder = new ContentDecoder(options.checks.maxBodyBytes)
     const { steps, names, warmupMs, streams = false } = options
     const newTally = (): LiveTally =>
@@ -175,9 +177,9 @@ export class Recorder implements LaneSink {
     return checks.refusesStatus(status) && this.wantsSample(status, statusText(status))
   }
 
-  /** Whether a sample of a failed check with this message would be kept. */
+  /** Whether the response of a failed check with this message would be read. */
   wantsSample(status: number, message: string): boolean {
-    return this.#quota.allows(errorKey({ kind: 'check', status, message }), this.lastSentAt - this.#startedAt)
+    return this.#sampler.reads(errorKey({ kind: 'check', status, message }), this.lastSentAt - this.#startedAt)
   }
 
   sent(dueAt: number, sentAt: number, bytes: number): void {
@@ -322,7 +324,7 @@ export class Recorder implements LaneSink {
     }
     const clean = this.cleaned(message)
     tally.errors.count(kind, 0, clean)
-    this.sample(kind, 0, clean, now, now - dueAt, null, null, this.#requestOf(n))
+    this.sample(tally, kind, 0, clean, now, now - dueAt, null, null, this.#requestOf(n))
     this.#details.clear()
   }
 
@@ -417,15 +419,16 @@ export class Recorder implements LaneSink {
     if (isUntested) tally.untested++
     tally.errors.count('check', status, message)
     const { head, body, responseTimeMs } = this.#exchange
-    this.sample('check', status, message, now, responseTimeMs, head, body, this.#requestOf(n))
+    this.sample(tally, 'check', status, message, now, responseTimeMs, head, body, this.#requestOf(n))
   }
 
   #requestOf(n: number): FailedRequest {
     return { written: this.#options, details: this.#details, secrets: () => this.rowSecrets(n) }
   }
 
-  /** Keeps a failed exchange as an error sample, unless its error group already has enough samples. */
+  /** Notes the answer of a failure that `tally` counts, and keeps the exchange as a sample if one is due. */
   sample(
+    tally: LiveTally,
     kind: ErrorKind,
     status: number,
     message: Text,
@@ -437,19 +440,22 @@ export class Recorder implements LaneSink {
   ): void {
     this.onFailure?.(kind, message)
     const atMs = now - this.#startedAt
-    if (!this.#quota.use(errorKey({ kind, status, message: english(message) }), atMs)) return
-    // If the body was already decoded for a check, it no longer matches its Content-Encoding, and `decode` leaves it
-    // unchanged.
-    const shown: Exchange = { status, head, body, bytesReceived: 0, responseTimeMs }
-    this.#decoder.decode(shown)
-    this.#samples.push({
-      kind,
-      status,
-      ...texts({ message }),
-      atMs,
-      responseTimeMs,
-      ...maskedExchange(request, shown, this.scrub),
-    })
+    const key = errorKey({ kind, status, message: english(message) })
+    // The result has no samples of the warm-up.
+    const seen = this.#sampler.examine(key, atMs, { head, body }, request, tally === this.#main)
+    if (seen === null) return
+    const { answer, shown } = seen
+    if (answer !== undefined) tally.errors.answered(key, answer)
+    if (shown !== undefined)
+      this.#samples.push({
+        kind,
+        status,
+        ...texts({ message }),
+        atMs,
+        responseTimeMs,
+        ...shown,
+        ...(answer && { answer }),
+      })
   }
 
   /** Removes secrets from a message. The results are cached, because most failures have one of a few messages. */

@@ -7,20 +7,18 @@ import type { FoundNames } from '../../../shared/results/counting/found-names.ts
 import { Histogram } from '../../../shared/results/histogram.ts'
 import { MetricTotals } from '../../../shared/results/counting/metric-totals.ts'
 import { ResponseTimes } from '../../../shared/results/counting/response-times.ts'
-import { errorKey } from '../../../shared/results/counting/error-groups.ts'
-import type { ErrorSample, ErrorTally, StepTally, Tally } from '../../../shared/results/sample.ts'
+import { errorKey, MAX_ANSWERS } from '../../../shared/results/counting/error-groups.ts'
+import type { ErrorTally, StepTally, Tally } from '../../../shared/results/sample.ts'
 import { noDurations, type DurationSums } from '../../../shared/task/load/duration-trend.ts'
 import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 import { LiveTracing } from './tracing/live-tracing.ts'
-import { scrubberFor, type Scrub } from '../request/scrubber.ts'
+import type { Scrub } from '../request/scrubber.ts'
 import { carriedOverField, noneCarriedOver, type CarriedOver } from '../../../shared/results/carried-over.ts'
 import { clearSteps, encodedSteps, stepAt, type StepTotal } from '../../../shared/results/counting/step-total.ts'
 import { mergeRedirects, type Redirect } from '../../../shared/results/redirects.ts'
-import { maskHead, maskResponseBody } from '../../../shared/task/masking.ts'
-import type { ExchangeDetails } from '../transport/common/exchange-details.ts'
-import { SAMPLE_BODY_BYTES, type Exchange } from './checks.ts'
+import { sum } from '../../../shared/sum.ts'
+import { UNKNOWN_ANSWER } from './error-sampler.ts'
 import { LogMasking } from './log/log-masking.ts'
-import { requestLineOf } from './tracing/slow-request.ts'
 import { urlPattern } from './url-pattern.ts'
 
 const STATUSES = 1000
@@ -135,7 +133,7 @@ export class LiveTally {
   drain(): Tally {
     const { planned, started, dropped, completed, failed, cancelled, requests, bytesSent, bytesReceived } = this
     const errors = this.errors.drain()
-    const failures = errors.reduce((sum, { count }) => sum + count, -this.untested)
+    const failures = sum(errors.map(({ count }) => count)) - this.untested
     const tally: Tally = {
       planned,
       started,
@@ -254,6 +252,8 @@ const OTHERS = msg('failure.others')
  */
 export class ErrorCounts {
   readonly #groups = new Map<string, ErrorTally>()
+  /** By group: how many of the responses that were read had each answer. */
+  readonly #answers = new Map<string, Map<string, number>>()
 
   count(kind: ErrorKind, status: number, message: Text): void {
     const key = errorKey({ kind, status, message: english(message) })
@@ -264,6 +264,13 @@ export class ErrorCounts {
     else this.count(kind, 0, OTHERS)
   }
 
+  /** Notes the answer of a failure, which {@link count} counts. @param key that of its group. */
+  answered(key: string, answer: string): void {
+    let read = this.#answers.get(key)
+    if (read === undefined) this.#answers.set(key, (read = new Map<string, number>()))
+    read.set(answer, (read.get(answer) ?? 0) + 1)
+  }
+
   /** Number of groups. */
   get size(): number {
     return this.#groups.size
@@ -271,39 +278,28 @@ export class ErrorCounts {
 
   /** Returns the groups, most frequent first, and clears them. */
   drain(): ErrorTally[] {
-    if (this.#groups.size === 0) return []
-    const groups = [...this.#groups.values()].sort((a, b) => b.count - a.count)
+    const groups = Array.from(this.#groups, ([key, group]) => {
+      const read = this.#answers.get(key)
+      return read === undefined ? group : { ...group, ...answersAmong(group.count, read) }
+    })
     this.#groups.clear()
-    return groups
+    this.#answers.clear()
+    return groups.sort((a, b) => b.count - a.count)
   }
 }
 
-const SAMPLES_PER_GROUP = 5
-const QUOTA_WINDOW_MS = 60_000
-const MAX_SAMPLED_GROUPS = 200
-
-/** Limits error samples to a few per group and minute of the run. */
-export class SampleQuota {
-  readonly #used = new Map<string, number>()
-  #window = -1
-
-  /** Whether another sample is allowed. @param atMs time of the run. */
-  allows(key: string, atMs: number): boolean {
-    const window = Math.floor(atMs / QUOTA_WINDOW_MS)
-    if (window > this.#window) {
-      this.#window = window
-      this.#used.clear()
-    }
-    const used = this.#used.get(key)
-    return used === undefined ? this.#used.size < MAX_SAMPLED_GROUPS : used < SAMPLES_PER_GROUP
-  }
-
-  /** Like {@link allows}, and counts the sample. */
-  use(key: string, atMs: number): boolean {
-    if (!this.allows(key, atMs)) return false
-    this.#used.set(key, (this.#used.get(key) ?? 0) + 1)
-    return true
-  }
+/** The most frequent answers of `count` failures. The responses that were read stand for all of them. */
+function answersAmong(count: number, read: ReadonlyMap<string, number>): Pick<ErrorTally, 'answers' | 'isEstimated'> {
+  const total = sum([...read.values()])
+  const frequent = [...read].filter(([answer]) => answer !== UNKNOWN_ANSWER).sort((a, b) => b[1] - a[1])
+  // Rounding the running sum keeps the total.
+  let [seen, given] = [0, 0]
+  const shares = frequent.slice(0, MAX_ANSWERS).map(([answer, times]): [string, number] => {
+    const share = Math.round(((seen += times) * count) / total) - given
+    given += share
+    return [answer, share]
+  })
+  return { answers: Object.fromEntries(shares), ...(seen !== count && { isEstimated: true }) }
 }
 
 /** Counts of a script or of code in the current second, indexed like the names of steps and checks in this thread. */
@@ -388,32 +384,5 @@ class RedirectCounts {
     const counted = [...this.#steps.values()].flatMap((places) => [...places.values()])
     this.#steps.clear()
     return { redirects: mergeRedirects([], counted) }
-  }
-}
-
-const MAX_SAMPLE_CHARACTERS = 2048
-
-export interface FailedRequest {
-  /** As the task or the script has them. Used if `details` does not tell what was sent. */
-  written: { method: string; url: string }
-  details?: ExchangeDetails
-  /** Returns those of the iteration: from its rows, and extracted ones. */
-  secrets?: () => string[]
-}
-
-/** What an error sample shows of a request and its response. @param scrubTask removes the secrets of the task. */
-export function maskedExchange(
-  { written, details, secrets = () => [] }: FailedRequest,
-  { head, body }: Exchange,
-  scrubTask: Scrub,
-): Pick<ErrorSample, 'method' | 'url' | 'head' | 'body'> {
-  const { method, url } = (details && requestLineOf(details)) ?? written
-  const scrubOwn = scrubberFor(secrets)
-  const scrub = (text: string): string => scrubTask(scrubOwn(text, true), true)
-  return {
-    method,
-    url: new LogMasking(scrubTask).url(url, secrets()).slice(0, MAX_SAMPLE_CHARACTERS),
-    head: head === null ? '' : maskHead(scrub(head.toString('latin1')), MAX_SAMPLE_CHARACTERS),
-    body: body === null ? '' : maskResponseBody(scrub(body.toString('utf8', 0, SAMPLE_BODY_BYTES))),
   }
 }

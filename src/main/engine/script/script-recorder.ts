@@ -340,7 +340,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     }
     const message = this.#recorder.cleaned(last.message)
     user!.tally.errors.count(kind, status, message)
-    this.#recorder.sample(kind, status, message, endedAt, endedAt - dueAt, head, body, {
+    this.#recorder.sample(user!.tally, kind, status, message, endedAt, endedAt - dueAt, head, body, {
       written: request,
       secrets: () => [...user!.tokens],
     })

@@ -12,8 +12,7 @@ import type {
 import { TallyTotal, TIMES } from '../../../shared/results/counting/tally-total.ts'
 import type { TimeName } from '../../../shared/results/counting/tally-total.ts'
 import { busyCodeOf, problemsOf } from '../measure/health.ts'
-import { errorKey } from '../../../shared/results/counting/error-groups.ts'
-import { SampleQuota } from '../measure/tally.ts'
+import { addFailures, errorKey } from '../../../shared/results/counting/error-groups.ts'
 import type { MeasuredSecond } from './thread-demand.ts'
 import type { ThreadSecond } from './thread-messages.ts'
 import { mergeLogs } from '../../../shared/results/run-log.ts'
@@ -39,7 +38,6 @@ export class ThreadMerger {
   readonly #ended: boolean[]
   /** The first second of each thread that was added during the run. */
   readonly #firstSeconds: number[] = []
-  readonly #quota = new SampleQuota()
   readonly #processCpu: () => number
   readonly #machine: Machine
   readonly #scratch = new Histogram()
@@ -150,7 +148,7 @@ export class ThreadMerger {
       ...mergeLogs(parts),
       ...mergeServers(parts),
       ...this.#users(parts),
-      errorSamples: parts.flatMap(({ errorSamples }) => errorSamples).filter((sample) => this.#admits(sample)),
+      errorSamples: distinct(parts.flatMap(({ errorSamples }) => errorSamples)),
       last,
     }
   }
@@ -194,11 +192,18 @@ export class ThreadMerger {
       ...(code && { busyCode: code.step }),
     }
   }
+}
 
-  /** Applies the node's limit on error samples, in addition to the limit that each thread applies. */
-  #admits({ kind, status, message, atMs }: ErrorSample): boolean {
-    return this.#quota.use(errorKey({ kind, status, message }), atMs)
-  }
+/** Limit for the error samples of a second, so that it fits into a message of the cluster. */
+const MAX_SAMPLED_CHARACTERS = 200_000
+
+/** Threads sample the same answers at the same time, and one sample of each is enough. */
+function distinct(samples: ErrorSample[]): ErrorSample[] {
+  const alike = Map.groupBy(samples, (sample) => `${sample.answer} ${errorKey(sample)}`)
+  let room = MAX_SAMPLED_CHARACTERS
+  return Array.from(alike.values(), ([first]) => first!).filter(
+    ({ url, head, body }) => (room -= url.length + head.length + body.length) >= 0,
+  )
 }
 
 function measured(parts: ThreadSecond[], tallies: Tally[], idleCores: number): MeasuredSecond {
@@ -253,7 +258,7 @@ function mergeErrors(errors: ErrorTally[]): ErrorTally[] {
     const key = errorKey(error)
     const group = groups.get(key)
     if (group === undefined) groups.set(key, { ...error })
-    else group.count += error.count
+    else addFailures(group, error)
   }
   return [...groups.values()].sort((a, b) => b.count - a.count)
 }

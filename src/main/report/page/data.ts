@@ -17,6 +17,7 @@ import { maskUrl } from '../../../shared/task/masking.ts'
 import { packStepSeries, type StepSeries } from './step-series.ts'
 import { seriesFigures, type SeriesFigures } from '../../../shared/results/views/series-figures.ts'
 import { packSeries, seriesValuesAt, type PackedSeries } from './monitored-data.ts'
+import { shortBody } from '../../../shared/results/error-bodies.ts'
 import { meanRateLines, type MeanRates } from '../../../shared/results/counting/mean-rates.ts'
 
 /** The input for a report of one run. */
@@ -86,7 +87,7 @@ export function packReport(
   const short = {
     ...figures,
     run: { ...run, target: maskUrl(run.target) },
-    errors: errors.map((group, index) => shortened(group, index)),
+    errors: shortened(errors),
     events: events.slice(0, MAX_ROWS),
     nodes: nodes.slice(0, MAX_ROWS),
     health: { ...health, problems: health.problems.slice(0, MAX_ROWS) },
@@ -136,23 +137,26 @@ function shortScenario({ run, errors, health, ...figures }: ScenarioSummary, sce
   return {
     ...figures,
     run: { ...run, target: maskUrl(run.target) },
-    errors: errors.map((group, index) => shortened(group, index, groups)),
+    errors: shortened(errors, groups),
     health: { ...health, problems: [] },
     events: [],
   }
 }
 
-function shortened(group: ErrorGroup, index: number, groups = MAX_GROUPS): ErrorGroup {
-  const samples = index < groups ? group.samples.slice(0, MAX_SAMPLES) : []
-  return {
+/** The first `groups` keep samples. If there are fewer, each keeps more of its different answers. */
+function shortened(errors: readonly ErrorGroup[], groups = MAX_GROUPS): ErrorGroup[] {
+  const each = Math.floor((MAX_SAMPLES * groups) / Math.min(groups, errors.length))
+  return errors.map((group, index) => ({
     ...group,
-    samples: samples.map((sample) => ({
-      ...sample,
-      url: maskUrl(sample.url),
-      head: sample.head.slice(0, MAX_HEAD),
-      body: sample.body.slice(0, MAX_BODY),
-    })),
-  }
+    samples: group.samples
+      .slice(0, index >= groups ? 0 : group.answers ? each : MAX_SAMPLES)
+      .map((sample) => ({
+        ...sample,
+        url: maskUrl(sample.url),
+        head: sample.head.length > MAX_HEAD ? `${sample.head.slice(0, MAX_HEAD - 1)}…` : sample.head,
+        ...shortBody(sample.body, MAX_BODY),
+      })),
+  }))
 }
 
 export function secondsIn({ seconds, summary }: ReportData): Point[] {
@@ -246,7 +250,7 @@ function packSeconds(points: readonly Point[], errors: readonly ErrorGroup[]): P
   const differences = (of: (point: Point) => number): number[] => joined.map((point) => of(point) - point.completed)
   const indexes = new Map(errors.map((group, index) => [errorKey(group), index]))
   const moreErrors: ErrorName[] = []
-  for (const { count: _, ...error } of joined.flatMap((point) => (point.warmup ? point.errors : [])))
+  for (const { count: _, answers: __, ...error } of joined.flatMap((point) => (point.warmup ? point.errors : [])))
     if (!indexes.has(errorKey(error)) && moreErrors.length < MAX_MORE_ERRORS)
       indexes.set(errorKey(error), errors.length + moreErrors.push(error) - 1)
   return {

@@ -1,5 +1,6 @@
 import { elapsed, latency } from '../../../shared/format.ts'
 import { bodyOfSample, type RequestBody } from '../../../shared/results/views/sample-request.ts'
+import { errorAnswers } from '../../../shared/tables/response-tables.ts'
 import type { ErrorGroup, Summary } from '../../../shared/results/summary.ts'
 import { resultTables, sourceOfSummary, type Topic } from '../../../shared/tables/result-tables.ts'
 import { tableReader, type Cell as TableCell } from '../../../shared/tables/table.ts'
@@ -66,9 +67,19 @@ function samples(
   fieldText: ReportView['fieldText'],
   nodes: ReadonlyMap<string, string>,
 ): Markup | null {
-  const known = groups.flatMap((group) => group.samples)
-  if (known.length === 0) return null
-  return html`<details class="samples"><summary>${words('report.samples')}</summary>${known.map((sample) => sampleOf({ ...sample, message: fieldText(sample, 'message') }, bodyOfSample(requests, sample), nodes.get(sample.nodeId ?? ''), words))}</details>`
+  if (groups.every((group) => group.samples.length === 0)) return null
+  const parts = groups.map((group) => {
+    const { shown, others } = errorAnswers(group, words)
+    return [
+      shown.map(({ sample, times, cut }) => {
+        const translated = { ...sample, message: fieldText(sample, 'message') }
+        const exchange = sampleOf(translated, bodyOfSample(requests, sample), nodes.get(sample.nodeId ?? ''), words)
+        return html`<article>${times !== '' && html`<h4>${words('error.times', { times })}</h4>`}${exchange}${cut !== '' && html`<p class="note">${cut}</p>`}</article>`
+      }),
+      others !== '' && html`<p class="note">${words('error.others', { times: others })}</p>`,
+    ]
+  })
+  return html`<details class="samples"><summary>${words('report.samples')}</summary>${parts}</details>`
 }
 
 function sampleOf(
@@ -78,5 +89,5 @@ function sampleOf(
   words: ReportView['words'],
 ): Markup {
   const response = [head.trim(), body].filter((part) => part !== '').join('\n\n')
-  return html`<article><p><b>${method}</b> <span class="mono">${url}</span> → <b class="bad">${status === 0 ? kind : status}</b> ${latency(responseTimeMs)}, ${elapsed(atMs)}${node !== undefined && `, ${node}`}</p>${requestBody !== null && html`<h4>${words('error.requestBody')}</h4><pre tabindex="0">${requestBody}</pre><h4>${words('error.response')}</h4>`}<pre tabindex="0">${response === '' ? message : response}</pre></article>`
+  return html`<p><b>${method}</b> <span class="mono">${url}</span> → <b class="bad">${status === 0 ? kind : status}</b> ${latency(responseTimeMs)}, ${elapsed(atMs)}${node !== undefined && `, ${node}`}</p>${requestBody !== null && html`<h4>${words('error.requestBody')}</h4><pre tabindex="0">${requestBody}</pre><h4>${words('error.response')}</h4>`}<pre tabindex="0">${response === '' ? message : response}</pre>`
 }

@@ -41,7 +41,7 @@ function comparedResult({ summary, spec }: ComparableRun): ComparedResult {
     ...(stop && { stoppedAtMs: stop.atMs }),
     ...(environment !== undefined && { environment }),
     thresholds: allThresholds(summary),
-    errors: summary.errors.map(({ samples: _, firstAtMs: __, ...group }) => group),
+    errors: summary.errors.map(({ samples: _, firstAtMs: __, answers: ___, ...group }) => group),
     cautions: cautionsOf(summary),
   }
 }

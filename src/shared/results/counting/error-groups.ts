@@ -3,7 +3,12 @@ import type { ErrorGroup } from '../summary.ts'
 
 /** Limit for groups of failures, so that a target that returns a new message each time cannot exhaust the memory. */
 const MAX_GROUPS = 200
-const MAX_SAMPLES = 5
+/** The different answers of a group that have a sample, and that one thread reports for a second. */
+export const MAX_ANSWERS = 10
+/** Beside the most frequent answers, this many of the latest are counted, so that one that begins late can catch up. */
+const MAX_LATEST_ANSWERS = 50
+/** Samples of failures without a response. */
+const MAX_SAMPLES = 3
 
 /** The catch-all group for failures that arrive after the maximum number of groups is reached. */
 export const REMAINDER = { kind: 'other', status: 0, message: 'other' } as const
@@ -22,19 +27,25 @@ export class ErrorGroups {
   /** @param atMs start of the second, in ms since the start of the run. */
   add(tallies: readonly ErrorTally[], atMs: number): void {
     for (const tally of tallies) {
-      const { count, ...cause } = tally
+      const { answers: _, ...cause } = tally
       const group =
         this.#groups.get(errorKey(tally)) ?? this.#open({ ...cause, count: 0, firstAtMs: atMs, samples: [] })
-      group.count += count
+      addFailures(group, tally)
       group.firstAtMs = Math.min(group.firstAtMs, atMs)
     }
   }
 
-  /** Keeps the first few samples of each group. Ignores samples whose group does not exist. */
+  /** Keeps the first sample of each of the most frequent answers of a group. Ignores samples whose group does not exist. */
   keep(samples: readonly ErrorSample[]): void {
     for (const sample of samples) {
       const group = this.#groups.get(errorKey(sample))
-      if (group !== undefined && group.samples.length < MAX_SAMPLES) group.samples.push(sample)
+      if (group === undefined) continue
+      const { answer } = sample
+      const isNew =
+        answer === undefined
+          ? group.answers === undefined && group.samples.length < MAX_SAMPLES
+          : countOfAnswer(group, sample) > 0 && group.samples.every((other) => other.answer !== answer)
+      if (isNew) group.samples = byFrequency(group, [...group.samples, sample]).slice(0, MAX_ANSWERS)
     }
   }
 
@@ -42,7 +53,7 @@ export class ErrorGroups {
   list(): ErrorGroup[] {
     return [...this.#groups.values()]
       .sort((a, b) => b.count - a.count || a.firstAtMs - b.firstAtMs)
-      .map((group) => ({ ...group, samples: [...group.samples] }))
+      .map((group) => ({ ...group, samples: byFrequency(group, group.samples) }))
   }
 
   static restore(groups: readonly ErrorGroup[]): ErrorGroups {
@@ -60,6 +71,48 @@ export class ErrorGroups {
     this.#groups.set(key, known)
     return known
   }
+}
+
+/** Adds the counts of `more`. It replaces `answers`, so copies of `group` stay as they are. */
+export function addFailures(group: ErrorTally, more: ErrorTally): void {
+  group.count += more.count
+  if (more.answers === undefined) return
+  const counts = new Map(Object.entries(group.answers ?? {}))
+  for (const [answer, count] of Object.entries(more.answers)) {
+    const before = counts.get(answer) ?? 0
+    counts.delete(answer)
+    counts.set(answer, before + count)
+  }
+  const earlier = [...counts].slice(0, -MAX_LATEST_ANSWERS)
+  const forgotten = earlier.sort((a, b) => b[1] - a[1]).slice(MAX_ANSWERS)
+  for (const [answer] of forgotten) counts.delete(answer)
+  group.answers = Object.fromEntries(counts)
+  if (more.isEstimated || forgotten.length > 0) group.isEstimated = true
+}
+
+/** How often a group had the answer of this sample. */
+export function countOfAnswer({ answers }: ErrorTally, { answer }: ErrorSample): number {
+  return answer === undefined ? 0 : (answers?.[answer] ?? 0)
+}
+
+function byFrequency(group: ErrorTally, samples: readonly ErrorSample[]): ErrorSample[] {
+  return samples.toSorted((a, b) => countOfAnswer(group, b) - countOfAnswer(group, a) || a.atMs - b.atMs)
+}
+
+/** The groups of a time range, with those samples of the run that show an answer of that range. */
+export function withSamples(
+  range: { fromMs: number; toMs: number; errors: readonly ErrorGroup[] },
+  ofRun: readonly ErrorGroup[],
+): ErrorGroup[] {
+  const known = new Map(ofRun.map((group) => [errorKey(group), group.samples]))
+  return range.errors.map((group) => {
+    // Earlier releases have not told answers apart, so only the time says whether such a body belongs to the range.
+    const fits = (sample: ErrorSample): boolean =>
+      sample.answer === undefined
+        ? sample.body === '' || (sample.atMs >= range.fromMs && sample.atMs <= range.toMs)
+        : countOfAnswer(group, sample) > 0
+    return { ...group, samples: byFrequency(group, known.get(errorKey(group))?.filter(fits) ?? []) }
+  })
 }
 
 /** Key of the group that a failure belongs to. */

@@ -1,4 +1,4 @@
-import { errorKey, REMAINDER } from './error-groups.ts'
+import { addFailures, errorKey, REMAINDER } from './error-groups.ts'
 import { shownMs } from './figures.ts'
 import { FoundNames } from './found-names.ts'
 import { heatOf } from '../heat.ts'
@@ -229,7 +229,7 @@ export class OpenSecond {
       const key = errorKey(error)
       const group = this.#errors.get(key)
       if (group === undefined) this.#errors.set(key, { ...error })
-      else group.count += error.count
+      else addFailures(group, error)
     }
   }
 }

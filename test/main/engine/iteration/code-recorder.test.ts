@@ -115,7 +115,7 @@ describe('tests', () => {
     expect(checksOf(summary)).toContainEqual(['b: order … has 2 items', 20 * 6, 0])
     expect(errorsOf(summary)).toHaveLength(4)
     expect(summary.errors[0]).toMatchObject({ message: "b: paid: expected … to equal 'paid'", count: 3 })
-    expect(summary.errors[0].samples).toHaveLength(3)
+    expect(summary.errors[0].samples).toHaveLength(1)
     expect(warningsOf(summary)).toContain('names-grouped')
   })
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { ErrorCounts, SampleQuota } from '../../../../src/main/engine/measure/tally.ts'
+import { ErrorCounts } from '../../../../src/main/engine/measure/tally.ts'
 
 describe('ErrorCounts', () => {
   it('counts by kind, status and message, most frequent first', () => {
@@ -19,16 +19,5 @@ describe('ErrorCounts', () => {
     const groups = counts.drain()
     expect(groups.length).toBeLessThan(60)
     expect(groups.reduce((sum, { count }) => sum + count, 0)).toBe(10_000)
-  })
-})
-
-describe('SampleQuota', () => {
-  it('allows five samples of a group per minute', () => {
-    const quota = new SampleQuota()
-    const taken = Array.from({ length: 10 }, () => quota.use('a', 1000)).filter(Boolean)
-    expect(taken).toHaveLength(5)
-    expect(quota.use('b', 1000)).toBe(true)
-    expect(quota.allows('a', 59_999)).toBe(false)
-    expect(quota.allows('a', 60_000)).toBe(true)
   })
 })

@@ -154,13 +154,13 @@ describe('Recorder', () => {
     expect(errorSamples[0]?.head).toContain('Set-Cookie: •••')
   })
 
-  it('asks for the content of failed responses only until there are enough samples', () => {
+  it('asks for the content of failed responses only until it has read enough for the moment', () => {
     const recorder = create()
-    for (let i = 0; i < 20; i++) exchange(recorder, i, 503)
+    for (let i = 0; i < 1000; i++) exchange(recorder, 0, 503)
     expect(recorder.wantsContent(503)).toBe(false)
     expect(recorder.wantsContent(502)).toBe(true)
     expect(recorder.wantsContent(200)).toBe(false)
-    expect(recorder.drain().errorSamples).toHaveLength(5)
+    expect(recorder.drain().errorSamples).toHaveLength(1)
     expect(create(['body contains "x"']).wantsContent(200)).toBe(true)
   })
 

@@ -99,7 +99,7 @@ describe('ThreadMerger', () => {
     expect(sample?.problems.map(({ kind }) => kind)).toEqual(['cpu'])
   })
 
-  it('limits the number of error samples for any number of threads', () => {
+  it('keeps one sample of an answer that several threads have', () => {
     const merger = new ThreadMerger('run', 2, () => 0)
     const errorSamples = Array.from({ length: 5 }, () => ({
       kind: 'timeout' as const,
@@ -113,6 +113,6 @@ describe('ThreadMerger', () => {
       body: '',
     }))
     merger.add(0, secondOf(0, { errorSamples }))
-    expect(merger.add(1, secondOf(0, { errorSamples }))[0]?.errorSamples).toHaveLength(5)
+    expect(merger.add(1, secondOf(0, { errorSamples }))[0]?.errorSamples).toHaveLength(1)
   })
 })

@@ -46,12 +46,12 @@ describe('ErrorGroups', () => {
     expect(list.find(({ kind }) => kind === 'other')).toMatchObject({ status: 0, message: 'other', count: 801 })
   })
 
-  it('keeps the first five samples of each group', () => {
+  it('keeps the first three samples of failures without a response', () => {
     const groups = new ErrorGroups()
     groups.keep([example(1)])
     groups.add([timeout(9)], 0)
     groups.keep([1, 2, 3, 4, 5, 6].map(example))
-    expect(groups.list()[0]?.samples.map(({ atMs }) => atMs)).toEqual([1, 2, 3, 4, 5])
+    expect(groups.list()[0]?.samples.map(({ atMs }) => atMs)).toEqual([1, 2, 3])
   })
 
   it('continues after restoring', () => {

@@ -98,7 +98,7 @@ export abstract class PooledLane<C extends LaneConnection & { above: C | null; b
   }
 
   collectorFor(status: number, n: number): ResponseCollector | null {
-    return this.sink.wantsContent(status, n) ? this.collectors.acquire(this.sink.wantsBody?.(n)) : null
+    return this.sink.wantsContent(status, n) ? this.collectors.acquire(this.sink.wantsBody?.(n), status) : null
   }
 
   protected abstract newConnection(dial: Dial, address: Address, deadline: number): C

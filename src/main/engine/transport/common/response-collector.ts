@@ -3,6 +3,9 @@ import { LARGE_BYTES, largeBuffers, roundedSize } from './spare-buffers.ts'
 /** Limit of a collected head, bytes. The parsers accept no larger one. */
 export const MAX_COLLECTED_HEAD = 65_536
 
+/** So much of a body is collected at least if its status is an error, because the message of a page may follow much CSS. */
+export const ERROR_BODY_BYTES = 65_536
+
 const SPACE = Buffer.from(' ')
 const LINE_END = Buffer.from('\r\n')
 const FIRST_HEAD_BYTES = 2048
@@ -17,7 +20,7 @@ let lastLarge = 0
  * given back to its pool.
  */
 export class ResponseCollector {
-  private readonly maxBodyBytes: number
+  maxBodyBytes: number
   private headBytes = Buffer.allocUnsafeSlow(FIRST_HEAD_BYTES)
   private ownBytes: Buffer = Buffer.alloc(0)
   /** `ownBytes`, or a large buffer that is borrowed for one response. */
@@ -114,9 +117,10 @@ export class CollectorPool {
     this.maxBodyBytes = maxBodyBytes
   }
 
-  acquire(wantsBody = true): ResponseCollector {
+  acquire(wantsBody = true, status = 0): ResponseCollector {
     const collector = this.free.pop() ?? new ResponseCollector(this.maxBodyBytes)
     collector.wantsBody = wantsBody
+    collector.maxBodyBytes = Math.max(this.maxBodyBytes, status >= 400 ? ERROR_BODY_BYTES : 0)
     return collector
   }
 

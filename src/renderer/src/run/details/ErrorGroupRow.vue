@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import type { RouteLocationRaw } from 'vue-router'
 import { elapsed, latency } from '../../../../shared/format.ts'
 import type { ErrorGroup } from '../../../../shared/results/summary.ts'
-import type { ErrorCells } from '../../../../shared/tables/response-tables.ts'
+import { errorAnswers, type ErrorCells } from '../../../../shared/tables/response-tables.ts'
 import { useText } from '../../locales/use-text.ts'
 import { bodyOfSample, type RequestBody } from '../../../../shared/results/views/sample-request.ts'
 
@@ -18,14 +18,7 @@ const props = defineProps<{
 }>()
 defineEmits<{ toggle: []; copy: [] }>()
 const { t, fieldText } = useText()
-const newest = computed(() =>
-  props.open
-    ? props.group.samples
-        .slice(-3)
-        .reverse()
-        .map((sample) => ({ ...sample, requestBody: bodyOfSample(props.bodies, sample) }))
-    : [],
-)
+const answers = computed(() => errorAnswers(props.group, t))
 </script>
 
 <template>
@@ -49,11 +42,12 @@ const newest = computed(() =>
         {{ t('tasks.copyCurl') }}
       </button>
     </p>
-    <article v-for="sample in newest" :key="sample.atMs" class="mono">
+    <article v-for="({ sample, times, cut }, i) in answers.shown" :key="sample.answer ?? i" class="mono">
+      <h3 v-if="times" class="times">{{ t('error.times', { times }) }}</h3>
       <p class="request"><b>{{ sample.method }}</b> {{ sample.url }}</p>
-      <template v-if="sample.requestBody">
+      <template v-if="bodyOfSample(bodies, sample)">
         <h3>{{ t('error.requestBody') }}</h3>
-        <pre class="body" tabindex="0">{{ sample.requestBody }}</pre>
+        <pre class="body" tabindex="0">{{ bodyOfSample(bodies, sample) }}</pre>
       </template>
       <h3>
         {{ t('error.response') }} <b class="bad">{{ sample.status || group.kind }}</b>
@@ -62,9 +56,11 @@ const newest = computed(() =>
       </h3>
       <pre v-if="sample.head" tabindex="0">{{ sample.head.trim() }}</pre>
       <pre v-if="sample.body" class="body" tabindex="0">{{ sample.body }}</pre>
+      <h3 v-if="cut">{{ cut }}</h3>
       <p v-if="!sample.head && !sample.body" class="dim">{{ fieldText(sample, 'message') }}</p>
     </article>
-    <p v-if="newest.length === 0" class="dim">{{ t('error.noSample') }}</p>
+    <p v-if="answers.others" class="others">{{ t('error.others', { times: answers.others }) }}</p>
+    <p v-if="answers.shown.length === 0" class="dim">{{ t('error.noSample') }}</p>
   </div>
 </template>
 
@@ -139,6 +135,12 @@ h3 {
   margin-top: 4px;
   font: 12px/17px var(--font);
   color: var(--text-3);
+}
+.times,
+.others {
+  margin-top: 4px;
+  font-weight: 600;
+  color: var(--text);
 }
 article + article {
   padding-top: 6px;

@@ -3,7 +3,7 @@ import { computed, ref } from 'vue'
 import { count } from '../../../../shared/format.ts'
 import type { RunView } from '../../../../shared/results/run.ts'
 import { busyUsers } from '../../../../shared/results/views/busy-users.ts'
-import { errorKey } from '../../../../shared/results/counting/error-groups.ts'
+import { errorKey, withSamples } from '../../../../shared/results/counting/error-groups.ts'
 import { requestBodies } from '../../../../shared/results/views/request-bodies.ts'
 import type { ErrorGroup } from '../../../../shared/results/summary.ts'
 import { errorCells } from '../../../../shared/tables/response-tables.ts'
@@ -27,14 +27,11 @@ const charts = useRunCharts()
 const cluster = useCluster()
 const actions = useTaskActions()
 const opened = ref<string | null>(null)
-/** The errors of the run or of the zoomed time range, each with the samples of the whole run. */
-const groups = computed<ErrorGroup[]>(() => {
-  const stretch = charts.stretch.value
-  // The points of a scenario do not contain the types of its errors.
-  if (stretch === null || charts.scenario.value !== null) return props.view.errors
-  const known = new Map(props.view.errors.map((group) => [errorKey(group), group]))
-  return stretch.errors.map((group) => ({ ...group, ...known.get(errorKey(group)), count: group.count }))
-})
+/** The zoomed time range. A scenario has none here, because its points do not contain the types of its errors. */
+const range = computed(() => (charts.scenario.value === null ? charts.stretch.value : null))
+const groups = computed<ErrorGroup[]>(() =>
+  range.value === null ? props.view.errors : withSamples(range.value, props.view.errors),
+)
 /** Returns the name of the node that recorded a sample, or null if the run has only one node. */
 const nodeOf = (id: string): string | null => (id === '' || props.view.nodes.length < 2 ? null : cluster.nameOf(id))
 /** A separate computed value, so that `bodies` is not recomputed when the view changes every second. */
@@ -72,7 +69,7 @@ const emptyText = computed(() => {
   >
     <template #right>
       <span v-if="total > 0">
-        {{ t(charts.stretch.value ? 'run.stretchErrors' : 'run.allErrors', { count: count(total) }) }}
+        {{ t(range ? 'run.stretchErrors' : 'run.allErrors', { count: count(total) }) }}
       </span>
       <span v-else>{{ t(emptyText) }}</span>
     </template>
