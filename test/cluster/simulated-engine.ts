@@ -292,7 +292,8 @@ export class SimulatedRun implements EngineRun {
     this.#sampledMs = this.#nowMs
     this.reported.set(this.#second, this.#started)
     const users = this.#feed instanceof ClosedFeed ? this.#feed.sample(this.#second, this.#nowMs) : {}
-    this.#stream.push(sampleOf(this.runId, this.#second++, { tally: tallyOf(this.#started), ...users, last }))
+    const end = last && { iterationsEndMs: Math.max(0, Math.ceil(Math.min(this.#nowMs, this.#feed.endMs))) }
+    this.#stream.push(sampleOf(this.runId, this.#second++, { tally: tallyOf(this.#started), ...users, ...end, last }))
     this.#started = 0
   }
 }

@@ -40,8 +40,11 @@ export interface Sample extends WithServers, WithLog {
   /** The node's `--max-rate` has held the load back in this second. The node adds its value as `maxRate`. */
   usersHeld?: true
   maxRate?: number
-  /** Only with `once: leave` steps: when the last iteration of the node ended, ms of the run. */
-  leavingFromMs?: number
+  /**
+   * When the node's load and its last iteration had ended, ms of the run. It is set in the last sample, and in those
+   * before it that have only logouts.
+   */
+  iterationsEndMs?: number
   /** The lanes used so far. Missing for a single request that uses only the lane that was chosen before the start. */
   lanes?: string[]
   /**

@@ -46,6 +46,8 @@ export class ThreadMerger {
   onMeasured: (second: MeasuredSecond) => void = () => {}
   #next = 0
   #mostThreads = 0
+  /** The latest that a thread has reported, also one that has ended in an earlier second. */
+  #iterationsEndMs = 0
   #hostCores: number | undefined
   /** Includes the virtual users of threads that have ended. */
   #progress: UserProgress[] = []
@@ -143,7 +145,7 @@ export class ThreadMerger {
       ...(sleptMs === undefined ? {} : { sleptMs }),
       ...activeUsersOf(parts),
       ...(parts.some(({ absences }) => absences) && { absences: parts.flatMap(({ absences }) => absences ?? []) }),
-      ...leavingOf(parts),
+      ...this.#iterationsEnd(parts),
       ...(parts.some(({ usersHeld }) => usersHeld) && { usersHeld: true }),
       ...mergeLogs(parts),
       ...mergeServers(parts),
@@ -151,6 +153,12 @@ export class ThreadMerger {
       errorSamples: distinct(parts.flatMap(({ errorSamples }) => errorSamples)),
       last,
     }
+  }
+
+  #iterationsEnd(parts: ThreadSecond[]): Pick<Sample, 'iterationsEndMs'> {
+    const ends = parts.flatMap(({ iterationsEndMs }) => iterationsEndMs ?? [])
+    this.#iterationsEndMs = Math.max(this.#iterationsEndMs, ...ends)
+    return ends.length < parts.length ? {} : { iterationsEndMs: this.#iterationsEndMs }
   }
 
   #threadCount(reporting: number): { threads: number; hasGrown: boolean } {
@@ -214,11 +222,6 @@ function measured(parts: ThreadSecond[], tallies: Tally[], idleCores: number): M
     iterations: hasUsers ? null : { planned: planned!, completed: completed! },
     idleCores,
   }
-}
-
-function leavingOf(parts: ThreadSecond[]): Pick<Sample, 'leavingFromMs'> {
-  const leavingFromMs = Math.max(...parts.map((part) => part.leavingFromMs ?? Infinity))
-  return leavingFromMs === Infinity ? {} : { leavingFromMs }
 }
 
 function activeUsersOf(parts: ThreadSecond[]): Pick<Sample, 'activeUsers'> {

@@ -153,7 +153,7 @@ export interface ThreadSecond extends WithServers, WithLog {
   activeUsers?: number
   absences?: Absence[]
   usersHeld?: true
-  leavingFromMs?: number
+  iterationsEndMs?: number
   users?: UsersSample
   /** Set if the thread was paused in this second. */
   pause?: Pause

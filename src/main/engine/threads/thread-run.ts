@@ -113,6 +113,8 @@ export class ThreadRun {
   #stopMs = Infinity
   #joinedMs = 0
   #leavingFromMs = Infinity
+  /** Since when no iteration is in progress, ms of the run; Infinity while one is. */
+  #idleSinceMs = 0
   #vitals: { at: number; measured: ThreadVitals } | null = null
   #timer: unknown
   /** How many intervals the timer of the housekeeping leaves out. */
@@ -331,6 +333,7 @@ export class ThreadRun {
     // An arrival that is started early, in a batch, counts as due now.
     const dueAt = Math.min(this.#startedAt + dueMs, now)
     recorder.planned(dueAt, now)
+    this.#idleSinceMs = Infinity
     const isHeld = this.#load.model === 'open' && !this.#turns.admitsArrival()
     this.#isHeld ||= isHeld
     const isAccepted = !isHeld && n <= lastRow && lane.send(dueAt, n)
@@ -510,6 +513,7 @@ export class ThreadRun {
     if (this.#ended) return true
     const nowMs = now - this.#startedAt
     const over = this.#feed.ended(nowMs)
+    if (this.#parts.recorder.outstanding === 0) this.#idleSinceMs = Math.min(this.#idleSinceMs, nowMs)
     // The last of a number of iterations have their whole time after the last turn at a rate limit.
     const sinceMs = this.#parts.waits?.holdsUsers === true ? Infinity : this.#overSinceMs
     this.#overSinceMs = over ? Math.min(sinceMs, nowMs) : Infinity
@@ -552,6 +556,8 @@ export class ThreadRun {
     const idleFromMs = Math.min(now - this.#startedAt, this.#leavingFromMs)
     const absence = last && this.#feed instanceof ClosedFeed ? this.#feed.absenceFrom(idleFromMs) : null
     const paused = this.#pauses.of(this.#second)
+    // A thread that notices the planned end late does not make the run longer.
+    const iterationsEndMs = Math.max(0, Math.ceil(Math.min(idleFromMs, Math.max(this.#idleSinceMs, this.#feed.endMs))))
     emit({
       second: this.#second++,
       ...recorder.drain(),
@@ -563,7 +569,7 @@ export class ThreadRun {
       ...(this.#isHeld && { usersHeld: true }),
       ...(absence && { absences: [absence] }),
       ...paused,
-      ...(this.#leavingFromMs < Infinity && { leavingFromMs: this.#leavingFromMs }),
+      ...((last || this.#leavingFromMs < Infinity) && { iterationsEndMs }),
       last,
     })
     this.#isHeld = false

@@ -162,7 +162,7 @@ export class ResultProcessor {
 
   /** Writes to the task store first, so that the summary is there when screens show the run as ended. */
   async #end(manager: RunManager): Promise<void> {
-    const { summary, event } = manager.end(this.#deps.workDriver.clusterNow(), await manager.history())
+    const { summary, event } = manager.end(await manager.history())
     const runId = manager.run.state.run.id
     this.#ended.add(runId, manager.archive, await manager.archive.close(summary, event))
     if (!(await manager.save(this.#cursor))) return this.#deps.term.fenced()

@@ -309,10 +309,10 @@ export class RunManager implements ScenarioRun {
   }
 
   /** Ends the run. What is committed and stored afterwards is final. */
-  end(now: number, history: Point[]): { summary: Summary; event: TaskReport } {
+  end(history: Point[]): { summary: Summary; event: TaskReport } {
     const departure = this.#departure()
     if (departure !== null) this.run.interrupt(departure)
-    const wasStopped = this.#results.end(now, departure !== null)
+    const wasStopped = this.#results.end(departure !== null)
     if (wasStopped && this.run.state.refusal === undefined) this.#reportStop()
     for (const event of this.#results.takeEvents()) this.run.addEvent(event)
     const outcome = this.run.outcome()

@@ -7,7 +7,7 @@ import { isHeld } from '../../../shared/task/load/held-load.ts'
 import { sendingEndMs } from '../../../shared/task/load/run-rates.ts'
 import { limitingData, taskLoad } from '../../../shared/task/workload/task-load.ts'
 import { bootKey } from '../common/process.ts'
-import { elapsedOf, isDone, wasStoppedDirectly, type Participant } from './active-run-state.ts'
+import { isDone, wasStoppedDirectly, type Participant } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
 import { Collector, type CollectorState, type Result, type SampleSource } from './collector.ts'
 import { plannedIterations, totalIterations } from '../../../shared/task/load/load.ts'
@@ -18,8 +18,6 @@ import { ShareHistory } from './share-history.ts'
 
 /** At most this many seconds are closed between two saves, also after a gap of hours. */
 const SECONDS_AT_ONCE = 300
-/** If the master notices the end of a run later than this, the delay is not part of the run's duration, ms. */
-const END_NOTICED_WITHIN_MS = 5000
 
 /** The results of a run, as saved for the next master. */
 export interface SavedResults {
@@ -180,7 +178,7 @@ export class RunResults {
    * run ends at the time when they stopped.
    * @param isAbandoned see `RunAggregate.end`.
    */
-  end(now: number, isAbandoned = false): boolean {
+  end(isAbandoned = false): boolean {
     const { state } = this.#run
     const reportedMs = this.#collector.endMs
     const isShort = state.stopAtMs === null && !this.#hasAllRequests() && reportedMs < sendingEndMs(state.load, null)
@@ -191,19 +189,18 @@ export class RunResults {
       !isUnfinished &&
       state.participants.some(({ status, hasFinalSample }) => status === 'in' && hasFinalSample)
     if (endedEarly) this.aggregate.stop(reportedMs)
-    this.aggregate.end(this.#endMs(elapsedOf(state, now)), isAbandoned)
+    const { type } = this.#run.outcome()
+    this.aggregate.end(this.#endMs(type === 'finished' && !isAbandoned), isAbandoned || type === 'aborted')
     if (isUnfinished) this.#explainMissing(reportedMs)
     else if (isAbandoned && isHeld(state.load)) this.aggregate.countUnexecuted()
     return endedEarly || state.stopAtMs !== null
   }
 
-  /** When the run ended, ms of the run. That can be long before a master notices it. */
-  #endMs(noticedMs: number): number {
-    const { load, participants } = this.#run.state
-    const plannedMs = sendingEndMs(load, this.aggregate.stoppedAtMs)
-    const hasNoPlannedEnd = isCounted(load) && participants.some(({ hasFinalSample }) => hasFinalSample)
-    const endMs = Math.max(this.#collector.endMs, hasNoPlannedEnd ? 0 : plannedMs)
-    return noticedMs - endMs > END_NOTICED_WITHIN_MS ? endMs : noticedMs
+  /** The end of the samples, ms of the run. A finished run has reached its planned end, even if its last ones are lost. */
+  #endMs(isFinished: boolean): number {
+    const { load } = this.#run.state
+    const plannedMs = isFinished && !isCounted(load) ? sendingEndMs(load, this.aggregate.stoppedAtMs) : 0
+    return Math.max(this.#collector.endMs, plannedMs)
   }
 
   /** Counts missing iterations as lost, unless the warm-up has used the unique rows that they would have needed. */

@@ -60,9 +60,9 @@ export interface IterationsEnd {
 
 export const NOT_ENDED: IterationsEnd = { atMs: 0, isReached: false }
 
-export function endAfterSample(known: IterationsEnd, { second, leavingFromMs }: Sample): IterationsEnd {
-  const atMs = leavingFromMs ?? (second + 1) * 1000
-  const isReached = leavingFromMs !== undefined
+export function endAfterSample(known: IterationsEnd, { second, iterationsEndMs }: Sample): IterationsEnd {
+  const atMs = iterationsEndMs ?? (second + 1) * 1000
+  const isReached = iterationsEndMs !== undefined
   return atMs > known.atMs || (atMs === known.atMs && isReached) ? { atMs, isReached } : known
 }
 

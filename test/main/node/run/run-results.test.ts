@@ -133,7 +133,7 @@ test.each([
   const last = { ...sample, tally: { ...tally, ...counts }, last: true, stoppedDirectly }
   results.add(result('a', 0, 'a-boot', { sample: last }), 0)
   results.closeSeconds(0, true)
-  expect(results.end(2000)).toBe(wasStopped)
+  expect(results.end()).toBe(wasStopped)
   expect(results.aggregate.ledger().lost).toBe(lost)
 })
 
