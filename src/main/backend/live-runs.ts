@@ -3,10 +3,6 @@ import type { RunView } from '../../shared/results/run.ts'
 import type { Point, RunEvent, Summary } from '../../shared/results/summary.ts'
 import type { ClusterState } from './cluster-state.ts'
 
-/** Each scenario of a run announces a change every second, and each read fetches all of them. */
-const FEW_SCENARIOS = 8
-const REST_MS_PER_SCENARIO = 10
-
 /**
  * The runs that are active or have just ended, readable on any node: the master commits a view of each run every
  * second, and every node reads these views. Older runs are in the task store. Between `task.start` and the master's
@@ -86,11 +82,6 @@ class Follower {
     while (this.#again) {
       this.#again = false
       await this.#readViews().catch(() => undefined) // on failure, the last views stay until the next read
-      const scenarios = [...this.#runs.values()].map(
-        ({ view }) => (view.run.endedAt === null && view.scenarios?.length) || 0,
-      )
-      const restMs = (Math.max(0, ...scenarios) - FEW_SCENARIOS) * REST_MS_PER_SCENARIO
-      if (restMs > 0) await new Promise((resolve) => setTimeout(resolve, restMs))
     }
     this.#looking = false
   }

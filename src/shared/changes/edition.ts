@@ -9,7 +9,7 @@ export type SavedState = string | Edition
  * one before, so a store that has that one needs nothing else. Byte arrays may occur only inside a `JsonText`.
  */
 export class Edition<T extends object = object> {
-  /** A copy, which must not be modified. */
+  /** A copy, which must not be modified. It is frozen, so an edition that contains it looks only at what has changed. */
   readonly value: T
   /** Stands for this edition where its value should not be kept. */
   readonly id: symbol = Symbol()
@@ -19,7 +19,7 @@ export class Edition<T extends object = object> {
 
   constructor(value: T, previous?: Edition<T> | null) {
     const { copy, change = {} } = copyWithChange(previous?.value, value)
-    this.value = copy as T
+    this.value = Object.freeze(copy) as T
     this.#change = change
     this.#previousId = previous?.id
   }

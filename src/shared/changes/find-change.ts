@@ -124,6 +124,7 @@ class FormerPlaces {
   readonly #before: unknown[]
   #originals: unknown[] | undefined
   #ofOriginal: Map<unknown, number> | undefined
+  #ofCopy: Map<unknown, number> | undefined
   #ofLabel: Map<string, number> | undefined
 
   constructor(before: unknown[]) {
@@ -132,9 +133,11 @@ class FormerPlaces {
 
   of(element: Fields, index: number): number {
     this.#originals ??= originals.get(this.#before) ?? []
-    if (this.#originals[index] === element) return index
+    if (this.#originals[index] === element || this.#before[index] === element) return index
     this.#ofOriginal ??= new Map(this.#originals.map((original, i) => [original, i]))
-    const place = this.#ofOriginal.get(element)
+    // An edition inside another one shares the elements of its earlier copy.
+    this.#ofCopy ??= new Map(this.#before.map((copy, i) => [copy, i]))
+    const place = this.#ofOriginal.get(element) ?? this.#ofCopy.get(element)
     if (place !== undefined) return place
     const label = labelOf(element)
     if (label === '' || label === labelOf(this.#before[index])) return index

@@ -210,7 +210,7 @@ export class MemoryClusterState implements ClusterState {
   async commitAggregate(lease: Lease, aggregate: AggregateCommit): Promise<Guarded<'done' | 'conflict'>> {
     return this.#guarded(lease, () => {
       const outcome = this.#results.commit(aggregate)
-      if (outcome === 'done') this.#notifications.notify('live')
+      if (outcome === 'done' && aggregate.view.run.scenarioOf === undefined) this.#notifications.notify('live')
       return outcome
     })
   }

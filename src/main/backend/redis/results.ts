@@ -117,6 +117,7 @@ export class RedisResults {
       replaces ? 'all' : removed.join(' '),
       fields.length,
       points.length,
+      view.run.scenarioOf === undefined ? '1' : '',
       ...fields.flat(),
       ...points.flatMap((point) => [point.atMs, seal('point', `point/${runId}`, point)]),
       ...events.map((event) => seal('event', `event/${runId}`, event)),
@@ -296,6 +297,7 @@ return int(last)
  * ARGV 1 epoch · 2 token · 3 run · 4 revision expected · 5 new revision · 6 new cursor · 7 stream id from which samples
  *      are still needed, or '' · 8 summary or '' · 9 points kept · 10 how long the data is kept, ms
  *      11 fields of the run's hash to delete, separated by spaces, or 'all' · 12 number of fields · 13 number of points
+ *      14 '1' if screens show the run
  *      then pairs: field · value, pairs: ms of the run · envelope, and the envelopes of the events
  * returns {'ok', 'done' | 'conflict'} or {'fenced', epoch | '', node | ''}
  */
@@ -308,7 +310,7 @@ if refused then return refused end
 local run, kept = ARGV[3], ARGV[10]
 local aggregate, points, events = P .. 'agg:' .. run, P .. 'pts:' .. run, P .. 'evt:' .. run
 if int(whole(redis.call('HGET', aggregate, 'rev'))) ~= ARGV[4] then return { 'ok', 'conflict' } end
-local firstPoint = 14 + 2 * ARGV[12]
+local firstPoint = 15 + 2 * ARGV[12]
 local firstEvent = firstPoint + 2 * ARGV[13]
 
 -- A full Redis refuses only the first write of a script, and never a deletion. So this comes before those.
@@ -318,12 +320,12 @@ if ARGV[11] == 'all' then
 else
   for field in string.gmatch(ARGV[11], '%S+') do redis.call('HDEL', aggregate, field) end
 end
-redis.call('HSET', aggregate, 'rev', ARGV[5], '${CURSOR_FIELD}', ARGV[6], 'summary', ARGV[8], unpack(ARGV, 14, firstPoint - 1))
+redis.call('HSET', aggregate, 'rev', ARGV[5], '${CURSOR_FIELD}', ARGV[6], 'summary', ARGV[8], unpack(ARGV, 15, firstPoint - 1))
 for i = firstPoint, firstEvent - 1, 2 do addPoint(points, ARGV[9], ARGV[i], ARGV[i + 1]) end
 for i = firstEvent, #ARGV do redis.call('XADD', events, 'MAXLEN', '~', ARGV[9], '*', 'data', ARGV[i]) end
 if ARGV[7] ~= '' then redis.pcall('XTRIM', P .. 'res:' .. run, 'MINID', ARGV[7]) end
 for _, key in ipairs({ aggregate, points, events }) do redis.call('PEXPIRE', key, kept) end
-notify('live')
+if ARGV[14] == '1' then notify('live') end
 return { 'ok', 'done' }
 `,
 )

@@ -30,7 +30,7 @@ export class SharedThreads implements ThreadSource {
   provide(withTicker: boolean, need: ThreadNeed): ReturnType<ThreadSource['provide']> {
     const { runId, load, group, place = 0 } = need
     const known = this.#threads.find(({ places, hasEnded }) => !hasEnded && places.get(group) === place)
-    const thread = known ?? this.#choose(need)
+    const thread = known ?? this.#choose(need, withTicker)
     if (group !== undefined) thread.places.set(group, place)
     thread.load += load
     thread.runIds.add(runId)
@@ -38,7 +38,7 @@ export class SharedThreads implements ThreadSource {
     return { worker: thread.join(), ticker: null }
   }
 
-  #choose({ runId, load, group, users = 0 }: ThreadNeed): SharedThread {
+  #choose({ runId, load, group, users = 0 }: ThreadNeed, withTicker: boolean): SharedThread {
     this.#threads = this.#threads.filter(({ hasEnded }) => !hasEnded)
     const count = this.#threads.length
     const [idlest] = this.#threads
@@ -46,7 +46,9 @@ export class SharedThreads implements ThreadSource {
       .sort((a, b) => a.load - b.load)
     if (idlest !== undefined && (count >= this.#cores || (count >= UNSHARED_THREADS && idlest.load + load <= 1)))
       return idlest
-    const thread = new SharedThread(this.#supply.provide(false, { users }).worker)
+    const { worker, ticker } = this.#supply.provide(withTicker, { users })
+    const thread = new SharedThread(worker)
+    if (ticker !== null) thread.addTicker(ticker)
     this.#threads.push(thread)
     return thread
   }
@@ -106,17 +108,17 @@ class SharedThread {
   }
 }
 
-/** For tasks without a script: the first scenarios of a run have their own threads, and further ones share theirs. */
+/** For tasks without a script: the first scenarios of a run get a thread each, even with fewer cores, and further ones join them. */
 export function threadsOfTasks(supply: ThreadSupply): ThreadSource {
   const ofRuns = new Map<string, SharedThreads>()
   return {
     provide(withTicker, need) {
       for (const [id, threads] of ofRuns) if (threads.hasEnded) ofRuns.delete(id)
       const whole = wholeOf(need.runId)
-      if (whole === null || whole.index < UNSHARED_THREADS) return supply.provide(withTicker, need)
-      const threads = ofRuns.get(whole.id) ?? new SharedThreads(supply, Math.ceil(new Container().cores))
-      ofRuns.set(whole.id, threads)
-      return threads.provide(withTicker, need)
+      if (whole === null) return supply.provide(withTicker, need)
+      const open = (): SharedThreads =>
+        new SharedThreads(supply, Math.max(UNSHARED_THREADS, Math.ceil(new Container().cores)))
+      return ofRuns.getOrInsertComputed(whole.id, open).provide(withTicker, need)
     },
   }
 }

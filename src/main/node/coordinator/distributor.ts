@@ -65,6 +65,8 @@ export class Distributor {
   readonly #seenRunIds: Set<string>
   /** For each task, the revision of the last command that was reported as done, and when (monotonic ms). */
   readonly #reported = new Map<string, { revision: number; at: number }>()
+  /** A pending task is looked at in each round, but divided into its scenarios only once. */
+  readonly #parts = new WeakMap<Task, TaskPart[]>()
 
   constructor(deps: MasterDeps, nodes: ClusterNodes, settings: NodeSettings, runs: Runs) {
     this.#deps = deps
@@ -172,10 +174,14 @@ export class Distributor {
 
   /** The active runs of a task, each with its command. A task with scenarios has one run per scenario. */
   #commandsOf(task: Task): { manager: RunManager; command: Task }[] {
-    return executedParts(task).flatMap(({ task: command }) => {
+    return this.#partsOf(task).flatMap(({ task: command }) => {
       const manager = this.#runs.active.get(command.runId ?? '')
       return manager === undefined ? [] : [{ manager, command }]
     })
+  }
+
+  #partsOf(task: Task): TaskPart[] {
+    return this.#parts.getOrInsertComputed(task, executedParts)
   }
 
   async #start(task: Task, round: Round): Promise<void> {
@@ -191,7 +197,7 @@ export class Distributor {
     for (const other of active.values()) if (isRunOf(other.run.state.run, task)) other.task = task
     this.#seenRunIds.add(task.runId)
     try {
-      const managers = executedParts(task).map((part) => this.#open(part, task.runId!, round))
+      const managers = this.#partsOf(task).map((part) => this.#open(part, task.runId!, round))
       const whole = hasScenarios(task.spec) ? this.#openWhole(task, task.runId, managers, round) : null
       // Save the runs before any node gets them in its manifest, so that the next master can find them.
       for (const run of [...managers, ...(whole === null ? [] : [whole])])

@@ -19,6 +19,9 @@ import { isDone } from '../run/active-run-state.ts'
 const REMEMBER_EVERY_MS = 5000
 /** The pause between two rounds grows by this much per node, ms. A thousand nodes give 100 ms. */
 const REST_MS_PER_NODE = 0.1
+/** The same for each run or scenario beyond the first few, ms. */
+const REST_MS_PER_RUN = 1.5
+const FEW_RUNS = 8
 const MAX_REST_MS = 200
 /** A little longer than the time between two heartbeats or samples. */
 const STEADY_POLL_MS = 1200
@@ -152,11 +155,12 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
   }
 
   /**
-   * With many nodes, notifications arrive constantly. Without a pause between rounds, the master would spend all its
-   * time checking the nodes.
+   * With many nodes or runs, notifications arrive constantly, and each round looks at all of them. The pause keeps the
+   * number of rounds in a second from growing too.
    */
   protected get restMs(): number {
-    return Math.min(MAX_REST_MS, Math.floor(this.clusterNodes.size * REST_MS_PER_NODE))
+    const ofRunsMs = Math.max(0, this.#runs.size - FEW_RUNS) * REST_MS_PER_RUN
+    return Math.min(MAX_REST_MS, Math.floor(this.clusterNodes.size * REST_MS_PER_NODE + ofRunsMs))
   }
 
   /** A single machine loses no notifications. While its runs only send, rounds between those would find nothing to do. */

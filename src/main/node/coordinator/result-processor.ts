@@ -6,11 +6,6 @@ import type { Result } from '../run/collector.ts'
 import type { WholeRun } from '../run/whole-run.ts'
 import type { EndedRuns } from './ended-runs.ts'
 
-/** Saving a parent run saves all its scenarios. If there are many, that is not done after the sample of each one. */
-const FEW_RUNS = 8
-const SAVE_GAP_MS_PER_RUN = 20
-const MAX_SAVE_GAP_MS = 500
-
 interface Runs {
   /** Active runs by id. */
   active: Map<string, RunManager>
@@ -43,7 +38,6 @@ export class ResultProcessor {
   #cursor = ''
   /** Ids of runs that had more samples than the last poll returned. */
   #behind: readonly string[] = []
-  #wholesSavedAt = -Infinity
 
   constructor(deps: MasterDeps, { active, wholes, ended }: Runs, hooks: Hooks) {
     this.#deps = deps
@@ -93,12 +87,7 @@ export class ResultProcessor {
 
   async #advanceAll(managers: readonly RunManager[]): Promise<void> {
     for (const manager of managers) await this.#advance(manager)
-    const hasEnded = managers.some(({ summary }) => summary !== null)
-    const gapMs = (this.#runs.size - FEW_RUNS) * SAVE_GAP_MS_PER_RUN
-    const isDue =
-      hasEnded || this.isBehind || Math.abs(this.#deps.now() - this.#wholesSavedAt) >= Math.min(gapMs, MAX_SAVE_GAP_MS)
-    for (const whole of [...this.#wholes.values()])
-      if ((whole.hasChanges && isDue) || whole.isOver) await this.#advanceWhole(whole)
+    for (const whole of [...this.#wholes.values()]) if (whole.mustSave) await this.#advanceWhole(whole)
     await this.#ended.storeAndCleanUp()
   }
 
@@ -144,7 +133,6 @@ export class ResultProcessor {
   }
 
   async #advanceWhole(whole: WholeRun): Promise<void> {
-    this.#wholesSavedAt = this.#deps.now()
     if (!(await whole.save())) return this.#deps.term.fenced()
     if (whole.mustStop()) await this.#stop(whole.run)
     if (!whole.isOver) return

@@ -106,6 +106,8 @@ export class ActiveRun {
   /** When a node last had each trouble with Redis, ms of the run. */
   readonly #troubleAtMs = new Map<InterruptionCause, number>()
   #preparingAt = -Infinity
+  /** How long the last iterations may take after the planned end and after a stop, ms. */
+  readonly #lastIterationMs: { planned: number; stopped: number }
 
   /**
    * `onChange`: called after each change that screens should show and the next master should know. `runLeaseMs`: how
@@ -115,6 +117,7 @@ export class ActiveRun {
     this.#state = { ...state, participants: state.participants.map((participant) => ({ ...participant })) }
     this.#onChange = onChange
     this.#runLeaseMs = runLeaseMs
+    this.#lastIterationMs = { planned: longestIterationMs(state.run.spec), stopped: graceOf(state.run.spec) }
   }
 
   /** The state that is saved for the next master. */
@@ -601,10 +604,10 @@ export class ActiveRun {
 
   /** When the last response must have arrived, cluster clock, ms; Infinity for loads without a planned end. */
   #lastSampleDueAt(): number {
-    const { openedAt, startAt, run, load, stopAtMs } = this.#state
+    const { openedAt, startAt, load, stopAtMs } = this.#state
     if (!hasBegun(this.#state)) return Math.max(openedAt, this.#preparingAt) + PREPARE_LIMIT_MS - OVERDUE_MS
-    const planned = sendingEndMs(load, null) + longestIterationMs(run.spec)
-    return startAt + Math.min(planned, stopAtMs === null ? Infinity : stopAtMs + graceOf(run.spec))
+    const { planned, stopped } = this.#lastIterationMs
+    return startAt + Math.min(sendingEndMs(load, null) + planned, (stopAtMs ?? Infinity) + stopped)
   }
 
   // ── Shares that move while the run goes on ──

@@ -83,6 +83,8 @@ export class RunArchive {
   }
 
   async #attempt(step: () => Promise<void>): Promise<boolean> {
+    // The parent run stores the results of its scenarios, and ends the task.
+    if (this.#run.scenarioOf !== undefined) return true
     try {
       await step()
       this.#reportRecovery()

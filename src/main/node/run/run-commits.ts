@@ -1,4 +1,3 @@
-import { viewWithoutResults } from '../../../shared/results/views/run-view.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { Point, RunEvent } from '../../../shared/results/summary.ts'
 import type { Task } from '../../../shared/task/task.ts'
@@ -20,8 +19,6 @@ export interface RunSnapshot extends Pick<Commit, 'view' | 'summary'> {
   state: object
   /** The state to save in the task store, if it differs from `state`. */
   storedState?: object
-  /** Whether screens show the run. Otherwise its view and summary stay on this node. */
-  isShown?: boolean
 }
 
 /**
@@ -47,6 +44,8 @@ export class RunCommits {
   constructor(run: Run, deps: MasterDeps, former?: { events: RunEvent[]; revision: number; cursor: string }) {
     this.#deps = deps
     this.#runId = run.id
+    // An edition does not look for changes in what is frozen.
+    Object.freeze(run.spec)
     this.events = former?.events ?? []
     this.#revision = this.#attempt = former?.revision ?? 0
     this.#cursor = former?.cursor ?? ''
@@ -97,7 +96,7 @@ export class RunCommits {
   async write(events: readonly RunEvent[], compose: () => RunSnapshot, cursor = this.#cursor): Promise<boolean> {
     const points = this.#points.splice(0)
     this.events.push(...events)
-    const { storedState, isShown = true, ...snapshot } = compose()
+    const { storedState, ...snapshot } = compose()
     const revision = ++this.#attempt
     const before = this.#last?.state
     const state = new Edition(snapshot.state, before instanceof Edition ? before : null)
@@ -106,7 +105,7 @@ export class RunCommits {
     const committed = await this.#deps.cluster
       .commitAggregate(this.#deps.term.lease, {
         ...commit,
-        ...(isShown ? {} : { view: viewWithoutResults(snapshot.view.run), summary: null }),
+        ...(snapshot.view.run.scenarioOf && { summary: null }),
         expectRevision: this.#revision,
         revision,
         points,

@@ -1,7 +1,7 @@
 import { messageOfField } from '../../../shared/messages/message.ts'
 import type { RunAggregate } from '../../../shared/results/counting/aggregate.ts'
-import { viewOfEnded } from '../../../shared/results/views/run-view.ts'
-import type { RunView } from '../../../shared/results/run.ts'
+import { viewOfEnded, viewWithoutResults } from '../../../shared/results/views/run-view.ts'
+import type { Run, RunView } from '../../../shared/results/run.ts'
 import { resultOf, type RunState, type Unwritten } from '../../../shared/results/verdict/run-state.ts'
 import type { Point, RunEvent, Summary } from '../../../shared/results/summary.ts'
 import type { Task, TaskReport } from '../../../shared/task/task.ts'
@@ -55,6 +55,13 @@ interface SavedRun extends RunState, SavedResults {
   summary?: Summary
 }
 
+const PLACEHOLDERS = new WeakMap<Run, RunView>()
+
+/** What the cluster state has as the view of a scenario run. Screens read its results from the parent run. */
+function placeholderView(run: Run): RunView {
+  return PLACEHOLDERS.getOrInsertComputed(run, viewWithoutResults)
+}
+
 /** Manages one run for a term: applies commands, decides on the next step, counts results, and saves everything. */
 export class RunManager implements ScenarioRun {
   readonly run: ActiveRun
@@ -65,7 +72,10 @@ export class RunManager implements ScenarioRun {
   readonly #reports: RunReports
   readonly #shares = new RunShares()
   readonly #commits: RunCommits
+  news = 0
   #mustSave = true
+  /** For a scenario: its view since the last save, if the parent run has asked for it. */
+  #savedView: RunView | null = null
   #final: { view: RunView; summary: Summary } | null = null
 
   /** `onChange`: called when there is something to save. */
@@ -136,7 +146,7 @@ export class RunManager implements ScenarioRun {
   }
 
   get view(): RunView {
-    return this.#commits.last?.view ?? this.#view()
+    return (this.#savedView ??= this.#view())
   }
 
   get savedState(): Unwritten<SavedRun> {
@@ -371,21 +381,25 @@ export class RunManager implements ScenarioRun {
    */
   async save(cursor?: string): Promise<boolean> {
     const events = [...this.run.takeEvents(), ...this.#results.takeEvents()].sort((a, b) => a.atMs - b.atMs)
+    const isNews = this.#mustSave || this.#final !== null
     this.#mustSave = false
     const compose = (): RunSnapshot => ({
       state: this.#saved(),
-      view: this.#final?.view ?? this.#view(),
+      view: this.scenario === '' ? this.#view() : placeholderView(this.run.state.run),
       summary: this.#final?.summary ?? null,
-      isShown: this.scenario === '',
     })
-    return this.#commits.write(events, compose, cursor).catch((error: unknown) => {
+    const isSaved = await this.#commits.write(events, compose, cursor).catch((error: unknown) => {
       this.run.putBack(events)
       this.#mustSave = true
       throw error
     })
+    this.#savedView = null
+    if (isNews) this.news++
+    return isSaved
   }
 
   #view(): RunView {
+    if (this.#final !== null) return this.#final.view
     this.period?.judge({ ...this.#stateWithoutResults(), allowSaturated: this.#allowsSaturated }, this.#errorLimit)
     const view = liveViewOf(this.run, this.#results, {
       events: this.#events,

@@ -28,8 +28,17 @@ import type { MonitoredSeries } from '../../../shared/results/counting/monitored
 import { WholePeriod, withPeriod, type RunPeriod } from './run-period.ts'
 import { SEARCH_TAG } from '../../../shared/task/workload/task-load.ts'
 import type { SummaryMeta } from '../../../shared/results/verdict/summarize.ts'
+import { sum } from '../../../shared/sum.ts'
 import { isHeld } from '../../../shared/task/load/held-load.ts'
 import { stoppingThreshold } from '../../../shared/results/counting/threshold-stop.ts'
+
+/**
+ * Saving a parent run costs as much as all its scenarios have changed, so that is done when a second is complete. Commands,
+ * events and the ends of scenarios are saved in between, with a gap that grows with the number of scenarios.
+ */
+const SAVE_GAP = { fewScenarios: 8, msPerScenario: 20, mostMs: 500 }
+/** The parent run is also saved if no second has become complete for this long, because a scenario is behind, ms. */
+const STALLED_MS = 1500
 
 /** What the parent run needs from the run of one scenario. `RunManager` implements it. */
 export interface ScenarioRun {
@@ -38,11 +47,14 @@ export interface ScenarioRun {
   readonly run?: ActiveRun
   readonly aggregate: RunAggregate
   readonly period?: RunPeriod | null
-  /** View and state as last saved. */
+  /** The same object until it is saved again. */
   readonly view: RunView
+  /** As last saved. */
   readonly savedState: Unwritten<SavedScenario>
   /** Rises each time it is saved. */
   readonly revision: number
+  /** Rises when it is saved with more than new seconds: after a command, a report of a node, or its end. */
+  readonly news: number
   /** Null until its end is saved. */
   readonly summary: Summary | null
 }
@@ -71,8 +83,8 @@ export class WholeRun {
   #run: Run
   /** Events that could not be saved yet. */
   #unsaved: RunEvent[] = []
-  /** Revisions of the scenario runs when this parent run was last saved. */
-  #followed = ''
+  /** How far the scenario runs were when this parent run was last saved, and when that was (monotonic ms). */
+  #followed = { revision: -1, news: -1, at: -Infinity }
   #final: { view: RunView; summary: Summary } | null = null
   /** Results of scenario runs that have ended, as saved with the parent run. */
   readonly #ended = new Map<ScenarioRun, object>()
@@ -162,13 +174,20 @@ export class WholeRun {
     )
   }
 
-  /** Whether a scenario run was saved after this parent run was last saved. */
-  get hasChanges(): boolean {
-    return this.#followed !== this.#revisions
+  /** Whether it is time to {@link save}, see {@link SAVE_GAP}. */
+  get mustSave(): boolean {
+    const [now, before] = [this.#progress, this.#followed]
+    if (this.isOver || this.#results.hasCompleteSecond) return true
+    const gapMs = Math.min(SAVE_GAP.mostMs, (this.#scenarios.length - SAVE_GAP.fewScenarios) * SAVE_GAP.msPerScenario)
+    return now.revision !== before.revision && now.at - before.at >= (now.news === before.news ? STALLED_MS : gapMs)
   }
 
-  get #revisions(): string {
-    return this.#scenarios.map(({ revision }) => revision).join()
+  get #progress(): { revision: number; news: number; at: number } {
+    return {
+      revision: sum(this.#scenarios.map(({ revision }) => revision)),
+      news: sum(this.#scenarios.map(({ news }) => news)),
+      at: this.#deps.monotonic(),
+    }
   }
 
   /**
@@ -215,7 +234,7 @@ export class WholeRun {
 
   /** As `RunManager.save`: closes seconds, and saves everything. False if this node is no longer master. */
   async save(): Promise<boolean> {
-    const revisions = this.#revisions
+    const progress = this.#progress
     this.#commits.add(this.#results.closeSeconds())
     const scenarios = this.#scenarios.map(({ scenario: name, view }) => ({ name, events: view.events }))
     const events = [...this.#unsaved, ...this.#results.takeEvents(), ...this.#eventFilter.add(scenarios)]
@@ -228,7 +247,7 @@ export class WholeRun {
         this.#unsaved = events
         throw error
       })
-    if (isSaved) this.#followed = revisions
+    if (isSaved) this.#followed = progress
     return isSaved
   }
 
@@ -293,7 +312,7 @@ export function endedScenario({ name, state, summary }: ScenarioState): Scenario
   if (summary === undefined) return null
   const view = { ...viewOfEnded(state.run, summary), events: latestEvents(summary.events).events }
   const { aggregate } = restoreScenario({ name, state })
-  return { scenario: name, aggregate, view, savedState: { ...state, summary }, revision: 0, summary }
+  return { scenario: name, aggregate, view, savedState: { ...state, summary }, revision: 0, news: 0, summary }
 }
 
 /** Parses the separately saved state of a scenario run. */
@@ -306,7 +325,7 @@ export function savedScenario(name: string, savedState: string): ScenarioState {
 function endedState({ scenario, savedState }: ScenarioRun): object {
   const { version, run, load, lane, nodes, events, aggregate: results, summary } = savedState
   const aggregate = typeof results === 'string' ? results : results.toJSON()
-  return { name: scenario, state: { version, run, load, lane, nodes, events, aggregate }, summary }
+  return Object.freeze({ name: scenario, state: { version, run, load, lane, nodes, events, aggregate }, summary })
 }
 
 /** The stop that follows from these reaches the other scenarios only through the task store, a moment later. */

@@ -95,6 +95,11 @@ export class ScenarioResults implements MeasuredRun {
     return points.filter((point) => point.atMs - 1000 < sendingMs || !isIdleSecond(point))
   }
 
+  /** Whether {@link closeSeconds} has a second to close. */
+  get hasCompleteSecond(): boolean {
+    return this.#next < this.#closable
+  }
+
   /** Returns the events about the thresholds on the whole run since the last call. */
   takeEvents(): RunEvent[] {
     return this.#events.splice(0)
