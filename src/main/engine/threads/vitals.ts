@@ -83,13 +83,25 @@ export function otherProgramsMeter(
   machineTimes = processorTimes,
 ): () => number | null {
   return meterOf(
-    () => ({ ...machineTimes(), own: ownMs() + windowCpuMs() }),
+    () => timesOfMachine(machineTimes),
     (from, to, periodMs) => {
       const total = to.total - from.total
       const others = to.busy - from.busy - (to.own - from.own) - (siblingsPercent() / 100) * periodMs
       return total > 0 ? Math.max(0, (100 * others) / total) : null
     },
   )
+}
+
+/** The scenarios of a run all ask at once, and the system takes a millisecond to answer. So a reading lasts this long, ms. */
+const READING_LASTS_MS = 100
+const readings = new WeakMap<typeof processorTimes, { at: number; busy: number; total: number; own: number }>()
+
+function timesOfMachine(machineTimes: typeof processorTimes): { busy: number; total: number; own: number } {
+  const [at, last] = [performance.now(), readings.get(machineTimes)]
+  if (last !== undefined && at - last.at < READING_LASTS_MS) return last
+  const reading = { at, ...machineTimes(), own: ownMs() + windowCpuMs() }
+  readings.set(machineTimes, reading)
+  return reading
 }
 
 /**

@@ -188,7 +188,7 @@ export class RunResults {
       isShort &&
       !isUnfinished &&
       state.participants.some(({ status, hasFinalSample }) => status === 'in' && hasFinalSample)
-    if (endedEarly) this.aggregate.stop(reportedMs)
+    if (endedEarly) this.aggregate.stop(this.aggregate.sampledMs)
     const { type } = this.#run.outcome()
     this.aggregate.end(this.#endMs(type === 'finished' && !isAbandoned), isAbandoned || type === 'aborted')
     if (isUnfinished) this.#explainMissing(reportedMs)
@@ -200,7 +200,7 @@ export class RunResults {
   #endMs(isFinished: boolean): number {
     const { load } = this.#run.state
     const plannedMs = isFinished && !isCounted(load) ? sendingEndMs(load, this.aggregate.stoppedAtMs) : 0
-    return Math.max(this.#collector.endMs, plannedMs)
+    return Math.max(this.aggregate.sampledMs, plannedMs)
   }
 
   /** Counts missing iterations as lost, unless the warm-up has used the unique rows that they would have needed. */

@@ -179,7 +179,8 @@ export class RunAggregate implements Measurement, MeasuredRun {
     this.#comparison.closeSecond(second, this.#open.dueIn(second), reportedShare)
     const merged = this.#open.close({ second, warmup, target: roundedRate(target, this.figures.ratePeriod) })
     this.#next = Math.max(this.#next, second + 1)
-    this.#closed.push(merged)
+    // An edition does not look for changes in what is frozen.
+    this.#closed.push(Object.freeze(merged))
     this.gauges.closeSecond(merged.point)
     this.openConnections.closeSecond(merged.point)
     this.#dropClosed()
@@ -341,6 +342,11 @@ export class RunAggregate implements Measurement, MeasuredRun {
   /** Progress of the run in ms: its end, or the end of the last closed second. */
   get atMs(): number {
     return Math.min(this.#endedAtMs ?? this.#next * 1000, longestRunMs(this.#iterationsEnd, this.#load, this.#stopAtMs))
+  }
+
+  /** How far the samples reach, ms of the run. After the last one, that is the end of the last iteration. */
+  get sampledMs(): number {
+    return this.#iterationsEnd.atMs
   }
 
   get ended(): boolean {

@@ -97,7 +97,7 @@ export class ScenarioResults implements MeasuredRun {
 
   /** Whether {@link closeSeconds} has a second to close. */
   get hasCompleteSecond(): boolean {
-    return this.#next < this.#closable
+    return this.nextSecond < this.#closable
   }
 
   /** Returns the events about the thresholds on the whole run since the last call. */
