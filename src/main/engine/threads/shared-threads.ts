@@ -48,7 +48,7 @@ export class SharedThreads implements ThreadSource {
       return idlest
     const { worker, ticker } = this.#supply.provide(withTicker, { users })
     const thread = new SharedThread(worker)
-    if (ticker !== null) thread.addTicker(ticker)
+    if (ticker) thread.addTicker(ticker)
     this.#threads.push(thread)
     return thread
   }
