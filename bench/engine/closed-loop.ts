@@ -13,7 +13,7 @@ import { chooseLane } from '../../src/main/engine/transport/choose-lane.ts'
 import { compileRequest } from '../../src/main/engine/request/compile-request.ts'
 import { loadLane } from '../../src/main/engine/transport/load-lane.ts'
 import type { Lane, LaneSink } from '../../src/main/engine/transport/common/lane.ts'
-import type { TaskSpec } from '../../src/shared/task/task.ts'
+import type { Workload } from '../../src/shared/task/workload.ts'
 
 const TICK_MS = 25
 const [url = 'http://127.0.0.1:18080/', connections = '50', seconds = '3', warmUp = '1'] = process.argv.slice(2)
@@ -21,7 +21,7 @@ const bodyBytes = Number(process.env.BODY ?? 0)
 const variables = process.env.VARIABLES
 const users = Number(connections)
 
-const spec: TaskSpec = {
+const spec: Workload = {
   schema: 'stampede.task/1',
   name: 'closed loop',
   load: { connections: users },

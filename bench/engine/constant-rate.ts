@@ -7,6 +7,7 @@
 import { createEngine } from '../../src/main/engine/engine.ts'
 import { compileLoad } from '../../src/shared/task/load/load.ts'
 import { parseTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
+import { onlyWorkload } from '../../src/shared/task/workload.ts'
 
 const [url = 'http://127.0.0.1:18080/', rate = '5000', seconds = '10'] = process.argv.slice(2)
 
@@ -26,7 +27,7 @@ const engine = createEngine({
 })
 const run = await engine.prepare({
   runId: 'bench',
-  spec: parsed.value,
+  spec: onlyWorkload(parsed.value),
   load: compileLoad(parsed.value.load),
   share: [{ from: 0, to: 1 }],
   threads: 1,

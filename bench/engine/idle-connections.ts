@@ -14,6 +14,7 @@ import { loadLane } from '../../src/main/engine/transport/load-lane.ts'
 import type { Lane, LaneSink } from '../../src/main/engine/transport/common/lane.ts'
 import { compileRequest } from '../../src/main/engine/request/compile-request.ts'
 import { parseTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
+import { onlyWorkload } from '../../src/shared/task/workload.ts'
 
 const [url = 'http://127.0.0.1:18080/', wanted = '5000'] = process.argv.slice(2)
 const connections = Number(wanted)
@@ -57,9 +58,10 @@ async function laneOf(maxConnections: number): Promise<Lane> {
     request: { url, ...echoed },
   })
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems))
-  const createLane = await loadLane(chooseLane(parsed.value).lane)
+  const spec = onlyWorkload(parsed.value)
+  const createLane = await loadLane(chooseLane(spec).lane)
   return createLane(
-    compileRequest(parsed.value),
+    compileRequest(spec),
     {
       maxConnections,
       maxInFlight: maxConnections,

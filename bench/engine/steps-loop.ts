@@ -11,13 +11,14 @@ import { createIterationLane, prepareSteps } from '../../src/main/engine/iterati
 import type { IterationSink } from '../../src/main/engine/iteration/iteration.ts'
 import { hasSteps } from '../../src/shared/task/steps/steps.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
+import { onlyWorkload } from '../../src/shared/task/workload.ts'
 
 const TICK_MS = 25
 const [url = 'http://127.0.0.1:18080/', given = '50', seconds = '2', warmUp = '1'] = process.argv.slice(2)
 const users = Number(given)
 const bearer = { authorization: 'Bearer {{step.token}}' }
 
-const spec = requireTaskSpec({
+const task = requireTaskSpec({
   load: { connections: users, duration: '1h' },
   steps: [
     {
@@ -29,6 +30,7 @@ const spec = requireTaskSpec({
     { name: 'order', request: { method: 'POST', url, headers: bearer, body: '{"token":"{{step.token}}"}' } },
   ],
 })
+const spec = onlyWorkload(task)
 if (!hasSteps(spec)) throw new Error('a task without steps')
 
 const counts = new Float64Array(1)

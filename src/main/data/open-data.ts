@@ -2,7 +2,7 @@ import { msg } from '../../shared/messages/en/data.ts'
 import { type Text, english } from '../../shared/messages/message.ts'
 import { AppError, problem } from '../../shared/errors.ts'
 import { dataPath, HEAD_CHARACTERS } from '../../shared/task/data/data-text.ts'
-import type { DataSpec, TaskSpec } from '../../shared/task/task.ts'
+import type { DataSpec } from '../../shared/task/task.ts'
 import { parseCsv } from '../../shared/csv.ts'
 import { RowScanner } from './row-scanner.ts'
 import { RowIndex, type SharedRows } from './row-table.ts'
@@ -11,6 +11,7 @@ import { uploadsOf } from '../../shared/task/data/uploads.ts'
 import { verifyUploads } from './upload-files.ts'
 import { maySkipRows, rowsPerIteration } from '../../shared/task/steps/loop-rows.ts'
 import { jsonColumnsOf } from '../../shared/task/values/json-columns.ts'
+import type { Workload, WorkloadData } from '../../shared/task/workload.ts'
 
 /**
  * Prepares the data files of a task for reading rows by number, on the machine that sends the load. Throws AppError
@@ -19,7 +20,7 @@ import { jsonColumnsOf } from '../../shared/task/values/json-columns.ts'
 export async function openData({
   data = {},
   ...task
-}: Pick<Partial<TaskSpec>, 'data' | 'request' | 'steps' | 'flow' | 'draw'>): Promise<SharedRows[]> {
+}: Pick<Partial<Workload>, 'data' | 'request' | 'steps' | 'flow' | 'draw'>): Promise<SharedRows[]> {
   await verifyUploads(uploadsOf({ ...task, data }))
   const rows: SharedRows[] = []
   for (const [name, spec] of Object.entries(data)) {
@@ -34,13 +35,13 @@ export async function openData({
   return rows
 }
 
-function orderOf(task: Pick<TaskSpec, 'flow'>, { name, mode }: SharedRows): Pick<SharedRows, 'stride' | 'isOnDemand'> {
+function orderOf(task: Pick<Workload, 'flow'>, { name, mode }: SharedRows): Pick<SharedRows, 'stride' | 'isOnDemand'> {
   return mode === 'sequential' && maySkipRows(task, name)
     ? { isOnDemand: true }
     : { stride: rowsPerIteration(task, name) }
 }
 
-async function openOne(name: string, spec: DataSpec): Promise<SharedRows> {
+async function openOne(name: string, spec: WorkloadData): Promise<SharedRows> {
   const { mode, rowOffset = 0, columns, rows, content, hash, delimiter = null } = spec
   const path = spec.csv ?? spec.jsonl ?? ''
   if (columns === undefined || rows === undefined || (content === undefined && hash === undefined))

@@ -8,8 +8,6 @@ import { checksOf } from '../../shared/task/expressions/check.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { gracefulStopMs, hasScript, hasSteps, loadsFiles, longestIterationMs } from '../../shared/task/steps/steps.ts'
 import { hasCode, hasStepCode } from '../../shared/task/code.ts'
-import type { ScriptSpec } from '../../shared/task/script.ts'
-import type { TaskSpec, StepSpec } from '../../shared/task/task.ts'
 import { saveCompiledCode } from '../system/code-cache.ts'
 import { Checks } from './measure/checks.ts'
 import { Recorder } from './measure/recorder.ts'
@@ -49,6 +47,7 @@ import type { OnceThreadCommand } from './try/once-messages.ts'
 import { reuseOf } from './threads/user-threads.ts'
 import { sharedLimits } from '../../shared/task/steps/rate-limits.ts'
 import { ThreadQueues } from './queues/thread-queues.ts'
+import type { Workload, StepsWorkload, ScriptWorkload } from '../../shared/task/workload.ts'
 
 /**
  * Entry point of an engine thread: builds the parts of a run, then executes the commands of the engine. The scenarios of
@@ -219,7 +218,7 @@ function queuesOf(hosted: Hosted): ThreadQueues {
 }
 
 /** Tells the node how many users are active, if a rate limit is divided by them. */
-function withUserCount(spec: TaskSpec, waits: ThreadRunParts['waits'], hosted: Hosted): ThreadRunParts['waits'] {
+function withUserCount(spec: Workload, waits: ThreadRunParts['waits'], hosted: Hosted): ThreadRunParts['waits'] {
   if (!sharedLimits(spec).some((name) => spec.rateLimits![name]!.mode === 'equal-parts')) return waits
   return {
     tick(now, time) {
@@ -273,7 +272,7 @@ async function laneForRequest(
 }
 
 async function laneForSteps(
-  spec: TaskSpec & { steps: StepSpec[] },
+  spec: StepsWorkload,
   { load, seed, stepLanes = [], allowedHosts }: ThreadPlan,
   common: CommonOptions,
   data: Map<string, DataCursor>,
@@ -320,7 +319,7 @@ async function logOfThread(scrub: Scrub, send: Hosted['send']): Promise<ReturnTy
 }
 
 async function laneForScript(
-  spec: TaskSpec & { script: ScriptSpec },
+  spec: ScriptWorkload,
   plan: ThreadPlan,
   options: CommonOptions,
   hosted: Hosted,

@@ -5,7 +5,6 @@ import { problem } from '../../shared/errors.ts'
 import { callsGrpc } from '../../shared/task/protocol.ts'
 import { hasScript, hasSteps, iterationSpec } from '../../shared/task/steps/steps.ts'
 import { hasCode } from '../../shared/task/code.ts'
-import type { TaskSpec } from '../../shared/task/task.ts'
 import type { SharedRows } from '../data/row-table.ts'
 import type { Engine, EnginePlan } from './plan.ts'
 import type { ProcessEngine } from './process-engine.ts'
@@ -24,6 +23,7 @@ import { Container } from '../system/container.ts'
 import { threadsOfTasks } from './threads/shared-threads.ts'
 import { withQueues } from './with-queues.ts'
 import { growDescriptorTable } from '../system/descriptor-table.ts'
+import type { Workload } from '../../shared/task/workload.ts'
 
 /**
  * Executes runs in threads of this process. A run with a script or code gets its own, restricted process.
@@ -93,20 +93,20 @@ export function machineOf(cores: number, siblingsPercent: () => number): Machine
 }
 
 /** Leaves out the steps that run once per run. For gRPC without a descriptor, asks the server for one. */
-async function complete(spec: TaskSpec): Promise<TaskSpec> {
+async function complete(spec: Workload): Promise<Workload> {
   const repeated = iterationSpec(spec)
   return callsGrpc(repeated) ? (await import('./request/reflection.ts')).withDescriptor(repeated) : repeated
 }
 
 /** Few tasks have steps, so the code for them is loaded on demand. */
-async function lanesOf(spec: TaskSpec): Promise<Lanes> {
+async function lanesOf(spec: Workload): Promise<Lanes> {
   if (hasScript(spec)) return { choice: { lane: 'http1', ...texts({ reason: msg('lane.script') }) } }
   if (hasSteps(spec)) return (await import('./iteration/choose-step-lanes.ts')).decideStepLanes(spec)
   return { choice: await decideLane(spec, compileRequest(spec)) }
 }
 
 /** Few tasks have data files, so the code for them is loaded on demand. */
-async function dataOf(spec: TaskSpec): Promise<SharedRows[]> {
+async function dataOf(spec: Workload): Promise<SharedRows[]> {
   return spec.data === undefined && uploadsOf(spec).length === 0
     ? []
     : (await import('../data/open-data.ts')).openData(spec)
@@ -114,7 +114,7 @@ async function dataOf(spec: TaskSpec): Promise<SharedRows[]> {
 
 /** Resolves when the first access token has arrived; null for other authentication. */
 async function tokensOf(
-  spec: TaskSpec,
+  spec: Workload,
   logTo: EnginePlan['requestLog'],
   allowedHosts: readonly string[],
 ): Promise<TokenRenewer | null> {

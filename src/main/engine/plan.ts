@@ -4,11 +4,11 @@ import type { Problem } from '../../shared/errors.ts'
 import type { Sample, UserProgress } from '../../shared/results/sample.ts'
 import type { LoadPlan, LoadProfile, LoadGrowth } from '../../shared/task/load/load.ts'
 import type { LimitPart } from '../../shared/task/steps/rate-limits.ts'
-import type { TaskSpec } from '../../shared/task/task.ts'
 import type { LaneChoice } from './transport/common/lane-choice.ts'
 import type { LogTarget } from './measure/log/request-log.ts'
 import type { InitialUsers } from '../../shared/results/run.ts'
 import type { QueueAnswer, ThreadRequest } from './queues/queue-messages.ts'
+import type { Workload } from '../../shared/task/workload.ts'
 
 /**
  * The interface of the engine. It makes load and does not depend on nodes, task states, Redis or Electron. Usage:
@@ -16,7 +16,7 @@ import type { QueueAnswer, ThreadRequest } from './queues/queue-messages.ts'
  */
 export interface EnginePlan {
   runId: string
-  spec: TaskSpec
+  spec: Workload
   load: LoadPlan
   /** Which arrivals (open model) or virtual users (closed model) this engine executes. */
   share: Share

@@ -8,10 +8,10 @@ import type { LoadPlan, LoadProfile, OpenLoad } from '../../shared/task/load/loa
 import { preAllocatedOf } from '../../shared/task/load/script-load.ts'
 import { mentions } from '../../shared/task/script.ts'
 import { UNTIL_END } from '../../shared/task/steps/hold.ts'
-import type { TaskSpec } from '../../shared/task/task.ts'
 import { visitLength } from '../../shared/task/workload/visit-length.ts'
 import type { EnginePlan } from './plan.ts'
 import { reuseOf } from './threads/user-threads.ts'
+import type { Workload } from '../../shared/task/workload.ts'
 
 /**
  * With how many threads a run starts. More are added when these are measured to be busy (`thread-demand.ts`). That takes a
@@ -83,12 +83,12 @@ export function initialLoad(plan: Pick<Plan, 'spec' | 'load' | 'share'>): number
   return Math.max(first / USERS[pauses(spec) ? 'pausing' : 'busy'], planned / usersInHeap(spec))
 }
 
-function loadOfRate(spec: TaskSpec, load: OpenLoad): number {
+function loadOfRate(spec: Workload, load: OpenLoad): number {
   const kind = hasCode(spec) ? 'code' : spec.steps === undefined ? 'single' : 'steps'
   return highestRate(load.profile, startOf(load), startOf(load) + FIRST_MS) / HIGHEST_RATE[kind]
 }
 
-function loadOfFixedUsers(spec: TaskSpec, load: OpenLoad): number {
+function loadOfFixedUsers(spec: Workload, load: OpenLoad): number {
   if (!hasFixedUsers(spec)) return 0
   const users = spec.load.userPool ?? preAllocatedOf(spec, load) ?? 0
   const rate = highestRate(load.profile, 0, Infinity)
@@ -100,15 +100,15 @@ function loadOfFixedUsers(spec: TaskSpec, load: OpenLoad): number {
  * At a rate, a further thread needs users that have not started. A pool has none, and a script may have no data for users
  * with higher numbers.
  */
-function hasFixedUsers({ load, script }: TaskSpec): boolean {
+function hasFixedUsers({ load, script }: Workload): boolean {
   return load.userPool !== undefined || (script !== undefined && mentions(script, /\b(?:__VU|idIn(?:Test|Instance))\b/))
 }
 
-function usersInHeap({ script }: TaskSpec): number {
+function usersInHeap({ script }: Workload): number {
   return USERS_IN_HEAP[script === undefined ? 'task' : 'script']
 }
 
-function pauses(spec: TaskSpec): boolean {
+function pauses(spec: Workload): boolean {
   if (spec.script !== undefined) return mentions(spec.script, 'sleep')
   return visitLength(spec)!.ms >= PAUSING_MS || (spec.steps ?? []).some(({ request }) => request.hold === UNTIL_END)
 }

@@ -11,6 +11,7 @@ import { mayWrite, NO_REPLAY, type Reloads, type ReusedValue } from '../../share
 import { executeIterations } from '../engine/try/try-once.ts'
 import { problemOf } from './problem.ts'
 import { taskOf, USERS, type Correlated } from './recorded-task.ts'
+import { onlyWorkload } from '../../shared/task/workload.ts'
 
 /**
  * The first replay logs in and repeats the visit once. Only a second iteration of the same user shows which values are new
@@ -52,7 +53,11 @@ export async function replayFinished(
     for (let run = 1; ; run++) {
       const { task, repeatedPages } = logInOnce(recorded, undefined, reloads)!
       onStart()
-      const sent = await executeIterations(task, { count: 2, pauseMs: repeatedPages.length > 0 ? PAUSE_MS : 0, signal })
+      const sent = await executeIterations(onlyWorkload(task), {
+        count: 2,
+        pauseMs: repeatedPages.length > 0 ? PAUSE_MS : 0,
+        signal,
+      })
       signal?.throwIfAborted()
       const failure = failureIn(sent)
       if (failure === undefined) {

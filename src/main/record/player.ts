@@ -10,6 +10,7 @@ import { headerValues } from '../engine/transport/common/response-head.ts'
 import { exchangeOnce } from '../engine/transport/exchange-once.ts'
 import { loadLane } from '../engine/transport/load-lane.ts'
 import { answerOf, type Answer } from './recorded-request.ts'
+import { onlyWorkload } from '../../shared/task/workload.ts'
 
 /** Sends one request of a recording again. Null: there was no response. */
 export type Play = (request: RequestSpec) => Promise<Answer | null>
@@ -34,11 +35,13 @@ export function createPlayer(transport: Partial<TransportSpec> = {}): Play {
       Object.entries(request.headers ?? {}).map(([name, value]) => [/^cookie$/i.test(name) ? 'cookie' : name, value]),
     )
     const cookie = [ofPage, jar.headerFor(site)].filter((one) => one !== '').join('; ')
-    const spec = requireTaskSpec({
-      load: { connections: 1, requests: 1 },
-      request: { ...request, headers: { ...headers, ...(cookie === '' ? {} : { cookie }) } },
-      transport: { timeout: TIMEOUT, ...transport, follow: false },
-    })
+    const spec = onlyWorkload(
+      requireTaskSpec({
+        load: { connections: 1, requests: 1 },
+        request: { ...request, headers: { ...headers, ...(cookie === '' ? {} : { cookie }) } },
+        transport: { timeout: TIMEOUT, ...transport, follow: false },
+      }),
+    )
     const compiled = compileRequest(spec, { seed: 1, data: new Map(), token: () => '' })
     const { lane } = await decideLane(spec, compiled)
     const outcome = await exchangeOnce(await loadLane(lane), compiled, {

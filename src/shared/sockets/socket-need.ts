@@ -3,15 +3,15 @@ import { cumulative, planBorders, plannedIterations, profileDuration, rateAt, us
 import type { LoadPlan, LoadProfile } from '../task/load/load.ts'
 import { preAllocatedOf } from '../task/load/script-load.ts'
 import type { Route } from '../task/running/route.ts'
-import type { TaskSpec } from '../task/task.ts'
 import { lastPauseMs, visitLength } from '../task/workload/visit-length.ts'
 import { userSockets, type Assumed, type UserSockets } from './user-sockets.ts'
+import type { Workload } from '../task/workload.ts'
 
 /** The sockets that a load needs over time, on all nodes together. A slow target can make them more. */
 
 /** A task without scenarios, or one scenario. */
-export interface Workload {
-  spec: TaskSpec
+export interface PlannedWorkload {
+  spec: Workload
   load: LoadPlan
 }
 
@@ -36,7 +36,7 @@ interface Activity {
 /** Shorter pauses say little about how often a user starts an iteration, ms. */
 const SHORTEST_VISIT_MS = 100
 
-export function socketNeeds(workloads: readonly Workload[], assumed: Assumed): SocketNeed[] {
+export function socketNeeds(workloads: readonly PlannedWorkload[], assumed: Assumed): SocketNeed[] {
   return workloads.flatMap(({ spec, load }) => {
     const { profile, usersAt, iterationsBy } = load.model === 'open' ? atRate(spec, load) : ofUsers(spec, load)
     // At a jump or at the end, the higher value can be that just before.
@@ -59,7 +59,7 @@ export function peakNeed(needs: readonly SocketNeed[], fromMs: number, valueAt: 
   return [...moments].reduce((peak, ms) => Math.max(peak, valueAt(ms)), valueAt(fromMs))
 }
 
-function ofUsers(spec: TaskSpec, load: LoadPlan & { model: 'closed' }): Activity {
+function ofUsers(spec: Workload, load: LoadPlan & { model: 'closed' }): Activity {
   const visit = visitLength(spec)
   const visitMs = visit?.ms ?? 0
   const iterations = plannedIterations(load) ?? Infinity
@@ -76,7 +76,7 @@ function ofUsers(spec: TaskSpec, load: LoadPlan & { model: 'closed' }): Activity
   }
 }
 
-function atRate(spec: TaskSpec, load: LoadPlan & { model: 'open' }): Activity {
+function atRate(spec: Workload, load: LoadPlan & { model: 'open' }): Activity {
   const { profile, maxInFlight } = load
   const visitMs = spec.steps === undefined ? 0 : visitLength(spec)!.pausesMs - lastPauseMs(spec)
   const takingTurns = spec.load.userPool ?? preAllocatedOf(spec, load) ?? 0

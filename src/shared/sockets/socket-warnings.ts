@@ -5,7 +5,7 @@ import type { Message } from '../messages/message.ts'
 import { isIpAddress, isLoopbackAddress, type Resolve } from '../task/request/allowed-hosts.ts'
 import type { Route } from '../task/running/route.ts'
 import { morePortsCommand, OWN_FILES, type SocketLimits } from '../cluster/socket-limits.ts'
-import { peakNeed, socketNeeds, type SocketNeed, type Workload } from './socket-need.ts'
+import { peakNeed, socketNeeds, type SocketNeed, type PlannedWorkload } from './socket-need.ts'
 import { userSockets, type Assumed } from './user-sockets.ts'
 
 /** A node that sends a part of the load. */
@@ -35,14 +35,14 @@ const REUSE_MS = 1000
 const MOST_FILES = 2 ** 20
 
 /** The connections that are open or have been closed, at worst. A machine that allows so many needs no closer look. */
-export function mostSockets(workloads: readonly Workload[]): number {
+export function mostSockets(workloads: readonly PlannedWorkload[]): number {
   const needs = socketNeeds(workloads, CASES.at(-1)!)
   return sumOf(needs, (need) => peakNeed([need], 0, need.openAt) + need.closedBy(Infinity))
 }
 
 /** Warns of too few open files and of too few ports, for the load from `fromMs` of the run on. */
 export async function socketWarnings(
-  workloads: readonly Workload[],
+  workloads: readonly PlannedWorkload[],
   senders: readonly Sender[],
   resolve: Resolve,
   fromMs = 0,
@@ -65,7 +65,7 @@ export async function socketWarnings(
   return [files, ports].filter((one) => one !== undefined)
 }
 
-function distinctCases(workloads: readonly Workload[]): Assumed[] {
+function distinctCases(workloads: readonly PlannedWorkload[]): Assumed[] {
   const effects = CASES.map((assumed) => JSON.stringify(workloads.map(({ spec }) => userSockets(spec, assumed))))
   return CASES.filter((_, i) => effects.indexOf(effects[i]!) === i)
 }

@@ -8,10 +8,11 @@ import { connectionScopeOf, MAX_AT_ONCE, STREAMS_PER_CONNECTION } from '../task/
 import { withScopeOfRequest } from '../task/running/connection-scope.ts'
 import { routeTo, type Route } from '../task/running/route.ts'
 import { mentions } from '../task/script.ts'
-import type { StepSpec, TaskSpec } from '../task/task.ts'
+import type { StepSpec } from '../task/task.ts'
 import { blocksIn } from '../task/steps/flow.ts'
 import { IN_BACKGROUND } from '../task/steps/hold.ts'
 import { meanOfVisit } from '../task/workload/visit-length.ts'
+import type { Workload } from '../task/workload.ts'
 
 /** What only the run shows. Without these, the case with the fewest connections is taken. */
 export interface Assumed {
@@ -36,7 +37,7 @@ export interface UserSockets {
 const NETWORK_MODULES = /k6\/(?:http|ws|net|(?:experimental\/)?(?:websockets|grpc))|httpx/
 
 /** @param written a task without scenarios, or one scenario. */
-export function userSockets(written: TaskSpec, assumed: Assumed): UserSockets[] {
+export function userSockets(written: Workload, assumed: Assumed): UserSockets[] {
   const spec = withScopeOfRequest(written)
   const servers = serversOf(spec, assumed)
   return [...servers].map(([origin, steps]) => {
@@ -55,7 +56,7 @@ export function userSockets(written: TaskSpec, assumed: Assumed): UserSockets[] 
 }
 
 /** The origins, each with its steps. '' stands for the server of a script that names none, or several. */
-function serversOf(spec: TaskSpec, { named }: Assumed): Map<string, StepSpec[]> {
+function serversOf(spec: Workload, { named }: Assumed): Map<string, StepSpec[]> {
   const { script, steps, request } = spec
   const withoutSteps = (urls: string[]): Map<string, StepSpec[]> => new Map(urls.map((url) => [urlOrigin(url), []]))
   if (script !== undefined) {
@@ -69,23 +70,23 @@ function serversOf(spec: TaskSpec, { named }: Assumed): Map<string, StepSpec[]> 
   return new Map([...withoutSteps(named ? reachedByCode(spec) : []), ...ofSteps])
 }
 
-function usesHttp2(origin: string, { transport: { protocol, proxy } }: TaskSpec, { http1 }: Assumed): boolean {
+function usesHttp2(origin: string, { transport: { protocol, proxy } }: Workload, { http1 }: Assumed): boolean {
   if (protocolOf(origin) !== 'http') return protocolOf(origin) === 'grpc'
   if (protocol !== 'auto') return protocol === 'http2'
   return !http1 && proxy === undefined && (origin === '' || isSecureUrl(origin))
 }
 
-function holderOf(origin: string, spec: TaskSpec): UserSockets['heldFor'] {
+function holderOf(origin: string, spec: Workload): UserSockets['heldFor'] {
   if (protocolOf(origin) === 'websocket' && (spec.steps ?? spec.script) !== undefined) return 'user'
   const scope = connectionScopeOf(spec)
   return scope === 'shared' || !spec.transport.keepAlive ? 'request' : scope
 }
 
-function closesEachTime({ script, transport, request: { send, sendBase64, sendHex } }: TaskSpec): boolean {
+function closesEachTime({ script, transport, request: { send, sendBase64, sendHex } }: Workload): boolean {
   return script === undefined && (!transport.keepAlive || (send ?? sendBase64 ?? sendHex) === undefined)
 }
 
-function requestsAtOnce({ flow }: TaskSpec, steps: readonly StepSpec[]): number {
+function requestsAtOnce({ flow }: Workload, steps: readonly StepSpec[]): number {
   const names = new Set(steps.map(({ name }) => name))
   const parallel = blocksIn(flow).map((block) =>
     'parallel' in block ? Math.min(MAX_AT_ONCE, block.parallel.filter((name) => names.has(name)).length) : 1,
@@ -96,7 +97,7 @@ function requestsAtOnce({ flow }: TaskSpec, steps: readonly StepSpec[]): number 
   return Math.max(1, ...parallel, ...files)
 }
 
-function routeOf(origin: string, { transport }: TaskSpec): Route | null {
+function routeOf(origin: string, { transport }: Workload): Route | null {
   const url = URL.parse(origin)
   if (url === null) return null
   const [host, port] = [urlHost(url), Number(url.port) || (isSecureUrl(origin) ? 443 : 80)]

@@ -296,10 +296,6 @@ export interface DataSpec {
   mode: 'sequential' | 'random' | 'unique' | 'user' | 'auto'
   /** With `mode: user`: start again at the first row if there are more users than rows. */
   reuse?: boolean
-  /** Set when a scenario is executed: how many rows belong to the users of the scenarios before it. */
-  rowOffset?: number
-  /** Set like `rowOffset`, if the loops of some scenario need several rows for each user. */
-  rowsPerUser?: number
   delimiter?: ',' | ';' | '\t' | '|'
   /** For a file that is not standard CSV, see `LooseCsv`. Rows in `content` are converted, and do not have it. */
   loose?: { delimiter: string; quotes: boolean }
@@ -548,10 +544,6 @@ export interface TaskSpec {
    */
   flow?: FlowPart[]
   code?: CodeSpec
-  /** Only for the engine: the values of the setup, see `iterationSpec`. Null if the setup has not extracted a value. */
-  setupValues?: Record<string, string | null>
-  /** Only for a scenario that is executed: the uploads of the others with code, whose process it shares. */
-  otherUploads?: UploadSpec[]
   /**
    * Whether cookies are kept during an iteration with steps. With true, each iteration starts with an empty cookie jar;
    * with `user`, each virtual user keeps its cookies. Default: `user` if a step is executed once per user, otherwise true.

@@ -1,5 +1,5 @@
 import type { ScriptSpec } from './script.ts'
-import type { StepSpec, TaskSpec, UploadSpec } from './task.ts'
+import type { DataSpec, StepSpec, TaskSpec, UploadSpec } from './task.ts'
 
 /**
  * One scenario with all that it inherits, or a task without scenarios: one load, and what its iterations execute.
@@ -26,16 +26,35 @@ export interface ScriptWorkload extends CommonFields {
 }
 
 /** The fields of a task, and those that the program adds for the engine. */
-interface CommonFields extends Omit<TaskSpec, 'scenarios' | 'steps' | 'script'> {
+interface CommonFields extends Omit<TaskSpec, 'scenarios' | 'steps' | 'script' | 'data'> {
   scenarios?: never
+  data?: Record<string, WorkloadData>
   /** The values of the setup, see `iterationSpec`. Null if the setup has not extracted a value. */
   setupValues?: Record<string, string | null>
   /** Only for a scenario: the uploads of the others with code, whose process it shares. */
   otherUploads?: UploadSpec[]
 }
 
+export interface WorkloadData extends DataSpec {
+  /** Only for a scenario: how many rows belong to the users of the scenarios before it. */
+  rowOffset?: number
+  /** Set like `rowOffset`, if the loops of some scenario need several rows for each user. */
+  rowsPerUser?: number
+}
+
 export interface NamedWorkload {
   /** Of the scenario; empty for a task without scenarios. */
   name: string
   spec: Workload
+}
+
+/** For a task that cannot have scenarios, such as that of a run which nodes execute. Throws if it has. */
+export function onlyWorkload(task: TaskSpec): Workload {
+  if (task.scenarios !== undefined) throw new TypeError('A task with scenarios is not one workload')
+  return task as Workload
+}
+
+/** What `setup()`, `teardown()` and the other calls of a script get, which belong to none of its scenarios. */
+export function outsideOfScenarios({ scenarios: _, ...task }: TaskSpec & { script: ScriptSpec }): ScriptWorkload {
+  return task as ScriptWorkload
 }

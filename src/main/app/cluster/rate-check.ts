@@ -6,14 +6,12 @@ import { peakDuring } from '../../../shared/task/load/peak-rates.ts'
 import { atPlannedStarts } from '../../../shared/task/load/scenario-order.ts'
 import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { iterationRequests } from '../../../shared/task/workload/iteration-requests.ts'
 import { taskLoad } from '../../../shared/task/workload/task-load.ts'
+import type { NamedWorkload } from '../../../shared/task/workload.ts'
 
 /** Rates of scenarios are fractions, whose sum can exceed the whole by this much. */
 const ROUNDING = 1e-6
-
-type Workload = { name: string; spec: TaskSpec }
 
 /**
  * Throws AppError `cannot-start` if the master could not give all planned arrivals to the nodes, see `Round.cap`. A search
@@ -32,7 +30,7 @@ export function requireRateFits(
   requireWithin(all, sum(limits), limits.length > 1 ? 'ofCluster' : 'ofMachine')
 }
 
-function requireWithin(workloads: readonly Workload[], limit: number, whose: 'ofMachine' | 'ofCluster'): void {
+function requireWithin(workloads: readonly NamedWorkload[], limit: number, whose: 'ofMachine' | 'ofCluster'): void {
   const needed = neededRate(workloads) - ROUNDING
   if (needed <= limit) return
   const figures = { needed: count(Math.ceil(needed)), limit: String(limit) }
@@ -42,7 +40,7 @@ function requireWithin(workloads: readonly Workload[], limit: number, whose: 'of
 }
 
 /** Requests per second. A scenario whose start depends on responses may have the limit to itself. */
-function neededRate(workloads: readonly Workload[]): number {
+function neededRate(workloads: readonly NamedWorkload[]): number {
   const plans = workloads.map(({ spec }) => {
     const { after, ...unordered } = spec.load
     const { least } = iterationRequests(spec)

@@ -3,16 +3,17 @@ import { problem } from '../../../shared/errors.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import type { RunView, ScenarioView } from '../../../shared/results/run.ts'
 import { OWN_FILES } from '../../../shared/cluster/socket-limits.ts'
-import type { Workload } from '../../../shared/sockets/socket-need.ts'
+import type { PlannedWorkload } from '../../../shared/sockets/socket-need.ts'
 import { mostSockets, socketWarnings, type Sender } from '../../../shared/sockets/socket-warnings.ts'
 import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
-import type { Task, TaskSpec } from '../../../shared/task/task.ts'
+import type { Task } from '../../../shared/task/task.ts'
 import { withUsers } from '../../../shared/task/workload/changed-load.ts'
 import { SEARCH_TAG, taskLoad, withProfile } from '../../../shared/task/workload/task-load.ts'
 import { lookUpBriefly } from '../../system/look-up.ts'
 import { LIMITS_ARE_CHEAP, readSocketLimits } from '../../system/socket-limits.ts'
 import { allAsStarted, groupsAtOnce } from '../../../shared/task/load/scenario-order.ts'
+import type { NamedWorkload } from '../../../shared/task/workload.ts'
 
 /** Compares a load with the open files and ports of its nodes: before the start, and when a node gets more of it. */
 
@@ -38,11 +39,11 @@ export async function withSocketWarnings(task: PreparedTask, nodes: readonly Nod
   return { ...task, warnings: [...task.warnings, ...found.map((text) => problem('', text))] }
 }
 
-function plannedLoads(workloads: readonly { spec: TaskSpec }[]): Workload[] {
+function plannedLoads(workloads: readonly NamedWorkload[]): PlannedWorkload[] {
   return workloads.map(({ spec }) => ({ spec, load: taskLoad(spec).load }))
 }
 
-async function check(workloads: Workload[], nodes: readonly NodeShare[], fromMs: number): Promise<Message[]> {
+async function check(workloads: PlannedWorkload[], nodes: readonly NodeShare[], fromMs: number): Promise<Message[]> {
   const most = mostSockets(workloads)
   if (most < FEW_SOCKETS) return []
   const senders: Sender[] = []
@@ -102,7 +103,7 @@ function cornersOf({ plan, users }: Planned): Planned['plan'] {
   return users ?? plan
 }
 
-function withCorners({ spec, load }: Workload, corners: Planned['plan']): Workload {
+function withCorners({ spec, load }: PlannedWorkload, corners: Planned['plan']): PlannedWorkload {
   if (corners.length === 0) return { spec, load }
   const pieces = corners.map(([ms, target], i) => ({ durationMs: ms - (corners[i - 1]?.[0] ?? 0), target }))
   const profile = { startRate: 0, pieces }

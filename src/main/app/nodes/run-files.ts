@@ -7,7 +7,7 @@ import { messageOfField } from '../../../shared/messages/message.ts'
 import type { FileProgress } from '../../../shared/results/run.ts'
 import { largeFilesOf, MAX_TRANSFER_BYTES, withFilesAt } from '../../../shared/task/running/local-files.ts'
 import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
-import type { TaskSpec, UploadSpec } from '../../../shared/task/task.ts'
+import type { UploadSpec } from '../../../shared/task/task.ts'
 import { baseNameOf } from '../../../shared/task/data/uploads.ts'
 import { iterationSpec } from '../../../shared/task/steps/steps.ts'
 import type { FileExchange, FileOffer } from '../../backend/run-files.ts'
@@ -17,6 +17,7 @@ import type { FileRequest } from '../../node/common/driver.ts'
 import { localPartsOf } from '../../task-files/scripts/local-scripts.ts'
 import { bundleOf, filesOfBundle } from '../../task-files/scripts/script-files.ts'
 import { OfferedFiles, sourceOnDisk } from './offered-files.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** How often a node looks whether its disk has become short, ms. */
 const TRIM_EVERY_MS = 30_000
@@ -64,7 +65,7 @@ export class RunFiles {
   }
 
   /** Resolves with a task whose files are all on this machine. Throws AppError if one cannot be had. */
-  async provide({ runId: ofScenario, spec, over, follow }: FileRequest): Promise<TaskSpec> {
+  async provide({ runId: ofScenario, spec, over, follow }: FileRequest): Promise<Workload> {
     const runId = wholeOf(ofScenario)?.id ?? ofScenario
     const hasScriptFiles = spec.script !== undefined && localPartsOf(spec.script)?.files !== undefined
     const bundle = hasScriptFiles ? null : bundleOf(spec.script)
@@ -78,9 +79,9 @@ export class RunFiles {
     run.turn = found.catch(() => undefined)
     const paths = await found
     const located = withFilesAt(spec, ({ hash }) => paths.get(hash))
-    if (bundle === null || spec.script === undefined) return located
+    if (bundle === null || located.script === undefined) return located
     run.scriptFiles ??= readFile(paths.get(bundle.hash)!).then(filesOfBundle)
-    return { ...located, script: { ...spec.script, localFiles: await run.scriptFiles } }
+    return { ...located, script: { ...located.script, localFiles: await run.scriptFiles } }
   }
 
   async close(): Promise<void> {

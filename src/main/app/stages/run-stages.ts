@@ -1,7 +1,6 @@
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
 import type { StartWarning } from '../../../shared/task/preparation.ts'
 import { needsScriptRights } from '../../../shared/task/code.ts'
-import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import { hasScript } from '../../../shared/task/steps/steps.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
 import type { LiveRuns } from '../../backend/live-runs.ts'
@@ -14,6 +13,7 @@ import { AppError, errorReason } from '../../../shared/errors.ts'
 import type { TeardownResult } from '../../../shared/results/verdict/decide-ending.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
 import { texts } from '../../../shared/messages/message.ts'
+import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 
 export interface RunStagesParts {
   scripts: ScriptStages
@@ -58,9 +58,7 @@ export class RunStages {
 
   /** Whether this machine executes code of the task before or after its run. */
   executesCode(spec: TaskSpec): boolean {
-    return hasScript(spec)
-      ? this.#parts.scripts.executes(spec.script)
-      : [{ spec }, ...scenarioTasks(spec)].some(hasCodeInStages)
+    return hasScript(spec) ? this.#parts.scripts.executes(spec.script) : workloadsIn(spec).some(hasCodeInStages)
   }
 
   /** Adds a warning to the result of a run that was started here and has not ended yet. */

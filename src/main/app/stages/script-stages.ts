@@ -5,6 +5,7 @@ import { msg } from '../../../shared/messages/en/script.ts'
 import { mentions, type ScriptSpec } from '../../../shared/task/script.ts'
 import { hasScript } from '../../../shared/task/steps/steps.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
+import { outsideOfScenarios } from '../../../shared/task/workload.ts'
 import type { Scrub } from '../../engine/request/scrubber.ts'
 import type { CalledScript, StageResults } from '../../engine/script/call-script.ts'
 import { withPlannedUsers } from './planned-users.ts'
@@ -135,7 +136,11 @@ export class ScriptStages {
     const { script } = spec
     if (!mayGenerateArrays(script)) return script
     const { inScriptProcess } = await import('../../task-files/scripts/script-process.ts')
-    const command = { type: 'generate', spec, isFollowed: this.#callsAny(STAGES, script) } as const
+    const command = {
+      type: 'generate',
+      spec: outsideOfScenarios(spec),
+      isFollowed: this.#callsAny(STAGES, script),
+    } as const
     const { sharedArrays } = await inScriptProcess(this.#parts.entry, command, 'generated', {
       kept,
       limitMs: ARRAYS_LIMIT_MS,
@@ -215,7 +220,7 @@ export class ScriptStages {
       entry,
       {
         type: 'call',
-        spec,
+        spec: outsideOfScenarios(spec),
         name,
         argument,
         allowedHosts: await allowedHosts(),

@@ -4,7 +4,6 @@ import { msg } from '../../../shared/messages/en/task.ts'
 import { english, mapText, messageOfField, type Text } from '../../../shared/messages/message.ts'
 import type { TryResult, TryStep } from '../../../shared/contract/contract.ts'
 import { parseExtraction } from '../../../shared/task/expressions/extraction.ts'
-import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import { secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
 import { hasSteps, setupValues } from '../../../shared/task/steps/steps.ts'
 import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -25,8 +24,8 @@ import { warningPrinter } from '../../config/print-warning.ts'
 import { withSharedValues, type SharedEntries } from '../../../shared/task/values/shared-values.ts'
 import type { Inspection } from '../../engine/once-process.ts'
 import { RunValues } from '../../engine/shared-values/run-values.ts'
-
-type StepTask = TaskSpec & { steps: StepSpec[] }
+import type { Workload, StepsWorkload } from '../../../shared/task/workload.ts'
+import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 
 /** A setup or teardown that was executed. */
 export interface ExecutedStage {
@@ -61,7 +60,7 @@ export interface PassedValues {
 }
 
 interface Part {
-  spec: StepTask
+  spec: StepsWorkload
   runId: string
   /** Gives the setup and the teardown the same values in `draw`, so the teardown can delete what the setup created. */
   seed: number
@@ -116,14 +115,14 @@ export class StepStages {
     const parts: Part[] = []
     const { shared = { entries: [] } } = this.#options
     try {
-      for (const { name, spec: own } of [{ name: undefined, spec }, ...scenarioTasks(spec)]) {
+      for (const { name, spec: own } of workloadsIn(spec)) {
         if (!hasSteps(own)) continue
         parts.push(
           await this.#setUp({
             spec: own,
             runId,
             seed: randomInt(2 ** 32),
-            scenario: name,
+            scenario: name || undefined,
             shared,
             logs: {},
             metrics: {},
@@ -243,7 +242,7 @@ export class StepStages {
     return { results, values }
   }
 
-  async #send(spec: TaskSpec, part: Part, stage: Stage, readSummary?: ReadSummary): Promise<ExecutedOnce> {
+  async #send(spec: Workload, part: Part, stage: Stage, readSummary?: ReadSummary): Promise<ExecutedOnce> {
     const { runId, seed, scenario = null } = part
     const { entry, listener, requestLog, inspection } = this.#options
     const allowedHosts = await this.#allowedHosts()
@@ -277,7 +276,7 @@ function withValuesOf(parts: readonly Part[], task: TaskSpec): TaskSpec {
 }
 
 /** The values of a setup were not known yet when its code logged them, so they are masked only now. */
-function keptLogOf(results: readonly TryStep[], spec: TaskSpec, secrets: readonly string[]): WithLog {
+function keptLogOf(results: readonly TryStep[], spec: Workload, secrets: readonly string[]): WithLog {
   const { certain } = secretsOfSetup(results.map(({ extracted }) => extracted))
   const kept = new LogBuffer(scrubberOf(spec, undefined, [...secrets, ...certain]))
   for (const { level, text } of results.flatMap(({ code }) => code?.log ?? []))
@@ -285,7 +284,7 @@ function keptLogOf(results: readonly TryStep[], spec: TaskSpec, secrets: readonl
   return kept.drain()
 }
 
-function recordedIn(results: readonly TryStep[], spec: TaskSpec, secrets: readonly string[]): MetricTally[] {
+function recordedIn(results: readonly TryStep[], spec: Workload, secrets: readonly string[]): MetricTally[] {
   const values = results.flatMap(({ recorded = [] }) => recorded)
   if (values.length === 0) return []
   const [written, scrub] = [ownMetricsOf(spec).map(({ name }) => name), scrubberOf(spec, undefined, secrets)]

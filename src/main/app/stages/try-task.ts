@@ -1,7 +1,6 @@
 import type { TryListener, TryResult, TryStep } from '../../../shared/contract/try-event.ts'
 import { messageOfField, type Text } from '../../../shared/messages/message.ts'
 import { MASK, maskHeader, maskNamed, maskResponseBody, maskUrl } from '../../../shared/task/masking.ts'
-import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import { hasScript, iterationSpec } from '../../../shared/task/steps/steps.ts'
@@ -29,6 +28,8 @@ import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts
 import { giversFirst } from '../../../shared/task/steps/with-others.ts'
 import type { TriedItems } from '../../engine/try/tried-queues.ts'
 import { withSharedValues } from '../../../shared/task/values/shared-values.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
+import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 
 /** What the events do not say about a setup, an iteration or a teardown. */
 export interface TriedStage extends Pick<TryResult, 'lane' | 'ok' | 'visits' | 'stoppedAfter' | 'emptyQueue'> {
@@ -90,8 +91,8 @@ export async function tryTask({ spec: task }: PreparedTask, options: TryOptions)
   const ready = await scripts.setUp(await steps.setUp(task, RUN_ID), RUN_ID)
   const passed: boolean[] = []
   try {
-    for (const { name, spec } of giversFirst(workloadsOf(ready))) {
-      listener({ type: 'stage', stage: 'iteration', scenario: name })
+    for (const { name, spec } of giversFirst(workloadsIn(ready))) {
+      listener({ type: 'stage', stage: 'iteration', scenario: name || undefined })
       passed.push(await tryIteration(spec, { ...options, listener }, left))
     }
     await options.beforeTeardown?.()
@@ -102,11 +103,7 @@ export async function tryTask({ spec: task }: PreparedTask, options: TryOptions)
   return passed.every(Boolean)
 }
 
-function workloadsOf(spec: TaskSpec): { name?: string; spec: TaskSpec }[] {
-  return spec.scenarios === undefined ? [{ spec }] : scenarioTasks(spec)
-}
-
-async function tryIteration(spec: TaskSpec, options: TryOptions, left: LeftByTries): Promise<boolean> {
+async function tryIteration(spec: Workload, options: TryOptions, left: LeftByTries): Promise<boolean> {
   const { entry, allowedHosts, listener, onLog, limitMs = ITERATION_LIMIT_MS } = options
   if (!hasScript(spec)) return tryRequests(spec, options, left)
   // Stricter than a run, which leaves it to the script to judge a refused WebSocket.
@@ -131,9 +128,9 @@ function hasFailures({ checks, requests }: StageResults): boolean {
   return checks.some(({ failed }) => failed > 0) || (requests?.counts[FAILED_REQUESTS] ?? 0) > 0
 }
 
-async function tryRequests(task: TaskSpec, options: TryOptions, left: LeftByTries): Promise<boolean> {
+async function tryRequests(task: Workload, options: TryOptions, left: LeftByTries): Promise<boolean> {
   const { entry, allowedHosts, listener, onResult, inspection } = options
-  const spec = { ...task, ...(task.steps && { steps: withSharedValues(task.steps, left.entries) }) }
+  const spec = task.steps ? { ...task, steps: withSharedValues(task.steps, left.entries) } : task
   const executed = iterationSpec(spec)
   const { items, shared, ...result } = hasStepCode(executed)
     ? await (
@@ -191,7 +188,7 @@ function tokensOfCode(steps: readonly TryStep[]): string[] {
 }
 
 /** The secrets that the response of a step has given. */
-function tokensOfStep({ name, url, head, body, extracted }: TryStep, specs: readonly TaskSpec[]): string[] {
+function tokensOfStep({ name, url, head, body, extracted }: TryStep, specs: readonly Workload[]): string[] {
   const written = specs.flatMap(({ steps = [] }) => steps).find((step) => step.name === name)
   const ofLogin =
     written === undefined ? (namesLogin(`${name} ${URL.parse(url)?.pathname}`) ? [] : null) : loginValues(written)
@@ -207,7 +204,7 @@ function tokensOfStep({ name, url, head, body, extracted }: TryStep, specs: read
 
 /** Returns a listener that masks the secrets of the task, and the tokens that it has got so far. */
 function withoutSecrets(task: TaskSpec, { listener, showsTokens }: TryOptions): TryListener {
-  const specs = workloadsOf(task).map(({ spec }) => spec)
+  const specs = workloadsIn(task).map(({ spec }) => spec)
   const scrubbers = specs.map((spec) => (hasScript(spec) ? scrubberOfScript(spec.script) : scrubberOf(spec)))
   const scrub: Scrub = (text, isCut) => scrubbers.reduce((clean, next) => next(clean, isCut), text)
   return (event) => {

@@ -4,7 +4,6 @@ import {
   type BeforePlan,
   type CalledRequest,
 } from '../../../shared/task/bruno-plan.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { originText } from '../transport/common/compiled-request.ts'
 import type { ScriptContext } from './pm.ts'
 import { extendLikeBruno } from './bruno-assertions.ts'
@@ -16,6 +15,7 @@ import type { CodeResponse } from './code-response.ts'
 import type { CodeUser } from './code-user.ts'
 import { sdk } from './libraries.ts'
 import { describeThrown } from './step-run.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /**
  * `require('stampede/bruno')`: executes an imported Bruno collection as `bru run` does. The import writes one call of it
@@ -30,7 +30,7 @@ interface Settings {
 interface OfThread {
   tokens: BrunoTokens
   warned: Set<string>
-  steps: NonNullable<TaskSpec['steps']>
+  steps: NonNullable<Workload['steps']>
 }
 
 /** A script of the collection that calls `bru.runRequest` is executed for that request too. */
@@ -39,7 +39,7 @@ const MAX_NESTING = 10
 /** Called once per thread. Returns what `require` gives to a user. */
 export function brunoAdapter(
   _: unknown,
-  { steps = [] }: TaskSpec,
+  { steps = [] }: Workload,
 ): (user: CodeUser) => { use: (settings: Settings) => Bruno } {
   extendLikeBruno()
   const thread = { tokens: new BrunoTokens(), warned: new Set<string>(), steps }

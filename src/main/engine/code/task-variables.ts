@@ -5,7 +5,6 @@ import { habitsIn } from '../../../shared/task/code/habits.ts'
 import { isField } from '../../../shared/task/expressions/field-names.ts'
 import { DRAWN, parseTemplate, variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { typeNameOf, valueNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { providedValues } from '../../../shared/task/steps/code-values.ts'
 import { jsonColumnName } from '../../../shared/task/values/json-columns.ts'
 import { DATE, parseScopedName, REMOVED, type SetupScope } from '../../../shared/task/values/setup-variables.ts'
@@ -15,6 +14,7 @@ import { typeOfTemplate, type TypeOf } from '../request/variable-types.ts'
 import type { IterationValues } from '../iteration/conditions.ts'
 import { typedVariable, type CodeVariable } from './variable-scopes.ts'
 import { valueOfJson } from './exact-json.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** What the variables of all users have in common: the values that they start with, and the columns of their rows. */
 
@@ -66,7 +66,7 @@ export class TaskVariables {
   /** The names that the collection and the environment have from `vars` and `env`. */
   readonly #startsWith: Record<WrittenValue['kind'], Set<string>>
 
-  constructor(spec: TaskSpec, sources: IterationValues) {
+  constructor(spec: Workload, sources: IterationValues) {
     ;({ followsRows: this.followsRows, keepsTypes: this.#keepsTypes } = habitsIn(spec)())
     const hasAdapter = adaptersOf(spec).length > 0
     this.#isText = (name) => hasAdapter || spec.code?.asText?.includes(name) === true

@@ -1,12 +1,12 @@
 import { messageOfField, texts, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { stepTasks } from '../../../shared/task/steps/steps.ts'
-import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
 import { decideLane } from '../transport/choose-lane.ts'
 import type { LaneChoice, LaneName } from '../transport/common/lane-choice.ts'
 import { compileSteps } from './compile-steps.ts'
 import { stepTarget } from './step-target.ts'
 import { NO_SERVER } from './step-links.ts'
+import type { StepsWorkload } from '../../../shared/task/workload.ts'
 
 /** The lane of each step, and the explanation shown to the user. */
 export interface StepLanes {
@@ -18,7 +18,7 @@ export interface StepLanes {
  * Chooses one lane per target, so that all steps with the same target share connections. Throws AppError `bad-input`
  * like {@link compileSteps}.
  */
-export async function decideStepLanes(spec: TaskSpec & { steps: StepSpec[] }): Promise<StepLanes> {
+export async function decideStepLanes(spec: StepsWorkload): Promise<StepLanes> {
   const requests = compileSteps(spec, {}, () => '').steps.map(({ request }) => request)
   const tasks = stepTasks(spec)
   const targets = requests.map(stepTarget)

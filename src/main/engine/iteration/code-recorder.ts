@@ -3,7 +3,6 @@ import { english, mapText, type Text } from '../../../shared/messages/message.ts
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { OTHER_NAMES, type FoundNames } from '../../../shared/results/counting/found-names.ts'
 import { DEFAULT_GRPC_CHECK, DEFAULT_STATUS_CHECK } from '../../../shared/task/expressions/check.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { codePart } from '../../../shared/task/steps/steps.ts'
 import { countCodeTime } from '../measure/code-time.ts'
 import { LogMasking } from '../measure/log/log-masking.ts'
@@ -15,6 +14,7 @@ import { secretsKeeper } from './code-secrets.ts'
 import { keepSentTokens } from './user-tokens.ts'
 import type { CompiledStep } from './compile-steps.ts'
 import { hasTime, type Iteration, type IterationSink, type StepFailure } from './iteration.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** For each step. Tests in a loop can rightly differ only in a number, so more of them stay apart than of the messages. */
 const TEST_LIMITS = { alike: 10, most: 100 }
@@ -24,7 +24,7 @@ const MAX_WAITING = 100
 const OTHER_FAILURES = msg('failure.others')
 
 interface CodeRecorderParts {
-  spec: TaskSpec
+  spec: Workload
   recorder: Recorder
   /** Those of the recorder. */
   names: FoundNames

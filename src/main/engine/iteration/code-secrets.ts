@@ -1,7 +1,7 @@
 import { cached } from '../../../shared/cached.ts'
 import { MASK, maskNamed, secretsInBody } from '../../../shared/task/masking.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { secretsOfValues, secretStepValues, sentVariables, type Scrub } from '../request/scrubber.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** A user can set any number of variables, but only the secrets of the latest ones are searched for. */
 const MAX_NAMES = 32
@@ -15,7 +15,7 @@ const SEPARATORS = /[",&]/
 
 /** Returns what a sink does when code sets a variable: it keeps a secret with its user, where the masking finds it. */
 export function secretsKeeper(
-  spec: TaskSpec,
+  spec: Workload,
 ): (iteration: { user: { codeSecrets: CodeSecrets | null } }, name: string, value: string) => void {
   const [sent, secret] = [sentVariables(spec), secretStepValues(spec)]
   const isSecret = cached((name) => sent.has(name) || secret.has(name) || maskNamed(name, '') === MASK)

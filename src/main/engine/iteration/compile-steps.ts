@@ -8,7 +8,7 @@ import { valuesOfAuth, fieldsUsed } from '../../../shared/task/values/used-value
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { lastingValues, stepTasks } from '../../../shared/task/steps/steps.ts'
-import type { EmbeddedSpec, TaskSpec, StepSpec } from '../../../shared/task/task.ts'
+import type { EmbeddedSpec, StepSpec } from '../../../shared/task/task.ts'
 import { changingValues, placeNameOf, writtenValueAt } from '../../../shared/task/values/changing-values.ts'
 import type { WrittenValue } from '../../../shared/task/values/changing-values.ts'
 import { variablesNamed, variablesUsed, typeNamesUsed } from '../../../shared/task/values/template-problems.ts'
@@ -57,6 +57,7 @@ import { followedValue } from '../../../shared/task/steps/followed-links.ts'
 import { keepsUsers } from '../../../shared/task/users/user-rows.ts'
 import { runServerOf, withServer } from '../../../shared/task/request/run-server.ts'
 import { compileRunServer, NO_SERVER, type RunServer } from './step-links.ts'
+import type { Workload, StepsWorkload } from '../../../shared/task/workload.ts'
 
 /** The steps of a task, compiled once per thread. */
 export interface CompiledSteps {
@@ -173,7 +174,7 @@ export interface StepSources extends Partial<
  * @param present returns an extracted value of the iteration whose request is being built, by its index.
  */
 export function compileSteps(
-  spec: TaskSpec & { steps: StepSpec[] },
+  spec: StepsWorkload,
   sources: StepSources,
   present: (place: number) => string,
 ): CompiledSteps {
@@ -248,7 +249,7 @@ function valuesOfSetup(
 
 /** @param awaited see `AwaitedParts.kept`. */
 function keptValues(
-  spec: TaskSpec & { steps: StepSpec[] },
+  spec: StepsWorkload,
   names: readonly string[],
   awaited: readonly string[],
 ): Omit<Kept, 'cookies' | 'files'> {
@@ -261,7 +262,7 @@ function keptValues(
 }
 
 function iterationValues(
-  spec: TaskSpec & { steps: StepSpec[] },
+  spec: StepsWorkload,
   { seed = 0, data = new Map(), startedAt, enter, entered }: StepSources,
   stepNames: readonly string[],
   present: (place: number) => string,
@@ -287,7 +288,7 @@ function iterationValues(
   }
 }
 
-function compileDrawnSecrets(spec: TaskSpec, { data, enter }: IterationValues): CompiledStep['drawnSecrets'] {
+function compileDrawnSecrets(spec: Workload, { data, enter }: IterationValues): CompiledStep['drawnSecrets'] {
   const rows = data.get(DRAWN)
   const places = secretDrawnValues(spec).map((name) => rows?.columns.indexOf(name) ?? -1)
   if (rows === undefined || places.length === 0) return undefined
@@ -300,7 +301,7 @@ function compileDrawnSecrets(spec: TaskSpec, { data, enter }: IterationValues): 
 
 /** @param placeOf returns the index at which an iteration stores the extracted value with this name. */
 function compileEachStep(
-  spec: TaskSpec & { steps: StepSpec[] },
+  spec: StepsWorkload,
   { seed = 0, ...others }: StepSources,
   placeOf: (name: string) => number,
   values: IterationValues & { step: StepValues },
@@ -368,14 +369,14 @@ function secretPlaces(
   return { secrets, login: ofLogin?.filter((place) => !secrets.includes(place)) ?? null }
 }
 
-function withoutRunServer(task: TaskSpec): TaskSpec {
+function withoutRunServer(task: Workload): Workload {
   const { url } = task.request
   return runServerOf(url) === null ? task : { ...task, request: { ...task.request, url: withServer(url, NO_SERVER) } }
 }
 
 function serversOf(
   { request, servers }: StepSpec,
-  task: TaskSpec,
+  task: Workload,
   sources: ValueSources,
   placeOf: (name: string) => number,
 ): Pick<CompiledStep, 'link' | 'movedServers' | 'server'> {
@@ -402,7 +403,7 @@ function afterFailure({
   return { stopsIteration: STOPS[onFailure], failsIteration: onFailure !== 'continue' }
 }
 
-function withFlowCode(steps: readonly CompiledStep[], spec: TaskSpec): CompiledStep[] {
+function withFlowCode(steps: readonly CompiledStep[], spec: Workload): CompiledStep[] {
   const like: CompiledStep = {
     ...steps[0]!,
     isCode: true,
@@ -438,7 +439,7 @@ function valuesSent(step: StepSpec, waiting: readonly OptionalPart[]): string[] 
   )
 }
 
-function changingValuesOf(step: StepSpec, { request, auth, checks }: TaskSpec, values: ValueSources): string[] {
+function changingValuesOf(step: StepSpec, { request, auth, checks }: Workload, values: ValueSources): string[] {
   if (step.postman !== undefined) return []
   const named = variablesNamed({ request, steps: [step], checks, ...(auth && { auth }) })
   return named.flatMap((one) => (one.kind === 'step' ? [] : (nameAmongValues(one, values) ?? [])))
@@ -469,7 +470,7 @@ function afterFirst(steps: readonly number[], keepsCookies: boolean, order: Orde
 
 /** @param placeOf index of an extracted value. */
 function orderOf(
-  { steps, stepOrder, flow }: TaskSpec & { steps: StepSpec[] },
+  { steps, stepOrder, flow }: StepsWorkload,
   values: IterationValues,
   placeOf: (name: string) => number,
 ): Order {
@@ -505,7 +506,7 @@ export function inSequence(steps: readonly number[]): Order {
   return { first: () => steps[0]!, next: ({ step }) => after(step), mayContinue: (step) => after(step) >= 0 }
 }
 
-function hostHeaderOf(task: TaskSpec): string | undefined {
+function hostHeaderOf(task: Workload): string | undefined {
   const written = findHeader(Object.entries(task.request.headers), 'host')
   return written === undefined ? undefined : constantText(String(written), task)?.replace(/:\d+$/, '').toLowerCase()
 }

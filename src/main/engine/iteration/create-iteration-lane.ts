@@ -1,4 +1,4 @@
-import type { FlowPart, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import type { CreateCode } from './step-code.ts'
 import { Checks } from '../measure/checks.ts'
@@ -28,10 +28,11 @@ import { holdsConnections } from '../../../shared/task/steps/hold.ts'
 import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import type { HoldParts, Holds } from './holds.ts'
 import type { SocketLaneParts, SocketLanes } from './socket-lane.ts'
+import type { Workload, StepsWorkload } from '../../../shared/task/workload.ts'
 
 /** The compiled steps of a task, and the builder of their requests. */
 export interface PreparedSteps {
-  spec: TaskSpec & { steps: StepSpec[] }
+  spec: StepsWorkload
   specs: readonly StepSpec[]
   compiled: CompiledSteps
   requests: StepRequests
@@ -62,7 +63,7 @@ export interface IterationLaneSettings {
 }
 
 /** Throws AppError `bad-input` like {@link compileSteps}. */
-export function prepareSteps(spec: TaskSpec & { steps: StepSpec[] }, sources: StepSources): PreparedSteps {
+export function prepareSteps(spec: StepsWorkload, sources: StepSources): PreparedSteps {
   const iterations: Iteration[] = []
   const requests = new StepRequests(iterations)
   const repeatsSteps = (spec.flow ?? spec.relogin) !== undefined || hasStepCode(spec)
@@ -169,7 +170,7 @@ function laneCreator(
 
 /** Links, servers from values and the requests of code use the lanes of redirects. They reach no further host unless one is allowed. */
 function guardOfRedirects(
-  spec: TaskSpec,
+  spec: Workload,
   options: IterationOptions,
   code: CreateCode | undefined,
 ): Parameters<typeof withGuard>[1] {

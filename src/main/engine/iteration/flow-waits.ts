@@ -1,4 +1,3 @@
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { endsByTime, queueUses } from '../../../shared/task/steps/with-others.ts'
 import { usedLimits } from '../../../shared/task/steps/rate-limits.ts'
 import type { Limits, QueueItem, Queues } from '../queues/queue-messages.ts'
@@ -11,6 +10,7 @@ import type { Iteration } from './iteration.ts'
 import { LimitWaits, type CountLimit } from './limit-waits.ts'
 import { Moments, type MomentParts } from './moments.ts'
 import type { VirtualUser } from './virtual-user.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** What waiting iterations need of their lane. */
 export interface WaitingLane {
@@ -27,7 +27,7 @@ export interface FlowWaitParts extends Pick<MomentParts, 'timers'> {
   /** @param at on the thread's clock. */
   count: (what: 'punctualUsers' | 'lateUsers' | 'unsentAtEnd' | 'cutShort', at: number) => void
   countLimit?: CountLimit
-  spec: TaskSpec
+  spec: Workload
   program: FlowProgram | undefined
   queues: Queues
   /** Without them, nobody waits at a rate limit. */

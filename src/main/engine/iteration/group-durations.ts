@@ -1,14 +1,15 @@
 import { namedInThresholds } from '../../../shared/results/counting/found-names.ts'
 import type { MetricKind } from '../../../shared/results/counting/metric-totals.ts'
-import type { FlowBlock, FlowPart, TaskSpec } from '../../../shared/task/task.ts'
+import type { FlowBlock, FlowPart } from '../../../shared/task/task.ts'
 import { groupPathIn } from '../../../shared/task/thresholds/group-duration.ts'
 import { listsIn } from '../../../shared/task/steps/flow.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /**
  * The metrics `group_duration{group:…}` that thresholds name, by the transaction blocks whose times they get. As in k6, a
  * path chooses among the blocks with a name. If none has this path, all with its last name count.
  */
-export function groupDurationsOf(spec: TaskSpec): Map<FlowBlock, MetricKind[]> {
+export function groupDurationsOf(spec: Workload): Map<FlowBlock, MetricKind[]> {
   const metrics = new Map<FlowBlock, MetricKind[]>()
   const blocks = placedTransactions(spec.flow ?? [], [])
   for (const name of namedInThresholds(spec)) {

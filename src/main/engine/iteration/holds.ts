@@ -1,5 +1,4 @@
 import { msg } from '../../../shared/messages/en/holds.ts'
-import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { isClosed } from '../../../shared/task/load/load.ts'
 import { endsByTime } from '../../../shared/task/steps/with-others.ts'
 import type { Timers } from '../schedule/pacer.ts'
@@ -12,6 +11,7 @@ import { HeldConnection, type HeldOwner } from './held-connection.ts'
 import { holdPlans, type HoldPlan } from './hold-plans.ts'
 import { endsIteration, Iteration, type IterationSink } from './iteration.ts'
 import type { VirtualUser } from './virtual-user.ts'
+import type { StepsWorkload } from '../../../shared/task/workload.ts'
 
 /** Counts what happens on held connections, for the step that has opened them. */
 export interface HeldCounter {
@@ -27,7 +27,7 @@ export interface HeldCounter {
 }
 
 export interface HoldParts {
-  spec: TaskSpec & { steps: StepSpec[] }
+  spec: StepsWorkload
   steps: readonly CompiledStep[]
   iterations: readonly Iteration[]
   seed: number

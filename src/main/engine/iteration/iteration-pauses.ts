@@ -1,4 +1,3 @@
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { longestFlowPausesMs, parseThinkTime } from '../../../shared/task/steps/steps.ts'
 import { usedLimits } from '../../../shared/task/steps/rate-limits.ts'
 import { sum } from '../../../shared/sum.ts'
@@ -6,6 +5,7 @@ import { seededRandom } from '../request/random-values.ts'
 import type { FlowProgram } from './flow-program.ts'
 import type { Iteration } from './iteration.ts'
 import type { FlowMeasure } from './skipped-flow.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** How long a user waits after an iteration, beyond the think time of its last step. */
 
@@ -40,7 +40,7 @@ interface Order {
 }
 
 export function compileSkippedPauses(
-  spec: TaskSpec,
+  spec: Workload,
   steps: readonly { thinkMs(n: number): number }[],
   order: Order,
 ): SkippedPauses | undefined {
@@ -61,7 +61,7 @@ export type SkippedTurns = (iteration: Iteration) => string[]
 const MAX_SKIPPED_TURNS = 1000
 
 export function compileSkippedTurns(
-  spec: TaskSpec,
+  spec: Workload,
   steps: readonly { limits?: readonly string[] | undefined }[],
   order: Order,
 ): SkippedTurns | undefined {
@@ -87,7 +87,7 @@ export function compileSkippedTurns(
 
 /** Adds up the waits that an iteration would have had after its present step. */
 function sumOfSkipped(
-  { steps: specs = [], stepOrder }: TaskSpec,
+  { steps: specs = [], stepOrder }: Workload,
   { program, first }: Order,
   ofStep: (step: number, n: number) => number,
   ofWait: FlowMeasure['ofWait'],

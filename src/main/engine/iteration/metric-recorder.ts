@@ -1,13 +1,13 @@
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { LogMasking } from '../measure/log/log-masking.ts'
 import { maskTokens } from '../measure/mask-log.ts'
 import type { Recorder } from '../measure/recorder.ts'
 import type { Iteration } from './iteration.ts'
 import { MetricValues } from './metric-values.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** Adds the custom metrics of steps and code to the results. A value is part of the warm-up if its step is. */
 export function recordedMetrics(
-  spec: TaskSpec,
+  spec: Workload,
   recorder: Recorder,
   secretsOf: (iteration: Iteration) => string[],
 ): MetricValues {

@@ -5,9 +5,9 @@ import { show } from '../../../shared/suggest.ts'
 import type { OwnMetricType } from '../../../shared/task/metric-types.ts'
 import { nameProblem, partNamesOf } from '../../../shared/task/steps/metric-names.ts'
 import { ownMetricsOf } from '../../../shared/task/thresholds/own-metrics.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { Extractor } from './extractor.ts'
 import type { Iteration, MetricSink } from './iteration.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** Where the values of custom metrics go. */
 export interface MetricTarget {
@@ -28,7 +28,7 @@ const MAX_CACHED_NAMES = 1000
 export class MetricValues implements MetricSink {
   onValue: MetricSink['onValue'] = null
   readonly #target: MetricTarget
-  readonly #steps: NonNullable<TaskSpec['steps']>
+  readonly #steps: NonNullable<Workload['steps']>
   readonly #parts: readonly string[]
   /** The metrics that the task names. */
   readonly #written: ReadonlyMap<string, { type: OwnMetricType; kind: MetricKind }>
@@ -36,7 +36,7 @@ export class MetricValues implements MetricSink {
   readonly #computed = new Map<string, string>()
   readonly #shown = new Map<string, Set<string>>()
 
-  constructor(spec: TaskSpec, target: MetricTarget) {
+  constructor(spec: Workload, target: MetricTarget) {
     this.#target = target
     this.#steps = spec.steps ?? []
     this.#parts = partNamesOf(spec)

@@ -1,4 +1,3 @@
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { keepsUsers } from '../../../shared/task/users/user-rows.ts'
 import type { Timers } from '../schedule/pacer.ts'
 import type { RunTime } from '../schedule/run-time.ts'
@@ -6,11 +5,12 @@ import type { WaitInstruction } from './flow-instructions.ts'
 import type { Iteration } from './iteration.ts'
 import { ThinkQueue } from './think-queue.ts'
 import type { VirtualUser } from './virtual-user.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 type Until = Extract<WaitInstruction, { do: 'until' }>
 
 export interface MomentParts {
-  spec: TaskSpec
+  spec: Workload
   timers: Timers
   /** @param at on the thread's clock. */
   count: (what: 'punctualUsers' | 'lateUsers', at: number) => void

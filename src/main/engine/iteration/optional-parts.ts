@@ -1,11 +1,11 @@
 import { isSame } from '../../../shared/plain-input.ts'
 import { variablesOf } from '../../../shared/task/expressions/template-text.ts'
-import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { valuesOfAuth } from '../../../shared/task/values/used-values.ts'
 import { awaitingOfAuth, awaitingOfHeader, type Sending } from '../../../shared/task/users/awaited-values.ts'
 import { codeValues } from '../../../shared/task/steps/code-values.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { UserValues } from './user-values.ts'
+import type { StepsWorkload } from '../../../shared/task/workload.ts'
 
 /** The parts of a request that are left out until a step, the flow or code has provided their values. */
 
@@ -34,7 +34,7 @@ export interface AwaitedParts {
 }
 
 /** `spec.headers` has only the headers for all steps that may have to wait. See `withCommonHeaders`. */
-export function awaitedParts(spec: TaskSpec & { steps: StepSpec[] }): AwaitedParts {
+export function awaitedParts(spec: StepsWorkload): AwaitedParts {
   const auth = { header: null, names: valuesOfAuth(spec.auth), ...awaitingOfAuth(spec) }
   const headers = Object.entries(spec.headers ?? {}).map(([header, value]) => {
     const { sendings, ...awaiting } = awaitingOfHeader(spec, [header, value], codeValues(spec))

@@ -3,13 +3,14 @@ import { msg } from '../../../shared/messages/en/flow.ts'
 import { MAX_RETRY_WAIT_MS, backoffMs, retryRule, type RetryRule } from '../../../shared/task/steps/retry.ts'
 import { statusMeantBy } from '../../../shared/task/protocol.ts'
 import { endsByTime } from '../../../shared/task/steps/with-others.ts'
-import type { RetrySpec, TaskSpec } from '../../../shared/task/task.ts'
+import type { RetrySpec } from '../../../shared/task/task.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { numberInTurn, seededRandom } from '../request/random-values.ts'
 import type { RunWaits } from '../schedule/run-time.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { headerValues } from '../transport/common/response-head.ts'
 import type { Iteration } from './iteration.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** Whether the response was a refusal, and the request is yet to be sent again. */
 export function awaitsRetry({ attempts }: Pick<Iteration, 'attempts'>): boolean {
@@ -81,7 +82,7 @@ export function planRetry(iteration: Iteration, now: number): number {
  */
 export function withRetries(
   waits: RunWaits | undefined,
-  spec: TaskSpec,
+  spec: Workload,
   lane: { cancelRetriesAfter(at: number, now: number): void },
   timeoutMs: number,
 ): RunWaits | undefined {

@@ -1,10 +1,10 @@
-import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import type { Exchange } from '../measure/checks.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledSteps } from './compile-steps.ts'
 import type { CodeRequest, Iteration, IterationSink } from './iteration.ts'
 import type { StepRequests } from './step-requests.ts'
 import type { FlowWaits } from './flow-waits.ts'
+import type { StepsWorkload } from '../../../shared/task/workload.ts'
 
 /**
  * What an `IterationLane` needs of the code around its steps. `then` continues the iteration. It is called at once if no
@@ -30,7 +30,7 @@ export interface CodeOfLane {
 
 /** What the code needs of its lane. */
 export interface LaneOfCode {
-  spec: TaskSpec & { steps: StepSpec[] }
+  spec: StepsWorkload
   compiled: CompiledSteps
   requests: StepRequests
   sink: IterationSink

@@ -10,10 +10,10 @@ import {
 import { isCredential, redirectedRequest } from './redirects.ts'
 import { writtenHeaderName } from '../../../shared/task/request/header-name.ts'
 import { endpointOf } from '../../../shared/task/request/url-host.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { connectionOf } from '../request/destination.ts'
 import { compileText } from '../request/expression-values.ts'
 import type { ValueSources } from '../request/variables.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /**
  * Steps whose server is only known when they are sent. One whose path begins with `{{raw step.link}}` goes to the server
@@ -37,7 +37,7 @@ export interface RunServer {
 /** @param written see `runServerOf`. @param replaced the servers that an environment has replaced. */
 export function compileRunServer(
   written: string,
-  task: TaskSpec,
+  task: Workload,
   sources: ValueSources,
   replaced: Record<string, string> = {},
 ): RunServer {

@@ -1,11 +1,11 @@
 import { drawnPerUser } from '../../../shared/task/draw.ts'
-import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { drawnAtLogin, drawnReadBy, drawnReadByFlow } from '../../../shared/task/users/drawn-uses.ts'
 import { keepsUsers } from '../../../shared/task/users/user-rows.ts'
 import type { DrawnRow } from '../request/drawn-values.ts'
 import type { Rows } from '../request/variables.ts'
 import type { Iteration } from './iteration.ts'
 import type { UserDrawn } from './virtual-user.ts'
+import type { Workload, StepsWorkload } from '../../../shared/task/workload.ts'
 
 interface UserDrawsParts {
   /** The iteration whose values are asked for. */
@@ -15,7 +15,7 @@ interface UserDrawsParts {
 }
 
 /** Whether the values of `draw` depend on more than the number of the iteration. */
-export function drawsByUser({ draw, relogin, steps = [], load }: TaskSpec): boolean {
+export function drawsByUser({ draw, relogin, steps = [], load }: Workload): boolean {
   const keeps = keepsUsers(load) && drawnPerUser(draw).length > 0
   return keeps || relogin !== undefined || steps.some(({ once }) => once === 'leave')
 }
@@ -36,7 +36,7 @@ export class UserDraws implements Rows {
   readonly #lasting: readonly string[]
   readonly #readBy: readonly (readonly string[])[]
 
-  constructor(spec: TaskSpec & { steps: StepSpec[] }, row: DrawnRow, parts: UserDrawsParts) {
+  constructor(spec: StepsWorkload, row: DrawnRow, parts: UserDrawsParts) {
     this.columns = row.columns
     this.changes = row.changes
     this.#row = row

@@ -2,7 +2,7 @@ import { mapText, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { AppError, errorReason } from '../../../shared/errors.ts'
-import type { TaskSpec, OAuth2Spec } from '../../../shared/task/task.ts'
+import type { OAuth2Spec } from '../../../shared/task/task.ts'
 import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import type { Timers } from '../schedule/pacer.ts'
 import { compileRequest } from './compile-request.ts'
@@ -12,6 +12,7 @@ import { constantText } from './variables.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { EXPRESSIONS } from '../../../shared/task/masking.ts'
 import { inUrl } from './variable-places.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** An access token issued by an authorization server. */
 export interface AccessToken {
@@ -34,7 +35,7 @@ const HINT = msg('token.check')
  * @param allowedHosts for renewals during a run, when the name of the server can have got another address.
  */
 export async function fetchToken(
-  spec: TaskSpec,
+  spec: Workload,
   auth: OAuth2Spec,
   watch?: TokenWatcher,
   allowedHosts?: readonly string[],
@@ -63,7 +64,7 @@ export async function fetchToken(
 }
 
 /** The request for a token as a task. SNI and key exchange are left out, because they are meant for the target of the load. */
-function tokenTask(spec: TaskSpec, auth: OAuth2Spec): TaskSpec {
+function tokenTask(spec: Workload, auth: OAuth2Spec): Workload {
   const { sni: _sni, keyExchange: _groups, ...transport } = spec.transport
   const [id, secret, scope, audience] = [auth.clientId, auth.clientSecret, auth.scope, auth.audience].map((text) =>
     text === undefined ? undefined : (constantText(text, spec) ?? ''),

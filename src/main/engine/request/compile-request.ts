@@ -2,7 +2,7 @@ import { msg } from '../../../shared/messages/en/engine.ts'
 import { AppError, problem, inputError, type Problem } from '../../../shared/errors.ts'
 import { mapExpectationTexts, parseExpectation } from '../../../shared/task/expressions/expect.ts'
 import { protocolOf, isSecureUrl } from '../../../shared/task/protocol.ts'
-import type { RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
+import type { RequestSpec } from '../../../shared/task/task.ts'
 import { isChallengeAuth } from '../../../shared/task/request/auth-texts.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import { urlHost } from '../../../shared/task/request/url-host.ts'
@@ -28,6 +28,7 @@ import type { ValueSources } from './variables.ts'
 import { sentLength } from '../transport/common/upload.ts'
 import type { SocketRequest } from '../transport/websocket/socket-io-session.ts'
 import { compileWithValues } from './expression-values.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 type Header = [name: string, value: string]
 
@@ -39,7 +40,7 @@ type Header = [name: string, value: string]
  * @param leftOut names of headers with variables. The other variables have the same values as with these headers.
  */
 export function compileRequest(
-  spec: TaskSpec,
+  spec: Workload,
   {
     seed = 0,
     data = new Map(),
@@ -70,7 +71,7 @@ export function compileRequest(
   return compileSocketIo(spec.request, (request) => compileTemplate({ ...spec, request }, sources, leftOut))
 }
 
-function compileTemplate(spec: TaskSpec, sources: ValueSources, leftOut: readonly (string | null)[]): CompiledRequest {
+function compileTemplate(spec: Workload, sources: ValueSources, leftOut: readonly (string | null)[]): CompiledRequest {
   const request = compileUnsigned(spec, sources, leftOut)
   const { auth } = spec
   return auth?.type === 'aws' && findHeader(request.headers, 'authorization') === undefined
@@ -78,7 +79,7 @@ function compileTemplate(spec: TaskSpec, sources: ValueSources, leftOut: readonl
     : request
 }
 
-function compileUnsigned(spec: TaskSpec, sources: ValueSources, leftOut: readonly (string | null)[]): CompiledRequest {
+function compileUnsigned(spec: Workload, sources: ValueSources, leftOut: readonly (string | null)[]): CompiledRequest {
   const marked = markVariables(spec.request, spec.auth, spec.data)
   if (marked === null) return compileFixed(spec, sources)
   for (const name of leftOut) if (name !== null) delete marked.request.headers[name]
@@ -87,7 +88,7 @@ function compileUnsigned(spec: TaskSpec, sources: ValueSources, leftOut: readonl
   return marked.variables.length === 0 ? fixed : { ...fixed, source: new RequestTemplate(fixed, marked, sources) }
 }
 
-function compileFixed(spec: TaskSpec, sources: ValueSources): CompiledRequest {
+function compileFixed(spec: Workload, sources: ValueSources): CompiledRequest {
   const fixed = protocolOf(spec.request.url) === 'tcp' ? compileTcp(spec) : compileHttp(spec, sources.seed)
   return fixed.message === null
     ? { ...fixed, ...streamOf(spec, sources) }
@@ -95,7 +96,7 @@ function compileFixed(spec: TaskSpec, sources: ValueSources): CompiledRequest {
 }
 
 /** Compiles an HTTP request, or the upgrade request of a WebSocket. */
-function compileHttp(spec: TaskSpec, seed: number): CompiledRequest {
+function compileHttp(spec: Workload, seed: number): CompiledRequest {
   const url = targetOf(spec)
   const content = requestBodyOf(spec.request, seed)
   const body = content?.bytes ?? null
@@ -132,7 +133,7 @@ export function pathOf({ pathname, search, href }: URL): string {
 }
 
 /** A gRPC call needs a plan only if it is not read to its end. */
-function streamOf({ request }: TaskSpec, sources: ValueSources): Pick<CompiledRequest, 'stream'> {
+function streamOf({ request }: Workload, sources: ValueSources): Pick<CompiledRequest, 'stream'> {
   const expect = request.expect ?? (request.hold === undefined ? 'end' : 'any')
   const mode = protocolOf(request.url) === 'grpc' && expect !== 'end' ? 'grpc' : request.stream
   if (mode === undefined) return {}
@@ -142,7 +143,7 @@ function streamOf({ request }: TaskSpec, sources: ValueSources): Pick<CompiledRe
   return { stream: withStreamValues(plan, sources) }
 }
 
-function targetOf(spec: TaskSpec): URL {
+function targetOf(spec: Workload): URL {
   const url = URL.parse(spec.request.url)
   if (url !== null && /^(https?|wss?):$/.test(url.protocol)) return url
   const message = msg('template.urlInvalid', { url: spec.request.url })
@@ -150,7 +151,7 @@ function targetOf(spec: TaskSpec): URL {
 }
 
 /** The headers of the task as written, then those that HTTP requires and the task left out. */
-function headersOf(spec: TaskSpec, url: URL, body: RequestBody | null): Header[] {
+function headersOf(spec: Workload, url: URL, body: RequestBody | null): Header[] {
   const own = Object.entries(spec.request.headers).flatMap(([name, value]) =>
     [value].flat().map((one): Header => [name, one]),
   )
@@ -160,7 +161,7 @@ function headersOf(spec: TaskSpec, url: URL, body: RequestBody | null): Header[]
   return [...host, ...own, ...added.filter(([name]) => name !== 'Host')]
 }
 
-function implied(spec: TaskSpec, url: URL, body: RequestBody | null): Header[] {
+function implied(spec: Workload, url: URL, body: RequestBody | null): Header[] {
   const headers: Header[] = [
     ['Host', url.host],
     ['User-Agent', 'stampede'],
@@ -175,7 +176,7 @@ function implied(spec: TaskSpec, url: URL, body: RequestBody | null): Header[] {
   return headers
 }
 
-function problemsOf(spec: TaskSpec, headers: Header[], body: Buffer | null): Problem[] {
+function problemsOf(spec: Workload, headers: Header[], body: Buffer | null): Problem[] {
   const problems = headers.flatMap((header) => headerProblems(header, body))
   if (!TOKEN.test(spec.request.method)) {
     problems.push(
@@ -225,7 +226,7 @@ function proxyProblems(proxy: string | undefined): Problem[] {
 /**
  * Compiles a task for plain TCP. Throws AppError `bad-input` for an invalid `expect`.
  */
-function compileTcp(spec: TaskSpec): CompiledRequest {
+function compileTcp(spec: Workload): CompiledRequest {
   const url = new URL(spec.request.url)
   const secure = isSecureUrl(url.href)
   const host = urlHost(url)
@@ -247,7 +248,7 @@ function compileTcp(spec: TaskSpec): CompiledRequest {
 }
 
 /** What one iteration sends, and the response it expects. Throws like {@link compileTcp}. */
-function messageOf({ request }: TaskSpec): CompiledMessage {
+function messageOf({ request }: Workload): CompiledMessage {
   const payload = payloadOf(request)
   const parsed = parseExpectation(request.expect ?? (payload === null ? 'none' : 'any'))
   if (!parsed.ok) throw inputError([{ ...parsed.problem, path: 'request.expect' }])

@@ -3,20 +3,21 @@ import { msg } from '../../../shared/messages/en/lanes.ts'
 import { isAllowed, kindOfHost, proxyTo } from '../../../shared/task/request/allowed-hosts.ts'
 import { reachedHosts } from '../../../shared/task/running/route.ts'
 import { CERTIFICATE_SECRETS, certificateFor } from '../../../shared/task/request/host-certificates.ts'
-import type { HostCertificate, TaskSpec, TransportSpec } from '../../../shared/task/task.ts'
+import type { HostCertificate, TransportSpec } from '../../../shared/task/task.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { LaneFailure } from '../transport/common/failure.ts'
 import { secureContextOf } from '../transport/common/tls-context.ts'
 import type { MayReach } from '../transport/common/lane.ts'
 import { constantText } from './variables.ts'
 import type { TlsLimits } from '../transport/common/tls-offer.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /**
  * The TLS, proxy and routing settings for connections to a target of the task.
  * @param certificates those of an earlier result, which need not be prepared again.
  */
 export function connectionOf(
-  spec: TaskSpec,
+  spec: Workload,
   secure: boolean,
   host: string,
   port: number,
@@ -34,7 +35,7 @@ export function connectionOf(
   }
 }
 
-function withSecrets(certificate: HostCertificate, { transport, vars = {}, env = {} }: TaskSpec): HostCertificate {
+function withSecrets(certificate: HostCertificate, { transport, vars = {}, env = {} }: Workload): HostCertificate {
   const given = CERTIFICATE_SECRETS.filter((name) => certificate[name] !== undefined)
   const values = given.map((name) => [name, constantText(certificate[name]!, { vars, env }) ?? ''] as const)
   const own: HostCertificate = { ...certificate, ...Object.fromEntries(values) }
@@ -65,7 +66,7 @@ function trustOf({ insecure, cacert, keyExchange, limits }: ScriptTransport): No
   return { rejectUnauthorized: !insecure, ca: cacert, ...(keyExchange && { keyExchange }), ...(limits && { limits }) }
 }
 
-function tlsOf({ transport, vars = {}, env = {} }: TaskSpec, host: string): NonNullable<CompiledRequest['tls']> {
+function tlsOf({ transport, vars = {}, env = {} }: Workload, host: string): NonNullable<CompiledRequest['tls']> {
   return {
     servername: transport.sni ?? serverNameOf(host),
     ...trustOf(transport),
@@ -82,7 +83,7 @@ function tlsOf({ transport, vars = {}, env = {} }: TaskSpec, host: string): NonN
  * Loads the certificates in advance, for tasks that may first meet an HTTPS server during the run, as after a redirect.
  * Loading blocks the thread for up to 100 ms, which would otherwise be part of the response times.
  */
-export function prepareTls(spec: TaskSpec): void {
+export function prepareTls(spec: Workload): void {
   try {
     secureContextOf({ tls: tlsOf(spec, '') })
   } catch {
@@ -106,7 +107,7 @@ function routesOf({ resolve, connectTo }: TransportSpec): Pick<CompiledRequest, 
  * Returns a function that decides whether a redirect may be followed: to hosts named in the task, which were allowed
  * before the run, to hosts allowed on this machine, and to private networks.
  */
-export function mayReachFor(spec: TaskSpec, allowedHosts: readonly string[]): MayReach {
+export function mayReachFor(spec: Workload, allowedHosts: readonly string[]): MayReach {
   return mayReachOf(
     allowedHosts,
     reachedHosts(spec).flatMap(({ host }) => sameSite(host)),
@@ -114,7 +115,7 @@ export function mayReachFor(spec: TaskSpec, allowedHosts: readonly string[]): Ma
 }
 
 /** Like {@link mayReachFor}, for the files of pages. Subdomains of the task's hosts are not allowed automatically. */
-export function mayLoadFor(spec: TaskSpec, allowedHosts: readonly string[]): MayReach {
+export function mayLoadFor(spec: Workload, allowedHosts: readonly string[]): MayReach {
   return mayReachOf(
     allowedHosts,
     reachedHosts(spec).map(({ host }) => host),

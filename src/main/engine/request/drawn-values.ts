@@ -1,10 +1,10 @@
 import { drawTemplates, type DrawSpec } from '../../../shared/task/draw.ts'
 import { seedOf } from '../../../shared/seed.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { DRAWN, parseTemplate, variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { randomUuid, type VariableValue } from './random-values.ts'
 import { variableValue, type Rows, type ValueSources } from './variables.ts'
 import { expressionVariables } from '../../../shared/task/values/expression-variables.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** What a value of `draw` is drawn from. */
 export interface Drawing {
@@ -84,7 +84,7 @@ export class DrawnRow implements Rows {
 }
 
 /** Adds the drawn values to the data of a task, unless they are there already or need data that is not open yet. */
-export function withDrawn({ draw }: Pick<TaskSpec, 'draw'>, given: ValueSources): ValueSources {
+export function withDrawn({ draw }: Pick<Workload, 'draw'>, given: ValueSources): ValueSources {
   if (draw === undefined) return given
   const sources = { ...given, draw: drawTemplates(draw) }
   if (sources.data.has(DRAWN)) return sources
@@ -100,7 +100,7 @@ export function withDrawn({ draw }: Pick<TaskSpec, 'draw'>, given: ValueSources)
 const REMEMBERED = 100_000
 
 /** The values for a task with a single request. Its checks get the same times from `draw` as the request. */
-export function requestValues(spec: TaskSpec, seed: number, data: ValueSources['data']): ValueSources {
+export function requestValues(spec: Workload, seed: number, data: ValueSources['data']): ValueSources {
   const sources = withDrawn(spec, { vars: spec.vars ?? {}, env: spec.env ?? {}, seed, data })
   const drawn = sources.data.get(DRAWN)
   const hasTime = Object.values(drawTemplates(spec.draw))

@@ -8,7 +8,7 @@ import { didYouMean } from '../../../shared/suggest.ts'
 import { msg as holdMsg } from '../../../shared/messages/en/holds.ts'
 import { parseCheck } from '../../../shared/task/expressions/check.ts'
 import { grpcStatusOf, isSecureUrl } from '../../../shared/task/protocol.ts'
-import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
+import type { RequestSpec } from '../../../shared/task/task.ts'
 import { hasVariables, variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { urlHost } from '../../../shared/task/request/url-host.ts'
 import { decodeMessage } from '../../proto/decode-message.ts'
@@ -24,6 +24,7 @@ import { connectionOf } from './destination.ts'
 import { checkOutline } from './grpc-outline.ts'
 import { markVariables, RequestTemplate } from './request-template.ts'
 import type { ValueSources } from './variables.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 const EMPTY = '{}'
 
@@ -36,7 +37,7 @@ type EncodingCall = GrpcCall & Required<Pick<GrpcCall, 'encode'>>
  * @param leftOut see `compileRequest`.
  */
 export function compileGrpc(
-  spec: TaskSpec,
+  spec: Workload,
   sources: ValueSources,
   leftOut: readonly (string | null)[],
 ): CompiledRequest {
@@ -69,7 +70,7 @@ export function compileGrpc(
   return { ...frame, body: constant ?? Buffer.alloc(PREFIX_BYTES), source }
 }
 
-function mayExceedDeadline({ checks }: TaskSpec): boolean {
+function mayExceedDeadline({ checks }: Workload): boolean {
   const ofStatus = checks
     .map(parseCheck)
     .flatMap((one) => (one.ok && one.check.subject === 'grpc-status' ? one.check : []))
@@ -80,14 +81,14 @@ function mayExceedDeadline({ checks }: TaskSpec): boolean {
 }
 
 /** The headers of a call, for reflection requests. */
-export function metadataOf(spec: TaskSpec, sources: ValueSources): CompiledRequest['headers'] {
+export function metadataOf(spec: Workload, sources: ValueSources): CompiledRequest['headers'] {
   const marked = markVariables(withoutMessage(spec.request), spec.auth)
   if (marked === null) return frameOf(spec, spec.request.headers).headers
   const pattern = { ...frameOf(spec, marked.request.headers), body: null }
   return new RequestTemplate(pattern, marked, sources).headersFor(1)
 }
 
-function withoutMessage({ message: _message, ...request }: TaskSpec['request']): TaskSpec['request'] {
+function withoutMessage({ message: _message, ...request }: RequestSpec): RequestSpec {
   return request
 }
 
@@ -202,7 +203,7 @@ function badInput(path: string, message: Text, hint: Text): AppError {
 }
 
 /** Builds a gRPC request without its message. @param metadata the headers, with marks in place of variables. */
-export function frameOf(spec: TaskSpec, metadata: TaskSpec['request']['headers']): Omit<CompiledRequest, 'body'> {
+export function frameOf(spec: Workload, metadata: RequestSpec['headers']): Omit<CompiledRequest, 'body'> {
   const url = new URL(spec.request.url)
   const secure = isSecureUrl(url.href)
   const host = urlHost(url)
@@ -229,8 +230,8 @@ export function frameOf(spec: TaskSpec, metadata: TaskSpec['request']['headers']
  * `grpc-timeout` is the task's timeout. A call that is held has no deadline.
  */
 function headersOf(
-  { transport, request }: TaskSpec,
-  metadata: TaskSpec['request']['headers'],
+  { transport, request }: Workload,
+  metadata: RequestSpec['headers'],
   { host }: URL,
 ): CompiledRequest['headers'] {
   const own = Object.entries(metadata).flatMap(([name, value]) =>

@@ -6,7 +6,7 @@ import { protocolOf } from '../../../shared/task/protocol.ts'
 import { stepTasks } from '../../../shared/task/steps/steps.ts'
 import { valuesOfHeader } from '../../../shared/task/users/awaited-values.ts'
 import { valuesOfAuth } from '../../../shared/task/values/used-values.ts'
-import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import type { StepSpec } from '../../../shared/task/task.ts'
 import { variablesUsed } from '../../../shared/task/values/template-problems.ts'
 import { urlHost } from '../../../shared/task/request/url-host.ts'
 import { openData } from '../../data/open-data.ts'
@@ -25,6 +25,7 @@ import { loadLane } from '../transport/load-lane.ts'
 import { withDrawn } from './drawn-values.ts'
 import { metadataOf, frameOf } from './grpc-call.ts'
 import { cursorsOf, type ValueSources } from './variables.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /**
  * Asks a server for the description of its services. Each request is a separate call with one message and one response,
@@ -41,7 +42,7 @@ const HINT = msg('grpc.giveProto')
 const CALL: GrpcCall = { streams: true, show: (bytes) => bytes }
 
 /** Completes a task: for each gRPC call without a descriptor, the server is asked for one. Rejects with AppError. */
-export async function withDescriptor(spec: TaskSpec, token?: string): Promise<TaskSpec> {
+export async function withDescriptor(spec: Workload, token?: string): Promise<Workload> {
   const describe = describer(token)
   if (spec.steps === undefined) return describe(spec)
   const steps: StepSpec[] = []
@@ -55,9 +56,9 @@ export async function withDescriptor(spec: TaskSpec, token?: string): Promise<Ta
 }
 
 /** Returns a function like {@link withDescriptor} for single requests. It asks only once for each service. */
-export function describer(token?: string): (spec: TaskSpec) => Promise<TaskSpec> {
+export function describer(token?: string): (spec: Workload) => Promise<Workload> {
   const known = new Map<string, Promise<string>>()
-  const ask = async (spec: TaskSpec): Promise<string> => {
+  const ask = async (spec: Workload): Promise<string> => {
     const { task, lacksValues } = withoutValuesOfUsers(spec)
     const headers = metadataOf(task, await sourcesOf(task, token))
     return (await reflect({ spec, headers, lacksValues })).toString('base64')
@@ -78,7 +79,7 @@ function inStep(error: unknown, step: number): unknown {
 }
 
 /** The server is asked before any user has logged in. Of the extracted values, only those of the setup are known. */
-function withoutValuesOfUsers({ auth, ...spec }: TaskSpec): { task: TaskSpec; lacksValues: boolean } {
+function withoutValuesOfUsers({ auth, ...spec }: Workload): { task: Workload; lacksValues: boolean } {
   const areKnown = (names: readonly string[]): boolean => names.every((name) => spec.setupValues?.[name] != null)
   const written = Object.entries(spec.request.headers)
   const headers = written.filter(([, value]) => areKnown(valuesOfHeader(value)))
@@ -95,14 +96,14 @@ function withoutValuesOfUsers({ auth, ...spec }: TaskSpec): { task: TaskSpec; la
 
 /** The target, and the metadata to send, because a service may require authentication. */
 interface Target {
-  spec: TaskSpec
+  spec: Workload
   headers: CompiledRequest['headers']
   /** Some of the metadata of the call is left out, because it needs the values of a user. */
   lacksValues: boolean
 }
 
 async function sourcesOf(
-  { vars = {}, env = {}, auth, ...spec }: TaskSpec,
+  { vars = {}, env = {}, auth, ...spec }: Workload,
   token: string | undefined,
 ): Promise<ValueSources> {
   const fetched =
@@ -170,7 +171,7 @@ async function fetchFiles(
 }
 
 /** Returns the files of a response. Throws AppError if the server does not know the service. */
-function filesIn(spec: TaskSpec, response: Buffer): Buffer[] {
+function filesIn(spec: Workload, response: Buffer): Buffer[] {
   let read: ReflectionResponse
   try {
     read = readReflection(response)
@@ -190,13 +191,13 @@ function filesIn(spec: TaskSpec, response: Buffer): Buffer[] {
   )
 }
 
-function unusable(spec: TaskSpec, why: Text): AppError {
+function unusable(spec: Workload, why: Text): AppError {
   return new AppError('cannot-start', msg('grpc.descriptionInvalid', { host: placeOf(spec), reason: why }), {
     hint: HINT,
   })
 }
 
-function placeOf({ request }: TaskSpec): string {
+function placeOf({ request }: Workload): string {
   const url = new URL(request.url)
   return `${urlHost(url)}:${url.port === '' ? 443 : url.port}`
 }

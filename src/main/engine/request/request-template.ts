@@ -1,6 +1,6 @@
 import { authTexts } from '../../../shared/task/request/auth-texts.ts'
 import { findHeader, writtenHeaderName } from '../../../shared/task/request/header-name.ts'
-import type { RequestSpec, AuthSpec, TaskSpec } from '../../../shared/task/task.ts'
+import type { RequestSpec, AuthSpec } from '../../../shared/task/task.ts'
 import { templatesOf } from '../../../shared/task/values/template-problems.ts'
 import { hasVariables, parseTemplate, variablesIn } from '../../../shared/task/expressions/template-text.ts'
 import type { Variable } from '../../../shared/task/expressions/template-text.ts'
@@ -19,6 +19,7 @@ import { uploadsOf } from '../../../shared/task/data/uploads.ts'
 import { inputError, problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/data.ts'
 import { withMarkedUploads } from './row-uploads.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /**
  * A request in which every variable is replaced by a unique placeholder, called a mark. It is compiled like any other
@@ -34,7 +35,7 @@ export interface MarkedRequest {
 }
 
 /** Returns null for a request without variables and without `auth`. */
-export function markVariables(request: RequestSpec, auth?: AuthSpec, data?: TaskSpec['data']): MarkedRequest | null {
+export function markVariables(request: RequestSpec, auth?: AuthSpec, data?: Workload['data']): MarkedRequest | null {
   const texts = templatesOf(request).map(({ text }) => text)
   if (auth === undefined && !texts.some(hasVariables)) return null
   const word = unusedWord([

@@ -1,8 +1,9 @@
 import { baseNameOf, parseRowPath } from '../../../shared/task/data/uploads.ts'
-import type { DataSpec, RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
+import type { DataSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import { placeholderFor } from '../transport/common/upload.ts'
 import type { VariableValue } from './random-values.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** What a request sends of the file that its row names. It is filled in like a variable; see `uploads.ts`. */
 export interface RowUpload {
@@ -15,7 +16,7 @@ export interface RowUpload {
 /** Replaces these files by marks. Contents are marked as bytes, so that no charset applies to them. */
 export function withMarkedUploads(
   { bodyFile, ...request }: RequestSpec,
-  data: TaskSpec['data'],
+  data: Workload['data'],
   mark: (upload: RowUpload) => string,
 ): RequestSpec {
   const markOf = (sends: RowUpload['sends'], path: string): string =>

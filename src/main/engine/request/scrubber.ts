@@ -11,7 +11,7 @@ import { secretLiterals } from '../../../shared/task/secrets/code-secrets.ts'
 import { valuesOfSecretFields } from '../../../shared/task/secrets/issued-tokens.ts'
 import { echoesOf } from '../../../shared/task/secrets/secret-fields.ts'
 import { secretValues, withNamedSecrets } from '../../../shared/task/secrets/secret-columns.ts'
-import type { TaskSpec, AuthSpec, StepSpec, RequestSpec } from '../../../shared/task/task.ts'
+import type { AuthSpec, StepSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { isSecretHeader } from '../../../shared/task/secret-names.ts'
 import { basicOf } from '../transport/common/compiled-request.ts'
 import { secretsOfScript, secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
@@ -20,6 +20,7 @@ import { socketIoTexts } from '../../../shared/task/socket-io.ts'
 import { fieldsUsed } from '../../../shared/task/values/used-values.ts'
 import { assignedValues } from '../../../shared/task/steps/flow.ts'
 import { secretsOfShared, SHARED_VALUES, sharedValuesIn } from '../../../shared/task/values/shared-values.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /**
  * Removes the secrets of a task from a text, including secrets that a target sent back. `isCut`: the text was truncated
@@ -28,7 +29,7 @@ import { secretsOfShared, SHARED_VALUES, sharedValuesIn } from '../../../shared/
 export type Scrub = (text: string, isCut?: boolean) => string
 
 type Sources = Pick<
-  TaskSpec,
+  Workload,
   'auth' | 'env' | 'vars' | 'transport' | 'request' | 'steps' | 'data' | 'script' | 'setupValues' | 'code' | 'flow'
 >
 
@@ -64,7 +65,7 @@ export function scrubberOfScript(script: Parameters<typeof secretsOfScript>[0]):
 }
 
 /** Names of the extracted values and variables of code that are secret: by their name, their source, or where they are sent. */
-export function secretStepValues({ auth, steps = [], flow }: Pick<TaskSpec, 'auth' | 'steps' | 'flow'>): Set<string> {
+export function secretStepValues({ auth, steps = [], flow }: Pick<Workload, 'auth' | 'steps' | 'flow'>): Set<string> {
   const sent = secretPlaces(auth, steps).flatMap(valuesUsedIn)
   const extracted = steps.flatMap(({ extract = {} }) => Object.keys(extract))
   const fields = steps[0] === undefined ? [] : fieldsUsed({ request: steps[0].request, steps })
@@ -74,7 +75,7 @@ export function secretStepValues({ auth, steps = [], flow }: Pick<TaskSpec, 'aut
 }
 
 /** Names of the variables that are sent in `auth` or under a secret name. Code can also change those of `vars` and `env`. */
-export function sentVariables({ auth, steps = [] }: Pick<TaskSpec, 'auth' | 'steps'>): Set<string> {
+export function sentVariables({ auth, steps = [] }: Pick<Workload, 'auth' | 'steps'>): Set<string> {
   return new Set(secretPlaces(auth, steps).flatMap((text) => valuesUsedIn(text.replace(/\b(?:vars|env)\./g, 'step.'))))
 }
 
@@ -87,7 +88,7 @@ export function secretDrawnValues({
   auth,
   steps = [],
   draw = {},
-}: Pick<TaskSpec, 'auth' | 'steps' | 'draw'>): string[] {
+}: Pick<Workload, 'auth' | 'steps' | 'draw'>): string[] {
   const names = Object.keys(draw)
   if (names.length === 0) return []
   const sent = secretPlaces(auth, steps).flatMap((text) => [...text.matchAll(DRAWN_VALUE)].map(([, name]) => name))

@@ -2,12 +2,13 @@ import type { Problem } from '../../../shared/errors.ts'
 import { parseCheck } from '../../../shared/task/expressions/check.ts'
 import type { Syntax } from '../../../shared/task/expressions/expression-text.ts'
 import { parseExtraction } from '../../../shared/task/expressions/extraction.ts'
-import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import type { StepSpec } from '../../../shared/task/task.ts'
 import { queryProblems } from '../../content/selectors.ts'
 import { joinerOf } from './expression-places.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** The invalid CSS selectors, XPaths and JSON paths of a task, including those of its setup and teardown. */
-export function selectorProblems({ checks, steps = [] }: TaskSpec): Problem[] {
+export function selectorProblems({ checks, steps = [] }: Workload): Problem[] {
   return [...problemsIn({ checks }, ''), ...steps.flatMap((step, i) => problemsIn(step, `steps[${i}].`))]
 }
 

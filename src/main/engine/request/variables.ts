@@ -1,4 +1,3 @@
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { variablesUsed } from '../../../shared/task/values/template-problems.ts'
 import { parseTemplate } from '../../../shared/task/expressions/template-text.ts'
 import type { Variable, TemplatePart } from '../../../shared/task/expressions/template-text.ts'
@@ -13,6 +12,7 @@ import { jsonColumnName } from '../../../shared/task/values/json-columns.ts'
 import { placeNameOf, type WrittenValue } from '../../../shared/task/values/changing-values.ts'
 import { mayHaveUserRows } from '../../../shared/task/users/user-rows.ts'
 import { uploadValue, type RowUpload } from './row-uploads.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** Where the values of a task's variables come from. */
 export interface ValueSources {
@@ -313,7 +313,7 @@ export function cursorsOf(
 }
 
 /** Number of the last iteration for which every unique data file of the task has a row. */
-export function lastRowOf(spec: Pick<TaskSpec, 'request' | 'steps' | 'draw'>, data: ReadonlyMap<string, Rows>): number {
+export function lastRowOf(spec: Pick<Workload, 'request' | 'steps' | 'draw'>, data: ReadonlyMap<string, Rows>): number {
   const used = variablesUsed(spec).flatMap((variable) =>
     variable.kind === 'data' ? [data.get(variable.data)?.last ?? Infinity] : [],
   )

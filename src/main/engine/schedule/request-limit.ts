@@ -4,7 +4,7 @@ import { userCount } from '../../../shared/cluster/user-progress.ts'
 import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { rpsOf } from '../../../shared/task/load/script-load.ts'
 import { plannedUserCount, type LoadPlan } from '../../../shared/task/load/load.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** Places in the shared memory: when the next request may be sent, and the time between two requests. Both in ns. */
 const [NEXT, GAP] = [0, 1]
@@ -51,7 +51,7 @@ const limits = new Map<string, { limit: RequestLimit; rates: Map<string, number>
  * parts of all scenarios form one limit, so each can use what the others leave. Undefined without `rps`.
  */
 export function shareRequestLimit(
-  { runId, spec, load }: { runId: string; spec: TaskSpec; load: LoadPlan },
+  { runId, spec, load }: { runId: string; spec: Workload; load: LoadPlan },
   share: Share,
 ): SharedArrayBuffer | undefined {
   const rps = rpsOf(spec.script)

@@ -4,7 +4,6 @@ import type { MetricTally, Tally } from '../../../shared/results/sample.ts'
 import type { RequestMetrics, Summary } from '../../../shared/results/summary.ts'
 import { FAILED_REQUESTS } from '../../../shared/task/thresholds/k6-metrics.ts'
 import { usesOtherProtocols, MAX_LOCAL_FILE_BYTES, type ScriptSpec } from '../../../shared/task/script.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { CallEnd, ScriptExports } from '../../script/api/program.ts'
 import type { CompiledScript } from '../../script/compile/compiled-script.ts'
 import type { ScriptHost } from '../../script/host.ts'
@@ -34,6 +33,7 @@ import { tracerOf } from '../transport/common/traceparent.ts'
 import type { WithServers } from '../../../shared/environments/reached-servers.ts'
 import { requireLateScenarioVariables } from '../../script/load/scenario-variables.ts'
 import type { ResponseCookie } from '../../script/api/http/cookies.ts'
+import type { Workload, ScriptWorkload } from '../../../shared/task/workload.ts'
 
 /** Executes a script outside of a load: its init code, `setup()`, `teardown()` and `handleSummary()`. */
 
@@ -104,7 +104,7 @@ export async function inspectScript(
 }
 
 export interface ScriptCall {
-  spec: TaskSpec & { script: ScriptSpec }
+  spec: ScriptWorkload
   /** Name of the exported function. Null: one iteration of a virtual user. */
   name: string | null
   argument?: unknown
@@ -216,11 +216,11 @@ function withoutSecrets({ error, abort, ...end }: CallEnd, scrub: Scrub): CallEn
 }
 
 /** As in k6, metrics from `setup()` and `teardown()` have neither the name nor the tags of a scenario. */
-function outsideOfScenario(spec: ScriptCall['spec']): TaskSpec {
+function outsideOfScenario(spec: ScriptCall['spec']): Workload {
   return { ...withoutScenarioTags(spec), script: { ...spec.script, scenario: '' } }
 }
 
-function resultsIn(tally: Tally, spec: TaskSpec): StageResults {
+function resultsIn(tally: Tally, spec: Workload): StageResults {
   const named = namedInThresholds(spec)
   const { names, checks = [], steps = [], metrics = [] } = tally
   const total = new TallyTotal(named)

@@ -3,7 +3,6 @@ import type { Share } from '../../../shared/cluster/cluster.ts'
 import { msg } from '../../../shared/messages/en/lanes.ts'
 import { FoundNames, namedInThresholds } from '../../../shared/results/counting/found-names.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { millisecondsOf } from '../../script/api/user/milliseconds.ts'
 import { Checks } from '../measure/checks.ts'
 import { Recorder } from '../measure/recorder.ts'
@@ -18,6 +17,7 @@ import { RequestLimit } from '../schedule/request-limit.ts'
 import { OF_SCRIPT } from '../../../shared/task/scenarios/user-numbers.ts'
 import { LaneFailure } from '../transport/common/failure.ts'
 import type { MayReach } from '../transport/common/lane.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 export interface RecordedScriptParts extends Pick<
   ScriptLaneParts,
@@ -37,7 +37,7 @@ const CONNECTIONS_PER_USER = 100
 
 /** Creates a thread's lane for a script, and its recorder. */
 export function createScriptLane(
-  spec: TaskSpec,
+  spec: Workload,
   { load, share, requestLimit, ...parts }: RecordedScriptParts,
 ): { lane: ScriptLane; recorder: Recorder; users: LaneUsers } {
   const scrubMessage = scrubberOfScript(spec.script ?? {})
@@ -77,7 +77,7 @@ export function createScriptLane(
   return { lane, recorder, users: lane.users }
 }
 
-function limitOf({ script }: TaskSpec, shared: SharedArrayBuffer | undefined): RequestLimit | null {
+function limitOf({ script }: Workload, shared: SharedArrayBuffer | undefined): RequestLimit | null {
   if (shared !== undefined) return new RequestLimit(shared)
   const rps = rpsOf(script)
   return rps === null ? null : new RequestLimit().setRate(rps)

@@ -1,9 +1,9 @@
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { prepareTls } from '../request/destination.ts'
 import { chooseLane, needsProbe } from '../transport/choose-lane.ts'
 import { requireGroups } from '../transport/common/tls-offer.ts'
 import { loadChallengeLane, loadLane } from '../transport/load-lane.ts'
 import { specOfTarget } from './script-targets.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** Lines with an import or a comment. An `https:` URL in them does not mean that the script sends HTTPS requests. */
 const NOT_EXECUTED = /^[ \t]*(?:import\b|\} from\b|\/\/|\/?\*).*$/gm
@@ -13,7 +13,7 @@ const NOT_EXECUTED = /^[ \t]*(?:import\b|\} from\b|\/\/|\/?\*).*$/gm
  * otherwise be part of the first response times. No connection is opened, because a script can also name servers that
  * it does not use. Throws AppError `bad-input` for a key exchange that this machine lacks.
  */
-export async function preload(spec: TaskSpec): Promise<void> {
+export async function preload(spec: Workload): Promise<void> {
   requireGroups(spec.transport.keyExchange)
   const { modules = {}, env = {}, setupData = '' } = spec.script ?? {}
   const sources = Object.values(modules)

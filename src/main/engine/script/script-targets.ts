@@ -1,7 +1,6 @@
 import { MAX_BODY_MIB } from '../../script/host.ts'
 import { isIP } from 'node:net'
 import { errorReason } from '../../../shared/errors.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { withoutBrackets } from '../../../shared/task/request/url-host.ts'
 import { requestPath } from '../../script/request-path.ts'
 import { compileRequest } from '../request/compile-request.ts'
@@ -20,6 +19,7 @@ import { connectionScopeOf } from '../../../shared/task/running/connection-scope
 import type { UserConnections } from '../transport/common/user-connections.ts'
 import type { ScriptTransport } from '../request/destination.ts'
 import { tlsLimitsOf } from './script-tls.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** A server to which the script sends requests. If users share connections, it has a target for each range of timeouts. */
 export interface ScriptTarget extends RequestTarget, Origin {
@@ -51,7 +51,7 @@ export interface KnownUrl {
 }
 
 export interface ScriptTargetsParts {
-  spec: TaskSpec
+  spec: Workload
   /** If the task sets `load.connections`, the targets share `maxConnections` evenly. Otherwise each can use all of it. */
   options: Omit<LaneOptions, 'maxBodyBytes'>
   mayReach: MayReach
@@ -207,7 +207,7 @@ function laneTimeoutFor(timeoutMs: number): number {
 }
 
 /** A task that sends to one target of a script, with its transport settings. Scripts follow redirects themselves. */
-export function specOfTarget({ schema, name, load, tags, transport, script }: TaskSpec, origin: string): TaskSpec {
+export function specOfTarget({ schema, name, load, tags, transport, script }: Workload, origin: string): Workload {
   const own: ScriptTransport = { ...transport, follow: false, limits: tlsLimitsOf(script?.options) }
   return {
     schema,

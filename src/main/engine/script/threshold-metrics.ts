@@ -9,11 +9,11 @@ import { ofEach } from '../../../shared/records.ts'
 import { MASK } from '../../../shared/task/masking.ts'
 import { usesOtherProtocols, scenarioName, scenarioOptions } from '../../../shared/task/script.ts'
 import { parseTaggedMetric, type TaggedMetric } from '../../../shared/task/thresholds/tagged-metric.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
 import type { ScriptMetric, ScriptTags } from '../../script/host.ts'
 import { writtenThresholds } from '../../../shared/task/thresholds/written-thresholds.ts'
 import { HTTP_METRICS } from '../../../shared/task/thresholds/http-metrics.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** These are always measured, also without a threshold. */
 const KNOWN = new Set([FAILED_REQUESTS, ITERATION_DURATION, 'vus', 'vus_max'])
@@ -27,7 +27,7 @@ export class ThresholdMetrics {
   /** Tags that all values have. */
   readonly #common: ScriptTags
 
-  constructor({ thresholds, tags, script }: Pick<TaskSpec, 'thresholds' | 'tags' | 'script'>) {
+  constructor({ thresholds, tags, script }: Pick<Workload, 'thresholds' | 'tags' | 'script'>) {
     this.#common = { ...unmaskedTags(tags, script), scenario: scenarioName(script ?? {}) }
     if (usesOtherProtocols(script)) for (const name of HTTP_METRICS) this.#measure({ name, metric: name, tags: [] })
     for (const text of new Set([...thresholds, ...(script?.wholeThresholds ?? [])])) {
@@ -87,7 +87,7 @@ export class ThresholdMetrics {
 }
 
 /** Removes the scenario's tags from a task's tags, because k6 applies them only within iterations. */
-export function withoutScenarioTags(spec: TaskSpec): TaskSpec {
+export function withoutScenarioTags<T extends Workload>(spec: T): T {
   if (spec.script === undefined) return spec
   const ofScenario = Object.keys(Object(scenarioOptions(spec.script)['tags']) as object)
   const ofScript = Object(spec.script.options?.['tags']) as Record<string, string | undefined>
@@ -99,7 +99,7 @@ export function withoutScenarioTags(spec: TaskSpec): TaskSpec {
 }
 
 /** A tag with a secret is masked in the task. Thresholds need its real value, which is in the script's options. */
-function unmaskedTags(tags: TaskSpec['tags'], script: TaskSpec['script']): ScriptTags {
+function unmaskedTags(tags: Workload['tags'], script: Workload['script']): ScriptTags {
   if (script === undefined) return tags
   const written = { ...(script.options?.['tags'] as ScriptTags), ...(scenarioOptions(script)['tags'] as ScriptTags) }
   return ofEach(tags, (value, name) => (value === MASK ? written[name] : value))

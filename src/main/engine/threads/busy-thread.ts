@@ -2,8 +2,8 @@ import type { Worker } from 'node:worker_threads'
 import { AppError, type AppErrorCode } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { codePlaces } from '../../../shared/task/code.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { runningStepOf } from '../../system/running-step.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** A line of a stack trace: `at name (orders.js:12:5)`, or without a name `at Log in (before):12:5`. */
 const FRAME = /^at (.+):(\d+):\d+\)?$/
@@ -32,7 +32,7 @@ export function endlessScript(thread: Thread, files: readonly string[], seconds:
 /** The error for a thread in which the code of a step does not return. */
 export function endlessCode(
   thread: Thread,
-  spec: TaskSpec,
+  spec: Workload,
   seconds: number,
   code: AppErrorCode = 'internal',
 ): AppError {

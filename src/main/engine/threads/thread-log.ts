@@ -1,5 +1,4 @@
 import { withNamedSecrets } from '../../../shared/task/secrets/secret-columns.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { IterationOptions } from '../iteration/iteration-lane.ts'
 import { loggedSteps } from '../iteration/logged-steps.ts'
 import { loggedLane } from '../measure/log/logged-lane.ts'
@@ -11,6 +10,7 @@ import { loggedScript } from '../script/logged-script.ts'
 import type { ScriptWatcher } from '../script/script-recorder.ts'
 import type { CreateLane } from '../transport/load-lane.ts'
 import type { Iteration } from '../iteration/iteration.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** Connects the request log of an engine thread to each kind of task. Loaded only if there is a log. */
 export interface ThreadLog {
@@ -23,7 +23,7 @@ export interface ThreadLog {
 
 export function openThreadLog(
   target: LogTarget,
-  spec: TaskSpec,
+  spec: Workload,
   data: ValueSources['data'],
   tokens: () => readonly string[],
 ): ThreadLog {

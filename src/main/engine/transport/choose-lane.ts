@@ -4,11 +4,11 @@ import type { TLSSocket } from 'node:tls'
 import { OWN_PAUSE_MS } from '../../../shared/cluster/timings.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { CompiledRequest } from './common/compiled-request.ts'
 import { LaneFailure } from './common/failure.ts'
 import type { LaneChoice, LaneName } from './common/lane-choice.ts'
 import { SocketOpener } from './socket-opener.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** The protocol that a server chose with ALPN, or why it could not be asked. */
 export type ProbedProtocol = { protocol: 'h2' | 'http/1.1' } | { failure: Text }
@@ -19,7 +19,7 @@ const PROTOCOL_NAMES = { tcp: 'TCP', websocket: 'WebSocket', grpc: 'gRPC' }
  * Chooses the lane of a task, once per task. The reason is shown to the user.
  * @param protocolName the protocol chosen by the server, for a task that {@link needsProbe}.
  */
-export function chooseLane(spec: TaskSpec, protocolName: ProbedProtocol | null = null): LaneChoice {
+export function chooseLane(spec: Workload, protocolName: ProbedProtocol | null = null): LaneChoice {
   const { transport } = spec
   const protocol = protocolOf(spec.request.url)
   if (protocol !== 'http') return choice(protocol, msg('lane.scheme', { schemes: PROTOCOL_NAMES[protocol] }))
@@ -38,7 +38,7 @@ function choice(lane: LaneName, reason: Text): LaneChoice {
 }
 
 /** True when the server decides which lane is used. This requires ALPN, hence TLS. */
-export function needsProbe(spec: TaskSpec): boolean {
+export function needsProbe(spec: Workload): boolean {
   const { protocol, follow, proxy } = spec.transport
   return protocol === 'auto' && !follow && proxy === undefined && /^https:/i.test(spec.request.url)
 }
@@ -47,7 +47,7 @@ export function needsProbe(spec: TaskSpec): boolean {
 const PROBE_LIMIT_MS = 1_000
 
 /** Chooses the lane of a task. If the task leaves the protocol open, a TLS handshake asks the server. */
-export async function decideLane(spec: TaskSpec, request: CompiledRequest): Promise<LaneChoice> {
+export async function decideLane(spec: Workload, request: CompiledRequest): Promise<LaneChoice> {
   if (request.login !== undefined) return choice('http1', msg('lane.http1Login'))
   if (!needsProbe(spec)) return chooseLane(spec)
   const limitMs = Math.min(PROBE_LIMIT_MS, parseDuration(spec.transport.timeout) ?? PROBE_LIMIT_MS)

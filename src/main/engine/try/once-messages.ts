@@ -1,15 +1,15 @@
 import type { TryResult } from '../../../shared/contract/try-event.ts'
 import type { WireError } from '../../../shared/errors.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { LogSettings } from '../measure/log/request-log.ts'
 import type { TriedItems } from './tried-queues.ts'
 import type { SharedEntries } from '../../../shared/task/values/shared-values.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** Steps with code are executed outside of a run by a thread of a restricted process. These are its messages. */
 
 export interface OnceCall {
-  spec: TaskSpec
+  spec: Workload
   allowedHosts: readonly string[]
   items?: TriedItems | undefined
   /** The thread waits for a debugger on this port, and its code has no time limits. */

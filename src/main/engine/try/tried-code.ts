@@ -4,7 +4,6 @@ import type { TriedCode, TryStep } from '../../../shared/contract/try-event.ts'
 import { typeNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
 import { secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
 import { DATE, REMOVED, scopedName } from '../../../shared/task/values/setup-variables.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { secretsKeeper } from '../iteration/code-secrets.ts'
 import type { CodeLog } from '../code/code-user.ts'
 import type { Iteration, IterationSink, VariableChange } from '../iteration/iteration.ts'
@@ -12,6 +11,7 @@ import { scrubberFor } from '../request/scrubber.ts'
 import { sentUrl } from './sent-request.ts'
 import { SharedStore } from '../shared-values/shared-store.ts'
 import { secretsOfShared, sharedValuesIn } from '../../../shared/task/values/shared-values.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** What the code of a setup or teardown gets. */
 export interface CodeOfStage {
@@ -49,7 +49,7 @@ export class CodeWatcher {
   readonly #passesValues: boolean
 
   /** @param stage its log receives the whole log, without the tokens that the steps have set so far. */
-  constructor(spec: TaskSpec, stage?: CodeOfStage) {
+  constructor(spec: Workload, stage?: CodeOfStage) {
     this.store = new SharedStore(sharedValuesIn(spec))
     const print = (this.#print = stage?.log)
     this.#passesValues = stage !== undefined && stage.summary === undefined

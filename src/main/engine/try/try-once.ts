@@ -4,7 +4,6 @@ import type { TryResult } from '../../../shared/contract/contract.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { checksOf } from '../../../shared/task/expressions/check.ts'
 import { hasSteps, iterationSpec } from '../../../shared/task/steps/steps.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { openData } from '../../data/open-data.ts'
 import { Checks } from '../measure/checks.ts'
 import type { Exchange } from '../measure/checks.ts'
@@ -39,6 +38,7 @@ import { compileLoad } from '../../../shared/task/load/load.ts'
 import type { Iterations } from './try-steps.ts'
 import type { TriedItems } from './tried-queues.ts'
 import { secretsOfShared } from '../../../shared/task/values/shared-values.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 type Timings = TryResult['timings']
 
@@ -78,7 +78,7 @@ interface Report {
  * @param allowedHosts public hosts that redirects may lead to, in addition to those in the task.
  */
 export async function tryOnce(
-  spec: TaskSpec,
+  spec: Workload,
   allowedHosts: readonly string[] = [],
   items: TriedItems = [],
 ): Promise<Omit<ExecutedOnce, 'secrets'>> {
@@ -99,7 +99,7 @@ export async function tryOnce(
  * @param seed calls with the same seed get the same values in `draw`. Other random values are new each time.
  */
 export async function executeOnce(
-  spec: TaskSpec,
+  spec: Workload,
   allowedHosts: readonly string[],
   seed: number = randomInt(2 ** 32),
   { logTo, code, maxRate }: StageParts = {},
@@ -118,18 +118,18 @@ export async function executeOnce(
  * The steps that one user sends in several iterations, without think times. For Stampede's own use, with a task that has
  * no code: secrets are not removed from the result.
  */
-export async function executeIterations(spec: TaskSpec, wanted: Omit<Iterations, 'userPlan'>): Promise<TryStep[]> {
+export async function executeIterations(spec: Workload, wanted: Omit<Iterations, 'userPlan'>): Promise<TryStep[]> {
   const userOfIteration = new Map<number, number>()
   const userPlan = { load: compileLoad({ connections: 1, requests: wanted.count }), share: WHOLE, userOfIteration }
   const values = await valuesFor(spec, userOfIteration)
   return (await attempt(spec, { ...values, iterations: { ...wanted, userPlan } }, [])).steps ?? []
 }
 
-async function valuesFor(spec: TaskSpec, userOfIteration?: Map<number, number>, logTo?: LogTarget): Promise<Values> {
+async function valuesFor(spec: Workload, userOfIteration?: Map<number, number>, logTo?: LogTarget): Promise<Values> {
   return { token: await tokenFor(spec, logTo), data: cursorsOf(await openData(spec), 0, userOfIteration) }
 }
 
-function secretsOfAllRounds(spec: TaskSpec, rows: ValueSources['data']): string[] {
+function secretsOfAllRounds(spec: Workload, rows: ValueSources['data']): string[] {
   return Object.entries(spec.data ?? {}).flatMap(([name, file]) =>
     Array.from(
       {
@@ -143,14 +143,14 @@ function secretsOfAllRounds(spec: TaskSpec, rows: ValueSources['data']): string[
   )
 }
 
-async function tokenFor(spec: TaskSpec, logTo?: LogTarget): Promise<string> {
+async function tokenFor(spec: Workload, logTo?: LogTarget): Promise<string> {
   if (spec.auth?.type !== 'oauth2') return ''
   const watch = logTo && (await import('../measure/log/logged-tokens.ts')).loggedTokens(logTo, spec)
   return (await (await import('../request/access-token.ts')).fetchToken(spec, spec.auth, watch)).text
 }
 
 async function attempt(
-  given: TaskSpec,
+  given: Workload,
   { token, data, items, iterations }: Values,
   allowedHosts: readonly string[],
   ofLane: Pick<IterationOptions, 'watch' | 'turns'> = {},
@@ -212,7 +212,7 @@ async function attempt(
 }
 
 function optionsOf(
-  { transport }: TaskSpec,
+  { transport }: Workload,
   checks: Checks,
 ): Pick<LaneOptions, 'timeoutMs' | 'keepAlive' | 'maxBodyBytes'> {
   return {

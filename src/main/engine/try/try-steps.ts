@@ -5,7 +5,7 @@ import type { TryResult, TryStep } from '../../../shared/contract/contract.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { checksOf } from '../../../shared/task/expressions/check.ts'
 import { executionOrder, MAX_STEPS, stepTasks } from '../../../shared/task/steps/steps.ts'
-import type { FlowPart, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import type { FlowPart } from '../../../shared/task/task.ts'
 import { decideStepLanes } from '../iteration/choose-step-lanes.ts'
 import { inSequence, type CompiledSteps } from '../iteration/compile-steps.ts'
 import { prepareSteps, createIterationLane, type IterationLaneSettings } from '../iteration/create-iteration-lane.ts'
@@ -29,6 +29,7 @@ import { worksWithOthers } from '../../../shared/task/steps/with-others.ts'
 import { FlowWaits } from '../iteration/flow-waits.ts'
 import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import { TriedQueues, type TriedItems } from './tried-queues.ts'
+import type { Workload, StepsWorkload } from '../../../shared/task/workload.ts'
 
 const TICK_MS = 20
 /** Long enough to see a server that ends the connection at once. */
@@ -55,7 +56,7 @@ export interface Iterations {
  * @param stage for a setup or teardown with code, which may repeat its steps more often.
  */
 export async function trySteps(
-  spec: TaskSpec & { steps: StepSpec[] },
+  spec: StepsWorkload,
   data: ValueSources['data'],
   token: string,
   guards: Pick<IterationOptions, 'mayReach' | 'mayStillReach' | 'mayLoadFrom' | 'watch' | 'turns'>,
@@ -112,7 +113,7 @@ export async function trySteps(
 }
 
 /** Nothing is counted, and the caller finds the secrets in the values. */
-function triedWaits(spec: TaskSpec, { program }: CompiledSteps, queues: TriedQueues): FlowWaits {
+function triedWaits(spec: Workload, { program }: CompiledSteps, queues: TriedQueues): FlowWaits {
   const unused = { scrub: (text: string) => text, secretsOf: () => [], count: () => {} }
   return new FlowWaits({ spec, program, queues, timers: SYSTEM_TIMERS, ...unused })
 }
@@ -128,7 +129,7 @@ function leftIn(
   }
 }
 
-function optionsOfSteps(spec: TaskSpec): IterationOptions {
+function optionsOfSteps(spec: Workload): IterationOptions {
   return {
     maxConnections: 1,
     maxInFlight: 1,
@@ -161,7 +162,7 @@ async function iterate(lane: IterationLane, sink: StepWatcher, count: number, pa
 }
 
 /** Types are only of use to the setup, which asks for them. */
-function valuesOf({ setupValues = {} }: TaskSpec, values: Iterable<[string, string]>): Record<string, string> {
+function valuesOf({ setupValues = {} }: Workload, values: Iterable<[string, string]>): Record<string, string> {
   return Object.fromEntries([...values].filter(([name]) => valueNameOf(name) === name || name in setupValues))
 }
 
@@ -175,7 +176,7 @@ function withLoopFailure(result: TryResult & { steps: TryStep[] }, message: Iter
 }
 
 /** Removes the pauses, except in loops that wait for a condition: they would reach their limit at once. */
-function atOnce(compiled: CompiledSteps, spec: TaskSpec & { steps: StepSpec[] }): CompiledSteps {
+function atOnce(compiled: CompiledSteps, spec: StepsWorkload): CompiledSteps {
   const each = spec.stepOrder === 'weighted'
   const waiting = new Set(stepsIn(blocksIn(spec.flow).filter((block) => 'until' in block || 'while' in block)))
   const steps = compiled.steps.map((step) => ({
@@ -186,7 +187,7 @@ function atOnce(compiled: CompiledSteps, spec: TaskSpec & { steps: StepSpec[] })
   return each ? { ...compiled, steps, ...inSequence(executionOrder(spec.steps)) } : { ...compiled, steps }
 }
 
-function stepResultOf(spec: TaskSpec & { steps: StepSpec[] }, seen: Seen, sent: TryStep['sent']): TryStep {
+function stepResultOf(spec: StepsWorkload, seen: Seen, sent: TryStep['sent']): TryStep {
   const { step, name, place, filled, values, exchange, failure, method, url, extracted, cookieNames, timings } = seen
   const { ofCode, retryInMs } = seen
   const checks = exchange === null ? [] : judgeChecks(checksOf(stepTasks(spec)[step]!), exchange, filled)

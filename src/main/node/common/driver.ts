@@ -9,6 +9,7 @@ import type { TaskStore } from '../../backend/task-store.ts'
 import type { Engine } from '../../engine/plan.ts'
 import type { Strategy } from '../shares/strategies.ts'
 import type { Reading, Watching } from '../../monitor/readings.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /**
  * Drivers define what a node does. The node itself handles membership, election and terms; its drivers handle the work.
@@ -218,7 +219,7 @@ export interface NodeLimits {
 /** A node's request for the large files of a run. */
 export interface FileRequest {
   runId: string
-  spec: TaskSpec
+  spec: Workload
   /** Aborted when the run has ended on this node. */
   over: AbortSignal
   /** Is called if there are such files, with a function that tells the progress. */
@@ -238,7 +239,7 @@ export interface WorkDeps {
   /** Loads the large parts of a task, which assignments leave out. */
   whole: (spec: TaskSpec) => Promise<TaskSpec>
   /** Resolves with a task whose large files are on this machine. Without it, they must be at the paths in the task. */
-  withFiles?: ((request: FileRequest) => Promise<TaskSpec>) | undefined
+  withFiles?: ((request: FileRequest) => Promise<Workload>) | undefined
   limits: NodeLimits
   /** False: the node takes part in the cluster and may become master, but gets no load. Default: true. */
   carriesLoad?: boolean

@@ -9,6 +9,7 @@ import { limitParts, type PartsOf } from '../run/limit-parts.ts'
 import { latestFromMs, latestShare } from '../shares/assignments.ts'
 import { withoutMonitors } from '../../../shared/task/scenarios/without-monitors.ts'
 import { startOf } from '../../../shared/task/load/held-load.ts'
+import { onlyWorkload } from '../../../shared/task/workload.ts'
 
 /** In a cluster with more than `FEW_NODES`, a new node without work waits this long per further node for its manifest, ms. */
 const JOIN_MS_PER_NODE = 100
@@ -114,7 +115,7 @@ export class ManifestWriter {
     }
     for (const { id, boot } of this.#nodes.known()) manifestOf({ nodeId: id, boot })
     for (const [i, run] of runs.entries()) {
-      const spec = withoutMonitors(run.state.run.spec)
+      const spec = onlyWorkload(withoutMonitors(run.state.run.spec))
       for (const participant of run.assignedParticipants()) {
         const manifest = manifestOf(participant)
         if (manifest.boot !== participant.boot) continue

@@ -11,6 +11,8 @@ import type { NodeLimits } from '../common/driver.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { plannedCount } from '../../../shared/cluster/added-users.ts'
 import { isHeld } from '../../../shared/task/load/held-load.ts'
+import { onlyWorkload } from '../../../shared/task/workload.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 export interface Admission {
   /** Display name of the node. */
@@ -73,12 +75,12 @@ const RETRY_MS = 250
 const ATTEMPTS = 80
 
 /** Adds the large parts that an assignment leaves out. Throws AppError if one of them cannot be read. */
-export async function wholeTask(spec: TaskSpec, whole: (spec: TaskSpec) => Promise<TaskSpec>): Promise<TaskSpec> {
+export async function wholeTask(spec: Workload, whole: (spec: TaskSpec) => Promise<TaskSpec>): Promise<Workload> {
   if (hashesIn(spec).length === 0) return spec
   const found = await (spec.script === undefined
     ? withRetries(() => whole(spec))
     : wholeScript(spec, spec.script, whole))
-  if (hashesIn(found).length === 0) return found
+  if (hashesIn(found).length === 0) return onlyWorkload(found)
   throw new AppError('not-found', msg('task.partMissing'), { hint: msg('task.saveAgain') })
 }
 

@@ -13,7 +13,6 @@ import {
   type LoadProfile,
 } from '../../../shared/task/load/load.ts'
 import type { Absence, Sample } from '../../../shared/results/sample.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { Applied } from '../../backend/cluster-state.ts'
 import type { Engine, EngineRun } from '../../engine/plan.ts'
 import type { TakeTurnsOf } from '../../../shared/cluster/limit-turns.ts'
@@ -29,6 +28,7 @@ import { RunSleep } from './run-sleep.ts'
 import type { RateDemand } from './rates-of-runs.ts'
 import { defined } from '../../../shared/records.ts'
 import { isHeld, movedTo, startOf } from '../../../shared/task/load/held-load.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 export interface WorkRunDeps {
   engine: Engine
@@ -39,7 +39,7 @@ export interface WorkRunDeps {
   /** Throws AppError if this node does not accept the run. */
   admit: (assignment: Assignment) => Promise<void>
   /** Adds the large parts that an assignment leaves out. Throws AppError if one cannot be read. */
-  whole: (spec: TaskSpec) => Promise<TaskSpec>
+  whole: (spec: Workload) => Promise<Workload>
   withFiles?: WorkDeps['withFiles']
   takeTurns?: TakeTurnsOf
   /** Whether other nodes may execute parts of the same run, so that all have to follow one clock. */
@@ -308,7 +308,7 @@ export class WorkRun {
   }
 
   /** The task with its large parts, and with the paths that its large files have on this machine. */
-  #completeTask(): Promise<TaskSpec> {
+  #completeTask(): Promise<Workload> {
     const { whole, withFiles } = this.#deps
     const { runId, spec } = this.#assignment
     const follow = (progress: () => FileProgress): void => void (this.#files = progress)

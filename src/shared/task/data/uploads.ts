@@ -1,5 +1,6 @@
 import { DRAWN, parseTemplate, variablesOf } from '../expressions/template-text.ts'
 import type { RequestSpec, TaskSpec, UploadSpec } from '../task.ts'
+import type { Workload } from '../workload.ts'
 
 /**
  * The path of an upload can contain columns of one data file, so that each row sends another file. All these files are
@@ -53,7 +54,7 @@ interface Requests {
 
 /** The large files that the request or the steps of a task send, and those that its process may read for others. */
 export function uploadsOf(
-  task: Requests & { data?: TaskSpec['data'] | undefined } & Pick<TaskSpec, 'otherUploads'>,
+  task: Requests & { data?: TaskSpec['data'] | undefined } & Pick<Workload, 'otherUploads'>,
 ): UploadSpec[] {
   const ofRows = [...new Set(rowPathsIn(task).map(({ data }) => data))].flatMap((name) =>
     Object.values(task.data?.[name]?.files ?? {}),

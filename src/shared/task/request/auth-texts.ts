@@ -1,10 +1,10 @@
 import type { AuthSpec, ChallengeAuthSpec, TaskSpec } from '../task.ts'
 
 /** A task with the authentication of one of its scenarios or steps. @param own undefined: that of the task applies. */
-export function withOwnAuth(task: TaskSpec, own: AuthSpec | 'none' | undefined): TaskSpec {
+export function withOwnAuth<T extends TaskSpec>(task: T, own: AuthSpec | 'none' | undefined): T {
   if (own === undefined) return task
   const { auth: _, ...anonymous } = task
-  return own === 'none' ? anonymous : { ...task, auth: own }
+  return own === 'none' ? (anonymous as T) : { ...task, auth: own }
 }
 
 export function isChallengeAuth(auth: AuthSpec | 'none' | undefined): auth is ChallengeAuthSpec {

@@ -2,6 +2,7 @@ import { ofEach } from '../../records.ts'
 import { hasCode } from '../code.ts'
 import type { DataSpec, RequestSpec, TaskSpec, UploadSpec } from '../task.ts'
 import { uploadsOf } from '../data/uploads.ts'
+import type { Workload } from '../workload.ts'
 
 /** The data files and uploads that are too large to be part of the task, and that each node reads from its disk. */
 export function localFilesOf(spec: TaskSpec): { path: string; hash: string | undefined }[] {
@@ -23,8 +24,8 @@ export function largeFilesOf(spec: TaskSpec): UploadSpec[] {
   ]
 }
 
-/** A task without scenarios whose {@link largeFilesOf} are at other paths. */
-export function withFilesAt(spec: TaskSpec, pathOf: (file: UploadSpec) => string | undefined): TaskSpec {
+/** A workload whose {@link largeFilesOf} are at other paths. */
+export function withFilesAt<T extends Workload>(spec: T, pathOf: (file: UploadSpec) => string | undefined): T {
   const moved = (file: UploadSpec): UploadSpec => ({ ...file, path: pathOf(file) ?? file.path })
   const withUpload = <T extends { upload?: UploadSpec }>(holder: T): T =>
     holder.upload === undefined ? holder : { ...holder, upload: moved(holder.upload) }

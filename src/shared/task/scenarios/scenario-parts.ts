@@ -8,6 +8,7 @@ import { rpsOf } from '../load/script-load.ts'
 import type { UserNumbering } from '../load/user-numbering.ts'
 import { numberingsOf } from './user-numbers.ts'
 import { plannedStarts } from '../load/scenario-order.ts'
+import type { Workload } from '../workload.ts'
 
 /**
  * While a task with scenarios runs, the master manages an ordinary task and run for each scenario. Their ids are the id
@@ -65,7 +66,7 @@ export function executedParts(task: Task): TaskPart[] {
 }
 
 /** Lets all scenarios with code read the same files, so that they share a process, and with it `pm.shared`. */
-function withOtherUploads(spec: TaskSpec, scenarios: readonly TaskSpec[]): TaskSpec {
+function withOtherUploads(spec: Workload, scenarios: readonly Workload[]): Workload {
   if (!hasCode(spec)) return spec
   const own = new Set(uploadsOf(spec).map(({ path }) => path))
   const all = new Map(scenarios.filter(hasCode).flatMap((one) => uploadsOf(one).map((file) => [file.path, file])))

@@ -4,7 +4,7 @@ import { valuesOfAuth } from '../values/used-values.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
 import { dataForScenario } from '../stored/large-texts.ts'
 import type { ScenarioSpec, TaskSpec } from '../task.ts'
-import type { NamedWorkload, Workload } from '../workload.ts'
+import { onlyWorkload, type NamedWorkload, type Workload } from '../workload.ts'
 import { withoutMonitors } from './without-monitors.ts'
 import { fieldOwner } from '../expressions/field-names.ts'
 import { mergedHeaders } from '../request/header-name.ts'
@@ -40,7 +40,7 @@ export function scenarioTasks(whole: TaskSpec): NamedWorkload[] {
 
 /** The scenarios of a task, or else the task itself with an empty name. */
 export function workloadsIn(spec: TaskSpec): NamedWorkload[] {
-  return hasScenarios(spec) ? scenarioTasks(spec) : [{ name: '', spec: spec as Workload }]
+  return hasScenarios(spec) ? scenarioTasks(spec) : [{ name: '', spec: onlyWorkload(spec) }]
 }
 
 /** Whether a scenario extracts a value that the authentication of its task needs, or has code that may set it. */

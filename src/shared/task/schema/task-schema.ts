@@ -67,10 +67,10 @@ import { withCanonicalLoads } from '../load/written-load.ts'
 import {
   asObject,
   problemsOfAll,
-  workloadsOf,
+  writtenWorkloads,
   writtenRequests,
   writtenUrls,
-  type Workload,
+  type WrittenWorkload,
 } from './written-workloads.ts'
 import { awaitedProblems, awaitedWarnings } from './awaited-problems.ts'
 import { sameNumberWarnings, userDrawProblems } from '../users/drawn-uses.ts'
@@ -79,6 +79,7 @@ import { phaseOf } from '../load/script-load.ts'
 import { mainRequest, nameOfUrl } from '../steps/main-request.ts'
 import { pathInSingleRequest, withNeededSteps } from '../request/run-server.ts'
 import { typedLiteralProblems } from './typed-literals.ts'
+import type { Workload } from '../workload.ts'
 
 /**
  * Validates tasks from files, screens and scripts. The result is a canonical {@link TaskSpec}, or a list of all
@@ -162,7 +163,7 @@ export function parseTaskSpec(input: unknown): ParseResult<TaskSpec> {
 
 function parseFields(written: unknown): ParseResult<TaskSpec> {
   const parsed = taskSchema.safeParse(written, { reportInput: true })
-  const workloads = workloadsOf(written)
+  const workloads = writtenWorkloads(written)
   const conflicts = [
     ...loadMissing(written),
     ...scenarioListProblems(asObject(written)),
@@ -204,7 +205,7 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
 function inconsistencies(
   spec: TaskSpec,
   parsed: Parsed,
-  workloads: readonly Workload[],
+  workloads: readonly WrittenWorkload[],
   check: { load: boolean; templates: boolean },
 ): Problem[] {
   const specs = executed(spec)
@@ -241,15 +242,15 @@ function inconsistencies(
   ]
 }
 
-/** Like `workloadsOf`, for a task that the schema has parsed. */
+/** Like `writtenWorkloads`, for a task that the schema has parsed. */
 function parsedWorkloads({ scenarios, ...task }: Parsed): Parsed[] {
   return scenarios === undefined
     ? [task]
     : Object.values(scenarios).map((scenario) => withSharedFields(task, scenario) as Parsed)
 }
 
-/** Like `workloadsOf`, for a canonical task. */
-function executed(spec: TaskSpec): TaskSpec[] {
+/** Like `writtenWorkloads`, for a canonical task. */
+function executed(spec: TaskSpec): Workload[] {
   return workloadsIn(withCommonHeaders(spec)).map((workload) => workload.spec)
 }
 
@@ -411,7 +412,7 @@ function otherRequest({ steps }: TaskSpec, request: Parsed['request']): Problem[
  * Reports fields that have no meaning for the protocol of their request. With steps, only problems of the steps' own
  * requests are reported, each at the path of its step.
  */
-function protocolsOf(spec: TaskSpec, input: unknown): Problem[] {
+function protocolsOf(spec: Workload, input: unknown): Problem[] {
   if (spec.script !== undefined) return []
   const transport = asObject(asObject(input)['transport'])
   const written = writtenRequests(input)

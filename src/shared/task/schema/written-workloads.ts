@@ -5,13 +5,13 @@ import { placedInScenario, scenariosIn, withSharedFields } from './scenario-sche
 /** A task is checked as it is executed. Its problems are reported where the user wrote the field. */
 
 /** What an iteration executes: the task itself, or one of its scenarios with the fields that it inherits. */
-export interface Workload {
+export interface WrittenWorkload {
   written: unknown
   /** Moves a problem to the place where the field was written. */
   place: (found: Problem) => Problem
 }
 
-export function workloadsOf(written: unknown): Workload[] {
+export function writtenWorkloads(written: unknown): WrittenWorkload[] {
   const task = asObject(written)
   const scenarios = scenariosIn(written)
   if (scenarios === null) return task['scenarios'] === undefined ? [{ written, place: (found) => found }] : []
@@ -23,8 +23,8 @@ export function workloadsOf(written: unknown): Workload[] {
 
 /** The problems of all workloads. A problem in a shared field is reported only once. */
 export function problemsOfAll(
-  workloads: readonly Workload[],
-  problemsOf: (workload: Workload, index: number) => Problem[],
+  workloads: readonly WrittenWorkload[],
+  problemsOf: (workload: WrittenWorkload, index: number) => Problem[],
 ): Problem[] {
   const found = workloads.flatMap((workload, i) =>
     problemsOf(workload, i).map((one) => workload.place(placedInHeaders(one, workload.written))),

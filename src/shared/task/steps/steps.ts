@@ -13,6 +13,7 @@ import { callsGrpc } from '../protocol.ts'
 import { scenarioOptions, type ScriptSpec } from '../script.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
 import { longestWaitsMs } from './with-others.ts'
+import type { Workload } from '../workload.ts'
 
 /** Longest allowed pause, ms. */
 export const MAX_THINK_MS = 600_000
@@ -32,12 +33,12 @@ export function isSingleRequest({
 }
 
 /** Whether an iteration consists of several requests. */
-export function hasSteps(spec: TaskSpec): spec is TaskSpec & { steps: StepSpec[] } {
+export function hasSteps<T extends TaskSpec>(spec: T): spec is T & { steps: StepSpec[] } {
   return spec.steps !== undefined
 }
 
 /** Whether an iteration executes a script. Which requests it sends is only known while it runs. */
-export function hasScript(spec: TaskSpec): spec is TaskSpec & { script: ScriptSpec } {
+export function hasScript<T extends TaskSpec>(spec: T): spec is T & { script: ScriptSpec } {
   return spec.script !== undefined
 }
 
@@ -72,11 +73,11 @@ export function rateUnit(spec: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>)
  * `grpc-status` are only for gRPC steps. Of its code, only the fact remains that there is some after the response. A task
  * without steps is returned as the only element.
  */
-export function stepTasks(spec: TaskSpec): TaskSpec[] {
-  const { steps, stepOrder: _, flow: __, code: ___, ...task } = spec
+export function stepTasks(spec: TaskSpec): Workload[] {
+  const { steps, stepOrder: _, flow: __, code: ___, ...task } = spec as Workload
   const ofHttp = spec.checks.filter((text) => !isGrpcCheck(text))
   return steps === undefined
-    ? [spec]
+    ? [spec as Workload]
     : steps.map((step, i) => ({
         ...withOwnAuth(task, step.auth),
         request: step.request,
@@ -144,9 +145,9 @@ export function setupValues(spec: TaskSpec): Record<string, string | null> {
   return Object.fromEntries([...codeValues(spec).map((name) => [name, null] as const), ...ofSteps])
 }
 
-/** The task as iterations see it: setup and teardown steps are removed, and the values from the setup are added. */
-export function iterationSpec(spec: TaskSpec): TaskSpec {
-  return spec.steps?.some(isStage) === true
+/** The workload as iterations see it: setup and teardown steps are removed, and the values from the setup are added. */
+export function iterationSpec<T extends TaskSpec>(spec: T): T {
+  return hasSteps(spec) && spec.steps.some(isStage)
     ? { ...spec, steps: spec.steps.filter((step) => !isStage(step)), setupValues: setupValues(spec) }
     : spec
 }

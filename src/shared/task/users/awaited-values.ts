@@ -9,6 +9,7 @@ import { codeValues } from '../steps/code-values.ts'
 import { extractedByStepsBefore, extractedIn, type Order } from '../values/extracted-before.ts'
 import { lastingValues } from '../steps/steps.ts'
 import { keepsUsers } from './user-rows.ts'
+import type { Workload } from '../workload.ts'
 
 /** Which steps send `auth` and the headers for all steps, if these need values of steps, of the flow or of code. */
 
@@ -24,7 +25,7 @@ export interface Awaiting {
   ofCode: string[][]
 }
 
-type Workload = Order & Pick<TaskSpec, 'load' | 'setupValues'>
+type Sender = Order & Pick<Workload, 'load' | 'setupValues'>
 type Header = readonly [name: string, value: string | string[]]
 
 /** Steps before the login that provides a token are sent without `auth`, and so are steps with one of their own. */
@@ -33,7 +34,7 @@ export function awaitingOfAuth(spec: TaskSpec): Awaiting {
 }
 
 /** The same before and after the header has been moved into the requests. @param ofCode values that code may set. */
-export function awaitingOfHeader(spec: Workload, [name, value]: Header, ofCode: readonly string[]): Awaiting {
+export function awaitingOfHeader(spec: Sender, [name, value]: Header, ofCode: readonly string[]): Awaiting {
   return awaitingOf(spec, valuesOfHeader(value), ofCode, ({ request: { headers }, auth }) => {
     const own = writtenHeaderName(headers, name)
     if (own !== undefined) return isSame(headers[own], value)
@@ -49,7 +50,7 @@ export function valuesOfHeader(value: Header[1]): string[] {
 }
 
 function awaitingOf(
-  spec: Workload,
+  spec: Sender,
   names: readonly string[],
   ofCode: readonly string[],
   wants: (step: StepSpec) => boolean,
@@ -82,7 +83,7 @@ function awaitingOf(
 }
 
 /** A refresh does not send the token that it is about to replace. */
-function isExpiredAt({ steps = [], code }: Workload, at: number, name: string): boolean {
+function isExpiredAt({ steps = [], code }: Sender, at: number, name: string): boolean {
   if (steps[at]!.once !== 'refresh') return false
   // What the task executes around all its steps renews no login.
   const { before: _, after: __, ...ofSteps } = code ?? {}

@@ -7,6 +7,7 @@ import { isLogin } from '../steps/steps.ts'
 import { variablesNamed, variablesOfCode, variablesUsed } from '../values/template-problems.ts'
 import { loopData, rowsPerUser } from '../steps/loop-rows.ts'
 import { countersIn } from '../steps/flow.ts'
+import type { Workload, WorkloadData } from '../workload.ts'
 
 /** Which data files give each virtual user a row of its own. `workloads` are the scenarios of a task, or the task. */
 
@@ -123,9 +124,9 @@ export function withUserModes(
 }
 
 /** Lets the users of a scenario take the rows after those of the scenarios before it. */
-export function withRowOffsets(spec: TaskSpec, scenarios: readonly TaskSpec[], index: number): TaskSpec {
+export function withRowOffsets(spec: Workload, scenarios: readonly Workload[], index: number): Workload {
   if (!hasUserRows(spec)) return spec
-  const files = Object.entries(spec.data!).map(([name, file]): [string, DataSpec] => {
+  const files = Object.entries(spec.data!).map(([name, file]): [string, WorkloadData] => {
     if (!mayHaveUserRows(file)) return [name, file]
     const each = rowsPerUser(scenarios, name)
     return [

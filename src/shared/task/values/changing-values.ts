@@ -6,9 +6,9 @@ import { adaptersOf, hasWord, settableBy } from '../code/code-mentions.ts'
 import { drawTemplates } from '../draw.ts'
 import { variablesOf } from '../expressions/template-text.ts'
 import { hostPart } from '../request/url-host.ts'
-import type { TaskSpec } from '../task.ts'
 import { scopedName } from './setup-variables.ts'
 import { variablesNamed } from './template-problems.ts'
+import type { Workload } from '../workload.ts'
 
 /**
  * `{{vars.NAME}}` and `{{env.NAME}}` have the value that code has given that name. So those that code may change are kept
@@ -34,8 +34,8 @@ export function writtenValueAt(placeName: string): WrittenValue | null {
   return name === undefined ? null : { kind: kind as WrittenValue['kind'], name }
 }
 
-/** @param spec without scenarios. In a teardown, only its `setupValues` tell of the code of the setup. */
-export function changingValues(spec: TaskSpec): WrittenValue[] {
+/** In a teardown, only the `setupValues` tell of the code of the setup. */
+export function changingValues(spec: Workload): WrittenValue[] {
   const { steps = [], setupValues = {} } = spec
   if ((!hasStepCode(spec) && Object.keys(setupValues).length === 0) || adaptersOf(spec).length > 0) return []
   const maySet = settableBy(spec)
@@ -52,7 +52,7 @@ export function changingValues(spec: TaskSpec): WrittenValue[] {
  * Reports the values that code changes, although the task needs them before any code runs.
  * @param spec without scenarios, with the variables in its servers.
  */
-export function fixedValueProblems(spec: TaskSpec): Problem[] {
+export function fixedValueProblems(spec: Workload): Problem[] {
   if (adaptersOf(spec).length > 0) return []
   return fixedTexts(spec).flatMap(([path, text]) =>
     variablesOf(text).flatMap((one) => {
@@ -66,7 +66,7 @@ export function fixedValueProblems(spec: TaskSpec): Problem[] {
   )
 }
 
-function fixedTexts({ steps = [], draw, auth, transport }: TaskSpec): [path: string, text: string][] {
+function fixedTexts({ steps = [], draw, auth, transport }: Workload): [path: string, text: string][] {
   const own = [...steps.entries()].filter(([, { postman }]) => postman === undefined)
   const textsIn = (path: string, value: unknown): [string, string][] =>
     typeof value === 'string'

@@ -1,7 +1,6 @@
 import { hasWord } from '../../../../shared/task/code/code-mentions.ts'
 import { JMETER_ADAPTER } from '../../../../shared/task/code-modules.ts'
 import { defaultCheckOf } from '../../../../shared/task/expressions/check.ts'
-import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { stepTasks } from '../../../../shared/task/steps/steps.ts'
 import { EARLIER_RESULT, LOGICAL_ACTIONS, type ClassName, type ObjectName } from '../../../java/jmeter-names.ts'
 import { RUNTIME } from '../../../java/runtime/library.ts'
@@ -15,6 +14,7 @@ import { Thread, type GroupFacts } from './thread.ts'
 import { ASSERTIONS } from './assertions.ts'
 import { CONTROLLERS } from './controllers.ts'
 import { EXTRACTOR_CALLS } from './extractors.ts'
+import type { Workload } from '../../../../shared/task/workload.ts'
 
 const OBJECTS: Record<ObjectName | ClassName | 'script' | 'System', (thread: Thread) => unknown> = {
   vars: objects.varsObject,
@@ -49,7 +49,7 @@ const CALLS: Record<string, (thread: Thread, ...given: never[]) => unknown> = {
 }
 
 /** `require('stampede/jmeter')`: Java's library, and JMeter's objects and functions. A user pays only for what it takes. */
-export function jmeterAdapter(_: unknown, spec: TaskSpec): (user: CodeUser) => object {
+export function jmeterAdapter(_: unknown, spec: Workload): (user: CodeUser) => object {
   const facts = factsOf(spec)
   const create = (user: CodeUser): object => namesOf(new Thread(user, facts))
   return (user) => user.once(JMETER_ADAPTER, create)
@@ -63,7 +63,7 @@ function namesOf(thread: Thread): object {
   return new Proxy({}, { get })
 }
 
-function factsOf(spec: TaskSpec): GroupFacts {
+function factsOf(spec: Workload): GroupFacts {
   return {
     name: spec.name,
     users: spec.load.connections,

@@ -4,9 +4,10 @@ import { codeOfStep, flowCode } from '../../../../shared/task/code.ts'
 import { settableBy } from '../../../../shared/task/code/code-mentions.ts'
 import { fieldOwner } from '../../../../shared/task/expressions/field-names.ts'
 import { providedValues } from '../../../../shared/task/steps/code-values.ts'
-import type { StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
+import type { StepSpec } from '../../../../shared/task/task.ts'
 import type { CompiledSteps } from '../../iteration/compile-steps.ts'
 import type { CodeUser } from '../code-user.ts'
+import type { StepsWorkload } from '../../../../shared/task/workload.ts'
 
 /**
  * `auth` and the headers for all steps are left out until code has set their values. Once each script that could set one has
@@ -25,7 +26,7 @@ interface Awaited {
 
 /** Returns a function to be called when scripts have ended without an exception. It gives the failure of their step. */
 export function compileAwaitedCode(
-  spec: TaskSpec & { steps: StepSpec[] },
+  spec: StepsWorkload,
   { steps, names }: CompiledSteps,
 ): (user: CodeUser, turn: Turn) => Text | null {
   const provided = providedValues(spec)
@@ -57,7 +58,7 @@ function isRepeated({ steps }: { steps: StepSpec[] }, turn: Turn): boolean {
   return turn !== 'shared' && steps[parseInt(turn)]?.once === undefined
 }
 
-function turnsOf(spec: TaskSpec & { steps: StepSpec[] }, name: string): Turn[] {
+function turnsOf(spec: StepsWorkload, name: string): Turn[] {
   const shared = spec.code?.shared ?? ''
   const maySet = (text: string): boolean => settableBy({ code: { shared, before: text }, onlyReached: true })(name)
   const ofSteps = spec.steps.flatMap(({ once }, i) =>

@@ -11,7 +11,7 @@ import {
   DOT_HTTP_ADAPTER,
   JMETER_ADAPTER,
 } from '../../../../shared/task/code-modules.ts'
-import type { StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
+import type { StepSpec } from '../../../../shared/task/task.ts'
 import { stepTasks } from '../../../../shared/task/steps/steps.ts'
 import { keepsUsers } from '../../../../shared/task/users/user-rows.ts'
 import type { Exchange } from '../../measure/checks.ts'
@@ -41,6 +41,7 @@ import { compileAwaitedCode, type Turn } from './awaited-code.ts'
 import { keptRowsNoter, onceWarner } from './code-notes.ts'
 import { scrubberOf } from '../../request/scrubber.ts'
 import { SharedStore } from '../../shared-values/shared-store.ts'
+import type { Workload } from '../../../../shared/task/workload.ts'
 
 export interface CodeSettings {
   log?: CodeLog | undefined
@@ -54,7 +55,7 @@ export interface CodeSettings {
   isStopped?: (() => boolean) | undefined
 }
 
-type Adapter = (modules: LoadedModules, spec: TaskSpec) => (user: CodeUser) => unknown
+type Adapter = (modules: LoadedModules, spec: Workload) => (user: CodeUser) => unknown
 
 /** A loader for each of `CODE_ADAPTERS`. */
 const ADAPTERS: Readonly<Record<string, () => Promise<Adapter>>> = {
@@ -69,7 +70,7 @@ interface CodedStepsParts extends CodeSettings, LaneOfCode {
 }
 
 /** Loads what the scripts name, also the adapters for other tools. The product calls this only through `loadCodeRuntime`. */
-export async function prepareCode(spec: TaskSpec, settings: CodeSettings): Promise<CreateCode> {
+export async function prepareCode(spec: Workload, settings: CodeSettings): Promise<CreateCode> {
   preloadLibraries(codePlaces(spec).map(({ text }) => text))
   preloadRandomValues(JSON.stringify(spec))
   extendLikePostman()
@@ -435,7 +436,7 @@ function codeUserOf({ codeState }: VirtualUser): CodeUser | null {
   return codeState as CodeUser | null
 }
 
-function stepsOfFlowCode(spec: TaskSpec, code: TaskCode, habits: Habits): CodedStep[] {
+function stepsOfFlowCode(spec: Workload, code: TaskCode, habits: Habits): CodedStep[] {
   return flowCode(spec).map(({ name, place }) => ({
     spec: { name, request: spec.request },
     before: [code.compile(place)],
@@ -461,7 +462,7 @@ function maskedLog({ sink, admits }: CodedStepsParts, log: CodeLog): CodeSurroun
 }
 
 function modulesOf(
-  spec: TaskSpec,
+  spec: Workload,
   { fixed }: TaskVariables,
   log: CodeSurroundings['log'],
   habits: Habits,
@@ -474,7 +475,7 @@ function modulesOf(
   return modules
 }
 
-function routes({ code, transport }: TaskSpec, { steps }: CompiledSteps): (step: number) => RequestRoute {
+function routes({ code, transport }: Workload, { steps }: CompiledSteps): (step: number) => RequestRoute {
   const servers = Object.entries(code?.servers ?? {})
     .map((pair) => pair.map((address) => address.replace(/\/+$/, '')) as Pair)
     .sort(([a], [b]) => b.length - a.length)
@@ -489,7 +490,7 @@ function routes({ code, transport }: TaskSpec, { steps }: CompiledSteps): (step:
   }
 }
 
-function iterationsOfUser({ load: { iterationsPerUser, requests, connections = 1 } }: TaskSpec): number {
+function iterationsOfUser({ load: { iterationsPerUser, requests, connections = 1 } }: Workload): number {
   return iterationsPerUser ?? (requests === undefined ? Infinity : Math.ceil(requests / connections))
 }
 

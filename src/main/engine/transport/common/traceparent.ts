@@ -1,7 +1,7 @@
 import { findHeader } from '../../../../shared/task/request/header-name.ts'
-import type { TaskSpec } from '../../../../shared/task/task.ts'
 import type { CompiledRequest } from './compiled-request.ts'
 import type { ExchangeDetails, SentMessage } from './exchange-details.ts'
+import type { Workload } from '../../../../shared/task/workload.ts'
 
 /** The header `traceparent` of W3C Trace Context: version, trace id, parent id and flags. */
 
@@ -14,7 +14,7 @@ const VALUE = /^(?!ff)[\da-f]{2}-(?!0{32})([\da-f]{32})-(?!0{16})[\da-f]{16}-([\
 const DIGITS = 48
 const BATCH = 256
 
-export function tracerOf({ tracing }: Pick<TaskSpec, 'tracing'>): Tracer | undefined {
+export function tracerOf({ tracing }: Pick<Workload, 'tracing'>): Tracer | undefined {
   return tracing === undefined ? undefined : new Tracer(tracing.sampled ?? 1)
 }
 
