@@ -5,7 +5,7 @@ import type { Run } from '../../src/shared/results/run.ts'
 import { ScenarioResults } from '../../src/shared/results/scenarios/scenario-results.ts'
 import { summarizeScenarios } from '../../src/shared/results/scenarios/scenario-summary.ts'
 import type { Point, RunEvent, Summary } from '../../src/shared/results/summary.ts'
-import { scenarioTasks } from '../../src/shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../src/shared/task/scenarios/scenarios.ts'
 import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
 import type { ScenarioSpec, TaskSpec } from '../../src/shared/task/task.ts'
 import { sample, spec, times, type Counts } from './samples.ts'
@@ -41,7 +41,7 @@ export class ScenarioRun {
     const task: TaskSpec = { ...spec(first.load, thresholds), scenarios }
     this.#cases = cases
     this.run = newRun({ id: 'T1', spec: task }, 'R1', 1_700_000_000_000)
-    this.states = scenarioTasks(task).map(({ name, spec: own }, i) => {
+    this.states = workloadsIn(task).map(({ name, spec: own }, i) => {
       const { load } = taskLoad(own)
       const run = newRun({ id: `T1.${i + 1}`, spec: own }, `R1.${i + 1}`, this.run.startedAt)
       const nodes = [{ id: 'a', name: 'desk', share: 1 }]

@@ -3,6 +3,7 @@ import { ofEach } from '../../shared/records.ts'
 import { maskSpec, unmasked } from '../../shared/task/secrets/mask-spec.ts'
 import { objectOf, type Plain } from '../../shared/task/secrets/masked-values.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
+import { scenarioNamed, scenarioNames } from '../../shared/task/parts.ts'
 
 const MAX_VERSIONS = 100
 
@@ -45,11 +46,12 @@ function withReturned(input: unknown, filled: unknown, stored: Parts = {}, earli
     result['steps'] = namesOf(steps).map((name, i): unknown => (back.includes(name) ? own[i] : steps[i]))
   }
   if (objectOf(scenarios) !== null) {
-    const [now, then] = [stored.scenarios ?? {}, earlier.scenarios ?? {}]
-    const back = returnedNames(Object.keys(scenarios as Plain), Object.keys(now), Object.keys(then))
+    const back = returnedNames(Object.keys(scenarios as Plain), scenarioNames(stored), scenarioNames(earlier))
     const own = (filled as { scenarios: Plain }).scenarios
     result['scenarios'] = ofEach(scenarios as Plain, (one, name) =>
-      back.includes(name) ? own[name] : withReturned(one, own[name], now[name], then[name]),
+      back.includes(name)
+        ? own[name]
+        : withReturned(one, own[name], scenarioNamed(stored, name), scenarioNamed(earlier, name)),
     )
   }
   return result

@@ -1,6 +1,5 @@
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/api.ts'
-import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
 import { withThrownPath } from '../../shared/contract/thrown-paths.ts'
 import { hasStages } from '../../shared/task/steps/steps.ts'
@@ -14,6 +13,9 @@ import type { ApiParts, TaskRunner } from './parts.ts'
 import type { Stops } from './stops.ts'
 import { existing, invalidTask } from './task-commands.ts'
 import { giversOf } from '../../shared/task/steps/with-others.ts'
+import type { Workload } from '../../shared/task/workload.ts'
+import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
+import { scenarioNamed } from '../../shared/task/parts.ts'
 
 type Start = Extract<TaskEvent, { type: 'start' }>
 export type RunnerParts = Pick<
@@ -73,12 +75,12 @@ export function taskRunner(
     },
     async tryOnce(prepared, { scenario, allow }) {
       const { monitors: _, ...spec } = workloadOf(prepared.spec, scenario)
-      const scenarios = scenarioTasks(prepared.spec)
-      const givers = giversOf(scenarios, scenario ?? scenarios[0]?.name)
+      const scenarios = workloadsIn(prepared.spec)
+      const givers = giversOf(scenarios, scenario ?? scenarios[0]!.name)
       if (prepared.hasForeignCode && [...givers, spec].some(needsScriptRights)) throw foreignCodeError()
       for (const one of [...givers, spec]) await admit(one, allow)
       const result = await parts.tryOnce({ ...prepared, spec }, allow, givers)
-      const written = prepared.writtenSteps?.[scenario ?? Object.keys(prepared.spec.scenarios ?? {})[0] ?? '']
+      const written = prepared.writtenSteps?.[scenario ?? scenarios[0]!.name]
       const steps = written && result.steps?.map((step) => withThrownPath(step, spec, written))
       return { ...result, ...(steps && { steps }), preparation: preparationOf(prepared) }
     },
@@ -110,9 +112,7 @@ async function startWithSetup(
  * Returns the named scenario (default: the first) as an ordinary task, or the task itself if it has no scenarios.
  * Throws AppError `bad-input` for an unknown name.
  */
-function workloadOf(task: TaskSpec, scenario: string | undefined): TaskSpec {
-  const scenarios = scenarioTasks(task)
-  const found = scenario === undefined ? scenarios[0] : scenarios.find(({ name }) => name === scenario)
-  if (found === undefined && scenario !== undefined) throw unknownScenario(task, scenario)
-  return found?.spec ?? task
+function workloadOf(task: TaskSpec, scenario: string | undefined): Workload {
+  if (scenario !== undefined && scenarioNamed(task, scenario) === undefined) throw unknownScenario(task, scenario)
+  return workloadsIn(task).find(({ name }) => name === (scenario ?? name))!.spec
 }

@@ -13,6 +13,7 @@ import {
 import { reachedHosts, type ReachedHost } from '../../shared/task/running/route.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { privateHosts } from '../system/private-hosts.ts'
+import { hasScenarios } from '../../shared/task/parts.ts'
 
 /**
  * Protects public hosts from accidental load: the user must confirm each one once; loopback and private networks need
@@ -26,8 +27,8 @@ export function guardTargets(
     const found = await forbidden([...reachedHosts(spec), ...monitoredHosts(spec)], allowedHosts, resolve)
     if (found === null) return
     const { host, path, kind } = found
-    const { load, scenarios } = spec
-    const rate = load.rate === undefined || scenarios !== undefined ? '' : msg('target.atRate', { rate: load.rate })
+    const { load } = spec
+    const rate = load.rate === undefined || hasScenarios(spec) ? '' : msg('target.atRate', { rate: load.rate })
     const message =
       kind === 'link-local'
         ? msg('target.linkLocal', { host })

@@ -35,6 +35,7 @@ import { reuseOf, sharesOfThreads } from './threads/user-threads.ts'
 import { processCpuMeter } from './threads/vitals.ts'
 import type { LaneChoice, LaneName } from './transport/common/lane-choice.ts'
 import { UsedLanes } from './transport/used-lanes.ts'
+import type { Workload } from '../../shared/task/workload.ts'
 
 /** If the start time has already passed, the run begins after this delay, so that every thread gets the command in time. */
 const START_DELAY_MS = 5
@@ -343,7 +344,7 @@ export class ThreadedRun implements EngineRun {
   /** @param place see `ThreadNeed`. */
   #start(own: ThreadPart, threads: number, place: number): Thread {
     const index = this.#threads.length
-    const load = own.isAdded === true ? 1 : initialLoad(own)
+    const load = own.isAdded === true ? 1 : initialLoad({ ...own, spec: own.spec as Workload })
     const need = { runId: this.#plan.runId, load, users: plannedUsersOf(own), group: reuseOf(own.load)?.group, place }
     const { worker, ticker } = this.#supply.provide(own.load.model === 'open', need)
     const ready = Promise.withResolvers<void>()

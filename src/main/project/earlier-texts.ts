@@ -5,6 +5,7 @@ import type { TaskSpec } from '../../shared/task/task.ts'
 import { stampOf } from './folder-files.ts'
 import { openFile, projectFileSource, type OpenedFile, type Reading } from './read-file.ts'
 import type { TaskSecrets } from './task-secrets.ts'
+import { scenarioNames, scenariosOrTask } from '../../shared/task/parts.ts'
 
 /** A task file as it was before an edit. */
 interface Version {
@@ -89,14 +90,15 @@ export class EarlierTexts {
 }
 
 function taskHash(spec: TaskSpec): string {
-  return hashOf([spec, Object.keys(spec.scenarios ?? {})])
+  return hashOf([spec, scenarioNames(spec)])
 }
 
 /** A pasted step may get another name, so it is recognized by its request. */
 function stepsOf(spec: TaskSpec): string[] {
   if (spec.script !== undefined) return []
-  const workloads = spec.scenarios === undefined ? [spec] : Object.values(spec.scenarios)
-  return workloads.flatMap(({ steps, request }) => steps?.map((step) => hashOf(step.request)) ?? hashOf(request))
+  return scenariosOrTask(spec).flatMap(
+    ([, { steps, request }]) => steps?.map((step) => hashOf(step.request)) ?? hashOf(request),
+  )
 }
 
 function hashOf(value: unknown): string {

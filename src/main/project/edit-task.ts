@@ -1,5 +1,5 @@
 import { needsStep } from '../../shared/task/request/run-server.ts'
-import { mapParts, objectFields } from '../../shared/environments/task-urls.ts'
+import { objectFields } from '../../shared/environments/task-urls.ts'
 import { defined, isRecord } from '../../shared/records.ts'
 import { mapScripts } from '../../shared/task/code-parts.ts'
 import { defaultMethod } from '../../shared/task/schema/request-schema.ts'
@@ -11,7 +11,8 @@ import type { TextFormat } from './text/text-writer.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { scenariosIn, withSharedFields } from '../../shared/task/schema/scenario-schema.ts'
 import { defaultStepName } from '../../shared/task/schema/step-schema.ts'
-import { mapLoads, writtenLoad } from '../../shared/task/load/written-load.ts'
+import { writtenLoad } from '../../shared/task/load/written-load.ts'
+import { hasScenarios, mapLoads, mapParts, namedScenarios } from '../../shared/task/parts.ts'
 
 type Fields = Record<string, unknown>
 
@@ -108,8 +109,8 @@ const SHARED = ['request', 'steps', 'stepOrder', 'flow', 'cookies', 'pacing', 'r
 function unshared(task: Fields, before: TaskSpec, after: TaskSpec): Fields {
   const scenarios = scenariosIn(task)
   const shared = SHARED.filter((field) => field in task)
-  const copies = ({ scenarios: all = {} }: TaskSpec): unknown =>
-    Object.fromEntries(Object.entries(all).map(([name, one]) => [name, shared.map((field) => one[field])]))
+  const copies = (spec: TaskSpec): unknown =>
+    Object.fromEntries(namedScenarios(spec).map(([name, one]) => [name, shared.map((field) => one[field])]))
   if (scenarios === null || isSame(copies(before), copies(after))) return task
   const withValues = (fields: Fields, values: Fields): Fields =>
     defined({ ...fields, ...Object.fromEntries(shared.map((field) => [field, values[field]])) })
@@ -124,16 +125,16 @@ function unshared(task: Fields, before: TaskSpec, after: TaskSpec): Fields {
 function withImplied(written: Fields, spec: Partial<Pick<TaskSpec, 'request' | 'steps' | 'scenarios'>>): Fields {
   const { request, steps, scenarios } = written
   const task = { ...written }
-  if (isRecord(request) && spec.request !== undefined && spec.scenarios === undefined)
+  if (isRecord(request) && spec.request !== undefined && !hasScenarios(spec))
     task['request'] = withMethod(request, spec.request)
   if (Array.isArray(steps) && spec.steps !== undefined)
     task['steps'] = spec.steps.map((step, index) => {
       const own = withImplied(steps[index] as Fields, step)
       return 'name' in own || step.name === defaultStepName(index) ? own : { name: step.name, ...own }
     })
-  if (isRecord(scenarios) && spec.scenarios !== undefined)
+  if (isRecord(scenarios) && hasScenarios(spec))
     task['scenarios'] = Object.fromEntries(
-      Object.entries(spec.scenarios).map(([name, one]) => [name, withImplied(scenarios[name] as Fields, one)]),
+      namedScenarios(spec).map(([name, one]) => [name, withImplied(scenarios[name] as Fields, one)]),
     )
   return task
 }

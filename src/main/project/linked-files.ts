@@ -13,9 +13,10 @@ import type { Changes } from './changes.ts'
 import { readInside } from './folder-files.ts'
 import { encodedLike } from './file-encoding.ts'
 import { pathFrom, withRequestFiles, type OpenedFile } from './read-file.ts'
-import { objectsInList, mapRequests, only, requestsOf, without, withoutRepeats } from './task-parts.ts'
+import { objectsInList, only, without, withoutRepeats } from './task-parts.ts'
 import { objectFields } from '../../shared/environments/task-urls.ts'
 import { isRowPath } from '../../shared/task/data/uploads.ts'
+import { mapRequests, requestsOf } from '../../shared/task/parts.ts'
 
 /** A parsed task contains the contents of files. In a task file, their paths stand in their places. */
 

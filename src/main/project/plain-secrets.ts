@@ -1,5 +1,5 @@
 import type { Environment } from '../../shared/environments/environment.ts'
-import { objectFields, mapParts } from '../../shared/environments/task-urls.ts'
+import { objectFields } from '../../shared/environments/task-urls.ts'
 import { mapStrings } from '../../shared/records.ts'
 import { isSecretField } from '../../shared/task/secret-names.ts'
 import { scriptsIn, textOfCode } from '../../shared/task/code-parts.ts'
@@ -7,6 +7,7 @@ import { secretLiterals } from '../../shared/task/secrets/code-secrets.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { only } from './task-parts.ts'
 import { REQUEST_TEXTS } from './task-secrets.ts'
+import { mapParts } from '../../shared/task/parts.ts'
 
 /** Groups: name, start of the value. */
 const PAIRS = [

@@ -1,5 +1,5 @@
 import { dirname, isAbsolute, join, posix } from 'node:path'
-import { objectFields, mapParts } from '../../shared/environments/task-urls.ts'
+import { objectFields } from '../../shared/environments/task-urls.ts'
 import { fileNameOf } from '../../shared/file-name.ts'
 import { defined, ofEach, mapStrings } from '../../shared/records.ts'
 import { mapScripts, textOfCode, withCodeFields } from '../../shared/task/code-parts.ts'
@@ -18,7 +18,8 @@ import { isForeignFolder } from './file-ids.ts'
 import { isFree } from './folder-files.ts'
 import { pathFrom } from './read-file.ts'
 import { withSecretVars } from './secret-vars.ts'
-import { mapRequests, objectsInList, requestsOf, usedEnvNames, without } from './task-parts.ts'
+import { objectsInList, usedEnvNames, without } from './task-parts.ts'
+import { mapParts, mapRequests, requestsOf } from '../../shared/task/parts.ts'
 
 /**
  * Makes a task independent of this machine, before it is moved to a project or handed over. Its files are put into the

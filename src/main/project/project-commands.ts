@@ -26,6 +26,7 @@ import { MAX_BODY_BYTES } from '../../shared/task/schema/body-schema.ts'
 import { unreadScriptTask } from '../../shared/task/schema/unread-script.ts'
 import { describeUpload } from '../data/upload-files.ts'
 import { inside, statOf } from './folder-files.ts'
+import { namedScenarios } from '../../shared/task/parts.ts'
 
 export interface Folders {
   readonly root: string | null
@@ -264,11 +265,11 @@ export class ProjectCommands {
 
 /** The editor reads a script in its own way, so the fields that only result from reading it are not compared. */
 function sendsTheSame(edited: TaskSpec, saved: TaskSpec): boolean {
-  const sent = ({ script, transport, scenarios }: TaskSpec): unknown => [
-    script?.modules,
-    script?.env ?? {},
-    transport,
-    scenarios ?? {},
+  const sent = (task: TaskSpec): unknown => [
+    task.script?.modules,
+    task.script?.env ?? {},
+    task.transport,
+    Object.fromEntries(namedScenarios(task)),
   ]
   return edited.script === undefined ? isSame(edited, saved) : isSame(sent(edited), sent(saved))
 }

@@ -14,13 +14,14 @@ import { type Fields } from '../task-files/sources/task-source.ts'
 import { environmentValue } from '../task-files/sources/windows.ts'
 import { filesNamedBy } from './find-files.ts'
 import { readInside, statOf } from './folder-files.ts'
-import { objectsInList, mapRequests, only, requestsOf, usedEnvNames } from './task-parts.ts'
+import { objectsInList, only, usedEnvNames } from './task-parts.ts'
 import { withStoredKeys, type TaskSecrets } from './task-secrets.ts'
 import { objectFields } from '../../shared/environments/task-urls.ts'
 import { readYaml } from '../../shared/task-text/read-yaml.ts'
 import { UNKNOWN_LOAD } from '../../shared/task/schema/unread-script.ts'
 import { mapScripts, scriptsIn, textOfCode, unreadFileOf } from '../../shared/task/code-parts.ts'
 import { isRowPath } from '../../shared/task/data/uploads.ts'
+import { mapRequests, requestsOf } from '../../shared/task/parts.ts'
 
 /** Reads a task for the list and the editor, only from the files of the folder. Runs use `written-file.ts`. */
 

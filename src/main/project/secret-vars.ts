@@ -1,4 +1,4 @@
-import { mapParts, objectFields } from '../../shared/environments/task-urls.ts'
+import { objectFields } from '../../shared/environments/task-urls.ts'
 import { usedVariables, withValues, withVariables } from '../../shared/environments/variables.ts'
 import { isRecord, ofEach } from '../../shared/records.ts'
 import { variableTextsIn, withInheritedCode } from '../../shared/task/code-parts.ts'
@@ -9,6 +9,7 @@ import type { TaskSpec } from '../../shared/task/task.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'
 import { isPlainSecret } from './plain-secrets.ts'
 import { only, without } from './task-parts.ts'
+import { mapParts } from '../../shared/task/parts.ts'
 
 /**
  * Moves values such as a password from `vars` to where the writer of task files keeps them out of the file: to `env` for

@@ -1,22 +1,7 @@
-import { isRecord } from '../../shared/records.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'
 import { undefinedVariables } from '../../shared/environments/variables.ts'
-import { objectFields, mapParts } from '../../shared/environments/task-urls.ts'
-
-export function mapRequests(task: object, change: (request: Fields, place: string) => Fields): Fields {
-  return mapParts(task, (part, place) =>
-    isRecord(part['request']) ? { ...part, request: change(part['request'], place.join('/')) } : part,
-  )
-}
-
-export function requestsOf(task: object): Fields[] {
-  const requests: Fields[] = []
-  mapRequests(task, (request) => {
-    requests.push(request)
-    return request
-  })
-  return requests
-}
+import { objectFields } from '../../shared/environments/task-urls.ts'
+import { mapParts } from '../../shared/task/parts.ts'
 
 /** Removes what a parsed task repeats of its first step, first scenario or script. */
 export function withoutRepeats(spec: object): Fields {

@@ -10,7 +10,8 @@ import { hostPart } from '../../shared/task/request/url-host.ts'
 import { MASK } from '../../shared/task/masking.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'
 import { objectsInList, without, usedEnvNames } from './task-parts.ts'
-import { objectFields, mapParts } from '../../shared/environments/task-urls.ts'
+import { objectFields } from '../../shared/environments/task-urls.ts'
+import { mapParts } from '../../shared/task/parts.ts'
 
 /** What belongs to a task, but not into its file. */
 export interface TaskSecrets {

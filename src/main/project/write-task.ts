@@ -13,9 +13,10 @@ import { encodedLike } from './file-encoding.ts'
 import { LinkedFiles } from './linked-files.ts'
 import { invalid, openFile, pathFrom, projectFileSource, type OpenedFile, type Reading } from './read-file.ts'
 import { withoutSecretVars, withSecretVars } from './secret-vars.ts'
-import { mapRequests, without } from './task-parts.ts'
+import { without } from './task-parts.ts'
 import { withMasks, withoutMasks, splitSecrets, type TaskSecrets } from './task-secrets.ts'
 import { objectFields } from '../../shared/environments/task-urls.ts'
+import { mapRequests } from '../../shared/task/parts.ts'
 
 /** Turns tasks into the texts of their files. Each text is read again before it is written, to be sure that it is valid. */
 

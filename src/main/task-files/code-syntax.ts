@@ -17,6 +17,7 @@ import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { fixedValueProblems } from '../../shared/task/values/changing-values.ts'
 import { writtenPath, type WrittenPaths } from '../../shared/task/steps/enabled-steps.ts'
+import { scenarioNamed } from '../../shared/task/parts.ts'
 
 /** Finds the faults of code that show without executing it. */
 
@@ -38,7 +39,7 @@ export function requireValidCode(task: TaskSpec, scenario?: string): Problem[] {
   for (const { name, spec } of workloads) {
     const pathOf = (inWorkload: string): string => {
       const [holder = '', field = ''] = inWorkload.split(/[.[]/)
-      const isOwn = name !== '' && (holder !== 'code' || Object.hasOwn(task.scenarios![name]!.code ?? {}, field))
+      const isOwn = name !== '' && (holder !== 'code' || Object.hasOwn(scenarioNamed(task, name)!.code ?? {}, field))
       return writtenPath(isOwn ? `${joinPath('scenarios', name)}.${inWorkload}` : inWorkload, paths)
     }
     for (const found of fixedValueProblems(spec))

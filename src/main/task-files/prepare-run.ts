@@ -1,5 +1,5 @@
 import type { ResolvedEnvironment } from '../../shared/environments/environment.ts'
-import { mapParts, requestUrls, type Fields } from '../../shared/environments/task-urls.ts'
+import { requestUrls, type Fields } from '../../shared/environments/task-urls.ts'
 import { requireSecrets, scriptVariables, undefinedVariables } from '../../shared/environments/variables.ts'
 import { AppError, inputError, changingResult, explanationOf, problem, type Problem } from '../../shared/errors.ts'
 import { english, mapText } from '../../shared/messages/message.ts'
@@ -42,6 +42,7 @@ import { stepNamesOf } from '../../shared/contract/thrown-paths.ts'
 import { variableValue } from '../engine/request/variables.ts'
 import { waitingWarnings } from '../../shared/task/running/waiting-warnings.ts'
 import { mentions } from '../../shared/task/script.ts'
+import { mapParts, mapTaskAndScenarios, scenariosOrTask, taskAndScenarios } from '../../shared/task/parts.ts'
 
 export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'> {
   environment?: ResolvedEnvironment | null
@@ -107,7 +108,7 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
     ...(environment?.name && { environment: environment.name }),
     ...(task.hasForeignCode === true && { hasForeignCode: true }),
     warnings: withoutSecrets([...executed.warnings, ...waitingWarnings(valued)], placed),
-    ...(hasStepCode(spec) && { writtenSteps: ofEach(whole.scenarios ?? { '': whole }, stepNamesOf) }),
+    ...(hasStepCode(spec) && { writtenSteps: ofEach(Object.fromEntries(scenariosOrTask(whole)), stepNamesOf) }),
   } as PreparedTask
 }
 
@@ -190,7 +191,7 @@ function withoutSecrets(warnings: readonly Problem[], spec: TaskSpec): Problem[]
 
 /** Replaces `{{once uuid}}` and literal braces in `vars`, so that all users, scenarios and nodes of a run get the same value. */
 export function withRunValues(spec: TaskSpec): TaskSpec {
-  const parts = [spec, ...Object.values(spec.scenarios ?? {})]
+  const parts = taskAndScenarios(spec)
   if (parts.every(({ vars = {} }) => !Object.values(vars).some(hasVariables))) return spec
   const valueOf = (text: string, name: string): string =>
     text.replace(EXPRESSIONS, (braces, inner: string) => {
@@ -199,7 +200,7 @@ export function withRunValues(spec: TaskSpec): TaskSpec {
     })
   const filled = <Part extends Pick<TaskSpec, 'vars'>>(part: Part): Part =>
     part.vars === undefined ? part : { ...part, vars: ofEach(part.vars, valueOf) }
-  return { ...filled(spec), ...(spec.scenarios && { scenarios: ofEach(spec.scenarios, filled) }) }
+  return mapTaskAndScenarios(spec, filled)
 }
 
 function drawnValue(variable: string, name: string): string {

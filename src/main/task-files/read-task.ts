@@ -27,6 +27,7 @@ import type { RawTask } from './sources/task-source.ts'
 import { systemSecrets } from '../../shared/task/schema/unreplaced-braces.ts'
 import { isSystemVariable } from '../../shared/task/secrets/system-variables.ts'
 import { rowPathsIn } from '../../shared/task/data/uploads.ts'
+import { taskAndScenarios } from '../../shared/task/parts.ts'
 
 export interface Reading {
   /** Entry of the process that executes a script's init code. */
@@ -90,7 +91,7 @@ export async function readTask(task: WrittenTask, reading: Reading): Promise<Rea
 }
 
 function sendsBytes(spec: TaskSpec): boolean {
-  return [spec, ...Object.values(spec.scenarios ?? {})]
+  return taskAndScenarios(spec)
     .flatMap((part) => [part, ...(part.steps ?? [])])
     .some(
       ({ request }) =>

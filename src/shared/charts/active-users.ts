@@ -1,6 +1,7 @@
 import type { ChartPoint } from '../results/summary.ts'
 import { plannedUsers } from '../results/views/planned-users.ts'
 import { plannedUsersAt } from './plan-line.ts'
+import { hasScenarios, scenarioNames } from '../task/parts.ts'
 
 type Corner = [ms: number, users: number]
 type Second = Pick<ChartPoint, 'atMs' | 'inFlight' | 'steps'>
@@ -9,7 +10,7 @@ type Second = Pick<ChartPoint, 'atMs' | 'inFlight' | 'steps'>
 export function activeUsers(points: readonly Second[], ...of: Parameters<typeof plannedUsers>): Corner[] {
   const [spec, scenario, ...progress] = of
   const plan = plannedUsers(...of)
-  const names = spec.scenarios && Object.keys(spec.scenarios)
+  const names = hasScenarios(spec) ? scenarioNames(spec) : undefined
   const finishing = new Map<number, number>()
   ;(names ?? [undefined]).forEach((name, index) => {
     if (name !== (scenario ?? name)) return

@@ -3,10 +3,11 @@ import { msg } from '../messages/en/results.ts'
 import type { Message } from '../messages/message.ts'
 import { measuredMs } from '../results/run-length.ts'
 import type { Summary } from '../results/summary.ts'
-import { hasScenarios, scenarioTasks } from '../task/scenarios/scenarios.ts'
+import { scenarioTasks } from '../task/scenarios/scenarios.ts'
 import { usedLimits } from '../task/steps/rate-limits.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { isSameLoad } from './obstacles.ts'
+import { hasScenarios } from '../task/parts.ts'
 
 /** Finds loads that differ in their course, though their mean rates or their highest numbers of users are the same. */
 

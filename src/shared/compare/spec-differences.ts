@@ -1,8 +1,9 @@
 import { archivedSpec } from '../task/secrets/mask-spec.ts'
 import type { TaskSpec, LoadSpec } from '../task/task.ts'
-import { mapLoads, withWrittenLoads, writtenLoad } from '../task/load/written-load.ts'
+import { withWrittenLoads, writtenLoad } from '../task/load/written-load.ts'
 import { exact } from '../quantity.ts'
 import { rateStages } from '../task/load/load.ts'
+import { mapLoads } from '../task/parts.ts'
 
 /** A field that differs between the tasks of compared runs. */
 export interface SpecDifference {

@@ -13,7 +13,7 @@ import {
   type Moves,
   type Place,
 } from './servers.ts'
-import { mapParts, requestUrls, type Fields } from './task-urls.ts'
+import { requestUrls, type Fields } from './task-urls.ts'
 import { scriptVariables } from './variables.ts'
 import { AppError, inputError, problem } from '../errors.ts'
 import { msg } from '../messages/en/project.ts'
@@ -23,6 +23,7 @@ import { protocolOf } from '../task/protocol.ts'
 import { parseTaskSpec } from '../task/schema/task-schema.ts'
 import { mentions, type ScriptSpec } from '../task/script.ts'
 import type { TaskSpec } from '../task/task.ts'
+import { mapParts } from '../task/parts.ts'
 
 /** Gives a task the servers of its environment. All functions throw AppError `bad-input`. */
 

@@ -4,7 +4,7 @@ import { AppError, changingResult, problem, type Problem } from '../errors.ts'
 import { msg } from '../messages/en/start.ts'
 import { isOwnLoad, tagsWith, variantName, variantOf, type LoadVariant } from '../task/load/load-variant.ts'
 import { durationInMs } from '../task/load/load.ts'
-import { hasScenarios, workloadsIn } from '../task/scenarios/scenarios.ts'
+import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import { scenarioName } from '../task/script.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../task/task.ts'
 import { metricOfThreshold } from '../task/thresholds/metric-table.ts'
@@ -15,6 +15,7 @@ import { hasSeveralStarts, mapLimits, peakOfLimit } from '../task/steps/rate-lim
 import { profileLimit, profileLoads, shortestMs } from '../task/variants/profiles.ts'
 import { scaledLoad } from '../task/variants/scale.ts'
 import { withLoadOptions } from '../task/variants/script-options.ts'
+import { mapScenarios, mapTaskAndScenarios, scenariosOrTask } from '../task/parts.ts'
 
 interface WithWarnings {
   spec: TaskSpec
@@ -72,19 +73,16 @@ function visitMsOf(spec: TaskSpec): number {
 
 function withLoads(task: TaskSpec, loads: readonly LoadSpec[]): TaskSpec {
   const { script } = task
-  const parts = Object.entries<ScenarioSpec>(task.scenarios ?? { [scenarioName(script ?? {})]: task })
-  const changes = parts.map(([name, { load }], i) => ({ name, before: load, after: loads[i]! }))
+  const changes = scenariosOrTask(task).map(([name, { load }], i) => ({
+    name: name || scenarioName(script ?? {}),
+    before: load,
+    after: loads[i]!,
+  }))
   return {
-    ...mapScenarios(task, (scenario, i) => ({ ...scenario, load: loads[i]! })),
+    ...mapScenarios(task, (scenario, _, i) => ({ ...scenario, load: loads[i]! })),
     load: loads[0]!,
     ...(script && { script: withLoadOptions(script, changes) }),
   }
-}
-
-function mapScenarios(task: TaskSpec, change: (scenario: ScenarioSpec, index: number) => ScenarioSpec): TaskSpec {
-  if (!hasScenarios(task)) return task
-  const scenarios = Object.entries(task.scenarios).map(([name, one], i) => [name, change(one, i)] as const)
-  return { ...task, scenarios: Object.fromEntries(scenarios) }
 }
 
 function withFittingThresholds(task: TaskSpec, variant: LoadVariant, notes: Problem[]): TaskSpec {
@@ -93,7 +91,7 @@ function withFittingThresholds(task: TaskSpec, variant: LoadVariant, notes: Prob
     for (const one of part.thresholds ?? []) if (needsOwnLoad(one, variant)) leftOut.add(one)
     return { ...part, ...(part.thresholds && { thresholds: part.thresholds.filter((one) => !leftOut.has(one)) }) }
   }
-  const spec = mapScenarios(fitted(task), fitted)
+  const spec = mapTaskAndScenarios(task, fitted)
   if (leftOut.size > 0)
     notes.push(
       changingResult(problem('thresholds', msg('variant.thresholds', { thresholds: [...leftOut].join(', ') }))),

@@ -9,7 +9,8 @@ import { valuesOf, type ResolvedEnvironment } from './environment.ts'
 import { filledUrl } from '../task/request/filled-url.ts'
 import { quotedServers } from './script-servers.ts'
 import { listedUrl, movedUrl, serverPlace, urlOrigin, type Moves } from './servers.ts'
-import { mapParts, mapUrls, objectFields, type Fields } from './task-urls.ts'
+import { mapUrls, objectFields, type Fields } from './task-urls.ts'
+import { mapParts, mapTaskAndScenarios, taskAndScenarios } from '../task/parts.ts'
 
 /** Gives the code of steps the variables and servers of an environment. Its text is never changed. */
 
@@ -31,13 +32,9 @@ export function withCodeEnvironment(
   const withVars = <Part extends Pick<TaskSpec, 'vars'>>(part: Part): Part =>
     part.vars ? { ...part, vars: replaced(part.vars, (name) => Object.hasOwn(secrets, name)) } : part
   const env = { ...replaced(spec.env ?? {}), ...secrets }
-  const task: TaskSpec = {
-    ...withVars(spec),
-    ...(Object.keys(env).length > 0 && { env }),
-    ...(spec.scenarios && { scenarios: ofEach(spec.scenarios, withVars) }),
-  }
+  const task: TaskSpec = { ...mapTaskAndScenarios(spec, withVars), ...(Object.keys(env).length > 0 && { env }) }
   // `env` is in that scope anyway, unless `code.variables` says otherwise.
-  const declared = JSON.stringify([spec, ...Object.values(spec.scenarios ?? {})].map(({ code }) => code?.variables))
+  const declared = JSON.stringify(taskAndScenarios(spec).map(({ code }) => code?.variables))
   const ofEnv = Object.keys(env).filter(
     (name) => (flagged.includes(name) || Object.hasOwn(values, name)) && declared.includes(name),
   )
@@ -130,7 +127,7 @@ export function withCodeServers(spec: TaskSpec, before: TaskSpec, moves: Moves, 
 
 /** The same for links and for servers from values. @param spec with its former servers. */
 export function withStepServers(spec: TaskSpec, moves: Moves, listed: readonly string[]): Fields {
-  if (![spec, ...Object.values(spec.scenarios ?? {})].some(findsServers)) return { ...spec }
+  if (!taskAndScenarios(spec).some(findsServers)) return { ...spec }
   const origins = knownOrigins(spec, listed)
   return mapParts(spec, (part) => {
     const url = String(objectFields(part['request'])['url'])
@@ -151,7 +148,7 @@ function knownOrigins(spec: TaskSpec, listed: readonly string[]): string[] {
   const urls = listed.map(listedUrl)
   mapUrls({ ...spec }, (url) => String(urls.push(url)))
   urls.push(...serversIn(spec))
-  const workloads = [spec, ...Object.values(spec.scenarios ?? {})]
+  const workloads = taskAndScenarios(spec)
   urls.push(...workloads.flatMap(({ vars = {} }) => Object.values(vars)), ...Object.values(spec.env ?? {}))
   urls.push(...variableTextsIn(spec).map(({ text }) => text))
   const addresses = urls.flatMap((url) => {

@@ -1,9 +1,9 @@
 import { hasStepCode, textOfInitial, type VariableScope } from '../task/code.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import type { ScenarioSpec, StepSpec, TaskSpec } from '../task/task.ts'
-import { ofEach } from '../records.ts'
 import { filledUrl } from '../task/request/filled-url.ts'
 import { urlOrigin } from './servers.ts'
+import { mapScenariosOrTask, scenarioNamed, scenariosOrTask, withFirstRequest } from '../task/parts.ts'
 
 /** How deeply the value of a variable may refer to others. */
 const MAX_NESTING = 10
@@ -22,10 +22,9 @@ export function withCurrentBases(spec: TaskSpec): TaskSpec {
     const steps = part.steps.map((step) => withCurrentBase(step, values))
     return steps.every((step, i) => step === part.steps![i]) ? part : { ...part, steps, request: steps[0]!.request }
   }
-  if (spec.scenarios === undefined) return moved(spec, '')
-  const scenarios = ofEach(spec.scenarios, moved)
-  const isSame = Object.entries(scenarios).every(([name, one]) => one === spec.scenarios![name])
-  return isSame ? spec : { ...spec, scenarios, request: Object.values(scenarios)[0]!.request ?? spec.request }
+  const changed = mapScenariosOrTask(spec, moved)
+  const isSame = scenariosOrTask(changed).every(([name, one]) => one === (scenarioNamed(spec, name) ?? spec))
+  return isSame ? spec : withFirstRequest(changed)
 }
 
 function withCurrentBase(step: StepSpec, values: ReadonlyMap<string, string>): StepSpec {

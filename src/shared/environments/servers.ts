@@ -2,8 +2,9 @@ import { isRecord, mapStrings } from '../records.ts'
 import { EXPRESSIONS } from '../task/masking.ts'
 import { protocolOf, SCHEMES } from '../task/protocol.ts'
 import { isStage } from '../task/steps/steps.ts'
-import { mapBases, mapParts, mapUrls, requestUrls, type Fields } from './task-urls.ts'
+import { mapBases, mapUrls, requestUrls, type Fields } from './task-urls.ts'
 import { runServerOf } from '../task/request/run-server.ts'
+import { mapParts } from '../task/parts.ts'
 
 /** Replaces the servers of a task, for environments and for `--target`. */
 

@@ -1,24 +1,9 @@
-import { isRecord, ofEach } from '../records.ts'
+import { isRecord } from '../records.ts'
+import { mapParts } from '../task/parts.ts'
 
 /** Finds and changes the URLs of a task, which need not be valid yet. */
 
 export type Fields = Record<string, unknown>
-
-/**
- * Applies a change to a task, to each of its scenarios and to each step. Each of these can have a `request`.
- * `place` holds the names of the scenario and the step.
- */
-export function mapParts(task: object, change: (part: Fields, place: string[]) => Fields, at: string[] = []): Fields {
-  const part = change({ ...task }, at)
-  const { steps, scenarios } = part
-  const mapped = (one: unknown, name: unknown): unknown =>
-    isRecord(one) ? mapParts(one, change, [...at, String(name)]) : one
-  return {
-    ...part,
-    ...(Array.isArray(steps) && { steps: steps.map((step, i) => mapped(step, objectFields(step)['name'] ?? i + 1)) }),
-    ...(isRecord(scenarios) && { scenarios: ofEach(scenarios, mapped) }),
-  }
-}
 
 /** Returns the URLs of a task's requests. Steps for which `counts` returns false are left out. */
 export function requestUrls(task: Fields, counts: (step: Fields) => boolean = () => true): string[] {

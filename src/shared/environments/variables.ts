@@ -5,11 +5,12 @@ import { isRecord, mapStrings } from '../records.ts'
 import { EXPRESSIONS } from '../task/masking.ts'
 import { ENVIRONMENT_SOURCE, secretName } from '../task/secret-sources.ts'
 import { valuesOf, type ResolvedEnvironment } from './environment.ts'
-import { objectFields, mapParts, type Fields } from './task-urls.ts'
+import { objectFields, type Fields } from './task-urls.ts'
 import { mapScripts } from '../task/code-parts.ts'
 import type { WithCode } from '../task/code.ts'
 import { mentionsOf } from '../task/code/code-mentions.ts'
 import { mentions, type ScriptSpec } from '../task/script.ts'
+import { mapParts } from '../task/parts.ts'
 
 /** Gives a task the variables of an environment. */
 

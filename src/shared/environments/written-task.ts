@@ -7,6 +7,7 @@ import { valuesOf, type Environment } from './environment.ts'
 import { fillHosts, hasHostVariable, withSharedRequests } from './host-variables.ts'
 import { objectFields, type Fields } from './task-urls.ts'
 import { undefinedVariables, withValues, type VariableKind } from './variables.ts'
+import { hasScenarios, namedScenarios } from '../task/parts.ts'
 
 /** Stands for a secret while a task is checked. It is valid as a host too. */
 const UNKNOWN = 'localhost'
@@ -70,13 +71,16 @@ function withWrittenUrls<T extends Part>(part: T, written: Fields): T {
     result.steps = part.steps.map((step, i) => withWrittenUrls(step, steps[i]!))
     result.request = result.steps[0]!.request
   }
-  if (part.scenarios !== undefined) {
+  if (hasScenarios(part)) {
     const writtenScenarios = Object.values(objectFields(written['scenarios'])).map(objectFields)
-    const scenarios = Object.entries(part.scenarios).map(
+    const scenarios = namedScenarios(part).map(
       ([name, one], i) => [name, withWrittenUrls(one, withSharedRequests(written, writtenScenarios[i]!))] as const,
     )
-    result.scenarios = Object.fromEntries(scenarios)
-    result.request = scenarios[0]![1].request ?? part.request!
+    return {
+      ...result,
+      scenarios: Object.fromEntries(scenarios),
+      request: scenarios[0]![1].request ?? part.request!,
+    } as T
   }
   return result as T
 }

@@ -3,6 +3,7 @@ import { defined } from '../records.ts'
 import type { GapPlace, ImportRecord, LeftOut } from '../task/import-record.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { gapOfReason, hasReason, isReason, kindOfReason, REASON_PREFIX, reasonOf } from './reasons.ts'
+import { scenarioNamed, scenarioNames } from '../task/parts.ts'
 
 /** Keeps what an import has left out as marks in its task, and finds the gaps among them. */
 
@@ -79,16 +80,16 @@ export function withoutGaps<Spec extends { imported?: ImportRecord }>(spec: Spec
  * @param chosen the only scenario that runs.
  */
 export function openGaps(written: Partial<TaskSpec>, enabled: Partial<TaskSpec>, chosen?: string): Skipped[] {
-  const running = Object.keys(enabled.scenarios ?? {}).filter((name) => name === (chosen ?? name))
-  const [all, sent] = [stepsOf(written, Object.keys(written.scenarios ?? {})), stepsOf(enabled, running)]
+  const running = scenarioNames(enabled).filter((name) => name === (chosen ?? name))
+  const [all, sent] = [stepsOf(written, scenarioNames(written)), stepsOf(enabled, running)]
   const isIdle = ({ scenario, steps }: GapPlace): boolean =>
-    (scenario !== undefined && Object.hasOwn(written.scenarios ?? {}, scenario) && !running.includes(scenario)) ||
+    (scenario !== undefined && scenarioNames(written).includes(scenario) && !running.includes(scenario)) ||
     (steps !== undefined && steps.length > 0 && steps.every((name) => all.has(name) && !sent.has(name)))
   return skippedIn(written.imported).filter((one) => one.gap !== undefined && !isIdle(one))
 }
 
 /** An import numbers the steps that share a name, so each also counts under its name without a number. */
 function stepsOf(task: Partial<TaskSpec>, scenarios: readonly string[]): Set<string> {
-  const steps = [task, ...scenarios.map((name) => task.scenarios![name]!)].flatMap((one) => one.steps ?? [])
+  const steps = [task, ...scenarios.map((name) => scenarioNamed(task, name)!)].flatMap((one) => one.steps ?? [])
   return new Set(steps.flatMap(({ name }) => [name, name.replace(/ \d+$/, '')]))
 }

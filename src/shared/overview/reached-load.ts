@@ -3,10 +3,10 @@ import type { Summary } from '../results/summary.ts'
 import { progressOf, reachedLevel, reachedUsers, type Progress } from '../results/views/reached-level.ts'
 import { planBorders } from '../task/load/load.ts'
 import { sumOfProfiles } from '../task/load/whole-load.ts'
-import { hasScenarios, scenarioTasks } from '../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { loadAfterEvents } from '../task/workload/changed-load.ts'
 import { loadInResults, type ReachedLoad } from './load.ts'
+import { workloadsIn } from '../task/scenarios/scenarios.ts'
 
 /** Reads the load from the task. A separate module, so that the script of a report need not bundle the code of tasks. */
 
@@ -24,7 +24,7 @@ export function loadOfSummary(summary: Summary, spec: TaskSpec | null): ReachedL
 }
 
 function plannedRate(spec: TaskSpec, { events, elapsedMs }: Progress): [number, number][] {
-  const profiles = (hasScenarios(spec) ? scenarioTasks(spec) : [{ name: '', spec }]).flatMap((part) => {
+  const profiles = workloadsIn(spec).flatMap((part) => {
     const own = events.filter(({ detail }) => (detail['scenario'] ?? part.name) === part.name)
     const load = loadAfterEvents(part.spec, own, elapsedMs)
     return load.model === 'open' ? [load.profile] : []

@@ -4,6 +4,7 @@ import { defined } from '../records.ts'
 import { defaultTaskSpec } from '../task/schema/task-schema.ts'
 import type { RequestSpec, ScenarioSpec, TaskSpec, TransportSpec } from '../task/task.ts'
 import { withWrittenLoads } from '../task/load/written-load.ts'
+import { hasScenarios, namedScenarios, outsideOfScenarios } from '../task/parts.ts'
 
 type Fields = Record<string, unknown>
 
@@ -16,15 +17,16 @@ export function taskYaml(spec: TaskSpec): string {
 }
 
 /** The fields that a task file needs: no default values, and no environment variables that have no value yet. */
-export function writtenTask({ schema, name, scenarios, ...task }: TaskSpec): Fields {
+export function writtenTask(spec: TaskSpec): Fields {
+  const { schema, name, ...task } = outsideOfScenarios(spec)
   const isWritten = ([key, value]: [string, string]): boolean => value !== '' || isOptional(key, task.imported)
   const env = Object.fromEntries(Object.entries(task.env ?? {}).filter(isWritten))
   // Empty objects are left out, but an empty `tracing` switches it on.
   const fields = { ...task, env, ...(task.tracing && Object.keys(task.tracing).length === 0 && { tracing: true }) }
   const { load, request, ...rest } = writtenWorkload(fields, defaultTaskSpec(task.request.url).transport)
-  if (scenarios === undefined)
+  if (!hasScenarios(spec))
     return defined({ schema, name, load, request: task.script === undefined ? request : undefined, ...rest })
-  const parts = Object.entries(scenarios).map(([key, one]) => [key, writtenWorkload(one, task.transport)] as const)
+  const parts = namedScenarios(spec).map(([key, one]) => [key, writtenWorkload(one, task.transport)] as const)
   return { schema, name, scenarios: Object.fromEntries(parts), ...rest }
 }
 

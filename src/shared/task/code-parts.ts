@@ -1,21 +1,13 @@
 import { joinPath } from '../plain-input.ts'
 import { isRecord, ofEach } from '../records.ts'
+import { hasScenarios, mapScenarios, mapWrittenParts, type PartPlace } from './parts.ts'
 import { hasStepCode, mapFlowCode, type CodeSpec, type WithCode } from './code.ts'
 
 /** Finds and replaces the scripts and the variables of code in a task, which need not be valid yet. */
 
-type Fields = Record<string, unknown>
-
-export interface ScriptPlace {
-  /** As in problems: `scenarios.buy.steps[2].before`. */
-  path: string
-  /** Like `path`, but a scenario has its index, as in `large-texts.ts`. */
-  indexed: string
-}
-
 /** Applies a change to every script of a task and its scenarios. Each is a text or a file, if it is valid. */
-export function mapScripts<T extends object>(task: T, change: (code: unknown, place: ScriptPlace) => unknown): T {
-  return mapWorkloads(task, (workload, scenario) => {
+export function mapScripts<T extends object>(task: T, change: (code: unknown, place: PartPlace) => unknown): T {
+  return mapWrittenParts(task, (part, scenario) => {
     const changed = (code: unknown, path: string): unknown =>
       change(code, { path: scenario.path + path, indexed: scenario.indexed + path })
     const sides = (holder: unknown, path: string, names = ['before', 'after']): unknown =>
@@ -34,9 +26,9 @@ export function mapScripts<T extends object>(task: T, change: (code: unknown, pl
         : {}
       return sides({ ...code, ...groups, ...modules }, 'code', ['shared', 'before', 'after'])
     }
-    const { code, steps, flow } = workload
+    const { code, steps, flow } = part
     return {
-      ...workload,
+      ...part,
       ...(code !== undefined && { code: ofTask(code) }),
       ...(Array.isArray(steps) && { steps: steps.map((step, i) => sides(step, `steps[${i}]`)) }),
       ...(flow !== undefined && { flow: mapFlowCode(flow, (action, path) => sides(action, path, ['code'])) }),
@@ -44,8 +36,8 @@ export function mapScripts<T extends object>(task: T, change: (code: unknown, pl
   })
 }
 
-export function scriptsIn(task: object): (ScriptPlace & { code: unknown })[] {
-  const found: (ScriptPlace & { code: unknown })[] = []
+export function scriptsIn(task: object): (PartPlace & { code: unknown })[] {
+  const found: (PartPlace & { code: unknown })[] = []
   mapScripts(task, (code, place) => found.push({ ...place, code }))
   return found
 }
@@ -77,9 +69,9 @@ export interface VariablePlace {
 
 /** Applies a change to the value of every entry in `code.variables`. Its type stays. */
 export function mapCodeVariables<T extends object>(task: T, change: (value: unknown, at: VariablePlace) => unknown): T {
-  return mapWorkloads(task, (workload, scenario) => {
-    const { code } = workload
-    if (!isRecord(code) || !isRecord(code['variables'])) return workload
+  return mapWrittenParts(task, (part, scenario) => {
+    const { code } = part
+    if (!isRecord(code) || !isRecord(code['variables'])) return part
     const ofScope = (values: unknown, scope: string): unknown =>
       isRecord(values)
         ? ofEach(values, (one, name) => {
@@ -87,7 +79,7 @@ export function mapCodeVariables<T extends object>(task: T, change: (value: unkn
             return isRecord(one) ? { ...one, value: change(one['value'], at) } : change(one, at)
           })
         : values
-    return { ...workload, code: { ...code, variables: ofEach(code['variables'], ofScope) } }
+    return { ...part, code: { ...code, variables: ofEach(code['variables'], ofScope) } }
   })
 }
 
@@ -110,17 +102,5 @@ export function withCodeFields<T extends WithCode>(task: T, fieldsOf: (code: Cod
     const fields = hasStepCode(whole) ? fieldsOf(whole.code ?? {}) : {}
     return Object.keys(fields).length === 0 ? part : { ...part, code: { ...part.code, ...fields } }
   }
-  return task.scenarios === undefined ? changed(task) : { ...task, scenarios: ofEach(task.scenarios, changed) }
-}
-
-/** @param change gets the start of the paths in a scenario. */
-function mapWorkloads<T extends object>(task: T, change: (workload: Fields, scenario: ScriptPlace) => Fields): T {
-  const changed = change(task as Fields, { path: '', indexed: '' })
-  const { scenarios } = changed
-  if (!isRecord(scenarios)) return changed as T
-  const entries = Object.entries(scenarios).map(([name, one], i): [string, unknown] => [
-    name,
-    isRecord(one) ? change(one, { path: `${joinPath('scenarios', name)}.`, indexed: `scenarios.${i}.` }) : one,
-  ])
-  return { ...changed, scenarios: Object.fromEntries(entries) } as T
+  return hasScenarios(task) ? mapScenarios<T, WithCode>(task, changed) : changed(task)
 }

@@ -1,5 +1,6 @@
 import { joinPath } from '../plain-input.ts'
 import { isRecord, ofEach } from '../records.ts'
+import { namedScenarios, taskAndScenarios } from './parts.ts'
 
 /** JavaScript in a task with steps. Its API is Postman's `pm`. It is only ever executed in a restricted process. */
 
@@ -105,7 +106,7 @@ export function hasStepCode(spec: WithCode): boolean {
     code !== undefined ||
     steps.some(({ before, after, postman }) => postman !== undefined || isExecuted(before) || isExecuted(after)) ||
     hasFlowCode(flow)
-  return has(spec) || Object.values(spec.scenarios ?? {}).some(has)
+  return taskAndScenarios(spec).some(has)
 }
 
 /** Nothing but `//` lines needs no rights. An import leaves a script like that if it cannot translate it. */
@@ -148,13 +149,13 @@ export function hasCode(spec: WithCode & { script?: object | undefined }): boole
 
 /** Whether it executes JavaScript of its author, and so needs `--allow-scripts`. Steps from Postman may have none. */
 export function needsScriptRights(spec: WithCode & { script?: object | undefined }): boolean {
-  const { script, code = {}, steps = [], flow, scenarios = {} } = spec
+  const { script, code = {}, steps = [], flow } = spec
   return (
     script !== undefined ||
     Object.keys(code).some((key) => key !== 'variables' && key !== 'servers') ||
     steps.some(({ before, after }) => isExecuted(before) || isExecuted(after)) ||
     hasFlowCode(flow) ||
-    Object.values(scenarios).some(needsScriptRights)
+    namedScenarios(spec).some(([, scenario]) => needsScriptRights(scenario))
   )
 }
 

@@ -1,5 +1,6 @@
 import type { ScriptSpec } from './script.ts'
 import type { DataSpec, StepSpec, TaskSpec, UploadSpec } from './task.ts'
+import { hasScenarios } from './parts.ts'
 
 /**
  * One scenario with all that it inherits, or a task without scenarios: one load, and what its iterations execute.
@@ -50,11 +51,6 @@ export interface NamedWorkload {
 
 /** For a task that cannot have scenarios, such as that of a run which nodes execute. Throws if it has. */
 export function onlyWorkload(task: TaskSpec): Workload {
-  if (task.scenarios !== undefined) throw new TypeError('A task with scenarios is not one workload')
+  if (hasScenarios(task)) throw new TypeError('A task with scenarios is not one workload')
   return task as Workload
-}
-
-/** What `setup()`, `teardown()` and the other calls of a script get, which belong to none of its scenarios. */
-export function outsideOfScenarios({ scenarios: _, ...task }: TaskSpec & { script: ScriptSpec }): ScriptWorkload {
-  return task as ScriptWorkload
 }

@@ -1,6 +1,7 @@
 import { withCodeFields } from '../task/code-parts.ts'
 import { adaptersOf } from '../task/code/code-mentions.ts'
 import type { TaskSpec } from '../task/task.ts'
+import { taskAndScenarios } from '../task/parts.ts'
 
 type Part = Pick<Partial<TaskSpec>, 'steps' | 'flow' | 'data'>
 
@@ -9,7 +10,7 @@ type Part = Pick<Partial<TaskSpec>, 'steps' | 'flow' | 'data'>
  * as `{{json NAME}}`. Code that parses them itself goes on working with `code.asText`.
  */
 export function withTextsForCode(spec: TaskSpec): TaskSpec {
-  const parts: Part[] = [spec, ...Object.values(spec.scenarios ?? {})]
+  const parts: Part[] = taskAndScenarios(spec)
   const texts = JSON.stringify(parts.map(({ steps, flow }) => [steps, flow]))
   const typed = new Set(texts.match(/(?<=\{\{\s*json\s+step\.)[\w-]+(?=\s*\}\})/g))
   const all = parts.flatMap(({ steps = [] }) => steps.flatMap(({ extract = {} }) => Object.entries(extract)))

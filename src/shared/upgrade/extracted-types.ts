@@ -2,6 +2,7 @@ import { ofEach } from '../records.ts'
 import { formatExtraction, parseExtraction } from '../task/expressions/extraction.ts'
 import { lacksRequestParts } from '../task/stored/large-texts.ts'
 import type { TaskSpec } from '../task/task.ts'
+import { mapTaskAndScenarios, taskAndScenarios } from '../task/parts.ts'
 
 type Part = Pick<Partial<TaskSpec>, 'steps' | 'flow' | 'headers'>
 
@@ -9,7 +10,7 @@ type Part = Pick<Partial<TaskSpec>, 'steps' | 'flow' | 'headers'>
 export function withFormerExtractedTypes(spec: TaskSpec): TaskSpec {
   // A body that is stored apart cannot be searched.
   const lacksBody = lacksRequestParts(spec)
-  const parts: Part[] = [spec, ...Object.values(spec.scenarios ?? {})]
+  const parts: Part[] = taskAndScenarios(spec)
   const texts = JSON.stringify(parts.map(({ steps, flow, headers }) => [steps, flow, headers]))
   if (!lacksBody && !/\{\{\s*json\s+step\./.test(texts)) return spec
   // A flow passes a value on under another name.
@@ -26,5 +27,5 @@ export function withFormerExtractedTypes(spec: TaskSpec): TaskSpec {
       steps: part.steps.map((step) => (step.extract ? { ...step, extract: ofEach(step.extract, typed) } : step)),
     }),
   })
-  return { ...changed(spec), ...(spec.scenarios && { scenarios: ofEach(spec.scenarios, changed) }) }
+  return mapTaskAndScenarios(spec, changed)
 }

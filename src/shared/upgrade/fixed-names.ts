@@ -5,6 +5,7 @@ import { hasUrlAsName, withoutVariables } from '../task/schema/unreplaced-braces
 import { transactionsIn } from '../task/steps/flow.ts'
 import type { ScenarioSpec, TaskSpec } from '../task/task.ts'
 import { knownNames } from '../task/values/template-problems.ts'
+import { mapTaskAndScenarios, taskAndScenarios } from '../task/parts.ts'
 
 type Part = Pick<Partial<ScenarioSpec>, 'steps' | 'flow' | 'thresholds' | 'tags'>
 
@@ -16,7 +17,7 @@ const NAMING = new Set(['flow', 'do', 'else', 'parallel', 'transaction'])
  * they lose a pair of braces: `Order {{seq}}` becomes `Order {seq}`.
  */
 export function withFixedNames(spec: TaskSpec): TaskSpec {
-  const parts: Part[] = [spec, ...Object.values(spec.scenarios ?? {})]
+  const parts: Part[] = taskAndScenarios(spec)
   // The names of an import are those of its file.
   const isOwn = spec.imported === undefined
   const labels = parts.flatMap(({ steps = [], flow = [] }) => [
@@ -55,8 +56,7 @@ export function withFixedNames(spec: TaskSpec): TaskSpec {
     }),
   })
   return {
-    ...changed(spec),
+    ...mapTaskAndScenarios(spec, changed),
     ...(isOwn && hasVariables(spec.name) && !hasUrlAsName(spec) && { name: fixed(spec.name) }),
-    ...(spec.scenarios && { scenarios: ofEach(spec.scenarios, changed) }),
   }
 }

@@ -4,6 +4,7 @@ import { literally, ONCE, parseTemplate } from '../task/expressions/template-tex
 import { EXPRESSIONS } from '../task/masking.ts'
 import type { RequestSpec, TaskSpec } from '../task/task.ts'
 import { keepsBracesInVars } from '../task/schema/unreplaced-braces.ts'
+import { mapTaskAndScenarios } from '../task/parts.ts'
 
 const EXPRESSION_FIELDS = new Set(['checks', 'extract', 'expect', 'if', 'until', 'while'])
 const HOLDERS = new Set(['steps', 'request', 'flow', 'do', 'else', 'choose'])
@@ -36,7 +37,7 @@ export function withLiteralBraces(spec: TaskSpec): TaskSpec {
     ...(visit(part, false) as Part),
     ...(part.vars && !keepsBracesInVars(spec) && { vars: visit(part.vars, true) }),
   })
-  return { ...changed(spec), ...(spec.scenarios && { scenarios: ofEach(spec.scenarios, changed) }) }
+  return mapTaskAndScenarios(spec, changed)
 }
 
 function withLiteralNames({ form, multipart, ...request }: RequestSpec): RequestSpec {

@@ -3,13 +3,14 @@ import type { Run } from '../results/run.ts'
 import type { ScenarioSummary, StepResult, Summary, SummaryWithoutPoints } from '../results/summary.ts'
 import { reachedUsers } from '../results/views/reached-level.ts'
 import { levelsOf } from '../task/load/load.ts'
-import { hasScenarios, scenarioTasks } from '../task/scenarios/scenarios.ts'
 import { enclosingTransactions } from '../task/steps/flow.ts'
 import { rateUnit } from '../task/steps/steps.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { taskLoad } from '../task/workload/task-load.ts'
 import { upgradeEnding } from './ending.ts'
 import { storedTask, upgradeTask, type StoredTask } from './task.ts'
+import { workloadsIn } from '../task/scenarios/scenarios.ts'
+import { hasScenarios } from '../task/parts.ts'
 
 /**
  * Converts stored runs and their results of any release to today's format. A format shows by the fields that it lacks.
@@ -63,7 +64,7 @@ function upgradeHeadline(headline: NonNullable<StoredRun['headline']>, spec: Tas
 export function upgradeSummary<T extends SummaryWithoutPoints>(summary: StoredResults<T>, spec: TaskSpec | null): T {
   const { scenarios } = summary as SummaryWithoutPoints
   if (scenarios === undefined) return withIterationTimes(upgradeResults(summary, spec))
-  const tasks = spec !== null && hasScenarios(spec) ? scenarioTasks(spec) : []
+  const tasks = spec === null ? [] : workloadsIn(spec)
   return {
     ...upgradeResults(summary, null),
     scenarios: scenarios.map((one) => upgradeResults(one, tasks.find(({ name }) => name === one.name)?.spec ?? null)),

@@ -6,6 +6,7 @@ import { isJsonText } from '../task/expressions/value-types.ts'
 import { blocksIn } from '../task/steps/flow.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { withTextsNamed } from './code-texts.ts'
+import { mapTaskAndScenarios, taskAndScenarios } from '../task/parts.ts'
 
 type Part = Pick<Partial<TaskSpec>, 'vars' | 'env' | 'draw' | 'flow' | 'steps' | 'code'>
 
@@ -44,7 +45,7 @@ export function withFormerWrittenTypes(spec: TaskSpec): TaskSpec {
       key === 'request' || key === 'steps' || key === 'flow' ? visit(value, key) : value,
     ) as T
   }
-  const sent = { ...changed(spec), ...(spec.scenarios && { scenarios: ofEach(spec.scenarios, changed) }) }
+  const sent = mapTaskAndScenarios(spec, changed)
   const data =
     spec.data && ofEach(spec.data, (file, name) => (cast.has(name) && file.csv ? { ...file, cast: true } : file))
   return withTexts({ ...sent, ...(data && { data }) })
@@ -57,9 +58,10 @@ function sourcesOf(task: Part, own: Part): Map<string, string[]> {
     for (const [group, values] of Object.entries({ vars, env, draw: drawTemplates(draw) }))
       for (const [name, text] of Object.entries(values))
         sources.set(`${group}.${name}`, [group === 'vars' ? text.replace(/\{\{\s*once\s/g, '{{') : text])
-  const { scenarios = {} } = task as Partial<TaskSpec>
   const blocks = blocksIn(own.flow)
-  const puts = [task, ...Object.values(scenarios)].flatMap(({ flow }) => blocksIn(flow)).filter((one) => 'put' in one)
+  const puts = taskAndScenarios(task as Partial<TaskSpec>)
+    .flatMap(({ flow }) => blocksIn(flow))
+    .filter((one) => 'put' in one)
   const add = (name: string, text: string): void =>
     void sources.set(`step.${name}`, [...(sources.get(`step.${name}`) ?? []), text])
   const code = blocks.length === 0 ? '' : JSON.stringify([own.steps, own.flow, own.code, task.code])
@@ -106,7 +108,7 @@ function samplesOf(name: string, sources: Map<string, string[]>, cast: Set<strin
 }
 
 function withTexts(spec: TaskSpec): TaskSpec {
-  const parts: Part[] = [spec, ...Object.values(spec.scenarios ?? {})]
+  const parts: Part[] = taskAndScenarios(spec)
   const isOwn = (value: string): boolean => !variablesOf(value).some(({ kind }) => kind === 'step')
   const names = [
     ...parts.flatMap(({ draw = {} }) => Object.keys(draw).map((name) => `${DRAWN}.${name}`)),

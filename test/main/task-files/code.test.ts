@@ -6,7 +6,7 @@ import { readTarget } from '../../../src/main/task-files/sources/task-source.ts'
 import type { ResolvedEnvironment } from '../../../src/shared/environments/environment.ts'
 import type { AppError } from '../../../src/shared/errors.ts'
 import { serversText } from '../../../src/shared/task/running/servers-text.ts'
-import { scenarioTasks } from '../../../src/shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../../src/shared/task/scenarios/scenarios.ts'
 import { entries } from '../../support/entries.ts'
 import { temporaryFolder } from '../../support/folder.ts'
 import { executed, prepared } from '../../support/prepared.ts'
@@ -51,7 +51,7 @@ describe('a file with code', () => {
     const { spec, saved, warnings } = await fromFiles(written, { 'lib/sign.js': text })
     const read = { ...file, text }
     expect(warnings).toEqual([])
-    expect(scenarioTasks(spec).map(({ spec: { code, steps } }) => [code, steps![0]!.before])).toEqual([
+    expect(workloadsIn(spec).map(({ spec: { code, steps } }) => [code, steps![0]!.before])).toEqual([
       [{ shared: read }, read],
       [{ shared: read, after: read, groups: { G: { before: read } } }, read],
     ])
@@ -195,7 +195,7 @@ describe('the servers of code', () => {
       servers: { 'login.test': 'http://127.0.0.1:82' },
     }
     const { spec, servers, codeServers, warnings } = await prepared({ scenarios }, staging)
-    const [buy, books, plain] = scenarioTasks(spec).map((one) => one.spec)
+    const [buy, books, plain] = workloadsIn(spec).map((one) => one.spec)
     const moved = { 'https://shop.test': 'http://127.0.0.1:81/v2', 'https://login.test': 'http://127.0.0.1:82' }
     expect([buy!.code, books!.code]).toMatchObject([{ servers: moved }, { servers: moved, variables }])
     expect(plain!.code).toBeUndefined()

@@ -8,6 +8,7 @@ import { builtInValues } from '../../engine/measure/log/k6-measurements.ts'
 import { batchFor, fileOfBatch } from '../../engine/measure/log/log-batch.ts'
 import { RequestLog, type LogSettings, type LogTarget } from '../../engine/measure/log/request-log.ts'
 import type { Engine, EnginePlan, EngineRun } from '../../engine/plan.ts'
+import { scenarioNames } from '../../../shared/task/parts.ts'
 
 /**
  * Returns a function that makes an engine log its runs, in addition to any log that their plans have.
@@ -58,7 +59,7 @@ async function runOf(
   const whole = wholeOf(runId)
   if (whole === null) return { run: runId, scenario: spec.script?.scenario ?? null }
   const run = await tasks.run(whole.id).catch(() => null)
-  return { run: whole.id, scenario: Object.keys(run?.spec.scenarios ?? {})[whole.index] ?? spec.name }
+  return { run: whole.id, scenario: scenarioNames(run?.spec ?? {})[whole.index] ?? spec.name }
 }
 
 interface Users {

@@ -5,7 +5,6 @@ import { msg } from '../../../shared/messages/en/script.ts'
 import { mentions, type ScriptSpec } from '../../../shared/task/script.ts'
 import { hasScript } from '../../../shared/task/steps/steps.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { outsideOfScenarios } from '../../../shared/task/workload.ts'
 import type { Scrub } from '../../engine/request/scrubber.ts'
 import type { CalledScript, StageResults } from '../../engine/script/call-script.ts'
 import { withPlannedUsers } from './planned-users.ts'
@@ -15,6 +14,8 @@ import type { NodeLog } from '../request-log/node-log.ts'
 import { thresholdsOfScript } from '../../../shared/task/thresholds/written-thresholds.ts'
 import { KeptProcess } from '../../task-files/scripts/kept-process.ts'
 import type { ScriptProcessOptions } from '../../task-files/scripts/script-process.ts'
+import type { ScriptWorkload } from '../../../shared/task/workload.ts'
+import { outsideOfScenarios } from '../../../shared/task/parts.ts'
 
 /** Time limits for `setup()`, `teardown()` and `handleSummary()`, the same as in k6. */
 const STAGE_LIMIT_MS = 60_000
@@ -138,7 +139,7 @@ export class ScriptStages {
     const { inScriptProcess } = await import('../../task-files/scripts/script-process.ts')
     const command = {
       type: 'generate',
-      spec: outsideOfScenarios(spec),
+      spec: workloadOfCalls(spec),
       isFollowed: this.#callsAny(STAGES, script),
     } as const
     const { sharedArrays } = await inScriptProcess(this.#parts.entry, command, 'generated', {
@@ -220,7 +221,7 @@ export class ScriptStages {
       entry,
       {
         type: 'call',
-        spec: outsideOfScenarios(spec),
+        spec: workloadOfCalls(spec),
         name,
         argument,
         allowedHosts: await allowedHosts(),
@@ -264,6 +265,11 @@ function mayCall(name: Stage, script: ScriptSpec): boolean {
 
 function isSwitchedOff(name: Stage, { options }: ScriptSpec): boolean {
   return options?.[SWITCHED_OFF_BY[name]] === true
+}
+
+/** `setup()` and the other calls of a script belong to none of its scenarios. */
+function workloadOfCalls(task: ScriptTask): ScriptWorkload {
+  return outsideOfScenarios(task) as ScriptWorkload
 }
 
 function dataOf({ script: { setupData } }: ScriptTask): unknown {

@@ -26,6 +26,7 @@ import type { Inspection } from '../../engine/once-process.ts'
 import { RunValues } from '../../engine/shared-values/run-values.ts'
 import type { Workload, StepsWorkload } from '../../../shared/task/workload.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
+import { mapScenariosOrTask } from '../../../shared/task/parts.ts'
 
 /** A setup or teardown that was executed. */
 export interface ExecutedStage {
@@ -266,13 +267,12 @@ export class StepStages {
 }
 
 function withValuesOf(parts: readonly Part[], task: TaskSpec): TaskSpec {
-  const ready = { ...task }
-  for (const { spec, scenario: name, shared } of parts) {
-    const steps = hasStepCode(spec) ? withSharedValues(spec.steps, shared.entries) : spec.steps
-    if (name === undefined) ready.steps = steps
-    else ready.scenarios = { ...ready.scenarios, [name]: { ...task.scenarios![name]!, steps } }
-  }
-  return ready
+  return mapScenariosOrTask(task, (written, name) => {
+    const part = parts.find(({ scenario = '' }) => scenario === name)
+    if (part === undefined) return written
+    const { spec, shared } = part
+    return { ...written, steps: hasStepCode(spec) ? withSharedValues(spec.steps, shared.entries) : spec.steps }
+  })
 }
 
 /** The values of a setup were not known yet when its code logged them, so they are masked only now. */

@@ -9,6 +9,7 @@ import { Journal, type Replica } from './journal.ts'
 import { script } from './script.ts'
 import { stateShape } from './shapes.ts'
 import { replyList, replyText, type RedisSpace } from './space.ts'
+import { scenarioNames } from '../../../shared/task/parts.ts'
 
 /** Reads what the master has saved of a run and of its scenarios. It keeps that, and fetches only the changes. */
 export class RedisSavedRun implements SavedRunReader {
@@ -23,7 +24,7 @@ export class RedisSavedRun implements SavedRunReader {
     this.#space = space
     this.#vault = vault
     this.#runId = id
-    this.#scenarios = Object.keys(spec.scenarios ?? {}).map((name, index) => ({ name, id: partId(id, index) }))
+    this.#scenarios = scenarioNames(spec).map((name, index) => ({ name, id: partId(id, index) }))
   }
 
   async update(): Promise<void> {

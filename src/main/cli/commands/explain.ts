@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { MASK, maskProxy, maskSpec } from '../../../shared/task/secrets/mask-spec.ts'
-import { hasScenarios, withoutRepeatedScenario } from '../../../shared/task/scenarios/scenarios.ts'
+import { withoutRepeatedScenario } from '../../../shared/task/scenarios/scenarios.ts'
 import type { ScenarioSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { clusterSources } from '../../config/cluster.ts'
 import { CLUSTER_KEYS } from '../../config/sources.ts'
@@ -17,6 +17,7 @@ import { loadAmount } from '../../../shared/task/scenarios/load-amount.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import { terminalLanguage } from '../../config/language.ts'
 import { ofEach } from '../../../shared/records.ts'
+import { hasScenarios, namedScenarios } from '../../../shared/task/parts.ts'
 
 const SOURCES: Record<string, string> = { cli: 'flag', env: 'environment', default: 'default' }
 
@@ -71,7 +72,7 @@ function withoutSecrets(flag: string, value: unknown): unknown {
 /** Prepares a task for printing: removes binary data, and the copy of the first step or scenario at its top level. */
 function readable(spec: TaskSpec): object {
   if (!hasScenarios(spec)) return withReadableRequest(spec)
-  const scenarios = Object.entries(spec.scenarios).map(([name, scenario]) => [name, withReadableRequest(scenario)])
+  const scenarios = namedScenarios(spec).map(([name, scenario]) => [name, withReadableRequest(scenario)])
   return { ...withoutRepeatedScenario(spec), scenarios: Object.fromEntries(scenarios) as object }
 }
 

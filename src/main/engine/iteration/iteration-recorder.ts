@@ -6,7 +6,7 @@ import { addToLimit } from '../../../shared/results/limit-counts.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
 import type { MetricKind } from '../../../shared/results/counting/metric-totals.ts'
-import type { FlowBlock, TaskSpec, StepSpec, Transaction } from '../../../shared/task/task.ts'
+import type { FlowBlock, Transaction } from '../../../shared/task/task.ts'
 import { Checks } from '../measure/checks.ts'
 import type { Exchange, CheckFailure } from '../measure/checks.ts'
 import { Recorder, micros, recordTimes } from '../measure/recorder.ts'
@@ -37,6 +37,7 @@ import { awaitsRetry, withRetries } from './retries.ts'
 import { keepSentTokens } from './user-tokens.ts'
 import { WAITING } from './flow-instructions.ts'
 import type { FlowWaitParts, FlowWaits } from './flow-waits.ts'
+import type { StepsWorkload } from '../../../shared/task/workload.ts'
 
 export interface RecordedLaneParts {
   load: LoadPlan
@@ -56,7 +57,7 @@ export interface RecordedLaneParts {
 
 /** Creates a thread's lane for a task with steps, and its recorder. Throws AppError `bad-input`. */
 export async function createRecordedLane(
-  spec: TaskSpec & { steps: StepSpec[] },
+  spec: StepsWorkload,
   { load, userPlan, seed, stepLanes, options, data, tokens, log, code, queues }: RecordedLaneParts,
 ): Promise<{ lane: IterationLane; recorder: Recorder; users: LaneUsers; waits: RunWaits | undefined }> {
   const prepared = prepareSteps(spec, { seed, data, token: () => tokens()[0]! })

@@ -15,6 +15,7 @@ import { groupElement, executionLoad } from './load.ts'
 import { planGroups } from './plan-file.ts'
 import { ScenarioReader } from './scenario.ts'
 import { flagOf, fullForm, settingList } from './values.ts'
+import { hasScenarios, namedScenarios } from '../../../shared/task/parts.ts'
 
 /**
  * Converts a Taurus configuration. Like Taurus itself, this import first builds a JMeter plan. The plan then becomes a
@@ -146,11 +147,11 @@ function withCriteria(
   notes: ImportNotes,
 ): TaskSpec {
   const namesIn = (steps: readonly StepSpec[] = []): string[] => steps.map(({ name }) => name)
-  if (spec.scenarios === undefined) {
+  if (!hasScenarios(spec)) {
     const all = [...common, ...executions.flatMap(({ criteria }) => criteria)]
     return all.length === 0 ? spec : withThresholds(spec, thresholdsOf(all, namesIn(spec.steps), notes), notes)
   }
-  const scenarios = Object.entries(spec.scenarios).map(([name, scenario]) => {
+  const scenarios = namedScenarios(spec).map(([name, scenario]) => {
     const own = executions.find(({ names }) => names.includes(name))?.criteria ?? []
     return [
       name,

@@ -76,7 +76,6 @@ import { interruptionEvent, type Interruption, type InterruptionCause } from '..
 import { changedLoad, changeEvent } from '../../../shared/task/workload/changed-load.ts'
 import type { LoadChange } from '../../../shared/task/task.ts'
 import { movedTo } from '../../../shared/task/load/held-load.ts'
-import { onlyWorkload } from '../../../shared/task/workload.ts'
 
 /** How many changes of the load profile are kept. */
 const KEPT_CHANGES = 8
@@ -343,7 +342,7 @@ export class ActiveRun {
       taskId: run.taskId,
       runId: run.id,
       orderNo,
-      spec: onlyWorkload(run.spec),
+      spec: run.spec,
       load,
       share: participant.status === 'joining' ? participant.plannedShare : latestShare(participant),
       shareFromMs: latestFromMs(participant),

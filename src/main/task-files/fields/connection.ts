@@ -1,6 +1,5 @@
 import { AppError, problem, type Problem } from '../../../shared/errors.ts'
 import { isExempt } from '../../../shared/task/request/allowed-hosts.ts'
-import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { endpointOf } from '../../../shared/task/request/url-host.ts'
@@ -11,6 +10,8 @@ import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { RawTask } from '../sources/task-source.ts'
 import { transportOfFlags } from '../../../shared/task/commands/connection-flags.ts'
 import { exampleOf, runServerOf, withServer } from '../../../shared/task/request/run-server.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
+import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 
 /** Flags override the connection settings of the task file. Returns the fields that they have set. */
 export async function applyConnectionFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): Promise<string[]> {
@@ -69,8 +70,11 @@ export function hasProxyVariable(env: NodeJS.ProcessEnv): boolean {
 }
 
 /** Returns the proxies that the environment sets for the task's URLs, leaving out hosts in NO_PROXY. */
-function proxiesFor(spec: TaskSpec, env: NodeJS.ProcessEnv): Found[] {
-  if (hasScenarios(spec)) return scenarioTasks(spec).flatMap((scenario) => proxiesFor(scenario.spec, env))
+function proxiesFor(task: TaskSpec, env: NodeJS.ProcessEnv): Found[] {
+  return workloadsIn(task).flatMap(({ spec }) => proxiesOfWorkload(spec, env))
+}
+
+function proxiesOfWorkload(spec: Workload, env: NodeJS.ProcessEnv): Found[] {
   const { request, steps, script } = spec
   // The targets of a script are only known while it runs.
   if (script !== undefined) return []

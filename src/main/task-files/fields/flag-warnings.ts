@@ -18,6 +18,7 @@ import { hasProxyVariable, unusedProxy } from './connection.ts'
 import { meansLogin } from './credentials.ts'
 import { requestUrls } from '../../../shared/environments/task-urls.ts'
 import { hostAndPort } from '../../../shared/environments/servers.ts'
+import { hasScenarios, taskAndScenarios } from '../../../shared/task/parts.ts'
 
 /** What a task was made from. */
 interface Origin {
@@ -56,7 +57,8 @@ function misunderstood(spec: TaskSpec, flags: RunFlags, written: TaskSpec): Foun
   const isScript = spec.script !== undefined
   return [
     flags.scenario !== undefined &&
-      (written.script ?? written.scenarios) === undefined &&
+      written.script === undefined &&
+      !hasScenarios(written) &&
       problem('--scenario', msg('start.noScenarios'), msg('hint.remove')),
     data.startsWith('@') &&
       existsSync(data.slice(1)) &&
@@ -165,7 +167,7 @@ function ofAuth({ auth }: TaskSpec, flags: RunFlags): Problem | false {
 }
 
 function ofLoad(spec: TaskSpec, flags: RunFlags): Found {
-  const parts = [spec, ...Object.values(spec.scenarios ?? {})]
+  const parts = taskAndScenarios(spec)
   const hasUsers = parts.some(({ load }) => isClosed(load))
   if (flags.hold !== undefined)
     return [
@@ -188,7 +190,9 @@ function ofConnections(spec: TaskSpec, flags: RunFlags): Found {
 }
 
 /** Certain only for a single request that leads to no other server. */
-function neverUsesTls({ request, steps, scenarios, auth, transport }: TaskSpec): boolean {
-  const hasOthers = (steps ?? scenarios ?? transport.proxy) !== undefined || transport.follow || auth?.type === 'oauth2'
+function neverUsesTls(spec: TaskSpec): boolean {
+  const { request, steps, auth, transport } = spec
+  const hasOthers =
+    hasScenarios(spec) || (steps ?? transport.proxy) !== undefined || transport.follow || auth?.type === 'oauth2'
   return !hasOthers && /^(?:http|ws|tcp|grpc):/.test(request.url)
 }

@@ -1,11 +1,11 @@
 import { AppError, changingResult, problem, type Problem } from '../../../shared/errors.ts'
 import { heldRequests, idsOf, type HeldRequest } from '../../../shared/imports/open-ids.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
-import { ofEach } from '../../../shared/records.ts'
 import type { Purpose } from '../../../shared/task/running/prepared-task.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
+import { mapScenariosOrTask } from '../../../shared/task/parts.ts'
 
 const MAX_NAMED = 8
 
@@ -40,7 +40,7 @@ export function withHeldWrites(
       ? part
       : { ...part, steps: part.steps?.map((one) => (off.has(one.name) ? { ...one, disabled: true } : one)) }
   }
-  return task.scenarios === undefined ? without(task, '') : { ...task, scenarios: ofEach(task.scenarios, without) }
+  return mapScenariosOrTask(task, without)
 }
 
 /** Only requests that are chosen at random do not depend on each other. */

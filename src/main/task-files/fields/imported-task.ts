@@ -12,6 +12,7 @@ import type { RunFlags } from '../sources/run-flags.ts'
 import type { RawTask } from '../sources/task-source.ts'
 import type { ResolvedEnvironment } from '../../../shared/environments/environment.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
+import { hasScenarios } from '../../../shared/task/parts.ts'
 
 /** Makes an imported task run like the file that it came from, whether it was saved in between or not. */
 
@@ -74,7 +75,7 @@ export async function withoutImportRecord(
     const { openWarnings } = await import('../sources/open-notes.ts')
     warnings.unshift(...openWarnings(skippedIn(imported), spec, flags ?? {}, (name) => Boolean(written.env?.[name])))
   }
-  if (!isOfApiClient(imported.from) || spec.scenarios !== undefined) return spec
+  if (!isOfApiClient(imported.from) || hasScenarios(spec)) return spec
   // Their runners keep cookies from one iteration to the next. At a rate, each iteration is a new user.
   const keepsCookies = spec.steps !== undefined && spec.cookies === undefined && keepsUsers(spec.load)
   const empty = (imported.empty ?? []).filter((name) => spec.env?.[name] === '').map((name) => `{{env.${name}}}`)

@@ -15,11 +15,12 @@ import type { RunFlags } from '../sources/run-flags.ts'
 import { unreadableFileReason } from '../sources/named-files.ts'
 import { assignDefined, type Fields, type RawTask } from '../sources/task-source.ts'
 import type { UploadSpec } from '../../../shared/task/task.ts'
-import { objectFields, mapParts } from '../../../shared/environments/task-urls.ts'
+import { objectFields } from '../../../shared/environments/task-urls.ts'
 import { filledUrl } from '../../../shared/task/request/filled-url.ts'
 import { readCodeFiles } from './code-files.ts'
 import { literally } from '../../../shared/task/expressions/template-text.ts'
 import { isRowPath } from '../../../shared/task/data/uploads.ts'
+import { mapParts } from '../../../shared/task/parts.ts'
 
 /** Flags override the request of the task file. @param given the values of the environment. */
 export async function applyRequestFlags(

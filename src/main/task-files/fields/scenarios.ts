@@ -1,7 +1,6 @@
 import { AppError, changingResult, problem, type Problem } from '../../../shared/errors.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
 import { isClosed } from '../../../shared/task/load/load.ts'
-import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import {
   coversLogin,
@@ -21,6 +20,8 @@ import type { Text } from '../../../shared/messages/message.ts'
 import { parseWrittenTask } from '../../../shared/environments/written-task.ts'
 import { requireParsed } from '../../../shared/task/schema/task-schema.ts'
 import { mayHaveTransactions } from '../../../shared/task/steps/flow.ts'
+import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
+import { hasScenarios } from '../../../shared/task/parts.ts'
 
 /**
  * Returns the chosen scenario as a task of its own, without its start delay. Returns the whole task if none is chosen.
@@ -29,7 +30,7 @@ import { mayHaveTransactions } from '../../../shared/task/steps/flow.ts'
  */
 export function chosenScenario(spec: TaskSpec, name: string | undefined, notes: Problem[]): TaskSpec {
   if (name === undefined || !hasScenarios(spec)) return spec
-  const scenarios = scenarioTasks(spec)
+  const scenarios = workloadsIn(spec)
   const names = scenarios.map((scenario) => scenario.name)
   const chosen = scenarios.find((scenario) => scenario.name === name)
   if (chosen === undefined)

@@ -2,12 +2,12 @@ import type { Imported } from '../../../shared/contract/contract.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
 import type { GivenScript } from '../../script/load/given-script.ts'
-import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { inScriptProcess } from './script-process.ts'
 import { checkOptions, taskOfOptions, taskOfScript } from './script-task.ts'
+import { hasScenarios } from '../../../shared/task/parts.ts'
 
 /** The init code is executed again while the user edits the script, so it must end soon. */
 const INIT_LIMIT_MS = 20_000

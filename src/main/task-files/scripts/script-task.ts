@@ -13,6 +13,7 @@ import { divideThresholds, joinThresholds } from '../../../shared/task/threshold
 import { k6Duration } from '../../../shared/task/k6-duration.ts'
 import { isUnknownOption } from '../../../shared/task/k6-option-names.ts'
 import { totalIterations } from '../../../shared/task/load/load.ts'
+import { hasScenarios } from '../../../shared/task/parts.ts'
 
 /** Turns a k6 script into a task. Its options become the load, thresholds, connection settings and tags. */
 
@@ -137,8 +138,9 @@ function singleScenario(
 }
 
 /** For a task with a single scenario: the thresholds that the script sets only with this scenario's tag. */
-export function thresholdsOfScenario({ script, scenarios }: TaskSpec & { script: ScriptSpec }): string[] {
-  if (scenarios !== undefined) return []
+export function thresholdsOfScenario(spec: TaskSpec & { script: ScriptSpec }): string[] {
+  if (hasScenarios(spec)) return []
+  const { script } = spec
   const { options = {} } = script
   const { whole, ofScenarios } = divideThresholds(options['thresholds'], Object.keys(scenariosOf(options)))
   const converted = (written: unknown): string[] => k6Thresholds(written, new ImportNotes(), script).thresholds

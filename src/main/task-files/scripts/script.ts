@@ -22,7 +22,6 @@ import { keepLocalParts } from './local-scripts.ts'
 import { readBytes } from '../sources/named-files.ts'
 import { knownScenario, withChosenScenarios, withOneIteration } from './script-selection.ts'
 import { SUMMARY_METRICS } from '../../../shared/task/thresholds/k6-metrics.ts'
-import { mapParts } from '../../../shared/environments/task-urls.ts'
 import { requireSecrets, scriptVariables } from '../../../shared/environments/variables.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 import { needsDecision, withLeftOut } from '../../../shared/imports/marks.ts'
@@ -35,6 +34,7 @@ import type { TaskFiles } from '../../../shared/task/running/prepared-task.ts'
 import { DEFAULT_SOURCE, secretName } from '../../../shared/task/secret-sources.ts'
 import { K6_SETTINGS } from '../sources/k6-flags.ts'
 import { requireFollowedOptions } from './unfollowed-options.ts'
+import { mapParts } from '../../../shared/task/parts.ts'
 
 export interface ScriptFileReading extends TaskFiles {
   /** Entry of the process that executes the init code. */

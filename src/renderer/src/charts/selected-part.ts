@@ -5,6 +5,7 @@ import { coversLogin, EACH_TRANSACTION, formatThreshold } from '../../../shared/
 import { loginSteps } from '../../../shared/task/thresholds/login-steps.ts'
 import { rateUnit } from '../../../shared/task/steps/steps.ts'
 import type { RunCharts } from './run-charts.ts'
+import { scenarioNamed } from '../../../shared/task/parts.ts'
 
 /** What the charts need to know of the selected step or scenario, or else of the whole run. */
 
@@ -15,7 +16,7 @@ type Goal = Pick<ThresholdResult, 'expression' | 'ok'>
 export function unitOfSelection({ view, part, period }: Selection): { base: 'req/s' | 'iter/s'; shown: ShownUnit } {
   const { spec } = view.value.run
   const { scenario, step, transaction } = part.value
-  const own = spec.scenarios?.[scenario ?? '']
+  const own = scenarioNamed(spec, scenario)
   const ofPart = step === undefined ? (own?.steps ?? spec.script) !== undefined : transaction === true
   const base = scenario === undefined && step === undefined ? rateUnit(spec) : ofPart ? 'iter/s' : 'req/s'
   return { base, shown: unitPer(base, period.value) }
@@ -25,7 +26,7 @@ export function unitOfSelection({ view, part, period }: Selection): { base: 'req
 export function goalsOfSelection({ view, scenario, part }: Selection): Goal[] {
   const { step, transaction } = part.value
   const { spec } = view.value.run
-  const ofLogin = loginSteps(spec.scenarios?.[part.value.scenario ?? ''] ?? spec).get(step ?? '')
+  const ofLogin = loginSteps(scenarioNamed(spec, part.value.scenario) ?? spec).get(step ?? '')
   const named = (results: readonly Goal[], name: string | undefined): Goal[] =>
     results.flatMap(({ expression, ok }) => {
       const parsed = parseThreshold(expression)

@@ -6,6 +6,13 @@ import { MASK } from '../../../shared/task/masking.ts'
 import { archivedSpec } from '../../../shared/task/secrets/mask-spec.ts'
 import { hasMaskedRows, unmaskColumns } from '../../../shared/task/secrets/secret-columns.ts'
 import type { DataSpec, RequestSpec, ScenarioSpec, TaskSpec } from '../../../shared/task/task.ts'
+import {
+  hasScenarios,
+  namedScenarios,
+  scenarioNamed,
+  scenariosOrTask,
+  taskAndScenarios,
+} from '../../../shared/task/parts.ts'
 
 /**
  * Recovers a task from one of its runs. A run stores what it executed: without secrets and disabled parts, and with the
@@ -57,7 +64,7 @@ export function taskOfRun(run: TaskSpec, present: PresentTask | null): TaskOfRun
     hasVariant: !isOwnLoad(variantOf(run)),
     servers: present === null ? [] : movedServers(present),
     common: (written === undefined ? [] : [written, archivedSpec(written)])
-      .flatMap(workloadsOf)
+      .flatMap(taskAndScenarios)
       .flatMap(({ headers = {} }) => Object.entries(headers)),
   }
   const sides = { run, written, executed: present?.executed, archived: present && archivedSpec(present.executed) }
@@ -235,20 +242,19 @@ function withoutLaterHeaders({ written, executed }: PresentTask, run: TaskSpec):
       steps: part.steps?.map((step) => ({ ...step, request: filled(step.request, step.name) })),
     })
   }
-  const scenarios = Object.entries(written.scenarios ?? {}).map(
-    ([name, one]) => [name, cleaned(one, name, laterIn(one, masked.scenarios![name]!, `${name}\n`))] as const,
+  const ofScenarios = namedScenarios(written).map(
+    ([name, one]) => [name, cleaned(one, name, laterIn(one, scenarioNamed(masked, name)!, `${name}\n`))] as const,
   )
-  return { ...cleaned(written, '', ofTask), ...(written.scenarios && { scenarios: Object.fromEntries(scenarios) }) }
-}
-
-function workloadsOf(spec: TaskSpec): ScenarioSpec[] {
-  return [spec, ...Object.values(spec.scenarios ?? {})]
+  return {
+    ...cleaned(written, '', ofTask),
+    ...(hasScenarios(written) && { scenarios: Object.fromEntries(ofScenarios) }),
+  }
 }
 
 /** By the names of their scenario and step. */
 function requestsOf(spec: TaskSpec): Map<string, RequestSpec> {
   return new Map(
-    Object.entries<ScenarioSpec>(spec.scenarios ?? { '': spec }).flatMap(([scenario, { steps, request }]) =>
+    scenariosOrTask(spec).flatMap(([scenario, { steps, request }]) =>
       (steps ?? (request === undefined ? [] : [{ name: '', request }])).map(
         (step) => [`${scenario}\n${step.name}`, step.request] as const,
       ),

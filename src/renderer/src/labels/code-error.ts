@@ -1,4 +1,5 @@
 import { codePlaces, type WithCode } from '../../../shared/task/code.ts'
+import { hasScenarios, namedScenarios } from '../../../shared/task/parts.ts'
 
 /** An error in a script, with what the editor needs to show its line. */
 export interface CodeError {
@@ -16,8 +17,7 @@ export interface CodeError {
  * @param preferred the scenario to look at first, because steps of several scenarios can have one name.
  */
 export function codeErrorOf(spec: WithCode, message: string, preferred?: string): CodeError | null {
-  const scenarios: [string | undefined, WithCode][] =
-    spec.scenarios === undefined ? [[undefined, spec]] : Object.entries(spec.scenarios)
+  const scenarios: [string | undefined, WithCode][] = hasScenarios(spec) ? namedScenarios(spec) : [[undefined, spec]]
   const found = scenarios.flatMap(([scenario, { code, steps = [], flow }]) =>
     codePlaces({ code: { ...spec.code, ...code }, steps, flow }).flatMap(({ path, label }) => {
       const at = `: ${message}`.indexOf(`: ${label}:`)

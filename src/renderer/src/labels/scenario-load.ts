@@ -1,7 +1,6 @@
 import { formatDuration } from '../../../shared/duration.ts'
 import { rate as rateText } from '../../../shared/format.ts'
 import { peakRate, plannedUserCount, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
-import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import { taskLoad } from '../../../shared/task/workload/task-load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { sumOfProfiles, wholeLoad } from '../../../shared/task/load/whole-load.ts'
@@ -9,6 +8,7 @@ import type { Text } from '../locales/use-text.ts'
 import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
 import { shownUnit } from '../../../shared/task/workload/visit-length.ts'
 import { atPlannedStarts, groupsAtOnce } from '../../../shared/task/load/scenario-order.ts'
+import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 
 /** The load of all scenarios together. */
 export interface JoinedLoad {
@@ -20,7 +20,7 @@ export interface JoinedLoad {
 }
 
 export function joinedLoad(spec: TaskSpec): JoinedLoad {
-  const scenarios = scenarioTasks(enabledSpec(spec))
+  const scenarios = workloadsIn(enabledSpec(spec))
   const peaks = groupsAtOnce(scenarios).map((group) => peaksOf(loadsOf(group)))
   const whole = wholeLoad(loadsOf(atPlannedStarts(scenarios)))
   return {

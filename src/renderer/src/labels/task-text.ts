@@ -16,6 +16,7 @@ import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { LoadSpec, RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
 import type { Text } from '../locales/use-text.ts'
 import { shownUnit } from '../../../shared/task/workload/visit-length.ts'
+import { hasScenarios, scenarioNames } from '../../../shared/task/parts.ts'
 
 /**
  * Returns a short description of a request: `POST /v1/orders`, `WebSocket /room/7`, `TCP 10.0.0.5:6379` or
@@ -40,11 +41,9 @@ export function targetText({ method, url }: Pick<RequestSpec, 'method' | 'url'>)
 }
 
 /** Returns a short description of a task for lists: `3 steps · gRPC · holds`. */
-export function taskText(
-  { request, steps, scenarios }: Pick<TaskSpec, 'request' | 'steps' | 'scenarios'>,
-  t: Text['t'],
-): string {
-  if (scenarios !== undefined) return t('tasks.scenarios', { n: Object.keys(scenarios).length })
+export function taskText(task: Pick<TaskSpec, 'request' | 'steps' | 'scenarios'>, t: Text['t']): string {
+  if (hasScenarios(task)) return t('tasks.scenarios', { n: scenarioNames(task).length })
+  const { request, steps } = task
   const requests = steps?.filter(({ disabled }) => disabled !== true).map((step) => step.request) ?? [request]
   return [
     steps === undefined ? targetText(request) : t('tasks.steps', { n: steps.length }),

@@ -7,6 +7,7 @@ import type { PlanForm } from '../stores/record-target.ts'
 import { useRecording } from '../stores/recording.ts'
 import { isBareNumber, PLAN_UNITS, planFieldAt, sharedThreshold } from './plan-form.ts'
 import type { Outcome } from './use-outcome.ts'
+import { hasScenarios } from '../../../shared/task/parts.ts'
 
 /** The name, the users and the threshold of a recorded task or scenario, and why the recording cannot be saved. */
 const props = defineProps<{ outcome: Outcome; canLogInOnce: boolean }>()
@@ -18,7 +19,7 @@ const shared = computed(() => sharedThreshold(props.outcome.task?.spec ?? null))
 const rows = computed((): Field[][] => {
   const { task } = props.outcome
   const names: Field[] =
-    task === null ? ['name'] : task.spec.scenarios ? ['scenarioName'] : ['scenarioName', 'firstName']
+    task === null ? ['name'] : hasScenarios(task.spec) ? ['scenarioName'] : ['scenarioName', 'firstName']
   return [names, ['users', 'ramp', 'duration'], ...(shared.value === undefined ? [['limit' as const]] : [])]
 })
 const problem = computed(() => props.outcome.error?.problems[0] ?? props.outcome.error ?? undefined)

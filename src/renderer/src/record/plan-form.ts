@@ -6,6 +6,7 @@ import { EACH_TRANSACTION } from '../../../shared/task/thresholds/threshold.ts'
 import type { TestPlan } from '../../../shared/task/upkeep/test-plan.ts'
 import { freeName } from '../editor/fields/free-name.ts'
 import type { PlanForm } from '../stores/record-target.ts'
+import { hasScenarios, scenarioNames } from '../../../shared/task/parts.ts'
 
 /** The units of numbers that are typed without one. */
 export const PLAN_UNITS = { ramp: 's', duration: 'm', limit: 's' } as const
@@ -16,7 +17,7 @@ export const isBareNumber = (text: string): boolean => /^\d*(?:[.,]\d*)?$/.test(
 export function proposedPlan(result: RecordingResult, name: string, task: TaskSpec | null): PlanForm {
   const own = result.proposedTimes ?? { ramp: '', duration: '2m' }
   const { ramp = '', duration } = task?.load.duration === undefined ? own : task.load
-  const names = Object.keys(task?.scenarios ?? { 'scenario 1': null })
+  const names = task !== null && hasScenarios(task) ? scenarioNames(task) : ['scenario 1']
   const durationMs = parseDuration(duration!)!
   return {
     name,

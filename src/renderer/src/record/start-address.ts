@@ -1,12 +1,12 @@
 import type { TaskSpec } from '../../../shared/task/task.ts'
+import { scenarioNamed, scenariosOrTask } from '../../../shared/task/parts.ts'
 
 /**
  * The page on which the visit of a task or scenario begins, on the server that a run would use.
  * @param servers those of the task in the selected environment.
  */
 export function startAddress(task: TaskSpec, scenario: string, servers: readonly string[]): string | undefined {
-  const { steps = [], request = task.request } =
-    task.scenarios?.[scenario] ?? Object.values(task.scenarios ?? {})[0] ?? task
+  const { steps = [], request = task.request } = scenarioNamed(task, scenario) ?? scenariosOrTask(task)[0]![1]
   const first = steps.find(({ once }) => once === 'user') ?? steps.find(({ once }) => once === undefined)
   const { method, url } = first?.request ?? request
   const [, origin = '', path = ''] = /^((?:https?:\/\/)?[^/?#]*)(.*)$/s.exec(url) ?? []

@@ -25,6 +25,7 @@ import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 import { furtherServers } from '../../../shared/environments/reached-servers.ts'
 import { isOwnLoad, variantName, variantOf } from '../../../shared/task/load/load-variant.ts'
 import { mainRequest } from '../../../shared/task/steps/main-request.ts'
+import { hasScenarios, scenarioNames } from '../../../shared/task/parts.ts'
 
 /** The name, state and progress of the run, and its actions. */
 const props = defineProps<{ view: RunView }>()
@@ -43,14 +44,14 @@ const live = computed(() => run.value.endedAt === null)
 const justEnded = useJustEnded(() => live.value)
 const { toggleBaseline } = useRunCommands(() => run.value)
 /** The names of the scenarios. */
-const scenarios = computed(() => run.value.spec.scenarios && Object.keys(run.value.spec.scenarios))
+const scenarios = computed(() => (hasScenarios(run.value.spec) ? scenarioNames(run.value.spec) : undefined))
 const request = computed(() => mainRequest(run.value.spec))
 const target = computed(() => {
   const { spec, servers = [] } = run.value
   const named = scenarios.value?.join(', ') ?? request.value.url
   const further = furtherServers({ run: { servers, target: named } }).join(', ')
   if (further === '') return named
-  return spec.script === undefined || spec.scenarios !== undefined ? further : `${named} → ${further}`
+  return spec.script === undefined || hasScenarios(spec) ? further : `${named} → ${further}`
 })
 /** The task of the run does not exist here, for example after an import or a capacity search. */
 const isTaskGone = computed(() => tasks.loaded && !tasks.rows.some(({ task }) => task.id === run.value.taskId))

@@ -3,7 +3,6 @@ import { computed } from 'vue'
 import { useRouter } from 'vue-router'
 import { listedTimeText } from '../../../shared/results/views/listed-time.ts'
 import type { TaskRow } from '../../../shared/contract/contract.ts'
-import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
 import AppButton from '../components/AppButton.vue'
 import NameCell from '../components/NameCell.vue'
 import PickCell from '../components/PickCell.vue'
@@ -21,6 +20,7 @@ import { useText } from '../locales/use-text.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { isSameVariant } from '../../../shared/task/load/load-variant.ts'
 import { writtenIterations } from '../../../shared/task/load/load.ts'
+import { hasScenarios } from '../../../shared/task/parts.ts'
 
 const props = defineProps<{ row: TaskRow; selected: boolean; menuOf: (row: TaskRow) => (MenuItem | Submenu)[] }>()
 defineEmits<{ select: [on: boolean] }>()

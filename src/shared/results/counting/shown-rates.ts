@@ -7,6 +7,7 @@ import type { RunTotals } from '../run.ts'
 import type { Point } from '../summary.ts'
 import { ratePeriod, visitLength } from '../../task/workload/visit-length.ts'
 import type { TaskSpec } from '../../task/task.ts'
+import { scenariosOrTask } from '../../task/parts.ts'
 
 export type RunRates = Pick<RunTotals, 'targetRate' | 'achievedRate' | 'shownPer'> & { requestRate: number }
 
@@ -38,7 +39,7 @@ export class ShownRates {
 
   /** Users who started together also end their visits together, so their mean must cover a whole visit. */
   #visitSeconds(responseMs: number): number {
-    const workloads = this.#spec.scenarios === undefined ? [this.#spec] : Object.values(this.#spec.scenarios)
+    const workloads = scenariosOrTask(this.#spec).map(([, part]) => part)
     return Math.max(this.#iterationMs, ...workloads.map((one) => visitLength(one, responseMs)?.ms ?? 0)) / 1000
   }
 

@@ -1,4 +1,3 @@
-import { hasScenarios, scenarioTasks } from '../../task/scenarios/scenarios.ts'
 import { taskLoad } from '../../task/workload/task-load.ts'
 import type { LoadPlan } from '../../task/load/load.ts'
 import type { Text } from '../../messages/message.ts'
@@ -10,6 +9,8 @@ import { eventsUntil, resultOf, summaryOfOrphan, type RunState } from '../verdic
 import type { Point, Summary } from '../summary.ts'
 import { ScenarioResults, type MeasuredScenario } from './scenario-results.ts'
 import { summarizeScenarios } from './scenario-summary.ts'
+import { workloadsIn } from '../../task/scenarios/scenarios.ts'
+import { hasScenarios } from '../../task/parts.ts'
 
 /**
  * Saved state of a run with several scenarios. Its field `aggregate` is written by {@link ScenarioResults.save}.
@@ -73,7 +74,7 @@ export function summaryOfUnstarted(run: Run, version: string, failure: Text): Su
 }
 
 function notBegun({ id, taskId, spec, startedAt }: Run) {
-  return scenarioTasks(spec).map(({ name, spec: own }, i) => {
+  return workloadsIn(spec).map(({ name, spec: own }, i) => {
     const { load } = taskLoad(own)
     const run = newRun({ id: `${taskId}.${i + 1}`, spec: own }, `${id}.${i + 1}`, startedAt)
     const state = { version: '', run, load, lane: '', nodes: [], events: [] }

@@ -8,6 +8,7 @@ import { isLoss, isUnfinished } from '../counting/error-causes.ts'
 import type { Evidence } from '../counting/evidence.ts'
 import type { Remark } from '../ending.ts'
 import type { ErrorGroup, Summary } from '../summary.ts'
+import { hasScenarios } from '../../task/parts.ts'
 
 /** What the result says about connections that users hold, or should hold. Each scenario has its own. */
 
@@ -21,7 +22,7 @@ const ENDLESS: Remark = texts({ text: msg('remark.endless') })
 
 export function lostConnections({ spec, results: { stream, errors } }: Ended): Message | null {
   const { lost = 0, opened = 0, fromWarmup = 0 } = stream?.held ?? {}
-  if (spec.scenarios !== undefined || lost === 0) return null
+  if (hasScenarios(spec) || lost === 0) return null
   const figures = { n: count(lost), all: count(Math.max(lost, opened + fromWarmup)) }
   // The groups are ordered by their count.
   const commonest = errors.find(isLoss)
@@ -32,7 +33,7 @@ export function lostConnections({ spec, results: { stream, errors } }: Ended): M
 
 /** The figures leave out the warm-up, so nothing else shows that its losses have lowered the measured load. */
 export function missingConnections({ spec, evidence, results: { stream, run } }: Ended): Message | null {
-  if (spec.scenarios !== undefined || !hasHold(spec)) return null
+  if (hasScenarios(spec) || !hasHold(spec)) return null
   const { opened = 0, mostOpen = 0 } = stream?.held ?? {}
   const { lost: lostEarlier = 0, mostOpen: mostEarlier = 0 } = evidence.heldInWarmup ?? {}
   // Users who hold for some time connect again in each iteration, and need not all be connected at once.
@@ -47,14 +48,14 @@ export function missingConnections({ spec, evidence, results: { stream, run } }:
 }
 
 export function movedUsers({ spec, results: { requests } }: Ended): Message | null {
-  if (spec.scenarios !== undefined || requests.movedUsers === undefined) return null
+  if (hasScenarios(spec) || requests.movedUsers === undefined) return null
   return msg('warning.users-moved', { n: count(requests.movedUsers) })
 }
 
 /** A WebSocket without `hold` may be there only for sending. */
 export function silentHolds({ spec, results: { stream, steps } }: Ended): Message | null {
   const holding = new Set(spec.steps?.flatMap(({ name, request }) => (request.hold === undefined ? [] : name)))
-  if (spec.scenarios !== undefined || !hasHold(spec) || stream?.held === undefined) return null
+  if (hasScenarios(spec) || !hasHold(spec) || stream?.held === undefined) return null
   const advice = (only?: string): '' | '.watched' => {
     const meant = spec.steps?.filter(({ name }) => (only === undefined ? holding.has(name) : name === only)) ?? [spec]
     return meant.every(({ request }) => request.maxSilence !== undefined) ? '.watched' : ''
@@ -67,7 +68,7 @@ export function silentHolds({ spec, results: { stream, steps } }: Ended): Messag
 
 /** A response that begins but hardly ever ends is probably a stream that was not declared as one. */
 export function endlessResponses({ spec, results: { errors, steps } }: Omit<Ended, 'evidence'>): Remark[] {
-  if (spec.scenarios !== undefined || spec.script !== undefined) return []
+  if (hasScenarios(spec) || spec.script !== undefined) return []
   const isEndless = (group: ErrorGroup): boolean => {
     if (!isUnfinished(group)) return false
     const name = group.messages?.['message']?.params['step']

@@ -10,7 +10,6 @@ import type { Run } from '../run.ts'
 import { distributionOf, statMs } from '../counting/figures.ts'
 import { significant } from '../../format.ts'
 import { english, texts, type Text } from '../../messages/message.ts'
-import { hasScenarios } from '../../task/scenarios/scenarios.ts'
 import { arrivalsBetween, levelsOf, peakRate, peakUsers, plannedIterations } from '../../task/load/load.ts'
 import { isSingleRequest } from '../../task/steps/steps.ts'
 import type { TaskSpec } from '../../task/task.ts'
@@ -39,6 +38,7 @@ import { rareCounts, type RareCounts } from '../rare-counts.ts'
 import { withLeft } from '../queue-counts.ts'
 import { queueWarnings } from './queue-warnings.ts'
 import { isHeld } from '../../task/load/held-load.ts'
+import { hasScenarios } from '../../task/parts.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6

@@ -1,5 +1,6 @@
 import { isClosed, totalIterations } from '../../task/load/load.ts'
 import type { RunView } from '../run.ts'
+import { scenariosOrTask } from '../../task/parts.ts'
 
 /** The ways to change the load during a run. */
 export type LoadSetting = 'rate' | 'users' | 'scale'
@@ -9,7 +10,7 @@ export function loadSettingsOf({ run: { spec }, scenarios = [] }: RunView, scena
   // A capacity search sets its load itself.
   if (spec.tags['capacity'] !== undefined) return []
   const hasEnded = (name: string): boolean => scenarios.some((one) => one.name === name && one.verdict != null)
-  const loads = Object.entries(spec.scenarios ?? { '': spec })
+  const loads = scenariosOrTask(spec)
     .filter(([name]) => name === (scenario ?? name) && !hasEnded(name))
     .map(([, { load }]) => load)
   const closed = loads.filter(isClosed)

@@ -1,10 +1,11 @@
 import { HELD_MS, profileDuration, type ClosedLoad } from '../../task/load/load.ts'
 import { wholeLoad } from '../../task/load/whole-load.ts'
-import { hasScenarios, scenarioTasks } from '../../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { loadAfterEvents } from '../../task/workload/changed-load.ts'
 import type { RunEvent } from '../summary.ts'
 import { planOf } from './shown-plan.ts'
+import { workloadsIn } from '../../task/scenarios/scenarios.ts'
+import { hasScenarios } from '../../task/parts.ts'
 
 /**
  * The corners of the planned number of virtual users, `[[ms, users], …]`, of a task or of one of its scenarios. The
@@ -18,9 +19,7 @@ export function plannedUsers(
   ended: readonly { name: string; elapsedMs: number }[] = [],
   { events = [], elapsedMs = 0 }: { events?: readonly RunEvent[]; elapsedMs?: number } = {},
 ): [number, number][] {
-  const parts = hasScenarios(spec)
-    ? scenarioTasks(spec).filter(({ name }) => name === (scenario ?? name))
-    : [{ name: '', spec }]
+  const parts = workloadsIn(spec).filter(({ name }) => name === '' || name === (scenario ?? name))
   const loads = parts.flatMap((part) => {
     const own = events.filter(({ detail }) => (detail['scenario'] ?? part.name) === part.name)
     const load = loadAfterEvents(part.spec, own, elapsedMs)

@@ -1,7 +1,7 @@
 import { msg } from '../../messages/en/results.ts'
 import type { LoadPlan } from '../../task/load/load.ts'
 import { fixedServers } from '../../task/preparation.ts'
-import { hasScenarios, scenarioTasks } from '../../task/scenarios/scenarios.ts'
+import { scenarioTasks } from '../../task/scenarios/scenarios.ts'
 import { isSingleRequest, rateUnit } from '../../task/steps/steps.ts'
 import type { Task, TaskSpec } from '../../task/task.ts'
 import { wholeLoad } from '../../task/load/whole-load.ts'
@@ -16,6 +16,7 @@ import { loadAfterEvents } from '../../task/workload/changed-load.ts'
 import { ratePeriod } from '../../task/workload/visit-length.ts'
 import { totalsOfSummary } from './totals.ts'
 import { failureRate } from '../failed-requests.ts'
+import { hasScenarios } from '../../task/parts.ts'
 
 /**
  * Views of runs that have not started yet or have ended. They are built only from stored data, so an ended run looks

@@ -4,6 +4,7 @@ import { scriptsIn, textOfCode, variableTextsIn } from '../code-parts.ts'
 import { hasStepCode, type WithCode } from '../code.ts'
 import { ANY, MAYBE, namesInBraces, OPAQUE, type Uses } from './code-uses.ts'
 import { parsedCode } from './parsed-code.ts'
+import { taskAndScenarios } from '../parts.ts'
 
 /** What the code of a whole task may use. The answers err towards "yes": code that computes a name may use any. */
 
@@ -27,7 +28,7 @@ interface Mentions {
 /** What the scripts, the imported requests and the variables of a task and its scenarios may read. */
 export function mentionsOf(task: Scripted): Mentions {
   const uses = usesIn(task)
-  const imported = [task, ...Object.values(task.scenarios ?? {})]
+  const imported = taskAndScenarios(task)
     .flatMap(({ steps = [] }) => steps.filter(({ postman }) => postman !== undefined))
     .map(({ before: _, after: __, ...step }) => JSON.stringify(step).replaceAll('\\"', "'"))
   // The value of one variable can name another.

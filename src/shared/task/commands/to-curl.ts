@@ -7,6 +7,7 @@ import { writtenHeaderName } from '../request/header-name.ts'
 import { maskVariables } from '../masking.ts'
 import type { AuthSpec, RequestSpec, TaskSpec, TransportSpec } from '../task.ts'
 import { withDefaultHeaders } from '../users/common-headers.ts'
+import { hasScenarios } from '../parts.ts'
 
 /**
  * Whether curl can send the same request. It cannot if the task:
@@ -15,14 +16,10 @@ import { withDefaultHeaders } from '../users/common-headers.ts'
  * - contains certificates or binary form parts, which curl reads only from files,
  * - or was loaded without its large parts.
  */
-export function isForCurl({
-  request,
-  steps,
-  scenarios,
-  auth,
-  transport,
-  data,
-}: Pick<TaskSpec, 'request' | 'steps' | 'scenarios' | 'auth' | 'transport' | 'data'>): boolean {
+export function isForCurl(
+  task: Pick<TaskSpec, 'request' | 'steps' | 'scenarios' | 'auth' | 'transport' | 'data'>,
+): boolean {
+  const { request, steps, auth, transport, data } = task
   const inFiles = [
     transport.cert,
     transport.key,
@@ -33,7 +30,7 @@ export function isForCurl({
   ].some((text) => text !== undefined)
   return (
     steps === undefined &&
-    scenarios === undefined &&
+    !hasScenarios(task) &&
     hashesIn({ data }).length === 0 &&
     auth?.type !== 'oauth2' &&
     (auth?.type !== 'aws' || request.multipart === undefined) &&

@@ -1,6 +1,7 @@
 import { DRAWN, parseTemplate, variablesOf } from '../expressions/template-text.ts'
 import type { RequestSpec, TaskSpec, UploadSpec } from '../task.ts'
 import type { Workload } from '../workload.ts'
+import { taskAndScenarios } from '../parts.ts'
 
 /**
  * The path of an upload can contain columns of one data file, so that each row sends another file. All these files are
@@ -70,7 +71,7 @@ export function uploadsOf(
 
 /** The paths of uploads that depend on a row, in a task and its scenarios. */
 export function rowPathsIn(task: Requests & Pick<TaskSpec, 'scenarios'>): RowPath[] {
-  return [task, ...Object.values(task.scenarios ?? {})]
+  return taskAndScenarios(task)
     .flatMap((part): readonly Requests[] => part.steps ?? [part])
     .flatMap(({ request }) => (request === undefined ? [] : rowPathsOf(request)))
     .flatMap(({ text }) => parseRowPath(text) ?? [])

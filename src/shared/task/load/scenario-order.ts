@@ -2,6 +2,7 @@ import { startingAt } from './held-load.ts'
 import { compileLoad, durationInMs, HELD_MS } from './load.ts'
 import { sendingEndMs } from './run-rates.ts'
 import type { LoadSpec, TaskSpec } from '../task.ts'
+import { mapScenarios } from '../parts.ts'
 
 /** The order that `load.after` gives to the scenarios of a task. */
 
@@ -77,9 +78,10 @@ export function asStarted<Spec extends { load: LoadSpec }>(spec: Spec, events: r
 
 /** {@link asStarted} for all scenarios of a task. @param events those of the whole run. */
 export function allAsStarted(task: TaskSpec, events: readonly LoadEvent[]): TaskSpec {
-  const scenarios = Object.entries(task.scenarios ?? {}).map(([name, scenario]) => {
-    const own = events.filter(({ detail }) => detail['scenario'] === name)
-    return [name, asStarted(scenario, own)] as const
-  })
-  return scenarios.length === 0 ? task : { ...task, scenarios: Object.fromEntries(scenarios) }
+  return mapScenarios(task, (scenario, name) =>
+    asStarted(
+      scenario,
+      events.filter(({ detail }) => detail['scenario'] === name),
+    ),
+  )
 }

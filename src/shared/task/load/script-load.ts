@@ -11,6 +11,7 @@ import {
 } from './load.ts'
 import { scenarioName, scenarioOptions, type ScriptSpec } from '../script.ts'
 import type { TaskSpec } from '../task.ts'
+import { hasScenarios } from '../parts.ts'
 
 /** The options of a k6 script that limit its load, and that the `load` of its task does not contain. */
 
@@ -57,8 +58,9 @@ export function phaseOf({ script, load }: Pick<TaskSpec, 'script' | 'load'>): nu
 }
 
 /** The `startTime` of a script's only scenario. If there are several, each has its own `load.startAfter`. */
-export function startTimeOf({ script, scenarios }: Pick<TaskSpec, 'script' | 'scenarios'>): string | undefined {
-  if (script === undefined || script.scenario !== undefined || scenarios !== undefined) return undefined
+export function startTimeOf(task: Pick<TaskSpec, 'script' | 'scenarios'>): string | undefined {
+  const { script } = task
+  if (script === undefined || script.scenario !== undefined || hasScenarios(task)) return undefined
   return k6Duration(scenarioOptions(script)['startTime'])
 }
 

@@ -1,8 +1,8 @@
-import { joinPath } from '../../plain-input.ts'
 import { isRecord } from '../../records.ts'
 import type { LoadSpec } from '../task.ts'
 import { isClosed, rateStages } from './load.ts'
 import { periodIn, writtenRate } from './rate-text.ts'
+import { mapLoads } from '../parts.ts'
 
 /**
  * People write `users`, `iterations` and `600/h`. A {@link LoadSpec} has `connections` or `userPool`, `requests` and a
@@ -38,20 +38,6 @@ export function synonymsIn(load: Fields): [written: string, canonical: string][]
     ['users', ratesIn(load).length === 0 ? 'connections' : 'userPool'],
     ['iterations', 'requests'],
   ]
-}
-
-/** Changes the load of a task and those of its scenarios. */
-export function mapLoads<T>(task: T, change: (load: Fields, path: string) => Fields, at = ''): T {
-  if (!isRecord(task)) return task
-  const { load, scenarios } = task
-  const changed = Object.entries(at === '' && isRecord(scenarios) ? scenarios : {}).map(
-    ([name, one]) => [name, mapLoads(one, change, joinPath('scenarios', name))] as const,
-  )
-  return {
-    ...task,
-    ...(isRecord(load) && { load: change(load, joinPath(at, 'load')) }),
-    ...(changed.length > 0 && { scenarios: Object.fromEntries(changed) }),
-  }
 }
 
 /**

@@ -1,9 +1,10 @@
-import { isRecord, ofEach } from '../../records.ts'
+import { isRecord } from '../../records.ts'
 import { EXPRESSIONS } from '../masking.ts'
 import type { TaskSpec } from '../task.ts'
 import { variableOf } from './filled-url.ts'
 import { hostPart } from './url-host.ts'
 import { joinPath } from '../../plain-input.ts'
+import { mapWrittenParts } from '../parts.ts'
 
 /**
  * URLs whose host or port comes from a value of the run, as in `http://{{shops.host}}:{{step.port}}/orders`. Such a
@@ -48,10 +49,10 @@ export function needsStep(request: unknown): boolean {
 
 /** Makes such a single request a step. @param task as written. */
 export function withNeededSteps(task: unknown): unknown {
-  if (!isRecord(task)) return task
-  const { request, ...rest } = task
-  const own = task['steps'] === undefined && needsStep(request) ? { ...rest, steps: [{ request }] } : task
-  return isRecord(task['scenarios']) ? { ...own, scenarios: ofEach(task['scenarios'], withNeededSteps) } : own
+  return mapWrittenParts(task, (part) => {
+    const { request, ...rest } = part
+    return part['steps'] === undefined && needsStep(request) ? { ...rest, steps: [{ request }] } : part
+  })
 }
 
 /** Where a field of the result of {@link withNeededSteps} is written in the task. */

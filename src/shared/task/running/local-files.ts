@@ -3,6 +3,7 @@ import { hasCode } from '../code.ts'
 import type { DataSpec, RequestSpec, TaskSpec, UploadSpec } from '../task.ts'
 import { uploadsOf } from '../data/uploads.ts'
 import type { Workload } from '../workload.ts'
+import { taskAndScenarios } from '../parts.ts'
 
 /** The data files and uploads that are too large to be part of the task, and that each node reads from its disk. */
 export function localFilesOf(spec: TaskSpec): { path: string; hash: string | undefined }[] {
@@ -17,7 +18,7 @@ export const MAX_TRANSFER_BYTES = 2e9
 
 /** The files of a whole task and its scenarios that can travel to a node that lacks them. */
 export function largeFilesOf(spec: TaskSpec): UploadSpec[] {
-  const parts = [spec, ...Object.values(spec.scenarios ?? {})]
+  const parts = taskAndScenarios(spec)
   return [
     ...Object.values(spec.data ?? {}).flatMap((data) => fileOfData(data) ?? []),
     ...parts.flatMap((part) => uploadsOf({ ...part, data: spec.data })),

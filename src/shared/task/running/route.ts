@@ -1,11 +1,12 @@
 import { msg } from '../../messages/en/request.ts'
 import { english, type Text } from '../../messages/message.ts'
 import { joinPath } from '../../plain-input.ts'
-import { hasScenarios, scenarioTasks } from '../scenarios/scenarios.ts'
 import { isIpAddress } from '../request/allowed-hosts.ts'
 import type { TransportSpec, TaskSpec } from '../task.ts'
 import { withoutBrackets } from '../request/url-host.ts'
 import { knownUrl } from '../request/run-server.ts'
+import type { Workload } from '../workload.ts'
+import { workloadsIn } from '../scenarios/scenarios.ts'
 
 /**
  * Rules that redirect connections, in the syntax of curl's `--resolve` and `--connect-to`. Each is one line of text.
@@ -141,14 +142,12 @@ const DEFAULT_PORTS: Record<string, number> = { http: 80, ws: 80, https: 443, ws
  * first scenario that reaches the host.
  */
 export function reachedHosts(spec: TaskSpec): ReachedHost[] {
-  const reached = hasScenarios(spec)
-    ? scenarioTasks(spec).flatMap((scenario) =>
-        hostsOf(scenario.spec).map(({ host, path }) => ({
-          host,
-          path: `${joinPath('scenarios', scenario.name)}.${path}`,
-        })),
-      )
-    : hostsOf(spec)
+  const reached = workloadsIn(spec).flatMap(({ name, spec: own }) =>
+    hostsOf(own).map(({ host, path }) => ({
+      host,
+      path: name === '' ? path : `${joinPath('scenarios', name)}.${path}`,
+    })),
+  )
   return reached.filter(({ host }, index) => reached.findIndex((one) => one.host === host) === index)
 }
 
@@ -157,7 +156,7 @@ export function reachedHosts(spec: TaskSpec): ReachedHost[] {
  * been applied, and the proxy. The targets of a script, and hosts from values of the run, are only known while it runs;
  * the engine checks them when it connects.
  */
-function hostsOf({ request, steps, script, auth, transport }: TaskSpec): ReachedHost[] {
+function hostsOf({ request, steps, script, auth, transport }: Workload): ReachedHost[] {
   const single = script === undefined ? [{ url: request.url, path: 'request.url' }] : []
   const urls = steps?.map((step, index) => ({ url: step.request.url, path: `steps[${index}].request.url` })) ?? single
   const token = auth?.type === 'oauth2' ? [{ url: auth.tokenUrl, path: 'auth.tokenUrl' }] : []

@@ -2,6 +2,7 @@ import type { SearchPreview } from '../preparation.ts'
 import type { TaskSpec } from '../task.ts'
 import { shownUnit } from '../workload/visit-length.ts'
 import { ownTerms, searchPlan, type SearchBy, type SearchPlan } from './search-plan.ts'
+import { allThresholds } from '../scenarios/enabled-spec.ts'
 
 export function searchPreview(spec: TaskSpec): SearchPreview {
   const start = (by: SearchBy): SearchPreview[SearchBy] => {
@@ -13,8 +14,5 @@ export function searchPreview(spec: TaskSpec): SearchPreview {
 
 /** The thresholds of a search: those of the task, then those of its scenarios. */
 export function goalsOf({ spec }: SearchPlan): string[] {
-  const ofScenarios = Object.entries(spec.scenarios ?? {}).flatMap(([name, { thresholds = [] }]) =>
-    thresholds.map((expression) => `${name}: ${expression}`),
-  )
-  return [...spec.thresholds, ...ofScenarios]
+  return allThresholds(spec)
 }

@@ -3,10 +3,10 @@ import type { Text } from '../../messages/message.ts'
 import { AppError } from '../../errors.ts'
 import { isClosed } from '../load/load.ts'
 import { dividedRate } from '../scenarios/scenario-rates.ts'
-import { hasScenarios } from '../scenarios/scenarios.ts'
 import type { LoadChange, Task, TaskEvent, TaskStatus } from '../task.ts'
 import { savedTask } from './saved-task.ts'
 import { isSame } from '../../plain-input.ts'
+import { hasScenarios } from '../parts.ts'
 
 /**
  * The states of a task and the transitions between them, as a pure function that all stores use.

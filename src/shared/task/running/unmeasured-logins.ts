@@ -3,10 +3,11 @@ import { msg } from '../../messages/en/start.ts'
 import type { ScenarioSpec, TaskSpec } from '../task.ts'
 import { thresholdOf } from '../thresholds/threshold-parser.ts'
 import { keepsUsers } from '../users/user-rows.ts'
+import { scenariosOrTask } from '../parts.ts'
 
 /** Throws AppError `bad-input` for a threshold on a login that happens during an excluded ramp. It would have no values. */
 export function requireMeasuredLogins(task: TaskSpec): void {
-  for (const scenario of Object.values<ScenarioSpec>(task.scenarios ?? { task })) {
+  for (const [, scenario] of scenariosOrTask(task)) {
     const { load } = scenario
     if (load.excludeRamp !== true || load.ramp === undefined || !keepsUsers(load)) continue
     const expression = thresholdOfLogin(scenario)

@@ -13,6 +13,7 @@ import { msg } from '../../messages/en/flow.ts'
 import type { Message } from '../../messages/message.ts'
 import { EACH_TRANSACTION } from '../thresholds/threshold.ts'
 import { flowCode } from '../code.ts'
+import { hasScenarios, namedScenarios, scenarioNamed } from '../parts.ts'
 
 /**
  * The task as it is executed: without its disabled scenarios, blocks and steps, and without their thresholds. A task
@@ -20,8 +21,8 @@ import { flowCode } from '../code.ts'
  * @param paths is filled with the places where the remaining parts are written.
  */
 export function enabledSpec(spec: TaskSpec, paths: WrittenPaths = new Map()): TaskSpec {
-  if (spec.scenarios === undefined) return enabledWorkload(spec, paths)
-  const all = Object.entries(spec.scenarios)
+  if (!hasScenarios(spec)) return enabledWorkload(spec, paths)
+  const all = namedScenarios(spec)
   if (!all.some(([, scenario]) => scenario.disabled !== undefined || hasDisabledSteps(scenario))) return spec
   const kept = all.flatMap(([name, { disabled, ...scenario }]): [string, ScenarioSpec][] => {
     if (disabled === true) return []
@@ -29,7 +30,7 @@ export function enabledSpec(spec: TaskSpec, paths: WrittenPaths = new Map()): Ta
     const left = enabledWorkload(scenario, own)
     const at = joinPath('scenarios', name)
     for (const [path, written] of own) paths.set(`${at}.${path}`, `${at}.${written}`)
-    return [[name, { ...left, load: afterEnabled(left.load, spec.scenarios!) }]]
+    return [[name, { ...left, load: afterEnabled(left.load, spec) }]]
   })
   const gone = all.flatMap(([name, { disabled }]) => (disabled === true ? [name] : []))
   if (mayHaveTransactions(spec) && !mayHaveTransactions({ ...spec, scenarios: Object.fromEntries(kept) }))
@@ -45,33 +46,35 @@ export function enabledSpec(spec: TaskSpec, paths: WrittenPaths = new Map()): Ta
 }
 
 /** Instead of a disabled scenario, a load waits for those that this one would have waited for. */
-function afterEnabled({ after, ...load }: LoadSpec, scenarios: Record<string, ScenarioSpec>): LoadSpec {
+function afterEnabled({ after, ...load }: LoadSpec, task: TaskSpec): LoadSpec {
   const awaited = new Set(after)
+  const isDisabled = (name: string): boolean => scenarioNamed(task, name)?.disabled === true
   for (const name of awaited)
-    if (scenarios[name]?.disabled === true) for (const earlier of scenarios[name].load.after ?? []) awaited.add(earlier)
-  const enabled = [...awaited].filter((name) => scenarios[name]?.disabled !== true)
+    if (isDisabled(name)) for (const earlier of scenarioNamed(task, name)!.load.after ?? []) awaited.add(earlier)
+  const enabled = [...awaited].filter((name) => !isDisabled(name))
   return enabled.length === 0 ? load : { ...load, after: enabled }
 }
 
 /** Like {@link enabledSpec}, but names the thresholds that are left out, so that no run passes without them unnoticed. */
 export function withoutDisabled(spec: TaskSpec, warn?: (text: Message) => void): TaskSpec {
   const enabled = enabledSpec(spec)
-  const kept = new Set(thresholdsOf(enabled))
-  const skipped = thresholdsOf(spec).filter((threshold) => !kept.has(threshold))
+  const kept = new Set(allThresholds(enabled))
+  const skipped = allThresholds(spec).filter((threshold) => !kept.has(threshold))
   if (skipped.length > 0) warn?.(msg('disabled.thresholds', { thresholds: skipped.join(', ') }))
   return enabled
 }
 
-function thresholdsOf({ thresholds, scenarios = {} }: TaskSpec): string[] {
-  const ofScenarios = Object.entries(scenarios).flatMap(([name, scenario]) =>
+/** The thresholds of a task and its scenarios. Those of a scenario begin with its name. */
+export function allThresholds(task: TaskSpec): string[] {
+  const ofScenarios = namedScenarios(task).flatMap(([name, scenario]) =>
     (scenario.thresholds ?? []).map((threshold) => `${name}: ${threshold}`),
   )
-  return [...thresholds, ...ofScenarios]
+  return [...task.thresholds, ...ofScenarios]
 }
 
 /** Throws AppError `bad-input` if the scenario that the user has chosen is disabled. */
-export function requireEnabled({ scenarios }: TaskSpec, name: string | undefined): void {
-  if (name !== undefined && scenarios?.[name]?.disabled === true)
+export function requireEnabled(task: TaskSpec, name: string | undefined): void {
+  if (name !== undefined && scenarioNamed(task, name)?.disabled === true)
     throw new AppError('bad-input', msg('disabled.scenario', { name }))
 }
 

@@ -2,13 +2,14 @@ import { withRowOffsets } from '../users/user-rows.ts'
 import { uploadsOf } from '../data/uploads.ts'
 import { hasCode } from '../code.ts'
 import { userOffsets, userShares } from './scenario-users.ts'
-import { hasScenarios, scenarioTasks } from './scenarios.ts'
 import type { LoadChange, Task, TaskSpec } from '../task.ts'
 import { rpsOf } from '../load/script-load.ts'
 import type { UserNumbering } from '../load/user-numbering.ts'
 import { numberingsOf } from './user-numbers.ts'
 import { plannedStarts } from '../load/scenario-order.ts'
 import type { Workload } from '../workload.ts'
+import { workloadsIn } from './scenarios.ts'
+import { hasScenarios, scenarioNames } from '../parts.ts'
 
 /**
  * While a task with scenarios runs, the master manages an ordinary task and run for each scenario. Their ids are the id
@@ -40,7 +41,7 @@ export function wholeOf(id: string): { id: string; index: number } | null {
 /** The tasks that the nodes execute: the task itself, or one for each of its scenarios. */
 export function executedParts(task: Task): TaskPart[] {
   if (!hasScenarios(task.spec)) return [{ scenario: null, task }]
-  const scenarios = scenarioTasks(task.spec)
+  const scenarios = workloadsIn(task.spec)
   const specs = scenarios.map(({ spec }) => spec)
   const offsets = task.spec.script === undefined ? [] : userOffsets(specs)
   const shares = rpsOf(task.spec.script) === null ? null : userShares(specs)
@@ -97,5 +98,5 @@ export function wantedChange({ wantedRate, wantedLoads }: Task): LoadChange | nu
 
 /** Ids of the tasks that the nodes execute for a task. */
 export function partIds(id: string, spec: TaskSpec): string[] {
-  return hasScenarios(spec) ? Object.keys(spec.scenarios).map((_, index) => partId(id, index)) : [id]
+  return hasScenarios(spec) ? scenarioNames(spec).map((_, index) => partId(id, index)) : [id]
 }

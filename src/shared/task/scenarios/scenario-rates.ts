@@ -1,9 +1,10 @@
 import { msg } from '../../messages/en/task.ts'
 import { AppError } from '../../errors.ts'
 import { isClosed, peakRate, profileDuration, rateAt } from '../load/load.ts'
-import { hasScenarios, scenarioTasks } from './scenarios.ts'
 import { taskLoad } from '../workload/task-load.ts'
 import type { Task, TaskEvent, TaskSpec } from '../task.ts'
+import { workloadsIn } from './scenarios.ts'
+import { hasScenarios, scenarioNamed, scenarioNames } from '../parts.ts'
 
 type RateChange = Extract<TaskEvent, { type: 'change-rate' }>
 
@@ -26,7 +27,7 @@ export function rateChangeOf(task: Pick<Task, 'spec' | 'wantedRates' | 'wantedLo
   const { spec } = task
   if (scenario === undefined)
     return { type: 'change-rate', rate, ...(hasScenarios(spec) ? { rates: dividedRate(task, rate, elapsedMs) } : {}) }
-  const load = spec.scenarios?.[scenario]?.load
+  const load = scenarioNamed(spec, scenario)?.load
   if (load === undefined) throw unknownScenario(spec, scenario)
   if (isClosed(load))
     throw new AppError('conflict', msg('scenarioRate.noRate', { scenario }), { hint: msg('scenarioRate.giveRate') })
@@ -36,9 +37,9 @@ export function rateChangeOf(task: Pick<Task, 'spec' | 'wantedRates' | 'wantedLo
 }
 
 /** The error for a name that none of the scenarios has. */
-export function unknownScenario({ name, scenarios = {} }: TaskSpec, scenario: string): AppError {
-  const known = Object.keys(scenarios).join(', ')
-  return new AppError('bad-input', msg('scenarioRate.unknown', { name, scenario }), {
+export function unknownScenario(task: TaskSpec, scenario: string): AppError {
+  const known = scenarioNames(task).join(', ')
+  return new AppError('bad-input', msg('scenarioRate.unknown', { name: task.name, scenario }), {
     hint: known === '' ? msg('scenarioRate.leaveOut') : msg('hint.known', { known }),
   })
 }
@@ -73,7 +74,7 @@ function ratesNow(
   elapsedMs: number | null,
 ): Record<string, number> {
   return Object.fromEntries(
-    scenarioTasks(spec).flatMap(({ name, spec: own }) => {
+    (hasScenarios(spec) ? workloadsIn(spec) : []).flatMap(({ name, spec: own }) => {
       const { load } = taskLoad(own)
       if (load.model === 'closed') return []
       const isIdle =

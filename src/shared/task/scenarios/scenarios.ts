@@ -8,20 +8,19 @@ import { onlyWorkload, type NamedWorkload, type Workload } from '../workload.ts'
 import { withoutMonitors } from './without-monitors.ts'
 import { fieldOwner } from '../expressions/field-names.ts'
 import { mergedHeaders } from '../request/header-name.ts'
+import { hasScenarios } from '../parts.ts'
 
 /** Longest name of a task. */
 const NAME_CHARACTERS = 200
 
-/** Whether a task consists of several workloads that run at the same time. */
-export function hasScenarios(spec: TaskSpec): spec is TaskSpec & { scenarios: Record<string, ScenarioSpec> } {
-  return spec.scenarios !== undefined
-}
+export { hasScenarios, workloadsIn as scenarioTasks }
 
 /**
- * Converts each scenario to an ordinary task, including the fields that it inherits. Unlike ordinary tasks, these can
- * have `load.after` and `load.startAfter`. Returns an empty list for a task without scenarios.
+ * Expands a task into its workloads: one for each scenario, or else the task itself with an empty name. Only those of
+ * scenarios can have `load.after` and `load.startAfter`.
  */
-export function scenarioTasks(whole: TaskSpec): NamedWorkload[] {
+export function workloadsIn(whole: TaskSpec): NamedWorkload[] {
+  if (!hasScenarios(whole)) return [{ name: '', spec: onlyWorkload(whole) }]
   const { scenarios = {}, data, ...task } = withoutMonitors(whole)
   const logsIn = (scenario: ScenarioSpec): boolean => providesAuth(scenario, task)
   // Like the steps before a login, scenarios without one do not send its token.
@@ -31,16 +30,11 @@ export function scenarioTasks(whole: TaskSpec): NamedWorkload[] {
     return {
       name,
       spec: {
-        ...scenarioTask(logsIn(scenario) ? task : withoutLogin, name, scenario),
+        ...workloadOf(logsIn(scenario) ? task : withoutLogin, name, scenario),
         ...(rows === undefined ? {} : { data: rows }),
       },
     }
   })
-}
-
-/** The scenarios of a task, or else the task itself with an empty name. */
-export function workloadsIn(spec: TaskSpec): NamedWorkload[] {
-  return hasScenarios(spec) ? scenarioTasks(spec) : [{ name: '', spec: onlyWorkload(spec) }]
 }
 
 /** Whether a scenario extracts a value that the authentication of its task needs, or has code that may set it. */
@@ -53,7 +47,7 @@ export function providesAuth(scenario: ScenarioSpec, task: Pick<TaskSpec, 'auth'
   return isExtracted || needed.some((name) => declared.includes(name) || settableBy(whole)(name))
 }
 
-function scenarioTask(task: TaskSpec, name: string, { script, auth, ...own }: ScenarioSpec): Workload {
+function workloadOf(task: TaskSpec, name: string, { script, auth, ...own }: ScenarioSpec): Workload {
   return {
     ...withOwnAuth(task, auth),
     ...own,

@@ -12,6 +12,7 @@ import { hasWord, namesSetBy, settableBy, usedByCode } from '../code/code-mentio
 import { codeValues, stepValueUses, textsWithVariables } from '../steps/code-values.ts'
 import { knownNames, templatesOf } from '../values/template-problems.ts'
 import { keepsUsers } from '../users/user-rows.ts'
+import { taskAndScenarios } from '../parts.ts'
 
 /** Reports what does not fit together in a task with code. The JavaScript itself is parsed when a run is prepared. */
 
@@ -27,8 +28,8 @@ export function codeProblems(spec: TaskSpec): Problem[] {
 export function idleCodeProblems(task: TaskSpec): Problem[] {
   const isIdle = ({ code }: Pick<TaskSpec, 'code'>): boolean =>
     code !== undefined && (code.before ?? code.after) === undefined
-  const hasSteps = [task, ...Object.values(task.scenarios ?? {})].some(({ steps }) => steps !== undefined)
-  return !hasSteps && [task, ...Object.values(task.scenarios ?? {})].some(isIdle) ? [needsSteps()] : []
+  const hasSteps = taskAndScenarios(task).some(({ steps }) => steps !== undefined)
+  return !hasSteps && taskAndScenarios(task).some(isIdle) ? [needsSteps()] : []
 }
 
 function needsSteps(): Problem {

@@ -2,11 +2,12 @@ import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/flow.ts'
 import { joinPath } from '../../plain-input.ts'
 import { enabledSpec } from '../scenarios/enabled-spec.ts'
-import { scenarioTasks } from '../scenarios/scenarios.ts'
 import type { ParseResult, TaskSpec } from '../task.ts'
 import { writtenPath, type WrittenPaths } from '../steps/enabled-steps.ts'
 import { flowProblems } from '../steps/flow-problems.ts'
 import { stepProblems } from './step-schema.ts'
+import { workloadsIn } from '../scenarios/scenarios.ts'
+import { hasScenarios } from '../parts.ts'
 
 /** Names must fit together in disabled parts too, because they decide what is disabled. */
 const OF_NAMES = new Set<string | undefined>(['step.nameTwice', 'flow.stepUnknown', 'flow.stepUnused'])
@@ -47,8 +48,8 @@ function nothingLeft(enabled: TaskSpec): Problem[] {
 }
 
 function ofWorkloads(task: TaskSpec, problemsOf: (spec: TaskSpec) => Problem[]): Problem[] {
-  if (task.scenarios === undefined) return problemsOf(task)
-  return scenarioTasks(task).flatMap(({ name, spec }) =>
+  if (!hasScenarios(task)) return problemsOf(task)
+  return workloadsIn(task).flatMap(({ name, spec }) =>
     problemsOf(spec).map((found) => ({ ...found, path: `${joinPath('scenarios', name)}.${found.path}` })),
   )
 }

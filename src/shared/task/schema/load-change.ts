@@ -26,7 +26,7 @@ interface Progress {
   ended: readonly string[]
 }
 
-interface Workload {
+interface LoadedWorkload {
   name: string
   spec: TaskSpec
   load: LoadPlan
@@ -60,7 +60,7 @@ export function loadChangeOf(
 /** Divides users in the present proportion. Scenarios without users at the moment keep their plan, unless all are so. */
 function usersByScenario(
   { wantedLoads = {} }: Pick<Task, 'wantedLoads'>,
-  workloads: readonly Workload[],
+  workloads: readonly LoadedWorkload[],
   total: number,
   atMs: number,
 ): Record<string, LoadChange> {
@@ -82,7 +82,7 @@ function usersByScenario(
   )
 }
 
-function checkLimits(all: readonly Workload[], changes: Record<string, LoadChange>, atMs: number): void {
+function checkLimits(all: readonly LoadedWorkload[], changes: Record<string, LoadChange>, atMs: number): void {
   const users = all.map(({ name, spec, load }) => {
     if (!Object.hasOwn(changes, name)) return 0
     if (isClosed(spec.load) && totalIterations(spec.load) !== undefined)

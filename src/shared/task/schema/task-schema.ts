@@ -29,7 +29,7 @@ import {
   withoutFirstScenario,
   withSharedFields,
 } from './scenario-schema.ts'
-import { hasScenarios, workloadsIn } from '../scenarios/scenarios.ts'
+import { workloadsIn } from '../scenarios/scenarios.ts'
 import { canonicalSteps, embeddedObject, stepObject, stepProblems } from './step-schema.ts'
 import { scriptConflicts, scriptField, scriptPartObject, scriptRequest, withoutScriptRequest } from './script-schema.ts'
 import { withStepPrefixes } from './short-names.ts'
@@ -80,6 +80,7 @@ import { mainRequest, nameOfUrl } from '../steps/main-request.ts'
 import { pathInSingleRequest, withNeededSteps } from '../request/run-server.ts'
 import { typedLiteralProblems } from './typed-literals.ts'
 import type { Workload } from '../workload.ts'
+import { hasScenarios } from '../parts.ts'
 
 /**
  * Validates tasks from files, screens and scripts. The result is a canonical {@link TaskSpec}, or a list of all

@@ -18,6 +18,7 @@ import { groupPathIn } from '../thresholds/group-duration.ts'
 import { hasScope, metricOfThreshold } from '../thresholds/metric-table.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION, formatThreshold, type Threshold } from '../thresholds/threshold.ts'
+import { stepsInTask } from '../parts.ts'
 
 /** Checks the thresholds of a task against its steps or scenarios, and its load. */
 export function thresholdProblems(spec: TaskSpec): Problem[] {
@@ -98,7 +99,7 @@ function ownMetricProblems(
   const type = OWN_METRIC_TYPES.findLast((one) => hasFigure(one, threshold))
   // If the run records no such metric, the threshold fails.
   if (type !== undefined && computesMetricNames(spec)) return []
-  const steps = [spec, ...Object.values(spec.scenarios ?? {})].flatMap((one) => one.steps ?? [])
+  const steps = stepsInTask(spec)
   if (type !== undefined && steps.some(({ extract = {} }) => Object.hasOwn(extract, name)))
     return [
       problem(path, metricMsg('metric.notListed', { name: show(name) }), metricMsg('metric.list', { name, type })),

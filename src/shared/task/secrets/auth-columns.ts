@@ -3,11 +3,12 @@ import { variablesOf } from '../expressions/template-text.ts'
 import type { TaskSpec } from '../task.ts'
 import { withNamedSecrets } from './secret-columns.ts'
 import { secretFieldsIn } from './secret-fields.ts'
+import { taskAndScenarios } from '../parts.ts'
 
 /** Marks the columns that fill the secrets of an `auth` as secret. Their names need not say so. */
 export function withAuthColumns(spec: TaskSpec): TaskSpec {
   if (spec.data === undefined) return spec
-  const cells = [spec, ...Object.values(spec.scenarios ?? {})]
+  const cells = taskAndScenarios(spec)
     .flatMap(({ auth, steps = [] }) => [auth, ...steps.map((step) => step.auth)])
     .flatMap((auth) => (typeof auth === 'object' ? secretFieldsIn('auth', auth) : []))
     .flatMap(({ value }) => variablesOf(value))

@@ -17,6 +17,7 @@ import { mapSocketIoTexts } from '../socket-io.ts'
 import { baseNameOf } from '../data/uploads.ts'
 import { savedTask } from '../running/saved-task.ts'
 import { scriptsIn } from '../code-parts.ts'
+import { mapScenarios, mapTaskAndScenarios, namedScenarios, stepsInTask } from '../parts.ts'
 
 /**
  * Masks the secrets of a task before it is displayed or exported: values from the environment, secrets of its auth, its
@@ -28,9 +29,9 @@ const NOT_HERE = msg('mask.unknown')
 
 export function maskSpec(task: TaskSpec): TaskSpec {
   const spec = hasStepCode(task) || scriptsIn(task).length > 0 ? maskCode(task) : task
-  const { env, auth, transport, script, scenarios, data } = spec
+  const { env, auth, transport, script, data } = spec
   return {
-    ...spec,
+    ...mapScenarios(spec, maskScenario),
     ...(spec.steps === undefined ? {} : { steps: spec.steps.map(maskStep) }),
     ...(data === undefined ? {} : { data: ofEach(data, maskColumns) }),
     transport: maskFields('transport', transport),
@@ -38,7 +39,6 @@ export function maskSpec(task: TaskSpec): TaskSpec {
     ...(auth === undefined ? {} : { auth: maskFields('auth', auth) }),
     ...(env === undefined ? {} : { env: maskAllValues(env) }),
     ...(script === undefined ? {} : { script: maskScript(script) }),
-    ...(scenarios === undefined ? {} : { scenarios: ofEach(scenarios, maskScenario) }),
   }
 }
 
@@ -89,9 +89,7 @@ export function unmasked(input: unknown, stored: TaskSpec | null): unknown {
   if (given === null || stored === null) return input
   const spec = unmaskedCode(given, stored)
   const [env, scenarios, data] = [objectOf(spec['env']), objectOf(spec['scenarios']), objectOf(spec['data'])]
-  const allSteps = [stored, ...Object.values(stored.scenarios ?? {})].flatMap(({ steps = [] }) =>
-    steps.filter(({ auth }) => typeof auth === 'object'),
-  )
+  const allSteps = stepsInTask(stored).filter(({ auth }) => typeof auth === 'object')
   const values = { vars: spec['vars'], env: env && unmaskedValues(env, stored.env) }
   return {
     ...unmaskedWorkload(spec, secretsOfTask(spec, stored), allSteps),
@@ -144,8 +142,9 @@ function unmaskedData(data: Plain, stored: readonly DataSpec[]): Plain {
 }
 
 /** Reports masks for which no value is stored. */
-export function maskProblems({ env = {}, scenarios = {}, data = {}, ...task }: TaskSpec): Problem[] {
-  const ofScenarios = Object.entries(scenarios).flatMap(([name, scenario]) =>
+export function maskProblems(spec: TaskSpec): Problem[] {
+  const { env = {}, data = {}, ...task } = spec
+  const ofScenarios = namedScenarios(spec).flatMap(([name, scenario]) =>
     masksOf(scenario).map((path) => `${joinPath('scenarios', name)}.${path}`),
   )
   const ofData = Object.entries(data).flatMap(([name, one]) => {
@@ -156,13 +155,7 @@ export function maskProblems({ env = {}, scenarios = {}, data = {}, ...task }: T
   const ofMonitors = (task.monitors ?? []).flatMap((one, i) =>
     [...masksOf(one), ...maskedFields('monitor', one)].map((path) => `monitors[${i}].${path}`),
   )
-  const paths = [
-    ...masksIn(env, 'env'),
-    ...ofMonitors,
-    ...masksOf(task),
-    ...ofScenarios,
-    ...masksOfCode({ ...task, scenarios }),
-  ]
+  const paths = [...masksIn(env, 'env'), ...ofMonitors, ...masksOf(task), ...ofScenarios, ...masksOfCode(task)]
   return [...ofData, ...paths.map((path) => problem(path, NOT_HERE, msg('mask.writeValue')))]
 }
 
@@ -181,16 +174,12 @@ function masksOf({
 
 /** A task as it may appear in a report for other people: all secrets are masked, but it still shows what was sent. */
 export function shareableSpec(spec: TaskSpec): TaskSpec {
-  const { script, data, scenarios, ...rest } = withoutScriptTexts(maskCodeForOthers(maskSpec(spec), isReference))
+  const { script, data, ...rest } = withoutScriptTexts(maskCodeForOthers(maskSpec(spec), isReference))
   return {
-    ...rest,
-    ...shareableWorkload(rest),
+    ...mapTaskAndScenarios(rest, (part) => ({ ...part, ...shareableWorkload(part) })),
     ...(rest.monitors && { monitors: rest.monitors.map((one) => maskMonitorRequest(one)) }),
     // The source text and the files may contain secrets, and are long.
     ...(script === undefined ? {} : { script: { ...script, modules: {}, files: {} } }),
-    ...(scenarios === undefined
-      ? {}
-      : { scenarios: ofEach(scenarios, (one) => ({ ...one, ...shareableWorkload(one) })) }),
     // Data rows may contain personal data and be megabytes long.
     ...(data === undefined
       ? {}
@@ -281,14 +270,10 @@ function maskRequest(request: RequestSpec, spares?: IsVisible): RequestSpec {
  */
 export function archivedSpec(spec: TaskSpec): TaskSpec {
   const shown = maskSpec(spec.data === undefined ? spec : { ...spec, data: ofEach(spec.data, withNamedSecrets) })
-  const { scenarios, ...rest } = maskCodeForOthers(shown, hasVariable)
+  const rest = maskCodeForOthers(shown, hasVariable)
   return {
-    ...rest,
-    ...archivedWorkload(rest),
+    ...mapTaskAndScenarios(rest, (part) => ({ ...part, ...archivedWorkload(part) })),
     ...(rest.monitors && { monitors: rest.monitors.map((one) => maskMonitorRequest(one, hasVariable)) }),
-    ...(scenarios === undefined
-      ? {}
-      : { scenarios: ofEach(scenarios, (one) => ({ ...one, ...archivedWorkload(one) })) }),
   }
 }
 
@@ -328,7 +313,7 @@ type Secrets = { [Name in 'auth' | 'transport' | 'script' | 'steps']?: ScenarioS
  * @param given all scenarios of the edited task.
  */
 function secretsOfScenario(name: string, given: Plain, stored: TaskSpec): Secrets {
-  const scenarios = Object.entries(stored.scenarios ?? {})
+  const scenarios = namedScenarios(stored)
   const named = scenarios.find(([other]) => other === name)
   if (named !== undefined) return secretsOf(named[1], stored)
   const alike = scenarios.filter(([, scenario]) => sendsSame(objectOf(given[name]) ?? {}, scenario))
@@ -342,7 +327,7 @@ function secretsOfScenario(name: string, given: Plain, stored: TaskSpec): Secret
  */
 function secretsOfTask(given: Plain, stored: TaskSpec): Secrets {
   if (given['scenarios'] !== undefined || stored.script !== undefined) return stored
-  const alike = Object.entries(stored.scenarios ?? {}).filter(([, scenario]) => sendsSame(given, scenario))
+  const alike = namedScenarios(stored).filter(([, scenario]) => sendsSame(given, scenario))
   return alike.length === 0 ? stored : sharedSecrets(alike, stored)
 }
 

@@ -6,7 +6,7 @@ import type { TaskSpec } from '../task.ts'
 import { settableBy } from '../code/code-mentions.ts'
 import { assignedValues, loopValues } from './flow.ts'
 
-type Workload = { [Field in 'steps' | 'flow' | 'code' | 'auth' | 'headers' | 'checks']?: TaskSpec[Field] | undefined }
+type WithValues = { [Field in 'steps' | 'flow' | 'code' | 'auth' | 'headers' | 'checks']?: TaskSpec[Field] | undefined }
 
 const STEP_VALUE = /(?<![\w.-])step\.([A-Za-z_][\w-]*)/g
 /** In these places, a value is written without braces. */
@@ -17,7 +17,7 @@ const NEAR_VALUE = /\b(?:before|after) step\.\S+/g
  * The names of the values `{{step.NAME}}` that code may provide: all that the task uses, except those that something else
  * provides and no script can set. Whether code has set one shows in the run.
  */
-export function codeValues(spec: Workload): string[] {
+export function codeValues(spec: WithValues): string[] {
   if (!hasStepCode(spec)) return []
   const [provided, maySet] = [providedValues(spec), settableBy(spec)]
   const names = new Set(stepValueUses(spec).map(({ name }) => name))
@@ -25,13 +25,13 @@ export function codeValues(spec: Workload): string[] {
 }
 
 /** The names of the values that steps extract, or that the flow sets. */
-export function providedValues({ steps = [], flow }: Pick<Workload, 'steps' | 'flow'>): string[] {
+export function providedValues({ steps = [], flow }: Pick<WithValues, 'steps' | 'flow'>): string[] {
   const extracted = steps.flatMap(({ extract = {} }) => Object.keys(extract))
   return [...extracted, ...loopValues(flow), ...assignedValues(flow)]
 }
 
 /** Each use of `{{step.NAME}}` or of one of its fields. */
-export function stepValueUses(spec: Workload): { name: string; path: string }[] {
+export function stepValueUses(spec: WithValues): { name: string; path: string }[] {
   return textsWithVariables(spec).flatMap(({ path, text }) => {
     const expressions = [
       ...(text.match(EXPRESSIONS) ?? []).filter((one) => !/^\{\{\s*pm\s/.test(one)),
@@ -45,7 +45,7 @@ export function stepValueUses(spec: Workload): { name: string; path: string }[] 
 }
 
 /** The texts of a task without scenarios that can use the values of steps. */
-export function textsWithVariables({ steps = [], flow, auth, headers, checks }: Workload): PlacedText[] {
+export function textsWithVariables({ steps = [], flow, auth, headers, checks }: WithValues): PlacedText[] {
   const ofSteps = steps.map(({ request, extract, auth: own, checks: ownChecks, thinkTime }) => ({
     request,
     extract,

@@ -1,5 +1,6 @@
 import type { Counter, FlowAction } from '../flow-action.ts'
 import type { FlowBlock, FlowPart, Loop, ScenarioSpec, TaskSpec, Transaction } from '../task.ts'
+import { taskAndScenarios } from '../parts.ts'
 
 /** What the flow of a task contains: steps, transactions, and how much one iteration can execute. */
 
@@ -132,10 +133,8 @@ export function sumOfFlow(
 }
 
 /** Whether a task or one of its scenarios has transactions. The groups of a script are only known while it runs. */
-export function mayHaveTransactions({
-  flow = [],
-  script,
-  scenarios = {},
-}: Pick<ScenarioSpec, 'flow' | 'script'> & Pick<TaskSpec, 'scenarios'>): boolean {
-  return script !== undefined || transactionsIn(flow).length > 0 || Object.values(scenarios).some(mayHaveTransactions)
+export function mayHaveTransactions(
+  task: Pick<ScenarioSpec, 'flow' | 'script'> & Pick<TaskSpec, 'scenarios'>,
+): boolean {
+  return taskAndScenarios(task).some(({ flow = [], script }) => script !== undefined || transactionsIn(flow).length > 0)
 }

@@ -1,4 +1,5 @@
 import type { RequestSpec, StepSpec, TaskSpec } from '../task.ts'
+import { namedScenarios } from '../parts.ts'
 
 type Requests = Pick<TaskSpec, 'request'> & { steps?: TaskSpec['steps'] | undefined; scenarios?: TaskSpec['scenarios'] }
 
@@ -6,8 +7,9 @@ type Requests = Pick<TaskSpec, 'request'> & { steps?: TaskSpec['steps'] | undefi
  * The request that stands for a task: the first one of its iterations. `request` repeats the first step, which may belong
  * to the setup, the teardown or the logout.
  */
-export function mainRequest({ request, steps, scenarios = {} }: Requests): RequestSpec {
-  const [first, ...others] = steps ?? Object.values(scenarios)[0]?.steps ?? []
+export function mainRequest(task: Requests): RequestSpec {
+  const { request, steps } = task
+  const [first, ...others] = steps ?? namedScenarios(task)[0]?.[1].steps ?? []
   if (first === undefined || isInIterations(first)) return request
   return others.find((step) => isInIterations(step) && step.disabled !== true)?.request ?? request
 }

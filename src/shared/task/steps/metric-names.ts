@@ -3,14 +3,15 @@ import type { Text } from '../../messages/message.ts'
 import { show } from '../../suggest.ts'
 import { isBuiltInMetric, isMetricName, type WithMetrics } from '../thresholds/own-metrics.ts'
 import { transactionsIn } from './flow.ts'
+import { scenarioNames, taskAndScenarios } from '../parts.ts'
 
 /** Which names a custom metric can have. The engine checks them too, and must not load the schema for that. */
 
 /** The names that a threshold takes for a part of the task. */
 export function partNamesOf(task: WithMetrics): string[] {
   return [
-    ...Object.keys(task.scenarios ?? {}),
-    ...[task, ...Object.values(task.scenarios ?? {})].flatMap(({ steps = [], flow = [] }) => [
+    ...scenarioNames(task),
+    ...taskAndScenarios(task).flatMap(({ steps = [], flow = [] }) => [
       ...steps.map(({ name }) => name),
       ...transactionsIn(flow),
     ]),

@@ -23,7 +23,7 @@ export interface LimitPart {
 
 export const WHOLE_LIMIT: LimitPart = { scale: 1, isShared: false, size: 1, rank: 0 }
 
-type Workload = Pick<TaskSpec, 'steps' | 'flow' | 'rateLimits'>
+type WithLimits = Pick<TaskSpec, 'steps' | 'flow' | 'rateLimits'>
 
 /** The names that a step or a part of the flow gives. */
 export function limitsOf({ rateLimit = [] }: { rateLimit?: string | string[] }): string[] {
@@ -31,7 +31,7 @@ export function limitsOf({ rateLimit = [] }: { rateLimit?: string | string[] }):
 }
 
 /** The enabled limits at which the users of a task without scenarios can wait. */
-export function usedLimits({ steps = [], flow, rateLimits = {} }: Workload): string[] {
+export function usedLimits({ steps = [], flow, rateLimits = {} }: WithLimits): string[] {
   const named = [...steps, ...blocksIn(flow).filter((block) => 'rateLimit' in block)].flatMap(limitsOf)
   return Object.keys(rateLimits).filter((name) => named.includes(name) && rateLimits[name]!.disabled !== true)
 }
@@ -42,7 +42,7 @@ export function countsAllUsers({ per = 'run', mode, disabled }: RateLimit): bool
 }
 
 /** The limits whose rate depends on the users of a task without scenarios. */
-export function sharedLimits(spec: Workload): string[] {
+export function sharedLimits(spec: WithLimits): string[] {
   const used = usedLimits(spec)
   return Object.entries(spec.rateLimits ?? {}).flatMap(([name, limit]) =>
     countsAllUsers(limit) || (used.includes(name) && limit.per !== 'user') ? name : [],
@@ -50,7 +50,7 @@ export function sharedLimits(spec: Workload): string[] {
 }
 
 /** Whether the users who share a limit begin at different times, so that it has no common start. */
-export function hasSeveralStarts(name: string, workloads: readonly (Workload & Pick<TaskSpec, 'load'>)[]): boolean {
+export function hasSeveralStarts(name: string, workloads: readonly (WithLimits & Pick<TaskSpec, 'load'>)[]): boolean {
   const starts = workloads
     .filter((one) => usedLimits(one).includes(name) && (one.rateLimits![name]!.per ?? 'run') === 'run')
     .map(({ load }) => `${String(load.after ?? '')} ${durationInMs(load.startAfter)}`)

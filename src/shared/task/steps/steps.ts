@@ -14,6 +14,7 @@ import { scenarioOptions, type ScriptSpec } from '../script.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
 import { longestWaitsMs } from './with-others.ts'
 import type { Workload } from '../workload.ts'
+import { hasScenarios, stepsInTask, taskAndScenarios } from '../parts.ts'
 
 /** Longest allowed pause, ms. */
 export const MAX_THINK_MS = 600_000
@@ -24,12 +25,8 @@ const DEFAULT_TIMEOUT_MS = 10_000
 const DAY_MS = 86_400_000
 
 /** Whether the task is a single request: it has no steps, no script and no scenarios. */
-export function isSingleRequest({
-  steps,
-  script,
-  scenarios,
-}: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>): boolean {
-  return steps === undefined && script === undefined && scenarios === undefined
+export function isSingleRequest(task: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>): boolean {
+  return task.steps === undefined && task.script === undefined && !hasScenarios(task)
 }
 
 /** Whether an iteration consists of several requests. */
@@ -64,7 +61,7 @@ export function codeParts(spec: Pick<Partial<TaskSpec>, 'code' | 'steps' | 'flow
 
 /** The unit of rates of iterations: `iter/s` if an iteration can send several requests. */
 export function rateUnit(spec: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>): RateUnit {
-  const parts = [spec, ...Object.values(spec.scenarios ?? {})]
+  const parts = taskAndScenarios(spec)
   return parts.every(({ steps, script }) => steps === undefined && script === undefined) ? 'req/s' : 'iter/s'
 }
 
@@ -131,8 +128,8 @@ export function hasStages(spec: TaskSpec): boolean {
   return hasScript(spec) || hasStageSteps(spec)
 }
 
-export function hasStageSteps({ steps, scenarios = {} }: TaskSpec): boolean {
-  return [steps, ...Object.values(scenarios).map((scenario) => scenario.steps)].some((list) => list?.some(isStage))
+export function hasStageSteps(task: TaskSpec): boolean {
+  return stepsInTask(task).some(isStage)
 }
 
 /** What the steps of the setup have extracted, or its code has set. The steps that use it need no code of their own. */

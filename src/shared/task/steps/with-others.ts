@@ -4,6 +4,7 @@ import type { Moment, Take } from '../flow-action.ts'
 import type { TaskSpec } from '../task.ts'
 import { blocksIn, sumOfFlow } from './flow.ts'
 import { earlierScenarios } from '../load/scenario-order.ts'
+import type { Workload, NamedWorkload } from '../workload.ts'
 
 /** What the users of a task without scenarios do with others: the queues that they use, and the moments that they await. */
 
@@ -65,16 +66,11 @@ export function longestWaitsMs(flow: TaskSpec['flow'] = []): number {
   return latest + repeated
 }
 
-interface Workload {
-  name?: string
-  spec: TaskSpec
-}
-
 /**
  * Moves each scenario behind those that it waits for, and those that fill its queues or set shared values, so that a
  * single iteration of it finds a value.
  */
-export function giversFirst<T extends Workload>(workloads: readonly T[]): T[] {
+export function giversFirst<T extends NamedWorkload>(workloads: readonly T[]): T[] {
   const [left, ordered] = [[...workloads], [] as T[]]
   while (left.length > 0) {
     const free = left.filter((one) => !left.some((other) => isAwaited(other, one)))
@@ -85,14 +81,14 @@ export function giversFirst<T extends Workload>(workloads: readonly T[]): T[] {
 }
 
 /** For scenarios that depend on each other. */
-function earliestGiver<T extends Workload>(free: readonly T[], all: readonly T[]): T {
+function earliestGiver<T extends NamedWorkload>(free: readonly T[], all: readonly T[]): T {
   const startMs = ({ spec }: T): number => parseDuration(spec.load.startAfter ?? '0s') ?? 0
   const byStart = free.toSorted((a, b) => startMs(a) - startMs(b))
   return byStart.find((one) => all.some((other) => fills(one, other))) ?? byStart[0]!
 }
 
 /** The scenarios on which the named one depends, also through others, in the order of {@link giversFirst}. */
-export function giversOf(scenarios: readonly { name: string; spec: TaskSpec }[], name: string | undefined): TaskSpec[] {
+export function giversOf(scenarios: readonly NamedWorkload[], name: string): Workload[] {
   const needed = new Set(scenarios.filter((one) => one.name === name))
   const earlier = earlierScenarios(scenarios)
   for (const taker of needed)
@@ -101,7 +97,7 @@ export function giversOf(scenarios: readonly { name: string; spec: TaskSpec }[],
   return giversFirst([...needed].slice(1)).map(({ spec }) => spec)
 }
 
-function isAwaited({ name }: Workload, by: Workload): boolean {
+function isAwaited({ name }: NamedWorkload, by: NamedWorkload): boolean {
   return name !== undefined && by.spec.load.after?.includes(name) === true
 }
 

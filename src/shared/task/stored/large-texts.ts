@@ -4,6 +4,7 @@ import { hasStepCode, type Code, type CodeSpec } from '../code.ts'
 import type { DataSpec, TaskSpec } from '../task.ts'
 import { variablesUsed } from '../values/template-problems.ts'
 import { mentions } from '../script.ts'
+import { hasScenarios, mapScenarios, namedScenarios, stepsInTask } from '../parts.ts'
 
 /**
  * Large parts of a task (bodies, files, rows, scripts, gRPC descriptors) are stored once, under their hash. Lists and
@@ -57,7 +58,7 @@ const FIELDS = [
  */
 export function lightSpec(spec: TaskSpec, keep: (text: string) => string): TaskSpec {
   const parts = { ...missingIn(spec)?.parts }
-  const steps = [spec, ...Object.values(spec.scenarios ?? {})].flatMap((part) => part.steps ?? [])
+  const steps = stepsInTask(spec)
   const repeated = new Set<unknown>(
     steps.flatMap(({ request: { descriptor = '' } }) => (descriptor.length > LARGE_IN_STEPS ? descriptor : [])),
   )
@@ -78,7 +79,7 @@ export function lightSpec(spec: TaskSpec, keep: (text: string) => string): TaskS
     uses: dataUsed(spec),
     ...(readsIterationNumbers(spec) ? { numbers: true } : {}),
     ...(hasTeardownFunction(spec) ? { teardown: true } : {}),
-    ...(spec.scenarios === undefined ? {} : { usesOf: dataOfScenarios(spec) }),
+    ...(!hasScenarios(spec) ? {} : { usesOf: dataOfScenarios(spec) }),
   }
   return { ...light, data: { ...light.data, [ENTRY]: missing } }
 }
@@ -123,9 +124,9 @@ export function dataForScenario(data: TaskSpec['data'], index: number, ownCode: 
 }
 
 function dataOfScenarios(spec: TaskSpec): string[][] {
-  const { scenarios = {}, request, data, draw } = spec
+  const { request, data, draw } = spec
   const known = missingIn({ data })?.usesOf
-  return Object.values(scenarios).map((own, i) => {
+  return namedScenarios(spec).map(([, own], i) => {
     const here = dataUsed({
       request,
       ...withInheritedCode(own, spec),
@@ -161,7 +162,7 @@ export function dataUsed(
 
 /** Whether a whole or light task has teardown steps, or a script with a `teardown()`. */
 export function hasTeardown(spec: TaskSpec): boolean {
-  const steps = [spec, ...Object.values(spec.scenarios ?? {})].flatMap((part) => part.steps ?? [])
+  const steps = stepsInTask(spec)
   return steps.some(({ once }) => once === 'teardown') || hasTeardownFunction(spec)
 }
 
@@ -209,18 +210,8 @@ function changed(task: TaskSpec, change: (fields: Fields, at: string) => Fields)
       : { steps: steps.map((step, i) => ({ ...step, request: of(step.request, `${at}steps.${i}.request`) })) }),
   })
   return {
-    ...spec,
+    ...mapScenarios(spec, (own, _, i) => ({ ...own, ...requestsOf(own, `scenarios.${i}.`) })),
     ...requestsOf(spec, ''),
-    ...(spec.scenarios === undefined
-      ? {}
-      : {
-          scenarios: Object.fromEntries(
-            Object.entries(spec.scenarios).map(([name, own], i) => [
-              name,
-              { ...own, ...requestsOf(own, `scenarios.${i}.`) },
-            ]),
-          ),
-        }),
     ...(spec.script === undefined ? {} : { script: of(spec.script, 'script') }),
     ...(spec.data === undefined
       ? {}

@@ -2,6 +2,7 @@ import { scenarioName } from '../script.ts'
 import type { TaskSpec } from '../task.ts'
 import { divideThresholds, joinThresholds, type Thresholds } from './scenario-thresholds.ts'
 import { convertedCondition, writtenThresholds } from './written-thresholds.ts'
+import { hasScenarios } from '../parts.ts'
 
 /** What the options of a script say about thresholds that stop its run. */
 export interface AbortRules {
@@ -45,15 +46,12 @@ export function rulesIn(thresholds: unknown): AbortRules {
 }
 
 /** The thresholds of the script that this run judges: as the parent of scenarios, as one of them, or by itself. */
-function thresholdsOfRun({ script, scenarios }: TaskSpec): Thresholds {
+function thresholdsOfRun(task: TaskSpec): Thresholds {
+  const { script } = task
   if (script?.options === undefined) return {}
   const isScenario = script.wholeThresholds !== undefined
   const names = Object.keys(Object(script.options['scenarios']) as object)
-  const { whole, ofScenarios } = divideThresholds(
-    script.options['thresholds'],
-    names,
-    isScenario || scenarios !== undefined,
-  )
-  if (scenarios !== undefined) return whole
+  const { whole, ofScenarios } = divideThresholds(script.options['thresholds'], names, isScenario || hasScenarios(task))
+  if (hasScenarios(task)) return whole
   return joinThresholds(isScenario ? {} : whole, ofScenarios[scenarioName(script)])
 }

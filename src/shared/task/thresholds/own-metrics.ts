@@ -5,6 +5,7 @@ import type { ScenarioSpec, TaskSpec } from '../task.ts'
 import { K6_METRICS } from './k6-metrics.ts'
 import { metricNamed } from './metric-table.ts'
 import { EACH_TRANSACTION, type Threshold } from './threshold.ts'
+import { stepsInTask } from '../parts.ts'
 
 /**
  * The custom metrics of a task with steps. A step records the values of its `extract` that `metrics` lists, and code calls
@@ -17,9 +18,9 @@ import { EACH_TRANSACTION, type Threshold } from './threshold.ts'
  *     gauge    stock: value>0
  */
 
-type Workload = Pick<ScenarioSpec, 'steps' | 'flow' | 'code'>
+type Recording = Pick<ScenarioSpec, 'steps' | 'flow' | 'code'>
 /** A task or a scenario. */
-export type WithMetrics = Workload & { scenarios?: TaskSpec['scenarios'] }
+export type WithMetrics = Recording & { scenarios?: TaskSpec['scenarios'] }
 
 /** The metrics that steps list or that code names literally, also in scenarios. Each name comes once, with its first type. */
 export function ownMetricsOf(task: WithMetrics): OwnMetric[] {
@@ -29,9 +30,9 @@ export function ownMetricsOf(task: WithMetrics): OwnMetric[] {
 
 /** Like {@link ownMetricsOf}, but a name comes once for each of its uses. */
 export function metricUsesOf(task: WithMetrics): OwnMetric[] {
-  const ofSteps = [task, ...Object.values(task.scenarios ?? {})]
-    .flatMap(({ steps = [] }) => steps)
-    .flatMap(({ metrics = {} }) => Object.entries(metrics).map(([name, type]) => ({ name, type })))
+  const ofSteps = stepsInTask(task).flatMap(({ metrics = {} }) =>
+    Object.entries(metrics).map(([name, type]) => ({ name, type })),
+  )
   const ofCode = usedByCode(task, 'metrics').flatMap((use) => {
     const type = OWN_METRIC_TYPES.find((one) => use.startsWith(`${one} `))
     return type === undefined ? [] : [{ name: use.slice(type.length + 1), type }]

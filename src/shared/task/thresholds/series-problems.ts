@@ -5,10 +5,12 @@ import type { MonitorSpec } from '../monitor.ts'
 import { SIGNALS } from '../signals.ts'
 import type { TaskSpec } from '../task.ts'
 import { EXAMPLE_LIMITS, fitsUnit, seriesThresholdOf } from './series-threshold.ts'
+import { namedScenarios } from '../parts.ts'
 
 /** Finds thresholds that no monitor can give data for. The schema cannot, because an environment may add monitors. */
-export function seriesThresholdProblems({ thresholds, monitors = [], scenarios = {} }: TaskSpec): Problem[] {
-  const misplaced = Object.entries(scenarios).flatMap(([name, scenario]) =>
+export function seriesThresholdProblems(task: TaskSpec): Problem[] {
+  const { thresholds, monitors = [] } = task
+  const misplaced = namedScenarios(task).flatMap(([name, scenario]) =>
     (scenario.thresholds ?? []).flatMap((threshold, i) => {
       if (seriesThresholdOf(threshold) === null) return []
       const path = `scenarios.${name}.thresholds[${i}]`

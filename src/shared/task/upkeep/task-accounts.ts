@@ -4,6 +4,7 @@ import { isPasswordName } from '../secret-names.ts'
 import type { DataSpec, StepSpec, TaskSpec } from '../task.ts'
 import { noteOf, type MergeNote } from './merge-types.ts'
 import { groupOf, valueNamesIn } from './value-names.ts'
+import { taskAndScenarios } from '../parts.ts'
 
 /** The variables with which steps log in, such as `users.name` and `users.password`. */
 export interface LoginValues {
@@ -45,7 +46,7 @@ export function accountsOfScenario(task: TaskSpec, recorded: TaskSpec): Scenario
   const file = own === null ? undefined : data[groupOf(own.name)]
   if (own === null || file === undefined) return { names: new Map(), data, notes: [] }
   const given = columnOf(file, own.name)
-  for (const { steps = [], auth } of [task, ...Object.values(task.scenarios ?? {})]) {
+  for (const { steps = [], auth } of taskAndScenarios(task)) {
     const login = loginValues(steps, auth)
     const shared = login === null ? undefined : task.data?.[groupOf(login.name)]
     if (login === null || shared === undefined || shared.mode === 'unique') continue

@@ -7,6 +7,7 @@ import { settableBy } from '../code/code-mentions.ts'
 import { codeValues } from '../steps/code-values.ts'
 import { extractedNames } from '../values/expression-variables.ts'
 import { mergedHeaders } from '../request/header-name.ts'
+import { hasScenarios, mapScenarios, taskAndScenarios, withFirstRequest } from '../parts.ts'
 
 /**
  * Moves the `headers` of a task and its scenarios into their requests, where `-H` puts its own. So the engine and the
@@ -14,7 +15,7 @@ import { mergedHeaders } from '../request/header-name.ts'
  * also stay in `headers`, which tells the engine to leave them out until they have it.
  */
 export function withCommonHeaders(spec: TaskSpec): TaskSpec {
-  const parts = [spec, ...Object.values(spec.scenarios ?? {})]
+  const parts = taskAndScenarios(spec)
   if (parts.every((part) => part.headers === undefined)) return spec
   const { headers = {}, ...task } = spec
   const ofCode = (part: ScenarioSpec): string[] => {
@@ -26,12 +27,12 @@ export function withCommonHeaders(spec: TaskSpec): TaskSpec {
     ...extractedNames({ steps: part.steps, flow: part.flow }),
     ...ofCode(part),
   ])
-  if (task.scenarios === undefined) return inRequests(task, headers, extracted, ofCode(spec))
-  const scenarios = ofEach(task.scenarios, (whole) => {
+  if (!hasScenarios(task)) return inRequests(task, headers, extracted, ofCode(spec))
+  const changed = mapScenarios(task, (whole) => {
     const { headers: own, ...scenario } = whole
     return inRequests(scenario, mergedHeaders(inheritedBy(scenario, headers), own), extracted, ofCode(whole))
   })
-  return { ...task, scenarios, request: Object.values(scenarios)[0]?.request ?? task.request }
+  return withFirstRequest(changed)
 }
 
 type Headers = RequestSpec['headers']

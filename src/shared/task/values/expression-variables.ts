@@ -21,7 +21,7 @@ import { isField, fieldOwner } from '../expressions/field-names.ts'
 
 /** Finds and validates the variables in the checks, extractions, conditions and expectations of a task. */
 
-type Workload = { [Field in 'request' | 'checks' | 'steps' | 'flow' | 'code']?: TaskSpec[Field] | undefined }
+type WithExpressions = { [Field in 'request' | 'checks' | 'steps' | 'flow' | 'code']?: TaskSpec[Field] | undefined }
 
 interface PlacedText {
   path: string
@@ -34,7 +34,7 @@ interface PlacedText {
   needsValue?: boolean
 }
 
-function placedTexts(workload: Workload): PlacedText[] {
+function placedTexts(workload: WithExpressions): PlacedText[] {
   const { request, checks = [], steps = [], flow = [] } = workload
   const ofSteps = steps.flatMap(({ request: sent, checks: own = [], extract = {} }, i) => [
     ...textsOfExpect(sent, `steps[${i}].request.expect`, [i]),
@@ -62,7 +62,7 @@ function placedTexts(workload: Workload): PlacedText[] {
   ]
 }
 
-function textsOfExpect(request: Workload['request'], path: string, steps: number[]): PlacedText[] {
+function textsOfExpect(request: WithExpressions['request'], path: string, steps: number[]): PlacedText[] {
   const expression = request?.expect ?? ''
   const parsed = hasVariables(expression) ? parseExpectation(expression) : null
   if (parsed?.ok !== true) return []
@@ -76,7 +76,7 @@ function textsOfCheck(expression: string, path: string, steps: number[]): Placed
   return textsOf(parsed.check, mapCheck).map(({ text }) => ({ path, text, steps, further: [], needsValue }))
 }
 
-export function expressionVariables(workload: Workload): Variable[] {
+export function expressionVariables(workload: WithExpressions): Variable[] {
   return placedTexts(workload).flatMap(({ text }) => variablesIn(parseExpressionText(text).parts))
 }
 
@@ -88,12 +88,12 @@ export function stepValuesIn({ text, further = [] }: { text: string; further?: r
 }
 
 /** The names of the extracted values that the checks and extractions of these steps need from earlier steps. */
-export function valuesNeeded(workload: Workload): string[] {
+export function valuesNeeded(workload: WithExpressions): string[] {
   return placedTexts(workload).flatMap(stepValuesIn)
 }
 
 /** The names of all values that steps, loops and code provide. */
-export function extractedNames(workload: Workload): string[] {
+export function extractedNames(workload: WithExpressions): string[] {
   return [...providedValues(workload), ...codeValues(workload)].filter((name) => !isField(name))
 }
 
@@ -102,7 +102,7 @@ export function extractedNames(workload: Workload): string[] {
  * @param before the extracted values that each step can use.
  */
 export function expressionProblems(
-  spec: Workload,
+  spec: WithExpressions,
   known: KnownNames,
   before: readonly Pick<KnownNames, 'step' | 'maybe'>[],
 ): Problem[] {

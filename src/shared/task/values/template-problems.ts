@@ -25,6 +25,7 @@ import { rowPathsOf } from '../data/uploads.ts'
 import { blocksIn, countersIn } from '../steps/flow.ts'
 import { loopData } from '../steps/loop-rows.ts'
 import { msg as flowMsg } from '../../messages/en/flow.ts'
+import { taskAndScenarios } from '../parts.ts'
 
 /** The texts of a request that may contain variables, each with its path. */
 export function templatesOf(request: RequestSpec): { path: string; text: string }[] {
@@ -61,7 +62,7 @@ export function variablesUsed(
     Pick<Partial<TaskSpec>, 'scenarios' | 'checks' | 'flow' | 'headers' | 'code' | 'data'> &
     Pick<Scripted, 'onlyReached'>,
 ): Variable[] {
-  const workloads = [spec, ...Object.values(spec.scenarios ?? {})]
+  const workloads = taskAndScenarios(spec)
   const ofCode = workloads.flatMap((one) =>
     variablesOfCode({ ...withInheritedCode(one, spec), scenarios: {} }, spec.data),
   )
@@ -70,7 +71,7 @@ export function variablesUsed(
 
 /** Like {@link variablesUsed}, without what code may read. */
 export function variablesNamed(spec: Parameters<typeof variablesUsed>[0]): Variable[] {
-  const workloads = [spec, ...Object.values(spec.scenarios ?? {})]
+  const workloads = taskAndScenarios(spec)
   return workloads
     .flatMap(({ request, steps, auth, headers = {}, draw, flow }) => [
       ...(request === undefined ? [] : requestsOf({ request, ...(steps === undefined ? {} : { steps }) })).flatMap(

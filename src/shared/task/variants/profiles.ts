@@ -9,7 +9,7 @@ import { peakOfLimit, scaledRateLimit } from '../steps/rate-limits.ts'
 import { scaledLimits, scaledLoad, scaledRate } from './scale.ts'
 
 /** The load of a task or a scenario. */
-export interface Workload {
+export interface ProfiledLoad {
   load: LoadSpec
   /** About how long one iteration takes, with its pauses and pacing. */
   visitMs: number
@@ -45,7 +45,7 @@ const SOAK = { minMs: 60 * MINUTE_MS, minVisits: 20, maxRampShare: 0.1 }
 const SMOKE = { ms: 30_000, maxIterations: 10, rate: 1 }
 
 /** The load of each workload in a kind of test. Users stay users, and rates stay rates. */
-export function profileLoads(workloads: readonly Workload[], { name, scale, durationMs }: Profile): LoadSpec[] {
+export function profileLoads(workloads: readonly ProfiledLoad[], { name, scale, durationMs }: Profile): LoadSpec[] {
   if (name === 'smoke') return smokeLoads(workloads, durationMs).map((load) => scaledLoad(load, scale))
   const shaped = workloads.filter((one) => !isSideJob(one, workloads))
   const lengthMs = durationMs ?? usualLengthMs(name, shaped, scale)
@@ -90,12 +90,12 @@ export function shortestMs(name: ProfileName, visitMs: number): number {
 }
 
 /** A fixed number of iterations beside a load that runs for a time, such as one import. It must not become a loop. */
-function isSideJob(workload: Workload, all: readonly Workload[]): boolean {
-  const isCounted = ({ load }: Workload): boolean => isClosed(load) && totalIterations(load) !== undefined
+function isSideJob(workload: ProfiledLoad, all: readonly ProfiledLoad[]): boolean {
+  const isCounted = ({ load }: ProfiledLoad): boolean => isClosed(load) && totalIterations(load) !== undefined
   return isCounted(workload) && !all.every(isCounted)
 }
 
-function usualLengthMs(name: Exclude<ProfileName, 'smoke'>, workloads: readonly Workload[], scale: number): number {
+function usualLengthMs(name: Exclude<ProfileName, 'smoke'>, workloads: readonly ProfiledLoad[], scale: number): number {
   const lengths = workloads.flatMap(({ load, visitMs }) => {
     const betweenArrivalsMs = isClosed(load) ? 0 : 1000 / (peakOf(load) * scale)
     if (name !== 'soak') return [betweenArrivalsMs, totalOf(SHAPES[name]) * wholeMinutes(visitMs)]
@@ -166,7 +166,7 @@ function soakLoad(load: LoadSpec, lengthMs: number): LoadSpec {
 }
 
 /** Scenarios start in their order, but without long waits. */
-function smokeLoads(workloads: readonly Workload[], durationMs: number | null): LoadSpec[] {
+function smokeLoads(workloads: readonly ProfiledLoad[], durationMs: number | null): LoadSpec[] {
   const starts = [...new Set(workloads.map(({ load }) => durationInMs(load.startAfter)))].sort((a, b) => a - b)
   const turnMs = durationMs ?? Math.max(SMOKE.ms, ...workloads.map(({ visitMs }) => Math.ceil(visitMs)))
   return workloads.map((workload) => {
@@ -178,7 +178,7 @@ function smokeLoads(workloads: readonly Workload[], durationMs: number | null): 
 }
 
 /** Counts iterations instead of time, so that even a long visit is executed to its end. */
-function smokeLoad({ load, visitMs }: Workload, durationMs: number | null): LoadSpec {
+function smokeLoad({ load, visitMs }: ProfiledLoad, durationMs: number | null): LoadSpec {
   const end = (fitting: number): LoadSpec =>
     durationMs === null
       ? { requests: Math.max(1, Math.min(Math.floor(fitting), SMOKE.maxIterations, totalIterations(load) ?? Infinity)) }

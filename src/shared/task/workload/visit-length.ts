@@ -4,6 +4,7 @@ import { parseThinkTime, rateUnit } from '../steps/steps.ts'
 import { unitPer, type RatePeriod, type ShownUnit } from '../../format.ts'
 import { isClosed, rateStages } from '../load/load.ts'
 import { SLOW_RATE } from '../load/rate-text.ts'
+import { hasScenarios, namedScenarios } from '../parts.ts'
 
 /** What a task or scenario tells about the length of a visit (one iteration), before it has run. */
 export interface VisitLength {
@@ -105,17 +106,17 @@ export function meanOfVisit(
 /** Visits of at least this length are counted per hour. */
 const SLOW_VISIT_MS = 5000
 
-type Workload = Visit & Pick<TaskSpec, 'load' | 'scenarios'>
+type VisitWithLoad = Visit & Pick<TaskSpec, 'load' | 'scenarios'>
 
 /**
  * The period in which the rates of a task or scenario are shown: as its rate was written, and per hour for users with
  * slow visits. Of several scenarios, the shortest period applies.
  * @param measuredMs the mean length of the iterations of a run, which is all that is known about a script.
  */
-export function ratePeriod(spec: Workload, measuredMs = 0): RatePeriod {
-  const { load, scenarios } = spec
-  if (scenarios !== undefined) {
-    const periods = Object.values(scenarios).flatMap((one) =>
+export function ratePeriod(spec: VisitWithLoad, measuredMs = 0): RatePeriod {
+  const { load } = spec
+  if (hasScenarios(spec)) {
+    const periods = namedScenarios(spec).flatMap(([, one]) =>
       one.disabled === true ? [] : ratePeriod(one, measuredMs),
     )
     return (['s', 'm', 'h'] as const).find((period) => periods.includes(period)) ?? 's'
@@ -126,6 +127,6 @@ export function ratePeriod(spec: Workload, measuredMs = 0): RatePeriod {
 }
 
 /** The unit in which the rates of a task are shown, such as `iter/h`. `rate` in `format.ts` converts to it. */
-export function shownUnit(spec: Workload & Pick<TaskSpec, 'script'>, measuredMs = 0): ShownUnit {
+export function shownUnit(spec: VisitWithLoad & Pick<TaskSpec, 'script'>, measuredMs = 0): ShownUnit {
   return unitPer(rateUnit(spec), ratePeriod(spec, measuredMs))
 }

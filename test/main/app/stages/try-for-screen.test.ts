@@ -6,7 +6,7 @@ import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.
 import { entries } from '../../../support/entries.ts'
 import { startSite } from '../../../support/site.ts'
 import { prepared } from '../../../support/prepared.ts'
-import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { giversOf } from '../../../../src/shared/task/steps/with-others.ts'
 
 const ACCESS_TOKEN = 'token-of-the-client'
@@ -125,7 +125,7 @@ test('a try begins with the scenario that fills a queue, and a taker alone says 
   expect([both.ok, asked]).toEqual([true, ['order', `ship/${ACCESS_TOKEN}`]])
   expect(both.text).not.toContain(ACCESS_TOKEN)
   const task = await prepared(requireTaskSpec({ scenarios: { clerks, customers } }))
-  const scenarios = scenarioTasks(task.spec)
+  const scenarios = workloadsIn(task.spec)
   const shown = await tryForScreen(
     { ...task, spec: scenarios[0].spec },
     entries.process,

@@ -3,7 +3,7 @@ import { manualExample } from '../../../support/manual-example.ts'
 import { startSite } from '../../../support/site.ts'
 import { scrubberOf } from '../../../../src/main/engine/request/scrubber.ts'
 import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
-import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 it('sends each step with the nearest authentication', async () => {
@@ -13,7 +13,7 @@ it('sends each step with the nearest authentication', async () => {
     return { json: { token: 'abc' } }
   })
   const task = requireTaskSpec({ ...manualExample('connections.md', 'auth: none', site), env: { PASSWORD: 'pw' } })
-  for (const { spec } of scenarioTasks(task)) await tryOnce(spec)
+  for (const { spec } of workloadsIn(task)) await tryOnce(spec)
   expect(seen).toStrictEqual({
     '/login': `Basic ${btoa('ada:pw')}`,
     '/orders': 'Bearer abc',

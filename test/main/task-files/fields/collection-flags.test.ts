@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { connectionOf } from '../../../../src/main/engine/request/destination.ts'
 import type { RunFlags } from '../../../../src/main/task-files/sources/run-flags.ts'
-import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { serve } from '../../../support/answering-server.ts'
 import { bruFiles, bruRequest } from '../../../support/bruno-collections.ts'
 import { sentCertificates, SENT_CERTIFICATES } from '../../../support/certificate-sites.ts'
@@ -45,7 +45,7 @@ describe('--cert', () => {
     const task = { env: { PFX: 'MAAA' }, transport, scenarios: { one, two: { ...one, transport } } }
     const folder = folderWith({ 'task.json': JSON.stringify(task), 'a.pem': client.cert + client.key })
     const { spec } = await preparedFile(join(folder, 'task.json'), { users: undefined, cert: join(folder, 'a.pem') })
-    for (const scenario of scenarioTasks(spec))
+    for (const scenario of workloadsIn(spec))
       expect(connectionOf(scenario.spec, true, '127.0.0.1', 1).tls).toMatchObject({ key: client.key })
   })
 })

@@ -9,7 +9,7 @@ import {
 } from '../../../../src/renderer/src/editor/scenarios/scenario-form.ts'
 import { createSelection } from '../../../../src/renderer/src/editor/tabs.ts'
 import { importInto, specInput, taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
-import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 const ORDINARY = requireTaskSpec({
@@ -141,7 +141,7 @@ test('a proxy that is removed from a scenario stays only for the others', () => 
     }),
   )
   form.scenarios[0]!.transport!.proxy = ''
-  expect(scenarioTasks(requireTaskSpec(specInput(form))).map(({ spec }) => spec.transport.proxy)).toEqual([
+  expect(workloadsIn(requireTaskSpec(specInput(form))).map(({ spec }) => spec.transport.proxy)).toEqual([
     undefined,
     proxy,
   ])
@@ -163,7 +163,7 @@ test('an import into a scenario sets the transport of that scenario only, and ke
   )
   const spec = requireTaskSpec(workload({ env: { NEW: 'n' }, transport: { follow: true } }))
   importInto(form, { spec, format: 'curl', taken: [], skipped: [] }, false, form.scenarios[0])
-  expect(scenarioTasks(requireTaskSpec(specInput(form))).map(({ spec }) => spec)).toMatchObject([
+  expect(workloadsIn(requireTaskSpec(specInput(form))).map(({ spec }) => spec)).toMatchObject([
     { transport: { follow: true, timeout: '3s' } },
     { transport: { follow: false }, env: { OLD: 'o', NEW: 'n' } },
   ])

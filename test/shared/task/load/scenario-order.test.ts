@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { searchPlan } from '../../../../src/shared/task/running/search-plan.ts'
 import { enabledSpec } from '../../../../src/shared/task/scenarios/enabled-spec.ts'
 import { groupsAtOnce } from '../../../../src/shared/task/load/scenario-order.ts'
-import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { giversFirst, giversOf } from '../../../../src/shared/task/steps/with-others.ts'
 import { planText } from '../../../../src/shared/task/variants/plan-text.ts'
@@ -44,18 +44,18 @@ it('describes the order before the run, with the whole length only if that is kn
 })
 
 it('tries scenarios in their order', () => {
-  const scenarios = scenarioTasks(task({ ...ROW, other: timed() }))
+  const scenarios = workloadsIn(task({ ...ROW, other: timed() }))
   expect(giversFirst(scenarios).map(({ name }) => name)).toEqual(['a', 'b', 'c', 'other'])
   expect(giversOf(scenarios, 'c').map(({ name }) => name)).toEqual(['t: a', 't: b'])
 })
 
 it('does not add up the loads of scenarios that follow each other', () => {
-  const groups = groupsAtOnce(scenarioTasks(task({ a: timed(), b: timed(), c: timed(['a', 'b']) })))
+  const groups = groupsAtOnce(workloadsIn(task({ a: timed(), b: timed(), c: timed(['a', 'b']) })))
   expect(groups.map((group) => group.map(({ name }) => name))).toEqual([['a', 'b'], ['c']])
 })
 
 it.each(['smoke', 'stress', 'soak'] as const)('keeps the order in a %s test', (name) => {
-  const workloads = scenarioTasks(task(ROW)).map(({ spec: { load } }) => ({ load, visitMs: 1 }))
+  const workloads = workloadsIn(task(ROW)).map(({ spec: { load } }) => ({ load, visitMs: 1 }))
   const loads = profileLoads(workloads, { name, scale: 1, durationMs: null })
   expect(loads.map(({ after, startAfter }) => [after, startAfter])).toEqual([
     [['b'], '10s'],

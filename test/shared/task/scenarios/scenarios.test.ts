@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { defaultTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
-import { hasScenarios, scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
+import { hasScenarios } from '../../../../src/shared/task/parts.ts'
+import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 
 const plain = { ...defaultTaskSpec('http://127.0.0.1/products'), name: 'shop' }
 const browse = { load: { rate: 200, duration: '5m' }, request: plain.request }
@@ -13,16 +14,16 @@ function taskWith(shared, scenarios) {
   return { ...plain, load: browse.load, ...shared, scenarios }
 }
 
-describe('scenarioTasks', () => {
-  it('returns no task for a task without scenarios', () => {
+describe('workloadsIn', () => {
+  it('returns a task without scenarios as its only workload', () => {
     expect(hasScenarios(plain)).toBe(false)
-    expect(scenarioTasks(plain)).toEqual([])
+    expect(workloadsIn(plain)).toEqual([{ name: '', spec: plain }])
   })
 
   it('returns an ordinary task for each scenario, in order', () => {
     const spec = taskWith({ auth: { type: 'bearer', token: 'a' }, thresholds: ['errors<1%'] }, { browse, buy })
     expect(hasScenarios(spec)).toBe(true)
-    expect(scenarioTasks(spec)).toEqual([
+    expect(workloadsIn(spec)).toEqual([
       { name: 'browse', spec: { ...plain, name: 'shop: browse', ...browse, auth: { type: 'bearer', token: 'a' } } },
       { name: 'buy', spec: { ...plain, name: 'shop: buy', ...buy, auth: { type: 'bearer', token: 'a' } } },
     ])
@@ -32,7 +33,7 @@ describe('scenarioTasks', () => {
     const steps = [{ name: 'login', request: buy.request }]
     const transport = { ...plain.transport, timeout: '1s' }
     const own = { steps, cookies: false, transport, auth: { type: 'bearer', token: 'b' }, abortOnFail: true }
-    const [task] = scenarioTasks(taskWith({ auth: { type: 'bearer', token: 'a' } }, { buy: { ...buy, ...own } }))
+    const [task] = workloadsIn(taskWith({ auth: { type: 'bearer', token: 'a' } }, { buy: { ...buy, ...own } }))
     expect(task.spec).toMatchObject(own)
   })
 
@@ -50,7 +51,7 @@ describe('scenarioTasks', () => {
       draw: { m: '2' },
       thresholds: ['p95<1s'],
     }
-    const [task, other] = scenarioTasks(taskWith(shared, { browse: { ...browse, ...own }, buy }))
+    const [task, other] = workloadsIn(taskWith(shared, { browse: { ...browse, ...own }, buy }))
     expect(task.spec).toMatchObject({
       checks: ['size<10kb', 'status==200'],
       tags: { team: 'a', env: 'y' },
@@ -64,7 +65,7 @@ describe('scenarioTasks', () => {
   it('executes another function of the script, with more values of __ENV', () => {
     const script = { file: 'shop.js', modules: { 'shop.js': '' }, env: { HOST: 'a', N: '1' }, setupData: '{}' }
     const parts = { browse: { load: browse.load }, buy: { load: buy.load, script: { exec: 'buy', env: { N: '2' } } } }
-    const [first, second] = scenarioTasks(taskWith({ script }, parts))
+    const [first, second] = workloadsIn(taskWith({ script }, parts))
     expect(first.spec.script).toEqual({ ...script, scenario: 'browse', wholeThresholds: [] })
     expect(second.spec.script).toEqual({
       ...script,
@@ -76,7 +77,7 @@ describe('scenarioTasks', () => {
   })
 
   it('limits the length of names', () => {
-    const [task] = scenarioTasks({ ...taskWith({}, { browse }), name: 'x'.repeat(200) })
+    const [task] = workloadsIn({ ...taskWith({}, { browse }), name: 'x'.repeat(200) })
     expect(task.spec.name).toBe('x'.repeat(200))
   })
 })

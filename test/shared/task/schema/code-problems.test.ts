@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { parseTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { withCommonHeaders } from '../../../../src/shared/task/users/common-headers.ts'
 import { dataUsed, lightSpec, wholeSpec } from '../../../../src/shared/task/stored/large-texts.ts'
@@ -138,7 +138,7 @@ describe('in scenarios', () => {
 
   test('auth with a value of code is sent by those that set or extract it', () => {
     const spec = accepted({ auth: { type: 'bearer', token: '{{step.token}}' }, scenarios })
-    expect(scenarioTasks(spec).map((one) => one.spec.auth?.type)).toEqual(['bearer', 'bearer', undefined])
+    expect(workloadsIn(spec).map((one) => one.spec.auth?.type)).toEqual(['bearer', 'bearer', undefined])
   })
 
   test('so is a header for all steps', () => {
@@ -167,7 +167,7 @@ describe('in scenarios', () => {
     const whole = (one: typeof spec) => wholeSpec(one, (hash) => texts[Number(hash)]!)
     expect(JSON.stringify(light).length).toBeLessThan(2000)
     expect(whole(light)).toEqual(spec)
-    expect(scenarioTasks(light).map((one) => whole(one.spec))).toEqual(scenarioTasks(spec).map((one) => one.spec))
-    expect(scenarioTasks(light).map((one) => dataUsed(one.spec))).toEqual([['u'], []])
+    expect(workloadsIn(light).map((one) => whole(one.spec))).toEqual(workloadsIn(spec).map((one) => one.spec))
+    expect(workloadsIn(light).map((one) => dataUsed(one.spec))).toEqual([['u'], []])
   })
 })

@@ -1,6 +1,6 @@
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import { describe, expect, test } from 'vitest'
-import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { taskFileSchema } from '../../../../src/shared/task/schema/task-file-schema.ts'
 import { accepted, problemsOf } from '../parse-spec.ts'
 
@@ -44,7 +44,7 @@ describe('the fields for code', () => {
   test('each field of a scenario replaces that of the task', () => {
     const scenarios = { a: { load }, b: { load, code: 'own' }, c: { load, code: { before: '' } } }
     const spec = accepted({ steps: [{ request }], code: { shared: 'all', before: 'sign()' }, scenarios })
-    expect(scenarioTasks(spec).map((one) => one.spec.code)).toEqual([
+    expect(workloadsIn(spec).map((one) => one.spec.code)).toEqual([
       { shared: 'all', before: 'sign()' },
       { shared: 'own', before: 'sign()' },
       { shared: 'all', before: '' },

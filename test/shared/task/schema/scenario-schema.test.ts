@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 const load = { rate: 200, duration: '5m' }
@@ -232,7 +232,7 @@ describe('parseTaskSpec with scenarios', () => {
         if (!parsed.ok) return
         accepted++
         expect(requireTaskSpec(parsed.value)).toEqual(parsed.value)
-        for (const { spec } of scenarioTasks(parsed.value)) expect(requireTaskSpec(spec)).toEqual(spec)
+        for (const { spec } of workloadsIn(parsed.value)) expect(requireTaskSpec(spec)).toEqual(spec)
       }),
       { seed: 1 },
     )

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft-storage.ts'
 import { specInput, taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
-import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { maskProblems, maskSpec, shareableSpec, unmasked } from '../../../../src/shared/task/secrets/mask-spec.ts'
 
@@ -41,7 +41,7 @@ it.each([
 it('a scenario without a login inherits neither its token nor relogin', () => {
   const shared = { auth: bearer('{{step.token}}'), relogin: { status: 401 } }
   const scenarios = { buy: { load, steps: [login, work] }, browse: { load, request } }
-  const tasks = scenarioTasks(requireTaskSpec({ ...shared, scenarios }))
+  const tasks = workloadsIn(requireTaskSpec({ ...shared, scenarios }))
   expect(tasks.map(({ spec: { auth, relogin } }) => ({ auth, relogin }))).toEqual([shared, {}])
   expect(parseTaskSpec({ auth: bearer('{{step.typo}}'), scenarios }).ok).toBe(false)
 })
@@ -51,7 +51,7 @@ it('a scenario can turn off the authentication of the task', () => {
     auth: bearer('t'),
     scenarios: { a: { load, request }, b: { load, request, auth: 'none' } },
   })
-  expect(scenarioTasks(task).map(({ spec }) => spec.auth)).toEqual([bearer('t'), undefined])
+  expect(workloadsIn(task).map(({ spec }) => spec.auth)).toEqual([bearer('t'), undefined])
 })
 
 it.each([

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { hashesIn, lightSpec, wholeSpec } from '../../../../src/shared/task/stored/large-texts.ts'
-import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { taskLoad } from '../../../../src/shared/task/workload/task-load.ts'
 import type { TaskSpec } from '../../../../src/shared/task/task.ts'
 import { specOf } from '../../../contract/fixtures.ts'
@@ -30,9 +30,9 @@ test('the scenarios of a reduced task have the same load, and can be restored on
   const read = (hash: string): string | null => texts[Number(hash.slice(5))] ?? null
   expect(JSON.stringify(reduced).length).toBeLessThan(4000)
   expect(wholeSpec(reduced, read)).toEqual(whole)
-  const scenarios = scenarioTasks(whole).map((scenario) => scenario.spec)
-  expect(scenarioTasks(reduced).map((scenario) => wholeSpec(scenario.spec, read))).toEqual(scenarios)
-  expect(scenarioTasks(reduced).map((scenario) => taskLoad(scenario.spec))).toEqual(
+  const scenarios = workloadsIn(whole).map((scenario) => scenario.spec)
+  expect(workloadsIn(reduced).map((scenario) => wholeSpec(scenario.spec, read))).toEqual(scenarios)
+  expect(workloadsIn(reduced).map((scenario) => taskLoad(scenario.spec))).toEqual(
     scenarios.map((one) => taskLoad(one)),
   )
   expect(taskLoad(scenarios[1]!).endsWith).toBeNull()
