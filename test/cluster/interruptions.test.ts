@@ -206,9 +206,9 @@ test('another machine that holds a ramp below its peak has lowered the load', as
 const DISK = 'MISCONF Errors writing to the AOF file: No space left on device'
 
 test.each([
-  [DISK, {}, /never sent\. The load stopped at 00:1\d, because Redis could not write to its disk/],
-  [DISK, { kind: 'users', hasScenarios: true }, /never sent\. .* could not write to its disk/],
-  ['ECONNREFUSED', {}, /never sent\. .* could not reach Redis/],
+  [DISK, {}, /is missing\. The load stopped at 00:1\d, because Redis could not write to its disk/],
+  [DISK, { kind: 'users', hasScenarios: true }, /is missing\. .* could not write to its disk/],
+  ['ECONNREFUSED', {}, /is missing\. .* could not reach Redis/],
 ] as const)('the verdict names why the nodes have stopped sending: %s, %o', async (error, options, reason) => {
   const summary = await runWith(({ refuse }) => refuse(error, 30_000), options)
 

@@ -406,6 +406,7 @@ const summary = z.looseObject({
       cpuPercent: number,
       loopLagMsP99: number,
       lostAtMs: number.nullable(),
+      drainedAtMs: number.optional(),
     }),
   ),
   points: z.array(z.unknown()),

@@ -170,12 +170,14 @@ export type AssignmentPhase = 'prepare' | 'armed' | 'run' | 'drain' | 'stop'
 export interface RunNode {
   id: string
   name: string
-  /** Share of all arrivals, 0–1. */
+  /** The share of all arrivals that it has now, 0–1. After the end, its share of the whole run. */
   share: number
   /** As last reported; null before the first report. */
   phase: AssignmentPhase | null
   /** When the node was declared lost, in ms since the start of the run; otherwise null. */
   lostAtMs: number | null
+  /** Only after the end, as in `Summary.nodes`. */
+  drainedAtMs?: number | undefined
 }
 
 /** Results of a run, or of a part of it. Numbers of iterations have the same meaning as in {@link Ledger}. */

@@ -445,6 +445,7 @@ export interface Summary extends WithLog, WithTracing {
   nodes: {
     id: string
     name: string
+    /** Its part of the iterations that the nodes have started in the whole run, 0–1. */
     share: number
     started: number
     completed: number
@@ -458,6 +459,8 @@ export interface Summary extends WithLog, WithTracing {
     cpuPercent: number
     loopLagMsP99: number
     lostAtMs: number | null
+    /** When it had handed over its load and left the run. Missing if it stayed, or came back. */
+    drainedAtMs?: number
   }[]
   /** `ok` is false if a generator had a lasting problem, or its delay puts the result in doubt. */
   health: { ok: boolean; problems: HealthRange[] }

@@ -77,17 +77,20 @@ export function generatorTable({ summary, measuredMs = 0 }: TableSource, { words
     text: rateNumber((completed * 1000) / measuredMs, summary.rate.shownPer),
     value: completed,
   })
+  const drained = ({ lostAtMs, drainedAtMs }: Node): string[] =>
+    lostAtMs === null && drainedAtMs !== undefined ? [`${words('node.drained')} ${elapsed(drainedAtMs)}`] : []
   const cpu = (node: Node): Cell => {
     const text = `${Math.round(node.cpuPercent)}%`
     const usage = `cpu ${text}  ${uncapitalized(words('node.loopLag'))} ${latency(node.loopLagMsP99)}`
-    return { text, value: node.cpuPercent, inline: node.lostAtMs === null ? usage : `✕ ${lost(node).join()}` }
+    const inline = node.lostAtMs === null ? [usage, ...drained(node)].join('  ○ ') : `✕ ${lost(node).join()}`
+    return { text, value: node.cpuPercent, inline }
   }
   const started = (node: Node): Cell => ({
     ...countCell(node.started),
     inline: `${uncapitalized(words('generators.started'))} ${count(node.started)}`,
   })
   const name = (node: Node): Cell => ({
-    text: [node.name, ...lost(node)].join(' ▲ '),
+    text: [[node.name, ...drained(node)].join(' ○ '), ...lost(node)].join(' ▲ '),
     inline: node.name,
     tone: node.lostAtMs === null ? undefined : 'warn',
   })

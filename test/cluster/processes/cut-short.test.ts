@@ -113,7 +113,7 @@ test.skipIf(!mayMount).concurrent('the verdict names a full disk of Redis (needs
     const ended = await command.ended
 
     expect(ended.code).toBe(98)
-    expect(summaryOf(ended).reason).toMatch(/never sent\. The load stopped at .*could not write to its disk/)
+    expect(summaryOf(ended).reason).toMatch(/is missing\. The load stopped at .*could not write to its disk/)
   } finally {
     await cluster.stop()
     execFileSync('umount', [disk.path])

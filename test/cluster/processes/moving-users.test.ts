@@ -95,5 +95,5 @@ test.concurrent('the unique rows of a killed node are skipped and count as lost,
   withTarget(async (parts) => {
     const { nodes, reason } = await withKilledWorker(parts, withUniqueRows(parts.url))
     expect(nodes.find(({ name }) => name === 'console').started).toBeGreaterThanOrEqual(1200)
-    expect(reason).toMatch(/^Not trustworthy: .* was never sent, because worker stopped responding/)
+    expect(reason).toMatch(/^Not trustworthy: .* is missing, because worker stopped responding/)
   }))

@@ -56,10 +56,10 @@ test.concurrent('workers with a copied data folder get new ids, and each execute
   )
   const { ledger, nodes, requests } = summaryOf(ended)
   expect(ledger).toMatchObject({ planned: 1500, started: 1500 - ledger.lost })
-  expect(nodes.map(({ name, share }) => [name, Math.round(share * 100)]).sort()).toEqual([
-    ['w1', 33],
-    ['w2', 33],
-    ['w3', 33],
+  expect(nodes.map(({ name, share }) => [name, Math.round(share * 3)]).sort()).toEqual([
+    ['w1', 1],
+    ['w2', 1],
+    ['w3', 1],
   ])
   expect((await nginx.requests()) - before).toBe(requests.sent)
 })

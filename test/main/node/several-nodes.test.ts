@@ -180,6 +180,6 @@ describe('several nodes', () => {
       ledger: { planned: 200, started: 200, lost: 0 },
     })
     expect(summary?.events.map(({ kind }) => kind)).toEqual(['node-lost', 'shares-moved', 'node-joined'])
-    expect(summary?.nodes).toMatchObject([{ share: 1 }, { share: 0, completed: 50, lostAtMs: null }])
+    expect(summary?.nodes).toMatchObject([{ share: 0.75 }, { share: 0.25, completed: 50, lostAtMs: null }])
   })
 })

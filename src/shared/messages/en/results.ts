@@ -73,10 +73,10 @@ export const results = {
   'verdict.missing-users.limit':
     'Not trustworthy: the virtual users did not run for {part} of their time, because a node allows only {most} of them. Raise its --node-max-in-flight.',
   'verdict.missing-users.nodes':
-    'Not trustworthy: the virtual users did not run for {part} of their time, because {nodes} stopped responding.',
-  'verdict.lost': 'Not trustworthy: {part} of the load, {n} iterations, was never sent.',
+    'Not trustworthy: {part} of the time of the virtual users is missing, because {nodes} stopped responding.',
+  'verdict.lost': 'Not trustworthy: {part} of the load, {n} iterations, is missing.',
   'verdict.lost.nodes':
-    'Not trustworthy: {part} of the load, {n} iterations, was never sent, because {nodes} stopped responding.',
+    'Not trustworthy: {part} of the load, {n} iterations, is missing, because {nodes} stopped responding.',
   'verdict.lost.users': 'Not trustworthy: the connections of {n} users broke off, because {nodes} stopped responding.',
   'live.lost.users':
     'Not trustworthy so far: the connections of {n} users broke off, because {nodes} stopped responding.',
@@ -84,8 +84,8 @@ export const results = {
     'Not trustworthy: the results of {part} of the load are missing, because Redis was full. Raise its maxmemory.',
   'live.lost.full':
     'Not trustworthy so far: the results of {part} of the load are missing, because Redis was full. Raise its maxmemory.',
-  'verdict.lost.part': 'Not trustworthy: {part} of the load was never sent.',
-  'live.lost.part': 'Not trustworthy so far: {part} of the load was never sent.',
+  'verdict.lost.part': 'Not trustworthy: {part} of the load is missing.',
+  'live.lost.part': 'Not trustworthy so far: {part} of the load is missing.',
   'verdict.died.full': 'The results after {at} are missing, because Redis was full. Raise its maxmemory.',
   'verdict.lost.caps':
     'Not trustworthy: {part} of the load, {n} iterations, was never sent, because the nodes reached their maximum rate or another limit.',
@@ -194,10 +194,10 @@ export const results = {
   'live.missing-users.limit':
     'Not trustworthy so far: the virtual users did not run for {part} of their time, because a node allows only {most} of them. Raise its --node-max-in-flight.',
   'live.missing-users.nodes':
-    'Not trustworthy so far: the virtual users did not run for {part} of their time, because {nodes} stopped responding.',
-  'live.lost': 'Not trustworthy so far: {part} of the load, {n} iterations, was never sent.',
+    'Not trustworthy so far: {part} of the time of the virtual users is missing, because {nodes} stopped responding.',
+  'live.lost': 'Not trustworthy so far: {part} of the load, {n} iterations, is missing.',
   'live.lost.nodes':
-    'Not trustworthy so far: {part} of the load, {n} iterations, was never sent, because {nodes} stopped responding.',
+    'Not trustworthy so far: {part} of the load, {n} iterations, is missing, because {nodes} stopped responding.',
   'live.lost.caps':
     'Not trustworthy so far: {part} of the load, {n} iterations, was never sent, because the nodes reached their maximum rate or another limit.',
   'live.unanswered': 'No request has received a response yet: {message}.',
@@ -250,6 +250,9 @@ export const results = {
   'report.noHistogram': 'Run {id} was stored without its histogram.',
   'report.runAgain': 'Run the task again: this version stores the histogram.',
   // What a run says about its monitors, and thresholds on their series.
+  'remark.missing': 'The result lacks {n} of the {planned} planned iterations.',
+  'remark.missing.users': 'The result lacks {part} of the time of the virtual users.',
+  'remark.maybeSent': '{nodes} may have sent a part of that load without reporting it.',
   'remark.lostStarter':
     '{node} started this run and sent a part of its load, until it went to sleep or lost its connection. With --no-local-load, only the workers send.',
   'monitored.unlisted':

@@ -4,7 +4,6 @@ import type { TaskSpec } from '../../task/task.ts'
 import { summarize, type SummaryMeta } from '../verdict/summarize.ts'
 import type { ScenarioSummary, Summary } from '../summary.ts'
 import type { ScenarioResults } from './scenario-results.ts'
-import { groupNodes } from './whole-nodes.ts'
 import { decisiveThresholds, judgedScenario, judgeWhole, remarksOfWhole, warningsOfWhole } from './whole-verdict.ts'
 import { decideEnding, judgedBy, warning } from '../verdict/decide-ending.ts'
 import { joinLanes } from '../lane-names.ts'
@@ -38,7 +37,7 @@ export function summarizeScenarios(
     ...meta,
     ...statusOf(scenarios),
     lane: joinLanes(scenarios.map(({ summary }) => summary.run.lane)),
-    nodes: nodesOf(results, scenarios),
+    nodes: nodesOf(scenarios),
     scenarioThresholds: decisiveThresholds(judged),
   })
   const own = judgedBy(whole)
@@ -71,11 +70,8 @@ function withWarning(scenario: ScenarioSummary, text: Text | null): ScenarioSumm
   return { ...scenario, ...decideEnding({ ...judged, warnings: [...judged.warnings, warning('slow-part', text)] }) }
 }
 
-function nodesOf(results: ScenarioResults, scenarios: readonly EndedScenario[]): SummaryMeta['nodes'] {
-  return groupNodes(
-    results,
-    scenarios.map(({ summary }) => summary.nodes),
-  ).map(({ share, parts: [{ id, name }] }) => ({ id, name, share }))
+function nodesOf(scenarios: readonly EndedScenario[]): SummaryMeta['nodes'] {
+  return [...new Map(scenarios.flatMap(({ summary }) => summary.nodes).map((node) => [node.id, node])).values()]
 }
 
 /** The final status of the whole run: failed if any scenario could not be executed, aborted if any was aborted. */

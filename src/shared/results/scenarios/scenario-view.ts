@@ -4,7 +4,7 @@ import { planOf } from '../views/shown-plan.ts'
 import { judgeLive, resultsSoFar } from '../verdict/summarize.ts'
 import type { RunEvent } from '../summary.ts'
 import type { ScenarioResults } from './scenario-results.ts'
-import { groupNodes } from './whole-nodes.ts'
+import { sum } from '../../sum.ts'
 import { decisiveThresholds, judgeLiveWhole, messageOf } from './whole-verdict.ts'
 import type { LiveVerdict } from '../verdict/verdict.ts'
 import { isSuccess } from '../verdict/decide-ending.ts'
@@ -45,7 +45,7 @@ export function viewOfScenarios(
     pending: pendingOf(results, views),
     events: [...events],
     nodes,
-    deficitPerSecond: views.reduce((sum, { deficitPerSecond }) => sum + deficitPerSecond, 0),
+    deficitPerSecond: sum(views.map(({ deficitPerSecond }) => deficitPerSecond)),
     scenarios: scenarios.map(scenarioView),
   }
 }
@@ -111,7 +111,7 @@ function pendingOf(results: ScenarioResults, views: readonly RunView[]): RunView
     const amounts = results.scenarios.map(({ aggregate: { load, ended } }, i) =>
       load.model !== model || ended ? 0 : (views[i]?.pending?.[field] ?? amountAt(load, views[i]?.elapsedMs ?? 0)),
     )
-    return pending.some((one) => field in one) ? { [field]: amounts.reduce((sum, amount) => sum + amount, 0) } : {}
+    return pending.some((one) => field in one) ? { [field]: sum(amounts) } : {}
   }
   const users = sumOfUsers(pending.map((each) => each.users))
   return {
@@ -128,14 +128,16 @@ function pendingOf(results: ScenarioResults, views: readonly RunView[]): RunView
 /** Phases by priority. A node shows the first that it has in any scenario, so it is running while any scenario is. */
 const PHASES: readonly (AssignmentPhase | null)[] = ['run', 'drain', 'armed', 'prepare', null, 'stop']
 
-function nodesOf(results: ScenarioResults, views: readonly RunView[]): RunNode[] {
-  return groupNodes(
-    results,
-    views.map(({ nodes }) => nodes),
-  ).map(({ share, parts }) => ({
-    id: parts[0].id,
-    name: parts[0].name,
-    share,
+/** A node's share is its part of each scenario's present load, weighted by the planned iterations of the scenarios. */
+function nodesOf({ measurements }: ScenarioResults, views: readonly RunView[]): RunNode[] {
+  const planned = measurements.map((one) => one.ledger().planned)
+  const all = sum(planned)
+  const weightOf = (place: number): number => (all === 0 ? 1 / planned.length : (planned[place] ?? 0) / all)
+  const nodes = views.flatMap((view, i) => view.nodes.map((node) => ({ ...node, share: node.share * weightOf(i) })))
+  return [...Map.groupBy(nodes, ({ id }) => id)].map(([id, parts]) => ({
+    id,
+    name: parts[0]!.name,
+    share: sum(parts.map(({ share }) => share)),
     phase: PHASES.find((phase) => parts.some((node) => node.phase === phase)) ?? null,
     lostAtMs: parts.find(({ lostAtMs }) => lostAtMs !== null)?.lostAtMs ?? null,
   }))

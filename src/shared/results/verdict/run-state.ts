@@ -3,10 +3,10 @@ import { msg } from '../../messages/en/results.ts'
 import type { JsonText } from '../../changes/change.ts'
 import { RunAggregate } from '../counting/aggregate.ts'
 import { interruptionEvent, type Interruption } from '../interruptions.ts'
-import type { Run } from '../run.ts'
+import type { Run, RunNode } from '../run.ts'
 import { AppError } from '../../errors.ts'
 import type { LoadPlan } from '../../task/load/load.ts'
-import { summarize, type SummaryMeta } from './summarize.ts'
+import { summarize } from './summarize.ts'
 import type { Point, RunEvent, Summary } from '../summary.ts'
 
 /**
@@ -18,7 +18,7 @@ export interface RunState {
   run: Run
   load: LoadPlan
   lane: string
-  nodes: SummaryMeta['nodes']
+  nodes: readonly Pick<RunNode, 'id' | 'name' | 'share'>[]
   /** The latest events. */
   events: RunEvent[]
   /** Number of earlier events, which are stored separately. */

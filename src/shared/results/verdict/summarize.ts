@@ -31,7 +31,7 @@ import { variantOf } from '../../task/load/load-variant.ts'
 import { withSharedRows } from './user-warnings.ts'
 import { lostAtEnd } from './lost-at-end.ts'
 import { endlessResponses } from './held-warnings.ts'
-import { lostStarter } from './lost-starter.ts'
+import { lostStarter, missingLoad, nodeResults } from './node-results.ts'
 import { absenceNotes } from './absence-notes.ts'
 import { mainRequest } from '../../task/steps/main-request.ts'
 import { rareCounts, type RareCounts } from '../rare-counts.ts'
@@ -63,7 +63,7 @@ export interface SummaryMeta {
   /** `failed`: the run could not be executed, see `failure`. `aborted`: it ended early. */
   status: Summary['status']
   failure?: Text
-  nodes: readonly { id: string; name: string; share: number }[]
+  nodes: readonly { id: string; name: string }[]
   events: readonly RunEvent[]
   points: readonly Point[]
   /** For a run with several scenarios: the scenario thresholds that also count for the verdict. */
@@ -142,7 +142,7 @@ function resultsOf(aggregate: RunFigures, meta: SummaryMeta, evidence: Evidence)
         ]
       : aggregate.steps(),
     ...tracingOf(aggregate, run.spec),
-    nodes: nodesOf(aggregate, meta),
+    nodes: nodeResults(meta.nodes, aggregate.nodes(), meta.events),
     health: { ok: wereGeneratorsHealthy(evidence), problems: [...evidence.health] },
     events: [...meta.events],
     points: [...meta.points],
@@ -279,6 +279,7 @@ function judge(
     remarks: [
       ...(delay === null ? [] : [texts({ text: delay })]),
       ...absent.remarks,
+      ...(isScenario || status === 'failed' ? [] : missingLoad(evidence)),
       ...lostStarter(events, nodes.length),
       ...endlessResponses({ spec: run.spec, results }),
     ],
@@ -413,27 +414,6 @@ function metricsWithValues(aggregate: RunFigures, spec: TaskSpec): Pick<Summary,
 function withHistogram(metric: MetricResult, aggregate: RunFigures): MetricResult {
   const values = aggregate.sums.total.metrics.get(metric.name)?.values
   return metric.type !== 'trend' || values == null ? metric : { ...metric, histogram: values.encode().toBase64() }
-}
-
-function nodesOf(aggregate: RunFigures, { nodes }: SummaryMeta): Summary['nodes'] {
-  return nodes.map(({ id, name, share }) => {
-    const node = aggregate.nodes().get(id)
-    const { started, completed, requests } = node?.counts ?? { started: 0, completed: 0, requests: 0 }
-    return {
-      id,
-      name,
-      share,
-      started,
-      completed,
-      requests,
-      ...(node?.warmupRequests ? { warmupRequests: node.warmupRequests } : {}),
-      ...(node?.repeats ? { repeats: node.repeats } : {}),
-      ...(node?.queues && { queues: node.queues }),
-      cpuPercent: node === undefined || node.seconds === 0 ? 0 : significant(node.cpuSum / node.seconds),
-      loopLagMsP99: significant(node?.loopLagMs ?? 0),
-      lostAtMs: node?.lostAtMs ?? null,
-    }
-  })
 }
 
 function nameOf(nodes: SummaryMeta['nodes'], id: string): string {

@@ -97,7 +97,14 @@ export function viewOfEnded(run: Run, summary: SummaryWithoutPoints): RunView {
     ...(summary.tracing === undefined ? {} : { tracing: summary.tracing }),
     ...(summary.monitoring === undefined ? {} : { monitoring: summary.monitoring }),
     ...(summary.scriptLog === undefined ? {} : { scriptLog: summary.scriptLog }),
-    nodes: summary.nodes.map(({ id, name, share, lostAtMs }) => ({ id, name, share, phase: 'stop', lostAtMs })),
+    nodes: summary.nodes.map(({ id, name, share, lostAtMs, drainedAtMs }) => ({
+      id,
+      name,
+      share,
+      phase: 'stop',
+      lostAtMs,
+      drainedAtMs,
+    })),
     ...(summary.scenarios === undefined ? {} : { scenarios: scenariosOf(run.spec, summary.scenarios) }),
   }
 }

@@ -51,8 +51,16 @@ async function stopped(node: Victim['node']): Promise<void> {
 }
 
 /** Checks the shares at the end of a run, which has had a place for the desk and each node. */
-export function flawsAfterRestart({ nodes, ledger }: Summary, { isOrderly }: RollingRestart, world: World): string[] {
-  const shares = nodes.filter(({ share }) => share > 0)
+export function flawsAfterRestart({ points, ledger }: Summary, { isOrderly }: RollingRestart, world: World): string[] {
+  const rows = points
+    .filter(({ planned }) => planned > 0)
+    .slice(-4, -1)
+    .flatMap(({ nodes }) => nodes)
+  const startedIn = (some: typeof rows): number => some.reduce((sum, { started }) => sum + started, 0)
+  const shares = [...Map.groupBy(rows, ({ id }) => id)].map(([name, own]) => ({
+    name,
+    share: startedIn(own) / startedIn(rows),
+  }))
   const isSpread = shares.every(({ share }) => share <= MAX_OF_FAIR / (world.nodes.length + 1))
   return [
     ...(isSpread ? [] : [`the load is not spread: ${shares.map(({ name, share }) => `${name} ${share}`).join(', ')}`]),

@@ -36,6 +36,12 @@ describe('row of a generator', () => {
     expect(rateAfter([...sent, { ...part, atMs: 12_000 }, awaiting])).toBe(rateAfter(sent))
   })
 
+  test('is marked as drained after the end, with the share that it had of the whole run', () => {
+    const nodes = view.nodes.map((node) => ({ ...node, phase: 'stop' as const, drainedAtMs: 5000 }))
+    const rows = generatorRows({ ...view, nodes, run: { ...view.run, endedAt: 1 } }, seconds, [], IDS)
+    expect(rows.find(({ id }) => id === 'w1')).toMatchObject({ state: 'drained', share: 0.3 })
+  })
+
   test('stays at the end of the list when it is lost, with the time and without values', () => {
     const rows = generatorRows(
       { ...view, nodes: view.nodes.map((node, i) => (i === 0 ? { ...node, share: 0, lostAtMs: 140_000 } : node)) },

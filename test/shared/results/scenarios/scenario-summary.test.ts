@@ -64,7 +64,7 @@ describe('the summary of a run with scenarios', () => {
     const many = { load: { rate: 10_000, duration: '10s' }, each: steady(10_000, 10) }
     expect(summaryOf({ many, lost })).toMatchObject({
       verdict: 'not-trustworthy',
-      reason: 'lost: Not trustworthy: 50% of the load, 500 iterations, was never sent.',
+      reason: 'lost: Not trustworthy: 50% of the load, 500 iterations, is missing.',
     })
     expect(summaryOf({ many: { ...many, thresholds: ['p99<5ms'] }, lost })).toMatchObject({
       verdict: 'failed',

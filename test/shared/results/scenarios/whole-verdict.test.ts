@@ -35,7 +35,7 @@ test('a scenario whose load was not sent makes the result not trustworthy, whate
   const lost = { ...delayed, cause: 'load-differs', sentence: msg('verdict.lost', { part: '50%', n: '500' }) }
   expect(judgeWhole(passed, [met], [lost])).toMatchObject({
     verdict: 'not-trustworthy',
-    sentence: { text: 'browse: Not trustworthy: 50% of the load, 500 iterations, was never sent.' },
+    sentence: { text: 'browse: Not trustworthy: 50% of the load, 500 iterations, is missing.' },
   })
 })
 

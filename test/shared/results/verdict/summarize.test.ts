@@ -67,7 +67,7 @@ describe('the first cause of lost load', () => {
     [[lost(2000, 'w2'), disk], /because w2 stopped responding/],
     [[lost(5000, 'w2', full)], /w2 failed at 00:05\. The disk is full/],
     [[{ ...disk, detail: { cause: 'cut-off', node: 'w2' } }, lost(6000, 'w2')], /because w2 stopped responding/],
-    [[{ ...disk, detail: { cause: 'of-a-later-release' } }], /was never sent\.$/],
+    [[{ ...disk, detail: { cause: 'of-a-later-release' } }], /is missing\.$/],
   ])('is named after %j', (events, reason) => {
     const each = (second: number) => (second < 5 ? good() : null)
     expect(summaryOf({ each, meta: { events } as Partial<SummaryMeta> }).reason).toMatch(reason)

@@ -106,12 +106,13 @@ function figuresOf(id: string, recent: readonly Point[]): Figures {
 
 /** Returns the state of a node. The records of the run take precedence over the node's own report. */
 function stateOf(
-  { lostAtMs, phase, share }: RunNode,
+  { lostAtMs, drainedAtMs, phase, share }: RunNode,
   { perSecond, hot }: Figures,
   node: NodeRow | undefined,
   measured: boolean,
 ): GeneratorState {
   if (lostAtMs !== null) return 'lost'
+  if (drainedAtMs !== undefined) return 'drained'
   if (node?.state === 'parked') return 'parked'
   if (node?.state === 'lost') return 'silent'
   if (share === 0 && (node?.info.drained === true || phase === 'run' || phase === 'stop')) return 'drained'
