@@ -39,7 +39,6 @@ async function workFor(count: number) {
 
 test.each([4, 50])('with %i scenarios, the master saves each run about once a second', async (count) => {
   const work = await workFor(count)
-  console.log(work)
   // The others are for the start and the end.
   expect(work.parentSaves).toBeLessThanOrEqual(SECONDS + 15)
   expect(work.scenarioSaves / count).toBeLessThanOrEqual(SECONDS + 10)

@@ -49,7 +49,10 @@ describe.each([
     expect(viewOfEnded(run, summary).nodes).toMatchObject(
       nodes.map(({ share, drainedAtMs }) => ({ share, drainedAtMs })),
     )
-    const table = generatorTable(sourceOfSummary(summary, run.spec), tableReader('en'))
+    const table = generatorTable(
+      sourceOfSummary(summary, []),
+      tableReader('en', 'full', () => ''),
+    )
     expect(JSON.stringify(table)).toMatch(/w1 ○ drained 00:4\d/)
 
     // The headline is about the threshold, and the target has got more than the nodes have reported.

@@ -99,6 +99,22 @@ describe('the changes of editions', () => {
   })
 })
 
+test('an edition inside another one is not compared again where it has not changed', () => {
+  let reads = 0
+  const second = (n: number) =>
+    Object.freeze(Object.defineProperty({ n }, 'more', { enumerable: true, get: () => ++reads && 0 }))
+  const seconds = [0, 1, 2, 3, 4, 5].map(second)
+  const inner = new Edition({ recent: seconds.slice(0, 5) })
+  const outer = new Edition({ scenario: inner.value })
+  const later = new Edition({ recent: seconds.slice(1) }, inner)
+  reads = 0
+  const change = new Edition({ scenario: later.value }, outer).changeSince(outer.id)!
+
+  // Only the new second is compared, with the one that was in its place.
+  expect(reads).toBeLessThanOrEqual(3)
+  expect(JSON.parse(textAfterChanges(textOfState(outer), [change]))).toEqual({ scenario: { recent: seconds.slice(1) } })
+})
+
 test('the edits between any two byte arrays give the second, if there are any', async () => {
   const splice = fc.tuple(fc.nat(300), fc.nat(3), fc.array(fc.nat(255), { maxLength: 3 }))
   const bytes = fc.array(fc.constantFrom(0, 1, 2, 3, 128, 255), { maxLength: 300, size: 'max' })

@@ -401,7 +401,9 @@ describe('virtual users whose machine sent nothing for a while', () => {
 
   it('name the node that was lost', () => {
     const events = [{ atMs: 9000, kind: 'node-lost', detail: { node: 'far', share: 1 } }]
-    expect(summaryWithout(10, events).reason).toContain('25% of their time, because far stopped responding.')
+    expect(summaryWithout(10, events).reason).toContain(
+      '25% of the time of the virtual users is missing, because far stopped responding.',
+    )
   })
 })
 
