@@ -100,18 +100,18 @@ describe('the changes of editions', () => {
 })
 
 test('an edition inside another one is not compared again where it has not changed', () => {
-  let reads = 0
+  const read = new Set<number>()
   const second = (n: number) =>
-    Object.freeze(Object.defineProperty({ n }, 'more', { enumerable: true, get: () => ++reads && 0 }))
+    Object.freeze(Object.defineProperty({ n }, 'more', { enumerable: true, get: () => read.add(n) && 0 }))
   const seconds = [0, 1, 2, 3, 4, 5].map(second)
   const inner = new Edition({ recent: seconds.slice(0, 5) })
   const outer = new Edition({ scenario: inner.value })
   const later = new Edition({ recent: seconds.slice(1) }, inner)
-  reads = 0
+  read.clear()
   const change = new Edition({ scenario: later.value }, outer).changeSince(outer.id)!
 
   // Only the new second is compared, with the one that was in its place.
-  expect(reads).toBeLessThanOrEqual(3)
+  expect(read).toEqual(new Set([4, 5]))
   expect(JSON.parse(textAfterChanges(textOfState(outer), [change]))).toEqual({ scenario: { recent: seconds.slice(1) } })
 })
 
