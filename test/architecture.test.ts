@@ -347,6 +347,19 @@ describe('source code', () => {
     expect(having(/stderr\.write.*warning/).filter((path) => ['app', 'task-files'].includes(partOf(path)))).toEqual([])
   })
 
+  test('derives the figures of a run in one place', () => {
+    const having = (pattern: RegExp): string[] =>
+      files.filter((path) => pattern.test(readFileSync(join(source, path), 'utf8'))).map((path) => basename(path))
+    const calls = imports
+      .filter(({ to }) => basename(to) === 'threshold-watch.ts')
+      .flatMap(({ from }) =>
+        (readFileSync(join(source, from), 'utf8').match(/\bfiguresOf\(/g) ?? []).map(() => basename(from)),
+      )
+    expect(calls).toEqual(['run-figures.ts'])
+    expect(having(/new ThresholdWatch\(/)).toEqual(['run-figures.ts'])
+    expect(having(/\b(?:achievedRate|begunRate)\(/).sort()).toEqual(['joint-rates.ts', 'run-rates.ts'])
+  })
+
   test('executes the code of steps only after checking the rights of the thread', () => {
     const importers = imports.filter(({ to, typeOnly }) => to.endsWith('code/lane/coded-steps.ts') && !typeOnly)
     expect(importers.map(({ from }) => from)).toEqual(['main/engine/code/lane/load-runtime.ts'])

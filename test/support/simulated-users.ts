@@ -43,8 +43,13 @@ export const step = (name: string, more: object = {}, query = '') => ({
 /**
  * Executes a task with steps on a simulated clock, against a target that answers after 10 ms. Its users keep rows.
  * @param answer returns null to break the connection.
+ * @param responseMs another time for each response.
  */
-export async function simulateUsers(task: object, answer: (seen: Seen) => Partial<Answer> | null = () => ({})) {
+export async function simulateUsers(
+  task: object,
+  answer: (seen: Seen) => Partial<Answer> | null = () => ({}),
+  responseMs = () => 10,
+) {
   const timers = new FakeTimers()
   const seen: Seen[] = []
   const spec = requireTaskSpec(task)
@@ -80,7 +85,7 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
         seen.push(one)
         const given = answer(one)
         const reply = given && { status: 200, fields: [], body: '{}', ...given }
-        timers.set(() => lane.wire.includes(sent) && lane.answer(lane.wire.indexOf(sent), () => reply), 10)
+        timers.set(() => lane.wire.includes(sent) && lane.answer(lane.wire.indexOf(sent), () => reply), responseMs())
         return true
       }
       return lane

@@ -1,7 +1,9 @@
+import { targetAt } from '../../shared/charts/plan-line.ts'
+import { sum } from '../../shared/sum.ts'
 import { measuredMs } from '../../shared/results/run-length.ts'
 import type { Distribution, MetricResult, StepResult, Summary } from '../../shared/results/summary.ts'
 import { decisiveChecks } from '../../shared/results/counting/check-share.ts'
-import { ITERATION_DURATION } from '../../shared/results/counting/iterations.ts'
+import { endedRequestsOf } from '../../shared/results/views/totals.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { scenarioName, SCRIPT_METHOD } from '../../shared/task/script.ts'
 import { EACH_TRANSACTION, formatMetric, type Threshold } from '../../shared/task/thresholds/threshold.ts'
@@ -74,18 +76,27 @@ function monitoredGauges({ thresholds }: Summary): K6Data['metrics'] {
  * The gauges `vus` and `vus_max`, from the users at the end of each second. As in k6, a run that is
  * shorter than a second has none.
  */
-function usersOf({ points }: Summary, spec: TaskSpec | null): K6Data['metrics'] {
-  const users = points.map(busyUsersIn)
+function usersOf(summary: Summary, spec: TaskSpec | null): K6Data['metrics'] {
+  const { points, run } = summary
+  const users = points.map((point) => Math.max(busyUsersIn(point), usersOfPlan(summary, point.atMs)))
   // The last point ends after the run.
   if (users.at(-1) === 0) users.pop()
   if (users.length === 0) return {}
   const [min, max] = [users.reduce((a, b) => Math.min(a, b)), users.reduce((a, b) => Math.max(a, b))]
-  const created = Math.max(max, (spec && initialGauges(spec))?.vus_max ?? 0)
+  const created = Math.max(max, run.users ?? 0, (spec && initialGauges(spec))?.vus_max ?? 0)
   const gauge = { type: 'gauge', contains: 'default' }
   return {
     vus: { ...gauge, values: { value: users.at(-1)!, min, max } },
     vus_max: { ...gauge, values: { value: created, min: created, max: created } },
   }
+}
+
+/** The users of a task count also between their iterations. A script has no such pauses. */
+function usersOfPlan(summary: Summary, atMs: number): number {
+  const stop = summary.events.find(({ kind }) => kind === 'stop-requested')
+  if (summary.run.method === SCRIPT_METHOD || atMs > (stop?.atMs ?? Infinity)) return 0
+  const running = (summary.scenarios ?? [summary]).filter(({ run }) => atMs <= run.durationMs)
+  return sum(running.map(({ run: { plan = [], users = 0 } }) => Math.min(users, Math.round(targetAt(plan, atMs) ?? 0))))
 }
 
 /** Merges the results of all scenarios. As in k6, checks with the same name are added up. */
@@ -135,6 +146,7 @@ function metricsOf(summary: Results, named: ReadonlySet<string | undefined> = ne
     return trend(metric === 'service' ? step.serviceTime : step.responseTime, step.requests)
   }
   const { passed, failed } = decisiveChecks(checks)
+  const ended = endedRequestsOf(summary)
   const metrics: Record<string, object> = {
     http_reqs: counter(requests.sent),
     iterations: counter(ledger.completed),
@@ -145,7 +157,7 @@ function metricsOf(summary: Results, named: ReadonlySet<string | undefined> = ne
     http_req_connecting: trend(summary.phases.connect, requests.sent),
     http_req_tls_handshaking: trend(summary.phases.tls, requests.sent),
     http_req_waiting: trend(summary.phases.firstByte, requests.sent),
-    http_req_failed: failedRequests(summary),
+    http_req_failed: share(ended.failed, ended.requests - ended.failed),
     data_received: counter(bytes.received, 'data'),
     data_sent: counter(bytes.sent, 'data'),
     ...(checks.length === 0 ? {} : { checks: share(passed, failed) }),
@@ -243,22 +255,6 @@ function responsesWithStatus(
 /** The data of `k6DataOf` as the text of a JSON file. */
 export function k6SummaryOf(summary: Summary, spec: TaskSpec | null = null): string {
   return `${JSON.stringify(k6DataOf(summary, spec), null, 2)}\n`
-}
-
-/** The share of failed requests. Counted from iterations, or from steps if an iteration can send several requests. */
-function failedRequests({ scenarios, steps, metrics = [], ledger }: Results): Share {
-  if (scenarios !== undefined) {
-    const parts = scenarios.map((scenario) => failedRequests(scenario).values)
-    return share(
-      parts.reduce((sum, { passes }) => sum + passes, 0),
-      parts.reduce((sum, { fails }) => sum + fails, 0),
-    )
-  }
-  if (!metrics.some(({ name }) => name === ITERATION_DURATION.name))
-    return share(ledger.failed, ledger.completed - ledger.failed)
-  const sent = steps.filter(({ transaction }) => transaction !== true)
-  const failed = sent.reduce((sum, step) => sum + step.failed, 0)
-  return share(failed, sent.reduce((sum, step) => sum + step.requests, 0) - failed)
 }
 
 /** As in k6, a metric with a threshold exists even without values. Its type is inferred from the threshold. */

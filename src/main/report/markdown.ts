@@ -23,7 +23,8 @@ import { loadOfSummary } from '../../shared/overview/reached-load.ts'
 import { overviewOf, type Overview } from '../../shared/overview/overview.ts'
 import { code, EMOJI, markdownTable, paragraphs, plain } from './markdown-text.ts'
 import { testedText } from './page/tested.ts'
-import { endedRequestsOf, failedShare, failureRate } from '../../shared/results/failed-requests.ts'
+import { failedShare, failureRate } from '../../shared/results/failed-requests.ts'
+import { endedRequestsOf } from '../../shared/results/views/totals.ts'
 
 const MAX_FINDING_CHARS = 4000
 const CHART_CHARS = 40

@@ -58,7 +58,9 @@ export function differenceOf(base: Part, run: Part): Message | null {
     return msg('compare.pacing', { one: base.spec.pacing ?? '–', other: run.spec.pacing ?? '–' })
   if (base.spec !== null && run.spec !== null && limitsText(base.spec) !== limitsText(run.spec))
     return msg('compare.rateLimits')
-  const [one, other] = [courseOf(base), courseOf(run)]
+  // If one result lacks the exact end of its warm-up, both go by their points, so that the same periods are compared.
+  const isExact = [base, run].every(({ summary }) => summary.run.measuredFromMs !== undefined)
+  const [one, other] = [courseOf(base, isExact), courseOf(run, isExact)]
   if (one === null || other === null) return null
   const apart = one.levels.reduce((sum, level, i) => sum + Math.abs(level - other.levels[i]!), 0) / SAMPLES
   const isSame = isSameLoad(one.peak, other.peak) && apart <= SAME_COURSE * Math.max(one.peak, other.peak)
@@ -66,9 +68,9 @@ export function differenceOf(base: Part, run: Part): Message | null {
 }
 
 /** The load at evenly spaced instants of the time that counts. A run that was stopped has had only a part of its plan. */
-function courseOf({ summary }: Part): { levels: number[]; peak: number } | null {
+function courseOf({ summary }: Part, isExact: boolean): { levels: number[]; peak: number } | null {
   const { plan = [], durationMs } = summary.run
-  const fromMs = durationMs - measuredMs(summary)
+  const fromMs = durationMs - measuredMs(isExact ? summary : { ...summary, run: { durationMs } })
   const toMs = Math.min(durationMs, plan.at(-1)?.[0] ?? 0)
   if (!(toMs > fromMs)) return null
   const levelAt = (ms: number): number => targetAt(plan, ms) ?? 0

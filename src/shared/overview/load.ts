@@ -18,10 +18,9 @@ export function loadInResults(summary: Summary): ReachedLoad {
   const mean = summary.rate.target ?? targets.reduce((sum, target) => sum + target, 0)
   const peak = points.reduce((most, { target }) => Math.max(most, target), 0)
   const varies = peak > 1.1 * mean
-  const ramp = diagnosis?.curve?.unit === 'users' ? diagnosis.curve.levels.at(-1) : undefined
-  const wasCut = ramp !== undefined && events.some(({ kind }) => kind === 'stop-requested')
+  const isChanged = diagnosis?.curve?.unit === 'users' || events.some(({ kind }) => kind === 'users-changed')
   return {
-    users: run.users ? { amount: wasCut ? ramp.load : run.users, varies: ramp !== undefined } : null,
+    users: run.users ? { amount: run.users, varies: isChanged } : null,
     rate: mean === 0 ? null : { amount: varies ? significant(peak) : mean, varies },
   }
 }

@@ -1,4 +1,4 @@
-import type { HeldResult, Ledger, StepResult, Summary } from './summary.ts'
+import type { HeldResult, Ledger, StepResult } from './summary.ts'
 
 /** Requests that have ended, and the failed ones among them. */
 export type RequestCounts = Pick<StepResult, 'requests' | 'failed'>
@@ -8,10 +8,6 @@ export function sumOfRequests(parts: readonly (RequestCounts & Pick<StepResult, 
   const sum = (name: keyof RequestCounts): number =>
     parts.reduce((all, part) => (part.transaction ? all : all + part[name]), 0)
   return { requests: sum('requests'), failed: sum('failed') }
-}
-
-export function endedRequestsOf(summary: Pick<Summary, 'steps' | 'scenarios' | 'stream'>): RequestCounts {
-  return withHeld(sumOfRequests((summary.scenarios ?? [summary]).flatMap(({ steps }) => steps)), summary.stream?.held)
 }
 
 /**

@@ -91,6 +91,8 @@ export interface Point {
   failed: number
   dropped: number
   cancelled: number
+  /** The failed iterations that ended for lack of a response. Missing if `errors` tell that; use `answeredIn`. */
+  unanswered?: number | undefined
   /** Requests sent. Missing if every iteration is a single request. */
   requests?: number | undefined
   /** Percentiles and maximum of the response time in this second, ms; null without responses. */
@@ -173,6 +175,8 @@ export interface StepPoint extends Pick<
 > {
   /** Requests that ended with a response or an error; for a scenario its iterations. */
   completed: number
+  /** Only for a scenario: iterations that ended for lack of a response. Missing if there were none. */
+  unanswered?: number | undefined
   /** Only for a scenario: iterations that were due. */
   planned?: number
   /** Only for a scenario: iterations in progress at the end of the second. */
@@ -190,6 +194,7 @@ export type ChartPoint = Pick<
   | 'target'
   | 'completed'
   | 'failed'
+  | 'unanswered'
   | 'dropped'
   | 'requests'
   | 'p50'
@@ -372,14 +377,14 @@ export interface Summary extends WithLog, WithTracing {
     durationMs: number
     lane: string
     model: 'open' | 'closed'
-    /** The highest number of virtual users; missing in the open model. */
+    /** The highest number of virtual users that the run has reached; missing in the open model. */
     users?: number | undefined
     /**
      * The corners of the planned virtual users or target rate, `[[ms, level], …]`, with all changes during the run. Missing
      * for a run with scenarios, which have their own.
      */
     plan?: [number, number][] | undefined
-    /** Only for a scenario that has waited for others: when its load had begun and its warm-up was over, ms of the run. */
+    /** When the load had begun and its warm-up was over, ms of the run. Missing if that is its start. */
     measuredFromMs?: number | undefined
     /** Name of the environment in which the task was executed, if any. */
     environment?: string | undefined

@@ -25,8 +25,7 @@ import { loadSettingsOf } from '../../../shared/results/views/load-settings.ts'
 import { readWantedLoad } from '../input/wanted-load.ts'
 import type { WantedLoad } from '../../../shared/task/schema/load-change.ts'
 import { sparkline } from '../../../shared/charts/sparkline.ts'
-import { plannedUsersAt } from '../../../shared/charts/plan-line.ts'
-import { endedScenarios, plannedUsers } from '../../../shared/results/views/planned-users.ts'
+import { reachedUsers } from '../../../shared/results/views/reached-level.ts'
 import { failedShare } from '../../../shared/results/failed-requests.ts'
 import { mainRequest } from '../../../shared/task/steps/main-request.ts'
 
@@ -236,10 +235,7 @@ export class LiveView {
 }
 
 function usersText(view: RunView, word: ReturnType<typeof words>): string {
-  const users = plannedUsersAt(
-    plannedUsers(view.run.spec, undefined, endedScenarios(view.scenarios), view),
-    view.elapsedMs,
-  )
+  const users = reachedUsers(view.run.spec, view, true)?.amount ?? 0
   return users === 0 ? '' : `  ${word('usersNow', { n: count(users) })}`
 }
 

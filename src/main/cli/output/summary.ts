@@ -108,7 +108,7 @@ function countRows(summary: Summary, row: Row, word: Words<Word>, more: readonly
     row(
       'requests',
       pad(count(summary.requests.sent), 14),
-      `${word('mean', { rate: rate(summary.requests.perSecond, rateUnitOf(summary) === 'req/s' ? unitOfSummary(summary) : 'req/s') })}${rateUnitOf(summary) === 'req/s' ? againstTarget(summary, word) : ''}`,
+      `${word('mean', { rate: rate(summary.requests.perSecond, rateUnitOf(summary) === 'req/s' ? unitOfSummary(summary) : 'req/s') })}${rateUnitOf(summary) === 'req/s' ? againstTarget(summary, word) : ''}${summary.requests.redirects ? word('withRedirects') : ''}`,
     ),
     ...more,
     row('iterations', ledger(summary, word)),

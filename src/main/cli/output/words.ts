@@ -19,6 +19,7 @@ const WORDS = {
   serviceTime: { en: 'service time', 'zh-CN': '服务时间' },
   errors: { en: 'errors', 'zh-CN': '错误' },
   ofIterations: { en: '{share} of iterations', 'zh-CN': '占迭代的 {share}' },
+  withRedirects: { en: ', including redirects', 'zh-CN': '，含重定向' },
   ofRequests: { en: '{share} of requests', 'zh-CN': '占请求的 {share}' },
   example: { en: 'example', 'zh-CN': '失败示例' },
   generator: { en: 'generator', 'zh-CN': '发压端' },

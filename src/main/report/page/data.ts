@@ -217,7 +217,7 @@ interface PackedSeconds {
   /** The number of points at the start that are warm-up. */
   warmup: number
   figures: Record<Figure, (number | null)[]>
-  /** Only if seconds are joined. Each count is stored as its difference from `completed`, which is mostly 0. */
+  /** Only if they do not follow from the other figures. Each count is stored as its difference from `completed`, which is mostly 0. */
   counts?: Record<keyof SecondCounts, number[]>
   /**
    * Only if seconds are joined: the means, from which charts form points of a longer time. `responses` is stored as its
@@ -248,6 +248,7 @@ function packSeconds(points: readonly Point[], errors: readonly ErrorGroup[]): P
     FIGURES.map((name) => [name, joined.map((point) => shorter(point[name]))]),
   ) as PackedSeconds['figures']
   const differences = (of: (point: Point) => number): number[] => joined.map((point) => of(point) - point.completed)
+  const needsCounts = spanMs > 1000 || points.some(({ unanswered }) => unanswered !== undefined)
   const indexes = new Map(errors.map((group, index) => [errorKey(group), index]))
   const moreErrors: ErrorName[] = []
   for (const { count: _, answers: __, ...error } of joined.flatMap((point) => (point.warmup ? point.errors : [])))
@@ -258,7 +259,7 @@ function packSeconds(points: readonly Point[], errors: readonly ErrorGroup[]): P
     advances: joined.map(({ atMs }, i) => (atMs - (joined[i - 1]?.atMs ?? 0)) / 1000),
     warmup: joined.filter(({ warmup }) => warmup).length,
     figures,
-    ...(spanMs === 1000 ? {} : { counts: { responses: differences(responsesIn), handled: differences(handledIn) } }),
+    ...(needsCounts && { counts: { responses: differences(responsesIn), handled: differences(handledIn) } }),
     ...(spanMs === 1000 ? {} : { means: packMeans(points, spanMs) }),
     ...(points.some(({ held }) => held) && { held: heldBy((name) => joined.map(({ held }) => held?.[name] ?? 0)) }),
     heat: joined.map(({ heat }) => packHeat(heat)),

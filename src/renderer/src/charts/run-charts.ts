@@ -137,7 +137,7 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
       if (zoom.value === null) return null
       const own = scenario.value
       const shown = own === null ? allInView.value : pointsOf(allInView.value, { scenario: step.value ?? 0 }, own)
-      return stretchOf(shown, period.value)
+      return stretchOf(shown, period.value, { points: seconds.shown.value, totals: (own ?? view.value).totals })
     }),
     scale: ref('log'),
     nowMs,

@@ -150,7 +150,7 @@ function remove(removed: readonly Run[]): void {
         <th scope="col" class="number">{{ t('history.duration') }}</th>
         <th scope="col" class="number">{{ t('history.load') }}</th>
         <th scope="col" class="number">{{ t('history.responseTime') }}</th>
-        <th scope="col" class="number">{{ t('history.errors') }}</th>
+        <th scope="col" class="number">{{ t('tile.failedIterations') }}</th>
         <th scope="col">
           <span class="sr-only">{{ t('history.more') }}</span>
         </th>

@@ -1,8 +1,6 @@
-import { plannedUsersAt } from '../../../shared/charts/plan-line.ts'
 import type { Run, RunView, ScenarioView } from '../../../shared/results/run.ts'
 import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
-import { plannedUsers } from '../../../shared/results/views/planned-users.ts'
-import { writtenUsers } from '../../../shared/task/load/load.ts'
+import { reachedUsers } from '../../../shared/results/views/reached-level.ts'
 
 /** Returns a scenario in the form of a run, so that the cards for a run can show its results. */
 export function viewOfScenario({ run, nodes, events }: RunView, scenario: ScenarioView): RunView {
@@ -12,7 +10,14 @@ export function viewOfScenario({ run, nodes, events }: RunView, scenario: Scenar
   const sentence = endedAt === null ? null : results.sentence
   const { ending: _, ...whole } = run
   const own = { spec, status, endedAt, verdict, sentence, ...(ending === undefined ? {} : { ending }) }
-  return { ...results, run: { ...whole, ...own }, nodes, events }
+  return { ...results, run: { ...whole, ...own }, nodes, events: eventsOfScenario(events, name) }
+}
+
+/** As the run of the scenario has them: without those of other scenarios, and without its own name. */
+function eventsOfScenario(events: RunView['events'], name: string): RunView['events'] {
+  return events.flatMap(({ detail: { scenario = name, ...detail }, ...event }) =>
+    scenario === name ? { ...event, detail } : [],
+  )
 }
 
 export function hasEnded(status: Run['status']): boolean {
@@ -21,15 +26,7 @@ export function hasEnded(status: Run['status']): boolean {
 
 /** Returns the current number of virtual users, summed over all scenarios. After the run, returns the peak number. */
 export function usersOf(view: RunView): number {
-  const { users, run, elapsedMs, scenarios } = view
-  if (scenarios !== undefined && run.endedAt !== null)
-    return Math.round(Math.max(0, ...plannedUsers(run.spec, undefined, scenarios, view).map(([, count]) => count)))
-  if (scenarios !== undefined)
-    return scenarios
-      .filter(({ plan, status }) => plan.length === 0 && !hasEnded(status))
-      .reduce((sum, scenario) => sum + usersOf(viewOfScenario(view, scenario)), 0)
-  if (users === undefined) return writtenUsers(run.spec.load) ?? 0
-  return run.endedAt === null ? plannedUsersAt(users, elapsedMs) : Math.max(...users.map(([, count]) => count))
+  return reachedUsers(view.run.spec, view, view.run.endedAt === null)?.amount ?? 0
 }
 
 /** The start of a delayed scenario, ms since the start of the run. Null if it has already begun. */

@@ -149,7 +149,6 @@ export const listText = {
   'history.moreOfSearch': { en: 'More actions for this search', 'zh-CN': '此次查找的更多操作' },
   'history.compareSearches': { en: 'Select two searches to compare them.', 'zh-CN': '选择两次查找进行比较。' },
   'history.duration': { en: 'Duration', 'zh-CN': '时长' },
-  'history.errors': { en: 'Errors', 'zh-CN': '错误率' },
   'history.more': { en: 'More actions for this run', 'zh-CN': '此次运行的更多操作' },
   'history.delete': { en: 'Delete', 'zh-CN': '删除' },
   'history.deleted': { en: '{n} run was deleted. | {n} runs were deleted.', 'zh-CN': '已删除 {n} 次运行。' },

@@ -14,6 +14,7 @@ const FIGURES = [
   'target',
   'completed',
   'failed',
+  'unanswered',
   'dropped',
   'requests',
   'p50',
@@ -29,6 +30,7 @@ const FIGURES = [
 const STEP_FIGURES = [
   'completed',
   'failed',
+  'unanswered',
   'p50',
   'p90',
   'p95',
@@ -166,6 +168,7 @@ class StepBlock {
       p999: of('p999'),
       max: of('max'),
       serviceP99: of('serviceP99'),
+      ...(of('unanswered') !== null && { unanswered: of('unanswered')! }),
       ...(of('inFlight') !== null && { inFlight: of('inFlight')! }),
       ...(held && { held }),
       heat: this.#heat.at(index),
@@ -247,6 +250,9 @@ class PackedSecond implements ChartPoint, MonitoredPoint, MeasuredPoint {
   }
   get failed(): number {
     return this.#figure('failed') ?? 0
+  }
+  get unanswered(): number | undefined {
+    return this.#figure('unanswered') ?? undefined
   }
   get dropped(): number {
     return this.#figure('dropped') ?? 0

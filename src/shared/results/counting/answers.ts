@@ -33,7 +33,7 @@ export function lacksResponse(kind: ErrorKind): boolean {
 interface Completions {
   completed: number
   failed: number
-  unanswered?: number
+  unanswered?: number | undefined
   errors: readonly { kind: ErrorKind; count: number }[]
 }
 
@@ -46,14 +46,9 @@ export function answeredIn({ completed, failed, unanswered, errors }: Completion
   return completed - Math.min(failed, unansweredRequests(errors))
 }
 
-/** Like {@link answeredIn} for several seconds together, because an iteration can end later than its failed request. */
-export function answeredInAll(seconds: readonly Completions[]): number {
-  const sum = (of: 'completed' | 'failed'): number => seconds.reduce((all, second) => all + second[of], 0)
-  return answeredIn({
-    completed: sum('completed'),
-    failed: sum('failed'),
-    errors: seconds.flatMap(({ errors }) => errors),
-  })
+/** What a second has to store so that {@link answeredIn} returns `answered` for it. */
+export function unansweredField(second: Completions, answered: number): { unanswered?: number } {
+  return answeredIn(second) === answered ? {} : { unanswered: second.completed - answered }
 }
 
 /** How many of these failures are requests without a response. */

@@ -7,7 +7,7 @@ import type { ErrorTally, HealthKind, Sample, Tally } from '../sample.ts'
 import { addSteps, encodedSteps, newStepTotal, readSteps, type StepTotal, clearSteps } from './step-total.ts'
 import { MAX_NODES_PER_POINT, MAX_STEPS_PER_POINT, type HeldPoint, type Point, type StepPoint } from '../summary.ts'
 import { addCounts, addStatuses, noCounts, type Counts } from './tally-total.ts'
-import { answeredIn } from './answers.ts'
+import { answeredIn, unansweredField } from './answers.ts'
 import { heldIn, heldTogether } from './held-points.ts'
 import { addCharted, metricsOfPoint } from './metric-points.ts'
 import { MetricTotals } from './metric-totals.ts'
@@ -49,6 +49,7 @@ export interface SavedSecond extends SavedTimes, Pick<Tally, 'metrics'> {
   due: number
   /** Only the answered iterations. */
   completed: number
+  answeredInWarmup?: number
   generators: Generators
   errors: ErrorTally[]
   statuses: Record<string, number>
@@ -93,6 +94,7 @@ export class OpenSecond {
   #held: HeldPoint | undefined
   #due = 0
   #answered = 0
+  #answeredInWarmup = 0
   #steps = 0
   /** A script lists no steps in a second in which none of its requests ended. */
   #isScript = false
@@ -137,6 +139,7 @@ export class OpenSecond {
     }
     this.#isScript ||= tally.names !== undefined
     this.#answered += answeredIn(tally)
+    if (warmup !== null) this.#answeredInWarmup += answeredIn(warmup)
     this.#generators = withSample(this.#generators, sample, connectMsOf(sample))
     this.#nodes.push(rowOf(nodeId, sample, cells.lag))
   }
@@ -168,6 +171,7 @@ export class OpenSecond {
         ? {}
         : { requests: this.#counts.requests, ...stepsOfPoint(this.#ownSteps) }),
     }
+    Object.assign(point, unansweredField(point, this.#answered + this.#answeredInWarmup))
     return { point, ...encoded(this.times), ...this.#metrics.encoded() }
   }
 
@@ -177,6 +181,7 @@ export class OpenSecond {
       counts: this.#counts,
       due: this.#due,
       completed: this.#answered,
+      ...(this.#answeredInWarmup > 0 && { answeredInWarmup: this.#answeredInWarmup }),
       generators: this.#generators,
       errors: [...this.#errors.values()],
       statuses: this.#statuses,
@@ -199,6 +204,7 @@ export class OpenSecond {
     second.#held = saved.held
     second.#serverTiming = saved.serverTiming ?? []
     second.#answered = saved.completed
+    second.#answeredInWarmup = saved.answeredInWarmup ?? 0
     second.#generators = saved.generators
     second.#nodes.push(...saved.nodes)
     second.#addSteps(saved.steps)

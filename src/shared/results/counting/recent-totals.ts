@@ -1,9 +1,9 @@
 import type { RunTotals } from '../run.ts'
-import { roundedRate } from '../../format.ts'
+import { roundedRate, type RatePeriod } from '../../format.ts'
 import { Histogram, readCells, type Cells } from '../histogram.ts'
 import { timesOf, type MergedSecond } from './open-second.ts'
-import type { Point } from '../summary.ts'
-import { answeredInAll } from './answers.ts'
+import type { ChartPoint, Point } from '../summary.ts'
+import { answeredIn } from './answers.ts'
 import { heldOfSeconds } from './held-points.ts'
 import { highestField } from './own-lag.ts'
 import type { RecentFailures } from './recent-failures.ts'
@@ -14,29 +14,41 @@ export const RECENT_SECONDS = 5
 /** Results of a few closed seconds: counts are added, histograms merged. `open`: the run has a target rate. */
 export function recentTotals(seconds: readonly MergedSecond[], open: boolean, failures: RecentFailures): RunTotals {
   const sum = (of: (point: Point) => number): number => seconds.reduce((total, { point }) => total + of(point), 0)
-  const perSecond = (n: number): number => roundedRate(n / Math.max(1, seconds.length))
-  const completed = sum((point) => point.completed)
-  const failed = sum((point) => point.failed)
+  const points = seconds.map(({ point }) => point)
+  const counts = countsOfSeconds(points)
   return {
-    targetRate: open ? perSecond(sum((point) => point.target)) : null,
-    achievedRate: perSecond(answeredInAll(seconds.map(({ point }) => point))),
-    ...(seconds.every(({ point }) => point.requests === undefined)
-      ? {}
-      : { requestRate: perSecond(sum((point) => point.requests ?? 0)), endedRequests: failures.endedRequests }),
+    ...counts,
+    ...(!open && { targetRate: null }),
+    ...(counts.requestRate !== undefined && { endedRequests: failures.endedRequests }),
     planned: sum((point) => point.planned),
     started: sum((point) => point.started),
-    completed,
-    failed,
-    dropped: sum((point) => point.dropped),
-    ...errorRateOf({ completed, failed }, failures.iterations - completed),
+    ...errorRateOf(counts, failures.iterations - counts.completed),
     ...timesOf(merged(seconds, 'response'), merged(seconds, 'service'), merged(seconds, 'lag')),
-    ...highestField(
-      'ownLagMs',
-      seconds.map(({ point }) => point),
-    ),
+    ...highestField('ownLagMs', points),
     inFlight: seconds.at(-1)?.point.inFlight ?? 0,
     bytesReceived: sum((point) => point.bytesReceived),
-    ...heldOfSeconds(seconds.map(({ point }) => point)),
+    ...heldOfSeconds(points),
+  }
+}
+
+export interface CountsOfSeconds extends Pick<
+  RunTotals,
+  'achievedRate' | 'requestRate' | 'completed' | 'failed' | 'dropped'
+> {
+  targetRate: number
+}
+
+/** The counts and mean rates of consecutive seconds: the latest ones of a live run, or a zoomed range. */
+export function countsOfSeconds(points: readonly ChartPoint[], period?: RatePeriod): CountsOfSeconds {
+  const sum = (of: (point: ChartPoint) => number): number => points.reduce((total, point) => total + of(point), 0)
+  const mean = (of: (point: ChartPoint) => number): number => roundedRate(sum(of) / points.length, period)
+  return {
+    targetRate: mean((point) => point.target),
+    achievedRate: mean(answeredIn),
+    ...(points.some(({ requests }) => requests !== undefined) && { requestRate: mean((point) => point.requests ?? 0) }),
+    completed: sum((point) => point.completed),
+    failed: sum((point) => point.failed),
+    dropped: sum((point) => point.dropped),
   }
 }
 

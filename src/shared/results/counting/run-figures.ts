@@ -126,6 +126,20 @@ export class RunFigures {
     return this.ended ? lastMs : Math.min(lastMs, this.#run.nextSecond * 1000)
   }
 
+  /** How long the run and each of its scenarios have lasted, as in their results. */
+  get elapsed(): { elapsedMs: number; scenarios: { name: string; elapsedMs: number }[] | undefined } {
+    const scenarios = this.#run.scenarios?.map(({ name, aggregate }) => ({
+      name,
+      elapsedMs: Math.round(aggregate.figures.atMs),
+    }))
+    return { elapsedMs: Math.round(this.atMs), scenarios }
+  }
+
+  /** Whether these are the figures of a period in a capacity search, whose load is not that of the task. */
+  get isPeriod(): boolean {
+    return this.#run.measurements.every(({ basis }) => basis.load.isSteady === true)
+  }
+
   /** Duration of the run so far. */
   get #seconds(): number {
     return Math.max(0, this.atMs - this.load.warmupMs) / 1000

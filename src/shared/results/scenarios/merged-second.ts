@@ -1,4 +1,5 @@
 import { highestField } from '../counting/own-lag.ts'
+import { answeredIn, unansweredField } from '../counting/answers.ts'
 import { ErrorGroups } from '../counting/error-groups.ts'
 import { heldTogether } from '../counting/held-points.ts'
 import { heatOf } from '../heat.ts'
@@ -69,6 +70,8 @@ export function mergeSeconds(
     ...timingsOfPoint(points.flatMap(({ serverTiming = [] }) => serverTiming)),
     ...heldTogether(points.map(({ held }) => held)),
   }
+  const answered = points.reduce((all, one) => all + answeredIn(one), 0)
+  Object.assign(point, unansweredField(point, answered))
   return { point, response: response.encode(), service: service.encode(), lag: lag.encode() }
 }
 
@@ -80,36 +83,10 @@ function stepsOfScenarios(parts: readonly (MergedSecond | undefined)[]): Pick<Po
 }
 
 /** The iterations of one scenario as an element of `steps`. */
-function rowOf({
-  planned,
-  inFlight,
-  completed,
-  failed,
-  p50,
-  p90,
-  p95,
-  p99,
-  p999,
-  max,
-  serviceP99,
-  heat,
-  held,
-}: Point): StepPoint {
-  return {
-    planned,
-    inFlight,
-    completed,
-    failed,
-    p50,
-    p90,
-    p95,
-    p99,
-    p999,
-    max,
-    serviceP99,
-    heat,
-    ...(held && { held }),
-  }
+function rowOf(point: Point): StepPoint {
+  const { planned, inFlight, completed, failed, p50, p90, p95, p99, p999, max, serviceP99, heat, held } = point
+  const row = { planned, inFlight, completed, failed, p50, p90, p95, p99, p999, max, serviceP99, heat }
+  return { ...row, ...unansweredField({ ...row, errors: [] }, answeredIn(point)), ...(held && { held }) }
 }
 
 function errorsOf(points: readonly Point[]): Point['errors'] {

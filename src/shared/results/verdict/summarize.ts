@@ -10,7 +10,7 @@ import type { Run } from '../run.ts'
 import { distributionOf, statMs } from '../counting/figures.ts'
 import { significant } from '../../format.ts'
 import { english, texts, type Text } from '../../messages/message.ts'
-import { arrivalsBetween, levelsOf, peakRate, peakUsers, plannedIterations } from '../../task/load/load.ts'
+import { arrivalsBetween, HELD_MS, levelsOf, peakRate, peakUsers, plannedIterations } from '../../task/load/load.ts'
 import { isSingleRequest } from '../../task/steps/steps.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { statusTimesOf } from '../counting/status-results.ts'
@@ -37,8 +37,8 @@ import { mainRequest } from '../../task/steps/main-request.ts'
 import { rareCounts, type RareCounts } from '../rare-counts.ts'
 import { withLeft } from '../queue-counts.ts'
 import { queueWarnings } from './queue-warnings.ts'
-import { isHeld } from '../../task/load/held-load.ts'
 import { hasScenarios } from '../../task/parts.ts'
+import { reachedUsers } from '../views/reached-level.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6
@@ -151,7 +151,8 @@ function resultsOf(aggregate: RunFigures, meta: SummaryMeta, evidence: Evidence)
   }
 }
 
-function describeRun(aggregate: RunFigures, { run, lane }: SummaryMeta): Summary['run'] {
+function describeRun(aggregate: RunFigures, { run, lane, events }: SummaryMeta): Summary['run'] {
+  const { load } = aggregate
   const { duration: _, ...variant } = variantOf(run.spec)
   return {
     id: run.id,
@@ -162,12 +163,12 @@ function describeRun(aggregate: RunFigures, { run, lane }: SummaryMeta): Summary
     endedAt: iso(run.startedAt + aggregate.atMs),
     durationMs: Math.round(aggregate.atMs),
     lane,
-    model: aggregate.load.model,
-    ...(aggregate.load.model === 'closed' ? { users: peakUsers(aggregate.load) } : {}),
-    ...(!hasScenarios(run.spec) && { plan: levelsOf(aggregate.load, Math.round(aggregate.atMs)) }),
-    ...(run.scenarioOf &&
-      run.spec.load.after &&
-      !isHeld(aggregate.load) && { measuredFromMs: aggregate.load.warmupMs }),
+    model: load.model,
+    ...(load.model === 'closed' && {
+      users: aggregate.isPeriod ? peakUsers(load) : reachedUsers(run.spec, { events, ...aggregate.elapsed })?.amount,
+    }),
+    ...(!hasScenarios(run.spec) && { plan: levelsOf(load, Math.round(aggregate.atMs)) }),
+    ...(load.warmupMs > 0 && load.warmupMs < HELD_MS && { measuredFromMs: load.warmupMs }),
     ...(run.environment === undefined ? {} : { environment: run.environment }),
     ...variant,
     ...mergeServers([run, aggregate.reached]),

@@ -1,4 +1,5 @@
 import { significant } from '../../format.ts'
+import { hasScenarios } from '../../task/parts.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import type { RunEvent, Summary } from '../summary.ts'
 import { endedScenarios, plannedUsers } from './planned-users.ts'
@@ -13,6 +14,8 @@ export interface Level {
 export interface Progress {
   events: readonly RunEvent[]
   elapsedMs: number
+  /** Of a live run. */
+  plannedMs?: number | null
   scenarios?: readonly { name: string; elapsedMs: number; verdict?: unknown }[] | undefined
 }
 
@@ -21,12 +24,14 @@ export function progressOf({ run, events, scenarios }: Pick<Summary, 'run' | 'ev
   return { events, elapsedMs: run.durationMs, scenarios: ended }
 }
 
+/** The number of virtual users of a run, for its result and for every output. Null if all load has a target rate. */
 export function reachedUsers(spec: TaskSpec, progress: Progress, isLive = false): Level | null {
-  const users = reachedLevel(
-    plannedUsers(spec, undefined, isLive ? endedScenarios(progress.scenarios) : progress.scenarios, progress),
-    progress,
-    isLive,
-  )
+  const plan = plannedUsers(spec, undefined, isLive ? endedScenarios(progress.scenarios) : progress.scenarios, progress)
+  if (plan.length === 0) return null
+  const [lastMs, last] = plan.at(-1)!
+  // The last number stays. But the plan of scenarios ends with a 0, which counts only while others with a rate go on.
+  const stays = last > 0 || !hasScenarios(spec) || (isLive && (progress.plannedMs ?? Infinity) > lastMs)
+  const users = reachedLevel(stays ? [...plan, [Infinity, last]] : plan, progress, isLive)
   return users && { ...users, amount: Math.round(users.amount) }
 }
 

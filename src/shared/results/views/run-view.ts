@@ -9,7 +9,6 @@ import type { Run, RunTotals, RunView, ScenarioView } from '../run.ts'
 import type { ScenarioSummary, Summary, SummaryWithoutPoints } from '../summary.ts'
 import { OUTCOME_MARKS } from '../ending.ts'
 import { rareCounts } from '../rare-counts.ts'
-import { progressOf, reachedUsers } from './reached-level.ts'
 import { listedTime } from './listed-time.ts'
 import { planOf } from './shown-plan.ts'
 import { loadAfterEvents } from '../../task/workload/changed-load.ts'
@@ -64,16 +63,15 @@ export function endedRun({ stoppedBy: _, preparation: __, ...run }: Run, summary
     ending: summary.ending,
     startedAt: Date.parse(summary.run.startedAt),
     endedAt: Date.parse(summary.run.endedAt),
-    headline: headlineOf(run.spec, summary),
+    headline: headlineOf(summary),
     onlyNodeId: senders.length === 1 ? senders[0]!.id : null,
   }
 }
 
-function headlineOf(spec: TaskSpec, summary: SummaryWithoutPoints): NonNullable<Run['headline']> {
+function headlineOf(summary: SummaryWithoutPoints): NonNullable<Run['headline']> {
   const { ledger, rate, responseTime, run } = summary
-  const users = reachedUsers(spec, progressOf(summary))
   return {
-    ...(users !== null && { users: users.amount }),
+    ...(run.users !== undefined && { users: run.users }),
     time: listedTime(summary),
     targetRate: rate.target,
     achievedRate: rate.achieved,

@@ -1,7 +1,7 @@
-import { roundedRate, type RatePeriod } from '../../format.ts'
-import { answeredInAll } from '../counting/answers.ts'
+import type { RatePeriod } from '../../format.ts'
 import { ErrorGroups } from '../counting/error-groups.ts'
 import { heldOfSeconds } from '../counting/held-points.ts'
+import { countsOfSeconds, type CountsOfSeconds } from '../counting/recent-totals.ts'
 import type { RunTotals } from '../run.ts'
 import type { ChartPoint, ErrorGroup } from '../summary.ts'
 import { failureRate } from '../failed-requests.ts'
@@ -10,20 +10,12 @@ import { mergedTimes } from './merged-times.ts'
 const SECOND_MS = 1000
 
 /** Results of a selected part of a run, from the points of the charts. Counts are exact, percentiles may be estimates. */
-export interface Stretch extends Pick<RunTotals, 'held'> {
+export interface Stretch extends CountsOfSeconds, Pick<RunTotals, 'held'> {
   /** Start of the first and end of the last second, in ms since the start of the run. */
   fromMs: number
   toMs: number
-  /** True for a single second, whose percentiles are exact. */
+  /** True for a single second and for the whole run, whose percentiles are exact. */
   exact: boolean
-  /** Mean rates, in iterations per second. */
-  targetRate: number
-  achievedRate: number
-  /** Requests sent per second. Missing if every iteration is a single request. */
-  requestRate?: number
-  completed: number
-  failed: number
-  dropped: number
   /** Share of failed iterations, 0–1; null if none completed. */
   errorRate: number | null
   /** Response time in ms; null if none was recorded. */
@@ -40,38 +32,57 @@ export interface Stretch extends Pick<RunTotals, 'held'> {
   errors: ErrorGroup[]
 }
 
-/** Null if there are no points. */
-export function stretchOf(points: readonly ChartPoint[], period?: RatePeriod): Stretch | null {
+/**
+ * Null if there are no points.
+ * @param run all points of the run or scenario, and its totals. A range that is just its measured time has these totals,
+ *   because the rates of a run also take into account why iterations have ended after the load.
+ */
+export function stretchOf(
+  points: readonly ChartPoint[],
+  period?: RatePeriod,
+  run?: { points: readonly ChartPoint[]; totals: RunTotals },
+): Stretch | null {
   const [first, last] = [points[0], points.at(-1)]
   if (first === undefined || last === undefined) return null
-  const sum = (of: (point: ChartPoint) => number): number => points.reduce((total, point) => total + of(point), 0)
-  const [completed, failed] = [sum((point) => point.completed), sum((point) => point.failed)]
-  const { p50, p90, p95, p99, max, serviceP99, lagP99 } = mergedTimes(points)
+  const isWhole =
+    first.atMs === run?.points.find(({ warmup }) => !warmup)?.atMs && last.atMs === run.points.at(-1)?.atMs
+  const { serviceP99, lagP99, ...times } = mergedTimes(points)
+  return {
+    fromMs: first.atMs - SECOND_MS,
+    toMs: last.atMs,
+    exact: isWhole || points.length === 1,
+    ...(isWhole ? figuresOfRun(run.totals) : figuresOfRange(points, times, period)),
+    maxServiceP99: isWhole ? run.totals.serviceP99 : serviceP99,
+    maxLagP99: isWhole ? run.totals.lagP99 : lagP99,
+    maxInFlight: points.reduce((most, { inFlight }) => Math.max(most, inFlight), 0),
+    errors: failuresOf(points),
+  }
+}
+
+type Times = Pick<Stretch, 'p50' | 'p90' | 'p95' | 'p99' | 'max'>
+type Figures = CountsOfSeconds & Times & Pick<Stretch, 'errorRate' | 'held'>
+
+function figuresOfRun({ endedRequests: _, ...totals }: RunTotals): Figures {
+  return { ...totals, targetRate: totals.targetRate ?? 0 }
+}
+
+function figuresOfRange(
+  points: readonly ChartPoint[],
+  { p50, p90, p95, p99, max }: Times,
+  period?: RatePeriod,
+): Figures {
+  const counts = countsOfSeconds(points, period)
   const { held } = heldOfSeconds(points)
   const mostOpen = points.reduce((most, point) => Math.max(most, point.held?.open ?? 0), 0)
   return {
-    ...(held && { held: { ...held, mostOpen } }),
-    fromMs: first.atMs - SECOND_MS,
-    toMs: last.atMs,
-    exact: points.length === 1,
-    targetRate: roundedRate(sum((point) => point.target) / points.length, period),
-    achievedRate: roundedRate(answeredInAll(points) / points.length, period),
-    ...(points.every(({ requests }) => requests === undefined)
-      ? {}
-      : { requestRate: roundedRate(sum((point) => point.requests ?? 0) / points.length) }),
-    completed,
-    failed,
-    dropped: sum((point) => point.dropped),
-    errorRate: failureRate({ failed, completed }),
+    ...counts,
+    errorRate: failureRate(counts),
     p50,
     p90,
     p95,
     p99,
     max,
-    maxServiceP99: serviceP99,
-    maxLagP99: lagP99,
-    maxInFlight: points.reduce((most, { inFlight }) => Math.max(most, inFlight), 0),
-    errors: failuresOf(points),
+    ...(held && { held: { ...held, mostOpen } }),
   }
 }
 

@@ -1,8 +1,9 @@
 import { roundedRate, type RateUnit } from '../../format.ts'
 import { heldOfRun } from '../counting/held-points.ts'
-import { endedRequestsOf, failureRate } from '../failed-requests.ts'
+import { rateUnitOf } from '../counting/iterations.ts'
+import { failureRate, sumOfRequests, withHeld, type RequestCounts } from '../failed-requests.ts'
 import type { RunTotals } from '../run.ts'
-import type { ScenarioSummary, SummaryWithoutPoints } from '../summary.ts'
+import type { ScenarioSummary, Summary, SummaryWithoutPoints } from '../summary.ts'
 
 /** The results of an ended run or scenario, in the form in which a live run has them. */
 export function totalsOfSummary(summary: SummaryWithoutPoints | ScenarioSummary, unit: RateUnit): RunTotals {
@@ -13,6 +14,16 @@ export function totalsOfSummary(summary: SummaryWithoutPoints | ScenarioSummary,
         requestRate: roundedRate(summary.requests.perSecond),
         endedRequests: endedRequestsOf(summary),
       }
+}
+
+/** The requests of a result that have ended. A request and the redirects that it follows count as one. */
+export function endedRequestsOf(
+  summary: Pick<Summary, 'ledger' | 'steps' | 'metrics' | 'scenarios' | 'stream'>,
+): RequestCounts {
+  const parts = (summary.scenarios ?? [summary]).flatMap((one) =>
+    rateUnitOf(one) === 'req/s' ? [{ requests: one.ledger.completed, failed: one.ledger.failed }] : one.steps,
+  )
+  return withHeld(sumOfRequests(parts), summary.stream?.held)
 }
 
 function totalsOf({
