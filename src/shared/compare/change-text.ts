@@ -3,7 +3,7 @@ import type { ComparisonTextKey } from '../locales/comparison.ts'
 import type { Words } from '../locales/words.ts'
 import type { ComparedFigure, ComparedMetric, ComparedRun, Comparison } from './compare.ts'
 import type { MessageData } from '../messages/message.ts'
-import { isStreamMetric, otherMetricOf, timingOf, type RowMetric, type Timing } from './metrics.ts'
+import { isStreamMetric, noiseBelow, otherMetricOf, timingOf, type RowMetric, type Timing } from './metrics.ts'
 import type { PartName } from './part-name.ts'
 import { RUN_LETTERS } from './run-colours.ts'
 
@@ -76,13 +76,14 @@ export function changeText(
   if (noise === null || change === null || verdict === 'not-judged') return figure
   return words(verdict === 'within-noise' ? 'change.within' : 'change.beyond', {
     change: figure,
-    noise: noiseFigure(unit, noise),
+    noise: noiseLimits(unit, noise, words),
   })
 }
 
-/** For example `6%` or `0.3`. */
-export function noiseFigure(unit: ComparedMetric['unit'], noise: number): string {
-  return unit === 'share' ? pointsOf(noise).replace('+', '') : changeOf(noise).replace('+', '')
+/** The changes that count as noise, for example `±6%` or `−68% to +208%`. */
+export function noiseLimits(unit: ComparedMetric['unit'], noise: number, words: ComparisonWords): string {
+  const [from, to] = [-noiseBelow(unit, noise), noise].map(unit === 'share' ? pointsOf : changeOf) as [string, string]
+  return from.slice(1) === to.slice(1) ? `±${to.replace('+', '')}` : words('change.limits', { from, to })
 }
 
 /** For example `login`, `buy › login` or `checkout (transaction)`. */

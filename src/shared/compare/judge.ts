@@ -1,7 +1,7 @@
 import type { Change, ComparedFigure } from './comparison.ts'
 import { driftNoise } from './drift.ts'
 import type { Measurements } from './measurements.ts'
-import { shareOf, unitOf, type Metric } from './metrics.ts'
+import { noiseBelow, shareOf, unitOf, type Metric } from './metrics.ts'
 import { errorNoise, percentileNoise, rateNoise, throughputNoise, widerFor } from './noise.ts'
 import { rankNoise, shareNoise } from './rank-test.ts'
 import { MANY_ERRORS } from './cannot-tell.ts'
@@ -145,9 +145,7 @@ function withDelay(noise: number, from: number, value: number, [before, now]: re
   return Math.min((1 + noise) / Math.max(0, 1 - before / from) - 1, MAX_NOISE)
 }
 
-/** For latency the interval is symmetric on a logarithmic scale: −6 % corresponds to +6.4 %. */
 function verdictOf(metric: Metric, change: number, noise: number): Change {
-  const down = metric === 'rate' || metric === 'errors' ? noise : noise / (1 + noise)
-  if (change <= noise && change >= -down) return 'within-noise'
+  if (change <= noise && change >= -noiseBelow(unitOf(metric), noise)) return 'within-noise'
   return change > 0 === (metric === 'rate') ? 'better' : 'worse'
 }

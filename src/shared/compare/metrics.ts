@@ -57,3 +57,11 @@ export function shareOf(metric: Metric): number | null {
 export function unitOf(metric: Metric): 'ms' | '/s' | 'share' {
   return metric === 'rate' ? '/s' : metric === 'errors' ? 'share' : 'ms'
 }
+
+/**
+ * How far a figure may fall within a noise that lets it rise by `noise`. Times vary by a factor in both directions: if
+ * twice the time is noise, so is half of it.
+ */
+export function noiseBelow(unit: 'ms' | '/s' | 'iter/s' | 'share' | '', noise: number): number {
+  return unit === 'ms' || unit === '' ? noise / (1 + noise) : noise
+}

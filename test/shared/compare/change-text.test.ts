@@ -10,6 +10,13 @@ const UNSTEADY = { value: 65, change: 4.38, noise: 14.5, verdict: 'not-judged', 
 const text = (change: number, noise: number, verdict: 'within-noise' | 'worse'): string =>
   changeText({ unit: 'ms' }, { value: 1, change, noise, verdict }, words)
 
+test('the limits of the noise are those of the verdict: uneven for times, even for rates and errors', () => {
+  const figure = { value: 1, change: -0.76, noise: 2.08, verdict: 'better' } as const
+  expect(changeText({ unit: 'ms' }, figure, words)).toBe('−76%, beyond noise (−68% to +208%)')
+  expect(changeText({ unit: '/s' }, { ...figure, noise: 0.4 }, words)).toBe('−76%, beyond noise (±40%)')
+  expect(changeText({ unit: 'share' }, { ...figure, noise: 0.4 }, words)).toMatch(/\(±40\)$/)
+})
+
 test('a change is given with its noise, unless the values are too unsteady to judge it', () => {
   expect(text(0.31, 0.06, 'worse')).toBe('+31%, beyond noise (±6%)')
   expect(text(0.04, 0.06, 'within-noise')).toBe('+4%, within noise (±6%)')

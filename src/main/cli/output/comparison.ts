@@ -1,5 +1,5 @@
 import { comparedParts } from '../../../shared/compare/cannot-tell.ts'
-import { changeFigure, metricValue, noiseFigure } from '../../../shared/compare/change-text.ts'
+import { changeFigure, metricValue, noiseLimits } from '../../../shared/compare/change-text.ts'
 import type { Change, ComparedFigure, ComparedMetric, Comparison } from '../../../shared/compare/compare.ts'
 import { isStreamMetric, otherMetricOf, timingOf, type RowMetric } from '../../../shared/compare/metrics.ts'
 import { metricRows, partRows, type FigureRow } from '../../../shared/compare/part-rows.ts'
@@ -86,9 +86,13 @@ function figureRows(comparison: Comparison, language: Language, paint: Paint): s
     figures.map(({ change }) => changeFigure(unit, change, words)),
   )
   const changeWidth = Math.max(8, ...changes.map(displayWidth))
-  const changeOf = (metric: ComparedMetric, { change, noise, verdict: found }: ComparedFigure): string => {
-    const bound = noise === null || found === 'not-judged' ? '' : ` ±${noiseFigure(metric.unit, noise)}`
-    return `${pad(changeFigure(metric.unit, change, words), changeWidth)}${pad(bound, 9)} ${verdict(found, pad(`${CHANGE_MARKS[found]} ${words(`change.${found}`)}`, 14))}`
+  const limitsOf = ({ unit }: ComparedMetric, { noise, verdict: found }: ComparedFigure): string =>
+    noise === null || found === 'not-judged' ? '' : ` ${noiseLimits(unit, noise, words)}`
+  const limits = allMetrics.flatMap((metric) => metric.figures.map((figure) => limitsOf(metric, figure)))
+  const limitsWidth = Math.max(9, ...limits.map(displayWidth))
+  const changeOf = (metric: ComparedMetric, figure: ComparedFigure): string => {
+    const { change, verdict: found } = figure
+    return `${pad(changeFigure(metric.unit, change, words), changeWidth)}${pad(limitsOf(metric, figure), limitsWidth)} ${verdict(found, pad(`${CHANGE_MARKS[found]} ${words(`change.${found}`)}`, 14))}`
   }
   const heads = comparison.runs.map((_, i) => pad(LETTERS[i] ?? '', 14))
   const rowOf = (metric: FigureRow): string =>

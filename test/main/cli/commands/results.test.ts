@@ -37,7 +37,7 @@ test('compare reports changes beyond noise; --fail-on worse exits with 99 for th
     runCommand(['compare', file('base.json'), file(other), '--lang', 'en', ...flags], { dataDir })
   const worse = await compared('worse.json', '--fail-on', 'worse', '--details')
   expect(worse.code).toBe(99)
-  expect(worse.stdout).toMatch(/p99\s+112 ms\s+168 ms\s+\+50%\s+±[\d.]+%\s+✕ worse/)
+  expect(worse.stdout).toMatch(/p99\s+112 ms\s+168 ms\s+\+50%\s+(±\d+%|−\d+% to \+\d+%)\s+✕ worse/)
   expect(worse.stdout).not.toContain('\u001b')
   expect((await compared('worse.json')).code).toBe(0)
   expect((await compared('same.json', '--fail-on', 'worse')).code).toBe(0)
