@@ -1,4 +1,5 @@
 import type { ChartPoint } from '../results/summary.ts'
+import { SLOW_FACTOR } from './stalls.ts'
 
 /** A corner of a line. `x` is in ms since the start of the run. Without a point, the line is interrupted there. */
 export interface LineStep<P> {
@@ -8,7 +9,7 @@ export interface LineStep<P> {
 
 /** A point without a length of its own has the usual one. */
 type Timed = Pick<ChartPoint, 'atMs'> & { spanMs?: number }
-type LatencyPoint = Timed & Pick<ChartPoint, 'p50' | 'failed' | 'errors'>
+type LatencyPoint = Timed & Pick<ChartPoint, 'p50' | 'max' | 'failed' | 'errors'>
 
 /** Each point is drawn at the middle of its second, because its figures cover all of it. A missing second is a gap. */
 export function lineSteps<P extends Timed>(points: readonly P[], spanMs: number): LineStep<P>[] {
@@ -17,16 +18,25 @@ export function lineSteps<P extends Timed>(points: readonly P[], spanMs: number)
 
 /**
  * Like {@link lineSteps}, for response times. The line passes over seconds in which no request ended, because users
- * were thinking or waiting. It is interrupted where requests failed and none has a time.
+ * were thinking or responses always take that long. It is interrupted where requests failed and none has a time, and
+ * where the target has stalled.
  */
 export function latencySteps<P extends LatencyPoint>(points: readonly P[], spanMs: number): LineStep<P>[] {
   const steps: LineStep<P>[] = []
   for (const step of withGaps(points, spanMs)) {
     const { x, point } = step
+    const before = steps.at(-1)?.point
+    if (before && point && endsStall(before, point, spanMs)) steps.push({ x: before.atMs + spanMs / 2, point: null })
     if (point === null || point.p50 !== null) steps.push(step)
     else if (point.failed > 0 || point.errors.length > 0) steps.push({ x, point: null })
   }
   return withEdges(steps, spanMs)
+}
+
+/** Whether a request has waited through a whole point without responses, and far longer than those before. */
+function endsStall(before: LatencyPoint, point: LatencyPoint, spanMs: number): boolean {
+  const silentMs = point.atMs - (point.spanMs ?? spanMs) - before.atMs
+  return silentMs >= spanMs && (point.max ?? 0) >= Math.max(2 * spanMs, SLOW_FACTOR * (before.max ?? 0))
 }
 
 function withGaps<P extends Timed>(points: readonly P[], spanMs: number): LineStep<P>[] {

@@ -8,7 +8,8 @@ import { responsesIn, type CountedPoint } from '../results/counting/second-count
 export type StallPart = 'silent' | 'slow'
 
 /** Very slow is this many times the usual slow response, and at least this much more, ms. */
-const [SLOW_FACTOR, SLOW_BY_MS] = [4, 200]
+export const SLOW_FACTOR = 4
+const SLOW_BY_MS = 200
 /** Fewer slow responses than this are outliers. */
 const FEWEST_SLOW = 3
 /** The usual time is taken from this many periods on each side. */

@@ -48,6 +48,12 @@ test('the lines continue while users think or wait', () => {
   })
 })
 
+test('the lines are interrupted while the target stalls, but not between responses that always take long', () => {
+  const p50s = (...times) => latencyColumns(timed(...times).map((point) => ({ ...point, max: point.p50 }))).columns.p50
+  expect(p50s(7, 7, null, null, null, 3500, 8)).toEqual([7, 7, 7, null, 3500, 8, 8])
+  expect(p50s(3000, null, null, 3500)).not.toContain(null)
+})
+
 test('the lines are interrupted while all requests fail without a response, and each piece is visible', () => {
   const run = timed(7, null, 8, null, 9).map((point) => ({ ...point, failed: point.p50 === null ? 3 : 0 }))
   expect(latencyColumns(run).columns.p50).toEqual([7, 7, null, 8, 8, 8, null, 9, 9])
