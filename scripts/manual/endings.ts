@@ -50,7 +50,7 @@ const CAUSE_MEANINGS: Record<Cause, string> = {
   'generator-late': 'the generator did not send in time, or its delay may have decided a threshold',
   'delayed-figures': 'without thresholds: the response times include delay of the generator',
   aborted:
-    'the process died, all nodes left or stopped responding, the join code was replaced, or the command [lost its cluster](cluster.md#how-a-run-is-cut-short)',
+    'the process died, its console or app was shut down, all nodes left or stopped responding, the join code was replaced, or the command [lost its cluster](cluster.md#how-a-run-is-cut-short)',
   'stopped-by-other':
     '[another machine](cluster.md#how-a-run-is-cut-short) than the one that started the run stopped it',
   'endless-code': 'code did not return for 30 seconds',

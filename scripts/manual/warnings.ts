@@ -118,7 +118,7 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'The warning names the cause and its time. It also names a node that was lost at the very end, whose last results are missing.',
   ],
   stopped: [
-    'A run with thresholds, or one scenario, was stopped early.',
+    'A run with thresholds, or one scenario, was stopped early: by its user, or by `abortOnFail`.',
     'The verdict covers only the time until then. Repeat the whole run before you rely on it.',
   ],
   'teardown-missing': [

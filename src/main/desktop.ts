@@ -74,7 +74,16 @@ async function start(): Promise<void> {
   const runs = new LiveRunList(product.on, (runId) => product.mayTakePartIn(runId))
   const tray = new RunTray({ runs, api, words: text, language: () => menuLanguage(settings), open: show })
   const close = (): Promise<void> => product.close()
-  const closing = new Closing({ runs, api, on: product.on, dialogs, close, onHidden: () => tray.hint(), words: text })
+  const closing = new Closing({
+    runs,
+    api,
+    on: product.on,
+    dialogs,
+    close,
+    noteShutdown: () => product.noteShutdown(),
+    onHidden: () => tray.hint(),
+    words: text,
+  })
 
   powerMonitor.on('suspend', () => product.suspend())
   powerMonitor.on('resume', () => product.resume())

@@ -76,6 +76,7 @@ test('quitting during a run offers to cancel, to hide, or to stop; results and t
   const again = await openDesktop({ dataDir })
   const summary = await command(again.page, 'run.summary', { id: runId })
   expect(summary.imbalance).toBeNull()
+  expect(summary.reason).toContain('was shut down')
   expect(summary.ledger.started).toBeGreaterThan(0)
   await expect.poll(() => mainWindow(again.app, 'getNormalBounds')).toEqual(bounds)
 })

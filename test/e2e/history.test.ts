@@ -35,7 +35,7 @@ test('runs can be found, annotated, set as baseline, compared, reported, deleted
     await rows.getByRole('button').click()
     await page.getByRole('menuitem', { name: 'Set as baseline' }).click()
     await expect.poll(() => rows.innerText(), TIMEOUT).toContain('★ baseline')
-    await page.getByRole('textbox').fill('')
+    await page.getByRole('textbox').fill('a=')
     await expect.poll(() => rows.count(), TIMEOUT).toBe(3)
     expect.soft(await violations(page), 'history').toEqual([])
 
@@ -55,6 +55,7 @@ test('runs can be found, annotated, set as baseline, compared, reported, deleted
       .toMatch(/1%\s+[\d.]+ [mµ]?s\s+[\d.]+ [mµ]?s/)
 
     await page.getByRole('link', { name: 'Back to history' }).click()
+    await expect.poll(() => page.getByRole('textbox').inputValue(), TIMEOUT).toBe('a=')
     // The desktop menu sends the same shortcut.
     await rows.first().getByRole('link').click()
     await page.getByTestId('baseline-button').waitFor(TIMEOUT)

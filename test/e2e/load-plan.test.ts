@@ -69,6 +69,9 @@ test('a rate per hour is saved, shown and changed in that unit', async () => {
   await expect.poll(() => saved().load.rate).toBe('600/h')
   await page.getByTestId('run-button').click()
   await page.getByTestId('tile-rate').getByText('planned 600').waitFor()
+  await page.getByTestId('rate-input').fill('-5')
+  await page.keyboard.press('Enter')
+  await page.getByText('“-5” is not a rate').waitFor()
   await page.getByTestId('rate-input').fill('700')
   await page.keyboard.press('Enter')
   await page

@@ -4,6 +4,7 @@ const names = {
   'task:changed': true,
   'environment:changed': true,
   'run:changed': true,
+  'run:noted': true,
   'run:point': true,
   'node:changed': true,
   'cluster:changed': true,

@@ -70,7 +70,11 @@ export class NoticeSender {
   }
 
   /** A new notice replaces an earlier one with the same `id`. */
-  notify(level: Notice['level'], text: Text, more: Partial<Pick<Notice, 'id' | 'isBrief' | 'isLog'>> = {}): void {
+  notify(
+    level: Notice['level'],
+    text: Text,
+    more: Partial<Pick<Notice, 'id' | 'isBrief' | 'isNews' | 'isLog'>> = {},
+  ): void {
     const words = english(text)
     const key = more.id ?? words
     if (this.#sent.get(key) === words) return

@@ -70,6 +70,8 @@ export interface ApiParts {
   thisNode: ThisNode
   /** Shows a warning on the screens. */
   tell?: (text: Text) => void
+  /** Tells all screens the new notes of a run. */
+  publishNotes?: (run: Run) => void
   /** @param givers the scenarios that fill the queues of the task. */
   tryOnce: (task: PreparedTask, allowedNow?: readonly string[], givers?: readonly TaskSpec[]) => Promise<TryResult>
   probeMonitor: (monitor: MonitorSpec) => Promise<Reading>

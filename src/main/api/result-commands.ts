@@ -12,7 +12,7 @@ import { fileNameOf } from '../../shared/file-name.ts'
 import { withoutLog } from '../../shared/results/run-log.ts'
 import { peersOf } from '../../shared/results/views/run-filter.ts'
 
-type Parts = Pick<ApiParts, 'tasks' | 'live' | 'exportRun' | 'exportComparison'>
+type Parts = Pick<ApiParts, 'tasks' | 'live' | 'exportRun' | 'exportComparison' | 'publishNotes'>
 type ResultCommand =
   | 'run.report'
   | 'run.compare'
@@ -52,8 +52,8 @@ export function resultCommands(parts: Parts): Pick<Api, ResultCommand> {
         fileName: `${fileNameOf(runs[0]?.summary.run.name ?? '')}-${ids.map((id) => id.slice(-8)).join('-')}.html`,
       }
     },
-    'run.setBaseline': async ({ id, on = true }) => masked(await setBaseline(parts, id, on)),
-    'run.annotate': async ({ id, ...notes }) => masked(await parts.tasks.annotateRun(id, notes)),
+    'run.setBaseline': async ({ id, on = true }) => published(parts, await setBaseline(parts, id, on)),
+    'run.annotate': async ({ id, ...notes }) => published(parts, await parts.tasks.annotateRun(id, notes)),
   }
 }
 
@@ -70,13 +70,22 @@ async function report(parts: Parts, id: string, format: ExportFormat, language: 
   return { text, mediaType, fileName: `${fileNameOf(result.summary.run.name)}-${id.slice(-8)}.${ending}` }
 }
 
+function published(parts: Parts, run: Run): Run {
+  const shown = masked(run)
+  parts.publishNotes?.(shown)
+  return shown
+}
+
 /** Removes the old baseline first, so that a run never has two. */
 async function setBaseline(parts: Parts, id: string, on: boolean): Promise<Run> {
-  const { run } = await resultOf(parts, id)
+  const { run, result } = await resultOf(parts, id)
   if (run === null) throw new AppError('conflict', msg('run.notStored'), { hint: msg('run.tryAgain') })
+  if (!on) return parts.tasks.annotateRun(id, { baseline: false })
+  if (['no-response', 'could-not-run'].includes(result.summary.ending.outcome))
+    throw new AppError('bad-input', msg('run.noBaseline'), { hint: msg('run.noBaseline.cure') })
   const former = await parts.tasks.runs({ ...peersOf(run), baseline: true, limit: MAX_BASELINES })
   for (const other of former) if (other.id !== id) await parts.tasks.annotateRun(other.id, { baseline: false })
-  return parts.tasks.annotateRun(id, { baseline: on })
+  return parts.tasks.annotateRun(id, { baseline: true })
 }
 
 async function baselineOf({ tasks }: Parts, run: Run): Promise<Run | null> {

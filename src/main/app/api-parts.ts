@@ -83,6 +83,7 @@ export function apiParts(
     gathersLog: options.requestLog !== undefined && backend.logs !== null,
     startAfterSetup: (...args) => stages.startAfterSetup(...args),
     executesCode: ({ spec, onThisMachine }) => mode === 'local' || onThisMachine === true || stages.executesCode(spec),
+    publishNotes: (run) => hub.emit('run:noted', run),
     publishCapacity: (view) => hub.emit('capacity:changed', view),
     recordings: recordingsWith(options.openRecordedWindow),
     recording: options.recording ?? currentRecording((view) => hub.emit('record:changed', view)),

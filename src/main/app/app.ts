@@ -59,6 +59,8 @@ export interface App {
   suspend(): void
   /** Call when the machine is awake again. */
   resume(): void
+  /** Call before runs are stopped because this process ends, so that their results say so. `close` does it by itself. */
+  noteShutdown(): void
   /**
    * Stops the runs that only this node executes, leaves the cluster cleanly (at once if the signal is aborted), and
    * closes the store.
@@ -97,6 +99,7 @@ export async function createApp(options: AppOptions): Promise<App> {
   const api: Api = limits.following(commands)
   const stopFeeds = startFeeds(context, api)
   const lost = new AbortController()
+  const noteShutdown = (): void => context.results.noteShutdown(options.cluster?.node.name ?? hostname())
   return {
     api,
     runner,
@@ -112,9 +115,12 @@ export async function createApp(options: AppOptions): Promise<App> {
     addComparison: (runId, baseline) => context.results.add(runId, { baseline }),
     suspend: node.suspend,
     resume: node.resume,
+    noteShutdown,
     async close(hurry) {
       if (options.recording === undefined) await api['record.close']({})
       await endSearches(api)
+      // A command for one run has no console, and its exit code tells of the signal.
+      if (options.stays === true) noteShutdown()
       context.ownRuns.close()
       await endRuns(backend, node.id, api, context.ownRuns)
       for (const text of (await context.temporary?.remove((id) => api['task.stop']({ id }))) ?? []) options.warn?.(text)
@@ -287,7 +293,10 @@ async function closeOrphanedRuns({ local }: Backend, board: NoticeSender): Promi
   try {
     const { length } = await local.closeOrphans()
     if (length > 0)
-      board.notify('warn', length === 1 ? msg('run.orphaned') : msg('run.orphanedMany', { count: length }))
+      board.notify('warn', length === 1 ? msg('run.orphaned') : msg('run.orphanedMany', { count: length }), {
+        id: ulid(),
+        isNews: true,
+      })
   } catch (error) {
     board.notify('bad', errorReason(error))
   }

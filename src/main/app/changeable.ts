@@ -219,6 +219,10 @@ class ChangeableApp implements App {
     this.#app.resume()
   }
 
+  noteShutdown(): void {
+    this.#app.noteShutdown()
+  }
+
   async close(hurry?: AbortSignal): Promise<void> {
     this.#parts.onClose()
     await this.#changes.run(async () => undefined)

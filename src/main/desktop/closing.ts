@@ -16,6 +16,7 @@ interface ClosingParts {
   api: Api
   on: On
   dialogs: Dialogs
+  noteShutdown: () => void
   /** Closes the app cleanly. */
   close: () => Promise<void>
   /** Called when the window was hidden instead of closed, because a run is live. */
@@ -135,6 +136,7 @@ export class Closing {
   async #stopRuns(): Promise<void> {
     const { api, runs } = this.#parts
     await Promise.allSettled([...this.#searches.keys()].map((id) => api['capacity.stop']({ id })))
+    this.#parts.noteShutdown()
     await Promise.allSettled(runs.all().map(({ run }) => api['task.stop']({ id: run.taskId })))
     if (this.#liveNames().length > 0) await sleep(STOPPING_MS, null, { signal: this.#running.signal }).catch(() => null)
   }

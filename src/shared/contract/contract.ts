@@ -249,6 +249,8 @@ export interface Events {
   'environment:changed': Empty
   /** A run was started, or its status, explanation or thresholds changed. */
   'run:changed': RunView
+  /** The note, tags or pin of a run were changed, or whether it is the baseline. */
+  'run:noted': Run
   /** A second of a run is complete. */
   'run:point': { runId: string; point: Point; events: RunEvent[] }
   /** The nodes or their figures have changed. */
@@ -279,6 +281,8 @@ export interface Notice {
   isBrief?: boolean
   /** About something that was just done. It stays until it is dismissed, but clients that connect later do not get it. */
   isOnce?: boolean
+  /** About something that happened before the start. Later clients get it too, but each browser shows it only once. */
+  isNews?: boolean
   /** A line that a script has logged. Screens show it in the log of its run instead. */
   isLog?: boolean
 }

@@ -52,6 +52,18 @@ export const runText = {
   },
   'run.allEvents': { en: 'All events ({count})', 'zh-CN': '全部 {count} 个事件' },
   'run.applyRate': { en: 'Enter applies it', 'zh-CN': '按回车生效' },
+  'run.invalid.rate': {
+    en: '“{text}” is not a rate. Enter a number above 0.',
+    'zh-CN': '“{text}”不是有效的速率。请输入大于 0 的数字。',
+  },
+  'run.invalid.users': {
+    en: '“{text}” is not a number of users. Enter 0 or more.',
+    'zh-CN': '“{text}”不是有效的用户数。请输入 0 或更大的数字。',
+  },
+  'run.invalid.scale': {
+    en: '“{text}” is not a valid factor. Enter one such as 2 or 0.5.',
+    'zh-CN': '“{text}”不是有效的倍数。请输入 2 或 0.5 这样的数字。',
+  },
   'run.targetRate': { en: 'Target rate', 'zh-CN': '目标速率' },
   'run.lower': { en: '10% lower (Shift: 1%)', 'zh-CN': '降低 10%（Shift：1%）' },
   'run.higher': { en: '10% higher (Shift: 1%)', 'zh-CN': '提高 10%（Shift：1%）' },
@@ -159,6 +171,8 @@ export const runText = {
     'zh-CN': '停止：{errors} 失败，上限为 {limit}',
   },
   'event.stop': { en: 'stop requested', 'zh-CN': '请求停止' },
+  'event.abortOnFail': { en: 'stopped by abortOnFail: {threshold}', 'zh-CN': '被 abortOnFail 停止：{threshold}' },
+  'event.shut-down': { en: 'Stampede was shut down on {node}', 'zh-CN': '{node} 上的 Stampede 被关闭' },
   'event.stopped-by-other': { en: 'stopped by {node}', 'zh-CN': '被 {node} 停止' },
   'event.secret-replaced': { en: 'the join code was replaced', 'zh-CN': '加入码已更换' },
   'event.release-changed': { en: 'the cluster changed its release', 'zh-CN': '集群已切换版本' },

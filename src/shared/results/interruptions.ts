@@ -21,6 +21,8 @@ const KINDS = {
   /** By another machine than the one that started the run. */
   'stopped-by-other': 'stop-requested',
   'lowered-by-other': 'rate-changed',
+  /** The console or the app that started the run was shut down. */
+  'shut-down': 'stop-requested',
   'secret-replaced': 'stop-requested',
   /** The cluster has got a master of another release, which cannot continue the run. */
   'release-changed': 'stop-requested',

@@ -15,3 +15,20 @@ export function measuredMs({
 }): number {
   return Math.max(1, run.durationMs - (run.measuredFromMs ?? points.findLast(({ warmup }) => warmup)?.atMs ?? 0))
 }
+
+/** Names the failed threshold that has stopped the run (`abortOnFail`) in the event of that stop. */
+export function withStoppingThreshold(events: readonly RunEvent[], threshold: string | undefined): readonly RunEvent[] {
+  if (threshold === undefined) return events
+  return events.map((event) =>
+    event.kind === 'stop-requested' && event.detail['cause'] === undefined
+      ? { ...event, detail: { ...event.detail, threshold } }
+      : event,
+  )
+}
+
+/** The failed threshold that has stopped a run that has ended, if any. */
+export function stoppedByThreshold({ events }: { events: readonly RunEvent[] }): string | undefined {
+  return events
+    .find(({ kind, detail }) => kind === 'stop-requested' && 'threshold' in detail)
+    ?.detail['threshold']?.toString()
+}

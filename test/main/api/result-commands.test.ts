@@ -41,6 +41,20 @@ test('run.setBaseline keeps one baseline per task, and reports compare with it',
   expect((await commands()['run.report']({ id: 'three', format: 'md' })).text).not.toContain('Baseline')
 })
 
+test('run.setBaseline leaves the baseline alone when the mark of another run is removed', async () => {
+  await commands()['run.setBaseline']({ id: 'two' })
+  await commands()['run.setBaseline']({ id: 'one', on: false })
+  expect(await tasks.runs({ baseline: true })).toMatchObject([{ id: 'two' }])
+})
+
+test('run.setBaseline refuses a run without a response, and keeps the baseline', async () => {
+  const ending = { outcome: 'no-response', cause: 'no-response', warnings: [] }
+  await tasks.closeRun('three', { ...(await tasks.summary('three')), ending })
+  await commands()['run.setBaseline']({ id: 'two' })
+  await expect(commands()['run.setBaseline']({ id: 'three' })).rejects.toThrow('got no response')
+  expect(await tasks.runs({ baseline: true })).toMatchObject([{ id: 'two' }])
+})
+
 test('run.compare shows the settings that differ', async () => {
   const comparison = await commands()['run.compare']({ ids: ['one', 'three'] })
   expect(comparison).toMatchObject({

@@ -130,8 +130,8 @@ describe('a run', () => {
     expect(await (await open()).api['run.get']({ id: runId })).toEqual(last)
   })
 
-  test('is stopped gracefully and stored when the app is closed', async () => {
-    const app = await open()
+  test('is stopped gracefully and stored when the app is closed, and its ending says so', async () => {
+    const app = await open({ stays: true })
     const task = await app.api['task.create']({ spec: spec({ rate: 50, duration: '60s' }) })
     const running = firstView(app, ({ elapsedMs }) => elapsedMs >= 1000)
     const { runId } = await app.api['task.start']({ id: task.id })
@@ -140,6 +140,8 @@ describe('a run', () => {
     const again = await open()
     expect(await again.api['run.summary']({ id: runId })).toMatchObject({
       imbalance: null,
+      ending: { outcome: 'aborted', cause: 'aborted' },
+      reason: expect.stringMatching(/^The run was aborted at \S+, because the console or app on .+ was shut down/),
       events: expect.arrayContaining([expect.objectContaining({ kind: 'stop-requested' })]),
     })
   })

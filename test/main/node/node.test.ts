@@ -181,6 +181,8 @@ describe('a single node', () => {
       const summary = await world.store.summary(runId)
       expect(summary).toMatchObject({ verdict: 'failed', thresholds: [{ ok: false, failingSinceMs: 2000 }] })
       expect(summary?.events.map(({ kind }) => kind)).toEqual(['threshold-crossed', 'stop-requested'])
+      expect(summary?.events[1]?.detail).toEqual({ threshold: 'errors<10%' })
+      expect(summary?.ending.warnings[0]?.text).toMatch(/because errors<10% had failed and abortOnFail is set/)
       const patient = await running({ thresholds: ['errors<10%'] })
       patient.run.measure(100, failing(20))
       await world.until(async () => (await world.live.points(patient.runId, 0))?.points.length === 1)

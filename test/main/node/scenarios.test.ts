@@ -111,12 +111,14 @@ describe('a task with several scenarios', () => {
 
   test('is stopped as a whole when a threshold of one scenario fails and the task asks for it', async ({ world }) => {
     const scenarios = { ...SCENARIOS, buy: { ...SCENARIOS['buy']!, thresholds: ['errors<1%'], abortOnFail: true } }
-    const { taskId, browse, buy } = await underway(world, { scenarios })
+    const { taskId, runId, browse, buy } = await underway(world, { scenarios })
     const tally = { ...tallyOf(10), failed: 5 }
     browse.measure(100)
     buy.measure(10, { tally })
     await world.isIn(taskId, 'finished')
     expect([browse.stops.length, buy.stops.length]).toEqual([1, 1])
+    const { ending } = await world.store.summary(runId)
+    expect(ending.warnings[0].text).toMatch(/because buy: errors<1% had failed and abortOnFail is set/)
   })
 
   test('is stopped when a threshold of the whole run fails and the task asks for it', async ({ world }) => {
@@ -127,6 +129,7 @@ describe('a task with several scenarios', () => {
     expect(await world.store.summary(runId)).toMatchObject({
       verdict: 'failed',
       thresholds: [{ expression: 'errors<1%', ok: false }],
+      events: expect.arrayContaining([expect.objectContaining({ detail: { threshold: 'errors<1%' } })]),
     })
   })
 

@@ -1,6 +1,7 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterAll, expect, test, vi } from 'vitest'
 import { createApp, nextTick } from 'vue'
+import { createMemoryHistory, createRouter } from 'vue-router'
 import { useHistoryFilter } from '../../../src/renderer/src/history/use-history-filter.ts'
 import { BRIDGE } from '../../../src/renderer/src/stores/bridge.ts'
 import { useRuns } from '../../../src/renderer/src/stores/runs.ts'
@@ -17,8 +18,9 @@ test('the runs of a task that is no longer stored can be chosen by its name', as
   const app = createApp({})
     .provide(BRIDGE, createScriptedBridge(emptyScript(0)))
     .use(createPinia())
+    .use(createRouter({ history: createMemoryHistory(), routes: [] }))
   setActivePinia(app.config.globalProperties.$pinia)
-  const { task, options, filter, only } = useHistoryFilter()
+  const { task, options, filter, only } = app.runWithContext(useHistoryFilter)
   useTasks().loaded = true
   useRuns().list = ['orders', 'search'].map((taskName) => ({ ...runView(0).run, taskName }))
   await nextTick()

@@ -22,3 +22,20 @@ test('only the last lines that a script logs are shown, and they disappear while
   vi.advanceTimersByTime(UNDO_MS)
   expect(notices.rows.map(({ id }) => id)).toEqual(['store'])
 })
+
+test('news are not shown again after a reload, but a lasting problem is', ({ onTestFinished }) => {
+  const stored = new Map()
+  vi.stubGlobal('localStorage', { getItem: (key) => stored.get(key), setItem: (key, text) => stored.set(key, text) })
+  onTestFinished(() => void vi.unstubAllGlobals())
+  const shownOnLoad = () => {
+    const [bridge, pinia] = [createScriptedBridge(emptyScript()), createPinia()]
+    createApp({}).provide(BRIDGE, bridge).use(pinia)
+    const notices = useNotices(pinia)
+    notices.listen()
+    const sentence = { key: 'notice.text', params: { text: 'hi' } }
+    bridge.send('notice', { id: 'interrupted', level: 'warn', sentence, isNews: true })
+    bridge.send('notice', { id: 'store', level: 'bad', sentence })
+    return notices.rows.map(({ id }) => id)
+  }
+  expect([shownOnLoad(), shownOnLoad()]).toEqual([['interrupted', 'store'], ['store']])
+})

@@ -141,3 +141,12 @@ test('a new baseline removes the mark from an open run of the same task', async 
   await runs.setBaseline(second, true)
   expect(live.view?.run.baseline).toBe(false)
 })
+
+test('the mark follows a baseline that another window has set', async () => {
+  const { live } = await opened()
+  const first = live.view!.run
+  bridge.send('run:noted', { ...first, baseline: true })
+  expect(live.view?.run.baseline).toBe(true)
+  bridge.send('run:noted', { ...first, id: 'r2', baseline: true })
+  expect(live.view?.run.baseline).toBe(false)
+})

@@ -4,16 +4,15 @@ import { decideEnding, judgedBy } from '../../../shared/results/verdict/decide-e
 import { decisiveAmong, failedSoFar, interruptedBy } from '../../../shared/results/verdict/first-cause.ts'
 
 /**
- * Adds the stop by another machine that the master has not recorded, because the workers were stopped without it and
- * ended before it had read the command.
- * @param stopper see `otherStopper`.
+ * Adds the cause of a stop that the master has not recorded: the shutdown of this process, or a stop by another machine
+ * that has ended the workers before the master had read the command.
  */
-export function withLateInterruption(summary: Summary, stopper: string | null): Summary {
+export function withLateInterruption(summary: Summary, by: Omit<Interruption, 'atMs'> | null): Summary {
   const stop = summary.events.find(({ kind }) => kind === 'stop-requested')
-  if (stop === undefined || stopper === null || summary.status !== 'finished') return summary
+  if (stop === undefined || by === null || summary.status !== 'finished') return summary
   if (decisiveAmong(interruptionsIn(summary.events)) !== undefined) return summary
   const judged = judgedBy(summary)
-  const found: Interruption = { atMs: stop.atMs, cause: 'stopped-by-other', machine: stopper }
+  const found: Interruption = { ...by, atMs: stop.atMs }
   const events = [...summary.events.filter((event) => event !== stop), interruptionEvent(found)]
   const warnings = [...failedSoFar(judged), ...judged.warnings.filter(({ kind }) => kind !== 'stopped')]
   return {

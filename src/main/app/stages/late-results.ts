@@ -28,6 +28,8 @@ export class LateResults {
   readonly #hasStopped: (taskId: string) => boolean
   /** The results so far of runs whose cluster is lost. */
   readonly #unfinished = new Map<string, Summary>()
+  /** The runs that nobody had stopped when this process began to shut down, with the name of this machine. */
+  readonly #shutDown = new Map<string, string>()
   readonly #summaries = new Map<string, Summary>()
   readonly #setupLogs = new Map<string, WithLog>()
   readonly #listeners = new Set<(runId: string) => void>()
@@ -112,11 +114,20 @@ export class LateResults {
     this.#unfinished.set(summary.run.id, summary)
   }
 
+  /** Makes the shutdown of this process the cause of all stops that follow. */
+  noteShutdown(machine: string): void {
+    for (const { run } of this.live.views())
+      if (run.status === 'starting' || run.status === 'running') this.#shutDown.set(run.id, machine)
+  }
+
   async #withInterruption(summary: Summary): Promise<Summary> {
     const { id, taskId } = summary.run
+    const machine = this.#shutDown.get(id)
+    if (machine !== undefined) return withLateInterruption(summary, { cause: 'shut-down', machine })
     const mayBeByOther = wasStopped(summary) && !this.#hasStopped(taskId) && !this.#unfinished.has(id)
     const task = mayBeByOther ? await this.#tasks.task(taskId).catch(() => null) : null
-    return withLateInterruption(summary, task?.runId === id ? otherStopper(task) : null)
+    const other = task?.runId === id ? otherStopper(task) : null
+    return withLateInterruption(summary, other === null ? null : { cause: 'stopped-by-other', machine: other })
   }
 
   /** Shows a summary that has changed in the store. Also for those that another process of the cluster has changed. */

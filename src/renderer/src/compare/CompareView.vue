@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, nextTick, onMounted, reactive, shallowRef, watch } from 'vue'
+import { useRouter } from 'vue-router'
 import { comparisonTables } from '../../../shared/compare/scenario-comparisons.ts'
 import { RUN_LETTERS } from '../../../shared/compare/run-colours.ts'
 import { elapsed } from '../../../shared/format.ts'
@@ -89,6 +90,13 @@ function showProblem(error: unknown): void {
 useCommands({ share: { run: () => (sharing.value = true), when: () => comparison.value !== null && !problem.value } })
 onMounted(load)
 watch(() => props.ids.join(), load)
+
+const router = useRouter()
+/** Goes back if the user came from there, because that entry has the filter. */
+function toHistory(): void {
+  if (router.options.history.state['back'] === '/history') router.back()
+  else void router.push({ name: 'history' })
+}
 </script>
 
 <template>
@@ -104,7 +112,7 @@ watch(() => props.ids.join(), load)
         </li>
       </ul>
     </div>
-    <RouterLink class="link" :to="{ name: 'history' }">{{ t('compare.back') }}</RouterLink>
+    <a class="link" href="#/history" @click.prevent="toHistory">{{ t('compare.back') }}</a>
     <template v-if="comparison && !problem">
       <AppButton v-if="ids.length === 2" @click="$router.replace({ params: { ids: ids.toReversed().join() } })">
         {{ t('diff.swap') }}

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, ref, shallowRef, watch } from 'vue'
+import { computed, shallowRef, watch } from 'vue'
 import { metricName } from '../../../shared/compare/change-text.ts'
 import { unitOf } from '../../../shared/compare/metrics.ts'
 import { distinctPartChanges, trendChangeText, undecidedTexts } from '../../../shared/compare/trend-text.ts'
@@ -20,6 +20,7 @@ import { useNotices } from '../stores/notices.ts'
 import { useRuns } from '../stores/runs.ts'
 import { useTasks } from '../stores/tasks.ts'
 import TrendChart from './TrendChart.vue'
+import { useKeptChoice } from './use-kept-choice.ts'
 import { createReads } from '../stores/reads.ts'
 import { variantName, type LoadVariant } from '../../../shared/task/load/load-variant.ts'
 import ChoiceSelect from '../components/ChoiceSelect.vue'
@@ -31,9 +32,9 @@ const { t, language, sentenceText } = useText()
 /** Number of changes that are described in words, for the run and for its parts. */
 const MAX_SENTENCES = 3
 const trend = shallowRef<Trend | null>(null)
-const metric = ref<TrendMetric>('p95')
+const metric = useKeptChoice<TrendMetric>('metric', 'p95')
 /** The profile and factor that the user has chosen, as JSON. */
-const chosen = ref<string | null>(null)
+const chosen = useKeptChoice<string | null>('variant', null)
 const wanted = computed(() => ({
   ...props.task,
   ...(chosen.value && { variant: JSON.parse(chosen.value) as LoadVariant }),

@@ -1,4 +1,4 @@
-import { computed, ref, shallowReactive, watchEffect } from 'vue'
+import { computed, shallowReactive, watchEffect } from 'vue'
 import type { TaskRow } from '../../../shared/contract/contract.ts'
 import type { RunFilter } from '../../../shared/results/views/run-filter.ts'
 import { searchIdOf } from '../../../shared/results/views/history-entries.ts'
@@ -8,6 +8,7 @@ import { useRuns } from '../stores/runs.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { OUTCOMES, type Outcome } from '../../../shared/results/ending.ts'
 import { useEnvironments } from '../stores/environments.ts'
+import { useKeptChoice } from './use-kept-choice.ts'
 
 const DAY_MS = 86_400_000
 const SPANS = { any: null, day: 1, week: 7, month: 30 } as const
@@ -47,11 +48,11 @@ export function useHistoryFilter() {
   const tasks = useTasks()
   const removed = useRemovedTasks()
   /** `all`, or `=` followed by the name of a task. */
-  const task = ref('all')
-  const outcome = ref<Outcome | 'all'>('all')
-  const span = ref<keyof typeof SPANS>('any')
-  const tag = ref('all')
-  const text = ref('')
+  const task = useKeptChoice<string>('task', 'all')
+  const outcome = useKeptChoice<Outcome | 'all'>('outcome', 'all')
+  const span = useKeptChoice<keyof typeof SPANS>('span', 'any')
+  const tag = useKeptChoice<string>('tag', 'all')
+  const text = useKeptChoice<string>('text', '')
   const { environment, environmentOptions, byEnvironment } = useEnvironmentFilter()
   const filter = computed<RunFilter>(() => {
     const days = SPANS[span.value]
@@ -125,7 +126,7 @@ function useEnvironmentFilter() {
   const [environments, runs] = [useEnvironments(), useRuns()]
   const { t } = useText()
   /** `all`, or `=` followed by a name, which is empty for runs without an environment. */
-  const environment = ref('all')
+  const environment = useKeptChoice<string>('environment', 'all')
   const names = shallowReactive(new Set<string>())
   watchEffect(() => {
     for (const { name } of environments.all) names.add(name)

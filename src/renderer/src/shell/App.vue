@@ -176,4 +176,9 @@ main {
     --sidebar: 176px;
   }
 }
+@media (max-width: 640px) {
+  .app {
+    grid-template: auto minmax(0, 1fr) / minmax(0, 1fr);
+  }
+}
 </style>

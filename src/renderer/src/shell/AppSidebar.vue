@@ -154,4 +154,20 @@ h2 {
   font-weight: 400;
   color: var(--text-3);
 }
+/* On a phone it is a bar above the screen. The list of tasks has the runs. */
+@media (max-width: 640px) {
+  .side {
+    flex-flow: row wrap;
+    padding: 6px;
+    border-right: 0;
+    border-bottom: 1px solid var(--border);
+  }
+  .side > :is(.brand, h2, .run, .chip) {
+    display: none;
+  }
+  .place {
+    gap: 6px;
+    padding: 0 6px;
+  }
+}
 </style>

@@ -5,6 +5,7 @@ import { ref } from 'vue'
 import type { Notice } from '../../../shared/contract/contract.ts'
 import { asAppError, useBridge } from './bridge.ts'
 import { useCluster } from './cluster.ts'
+import { remember, rememberedNames } from './remembered.ts'
 
 /**
  * A notification at the bottom of the window. The backend supplies a `sentence` or an `error`; a screen supplies a
@@ -31,6 +32,15 @@ export const UNDO_MS = 10_000
 /** Limit for brief notifications shown at once, because the log lines of a script could cover the screen. */
 const MAX_BRIEF = 3
 
+const NEWS = { key: 'stampede.news', most: 20 }
+
+/** Whether this browser has shown a notice before. From now on it has. */
+function wasShown(id: string): boolean {
+  const shown = rememberedNames(NEWS.key)
+  if (!shown.includes(id)) remember(NEWS.key, JSON.stringify([...shown, id].slice(-NEWS.most)))
+  return shown.includes(id)
+}
+
 export const useNotices = defineStore('notices', () => {
   const bridge = useBridge()
   const cluster = useCluster()
@@ -55,7 +65,7 @@ export const useNotices = defineStore('notices', () => {
 
   function listen(): () => void {
     return bridge.on('notice', (notice) => {
-      if (notice.isLog === true) return
+      if (notice.isLog === true || (notice.isNews === true && wasShown(notice.id))) return
       if (CLUSTER_NOTICES.has(notice.id) && cluster.view?.mode === 'redis') return
       const all = [...rows.value.filter((row) => row.id !== notice.id), notice]
       const older = all.filter(({ isBrief }) => isBrief).slice(0, -MAX_BRIEF)

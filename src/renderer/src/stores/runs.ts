@@ -47,7 +47,11 @@ export const useRuns = defineStore('runs', () => {
   }
 
   function listen(): () => void {
-    const stops = [bridge.on('run:point', addPoint), bridge.on('run:changed', onChanged)]
+    const stops = [
+      bridge.on('run:point', addPoint),
+      bridge.on('run:changed', onChanged),
+      bridge.on('run:noted', replace),
+    ]
     return () => stops.forEach((stop) => stop())
   }
 

@@ -57,6 +57,8 @@ export const api = {
   'api.notJson': 'The body is not valid JSON.',
   'node.lostTakenOver': '{names} stopped sending heartbeats. Other nodes are taking over the load.',
   'node.back': 'Heartbeats from {names} are arriving again.',
+  'run.noBaseline': 'This run got no response, so later runs cannot be compared with it.',
+  'run.noBaseline.cure': 'Set a run with responses as the baseline.',
   'run.notStored': 'This run is not stored yet.',
   'run.tryAgain': 'Try again in a moment.',
   'run.noResult': 'This run has no result yet, because it has not ended.',

@@ -6,6 +6,8 @@ export const interruptions = {
   'interruption.stopped-by-other.more': 'Another machine had started it.',
   'interruption.lowered-by-other': '{machine} lowered the load at {at}.',
   'interruption.lowered-by-other.more': 'Another machine had started the run.',
+  'interruption.shut-down': 'The run was aborted at {at}, because the console or app on {machine} was shut down.',
+  'interruption.shut-down.more': 'This is the result until then.',
   'interruption.secret-replaced': 'The run was aborted at {at}, because the join code of the cluster was replaced.',
   'interruption.secret-replaced.more': 'Later requests are not counted.',
   'interruption.release-changed':

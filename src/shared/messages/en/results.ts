@@ -21,7 +21,7 @@ export const results = {
   'verdict.aborted': 'Stopped at {at}: p99 {p99}, {errors} errors. No thresholds were set.',
   'verdict.aborted.steps': 'Stopped at {at}: p99 {p99}; {errors} failed. No thresholds were set.',
   'verdict.threshold-stop':
-    'Stopped at {at} because the threshold {expression} failed. It was met again only with the last responses.',
+    'Stopped at {at} because the threshold {expression} failed and abortOnFail is set. It was met again only with the last responses.',
   'verdict.error-limit':
     'Stopped at {at}: {errors} of the requests in the last five seconds failed, more than the limit of {limit}.',
   'verdict.error-limit.steps':
@@ -134,6 +134,7 @@ export const results = {
     '{expression} is met overall, but {name} misses it with {value}. To fail such a run, add the threshold “{threshold}”.',
   'warning.slow-parts':
     '{expression} is met overall, but {name} ({value}) and {n} more miss it. To fail such a run, add the threshold “{threshold}”.',
+  'warning.abortOnFail': 'The run was stopped at {at}, because {expression} had failed and abortOnFail is set.',
   'warning.stopped': 'The run was stopped at {at}, before its planned end.',
   'warning.errors': 'The error rate was {errors}. To fail such a run, add a threshold such as errors<1%.',
   'warning.cancelled':

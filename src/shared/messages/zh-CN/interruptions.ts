@@ -5,6 +5,8 @@ export const interruptions: Record<keyof typeof english, string> = {
   'interruption.stopped-by-other.more': '该运行由另一台机器启动。',
   'interruption.lowered-by-other': '{machine} 在 {at} 降低了负载。',
   'interruption.lowered-by-other.more': '该运行由另一台机器启动。',
+  'interruption.shut-down': '运行在 {at} 中止，因为 {machine} 上的控制台或应用被关闭。',
+  'interruption.shut-down.more': '这是截至那时的结果。',
   'interruption.secret-replaced': '运行在 {at} 中止，因为集群的加入码已被更换。',
   'interruption.secret-replaced.more': '此后的请求未计入。',
   'interruption.release-changed': '运行在 {at} 中止，因为集群已切换到另一个版本的 Stampede。',

@@ -17,7 +17,8 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.done.steps': '已完成：p99 {p99}，错误率 {errors}。未设置通过标准。',
   'verdict.aborted': '已在 {at} 停止：p99 {p99}，错误 {errors}。未设置通过标准。',
   'verdict.aborted.steps': '已在 {at} 停止：p99 {p99}，错误率 {errors}。未设置通过标准。',
-  'verdict.threshold-stop': '已在 {at} 停止，因为通过标准 {expression} 未通过。计入最后的响应后它才重新满足。',
+  'verdict.threshold-stop':
+    '已在 {at} 停止，因为通过标准 {expression} 未通过，且设置了 abortOnFail。计入最后的响应后它才重新满足。',
   'verdict.error-limit': '已在 {at} 停止：最近五秒的请求中有 {errors} 失败，超过上限 {limit}。',
   'verdict.error-limit.steps': '已在 {at} 停止：最近五秒的迭代中有 {errors} 失败，超过上限 {limit}。',
   'verdict.script-ended': '脚本结束了运行：{reason}',
@@ -107,6 +108,7 @@ export const results: Record<keyof typeof english, string> = {
     '总体满足 {expression}，但 {name} 为 {value}，未达标。要让这样的运行失败，请添加通过标准“{threshold}”。',
   'warning.slow-parts':
     '总体满足 {expression}，但 {name}（{value}）和另外 {n} 项未达标。要让这样的运行失败，请添加通过标准“{threshold}”。',
+  'warning.abortOnFail': '运行在 {at} 被停止，因为 {expression} 未通过，且设置了 abortOnFail。',
   'warning.stopped': '运行在 {at} 被停止，早于计划的结束时间。',
   'warning.errors': '错误率为 {errors}。要让这样的运行失败，请添加 errors<1% 之类的通过标准。',
   'warning.cancelled':

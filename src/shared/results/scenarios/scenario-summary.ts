@@ -5,6 +5,7 @@ import { summarize, type SummaryMeta } from '../verdict/summarize.ts'
 import type { ScenarioSummary, Summary } from '../summary.ts'
 import type { ScenarioResults } from './scenario-results.ts'
 import { decisiveThresholds, judgedScenario, judgeWhole, remarksOfWhole, warningsOfWhole } from './whole-verdict.ts'
+import { stoppedByThreshold, withStoppingThreshold } from '../run-length.ts'
 import { decideEnding, judgedBy, warning } from '../verdict/decide-ending.ts'
 import { joinLanes } from '../lane-names.ts'
 import { withoutLog } from '../run-log.ts'
@@ -36,6 +37,7 @@ export function summarizeScenarios(
   const whole = summarize(results, {
     ...meta,
     ...statusOf(scenarios),
+    events: withStoppingThreshold(meta.events, stoppingThresholds(scenarios)[0]),
     lane: joinLanes(scenarios.map(({ summary }) => summary.run.lane)),
     nodes: nodesOf(scenarios),
     scenarioThresholds: decisiveThresholds(judged),
@@ -86,6 +88,13 @@ function statusOf(scenarios: readonly EndedScenario[]): { status: Summary['statu
     return { status: 'failed', failure: msg('verdict.scenario', { name: failed.name, sentence: reason }) }
   }
   return { status: scenarios.some(({ summary }) => summary.status === 'aborted') ? 'aborted' : 'finished' }
+}
+
+function stoppingThresholds(scenarios: readonly EndedScenario[]): string[] {
+  return scenarios.flatMap(({ name, summary }) => {
+    const threshold = stoppedByThreshold(summary)
+    return threshold === undefined ? [] : `${name}: ${threshold}`
+  })
 }
 
 /** When each scenario was stopped. Empty if the whole run was stopped. */

@@ -2,7 +2,7 @@ import { interruptionsIn } from '../interruptions.ts'
 import { interruptionText, otherCauses } from './first-cause.ts'
 import { MASK, maskUrl } from '../../task/masking.ts'
 import { msg } from '../../messages/en/results.ts'
-import { wasStopped } from '../run-length.ts'
+import { wasStopped, withStoppingThreshold } from '../run-length.ts'
 import { answersOf } from '../counting/answers.ts'
 import { isOfK6 } from '../../task/thresholds/k6-metrics.ts'
 import type { MetricResult } from '../summary.ts'
@@ -144,7 +144,7 @@ function resultsOf(aggregate: RunFigures, meta: SummaryMeta, evidence: Evidence)
     ...tracingOf(aggregate, run.spec),
     nodes: nodeResults(meta.nodes, aggregate.nodes(), meta.events),
     health: { ok: wereGeneratorsHealthy(evidence), problems: [...evidence.health] },
-    events: [...meta.events],
+    events: [...withStoppingThreshold(meta.events, meta.run.stoppedBy)],
     points: [...meta.points],
     ...monitoringOf(aggregate),
     ...aggregate.log,

@@ -16,6 +16,7 @@ import { fallsShort, type Evidence, type JudgedThreshold } from '../counting/evi
 import type { RunFigures } from '../counting/run-figures.ts'
 import { groupedNames, incompleteMetrics, slowPart } from './name-warnings.ts'
 import { shownErrors, shownThreshold } from '../counting/threshold-value.ts'
+import { stoppedByThreshold } from '../run-length.ts'
 import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE, type LiveVerdict } from './verdict.ts'
 import { mostlyCutShort, outlastedStages } from './limit-warnings.ts'
 import { lostConnections, missingConnections, movedUsers, silentHolds } from './held-warnings.ts'
@@ -47,6 +48,7 @@ export interface WarningInput {
 
 /** Each rule returns its warning, or null. Warnings are shown in this order. */
 const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] = [
+  ['stopped', stoppedEarly],
   ['paused', ({ evidence }) => pauseWarning(evidence)],
   ['nothing-sent', nothingSent],
   ['nothing-sent', nothingSentByCode],
@@ -83,7 +85,6 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['extra-replies', manyExtraReplies],
   ['failed-steps', continuedSteps],
   ['failed-steps', failedLogouts],
-  ['stopped', stoppedEarly],
   ['teardown-missing', missingTeardown],
 ]
 
@@ -256,8 +257,10 @@ function continuedSteps({ spec, results: { steps, thresholds } }: WarningInput):
 }
 
 /** The headlines of the other causes say by themselves that the run was stopped. */
-function stoppedEarly({ cause, stoppedAtMs }: WarningInput): Message | null {
-  return stoppedAtMs !== null && isByThresholds(cause) ? msg('warning.stopped', { at: elapsed(stoppedAtMs) }) : null
+function stoppedEarly({ cause, stoppedAtMs, results }: WarningInput): Message | null {
+  if (stoppedAtMs === null || !isByThresholds(cause)) return null
+  const [at, expression] = [elapsed(stoppedAtMs), stoppedByThreshold(results)]
+  return expression === undefined ? msg('warning.stopped', { at }) : msg('warning.abortOnFail', { at, expression })
 }
 
 /** The master stores this warning, and the process that started the run removes it after the teardown. */

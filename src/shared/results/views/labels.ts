@@ -117,6 +117,7 @@ export function withReason(
 /** The interruptions that the kind of their event does not describe. */
 const NAMED_CAUSES = [
   'stopped-by-other',
+  'shut-down',
   'secret-replaced',
   'release-changed',
   'endless-code',
@@ -183,7 +184,7 @@ function plainEventText(
     case 'threshold-recovered':
       return t('event.recovered', { threshold: word('expression') })
     case 'stop-requested':
-      return t('event.stop')
+      return word('threshold') === '' ? t('event.stop') : t('event.abortOnFail', { threshold: word('threshold') })
     case 'error-limit':
       return t('event.errorLimit', { errors: share(detail.errorRate), limit: share(detail.limit) })
     case 'storage-failed':

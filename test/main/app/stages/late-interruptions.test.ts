@@ -8,6 +8,7 @@ import type { Task } from '../../../../src/shared/task/task.ts'
 import { summaryOf } from '../../../contract/fixtures.ts'
 
 const STOP = runEvent(9000, 'stop-requested', {})
+const by = (machine: string | null) => (machine === null ? null : ({ cause: 'stopped-by-other', machine } as const))
 const ended = (cause: Cause, ...events: RunEvent[]): Summary => ({
   ...summaryOf('run', 'task'),
   ending: { outcome: 'passed', cause, warnings: [] },
@@ -18,23 +19,23 @@ test.each([
   ['laptop-b', 'thresholds-met', /^laptop-b stopped the run at 00:09/],
   ['laptop-b', 'threshold-failed', /^laptop-b stopped/],
 ] as const)('adds the stop by "%s" to a run that the master has ended as %s', (stopper, cause, reason) => {
-  const summary = withLateInterruption(ended(cause, STOP), stopper)
+  const summary = withLateInterruption(ended(cause, STOP), by(stopper))
 
   expect(summary).toMatchObject({ ending: { cause: 'stopped-by-other' }, reason: expect.stringMatching(reason) })
-  expect(withLateInterruption(summary, stopper)).toBe(summary)
+  expect(withLateInterruption(summary, by(stopper))).toBe(summary)
 })
 
 test.each([
   ['its own machine has stopped', ended('thresholds-met', STOP), null],
   ['had ended before the stop', ended('thresholds-met'), 'laptop-b'],
 ])('leaves a run alone that %s', (_, summary, stopper) => {
-  expect(withLateInterruption(summary, stopper)).toBe(summary)
+  expect(withLateInterruption(summary, by(stopper))).toBe(summary)
 })
 
 test('a failed threshold stays in sight', () => {
   const failed: Summary = { ...ended('threshold-failed', STOP), verdict: 'failed' }
 
-  expect(withLateInterruption(failed, 'laptop-b').ending!.warnings).toMatchObject([
+  expect(withLateInterruption(failed, by('laptop-b')).ending!.warnings).toMatchObject([
     { kind: 'failed-so-far', text: failed.reason },
   ])
 })

@@ -8,7 +8,8 @@ import { workloadsIn } from '../../../../shared/task/scenarios/scenarios.ts'
 import { MIN_SCALE, readScale } from '../../../../shared/task/schema/variant-fields.ts'
 import { amountAt } from '../../../../shared/task/workload/changed-load.ts'
 import { taskLoad } from '../../../../shared/task/workload/task-load.ts'
-import { useNotices } from '../../stores/notices.ts'
+import { useText } from '../../locales/use-text.ts'
+import { UNDO_MS, useNotices } from '../../stores/notices.ts'
 import { useTasks } from '../../stores/tasks.ts'
 import { usersOf, viewOfScenario } from '../../labels/scenario-view.ts'
 import { plannedNow, ratePlan, steppedRate } from './rate-plan.ts'
@@ -24,7 +25,7 @@ export interface LoadControl {
   period: ComputedRef<RatePeriod>
   format: (value: number) => string
   change: (value: number) => Promise<void>
-  /** Applies a typed value, unless it is no number. */
+  /** Applies a typed value, or says what is wrong with it. */
   enter: (text: string) => Promise<void>
   /** Changes the value by a fraction, such as -0.1. */
   step: (share: number) => Promise<void>
@@ -38,7 +39,7 @@ export function useLoad(
   setting: () => LoadSetting,
   scenario: () => ScenarioView | undefined = () => undefined,
 ): LoadControl {
-  const [tasks, notices] = [useTasks(), useNotices()]
+  const [tasks, notices, { t }] = [useTasks(), useNotices(), useText()]
   /** A value that has been sent but does not appear in the run's view yet. */
   const sent = ref<number | null>(null)
   const part = computed(() => (scenario() === undefined ? run() : viewOfScenario(run(), scenario()!)))
@@ -54,8 +55,10 @@ export function useLoad(
     if (pending.value === null || is !== was) sent.value = null
   })
 
+  const isValid = (value: number): boolean => (setting() === 'users' ? value >= 0 : value > 0)
+
   async function change(value: number): Promise<void> {
-    if (!(setting() === 'users' ? value >= 0 : value > 0) || disabled.value) return
+    if (!isValid(value) || disabled.value) return
     const [id, name] = [run().run.taskId, scenario()?.name]
     sent.value = rounded(value, setting(), period.value)
     try {
@@ -75,8 +78,12 @@ export function useLoad(
     period,
     change,
     format: (value) => (setting() === 'scale' ? plainNumber(value) : rateNumber(value, period.value)),
-    enter: (text) =>
-      change((setting() === 'scale' ? readScale(text, () => undefined) : perSecondOf(text, period.value)) ?? NaN),
+    async enter(text) {
+      const value = (setting() === 'scale' ? readScale(text, () => undefined) : perSecondOf(text, period.value)) ?? NaN
+      if (isValid(value)) await change(value)
+      else if (text.trim() !== '')
+        notices.show({ level: 'warn', text: t(`run.invalid.${setting()}`, { text }) }, UNDO_MS)
+    },
     step(share) {
       const from = wanted.value ?? current.value
       if (setting() === 'rate') return change(steppedRate(from, share, period.value))
