@@ -8,7 +8,7 @@ export function isPage(body: string): boolean {
 const MARKUP = /<(style|script|svg)\b[^]*?(?:<\/\1\s*>|$)|<!--[^]*?(?:-->|$)|<[a-z!/][^>]*>?/gi
 
 /** The words of an HTML page, without tags, styles and scripts. No parser is used, because this runs beside the load. */
-export function pageWords(page: string): string {
+function pageWords(page: string): string {
   return page.replace(MARKUP, ' ').replace(/\s+/g, ' ').trim()
 }
 
@@ -27,4 +27,36 @@ export function shortBody(body: string, max: number): Pick<ErrorSample, 'body' |
 export function bodyLine({ body, isCut }: Pick<ErrorSample, 'body' | 'isCut'>, max: number): string {
   const text = body.includes('\0') ? '' : isPage(body) ? pageWords(body) : body.replace(/\s+/g, ' ').trim()
   return text.length > max || (isCut && text !== '') ? `${text.slice(0, max - 1)}…` : text
+}
+
+/** What differs between responses that mean the same. */
+const IDS_AND_TIMES = new RegExp(
+  [
+    // The value of a field such as `requestId`, which need not have a digit.
+    /(?<=(?:["_-]id|Id|ID)": ?")[\w+/=-]+(?=")/,
+    // A word with a digit, or a masked one, and the numbers that follow it. The value of a field `code` is no id.
+    /(?<![\w•-])(?=[\w•-]*[\d•])(?<!(?:[cC]ode|errno)"?: ?"?)[\w•-]+(?:[.:,+/ ]\d[\w-]*)*/,
+    /\b(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun),/,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+  'g',
+)
+
+/** What the first `max` characters of a body say, with `#` for each id and time. */
+export function gistOf(body: string, max = Infinity): string {
+  const text = (isPage(body) ? pageWords(body) : body).slice(0, max)
+  // Escapes in JSON have digits, but stand for letters.
+  const letters = text.replace(/\\u([\da-f]{4})/gi, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)))
+  return letters.replace(IDS_AND_TIMES, '#')
+}
+
+/** A line of at most `max` characters for each of several answers. What they all begin with is left out if room is short. */
+export function answerLines(samples: readonly Pick<ErrorSample, 'body'>[], max: number): string[] {
+  const gists = samples.map(({ body }) => gistOf(body).replace(/\s+/g, ' ').trim())
+  const [first = '', ...others] = gists
+  let common = 0
+  while (common < first.length && others.length > 0 && others.every((one) => one[common] === first[common])) common++
+  const from = common < max / 2 || gists.every(({ length }) => length <= max) ? 0 : common - Math.floor(max / 4)
+  return gists.map((gist) => bodyLine({ body: from === 0 ? gist : `…${gist.slice(from)}` }, max))
 }

@@ -5,7 +5,7 @@ import { RARE_COUNT_NAMES } from '../results/rare-counts.ts'
 import { firstRedirects, redirectText } from '../results/redirects.ts'
 import type { Words } from '../locales/words.ts'
 import { countOfAnswer } from '../results/counting/error-groups.ts'
-import { bodyLine } from '../results/error-bodies.ts'
+import { answerLines } from '../results/error-bodies.ts'
 import type { ErrorSample } from '../results/sample.ts'
 import { sum } from '../sum.ts'
 import type { ErrorGroup, Summary } from '../results/summary.ts'
@@ -145,12 +145,16 @@ export function errorTable({ errors }: TableSource, reader: Reader): Table {
   }
 }
 
-const SHORT_ANSWERS = { count: 3, characters: 70 }
+const SHORT_ANSWERS = { count: 3, characters: 52 }
 
 /** Rows for the most frequent answers of a group that has several. */
 function answerCells(group: ErrorGroup, cells: ErrorCells, words: Reader['words']): ErrorCells[] {
   if (Object.keys(group.answers ?? {}).length < 2) return []
   const { shown, others } = errorAnswers({ ...group, samples: group.samples.slice(0, SHORT_ANSWERS.count) }, words)
+  const lines = answerLines(
+    shown.map(({ sample }) => sample),
+    SHORT_ANSWERS.characters,
+  )
   const row = (text: string, times: string, first: Cell): ErrorCells => ({
     ...cells,
     cause: { text: `↳ ${text}` },
@@ -158,8 +162,8 @@ function answerCells(group: ErrorGroup, cells: ErrorCells, words: Reader['words'
     first,
   })
   return [
-    ...shown.map(({ sample, times }) =>
-      row(bodyLine(sample, SHORT_ANSWERS.characters) || words('error.noText'), times, firstCell(sample.atMs, words)),
+    ...shown.map(({ sample, times }, i) =>
+      row(lines[i] || words('error.noText'), times, firstCell(sample.atMs, words)),
     ),
     ...(others === '' ? [] : [row(words('error.otherAnswers'), others, { text: '' })]),
   ]

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib'
 import { MAX_ANSWERS } from '../../../shared/results/counting/error-groups.ts'
-import { isPage, pageWords, shortBody } from '../../../shared/results/error-bodies.ts'
+import { gistOf, isPage, shortBody } from '../../../shared/results/error-bodies.ts'
 import type { ErrorSample } from '../../../shared/results/sample.ts'
 import { maskHead, maskResponseBody } from '../../../shared/task/masking.ts'
 import { scrubberFor, type Scrub } from '../request/scrubber.ts'
@@ -158,30 +158,8 @@ function textOf(body: Buffer | null): string {
   return body?.toString('utf8', 0, ERROR_BODY_BYTES) ?? ''
 }
 
-/** What differs between responses that mean the same. */
-const IDS_AND_TIMES = new RegExp(
-  [
-    // A word with a digit, or a masked one, and the numbers that follow it. The value of a field `code` is no id.
-    /(?<![\w•-])(?=[\w•-]*[\d•])(?<!(?:[cC]ode|errno)"?: ?"?)[\w•-]+(?:[.:,+/ ]\d[\w-]*)*/,
-    // The value of a field such as `requestId`, which need not have a digit.
-    /"(?<=(?:["_-]id|Id|ID)": ?")[\w+/=-]+"/,
-    /\b(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun),/,
-  ]
-    .map(({ source }) => source)
-    .join('|'),
-  'g',
-)
-
 /** The same number for bodies that differ only in ids and times. */
 function fingerprint(body: string): number {
-  const text = (isPage(body) ? pageWords(body) : body).slice(0, SAMPLE_BODY_BYTES)
-  // Escapes in JSON have digits, but stand for letters.
-  const letters = text.replace(/\\u([\da-f]{4})/gi, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)))
   // Ids of other lengths move the end of a long text, so that end is left out.
-  return crc32(
-    letters
-      .replace(IDS_AND_TIMES, '#')
-      .replaceAll('"#"', '#')
-      .slice(0, SAMPLE_BODY_BYTES / 4),
-  )
+  return crc32(gistOf(body, SAMPLE_BODY_BYTES).slice(0, SAMPLE_BODY_BYTES / 4))
 }

@@ -166,7 +166,7 @@ h2 {
     display: none;
   }
   .place {
-    gap: 6px;
+    gap: 4px;
     padding: 0 6px;
   }
 }

@@ -76,6 +76,15 @@ describe('the answers of a group of errors', () => {
       ['↳ db migration lock', '14', '00:00'],
     ])
     expect(rows([['a', 'a']])).toHaveLength(1)
+    const long = ['locked', 'no stock'].map(
+      (message, i) =>
+        `{"time":"2027-01-0${i + 1}T20:38:30Z","status":500,"error":"Server Error","message":"${message}"}`,
+    )
+    expect(
+      rows([long])
+        .map(([text]) => text)
+        .slice(1),
+    ).toEqual(['↳ …","message":"locked"}', '↳ …","message":"no stock"}'])
   })
 
   it.each([
