@@ -4,6 +4,7 @@ import type { Point } from '../../src/shared/results/summary.ts'
 import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
 import { sampleOf, specOf, tallyOf } from '../contract/fixtures.ts'
 import { randomOf } from '../main/node/virtual-time.ts'
+import { onlyWorkload } from '../../src/shared/task/workload.ts'
 
 /** Points as a master makes them: two nodes with 50 iterations per second each, and widely spread log-normal times. */
 export function measuredPoints(seconds: number, stepCount: number): Point[] {
@@ -18,7 +19,7 @@ export function measuredPoints(seconds: number, stepCount: number): Point[] {
     return histogram.encode()
   }
   const spec = specOf({ load: { rate: 100, duration: `${seconds}s` } })
-  const aggregate = new RunAggregate(spec, taskLoad(spec).load)
+  const aggregate = new RunAggregate(onlyWorkload(spec), taskLoad(spec).load)
   return Array.from({ length: seconds }, (_, second) => {
     for (const node of ['one', 'two']) {
       const steps = Array.from({ length: stepCount }, (__, step) => {

@@ -19,7 +19,7 @@ import type { DataCursor } from './request/variables.ts'
 import type { LaneUsers, UserPlan } from './schedule/user-pool.ts'
 import { warmConnections } from './thread-plans.ts'
 import { SharedLease } from './threads/run-lease.ts'
-import type { OfRun, ThreadPlan as SentPlan, ThreadCommand, ThreadReport } from './threads/thread-messages.ts'
+import type { OfRun, ThreadPlan, ThreadCommand, ThreadReport } from './threads/thread-messages.ts'
 import { RequestTurns } from './schedule/request-turns.ts'
 import { ThreadRun, HOUSEKEEPING_MS, type ThreadRunParts } from './threads/thread-run.ts'
 import { LinkedTicker } from './threads/ticker.ts'
@@ -92,8 +92,6 @@ let sharedTicker: SharedTicker | undefined
 let restrictedForScript: Promise<void> | undefined
 /** Set as soon as a run with code in its steps is prepared. */
 let codeRuntime: ReturnType<typeof LoadCodeRuntime> | undefined
-
-type ThreadPlan = SentPlan & { spec: Workload }
 
 async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
   const { spec } = plan
@@ -443,7 +441,7 @@ async function host(plan: ThreadPlan, run: OfRun['run']): Promise<void> {
 }
 
 port.on('message', (command: (ThreadCommand & OfRun) | OnceThreadCommand) => {
-  if (command.type === 'plan') void host(commonParts.putBack(command.plan) as ThreadPlan, command.run)
+  if (command.type === 'plan') void host(commonParts.putBack(command.plan), command.run)
   else if (command.type === 'ticker') sharedTicker = new SharedTicker(new LinkedTicker(command.link))
   else if (command.type === 'once')
     void import('./try/once-thread.ts').then(({ answerOnce }) => answerOnce(command.call, port.postMessage.bind(port)))

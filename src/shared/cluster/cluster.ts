@@ -4,8 +4,8 @@ import type { LoadPlan } from '../task/load/load.ts'
 import type { AssignmentPhase, FileProgress, InitialUsers } from '../results/run.ts'
 import type { Sample, UserProgress } from '../results/sample.ts'
 import type { LimitPart } from '../task/steps/rate-limits.ts'
-import type { TaskSpec } from '../task/task.ts'
 import type { SocketLimits } from './socket-limits.ts'
+import type { Workload } from '../task/workload.ts'
 
 /** Data that the nodes of a cluster exchange. */
 
@@ -142,7 +142,7 @@ export interface Assignment {
    * applies only to assignments whose `orderNo` is lower than its own.
    */
   orderNo: number
-  spec: TaskSpec
+  spec: Workload
   /** Load of the whole cluster, including all rate changes so far. */
   load: LoadPlan
   share: Share

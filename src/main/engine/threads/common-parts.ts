@@ -1,8 +1,8 @@
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { CompiledScript } from '../../script/compile/compiled-script.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
-type Plan = { spec: TaskSpec; script?: CompiledScript }
+type Plan = { spec: Workload; script?: CompiledScript }
 
 const COMMON: readonly string[] = [
   'modules',

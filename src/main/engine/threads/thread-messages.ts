@@ -11,7 +11,6 @@ import type {
   UserProgress,
 } from '../../../shared/results/sample.ts'
 import type { LoadPlan, LoadProfile, LoadGrowth } from '../../../shared/task/load/load.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { SharedRows } from '../../data/row-table.ts'
 import type { CompiledScript } from '../../script/compile/compiled-script.ts'
 import type { ThreadVitals } from '../measure/health.ts'
@@ -25,12 +24,13 @@ import type { ListedUsers } from '../../../shared/cluster/added-users.ts'
 import type { NodeCounter } from '../schedule/node-turns.ts'
 import type { Division, Part } from '../schedule/thread-parts.ts'
 import type { QueueAnswer, ThreadRequest } from '../queues/queue-messages.ts'
+import type { Workload } from '../../../shared/task/workload.ts'
 
 /** Messages between the engine and its threads. */
 
 /** The part of an EnginePlan that one thread executes. */
 export interface ThreadPlan {
-  spec: TaskSpec
+  spec: Workload
   load: LoadPlan
   share: Share
   seed: number

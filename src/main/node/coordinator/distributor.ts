@@ -6,7 +6,6 @@ import { AppError, detailedReasonOf } from '../../../shared/errors.ts'
 import { newRun } from '../../../shared/results/views/run-view.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import { executedParts, partIds, wholeOf, type TaskPart } from '../../../shared/task/scenarios/scenario-parts.ts'
-import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
 import type { Starter, Task, TaskReport } from '../../../shared/task/task.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
 import type { MasterDeps } from '../common/driver.ts'
@@ -30,6 +29,7 @@ import { WholeRun } from '../run/whole-run.ts'
 import type { EndedRuns } from './ended-runs.ts'
 import { ManifestWriter } from './manifest-writer.ts'
 import { heldLoad } from '../../../shared/task/workload/task-load.ts'
+import { hasScenarios } from '../../../shared/task/parts.ts'
 
 /**
  * After reporting a command as done, the master waits this long before it reports it again, ms. Meanwhile the command

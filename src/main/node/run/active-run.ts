@@ -76,6 +76,7 @@ import { interruptionEvent, type Interruption, type InterruptionCause } from '..
 import { changedLoad, changeEvent } from '../../../shared/task/workload/changed-load.ts'
 import type { LoadChange } from '../../../shared/task/task.ts'
 import { movedTo } from '../../../shared/task/load/held-load.ts'
+import { onlyWorkload } from '../../../shared/task/workload.ts'
 
 /** How many changes of the load profile are kept. */
 const KEPT_CHANGES = 8
@@ -342,7 +343,7 @@ export class ActiveRun {
       taskId: run.taskId,
       runId: run.id,
       orderNo,
-      spec: run.spec,
+      spec: onlyWorkload(run.spec),
       load,
       share: participant.status === 'joining' ? participant.plannedShare : latestShare(participant),
       shareFromMs: latestFromMs(participant),

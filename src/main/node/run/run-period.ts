@@ -11,6 +11,7 @@ import { summarize, type SummaryMeta } from '../../../shared/results/verdict/sum
 import type { HoldingLimits } from '../../../shared/results/counting/reached-limits.ts'
 import { SEARCH_TAG } from '../../../shared/task/workload/task-load.ts'
 import { msg } from '../../../shared/messages/en/api.ts'
+import { onlyWorkload } from '../../../shared/task/workload.ts'
 
 /** Longer than any period, ms. */
 const ENDLESS_MS = 1e9
@@ -35,7 +36,7 @@ export class RunPeriod {
     const { period = 0, atMs } = load.change!
     this.number = period
     this.fromMs = Math.max(firstMs, Math.ceil(atMs / 1000) * 1000)
-    this.aggregate = new RunAggregate(spec, steadyLoad(load, this.fromMs))
+    this.aggregate = new RunAggregate(onlyWorkload(spec), steadyLoad(load, this.fromMs))
     this.aggregate.gauges.borrowMonitors(gauges, this.fromMs)
   }
 

@@ -15,6 +15,7 @@ import type { Interruption } from '../../../shared/results/interruptions.ts'
 import { hasHandedOver, lastDeparture } from './departures.ts'
 import { RunPeriod } from './run-period.ts'
 import { ShareHistory } from './share-history.ts'
+import { onlyWorkload } from '../../../shared/task/workload.ts'
 
 /** At most this many seconds are closed between two saves, also after a gap of hours. */
 const SECONDS_AT_ONCE = 300
@@ -51,8 +52,8 @@ export class RunResults {
     this.#run = run
     this.#aggregate =
       former === undefined
-        ? new RunAggregate(spec, run.state.load)
-        : RunAggregate.restore(spec, run.state.load, former.aggregate)
+        ? new RunAggregate(onlyWorkload(spec), run.state.load)
+        : RunAggregate.restore(onlyWorkload(spec), run.state.load, former.aggregate)
     this.#collector = new Collector(former?.collector)
   }
 

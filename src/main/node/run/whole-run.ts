@@ -31,6 +31,7 @@ import type { SummaryMeta } from '../../../shared/results/verdict/summarize.ts'
 import { sum } from '../../../shared/sum.ts'
 import { isHeld } from '../../../shared/task/load/held-load.ts'
 import { stoppingThreshold } from '../../../shared/results/counting/threshold-stop.ts'
+import { scenarioNames } from '../../../shared/task/parts.ts'
 
 /**
  * Saving a parent run costs as much as all its scenarios have changed, so that is done when a second is complete. Commands,
@@ -122,7 +123,7 @@ export class WholeRun {
     deps: MasterDeps,
   ): WholeRun | null {
     const saved = JSON.parse(state) as SavedWhole
-    const names = Object.keys(saved.run.spec.scenarios ?? {})
+    const names = scenarioNames(saved.run.spec)
     const scenarios = names.map((name, index) => {
       const ended = saved.scenarios.find((scenario) => scenario.name === name)
       return ended === undefined ? scenarioRun(name, index) : endedScenario(ended)

@@ -310,7 +310,7 @@ export class WorkRun {
   /** The task with its large parts, and with the paths that its large files have on this machine. */
   #completeTask(): Promise<Workload> {
     const { whole, withFiles } = this.#deps
-    const [runId, spec] = [this.#assignment.runId, this.#assignment.spec as Workload]
+    const { runId, spec } = this.#assignment
     const follow = (progress: () => FileProgress): void => void (this.#files = progress)
     return withFiles === undefined
       ? whole(spec)

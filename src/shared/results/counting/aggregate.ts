@@ -27,7 +27,6 @@ import { sampleWithoutRepeats } from './repeated-requests.ts'
 import type { ErrorGroup, Ledger, Point, RunEvent, Summary } from '../summary.ts'
 import { checkLabels, hasScript, iterationSpec, maxRequests } from '../../task/steps/steps.ts'
 import { hasStepCode } from '../../task/code.ts'
-import type { TaskSpec } from '../../task/task.ts'
 import { defaultChecksOf } from './check-share.ts'
 import { CodeResults } from './code-results.ts'
 import { foundParts, measuredParts, type MeasuredPart } from './measured-parts.ts'
@@ -48,6 +47,7 @@ import { mergeServers, type WithServers } from '../../environments/reached-serve
 import { recentFailures, type RecentFailures } from './recent-failures.ts'
 import { absencesAfter, NO_ABSENCES, type Absences } from './absent-users.ts'
 import { OpenConnections, type HeldInWarmup, type SavedConnections } from './open-connections.ts'
+import type { Workload } from '../../task/workload.ts'
 
 /** The saved state, as written by {@link RunAggregate.serialize}. The load is stored separately. */
 interface Saved extends SavedComparison, SavedGauges, SavedLimits, WithLog, WithServers {
@@ -82,7 +82,7 @@ export class RunAggregate implements Measurement, MeasuredRun {
   figures: RunFigures
   readonly measurements: readonly Measurement[] = [this]
   absences: Absences = NO_ABSENCES
-  readonly #spec: TaskSpec
+  readonly #spec: Workload
   gauges: RunGauges
   openConnections = new OpenConnections()
   /** Labels of the checks; null for a script, whose tallies contain the names of its checks and steps. */
@@ -121,7 +121,7 @@ export class RunAggregate implements Measurement, MeasuredRun {
   log: WithLog = {}
   reached: WithServers = {}
 
-  constructor(task: TaskSpec, load: LoadPlan) {
+  constructor(task: Workload, load: LoadPlan) {
     const spec = iterationSpec(task)
     const isScript = hasScript(spec)
     this.#spec = spec
@@ -442,7 +442,7 @@ export class RunAggregate implements Measurement, MeasuredRun {
   }
 
   /** Throws AppError `bad-input` for a text that {@link serialize} did not write. */
-  static restore(spec: TaskSpec, load: LoadPlan, json: string): RunAggregate {
+  static restore(spec: Workload, load: LoadPlan, json: string): RunAggregate {
     const aggregate = new RunAggregate(spec, load)
     try {
       aggregate.#restoreFrom(bytesFromJson(json) as Saved, spec)
@@ -452,7 +452,7 @@ export class RunAggregate implements Measurement, MeasuredRun {
     return aggregate
   }
 
-  #restoreFrom(saved: Saved, spec: TaskSpec): void {
+  #restoreFrom(saved: Saved, spec: Workload): void {
     this.#total = TallyTotal.restore(saved.total, namedInThresholds(spec), defaultChecksOf(this.#spec))
     this.#errors = ErrorGroups.restore(saved.errors)
     this.#health = HealthRanges.restore(saved.health)
@@ -484,7 +484,7 @@ export class RunAggregate implements Measurement, MeasuredRun {
     if (unused > 0) this.#closed.splice(0, kept < 0 ? unused : Math.min(unused, kept))
   }
 
-  #newComparison(task: TaskSpec, saved?: SavedComparison): LoadComparison {
+  #newComparison(task: Workload, saved?: SavedComparison): LoadComparison {
     return new LoadComparison(task, this, (event) => this.#events.push(event), saved)
   }
 
@@ -546,12 +546,12 @@ function typicalDelayMs({ times: { lag } }: TallyTotal, { delays }: GeneratorDel
   return delays.count > lag.count / 2 ? Math.min(statMs(lag, 50) ?? 0, statMs(delays, 50) ?? 0) : 0
 }
 
-function newLimits(spec: TaskSpec, saved?: SavedLimits): ReachedLimits {
+function newLimits(spec: Workload, saved?: SavedLimits): ReachedLimits {
   return new ReachedLimits(hasScript(spec) || (spec.load.maxInFlight ?? spec.load.userPool) !== undefined, saved)
 }
 
 /** A step's request can wait for the event loop twice: after the pause before it, and for its response. */
-function newDelay({ steps, transport }: TaskSpec, load: LoadPlan): GeneratorDelay {
+function newDelay({ steps, transport }: Workload, load: LoadPlan): GeneratorDelay {
   const runMs = load.model === 'closed' ? Infinity : profileDuration(load.profile) - load.warmupMs
   return new GeneratorDelay({
     timeoutMs: parseDuration(transport.timeout) ?? Infinity,

@@ -1,6 +1,6 @@
 import { checksOf, defaultCheckOf, isDefaultCheck } from '../../task/expressions/check.ts'
-import type { TaskSpec } from '../../task/task.ts'
 import { hasScript, stepTasks } from '../../task/steps/steps.ts'
+import type { Workload } from '../../task/workload.ts'
 
 export interface CheckCounts {
   passed: number
@@ -13,7 +13,7 @@ export interface CheckCounts {
 export type IsDefaultCheck = (place: number, found: readonly string[]) => boolean
 
 /** It follows from the task, so nodes of all versions are judged alike. */
-export function defaultChecksOf(spec: TaskSpec): IsDefaultCheck {
+export function defaultChecksOf(spec: Workload): IsDefaultCheck {
   if (hasScript(spec)) return () => false
   const tasks = stepTasks(spec)
   const declared = tasks.flatMap(checksOf).map(isDefaultCheck)

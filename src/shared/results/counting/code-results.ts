@@ -1,10 +1,10 @@
-import type { TaskSpec } from '../../task/task.ts'
 import { enclosingTransactions } from '../../task/steps/flow.ts'
 import { codePart } from '../../task/steps/steps.ts'
 import type { FoundStep } from '../sample.ts'
 import { namedInThresholds } from './found-names.ts'
 import type { MeasuredPart } from './measured-parts.ts'
 import { flowCode } from '../../task/code.ts'
+import type { Workload } from '../../task/workload.ts'
 
 /** Places the requests and tests of code, which are found during the run, among the steps and checks of the task. */
 export class CodeResults {
@@ -14,7 +14,7 @@ export class CodeResults {
   readonly #parts = new Map<string, MeasuredPart>()
   readonly #named: readonly string[]
 
-  constructor(spec: TaskSpec) {
+  constructor(spec: Workload) {
     const { steps = [], flow = [] } = spec
     const enclosing = enclosingTransactions(flow)
     this.#steps = new Map(steps.map(({ name }, index) => [name, index]))

@@ -1,6 +1,6 @@
-import type { TaskSpec } from '../../task/task.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import type { DeclaredCounts, FoundStep, Tally } from '../sample.ts'
+import type { Workload } from '../../task/workload.ts'
 
 /** Limit for the distinct names of each kind. Those that a threshold names do not count. */
 export const MAX_NAMES = 1000
@@ -9,7 +9,7 @@ export const MAX_NAMES = 1000
 export const OTHER_NAMES = { requests: 'other requests', groups: 'other groups', checks: 'other checks' } as const
 
 /** The steps, scenarios and metrics that thresholds name. For a scenario, those of the whole task are included. */
-export function namedInThresholds({ thresholds, script }: Pick<TaskSpec, 'thresholds' | 'script'>): Set<string> {
+export function namedInThresholds({ thresholds, script }: Pick<Workload, 'thresholds' | 'script'>): Set<string> {
   const parsed = [...thresholds, ...(script?.wholeThresholds ?? [])].map(parseThreshold)
   return new Set(parsed.flatMap((one) => (one.ok ? (one.threshold.step ?? []) : [])))
 }

@@ -11,11 +11,11 @@ import {
 import { isHeld } from '../../task/load/held-load.ts'
 import { sendingEndMs } from '../../task/load/run-rates.ts'
 import { limitingData, taskLoad } from '../../task/workload/task-load.ts'
-import type { TaskSpec } from '../../task/task.ts'
 import { MissingUsers, type SavedMissingUsers } from './missing-users.ts'
 import type { Sample } from '../sample.ts'
 import { LATE_RATE_SECONDS, Shortfall, type SavedShortfall } from './shortfall.ts'
 import type { RunEvent } from '../summary.ts'
+import type { Workload } from '../../task/workload.ts'
 
 /** What a run should execute. Both fields can change during the run. */
 interface Plan {
@@ -41,7 +41,7 @@ export interface SavedComparison {
  * - Virtual users are compared by the time for which they ran (`missing-users.ts`).
  */
 export class LoadComparison {
-  readonly #task: TaskSpec
+  readonly #task: Workload
   readonly #plan: Plan
   readonly #onEvent: (event: RunEvent) => void
   #shortfall: Shortfall
@@ -53,7 +53,7 @@ export class LoadComparison {
    */
   #overSince: SavedComparison['overSince']
 
-  constructor(task: TaskSpec, plan: Plan, onEvent: (event: RunEvent) => void, saved?: SavedComparison) {
+  constructor(task: Workload, plan: Plan, onEvent: (event: RunEvent) => void, saved?: SavedComparison) {
     this.#task = task
     this.#plan = plan
     this.#onEvent = onEvent

@@ -1,10 +1,10 @@
 import { enclosingTransactions, maxRequestsOf, transactionBlocks, transactionsIn } from '../../task/steps/flow.ts'
 import { fileParts } from '../../task/steps/steps.ts'
-import type { TaskSpec } from '../../task/task.ts'
 import { loginSteps } from '../../task/thresholds/login-steps.ts'
 import { newStepTotal, type StepTotal } from './step-total.ts'
 import type { TallyTotal } from './tally-total.ts'
 import type { StepFigures, Threshold, ThresholdFigures } from '../../task/thresholds/threshold.ts'
+import type { Workload } from '../../task/workload.ts'
 
 /** Something that has its own results: a step, a transaction, or a script's requests with the same name. */
 export interface MeasuredPart {
@@ -23,7 +23,7 @@ export interface MeasuredPart {
 export const NO_STEP: StepTotal = newStepTotal()
 
 /** A task's steps, transactions and embedded page files, in the order of the tallies. Empty if it has no steps. */
-export function measuredParts({ steps = [], flow = [], thresholds }: TaskSpec): MeasuredPart[] {
+export function measuredParts({ steps = [], flow = [], thresholds }: Workload): MeasuredPart[] {
   const logins = loginSteps({ steps, thresholds })
   const enclosing = enclosingTransactions(flow)
   const around = (name: string): Pick<MeasuredPart, 'within'> => {

@@ -3,7 +3,6 @@ import { msg } from '../../messages/en/results.ts'
 import { Message } from '../../messages/message.ts'
 import { exact } from '../../quantity.ts'
 import type { MonitorSpec } from '../../task/monitor.ts'
-import type { TaskSpec } from '../../task/task.ts'
 import { inUnitOf, isAbout, seriesThresholdOf } from '../../task/thresholds/series-threshold.ts'
 import { formatThreshold, holds, type SeriesThreshold } from '../../task/thresholds/threshold.ts'
 import { MAX_SERIES, type Monitoring, type MonitorReading, type MonitorState, type SeriesInfo } from '../monitoring.ts'
@@ -12,6 +11,7 @@ import { FoundSeries } from './found-series.ts'
 import { SeriesTable } from './series-table.ts'
 import { intervalOf } from '../../task/monitors/monitor-interval.ts'
 import { ValueHistogram } from '../value-histogram.ts'
+import type { Workload } from '../../task/workload.ts'
 
 interface Watched extends MonitorState {
   intervalMs: number
@@ -62,7 +62,7 @@ export class MonitoredSeries {
   readonly #waiting = new Map<Watched, WaitingReading[]>()
   readonly #found: FoundSeries
 
-  constructor({ monitors = [], thresholds }: Pick<TaskSpec, 'monitors' | 'thresholds'>, saved?: SavedMonitored) {
+  constructor({ monitors = [], thresholds }: Pick<Workload, 'monitors' | 'thresholds'>, saved?: SavedMonitored) {
     this.#thresholds = thresholds.flatMap((text) => seriesThresholdOf(text) ?? [])
     this.#monitors = saved?.monitors ?? monitors.map(unread)
     this.#table = new SeriesTable(monitors, this.#thresholds, saved?.series ?? [])

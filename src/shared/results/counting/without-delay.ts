@@ -1,7 +1,6 @@
 import { significant } from '../../format.ts'
 import { checksOf } from '../../task/expressions/check.ts'
 import { hasSteps, stepTasks } from '../../task/steps/steps.ts'
-import type { TaskSpec } from '../../task/task.ts'
 import type { CountName } from '../../task/thresholds/metric-table.ts'
 import type { MetricFigures, Stat, StepFigures, ThresholdFigures } from '../../task/thresholds/threshold.ts'
 import { countsOfChecks } from './check-share.ts'
@@ -16,6 +15,7 @@ import type { StepTotal } from './step-total.ts'
 import type { TallyTotal } from './tally-total.ts'
 import type { ValueHistogram } from '../value-histogram.ts'
 import { streamFigures, type StreamTotal } from './stream-total.ts'
+import type { Workload } from '../../task/workload.ts'
 
 /**
  * A check on the response time. `place` is its index among the checks of the task. `ms` is its limit; null in a task
@@ -28,7 +28,7 @@ export interface TimedCheck {
   ms: number | null
 }
 
-export function timedChecks(spec: TaskSpec): TimedCheck[] {
+export function timedChecks(spec: Workload): TimedCheck[] {
   return stepTasks(spec)
     .flatMap((task, step) => checksOf(task).map((check) => ({ check, step })))
     .flatMap(({ check, step }, place) =>

@@ -7,6 +7,7 @@ import { judgeLive, resultsSoFar } from '../verdict/summarize.ts'
 import { ScenarioResults } from './scenario-results.ts'
 import { viewOfScenarios } from './scenario-view.ts'
 import { restoreScenario, type ScenariosState } from './scenarios-state.ts'
+import { onlyWorkload } from '../../task/workload.ts'
 
 /**
  * The view of an active run, with or without scenarios, from the state that its process saves each second. Throws
@@ -14,7 +15,8 @@ import { restoreScenario, type ScenariosState } from './scenarios-state.ts'
  */
 export function viewOfSaved(stored: Run, saved: RunState | ScenariosState): RunView {
   const run = { ...stored, status: saved.run.status, startedAt: saved.run.startedAt }
-  if (!('scenarios' in saved)) return viewOfOne(run, saved, RunAggregate.restore(run.spec, saved.load, saved.aggregate))
+  if (!('scenarios' in saved))
+    return viewOfOne(run, saved, RunAggregate.restore(onlyWorkload(run.spec), saved.load, saved.aggregate))
   const scenarios = saved.scenarios.map((scenario) => ({ ...scenario, ...restoreScenario(scenario) }))
   const views = scenarios.map(({ name, state, summary, aggregate }) => ({
     name,

@@ -11,6 +11,7 @@ import { ScenarioResults, type MeasuredScenario } from './scenario-results.ts'
 import { summarizeScenarios } from './scenario-summary.ts'
 import { workloadsIn } from '../../task/scenarios/scenarios.ts'
 import { hasScenarios } from '../../task/parts.ts'
+import { onlyWorkload } from '../../task/workload.ts'
 
 /**
  * Saved state of a run with several scenarios. Its field `aggregate` is written by {@link ScenarioResults.save}.
@@ -30,7 +31,7 @@ export interface ScenarioState {
 
 /** The results of a scenario run, which may have ended, from its saved state. Throws AppError `bad-input` if it is damaged. */
 export function restoreScenario({ name, state }: ScenarioState): MeasuredScenario {
-  return { name, aggregate: RunAggregate.restore(state.run.spec, state.load, state.aggregate) }
+  return { name, aggregate: RunAggregate.restore(onlyWorkload(state.run.spec), state.load, state.aggregate) }
 }
 
 /**
@@ -65,7 +66,10 @@ export function summaryOfUnstarted(run: Run, version: string, failure: Text): Su
   }
   if (!hasScenarios(run.spec)) {
     const { load } = taskLoad(run.spec)
-    return failed({ version, run, load, lane: '', nodes: [], events: [] }, new RunAggregate(run.spec, load))
+    return failed(
+      { version, run, load, lane: '', nodes: [], events: [] },
+      new RunAggregate(onlyWorkload(run.spec), load),
+    )
   }
   const scenarios = notBegun(run)
   const results = new ScenarioResults(run.spec, scenarios)

@@ -8,6 +8,7 @@ import { AppError } from '../../errors.ts'
 import type { LoadPlan } from '../../task/load/load.ts'
 import { summarize } from './summarize.ts'
 import type { Point, RunEvent, Summary } from '../summary.ts'
+import { onlyWorkload } from '../../task/workload.ts'
 
 /**
  * State of a run, saved each second. If the process that manages the run dies, another one can end the run with all
@@ -59,8 +60,9 @@ export function summaryOfOrphan(
   interruption?: Omit<Interruption, 'atMs'>,
 ): Summary {
   const state = saved ?? { version: '', run, load: fallback, lane: '', nodes: [], events: [] }
+  const spec = onlyWorkload(run.spec)
   const aggregate =
-    saved === null ? new RunAggregate(run.spec, fallback) : RunAggregate.restore(run.spec, saved.load, saved.aggregate)
+    saved === null ? new RunAggregate(spec, fallback) : RunAggregate.restore(spec, saved.load, saved.aggregate)
   aggregate.end(aggregate.atMs)
   const events = eventsUntil(state.events, aggregate.atMs, interruption)
   return resultOf({ ...state, events }, aggregate, points, { status: 'aborted' })

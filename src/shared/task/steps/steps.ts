@@ -70,11 +70,11 @@ export function rateUnit(spec: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>)
  * `grpc-status` are only for gRPC steps. Of its code, only the fact remains that there is some after the response. A task
  * without steps is returned as the only element.
  */
-export function stepTasks(spec: TaskSpec): Workload[] {
-  const { steps, stepOrder: _, flow: __, code: ___, ...task } = spec as Workload
+export function stepTasks(spec: Workload): Workload[] {
+  const { steps, stepOrder: _, flow: __, code: ___, ...task } = spec
   const ofHttp = spec.checks.filter((text) => !isGrpcCheck(text))
   return steps === undefined
-    ? [spec as Workload]
+    ? [spec]
     : steps.map((step, i) => ({
         ...withOwnAuth(task, step.auth),
         request: step.request,
@@ -90,7 +90,7 @@ export function stepTasks(spec: TaskSpec): Workload[] {
  * Labels of all checks in the order in which their results are counted: step by step, each prefixed with the name of
  * its step.
  */
-export function checkLabels(spec: TaskSpec): string[] {
+export function checkLabels(spec: Workload): string[] {
   return stepTasks(spec).flatMap((task, i) => {
     const name = spec.steps?.[i]?.name
     return checksOf(task).map((check) => (name === undefined ? formatCheck(check) : `${name}: ${formatCheck(check)}`))
@@ -143,7 +143,7 @@ export function setupValues(spec: TaskSpec): Record<string, string | null> {
 }
 
 /** The workload as iterations see it: setup and teardown steps are removed, and the values from the setup are added. */
-export function iterationSpec<T extends TaskSpec>(spec: T): T {
+export function iterationSpec(spec: Workload): Workload {
   return hasSteps(spec) && spec.steps.some(isStage)
     ? { ...spec, steps: spec.steps.filter((step) => !isStage(step)), setupValues: setupValues(spec) }
     : spec
