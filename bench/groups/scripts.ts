@@ -20,7 +20,12 @@ const USERS = 10_000
  * and the cost of several scenarios in one run.
  */
 export async function scripts(bench: Bench): Promise<Row[]> {
-  return [...(await perRequest(bench)), ...(await users(bench)), ...(await scenarios(bench))]
+  return [
+    ...(await perRequest(bench)),
+    ...(await users(bench)),
+    ...(await scenarios(bench)),
+    await manyScenarios(bench),
+  ]
 }
 
 interface Cost {
@@ -106,6 +111,26 @@ async function scenarios(bench: Bench): Promise<Row[]> {
       ([both, one]) => (both?.cpuSeconds ?? NaN) / (2 * (one?.cpuSeconds ?? NaN)),
     ),
   ]
+}
+
+/** The same 300 requests per second, in 100 scenarios and in one. */
+async function manyScenarios(bench: Bench): Promise<Row> {
+  bench.say('100 scenarios and one:')
+  const seconds = bench.options.quick ? 4 : 15
+  const steps = ['one', 'two', 'three'].map((name) => ({ name, request: { url: `${bench.nginx.url}/` } }))
+  const commands = [100, 1].map((count) => {
+    const scenario = { load: { rate: 100 / count, duration: `${seconds}s` }, steps }
+    const all = Object.fromEntries(Array.from({ length: count }, (_, i) => [`s${i}`, scenario]))
+    const file = join(bench.folder, `scenarios-${count}.json`)
+    writeFileSync(file, JSON.stringify({ scenarios: all }))
+    return ourCommand(bench, file, ['--allow-saturated'])
+  })
+  const rounds = await interleave(
+    commands.map((argv) => () => run(bench, argv, seconds)),
+    { rounds: roundCount(bench.options, 3), say: bench.say },
+  )
+  const what = '100 scenarios / one with the same load, CPU time'
+  return rowOf(what, '×', rounds, ([many, one]) => (many?.cpuSeconds ?? NaN) / (one?.cpuSeconds ?? NaN))
 }
 
 function scriptOf(bench: Bench, name: string, last: string): string {

@@ -8,6 +8,7 @@ import type { LoadPlan, LoadProfile, OpenLoad } from '../../shared/task/load/loa
 import { preAllocatedOf } from '../../shared/task/load/script-load.ts'
 import { mentions } from '../../shared/task/script.ts'
 import { UNTIL_END } from '../../shared/task/steps/hold.ts'
+import { iterationRequests } from '../../shared/task/workload/iteration-requests.ts'
 import { visitLength } from '../../shared/task/workload/visit-length.ts'
 import type { EnginePlan } from './plan.ts'
 import { reuseOf } from './threads/user-threads.ts'
@@ -25,6 +26,8 @@ const FIRST_MS = 3000
 const STARTING_MS = 500
 /** Iterations per second for which a thread would be busy even if they did next to nothing. */
 const HIGHEST_RATE = { single: 25_000, steps: 10_000, code: 4000 }
+/** What a thread for small loads gets at most: requests per second, and scenarios, which all close their seconds at once. */
+const SMALL = { requests: 1000, scenarios: 64 }
 /** The rate of a thread whose users cannot be divided later. */
 const FIXED_USERS_RATE = 500
 /** Users that a thread gets before anything is known of their work. */
@@ -81,6 +84,16 @@ export function initialLoad(plan: Pick<Plan, 'spec' | 'load' | 'share'>): number
   const active = new ActiveUsers(load, share)
   const first = reuseOf(load) === undefined ? Math.max(...times.map((ms) => active.at(ms))) : planned
   return Math.max(first / USERS[pauses(spec) ? 'pausing' : 'busy'], planned / usersInHeap(spec))
+}
+
+/**
+ * How much a low rate takes of a thread that it shares with other such scenarios, 0–1. Together they are no more work
+ * than a small task. Undefined for users and code, whose work is unknown and could delay the others.
+ */
+export function smallLoad({ spec, load, share }: Pick<Plan, 'spec' | 'load' | 'share'>): number | undefined {
+  if (load.model === 'closed' || load.isSearch || hasCode(spec)) return undefined
+  const requests = highestRate(load.profile, 0, Infinity) * measure(share) * iterationRequests(spec).least
+  return requests > SMALL.requests ? undefined : Math.max(requests / SMALL.requests, 1 / SMALL.scenarios)
 }
 
 function loadOfRate(spec: Workload, load: OpenLoad): number {

@@ -21,7 +21,7 @@ import { RequestLimit } from './schedule/request-limit.ts'
 import { withShares, type Part } from './schedule/thread-parts.ts'
 import { turnsOfRun } from './schedule/user-limit.ts'
 import { ARRIVE_MS } from './schedule/user-pool.ts'
-import { canAddThreads, hasLoadToMove, initialLoad, initialThreads, mostThreads } from './thread-count.ts'
+import { canAddThreads, hasLoadToMove, initialLoad, initialThreads, mostThreads, smallLoad } from './thread-count.ts'
 import { initialUserCount, keepingUsers, plannedUsersOf, reachedLimit, threadPlans } from './thread-plans.ts'
 import { usersStayOnThreads, type ThreadPart } from './thread-plans.ts'
 import { extendLease, leaseMemory } from './threads/run-lease.ts'
@@ -344,8 +344,15 @@ export class ThreadedRun implements EngineRun {
   /** @param place see `ThreadNeed`. */
   #start(own: ThreadPart, threads: number, place: number): Thread {
     const index = this.#threads.length
-    const load = own.isAdded === true ? 1 : initialLoad({ ...own, spec: own.spec as Workload })
-    const need = { runId: this.#plan.runId, load, users: plannedUsersOf(own), group: reuseOf(own.load)?.group, place }
+    const part = { ...own, spec: own.spec as Workload }
+    const work = own.isAdded === true ? { load: 1 } : { load: initialLoad(part), small: smallLoad(part) }
+    const need = {
+      runId: this.#plan.runId,
+      ...work,
+      users: plannedUsersOf(own),
+      group: reuseOf(own.load)?.group,
+      place,
+    }
     const { worker, ticker } = this.#supply.provide(own.load.model === 'open', need)
     const ready = Promise.withResolvers<void>()
     const thread: Thread = { index, worker, ticker: ticker?.worker, ready, part: null, hasEnded: false }

@@ -31,6 +31,7 @@ const NO_BYTES: Uint8Array = new Uint8Array(0)
 const NO_SLOTS = new Uint32Array(0)
 /** A sparse histogram with more non-empty slots than this would need as much memory as a dense one. */
 const MAX_SPARSE_SLOTS = 4096
+const MAX_GROWING_SLOTS = 256
 /** A sparse histogram that records more values than this becomes dense, because recording is faster then. */
 const MAX_SPARSE_RECORDS = 128
 
@@ -48,9 +49,14 @@ export class Histogram {
   #found: { count: number; slots: Map<number, number> } | null = null
   /** The last result of {@link encode}, and the count at that time. */
   #encoded = { count: 0, bytes: NO_BYTES }
+  readonly #mostSparseSlots: number
 
-  /** A dense histogram takes 80 KB. A sparse one grows with its values, for uses that need thousands of them. */
-  constructor(layout: 'dense' | 'sparse' = 'dense') {
+  /**
+   * A dense histogram takes 80 KB. A sparse one grows with its values, for uses that need thousands of them. A growing
+   * one is sparse only while that is faster, as for a scenario with a few requests in a second.
+   */
+  constructor(layout: 'dense' | 'sparse' | 'growing' = 'dense') {
+    this.#mostSparseSlots = layout === 'growing' ? MAX_GROWING_SLOTS : MAX_SPARSE_SLOTS
     this.#slots = layout === 'dense' ? new Uint32Array(SLOTS) : NO_SLOTS
     this.#sparse = layout === 'dense' ? null : new SparseSlots()
   }
@@ -214,7 +220,7 @@ export class Histogram {
   }
 
   #add(slot: number, count: number): void {
-    if (this.#sparse?.slots.length === MAX_SPARSE_SLOTS) this.#makeDense()
+    if (this.#sparse?.slots.length === this.#mostSparseSlots) this.#makeDense()
     if (this.#sparse !== null) return this.#sparse.add(slot, count)
     const sum = this.#slots[slot]! + count
     if (sum > UINT32_MAX) this.#widen()

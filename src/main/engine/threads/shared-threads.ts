@@ -6,7 +6,7 @@ import type { EngineThread, RunThread, ThreadNeed, ThreadSource, ThreadSupply } 
 import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { Container } from '../../system/container.ts'
 
-/** Up to this many threads, scenarios do not share one, however small their load is. */
+/** Up to this many threads, only scenarios with a small load (`smallLoad`) share one. */
 export const UNSHARED_THREADS = 4
 
 /**
@@ -28,22 +28,24 @@ export class SharedThreads implements ThreadSource {
   }
 
   provide(withTicker: boolean, need: ThreadNeed): ReturnType<ThreadSource['provide']> {
-    const { runId, load, group, place = 0 } = need
+    const { runId, load, small = Infinity, group, place = 0 } = need
     const known = this.#threads.find(({ places, hasEnded }) => !hasEnded && places.get(group) === place)
     const thread = known ?? this.#choose(need, withTicker)
     if (group !== undefined) thread.places.set(group, place)
     thread.load += load
+    thread.small += small
     thread.runIds.add(runId)
     if (withTicker && thread.ticker === null) thread.addTicker(this.#supply.startTicker())
     return { worker: thread.join(), ticker: null }
   }
 
-  #choose({ runId, load, group, users = 0 }: ThreadNeed, withTicker: boolean): SharedThread {
+  #choose({ runId, load, small = Infinity, group, users = 0 }: ThreadNeed, withTicker: boolean): SharedThread {
     this.#threads = this.#threads.filter(({ hasEnded }) => !hasEnded)
     const count = this.#threads.length
-    const [idlest] = this.#threads
-      .filter(({ runIds, places }) => !runIds.has(runId) && !places.has(group))
-      .sort((a, b) => a.load - b.load)
+    const possible = this.#threads.filter(({ runIds, places }) => !runIds.has(runId) && !places.has(group))
+    const ofSmall = possible.find((thread) => thread.small + small <= 1 && thread.load + load <= 1)
+    if (ofSmall !== undefined) return ofSmall
+    const [idlest] = possible.sort((a, b) => a.load - b.load)
     if (idlest !== undefined && (count >= this.#cores || (count >= UNSHARED_THREADS && idlest.load + load <= 1)))
       return idlest
     const { worker, ticker } = this.#supply.provide(withTicker, { users })
@@ -56,6 +58,8 @@ export class SharedThreads implements ThreadSource {
 
 class SharedThread {
   load = 0
+  /** The sum of its small loads; Infinity if it has another one. */
+  small = 0
   ticker: Worker | null = null
   hasEnded = false
   readonly runIds = new Set<string>()
@@ -108,7 +112,7 @@ class SharedThread {
   }
 }
 
-/** For tasks without a script: the first scenarios of a run get a thread each, even with fewer cores, and further ones join them. */
+/** For tasks without a script: the scenarios of a run can have {@link UNSHARED_THREADS}, even with fewer cores. */
 export function threadsOfTasks(supply: ThreadSupply): ThreadSource {
   const ofRuns = new Map<string, SharedThreads>()
   return {

@@ -40,7 +40,7 @@ export class ThreadMerger {
   readonly #firstSeconds: number[] = []
   readonly #processCpu: () => number
   readonly #machine: Machine
-  readonly #scratch = new Histogram()
+  readonly #scratch = new Histogram('growing')
   readonly #named: ReadonlySet<string>
   /** Is told what the threads have used in each second. */
   onMeasured: (second: MeasuredSecond) => void = () => {}

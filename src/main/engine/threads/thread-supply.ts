@@ -42,6 +42,8 @@ export interface ThreadNeed {
   runId: string
   /** The share of a thread that the run is taken to use, see `initialLoad`. */
   load: number
+  /** Only for a small load: its part of a thread that has only such loads, see `smallLoad`. */
+  small?: number | undefined
   /** How many users it will have there. */
   users?: number
   /** Scenarios with the same users have the same group. They get the same thread for the same place. */

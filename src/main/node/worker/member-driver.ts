@@ -20,6 +20,11 @@ const CHECK_CLOCKS_MS = 250
  */
 const EXACT_MS = 100
 const TRIES = 3
+/**
+ * Each heartbeat and each upload looks at all runs, and each run asks for them. So with more than a few runs, there is a
+ * pause between two, in which their reports and samples gather.
+ */
+const REST = { fewRuns: 8, msPerRun: 0.5, mostMs: 50 }
 const NO_SETTINGS: NodeOrders = { drained: false, priority: null }
 
 /**
@@ -53,6 +58,7 @@ export class MemberDriver implements WorkNodeDriver {
   #answered = 0
   #sentAt = 0
   #applied = { epoch: 0, revision: 0 }
+  #restMs = 0
   #token = ''
   /** The last renewal of a master's lease that this node has seen. */
   #renewal = ''
@@ -160,6 +166,7 @@ export class MemberDriver implements WorkNodeDriver {
     await Promise.all([
       rounds(() => this.sendNodeInfo(), {
         ...every,
+        restMs: () => this.#restMs,
         everyMs: () => Math.min(this.#untilHeartbeatMs(), this.#candidate.nextHeartbeatInMs),
         subscribe: (wake) => {
           this.#heartbeatNow = wake
@@ -172,6 +179,7 @@ export class MemberDriver implements WorkNodeDriver {
       }),
       rounds(() => this.#work.upload(), {
         ...every,
+        restMs: () => this.#restMs,
         subscribe: (wake) => {
           this.#uploadNow = wake
           return () => undefined
@@ -289,6 +297,7 @@ export class MemberDriver implements WorkNodeDriver {
     this.#applied = { epoch, revision }
     this.#token = token
     this.#settings = orders
+    this.#restMs = Math.min(REST.mostMs, (manifest.assignments.length - REST.fewRuns) * REST.msPerRun)
     this.#candidate.noteEpoch(epoch)
     this.#work.obey(manifest, this.#applied)
     this.#heartbeatNow()

@@ -54,7 +54,7 @@ const sentLate = new Histogram()
  */
 export class GeneratorDelay {
   /** The largest possible delay of each request that may have been delayed by 1 ms or more, µs. */
-  readonly delays = new Histogram()
+  readonly delays = new Histogram('growing')
   /** Arrivals not sent in time because of the generator. */
   unsent = 0
   /** Arrivals due while their generator was saturated. */

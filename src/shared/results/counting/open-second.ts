@@ -76,7 +76,7 @@ const MAX_ERRORS = 50
 const NOTABLE_ABOVE = { cpuPercent: 90, loopLagMs: 20, lagMs: 5 }
 const TIMED = ['response', 'service', 'lag'] as const
 
-const nodeLag = new Histogram()
+const nodeLag = new Histogram('growing')
 
 /**
  * A second that is not closed yet. Samples are merged as they arrive, so that the memory of the master does not grow
@@ -421,9 +421,9 @@ export class OpenSeconds {
 
   #times(): SecondTimes {
     const times = this.#spare.pop() ?? {
-      response: new Histogram(),
-      service: new Histogram(),
-      lag: new Histogram(),
+      response: new Histogram('growing'),
+      service: new Histogram('growing'),
+      lag: new Histogram('growing'),
       steps: [],
     }
     clearSteps(times.steps)

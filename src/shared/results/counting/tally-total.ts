@@ -59,7 +59,7 @@ export class TallyTotal {
   readonly statuses: Record<string, number> = {}
   readonly checks: CheckCounts[] = []
   readonly times = Object.fromEntries(
-    TIMES.map((name) => [name, name === 'response' ? new ResponseTimes() : new Histogram()]),
+    TIMES.map((name) => [name, name === 'response' ? new ResponseTimes('growing') : new Histogram('growing')]),
   ) as Record<Exclude<TimeName, 'response'>, Histogram> & { response: ResponseTimes }
 
   readonly steps: StepTotal[] = []

@@ -14,3 +14,13 @@ test.each([
   const used = Array.from({ length: 20 }, (_, i) => threads.provide(false, { runId: runIdOf(i), load }).worker.threadId)
   expect(new Set(used).size).toBe(expected)
 })
+
+test('low rates share a thread until it is full, but never with another load', () => {
+  let threadId = 0
+  const supply = { provide: () => ({ worker: Object.assign(new EventEmitter(), { threadId: ++threadId }) }) }
+  const threads = new SharedThreads(supply, 16)
+  const used = [undefined, 0.5, 0.25, undefined, 0.25, 0.25].map(
+    (small, i) => threads.provide(false, { runId: `run.${i}`, load: 0.01, small }).worker.threadId,
+  )
+  expect(used).toEqual([1, 2, 2, 3, 2, 4])
+})
