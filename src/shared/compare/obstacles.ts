@@ -4,6 +4,7 @@ import { msg } from '../messages/en/results.ts'
 import type { Message } from '../messages/message.ts'
 import { firstDelayedPercentile } from '../results/counting/without-delay.ts'
 import type { Summary } from '../results/summary.ts'
+import { sum } from '../sum.ts'
 import { protocolOf, type Protocol } from '../task/protocol.ts'
 import { variantName } from '../task/load/load-variant.ts'
 import { differentServers, mayBeSameServers, serversOfSummary } from './run-servers.ts'
@@ -16,8 +17,9 @@ const SAME_LENGTH = 1.1
 
 /** What is known of a run before it starts. */
 export interface Plan {
-  run: Pick<Summary['run'], 'method' | 'target' | 'firstStep' | 'model' | 'users'>
+  run: Pick<Summary['run'], 'method' | 'target' | 'firstStep' | 'model' | 'users' | 'plan'>
   rate: Pick<Summary['rate'], 'target'>
+  scenarios?: readonly Pick<Plan, 'run'>[] | undefined
 }
 
 interface WithScenarios {
@@ -92,10 +94,20 @@ export function otherPlans(base: Summary, others: readonly Plan[]): Message[] {
     const [one, other] = [base, rates].map((plan) => rate(plan.rate.target, unitOfSummary(base)))
     obstacles.push(msg('compare.rates', { one: one!, other: other! }))
   }
-  const users = others.find((other) => !isSameLoad(base.run.users ?? null, other.run.users ?? null))
+  const users = others.find((other) => !haveSameUsers(base, other))
   if (users !== undefined)
     obstacles.push(msg('compare.users', { one: count(base.run.users!), other: count(users.run.users!) }))
   return obstacles
+}
+
+/** A run with few iterations needs fewer users than it plans. So its planned number counts as the same, too. */
+function haveSameUsers(one: Plan, other: Plan): boolean {
+  const planned = ({ run, scenarios = [{ run }] }: Plan): number =>
+    sum(
+      scenarios.map(({ run: { model, plan = [] } }) => (model === 'open' ? 0 : Math.max(0, ...plan.map(([, n]) => n)))),
+    )
+  const [users, others] = [one.run.users ?? null, other.run.users ?? null]
+  return isSameLoad(users, others) || planned(one) === others || planned(other) === users
 }
 
 /** Why no new run can be compared with this one. */

@@ -5,8 +5,7 @@ import { measuredMs } from '../results/run-length.ts'
 import { scenarioAsRun } from '../results/scenarios/scenario-as-run.ts'
 import type { Summary } from '../results/summary.ts'
 import { targetOf } from '../results/verdict/summarize.ts'
-import { reachedUsers } from '../results/views/reached-level.ts'
-import { levelsOf, plannedIterations } from '../task/load/load.ts'
+import { levelsOf, peakUsers, plannedIterations } from '../task/load/load.ts'
 import { plannedRate, sendingEndMs } from '../task/load/run-rates.ts'
 import { scenarioTasks } from '../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../task/task.ts'
@@ -31,15 +30,12 @@ export function whyNotPlannedAlike(base: ComparableRun, spec: TaskSpec): Message
 
 function otherPlan(base: Summary, ofBase: TaskSpec | null, spec: TaskSpec): Message | null {
   const { load } = taskLoad(spec)
-  const { after, ...withoutAfter } = spec.load
   const endMs = sendingEndMs(load, null)
   // Only the run shows when such a load begins or ends.
-  const isTimed = after === undefined && (load.model === 'open' || plannedIterations(load) === null)
+  const isTimed = spec.load.after === undefined && (load.model === 'open' || plannedIterations(load) === null)
   const target = isTimed ? plannedRate(load, null, load.warmupMs, endMs) : null
-  // A load that waits for others is followed as if it began at once.
-  const users = reachedUsers({ ...spec, load: withoutAfter }, { events: [], elapsedMs: Number.MAX_SAFE_INTEGER })
   const planned: Plan = {
-    run: { ...targetOf(spec), model: load.model, ...(users && { users: users.amount }) },
+    run: { ...targetOf(spec), model: load.model, ...(load.model === 'closed' && { users: peakUsers(load) }) },
     rate: { target: target && roundedRate(target) },
   }
   // Which seconds count as warm-up also depends on the other scenarios, so the course is then left to the run.

@@ -106,3 +106,15 @@ test('runs with different numbers of virtual users are not comparable', () => {
   expect(compared(4, 2)).toMatchObject({ comparable: false, warnings: [{ key: 'compare.users' }] })
   expect([compared(100, 102).comparable, compared(undefined, 2).comparable]).toEqual([true, true])
 })
+
+test('a run that has needed only one of its ten users is comparable with one that names all ten', () => {
+  const plan = [
+    [0, 10],
+    [1000, 10],
+  ]
+  const runs = [10, 1].map((users) => ({
+    summary: { ...run, run: { ...run.run, model: 'closed', users, plan } },
+    spec: null,
+  }))
+  expect(compareRuns(runs).comparable).toBe(true)
+})

@@ -8,7 +8,6 @@ import { isOfK6 } from '../../task/thresholds/k6-metrics.ts'
 import type { MetricResult } from '../summary.ts'
 import type { Run } from '../run.ts'
 import { distributionOf, statMs } from '../counting/figures.ts'
-import { significant } from '../../format.ts'
 import { english, texts, type Text } from '../../messages/message.ts'
 import { arrivalsBetween, HELD_MS, levelsOf, peakRate, peakUsers, plannedIterations } from '../../task/load/load.ts'
 import { isSingleRequest } from '../../task/steps/steps.ts'
@@ -43,7 +42,7 @@ import { reachedUsers } from '../views/reached-level.ts'
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6
 
-/** Data about the run that the aggregate does not contain. */
+/** Data about the run that its figures do not contain. */
 export interface SummaryMeta {
   version: string
   run: Pick<
@@ -80,29 +79,29 @@ export interface SummaryMeta {
 type LiveMeta = Pick<SummaryMeta, 'nodes' | 'events' | 'scenarioThresholds'>
 
 /**
- * Creates the summary of a run after its end. Times are rounded here and in the aggregate, not later.
+ * Creates the summary of a run after its end. Times are rounded here and in `RunFigures`, not later.
  */
-export function summarize({ figures: aggregate }: Pick<MeasuredRun, 'figures'>, meta: SummaryMeta): Summary {
-  const ledger = aggregate.ledger()
-  const imbalance = imbalanceOf(ledger) ?? (meta.complete === true ? shortOfProfile(aggregate, meta, ledger) : null)
-  const evidence = evidenceOf(aggregate, meta, imbalance)
-  const results = resultsOf(aggregate, meta, evidence)
-  const { schema, version, run, status, ...figures } = results
-  const own = withSharedRows(judge(aggregate, meta, evidence, results), meta.run, meta.events)
+export function summarize({ figures }: Pick<MeasuredRun, 'figures'>, meta: SummaryMeta): Summary {
+  const ledger = figures.ledger()
+  const imbalance = imbalanceOf(ledger) ?? (meta.complete === true ? shortOfProfile(figures, meta, ledger) : null)
+  const evidence = evidenceOf(figures, meta, imbalance)
+  const results = resultsOf(figures, meta, evidence)
+  const { schema, version, run, status, ...rest } = results
+  const own = withSharedRows(judge(figures, meta, evidence, results), meta.run, meta.events)
   const judged = withStartWarnings(own, meta.run.preparation, run)
-  return { schema, version, run, status, ...decideEnding(judged), ...figures }
+  return { schema, version, run, status, ...decideEnding(judged), ...rest }
 }
 
-function resultsOf(aggregate: RunFigures, meta: SummaryMeta, evidence: Evidence): WarningInput['results'] {
+function resultsOf(figures: RunFigures, meta: SummaryMeta, evidence: Evidence): WarningInput['results'] {
   const { run } = meta
   const { imbalance } = evidence
-  const ledger = aggregate.ledger()
-  const { targetRate, achievedRate, requestRate, shownPer } = aggregate.rates()
-  const { requests, bytesSent, bytesReceived, ...rare } = aggregate.sent()
+  const ledger = figures.ledger()
+  const { targetRate, achievedRate, requestRate, shownPer } = figures.rates()
+  const { requests, bytesSent, bytesReceived, ...rare } = figures.sent()
   return {
     schema: 'stampede.summary/1',
     version: meta.version,
-    run: describeRun(aggregate, meta),
+    run: describeRun(figures, meta),
     status: meta.status,
     imbalance: imbalance === null ? null : english(imbalance),
     ledger,
@@ -112,47 +111,47 @@ function resultsOf(aggregate: RunFigures, meta: SummaryMeta, evidence: Evidence)
       failed: ledger.failed,
       perSecond: requestRate,
       ...rare,
-      ...(run.scenarioOf === undefined && aggregate.load.isSteady !== true && withLeft(rare)),
+      ...(run.scenarioOf === undefined && figures.load.isSteady !== true && withLeft(rare)),
     },
-    unanswered: aggregate.unanswered,
+    unanswered: figures.unanswered,
     rate: { target: targetRate, achieved: achievedRate, ...(shownPer && { shownPer }) },
-    responseTime: distributionOf(aggregate.time('response')),
-    histogram: aggregate.time('response').encode().toBase64(),
-    serviceTime: distributionOf(aggregate.time('service')),
-    scheduleLag: distributionOf(aggregate.time('lag')),
-    generatorDelay: aggregate.ownDelay(),
-    phases: phasesOf(aggregate),
+    responseTime: distributionOf(figures.time('response')),
+    histogram: figures.time('response').encode().toBase64(),
+    serviceTime: distributionOf(figures.time('service')),
+    scheduleLag: distributionOf(figures.time('lag')),
+    generatorDelay: figures.ownDelay(),
+    phases: phasesOf(figures),
     bytes: { sent: bytesSent, received: bytesReceived },
-    statusCodes: aggregate.statusCodes(),
-    ...statusTimesOf(aggregate.sums.total),
-    errors: aggregate.errors(),
-    checks: aggregate.checks(),
-    thresholds: aggregate.thresholds(),
-    ...streamOf(aggregate),
-    ...(aggregate.isScript ? metricsWithValues(aggregate, run.spec) : metricsOf(aggregate, true)),
+    statusCodes: figures.statusCodes(),
+    ...statusTimesOf(figures.sums.total),
+    errors: figures.errors(),
+    checks: figures.checks(),
+    thresholds: figures.thresholds(),
+    ...streamOf(figures),
+    ...(figures.isScript ? metricsWithValues(figures, run.spec) : metricsOf(figures, true)),
     steps: isSingleRequest(run.spec)
       ? [
           {
             name: run.taskName,
             requests,
             failed: ledger.failed,
-            responseTime: distributionOf(aggregate.time('response')),
-            serviceTime: distributionOf(aggregate.time('service')),
+            responseTime: distributionOf(figures.time('response')),
+            serviceTime: distributionOf(figures.time('service')),
           },
         ]
-      : aggregate.steps(),
-    ...tracingOf(aggregate, run.spec),
-    nodes: nodeResults(meta.nodes, aggregate.nodes(), meta.events),
+      : figures.steps(),
+    ...tracingOf(figures, run.spec),
+    nodes: nodeResults(meta.nodes, figures.nodes(), meta.events),
     health: { ok: wereGeneratorsHealthy(evidence), problems: [...evidence.health] },
     events: [...withStoppingThreshold(meta.events, meta.run.stoppedBy)],
     points: [...meta.points],
-    ...monitoringOf(aggregate),
-    ...aggregate.log,
+    ...monitoringOf(figures),
+    ...figures.log,
   }
 }
 
-function describeRun(aggregate: RunFigures, { run, lane, events }: SummaryMeta): Summary['run'] {
-  const { load } = aggregate
+function describeRun(figures: RunFigures, { run, lane, events }: SummaryMeta): Summary['run'] {
+  const { load } = figures
   const { duration: _, ...variant } = variantOf(run.spec)
   return {
     id: run.id,
@@ -160,18 +159,18 @@ function describeRun(aggregate: RunFigures, { run, lane, events }: SummaryMeta):
     name: run.taskName,
     ...targetOf(run.spec),
     startedAt: iso(run.startedAt),
-    endedAt: iso(run.startedAt + aggregate.atMs),
-    durationMs: Math.round(aggregate.atMs),
+    endedAt: iso(run.startedAt + figures.atMs),
+    durationMs: Math.round(figures.atMs),
     lane,
     model: load.model,
     ...(load.model === 'closed' && {
-      users: aggregate.isPeriod ? peakUsers(load) : reachedUsers(run.spec, { events, ...aggregate.elapsed })?.amount,
+      users: figures.isPeriod ? peakUsers(load) : reachedUsers(run.spec, { events, ...figures.elapsed })?.amount,
     }),
-    ...(!hasScenarios(run.spec) && { plan: levelsOf(load, Math.round(aggregate.atMs)) }),
+    ...(!hasScenarios(run.spec) && { plan: levelsOf(load, Math.round(figures.atMs)) }),
     ...(load.warmupMs > 0 && load.warmupMs < HELD_MS && { measuredFromMs: load.warmupMs }),
     ...(run.environment === undefined ? {} : { environment: run.environment }),
     ...variant,
-    ...mergeServers([run, aggregate.reached]),
+    ...mergeServers([run, figures.reached]),
     ...(run.preparation?.machine !== undefined && { machine: run.preparation.machine }),
   }
 }
@@ -187,12 +186,12 @@ export function targetOf(spec: Run['spec']): Pick<Summary['run'], 'target' | 'me
   }
 }
 
-function phasesOf(aggregate: RunFigures): Summary['phases'] {
+function phasesOf(figures: RunFigures): Summary['phases'] {
   return {
-    dns: distributionOf(aggregate.time('dns')),
-    connect: distributionOf(aggregate.time('connect')),
-    tls: distributionOf(aggregate.time('tls')),
-    firstByte: distributionOf(aggregate.time('firstByte')),
+    dns: distributionOf(figures.time('dns')),
+    connect: distributionOf(figures.time('connect')),
+    tls: distributionOf(figures.time('tls')),
+    firstByte: distributionOf(figures.time('firstByte')),
   }
 }
 
@@ -200,18 +199,14 @@ function phasesOf(aggregate: RunFigures): Summary['phases'] {
  * The current explanation of the verdict while the run continues.
  * @param queued iterations waiting for a connection in the last closed second.
  */
-export function judgeLive(
-  { figures: aggregate }: Pick<MeasuredRun, 'figures'>,
-  meta: LiveMeta,
-  queued: number,
-): LiveVerdict {
-  const evidence = { ...evidenceOf(aggregate, meta, null), queued }
-  return withLiveErrors(liveVerdict(evidence), aggregate, evidence)
+export function judgeLive({ figures }: Pick<MeasuredRun, 'figures'>, meta: LiveMeta, queued: number): LiveVerdict {
+  const evidence = { ...evidenceOf(figures, meta, null), queued }
+  return withLiveErrors(liveVerdict(evidence), figures, evidence)
 }
 
 /** The figures that the view of an active run shows. */
 export function resultsSoFar(
-  { figures: aggregate }: Pick<MeasuredRun, 'figures'>,
+  { figures }: Pick<MeasuredRun, 'figures'>,
   isScenario = false,
 ): Pick<
   RunView,
@@ -231,38 +226,38 @@ export function resultsSoFar(
   | 'monitoring'
 > {
   return {
-    thresholds: aggregate.thresholds(),
-    totals: aggregate.totals(),
-    recent: aggregate.recent(),
-    ...aggregate.log,
-    errors: aggregate.errors(),
-    statusCodes: aggregate.statusCodes(),
-    ...statusTimesOf(aggregate.sums.total),
-    checks: aggregate.checks(),
-    steps: aggregate.steps(),
-    ...rareCounts(aggregate.sent()),
-    ...(!isScenario && withLeft(aggregate.sent())),
-    ...metricsOf(aggregate),
-    ...aggregate.sums.total.tracing.result(),
-    ...monitoringOf(aggregate),
-    ...streamOf(aggregate),
+    thresholds: figures.thresholds(),
+    totals: figures.totals(),
+    recent: figures.recent(),
+    ...figures.log,
+    errors: figures.errors(),
+    statusCodes: figures.statusCodes(),
+    ...statusTimesOf(figures.sums.total),
+    checks: figures.checks(),
+    steps: figures.steps(),
+    ...rareCounts(figures.sent()),
+    ...(!isScenario && withLeft(figures.sent())),
+    ...metricsOf(figures),
+    ...figures.sums.total.tracing.result(),
+    ...monitoringOf(figures),
+    ...streamOf(figures),
   }
 }
 
 function judge(
-  aggregate: RunFigures,
+  figures: RunFigures,
   { run, status, failure, events, nodes, allowSaturated = false }: SummaryMeta,
   evidence: Evidence,
   results: WarningInput['results'],
 ): Judged {
-  const { stoppedAtMs, gauges } = aggregate
+  const { stoppedAtMs, gauges } = figures
   const stopped = stoppedAtMs !== null
   const stoppedBy = stopped ? (run.stoppedBy ?? null) : null
   const { named, ...headline } = verdictOf(evidence, { status, failure, allowSaturated, stopped, stoppedBy })
   const { cause } = headline
   const isScenario = run.scenarioOf !== undefined
   const ofMonitors = status === 'failed' ? [] : (gauges.monitored?.problems() ?? [])
-  const absent = status === 'failed' ? { warnings: [], remarks: [] } : absenceNotes(aggregate)
+  const absent = status === 'failed' ? { warnings: [], remarks: [] } : absenceNotes(figures)
   const delay = cause === 'no-thresholds' ? smallDelayOf(evidence) : null
   return {
     ...headline,
@@ -271,7 +266,7 @@ function judge(
       ...(isScenario ? [] : otherCauses(evidence.interruptions, named)).map((one) =>
         warning('interrupted', interruptionText(one)),
       ),
-      ...(run.spec.scenarios === undefined && status === 'finished' ? lostAtEnd(aggregate, nodes, cause) : []),
+      ...(run.spec.scenarios === undefined && status === 'finished' ? lostAtEnd(figures, nodes, cause) : []),
       ...warningsOn({ spec: run.spec, cause, evidence, results, stoppedAtMs, isScenario }),
       ...absent.warnings,
       ...(isScenario || status === 'failed' ? [] : queueWarnings(results)),
@@ -288,57 +283,57 @@ function judge(
 }
 
 function evidenceOf(
-  aggregate: RunFigures,
+  figures: RunFigures,
   { nodes, events, scenarioThresholds = [] }: LiveMeta,
   imbalance: Text | null,
 ): Evidence {
-  const [totals, errors] = [aggregate.totals(), aggregate.errors()]
-  const { hasFailedUnsent } = aggregate
+  const [totals, errors] = [figures.totals(), figures.errors()]
+  const { hasFailedUnsent } = figures
   return {
     totals,
     queued: 0,
-    thresholds: [...aggregate.thresholds(), ...scenarioThresholds],
+    thresholds: [...figures.thresholds(), ...scenarioThresholds],
     errors,
     // An open connection has got its response, even if that was before the measured time.
     responses: hasFailedUnsent
       ? 0
-      : Math.max(answersOf(totals, errors, aggregate.statusCodes()), totals.held?.mostOpen ?? totals.held?.open ?? 0),
+      : Math.max(answersOf(totals, errors, figures.statusCodes()), totals.held?.mostOpen ?? totals.held?.open ?? 0),
     hasFailedUnsent,
-    health: aggregate.health().map((range) => ({ ...range, node: nameOf(nodes, range.node) })),
-    fromMs: aggregate.load.warmupMs,
-    toMs: aggregate.atMs,
+    health: figures.health().map((range) => ({ ...range, node: nameOf(nodes, range.node) })),
+    fromMs: figures.load.warmupMs,
+    toMs: figures.atMs,
     lost: {
-      count: aggregate.ledger().lost,
+      count: figures.ledger().lost,
       capped: events.some(({ kind, detail }) => kind === 'deficit' && detail['perSecond'] !== 0),
       areConnectedUsers:
-        totals.held !== undefined && aggregate.load.model === 'closed' && plannedIterations(aggregate.load) === null,
+        totals.held !== undefined && figures.load.model === 'closed' && plannedIterations(figures.load) === null,
     },
     interruptions: interruptionsIn(events),
-    overload: aggregate.overload,
-    missingUsers: aggregate.missingUsers,
-    keptUp: aggregate.keptUp,
-    peakRate: aggregate.load.model === 'open' ? peakRate(aggregate.load.profile, 0, aggregate.atMs) : undefined,
-    heldInWarmup: aggregate.heldInWarmup,
-    endedInWarmup: aggregate.hasOnlyWarmup ? { data: exhaustedData(events) } : null,
+    overload: figures.overload,
+    missingUsers: figures.missingUsers,
+    keptUp: figures.keptUp,
+    peakRate: figures.load.model === 'open' ? peakRate(figures.load.profile, 0, figures.atMs) : undefined,
+    heldInWarmup: figures.heldInWarmup,
+    endedInWarmup: figures.hasOnlyWarmup ? { data: exhaustedData(events) } : null,
     errorLimit: errorLimitOf(events),
-    isScript: aggregate.isScript,
-    scriptFailure: aggregate.scriptFailure,
-    heldBack: aggregate.heldBack(),
-    ownDelay: aggregate.ownDelay(),
-    limits: aggregate.holdingLimits(),
-    unsentAtEnd: aggregate.sent().unsentAtEnd,
-    waitedAt: longestWaitedAt(aggregate),
+    isScript: figures.isScript,
+    scriptFailure: figures.scriptFailure,
+    heldBack: figures.heldBack(),
+    ownDelay: figures.ownDelay(),
+    limits: figures.holdingLimits(),
+    unsentAtEnd: figures.sent().unsentAtEnd,
+    waitedAt: longestWaitedAt(figures),
     imbalance,
   }
 }
 
 /** See `Evidence.waitedAt`. */
-function longestWaitedAt(aggregate: RunFigures): Evidence['waitedAt'] {
-  const [limit] = (aggregate.sent().rateLimits ?? []).toSorted((a, b) => b.waitedMs - a.waitedMs)
+function longestWaitedAt(figures: RunFigures): Evidence['waitedAt'] {
+  const [limit] = (figures.sent().rateLimits ?? []).toSorted((a, b) => b.waitedMs - a.waitedMs)
   if (limit === undefined || limit.waitedMs === 0) return undefined
-  const responses = aggregate.time('response')
+  const responses = figures.time('response')
   const ofTargetMs = responses.count * (statMs(responses, 'mean') ?? 0)
-  const runMs = aggregate.atMs - aggregate.load.warmupMs
+  const runMs = figures.atMs - figures.load.warmupMs
   return { name: limit.name, isBottleneck: limit.waitedMs > Math.max(ofTargetMs, runMs / 2) }
 }
 
@@ -358,19 +353,19 @@ function errorLimitOf(events: readonly RunEvent[]): Evidence['errorLimit'] {
 /**
  * Checks that the nodes together planned exactly as many iterations as the load profile. An iteration that is due
  * exactly at the end of the warm-up may be counted or not. Random arrivals are skipped: only their total including the
- * warm-up is fixed, and the aggregate checks that.
+ * warm-up is fixed, and `RunAggregate` checks that.
  */
-function shortOfProfile(aggregate: RunFigures, meta: SummaryMeta, ledger: Ledger): Text | null {
-  const { load } = aggregate
+function shortOfProfile(figures: RunFigures, meta: SummaryMeta, ledger: Ledger): Text | null {
+  const { load } = figures
   if (load.model === 'closed' || load.arrivals === 'poisson') return null
-  if (meta.status !== 'finished' || aggregate.stoppedAtMs !== null) return null
+  if (meta.status !== 'finished' || figures.stoppedAtMs !== null) return null
   const held = (fromMs: number): number => {
     const { first, end } = arrivalsBetween(load.profile, fromMs, Infinity)
     return end - first
   }
-  const planned = ledger.planned - aggregate.sums.total.carriedOver.started
+  const planned = ledger.planned - figures.sums.total.carriedOver.started
   // Excess arrivals were either executed twice, or only too early because a lower rate arrived late.
-  const withoutExcess = planned - aggregate.overload
+  const withoutExcess = planned - figures.overload
   if (withoutExcess > held(load.warmupMs - TOLERANCE_MS))
     return msg('ledger.profile', { held: held(load.warmupMs), planned: withoutExcess })
   if (planned < held(load.warmupMs + TOLERANCE_MS)) return msg('ledger.profile', { held: held(load.warmupMs), planned })
@@ -381,39 +376,37 @@ function monitoringOf({ gauges: { monitored }, ended }: RunFigures): Pick<Summar
   return monitored === null ? {} : { monitoring: monitored.monitoring(ended) }
 }
 
-function tracingOf(aggregate: RunFigures, spec: TaskSpec): Pick<Summary, 'tracing'> {
-  const { tracing } = aggregate.sums.total.tracing.result()
+function tracingOf(figures: RunFigures, spec: TaskSpec): Pick<Summary, 'tracing'> {
+  const { tracing } = figures.sums.total.tracing.result()
   const link = spec.tracing?.link
   if (tracing === undefined) return {}
   return { tracing: link === undefined ? tracing : { link: withoutSecrets(link), ...tracing } }
 }
 
 /** Timing of streamed responses, if there were any. */
-function streamOf(aggregate: RunFigures): Pick<Summary, 'stream'> {
-  const stream = aggregate.stream()
+function streamOf(figures: RunFigures): Pick<Summary, 'stream'> {
+  const stream = figures.stream()
   return stream == null ? {} : { stream }
 }
 
 /** @param withValues custom trends keep their histograms, to which the values of the setup and the teardown are added. */
-export function metricsOf(aggregate: RunFigures, withValues = false): Pick<Summary, 'metrics'> {
-  const metrics = aggregate
-    .metrics()
-    .map((one) => (withValues && !isOfK6(one.name) ? withHistogram(one, aggregate) : one))
+export function metricsOf(figures: RunFigures, withValues = false): Pick<Summary, 'metrics'> {
+  const metrics = figures.metrics().map((one) => (withValues && !isOfK6(one.name) ? withHistogram(one, figures) : one))
   return metrics.length === 0 ? {} : { metrics }
 }
 
 /** A script keeps its histograms, for the values of `setup()` and `teardown()` and for the percentiles of its summary. */
-function metricsWithValues(aggregate: RunFigures, spec: TaskSpec): Pick<Summary, 'metrics' | 'requestMetrics'> {
-  const { total, parts } = aggregate.sums
-  const metrics = aggregate.metrics().map((metric) => withHistogram(metric, aggregate))
+function metricsWithValues(figures: RunFigures, spec: TaskSpec): Pick<Summary, 'metrics' | 'requestMetrics'> {
+  const { total, parts } = figures.sums
+  const metrics = figures.metrics().map((metric) => withHistogram(metric, figures))
   return {
     ...(metrics.length === 0 ? {} : { metrics }),
     requestMetrics: requestMetricsOf(total, parts, namedInThresholds(spec)),
   }
 }
 
-function withHistogram(metric: MetricResult, aggregate: RunFigures): MetricResult {
-  const values = aggregate.sums.total.metrics.get(metric.name)?.values
+function withHistogram(metric: MetricResult, figures: RunFigures): MetricResult {
+  const values = figures.sums.total.metrics.get(metric.name)?.values
   return metric.type !== 'trend' || values == null ? metric : { ...metric, histogram: values.encode().toBase64() }
 }
 
