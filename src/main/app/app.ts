@@ -99,7 +99,8 @@ export async function createApp(options: AppOptions): Promise<App> {
   const api: Api = limits.following(commands)
   const stopFeeds = startFeeds(context, api)
   const lost = new AbortController()
-  const noteShutdown = (): void => context.results.noteShutdown(options.cluster?.node.name ?? hostname())
+  const noteShutdown = (): void =>
+    context.results.noteShutdown(options.cluster?.node.name ?? hostname(), (id) => context.ownRuns.has(id))
   return {
     api,
     runner,
@@ -129,6 +130,7 @@ export async function createApp(options: AppOptions): Promise<App> {
       stopFeeds()
       others?.close()
       await context.stages.close()
+      await context.results.close()
       await background.ended()
       await demo.close()
       if (options.stays !== true) await closeOrphanedRuns(backend, board)

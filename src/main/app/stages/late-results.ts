@@ -114,10 +114,15 @@ export class LateResults {
     this.#unfinished.set(summary.run.id, summary)
   }
 
-  /** Makes the shutdown of this process the cause of all stops that follow. */
-  noteShutdown(machine: string): void {
+  /** Makes the shutdown of this process the cause of all stops that follow. @param isOwn whether it has started a run. */
+  noteShutdown(machine: string, isOwn: (runId: string) => boolean): void {
     for (const { run } of this.live.views())
-      if (run.status === 'starting' || run.status === 'running') this.#shutDown.set(run.id, machine)
+      if (isOwn(run.id) && (run.status === 'starting' || run.status === 'running')) this.#shutDown.set(run.id, machine)
+  }
+
+  /** Stores that cause in the results that do not have it yet. Call it after the teardowns. */
+  async close(): Promise<void> {
+    for (const runId of this.#shutDown.keys()) if (this.live.summary(runId) !== null) await this.add(runId, {})
   }
 
   async #withInterruption(summary: Summary): Promise<Summary> {

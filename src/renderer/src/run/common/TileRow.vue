@@ -13,4 +13,13 @@
   background: var(--border);
   overflow: hidden;
 }
+@media (max-width: 640px) {
+  .tiles {
+    grid-auto-flow: row;
+    grid-template-columns: repeat(2, minmax(0, 1fr));
+  }
+  .tiles > :deep(:last-child:nth-child(odd)) {
+    grid-column: 1 / -1;
+  }
+}
 </style>
