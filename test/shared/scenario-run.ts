@@ -30,7 +30,7 @@ export class ScenarioRun {
   readonly events: RunEvent[] = []
   readonly #cases: Record<string, ScenarioCase>
 
-  constructor(cases: Record<string, ScenarioCase>, thresholds: string[] = []) {
+  constructor(cases: Record<string, ScenarioCase>, thresholds: string[] = [], shared: Partial<TaskSpec> = {}) {
     const scenarios = Object.fromEntries(
       Object.entries(cases).map(([name, { each: _, stopAtMs: __, endedAtMs: ___, failure: ____, ...scenario }]) => [
         name,
@@ -38,7 +38,7 @@ export class ScenarioRun {
       ]),
     )
     const first = Object.values(scenarios)[0]!
-    const task: TaskSpec = { ...spec(first.load, thresholds), scenarios }
+    const task: TaskSpec = { ...spec(first.load, thresholds), ...shared, scenarios }
     this.#cases = cases
     this.run = newRun({ id: 'T1', spec: task }, 'R1', 1_700_000_000_000)
     this.states = workloadsIn(task).map(({ name, spec: own }, i) => {

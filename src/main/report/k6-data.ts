@@ -17,6 +17,7 @@ import { parseTaggedMetric } from '../../shared/task/thresholds/tagged-metric.ts
 import { seriesThresholdOf } from '../../shared/task/thresholds/series-threshold.ts'
 import { typeOfK6Metric } from '../../shared/task/thresholds/k6-metrics.ts'
 import { hasSeparateHttp, HTTP_METRICS } from '../../shared/task/thresholds/http-metrics.ts'
+import { expandedTask } from '../../shared/task/scenarios/scenarios.ts'
 
 /** The results of a run or of one of its scenarios. */
 type Results = Omit<Summary, 'schema' | 'version' | 'points' | 'nodes'>
@@ -83,7 +84,7 @@ function usersOf(summary: Summary, spec: TaskSpec | null): K6Data['metrics'] {
   if (users.at(-1) === 0) users.pop()
   if (users.length === 0) return {}
   const [min, max] = [users.reduce((a, b) => Math.min(a, b)), users.reduce((a, b) => Math.max(a, b))]
-  const created = Math.max(max, run.users ?? 0, (spec && initialGauges(spec))?.vus_max ?? 0)
+  const created = Math.max(max, run.users ?? 0, (spec && initialGauges(expandedTask(spec)))?.vus_max ?? 0)
   const gauge = { type: 'gauge', contains: 'default' }
   return {
     vus: { ...gauge, values: { value: users.at(-1)!, min, max } },

@@ -3,11 +3,10 @@ import { msg } from '../messages/en/results.ts'
 import type { Message } from '../messages/message.ts'
 import { measuredMs } from '../results/run-length.ts'
 import type { Summary } from '../results/summary.ts'
-import { scenarioTasks } from '../task/scenarios/scenarios.ts'
 import { usedLimits } from '../task/steps/rate-limits.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { isSameLoad } from './obstacles.ts'
-import { hasScenarios } from '../task/parts.ts'
+import { workloadsIn } from '../task/scenarios/scenarios.ts'
 
 /** Finds loads that differ in their course, though their mean rates or their highest numbers of users are the same. */
 
@@ -35,7 +34,7 @@ export function otherCourse(base: Part & { summary: Summary }, run: Part & { sum
 /** Null if the run has no scenario of this name. */
 export function scenarioOf({ summary, spec }: Part & { summary: Summary }, name: string): Part | null {
   const own = summary.scenarios?.find((scenario) => scenario.name === name)
-  const tasks = spec !== null && hasScenarios(spec) ? scenarioTasks(spec) : []
+  const tasks = spec === null ? [] : workloadsIn(spec)
   return own === undefined
     ? null
     : {

@@ -7,17 +7,17 @@ import type { Summary } from '../results/summary.ts'
 import { targetOf } from '../results/verdict/summarize.ts'
 import { levelsOf, peakUsers, plannedIterations } from '../task/load/load.ts'
 import { plannedRate, sendingEndMs } from '../task/load/run-rates.ts'
-import { scenarioTasks } from '../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { taskLoad } from '../task/workload/task-load.ts'
 import type { ComparableRun } from './compare.ts'
 import { obstaclesOfBase, otherPlans, otherScenarios, type Plan } from './obstacles.ts'
 import { differenceOf, scenarioOf } from './other-load.ts'
 import { hasScenarios } from '../task/parts.ts'
+import { workloadsIn } from '../task/scenarios/scenarios.ts'
 
 /** Why a run of this task could not be compared with its baseline, as far as its plan tells. Null if it may be. */
 export function whyNotPlannedAlike(base: ComparableRun, spec: TaskSpec): Message | null {
-  const tasks = hasScenarios(spec) ? scenarioTasks(spec) : undefined
+  const tasks = hasScenarios(spec) ? workloadsIn(spec) : undefined
   const [obstacle] = [...obstaclesOfBase(base.summary), ...otherScenarios([base.summary, { scenarios: tasks }])]
   if (obstacle !== undefined || tasks === undefined) return obstacle ?? otherPlan(base.summary, base.spec, spec)
   for (const { name, spec: own } of tasks) {

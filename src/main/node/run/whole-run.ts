@@ -32,6 +32,7 @@ import { sum } from '../../../shared/sum.ts'
 import { isHeld } from '../../../shared/task/load/held-load.ts'
 import { stoppingThreshold } from '../../../shared/results/counting/threshold-stop.ts'
 import { scenarioNames } from '../../../shared/task/parts.ts'
+import { expandedTask } from '../../../shared/task/scenarios/scenarios.ts'
 
 /**
  * Saving a parent run costs as much as all its scenarios have changed, so that is done when a second is complete. Commands,
@@ -163,7 +164,7 @@ export class WholeRun {
     const due = this.#waiting.filter((run) => run.state.run.spec.load.after!.every(hasEnded) && isSynced(run))
     if (due.length === 0 || this.task?.status === 'pending-stop') return
     // The last second of a scenario is not closed yet for the whole run, so its thresholds have not seen it.
-    if (this.mustStop(stoppingThreshold(this.#run.spec, this.#results.figures, true))) return
+    if (this.mustStop(stoppingThreshold(expandedTask(this.#run.spec), this.#results.figures, true))) return
     const leadMs = Math.max(...due.map(({ state }) => round.leadTimes(state).commandMs))
     for (const run of due) run.startHeld(round.now, leadMs)
   }

@@ -1,11 +1,12 @@
 import type { Run, RunView, ScenarioView } from '../../../shared/results/run.ts'
-import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import { reachedUsers } from '../../../shared/results/views/reached-level.ts'
+import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
+import { scenarioNamed } from '../../../shared/task/parts.ts'
 
 /** Returns a scenario in the form of a run, so that the cards for a run can show its results. */
 export function viewOfScenario({ run, nodes, events }: RunView, scenario: ScenarioView): RunView {
   const { name, status, verdict = null, ending, ...results } = scenario
-  const spec = scenarioTasks(run.spec).find((one) => one.name === name)?.spec ?? run.spec
+  const spec = workloadsIn(run.spec).find((one) => one.name === name)?.spec ?? run.spec
   const endedAt = run.endedAt ?? (hasEnded(status) ? run.startedAt + results.elapsedMs : null)
   const sentence = endedAt === null ? null : results.sentence
   const { ending: _, ...whole } = run
@@ -42,6 +43,6 @@ export function beginsAt({
 
 /** The scenarios for whose end a scenario still waits. */
 export function awaitedNow({ run, scenarios = [] }: RunView, name: string | undefined): string[] {
-  const after = name === undefined ? [] : (run.spec.scenarios?.[name]?.load.after ?? [])
+  const after = scenarioNamed(run.spec, name)?.load.after ?? []
   return after.filter((other) => scenarios.some((one) => one.name === other && !hasEnded(one.status)))
 }

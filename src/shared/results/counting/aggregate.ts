@@ -48,6 +48,7 @@ import { recentFailures, type RecentFailures } from './recent-failures.ts'
 import { absencesAfter, NO_ABSENCES, type Absences } from './absent-users.ts'
 import { OpenConnections, type HeldInWarmup, type SavedConnections } from './open-connections.ts'
 import type { Workload } from '../../task/workload.ts'
+import { expandedTask } from '../../task/scenarios/scenarios.ts'
 
 /** The saved state, as written by {@link RunAggregate.serialize}. The load is stored separately. */
 interface Saved extends SavedComparison, SavedGauges, SavedLimits, WithLog, WithServers {
@@ -125,7 +126,7 @@ export class RunAggregate implements Measurement, MeasuredRun {
     const spec = iterationSpec(task)
     const isScript = hasScript(spec)
     this.#spec = spec
-    this.gauges = new RunGauges(spec)
+    this.gauges = new RunGauges(expandedTask(spec))
     this.#total = new TallyTotal(namedInThresholds(spec), defaultChecksOf(spec))
     this.#expressions = isScript ? null : checkLabels(spec)
     this.#parts = isScript ? null : measuredParts(spec)
@@ -136,7 +137,7 @@ export class RunAggregate implements Measurement, MeasuredRun {
     this.#delay = newDelay(spec, load)
     this.#load = load
     this.#comparison = this.#newComparison(task)
-    this.figures = new RunFigures(spec, this)
+    this.figures = new RunFigures(expandedTask(spec), this)
   }
 
   /** Throws AppError `bad-input` for a sample with damaged histograms, without counting any part of it. */
@@ -456,12 +457,12 @@ export class RunAggregate implements Measurement, MeasuredRun {
     this.#total = TallyTotal.restore(saved.total, namedInThresholds(spec), defaultChecksOf(this.#spec))
     this.#errors = ErrorGroups.restore(saved.errors)
     this.#health = HealthRanges.restore(saved.health)
-    this.figures = new RunFigures(this.#spec, this, saved.failingSinceMs)
+    this.figures = new RunFigures(expandedTask(this.#spec), this, saved.failingSinceMs)
     this.#nodes = new Map(saved.nodes)
     this.#open = OpenSeconds.restore(saved.open)
     this.#comparison = this.#newComparison(spec, saved)
     this.#closed = saved.recent
-    this.gauges = new RunGauges(this.#spec, saved)
+    this.gauges = new RunGauges(expandedTask(this.#spec), saved)
     this.openConnections = new OpenConnections(saved.openConnections)
     this.openConnections.writeTo(this.#total, this.#parts ?? [])
     this.#next = saved.next

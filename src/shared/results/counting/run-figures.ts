@@ -3,7 +3,6 @@ import { roundedRate, type RatePeriod } from '../../format.ts'
 import { sum } from '../../sum.ts'
 import type { LoadPlan } from '../../task/load/load.ts'
 import type { RateBasis } from '../../task/load/run-rates.ts'
-import type { TaskSpec } from '../../task/task.ts'
 import type { ThresholdFigures } from '../../task/thresholds/threshold.ts'
 import { failureRate } from '../failed-requests.ts'
 import { mergeHealth, type HealthRange } from '../health-ranges.ts'
@@ -47,6 +46,7 @@ import { stoppingThreshold } from './threshold-stop.ts'
 import { endedRequestsIn, figuresOf, ThresholdWatch } from './threshold-watch.ts'
 import { hasFailedUnsent, hasSentNothing } from './unsent-run.ts'
 import { delayOfPercentiles, withoutDelay, type PercentileDelays } from './without-delay.ts'
+import type { ExpandedTask } from '../../task/scenarios/scenarios.ts'
 
 /** What has been collected about a run: by `RunAggregate` from samples, or by `ScenarioResults` from its scenarios. */
 export interface MeasuredRun {
@@ -85,21 +85,21 @@ interface Derived {
  * unless stated otherwise.
  */
 export class RunFigures {
-  readonly #spec: TaskSpec
+  readonly #spec: ExpandedTask
   readonly #run: MeasuredRun
   readonly #shown: ShownRates
   readonly #watch: ThresholdWatch
   #last: Derived | null = null
 
   /** @param failingSinceMs as returned by {@link save}. */
-  constructor(spec: TaskSpec, run: MeasuredRun, failingSinceMs: readonly (number | null)[] = []) {
+  constructor(spec: ExpandedTask, run: MeasuredRun, failingSinceMs: readonly (number | null)[] = []) {
     this.#spec = spec
     this.#run = run
     this.#shown = new ShownRates(spec, () => run.sums.total)
     this.#watch = new ThresholdWatch(spec.thresholds, {
       isScript: this.isScript,
       failingSinceMs,
-      scenarios: spec.scenarios,
+      workloads: spec.workloads,
     })
   }
 
@@ -419,7 +419,7 @@ export class RunFigures {
   /** Whether nothing was sent, because each iteration of the run, or of one of its scenarios, has failed before. */
   get hasFailedUnsent(): boolean {
     const scenarios = this.#run.scenarios?.map(({ aggregate }) => aggregate.figures)
-    if (scenarios === undefined) return hasFailedUnsent(this.#spec, this)
+    if (scenarios === undefined) return hasFailedUnsent(this.#spec.workloads[0]!.spec, this)
     const isUnsent = scenarios.every((one) => one.hasFailedUnsent || hasSentNothing(one))
     return isUnsent && scenarios.some((one) => one.hasFailedUnsent)
   }

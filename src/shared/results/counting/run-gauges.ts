@@ -1,11 +1,11 @@
 import { plannedIterations, type LoadPlan } from '../../task/load/load.ts'
 import { sendingEndMs } from '../../task/load/run-rates.ts'
-import type { TaskSpec } from '../../task/task.ts'
 import type { ThresholdFigures } from '../../task/thresholds/threshold.ts'
 import type { Sample } from '../sample.ts'
 import { MonitoredSeries, type SavedMonitored } from './monitored-series.ts'
 import type { Point } from '../summary.ts'
 import { gaugesAfter, initialGauges, withGauges, type UserGauges } from './user-gauges.ts'
+import type { ExpandedTask } from '../../task/scenarios/scenarios.ts'
 
 export interface SavedGauges {
   userGauges?: UserGauges | undefined
@@ -19,7 +19,7 @@ export class RunGauges {
   #isBorrowed = false
   #users: UserGauges | undefined
 
-  constructor(spec: TaskSpec, saved: SavedGauges = {}) {
+  constructor(spec: ExpandedTask, saved: SavedGauges = {}) {
     this.#users = saved.userGauges ?? initialGauges(spec)
     this.monitored = (spec.monitors ?? []).length === 0 ? null : new MonitoredSeries(spec, saved.monitored)
   }

@@ -5,9 +5,8 @@ import { ITERATION_DURATION } from './iterations.ts'
 import type { TallyTotal } from './tally-total.ts'
 import type { RunTotals } from '../run.ts'
 import type { Point } from '../summary.ts'
-import { ratePeriod, visitLength } from '../../task/workload/visit-length.ts'
-import type { TaskSpec } from '../../task/task.ts'
-import { scenariosOrTask } from '../../task/parts.ts'
+import { commonPeriod, ratePeriod, visitLength } from '../../task/workload/visit-length.ts'
+import type { ExpandedTask } from '../../task/scenarios/scenarios.ts'
 
 export type RunRates = Pick<RunTotals, 'targetRate' | 'achievedRate' | 'shownPer'> & { requestRate: number }
 
@@ -16,21 +15,25 @@ const MIN_SECONDS = 5
 
 /** Rounds the rates of a run for the period in which they are shown, and averages slow ones over enough time. */
 export class ShownRates {
-  readonly #spec: TaskSpec
+  readonly #spec: ExpandedTask
   readonly #total: () => TallyTotal
   readonly #planned: RatePeriod
   /** Not saved: a new master begins a new mean. */
   readonly #seconds: { target: number; answered: number }[] = []
 
-  constructor(spec: TaskSpec, total: () => TallyTotal) {
+  constructor(spec: ExpandedTask, total: () => TallyTotal) {
     this.#spec = spec
     this.#total = total
-    this.#planned = ratePeriod(spec)
+    this.#planned = this.#periodAt(0)
   }
 
   get period(): RatePeriod {
     if (this.#spec.script === undefined) return this.#planned
-    return ratePeriod(this.#spec, this.#iterationMs)
+    return this.#periodAt(this.#iterationMs)
+  }
+
+  #periodAt(iterationMs: number): RatePeriod {
+    return commonPeriod(this.#spec.workloads.map(({ spec }) => ratePeriod(spec, iterationMs)))
   }
 
   get #iterationMs(): number {
@@ -39,7 +42,7 @@ export class ShownRates {
 
   /** Users who started together also end their visits together, so their mean must cover a whole visit. */
   #visitSeconds(responseMs: number): number {
-    const workloads = scenariosOrTask(this.#spec).map(([, part]) => part)
+    const workloads = this.#spec.workloads.map(({ spec }) => spec)
     return Math.max(this.#iterationMs, ...workloads.map((one) => visitLength(one, responseMs)?.ms ?? 0)) / 1000
   }
 

@@ -1,11 +1,11 @@
 import { roundedFigure } from './figures.ts'
 import type { ThresholdResult } from '../summary.ts'
 import { partName } from './threshold-value.ts'
-import type { TaskSpec } from '../../task/task.ts'
 import { EACH_TRANSACTION, judgeParts, type Threshold, type ThresholdFigures } from '../../task/thresholds/threshold.ts'
 import type { Part } from '../../task/thresholds/judgement.ts'
 import { hasScope, metricOfThreshold } from '../../task/thresholds/metric-table.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
+import type { NamedWorkload } from '../../task/workload.ts'
 
 /** The names to which thresholds give a time limit. `undefined` stands for the whole run or scenario. */
 type Limited = ReadonlySet<string | undefined>
@@ -19,9 +19,9 @@ export class SlowParts {
   readonly #ofRun: Limited
   readonly #ofScenarios: ReadonlyMap<string, Limited>
 
-  constructor(thresholds: readonly string[], scenarios: TaskSpec['scenarios'] = {}) {
+  constructor(thresholds: readonly string[], workloads: readonly NamedWorkload[] = []) {
     this.#ofRun = limitedBy(thresholds)
-    this.#ofScenarios = new Map(Object.entries(scenarios).map(([name, one]) => [name, limitedBy(one.thresholds)]))
+    this.#ofScenarios = new Map(workloads.map(({ name, spec }) => [name, limitedBy(spec.thresholds)]))
   }
 
   /** @param without the same figures without the delay of the generators, for which no part is blamed. */

@@ -1,9 +1,8 @@
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { metricNamed } from '../../task/thresholds/metric-table.ts'
-import type { TaskSpec } from '../../task/task.ts'
 import type { ThresholdResult } from '../summary.ts'
-import { abortRulesOf } from '../../task/thresholds/abort-rules.ts'
 import { canonical } from '../../task/thresholds/written-thresholds.ts'
+import type { ExpandedTask } from '../../task/scenarios/scenarios.ts'
 
 /** Decides when a failing threshold stops a run that has `abortOnFail` set. */
 
@@ -24,8 +23,8 @@ interface JudgedRun {
 /**
  * Returns the first threshold that currently fails, and would also fail without the delay caused by the generators.
  */
-export function stoppingThreshold(spec: TaskSpec, run: JudgedRun, isFailing: boolean): string | null {
-  const { afterMs, isDetailed } = abortRulesOf(spec)
+export function stoppingThreshold(spec: ExpandedTask, run: JudgedRun, isFailing: boolean): string | null {
+  const { afterMs, isDetailed } = spec.abortRules
   if (!isFailing && afterMs.size === 0) return null
   const failing = run.thresholds().find(({ ok, pending, value, withoutDelay, expression }) => {
     if (withoutDelay !== undefined || (ok && pending !== true)) return false

@@ -23,15 +23,15 @@ import type { StepTotal } from './step-total.ts'
 import { statusFigures } from './status-results.ts'
 import { streamFigures } from './stream-total.ts'
 import { SlowParts } from './slow-parts.ts'
-import type { TaskSpec } from '../../task/task.ts'
 import { failedShare, sumOfRequests, withHeld, type RequestCounts } from '../failed-requests.ts'
 import { errorRateOf } from './recent-totals.ts'
 import { hasSeparateHttp } from '../../task/thresholds/http-metrics.ts'
+import type { NamedWorkload } from '../../task/workload.ts'
 
 interface WatchOptions {
   isScript?: boolean
   failingSinceMs?: readonly (number | null)[]
-  scenarios?: TaskSpec['scenarios']
+  workloads?: readonly NamedWorkload[]
 }
 
 interface Watched {
@@ -50,9 +50,9 @@ export class ThresholdWatch {
   readonly #slowParts: SlowParts
 
   /** @param expressions from a validated task. Throws for an invalid one. */
-  constructor(expressions: readonly string[], { isScript = false, failingSinceMs = [], scenarios }: WatchOptions = {}) {
+  constructor(expressions: readonly string[], { isScript = false, failingSinceMs = [], workloads }: WatchOptions = {}) {
     this.#isScript = isScript
-    this.#slowParts = new SlowParts(expressions, scenarios)
+    this.#slowParts = new SlowParts(expressions, workloads)
     this.#watched = expressions.map((text, i) => watched(text, failingSinceMs[i] ?? null))
   }
 

@@ -1,9 +1,9 @@
 import { hasStepCode } from '../../task/code.ts'
 import { habitsIn } from '../../task/code/habits.ts'
-import type { TaskSpec } from '../../task/task.ts'
 import { isLoss } from './error-causes.ts'
 import type { RareCounts } from '../rare-counts.ts'
 import type { ErrorGroup, Ledger, StepResult } from '../summary.ts'
+import type { Workload } from '../../task/workload.ts'
 
 interface Counted {
   isScript: boolean
@@ -19,8 +19,8 @@ export function hasSentNothing(run: Counted): boolean {
   return run.sent().requests === 0 && Object.keys(run.statusCodes()).length === 0
 }
 
-/** Whether each iteration of a task without scenarios has failed before it could send anything. */
-export function hasFailedUnsent(spec: TaskSpec, run: Counted): boolean {
+/** Whether each iteration of a workload has failed before it could send anything. */
+export function hasFailedUnsent(spec: Workload, run: Counted): boolean {
   if (!hasSentNothing(run) && !hasOnlyLoggedOut(spec, run)) return false
   const { completed, failed } = run.ledger()
   // Code that needs no request may be there for its tests, which the thresholds judge.
@@ -34,19 +34,17 @@ export function hasFailedUnsent(spec: TaskSpec, run: Counted): boolean {
   return completed > 0 && failures >= completed && hasAllFailed
 }
 
-function hasOnlyLoggedOut({ steps = [] }: TaskSpec, run: Counted): boolean {
+function hasOnlyLoggedOut({ steps = [] }: Workload, run: Counted): boolean {
   const logouts = steps.flatMap(({ name, once }) => (once === 'leave' ? name : []))
   if (logouts.length === 0) return false
   const sent = run.steps().reduce((sum, { name, requests }) => (logouts.includes(name) ? sum + requests : sum), 0)
   return sent >= run.sent().requests
 }
 
-/** Whether the iterations of a task have no request to send. */
-export function hasOnlyCode(spec: TaskSpec): boolean {
+/** Whether the iterations of a workload have no request to send. */
+export function hasOnlyCode(spec: Workload): boolean {
   return (
     hasStepCode(spec) &&
-    Object.values(spec.scenarios ?? { spec }).every((part) =>
-      part.steps?.every((step) => step.once !== undefined || habitsIn(part)(step).isPlaceholder),
-    )
+    spec.steps?.every((step) => step.once !== undefined || habitsIn(spec)(step).isPlaceholder) === true
   )
 }

@@ -1,17 +1,16 @@
 import { mostUsers } from '../../task/scenarios/scenario-users.ts'
-import { workloadsIn } from '../../task/scenarios/scenarios.ts'
-import type { TaskSpec } from '../../task/task.ts'
 import type { ThresholdFigures } from '../../task/thresholds/threshold.ts'
 import type { Point } from '../summary.ts'
 import { groupsAtOnce } from '../../task/load/scenario-order.ts'
+import type { ExpandedTask } from '../../task/scenarios/scenarios.ts'
 
 /** The gauges of k6: the users in the latest second that had any, and the users that were created. */
 export type UserGauges = Record<'vus' | 'vus_max', number>
 
 /** The gauges before the first second; undefined without a script. */
-export function initialGauges(spec: TaskSpec): UserGauges | undefined {
+export function initialGauges(spec: ExpandedTask): UserGauges | undefined {
   if (spec.script === undefined) return undefined
-  const users = groupsAtOnce(workloadsIn(spec)).map((group) => mostUsers(group.map((scenario) => scenario.spec)))
+  const users = groupsAtOnce(spec.workloads).map((group) => mostUsers(group.map((scenario) => scenario.spec)))
   return { vus: 0, vus_max: Math.max(...users) }
 }
 

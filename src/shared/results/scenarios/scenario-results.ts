@@ -17,6 +17,7 @@ import { RunGauges, type SavedGauges } from '../counting/run-gauges.ts'
 import type { Point, RunEvent } from '../summary.ts'
 import { mergeSeconds } from './merged-second.ts'
 import { mergeTotals } from './merged-total.ts'
+import { expandedTask } from '../../task/scenarios/scenarios.ts'
 
 /**
  * How the master computes the results of the whole run from the scenario runs:
@@ -74,9 +75,10 @@ export class ScenarioResults implements MeasuredRun {
     this.scenarios = scenarios
     this.measurements = scenarios.map(({ aggregate }) => aggregate)
     this.#openConnections = new OpenConnections(openConnections)
-    this.gauges = new RunGauges(spec, gauges)
+    const task = expandedTask(spec)
+    this.gauges = new RunGauges(task, gauges)
     this.#named = namedInThresholds(spec)
-    this.figures = new RunFigures(spec, this, failingSinceMs)
+    this.figures = new RunFigures(task, this, failingSinceMs)
     this.#events = [...events]
     this.nextSecond = next
     for (let second = Math.max(0, next - RECENT_SECONDS); second < next; second++) this.#keep(second)

@@ -13,6 +13,7 @@ import { tracingOfScenarios, withoutTracing } from '../counting/tracing-total.ts
 import { slowPart } from '../verdict/name-warnings.ts'
 import { slowLogin } from '../verdict/slow-login.ts'
 import { shownThreshold } from '../counting/threshold-value.ts'
+import { scenarioNamed } from '../../task/parts.ts'
 
 /** The result of a scenario run. */
 export interface EndedScenario {
@@ -62,7 +63,7 @@ function withSlowPart(scenario: ScenarioSummary, { thresholds }: Summary): Scena
 
 function withSlowLogin(scenario: ScenarioSummary, task: TaskSpec, ofRun: Summary['thresholds']): ScenarioSummary {
   const { name, steps, thresholds } = scenario
-  const spec = task.scenarios?.[name] ?? {}
+  const spec = scenarioNamed(task, name) ?? {}
   return withWarning(scenario, slowLogin(spec, steps, [...thresholds, ...ofRun]))
 }
 

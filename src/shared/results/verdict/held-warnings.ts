@@ -3,26 +3,25 @@ import { msg } from '../../messages/en/results.ts'
 import { messageOfField, texts, type Message } from '../../messages/message.ts'
 import { protocolOf } from '../../task/protocol.ts'
 import { hasHold, IN_BACKGROUND, UNTIL_END } from '../../task/steps/hold.ts'
-import type { TaskSpec } from '../../task/task.ts'
 import { isLoss, isUnfinished } from '../counting/error-causes.ts'
 import type { Evidence } from '../counting/evidence.ts'
 import type { Remark } from '../ending.ts'
 import type { ErrorGroup, Summary } from '../summary.ts'
-import { hasScenarios } from '../../task/parts.ts'
+import type { Workload } from '../../task/workload.ts'
 
 /** What the result says about connections that users hold, or should hold. Each scenario has its own. */
 
 interface Ended {
-  spec: TaskSpec
+  spec: Workload
   results: Pick<Summary, 'stream' | 'errors' | 'steps' | 'run' | 'requests'>
   evidence: Pick<Evidence, 'responses' | 'heldInWarmup'>
 }
 
 const ENDLESS: Remark = texts({ text: msg('remark.endless') })
 
-export function lostConnections({ spec, results: { stream, errors } }: Ended): Message | null {
+export function lostConnections({ results: { stream, errors } }: Ended): Message | null {
   const { lost = 0, opened = 0, fromWarmup = 0 } = stream?.held ?? {}
-  if (hasScenarios(spec) || lost === 0) return null
+  if (lost === 0) return null
   const figures = { n: count(lost), all: count(Math.max(lost, opened + fromWarmup)) }
   // The groups are ordered by their count.
   const commonest = errors.find(isLoss)
@@ -33,7 +32,7 @@ export function lostConnections({ spec, results: { stream, errors } }: Ended): M
 
 /** The figures leave out the warm-up, so nothing else shows that its losses have lowered the measured load. */
 export function missingConnections({ spec, evidence, results: { stream, run } }: Ended): Message | null {
-  if (hasScenarios(spec) || !hasHold(spec)) return null
+  if (!hasHold(spec)) return null
   const { opened = 0, mostOpen = 0 } = stream?.held ?? {}
   const { lost: lostEarlier = 0, mostOpen: mostEarlier = 0 } = evidence.heldInWarmup ?? {}
   // Users who hold for some time connect again in each iteration, and need not all be connected at once.
@@ -47,15 +46,15 @@ export function missingConnections({ spec, evidence, results: { stream, run } }:
   return mostOpen + opened === 0 && evidence.responses > 0 ? msg('warning.none-open') : null
 }
 
-export function movedUsers({ spec, results: { requests } }: Ended): Message | null {
-  if (hasScenarios(spec) || requests.movedUsers === undefined) return null
+export function movedUsers({ results: { requests } }: Ended): Message | null {
+  if (requests.movedUsers === undefined) return null
   return msg('warning.users-moved', { n: count(requests.movedUsers) })
 }
 
 /** A WebSocket without `hold` may be there only for sending. */
 export function silentHolds({ spec, results: { stream, steps } }: Ended): Message | null {
   const holding = new Set(spec.steps?.flatMap(({ name, request }) => (request.hold === undefined ? [] : name)))
-  if (hasScenarios(spec) || !hasHold(spec) || stream?.held === undefined) return null
+  if (!hasHold(spec) || stream?.held === undefined) return null
   const advice = (only?: string): '' | '.watched' => {
     const meant = spec.steps?.filter(({ name }) => (only === undefined ? holding.has(name) : name === only)) ?? [spec]
     return meant.every(({ request }) => request.maxSilence !== undefined) ? '.watched' : ''
@@ -68,7 +67,7 @@ export function silentHolds({ spec, results: { stream, steps } }: Ended): Messag
 
 /** A response that begins but hardly ever ends is probably a stream that was not declared as one. */
 export function endlessResponses({ spec, results: { errors, steps } }: Omit<Ended, 'evidence'>): Remark[] {
-  if (hasScenarios(spec) || spec.script !== undefined) return []
+  if (spec.script !== undefined) return []
   const isEndless = (group: ErrorGroup): boolean => {
     if (!isUnfinished(group)) return false
     const name = group.messages?.['message']?.params['step']

@@ -38,6 +38,7 @@ import { withLeft } from '../queue-counts.ts'
 import { queueWarnings } from './queue-warnings.ts'
 import { hasScenarios } from '../../task/parts.ts'
 import { reachedUsers } from '../views/reached-level.ts'
+import { onlyWorkload } from '../../task/workload.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6
@@ -266,7 +267,7 @@ function judge(
       ...(isScenario ? [] : otherCauses(evidence.interruptions, named)).map((one) =>
         warning('interrupted', interruptionText(one)),
       ),
-      ...(run.spec.scenarios === undefined && status === 'finished' ? lostAtEnd(figures, nodes, cause) : []),
+      ...(!hasScenarios(run.spec) && status === 'finished' ? lostAtEnd(figures, nodes, cause) : []),
       ...warningsOn({ spec: run.spec, cause, evidence, results, stoppedAtMs, isScenario }),
       ...absent.warnings,
       ...(isScenario || status === 'failed' ? [] : queueWarnings(results)),
@@ -277,7 +278,7 @@ function judge(
       ...absent.remarks,
       ...(isScenario || status === 'failed' ? [] : missingLoad(evidence)),
       ...lostStarter(events, nodes.length),
-      ...endlessResponses({ spec: run.spec, results }),
+      ...(hasScenarios(run.spec) ? [] : endlessResponses({ spec: onlyWorkload(run.spec), results })),
     ],
   }
 }

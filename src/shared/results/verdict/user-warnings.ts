@@ -6,7 +6,6 @@ import { isClosed, writtenIterations } from '../../task/load/load.ts'
 import { workloadsIn } from '../../task/scenarios/scenarios.ts'
 import { missingAccounts, usersWithRows } from '../../task/scenarios/user-numbers.ts'
 import type { RunEvent, Summary } from '../summary.ts'
-import type { TaskSpec } from '../../task/task.ts'
 import { loadAfterEvents } from '../../task/workload/changed-load.ts'
 import { lastingUsers, rowsOfUsers } from '../../task/users/user-rows.ts'
 import { SIGNIFICANT_SHARE } from './verdict.ts'
@@ -14,49 +13,48 @@ import { taskLoad } from '../../task/workload/task-load.ts'
 import type { Evidence } from '../counting/evidence.ts'
 import type { Run } from '../run.ts'
 import type { Judged } from './decide-ending.ts'
-import { hasScenarios } from '../../task/parts.ts'
+import type { Workload } from '../../task/workload.ts'
 
 /** Warnings that virtual users have sent another load than the task describes. Each scenario has its own. */
 
 interface Ended {
-  spec: TaskSpec
+  spec: Workload
   evidence: Pick<Evidence, 'limits'>
   results: Pick<Summary, 'requests' | 'ledger' | 'steps'>
 }
 
 export function raisedByFailures({ spec, results: { requests, ledger } }: Ended): Message | null {
   const { pausesSkipped = 0 } = requests
-  if (hasScenarios(spec) || pausesSkipped <= SIGNIFICANT_SHARE * ledger.completed) return null
+  if (pausesSkipped <= SIGNIFICANT_SHARE * ledger.completed) return null
   // No user has started again.
   if (ledger.started <= lastingUsers(spec.load)) return null
   return msg('users.loadRaised', { n: count(pausesSkipped), completed: count(ledger.completed) })
 }
 
 export function unstartedUsers({ spec, results: { requests } }: Ended): Message | null {
-  if (hasScenarios(spec) || requests.unstartedUsers === undefined) return null
+  if (requests.unstartedUsers === undefined) return null
   const users = { n: count(requests.unstartedUsers), users: count(lastingUsers(spec.load)) }
   const isByTotal = writtenIterations(spec.load) !== undefined && taskLoad(spec).endsWith === null
   return msg(isByTotal ? 'users.iterationsUsedUp' : 'users.rowsUsedUp', users)
 }
 
-export function lateForMoment({ spec, results: { requests } }: Ended): Message | null {
+export function lateForMoment({ results: { requests } }: Ended): Message | null {
   const { lateUsers = 0, punctualUsers = 0 } = requests
   const all = lateUsers + punctualUsers
-  if (hasScenarios(spec) || lateUsers <= SIGNIFICANT_SHARE * all) return null
+  if (lateUsers <= SIGNIFICANT_SHARE * all) return null
   return msg('moment.late', { n: count(lateUsers), all: count(all) })
 }
 
 /** k6 drops an iteration for each user that it adds. That matters if they are many, or if a threshold counts them. */
 export function unplannedUsers({ spec, results: { requests, ledger } }: Ended): Message | null {
   const { unplannedUsers: users } = requests
-  if (hasScenarios(spec) || users === undefined) return null
+  if (users === undefined) return null
   const isJudged = [...spec.thresholds, ...(spec.script?.wholeThresholds ?? [])].some((one) => /^"?dropped/.test(one))
   return isJudged || users > SIGNIFICANT_SHARE * ledger.started ? msg('users.unplanned', { n: count(users) }) : null
 }
 
 /** Steps with `once: leave` belong to no iteration, so the error rate does not show their failures. */
 export function failedLogouts({ spec, results: { steps } }: Ended): Message | null {
-  if (hasScenarios(spec)) return null
   const names = spec.steps?.flatMap(({ name, once, onFailure }) =>
     once === 'leave' && onFailure !== 'continue' ? [name] : [],
   )
@@ -71,15 +69,15 @@ export function failedLogouts({ spec, results: { steps } }: Ended): Message | nu
 /** Sessions end now and then. A task that keeps sending its first refresh token has every second refresh refused. */
 const USUALLY_REFUSED = 0.25
 
-export function refusedRefreshes({ spec, results: { requests } }: Ended): Message | null {
+export function refusedRefreshes({ results: { requests } }: Ended): Message | null {
   const { refreshes = 0, refusedRefreshes: refused = 0 } = requests
-  if (hasScenarios(spec) || refused <= USUALLY_REFUSED * (refreshes + refused)) return null
+  if (refused <= USUALLY_REFUSED * (refreshes + refused)) return null
   return msg('refresh.oftenRefused', { n: count(refused), all: count(refreshes + refused) })
 }
 
-export function retriedRequests({ spec, results: { requests } }: Ended): Message | null {
+export function retriedRequests({ results: { requests } }: Ended): Message | null {
   const { refusals = 0, retries = 0, sent } = requests
-  if (hasScenarios(spec) || refusals + retries === 0) return null
+  if (refusals + retries === 0) return null
   return refusals > retries
     ? msg('retry.unsent', { n: count(refusals), requests: count(sent), left: count(refusals - retries) })
     : msg('retry.hidden', { n: count(retries), requests: count(sent) })
@@ -88,7 +86,7 @@ export function retriedRequests({ spec, results: { requests } }: Ended): Message
 export function heldUsers({ spec, evidence }: Ended): Message | null {
   const { maxRate } = evidence.limits
   // A load with a rate has the warning that it was not reached.
-  if (hasScenarios(spec) || maxRate === null || !isClosed(spec.load)) return null
+  if (maxRate === null || !isClosed(spec.load)) return null
   return msg('users.heldBack', { rate: rate(maxRate, 'req/s') })
 }
 

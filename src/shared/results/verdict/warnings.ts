@@ -34,6 +34,9 @@ import {
   unplannedUsers,
   unstartedUsers,
 } from './user-warnings.ts'
+import { onlyWorkload, type Workload } from '../../task/workload.ts'
+import { workloadsIn } from '../../task/scenarios/scenarios.ts'
+import { hasScenarios } from '../../task/parts.ts'
 
 /** A run or a scenario that has ended. */
 export interface WarningInput {
@@ -46,6 +49,13 @@ export interface WarningInput {
   isScenario: boolean
 }
 
+type WorkloadInput = WarningInput & { spec: Workload }
+
+/** A rule that a parent run does not apply, because it shows the warnings of its scenarios. */
+function ofWorkload(rule: (input: WorkloadInput) => Message | null): (input: WarningInput) => Message | null {
+  return (input) => (hasScenarios(input.spec) ? null : rule({ ...input, spec: onlyWorkload(input.spec) }))
+}
+
 /** Each rule returns its warning, or null. Warnings are shown in this order. */
 const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] = [
   ['stopped', stoppedEarly],
@@ -53,9 +63,9 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['nothing-sent', nothingSent],
   ['nothing-sent', nothingSentByCode],
   ['no-response', unansweredScript],
-  ['connections-lost', lostConnections],
-  ['connections-lost', missingConnections],
-  ['connections-lost', movedUsers],
+  ['connections-lost', ofWorkload(lostConnections)],
+  ['connections-lost', ofWorkload(missingConnections)],
+  ['connections-lost', ofWorkload(movedUsers)],
   ['errors', manyErrors],
   ['empty-iterations', dilutedErrors],
   ['slow-part', ({ results }) => slowPart(results.thresholds)],
@@ -65,26 +75,26 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
     ({ spec, results, isScenario }) => (isScenario ? null : slowLogin(spec, results.steps, results.thresholds)),
   ],
   ['cancelled', manyCancelled],
-  ['cut-short', mostlyCutShort],
-  ['rate-limit', outlastedStages],
+  ['cut-short', ofWorkload(mostlyCutShort)],
+  ['rate-limit', ofWorkload(outlastedStages)],
   ['only-redirects', onlyRedirects],
   ['rate-not-reached', rateNotReached],
-  ['pacing-missed', missedPacing],
-  ['users-late', lateForMoment],
-  ['users-held-back', heldUsers],
-  ['users-not-started', unstartedUsers],
-  ['users-added', unplannedUsers],
-  ['load-raised', raisedByFailures],
-  ['refresh-refused', refusedRefreshes],
-  ['retried', retriedRequests],
+  ['pacing-missed', ofWorkload(missedPacing)],
+  ['users-late', ofWorkload(lateForMoment)],
+  ['users-held-back', ofWorkload(heldUsers)],
+  ['users-not-started', ofWorkload(unstartedUsers)],
+  ['users-added', ofWorkload(unplannedUsers)],
+  ['load-raised', ofWorkload(raisedByFailures)],
+  ['refresh-refused', ofWorkload(refusedRefreshes)],
+  ['retried', ofWorkload(retriedRequests)],
   ['threshold-not-measured', ({ evidence }) => unmeasuredThresholds(evidence.thresholds)],
   ['names-grouped', ({ spec, results }) => groupedNames(results, hasStepCode(spec))],
   ['names-grouped', ({ results }) => incompleteMetrics(results)],
-  ['empty-streams', emptyStreams],
-  ['empty-streams', silentHolds],
-  ['extra-replies', manyExtraReplies],
-  ['failed-steps', continuedSteps],
-  ['failed-steps', failedLogouts],
+  ['empty-streams', ofWorkload(emptyStreams)],
+  ['empty-streams', ofWorkload(silentHolds)],
+  ['extra-replies', ofWorkload(manyExtraReplies)],
+  ['failed-steps', ofWorkload(continuedSteps)],
+  ['failed-steps', ofWorkload(failedLogouts)],
   ['teardown-missing', missingTeardown],
 ]
 
@@ -117,8 +127,9 @@ function nothingSentByCode({
 }: WarningInput): Message | null {
   if (!hasStepCode(spec) || requests.sent > 0 || evidence.hasFailedUnsent === true) return null
   // A scenario of only scripts works for the others.
-  if (hasOnlyCode(spec)) return isScenario ? null : msg('warning.code-sent-nothing')
-  if (spec.scenarios !== undefined) return null
+  if (workloadsIn(spec).every((one) => hasOnlyCode(one.spec)))
+    return isScenario ? null : msg('warning.code-sent-nothing')
+  if (hasScenarios(spec)) return null
   const isByCode = (requests.skippedSteps ?? errors[0]) !== undefined && errors.every(({ kind }) => kind === 'script')
   return isByCode ? msg('warning.code-sent-nothing') : null
 }
@@ -173,8 +184,8 @@ function manyCancelled({ results: { ledger, requests }, stoppedAtMs, cause }: Wa
   return msg('warning.cancelled', { n: count(cancelled), started: count(started) })
 }
 
-function missedPacing({ spec, results: { requests, ledger } }: WarningInput): Message | null {
-  if (spec.scenarios !== undefined || requests.pacingMissed === undefined) return null
+function missedPacing({ results: { requests, ledger } }: WorkloadInput): Message | null {
+  if (requests.pacingMissed === undefined) return null
   return flowMsg('pacing.missed', { n: count(requests.pacingMissed), completed: count(ledger.completed) })
 }
 
@@ -212,8 +223,8 @@ export function unmeasuredThresholds(thresholds: readonly JudgedThreshold[]): Me
 }
 
 /** By default, streams count as successful as soon as they end, even if they delivered nothing. */
-function emptyStreams({ spec, results: { stream, ledger } }: WarningInput): Message | null {
-  if (spec.scenarios !== undefined || stream?.chunks !== 0 || ledger.completed === ledger.failed) return null
+function emptyStreams({ spec, results: { stream, ledger } }: WorkloadInput): Message | null {
+  if (stream?.chunks !== 0 || ledger.completed === ledger.failed) return null
   const ending = (spec.steps ?? [spec]).map(({ request }) => request).filter(({ hold }) => hold === undefined)
   const mode = ending.find((request) => request.stream !== undefined)?.stream
   // Held connections have their own warning.
@@ -223,9 +234,9 @@ function emptyStreams({ spec, results: { stream, ledger } }: WarningInput): Mess
 }
 
 /** If more messages match than were waited for, it is unknown which of them were the replies. */
-function manyExtraReplies({ spec, results: { requests, ledger } }: WarningInput): Message | null {
+function manyExtraReplies({ results: { requests, ledger } }: WorkloadInput): Message | null {
   const { extraReplies = 0 } = requests
-  if (spec.scenarios !== undefined || extraReplies <= SIGNIFICANT_SHARE * ledger.completed) return null
+  if (extraReplies <= SIGNIFICANT_SHARE * ledger.completed) return null
   return socketMsg('warning.extra-replies', { n: count(extraReplies) })
 }
 
@@ -236,8 +247,7 @@ const USUAL_LIMIT: Threshold = { metric: 'errors', operator: '<', limit: 1 }
  * Reports frequent failures of steps with `onFailure: continue`. These do not fail their iteration, so only a threshold
  * on the step would catch them.
  */
-function continuedSteps({ spec, results: { steps, thresholds } }: WarningInput): Message | null {
-  if (spec.scenarios !== undefined) return null
+function continuedSteps({ spec, results: { steps, thresholds } }: WorkloadInput): Message | null {
   const limits = thresholds.flatMap(({ expression }) => {
     const parsed = parseThreshold(expression)
     return parsed.ok && parsed.threshold.metric === 'errors' ? [parsed.threshold] : []

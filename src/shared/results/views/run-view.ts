@@ -1,7 +1,6 @@
 import { msg } from '../../messages/en/results.ts'
 import type { LoadPlan } from '../../task/load/load.ts'
 import { fixedServers } from '../../task/preparation.ts'
-import { scenarioTasks } from '../../task/scenarios/scenarios.ts'
 import { isSingleRequest, rateUnit } from '../../task/steps/steps.ts'
 import type { Task, TaskSpec } from '../../task/task.ts'
 import { wholeLoad } from '../../task/load/whole-load.ts'
@@ -16,6 +15,7 @@ import { ratePeriod } from '../../task/workload/visit-length.ts'
 import { totalsOfSummary } from './totals.ts'
 import { failureRate } from '../failed-requests.ts'
 import { hasScenarios } from '../../task/parts.ts'
+import { workloadsIn } from '../../task/scenarios/scenarios.ts'
 
 /**
  * Views of runs that have not started yet or have ended. They are built only from stored data, so an ended run looks
@@ -108,7 +108,7 @@ export function viewOfEnded(run: Run, summary: SummaryWithoutPoints): RunView {
 }
 
 function scenariosOf(spec: TaskSpec, summaries: readonly ScenarioSummary[]): ScenarioView[] {
-  const specs = new Map(scenarioTasks(spec).map((scenario) => [scenario.name, scenario.spec]))
+  const specs = new Map(workloadsIn(spec).map((scenario) => [scenario.name, scenario.spec]))
   return summaries.map((summary) => {
     const own = specs.get(summary.name) ?? spec
     return {
@@ -216,7 +216,7 @@ const NO_TOTALS: RunTotals = {
 function loadOf(spec: TaskSpec, summary?: Pick<Summary, 'run' | 'events' | 'scenarios'>): LoadPlan {
   if (hasScenarios(spec))
     return wholeLoad(
-      scenarioTasks(spec).map((scenario) =>
+      workloadsIn(spec).map((scenario) =>
         loadOf(
           scenario.spec,
           summary?.scenarios?.find(({ name }) => name === scenario.name),

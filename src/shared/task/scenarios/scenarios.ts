@@ -5,10 +5,11 @@ import { withOwnAuth } from '../request/auth-texts.ts'
 import { dataForScenario } from '../stored/large-texts.ts'
 import type { ScenarioSpec, TaskSpec } from '../task.ts'
 import { onlyWorkload, type NamedWorkload, type Workload } from '../workload.ts'
+import { abortRulesOf, type AbortRules } from '../thresholds/abort-rules.ts'
 import { withoutMonitors } from './without-monitors.ts'
 import { fieldOwner } from '../expressions/field-names.ts'
 import { mergedHeaders } from '../request/header-name.ts'
-import { hasScenarios } from '../parts.ts'
+import { outsideOfScenarios, hasScenarios } from '../parts.ts'
 
 /** Longest name of a task. */
 const NAME_CHARACTERS = 200
@@ -35,6 +36,16 @@ export function workloadsIn(whole: TaskSpec): NamedWorkload[] {
       },
     }
   })
+}
+
+/** A task as its run is judged: its workloads, and the fields that apply to all of them together. */
+export interface ExpandedTask extends Pick<Workload, 'thresholds' | 'abortOnFail' | 'script' | 'monitors'> {
+  workloads: readonly NamedWorkload[]
+  abortRules: AbortRules
+}
+
+export function expandedTask(task: TaskSpec): ExpandedTask {
+  return { ...outsideOfScenarios(task), workloads: workloadsIn(task), abortRules: abortRulesOf(task) }
 }
 
 /** Whether a scenario extracts a value that the authentication of its task needs, or has code that may set it. */

@@ -110,20 +110,23 @@ type VisitWithLoad = Visit & Pick<TaskSpec, 'load' | 'scenarios'>
 
 /**
  * The period in which the rates of a task or scenario are shown: as its rate was written, and per hour for users with
- * slow visits. Of several scenarios, the shortest period applies.
+ * slow visits.
  * @param measuredMs the mean length of the iterations of a run, which is all that is known about a script.
  */
 export function ratePeriod(spec: VisitWithLoad, measuredMs = 0): RatePeriod {
   const { load } = spec
-  if (hasScenarios(spec)) {
-    const periods = namedScenarios(spec).flatMap(([, one]) =>
-      one.disabled === true ? [] : ratePeriod(one, measuredMs),
+  if (hasScenarios(spec))
+    return commonPeriod(
+      namedScenarios(spec).flatMap(([, one]) => (one.disabled === true ? [] : ratePeriod(one, measuredMs))),
     )
-    return (['s', 'm', 'h'] as const).find((period) => periods.includes(period)) ?? 's'
-  }
   if (isClosed(load)) return Math.max(visitLength(spec)?.ms ?? 0, measuredMs) >= SLOW_VISIT_MS ? 'h' : 's'
   const peak = load.rate ?? Math.max(...rateStages(load).map(({ target }) => target))
   return load.shownPer ?? (peak < SLOW_RATE ? 'h' : 's')
+}
+
+/** Of several scenarios, the shortest period applies. */
+export function commonPeriod(periods: readonly RatePeriod[]): RatePeriod {
+  return (['s', 'm', 'h'] as const).find((period) => periods.includes(period)) ?? 's'
 }
 
 /** The unit in which the rates of a task are shown, such as `iter/h`. `rate` in `format.ts` converts to it. */

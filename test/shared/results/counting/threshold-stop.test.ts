@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest'
 import { stoppingThreshold } from '../../../../src/shared/results/counting/threshold-stop.ts'
+import { expandedTask } from '../../../../src/shared/task/scenarios/scenarios.ts'
+import { specOf } from '../../../contract/fixtures.ts'
 
 test('the achieved rate stops a run only after ten seconds', () => {
   const stops = (expression: string, ms: number) =>
     stoppingThreshold(
-      {},
+      expandedTask(specOf()),
       {
         atMs: ms,
         inProgress: 0,
@@ -20,7 +22,7 @@ test('the achieved rate stops a run only after ten seconds', () => {
 test.each(['errors<5%', 'stopped<5%'])('%s is not missed by one failure among the first visits', (expression) => {
   const stops = (value: number) =>
     stoppingThreshold(
-      {},
+      expandedTask(specOf()),
       {
         atMs: 1000,
         inProgress: 14,
