@@ -1,5 +1,5 @@
-// `npm run test:capacity [-- NAME …]`: searches the capacity of servers whose limit can be computed. It needs a quiet
-// machine, and takes about 10 minutes because of the visits of 50 s.
+// `npm run test:capacity [-- NAME …]`: searches the capacity of servers whose limit can be computed, all at once.
+// It fails if an answer is above the limit, or over 15 % below it. It takes about 10 minutes because of the visits of 50 s.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { translate } from '../../src/shared/locales/translate.ts'
@@ -17,6 +17,7 @@ const login = (url) => ({ name: 'login', once: 'user', request: { url: `${url}/f
 /**
  * At the limit, the server is saturated and each request takes as long as the goal allows. So a user sends one request
  * per mean pause and goal. `mix`: the share of the users and the mean pause of each scenario.
+ * Without thresholds, the limit is the load that just fills the slots. Without `mix`, it is a rate.
  */
 const CASES = {
   short: { slots: 4, serviceMs: 40, mix: [[1, 1]], task: (url) => ({ load: load(20), steps: visit(url, 1, 1) }) },
@@ -45,6 +46,23 @@ const CASES = {
       export const options = { vus: 10, duration: '5m', thresholds: { http_req_duration: ['p(95)<${1000 * GOAL_S}'] } }
       export default function () { for (const pause of [1, 3]) { http.get('${url}'); sleep(pause) } }`,
   },
+  rate: {
+    slots: 4,
+    serviceMs: 100,
+    goals: [],
+    task: (url) => ({ load: { rate: 23, duration: '5m' }, request: { url } }),
+  },
+  accounts: {
+    slots: 3,
+    serviceMs: 100,
+    goals: [],
+    mix: [[1, 3]],
+    task: (url) => ({
+      load: load(20),
+      data: { accounts: { csv: 'accounts.csv' } },
+      steps: [login(url), { name: 'page', request: { url }, thinkTime: '2s-4s' }],
+    }),
+  },
   unlimited: {
     slots: 1,
     serviceMs: 0,
@@ -53,27 +71,30 @@ const CASES = {
   },
 }
 
-async function check(name, { slots, serviceMs, mix, task, script }) {
+async function check(name, { slots, serviceMs, mix, task, script, goals = thresholds }) {
   using server = await startSlotServer(slots, serviceMs)
   const folder = temporaryFolder()
   const file = join(folder.path, script ? 'test.js' : 'test.json')
-  writeFileSync(file, script?.(server.url) ?? JSON.stringify({ ...task(server.url), thresholds }))
+  writeFileSync(file, script?.(server.url) ?? JSON.stringify({ ...task(server.url), thresholds: goals }))
   writeFileSync(join(folder.path, 'accounts.csv'), ['id', ...Array.from({ length: 1000 }, (_, i) => i)].join('\n'))
   const startedAt = performance.now()
-  const ended = await runCli(['capacity', file, '--by', 'users', '--ceiling', '1000', '--json'], {
-    dataDir: folder.path,
-  })
+  const ended = await runCli(
+    ['capacity', file, '--by', mix ? 'users' : 'rate', '--ceiling', '1000', '--allow-saturated', '--json'],
+    { dataDir: folder.path },
+  )
   folder.remove()
   if (ended.stdout === '') throw new Error(ended.stderr)
   const { bounds, holds, sentence } = JSON.parse(ended.stdout)
-  const limit = (1000 * slots) / serviceMs / mix.reduce((sum, [share, pause]) => sum + share / (pause + GOAL_S), 0)
+  const responseS = goals.length > 0 ? GOAL_S : serviceMs / 1000
+  const perLevel = mix?.reduce((sum, [share, pause]) => sum + share / (pause + responseS), 0) ?? 1
+  const limit = (1000 * slots) / serviceMs / perLevel
   const logins = server.seen.filter((url) => url.includes('login'))
   const isRight =
     (limit === Infinity
       ? bounds.limitedBy === 'ceiling'
-      : bounds.limitedBy === 'target' && Math.abs(bounds.holds / limit - 1) <= 0.1) &&
+      : bounds.limitedBy === 'target' && bounds.holds <= limit && bounds.holds >= 0.85 * limit) &&
     new Set(logins).size === logins.length
-  console.log(`${isRight ? '✓' : '✕'} ${name}: ${bounds.holds} users, computed ${Math.round(limit)}`)
+  console.log(`${isRight ? '✓' : '✕'} ${name}: ${bounds.holds}, computed ${Math.round(limit)}`)
   const minutes = ((performance.now() - startedAt) / 60_000).toFixed(1)
   const estimates = ended.stderr.match(/(?<=search takes about )\w+/g)
   console.log(`  ${holds.length} levels in ${minutes} minutes, estimated ${estimates?.join(', then ')}`)

@@ -1,10 +1,9 @@
-// `node test/capacity/simulate.ts [CHECKOUT] [FIRST_SEED]`: 200 simulated searches with the code of a checkout.
-import { resolve } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import { printSearches, seededSearch } from './simulated-targets.ts'
+// `node test/capacity/simulate.ts [FIRST_SEED]`: 200 simulated searches. Fails if an answer is above the true limit.
+import { CapacitySearch } from '../../src/shared/capacity/capacity-search.ts'
+import { figuresOfSearches, printSearches, seededSearch } from './simulated-targets.ts'
 
-const [checkout = '.', firstSeed = '0'] = process.argv.slice(2)
-const { CapacitySearch } = await import(pathToFileURL(resolve(checkout, 'src/shared/capacity/capacity-search.ts')).href)
+const firstSeed = Number(process.argv[2] ?? 0)
 const searches = []
-for (let i = 0; i < 200; i++) searches.push(await seededSearch(CapacitySearch, Number(firstSeed) + i))
+for (let i = 0; i < 200; i++) searches.push(await seededSearch(CapacitySearch, firstSeed + i))
 printSearches(searches)
+process.exitCode = figuresOfSearches(searches).above === 0 ? 0 : 1

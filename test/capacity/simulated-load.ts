@@ -17,6 +17,7 @@ export type Server = (now: number) => number | null
 const TICK_MS = 10
 /** A change of the load reaches the nodes after this time. */
 const CHANGE_MS = 1000
+const LONGEST_MS = 3_600_000
 
 /** Executes the steps of a task in simulated time. As in the engine, an error ends a visit, and users leave between visits. */
 export class Visits {
@@ -118,6 +119,7 @@ export function simulatedLoad(
     load = changedLoad(spec, load, visits.now + CHANGE_MS, { ...changes[''], forMs: 1e8 })
     const period = new RunPeriod(spec, load, visits.now, new RunGauges(spec))
     do {
+      if (visits.now >= LONGEST_MS) throw new Error('The search takes too long.')
       const second = visits.now / 1000
       const [from, to] = [amountAt(load, visits.now), amountAt(load, visits.now + 999)]
       visits.run(1000, (now) => (from === to ? to : amountAt(load, now)))

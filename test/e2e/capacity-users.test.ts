@@ -97,6 +97,12 @@ test('the history has one row for a search, and compares two', async () => {
     await expect.poll(states).toContainEqual(['● 4 users · shop · capacity', expect.stringContaining('4 users'), true])
     await page.getByTestId('capacity-start').waitFor(TIMEOUT)
   }
+  const earlier = page.locator('li > button[aria-pressed]').last()
+  await earlier.click()
+  await page.getByTestId('capacity-holds').getByRole('link').first().click()
+  await page.getByTestId('verdict').first().waitFor(TIMEOUT)
+  await page.goBack()
+  await expect.poll(() => earlier.getAttribute('aria-pressed'), TIMEOUT).toBe('true')
   await page.keyboard.press('ControlOrMeta+3')
   const rows = page.getByTestId('search-row')
   await expect.poll(() => rows.count(), TIMEOUT).toBe(2)
@@ -124,9 +130,6 @@ test('a script is searched from the load in its options, and saved', async () =>
   )
   await expect.poll(() => page.getByTestId('capacity-from').inputValue()).toBe('15')
   expect(await search(page, '15')).toMatch(/at least 15 users/)
-  await expect
-    .poll(() => page.getByTestId('capacity-note').last().innerText())
-    .toContain('no threshold for response times')
   expect(await savedPlan(page)).toMatch(/browse: 8 .*5m.*write: 4 /)
 })
 

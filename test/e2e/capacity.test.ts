@@ -32,7 +32,13 @@ test('a capacity search lists each rate with its run, shows the result, and save
   await page.keyboard.press('ControlOrMeta+4')
   await page.getByTestId('capacity-from').waitFor(TIMEOUT)
   await page.getByTestId('capacity-from').fill('40')
+  await page.getByTestId('capacity-ceiling').fill('20')
+  await page.getByTestId('capacity-start').click()
+  await page.getByText('cannot start at 40/s, because it ends at 20/s').waitFor(TIMEOUT)
   await page.getByTestId('capacity-ceiling').fill('60')
+  await page.getByTestId('capacity-hold').fill('2h')
+  await page.getByTestId('capacity-start').click()
+  await page.getByText('Write 1s to 1h').waitFor(TIMEOUT)
   await page.getByTestId('capacity-hold').fill('3s')
   await page.getByTestId('capacity-start').click()
   await page.getByTestId('capacity-stop').waitFor(TIMEOUT)
@@ -58,9 +64,12 @@ test('a capacity search lists each rate with its run, shows the result, and save
   await expect
     .poll(() => page.getByTestId('verdict').first().innerText(), TIMEOUT)
     .toMatch(/thresholds? (was|were) met/)
+  expect(await page.getByRole('button', { name: 'Restore task' }).count()).toBe(0)
   await page.keyboard.press('ControlOrMeta+4')
-  await page.getByTestId('capacity-save').click()
+  const before = (await command<unknown[]>('task.list', {})).length
+  await page.getByTestId('capacity-save').evaluate((button: HTMLElement) => [button.click(), button.click()])
   await expect.poll(() => page.getByTestId('url-input').inputValue(), TIMEOUT).toBe(nginx.url)
+  expect(await command('task.list', {})).toHaveLength(before + 1)
 })
 
 test('a task saved from a capacity search keeps the secrets of the original task', async () => {

@@ -38,8 +38,8 @@ const FIRST_LEVEL_WITHIN_MS = 15_000
 /** Capacity search commands. A node runs one search at a time and stores the results in this machine's settings. */
 export function capacityCommands(
   parts: ApiParts,
-  commands: SearchCommands & Pick<Runner, 'place'>,
-): Pick<Api, CapacityCommand> & Pick<Runner, 'search'> {
+  commands: SearchCommands & Pick<Runner, 'place'> & Pick<Api, 'run.delete'>,
+): Pick<Api, CapacityCommand | 'run.delete'> & Pick<Runner, 'search'> {
   let current: { search: CapacitySearch; load: SearchRun } | null = null
 
   const stored = (): Promise<CapacityView[]> => storedSearches(parts.settings)
@@ -48,11 +48,9 @@ export function capacityCommands(
     if (view === undefined) throw new AppError('not-found', msg('capacity.unknown', { id }))
     return view
   }
+  const change = searchChanger(parts.settings)
   const save = (view: CapacityView): Promise<void> =>
-    stored()
-      .then((all) => [view, ...all.filter(({ id }) => id !== view.id)].slice(0, KEPT))
-      .then((kept) => parts.settings.setSetting(SEARCHES_SETTING, JSON.stringify(kept)))
-      .catch((error: unknown) => process.emitWarning(error as Error))
+    change((all) => [view, ...all.filter(({ id }) => id !== view.id)].slice(0, KEPT))
 
   const start: Runner['search'] = async (input, given) => {
     const prepared = await commands.place(withSearchPeak(given, input))
@@ -92,11 +90,39 @@ export function capacityCommands(
       const fileName = `${fileNameOf(view.taskName)}-capacity-${before ? 'comparison-' : ''}${id.slice(-8)}.html`
       return { text: await parts.exportSearch(view, language, before), mediaType: 'text/html', fileName }
     },
+    'run.delete': async (input) => {
+      await commands['run.delete'](input)
+      await change((all) => withoutDeleted(all, input.id, parts.tasks))
+      return {}
+    },
     'capacity.list': async () => {
       const running = current?.search.view
       return [...(running === undefined ? [] : [running]), ...(await stored()).filter(({ id }) => id !== running?.id)]
     },
   }
+}
+
+/** Returns the function that changes the stored searches, one change after another. It does not reject. */
+function searchChanger(
+  settings: ApiParts['settings'],
+): (change: (all: CapacityView[]) => CapacityView[] | Promise<CapacityView[]>) => Promise<void> {
+  let last = Promise.resolve()
+  return (change) =>
+    (last = last
+      .then(async () => {
+        const all = await storedSearches(settings)
+        const kept = await change(all)
+        if (kept !== all) await settings.setSetting(SEARCHES_SETTING, JSON.stringify(kept))
+      })
+      .catch((error: unknown) => process.emitWarning(error as Error)))
+}
+
+/** A search is deleted with its last level. */
+async function withoutDeleted(all: CapacityView[], runId: string, tasks: ApiParts['tasks']): Promise<CapacityView[]> {
+  const search = all.find(({ holds }) => holds.some((hold) => hold.runId === runId))
+  if (search === undefined) return all
+  const runs = await Promise.all(search.holds.map((hold) => tasks.run(hold.runId)))
+  return runs.every((run) => run === null) ? all.filter((one) => one !== search) : all
 }
 
 /** Throws AppError `bad-input` if the load cannot be steady, or users would have to share their accounts. */

@@ -8,7 +8,7 @@ import { endedRun, newRun } from '../../shared/results/views/run-view.ts'
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import { archivedSpec } from '../../shared/task/secrets/mask-spec.ts'
 import type { LoadChange, TaskSpec } from '../../shared/task/task.ts'
-import { limitingData, SEARCH_TAG } from '../../shared/task/workload/task-load.ts'
+import { isSearchTask, limitingData, SEARCH_TAG } from '../../shared/task/workload/task-load.ts'
 import { sentenceOf } from '../../shared/capacity/level-result.ts'
 import { SearchEnded, type MeasuredPeriod, type SearchLoad } from '../../shared/capacity/level-test.ts'
 import { nullIf, nullIfUnavailable } from '../../shared/null-if.ts'
@@ -22,8 +22,10 @@ export type SearchCommands = Pick<Runner, 'start'> & Pick<Api, 'task.stop' | 'ru
 const LOOK_EVERY_MS = 100
 /** If the process of the search dies, the nodes send its load for at most this long after their ramp, ms. */
 const UNATTENDED_MS = 120_000
-/** How long the end of the run and its teardown are awaited, ms. */
+/** How long the end of the run and its teardown are awaited after its last visit, ms. */
 const END_WITHIN_MS = 600_000
+/** No setup takes this long, ms. */
+const LEFT_AFTER_MS = 3_600_000
 
 /**
  * The one run that sends all the load of a search. So the setup is executed once, users stay logged in, and unique rows
@@ -38,6 +40,8 @@ export class SearchRun implements SearchLoad {
   #taskId: string | null = null
   #cpuMeter: (() => number | null) | null = null
   #periods = 0
+  /** The load of the last period. */
+  #changes: Record<string, LoadChange> | null = null
   #isStopped = false
 
   constructor(parts: ApiParts, commands: SearchCommands, task: PreparedTask) {
@@ -49,8 +53,10 @@ export class SearchRun implements SearchLoad {
 
   async start(): Promise<void> {
     const { spec, saved } = this.#task
-    const id = (this.#taskId = (await this.#parts.tasks.create(saved)).id)
-    const searching = { ...this.#task, spec: { ...spec, tags: { ...spec.tags, [SEARCH_TAG]: 'levels' } } }
+    const tagged = (own: TaskSpec): TaskSpec => ({ ...own, tags: { ...own.tags, [SEARCH_TAG]: 'levels' } })
+    await this.#removeLeftTasks()
+    const id = (this.#taskId = (await this.#parts.tasks.create(tagged(saved))).id)
+    const searching = { ...this.#task, spec: tagged(spec), saved: tagged(saved) }
     const started = await this.#commands.start(id, searching).catch((error: unknown) => {
       const inSetup = error instanceof AppError && error.messages?.['message']?.key === 'task.stoppedInSetup'
       throw this.#isStopped || inSetup ? new SearchEnded('stopped') : error
@@ -65,6 +71,7 @@ export class SearchRun implements SearchLoad {
     isOver: (period: RunPeriodView) => boolean,
   ): Promise<MeasuredPeriod> {
     this.#cpuMeter?.()
+    this.#changes = changes
     const period = ++this.#periods
     const rampMs = Math.max(...Object.values(changes).map(({ overMs = 0 }) => overMs))
     let renewAt: number | null = null
@@ -106,7 +113,7 @@ export class SearchRun implements SearchLoad {
   async end(): Promise<Summary | null> {
     if (this.#taskId === null) return null
     const { tasks } = this.#parts
-    await this.stop()
+    if (!(await this.#finishVisits())) await this.stop()
     const summary = this.runId === '' ? null : await this.#result(this.#taskId)
     await tasks.delete(this.#taskId).catch(() => undefined)
     if (summary?.status !== 'finished') return null
@@ -115,11 +122,29 @@ export class SearchRun implements SearchLoad {
     return null
   }
 
+  /** Ends the load as a plan does, because a stop would cut the visits short. False if it cannot. */
+  async #finishVisits(): Promise<boolean> {
+    if (this.#isStopped || this.#changes === null) return false
+    const last = Object.entries(this.#changes).map(
+      ([name, { overMs: _, ...amount }]) => [name, { ...amount, forMs: 0 }] as const,
+    )
+    return this.#change(Object.fromEntries(last)).catch(() => false)
+  }
+
+  /** Those of searches that were killed. A recent one may belong to a search of another process. */
+  async #removeLeftTasks(): Promise<void> {
+    const { tasks } = this.#parts
+    for (const task of await tasks.tasks())
+      if (isSearchTask(task) && !isLive(task.status) && Date.now() - task.updatedAt > LEFT_AFTER_MS)
+        await tasks.delete(task.id).catch(() => undefined)
+  }
+
   /** Null if the run never began, or its end cannot be seen. */
   async #result(taskId: string): Promise<Summary | null> {
-    for (const untilAt = performance.now() + END_WITHIN_MS; performance.now() < untilAt; await sleep(LOOK_EVERY_MS)) {
+    for (let untilAt = performance.now() + END_WITHIN_MS; performance.now() < untilAt; await sleep(LOOK_EVERY_MS)) {
       const task = await this.#parts.tasks.task(taskId).catch(nullIfUnavailable)
       if (task === null) return null
+      if (task.status === 'running') untilAt = performance.now() + END_WITHIN_MS
       if (isLive(task.status)) continue
       const summary = await this.#commands['run.summary']({ id: this.runId }).catch(() => null)
       if (summary === null || !awaitsTeardown(summary)) return summary

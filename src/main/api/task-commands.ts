@@ -24,7 +24,7 @@ import { loadChangeOf } from '../../shared/task/schema/load-change.ts'
 import { requireChangeable } from '../../shared/task/running/transition.ts'
 import { previewOf, type PreparedTask, type Purpose } from '../../shared/task/running/prepared-task.ts'
 import { isOwnLoad, variantOf } from '../../shared/task/load/load-variant.ts'
-import { SEARCH_TAG } from '../../shared/task/workload/task-load.ts'
+import { isSearchTask } from '../../shared/task/workload/task-load.ts'
 import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import { unreadScriptTask } from '../../shared/task/schema/unread-script.ts'
 import { mentions, type ScriptSpec } from '../../shared/task/script.ts'
@@ -49,7 +49,8 @@ export function taskCommands(
   const secrets = new RemovedSecrets()
   return {
     'task.list': async () => {
-      const rows = await Promise.all((await tasks.tasks()).map((task) => rowOf(tasks, task)))
+      const listed = (await tasks.tasks()).filter((task) => !isSearchTask(task))
+      const rows = await Promise.all(listed.map((task) => rowOf(tasks, task)))
       return withWriter(rows, () => `[${rows.map(rowJson).join()}]`)
     },
     'task.get': async ({ id }) => masked(await existing(tasks, id)),
@@ -145,7 +146,7 @@ async function executedTask(tasks: ApiParts['tasks'], id: string): Promise<Task>
 
 async function changeableTask(tasks: ApiParts['tasks'], id: string): Promise<Task> {
   const task = await executedTask(tasks, id)
-  if (SEARCH_TAG in task.spec.tags) throw new AppError('conflict', msg('change.inSearch'))
+  if (isSearchTask(task)) throw new AppError('conflict', msg('change.inSearch'))
   return task
 }
 

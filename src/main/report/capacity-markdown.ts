@@ -13,6 +13,7 @@ import {
   levelName,
   sortedLevels,
 } from '../../shared/results/views/capacity-levels.ts'
+import { limitTables } from '../../shared/results/views/limit-tables.ts'
 import { EMOJI, markdownTable, paragraphs, plain } from './markdown-text.ts'
 import { moment } from './page/view.ts'
 
@@ -32,6 +33,14 @@ function answerParts(view: CapacityView, language: Language): string[] {
     ...answerNotes(view, language).map((note) => `${EMOJI.warn} ${plain(note)}`),
     ...(view.diagnosis?.findings ?? []).map(({ sentence, text }) => plain(translate(language, sentence, text), 4000)),
     levelTable(view, language),
+    ...limitTables(view, language).flatMap(({ title, heads, rows }) => [
+      `<details><summary>${title}</summary>`,
+      markdownTable(
+        heads,
+        rows.map((cells) => cells.map((cell) => plain(cell))),
+      ),
+      '</details>',
+    ]),
   ]
 }
 

@@ -1,9 +1,11 @@
 import { formatDuration } from '../duration.ts'
-import { count, PERIOD_SECONDS, rate, rateNumber, unitPer } from '../format.ts'
+import { count, latency, PERIOD_SECONDS, rate, rateNumber, unitPer } from '../format.ts'
 import { msg } from '../messages/en/capacity.ts'
 import type { Message, Text } from '../messages/message.ts'
-import type { CapacityHold, CapacityView, OwnLimit } from '../results/capacity.ts'
+import type { CapacityHold, CapacityView, LevelThreshold, OwnLimit } from '../results/capacity.ts'
 import { partName, shownResult } from '../results/counting/threshold-value.ts'
+import { endedWithoutResponse } from '../results/outcome.ts'
+import { allThresholds } from '../results/scenarios/all-thresholds.ts'
 import type { Summary } from '../results/summary.ts'
 import { isClosed, totalIterations } from '../task/load/load.ts'
 import { onlyStays } from '../task/running/held-users.ts'
@@ -49,6 +51,31 @@ export function unconnectedText(users: number): Message {
   return msg('capacity.unconnected', { n: count(users) })
 }
 
+/** Names all that a level has missed. Undefined if the headline of its result does that. */
+export function missesText(summary: Summary, behind: CapacityHold['behind']): { sentence: Message } | undefined {
+  const missed = allThresholds(summary).filter(({ ok }) => !ok)
+  if (behind === undefined && (missed.length < 2 || endedWithoutResponse(summary))) return undefined
+  const texts = missed.map((result) => {
+    const { name, ...figures } = missFigures(result)
+    return name === undefined
+      ? msg('capacity.missed.goal', figures)
+      : msg('capacity.missed.named', { ...figures, name })
+  })
+  const all = behind === undefined ? texts : [msg('capacity.behind', riseFigures(behind)), ...texts]
+  return { sentence: all.reduce((first, second) => msg('text.sentences', { first, second })) }
+}
+
+function riseFigures({ fromMs, toMs }: NonNullable<CapacityHold['behind']>): { from: string; to: string } {
+  return { from: latency(fromMs), to: latency(toMs) }
+}
+
+function missFigures(result: LevelThreshold): { name: string | undefined; goal: string; value: string } {
+  const { step, ...plain } = thresholdOf(result) ?? { step: undefined }
+  const goal = 'metric' in plain ? formatThreshold(plain) : result.expression
+  const name = result.worst === undefined ? (step ?? result.scenario) : partName(result.worst)
+  return { name, goal: goal.replace(/[<>]=?/, ' $& '), value: shownResult(result) }
+}
+
 /** The result of a search that was stopped early. */
 export function stoppedText(view: CapacityView): Message {
   const { holds } = view.bounds
@@ -76,14 +103,13 @@ function heldText(view: CapacityView, level: number): Text {
 
 function missText(view: CapacityView, level: number): Message {
   const at = levelText(view, level)
-  const { thresholds, onlyConnected } = holdAt(view, level) ?? {}
+  const { thresholds, onlyConnected, behind } = holdAt(view, level) ?? {}
   if (onlyConnected !== undefined) return msg('capacity.miss.unconnected', { at, n: count(onlyConnected) })
   const result = thresholds?.find(({ ok }) => !ok)
-  const threshold = result && thresholdOf(result)
-  if (result === undefined || threshold == null) return msg('capacity.miss.errors', { at })
-  const { step, ...plain } = threshold
-  const name = result.worst === undefined ? (step ?? result.scenario) : partName(result.worst)
-  const figures = { at, goal: formatThreshold(plain).replace(/[<>]=?/, ' $& '), value: shownResult(result) }
+  if (behind !== undefined && (result === undefined || thresholdOf(result)?.metric === 'rate'))
+    return msg('capacity.miss.behind', { at, ...riseFigures(behind) })
+  if (result === undefined) return msg('capacity.miss.errors', { at })
+  const { name, ...figures } = { at, ...missFigures(result) }
   return name === undefined ? msg('capacity.miss', figures) : msg('capacity.miss.named', { ...figures, name })
 }
 
@@ -91,11 +117,18 @@ function holdAt({ holds }: CapacityView, level: number): CapacityHold | undefine
   return holds.findLast((hold) => hold.rate === level && hold.outcome !== null)
 }
 
+function thresholdsIn(spec: TaskSpec): string[] {
+  return [spec, ...Object.values(spec.scenarios ?? {})].flatMap((one) => one.thresholds ?? [])
+}
+
+export function hasTimeGoal(spec: TaskSpec): boolean {
+  return thresholdsIn(spec).some((expression) => 'stat' in (thresholdOf({ expression }) ?? {}))
+}
+
 /** How the search differs from the task in ways that change its answer. */
 export function notesOnPlan(task: TaskSpec, { by, spec }: SearchPlan): Message[] {
   const loads = Object.values(task.scenarios ?? {}).map(({ load }) => load)
-  const thresholds = [spec, ...Object.values(spec.scenarios ?? {})].flatMap((one) => one.thresholds ?? [])
-  const hasTimeGoal = thresholds.some((expression) => 'stat' in (thresholdOf({ expression }) ?? {}))
+  const thresholds = thresholdsIn(spec)
   const leftOut = [task, ...Object.values(task.scenarios ?? {})]
     .flatMap((one) => (one.thresholds ?? []).flatMap((expression) => thresholdOf({ expression }) ?? []))
     .map(formatThreshold)
@@ -111,7 +144,6 @@ export function notesOnPlan(task: TaskSpec, { by, spec }: SearchPlan): Message[]
     loads.length > 1 &&
       loads.some((load) => load.after ?? load.startAfter ?? totalIterations(load)) &&
       msg('capacity.note.together'),
-    by === 'users' && !hasTimeGoal && !stays && msg('capacity.note.noTimeGoal'),
     stays && !watchesMessages && msg('capacity.note.noMessageGoal'),
     by === 'rate' && keepsLogins && msg('capacity.note.logins'),
     leftOut.length > 0 && msg('capacity.note.leftOut', { thresholds: leftOut.join(', ') }),

@@ -4,6 +4,7 @@ import type { Message } from '../messages/message.ts'
 import type { CapacityHold, CapacityProgress, CapacityView, OwnLimit } from '../results/capacity.ts'
 import type { Summary } from '../results/summary.ts'
 import { causeOfLoad, endedWithoutResponse } from '../results/outcome.ts'
+import { levelDetails, limitLevels } from '../results/views/limit-tables.ts'
 import { isClosed } from '../task/load/load.ts'
 import { ratePeriod } from '../task/workload/visit-length.ts'
 import type { SearchPlan } from '../task/running/search-plan.ts'
@@ -12,7 +13,16 @@ import { limitingData } from '../task/workload/task-load.ts'
 import { waitsInHolds } from '../diagnosis/evidence/load-axis.ts'
 import { timelineOf } from '../diagnosis/evidence/timeline.ts'
 import { diagnoseSearch, type TestedRate } from '../diagnosis/search.ts'
-import { answer, levelText, limitText, notesOnAnswer, notesOnQuota, stoppedText, unconnectedText } from './answer.ts'
+import {
+  answer,
+  levelText,
+  limitText,
+  missesText,
+  notesOnAnswer,
+  notesOnQuota,
+  stoppedText,
+  unconnectedText,
+} from './answer.ts'
 import { connectedLevel } from './connected-users.ts'
 import { unmeasuredSeries } from './failed-hold.ts'
 import { LevelLoads } from './level-loads.ts'
@@ -20,7 +30,7 @@ import { figuresOf, hasHitErrorLimit, isSlightMiss, reachedLimit, sentenceOf } f
 import { LevelSearch, type LevelRange } from './level-search.ts'
 import { LevelTest, SearchEnded, type SearchLoad } from './level-test.ts'
 import { unexplainedCpu, type CpuReading } from './other-programs.ts'
-import { predictedLimit } from './predicted-limit.ts'
+import { predictedLimit, safetyMargin } from './predicted-limit.ts'
 import { searchLengthText } from './search-length.ts'
 
 export interface SearchParts {
@@ -49,6 +59,8 @@ export class CapacitySearch {
   readonly #cpu: CpuReading[] = []
   /** The latest result of each level. */
   readonly #summaries = new Map<number, Summary>()
+  /** The levels that the target has fallen behind. */
+  readonly #behind = new Set<number>()
   readonly #timelines: TestedRate[] = []
   #view: CapacityView
   #estimate: Message
@@ -61,7 +73,14 @@ export class CapacitySearch {
     this.#parts = parts
     this.#loads = new LevelLoads(plan)
     this.#range = this.#loads.range(from, ceiling, about.shownPer)
-    this.#levels = new LevelSearch(this.#range, (held, failed) => this.#predicted(held, failed))
+    this.#levels = new LevelSearch(
+      this.#range,
+      (held, failed) => this.#predicted(held, failed),
+      (held, failed) =>
+        this.#loads.onlyStays
+          ? 1
+          : safetyMargin(this.#summaries, held, failed, { holdMs: about.holdMs, isBehind: this.#behind.has(failed) }),
+    )
     this.#test = new LevelTest(load, this.#loads, about.holdMs, (phase, ms) => this.#showProgress(phase, ms))
     this.#estimate = this.#lengthText()
     this.#awaitsVisit = !this.#loads.knowsVisits
@@ -90,6 +109,7 @@ export class CapacitySearch {
     if (holds !== null) this.#note(...notesOnAnswer(this.#view, holds, this.#loads.specAt(holds, 1000)))
     this.#note(...notesOnQuota(this.#view, this.#summaries))
     await this.#parts.save(this.#ended(end))
+    if (end.status === 'finished') this.#showFinishing()
     const failedTeardown = await this.#parts.load.end().catch(() => null)
     if (failedTeardown !== null) {
       this.#note(sentenceOf(failedTeardown))
@@ -104,14 +124,18 @@ export class CapacitySearch {
     const connected = connectedLevel(failed!, this.#loads.connectedUsers(summary)) ?? 0
     if (connected >= held) return connected
     // Users who stay have no throughput.
-    return this.#loads.onlyStays ? undefined : predictedLimit(this.#summaries, held, failed)
+    return this.#loads.onlyStays ? undefined : predictedLimit(this.#summaries, held, failed, this.#behind.has(failed!))
   }
 
   #ended(end: Pick<CapacityView, 'status' | 'sentence'>): CapacityView {
     const diagnosis = diagnoseSearch(this.#timelines)
     const { progress: _, ...view } = this.#view
     // A level that was not measured has no run.
-    const holds = view.holds.filter(({ outcome }) => outcome !== null)
+    const judged = view.holds.filter(({ outcome }) => outcome !== null)
+    const atLimit = limitLevels({ ...view, holds: judged })
+    const holds = judged.map((hold) =>
+      atLimit.includes(hold) ? { ...hold, ...levelDetails(this.#summaries.get(hold.rate)!) } : hold,
+    )
     return { ...view, ...end, holds, rate: null, ...(diagnosis !== null && { diagnosis }) }
   }
 
@@ -150,6 +174,8 @@ export class CapacitySearch {
     const limit = reached ?? (missing > 0 ? 'target' : null)
     const runId = summary.run.id
     this.#summaries.set(level, summary)
+    const behind = limit === 'target' ? period.behind : undefined
+    this.#behind[behind === undefined ? 'delete' : 'add'](level)
     if (period.localCpu != null)
       this.#cpu.push({ level, perSecond: summary.requests.perSecond, percent: period.localCpu })
     const isBrief = limit === null && period.isBrief === true
@@ -168,6 +194,8 @@ export class CapacitySearch {
       ...this.#outcomeOf(limit),
       ...(limit === 'target' && missing > 0 && { onlyConnected: connected }),
       ...(reached === null && missing > 0 && { sentence: unconnectedText(missing) }),
+      ...(behind && { behind }),
+      ...(limit === 'target' && missesText(summary, behind)),
       ...(isBrief && { isBrief }),
     }
     // Only now is it known whether the visits of a script are slow.
@@ -210,9 +238,15 @@ export class CapacitySearch {
     const { holds } = this.#levels.bounds
     // An overload leaves users with pauses in groups. So most of them go, and come back evenly spread.
     const part = this.#loads.rampMs > SHORT_VISIT_MS && !this.#loads.onlyStays ? 1 / 8 : 1 / 2
-    const hasRecovered = await this.#test.recover((holds ?? 0) * part, this.#range.lowest, hasHitErrorLimit(summary))
+    const passed = holds === null ? undefined : this.#summaries.get(holds)
+    const hasRecovered = await this.#test.recover(
+      (holds ?? 0) * part,
+      this.#range.lowest,
+      hasHitErrorLimit(summary),
+      passed,
+    )
     // The overload has made visits longer. Users who arrive over that time would not be spread evenly.
-    if (holds !== null) this.#loads.learn(this.#summaries.get(holds)!)
+    if (passed !== undefined) this.#loads.learn(passed)
     return hasRecovered
   }
 
@@ -239,6 +273,18 @@ export class CapacitySearch {
       },
       sentence: msg(`capacity.${phase}`, { load: levelText(this.#view, rate) }),
     })
+  }
+
+  #showFinishing(): void {
+    const leftMs = Math.round(this.#loads.visitMs)
+    const progress = {
+      phase: 'finishing',
+      levelLeftMs: leftMs,
+      leftMs,
+      isMinimum: false,
+      estimate: this.#estimate,
+    } as const
+    this.#update({ rate: null, progress, sentence: msg('capacity.finishing') })
   }
 
   #note(...notes: Message[]): void {

@@ -1,4 +1,6 @@
 import { formatDuration } from '../duration.ts'
+import { AppError } from '../errors.ts'
+import { msg } from '../messages/en/capacity.ts'
 import { ITERATION_DURATION } from '../results/counting/iterations.ts'
 import type { Summary } from '../results/summary.ts'
 import { k6DurationMs } from '../task/k6-duration.ts'
@@ -11,10 +13,11 @@ import { MAX_USERS } from '../task/schema/load-schema.ts'
 import { MAX_RATE } from '../task/schema/task-fields.ts'
 import type { LoadChange, TaskSpec } from '../task/task.ts'
 import { meanMs as meanPauseMs, visitLength } from '../task/workload/visit-length.ts'
-import { PERIOD_SECONDS, type RatePeriod } from '../format.ts'
+import { count, PERIOD_SECONDS, rate as rateText, type RatePeriod } from '../format.ts'
 import { dividedUsers } from '../task/scenarios/scenario-users.ts'
 import { missingAccounts } from '../task/scenarios/user-numbers.ts'
 import { connectedUsers, type ConnectedUsers } from './connected-users.ts'
+import { hasTimeGoal } from './answer.ts'
 import type { LevelRange } from './level-search.ts'
 import { peakOf, scaledLimit } from '../task/load/scaled-load.ts'
 import { scaledLimits } from '../task/variants/scale.ts'
@@ -33,6 +36,8 @@ const LOWEST_PART = 1 / 8
 export class LevelLoads {
   /** See `onlyStays`. */
   readonly onlyStays: boolean
+  /** Whether a threshold limits a time. */
+  readonly hasTimeGoal: boolean
   readonly #plan: SearchPlan
   readonly #workloads: { name: string; spec: TaskSpec }[]
   /** By scenario: the mean time from the start of a visit to that of the next one, and the length of long visits, ms. */
@@ -41,6 +46,7 @@ export class LevelLoads {
   constructor(plan: SearchPlan) {
     this.#plan = plan
     this.onlyStays = onlyStays(plan.spec)
+    this.hasTimeGoal = hasTimeGoal(plan.spec)
     this.#workloads = workloadsIn(plan.spec)
     this.#visits = this.#workloads.map(({ spec }) => {
       const { ms = 0, isGuess = true } = visitLength(spec) ?? {}
@@ -77,6 +83,10 @@ export class LevelLoads {
 
   range(from: number | undefined, ceiling: number | undefined, period: RatePeriod = 's'): LevelRange {
     const { by, level, spec } = this.#plan
+    if (from !== undefined && ceiling !== undefined && from > ceiling) {
+      const text = (amount: number): string => (by === 'users' ? count(amount) : rateText(amount, `/${period}`))
+      throw new AppError('bad-input', msg('capacity.startsAbove', { from: text(from), ceiling: text(ceiling) }))
+    }
     const first = from ?? level
     if (by === 'rate') {
       const highest = ceiling ?? MAX_RATE

@@ -3,7 +3,6 @@ import { msg } from '../messages/en/results.ts'
 import { Message, messageOfField } from '../messages/message.ts'
 import type { CapacityHold, CapacityView, OwnLimit } from '../results/capacity.ts'
 import { CAUSES } from '../results/ending.ts'
-import type { RunPeriodView } from '../results/run.ts'
 import { allThresholds } from '../results/scenarios/all-thresholds.ts'
 import type { Summary } from '../results/summary.ts'
 import { causeOfLoad, endedWithoutResponse } from '../results/outcome.ts'
@@ -16,6 +15,7 @@ import { EACH_TRANSACTION, failsOnlyAtEnd } from '../task/thresholds/threshold.t
 import { isSuccess } from '../results/verdict/decide-ending.ts'
 import { rpsOf } from '../task/load/script-load.ts'
 import { ratePeriod } from '../task/workload/visit-length.ts'
+import type { RunPeriodView } from '../results/run.ts'
 import { failureRate } from '../results/failed-requests.ts'
 
 /** What the measurement of a level says. */
@@ -27,8 +27,10 @@ const NEAR_RPS = 0.95
 /** Times of up to this multiple of their limit leave no backlog that outlasts the settling of a lower level. */
 const SLIGHT_MISS = 2.5
 
+type Tested = RunPeriodView & { behind?: CapacityHold['behind'] | undefined }
+
 /** The limit that a level has run into; null if it has passed. */
-export function reachedLimit({ summary, limits }: RunPeriodView, spec: TaskSpec): 'target' | OwnLimit | null {
+export function reachedLimit({ summary, limits, behind }: Tested, spec: TaskSpec): 'target' | OwnLimit | null {
   if (hasHitErrorLimit(summary)) return 'target'
   const cause = causeOfLoad(summary)
   const unmet = allThresholds(summary)
@@ -42,8 +44,8 @@ export function reachedLimit({ summary, limits }: RunPeriodView, spec: TaskSpec)
   const isAtRps = summary.requests.perSecond >= NEAR_RPS * (rpsOf(spec.script) ?? Infinity)
   if (lacksOnlyLoad && (limits.includes('maxRate') || isAtRps)) return 'max-rate'
   if (lacksOnlyLoad && limits.includes('iterations')) return 'pool'
-  if (isSuccess(cause)) return null
-  if (unmet.every((about) => about === 'failures') && failsByItself(summary)) return 'script'
+  if (isSuccess(cause) && behind === undefined) return null
+  if (behind === undefined && unmet.every((about) => about === 'failures') && failsByItself(summary)) return 'script'
   const hasOwnCap = workloadsIn(spec).some(({ spec: { load } }) => load.rate !== undefined && 'connections' in load)
   return limits.includes('connections') && hasOwnCap ? 'connections' : 'target'
 }
@@ -139,6 +141,6 @@ export function timeShare(summary: Summary): number {
   return Math.max(0, ...shares)
 }
 
-function stepsOf({ steps, scenarios = [] }: Summary): Summary['steps'] {
+export function stepsOf({ steps, scenarios = [] }: Summary): Summary['steps'] {
   return [...steps, ...scenarios.flatMap((scenario) => scenario.steps)]
 }

@@ -4,7 +4,7 @@ import type { CapacityBounds, OwnLimit } from '../results/capacity.ts'
 /**
  * Chooses the levels of a capacity search. Brief levels raise the load until one fails. Their figures usually predict the
  * limit, so it then tests just below and above that place. If predictions keep missing, its steps grow until it bisects.
- * The answer is always a level that was measured in full.
+ * The answer is always a level that was measured in full, and that keeps a margin from the limit.
  *
  * Any service has a bad moment, so the level that ends the search is repeated unless another one confirms it.
  */
@@ -23,6 +23,9 @@ export interface LevelRange {
 /** Predicts the limit from the levels up to `held`, and from a higher one that has failed, if there is any. */
 export type Estimate = (held: number, failed: number | null) => number | undefined
 
+/** The factor by which the answer must stay below a limit between these levels. */
+export type Margin = (held: number, failed: number) => number
+
 interface Miss {
   level: number
   by: 'target' | OwnLimit
@@ -34,7 +37,7 @@ const GROWTH = 2
 const BRIEF_GROWTH = 1.8
 /** Until a level fails, the next one is this many times the predicted limit. */
 const BEYOND = 1.15
-/** The search ends when the level that failed is at most this many times the one that passed. */
+/** The search ends when the level that failed is at most this many times the one that passed, besides the margin. */
 const PRECISION = 1.05
 /** The same for a limit of the test, which is of less interest. */
 const OWN_PRECISION = 1.25
@@ -42,8 +45,10 @@ const OWN_PRECISION = 1.25
 const CONFIRMING = 1.15
 /** A little less than the precision, so that rounding does not cause one more level. */
 const STEP = PRECISION - 0.006
-/** The level that is meant to pass lies this far below the prediction. */
-const MARGIN = 1.012
+/** The level that is meant to pass lies this far below the highest possible answer. */
+const SLACK = 1.012
+/** A level that has passed may use up this much of the margin, so that a slightly lower prediction needs no new one. */
+const TOLERATED = 1.018
 /** After so many levels between a pass and a failure, each keeps a growing distance from both. */
 const TRUSTED_ESTIMATES = 3
 
@@ -52,13 +57,16 @@ export class LevelSearch {
   next: number | null
   readonly #range: LevelRange
   readonly #estimate: Estimate
+  readonly #margin: Margin
+  #answer: number | undefined
   /** The levels that passed, the highest first. */
   #passes: { level: number; isBrief: boolean }[] = []
   /** The levels above `#holds` that did not pass: the lowest first, and of equal ones the latest. */
   #misses: Miss[] = []
   #estimated = 0
 
-  constructor(range: LevelRange, estimate: Estimate) {
+  constructor(range: LevelRange, estimate: Estimate, margin: Margin = () => 1) {
+    this.#margin = margin
     this.#estimate = estimate
     this.#range = range
     this.next = Math.min(range.first, range.highest)
@@ -79,7 +87,7 @@ export class LevelSearch {
     const limitedBy = this.next === null ? (this.#misses[0]?.by ?? this.#range.highestBy) : null
     const isOwnFirst = this.#misses[0] !== undefined && !['target', 'rows'].includes(this.#misses[0].by)
     const failed = isOwnFirst ? undefined : this.#misses.find(({ by }) => by === 'target')
-    return { holds: this.#holds, failsAt: failed?.level ?? null, limitedBy }
+    return { holds: this.#answer ?? this.#holds, failsAt: failed?.level ?? null, limitedBy }
   }
 
   /** How many levels will probably follow {@link next}. It is a minimum while one end of the range is unknown. */
@@ -97,8 +105,9 @@ export class LevelSearch {
   /** Records the limit that the level {@link next} has run into; null if it passed. */
   record(by: Miss['by'] | null, isBrief = false): void {
     const level = this.next!
-    if (by !== 'rows') this.#passes = this.#passes.filter((one) => one.level < level)
-    if (by === null) this.#passes.unshift({ level, isBrief })
+    const higher = this.#passes.filter((one) => one.level > level && !one.isBrief)
+    const lower = this.#passes.filter((one) => one.level < level)
+    if (by !== 'rows') this.#passes = by === null ? [...higher, { level, isBrief }, ...lower] : lower
     this.#misses = by === null ? this.#misses.filter((one) => one.level > level) : [{ by, level }, ...this.#misses]
     this.next = this.#choose()
   }
@@ -112,12 +121,39 @@ export class LevelSearch {
     // Other programs can disturb a generator for a moment. If it stays too weak for the first level, there is no test.
     if (miss.by === 'generator' && (repeated !== null || holds === null)) return repeated
     if (holds === null) return miss.level <= lowest ? repeated : Math.max(lowest, this.#rounded(miss.level / GROWTH))
-    const last = this.#passes[0]!.isBrief ? holds : repeated
-    if (miss.level <= holds * (miss.by === 'target' ? PRECISION : OWN_PRECISION)) return last
-    // Without a prediction, the overload has left less throughput than the brief level had. That may have been a burst.
-    if (last === holds && miss.by === 'target' && (this.#estimateBy(miss) ?? 0) < holds * Math.sqrt(STEP)) return holds
-    const levels = [...this.#nearEstimate(holds, miss), this.#rounded(Math.sqrt(holds * miss.level))]
-    return levels.find((level) => level > holds && level < miss.level) ?? last
+    const estimate = this.#estimateBy(miss)
+    const margin = miss.by === 'target' ? this.#margin(holds, miss.level) : 1
+    const precision = miss.by === 'target' ? PRECISION * (estimate === undefined ? 1 : margin) : OWN_PRECISION
+    const { answer, wanted } = this.#answerBelow(Math.min(miss.level, estimate ?? holds * SLACK), margin)
+    const isNarrow = miss.level <= holds * precision
+    // The overload has left hardly more throughput than the brief level had, or less. That may have been a burst.
+    if (
+      !isNarrow &&
+      this.#passes[0]!.isBrief &&
+      miss.by === 'target' &&
+      (estimate ?? 0) / margin < holds * Math.sqrt(STEP)
+    )
+      return estimate === undefined ? holds : wanted
+    const levels = isNarrow
+      ? []
+      : [...this.#nearEstimate(holds, miss, margin), this.#rounded(Math.sqrt(holds * miss.level))]
+    const next =
+      levels.find((level) => level > holds && level < miss.level) ?? (answer === undefined ? wanted : repeated)
+    if (next === null) this.#answer = answer
+    return next
+  }
+
+  /** The highest level that has passed in full at about the margin below a limit, and the one to test if there is none. */
+  #answerBelow(limit: number, margin: number): { answer: number | undefined; wanted: number } {
+    const holds = this.#holds!
+    // No prediction is trusted so much that the answer falls far below what has passed.
+    const most = Math.max(limit, holds / margin ** 3) / margin
+    const within = (level: number): number =>
+      Math.max(this.#range.lowest, level >= holds ? holds : Math.min(holds, this.#rounded(level)))
+    const [top, wanted] = [within(most * Math.min(margin, TOLERATED)), within(most / SLACK)]
+    const least = Math.min(wanted, most / PRECISION)
+    const found = this.#passes.find(({ level, isBrief }) => !isBrief && level >= least && level <= top)
+    return { answer: found?.level, wanted }
   }
 
   #raised(holds: number): number {
@@ -125,18 +161,24 @@ export class LevelSearch {
     return this.#rounded(Math.min(holds * (this.#passes[0]!.isBrief ? BRIEF_GROWTH : GROWTH), wanted), Math.ceil)
   }
 
-  #nearEstimate(holds: number, miss: Miss): number[] {
+  #nearEstimate(holds: number, miss: Miss, margin: number): number[] {
     const [{ level }, estimate] = [miss, this.#estimateBy(miss)]
     const steps = 2 ** Math.max(0, ++this.#estimated - TRUSTED_ESTIMATES)
     // With few users, rounding makes the step smaller anyway.
-    const step = (this.#range.isWhole && holds < 100 ? PRECISION : STEP) ** steps
-    if (estimate === undefined || (steps > 1 && holds * step > level / step)) return []
+    const step = (this.#range.isWhole && holds < 100 ? PRECISION : STEP) ** steps * margin
+    // A level that has passed above the estimate disproves it.
+    if (
+      estimate === undefined ||
+      (estimate < holds && level > holds * step ** 3) ||
+      (steps > 1 && holds * step > level / step)
+    )
+      return []
     const [least, most] = [this.#rounded(holds * step, Math.floor), this.#rounded(level / step, Math.ceil)]
-    const aim = this.#rounded(estimate / MARGIN)
+    const aim = this.#rounded(estimate / margin / SLACK)
     // A level from `most` up ends the search if it passes, and one up to `least` if it fails.
     const isFree = steps === 1 && aim >= most
     const wanted = isFree
-      ? Math.min(aim, least >= most ? least : Math.max(most, this.#rounded(level / MARGIN ** 2)))
+      ? Math.min(aim, least >= most ? least : Math.max(most, this.#rounded(level / margin / SLACK ** 2)))
       : Math.min(most, Math.max(least, aim))
     return [this.#range.isWhole ? Math.min(level - 1, Math.max(holds + 1, wanted)) : wanted]
   }

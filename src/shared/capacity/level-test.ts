@@ -1,6 +1,6 @@
 import { AppError } from '../errors.ts'
 import { msg } from '../messages/en/capacity.ts'
-import type { CapacityProgress } from '../results/capacity.ts'
+import type { CapacityHold, CapacityProgress } from '../results/capacity.ts'
 import { causeOfLoad } from '../results/outcome.ts'
 import { isSuccess } from '../results/verdict/decide-ending.ts'
 import type { RunPeriodView } from '../results/run.ts'
@@ -8,6 +8,7 @@ import { allThresholds } from '../results/scenarios/all-thresholds.ts'
 import type { Summary } from '../results/summary.ts'
 import type { LoadChange, TaskSpec } from '../task/task.ts'
 import { hasClearlyFailed } from './failed-hold.ts'
+import { answersIn, hasDrained, QueueWatch } from './falling-behind.ts'
 import type { LevelLoads } from './level-loads.ts'
 import { hasHitErrorLimit, isSlightMiss, responsesOf, shareOfEnough, timeShare } from './level-result.ts'
 
@@ -25,7 +26,7 @@ export interface SearchLoad {
   measure(changes: Record<string, LoadChange>, isOver: (period: RunPeriodView) => boolean): Promise<MeasuredPeriod>
   /** Stores a period as a run of `spec`, and returns its summary with points. */
   keep(period: RunPeriodView, spec: TaskSpec): Promise<Summary>
-  /** Ends the load, and waits for the teardown. Returns the summary of the run if that has failed. */
+  /** Ends the load, and waits for the last visits and the teardown. Returns the summary of the run if that has failed. */
   end(): Promise<Summary | null>
 }
 
@@ -54,6 +55,8 @@ const CONNECT_WITHIN_MS = 10_000
 /** A target gets this long to recover, or this many measurements' time if that is more. Meanwhile its load can fall further. */
 const RECOVERY = { ms: 120_000, measurements: 5, leastPart: 1 / 16 }
 
+/** If times have risen this much because the target falls behind, the level ends, ms. */
+const FAR_BEHIND_MS = 1000
 /** A brief measurement takes this part of a full one. */
 const BRIEF_PART = 0.2
 /** When all users have arrived, their queues get this part of a visit to form. */
@@ -84,6 +87,7 @@ export function phasesOfLevel(
 export interface TestedLevel extends MeasuredPeriod {
   /** It was ended early while it met all thresholds. */
   isBrief?: boolean
+  behind?: CapacityHold['behind'] | undefined
 }
 
 /** The course of the levels of a search: let the load settle, measure it, and let an overloaded target recover. */
@@ -92,6 +96,7 @@ export class LevelTest {
   readonly #loads: LevelLoads
   readonly #holdMs: number
   readonly #onProgress: (phase: CapacityProgress['phase'], levelLeftMs: number) => void
+  readonly #queue: QueueWatch
   #levels = 0
   #wasOverloaded = false
 
@@ -104,6 +109,7 @@ export class LevelTest {
     this.#load = load
     this.#loads = loads
     this.#holdMs = holdMs
+    this.#queue = new QueueWatch(!loads.hasTimeGoal)
     this.#onProgress = onProgress
   }
 
@@ -201,20 +207,23 @@ export class LevelTest {
       if (ms < SETTLE_MS && !isMet) return false
       if (responsesOf(summary) < FEWEST_RESPONSES) return ms >= Math.max(plannedMs, LONGEST_WAIT_MS)
       if (ms >= plannedMs || ms < briefMs) return ms >= plannedMs
-      isBrief = mayBeBrief && isMet && seemsToPass(summary)
-      return isBrief || hasClearlyFailed(summary, plannedMs, share >= 1 && ms >= visitMs)
+      const { fromMs = 0, toMs = 0 } = this.#queue.behind(summary) ?? {}
+      isBrief = mayBeBrief && isMet && toMs === 0 && seemsToPass(summary)
+      const isFarBehind = toMs - fromMs >= FAR_BEHIND_MS
+      return isBrief || isFarBehind || hasClearlyFailed(summary, plannedMs, share >= 1 && ms >= visitMs)
     })
     if (responsesOf(measured.summary) === 0) throw new AppError('cannot-start', msg('capacity.nothingMeasured'))
-    return { ...measured, isBrief }
+    return { ...measured, isBrief, behind: this.#queue.behind(measured.summary) }
   }
 
   /**
-   * Lowers the load until the target meets the thresholds again. False if it does not.
+   * Lowers the load until the target has worked off its queue, and meets the thresholds again. False if it does not.
    * @param wanted a level that has passed before, or a lower one. With 0, the target only gets a pause.
    * @param lowest the lowest level that can be sent.
    * @param isUrgent lowers the load at once.
+   * @param passed the highest level that has passed.
    */
-  async recover(wanted: number, lowest: number, isUrgent: boolean): Promise<boolean> {
+  async recover(wanted: number, lowest: number, isUrgent: boolean, passed?: Summary): Promise<boolean> {
     const level = wanted > 0 ? Math.max(lowest, wanted) : 0
     this.#wasOverloaded = true
     const [checkMs, limitMs] = [
@@ -222,10 +231,13 @@ export class LevelTest {
       Math.max(RECOVERY.ms, RECOVERY.measurements * this.#measureMs),
     ]
     const drainMs = level === 0 ? this.#measureMs : this.#loads.rampMs
+    let answers = 0
     if (drainMs > 0)
-      await this.#period(level, level > 0 && !isUrgent, (_, ms) => {
-        this.#onProgress('recovering', drainMs - ms + checkMs + this.levelMs())
-        return ms >= drainMs
+      await this.#period(level, level > 0 && !isUrgent, (summary, ms) => {
+        this.#onProgress('recovering', Math.max(0, drainMs - ms) + checkMs + this.levelMs())
+        // Without load, responses come from the queue.
+        const hasQueue = level === 0 && answers < (answers = answersIn(summary)) && ms < limitMs
+        return ms >= drainMs && !hasQueue
       })
     // A level that has passed only as a burst can be far above the limit, so the load falls further after each check.
     const least = Math.max(lowest, level * RECOVERY.leastPart)
@@ -235,7 +247,8 @@ export class LevelTest {
         const hasEnough = this.#loads.onlyStays || responsesOf(sofar) >= FEWEST_RESPONSES
         return ms >= checkMs && (hasEnough || ms >= PATIENCE * this.#measureMs)
       })
-      if (allThresholds(summary).every(({ ok, withoutDelay }) => ok || withoutDelay !== undefined)) break
+      const isMet = allThresholds(summary).every(({ ok, withoutDelay }) => ok || withoutDelay !== undefined)
+      if (isMet && (passed === undefined || hasDrained(summary, passed))) break
       spentMs += summary.run.durationMs
       if (spentMs >= limitMs) return false
     }
@@ -247,7 +260,9 @@ export class LevelTest {
     isGradual: boolean,
     isOver: (summary: Summary, ms: number) => boolean,
   ): Promise<MeasuredPeriod> {
+    this.#queue.beginPeriod()
     return this.#load.measure(this.#loads.changesTo(level, isGradual), ({ summary }) => {
+      this.#queue.add(summary)
       this.#loads.learn(summary)
       return isOver(summary, summary.run.durationMs)
     })

@@ -1,9 +1,10 @@
 import { allThresholds } from '../results/scenarios/all-thresholds.ts'
-import type { Summary } from '../results/summary.ts'
+import type { StepResult, Summary } from '../results/summary.ts'
 import { thresholdOf } from '../task/thresholds/threshold-parser.ts'
-import { timeShare } from './level-result.ts'
+import { answersIn } from './falling-behind.ts'
+import { stepsOf, timeShare } from './level-result.ts'
 
-/** Predicts the highest level that passes from measured ones. A prediction only chooses what is measured next. */
+/** Predicts the highest level that passes from measured ones. A prediction chooses what is measured next. */
 
 interface Measured {
   level: number
@@ -11,21 +12,31 @@ interface Measured {
 }
 
 /** If an overload lowers the throughput to this share, it does not tell where the limit is. */
-const COLLAPSED = 0.93
+const COLLAPSED = 0.88
 /** A target is saturated if it handles less than this share of what a level asks for. */
 const SATURATED = 0.92
 /** Waiting times are taken to grow with this power of the load. */
 const STEEPNESS = 4
+/** An answer stays below the limit by `least`, and by up to `most` more: `standardErrors` of a measured throughput. */
+const MARGIN = { least: 0.035, standardErrors: 1.2, most: 0.15 }
+/** What the chance of arriving together adds to the spread. */
+const SPREAD_OF_ARRIVALS = 0.8
+/** The speed of a target also drifts, so more responses than these make a measurement no more exact. */
+const MOST_RESPONSES = 600
+/** Up to this share of a level that has failed, queues add little to the spread of the times. */
+const UNQUEUED = 0.75
 
 /**
  * @param summaries the latest result of each level.
  * @param held the highest level that has passed.
  * @param failed a level above it that has failed.
+ * @param isBehind the target has fallen behind that level.
  */
 export function predictedLimit(
   summaries: ReadonlyMap<number, Summary>,
   held: number,
   failed: number | null,
+  isBehind = false,
 ): number | undefined {
   const all = [...summaries].map(([level, summary]) => ({ level, summary })).sort((a, b) => b.level - a.level)
   const passed = all.filter(({ level }) => level <= held)
@@ -36,15 +47,55 @@ export function predictedLimit(
     return Math.min((lower && crossing(lower, low)) ?? Infinity, low.level / waitingShare(passed) ** (1 / STEEPNESS))
   const saturating = saturatingLevel(passed, high)
   const hasErrors = high.summary.ledger.failed > 0
-  if (!(saturating > COLLAPSED * low.level)) return hasErrors ? undefined : crossing(low, high, Math.log)
+  const isExhausted = hasErrors || isBehind
+  if (!(saturating > COLLAPSED * low.level)) return isExhausted ? undefined : crossing(low, high, Math.log)
+  // What a target handles when it is exhausted is all that it can keep up. A higher level has passed on its reserves.
+  const overloads = hasErrors ? all.filter(({ level }) => level >= high.level) : [high]
+  const lasting = Math.min(
+    ...overloads.map((one) => saturatingLevel(passed, one)).filter((level) => level > COLLAPSED * low.level),
+  )
+  if (isExhausted && lasting < low.level) return lasting
   const isSaturated = (one: Measured): boolean => saturatingLevel(passed, one) <= SATURATED * one.level
-  if (!hasErrors && !isSaturated(high) && !isSaturated(all[0]!)) return crossing(low, high)
+  if (!isExhausted && !isSaturated(high) && !isSaturated(all[0]!)) return crossing(low, high)
   // Times that are near their limit already will reach it before the target is saturated.
   const room = 1 - waitingShare(passed) ** 2
-  const from =
-    low.level + room * Math.max(0, Math.min(saturating, (hasErrors ? 1 : SATURATED) * high.level) - low.level)
+  // Where chance decides, a level well above the limit can still get nearly all the throughput that it asks for.
+  const nearest = isExhausted && !failsByChance(high.summary, isBehind) ? 0.98 : SATURATED
+  const from = low.level + room * Math.max(0, Math.min(lasting, nearest * high.level) - low.level)
   // Beyond saturation, a rate builds an endless queue. But each further user adds the same waiting time (Little's law).
-  return high.summary.run.model === 'open' ? from : crossing({ ...low, level: from }, high)
+  return high.summary.run.model === 'open' || isBehind ? from : crossing({ ...low, level: from }, high)
+}
+
+/**
+ * The factor by which an answer stays below the limit. A level just above the limit can pass one measurement by chance,
+ * and that chance grows with the spread of the response times, and falls with their number.
+ * @param holdMs the shortest full measurement.
+ */
+export function safetyMargin(
+  summaries: ReadonlyMap<number, Summary>,
+  held: number,
+  failed: number,
+  { holdMs, isBehind }: { holdMs: number; isBehind: boolean },
+): number {
+  const highest = Math.max(Math.min(held, UNQUEUED * failed), Math.min(...summaries.keys()))
+  const passed = [...summaries].filter(([level]) => level <= highest).map(([, summary]) => summary)
+  const spread = spreadOf(passed) + (failsByChance(summaries.get(failed)!, isBehind) ? SPREAD_OF_ARRIVALS : 0)
+  const summary = summaries.get(held)!
+  const responses = Math.min(MOST_RESPONSES, answersIn(summary) * Math.max(1, holdMs / summary.run.durationMs))
+  return 1 + MARGIN.least + Math.min(MARGIN.most, (MARGIN.standardErrors * spread) / Math.sqrt(responses) || 0)
+}
+
+/** Whether a level has failed by what hits the requests of those visits that happen to arrive together. */
+function failsByChance(summary: Summary, isBehind: boolean): boolean {
+  const hasUsers = summary.run.model === 'closed'
+  return summary.ledger.failed > 0 ? hasUsers || stepsOf(summary).length > 1 : hasUsers && isBehind
+}
+
+/** How far the slow responses of a step are above its median, as a multiple of it. The mean of all requests. */
+function spreadOf(summaries: readonly Summary[]): number {
+  const steps = summaries.flatMap(stepsOf).filter(({ transaction }) => !transaction)
+  const sum = (of: (step: StepResult) => number): number => steps.reduce((all, one) => all + one.requests * of(one), 0)
+  return sum(({ responseTime: { p50, p95 } }) => (p50 && p95 ? p95 / p50 - 1 : 0)) / sum(() => 1)
 }
 
 /** How far the times of the highest level have risen from those of an idle target to their limit, 0–1. */

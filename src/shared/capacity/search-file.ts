@@ -29,6 +29,12 @@ const level = z.looseObject({
   thresholds: z
     .array(z.looseObject({ expression: text, scenario: text.optional(), value: figure, unit: text, ok: z.boolean() }))
     .optional(),
+  steps: z
+    .array(z.looseObject({ name: text, requests: z.number(), errorRate: figure, p50: figure, p95: figure }))
+    .optional(),
+  monitored: z
+    .array(z.looseObject({ monitor: text, subject: text, name: text, unit: text, mean: z.number(), max: z.number() }))
+    .optional(),
 })
 
 /** The fields that reports and comparisons read. */

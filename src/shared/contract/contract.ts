@@ -520,7 +520,7 @@ export type { SentRequest, TryResult, TryStep }
  * `by: 'users'` totals of virtual users. `holdMs` is the shortest measurement of a level, default 20 s.
  */
 export interface CapacityInput {
-  /** Default: `rate`, but `users` if a scenario has virtual users. */
+  /** Default: `rate`, but `users` if a scenario has virtual users, or if users log in or have accounts. */
   by?: SearchBy
   id: string
   fromRate?: number

@@ -45,7 +45,7 @@ function kneeOf(levels: readonly Second[][], symptom: Symptom): Slowdown | null 
   const at = levels[values.findLastIndex((value) => !(value > limit)) + 1]?.[0]
   const after = levels.at(-1)!
   return before.length > 0 && at !== undefined && symptom.isClear(before, after)
-    ? { shape: 'knee', symptom, at, before, after }
+    ? { shape: 'knee', symptom, at, before, after, levels }
     : null
 }
 

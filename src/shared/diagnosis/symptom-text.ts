@@ -53,7 +53,7 @@ function kneeText({ symptom, at, before, after, isFirst }: Slowdown, units: Unit
 }
 
 /** The throughput that the target reached, which the load that was offered does not tell. The step has just been named. */
-function handledText({ symptom, after: all, isFirst = true }: Slowdown, units: Units): Message[] {
+function handledText({ symptom, after: all, isFirst = true, levels = [] }: Slowdown, units: Units): Message[] {
   if (symptom.kind === 'silence') return []
   const after = units.unit === 'users' ? withoutEnd(all) : all
   // The rate of one of several slow steps, or of a rare one such as a login, says little about what the target can handle.
@@ -64,6 +64,9 @@ function handledText({ symptom, after: all, isFirst = true }: Slowdown, units: U
     const figure = throughputText(perSecond, units)
     return step === undefined ? figure : msg('finding.ofThatStep', { figure })
   }
+  const most = Math.max(...levels.map((level) => successesIn(level, step)))
+  if (most > 1.15 * successesIn(after, step))
+    return [msg('finding.handledAtMost', { rate: text(most), then: throughputText(successesIn(after, step), units) })]
   if (after.length >= 9 && late < 0.6 * early)
     return [msg('finding.handledLess', { first: text(early), then: throughputText(late, units) })]
   const handled = late > 1.2 * early ? late : successesIn(after, step)

@@ -3,10 +3,11 @@ import type { MessageData } from '../messages/message.ts'
 import type { Preparation } from '../task/preparation.ts'
 import type { SearchBy } from '../task/running/search-plan.ts'
 import type { SearchDiagnosis } from './diagnosis.ts'
+import type { SeriesInfo } from './monitoring.ts'
 import type { ThresholdResult } from './summary.ts'
 
 /**
- * Capacity: the highest load at which all thresholds of a task are met. A search tests one level of load after another.
+ * Capacity: the highest load that a target keeps up with, and at which all thresholds of a task are met. A search tests one level of load after another.
  * A level is a total of virtual users, or of iterations per second. Fields named `rate` hold either.
  */
 
@@ -21,7 +22,7 @@ export type OwnLimit = 'generator' | 'pool' | 'connections' | 'max-rate' | 'acco
 
 /** Result of a search. */
 export interface CapacityBounds {
-  /** Highest level that passed; null if none did. */
+  /** Highest level that passed, and keeps a margin from the limit; null if none passed. */
   holds: number | null
   /** Lowest level above `holds` at which the target failed; null if there is none. */
   failsAt: number | null
@@ -42,6 +43,8 @@ export interface CapacityHold {
   sentence: MessageData | null
   /** Set if it has passed a brief measurement, which only shows the way to the limit. */
   isBrief?: true
+  /** Set if the target has fallen behind: how the response times have risen, ms. */
+  behind?: { fromMs: number; toMs: number }
   /** Set if no request got a response. */
   noResponse?: true
   /** Answered iterations per second. */
@@ -60,12 +63,15 @@ export interface CapacityHold {
   errorRate: number | null
   /** Those of the task, then those of its scenarios. */
   thresholds?: LevelThreshold[]
+  /** Only for the answer and the lowest level that failed: the steps and transactions, and the series of the monitors. */
+  steps?: { name: string; requests: number; errorRate: number | null; p50: number | null; p95: number | null }[]
+  monitored?: (SeriesInfo & { mean: number; max: number })[]
 }
 
 export type LevelThreshold = ThresholdResult & { scenario?: string }
 
 export interface CapacityProgress {
-  phase: 'starting' | 'recovering' | 'settling' | 'measuring'
+  phase: 'starting' | 'recovering' | 'settling' | 'measuring' | 'finishing'
   /** Estimates for the present level and for the whole search, ms. */
   levelLeftMs: number
   leftMs: number

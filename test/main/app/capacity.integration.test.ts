@@ -95,6 +95,18 @@ describe.concurrent('a capacity search', { timeout: 180_000 }, () => {
     t.expect(view).toMatchObject({ by: 'users', status: 'finished', bounds: { holds: 3, limitedBy: 'accounts' } })
   })
 
+  test('lets the last visits finish, and is deleted with its last level', async (t) => {
+    const { api, search, step, seen } = await open(t)
+    const steps = [step('create', '', { thinkTime: '6s' }), step('delete')]
+    const view = await search(
+      { load: { users: 3, duration }, steps, thresholds: ['p95<1m'] },
+      { by: 'users', ceiling: 3 },
+    )
+    t.expect([view.status, seen('delete').length]).toEqual(['finished', seen('create').length])
+    await Promise.all(view.holds.map(({ runId: id }) => api['run.delete']({ id })))
+    t.expect(await api['capacity.list']({})).toEqual([])
+  })
+
   test('names a pool as its own limit, and refuses a rate at which users would share accounts', async (t) => {
     const { search, visit } = await open(t)
     const task = { data: { accounts: rows(3, 'user') }, steps: visit }
@@ -128,6 +140,7 @@ describe.concurrent('a capacity search', { timeout: 180_000 }, () => {
     const bounds = async () => (await api['capacity.list']({}))[0]?.bounds.holds ?? 0
     await t.expect.poll(bounds, { timeout: 90_000 }).toBeGreaterThan(0)
     const [{ taskId: id }] = await api['run.list']({ live: true })
+    t.expect((await api['task.list']({})).map(({ task }) => task.id)).not.toContain(id)
     await t.expect(api['capacity.start']({ id })).rejects.toMatchObject({ code: 'conflict' })
     await t.expect(api['task.setRate']({ id, rate: 1 })).rejects.toThrow('capacity search')
     await api['task.stop']({ id })

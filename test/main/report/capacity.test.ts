@@ -57,3 +57,17 @@ test.each([
 ] as const)('%s of 20 planned users, limited by the %s, is shown as %s', (holds, limitedBy, tone) => {
   expect(answerTone({ ...searchOfUsers(), bounds: { holds, failsAt: null, limitedBy } })).toBe(tone)
 })
+
+test('reports have the steps and monitors of the levels on either side of the limit', async () => {
+  const view = searchOfUsers()
+  for (const hold of view.holds) {
+    hold.steps = [{ name: '<b>Save', requests: 60, errorRate: 0, p50: hold.rate, p95: 2 * hold.rate }]
+    hold.monitored = [{ monitor: 'db', subject: '', name: 'locks', unit: '', mean: hold.rate, max: 200 }]
+  }
+  const text = await textOf(view)
+  expect(text).toMatch(
+    /p95 &lt;b&gt;Save ✓ 140 users 60 .* 280 ms &lt;b&gt;Save ✕ 146 users 60 .* 292 ms Target metrics/,
+  )
+  expect(text).toContain('locks (db) ✓ 140 users 140 200 locks (db) ✕ 146 users 146 200')
+  expect(await exportSearch(view, '1', { language: 'en', format: 'md' })).toContain('| ✕ 146 users | 146 | 200 |')
+})

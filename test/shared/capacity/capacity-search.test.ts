@@ -8,6 +8,7 @@ import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { changedLoad } from '../../../src/shared/task/workload/changed-load.ts'
 import { taskLoad } from '../../../src/shared/task/workload/task-load.ts'
 import { simulateSearch } from '../../capacity/simulated-load.ts'
+import { seededSearch } from '../../capacity/simulated-targets.ts'
 
 const request = { url: 'http://a/' }
 
@@ -37,21 +38,68 @@ function bucket(rate, burst) {
 const visit = (...pauses) => pauses.map((thinkTime, i) => ({ name: `step ${i}`, request, thinkTime }))
 const users = (pause) => ({ load: { users: 20, duration: '1m' }, steps: visit(pause), thresholds: ['p95<1s'] })
 
+test.each([0, 7, 10, 25, 32, 35])('seeded search %i answers a little below the true limit', async (seed) => {
+  const { bounds, limit } = await seededSearch(CapacitySearch, seed)
+  expect(bounds.holds).toBeLessThanOrEqual(limit)
+  expect(bounds.holds).toBeGreaterThan(0.8 * limit)
+})
+
+test.each([[[]], [['p95<1m', 'rate>=0%']]])(
+  'with the thresholds %j, a rate that the target falls behind fails',
+  async (thresholds) => {
+    const { bounds, holds, text } = await search(
+      { request, load: { rate: 23, duration: '1m' }, thresholds },
+      'rate',
+      oneSlot(25),
+    )
+    expect(bounds.holds).toBeGreaterThan(36)
+    expect(bounds.holds).toBeLessThan(40)
+    expect(text).toMatch(/At 4[\d.]+ iter\/s, the target falls behind: response times rise from .* to /)
+    expect(holds.findLast(({ rate }) => rate === bounds.holds).p95).toBeLessThan(50)
+  },
+)
+
+test('a level reports what the target has answered, and names all that it has missed', async () => {
+  const task = { request, load: { rate: 26.8, duration: '1m' }, thresholds: ['p95<500ms'] }
+  const [{ achievedRate, throughput, thresholds, sentence }] = (await search(task, 'rate', oneSlot(50))).holds
+  expect([achievedRate, throughput, Math.round(thresholds.at(-1).value)]).toEqual([20, 20, 75])
+  expect(translate('en', sentence)).toMatch(/p95 < 500ms is missed \(.*\)\. rate >= 95% is missed \(7[45]/)
+})
+
+test('without a threshold on times, users are added until they queue', async () => {
+  const { bounds, text } = await search({ ...users('1s-3s'), thresholds: [] }, 'users', oneSlot(20))
+  expect(bounds.holds).toBeGreaterThan(80)
+  expect(bounds.holds).toBeLessThanOrEqual(101)
+  expect(text).toContain('falls behind')
+})
+
+test('keeps the steps of the answer and of the lowest level that failed', async () => {
+  const { bounds, holds } = await search(users('1s'), 'users', oneSlot(50))
+  const kept = holds.filter(({ steps }) => steps?.[0].name === 'step 0').map(({ rate }) => rate)
+  expect(kept.toSorted((a, b) => a - b)).toEqual([bounds.holds, bounds.failsAt])
+})
+
+test('refuses to start above its ceiling', () => {
+  const loads = new LevelLoads(searchPlan(requireTaskSpec(users('1s')), 'users'))
+  expect(() => loads.range(50, 20)).toThrow('cannot start at 50, because it ends at 20')
+})
+
 test('measures a rate only when the steps of its long visits overlap', async () => {
   const task = { load: { rate: 15, duration: '70s' }, steps: visit('25s', '25s', '0s') }
   const { bounds } = await search(task, 'rate', perSecond(20), 15)
-  expect(bounds.holds).toBeGreaterThan(6)
-  expect(bounds.holds).toBeLessThan(6.8)
+  expect(bounds.holds).toBeGreaterThan(0.8 * (20 / 3))
+  expect(bounds.holds).toBeLessThan(20 / 3)
 })
 
 test('spreads users over a visit of 50 s, and answers in their terms', async () => {
   // Five requests per second, each 51 s after the user's last one.
   const { bounds, holds, text, views, tookMs } = await search(users('50s'), 'users', oneSlot(200))
-  expect(Math.abs(bounds.holds / 255 - 1)).toBeLessThan(0.05)
+  expect(bounds.holds).toBeGreaterThan(0.85 * 255)
+  expect(bounds.holds).toBeLessThan(255)
   expect(holds[0].rate).toBe(20)
   expect(holds.filter(({ isBrief }) => !isBrief).length).toBeLessThanOrEqual(4)
   expect(text).toMatch(
-    /^The thresholds hold up to 2\d\d users \(1[78],000 visits per hour\), 1[23] times the planned load. At 2\d\d users, p95 < 1s is missed/,
+    /^The thresholds hold up to 2\d\d users \(1[678],000 visits per hour\), 1[123] times the planned load. At 2\d\d users, p95 < 1s is missed/,
   )
   expect(new Set(views.map(({ progress }) => progress.estimate)).size).toBe(1)
   expect(Math.abs(parseDuration(views[0].progress.estimate.params.time) / tookMs - 1)).toBeLessThan(0.3)
@@ -59,7 +107,7 @@ test('spreads users over a visit of 50 s, and answers in their terms', async () 
 
 test('spreads users with fixed pauses evenly again after an overload', async () => {
   const task = { load: { users: 50, duration: '1m' }, steps: visit('20s', '30s'), thresholds: ['p95<500ms'] }
-  expect((await search(task, 'users', oneSlot(100))).bounds.holds).toBeGreaterThan(0.93 * 255)
+  expect((await search(task, 'users', oneSlot(100))).bounds.holds).toBeGreaterThan(0.85 * 255)
 })
 
 test('lets new users finish the pauses of their login before it measures', async () => {
@@ -107,7 +155,7 @@ test('repeats a brief level in full if the overload has left less throughput', a
 })
 
 test('waits until the target has recovered from an overload', async () => {
-  expect((await search(users('1s'), 'users', withBreaker(45_000))).bounds.holds).toBeGreaterThan(94)
+  expect((await search(users('1s'), 'users', withBreaker(45_000))).bounds.holds).toBeGreaterThan(90)
 })
 
 test('says so if the target does not recover', async () => {

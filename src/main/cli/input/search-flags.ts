@@ -1,8 +1,7 @@
 import type { CapacityInput } from '../../../shared/contract/contract.ts'
-import { parseDuration } from '../../../shared/duration.ts'
 import { msg } from '../../../shared/messages/en/capacity.ts'
 import { defaultTerms } from '../../../shared/task/running/search-plan.ts'
-import { readLevel, wrongValue } from '../../../shared/task/schema/search-level.ts'
+import { readHold, readLevel, wrongValue } from '../../../shared/task/schema/search-level.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 
@@ -21,11 +20,9 @@ export function taskFlags(target: string | undefined, flags: RunFlags): RunFlags
 export function searchInput(spec: TaskSpec, flags: RunFlags): SearchInput {
   const { by = defaultTerms(spec), ceiling, hold = '', users } = flags
   if (by !== 'users' && by !== 'rate') throw wrongValue('--by', msg('capacity.wrongBy', { text: by }))
-  const holdMs = parseDuration(hold) ?? 0
-  if (holdMs < 1000 || holdMs > 3_600_000) throw wrongValue('--hold', msg('capacity.wrongTime', { text: hold }))
   return {
     by,
-    holdMs,
+    holdMs: readHold(hold, '--hold'),
     ...(flags.by === 'users' && users !== undefined && { fromRate: readLevel(users, 'users', '--users') }),
     ...(ceiling !== undefined && { ceiling: readLevel(ceiling, by === 'users' ? by : 's', '--ceiling') }),
   }

@@ -115,7 +115,7 @@ export class SearchProgress {
     const line = `   ${translate(this.#language, sentence)} ${timeLeft(progress, wordsIn(this.#language, searchText))}`
     if (this.#area !== null) return this.#area.draw([line])
     const stage = `${progress.phase} ${holds.length}`
-    if (!['settling', 'recovering'].includes(progress.phase) || stage === this.#announced) return
+    if (!['settling', 'recovering', 'finishing'].includes(progress.phase) || stage === this.#announced) return
     this.#announced = stage
     this.#out.write(`${line}\n`)
   }

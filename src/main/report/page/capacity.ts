@@ -15,6 +15,7 @@ import {
   levelReason,
   sortedLevels,
 } from '../../../shared/results/views/capacity-levels.ts'
+import { limitTables } from '../../../shared/results/views/limit-tables.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { barsBlock, headlineBlock } from './difference-blocks.ts'
 import { languages } from './languages.ts'
@@ -27,7 +28,7 @@ export interface Origin {
   zone: string
 }
 
-/** Renders a search as the screen shows it: the answer, then curve, findings and levels. */
+/** Renders a search: the answer, then curve, findings, levels, and the steps and monitors at the limit. */
 export function capacityPage(view: CapacityView, language: Language, origin: Origin): { title: string; body: string } {
   const [words, common] = [wordsIn(language, searchText), reportWords(language)]
   const title = words('capacity.of', { name: view.taskName })
@@ -53,6 +54,7 @@ export function capacityPage(view: CapacityView, language: Language, origin: Ori
     <div class="pair">${capacityCurve(view, words).map((panel, i) => card(`curve-${i}`, panel.name, plot(panel)))}</div>
     ${findings.length > 0 && card('findings', common('findings.title'), html`<ol class="findings">${findings}</ol>`)}
     ${view.holds.length > 0 && levels(view, language)}
+    ${limitTables(view, language).map((one) => card(one.id, one.title, table(one.title, one.heads, one.rows)))}
     ${madeBy(origin, language)}
   </main>`
   return { title, body: body.text }

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue'
+import { computed } from 'vue'
 import { useRouter } from 'vue-router'
 import AppButton from '../components/AppButton.vue'
 import EmptyState from '../components/EmptyState.vue'
@@ -15,10 +15,14 @@ import { useSearches } from '../composables/use-searches.ts'
 const props = defineProps<{ task: string | null; search: string | null }>()
 const [capacity, tasks, router] = [useSearches(), useTasks(), useRouter()]
 const { t } = useText()
-const chosen = ref(props.search)
 const shown = computed(
-  () => capacity.searches.find(({ id }) => id === chosen.value) ?? capacity.running ?? capacity.searches[0] ?? null,
+  () => capacity.searches.find(({ id }) => id === props.search) ?? capacity.running ?? capacity.searches[0] ?? null,
 )
+
+/** The choice is part of the address, so that Back returns to it. */
+function choose(search?: string): void {
+  void router.replace({ query: { task: props.task ?? undefined, search } })
+}
 </script>
 
 <template>
@@ -31,9 +35,9 @@ const shown = computed(
     <AppButton kind="go" @click="router.push({ name: 'tasks' })">{{ t('history.toTasks') }}</AppButton>
   </EmptyState>
   <div v-else-if="tasks.loaded && capacity.loaded" class="page">
-    <SearchForm v-if="tasks.rows.length > 0" :task="task" @started="chosen = null" />
+    <SearchForm v-if="tasks.rows.length > 0" :task="task" @started="choose()" />
     <SearchResult v-if="shown" :key="shown.id" :search="shown" />
-    <PastSearches v-if="capacity.searches.length > 1" :shown="shown?.id ?? null" @choose="chosen = $event" />
+    <PastSearches v-if="capacity.searches.length > 1" :shown="shown?.id ?? null" @choose="choose" />
   </div>
 </template>
 

@@ -1,13 +1,12 @@
 <script setup lang="ts">
 import { computed, reactive, shallowRef, watch } from 'vue'
-import { parseDuration } from '../../../shared/duration.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { PERIOD_SECONDS, periodOf, plainNumber } from '../../../shared/format.ts'
 import type { Preview } from '../../../shared/task/preparation.ts'
 import { searchLengthText } from '../../../shared/capacity/search-length.ts'
 import { searchPlan } from '../../../shared/task/running/search-plan.ts'
 import { searchPreview } from '../../../shared/task/running/search-preview.ts'
-import { readLevel } from '../../../shared/task/schema/search-level.ts'
+import { readHold, readLevel } from '../../../shared/task/schema/search-level.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
 import ChoiceSelect from '../components/ChoiceSelect.vue'
@@ -31,12 +30,7 @@ const [capacity, tasks, notices] = [useCapacity(), useTasks(), useNotices()]
 const [bridge, environments] = [useBridge(), useEnvironments()]
 const { t, sentenceText } = useText()
 
-/** Without the task that a running search has made for itself. */
-const options = computed(() =>
-  tasks.rows
-    .filter(({ task }) => capacity.searches.every(({ id }) => id !== task.spec.tags['capacity']))
-    .map(({ task: { id, spec } }) => ({ value: id, label: spec.name })),
-)
+const options = computed(() => tasks.rows.map(({ task: { id, spec } }) => ({ value: id, label: spec.name })))
 const known = (id: string | null | undefined): string | undefined =>
   options.value.find(({ value }) => value === id)?.value
 const firstId = known(props.task) ?? known(capacity.searches[0]?.taskId) ?? options.value[0]?.value ?? ''
@@ -77,9 +71,10 @@ const terms = computed(() => [
 const rateUnit = computed(() => preview.value?.unit ?? 'iter/s')
 const unit = computed(() => (by.value === 'users' ? t('curve.users') : rateUnit.value))
 const thresholds = computed(() => preview.value?.[by.value].thresholds.join(', '))
+/** The task's own load, or the maximum if that is lower. */
 const ownLevel = computed(() => {
   const factor = by.value === 'users' ? 1 : PERIOD_SECONDS[periodOf(rateUnit.value)]
-  return preview.value === null ? '' : plainNumber(preview.value[by.value].level * factor)
+  return preview.value === null ? '' : plainNumber(Math.min(preview.value[by.value].level, typedCeiling()) * factor)
 })
 const from = computed({ get: () => form.from ?? ownLevel.value, set: (text) => (form.from = text) })
 
@@ -88,13 +83,23 @@ function levelOf(text: string, field: string): number | undefined {
   return readLevel(text.trim(), by.value === 'users' ? 'users' : periodOf(rateUnit.value), field)
 }
 
+/** Infinity while its field is empty or incomplete. */
+function typedCeiling(): number {
+  try {
+    return levelOf(form.ceiling, '') ?? Infinity
+  } catch {
+    return Infinity
+  }
+}
+
 /** Empty while a field is incomplete. */
 const estimate = computed(() => {
-  const holdMs = parseDuration(form.hold)
-  if (spec.value === undefined || holdMs === null || capacity.running !== null) return ''
+  if (spec.value === undefined || capacity.running !== null) return ''
   try {
     const range = { fromRate: levelOf(from.value, ''), ceiling: levelOf(form.ceiling, '') }
-    return sentenceText(searchLengthText(searchPlan(enabledSpec(spec.value), by.value), { holdMs, ...range }))
+    return sentenceText(
+      searchLengthText(searchPlan(enabledSpec(spec.value), by.value), { holdMs: readHold(form.hold, ''), ...range }),
+    )
   } catch (error) {
     if (error instanceof AppError) return ''
     throw error
@@ -103,8 +108,7 @@ const estimate = computed(() => {
 
 async function start(): Promise<void> {
   try {
-    const [id, holdMs] = [form.taskId, parseDuration(form.hold)]
-    if (holdMs === null || holdMs < 1000) throw new AppError('bad-input', t('capacity.wrongHold'))
+    const [id, holdMs] = [form.taskId, readHold(form.hold, t('capacity.hold'))]
     if (preview.value === null) {
       const read = await bridge.invoke('task.prepare', { id, ...environments.choice })
       if (form.taskId !== id) return

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, useTemplateRef } from 'vue'
+import { computed, ref, useTemplateRef } from 'vue'
 import { useRouter } from 'vue-router'
 import { capacityCurve } from '../../../shared/charts/capacity-curve.ts'
 import type { CapacityView } from '../../../shared/results/capacity.ts'
@@ -56,6 +56,15 @@ function share(): void {
 }
 useCommands({ report: { run: share, when: () => hasResult.value } })
 
+const isSaving = ref(false)
+/** A second click must not make a second task. */
+async function saveOnce(level: number): Promise<void> {
+  if (isSaving.value) return
+  isSaving.value = true
+  await save(level).catch(notices.showError)
+  isSaving.value = false
+}
+
 async function save(level: number): Promise<void> {
   const { taskId, taskName, by } = props.search
   // The backend makes the copy, because the UI never receives the task's secrets.
@@ -82,7 +91,7 @@ async function save(level: number): Promise<void> {
     </p>
     <footer>
       <small>{{ about }}</small>
-      <AppButton v-if="saved !== null" small data-testid="capacity-save" @click="save(saved).catch(notices.showError)">
+      <AppButton v-if="saved !== null" small data-testid="capacity-save" @click="saveOnce(saved)">
         {{ t('capacity.save', { load: levelName(search, saved, t) }) }}
       </AppButton>
       <AppButton

@@ -2,12 +2,12 @@ import { useRouter } from 'vue-router'
 import type { RestorePlan } from '../../../shared/contract/project.ts'
 import { isSame } from '../../../shared/plain-input.ts'
 import type { Run } from '../../../shared/results/run.ts'
+import { searchIdOf } from '../../../shared/results/views/history-entries.ts'
 import { variantName, variantOf } from '../../../shared/task/load/load-variant.ts'
 import { MASK } from '../../../shared/task/masking.ts'
 import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
 import { hashesIn } from '../../../shared/task/stored/large-texts.ts'
 import { withCommonHeaders } from '../../../shared/task/users/common-headers.ts'
-import { SEARCH_TAG } from '../../../shared/task/workload/task-load.ts'
 import { useText } from '../locales/use-text.ts'
 import { asAppError, useBridge } from '../stores/bridge.ts'
 import { hasDraft } from '../stores/draft-key.ts'
@@ -19,8 +19,8 @@ import { taskOfRun, type PresentTask, type TaskOfRun } from './task-of-run.ts'
 const MAX_PATHS = 5
 
 /** The runs of a capacity search have its loads and thresholds, not those of a task. */
-export function canRestoreTask({ spec }: Run): boolean {
-  return !(SEARCH_TAG in spec.tags)
+export function canRestoreTask(run: Run): boolean {
+  return searchIdOf(run) === undefined
 }
 
 /** Returns a function that tells whether the task of a run has been changed since. */

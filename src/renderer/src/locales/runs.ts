@@ -70,8 +70,8 @@ export const runScreenText = {
   'capacity.start': { en: 'Find capacity', 'zh-CN': '开始查找' },
   'capacity.stop': { en: 'Stop', 'zh-CN': '停止' },
   'capacity.how': {
-    en: 'Raises the load until a threshold is missed, then narrows the limit down to 5 %.',
-    'zh-CN': '逐步提高负载，直到未满足某项通过标准，再将结果精确到 5%。',
+    en: 'Raises the load until a threshold is missed or the target falls behind, then narrows the limit down.',
+    'zh-CN': '逐步提高负载，直到未满足某项通过标准或被测服务处理不及，再缩小上限的范围。',
   },
   'capacity.none': { en: 'No tasks yet', 'zh-CN': '还没有任务' },
   'capacity.noneText': {
@@ -87,7 +87,6 @@ export const runScreenText = {
     'zh-CN': '两次查找都必须已经结束，并且属于本机最近的 20 次查找。',
   },
   'capacity.former': { en: 'Previous searches', 'zh-CN': '以往的查找' },
-  'capacity.wrongHold': { en: 'Enter at least 1s, e.g. 20s.', 'zh-CN': '请至少输入 1s，例如 20s。' },
   'tile.last': { en: 'last {time}', 'zh-CN': '最近 {time}' },
   'tile.recent': { en: 'last 5 s', 'zh-CN': '最近 5 秒' },
   'tile.whole': { en: 'whole run', 'zh-CN': '全程' },

@@ -58,6 +58,11 @@ export const useCapacity = defineStore('capacity', () => {
     ended,
     load,
     start,
+    /** A search is deleted with its last level. */
+    forgetRun(id: string): void {
+      if (searches.value.some(({ holds }) => holds.some(({ runId }) => runId === id)))
+        void load().catch(() => undefined)
+    },
     stop: (id: string) => bridge.invoke('capacity.stop', { id }),
     listen: () => bridge.on('capacity:changed', (view) => reads.patch(() => update(view))),
   }

@@ -9,6 +9,7 @@ import { useCluster } from './cluster.ts'
 import { counterpartOf } from './comparable-run.ts'
 import { reuseEqual } from './reuse-equal.ts'
 import { PointSeries } from './point-series.ts'
+import { useCapacity } from './capacity.ts'
 import { createRunList } from './run-list.ts'
 import { useTasks } from './tasks.ts'
 import { createReads, type Reads } from './reads.ts'
@@ -42,6 +43,7 @@ export const useRuns = defineStore('runs', () => {
   function forget(id: string): void {
     open.delete(id)
     views.delete(id)
+    useCapacity().forgetRun(id)
     if (tasks.rows.some(({ recent }) => recent.some(({ runId }) => runId === id)))
       void tasks.load().catch(() => undefined)
   }

@@ -18,6 +18,8 @@ export interface Slowdown {
   after: Second[]
   /** Whether the step of the symptom showed it before all others. */
   isFirst?: boolean
+  /** In a capacity search: the seconds of each level. */
+  levels?: readonly Second[][]
   /** `after`, divided into the times at which it happened. */
   episodes?: Second[][]
 }

@@ -10,8 +10,12 @@ export const capacity = {
   'capacity.wrongBy': 'A search cannot raise "{text}". Write users or rate.',
   'capacity.wrongUsers': '"{text}" is not a number of users. Write a whole number from 1 to {most}, or search by rate.',
   'capacity.wrongTime': '"{text}" is not a valid duration. Write 1s to 1h, e.g. 20s.',
-  'capacity.plan.users': 'The search starts at {load}, and adds users until a threshold is missed.',
-  'capacity.plan.rate': 'The search starts at {load}, and raises the rate until a threshold is missed.',
+  'capacity.startsAbove':
+    'The search cannot start at {from}, because it ends at {ceiling}. Lower the start, or raise the end.',
+  'capacity.plan.users':
+    'The search starts at {load}, and adds users until a threshold is missed or the target falls behind.',
+  'capacity.plan.rate':
+    'The search starts at {load}, and raises the rate until a threshold is missed or the target falls behind.',
   'capacity.plan.end': 'It goes up to {load} at most. {why}',
   'capacity.plan.level':
     'Brief levels lead to the limit. The answer is measured for at least {time} and one visit. Thresholds: {goals}',
@@ -39,6 +43,7 @@ export const capacity = {
   'capacity.recovering': 'Letting the target recover before {load}.',
   'capacity.settling': 'Letting {load} settle.',
   'capacity.measuring': 'Measuring {load}.',
+  'capacity.finishing': 'Letting the last visits finish.',
   'capacity.oneUser': '1 user',
   'capacity.users': '{n} users',
   'capacity.count.req/s': '{n} requests',
@@ -59,6 +64,10 @@ export const capacity = {
   'capacity.miss.named': 'At {at}, "{name}" misses {goal} ({value}).',
   'capacity.miss.errors': 'At {at}, the test fails.',
   'capacity.miss.unconnected': 'At {at}, only {n} got a connection.',
+  'capacity.miss.behind': 'At {at}, the target falls behind: response times rise from {from} to {to}.',
+  'capacity.behind': 'The target falls behind: response times rise from {from} to {to}.',
+  'capacity.missed.goal': '{goal} is missed ({value}).',
+  'capacity.missed.named': '"{name}" misses {goal} ({value}).',
   'capacity.unconnected': 'Users without a connection: {n}.',
   'capacity.limit.ceiling': 'That is the ceiling of this search.',
   'capacity.limit.generator': 'The load generator is at its limit, not the target. Add workers.',
@@ -72,8 +81,6 @@ export const capacity = {
     'The script fails although all its requests succeed. Check that it has enough accounts and data.',
   'capacity.limit.rows': 'The unique rows of "{data}" have run out. Add rows.',
   'capacity.note.together': 'All scenarios run at the same time and without an end, each at its highest load.',
-  'capacity.note.noTimeGoal':
-    'The task has no threshold for response times, so a slow target passes until requests fail. Add one, such as p95<1s.',
   'capacity.note.leftOut': 'Not judged, because it applies only to the planned load: {thresholds}.',
   'capacity.visit': 'Each user repeats a visit with about {time} of pauses (steps: {steps}).',
   'capacity.visit.stays': 'Each user connects and stays connected.',
@@ -93,6 +100,8 @@ export const capacity = {
   'capacity.note.otherPrograms':
     'Other programs may have slowed the target, which runs on this machine. At {load}, {busy}% of the CPU was in use. About {others}% did not follow the load: that is other programs, or background work of the target. Search again on a quiet machine.',
   // The results of searches that older versions have stored.
+  'capacity.note.noTimeGoal':
+    'The task has no threshold for response times, so a slow target passes until requests fail. Add one, such as p95<1s.',
   'capacity.found': '{holds} meets the thresholds; {failsAt} does not.',
   'capacity.ceiling': '{holds} meets the thresholds. This is the highest rate of the search.',
   'capacity.generator':

@@ -12,6 +12,7 @@ export const findings = {
   'finding.knee.errors': 'Requests fail from {load} ({share} at the highest load).',
   'finding.knee.silence': 'The target stops answering from {load}.',
   'finding.handled': 'The target handled {rate}.',
+  'finding.handledAtMost': 'The target handled up to {rate}, but only {then} at the highest load.',
   'finding.handledLess': 'The target handled {first} at first, and only {then} in the end.',
   'finding.ofStep': '{figure} of "{step}"',
   'finding.ofThatStep': '{figure} of that step',

@@ -11,6 +11,7 @@ export const findings: Record<keyof typeof english, string> = {
   'finding.knee.errors': '请求从{load}起开始失败（最高负载时为 {share}）。',
   'finding.knee.silence': '被测服务从{load}起不再响应。',
   'finding.handled': '被测服务实际处理了 {rate}。',
+  'finding.handledAtMost': '被测服务最多处理了 {rate}，但在最高负载下只有 {then}。',
   'finding.handledLess': '被测服务起初处理了 {first}，最终只有 {then}。',
   'finding.ofStep': '{figure}（“{step}”）',
   'finding.ofThatStep': '{figure}（该步骤）',

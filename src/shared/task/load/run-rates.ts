@@ -63,7 +63,8 @@ export function targetRate({ load, stopAtMs, atMs }: RateBasis): number | null {
 export function dueRate(basis: RateBasis): number | null {
   if (basis.load.model === 'closed') return null
   const sendingMs = sendingMsOf(basis)
-  return sendingMs > 0 ? (basis.planned * 1000) / sendingMs : 0
+  if (sendingMs <= 0) return 0
+  return ((basis.load.isSteady ? dueToEnd(basis, sendingMs) : basis.planned) * 1000) / sendingMs
 }
 
 /**
@@ -96,7 +97,7 @@ function answeredRate(counted: RateBasis): number {
   if (load.model === 'closed') return atMs > load.warmupMs ? (answered * 1000) / (atMs - load.warmupMs) : 0
   const sendingMs = sendingMsOf(basis)
   if (sendingMs <= 0 || answered === 0) return 0
-  if (load.isSteady) return (1000 * steadyCount(basis, sendingMs)) / sendingMs
+  if (load.isSteady) return (1000 * answered) / sendingMs
   const lowest = rateByFastest(basis, load, sendingMs)
   const share = shareWithoutBacklog(basis, load, sendingMs)
   if (share === null) return lowest
@@ -118,14 +119,14 @@ export function begunRate(basis: RateBasis): number | undefined {
 }
 
 /**
- * In the middle of a run, as many iterations end as begin, unless a backlog grows. But the number of those in progress
- * also varies by chance, and that is not held against the target.
+ * The iterations that should have ended in a period in the middle of a run: as many as were due to begin. But the number
+ * of those in progress varies by chance, and a difference of that size is not held against the target.
  */
-function steadyCount({ planned, answered, missed, minMs, trend }: RateBasis, ms: number): number {
-  const inProgress = (planned * (trend?.meanMs ?? minMs)) / ms
-  const atMost = answered + 2 + STANDARD_ERRORS * Math.sqrt(inProgress)
-  // Far behind, the benefit of the doubt changes no verdict, and would only overstate what the target handled.
-  return atMost < 0.9 * (planned - missed) ? answered : Math.min(planned - missed, atMost)
+function dueToEnd({ planned, answered, missed, minMs, trend }: RateBasis, ms: number): number {
+  // Growing durations include a backlog, which is no chance.
+  const inProgress = (planned * (trend === null || trend.slope > 0 ? minMs : trend.meanMs)) / ms
+  const ended = answered + missed
+  return ended > 0 && Math.abs(planned - ended) <= 2 + STANDARD_ERRORS * Math.sqrt(inProgress) ? ended : planned
 }
 
 /**

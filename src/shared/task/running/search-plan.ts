@@ -8,7 +8,7 @@ import { mapLimits } from '../steps/rate-limits.ts'
 import { metricOfThreshold } from '../thresholds/metric-table.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { failsOnlyAtEnd, formatThreshold, type Threshold } from '../thresholds/threshold.ts'
-import { userRowProblems } from '../users/row-problems.ts'
+import { holdsAccounts } from '../users/user-rows.ts'
 import { visitLength, ratePeriod } from '../workload/visit-length.ts'
 import { peakOf } from '../load/scaled-load.ts'
 import { mayStay } from '../steps/hold.ts'
@@ -37,12 +37,15 @@ export function ownTerms(spec: TaskSpec): SearchBy {
   return workloadsIn(spec).some((one) => isClosed(one.spec.load)) ? 'users' : 'rate'
 }
 
-/** A single load is searched by rate, unless its users hold connections, or have accounts that a rate would make them share. */
+/** A single load is searched by rate, unless its users log in, have accounts or hold connections. */
 export function defaultTerms(task: TaskSpec): SearchBy {
   if (hasScenarios(task)) return ownTerms(task)
-  if (mayStay(task) || (hasHold(task) && isClosed(task.load))) return 'users'
-  const { spec } = searchPlan(task, 'rate')
-  return userRowProblems(spec, [spec]).length > 0 ? 'users' : 'rate'
+  const logsIn = task.steps?.some(({ once }) => once === 'user') === true
+  return mayStay(task) || (isClosed(task.load) && (logsIn || hasHold(task) || hasAccounts(task))) ? 'users' : 'rate'
+}
+
+function hasAccounts(task: TaskSpec): boolean {
+  return Object.entries(task.data ?? {}).some(([name, file]) => holdsAccounts([task], name, file))
 }
 
 /** In a search by users, scenarios with a rate rise in proportion. */

@@ -1,3 +1,4 @@
+import { parseDuration } from '../../duration.ts'
 import { AppError, explanationOf } from '../../errors.ts'
 import { count, type RatePeriod } from '../../format.ts'
 import { msg } from '../../messages/en/capacity.ts'
@@ -19,6 +20,13 @@ export function readLevel(text: string, unit: 'users' | RatePeriod, place: strin
   const users = parseDecimal(text.replace(/\s*users?$/, '')) ?? 0
   if (Number.isInteger(users) && users >= 1 && users <= MAX_USERS) return users
   throw wrongValue(place, msg('capacity.wrongUsers', { text, most: count(MAX_USERS) }))
+}
+
+/** Reads for how long a search measures a level, ms. Throws AppError `bad-input`. @param place the flag or field. */
+export function readHold(text: string, place: string): number {
+  const ms = parseDuration(text) ?? 0
+  if (ms < 1000 || ms > 3_600_000) throw wrongValue(place, msg('capacity.wrongTime', { text }))
+  return ms
 }
 
 export function wrongValue(place: string, problem: Text): AppError {

@@ -14,6 +14,12 @@ test("starts at the task's own load, in either terms", () => {
   expect(searchPlan(pooled, 'users')).toMatchObject({ level: 6, spec: { pacing: '6s' } })
 })
 
+test('users who log in are searched by users, unless they make a rate', () => {
+  const task = { steps: [{ name: 'login', once: 'user', request }, ...steps] }
+  expect(searchPlan(requireTaskSpec({ ...task, load: { users: 4, duration } })).by).toBe('users')
+  expect(searchPlan(requireTaskSpec({ ...task, load: { rate: 1, users: 4, duration } })).by).toBe('rate')
+})
+
 test('a rate keeps its limits and its spacing', () => {
   const load = { rate: 40, connections: 7, arrivals: 'poisson', maxInFlight: 50 }
   expect(searchPlan(requireTaskSpec({ load: { ...load, duration }, request })).spec.load).toEqual(load)
