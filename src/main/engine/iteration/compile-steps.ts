@@ -207,6 +207,7 @@ export function compileSteps(
     cookies,
     cachesFiles: steps.some(({ embedded }) => embedded?.cache !== undefined),
     kept: {
+      login: keepsUsers(spec.load),
       cookies: keepsCookies,
       files: steps.some(({ embedded }) => embedded?.cache === 'user'),
       ...keptValues(spec, names, awaited.kept),
@@ -252,7 +253,7 @@ function keptValues(
   spec: StepsWorkload,
   names: readonly string[],
   awaited: readonly string[],
-): Omit<Kept, 'cookies' | 'files'> {
+): Omit<Kept, 'login' | 'cookies' | 'files'> {
   const lasting =
     hasStepCode(spec) && habitsIn(spec)().keepsVariables ? names : [...assignedValues(spec.flow), ...awaited]
   const among = (list: readonly string[]): boolean[] =>

@@ -277,7 +277,7 @@ function singleStep(request: CompiledRequest, maxBodyBytes: number): CompiledSte
     rows: new Map(),
     cookies: true,
     cachesFiles: false,
-    kept: { cookies: false, files: false, values: [], inIterations: [], atLogin: [] },
+    kept: { login: true, cookies: false, files: false, values: [], inIterations: [], atLogin: [] },
     layout: { initial: [], fields: [] },
     follow: true,
     maxBodyBytes,

@@ -7,6 +7,8 @@ import { UserConnections } from '../transport/common/user-connections.ts'
 
 /** What a virtual user keeps from one iteration to the next. */
 export interface Kept {
+  /** False at a rate without a pool, where each iteration is a new user, who keeps nothing. */
+  login: boolean
   cookies: boolean
   files: boolean
   /** Whether a login extracts each value, by its place. */
@@ -97,10 +99,10 @@ export class VirtualUser {
 
   /** Forgets what lasts for only one iteration, or everything if the user has to log in. */
   beginIteration(): void {
-    if (this.mustPrepare) this.isPrepared = false
+    const { kept } = this.#settings
+    if (this.mustPrepare || !kept.login) this.isPrepared = false
     this.mustPrepare = false
     const { isPrepared } = this
-    const { kept } = this.#settings
     this.values.forget(isPrepared ? kept.inIterations : kept.atLogin)
     if (!isPrepared || !kept.cookies) this.jar?.clear()
     if (!isPrepared || !kept.files) this.cache?.clear()

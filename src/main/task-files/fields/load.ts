@@ -58,7 +58,7 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
   if (!isRate || (flags.rate ?? flags.stage) === undefined) return
   delete changed['pacing']
   if (hadUsers) disableLimits(raw, notes)
-  if (userPool === undefined) renewUsers(changed, notes)
+  if (userPool === undefined) notes.push(...newUserNotes(changed))
 }
 
 /** Like pacing, they have set the rate of the users. */
@@ -173,25 +173,11 @@ function parseStage(stage: string, problems: Problem[]): ReturnType<typeof short
   return []
 }
 
-/**
- * Adapts a task that was written for virtual users to a rate, where each iteration is a new user. Cookies and cached
- * files then last for one iteration, and steps with `once: user` run in every iteration.
- */
-function renewUsers(task: RawTask, notes: Problem[]): void {
-  const { steps, flow, stepOrder, cookies } = task
-  if (!Array.isArray(steps) || !steps.every(isRecord)) return
-  const isCached = ({ embedded }: Fields): boolean => isRecord(embedded) && embedded['cache'] === 'user'
-  // In a weighted order, no step can run first. So `once: user` steps are left unchanged, and the parser refuses them.
-  const first = stepOrder === 'weighted' ? [] : steps.filter(({ once }) => once === 'user')
-  if (cookies !== 'user' && first.length === 0 && !steps.some(isCached)) return
-  delete task['relogin']
-  if (cookies === 'user') delete task['cookies']
-  const setup = steps.filter(({ once }) => once === 'setup')
-  const others = steps.filter((step) => !setup.includes(step) && !first.includes(step) && step['once'] !== 'refresh')
-  task['steps'] = [...setup, ...first.map(({ once: _, ...step }) => step), ...others].map((step) =>
-    isCached(step) ? { ...step, embedded: { ...(step['embedded'] as Fields), cache: 'iteration' } } : step,
-  )
-  if (Array.isArray(flow))
-    task['flow'] = [...first.map(({ name }) => name).filter((name) => !flow.includes(name)), ...(flow as unknown[])]
-  notes.push(problem('load', msg(first.length === 0 ? 'start.newUsers' : 'start.newLogins'), msg('start.usePool')))
+/** Says what the users of a task no longer keep at a rate, where each iteration is a new user. */
+function newUserNotes({ steps, cookies }: RawTask): Problem[] {
+  if (!Array.isArray(steps) || !steps.every(isRecord)) return []
+  const logsIn = steps.some(({ once }) => once === 'user')
+  const keepsFiles = steps.some(({ embedded }) => isRecord(embedded) && embedded['cache'] === 'user')
+  if (!logsIn && !keepsFiles && cookies !== 'user') return []
+  return [problem('load', msg(logsIn ? 'start.newLogins' : 'start.newUsers'), msg('start.usePool'))]
 }

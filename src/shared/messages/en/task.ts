@@ -64,9 +64,6 @@ export const task = {
     'The cookies that the setup received are not sent by the iterations: {names}. To log in each virtual user, use once: user. To share one session, add "session: cookie {name}" to extract in the setup, and send the header "Cookie: {name}={{step.session}}".',
   'step.stagesNeedNode': 'The task has steps for setup or teardown, which this command cannot execute.',
   'step.startElsewhere': 'Start the task in the console, or with stampede run.',
-  'step.onceNeedsUsers': 'This needs virtual users, but the load is a rate.',
-  'step.useUsers':
-    'For example, use load: { users: 50, duration: 1m }, add load.users to the rate, or remove this setting.',
   'step.onlyOnce': 'Every step is executed only once, so nothing is left for the iterations.',
   'step.addRepeated': 'Add a step that has no "once".',
   'step.addStepsOrHeader': 'Add steps, or remove cookies; a Cookie header is sent as written.',

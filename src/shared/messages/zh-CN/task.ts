@@ -61,8 +61,6 @@ export const task: Record<keyof typeof english, string> = {
     '迭代不会发送运行前的步骤收到的 Cookie：{names}。要让每个虚拟用户各自登录，请使用 once: user。要共用一个会话，请在运行前的步骤的 extract 中添加“session: cookie {name}”，并发送请求头“Cookie: {name}={{step.session}}”。',
   'step.stagesNeedNode': '任务包含运行前或运行后的步骤，此命令无法执行。',
   'step.startElsewhere': '请在控制台中启动任务，或使用 stampede run。',
-  'step.onceNeedsUsers': '此设置需要虚拟用户，而负载按速率设定。',
-  'step.useUsers': '例如使用 load: { users: 50, duration: 1m }，为速率添加 load.users，或删除此设置。',
   'step.onlyOnce': '所有步骤都只执行一次，迭代中没有可执行的步骤。',
   'step.addRepeated': '请添加不带 once 的步骤。',
   'step.addStepsOrHeader': '请添加步骤，或删除 cookies；Cookie 请求头会按原样发送。',

@@ -11,7 +11,6 @@ import { checkList } from './expressions-schema.ts'
 import { formatExtraction, parseExtraction } from '../expressions/extraction.ts'
 import { hasVariables } from '../expressions/template-text.ts'
 import { replaceVariables } from '../masking.ts'
-import { keepsUsers } from '../users/user-rows.ts'
 import { metricsField } from './metric-schema.ts'
 import { isVariableName } from './names-schema.ts'
 import { protocolOf } from '../protocol.ts'
@@ -163,7 +162,7 @@ export function defaultStepName(index: number): string {
  * @param spec canonical.
  */
 export function stepProblems(spec: TaskSpec): Problem[] {
-  const { steps, stepOrder, flow, cookies, load } = spec
+  const { steps, stepOrder, flow, cookies } = spec
   if (steps === undefined) {
     return [
       ...(stepOrder === undefined ? [] : [problem('stepOrder', msg('step.orderWithoutSteps'), msg('step.addSteps'))]),
@@ -172,13 +171,9 @@ export function stepProblems(spec: TaskSpec): Problem[] {
         : [problem('cookies', msg('step.cookiesWithoutSteps'), msg('step.addStepsOrHeader'))]),
     ]
   }
-  const needsUsers = (path: string): Problem => problem(path, msg('step.onceNeedsUsers'), msg('step.useUsers'))
-  const ofTask = [
-    ...(cookies === 'user' && !keepsUsers(load) ? [needsUsers('cookies')] : []),
-    ...(steps.every(({ once }) => once !== undefined)
-      ? [problem('steps', msg('step.onlyOnce'), msg('step.addRepeated'))]
-      : []),
-  ]
+  const ofTask = steps.every(({ once }) => once !== undefined)
+    ? [problem('steps', msg('step.onlyOnce'), msg('step.addRepeated'))]
+    : []
   const ofSteps = steps.flatMap((step, i) => {
     const at = `steps[${i}]`
     const twin = steps.findIndex(({ name }) => name === step.name)
@@ -194,11 +189,6 @@ export function stepProblems(spec: TaskSpec): Problem[] {
         (flow === undefined
           ? problem(`${at}.weight`, msg('step.weightInSequence'), msg('step.weightedOrder'))
           : problem(`${at}.weight`, msg('step.weightInFlow'), msg('step.weightInChoose'))),
-      step.once === 'user' && !keepsUsers(load) && needsUsers(`${at}.once`),
-      typeof step.embedded === 'object' &&
-        step.embedded.cache === 'user' &&
-        !keepsUsers(load) &&
-        needsUsers(`${at}.embedded.cache`),
       ...fieldProblems(step, `${at}.extract`),
     ]
     return problems.filter((problem) => problem !== false)

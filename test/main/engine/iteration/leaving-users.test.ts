@@ -146,3 +146,13 @@ it('a search that lowers the load keeps the users who could log in', async () =>
   finish()
   expect(new Set(seen.slice(-10, -2).map((one) => one.step))).toEqual(new Set(['use']))
 })
+
+it('at a rate alone, each iteration is a new user who logs in, also without a logout', async () => {
+  const { seen, addNode, finish } = await simulateUsers(
+    { load: { rate: 2, duration: '3s' }, steps: [login, step('use')] },
+    session,
+  )
+  await addNode()
+  finish()
+  expect(seen.map((one) => one.step).join(' ')).toBe(Array(6).fill('login use').join(' '))
+})

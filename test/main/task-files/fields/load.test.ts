@@ -17,14 +17,8 @@ function read(task: object, flags: object) {
 test.each([[{ rate: '9' }], [{ stage: ['5s:9'] }]])(
   'with the flags %j, each iteration is a new user',
   async (flags) => {
-    const { spec, warnings } = await read({ load, cookies: 'user', steps, flow: ['page', 'page'] }, flags)
-    expect(spec.steps?.map(({ name, once, embedded }) => [name, once, embedded])).toEqual([
-      ['fill', 'setup', undefined],
-      ['login', undefined, undefined],
-      ['page', undefined, { cache: 'iteration' }],
-    ])
-    expect([spec.cookies, spec.flow]).toEqual([undefined, ['login', 'page', 'page']])
-    expect(warnings.at(-1)).toMatchObject({
+    const { warnings } = await read({ load, cookies: 'user', steps, flow: ['page', 'page'] }, flags)
+    expect(warnings.findLast(({ path }) => path === 'load')).toMatchObject({
       path: 'load',
       hint: expect.stringContaining('--users'),
       message: expect.stringContaining('each iteration is a new user'),
@@ -37,20 +31,13 @@ test('with --users, users stay logged in at a rate', async () => {
   expect([spec.load.userPool, spec.steps?.[1]?.once]).toEqual([20, 'user'])
 })
 
-test('a new user for each iteration never refreshes its login', async () => {
-  const refresh = { ...steps[0], name: 'refresh', once: 'refresh' }
-  const { spec } = await read({ load, relogin: { status: 401 }, steps: [...steps, refresh] }, { rate: '9' })
-  expect(spec.steps?.map(({ name }) => name)).toEqual(['fill', 'login', 'page'])
-})
-
-test('users keep their state if flags set their number, and a task file with a rate is still refused', async () => {
+test('users keep their state if flags set their number', async () => {
   const { spec, warnings } = await read({ load, cookies: 'user', steps }, { stage: ['5s:9users'] })
   expect([spec.cookies, spec.steps?.[1]?.once, warnings]).toMatchObject([
     'user',
     'user',
     [{ message: expect.stringContaining('runs before page') }],
   ])
-  await expect(read({ load: { rate: 9 }, steps }, {})).rejects.toThrow('The task has problems')
 })
 
 test('flags change the first scenario of a task that was parsed before', async () => {

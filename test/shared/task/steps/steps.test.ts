@@ -190,18 +190,6 @@ describe('a task with steps', () => {
       'Cookie header',
     ],
     [
-      'a step per user with a rate',
-      { load: { rate: 5, duration: '1s' }, steps: [plain, { ...plain, name: 'b', once: 'user' }] },
-      'steps[1].once',
-      'load: { users: 50, duration: 1m }',
-    ],
-    [
-      'cookies per user with a rate',
-      { load: { rate: 5, duration: '1s' }, steps: [plain], cookies: 'user' },
-      'cookies',
-      'needs virtual users',
-    ],
-    [
       'a setup that uses a value of an iteration',
       {
         steps: [
