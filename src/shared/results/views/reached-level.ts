@@ -14,9 +14,8 @@ export interface Level {
 export interface Progress {
   events: readonly RunEvent[]
   elapsedMs: number
-  /** Of a live run. */
-  plannedMs?: number | null
-  scenarios?: readonly { name: string; elapsedMs: number; verdict?: unknown }[] | undefined
+  /** In a live run, a scenario has a `verdict` after its end, and a `plan` that is not empty if it has a rate. */
+  scenarios?: readonly { name: string; elapsedMs: number; verdict?: unknown; plan?: readonly unknown[] }[] | undefined
 }
 
 export function progressOf({ run, events, scenarios }: Pick<Summary, 'run' | 'events' | 'scenarios'>): Progress {
@@ -28,9 +27,12 @@ export function progressOf({ run, events, scenarios }: Pick<Summary, 'run' | 'ev
 export function reachedUsers(spec: TaskSpec, progress: Progress, isLive = false): Level | null {
   const plan = plannedUsers(spec, undefined, isLive ? endedScenarios(progress.scenarios) : progress.scenarios, progress)
   if (plan.length === 0) return null
-  const [lastMs, last] = plan.at(-1)!
-  // The last number stays. But the plan of scenarios ends with a 0, which counts only while others with a rate go on.
-  const stays = last > 0 || !hasScenarios(spec) || (isLive && (progress.plannedMs ?? Infinity) > lastMs)
+  const running = progress.scenarios?.filter(({ verdict }) => verdict == null) ?? []
+  const hasOnlyRates = running.length > 0 && running.every((one) => (one.plan?.length ?? 0) > 0)
+  if (isLive && hasOnlyRates) return { amount: 0, varies: false }
+  const [, last] = plan.at(-1)!
+  // The last number stays, except for the 0 with which the plan of scenarios ends while their users still finish.
+  const stays = last > 0 || !hasScenarios(spec)
   const users = reachedLevel(stays ? [...plan, [Infinity, last]] : plan, progress, isLive)
   return users && { ...users, amount: Math.round(users.amount) }
 }

@@ -28,7 +28,12 @@ test.each([
 test('the users of a scenario count while they finish, but not while only a scenario with a rate goes on', () => {
   const visit = { request, load: { users: 5, duration: '10s' } }
   const mixed = requireTaskSpec({ scenarios: { visit, poll: { request, load: { rate: 1, duration: '1m' } } } })
-  const usersAfter = (spec, plannedMs: number) =>
-    reachedUsers(spec, { events: [], elapsedMs: 12_000, plannedMs }, true)?.amount
-  expect([usersAfter(requireTaskSpec({ scenarios: { visit } }), 10_000), usersAfter(mixed, 60_000)]).toEqual([5, 0])
+  const usersWith = (verdict: string | null) => {
+    const scenarios = [
+      { name: 'visit', elapsedMs: 11_000, plan: [], verdict },
+      { name: 'poll', elapsedMs: 12_000, plan: [[0, 1]] },
+    ]
+    return reachedUsers(mixed, { events: [], elapsedMs: 12_000, scenarios }, true)?.amount
+  }
+  expect([usersWith(null), usersWith('passed')]).toEqual([5, 0])
 })
