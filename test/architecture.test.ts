@@ -256,6 +256,15 @@ const PACKAGES: Record<string, string[]> = {
   preload: ['electron'],
 }
 
+/** The walk over the parts of a task, its expansion, its schema, and the code that edits tasks. */
+const MAY_READ_SCENARIOS = [
+  'shared/task/parts.ts',
+  'shared/task/scenarios/scenarios.ts',
+  'shared/task/schema/',
+  'shared/task/upkeep/',
+  'renderer/src/editor/',
+]
+
 const source = fileURLToPath(new URL('../src/', import.meta.url))
 
 interface Import {
@@ -360,6 +369,31 @@ describe('source code', () => {
     expect(having(/\b(?:achievedRate|begunRate)\(/).sort()).toEqual(['joint-rates.ts', 'run-rates.ts'])
   })
 
+  test('gives the engine and the counting workloads, never tasks', () => {
+    const found = files
+      .filter((path) => /^(?:main\/engine|shared\/results\/counting)\//.test(path))
+      .filter((path) => /\bTaskSpec\b/.test(readFileSync(join(source, path), 'utf8')))
+    expect(found).toEqual([])
+  })
+
+  test('does not accept a task where a workload is needed', () => {
+    const program = programOf(['shared/task/workload.ts'])
+    const checker = program.getTypeChecker()
+    const typeIn = (file: string, name: string): ts.Type => {
+      const module = checker.getSymbolAtLocation(program.getSourceFile(join(source, 'shared/task', file))!)!
+      return checker.getDeclaredTypeOfSymbol(checker.tryGetMemberInModuleExports(name, module)!)
+    }
+    const [task, workload] = [typeIn('task.ts', 'TaskSpec'), typeIn('workload.ts', 'Workload')]
+    expect(checker.isTypeAssignableTo(workload, task)).toBe(true)
+    expect(checker.isTypeAssignableTo(task, workload)).toBe(false)
+  })
+
+  test('reads the scenarios of a task only through its module of parts', () => {
+    const readers = readersOfScenarios()
+    expect(readers).toContain('shared/task/parts.ts')
+    expect(readers.filter((path) => !MAY_READ_SCENARIOS.some((start) => path.startsWith(start)))).toEqual([])
+  }, 120_000)
+
   test('executes the code of steps only after checking the rights of the thread', () => {
     const importers = imports.filter(({ to, typeOnly }) => to.endsWith('code/lane/coded-steps.ts') && !typeOnly)
     expect(importers.map(({ from }) => from)).toEqual(['main/engine/code/lane/load-runtime.ts'])
@@ -418,6 +452,37 @@ function filesIn(folder: string): string[] {
   return readdirSync(join(source, folder), { recursive: true, encoding: 'utf8' })
     .filter((path) => /\.(ts|mjs|vue)$/.test(path) && !path.endsWith('.d.ts'))
     .map((path) => folder + path.split(sep).join('/'))
+}
+
+function programOf(paths: readonly string[]): ts.Program {
+  return ts.createProgram(
+    paths.map((path) => join(source, path)),
+    { strict: true, types: [], lib: ['lib.esnext.d.ts'], module: ts.ModuleKind.Preserve },
+  )
+}
+
+/**
+ * The files that read the field `scenarios` of a task. Results have a field of that name too, so its type decides. In a
+ * component, which the compiler cannot read, the name of its owner does.
+ */
+function readersOfScenarios(): string[] {
+  const having = (ending: string, pattern: RegExp): string[] =>
+    files.filter((path) => path.endsWith(ending) && pattern.test(readFileSync(join(source, path), 'utf8')))
+  const paths = having('.ts', /\bscenarios\b/)
+  const program = programOf(paths)
+  const checker = program.getTypeChecker()
+  const isRead = (node: ts.Node): boolean => {
+    if (!ts.isIdentifier(node) && !ts.isStringLiteral(node)) return ts.forEachChild(node, isRead) === true
+    if (node.text !== 'scenarios') return false
+    const { parent } = node
+    const isAccess = ts.isPropertyAccessExpression(parent) ? parent.name === node : ts.isElementAccessExpression(parent)
+    const read = isAccess ? parent : ts.isBindingElement(parent) ? parent.name : null
+    return read !== null && /\b(?:ScenarioSpec|WithCode)\b/.test(checker.typeToString(checker.getTypeAtLocation(read)))
+  }
+  return [
+    ...paths.filter((path) => isRead(program.getSourceFile(join(source, path))!)),
+    ...having('.vue', /\bspec(?:\.value)?[?!]?\.scenarios\b/),
+  ]
 }
 
 /** Includes arrow functions. A function with overloads counts once. */

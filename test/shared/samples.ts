@@ -8,6 +8,7 @@ export interface Counts {
   planned?: number
   started?: number
   dropped?: number
+  requests?: number
   cancelled?: number
   /** Response times in µs, one per completed iteration. */
   response?: number[]
@@ -41,7 +42,7 @@ export function tally(counts: Counts = {}): Tally {
     completed,
     failed,
     cancelled,
-    requests: started,
+    requests: counts.requests ?? started,
     bytesSent: started * 50,
     bytesReceived: completed * 100,
     statuses: counts.statuses ?? (completed - failed > 0 ? { 200: completed - failed } : {}),
