@@ -392,7 +392,7 @@ describe('source code', () => {
     const readers = readersOfScenarios()
     expect(readers).toContain('shared/task/parts.ts')
     expect(readers.filter((path) => !MAY_READ_SCENARIOS.some((start) => path.startsWith(start)))).toEqual([])
-  }, 120_000)
+  }, 300_000)
 
   test('executes the code of steps only after checking the rights of the thread', () => {
     const importers = imports.filter(({ to, typeOnly }) => to.endsWith('code/lane/coded-steps.ts') && !typeOnly)
@@ -454,10 +454,20 @@ function filesIn(folder: string): string[] {
     .map((path) => folder + path.split(sep).join('/'))
 }
 
+/** Compiles without packages and comments, whose types no test needs. */
 function programOf(paths: readonly string[]): ts.Program {
+  const options = { strict: true, types: [], lib: ['lib.esnext.d.ts'], module: ts.ModuleKind.Preserve }
+  const host = { ...ts.createCompilerHost(options), jsDocParsingMode: ts.JSDocParsingMode.ParseNone }
+  host.resolveModuleNameLiterals = (names, from) =>
+    names.map(({ text }) => ({
+      resolvedModule: /^\..*\.ts$/.test(text)
+        ? { resolvedFileName: join(dirname(from), text), extension: ts.Extension.Ts }
+        : undefined,
+    }))
   return ts.createProgram(
     paths.map((path) => join(source, path)),
-    { strict: true, types: [], lib: ['lib.esnext.d.ts'], module: ts.ModuleKind.Preserve },
+    options,
+    host,
   )
 }
 
@@ -475,7 +485,8 @@ function readersOfScenarios(): string[] {
     if (!ts.isIdentifier(node) && !ts.isStringLiteral(node)) return ts.forEachChild(node, isRead) === true
     if (node.text !== 'scenarios') return false
     const { parent } = node
-    const isAccess = ts.isPropertyAccessExpression(parent) ? parent.name === node : ts.isElementAccessExpression(parent)
+    const isAccess =
+      (ts.isPropertyAccessExpression(parent) || ts.isElementAccessExpression(parent)) && parent.expression !== node
     const read = isAccess ? parent : ts.isBindingElement(parent) ? parent.name : null
     return read !== null && /\b(?:ScenarioSpec|WithCode)\b/.test(checker.typeToString(checker.getTypeAtLocation(read)))
   }

@@ -9,7 +9,7 @@ import { resultOf } from '../../src/shared/results/verdict/run-state.ts'
 import { endedRun, newRun } from '../../src/shared/results/views/run-view.ts'
 import { courseOf } from '../../src/shared/task/load/held-load.ts'
 import type { LoadPlan } from '../../src/shared/task/load/load.ts'
-import { scenarioTasks } from '../../src/shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../src/shared/task/scenarios/scenarios.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 import { changedLoad, changeEvent } from '../../src/shared/task/workload/changed-load.ts'
 import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
@@ -124,7 +124,7 @@ export function asTask(nodeIds: string[], recording: Recording, thresholds: stri
 export function asScenarios(nodeIds: string[], recordings: Recording[], thresholds: string[]) {
   const scenarios = Object.fromEntries(recordings.map(({ fields }, i) => [`s${i}`, fields]))
   const run = newRun({ id: 'T', spec: requireTaskSpec({ scenarios, thresholds }) }, 'R', STARTED_AT)
-  const parts = scenarioTasks(run.spec).map(({ name, spec }, i) => {
+  const parts = workloadsIn(run.spec).map(({ name, spec }, i) => {
     const own = { ...newRun({ id: `T.${i}`, spec }, `R.${i}`, STARTED_AT), scenarioOf: { runId: 'R', name } }
     return { name, ...recordings[i]!, ...collector(own, nodeIds, recordings[i]!) }
   })

@@ -9,7 +9,6 @@ import { endedWithoutResponse, isEnded } from '../../shared/results/outcome.ts'
 import { masked, maskProblems, maskSpec, maskStored, unmasked } from '../../shared/task/secrets/mask-spec.ts'
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
 import { rateChangeOf } from '../../shared/task/scenarios/scenario-rates.ts'
-import { hasScenarios } from '../../shared/task/scenarios/scenarios.ts'
 import { nextName } from '../../shared/task/next-name.ts'
 import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
@@ -29,6 +28,7 @@ import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import { unreadScriptTask } from '../../shared/task/schema/unread-script.ts'
 import { mentions, type ScriptSpec } from '../../shared/task/script.ts'
 import { allAsStarted } from '../../shared/task/load/scenario-order.ts'
+import { hasScenarios, namedScenarios, scenarioNamed } from '../../shared/task/parts.ts'
 
 /** Number of recent runs in a row of the task list. */
 const RECENT_RUNS = 8
@@ -152,7 +152,7 @@ async function changeableTask(tasks: ApiParts['tasks'], id: string): Promise<Tas
 
 /** The task with the times at which its scenarios have begun, if some wait for others. Only for computing a change. */
 export async function withStarts(tasks: Pick<TaskStore, 'events'>, task: Task): Promise<Task> {
-  const waits = Object.values(task.spec.scenarios ?? {}).some(({ load }) => load.after !== undefined)
+  const waits = namedScenarios(task.spec).some(([, { load }]) => load.after !== undefined)
   return waits ? { ...task, spec: allAsStarted(task.spec, await tasks.events(task.runId ?? '')) } : task
 }
 
@@ -168,7 +168,7 @@ export async function endedIn(
   if (!hasScenarios(spec) || runId === null) return []
   const view = (await cluster?.views())?.find(({ run }) => run.id === runId)
   const awaited = (await tasks.events(runId)).flatMap(({ kind, detail }) =>
-    kind === 'scenario-started' ? (spec.scenarios[String(detail['scenario'])]?.load.after ?? []) : [],
+    kind === 'scenario-started' ? (scenarioNamed(spec, String(detail['scenario']))?.load.after ?? []) : [],
   )
   return [...new Set([...endedScenarios(view?.scenarios).map(({ name }) => name), ...awaited])]
 }

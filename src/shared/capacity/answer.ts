@@ -18,6 +18,7 @@ import { holdsAccounts, rowsOfUsers } from '../task/users/user-rows.ts'
 import { aboutTime } from '../task/scenarios/load-amount.ts'
 import { visitLength } from '../task/workload/visit-length.ts'
 import { thresholdOf } from '../task/thresholds/threshold-parser.ts'
+import { namedScenarios, taskAndScenarios } from '../task/parts.ts'
 
 /** The result of a capacity search in words. */
 
@@ -118,7 +119,7 @@ function holdAt({ holds }: CapacityView, level: number): CapacityHold | undefine
 }
 
 function thresholdsIn(spec: TaskSpec): string[] {
-  return [spec, ...Object.values(spec.scenarios ?? {})].flatMap((one) => one.thresholds ?? [])
+  return taskAndScenarios(spec).flatMap((one) => one.thresholds ?? [])
 }
 
 export function hasTimeGoal(spec: TaskSpec): boolean {
@@ -127,9 +128,9 @@ export function hasTimeGoal(spec: TaskSpec): boolean {
 
 /** How the search differs from the task in ways that change its answer. */
 export function notesOnPlan(task: TaskSpec, { by, spec }: SearchPlan): Message[] {
-  const loads = Object.values(task.scenarios ?? {}).map(({ load }) => load)
+  const loads = namedScenarios(task).map(([, { load }]) => load)
   const thresholds = thresholdsIn(spec)
-  const leftOut = [task, ...Object.values(task.scenarios ?? {})]
+  const leftOut = taskAndScenarios(task)
     .flatMap((one) => (one.thresholds ?? []).flatMap((expression) => thresholdOf({ expression }) ?? []))
     .map(formatThreshold)
     .filter((expression) => !thresholds.includes(expression))

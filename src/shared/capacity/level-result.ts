@@ -17,6 +17,7 @@ import { rpsOf } from '../task/load/script-load.ts'
 import { ratePeriod } from '../task/workload/visit-length.ts'
 import type { RunPeriodView } from '../results/run.ts'
 import { failureRate } from '../results/failed-requests.ts'
+import { taskAndScenarios } from '../task/parts.ts'
 
 /** What the measurement of a level says. */
 
@@ -79,7 +80,7 @@ export function shareOfEnough(summary: Summary): number {
 
 /** What the answer counts, and in which period: as the first threshold that demands a minimum. */
 export function countedIn(task: TaskSpec): Pick<CapacityView, 'counted' | 'shownPer'> {
-  const minimums = [task, ...Object.values(task.scenarios ?? {})]
+  const minimums = taskAndScenarios(task)
     .flatMap(({ thresholds = [] }) => thresholds.flatMap((expression) => thresholdOf({ expression }) ?? []))
     .filter((one) => failsOnlyAtEnd(one) && !['custom', 'stream'].includes(one.metric) && one.step !== EACH_TRANSACTION)
   const goal = minimums.find(({ step }) => step !== undefined) ?? minimums[0]

@@ -1,6 +1,5 @@
 import { joinPath } from '../plain-input.ts'
 import { isRecord, ofEach } from '../records.ts'
-import type { ScenarioSpec, StepSpec, TaskSpec } from './task.ts'
 
 /**
  * Lists and maps the parts of a task as they are written: scenarios, steps and requests. A scenario here lacks what it
@@ -38,14 +37,17 @@ export function scenariosOrTask<T, S>(task: T & WithScenarios<S>): [name: string
 }
 
 /** The fields that a task has outside of its scenarios. Its `load` and `request` still repeat the first one. */
-export function outsideOfScenarios<T extends TaskSpec>({ scenarios: _, ...task }: T): Omit<T, 'scenarios'> {
+export function outsideOfScenarios<T extends WithScenarios<unknown>>({
+  scenarios: _,
+  ...task
+}: T): Omit<T, 'scenarios'> {
   return task
 }
 
-type WithSteps = { steps?: readonly StepSpec[] | undefined }
+type WithSteps<Step> = { steps?: readonly Step[] | undefined }
 
 /** The steps of a task and of all its scenarios. */
-export function stepsInTask(task: WithSteps & WithScenarios<WithSteps>): StepSpec[] {
+export function stepsInTask<Step>(task: WithSteps<Step> & WithScenarios<WithSteps<Step>>): Step[] {
   return taskAndScenarios(task).flatMap(({ steps = [] }) => steps)
 }
 
@@ -59,22 +61,22 @@ export function mapScenarios<T, S>(
   return { ...task, scenarios: Object.fromEntries(changed) }
 }
 
-type PartChange = <Part extends ScenarioSpec>(part: Part, name: string) => Part
+type PartChange<S> = <Part extends S>(part: Part, name: string) => Part
 
 /** Changes the parts of {@link taskAndScenarios}. */
-export function mapTaskAndScenarios(task: TaskSpec, change: PartChange): TaskSpec {
-  const changed = change(task, '')
-  return hasScenarios(task) ? mapScenarios({ ...changed, scenarios: task.scenarios }, change) : changed
+export function mapTaskAndScenarios<T extends S, S>(task: T & WithScenarios<S>, change: PartChange<NoInfer<S>>): T {
+  const changed = change<T>(task, '')
+  return hasScenarios(task) ? mapScenarios<T, S>({ ...changed, scenarios: task.scenarios }, change) : changed
 }
 
 /** Changes the parts of {@link scenariosOrTask}. */
-export function mapScenariosOrTask(task: TaskSpec, change: PartChange): TaskSpec {
-  return hasScenarios(task) ? mapScenarios(task, change) : change(task, '')
+export function mapScenariosOrTask<T extends S, S>(task: T & WithScenarios<S>, change: PartChange<NoInfer<S>>): T {
+  return hasScenarios(task) ? mapScenarios<T, S>(task, change) : change<T>(task, '')
 }
 
 /** A parsed task repeats the request of its first scenario. This renews it after a change of the scenarios. */
-export function withFirstRequest(task: TaskSpec): TaskSpec {
-  return { ...task, request: scenariosOrTask(task)[0]?.[1].request ?? task.request }
+export function withFirstRequest<T extends { request: object } & WithScenarios<{ request?: object }>>(task: T): T {
+  return { ...task, request: namedScenarios(task)[0]?.[1].request ?? task.request }
 }
 
 // The following functions also take a task that is not valid yet.

@@ -8,7 +8,7 @@ import { isClosed, totalIterations, writtenUsers } from '../../../shared/task/lo
 import { parseRate } from '../../../shared/task/schema/load-schema.ts'
 import { masked } from '../../../shared/task/secrets/mask-spec.ts'
 import { rateChangeOf } from '../../../shared/task/scenarios/scenario-rates.ts'
-import { hasScenarios, withoutRepeatedScenario } from '../../../shared/task/scenarios/scenarios.ts'
+import { withoutRepeatedScenario } from '../../../shared/task/scenarios/scenarios.ts'
 import { hasScript } from '../../../shared/task/steps/steps.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import { isLive, requireChangeable } from '../../../shared/task/running/transition.ts'
@@ -40,6 +40,7 @@ import { loadChangeOf } from '../../../shared/task/schema/load-change.ts'
 import { shownUnit } from '../../../shared/task/workload/visit-length.ts'
 import { withWrittenLoads } from '../../../shared/task/load/written-load.ts'
 import { mainRequest } from '../../../shared/task/steps/main-request.ts'
+import { hasScenarios, scenarioNames } from '../../../shared/task/parts.ts'
 
 export interface RateFlags extends StoreFlags {
   /** Name of the only scenario to change. */
@@ -59,8 +60,8 @@ export async function list(flags: StoreFlags): Promise<number> {
 }
 
 function loadOf({ spec }: Task): string {
-  const { load, scenarios } = spec
-  if (scenarios !== undefined) return `${Object.keys(scenarios).length} scenarios`
+  const { load } = spec
+  if (hasScenarios(spec)) return `${scenarioNames(spec).length} scenarios`
   if (load.stages !== undefined) return `${load.stages.length} stages`
   const amount =
     load.rate === undefined ? `${writtenUsers(load) ?? 0} virtual users` : formatRate(load.rate, shownUnit(spec))

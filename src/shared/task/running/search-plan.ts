@@ -2,7 +2,7 @@ import { formatDuration } from '../../duration.ts'
 import { PERIOD_SECONDS, significant } from '../../format.ts'
 import { isClosed } from '../load/load.ts'
 import { withoutStartTime } from '../load/script-load.ts'
-import { hasScenarios, workloadsIn } from '../scenarios/scenarios.ts'
+import { workloadsIn } from '../scenarios/scenarios.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../task.ts'
 import { mapLimits } from '../steps/rate-limits.ts'
 import { metricOfThreshold } from '../thresholds/metric-table.ts'
@@ -13,6 +13,7 @@ import { visitLength, ratePeriod } from '../workload/visit-length.ts'
 import { peakOf } from '../load/scaled-load.ts'
 import { mayStay } from '../steps/hold.ts'
 import { hasHold } from './held-users.ts'
+import { hasScenarios, mapScenarios, namedScenarios, taskAndScenarios } from '../parts.ts'
 
 /** What a capacity search makes of a task: its peak load as a constant one, and the thresholds that limit a load. */
 
@@ -87,8 +88,8 @@ function withoutLimits(task: TaskSpec, by: SearchBy): TaskSpec {
 /** Changes the task, or each of its scenarios. */
 export function withLoads(spec: TaskSpec, change: (own: ScenarioSpec, index: number) => ScenarioSpec): TaskSpec {
   if (!hasScenarios(spec)) return change(spec, 0) as TaskSpec
-  const scenarios = Object.entries(spec.scenarios).map(([name, own], i) => [name, change(own, i)] as const)
-  return { ...spec, load: scenarios[0]![1].load, scenarios: Object.fromEntries(scenarios) }
+  const changed = mapScenarios(spec, (own, _, i) => change(own, i))
+  return { ...changed, load: namedScenarios(changed)[0]![1].load }
 }
 
 interface ConstantLoad {
@@ -136,7 +137,7 @@ export function capacityThresholds(expressions: readonly string[], hasRate = tru
 
 /** Losses are a small share of the errors if users also make many visits. */
 function limitOfLosses(task: TaskSpec): string[] {
-  const hasOwn = [task, ...Object.values(task.scenarios ?? {})]
+  const hasOwn = taskAndScenarios(task)
     .flatMap(({ thresholds = [] }) => loadLimits(thresholds, false))
     .some((one) => one.metric === 'stream' && one.figure === 'lost')
   return hasHold(task) && !hasOwn ? ['stream.lost<1'] : []

@@ -14,8 +14,6 @@ import { outsideOfScenarios, hasScenarios } from '../parts.ts'
 /** Longest name of a task. */
 const NAME_CHARACTERS = 200
 
-export { hasScenarios, workloadsIn as scenarioTasks }
-
 /**
  * Expands a task into its workloads: one for each scenario, or else the task itself with an empty name. Only those of
  * scenarios can have `load.after` and `load.startAfter`.
