@@ -390,7 +390,7 @@ describe('source code', () => {
 
   test('reads the scenarios of a task only through its module of parts', () => {
     const readers = readersOfScenarios()
-    expect(readers).toContain('shared/task/parts.ts')
+    expect(readers).toContain('shared/task/scenarios/scenarios.ts')
     expect(readers.filter((path) => !MAY_READ_SCENARIOS.some((start) => path.startsWith(start)))).toEqual([])
   }, 300_000)
 

@@ -119,7 +119,9 @@ export function mapParts(task: object, change: (part: Fields, place: string[]) =
     isRecord(one) ? mapParts(one, change, [...at, String(name)]) : one
   return {
     ...part,
-    ...(Array.isArray(steps) && { steps: steps.map((step, i) => mapped(step, step?.name ?? i + 1)) }),
+    ...(Array.isArray(steps) && {
+      steps: steps.map((step: { name?: unknown } | null, i) => mapped(step, step?.name ?? i + 1)),
+    }),
     ...(isRecord(scenarios) && { scenarios: ofEach(scenarios, mapped) }),
   }
 }

@@ -93,7 +93,7 @@ export function giversOf(scenarios: readonly NamedWorkload[], name: string): Wor
   const earlier = earlierScenarios(scenarios)
   for (const taker of needed)
     for (const other of scenarios)
-      if (isAwaited(other, taker) || (fills(other, taker) && !earlier.get(other.name)!.has(name!))) needed.add(other)
+      if (isAwaited(other, taker) || (fills(other, taker) && !earlier.get(other.name)!.has(name))) needed.add(other)
   return giversFirst([...needed].slice(1)).map(({ spec }) => spec)
 }
 
