@@ -35,7 +35,6 @@ import { reuseOf, sharesOfThreads } from './threads/user-threads.ts'
 import { processCpuMeter } from './threads/vitals.ts'
 import type { LaneChoice, LaneName } from './transport/common/lane-choice.ts'
 import { UsedLanes } from './transport/used-lanes.ts'
-import type { Workload } from '../../shared/task/workload.ts'
 
 /** If the start time has already passed, the run begins after this delay, so that every thread gets the command in time. */
 const START_DELAY_MS = 5
@@ -344,8 +343,7 @@ export class ThreadedRun implements EngineRun {
   /** @param place see `ThreadNeed`. */
   #start(own: ThreadPart, threads: number, place: number): Thread {
     const index = this.#threads.length
-    const part = { ...own, spec: own.spec as Workload }
-    const work = own.isAdded === true ? { load: 1 } : { load: initialLoad(part), small: smallLoad(part) }
+    const work = own.isAdded === true ? { load: 1 } : { load: initialLoad(own), small: smallLoad(own) }
     const need = {
       runId: this.#plan.runId,
       ...work,
