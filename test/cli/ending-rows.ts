@@ -4,7 +4,7 @@ import { RunStages } from '../../src/main/app/stages/run-stages.ts'
 import { ScriptStages } from '../../src/main/app/stages/script-stages.ts'
 import { AppError } from '../../src/shared/errors.ts'
 import { ActiveRun } from '../../src/main/node/run/active-run.ts'
-import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
+import { RunFigures } from '../../src/shared/results/counting/run-figures.ts'
 import type { Cause } from '../../src/shared/results/ending.ts'
 
 /** A run, and how every output must show its ending. */
@@ -31,7 +31,7 @@ export interface Row {
   rejects?: string
 }
 
-const measured = RunAggregate.prototype
+const measured = RunFigures.prototype
 const problem = (kind) =>
   vi.spyOn(measured, 'health').mockReturnValue([{ node: 'n', kind, detail: '', atMs: 0, untilMs: 9000 }])
 const heldBack = (unsent) => vi.spyOn(measured, 'heldBack').mockReturnValue({ unsent, saturated: 0 })

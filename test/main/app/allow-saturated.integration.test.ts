@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { execute } from '../../../src/main/kit/run.ts'
-import { RunAggregate } from '../../../src/shared/results/counting/aggregate.ts'
+import { RunFigures } from '../../../src/shared/results/counting/run-figures.ts'
 import { entries } from '../../support/entries.ts'
 import { startRedis } from '../../support/redis.ts'
 import { waitForSlowRedis } from '../../support/redis-time.ts'
@@ -13,7 +13,7 @@ let redis
 beforeAll(async () => {
   redis = await startRedis()
   await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve))
-  vi.spyOn(RunAggregate.prototype, 'heldBack').mockReturnValue({ unsent: 2, saturated: 0 })
+  vi.spyOn(RunFigures.prototype, 'heldBack').mockReturnValue({ unsent: 2, saturated: 0 })
 })
 afterAll(async () => {
   vi.restoreAllMocks()
