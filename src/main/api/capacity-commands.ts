@@ -92,8 +92,7 @@ export function capacityCommands(
     },
     'run.delete': async (input) => {
       await commands['run.delete'](input)
-      await change((all) => withoutDeleted(all, input.id, parts.tasks))
-      return {}
+      return change((all) => withoutDeleted(all, input.id, parts.tasks)).then(() => ({}))
     },
     'capacity.list': async () => {
       const running = current?.search.view

@@ -8,7 +8,8 @@ import { endedRun, newRun } from '../../shared/results/views/run-view.ts'
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import { archivedSpec } from '../../shared/task/secrets/mask-spec.ts'
 import type { LoadChange, TaskSpec } from '../../shared/task/task.ts'
-import { isSearchTask, limitingData, SEARCH_TAG } from '../../shared/task/workload/task-load.ts'
+import { isLeftBySearch } from '../../shared/task/running/search-task.ts'
+import { limitingData, SEARCH_TAG } from '../../shared/task/workload/task-load.ts'
 import { sentenceOf } from '../../shared/capacity/level-result.ts'
 import { SearchEnded, type MeasuredPeriod, type SearchLoad } from '../../shared/capacity/level-test.ts'
 import { nullIf, nullIfUnavailable } from '../../shared/null-if.ts'
@@ -135,7 +136,7 @@ export class SearchRun implements SearchLoad {
   async #removeLeftTasks(): Promise<void> {
     const { tasks } = this.#parts
     for (const task of await tasks.tasks())
-      if (isSearchTask(task) && !isLive(task.status) && Date.now() - task.updatedAt > LEFT_AFTER_MS)
+      if (isLeftBySearch(task) && Date.now() - task.updatedAt > LEFT_AFTER_MS)
         await tasks.delete(task.id).catch(() => undefined)
   }
 

@@ -23,7 +23,7 @@ import { loadChangeOf } from '../../shared/task/schema/load-change.ts'
 import { requireChangeable } from '../../shared/task/running/transition.ts'
 import { previewOf, type PreparedTask, type Purpose } from '../../shared/task/running/prepared-task.ts'
 import { isOwnLoad, variantOf } from '../../shared/task/load/load-variant.ts'
-import { isSearchTask } from '../../shared/task/workload/task-load.ts'
+import { isLeftBySearch, isSearchTask } from '../../shared/task/running/search-task.ts'
 import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import { unreadScriptTask } from '../../shared/task/schema/unread-script.ts'
 import { mentions, type ScriptSpec } from '../../shared/task/script.ts'
@@ -49,7 +49,7 @@ export function taskCommands(
   const secrets = new RemovedSecrets()
   return {
     'task.list': async () => {
-      const listed = (await tasks.tasks()).filter((task) => !isSearchTask(task))
+      const listed = (await tasks.tasks()).filter((task) => !isLeftBySearch(task))
       const rows = await Promise.all(listed.map((task) => rowOf(tasks, task)))
       return withWriter(rows, () => `[${rows.map(rowJson).join()}]`)
     },

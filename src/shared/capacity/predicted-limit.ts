@@ -79,7 +79,10 @@ export function safetyMargin(
 ): number {
   const highest = Math.max(Math.min(held, UNQUEUED * failed), Math.min(...summaries.keys()))
   const passed = [...summaries].filter(([level]) => level <= highest).map(([, summary]) => summary)
-  const spread = spreadOf(passed) + (failsByChance(summaries.get(failed)!, isBehind) ? SPREAD_OF_ARRIVALS : 0)
+  const ofTimes = spreadOf(passed)
+  // A queue grows with the square of the spread (Kingman's formula), which matters if that is large.
+  const spread =
+    Math.max(ofTimes, ofTimes ** 2 / 2) + (failsByChance(summaries.get(failed)!, isBehind) ? SPREAD_OF_ARRIVALS : 0)
   const summary = summaries.get(held)!
   const responses = Math.min(MOST_RESPONSES, answersIn(summary) * Math.max(1, holdMs / summary.run.durationMs))
   return 1 + MARGIN.least + Math.min(MARGIN.most, (MARGIN.standardErrors * spread) / Math.sqrt(responses) || 0)

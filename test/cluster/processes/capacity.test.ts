@@ -12,7 +12,7 @@ test('a capacity search uses all nodes, and goes on when the master is killed', 
     await cluster.joined(serve, 'master', 'console')
     const steps = [{ name: 'list', request: { url: server.url }, thinkTime: '300ms' }]
     const scenarios = { browse: { load: { users: 7, duration: '1m' } }, write: { load: { users: 3, duration: '1m' } } }
-    const { id } = await serve.call('task.create', { spec: { steps, scenarios } })
+    const { id } = await serve.call('task.create', { spec: { steps, scenarios, thresholds: ['p95<1m'] } })
     await serve.call('capacity.start', { id, holdMs: 1000, ceiling: 40 })
     const search = async () => (await serve.call('capacity.list', {}))[0]
     await until('a level on both nodes', async () => {

@@ -107,6 +107,14 @@ describe.concurrent('a capacity search', { timeout: 180_000 }, () => {
     t.expect(await api['capacity.list']({})).toEqual([])
   })
 
+  test('that was killed leaves no task in the list', async (t) => {
+    const { api, url } = await open(t)
+    await api['task.create']({
+      spec: { request: { url }, load: { rate: 1, duration }, tags: { capacity_search: 'levels' } },
+    })
+    t.expect(await api['task.list']({})).toEqual([])
+  })
+
   test('names a pool as its own limit, and refuses a rate at which users would share accounts', async (t) => {
     const { search, visit } = await open(t)
     const task = { data: { accounts: rows(3, 'user') }, steps: visit }
@@ -140,7 +148,6 @@ describe.concurrent('a capacity search', { timeout: 180_000 }, () => {
     const bounds = async () => (await api['capacity.list']({}))[0]?.bounds.holds ?? 0
     await t.expect.poll(bounds, { timeout: 90_000 }).toBeGreaterThan(0)
     const [{ taskId: id }] = await api['run.list']({ live: true })
-    t.expect((await api['task.list']({})).map(({ task }) => task.id)).not.toContain(id)
     await t.expect(api['capacity.start']({ id })).rejects.toMatchObject({ code: 'conflict' })
     await t.expect(api['task.setRate']({ id, rate: 1 })).rejects.toThrow('capacity search')
     await api['task.stop']({ id })

@@ -1,4 +1,4 @@
-import { isSearchTask } from '../../../shared/task/workload/task-load.ts'
+import { isLeftBySearch } from '../../../shared/task/running/search-task.ts'
 import { setTimeout } from 'node:timers/promises'
 import { visibleLines } from '../../../shared/control-characters.ts'
 import { msg } from '../../../shared/messages/en/interruptions.ts'
@@ -48,7 +48,7 @@ export interface RateFlags extends StoreFlags {
 }
 
 export async function list(flags: StoreFlags): Promise<number> {
-  const tasks = (await withStore(flags, (store) => store.tasks())).filter((task) => !isSearchTask(task)).map(masked)
+  const tasks = (await withStore(flags, (store) => store.tasks())).filter((task) => !isLeftBySearch(task)).map(masked)
   if (flags.json === true) return printJson(tasks)
   if (tasks.length === 0)
     process.stdout.write('There are no tasks yet. Create one: stampede init, then stampede task create task.yaml\n')

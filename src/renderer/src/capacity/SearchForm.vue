@@ -6,6 +6,7 @@ import type { Preview } from '../../../shared/task/preparation.ts'
 import { searchLengthText } from '../../../shared/capacity/search-length.ts'
 import { searchPlan } from '../../../shared/task/running/search-plan.ts'
 import { searchPreview } from '../../../shared/task/running/search-preview.ts'
+import { isSearchTask } from '../../../shared/task/running/search-task.ts'
 import { readHold, readLevel } from '../../../shared/task/schema/search-level.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
@@ -30,7 +31,11 @@ const [capacity, tasks, notices] = [useCapacity(), useTasks(), useNotices()]
 const [bridge, environments] = [useBridge(), useEnvironments()]
 const { t, sentenceText } = useText()
 
-const options = computed(() => tasks.rows.map(({ task: { id, spec } }) => ({ value: id, label: spec.name })))
+const options = computed(() =>
+  tasks.rows
+    .filter(({ task }) => !isSearchTask(task))
+    .map(({ task: { id, spec } }) => ({ value: id, label: spec.name })),
+)
 const known = (id: string | null | undefined): string | undefined =>
   options.value.find(({ value }) => value === id)?.value
 const firstId = known(props.task) ?? known(capacity.searches[0]?.taskId) ?? options.value[0]?.value ?? ''

@@ -55,7 +55,8 @@ export function answerNotes({ notes = [], preparation }: CapacityView, language:
 }
 
 /** Only for the present level. How many levels follow is not known. */
-export function timeLeft({ levelLeftMs }: CapacityProgress, words: SearchWords): string {
+export function timeLeft({ phase, levelLeftMs }: CapacityProgress, words: SearchWords): string {
+  if (phase === 'finishing') return ''
   const stepMs = levelLeftMs > 120_000 ? 60_000 : 5000
   return words('capacity.left', { time: formatDuration(Math.max(1, Math.round(levelLeftMs / stepMs)) * stepMs) })
 }

@@ -26,7 +26,9 @@ export function limitLevels({ holds, bounds }: Pick<CapacityView, 'holds' | 'bou
 
 /** What a search keeps of such a level, so that its report needs no run. */
 export function levelDetails(summary: Summary): Pick<CapacityHold, 'steps' | 'monitored'> {
-  const steps = stepRowsOf(summary).map(({ scenario, step, count: requests, errors, times: { p50, p95 } }) => ({
+  // Logins are over before a level is measured.
+  const executed = stepRowsOf(summary).filter((row) => row.count > 0)
+  const steps = executed.map(({ scenario, step, count: requests, errors, times: { p50, p95 } }) => ({
     // A script names its requests by their URLs.
     name: [scenario ?? [], step?.replace(/https?:\/\/\S+/, (url) => maskUrl(url)) ?? []].flat().join(' › '),
     requests,

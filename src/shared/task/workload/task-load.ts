@@ -25,12 +25,6 @@ import { movedTo, startingAt } from '../load/held-load.ts'
 
 /** The tag of the run that sends the load of a capacity search. Nodes of every release accept tags. */
 export const SEARCH_TAG = 'capacity_search'
-
-/** A search makes a task for itself. Lists leave it out, also if a search that was killed has left it behind. */
-export function isSearchTask({ spec }: { spec: Pick<TaskSpec, 'tags'> }): boolean {
-  return SEARCH_TAG in spec.tags
-}
-
 /** Into how many places the users of a search are divided, so that every thread of every node can get some. */
 const SEARCH_PLACES = 1024
 

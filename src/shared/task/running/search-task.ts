@@ -1,0 +1,13 @@
+import type { Task } from '../task.ts'
+import { SEARCH_TAG } from '../workload/task-load.ts'
+import { isLive } from './transition.ts'
+
+/** A search makes a task for itself. */
+export function isSearchTask({ spec }: Pick<Task, 'spec'>): boolean {
+  return SEARCH_TAG in spec.tags
+}
+
+/** Lists leave out such a task once it has ended, as after a search was killed. */
+export function isLeftBySearch(task: Pick<Task, 'spec' | 'status'>): boolean {
+  return isSearchTask(task) && !isLive(task.status)
+}
