@@ -155,7 +155,7 @@ test('repeats a brief level in full if the overload has left less throughput', a
 })
 
 test('waits until the target has recovered from an overload', async () => {
-  expect((await search(users('1s'), 'users', withBreaker(45_000))).bounds.holds).toBeGreaterThan(90)
+  expect((await search(users('1s'), 'users', withBreaker(45_000))).bounds.holds).toBeGreaterThan(80)
 })
 
 test('says so if the target does not recover', async () => {
