@@ -64,7 +64,7 @@ export default defineConfig({
           kit: resolve('src/main/kit.ts'),
           engine: resolve('src/main/engine/engine-thread.ts'),
           ticker: resolve('src/main/engine/ticker-thread.ts'),
-          'engine-process': resolve('src/main/engine/engine-process.ts'),
+          'engine-process': resolve('src/main/engine/process/child-main.ts'),
           importer: resolve('src/main/task-files/import-thread.ts'),
           monitor: resolve('src/main/monitor/monitor-thread.ts'),
           'code-cache': resolve('src/main/system/code-cache.ts'),

@@ -21,7 +21,7 @@ const OF_THE_RUNTIME = [
   'test/main/{content,script,system}/**/*.test.ts',
   'test/main/engine/{script,transport}/**/*.test.ts',
   'test/main/app/code-rights.integration.test.ts',
-  'test/main/engine/**/{process-engine,thread-heaps,tls-resumption}*.test.ts',
+  'test/main/engine/**/{node-engine,thread-heaps,tls-resumption}*.test.ts',
 ]
 
 /** Generous timeouts that only catch hanging tests, because a busy machine slows down all tests. */

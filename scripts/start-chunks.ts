@@ -20,7 +20,7 @@ const FILES: Record<string, string[]> = {
   // The request log uses `decorated`. A thread that executes a script could not load it from `app-parts`.
   'engine-parts': ['engine/engine-thread.ts', 'engine/transport/http1/http1-lane.ts', '../shared/decorated.ts'],
   'process-parts': [
-    'engine/engine-process.ts',
+    'engine/process/child-main.ts',
     '../shared/messages/en/script.ts',
     '../shared/task/thresholds/threshold-parser.ts',
   ],
@@ -29,13 +29,13 @@ const FILES: Record<string, string[]> = {
   // Tasks with Digest or NTLM share these with scripts, and must not load the file for scripts.
   'auth-parts': ['auth/digest-nonce.ts', 'auth/md4.ts'],
   [OWN_FILES]: [
-    'engine/iteration/iteration-recorder.ts',
+    'engine/iteration/recorders/iteration-recorder.ts',
     'engine/iteration/socket-lane.ts',
     'engine/threads/thread-log.ts',
     'engine/transport/grpc-lane.ts',
     'engine/code/lane/coded-steps.ts',
-    'engine/iteration/code-recorder.ts',
-    'engine/iteration/flow-waits.ts',
+    'engine/iteration/recorders/code-recorder.ts',
+    'engine/iteration/flow/flow-waits.ts',
     'engine/script/limited-log.ts',
     'engine/try/once-thread.ts',
     'engine/try/try-steps.ts',
@@ -49,7 +49,7 @@ const FILES: Record<string, string[]> = {
     'script/load/shared-traces.ts',
   ],
   // What the node needs for a restricted process. Tasks with code must not load the files for scripts with it.
-  'starting-parts': ['engine/process-engine.ts'],
+  'starting-parts': ['engine/process/node-engine.ts'],
   // What the node needs for a script.
   'reading-parts': ['task-files/scripts/script.ts', 'report/k6-data.ts', 'cli/output/script-summary.ts'],
   'summary-parts': ['cli/output/summary.ts'],

@@ -137,12 +137,29 @@ const LAYERS: Record<string, string[]> = {
     'script',
     'threads',
     'try',
+    'run',
+    'process',
     '',
   ],
+  'main/engine/iteration/': ['extraction', 'targets', 'pages', 'state', 'flow', '', 'recorders'],
+  'main/engine/code/': ['', 'artillery', 'bruno', 'dot-http', 'jmeter', 'lane'],
   'main/script/': ['', 'waiting', 'compile', 'library', 'api', 'load'],
   'main/script/api/': ['user', 'http', 'sockets', 'grpc', 'modules', ''],
   'main/engine/transport/': ['common', 'streams', 'http1', 'challenge', 'http2', 'websocket', ''],
   'main/backend/': ['', 'memory', 'sqlite', 'redis', 'combined', 'open'],
+  'main/backend/redis/': ['link', 'envelopes', 'files', 'store', 'cluster', ''],
+  'main/imports/jmeter/': [
+    'document',
+    'code',
+    'variables',
+    'elements',
+    'requests',
+    'scripts',
+    'samplers',
+    'load',
+    'flow',
+    '',
+  ],
   'main/imports/': [
     'common',
     'artillery',
@@ -157,9 +174,9 @@ const LAYERS: Record<string, string[]> = {
     '',
   ],
   'main/task-files/': ['sources', 'fields', 'scripts', ''],
-  'main/app/': ['files', 'request-log', 'nodes', 'stages', 'cluster', '', 'single-run'],
+  'main/app/': ['files', 'request-log', 'nodes', 'lifecycle', 'cluster', '', 'single-run'],
   'main/cli/': ['input', 'output', 'commands', ''],
-  'main/record/': ['browser', ''],
+  'main/record/': ['browser', 'traffic', 'values', ''],
   'main/report/': ['locales', 'page', 'client', ''],
   'shared/': [
     'messages',
@@ -206,6 +223,8 @@ const LAYERS: Record<string, string[]> = {
     'upkeep',
   ],
   'shared/results/': ['', 'counting', 'views', 'verdict', 'scenarios'],
+  'shared/results/counting/': ['totals', 'series', 'figures', ''],
+  'shared/task/schema/': ['parts', 'rules', ''],
   'shared/diagnosis/': ['evidence', 'rules', 'goals', ''],
   'main/node/': ['shares', 'common', 'leadership', 'worker', 'master', 'run', 'coordinator', 'jobs', ''],
   'renderer/src/': [
@@ -246,6 +265,8 @@ const LAYERS: Record<string, string[]> = {
     'try',
     'tree',
     'import',
+    'draft',
+    'strips',
     '',
   ],
 }
@@ -319,6 +340,11 @@ describe('source code', () => {
     expect([...folders].flatMap(([folder, inside]) => (inside.length > 20 ? folder : []))).toEqual([])
   })
 
+  test('has at most 40 files in any folder', () => {
+    const folders = Map.groupBy(files, (path) => dirname(path))
+    expect([...folders].flatMap(([folder, inside]) => (inside.length > 40 ? folder : []))).toEqual([])
+  })
+
   test('has no two folders that import each other', () => {
     const arrows = new Set(
       imports.filter(({ local }) => local).map(({ from, to }) => `${folderOf(from)} → ${folderOf(to)}`),
@@ -347,7 +373,7 @@ describe('source code', () => {
     // A recording has no files or flags, and its replay must reach the recorded servers, whatever the environment is.
     expect(
       importers('main/engine/try/try-once.ts').filter(
-        (path) => !/^main\/(?:engine|app\/stages\/(?:try-|step-stages))/.test(path),
+        (path) => !/^main\/(?:engine|app\/lifecycle\/(?:try-|step-lifecycle))/.test(path),
       ),
     ).toEqual(['main/record/finished-replay.ts'])
     expect(having(/export async function try\w+\(\s*[^,]*: TaskSpec/).filter((path) => partOf(path) === 'app')).toEqual(
@@ -518,7 +544,7 @@ function allowed(from: string, to: string, typeOnly: boolean): boolean {
 /** Files directly in `main` that belong to another part. */
 const PART_OF_FILE: Record<string, string> = { index: 'desktop' }
 
-/** Returns the part of a file: `main/engine/plan.ts` → engine, `main/cli.ts` → cli. */
+/** Returns the part of a file: `main/engine/run/plan.ts` → engine, `main/cli.ts` → cli. */
 function partOf(path: string): string {
   const [side = '', second = ''] = path.split('/')
   if (side !== 'main') return side

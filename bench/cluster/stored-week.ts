@@ -1,5 +1,5 @@
-import { connectRedis, serverFacts } from '../../src/main/backend/redis/connection.ts'
-import { openRedisTaskStore } from '../../src/main/backend/redis/task-store.ts'
+import { connectRedis, serverFacts } from '../../src/main/backend/redis/link/connection.ts'
+import { openRedisTaskStore } from '../../src/main/backend/redis/store/task-store.ts'
 import { openRunOf } from '../../test/contract/fixtures.ts'
 import { measuredPoints, repeated } from '../../test/support/measured-points.ts'
 import { startRedis } from '../../test/support/redis.ts'

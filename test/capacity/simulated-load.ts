@@ -1,7 +1,7 @@
 import { Checks } from '../../src/main/engine/measure/checks.ts'
 import { Recorder, recordTimes } from '../../src/main/engine/measure/recorder.ts'
 import { RunPeriod } from '../../src/main/node/run/run-period.ts'
-import { RunGauges } from '../../src/shared/results/counting/run-gauges.ts'
+import { RunGauges } from '../../src/shared/results/counting/series/run-gauges.ts'
 import { newRun } from '../../src/shared/results/views/run-view.ts'
 import { searchPlan, type SearchBy } from '../../src/shared/task/running/search-plan.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'

@@ -1,10 +1,10 @@
 import { vi } from 'vitest'
-import { LateResults } from '../../src/main/app/stages/late-results.ts'
-import { RunStages } from '../../src/main/app/stages/run-stages.ts'
-import { ScriptStages } from '../../src/main/app/stages/script-stages.ts'
+import { LateResults } from '../../src/main/app/lifecycle/late-results.ts'
+import { RunLifecycle } from '../../src/main/app/lifecycle/run-lifecycle.ts'
+import { ScriptLifecycle } from '../../src/main/app/lifecycle/script-lifecycle.ts'
 import { AppError } from '../../src/shared/errors.ts'
 import { ActiveRun } from '../../src/main/node/run/active-run.ts'
-import { RunFigures } from '../../src/shared/results/counting/run-figures.ts'
+import { RunFigures } from '../../src/shared/results/counting/figures/run-figures.ts'
 import type { Cause } from '../../src/shared/results/ending.ts'
 
 /** A run, and how every output must show its ending. */
@@ -143,7 +143,7 @@ export const BY_CAUSE: Record<Cause, Row> = {
     script: `${options()}${GET}export function teardown() {}`,
     fault: () =>
       vi
-        .spyOn(ScriptStages.prototype, 'tearDown')
+        .spyOn(ScriptLifecycle.prototype, 'tearDown')
         .mockResolvedValue({ stages: null, error: new AppError('cannot-start', 'The process has crashed.') }),
     code: 3,
     says: /has crashed/,
@@ -401,7 +401,7 @@ export const BY_WARNING: Record<string, Row> = {
   'teardown-missing': {
     ...warned,
     script: `${options()}${GET}export function teardown() {}`,
-    fault: () => vi.spyOn(RunStages.prototype, 'tearDown').mockResolvedValue(null),
+    fault: () => vi.spyOn(RunLifecycle.prototype, 'tearDown').mockResolvedValue(null),
     says: /teardown has not been completed/,
   },
   paused: {

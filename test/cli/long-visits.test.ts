@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, test } from 'vitest'
-import { responsesIn } from '../../src/shared/results/counting/second-counts.ts'
+import { responsesIn } from '../../src/shared/results/counting/series/second-counts.ts'
 import { runCli, summaryOf } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { startNginx } from '../support/nginx.ts'

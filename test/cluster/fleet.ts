@@ -1,5 +1,5 @@
 import type { ClusterState } from '../../src/main/backend/cluster-state.ts'
-import type { Engine } from '../../src/main/engine/plan.ts'
+import type { Engine } from '../../src/main/engine/run/plan.ts'
 import type { MasterDeps, Term } from '../../src/main/node/common/driver.ts'
 import { stressDrivers, type DriverKit } from '../../src/main/node/drivers.ts'
 import { StressMasterDriver } from '../../src/main/node/coordinator/master-driver.ts'

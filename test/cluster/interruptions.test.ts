@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { ClusterState } from '../../src/main/backend/cluster-state.ts'
-import { explainRedis } from '../../src/main/backend/redis/failures.ts'
+import { explainRedis } from '../../src/main/backend/redis/link/failures.ts'
 import { decorated } from '../../src/shared/decorated.ts'
 import { AppError } from '../../src/shared/errors.ts'
 import { msg } from '../../src/shared/messages/en/engine.ts'

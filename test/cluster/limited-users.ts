@@ -1,4 +1,4 @@
-import type { Engine } from '../../src/main/engine/plan.ts'
+import type { Engine } from '../../src/main/engine/run/plan.ts'
 import type { Timers } from '../../src/main/engine/schedule/pacer.ts'
 import { withQueues } from '../../src/main/engine/with-queues.ts'
 import { ActiveUsers } from '../../src/shared/cluster/active-users.ts'

@@ -1,4 +1,4 @@
-import type { Engine, EnginePlan, EngineRun } from '../../src/main/engine/plan.ts'
+import type { Engine, EnginePlan, EngineRun } from '../../src/main/engine/run/plan.ts'
 import { SampleStream } from '../../src/main/engine/threads/thread-merger.ts'
 import { ClosedFeed, OpenFeed } from '../../src/main/engine/schedule/feed.ts'
 import { Schedule } from '../../src/main/engine/schedule/schedule.ts'

@@ -1,6 +1,6 @@
 import { JsonText } from '../../src/shared/changes/change.ts'
 import { Edition } from '../../src/shared/changes/edition.ts'
-import { distributionOf } from '../../src/shared/results/counting/figures.ts'
+import { distributionOf } from '../../src/shared/results/counting/totals/time-figures.ts'
 import { Histogram } from '../../src/shared/results/histogram.ts'
 import type { RunView } from '../../src/shared/results/run.ts'
 import { randomOf } from '../main/node/virtual-time.ts'

@@ -1,5 +1,5 @@
 import { stringify } from 'yaml'
-import type { Engine } from '../../src/main/engine/plan.ts'
+import type { Engine } from '../../src/main/engine/run/plan.ts'
 import { AppError } from '../../src/shared/errors.ts'
 import { diceOf } from './dice.ts'
 import { runGenerated, sharingEngine, tryGenerated, type Measured } from './execute.ts'

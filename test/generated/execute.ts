@@ -1,11 +1,11 @@
-import { StepStages } from '../../src/main/app/stages/step-stages.ts'
-import { tryTask } from '../../src/main/app/stages/try-task.ts'
+import { StepLifecycle } from '../../src/main/app/lifecycle/step-lifecycle.ts'
+import { tryTask } from '../../src/main/app/lifecycle/try-task.ts'
 import { steadyNow } from '../../src/shared/clock.ts'
 import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
 import { executedParts, partId } from '../../src/shared/task/scenarios/scenario-parts.ts'
-import { createThreadEngine, machineOf } from '../../src/main/engine/engine.ts'
-import type { Engine, EnginePlan } from '../../src/main/engine/plan.ts'
-import { createProcessEngine } from '../../src/main/engine/process-engine.ts'
+import { createThreadEngine, machineOf } from '../../src/main/engine/run/thread-engine.ts'
+import type { Engine, EnginePlan } from '../../src/main/engine/run/plan.ts'
+import { createProcessEngine } from '../../src/main/engine/process/node-engine.ts'
 import { hasCode } from '../../src/shared/task/code.ts'
 import { SharedThreads } from '../../src/main/engine/threads/shared-threads.ts'
 import { ThreadSupply } from '../../src/main/engine/threads/thread-supply.ts'
@@ -46,7 +46,7 @@ export async function tryGenerated(task: Task): Promise<boolean> {
 
 /** Executes the setup, all scenarios at once, and the teardown. Resolves with one result per scenario. */
 export async function runGenerated(engine: Engine, task: Task, seed: number, threads: number): Promise<Measured[]> {
-  const stages = new StepStages(noHosts, ignore, { entry: entries.process })
+  const stages = new StepLifecycle(noHosts, ignore, { entry: entries.process })
   const ready = await stages.setUp((await prepared(task)).spec, 'run')
   const parts = executedParts(await new MemoryTaskStore(() => 0).create(ready))
   const runs = parts.map(({ task: { spec } }, i) =>

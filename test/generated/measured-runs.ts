@@ -3,11 +3,11 @@ import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
 import type { Sample } from '../../src/shared/results/sample.ts'
 import { ScenarioResults } from '../../src/shared/results/scenarios/scenario-results.ts'
 import { summarizeScenarios } from '../../src/shared/results/scenarios/scenario-summary.ts'
-import { WholeEvents } from '../../src/shared/results/scenarios/whole-events.ts'
+import { ParentEvents } from '../../src/shared/results/scenarios/parent-events.ts'
 import type { Point, RunEvent } from '../../src/shared/results/summary.ts'
 import { resultOf } from '../../src/shared/results/verdict/run-state.ts'
 import { endedRun, newRun } from '../../src/shared/results/views/run-view.ts'
-import { courseOf } from '../../src/shared/task/load/held-load.ts'
+import { courseOf } from '../../src/shared/task/load/waiting-load.ts'
 import type { LoadPlan } from '../../src/shared/task/load/load.ts'
 import { workloadsIn } from '../../src/shared/task/scenarios/scenarios.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
@@ -138,7 +138,7 @@ export function asScenarios(nodeIds: string[], recordings: Recording[], threshol
     }
     points.push(...results.closeSeconds())
   }
-  const meta = { version: '1.0.0', run, points, events: new WholeEvents().add(parts) }
+  const meta = { version: '1.0.0', run, points, events: new ParentEvents().add(parts) }
   const ended = parts.map(({ name }) => ({ name, summary: summaries.get(name) }))
   const summary = summarizeScenarios(results, meta, ended)
   return { run: endedRun(run, summary), summary }

@@ -4,7 +4,7 @@ import type { TaskStore } from '../../src/main/backend/task-store.ts'
 import type { MasterDeps } from '../../src/main/node/common/driver.ts'
 import { openedRun, participantOf } from '../../src/main/node/run/active-run-state.ts'
 import { RunManager } from '../../src/main/node/run/run-manager.ts'
-import { WholeRun } from '../../src/main/node/run/whole-run.ts'
+import { ParentRun } from '../../src/main/node/run/parent-run.ts'
 import { WHOLE } from '../../src/shared/cluster/share.ts'
 import { subdivide } from '../../src/shared/cluster/split.ts'
 import { TIMINGS } from '../../src/shared/cluster/timings.ts'
@@ -113,7 +113,7 @@ async function commitStart(
     return manager
   })
   for (const manager of managers) await manager.save()
-  if (managers.length > 1) await new WholeRun(newRun(task, runId, startAt), managers, deps).save()
+  if (managers.length > 1) await new ParentRun(newRun(task, runId, startAt), managers, deps).save()
   await cluster.release(term.lease)
   return managers.map(({ run }) => run.state.run.id)
 }

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { connectRedis } from '../../src/main/backend/redis/connection.ts'
+import { connectRedis } from '../../src/main/backend/redis/link/connection.ts'
 import type { RedisServer } from './redis.ts'
 
 /** Returns the rules of the ACL line in docs/reference/redis.md, as arguments of `ACL SETUSER`. */

@@ -17,7 +17,7 @@ export const entries = {
   cli: entry('cli', 'cli'),
   thread: entry('engine', 'engine/engine-thread'),
   ticker: entry('ticker', 'engine/ticker-thread'),
-  process: entry('engine-process', 'engine/engine-process'),
+  process: entry('engine-process', 'engine/process/child-main'),
   importer: entry('importer', 'task-files/import-thread'),
   monitor: entry('monitor', 'monitor/monitor-thread'),
 }

@@ -1,4 +1,4 @@
-import type { Engine, EnginePlan, EngineRun } from '../../src/main/engine/plan.ts'
+import type { Engine, EnginePlan, EngineRun } from '../../src/main/engine/run/plan.ts'
 import { steadyNow } from '../../src/shared/clock.ts'
 import type { Share } from '../../src/shared/cluster/cluster.ts'
 import { Histogram } from '../../src/shared/results/histogram.ts'

@@ -1,7 +1,7 @@
 import { createEngine } from '../../src/main/engine/engine.ts'
 import type { LaneChoice } from '../../src/main/engine/transport/common/lane-choice.ts'
 import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
-import type { RunFigures } from '../../src/shared/results/counting/run-figures.ts'
+import type { RunFigures } from '../../src/shared/results/counting/figures/run-figures.ts'
 import { steadyNow } from '../../src/shared/clock.ts'
 import type { Sample } from '../../src/shared/results/sample.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'

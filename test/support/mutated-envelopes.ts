@@ -1,7 +1,7 @@
 import { createHmac, hkdfSync } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import type { z } from 'zod'
-import { Envelopes, Vault, type Purpose } from '../../src/main/backend/redis/envelopes.ts'
+import { Envelopes, Vault, type Purpose } from '../../src/main/backend/redis/envelopes/envelopes.ts'
 import {
   intentShape,
   manifestShape,
@@ -9,7 +9,7 @@ import {
   sampleShape,
   stopShape,
   viewShape,
-} from '../../src/main/backend/redis/shapes.ts'
+} from '../../src/main/backend/redis/envelopes/shapes.ts'
 import { bytesToJson } from '../../src/shared/bytes-json.ts'
 import { manifestOf, nodeOf, openRunOf, sampleOf, tallyOf, viewOf } from '../contract/fixtures.ts'
 

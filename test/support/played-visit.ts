@@ -1,6 +1,6 @@
 import { expect } from 'vitest'
 import { executeOnce } from '../../src/main/engine/try/try-once.ts'
-import { createPlayer } from '../../src/main/record/player.ts'
+import { createPlayer } from '../../src/main/record/traffic/player.ts'
 import { correlateRecording, readRecording, taskOf } from '../../src/main/record/recorded-task.ts'
 import { withRunValues } from '../../src/main/task-files/prepare-run.ts'
 import { withDataFiles } from '../../src/shared/imports/data-files.ts'

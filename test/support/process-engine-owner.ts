@@ -1,5 +1,5 @@
-import { createProcessEngine } from '../../src/main/engine/process-engine.ts'
-import type { EnginePlan } from '../../src/main/engine/plan.ts'
+import { createProcessEngine } from '../../src/main/engine/process/node-engine.ts'
+import type { EnginePlan } from '../../src/main/engine/run/plan.ts'
 import { steadyNow } from '../../src/shared/clock.ts'
 import { entries } from './entries.ts'
 

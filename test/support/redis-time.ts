@@ -1,6 +1,6 @@
 import { Redis } from 'ioredis'
 import { afterAll, beforeAll, onTestFinished } from 'vitest'
-import type { RedisLink } from '../../src/main/backend/redis/connection.ts'
+import type { RedisLink } from '../../src/main/backend/redis/link/connection.ts'
 import { TIMEOUT } from './until.ts'
 
 /** A lease that does not expire during a test, ms. */

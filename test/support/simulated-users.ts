@@ -1,6 +1,6 @@
 import { onTestFinished, vi } from 'vitest'
 import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
-import { createRecordedLane } from '../../src/main/engine/iteration/iteration-recorder.ts'
+import { createRecordedLane } from '../../src/main/engine/iteration/recorders/iteration-recorder.ts'
 import { SYSTEM_TIMERS } from '../../src/main/engine/schedule/pacer.ts'
 import { RequestTurns } from '../../src/main/engine/schedule/request-turns.ts'
 import { ThreadRun, type ThreadRunParts } from '../../src/main/engine/threads/thread-run.ts'

@@ -1,5 +1,5 @@
 import type { Capabilities } from '../../shared/contract/contract.ts'
-import { isShortOfTarget } from '../../shared/results/counting/iterations.ts'
+import { isShortOfTarget } from '../../shared/results/counting/figures/iterations.ts'
 import { causeOfLoad, isEnded } from '../../shared/results/outcome.ts'
 import type { Run } from '../../shared/results/run.ts'
 import type { ApiParts } from './parts.ts'

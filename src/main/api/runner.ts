@@ -2,7 +2,7 @@ import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/api.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
 import { withThrownPath } from '../../shared/contract/thrown-paths.ts'
-import { hasStages } from '../../shared/task/steps/steps.ts'
+import { hasLifecycle } from '../../shared/task/steps/steps.ts'
 import { preparationOf } from '../../shared/task/running/prepared-task.ts'
 import { needsScriptRights } from '../../shared/task/code.ts'
 import { foreignCodeError } from '../../shared/task/running/foreign-code.ts'
@@ -66,7 +66,7 @@ export function taskRunner(
       const started = transition(task, start, 0)
       const begin = async (): Promise<void> => void (await tasks.change(id, start))
       const addsToResult = starter !== undefined || parts.gathersLog === true
-      if (hasStages(spec)) await startWithSetup(parts, stops, task, started, start)
+      if (hasLifecycle(spec)) await startWithSetup(parts, stops, task, started, start)
       else if (!addsToResult) await begin()
       // There is no setup, but this process then adds to the result what no master knows.
       else await parts.startAfterSetup(started, runId, begin)

@@ -3,7 +3,7 @@ import { MAX_THREADS } from '../../shared/contract/default-settings.ts'
 import type { Text } from '../../shared/messages/message.ts'
 import { z } from 'zod'
 import { NAMESPACE, holdsPassword } from '../../shared/cluster/redis-address.ts'
-import { field, readCount, readRate, type Refuse } from '../../shared/task/schema/task-fields.ts'
+import { field, readCount, readRate, type Refuse } from '../../shared/task/schema/parts/task-fields.ts'
 
 /** Validates changes of the settings. */
 

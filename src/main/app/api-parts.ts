@@ -59,7 +59,7 @@ export function apiParts(
       await demo.restart(spec)
     },
     tryOnce: async (task, allowedNow = [], givers = []) =>
-      (await import('./stages/try-for-screen.ts')).tryForScreen(
+      (await import('./lifecycle/try-for-screen.ts')).tryForScreen(
         task,
         options.entries.process,
         [...(await allowedHosts()), ...allowedNow],

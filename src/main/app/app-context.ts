@@ -15,12 +15,12 @@ import type { ClusterConfig } from '../config/cluster.ts'
 import type { ValueSources } from '../config/sources.ts'
 import type { GatheredLogs } from './request-log/gathered-logs.ts'
 import { BackgroundWork } from './ending.ts'
-import { LateResults } from './stages/late-results.ts'
+import { LateResults } from './lifecycle/late-results.ts'
 import type { RunFiles } from './nodes/run-files.ts'
 import { Limits } from './nodes/limits.ts'
-import { RunStages } from './stages/run-stages.ts'
-import { ScriptStages } from './stages/script-stages.ts'
-import { StepStages } from './stages/step-stages.ts'
+import { RunLifecycle } from './lifecycle/run-lifecycle.ts'
+import { ScriptLifecycle } from './lifecycle/script-lifecycle.ts'
+import { StepLifecycle } from './lifecycle/step-lifecycle.ts'
 import type { OpenRecordedWindow } from './recordings.ts'
 import { OwnRuns, TemporaryTasks, type TemporaryKind } from './own-runs.ts'
 import type { OwnNodeOptions } from './nodes/own-node.ts'
@@ -95,8 +95,8 @@ export interface Context {
   temporary: TemporaryTasks | null
   /** Public hosts that this machine may target in a run. Without `runId`, the hosts for this process's own runs. */
   allowedHosts: (runId?: string) => Promise<string[]>
-  scripts: ScriptStages
-  stages: RunStages
+  scripts: ScriptLifecycle
+  stages: RunLifecycle
   results: LateResults
   /** Null without a cluster. */
   files: RunFiles | null
@@ -132,9 +132,9 @@ export async function openContext(options: AppOptions): Promise<Context> {
   const background = new BackgroundWork()
   const [onSetup, limits] = [results.showSetupLog.bind(results), await limitsOf(options, backend, settings)]
   const ofStages = { entry: options.entries.process, requestLog: options.requestLog, onSetup, limits }
-  const scripts = new ScriptStages({ ...ofStages, allowedHosts, callsSummary: options.callsSummary })
-  const steps = new StepStages(allowedHosts, (text) => board.notify('warn', text), ofStages)
-  const stages = new RunStages({
+  const scripts = new ScriptLifecycle({ ...ofStages, allowedHosts, callsSummary: options.callsSummary })
+  const steps = new StepLifecycle(allowedHosts, (text) => board.notify('warn', text), ofStages)
+  const stages = new RunLifecycle({
     logs: await gatheredLogsOf(options, backend),
     scripts,
     steps,

@@ -21,7 +21,7 @@ import { DemoTargets } from './demo-targets.ts'
 import { endRuns, endSearches } from './ending.ts'
 import { requiringRights } from './nodes/run-rights.ts'
 import { SharedWorkers } from './nodes/shared-workers.ts'
-import type { ScriptStages } from './stages/script-stages.ts'
+import type { ScriptLifecycle } from './lifecycle/script-lifecycle.ts'
 import type { OtherProcesses } from './other-processes.ts'
 import { startOwnNode, type OwnNode } from './nodes/own-node.ts'
 import type { BaselineResult } from '../../shared/results/verdict/decide-ending.ts'
@@ -48,7 +48,7 @@ export interface App {
   /** Whether this process has started the run. */
   hasStarted(runId: string): boolean
   /** Calls into the script of a run that was started here, after the run has ended. */
-  readonly scripts: Pick<ScriptStages, 'scrubberOf' | 'handleSummary' | 'failedSetup'>
+  readonly scripts: Pick<ScriptLifecycle, 'scrubberOf' | 'handleSummary' | 'failedSetup'>
   /** Waits for the teardown of a run that was started here and has ended. Resolves with the error of a script's. */
   tearDown(runId: string): Promise<Error | null>
   /** What a command needs if it loses the cluster of its run; null on a single machine. */

@@ -1,6 +1,6 @@
 import { nullIfUnavailable } from '../../shared/null-if.ts'
 import { needsScriptRights } from '../../shared/task/code.ts'
-import { lightSpec, wholeSpec } from '../../shared/task/stored/large-texts.ts'
+import { lightSpec, withLargeTexts } from '../../shared/task/stored/large-texts.ts'
 import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import { hashOf } from './large-texts.ts'
 import type { LocalTaskStore } from './task-store.ts'
@@ -27,5 +27,5 @@ export async function noteCreated(local: LocalTaskStore, { id, spec }: Task): Pr
 export function specHashOf(spec: TaskSpec): string {
   const texts: string[] = []
   const light = lightSpec(spec, (text) => String(texts.push(text) - 1))
-  return hashOf(JSON.stringify(wholeSpec(light, (index) => texts[Number(index)] ?? null)))
+  return hashOf(JSON.stringify(withLargeTexts(light, (index) => texts[Number(index)] ?? null)))
 }

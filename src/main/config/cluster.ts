@@ -5,7 +5,7 @@ import { NAMESPACE, holdsPassword, maskRedisAddress } from '../../shared/cluster
 import { parseDuration } from '../../shared/duration.ts'
 import { AppError } from '../../shared/errors.ts'
 import { parseDecimal, parsePercent } from '../../shared/quantity.ts'
-import { parseRate } from '../../shared/task/schema/load-schema.ts'
+import { parseRate } from '../../shared/task/schema/parts/load-schema.ts'
 import { networkOf } from '../../shared/task/request/allowed-hosts.ts'
 import { withoutBrackets } from '../../shared/task/request/url-host.ts'
 import { joinCodeFile, joinCodeVariable, readGivenCode } from './given-join-code.ts'

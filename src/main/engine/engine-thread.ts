@@ -17,7 +17,7 @@ import { scrubberOf, scrubberOfScript, secretsOfRows, type Scrub } from './reque
 import { cursorsOf, lastRowOf } from './request/variables.ts'
 import type { DataCursor } from './request/variables.ts'
 import type { LaneUsers, UserPlan } from './schedule/user-pool.ts'
-import { warmConnections } from './thread-plans.ts'
+import { warmConnections } from './run/thread-plans.ts'
 import { SharedLease } from './threads/run-lease.ts'
 import type { OfRun, ThreadPlan, ThreadCommand, ThreadReport } from './threads/thread-messages.ts'
 import { RequestTurns } from './schedule/request-turns.ts'
@@ -174,7 +174,7 @@ async function restrictForScript(): Promise<void> {
 async function restrictForCode(): ReturnType<typeof LoadCodeRuntime> {
   const [{ loadCodeRuntime }] = await Promise.all([
     import('./code/lane/load-runtime.ts'),
-    import('./iteration/iteration-recorder.ts'),
+    import('./iteration/recorders/iteration-recorder.ts'),
   ])
   return loadCodeRuntime()
 }
@@ -280,7 +280,7 @@ async function laneForSteps(
   hosted: Hosted,
 ): Promise<RecordedLane> {
   const { send, tokens } = hosted
-  const { createRecordedLane } = await import('./iteration/iteration-recorder.ts')
+  const { createRecordedLane } = await import('./iteration/recorders/iteration-recorder.ts')
   // The run changes the limits in this object and the lane must see the changes, so the object is not copied.
   const options = Object.assign(common, { mayLoadFrom: mayLoadFor(spec, allowedHosts) })
   const code = hasStepCode(spec)

@@ -2,7 +2,7 @@ import { getHeapStatistics } from 'node:v8'
 import { resourceLimits } from 'node:worker_threads'
 import { msg } from '../../shared/messages/en/engine.ts'
 import type { Text } from '../../shared/messages/message.ts'
-import { initialUserCount, type ThreadPart } from './thread-plans.ts'
+import { initialUserCount, type ThreadPart } from './run/thread-plans.ts'
 import type { ScriptLane } from './script/script-lane.ts'
 
 /**

@@ -2,10 +2,10 @@ import { steadyNow } from '../../shared/clock.ts'
 import { decorated } from '../../shared/decorated.ts'
 import { mergeLimits } from '../../shared/results/limit-counts.ts'
 import type { Sample } from '../../shared/results/sample.ts'
-import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
+import { parentOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import { sharedLimits } from '../../shared/task/steps/rate-limits.ts'
 import { queueUses } from '../../shared/task/steps/with-others.ts'
-import type { Engine, EnginePlan, EngineRun } from './plan.ts'
+import type { Engine, EnginePlan, EngineRun } from './run/plan.ts'
 import type { LimitRequest, QueueAnswer, QueueRequest } from './queues/queue-messages.ts'
 import { RunLimits, type LimitClient } from './queues/run-limits.ts'
 import { RunQueues } from './queues/run-queues.ts'
@@ -44,7 +44,7 @@ export function withQueues(engine: Engine, timers: Timers = SYSTEM_TIMERS, now: 
         )
       }
       const run: EngineRun = await engine.prepare({ ...plan, onQueueRequests }, onNote, signal)
-      const id = wholeOf(plan.runId)?.id ?? plan.runId
+      const id = parentOf(plan.runId)?.id ?? plan.runId
       const kept = ofRuns.get(id) ?? { queues: new RunQueues(timers), limits: new RunLimits(timers), scenarios: 0 }
       ofRuns.set(id, kept)
       clearTimeout(kept.expiry)

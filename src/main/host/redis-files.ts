@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { JoinCode } from '../../shared/cluster/join-code.ts'
-import { accessRules } from '../backend/redis/access-rules.ts'
+import { accessRules } from '../backend/redis/link/access-rules.ts'
 import type { HostFile } from './machine.ts'
 
 /** Only the first host has this folder. */

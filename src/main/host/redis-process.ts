@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { accessOfJoinCode, type JoinCode } from '../../shared/cluster/join-code.ts'
 import { AppError } from '../../shared/errors.ts'
-import { connectRedis, type RedisLink } from '../backend/redis/connection.ts'
+import { connectRedis, type RedisLink } from '../backend/redis/link/connection.ts'
 import { urlOfEndpoint } from './addresses.ts'
 import { redisSettingsFile } from './redis-files.ts'
 

@@ -1,6 +1,6 @@
 import type { JoinCode } from '../../shared/cluster/join-code.ts'
 import { changeSecret } from '../backend/redis/change-secret.ts'
-import type { RedisLink } from '../backend/redis/connection.ts'
+import type { RedisLink } from '../backend/redis/link/connection.ts'
 import { affectedLines, readContents } from './cluster-contents.ts'
 import { freshCredentials } from './init-cluster.ts'
 import type { HostFile } from './machine.ts'

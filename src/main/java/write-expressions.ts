@@ -3,7 +3,7 @@ import { EARLIER_RESULT, GLOBAL_TYPES } from './jmeter-names.ts'
 import { listed, withoutNull, type Js } from './js-text.ts'
 import type { Local } from './scopes.ts'
 import { allNodes, refuseAt, type Expression, type NodeOf } from './syntax.ts'
-import { compiledType, wholeDivision } from './whole-division.ts'
+import { compiledType, integerDivision } from './integer-division.ts'
 import { writeArray, writeNumber, writePasted, writeString } from './write-literals.ts'
 import { assignMember, staticField, writeCall, writeIndex, writeNew, writeProperty } from './write-members.ts'
 import { combined, writeBinary, writeConditional, writeTyped, writeUnary } from './write-operators.ts'
@@ -82,7 +82,7 @@ function writeName(writer: Writer, node: NodeOf<'name'>): Js {
 
 function writeAssignment(writer: Writer, node: NodeOf<'assign'>): Js {
   if (node.operator === '') {
-    const quotient = wholeDivision(writer, compiledType(writer, node.target), node.value)
+    const quotient = integerDivision(writer, compiledType(writer, node.target), node.value)
     return stored(writer, node.target, quotient ?? writer.value(node.value))
   }
   let before = readAgain(writer, node.target)

@@ -3,7 +3,7 @@ import { isOnlyEvaluated } from './insertions.ts'
 import { asStatement, braced, indented, logicalNot, stringJs, withoutNull, type Js } from './js-text.ts'
 import type { Local } from './scopes.ts'
 import { childNodes, refuseAt, type Expression, type NodeOf, type Statement, type Variable } from './syntax.ts'
-import { wholeDivision } from './whole-division.ts'
+import { integerDivision } from './integer-division.ts'
 import { writeEffect } from './write-expressions.ts'
 import { initialValue, writePasted } from './write-literals.ts'
 import { convertedTo, helper, operation, printable, truthOf, typeOfDeclared, type Writer } from './writer.ts'
@@ -146,7 +146,7 @@ function writeDeclaration(writer: Writer, node: NodeOf<'declare'>, isResult: boo
 }
 
 function firstValue(writer: Writer, { name, value }: Variable, type: string | undefined): Js {
-  const quotient = value && !writer.scopes.captured.has(name) && wholeDivision(writer, type, value)
+  const quotient = value && !writer.scopes.captured.has(name) && integerDivision(writer, type, value)
   if (value) return quotient ? convertedTo(writer, quotient, type) : initialValue(writer, value, type)
   if (type === 'boolean') return { code: 'false', type }
   return isPrimitive(type) ? convertedTo(writer, { code: '0', type: 'int' }, type, 'cast') : NULL

@@ -13,10 +13,10 @@ import type { NodeLog } from '../app/request-log/node-log.ts'
 import { NO_FLAGS, type RunFlags } from '../task-files/sources/run-flags.ts'
 import { prepareTarget } from '../app/single-run/prepare-target.ts'
 import { warningText, type PreparedTask } from '../../shared/task/running/prepared-task.ts'
-import { loadShape } from '../../shared/task/schema/load-schema.ts'
-import { requestObject } from '../../shared/task/schema/request-schema.ts'
+import { loadShape } from '../../shared/task/schema/parts/load-schema.ts'
+import { requestObject } from '../../shared/task/schema/parts/request-schema.ts'
 import { taskSchema } from '../../shared/task/schema/task-schema.ts'
-import { transportObject } from '../../shared/task/schema/transport-schema.ts'
+import { transportObject } from '../../shared/task/schema/parts/transport-schema.ts'
 
 /**
  * Runs a task to its end, as the command line does, but without output. Rejects with an AppError whose message lists

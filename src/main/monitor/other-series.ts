@@ -1,5 +1,5 @@
 import type { OtherReading, OtherSeries } from '../../shared/results/monitoring.ts'
-import { failureRank, labelledSeriesName } from '../../shared/results/counting/series-names.ts'
+import { failureRank, labelledSeriesName } from '../../shared/results/counting/series/series-names.ts'
 import type { Labels } from './exporters/raw-series.ts'
 import { MAX_OTHER_SERIES } from './limits.ts'
 import { plainSubject } from './plain-subject.ts'

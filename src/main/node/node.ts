@@ -6,7 +6,7 @@ import { timingsOf, type Timings } from '../../shared/cluster/timings.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { ClusterState, Snapshot } from '../backend/cluster-state.ts'
 import type { TaskStore } from '../backend/task-store.ts'
-import type { Engine } from '../engine/plan.ts'
+import type { Engine } from '../engine/run/plan.ts'
 import type {
   Delivery,
   MasterDeps,

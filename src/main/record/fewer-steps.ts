@@ -1,7 +1,7 @@
 import { decoded } from '../imports/common/bodies.ts'
 import { escaped } from '../imports/common/extractions.ts'
-import { headerOf, type Answer, type RecordedRequest } from './recorded-request.ts'
-import type { Step } from './recorded-step.ts'
+import { headerOf, type Answer, type RecordedRequest } from './traffic/recorded-request.ts'
+import type { Step } from './traffic/recorded-step.ts'
 
 /** If a visit has more requests than a task can have steps, some GET requests are left out. */
 

@@ -4,10 +4,10 @@ import { literally } from '../../shared/task/expressions/template-text.ts'
 import { requestLabels, type LabeledRequest } from '../imports/common/request-labels.ts'
 import { isStatic, siteOf, unsendable } from '../imports/formats/har-entries.ts'
 import { isGone } from './fewer-steps.ts'
-import { isSocket, type RecordedEntry, type RecordedRequest } from './recorded-request.ts'
-import { placeName, type Step } from './recorded-step.ts'
+import { isSocket, type RecordedEntry, type RecordedRequest } from './traffic/recorded-request.ts'
+import { placeName, type Step } from './traffic/recorded-step.ts'
 import { shortened } from './review.ts'
-import { isFromScript } from './static-files.ts'
+import { isFromScript } from './traffic/static-files.ts'
 
 /** Names the requests of a recording that do not become steps, and says why. */
 

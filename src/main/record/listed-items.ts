@@ -1,9 +1,9 @@
-import { itemListIn, type ItemList } from './item-lists.ts'
-import { thingsIn } from './json-sources.ts'
+import { itemListIn, type ItemList } from './values/item-lists.ts'
+import { thingsIn } from './values/json-sources.ts'
 import type { Proposal } from './proposed-checks.ts'
-import { isAsRecorded, placeName, type PlaceValue, type Step } from './recorded-step.ts'
-import type { Place } from './request-places.ts'
-import { isIdPlace } from './text-sources.ts'
+import { isAsRecorded, placeName, type PlaceValue, type Step } from './traffic/recorded-step.ts'
+import type { Place } from './traffic/request-places.ts'
+import { isIdPlace } from './values/text-sources.ts'
 import type { OwnObjects } from './writes.ts'
 
 /** The items that the user has clicked in a list. The review offers to take any item of that list instead. */

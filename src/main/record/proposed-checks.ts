@@ -1,11 +1,11 @@
 import type { ProposedCheck } from '../../shared/contract/recording.ts'
 import { parseCheck } from '../../shared/task/expressions/check.ts'
 import { Checks } from '../engine/measure/checks.ts'
-import type { HideEntered } from './entered-texts.ts'
-import { flagChecks, noErrorChecks } from './json-results.ts'
-import { headerOf, type Answer } from './recorded-request.ts'
-import { isAsRecorded, redirectOf, redirectQueryOf, type Step } from './recorded-step.ts'
-import { acceptedChecks } from './refusals.ts'
+import type { HideEntered } from './traffic/entered-texts.ts'
+import { flagChecks, noErrorChecks } from './traffic/json-results.ts'
+import { headerOf, type Answer } from './traffic/recorded-request.ts'
+import { isAsRecorded, redirectOf, redirectQueryOf, type Step } from './traffic/recorded-step.ts'
+import { acceptedChecks } from './traffic/refusals.ts'
 
 /** Proposes checks of success beyond the status, because many sites report a failure with status 200. */
 

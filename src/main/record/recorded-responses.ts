@@ -1,9 +1,9 @@
 import type { RecordedResponses } from '../../shared/task/upkeep/merge-types.ts'
-import type { DrawnValues } from './drawn-values.ts'
+import type { DrawnValues } from './values/drawn-values.ts'
 import { holds } from './proposed-checks.ts'
-import type { Answer } from './recorded-request.ts'
-import { isAsRecorded, type Step } from './recorded-step.ts'
-import { extracted } from './sources.ts'
+import type { Answer } from './traffic/recorded-request.ts'
+import { isAsRecorded, type Step } from './traffic/recorded-step.ts'
+import { extracted } from './values/sources.ts'
 
 /** A check reads only the start of a longer response, characters. */
 const MAX_BODY = 1_000_000
@@ -24,8 +24,8 @@ export function recordedResponses(
     if ([response, ...(isAsRecorded(step) ? [step.live!] : [])].some(passes)) return true
     if (expression.startsWith('header ')) return false
     // The browser has not kept every body, and a cookie may come from an earlier response.
-    const isWhole = response.body !== '' && isShortened !== true && response.body.length <= MAX_BODY
-    return isWhole && /^(?:\$|(?:body|css|xpath|input|meta) )/.test(expression) ? false : null
+    const isIntegral = response.body !== '' && isShortened !== true && response.body.length <= MAX_BODY
+    return isIntegral && /^(?:\$|(?:body|css|xpath|input|meta) )/.test(expression) ? false : null
   }
   return {
     holds: (step, check) => tried(step, check, (answer) => holds(check, answer)),

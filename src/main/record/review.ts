@@ -1,14 +1,14 @@
 import type { ReviewItem, ValueChoice } from '../../shared/contract/recording.ts'
 import { MASK } from '../../shared/task/secrets/mask-spec.ts'
-import type { Credentials } from './credentials.ts'
+import type { Credentials } from './traffic/credentials.ts'
 import type { ListedItem } from './listed-items.ts'
-import { isHeaderId, mayBeMade } from './page-ids.ts'
-import type { Answer } from './recorded-request.ts'
-import { isAsRecorded, placeName, type PlaceValue, type Step } from './recorded-step.ts'
-import type { Place } from './request-places.ts'
-import { isDistinct } from './sources.ts'
-import type { Piece } from './text.ts'
-import { isIdPlace } from './text-sources.ts'
+import { isHeaderId, mayBeMade } from './values/page-ids.ts'
+import type { Answer } from './traffic/recorded-request.ts'
+import { isAsRecorded, placeName, type PlaceValue, type Step } from './traffic/recorded-step.ts'
+import type { Place } from './traffic/request-places.ts'
+import { isDistinct } from './values/sources.ts'
+import type { Piece } from './traffic/text.ts'
+import { isIdPlace } from './values/text-sources.ts'
 
 /** The values of a recording for review, and how each is written in the task. */
 

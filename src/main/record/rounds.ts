@@ -1,8 +1,8 @@
 import { consecutive, type Trigger } from '../imports/common/transactions.ts'
 import { MAX_PAUSE_MS, type HarEntry } from '../imports/formats/har-entries.ts'
 import { beganDuring, gapsBetween, roundsOf } from '../imports/formats/har-overlaps.ts'
-import type { RecordedRequest } from './recorded-request.ts'
-import type { Step } from './recorded-step.ts'
+import type { RecordedRequest } from './traffic/recorded-request.ts'
+import type { Step } from './traffic/recorded-step.ts'
 import { withPausesBeforeReads } from './shared-documents.ts'
 
 /** The timing of the steps of a recording: what is sent at once, and how long the user pauses. */

@@ -1,10 +1,10 @@
 import type { ReviewStep, Unproven } from '../../shared/contract/recording.ts'
 import { escaped } from '../imports/common/extractions.ts'
-import type { DrawnValues } from './drawn-values.ts'
+import type { DrawnValues } from './values/drawn-values.ts'
 import type { Proposal } from './proposed-checks.ts'
-import { isAsRecorded, lacksBody, type Step } from './recorded-step.ts'
+import { isAsRecorded, lacksBody, type Step } from './traffic/recorded-step.ts'
 import { addedAt, placesOfRecorded, shownText, type ShownText, type UniqueText } from './shown-text.ts'
-import { written, type Piece } from './text.ts'
+import { written, type Piece } from './traffic/text.ts'
 import { drawnNames, isDraft, isOfSession, isWrite, type OwnObjects } from './writes.ts'
 
 /**

@@ -1,6 +1,6 @@
-import { leavesOf, type Leaf } from './json-leaves.ts'
-import { isOfUser } from './json-sources.ts'
-import type { Step } from './recorded-step.ts'
+import { leavesOf, type Leaf } from './traffic/json-leaves.ts'
+import { isOfUser } from './values/json-sources.ts'
+import type { Step } from './traffic/recorded-step.ts'
 
 /** Documents that several users read and save, so that a recorded visit cannot simply be repeated. */
 

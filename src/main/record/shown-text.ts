@@ -1,9 +1,9 @@
 import { formatJsonPath, ALL } from '../../shared/task/expressions/json-path.ts'
-import { encodedPattern } from '../engine/iteration/text-place.ts'
+import { encodedPattern } from '../engine/iteration/extraction/text-place.ts'
 import { literally } from '../../shared/task/expressions/template-text.ts'
-import type { JsonKey } from './json-leaves.ts'
+import type { JsonKey } from './traffic/json-leaves.ts'
 import { holds } from './proposed-checks.ts'
-import type { Answer } from './recorded-request.ts'
+import type { Answer } from './traffic/recorded-request.ts'
 
 /** How a response shows a text that the replay has made unique by random digits. */
 

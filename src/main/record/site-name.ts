@@ -1,6 +1,6 @@
-import type { HideEntered } from './entered-texts.ts'
-import type { RecordedRequest } from './recorded-request.ts'
-import { extracted } from './sources.ts'
+import type { HideEntered } from './traffic/entered-texts.ts'
+import type { RecordedRequest } from './traffic/recorded-request.ts'
+import { extracted } from './values/sources.ts'
 import { PLACEHOLDER } from './triggers.ts'
 
 const MAX_NAME = 60

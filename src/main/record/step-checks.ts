@@ -1,7 +1,7 @@
 import type { ReviewStep } from '../../shared/contract/recording.ts'
 import { forAnyItem, type ListedItem } from './listed-items.ts'
 import type { Proposal } from './proposed-checks.ts'
-import { lacksBody, type Step } from './recorded-step.ts'
+import { lacksBody, type Step } from './traffic/recorded-step.ts'
 import { whyUnproven, type Saved } from './saved-texts.ts'
 
 /** What the user has chosen in the review, as far as checks depend on it. */

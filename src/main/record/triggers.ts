@@ -4,9 +4,9 @@ import { decoded } from '../imports/common/bodies.ts'
 import { list, member, number, record, text } from '../imports/common/foreign.ts'
 import type { Trigger } from '../imports/common/transactions.ts'
 import { pageTitles } from '../imports/formats/har-pages.ts'
-import type { HideEntered } from './entered-texts.ts'
-import { headerOf, type RecordedRequest } from './recorded-request.ts'
-import { extracted } from './sources.ts'
+import type { HideEntered } from './traffic/entered-texts.ts'
+import { headerOf, type RecordedRequest } from './traffic/recorded-request.ts'
+import { extracted } from './values/sources.ts'
 
 /** Finds out which click, key or page has led to each request of a recording. */
 

@@ -1,8 +1,8 @@
 import { canSave } from '../../shared/contract/recording.ts'
 import { formatExtraction, parseExtraction } from '../../shared/task/expressions/extraction.ts'
 import { namesLogout } from '../../shared/task/users/logout.ts'
-import type { PlaceValue, Step } from './recorded-step.ts'
-import type { Place } from './request-places.ts'
+import type { PlaceValue, Step } from './traffic/recorded-step.ts'
+import type { Place } from './traffic/request-places.ts'
 
 /** Which steps of a recording save something, and which ask for an object that only their own visit uses. */
 

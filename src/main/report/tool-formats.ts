@@ -2,7 +2,7 @@ import { msg } from '../../shared/messages/en/results.ts'
 import { AppError } from '../../shared/errors.ts'
 import { Histogram } from '../../shared/results/histogram.ts'
 import type { Point, StepPoint, Summary } from '../../shared/results/summary.ts'
-import { responsesIn } from '../../shared/results/counting/second-counts.ts'
+import { responsesIn } from '../../shared/results/counting/series/second-counts.ts'
 
 /** Columns are only added at the end, because spreadsheets refer to them by position. */
 const COLUMNS = [

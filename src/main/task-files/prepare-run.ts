@@ -33,7 +33,7 @@ import { requireMeasuredLogins } from '../../shared/task/running/unmeasured-logi
 import { msg } from '../../shared/messages/en/start.ts'
 import { hasVariables, ONCE, parseTemplate } from '../../shared/task/expressions/template-text.ts'
 import { EXPRESSIONS } from '../../shared/task/masking.ts'
-import { keepsBracesInVars, QUOTED } from '../../shared/task/schema/unreplaced-braces.ts'
+import { keepsBracesInVars, QUOTED } from '../../shared/task/schema/rules/unreplaced-braces.ts'
 import { withCommonHeaders } from '../../shared/task/users/common-headers.ts'
 import { withAuthColumns } from '../../shared/task/secrets/auth-columns.ts'
 import { hasExecutor, highestInitialUser, usersInK6 } from '../../shared/task/scenarios/scenario-users.ts'
@@ -68,8 +68,8 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   const warn = (text: Text): number => warnings.push(changingResult(problem('thresholds', text)))
   let enabled = withoutDisabled(whole, warn)
   if (whole.imported?.leftOut !== undefined) {
-    const { withHeldWrites } = await import('./fields/held-writes.ts')
-    enabled = withoutDisabled(withHeldWrites(enabled, { flags, purpose: preparing.purpose }, warnings), warn)
+    const { withBlockedWrites } = await import('./fields/blocked-writes.ts')
+    enabled = withoutDisabled(withBlockedWrites(enabled, { flags, purpose: preparing.purpose }, warnings), warn)
   }
   if (environment !== null) requireSecrets(enabled, environment)
   const flagged = Object.keys(parsePairs(flags?.env ?? [], '', '', []))

@@ -3,7 +3,7 @@ import { count, latency, PERIOD_SECONDS, rate, rateNumber, unitPer } from '../fo
 import { msg } from '../messages/en/capacity.ts'
 import type { Message, Text } from '../messages/message.ts'
 import type { CapacityHold, CapacityView, LevelThreshold, OwnLimit } from '../results/capacity.ts'
-import { partName, shownResult } from '../results/counting/threshold-value.ts'
+import { partName, shownResult } from '../results/counting/figures/threshold-value.ts'
 import { endedWithoutResponse } from '../results/outcome.ts'
 import { allThresholds } from '../results/scenarios/all-thresholds.ts'
 import type { Summary } from '../results/summary.ts'

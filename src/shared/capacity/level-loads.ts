@@ -1,7 +1,7 @@
 import { formatDuration } from '../duration.ts'
 import { AppError } from '../errors.ts'
 import { msg } from '../messages/en/capacity.ts'
-import { ITERATION_DURATION } from '../results/counting/iterations.ts'
+import { ITERATION_DURATION } from '../results/counting/figures/iterations.ts'
 import type { Summary } from '../results/summary.ts'
 import { k6DurationMs } from '../task/k6-duration.ts'
 import { isClosed } from '../task/load/load.ts'
@@ -9,8 +9,8 @@ import { onlyStays } from '../task/running/held-users.ts'
 import { mayStay } from '../task/steps/hold.ts'
 import { withLoads, type SearchPlan } from '../task/running/search-plan.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
-import { MAX_USERS } from '../task/schema/load-schema.ts'
-import { MAX_RATE } from '../task/schema/task-fields.ts'
+import { MAX_USERS } from '../task/schema/parts/load-schema.ts'
+import { MAX_RATE } from '../task/schema/parts/task-fields.ts'
 import type { LoadChange, TaskSpec } from '../task/task.ts'
 import { meanMs as meanPauseMs, visitLength } from '../task/workload/visit-length.ts'
 import { count, PERIOD_SECONDS, rate as rateText, type RatePeriod } from '../format.ts'
@@ -93,7 +93,7 @@ export class LevelLoads {
       const start = Math.min(first, highest)
       const hasVisits = spec.script !== undefined || this.visitMs > 0
       const lowest = Math.min(1, hasVisits ? start * LOWEST_PART : start)
-      return { first, lowest, highest, highestBy: 'ceiling', isWhole: false, seconds: PERIOD_SECONDS[period] }
+      return { first, lowest, highest, highestBy: 'ceiling', isIntegral: false, seconds: PERIOD_SECONDS[period] }
     }
     const lowest = this.#workloads.filter((one) => isClosed(one.spec.load)).length
     const wanted = Math.max(lowest, Math.floor(Math.min(ceiling ?? Infinity, MAX_USERS)))
@@ -104,7 +104,7 @@ export class LevelLoads {
       else tooMany = users
     }
     const highestBy = highest < wanted ? 'accounts' : 'ceiling'
-    return { first: Math.max(lowest, Math.round(first)), lowest, highest, highestBy, isWhole: true }
+    return { first: Math.max(lowest, Math.round(first)), lowest, highest, highestBy, isIntegral: true }
   }
 
   connectedUsers(summary: Summary): ConnectedUsers {

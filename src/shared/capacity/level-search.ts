@@ -15,7 +15,7 @@ export interface LevelRange {
   highest: number
   highestBy: 'ceiling' | OwnLimit
   /** Levels are whole numbers. */
-  isWhole: boolean
+  isIntegral: boolean
   /** Otherwise they are rates, which are rounded in a period of so many seconds. Default: 1. */
   seconds?: number
 }
@@ -165,7 +165,7 @@ export class LevelSearch {
     const [{ level }, estimate] = [miss, this.#estimateBy(miss)]
     const steps = 2 ** Math.max(0, ++this.#estimated - TRUSTED_ESTIMATES)
     // With few users, rounding makes the step smaller anyway.
-    const step = (this.#range.isWhole && holds < 100 ? PRECISION : STEP) ** steps * margin
+    const step = (this.#range.isIntegral && holds < 100 ? PRECISION : STEP) ** steps * margin
     // A level that has passed above the estimate disproves it.
     if (
       estimate === undefined ||
@@ -180,7 +180,7 @@ export class LevelSearch {
     const wanted = isFree
       ? Math.min(aim, least >= most ? least : Math.max(most, this.#rounded(level / margin / SLACK ** 2)))
       : Math.min(most, Math.max(least, aim))
-    return [this.#range.isWhole ? Math.min(level - 1, Math.max(holds + 1, wanted)) : wanted]
+    return [this.#range.isIntegral ? Math.min(level - 1, Math.max(holds + 1, wanted)) : wanted]
   }
 
   get #isConfirmed(): boolean {
@@ -197,7 +197,7 @@ export class LevelSearch {
   }
 
   #rounded(level: number, toWhole = Math.round): number {
-    const { isWhole, seconds = 1 } = this.#range
-    return isWhole ? toWhole(level) : significant(level * seconds) / seconds
+    const { isIntegral, seconds = 1 } = this.#range
+    return isIntegral ? toWhole(level) : significant(level * seconds) / seconds
   }
 }

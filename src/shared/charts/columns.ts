@@ -1,7 +1,7 @@
 import { binLowMs } from '../results/heat.ts'
 import type { ChartPoint } from '../results/summary.ts'
 import { monitoredIn, type MonitoredPoint } from '../results/views/monitored.ts'
-import { handledIn, responsesIn } from '../results/counting/second-counts.ts'
+import { handledIn, responsesIn } from '../results/counting/series/second-counts.ts'
 import { latencySteps, lineSteps, type LineStep } from './line-steps.ts'
 import type { WidePoint } from './wide-points.ts'
 

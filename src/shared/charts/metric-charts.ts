@@ -1,4 +1,4 @@
-import { MAX_METRICS_PER_POINT } from '../results/counting/metric-points.ts'
+import { MAX_METRICS_PER_POINT } from '../results/counting/totals/metric-points.ts'
 import type { MetricPoint, Point } from '../results/summary.ts'
 import type { MonitoredPoint } from '../results/views/monitored.ts'
 import type { OwnMetric, OwnMetricType } from '../task/metric-types.ts'

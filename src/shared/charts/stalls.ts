@@ -1,6 +1,6 @@
 import { binHighMs } from '../results/heat.ts'
-import { unansweredRequests } from '../results/counting/answers.ts'
-import { responsesIn, type CountedPoint } from '../results/counting/second-counts.ts'
+import { unansweredRequests } from '../results/counting/totals/answers.ts'
+import { responsesIn, type CountedPoint } from '../results/counting/series/second-counts.ts'
 
 /** Finds the moments that a point of several seconds would hide. */
 

@@ -1,4 +1,4 @@
-import { handledIn, responsesIn, type CountedPoint, type MeanCounts } from '../results/counting/second-counts.ts'
+import { handledIn, responsesIn, type CountedPoint, type MeanCounts } from '../results/counting/series/second-counts.ts'
 import { mergedTimes, STORED_PERCENTILES, type Percentile } from '../results/views/merged-times.ts'
 import type { Band } from './bands.ts'
 import { pointsWithin } from './plot-box.ts'

@@ -1,4 +1,4 @@
-import { rateUnitOf } from '../results/counting/iterations.ts'
+import { rateUnitOf } from '../results/counting/figures/iterations.ts'
 import { scenarioAsRun } from '../results/scenarios/scenario-as-run.ts'
 import type { Summary } from '../results/summary.ts'
 import { msg } from '../messages/en/results.ts'

@@ -1,4 +1,4 @@
-import { GRID_PERCENTS, percentileGrid } from '../results/counting/percentile-grid.ts'
+import { GRID_PERCENTS, percentileGrid } from '../results/counting/figures/percentile-grid.ts'
 import { Histogram } from '../results/histogram.ts'
 import type { Distribution, StepResult, Summary } from '../results/summary.ts'
 import { driftOf } from './drift.ts'

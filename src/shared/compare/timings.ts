@@ -1,6 +1,6 @@
 import { significant } from '../format.ts'
-import { ITERATION_DURATION } from '../results/counting/iterations.ts'
-import { GRID_PERCENTS } from '../results/counting/percentile-grid.ts'
+import { ITERATION_DURATION } from '../results/counting/figures/iterations.ts'
+import { GRID_PERCENTS } from '../results/counting/figures/percentile-grid.ts'
 import { measuredMs } from '../results/run-length.ts'
 import type { Distribution, MetricResult, Summary, ThresholdResult } from '../results/summary.ts'
 import { ValueHistogram } from '../results/value-histogram.ts'

@@ -1,5 +1,5 @@
 import type { RateUnit } from '../format.ts'
-import { rateUnitOf } from '../results/counting/iterations.ts'
+import { rateUnitOf } from '../results/counting/figures/iterations.ts'
 import type { Summary } from '../results/summary.ts'
 import { scenarioAsRun } from '../results/scenarios/scenario-as-run.ts'
 import { isUndecided } from './cannot-tell.ts'

@@ -17,7 +17,7 @@ import { Overload } from './evidence/overload.ts'
 import { droppingSeconds, generatorProblem } from './rules/generator.ts'
 import { growthIn } from './rules/growth.ts'
 import { timelineOf, type LoadAxis, type Second, type Timeline } from './evidence/timeline.ts'
-import { heldLoad } from './goals/held-load.ts'
+import { withstoodLoad } from './goals/withstood-load.ts'
 import { isClosed, totalIterations } from '../task/load/load.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 
@@ -28,7 +28,7 @@ export function withDiagnosis(summary: Summary, spec: TaskSpec, points: Point[] 
   const diagnoseBy = (axis: LoadAxis): Diagnosis => {
     const timeline = timelineOf(whole, axis)
     const found = diagnose(timeline)
-    const held = found.curve && isPlainRamp(spec) && heldLoad(whole, risingPart(timeline.seconds), found)
+    const held = found.curve && isPlainRamp(spec) && withstoodLoad(whole, risingPart(timeline.seconds), found)
     return held ? { ...found, held } : found
   }
   const first = diagnoseBy(loadAxisOf(spec, summary))

@@ -2,7 +2,7 @@ import { isRecord } from '../records.ts'
 import { filledUrl } from '../task/request/filled-url.ts'
 import { runServerOf } from '../task/request/run-server.ts'
 import { hostPart } from '../task/request/url-host.ts'
-import { withoutFirstScenario } from '../task/schema/scenario-schema.ts'
+import { withoutFirstScenario } from '../task/schema/parts/scenario-schema.ts'
 import { objectFields, mapBases, mapUrls, requestUrls, type Fields } from './task-urls.ts'
 import { usedVariables } from './variables.ts'
 

@@ -3,7 +3,7 @@ import { endpointOf, withoutBrackets } from '../task/request/url-host.ts'
 import { routeTo } from '../task/running/route.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../task/task.ts'
-import { isStage } from '../task/steps/steps.ts'
+import { isLifecycleStep } from '../task/steps/steps.ts'
 import { reachedByCode } from './code-environment.ts'
 import { MAX_SERVERS } from './reached-servers.ts'
 import { scriptUrls } from './script-servers.ts'
@@ -47,7 +47,10 @@ function usedUrls(spec: TaskSpec): string[] {
   const { script, auth, transport } = spec
   // Whatever a script requests goes to its proxy.
   if (script !== undefined) return transport.proxy === undefined ? [] : [transport.proxy]
-  return [...requestUrls({ ...spec }, (step) => !isStage(step)), ...(auth?.type === 'oauth2' ? [auth.tokenUrl] : [])]
+  return [
+    ...requestUrls({ ...spec }, (step) => !isLifecycleStep(step)),
+    ...(auth?.type === 'oauth2' ? [auth.tokenUrl] : []),
+  ]
 }
 
 /** Where the connections for a URL go. Behind a proxy, the target is the same for all nodes. */

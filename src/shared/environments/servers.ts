@@ -1,7 +1,7 @@
 import { isRecord, mapStrings } from '../records.ts'
 import { EXPRESSIONS } from '../task/masking.ts'
 import { protocolOf, SCHEMES } from '../task/protocol.ts'
-import { isStage } from '../task/steps/steps.ts'
+import { isLifecycleStep } from '../task/steps/steps.ts'
 import { mapBases, mapUrls, requestUrls, type Fields } from './task-urls.ts'
 import { runServerOf } from '../task/request/run-server.ts'
 import { mapParts } from '../task/parts.ts'
@@ -47,7 +47,7 @@ export function mainPlaces(task: Fields): Place[] {
   const placesOf = (counts: (step: Fields) => boolean): Place[] =>
     requestUrls(task, counts).flatMap((url) => (runServerOf(url) === null ? serverPlace(url) : []))
   const repeated = placesOf(({ once }) => once === undefined)
-  const all = placesOf((step) => !isStage(step))
+  const all = placesOf((step) => !isLifecycleStep(step))
   const hosts = mostFrequent(repeated.length > 0 ? repeated : all, 'host')
   return mostFrequent(
     all.filter(({ host }) => hosts.includes(host)),

@@ -11,7 +11,7 @@ export interface OpenId {
   value: string
 }
 
-export interface HeldRequest {
+export interface BlockedRequest {
   /** '' in a task without scenarios. */
   scenario: string
   /** Undefined for the request of a task without steps. */
@@ -20,7 +20,7 @@ export interface HeldRequest {
 }
 
 /** @param confirmed the variables that the user has set for this run, perhaps to the made-up value. */
-export function heldRequests(enabled: TaskSpec, confirmed: readonly string[] = []): HeldRequest[] {
+export function blockedRequests(enabled: TaskSpec, confirmed: readonly string[] = []): BlockedRequest[] {
   const marked = skippedIn(enabled.imported)
     .filter(isOfMadeUpId)
     .map(({ sentence }) => sentence.params)
@@ -39,7 +39,7 @@ export function heldRequests(enabled: TaskSpec, confirmed: readonly string[] = [
   )
 }
 
-export function idsOf(held: readonly HeldRequest[]): OpenId[] {
+export function idsOf(held: readonly BlockedRequest[]): OpenId[] {
   return [...new Map(held.flatMap(({ ids }) => ids.map((id) => [id.name, id]))).values()]
 }
 

@@ -1,4 +1,4 @@
-import { answersOf } from '../results/counting/answers.ts'
+import { answersOf } from '../results/counting/totals/answers.ts'
 import type { RunView } from '../results/run.ts'
 import { allThresholds } from '../results/scenarios/all-thresholds.ts'
 import { isEnded } from '../results/outcome.ts'

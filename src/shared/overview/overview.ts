@@ -4,11 +4,11 @@ import type { OverviewWords, Wording } from '../locales/overview.ts'
 import type { Finding } from '../results/diagnosis.ts'
 import { OUTCOME_MARKS, type Outcome } from '../results/ending.ts'
 import type { RunView } from '../results/run.ts'
-import type { JudgedThreshold } from '../results/counting/evidence.ts'
+import type { JudgedThreshold } from '../results/counting/figures/evidence.ts'
 import { linkOfWarning, type ManualLink } from '../results/manual-links.ts'
 import { notesOf } from '../results/outcome.ts'
-import { shownResult } from '../results/counting/threshold-value.ts'
-import { heldText } from '../results/views/held-text.ts'
+import { shownResult } from '../results/counting/figures/threshold-value.ts'
+import { withstoodText } from '../results/views/withstood-text.ts'
 import { judgedLabel, thresholdValue } from '../results/views/labels.ts'
 import { changeOf, type BaselineChange } from './change.ts'
 import type { RunFacts } from './run-facts.ts'
@@ -82,7 +82,7 @@ export function overviewOf(facts: RunFacts, baseline: Comparison | null, wording
       return { text: shown, isWarning, ...(link && { link }) }
     }),
     goals: facts.thresholds.map((threshold) => goalOf(threshold, 'live' in state, words)),
-    limit: heldText(diagnosis, words),
+    limit: withstoodText(diagnosis, words),
     figures: keyFigures(facts, words),
     slowest: slowestOf(steps, words),
     findings: (diagnosis?.findings ?? []).map((finding) => ({

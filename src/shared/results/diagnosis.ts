@@ -7,11 +7,11 @@ export interface Diagnosis {
   /** At most three, the most likely cause first. */
   findings: Finding[]
   /** Only with a curve and thresholds. */
-  held?: HeldLoad
+  held?: WithstoodLoad
 }
 
 /** Up to which load the thresholds held, in the unit of the curve. */
-export interface HeldLoad {
+export interface WithstoodLoad {
   /** Null if they held at no load. */
   load: number | null
   /** The first threshold to be missed, and from which load. Null if none was, so the limit may be higher. */

@@ -1,6 +1,6 @@
 import { count, elapsed, latency, rate, rateNumber } from '../format.ts'
 import { usersText } from '../overview/load.ts'
-import { rateUnitOf, unitOfSummary } from '../results/counting/iterations.ts'
+import { rateUnitOf, unitOfSummary } from '../results/counting/figures/iterations.ts'
 import { OUTCOME_MARKS } from '../results/ending.ts'
 import type { RunTotals } from '../results/run.ts'
 import type { ScenarioSummary } from '../results/summary.ts'

@@ -1,6 +1,6 @@
 import { count, latency, percent, plainNumber, rateShort } from '../format.ts'
-import { namedInThresholds, OTHER_NAMES } from '../results/counting/found-names.ts'
-import { ITERATION_DURATION } from '../results/counting/iterations.ts'
+import { namedInThresholds, OTHER_NAMES } from '../results/counting/totals/found-names.ts'
+import { ITERATION_DURATION } from '../results/counting/figures/iterations.ts'
 import { allThresholds } from '../results/scenarios/all-thresholds.ts'
 import type { MetricResult, SummaryWithoutPoints } from '../results/summary.ts'
 import { mostImportant } from '../results/views/long-lists.ts'

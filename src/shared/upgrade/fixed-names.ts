@@ -1,7 +1,7 @@
 import { isRecord, ofEach } from '../records.ts'
 import { hasVariables } from '../task/expressions/template-text.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
-import { hasUrlAsName, withoutVariables } from '../task/schema/unreplaced-braces.ts'
+import { hasUrlAsName, withoutVariables } from '../task/schema/rules/unreplaced-braces.ts'
 import { transactionsIn } from '../task/steps/flow.ts'
 import type { ScenarioSpec, TaskSpec } from '../task/task.ts'
 import { knownNames } from '../task/values/template-problems.ts'

@@ -3,7 +3,7 @@ import { nearest } from '../suggest.ts'
 import { literally, ONCE, parseTemplate } from '../task/expressions/template-text.ts'
 import { EXPRESSIONS } from '../task/masking.ts'
 import type { RequestSpec, TaskSpec } from '../task/task.ts'
-import { keepsBracesInVars } from '../task/schema/unreplaced-braces.ts'
+import { keepsBracesInVars } from '../task/schema/rules/unreplaced-braces.ts'
 import { mapTaskAndScenarios } from '../task/parts.ts'
 
 const EXPRESSION_FIELDS = new Set(['checks', 'extract', 'expect', 'if', 'until', 'while'])

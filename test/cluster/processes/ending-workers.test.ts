@@ -5,7 +5,7 @@ import { parse } from 'yaml'
 import { runCli, startCli, summaryOf } from '../../support/cli.ts'
 import { test } from '../../support/cluster-test.ts'
 import type { NodeProcess } from '../../support/node-process.ts'
-import { accessRules } from '../../../src/main/backend/redis/access-rules.ts'
+import { accessRules } from '../../../src/main/backend/redis/link/access-rules.ts'
 
 const FLAGS = ['--no-local-load', '--allow-saturated', '--json']
 const codesOf = (workers: NodeProcess[]) => Promise.all(workers.map(async ({ ended }) => (await ended).code))

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Envelopes } from '../../../src/main/backend/redis/envelopes.ts'
+import { Envelopes } from '../../../src/main/backend/redis/envelopes/envelopes.ts'
 import type { ClusterProcesses } from '../../support/cluster.ts'
 import { withCluster } from '../../support/with-cluster.ts'
 import { numberedLoad, resultOf, startRun, stopRun, untilRateIs, untilSentBy } from '../../support/cluster-runs.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Envelopes } from '../../../src/main/backend/redis/envelopes.ts'
+import { Envelopes } from '../../../src/main/backend/redis/envelopes/envelopes.ts'
 import { serve } from '../../support/answering-server.ts'
 import { constantLoad, resultOf, startRun } from '../../support/cluster-runs.ts'
 import { until } from '../../support/until.ts'

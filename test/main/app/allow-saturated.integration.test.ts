@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { execute } from '../../../src/main/kit/run.ts'
-import { RunFigures } from '../../../src/shared/results/counting/run-figures.ts'
+import { RunFigures } from '../../../src/shared/results/counting/figures/run-figures.ts'
 import { entries } from '../../support/entries.ts'
 import { startRedis } from '../../support/redis.ts'
 import { waitForSlowRedis } from '../../support/redis-time.ts'

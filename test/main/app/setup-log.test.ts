@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ScriptStages } from '../../../src/main/app/stages/script-stages.ts'
+import { ScriptLifecycle } from '../../../src/main/app/lifecycle/script-lifecycle.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { entries } from '../../support/entries.ts'
 
@@ -11,7 +11,7 @@ test('a token that setup() logs and then returns is masked in the log of the run
   }
   export default () => {}`
   const entry = entries.process
-  const scripts = new ScriptStages({ entry, allowedHosts: async () => [], onLog: () => {} })
+  const scripts = new ScriptLifecycle({ entry, allowedHosts: async () => [], onLog: () => {} })
   const script = { file: 'a.js', modules: { 'a.js': source } }
   await scripts.setUp(requireTaskSpec({ load: { connections: 1, requests: 1 }, script }), 'run')
   expect((await scripts.tearDown('run')).stages?.setup.scriptLog?.lines).toEqual([{ level: 'info', text: 'got •••' }])

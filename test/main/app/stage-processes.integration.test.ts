@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
-import { ScriptStages, type ScriptStagesParts } from '../../../src/main/app/stages/script-stages.ts'
+import { ScriptLifecycle, type ScriptLifecycleParts } from '../../../src/main/app/lifecycle/script-lifecycle.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { entries } from '../../support/entries.ts'
 import { TIMEOUT } from '../../support/until.ts'
@@ -18,7 +18,7 @@ interface Functions {
 }
 
 /** Each function logs its process before it executes its code. */
-function stagesOf(functions: Functions, parts: Partial<ScriptStagesParts> = { callsSummary: true }) {
+function stagesOf(functions: Functions, parts: Partial<ScriptLifecycleParts> = { callsSummary: true }) {
   const exported = (name: string, code?: string): string =>
     code === undefined ? '' : `export function ${name}() { console.log('pid', real.process.pid); ${code} }`
   const source = `const real = Function('return this')()
@@ -33,7 +33,7 @@ function stagesOf(functions: Functions, parts: Partial<ScriptStagesParts> = { ca
     if (text.startsWith('pid ')) pids.push(Number(text.slice(4)))
     else if (text.startsWith('value ')) values.push(text.slice(6))
   }
-  const scripts = new ScriptStages({ entry: entries.process, allowedHosts: async () => [], onLog, ...parts })
+  const scripts = new ScriptLifecycle({ entry: entries.process, allowedHosts: async () => [], onLog, ...parts })
   onTestFinished(() => scripts.cancelSetup())
   const script = { file: 'a.js', modules: { 'a.js': source } }
   const spec = requireTaskSpec({ load: { connections: 1, requests: 1 }, script })
@@ -156,7 +156,7 @@ test('no process is left after a setup() that has failed', async () => {
   await untilEnded(pids[0]!)
 })
 
-test.each<[string, (scripts: ScriptStages, pid: number) => unknown]>([
+test.each<[string, (scripts: ScriptLifecycle, pid: number) => unknown]>([
   ['the run is long', () => vi.advanceTimersByTime(60_000)],
   ['the app is closed', (scripts) => scripts.cancelSetup()],
   ['it is killed', (_, pid) => process.kill(pid, 'SIGKILL')],

@@ -3,7 +3,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { gzipSync } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
-import { tryForScreen } from '../../../src/main/app/stages/try-for-screen.ts'
+import { tryForScreen } from '../../../src/main/app/lifecycle/try-for-screen.ts'
 import { eventLines } from '../../../src/main/cli/output/try-text.ts'
 import { inertPage } from '../../../src/main/content/inert-page.ts'
 import { pageText } from '../../../src/main/content/page-text.ts'
@@ -59,8 +59,8 @@ test('the copy of a page keeps its text and styles, and nothing that loads or ru
 })
 
 test('a page that is nested without end is read up to there', () => {
-  const { nodes, isWhole } = pageTree(`<p>first</p>${'<div>'.repeat(200_000)}`)
-  expect([pageText(nodes).text, isWhole]).toEqual(['first', false])
+  const { nodes, isIntegral } = pageTree(`<p>first</p>${'<div>'.repeat(200_000)}`)
+  expect([pageText(nodes).text, isIntegral]).toEqual(['first', false])
 })
 
 test.each([

@@ -28,7 +28,7 @@ it.each<[string, string, string[]]>([
   ['body "id=(\\d)" after "Tom & Jo"', '7', ['entities']],
   ['body "id=(\\d)"', '7', []],
 ])('%s loads the tables that it needs before the first response', async (expression, value, needed) => {
-  const { compileExtractors } = await import('../../../src/main/engine/iteration/extractor.ts')
+  const { compileExtractors } = await import('../../../src/main/engine/iteration/extraction/extractor.ts')
   const [extractor] = compileExtractors({ it: expression }, 'extract', new JsonReader())
   const before = tables()
   const exchange = { status: 200, head: null, body: Buffer.from(PAGE), bytesReceived: 0, responseTimeMs: 1 }

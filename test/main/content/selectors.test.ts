@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { markupOf } from '../../../src/main/content/selectors.ts'
-import { compileExtractors } from '../../../src/main/engine/iteration/extractor.ts'
+import { compileExtractors } from '../../../src/main/engine/iteration/extraction/extractor.ts'
 import { JsonReader } from '../../../src/main/engine/json/json-reader.ts'
 import type { Exchange } from '../../../src/main/engine/measure/checks.ts'
 import { judgeChecks } from '../../../src/main/engine/try/try-report.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { createThreadEngine } from '../../../src/main/engine/engine.ts'
-import type { EngineRun } from '../../../src/main/engine/plan.ts'
+import { createThreadEngine } from '../../../src/main/engine/run/thread-engine.ts'
+import type { EngineRun } from '../../../src/main/engine/run/plan.ts'
 import { SharedStore } from '../../../src/main/engine/shared-values/shared-store.ts'
 import { ThreadSupply } from '../../../src/main/engine/threads/thread-supply.ts'
 import { threadRights } from '../../../src/main/system/rights.ts'

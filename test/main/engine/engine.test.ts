@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createEngine } from '../../../src/main/engine/engine.ts'
-import type { EnginePlan, EngineRun } from '../../../src/main/engine/plan.ts'
+import type { EnginePlan, EngineRun } from '../../../src/main/engine/run/plan.ts'
 import { steadyNow } from '../../../src/shared/clock.ts'
 import type { AppError } from '../../../src/shared/errors.ts'
 import { Histogram } from '../../../src/shared/results/histogram.ts'

@@ -1,7 +1,7 @@
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { createScriptLane } from '../../../src/main/engine/script/create-script-lane.ts'
 import { createInitialUsers } from '../../../src/main/engine/initial-users.ts'
-import { threadPlans } from '../../../src/main/engine/thread-plans.ts'
+import { threadPlans } from '../../../src/main/engine/run/thread-plans.ts'
 import { english } from '../../../src/shared/messages/message.ts'
 import { taskLoad } from '../../../src/shared/task/workload/task-load.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { inShareOfTurns } from '../../../src/main/imports/jmeter/choices.ts'
+import { inShareOfTurns } from '../../../src/main/imports/jmeter/flow/choices.ts'
 import { prepareRun } from '../../../src/main/task-files/prepare-run.ts'
 import { NO_FLAGS } from '../../../src/main/task-files/sources/run-flags.ts'
 import { bru, bruFiles, bruRequest } from '../../support/bruno-collections.ts'

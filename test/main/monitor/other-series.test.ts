@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { labelledSeriesName } from '../../../src/shared/results/counting/series-names.ts'
+import { labelledSeriesName } from '../../../src/shared/results/counting/series/series-names.ts'
 import { MAX_OTHER_SERIES } from '../../../src/main/monitor/limits.ts'
 import { LabelSets } from '../../../src/main/monitor/label-sets.ts'
 import { mayBeOther, OtherSeriesReader } from '../../../src/main/monitor/other-series.ts'

@@ -1,7 +1,7 @@
 import type { Share } from '../../../src/shared/cluster/cluster.ts'
 import type { LoadProfile } from '../../../src/shared/task/load/load.ts'
 import type { Sample } from '../../../src/shared/results/sample.ts'
-import type { Engine, EnginePlan, EngineRun } from '../../../src/main/engine/plan.ts'
+import type { Engine, EnginePlan, EngineRun } from '../../../src/main/engine/run/plan.ts'
 import { sampleOf, tallyOf } from '../../contract/fixtures.ts'
 
 /** An engine that the test controls. It records its calls and returns the samples that the test adds. */

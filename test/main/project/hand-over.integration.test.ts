@@ -5,7 +5,7 @@ import { prepareTarget } from '../../../src/main/app/single-run/prepare-target.t
 import { describeUpload } from '../../../src/main/data/upload-files.ts'
 import { NO_FLAGS } from '../../../src/main/task-files/sources/run-flags.ts'
 import { taskYaml } from '../../../src/shared/task-text/task-yaml.ts'
-import { MAX_BODY_BYTES } from '../../../src/shared/task/schema/body-schema.ts'
+import { MAX_BODY_BYTES } from '../../../src/shared/task/schema/parts/body-schema.ts'
 import { entries } from '../../support/entries.ts'
 import { executed } from '../../support/prepared.ts'
 import { openFolder, openProject } from '../../support/project-folder.ts'

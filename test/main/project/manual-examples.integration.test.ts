@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { parse, stringify } from 'yaml'
-import { specInput, taskForm, type TaskForm } from '../../../src/renderer/src/editor/task-form.ts'
+import { specInput, taskForm, type TaskForm } from '../../../src/renderer/src/editor/draft/task-form.ts'
 import { parseWrittenTask } from '../../../src/shared/environments/written-task.ts'
 import { openProject } from '../../support/project-folder.ts'
 import { MANUAL_PAGES } from '../../support/manual-pages.ts'

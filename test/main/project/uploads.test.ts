@@ -1,7 +1,7 @@
 import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { MAX_BODY_BYTES } from '../../../src/shared/task/schema/body-schema.ts'
+import { MAX_BODY_BYTES } from '../../../src/shared/task/schema/parts/body-schema.ts'
 import { openProject } from '../../support/project-folder.ts'
 import { startSite } from '../../support/site.ts'
 

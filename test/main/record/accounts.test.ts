@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { readAccounts } from '../../../src/main/record/credentials.ts'
+import { readAccounts } from '../../../src/main/record/traffic/credentials.ts'
 
 test.each(['ada,"a,b"\nbob,c\n', 'ada\ta,b\r\nbob\tc', 'Role;Password;Username\nx;a,b;ada\ny;c;bob'])(
   'reads the accounts in %j',

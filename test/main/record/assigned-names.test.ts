@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { executeOnce } from '../../../src/main/engine/try/try-once.ts'
-import { createPlayer } from '../../../src/main/record/player.ts'
+import { createPlayer } from '../../../src/main/record/traffic/player.ts'
 import { correlateRecording, readRecording, taskOf } from '../../../src/main/record/recorded-task.ts'
 import { startSite } from '../../support/site.ts'
 import { Visitor } from '../../support/visitor.ts'

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { createPlayer } from '../../../src/main/record/player.ts'
+import { createPlayer } from '../../../src/main/record/traffic/player.ts'
 import { correlateRecording, readRecording, taskOf } from '../../../src/main/record/recorded-task.ts'
 import { startSite } from '../../support/site.ts'
 import { Visitor } from '../../support/visitor.ts'

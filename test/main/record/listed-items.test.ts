@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { executeOnce } from '../../../src/main/engine/try/try-once.ts'
-import { createPlayer } from '../../../src/main/record/player.ts'
-import { answerOf } from '../../../src/main/record/recorded-request.ts'
+import { createPlayer } from '../../../src/main/record/traffic/player.ts'
+import { answerOf } from '../../../src/main/record/traffic/recorded-request.ts'
 import { correlateRecording, readRecording, taskOf } from '../../../src/main/record/recorded-task.ts'
-import { extracted } from '../../../src/main/record/sources.ts'
+import { extracted } from '../../../src/main/record/values/sources.ts'
 import { startSite } from '../../support/site.ts'
 import { Visitor } from '../../support/visitor.ts'
 

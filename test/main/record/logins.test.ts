@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
-import { createPlayer } from '../../../src/main/record/player.ts'
+import { createPlayer } from '../../../src/main/record/traffic/player.ts'
 import { correlateRecording, readRecording } from '../../../src/main/record/recorded-task.ts'
 import { portOf } from '../../support/closing.ts'
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { expect, test } from 'vitest'
 import { executeOnce } from '../../../src/main/engine/try/try-once.ts'
-import { createPlayer } from '../../../src/main/record/player.ts'
+import { createPlayer } from '../../../src/main/record/traffic/player.ts'
 import { correlateRecording, readRecording, taskOf } from '../../../src/main/record/recorded-task.ts'
 import { withDataFiles } from '../../../src/shared/imports/data-files.ts'
 import { startBoardsApp } from '../../support/boards-app.ts'

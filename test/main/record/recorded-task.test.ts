@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { createPlayer } from '../../../src/main/record/player.ts'
+import { createPlayer } from '../../../src/main/record/traffic/player.ts'
 import { correlateRecording, readRecording, taskOf } from '../../../src/main/record/recorded-task.ts'
 import { executeOnce } from '../../../src/main/engine/try/try-once.ts'
 import { withDataFiles } from '../../../src/shared/imports/data-files.ts'

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { answerOf } from '../../../src/main/record/recorded-request.ts'
+import { answerOf } from '../../../src/main/record/traffic/recorded-request.ts'
 import { correlateRecording, readRecording, taskOf } from '../../../src/main/record/recorded-task.ts'
 import { visitLength } from '../../../src/shared/task/workload/visit-length.ts'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { correlate } from '../../../src/main/record/correlate.ts'
-import { answerOf, recordedEntries, recordedRequests } from '../../../src/main/record/recorded-request.ts'
+import { correlate } from '../../../src/main/record/values/correlate.ts'
+import { answerOf, recordedEntries, recordedRequests } from '../../../src/main/record/traffic/recorded-request.ts'
 
 const SEED = 20_261
 const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'

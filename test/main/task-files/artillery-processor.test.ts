@@ -7,7 +7,7 @@ import { codeFileReader } from '../../../src/main/task-files/sources/import-sour
 import { importedFrom, readPlan } from '../../../src/main/task-files/sources/imported.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { maskCode } from '../../../src/shared/task/secrets/mask-code.ts'
-import { lightSpec, wholeSpec } from '../../../src/shared/task/stored/large-texts.ts'
+import { lightSpec, withLargeTexts } from '../../../src/shared/task/stored/large-texts.ts'
 import { temporaryFolder } from '../../support/folder.ts'
 
 function folderWith(files: Record<string, string>): string {
@@ -70,5 +70,5 @@ test('modules are masked and stored apart like scripts', () => {
   const texts = []
   const light = lightSpec(spec, (text) => String(texts.push(text) - 1))
   expect(JSON.stringify(light)).not.toContain('hunter22')
-  expect(wholeSpec(light, (hash) => texts[Number(hash)])).toEqual(spec)
+  expect(withLargeTexts(light, (hash) => texts[Number(hash)])).toEqual(spec)
 })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { prepareRun } from '../../../src/main/task-files/prepare-run.ts'
 import { taskOfRun } from '../../../src/renderer/src/composables/task-of-run.ts'
-import { specInput, taskForm } from '../../../src/renderer/src/editor/task-form.ts'
+import { specInput, taskForm } from '../../../src/renderer/src/editor/draft/task-form.ts'
 import { MASK } from '../../../src/shared/task/masking.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { archivedSpec, maskProblems, maskSpec, unmasked } from '../../../src/shared/task/secrets/mask-spec.ts'

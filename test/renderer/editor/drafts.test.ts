@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { attachFiles } from '../../../src/renderer/src/editor/data/attached-files.ts'
 import { keepWaiting, waitingProblems } from '../../../src/renderer/src/editor/data/data-form.ts'
-import { formWithoutSecrets, withSecrets } from '../../../src/renderer/src/editor/draft-storage.ts'
-import { upgradeDraft } from '../../../src/renderer/src/editor/upgrade-draft.ts'
-import { specInput, taskForm } from '../../../src/renderer/src/editor/task-form.ts'
+import { formWithoutSecrets, withSecrets } from '../../../src/renderer/src/editor/draft/draft-storage.ts'
+import { upgradeDraft } from '../../../src/renderer/src/editor/draft/upgrade-draft.ts'
+import { specInput, taskForm } from '../../../src/renderer/src/editor/draft/task-form.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const load = { connections: 1, duration: '1s' }

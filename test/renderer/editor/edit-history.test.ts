@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { nextTick, reactive } from 'vue'
-import { createEditHistory, snapshotOf } from '../../../src/renderer/src/editor/form-history.ts'
+import { createEditHistory, snapshotOf } from '../../../src/renderer/src/editor/draft/form-history.ts'
 
 test('typing in one field is one edit until the user pauses, and a new edit ends redo', async () => {
   vi.useFakeTimers({ toFake: ['Date'] })

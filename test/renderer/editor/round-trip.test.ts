@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { parseAllDocuments } from 'yaml'
-import { specInput, taskForm, type TaskForm } from '../../../src/renderer/src/editor/task-form.ts'
+import { specInput, taskForm, type TaskForm } from '../../../src/renderer/src/editor/draft/task-form.ts'
 import { isRecord } from '../../../src/shared/records.ts'
 import { parseTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { settingsOf, updateSettings } from '../../../src/renderer/src/editor/use-script.ts'
-import { emptyForm } from '../../../src/renderer/src/editor/task-form.ts'
+import { emptyForm } from '../../../src/renderer/src/editor/draft/task-form.ts'
 
 test('edited options fill in what the user has not changed in the form', () => {
   const form = emptyForm()

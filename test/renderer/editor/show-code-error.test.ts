@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { reactive } from 'vue'
 import { showCodeError } from '../../../src/renderer/src/editor/show-code-error.ts'
-import { createSelection } from '../../../src/renderer/src/editor/tabs.ts'
+import { createSelection } from '../../../src/renderer/src/editor/draft/tabs.ts'
 import { codeErrorInQuery, codeErrorOf, codeErrorQuery } from '../../../src/renderer/src/labels/code-error.ts'
 import { enabledSpec } from '../../../src/shared/task/scenarios/enabled-spec.ts'
 import { editedTree, load, step } from './tree/edited-tree.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { specInput, taskForm } from '../../../src/renderer/src/editor/task-form.ts'
+import { specInput, taskForm } from '../../../src/renderer/src/editor/draft/task-form.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 it('the editor keeps the fields of WebSocket steps, and the HTTP settings of later steps', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { specInput, taskForm } from '../../../src/renderer/src/editor/task-form.ts'
+import { specInput, taskForm } from '../../../src/renderer/src/editor/draft/task-form.ts'
 import { parseWrittenTask } from '../../../src/shared/environments/written-task.ts'
 import { requireParsed } from '../../../src/shared/task/schema/task-schema.ts'
 

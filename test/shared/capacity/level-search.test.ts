@@ -3,7 +3,10 @@ import { expect, test } from 'vitest'
 import { LevelSearch } from '../../../src/shared/capacity/level-search.ts'
 
 function search(range, limitAt, estimate = (): number | undefined => undefined) {
-  const levels = new LevelSearch({ lowest: 1, highest: 1e7, highestBy: 'ceiling', isWhole: true, ...range }, estimate)
+  const levels = new LevelSearch(
+    { lowest: 1, highest: 1e7, highestBy: 'ceiling', isIntegral: true, ...range },
+    estimate,
+  )
   const tested: number[] = []
   while (levels.next !== null && tested.length < 200) levels.record(limitAt(levels.next, tested.push(levels.next)))
   return { tested, ...levels.bounds }
@@ -26,11 +29,11 @@ test('needs at most eight levels for up to 16 times the first load if the estima
 test('finds the limit to 5 % with any estimate', async () => {
   const size = fc.integer({ min: 2, max: 100_000 })
   await fc.assert(
-    fc.property(size, size, fc.option(size, { nil: undefined }), fc.boolean(), (most, first, estimate, isWhole) => {
-      const { holds, failsAt, limitedBy } = search({ first, isWhole }, upTo(most), () => estimate)
+    fc.property(size, size, fc.option(size, { nil: undefined }), fc.boolean(), (most, first, estimate, isIntegral) => {
+      const { holds, failsAt, limitedBy } = search({ first, isIntegral }, upTo(most), () => estimate)
       expect(limitedBy).toBe('target')
       expect(holds <= most && most < failsAt).toBe(true)
-      expect(failsAt).toBeLessThanOrEqual(Math.max(holds * 1.05, isWhole ? holds + 1 : 0))
+      expect(failsAt).toBeLessThanOrEqual(Math.max(holds * 1.05, isIntegral ? holds + 1 : 0))
     }),
   )
 })
@@ -48,7 +51,7 @@ test('answers only with a level that has passed in full, whatever the outcomes a
   await fc.assert(
     fc.property(fc.array(fc.boolean(), { maxLength: 30 }), fc.nat(2000), (passes, estimate) => {
       const levels = new LevelSearch(
-        { first: 50, lowest: 1, highest: 999, highestBy: 'ceiling', isWhole: true },
+        { first: 50, lowest: 1, highest: 999, highestBy: 'ceiling', isIntegral: true },
         () => estimate,
       )
       const isFull = new Map([[null, true]])

@@ -1,5 +1,5 @@
 import { Histogram } from '../../../src/shared/results/histogram.ts'
-import { distributionOf } from '../../../src/shared/results/counting/figures.ts'
+import { distributionOf } from '../../../src/shared/results/counting/totals/time-figures.ts'
 import { heatOf } from '../../../src/shared/results/heat.ts'
 import type { Point, Summary } from '../../../src/shared/results/summary.ts'
 import { pointOf, summaryOf } from '../../contract/fixtures.ts'

@@ -1,5 +1,5 @@
-import { distributionOf, shownMs } from '../../../src/shared/results/counting/figures.ts'
-import { percentileGrid } from '../../../src/shared/results/counting/percentile-grid.ts'
+import { distributionOf, shownMs } from '../../../src/shared/results/counting/totals/time-figures.ts'
+import { percentileGrid } from '../../../src/shared/results/counting/figures/percentile-grid.ts'
 import { heatOf } from '../../../src/shared/results/heat.ts'
 import { Histogram } from '../../../src/shared/results/histogram.ts'
 import {

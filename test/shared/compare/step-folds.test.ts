@@ -3,8 +3,8 @@ import { foldLines, holdsLine, openLines, type FoldedLine } from '../../../src/s
 import { stepLines, type StepSort } from '../../../src/shared/compare/step-table.ts'
 import { comparisonText } from '../../../src/shared/locales/comparison.ts'
 import { wordsIn } from '../../../src/shared/locales/words.ts'
-import { FoundNames } from '../../../src/shared/results/counting/found-names.ts'
-import { measuredParts } from '../../../src/shared/results/counting/measured-parts.ts'
+import { FoundNames } from '../../../src/shared/results/counting/totals/found-names.ts'
+import { measuredParts } from '../../../src/shared/results/counting/totals/measured-parts.ts'
 import { stepRowsOf, type StepRow } from '../../../src/shared/results/views/step-rows.ts'
 import { shopWithSteps } from '../stepped-run.ts'
 

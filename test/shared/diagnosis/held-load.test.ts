@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { diagnosisRows } from '../../../src/main/cli/output/target-rows.ts'
 import { withDiagnosis } from '../../../src/shared/diagnosis/diagnose.ts'
-import { timesOf } from '../../../src/shared/results/counting/open-second.ts'
+import { timesOf } from '../../../src/shared/results/counting/totals/open-second.ts'
 import { summaryOfDeadRun } from '../../../src/shared/results/scenarios/scenarios-state.ts'
 import { markdownOf } from '../../../src/main/report/markdown.ts'
 import { heatOf } from '../../../src/shared/results/heat.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { diagnose } from '../../../src/shared/diagnosis/diagnose.ts'
-import { MAX_FOUND } from '../../../src/shared/results/counting/found-series.ts'
+import { MAX_FOUND } from '../../../src/shared/results/counting/series/found-series.ts'
 import { write } from '../../../src/shared/messages/message.ts'
 import { findings as chinese } from '../../../src/shared/messages/zh-CN/findings.ts'
 import { simulated, type Simulation } from './simulated.ts'

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import type { Second, Timeline } from '../../../src/shared/diagnosis/evidence/timeline.ts'
-import { FoundSeries } from '../../../src/shared/results/counting/found-series.ts'
+import { FoundSeries } from '../../../src/shared/results/counting/series/found-series.ts'
 import { LabelSets } from '../../../src/main/monitor/label-sets.ts'
 import { mayBeOther, OtherSeriesReader } from '../../../src/main/monitor/other-series.ts'
 import { TextParser } from '../../../src/main/monitor/text-parser.ts'

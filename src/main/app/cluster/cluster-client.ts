@@ -7,8 +7,8 @@ import { AppError, errorReason } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
 import { msg as taskMsg } from '../../../shared/messages/en/task.ts'
 import { mentions } from '../../../shared/task/script.ts'
-import { withPlannedUsers } from '../stages/planned-users.ts'
-import { hasStageSteps } from '../../../shared/task/steps/steps.ts'
+import { withPlannedUsers } from '../lifecycle/planned-users.ts'
+import { hasLifecycleSteps } from '../../../shared/task/steps/steps.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { ConnectionStep } from '../../../shared/contract/contract.ts'
 import { createClientApi, type ClientApi } from '../../api/api.ts'
@@ -104,7 +104,7 @@ export async function testCluster(redis: RedisAccess): Promise<void> {
 
 /** Refuses tasks with a setup or teardown: a short command ends before the run does, so it cannot tear down. */
 function withoutStages(spec: TaskSpec): TaskSpec {
-  if (hasStageSteps(spec))
+  if (hasLifecycleSteps(spec))
     throw new AppError('conflict', taskMsg('step.stagesNeedNode'), { hint: taskMsg('step.startElsewhere') })
   if (spec.script === undefined) return spec
   if (mentions(spec.script, /\b(?:setup|teardown)\b/))
@@ -138,8 +138,8 @@ export interface ClusterStatus {
 /** Reads the state of a cluster without writing anything. Throws AppError if Redis cannot be used. */
 export async function readClusterStatus({ namespace, secret, ...login }: RedisAccess): Promise<ClusterStatus> {
   const [{ connectRedis }, { RedisClusterState }] = await Promise.all([
-    import('../../backend/redis/connection.ts'),
-    import('../../backend/redis/cluster-state.ts'),
+    import('../../backend/redis/link/connection.ts'),
+    import('../../backend/redis/cluster/cluster-state.ts'),
   ])
   const link = await connectRedis({ ...login, name: 'stampede-doctor' })
   const cluster = new RedisClusterState(link, { namespace, secret })
@@ -159,8 +159,8 @@ export async function readClusterStatus({ namespace, secret, ...login }: RedisAc
 export async function changeClusterSecret(access: RedisAccess, former: string): Promise<void> {
   const { namespace, secret, ...login } = access
   const [{ connectRedis }, { openRedisClusterState }, { changeSecret }] = await Promise.all([
-    import('../../backend/redis/connection.ts'),
-    import('../../backend/redis/cluster-state.ts'),
+    import('../../backend/redis/link/connection.ts'),
+    import('../../backend/redis/cluster/cluster-state.ts'),
     import('../../backend/redis/change-secret.ts'),
   ])
   const link = await connectRedis({ ...login, name: 'stampede-command' })

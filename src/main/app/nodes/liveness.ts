@@ -1,4 +1,4 @@
-import { hasStuckClient } from '../../backend/redis/keep-open.ts'
+import { hasStuckClient } from '../../backend/redis/link/keep-open.ts'
 
 /**
  * Why this process needs a restart; null if it does not. An outage of Redis is no reason: a restart would not help, and

@@ -5,7 +5,7 @@ import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/data.ts'
 import { largeFilesOf } from '../../../shared/task/running/local-files.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
-import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { Task, TaskSpec, UploadSpec } from '../../../shared/task/task.ts'
 import type { ClusterState } from '../../backend/cluster-state.ts'
 import type { FileExchange, FileOffer, FileSource } from '../../backend/run-files.ts'
@@ -57,7 +57,9 @@ export class OfferedFiles {
     while (this.has(runId)) {
       await setTimeout(CHECK_NODES_MS)
       const nodes = await cluster.nodes().catch(() => [])
-      const reports = nodes.flatMap(({ work }) => work.filter((one) => (wholeOf(one.runId)?.id ?? one.runId) === runId))
+      const reports = nodes.flatMap(({ work }) =>
+        work.filter((one) => (parentOf(one.runId)?.id ?? one.runId) === runId),
+      )
       if (reports.some(({ startAt }) => startAt !== undefined)) return
       const isPreparing = reports.some(({ phase }) => phase === 'prepare' || phase === 'armed')
       if (!isPreparing && (wasReported || performance.now() - since > REPORTED_WITHIN_MS)) return

@@ -1,10 +1,10 @@
 import { distinctNames } from '../../../shared/cluster/node-names.ts'
 import { decorated } from '../../../shared/decorated.ts'
-import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { ClusterState } from '../../backend/cluster-state.ts'
 import type { LogMailbox, LogOrder } from '../../backend/log-mailbox.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
-import type { Engine, EngineRun } from '../../engine/plan.ts'
+import type { Engine, EngineRun } from '../../engine/run/plan.ts'
 import type { Delivery } from '../../node/common/driver.ts'
 import type { LogSender } from './log-sender.ts'
 import { pause } from './waiting.ts'
@@ -46,7 +46,7 @@ export class LogSenders {
   sending(engine: Engine): Engine {
     return {
       prepare: async (plan, ...rest) => {
-        const sending = await this.#sendingOf(wholeOf(plan.runId)?.id ?? plan.runId)
+        const sending = await this.#sendingOf(parentOf(plan.runId)?.id ?? plan.runId)
         if (sending === null) return engine.prepare(plan, ...rest)
         return asWriter(sending.sender, () => sending.logging(engine).prepare(plan, ...rest))
       },

@@ -1,13 +1,13 @@
 import { decorated } from '../../../shared/decorated.ts'
 import { plannedUserCount } from '../../../shared/task/load/load.ts'
-import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { scenarioOptions } from '../../../shared/task/script.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
 import { LOG_FORMATS, type LogFormatName } from '../../engine/measure/log/formats.ts'
 import { builtInValues } from '../../engine/measure/log/k6-measurements.ts'
 import { batchFor, fileOfBatch } from '../../engine/measure/log/log-batch.ts'
 import { RequestLog, type LogSettings, type LogTarget } from '../../engine/measure/log/request-log.ts'
-import type { Engine, EnginePlan, EngineRun } from '../../engine/plan.ts'
+import type { Engine, EnginePlan, EngineRun } from '../../engine/run/plan.ts'
 import { scenarioNames } from '../../../shared/task/parts.ts'
 
 /**
@@ -56,7 +56,7 @@ async function runOf(
   { runId, spec }: EnginePlan,
   tasks: Pick<TaskStore, 'run'>,
 ): Promise<Pick<LogSettings, 'run' | 'scenario'>> {
-  const whole = wholeOf(runId)
+  const whole = parentOf(runId)
   if (whole === null) return { run: runId, scenario: spec.script?.scenario ?? null }
   const run = await tasks.run(whole.id).catch(() => null)
   return { run: whole.id, scenario: scenarioNames(run?.spec ?? {})[whole.index] ?? spec.name }

@@ -19,7 +19,7 @@ import { headerOf, LOG_FORMATS, type LogFormatName } from '../../engine/measure/
 import { declaredIn } from '../../engine/measure/log/k6-formats.ts'
 import { fileOfBatch } from '../../engine/measure/log/log-batch.ts'
 import type { LogSettings, LogTarget } from '../../engine/measure/log/request-log.ts'
-import type { Engine } from '../../engine/plan.ts'
+import type { Engine } from '../../engine/run/plan.ts'
 import { isLogFormat, loggingEngine } from './logging-engine.ts'
 import { noLines, RequestLogFile, type LineCounts } from './request-log-file.ts'
 

@@ -11,7 +11,7 @@ export async function saveCodeOfRun(spec: TaskSpec): Promise<void> {
   if (hasScript(spec)) return saveCompiledCode('script')
   saveCompiledCode(spec.steps === undefined ? 'run' : 'steps')
   if (!hasCode(spec) || !isSecondLaunchFor('code')) return
-  await import('../../engine/iteration/iteration-recorder.ts')
+  await import('../../engine/iteration/recorders/iteration-recorder.ts')
   await (await import('../../engine/code/lane/load-runtime.ts')).compileCodeRuntime()
   saveCompiledCode('libraries')
 }

@@ -315,7 +315,7 @@ export class MemoryClusterState implements ClusterState {
   }
 }
 
-/** Uses the same rule as the Redis script `acquire`. See `redis/cluster-scripts.ts` for the explanation. */
+/** Uses the same rule as the Redis script `acquire`. See `redis/cluster/cluster-scripts.ts` for the explanation. */
 function nextEpoch(highest: number, now: number): number {
   const ahead = Math.max(0, highest + 1 - now)
   return now + (ahead > 1000 ? Math.ceil(ahead / 1000) * 1000 : ahead)

@@ -6,7 +6,7 @@ interface Counter {
   nodes: Map<string, { at: number; size: number }>
 }
 
-/** The counters of rate limits, with the rules of `redis/limit-turns.ts`. */
+/** The counters of rate limits, with the rules of `redis/cluster/limit-turns.ts`. */
 export class MemoryTurns {
   readonly #counters = new Map<string, Counter>()
 

@@ -5,10 +5,10 @@ import { isLive } from '../../../shared/task/running/transition.ts'
 import { hashesIn } from '../../../shared/task/stored/large-texts.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { ClusterState } from '../cluster-state.ts'
-import { isReadable, type Envelopes, type Purpose } from './envelopes.ts'
-import { storedBytes } from './labels.ts'
-import { script } from './script.ts'
-import { replyList, replyText, type RedisSpace } from './space.ts'
+import { isReadable, type Envelopes, type Purpose } from './envelopes/envelopes.ts'
+import { storedBytes } from './envelopes/labels.ts'
+import { script } from './link/script.ts'
+import { replyList, replyText, type RedisSpace } from './link/space.ts'
 
 /** Where an envelope is stored, and what it is sealed for. */
 type Entry = readonly [key: string, field: string, purpose: Purpose, place: string]

@@ -1,7 +1,7 @@
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Message } from '../../../shared/messages/message.ts'
-import { failureOf } from './failures.ts'
+import { failureOf } from './link/failures.ts'
 
 /**
  * Describes a failed connection for the user of a join code, who has no address, password or certificate to correct.

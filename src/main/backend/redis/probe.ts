@@ -8,7 +8,7 @@ import { isLoopback, labelOf, parseRedisAddress, type RedisAddress } from '../..
 import type { ConnectionStep } from '../../../shared/contract/contract.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { latency } from '../../../shared/format.ts'
-import { tlsFor, type Place, type TlsOptions } from './clients.ts'
+import { tlsFor, type Place, type TlsOptions } from './link/clients.ts'
 import {
   connectRedis,
   isNearlyFull,
@@ -18,9 +18,9 @@ import {
   type ConnectOptions,
   type RedisLink,
   type ServerFacts,
-} from './connection.ts'
-import { Envelopes } from './envelopes.ts'
-import { describeFailure, failureOf } from './failures.ts'
+} from './link/connection.ts'
+import { Envelopes } from './envelopes/envelopes.ts'
+import { describeFailure, failureOf } from './link/failures.ts'
 import { describeCodeFailure } from './join-code-failures.ts'
 import { Rehearsal } from './rehearsal.ts'
 

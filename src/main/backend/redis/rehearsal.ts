@@ -2,11 +2,11 @@ import { randomUUID } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
 import { Cluster } from 'ioredis'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
-import { RedisClusterState } from './cluster-state.ts'
-import type { RedisLink } from './connection.ts'
-import { explainRedis, failureOf } from './failures.ts'
-import { script } from './script.ts'
-import { RedisSpace, pairsOf, replyText } from './space.ts'
+import { RedisClusterState } from './cluster/cluster-state.ts'
+import type { RedisLink } from './link/connection.ts'
+import { explainRedis, failureOf } from './link/failures.ts'
+import { script } from './link/script.ts'
+import { RedisSpace, pairsOf, replyText } from './link/space.ts'
 
 type Use = readonly [command: string, key: string, ...args: string[]]
 

@@ -1,4 +1,4 @@
-import { hashesIn, lightSpec, wholeSpec } from '../../../shared/task/stored/large-texts.ts'
+import { hashesIn, lightSpec, withLargeTexts } from '../../../shared/task/stored/large-texts.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { hashOf, RecentTexts } from '../large-texts.ts'
 import type { SqliteDatabase } from './database.ts'
@@ -35,7 +35,7 @@ export class SqliteLargeTexts {
   }
 
   whole(spec: TaskSpec): TaskSpec {
-    return wholeSpec(spec, (hash) => this.#recent.get(hash) ?? this.#read(hash))
+    return withLargeTexts(spec, (hash) => this.#recent.get(hash) ?? this.#read(hash))
   }
 
   /** Records that a task no longer uses the large texts it has now. */

@@ -22,7 +22,7 @@ import { writtenUsers } from '../../../shared/task/load/load.ts'
 import { sendsPassword } from '../../../shared/task/users/logout.ts'
 import { visitLength } from '../../../shared/task/workload/visit-length.ts'
 import { MAX_PAUSE_MS } from '../../imports/formats/har-entries.ts'
-import type { Credentials } from '../../record/credentials.ts'
+import type { Credentials } from '../../record/traffic/credentials.ts'
 import type { RecordedTask } from '../../record/recorded-task.ts'
 import { readSecretFile, unreadableFileReason } from '../../task-files/sources/named-files.ts'
 import { planOfFlags, type PlanFlags } from '../input/plan-flags.ts'
@@ -129,7 +129,7 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
   const [{ correlateRecording, readRecording, taskOf }, { createPlayer }, { loginOutcome, replayFinished }] =
     await Promise.all([
       import('../../record/recorded-task.ts'),
-      import('../../record/player.ts'),
+      import('../../record/traffic/player.ts'),
       import('../../record/finished-replay.ts'),
     ])
   const read = readRecording(recording)

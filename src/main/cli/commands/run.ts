@@ -131,7 +131,7 @@ async function reportFailedSetup(
 ): Promise<void> {
   const failed = app.scripts.failedSetup
   if (failed === null) return
-  const summary = (await import('../../app/stages/failed-setup.ts')).summaryOfFailedSetup(failed, task.id)
+  const summary = (await import('../../app/lifecycle/failed-setup.ts')).summaryOfFailedSetup(failed, task.id)
   const printed = await summaryOfScript(app, spec.script!, failed.runId, summary)
   const source = { summary, spec, run: null, baseline: null }
   await outputs.summary(source, terminalLanguage(flags.lang), flags.color, printed ?? '')

@@ -1,6 +1,6 @@
 import { AppError } from '../../../shared/errors.ts'
-import { MAX_USERS } from '../../../shared/task/schema/load-schema.ts'
-import { readCount, type Refuse } from '../../../shared/task/schema/task-fields.ts'
+import { MAX_USERS } from '../../../shared/task/schema/parts/load-schema.ts'
+import { readCount, type Refuse } from '../../../shared/task/schema/parts/task-fields.ts'
 import { readScale } from '../../../shared/task/schema/variant-fields.ts'
 import type { WantedLoad } from '../../../shared/task/schema/load-change.ts'
 

@@ -7,7 +7,7 @@ import type { CapacityView } from '../../../shared/results/capacity.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { headlineFailureRate } from '../../../shared/results/failed-requests.ts'
 import type { Run } from '../../../shared/results/run.ts'
-import { heldLoadText } from '../../../shared/results/views/capacity-levels.ts'
+import { passedLoadText } from '../../../shared/results/views/capacity-levels.ts'
 import { searchIdOf, type SearchEntry } from '../../../shared/results/views/history-entries.ts'
 import { listedTimeText } from '../../../shared/results/views/listed-time.ts'
 import { isOwnLoad, tagsWith, variantName, variantOf } from '../../../shared/task/load/load-variant.ts'
@@ -36,7 +36,7 @@ export function runLine(run: Run): string {
 export function searchLine({ id, taskName, levels, runs }: SearchEntry, view: CapacityView | undefined): string {
   const first = runs[0]!
   const mark = runs.some(({ endedAt }) => endedAt === null) ? '●' : '↗'
-  const load = view === undefined ? '' : heldLoadText(view, wordsIn('en', searchText))
+  const load = view === undefined ? '' : passedLoadText(view, wordsIn('en', searchText))
   const count = view?.holds.length ?? levels.length
   const kind = `capacity, ${count} level${count === 1 ? '' : 's'}`.padEnd(WIDTH.time + WIDTH.errors + 6)
   const time = localTime(view?.startedAt ?? first.startedAt)

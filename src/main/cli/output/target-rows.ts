@@ -13,7 +13,7 @@ import { meanAndMax, seriesRows } from '../../report/page/series-rows.ts'
 import { seriesValue } from '../../../shared/results/views/series-text.ts'
 import { sparkline } from '../../../shared/charts/sparkline.ts'
 import { displayWidth, fitName, pad, visible, type painter } from './terminal.ts'
-import { heldText } from '../../../shared/results/views/held-text.ts'
+import { withstoodText } from '../../../shared/results/views/withstood-text.ts'
 import { runText } from '../../../shared/locales/run.ts'
 
 type Paint = ReturnType<typeof painter>
@@ -42,7 +42,7 @@ export function diagnosisRows(diagnosis: Diagnosis | undefined, language: Langua
 function curveRows(diagnosis: Diagnosis | undefined, language: Language, paint: Paint): string[] {
   const words = wordsIn(language, targetReportText)
   const curve = diagnosis?.curve
-  const held = visible(heldText(diagnosis, wordsIn(language, { ...runText, ...targetReportText })))
+  const held = visible(withstoodText(diagnosis, wordsIn(language, { ...runText, ...targetReportText })))
   return [
     ...section(words('targetRow.held'), held === '' ? [] : [paint('bold', held)], paint),
     ...section(words('targetRow.curve'), curve === undefined ? [] : curveLines(curve, language), paint),

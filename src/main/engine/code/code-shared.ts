@@ -1,6 +1,6 @@
 import type { SharedValue } from '../../../shared/task/values/shared-values.ts'
-import { CodeSecrets, secretsOfNamed, secretsPassedOn } from '../iteration/code-secrets.ts'
-import type { Iteration } from '../iteration/iteration.ts'
+import { CodeSecrets, secretsOfNamed, secretsPassedOn } from '../iteration/state/code-secrets.ts'
+import type { Iteration } from '../iteration/state/iteration.ts'
 import type { Scrub } from '../request/scrubber.ts'
 import { MAX_SHARED_MIB, type SharedStore } from '../shared-values/shared-store.ts'
 import { parseForCode } from './exact-json.ts'

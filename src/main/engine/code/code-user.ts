@@ -1,6 +1,6 @@
 import { format } from 'node:util'
 import type { LogLevel } from '../../../shared/contract/script-log.ts'
-import type { Iteration } from '../iteration/iteration.ts'
+import type { Iteration } from '../iteration/state/iteration.ts'
 import { SHARE, userFunction, type CompiledCode, type TaskCode } from './compiled-code.ts'
 import { insomniaOf } from './insomnia.ts'
 import { LIBRARY_GLOBALS } from './libraries.ts'
@@ -11,7 +11,7 @@ import { ScriptCall, type CallWatcher } from './script-call.ts'
 import type { StatusWatch } from './status-watch.ts'
 import type { UserVariables } from './user-variables.ts'
 import { UnknownName, Watch, WATCH } from './watched-text.ts'
-import type { FlowWaits } from '../iteration/flow-waits.ts'
+import type { FlowWaits } from '../iteration/flow/flow-waits.ts'
 import type { Sharing } from './code-shared.ts'
 
 export type CodeLog = (level: LogLevel, text: string) => void

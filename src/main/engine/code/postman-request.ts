@@ -6,7 +6,7 @@ import { formPairs } from '../../../shared/task/request/form-text.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
-import type { Iteration } from '../iteration/iteration.ts'
+import type { Iteration } from '../iteration/state/iteration.ts'
 import {
   encodedRequest,
   partsOfRequest,

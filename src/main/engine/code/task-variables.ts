@@ -11,7 +11,7 @@ import { DATE, parseScopedName, REMOVED, type SetupScope } from '../../../shared
 import { writtenValueAt, type WrittenValue } from '../../../shared/task/values/changing-values.ts'
 import { jsonCellOf, variableValue, type Rows, type ValueSources } from '../request/variables.ts'
 import { typeOfTemplate, type TypeOf } from '../request/variable-types.ts'
-import type { IterationValues } from '../iteration/conditions.ts'
+import type { IterationValues } from '../iteration/flow/conditions.ts'
 import { typedVariable, type CodeVariable } from './variable-scopes.ts'
 import { valueOfJson } from './exact-json.ts'
 import type { Workload } from '../../../shared/task/workload.ts'

@@ -4,8 +4,8 @@ import { stepTasks } from '../../../shared/task/steps/steps.ts'
 import { decideLane } from '../transport/choose-lane.ts'
 import type { LaneChoice, LaneName } from '../transport/common/lane-choice.ts'
 import { compileSteps } from './compile-steps.ts'
-import { stepTarget } from './step-target.ts'
-import { NO_SERVER } from './step-links.ts'
+import { stepTarget } from './targets/step-target.ts'
+import { NO_SERVER } from './targets/step-links.ts'
 import type { StepsWorkload } from '../../../shared/task/workload.ts'
 
 /** The lane of each step, and the explanation shown to the user. */

@@ -1,8 +1,8 @@
 import type { Failure } from '../transport/common/failure.ts'
 import type { Holder, OpenConnection } from '../transport/common/holder.ts'
 import type { HoldPlan } from './hold-plans.ts'
-import type { Iteration } from './iteration.ts'
-import type { VirtualUser } from './virtual-user.ts'
+import type { Iteration } from './state/iteration.ts'
+import type { VirtualUser } from './state/virtual-user.ts'
 
 /** Is told what happens to the held connections of a thread. */
 export interface HeldOwner {

@@ -6,10 +6,10 @@ import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { Lane } from '../transport/common/lane.ts'
 import { headerValues, statusText } from '../transport/common/response-head.ts'
 import type { EmbeddedFiles } from './compile-steps.ts'
-import type { Iteration, IterationSink, StepFailure } from './iteration.ts'
+import type { Iteration, IterationSink, StepFailure } from './state/iteration.ts'
 import { loadDecoding } from '../../content/html-entities.ts'
-import { filesOfPage, filesOfStyle, type PageFile } from './page-files.ts'
-import { PageLoad, type FileRequest } from './page-load.ts'
+import { filesOfPage, filesOfStyle, type PageFile } from './pages/page-files.ts'
+import { PageLoad, type FileRequest } from './pages/page-load.ts'
 
 /** Frames in frames, and style sheets that import others, are followed this far, as in JMeter. */
 const MAX_DEPTH = 5

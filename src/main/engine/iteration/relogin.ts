@@ -4,8 +4,8 @@ import { parseCheck } from '../../../shared/task/expressions/check.ts'
 import { grpcStatusText, statusMeantBy } from '../../../shared/task/protocol.ts'
 import type { ReloginSpec, StepSpec } from '../../../shared/task/task.ts'
 import { Checks, type Exchange } from '../measure/checks.ts'
-import type { Interruption, Iteration } from './iteration.ts'
-import type { UserDraws } from './user-draws.ts'
+import type { Interruption, Iteration } from './state/iteration.ts'
+import type { UserDraws } from './state/user-draws.ts'
 
 /** How servers refuse a refresh token. OAuth 2.0 prescribes 400 (RFC 6749 §5.2). */
 const REFUSED_REFRESH = [400, 401, 403]

@@ -9,7 +9,7 @@ import { numberInTurn, seededRandom } from '../request/random-values.ts'
 import type { RunWaits } from '../schedule/run-time.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { headerValues } from '../transport/common/response-head.ts'
-import type { Iteration } from './iteration.ts'
+import type { Iteration } from './state/iteration.ts'
 import type { Workload } from '../../../shared/task/workload.ts'
 
 /** Whether the response was a refusal, and the request is yet to be sent again. */

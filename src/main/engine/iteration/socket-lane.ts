@@ -10,10 +10,10 @@ import { UserSocket, type Exchange, type SocketOwner } from '../transport/websoc
 import type { Refusal } from '../transport/websocket/websocket-client.ts'
 import { SWITCHING } from '../transport/websocket/websocket-upgrade.ts'
 import type { Holds } from './holds.ts'
-import type { Iteration } from './iteration.ts'
+import type { Iteration } from './state/iteration.ts'
 import { frameOf, replyTest, socketPlans, type SocketKind, type SocketPlan } from './socket-plans.ts'
 import type { StepRequests } from './step-requests.ts'
-import type { VirtualUser } from './virtual-user.ts'
+import type { VirtualUser } from './state/virtual-user.ts'
 
 export interface SocketLaneParts {
   specs: readonly StepSpec[]

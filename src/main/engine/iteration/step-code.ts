@@ -1,9 +1,9 @@
 import type { Exchange } from '../measure/checks.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledSteps } from './compile-steps.ts'
-import type { CodeRequest, Iteration, IterationSink } from './iteration.ts'
+import type { CodeRequest, Iteration, IterationSink } from './state/iteration.ts'
 import type { StepRequests } from './step-requests.ts'
-import type { FlowWaits } from './flow-waits.ts'
+import type { FlowWaits } from './flow/flow-waits.ts'
 import type { StepsWorkload } from '../../../shared/task/workload.ts'
 
 /**

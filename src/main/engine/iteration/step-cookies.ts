@@ -1,6 +1,6 @@
 import { headerValues } from '../transport/common/response-head.ts'
 import type { CompiledStep } from './compile-steps.ts'
-import type { Iteration } from './iteration.ts'
+import type { Iteration } from './state/iteration.ts'
 
 const SETS_COOKIES = /\nset-cookie:/i
 

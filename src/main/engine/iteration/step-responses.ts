@@ -12,11 +12,11 @@ import type { GrpcOutcome } from '../transport/common/response-reader.ts'
 import type { StreamSink } from '../transport/streams/stream-reader.ts'
 import type { CodeOfLane } from './step-code.ts'
 import type { CompiledStep, CompiledSteps } from './compile-steps.ts'
-import type { Iteration, IterationSink } from './iteration.ts'
+import type { Iteration, IterationSink } from './state/iteration.ts'
 import type { PageLoader } from './page-loader.ts'
-import { canFollow, followRedirect, isRedirect } from './redirects.ts'
+import { canFollow, followRedirect, isRedirect } from './targets/redirects.ts'
 import { storeStepCookies } from './step-cookies.ts'
-import { keepResponseTokens, keepValueTokens } from './user-tokens.ts'
+import { keepResponseTokens, keepValueTokens } from './state/user-tokens.ts'
 
 const NO_RESPONSE: Exchange = { n: 0, status: 0, head: null, body: null, bytesReceived: 0, responseTimeMs: 0 }
 

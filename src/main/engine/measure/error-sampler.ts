@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import { MAX_ANSWERS } from '../../../shared/results/counting/error-groups.ts'
+import { MAX_ANSWERS } from '../../../shared/results/counting/totals/error-groups.ts'
 import { gistOf, isPage, shortBody } from '../../../shared/results/error-bodies.ts'
 import type { ErrorSample } from '../../../shared/results/sample.ts'
 import { maskHead, maskResponseBody } from '../../../shared/task/masking.ts'

@@ -116,7 +116,7 @@ export class RequestTurns {
 }
 
 /** The turns for a setup or a teardown, which has the whole rate of its node. */
-export function turnsOfStage(maxRate: number | null = null): RequestTurns | undefined {
+export function turnsOfLifecycle(maxRate: number | null = null): RequestTurns | undefined {
   if (maxRate === null) return undefined
   const turns = new RequestTurns(true)
   turns.share(new RequestLimit().setRate(maxRate).buffer)

@@ -13,7 +13,7 @@ import type { NeededModule } from '../../script/load/required-modules.ts'
 import { programOf } from '../../script/load/script-program.ts'
 import { mayReachFor } from '../request/destination.ts'
 import { scrubberOf, scrubberOfScript, type Scrub } from '../request/scrubber.ts'
-import { turnsOfStage } from '../schedule/request-turns.ts'
+import { turnsOfLifecycle } from '../schedule/request-turns.ts'
 import { createScriptLane } from './create-script-lane.ts'
 import { never } from './script-user.ts'
 import { withoutScenarioTags } from './threshold-metrics.ts'
@@ -22,11 +22,11 @@ import { loggedScript } from './logged-script.ts'
 import { VariableReads } from '../../script/load/used-variables.ts'
 import { AppError, problem, errorReason, type Problem } from '../../../shared/errors.ts'
 import { compiledOf } from '../../script/load/compiled-scripts.ts'
-import { requestMetricsOf } from '../../../shared/results/counting/request-metrics.ts'
-import { namedInThresholds } from '../../../shared/results/counting/found-names.ts'
-import { foundParts } from '../../../shared/results/counting/measured-parts.ts'
-import { withoutRepeats } from '../../../shared/results/counting/repeated-requests.ts'
-import { TallyTotal } from '../../../shared/results/counting/tally-total.ts'
+import { requestMetricsOf } from '../../../shared/results/counting/figures/request-metrics.ts'
+import { namedInThresholds } from '../../../shared/results/counting/totals/found-names.ts'
+import { foundParts } from '../../../shared/results/counting/totals/measured-parts.ts'
+import { withoutRepeats } from '../../../shared/results/counting/totals/repeated-requests.ts'
+import { TallyTotal } from '../../../shared/results/counting/totals/tally-total.ts'
 import type { WithLog } from '../../../shared/results/run-log.ts'
 import { keptLog } from './limited-log.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
@@ -116,7 +116,7 @@ export interface ScriptCall {
 }
 
 /** What `setup()` or `teardown()` of a script has measured. */
-export interface StageResults extends WithLog, WithServers {
+export interface LifecycleResults extends WithLog, WithServers {
   /** Their names are prefixed with the name of the function, as in k6. */
   checks: Summary['checks']
   /** The script's own metrics, the metrics that its thresholds name, and the rate of failed requests. */
@@ -128,7 +128,7 @@ export interface StageResults extends WithLog, WithServers {
 
 /** How a call ended, and what it has measured. */
 export interface CalledScript extends CallEnd {
-  results: StageResults
+  results: LifecycleResults
 }
 
 /** Calls an exported function once. Returns null if the script does not export it. */
@@ -151,7 +151,7 @@ export async function callScript(
     return program.call(name, host, argument)
   }
   const requestLog = settings && new RequestLog({ settings, write: writeRequests }, scrubberOf(spec))
-  const turns = turnsOfStage(maxRate)
+  const turns = turnsOfLifecycle(maxRate)
   const ended = Promise.withResolvers<CallEnd>()
   const { lane, recorder } = createScriptLane(outsideOfScenario(spec), {
     load: { model: 'closed', connections: 1, durationMs: null, requests: 1, warmupMs: 0 },
@@ -220,7 +220,7 @@ function outsideOfScenario(spec: ScriptCall['spec']): Workload {
   return { ...withoutScenarioTags(spec), script: { ...spec.script, scenario: '' } }
 }
 
-function resultsIn(tally: Tally, spec: Workload): StageResults {
+function resultsIn(tally: Tally, spec: Workload): LifecycleResults {
   const named = namedInThresholds(spec)
   const { names, checks = [], steps = [], metrics = [] } = tally
   const total = new TallyTotal(named)

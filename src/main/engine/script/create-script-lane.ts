@@ -1,7 +1,7 @@
 import { BlockList, isIP, isIPv6 } from 'node:net'
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { msg } from '../../../shared/messages/en/lanes.ts'
-import { FoundNames, namedInThresholds } from '../../../shared/results/counting/found-names.ts'
+import { FoundNames, namedInThresholds } from '../../../shared/results/counting/totals/found-names.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
 import { millisecondsOf } from '../../script/api/user/milliseconds.ts'
 import { Checks } from '../measure/checks.ts'

@@ -1,5 +1,5 @@
 import type { VirtualUser } from '../../script/host.ts'
-import type { CodeSecrets } from '../iteration/code-secrets.ts'
+import type { CodeSecrets } from '../iteration/state/code-secrets.ts'
 import { UserConnections } from '../transport/common/user-connections.ts'
 
 /** A gRPC connection. */

@@ -1,6 +1,6 @@
 import { withNamedSecrets } from '../../../shared/task/secrets/secret-columns.ts'
 import type { IterationOptions } from '../iteration/iteration-lane.ts'
-import { loggedSteps } from '../iteration/logged-steps.ts'
+import { loggedSteps } from '../iteration/recorders/logged-steps.ts'
 import { loggedLane } from '../measure/log/logged-lane.ts'
 import { RequestLog, type LogTarget } from '../measure/log/request-log.ts'
 import type { Recorder } from '../measure/recorder.ts'
@@ -9,7 +9,7 @@ import type { ValueSources } from '../request/variables.ts'
 import { loggedScript } from '../script/logged-script.ts'
 import type { ScriptWatcher } from '../script/script-recorder.ts'
 import type { CreateLane } from '../transport/load-lane.ts'
-import type { Iteration } from '../iteration/iteration.ts'
+import type { Iteration } from '../iteration/state/iteration.ts'
 import type { Workload } from '../../../shared/task/workload.ts'
 
 /** Connects the request log of an engine thread to each kind of task. Loaded only if there is a log. */

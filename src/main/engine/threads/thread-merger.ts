@@ -9,10 +9,10 @@ import type {
   ErrorTally,
   UserProgress,
 } from '../../../shared/results/sample.ts'
-import { TallyTotal, TIMES } from '../../../shared/results/counting/tally-total.ts'
-import type { TimeName } from '../../../shared/results/counting/tally-total.ts'
+import { TallyTotal, TIMES } from '../../../shared/results/counting/totals/tally-total.ts'
+import type { TimeName } from '../../../shared/results/counting/totals/tally-total.ts'
 import { busyCodeOf, problemsOf } from '../measure/health.ts'
-import { addFailures, errorKey } from '../../../shared/results/counting/error-groups.ts'
+import { addFailures, errorKey } from '../../../shared/results/counting/totals/error-groups.ts'
 import type { MeasuredSecond } from './thread-demand.ts'
 import type { ThreadSecond } from './thread-messages.ts'
 import { mergeLogs } from '../../../shared/results/run-log.ts'

@@ -25,7 +25,7 @@ import { RequestTurns } from '../schedule/request-turns.ts'
 import { UserLimit } from '../schedule/user-limit.ts'
 import { StartedNumbers } from '../schedule/started-numbers.ts'
 import type { RunWaits } from '../schedule/run-time.ts'
-import { courseOf, movedTo, startOf } from '../../../shared/task/load/held-load.ts'
+import { courseOf, movedTo, startOf } from '../../../shared/task/load/waiting-load.ts'
 import { isSame } from '../../../shared/plain-input.ts'
 
 /** Interval for checking timeouts, opening connections and serving virtual users without a connection. */

@@ -4,9 +4,9 @@ import type { TriedCode, TryStep } from '../../../shared/contract/try-event.ts'
 import { typeNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
 import { secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
 import { DATE, REMOVED, scopedName } from '../../../shared/task/values/setup-variables.ts'
-import { secretsKeeper } from '../iteration/code-secrets.ts'
+import { secretsKeeper } from '../iteration/state/code-secrets.ts'
 import type { CodeLog } from '../code/code-user.ts'
-import type { Iteration, IterationSink, VariableChange } from '../iteration/iteration.ts'
+import type { Iteration, IterationSink, VariableChange } from '../iteration/state/iteration.ts'
 import { scrubberFor } from '../request/scrubber.ts'
 import { sentUrl } from './sent-request.ts'
 import { SharedStore } from '../shared-values/shared-store.ts'
@@ -14,7 +14,7 @@ import { secretsOfShared, sharedValuesIn } from '../../../shared/task/values/sha
 import type { Workload } from '../../../shared/task/workload.ts'
 
 /** What the code of a setup or teardown gets. */
-export interface CodeOfStage {
+export interface CodeOfLifecycle {
   summary: unknown
   log: CodeLog | undefined
 }
@@ -49,7 +49,7 @@ export class CodeWatcher {
   readonly #passesValues: boolean
 
   /** @param stage its log receives the whole log, without the tokens that the steps have set so far. */
-  constructor(spec: Workload, stage?: CodeOfStage) {
+  constructor(spec: Workload, stage?: CodeOfLifecycle) {
     this.store = new SharedStore(sharedValuesIn(spec))
     const print = (this.#print = stage?.log)
     this.#passesValues = stage !== undefined && stage.summary === undefined

@@ -22,13 +22,13 @@ import type { LaneName } from '../transport/common/lane-choice.ts'
 import { loadChallengeLane, loadHttpLanes, loadLane, type CreateLane } from '../transport/load-lane.ts'
 import type { SingleOutcome } from '../transport/exchange-once.ts'
 import type { ExecutedOnce } from './once-messages.ts'
-import type { CodeOfStage } from './tried-code.ts'
+import type { CodeOfLifecycle } from './tried-code.ts'
 import { describeSent, withReports } from './sent-request.ts'
 import { shownValues, valuesOfRows } from './shown-values.ts'
 import { added, judgeChecks, shownGrpcStatus, shownResponseBody, PAGE_BYTES } from './try-report.ts'
 import type { IterationOptions } from '../iteration/iteration-lane.ts'
 import type { LogTarget } from '../measure/log/request-log.ts'
-import { turnsOfStage } from '../schedule/request-turns.ts'
+import { turnsOfLifecycle } from '../schedule/request-turns.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
 import { rowsPerIteration } from '../../../shared/task/steps/loop-rows.ts'
 import { countersIn, MAX_LOOP_LIMIT } from '../../../shared/task/steps/flow.ts'
@@ -57,7 +57,7 @@ interface Values {
 
 interface StageParts {
   logTo?: LogTarget | undefined
-  code?: CodeOfStage
+  code?: CodeOfLifecycle
   /** The `--max-rate` of the node. */
   maxRate?: number | null | undefined
 }
@@ -74,7 +74,7 @@ interface Report {
  * Sends the request of a task once, or each of its steps once without think times, over the lanes that a run would use,
  * and returns all details. Nothing is recorded. A failed request is a normal result. Throws AppError only if the task
  * cannot be sent at all: `bad-input`, or `cannot-start` without an access token.
- * The setup and the teardown are left to the caller, see `app/try-task.ts`. Code needs `once-process.ts`.
+ * The setup and the teardown are left to the caller, see `app/try-task.ts`. Code needs `node-once.ts`.
  * @param allowedHosts public hosts that redirects may lead to, in addition to those in the task.
  */
 export async function tryOnce(
@@ -109,7 +109,7 @@ export async function executeOnce(
   const { data } = withDrawn(spec, { vars, env, seed, data: rows })
   const tokens = [token]
   const log = logTo && (await import('../threads/thread-log.ts')).openThreadLog(logTo, spec, data, () => tokens)
-  const ofLane = { watch: log?.steps, turns: turnsOfStage(maxRate) }
+  const ofLane = { watch: log?.steps, turns: turnsOfLifecycle(maxRate) }
   const result = await attempt(spec, { token, data }, allowedHosts, ofLane, code).finally(() => log?.close())
   return { ...result, secrets: [token, ...secretsOfRows(spec, data, FIRST), ...secretsOfShared(result.shared)] }
 }
@@ -154,7 +154,7 @@ async function attempt(
   { token, data, items, iterations }: Values,
   allowedHosts: readonly string[],
   ofLane: Pick<IterationOptions, 'watch' | 'turns'> = {},
-  code?: CodeOfStage,
+  code?: CodeOfLifecycle,
 ): Promise<Omit<ExecutedOnce, 'secrets'>> {
   const [mayReach, mayStillReach] = [mayReachFor(given, allowedHosts), mayStillReachFor(allowedHosts)]
   const spec = await withDescriptor(given, token)

@@ -10,10 +10,10 @@ import { decideStepLanes } from '../iteration/choose-step-lanes.ts'
 import { inSequence, type CompiledSteps } from '../iteration/compile-steps.ts'
 import { prepareSteps, createIterationLane, type IterationLaneSettings } from '../iteration/create-iteration-lane.ts'
 import type { IterationLane, IterationOptions } from '../iteration/iteration-lane.ts'
-import type { Iteration } from '../iteration/iteration.ts'
+import type { Iteration } from '../iteration/state/iteration.ts'
 import type { ValueSources } from '../request/variables.ts'
 import { loadCodeRuntime } from '../code/lane/load-runtime.ts'
-import { CodeWatcher, type CodeOfStage } from './tried-code.ts'
+import { CodeWatcher, type CodeOfLifecycle } from './tried-code.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import type { ExecutedOnce } from './once-messages.ts'
 import { describeSent } from './sent-request.ts'
@@ -23,10 +23,10 @@ import { StepWatcher, type End, type Seen } from './step-watcher.ts'
 import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { withLists } from '../../../shared/task/steps/enabled-steps.ts'
 import { blocksIn, stepsIn } from '../../../shared/task/steps/flow.ts'
-import type { FlowProgram } from '../iteration/flow-program.ts'
+import type { FlowProgram } from '../iteration/flow/flow-program.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
 import { worksWithOthers } from '../../../shared/task/steps/with-others.ts'
-import { FlowWaits } from '../iteration/flow-waits.ts'
+import { FlowWaits } from '../iteration/flow/flow-waits.ts'
 import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import { TriedQueues, type TriedItems } from './tried-queues.ts'
 import type { Workload, StepsWorkload } from '../../../shared/task/workload.ts'
@@ -60,7 +60,7 @@ export async function trySteps(
   data: ValueSources['data'],
   token: string,
   guards: Pick<IterationOptions, 'mayReach' | 'mayStillReach' | 'mayLoadFrom' | 'watch' | 'turns'>,
-  stage?: CodeOfStage,
+  stage?: CodeOfLifecycle,
   items?: TriedItems,
   { count, pauseMs = 0, signal, userPlan }: Iterations = { count: 1 },
 ): Promise<Omit<ExecutedOnce, 'secrets'>> {

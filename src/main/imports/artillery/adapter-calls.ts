@@ -1,4 +1,4 @@
-/** Writes the scripts that call the adapter for processors, `engine/code/artillery.ts`. */
+/** Writes the scripts that call the adapter for processors, `engine/code/artillery/artillery.ts`. */
 
 /** JavaScript that is written as it is. */
 export class Source {

@@ -250,10 +250,10 @@ function generatedBy(expression: string): string | null {
   const [, name, written] = /^\$(\w+)\s*\(([-\d\s,]*)\)$/.exec(expression) ?? []
   if (written === undefined) return null
   const [first, second, ...others] = written.split(',').map((one) => one.trim())
-  const isWhole = (text: string | undefined): text is string => /^-?\d{1,15}$/.test(text ?? '')
+  const isIntegral = (text: string | undefined): text is string => /^-?\d{1,15}$/.test(text ?? '')
   if (name === 'randomString' && second === undefined)
-    return first === '' ? 'string 10' : isWhole(first) && Number(first) > 0 ? `string ${Number(first)}` : null
-  if (name !== 'randomNumber' || !isWhole(first) || !isWhole(second ?? '0') || others.length > 0) return null
+    return first === '' ? 'string 10' : isIntegral(first) && Number(first) > 0 ? `string ${Number(first)}` : null
+  if (name !== 'randomNumber' || !isIntegral(first) || !isIntegral(second ?? '0') || others.length > 0) return null
   const [from, to] = [Number(first), Number(second ?? 0)].sort((one, other) => one - other) as [number, number]
   return `int ${from} ${to}`
 }

@@ -7,7 +7,7 @@ import type { AuthSpec, RequestSpec, StepSpec, TaskSpec } from '../../../shared/
 import { FoundAuth } from './auth.ts'
 import { moveRequest } from './foreign.ts'
 import type { DataSets } from './data-sets.ts'
-import { withoutVariables } from '../../../shared/task/schema/unreplaced-braces.ts'
+import { withoutVariables } from '../../../shared/task/schema/rules/unreplaced-braces.ts'
 import { gapOfMethod, ImportNotes, refusal, type Found, type ImportOptions } from './notes.ts'
 import { requestLabels } from './request-labels.ts'
 import { labelIn, Selection } from './selection.ts'

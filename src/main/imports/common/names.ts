@@ -1,5 +1,5 @@
-import { isVariableName } from '../../../shared/task/schema/names-schema.ts'
-import { withoutVariables } from '../../../shared/task/schema/unreplaced-braces.ts'
+import { isVariableName } from '../../../shared/task/schema/parts/names-schema.ts'
+import { withoutVariables } from '../../../shared/task/schema/rules/unreplaced-braces.ts'
 
 /**
  * Returns a unique name for a scenario or step, ignoring case.

@@ -1,4 +1,4 @@
-import { MAX_TRANSACTIONS } from '../../../shared/task/schema/flow-schema.ts'
+import { MAX_TRANSACTIONS } from '../../../shared/task/schema/parts/flow-schema.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
 import { StepNames } from './names.ts'
 

@@ -1,7 +1,7 @@
 import { writeCsv } from '../../../shared/csv.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { contentTypeOf } from '../../../shared/task/request/charset.ts'
-import { MAX_CONTENT_CHARACTERS } from '../../../shared/task/schema/data-schema.ts'
+import { MAX_CONTENT_CHARACTERS } from '../../../shared/task/schema/parts/data-schema.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { MAX_STEPS } from '../../../shared/task/steps/steps.ts'

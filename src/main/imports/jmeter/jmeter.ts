@@ -10,29 +10,29 @@ import { escaped } from '../common/extractions.ts'
 import { FilesBeside } from '../common/files-beside.ts'
 import { givenValues } from '../common/given-values.ts'
 import { refusal, type Found, type ImportOptions } from '../common/notes.ts'
-import { PlanNotes } from './plan-notes.ts'
+import { PlanNotes } from './document/plan-notes.ts'
 import { written as taskOf } from '../common/repair.ts'
 import { labelIn, Selection } from '../common/selection.ts'
-import { PlanData } from './data.ts'
-import { joinGroups, usedNames, type UsedNames } from './extractors.ts'
-import { isRequest, isTcp } from './element-kinds.ts'
-import type { PlanParts } from './thread-tree.ts'
-import { usedByLoop } from './for-each.ts'
+import { PlanData } from './variables/data.ts'
+import { joinGroups, usedNames, type UsedNames } from './elements/extractors.ts'
+import { isRequest, isTcp } from './document/element-kinds.ts'
+import type { PlanParts } from './flow/thread-tree.ts'
+import { usedByLoop } from './variables/for-each.ts'
 import { GroupReader, type ReadGroup } from './group.ts'
-import { withIncluded } from './included.ts'
+import { withIncluded } from './elements/included.ts'
 import { elementsOf, PlanElement } from './document/plan.ts'
-import { UnreadParts } from './unread.ts'
-import { PlanLimits } from './rates.ts'
+import { UnreadParts } from './elements/unread.ts'
+import { PlanLimits } from './load/rates.ts'
 import { readSettingsFiles } from './settings-files.ts'
-import { PlanValues } from './values.ts'
+import { PlanValues } from './variables/values.ts'
 import { readXml } from './document/xml.ts'
-import { START_VARIABLES } from './initial-values.ts'
-import { PlanCode } from './plan-code.ts'
-import { elementsForCode, Survey, VARIABLE_NAME } from './survey.ts'
-import { phaseOf, ThreadCode } from './thread-code.ts'
-import { noteLostProperties, noteWrittenFiles } from './untranslated.ts'
-import { codedStages, groupsOf, scenariosOf } from './thread-groups.ts'
-import { requireKnownLoads } from './computed-load.ts'
+import { START_VARIABLES } from './scripts/initial-values.ts'
+import { PlanCode } from './scripts/plan-code.ts'
+import { elementsForCode, Survey, VARIABLE_NAME } from './scripts/survey.ts'
+import { phaseOf, ThreadCode } from './scripts/thread-code.ts'
+import { noteLostProperties, noteWrittenFiles } from './scripts/untranslated.ts'
+import { codedLifecycle, groupsOf, scenariosOf } from './thread-groups.ts'
+import { requireKnownLoads } from './load/computed-load.ts'
 
 /**
  * Converts a test plan of JMeter (.jmx). Each thread group becomes a task, or a scenario if there are several. Elements
@@ -140,7 +140,9 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
   const isSerial = plan.properties.flag('TestPlan.serialize_threadgroups')
   requireKnownLoads(open, isSerial, inside)
   const { groups: main, once } = groupsOf(open, (enabled) =>
-    code === undefined ? enabled.filter((group) => phaseOf(group) !== 1) : codedStages(enabled, inside, isSerial, code),
+    code === undefined
+      ? enabled.filter((group) => phaseOf(group) !== 1)
+      : codedLifecycle(enabled, inside, isSerial, code),
   )
   // The first scenario has the setup.
   const first = main.find((group) => inside(group).some(isRequest)) ?? main[0]

@@ -1,10 +1,10 @@
 import { parseExtraction } from '../../../shared/task/expressions/extraction.ts'
-import { argumentsOf } from './arguments.ts'
-import { extractedBy, type Extracted, type UsedNames } from './extractors.ts'
-import type { Sampler } from './sampler.ts'
+import { argumentsOf } from './requests/arguments.ts'
+import { extractedBy, type Extracted, type UsedNames } from './elements/extractors.ts'
+import type { Sampler } from './samplers/sampler.ts'
 import type { PlanElement } from './document/plan.ts'
-import type { ThreadContext } from './thread-context.ts'
-import type { PlanValues } from './values.ts'
+import type { ThreadContext } from './flow/thread-context.ts'
+import type { PlanValues } from './variables/values.ts'
 
 /**
  * What each request extracts. In JMeter, no request fails because its extractor finds nothing. Without a default, the

@@ -1,7 +1,7 @@
-import type { PlanData } from './data.ts'
+import type { PlanData } from './variables/data.ts'
 import type { PlanElement } from './document/plan.ts'
-import type { Survey } from './survey.ts'
-import type { PlanValues } from './values.ts'
+import type { Survey } from './scripts/survey.ts'
+import type { PlanValues } from './variables/values.ts'
 
 /** Some plans keep their host or their load in a CSV file of one row. Registers its values for `PlanValues.beforeRun`. */
 export function readSettingsFiles(

@@ -1,16 +1,16 @@
-import { MAX_SCENARIOS } from '../../../shared/task/schema/scenario-schema.ts'
+import { MAX_SCENARIOS } from '../../../shared/task/schema/parts/scenario-schema.ts'
 import type { LoadSpec } from '../../../shared/task/task.ts'
 import { uniqueName } from '../common/names.ts'
-import type { PlanNotes } from './plan-notes.ts'
+import type { PlanNotes } from './document/plan-notes.ts'
 import { written as taskOf } from '../common/repair.ts'
-import type { PlanCode } from './plan-code.ts'
-import { canBeStage } from './stage-code.ts'
-import { phaseOf } from './thread-code.ts'
-import { canPause, isRequest } from './element-kinds.ts'
+import type { PlanCode } from './scripts/plan-code.ts'
+import { canBeLifecycle } from './scripts/lifecycle-code.ts'
+import { phaseOf } from './scripts/thread-code.ts'
+import { canPause, isRequest } from './document/element-kinds.ts'
 import type { ReadGroup } from './group.ts'
-import { inSeconds, isIdleGroup } from './load.ts'
+import { inSeconds, isIdleGroup } from './load/load.ts'
 import type { PlanElement } from './document/plan.ts'
-import type { PlanValues } from './values.ts'
+import type { PlanValues } from './variables/values.ts'
 
 /** Decides which thread groups become scenarios, and when these begin. The others become the setup and the teardown. */
 
@@ -47,7 +47,7 @@ export function groupsOf(
  * A setUp or tearDown group that needs users or a flow is a scenario. An ordinary group becomes a part of the setup if it
  * sets properties for the others: before they begin, with scripts alone, or as their login.
  */
-export function codedStages(
+export function codedLifecycle(
   enabled: readonly PlanElement[],
   inside: (group: PlanElement) => PlanElement[],
   isSerial: boolean,
@@ -68,7 +68,7 @@ export function codedStages(
   const last = ordered.findLast((group) => phaseOf(group) === 1 && sends(group)) ?? ordered.find(sends)
   const scenarios = ordered.filter(
     (group) =>
-      group === last || !canBeStage(group, inside(group), values) || (phaseOf(group) === 1 && !prepares(group)),
+      group === last || !canBeLifecycle(group, inside(group), values) || (phaseOf(group) === 1 && !prepares(group)),
   )
   return ordered.filter((group) =>
     scenarios.every((one) => one !== group && !(phaseOf(group) === 2 ? follows(one, group) : follows(group, one))),

@@ -21,7 +21,7 @@ export type Numeric = JavaNumber | Char
 export type Operation = (a: Numeric, b: Numeric) => JavaNumber
 
 export const isNumeric = (value: unknown): value is Numeric => isNumber(value) || value instanceof Char
-export const isWhole = (n: Numeric): boolean => !(n instanceof JavaDouble || n instanceof Decimal)
+export const isIntegral = (n: Numeric): boolean => !(n instanceof JavaDouble || n instanceof Decimal)
 
 function operation(
   name: string,
@@ -44,7 +44,7 @@ function operation(
 /** The left side alone decides the type of a shift. */
 function shift(ints: (a: number, by: number) => number, longs: (a: bigint, by: bigint) => bigint): Operation {
   return (a, b) => {
-    if (!isWhole(a) || !isWhole(b)) return unsupportedFor('shift', a, b)
+    if (!isIntegral(a) || !isIntegral(b)) return unsupportedFor('shift', a, b)
     return typeof a === 'bigint' ? BigInt.asIntN(64, longs(a, longValue(b) & 63n)) : ints(intValue(a), intValue(b)) | 0
   }
 }
@@ -118,7 +118,7 @@ export const negated = (n: Numeric): JavaNumber => (n instanceof JavaFloat ? flo
 
 /** Whether Java computes with floats. Groovy always takes doubles. */
 export function areFloats(a: Numeric, b: Numeric): boolean {
-  return a instanceof JavaFloat ? b instanceof JavaFloat || isWhole(b) : b instanceof JavaFloat && isWhole(a)
+  return a instanceof JavaFloat ? b instanceof JavaFloat || isIntegral(b) : b instanceof JavaFloat && isIntegral(a)
 }
 
 const EXTRA_DIGITS = 10
@@ -167,7 +167,7 @@ export function totalOrder(a: Numeric, b: Numeric): number {
 
 const notANumber = (text: string): never => raise('NumberFormatException', `For input string: "${text}"`)
 
-export function parseWhole(text: string | null, bits: 32 | 64, radix = 10): bigint {
+export function parseIntegral(text: string | null, bits: 32 | 64, radix = 10): bigint {
   if (text === null) raise('NumberFormatException', 'Cannot parse null string')
   if (!/^[+-]?[\da-z]+$/i.test(text) || radix < 2)
     return /(?!\d)\p{Nd}/u.test(text) ? unsupported('digits outside ASCII') : notANumber(text)
@@ -182,7 +182,7 @@ export function parseWhole(text: string | null, bits: 32 | 64, radix = 10): bigi
 }
 
 export function parseInteger(text: string | null, radix = 10): number {
-  return radix === 10 && text !== null && /^\d{1,9}$/.test(text) ? Number(text) : Number(parseWhole(text, 32, radix))
+  return radix === 10 && text !== null && /^\d{1,9}$/.test(text) ? Number(text) : Number(parseIntegral(text, 32, radix))
 }
 
 export function parseDouble(written: string | null): number {

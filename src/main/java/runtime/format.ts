@@ -1,5 +1,5 @@
 // String.format and DecimalFormat, as Java prints them in English.
-import { isWhole } from './arithmetic.ts'
+import { isIntegral } from './arithmetic.ts'
 import type { Rounding } from './decimal.ts'
 import { Decimal } from './decimal.ts'
 import { javaClass, javaEnum, objectType } from './dispatch.ts'
@@ -22,7 +22,7 @@ function converted(value: unknown, conversion: string, precision: number | undef
   if (conversion === 's' || value === null) return javaText(value).slice(0, precision)
   if (conversion === 'c' && value instanceof Char) return value.toString()
   if (conversion === 'c' && typeof value === 'number') return String.fromCodePoint(value)
-  if (conversion === 'c' || !isNumber(value) || isWhole(value) === (conversion === 'f')) {
+  if (conversion === 'c' || !isNumber(value) || isIntegral(value) === (conversion === 'f')) {
     raise(
       'IllegalArgumentException',
       `${conversion} != java.${value instanceof Decimal ? 'math' : 'lang'}.${javaTypeOf(value)}`,

@@ -1,7 +1,7 @@
 // The operators of JEXL, which reads numbers in texts and widens instead of overflowing. What differs between JEXL 2
 // and 3, such as `"1" + 1` and arithmetic with null, is unsupported.
 import { arrayItem, groovyProperty, propertyPath, setGroovyItem, setGroovyProperty } from './access.ts'
-import { ARITHMETIC, numericOrder, parseDouble, parseWhole } from './arithmetic.ts'
+import { ARITHMETIC, numericOrder, parseDouble, parseIntegral } from './arithmetic.ts'
 import { javaEquals, naturalOrder, relations } from './comparison.ts'
 import { itemsOf, looped, itemCount } from './containers.ts'
 import { invoke } from './dispatch.ts'
@@ -19,7 +19,7 @@ const looksNumeric = (value: unknown): boolean =>
   typeof value !== 'string' || /^\s*[+-]?[\d.]*(?:\de[+-]?\d+)?\s*$/i.test(value)
 
 function whole(value: unknown): bigint {
-  if (typeof value === 'string') return parseWhole(value || '0', 64)
+  if (typeof value === 'string') return parseIntegral(value || '0', 64)
   return typeof value === 'number' || typeof value === 'bigint' ? BigInt(value) : unsupportedFor('number', value)
 }
 

@@ -3,10 +3,10 @@ import {
   areFloats,
   ARITHMETIC,
   negated,
-  isWhole,
+  isIntegral,
   parseDouble,
   parseInteger,
-  parseWhole,
+  parseIntegral,
   totalOrder,
 } from './arithmetic.ts'
 import type { Rounding } from './decimal.ts'
@@ -40,7 +40,7 @@ numbers.groovy({
   'minus(Number)': ARITHMETIC.minus,
   'multiply(Number)': ARITHMETIC.times,
   'intdiv(Number)': (a, b) =>
-    isWhole(a) && isWhole(b) ? ARITHMETIC.divide(a, b) : raise('UnsupportedOperationException'),
+    isIntegral(a) && isIntegral(b) ? ARITHMETIC.divide(a, b) : raise('UnsupportedOperationException'),
 })
 
 javaClass(
@@ -60,7 +60,7 @@ javaClass(
 javaClass(
   'java.lang.Long',
   {
-    'parseLong|valueOf|new(String?, int=): long': (text, radix) => parseWhole(text, 64, radix),
+    'parseLong|valueOf|new(String?, int=): long': (text, radix) => parseIntegral(text, 64, radix),
     'valueOf|new(long): long': (n) => n,
     'toString(long, int=): String': inRadix,
     'toHexString(long): String': (n) => inRadix(BigInt.asUintN(64, n), 16),

@@ -1,6 +1,6 @@
 // String, StringBuilder, Character and StringUtils. Regular expressions are in patterns.ts, and bytes in encodings.ts.
 import { fromEnd, inBounds, selection } from './access.ts'
-import { parseDouble, parseInteger, parseWhole } from './arithmetic.ts'
+import { parseDouble, parseInteger, parseIntegral } from './arithmetic.ts'
 import { itemsOf } from './containers.ts'
 import { Decimal } from './decimal.ts'
 import { javaClass, objectType, valueType } from './dispatch.ts'
@@ -116,14 +116,14 @@ strings.java({
 })
 strings.groovy({
   'toInteger(): int': (s) => parseInteger(javaTrim(s)),
-  'toLong(): long': (s) => parseWhole(javaTrim(s), 64),
+  'toLong(): long': (s) => parseIntegral(javaTrim(s), 64),
   'toFloat(): float': parseDouble,
   'toDouble(): double': parseDouble,
   'toBigDecimal(): BigDecimal': (s) => Decimal.parse(javaTrim(s)),
   'toBoolean(): boolean': (s) => /^(?:true|y|1)$/i.test(javaTrim(s)),
   'toCharacter(): char': (s) => char(substring(s, 0, 1)),
   'isInteger(): boolean': (s) => parses(() => parseInteger(javaTrim(s))),
-  'isLong(): boolean': (s) => parses(() => parseWhole(javaTrim(s), 64)),
+  'isLong(): boolean': (s) => parses(() => parseIntegral(javaTrim(s), 64)),
   'isNumber|isBigDecimal(): boolean': (s) => parses(() => Decimal.parse(javaTrim(s))),
   'getAt(int): String': (s, at) => substring(s, fromEnd(at, s.length), fromEnd(at, s.length) + 1),
   'getAt(Range): String': (s, range) => {

@@ -5,7 +5,7 @@ import { msg } from '../../../shared/messages/en/cluster.ts'
 import { AppError, detailedReasonOf } from '../../../shared/errors.ts'
 import { newRun } from '../../../shared/results/views/run-view.ts'
 import type { Run } from '../../../shared/results/run.ts'
-import { executedParts, partIds, wholeOf, type TaskPart } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { executedParts, partIds, parentOf, type TaskPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { Starter, Task, TaskReport } from '../../../shared/task/task.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
 import type { MasterDeps } from '../common/driver.ts'
@@ -25,10 +25,10 @@ import type { ActiveRun } from '../run/active-run.ts'
 import { Round } from '../run/round.ts'
 import type { RunClock } from '../run/run-clock.ts'
 import { RunManager } from '../run/run-manager.ts'
-import { WholeRun } from '../run/whole-run.ts'
+import { ParentRun } from '../run/parent-run.ts'
 import type { EndedRuns } from './ended-runs.ts'
 import { ManifestWriter } from './manifest-writer.ts'
-import { heldLoad } from '../../../shared/task/workload/task-load.ts'
+import { waitingLoad } from '../../../shared/task/workload/task-load.ts'
 import { hasScenarios } from '../../../shared/task/parts.ts'
 
 /**
@@ -42,7 +42,7 @@ interface Runs {
   /** Active runs by id, including those that the previous master began. */
   active: Map<string, RunManager>
   /** The parent runs of tasks with several scenarios, by id. Each scenario has a run of its own in `active`. */
-  wholes: Map<string, WholeRun>
+  wholes: Map<string, ParentRun>
   ended: EndedRuns
   clock: Pick<RunClock, 'isSynced'>
   /** Called when a run has something to save. */
@@ -217,8 +217,8 @@ export class Distributor {
     await this.#deps.tasks.change(task.id, { type: 'failed', ...runOf(task), ...texts({ reason }) })
   }
 
-  #openWhole(task: Task, runId: string, managers: readonly RunManager[], { wall }: Round): WholeRun {
-    const whole = new WholeRun(newRun(task, runId, wall), managers, this.#deps)
+  #openWhole(task: Task, runId: string, managers: readonly RunManager[], { wall }: Round): ParentRun {
+    const whole = new ParentRun(newRun(task, runId, wall), managers, this.#deps)
     whole.task = task
     return whole
   }
@@ -312,7 +312,7 @@ function keepNewest(run: { task: Task | null }, task: Task): void {
 }
 
 function isRunOf({ taskId }: Run, { id }: Task): boolean {
-  return taskId === id || wholeOf(taskId)?.id === id
+  return taskId === id || parentOf(taskId)?.id === id
 }
 
 /** Whether all nodes follow the command. */
@@ -346,7 +346,7 @@ export function firstStateOf(part: TaskPart, wholeId: string, round: Round): Act
   const opened = openedRun(task, task.runId ?? wholeId, round.now, round.wall)
   const scenarioOf = scenario === null ? {} : { scenarioOf: { runId: wholeId, name: scenario } }
   const required = task.requiredWorkers?.runId === wholeId ? { requiredWorkers: task.requiredWorkers } : {}
-  const planned = plannedStartMs === undefined ? opened.load : heldLoad(task.spec, plannedStartMs())
+  const planned = plannedStartMs === undefined ? opened.load : waitingLoad(task.spec, plannedStartMs())
   const load = numberings ? { ...planned, numberings: numberings() } : planned
   const starter = starterOf(task, wholeId)
   const state = { ...opened, ...required, ...(starter && { starter }), load, run: { ...opened.run, ...scenarioOf } }

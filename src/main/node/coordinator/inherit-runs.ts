@@ -1,15 +1,15 @@
-import { partId, wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { partId, parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { Snapshot } from '../../backend/cluster-state.ts'
 import type { MasterDeps } from '../common/driver.ts'
 import { RunManager } from '../run/run-manager.ts'
-import { endedScenario, isWhole, savedScenario, WholeRun } from '../run/whole-run.ts'
+import { endedScenario, isParentState, savedScenario, ParentRun } from '../run/parent-run.ts'
 
 /** The runs that a master finds at the beginning of its term. */
 export interface InheritedRuns {
   /** Runs that nodes execute, by id. */
   active: Map<string, RunManager>
   /** Runs of tasks with several scenarios, by id. */
-  wholes: Map<string, WholeRun>
+  wholes: Map<string, ParentRun>
   /** Ids of runs that have ended. */
   ended: string[]
   /** Ids of runs that cannot be continued, because a scenario run or the parent run of the same task is missing. */
@@ -25,19 +25,19 @@ export function inheritRuns(deps: MasterDeps, onChange: () => void): InheritedRu
     ended: ended.map(({ runId }) => runId),
     lost: [],
   }
-  for (const saved of aggregates.filter(({ state }) => !isWhole(state))) {
+  for (const saved of aggregates.filter(({ state }) => !isParentState(state))) {
     const manager = RunManager.restore(saved, deps, onChange)
     if (manager === null) inherited.ended.push(saved.runId)
     else inherited.active.set(saved.runId, manager)
   }
-  for (const saved of aggregates.filter(({ state }) => isWhole(state))) inheritWhole(saved, inherited, deps)
+  for (const saved of aggregates.filter(({ state }) => isParentState(state))) inheritWhole(saved, inherited, deps)
   return withoutOrphanedScenarios(inherited)
 }
 
 /** Marks the runs of scenarios as lost if their parent run is missing or cannot be continued. */
 function withoutOrphanedScenarios({ active, wholes, ended, lost }: InheritedRuns): InheritedRuns {
   const isOrphaned = (runId: string): boolean => {
-    const whole = wholeOf(runId)
+    const whole = parentOf(runId)
     return whole !== null && !wholes.has(whole.id) && !ended.includes(whole.id)
   }
   return {
@@ -54,7 +54,7 @@ function inheritWhole(
   deps: MasterDeps,
 ): void {
   const states = new Map(deps.term.snapshot.aggregates.map(({ runId, state }) => [runId, state]))
-  const whole = WholeRun.restore(
+  const whole = ParentRun.restore(
     saved,
     (name, index) => {
       const runId = partId(saved.runId, index)

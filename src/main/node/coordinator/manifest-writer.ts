@@ -8,7 +8,7 @@ import type { ActiveRun } from '../run/active-run.ts'
 import { limitParts, type PartsOf } from '../run/limit-parts.ts'
 import { latestFromMs, latestShare } from '../shares/assignments.ts'
 import { withoutMonitors } from '../../../shared/task/scenarios/without-monitors.ts'
-import { startOf } from '../../../shared/task/load/held-load.ts'
+import { startOf } from '../../../shared/task/load/waiting-load.ts'
 import { onlyWorkload } from '../../../shared/task/workload.ts'
 
 /** In a cluster with more than `FEW_NODES`, a new node without work waits this long per further node for its manifest, ms. */

@@ -7,7 +7,7 @@ import { BaseMasterDriver } from '../master/base-master-driver.ts'
 import { NodeCommands, NodeSettings } from '../master/node-commands.ts'
 import { RunClock } from '../run/run-clock.ts'
 import type { RunManager } from '../run/run-manager.ts'
-import type { WholeRun } from '../run/whole-run.ts'
+import type { ParentRun } from '../run/parent-run.ts'
 import { Distributor } from './distributor.ts'
 import { EndedRuns } from './ended-runs.ts'
 import { inheritRuns } from './inherit-runs.ts'
@@ -33,7 +33,7 @@ const STEADY_POLL_MS = 1200
 export class StressMasterDriver extends BaseMasterDriver implements MasterDriver {
   readonly #nodeCommands: NodeCommands
   readonly #runs: Map<string, RunManager>
-  readonly #wholes: Map<string, WholeRun>
+  readonly #wholes: Map<string, ParentRun>
   readonly #distributor: Distributor
   readonly #monitors: RunMonitors
   readonly #results: ResultProcessor

@@ -3,14 +3,14 @@ import type { Run } from '../../../shared/results/run.ts'
 import type { MasterDeps } from '../common/driver.ts'
 import type { RunManager } from '../run/run-manager.ts'
 import type { Result } from '../run/collector.ts'
-import type { WholeRun } from '../run/whole-run.ts'
+import type { ParentRun } from '../run/parent-run.ts'
 import type { EndedRuns } from './ended-runs.ts'
 
 interface Runs {
   /** Active runs by id. */
   active: Map<string, RunManager>
   /** Active runs of tasks with several scenarios, by id. */
-  wholes: Map<string, WholeRun>
+  wholes: Map<string, ParentRun>
   ended: EndedRuns
 }
 
@@ -30,7 +30,7 @@ interface Hooks {
 export class ResultProcessor {
   readonly #deps: MasterDeps
   readonly #runs: Map<string, RunManager>
-  readonly #wholes: Map<string, WholeRun>
+  readonly #wholes: Map<string, ParentRun>
   readonly #ended: EndedRuns
   readonly #hooks: Hooks
   /** Ids of runs whose samples were read while they were not active. */
@@ -132,7 +132,7 @@ export class ResultProcessor {
     return Math.max(...scenarios.map(({ reportedMs }) => reportedMs))
   }
 
-  async #advanceWhole(whole: WholeRun): Promise<void> {
+  async #advanceWhole(whole: ParentRun): Promise<void> {
     if (!(await whole.save())) return this.#deps.term.fenced()
     if (whole.mustStop()) await this.#stop(whole.run)
     if (!whole.isOver) return

@@ -1,11 +1,11 @@
 import { msg } from '../../../shared/messages/en/results.ts'
-import type { MonitoredSeries } from '../../../shared/results/counting/monitored-series.ts'
+import type { MonitoredSeries } from '../../../shared/results/counting/series/monitored-series.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { Watching } from '../../monitor/readings.ts'
 import type { MasterDeps } from '../common/driver.ts'
 import { hasBegun } from '../run/active-run-state.ts'
 import type { RunManager } from '../run/run-manager.ts'
-import type { WholeRun } from '../run/whole-run.ts'
+import type { ParentRun } from '../run/parent-run.ts'
 
 /** Monitors are read this far into a second of the run, so that their answers are there when it is closed, ms. */
 const READ_AT_MS = 700
@@ -14,7 +14,7 @@ const READ_AT_MS = 700
 export class RunMonitors {
   readonly #deps: MasterDeps
   readonly #runs: ReadonlyMap<string, RunManager>
-  readonly #wholes: ReadonlyMap<string, WholeRun>
+  readonly #wholes: ReadonlyMap<string, ParentRun>
   readonly #watched = new Map<MonitoredSeries, { watching: Watching | null; isAligned: boolean }>()
   readonly #onFirstReadings: () => void
   #isClosed = false
@@ -23,7 +23,7 @@ export class RunMonitors {
   constructor(
     deps: MasterDeps,
     runs: ReadonlyMap<string, RunManager>,
-    wholes: ReadonlyMap<string, WholeRun>,
+    wholes: ReadonlyMap<string, ParentRun>,
     onFirstReadings: () => void,
   ) {
     this.#deps = deps

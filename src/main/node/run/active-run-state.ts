@@ -31,7 +31,7 @@ import {
   type Stamp,
 } from '../shares/assignments.ts'
 import { isSame } from '../../../shared/plain-input.ts'
-import { startOf } from '../../../shared/task/load/held-load.ts'
+import { startOf } from '../../../shared/task/load/waiting-load.ts'
 
 /**
  * Everything that a master knows about a run except the measurements. It is stored as plain JSON, so that the next
@@ -346,7 +346,7 @@ export function inEndlessCode(state: ActiveRunState): Participant | undefined {
 }
 
 /** Whether the node's next samples are, or were, kept back by a full Redis. */
-export function isHeldByRedis({ heldAfterSample, countedSamples, hasFinalSample }: Participant): boolean {
+export function isDelayedByRedis({ heldAfterSample, countedSamples, hasFinalSample }: Participant): boolean {
   return heldAfterSample === countedSamples && !hasFinalSample
 }
 

@@ -51,7 +51,7 @@ import {
   hasProblem,
   isBack,
   isDone,
-  isHeldByRedis,
+  isDelayedByRedis,
   isPreparing,
   hasChanged,
   joiningParticipantOf,
@@ -75,7 +75,7 @@ import { STARTER } from '../../../shared/results/verdict/node-results.ts'
 import { interruptionEvent, type Interruption, type InterruptionCause } from '../../../shared/results/interruptions.ts'
 import { changedLoad, changeEvent } from '../../../shared/task/workload/changed-load.ts'
 import type { LoadChange } from '../../../shared/task/task.ts'
-import { movedTo } from '../../../shared/task/load/held-load.ts'
+import { movedTo } from '../../../shared/task/load/waiting-load.ts'
 import { onlyWorkload } from '../../../shared/task/workload.ts'
 
 /** How many changes of the load profile are kept. */
@@ -489,7 +489,7 @@ export class ActiveRun {
       node: participant.name,
       fromMs,
       toMs,
-      ...(isHeldByRedis(participant) && { cause: 'redis-full' }),
+      ...(isDelayedByRedis(participant) && { cause: 'redis-full' }),
     })
   }
 
@@ -558,7 +558,7 @@ export class ActiveRun {
     }
     this.#set(participant, { status: 'out', lostAtMs: atMs, goal: null })
     this.#takeShare(participant, atMs)
-    const why = reason ?? (isHeldByRedis(participant) ? msg('node.resultsHeld') : undefined)
+    const why = reason ?? (isDelayedByRedis(participant) ? msg('node.resultsHeld') : undefined)
     const role = participant.nodeId === this.#state.starter?.nodeId && { role: STARTER }
     this.#report(atMs, 'node-lost', { node: participant.name, share, ...role, ...causeOfLoss(participant) }, why)
     this.#changed()
@@ -761,7 +761,7 @@ const NEW_START: PendingCommand = { kind: 'start', revision: null }
 
 function causeOfLoss(participant: Participant): RunEvent['detail'] {
   if (hasProblem(participant.report)) return { cause: 'node-failed' satisfies InterruptionCause }
-  return isHeldByRedis(participant) ? { cause: 'redis-full' satisfies InterruptionCause } : {}
+  return isDelayedByRedis(participant) ? { cause: 'redis-full' satisfies InterruptionCause } : {}
 }
 
 /** Less load than its user has asked for makes a run easier to pass, and more load does not. */

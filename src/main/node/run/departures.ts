@@ -1,7 +1,7 @@
 import { isCounted } from '../../../shared/cluster/user-progress.ts'
 import { msg } from '../../../shared/messages/en/interruptions.ts'
 import type { Interruption } from '../../../shared/results/interruptions.ts'
-import { startOf } from '../../../shared/task/load/held-load.ts'
+import { startOf } from '../../../shared/task/load/waiting-load.ts'
 import { sendingEndMs } from '../../../shared/task/load/run-rates.ts'
 import { latestFromMs, latestShare } from '../shares/assignments.ts'
 import { fractionOf, hasBegun, wasStoppedDirectly, type ActiveRunState, type Participant } from './active-run-state.ts'

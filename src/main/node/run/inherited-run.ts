@@ -15,7 +15,7 @@ import {
   type WritableRunState,
 } from './active-run-state.ts'
 import { changeEvent } from '../../../shared/task/workload/changed-load.ts'
-import { isHeld } from '../../../shared/task/load/held-load.ts'
+import { awaitsStart } from '../../../shared/task/load/waiting-load.ts'
 
 type WrittenAssignment = Assignment & Boot & { stamp: Stamp }
 
@@ -44,8 +44,8 @@ export function inheritRun(
     participants: saved.participants.map((participant) => ({ ...participant })),
   }
   followManifests(active, manifests, now)
-  const wasHeld = isHeld(saved.load) || saved.staged.some(({ kind }) => kind === 'scenario-started')
-  if (wasHeld && !isHeld(active.load)) active.events = [...active.events, startEvent(active)]
+  const wasHeld = awaitsStart(saved.load) || saved.staged.some(({ kind }) => kind === 'scenario-started')
+  if (wasHeld && !awaitsStart(active.load)) active.events = [...active.events, startEvent(active)]
   // Joining nodes may only now receive their manifest, so their time to get ready starts again.
   for (const participant of active.participants) if (participant.status === 'joining') participant.invitedAt = now
   if (!hasBegun(active)) active.lostMasterBeforeStart = true

@@ -33,7 +33,7 @@ import { RunReports } from './run-reports.ts'
 import { RunResults, type SavedResults } from './run-results.ts'
 import { RunShares } from './run-shares.ts'
 import { prepareStart } from './run-start.ts'
-import type { ScenarioRun } from './whole-run.ts'
+import type { ScenarioRun } from './parent-run.ts'
 import { laneOfRun } from './lane-of-run.ts'
 import { mayAbort } from '../../../shared/task/thresholds/abort-rules.ts'
 import { withDiagnosis } from '../../../shared/diagnosis/diagnose.ts'
@@ -219,7 +219,7 @@ export class RunManager implements ScenarioRun {
     this.#stop(state.orderNo, round, { cause: 'endless-code', machine: looping.name, reason })
   }
 
-  /** Takes the next step that the nodes are ready for. Scenario runs are started by `WholeRun`. */
+  /** Takes the next step that the nodes are ready for. Scenario runs are started by `ParentRun`. */
   next(round: Round): void {
     const { phase, run } = this.run.state
     if (phase === 'prepare' && run.scenarioOf === undefined)

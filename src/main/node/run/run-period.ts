@@ -4,11 +4,11 @@ import type { RunEvent } from '../../../shared/results/summary.ts'
 import { usersAt, type LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { RunAggregate } from '../../../shared/results/counting/aggregate.ts'
-import type { RunGauges } from '../../../shared/results/counting/run-gauges.ts'
+import type { RunGauges } from '../../../shared/results/counting/series/run-gauges.ts'
 import { ScenarioResults } from '../../../shared/results/scenarios/scenario-results.ts'
 import { summarizeScenarios } from '../../../shared/results/scenarios/scenario-summary.ts'
 import { summarize, type SummaryMeta } from '../../../shared/results/verdict/summarize.ts'
-import type { HoldingLimits } from '../../../shared/results/counting/reached-limits.ts'
+import type { HoldingLimits } from '../../../shared/results/counting/totals/reached-limits.ts'
 import { SEARCH_TAG } from '../../../shared/task/workload/task-load.ts'
 import { msg } from '../../../shared/messages/en/api.ts'
 import { onlyWorkload } from '../../../shared/task/workload.ts'
@@ -69,7 +69,7 @@ export class RunPeriod {
 }
 
 /** The periods of all scenarios together. */
-export class WholePeriod {
+export class ParentPeriod {
   #results: ScenarioResults | null = null
 
   /** Undefined until all scenarios have measured a second of the same period. */

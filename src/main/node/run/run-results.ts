@@ -1,9 +1,9 @@
-import { isIdleSecond } from '../../../shared/results/counting/idle-second.ts'
+import { isIdleSecond } from '../../../shared/results/counting/series/idle-second.ts'
 import { isCounted } from '../../../shared/cluster/user-progress.ts'
 import { RunAggregate } from '../../../shared/results/counting/aggregate.ts'
 import type { Unwritten } from '../../../shared/results/verdict/run-state.ts'
 import type { Point, RunEvent } from '../../../shared/results/summary.ts'
-import { isHeld } from '../../../shared/task/load/held-load.ts'
+import { awaitsStart } from '../../../shared/task/load/waiting-load.ts'
 import { sendingEndMs } from '../../../shared/task/load/run-rates.ts'
 import { limitingData, taskLoad } from '../../../shared/task/workload/task-load.ts'
 import { bootKey } from '../common/process.ts'
@@ -193,7 +193,7 @@ export class RunResults {
     const { type } = this.#run.outcome()
     this.aggregate.end(this.#endMs(type === 'finished' && !isAbandoned), isAbandoned || type === 'aborted')
     if (isUnfinished) this.#explainMissing(reportedMs)
-    else if (isAbandoned && isHeld(state.load)) this.aggregate.countUnexecuted()
+    else if (isAbandoned && awaitsStart(state.load)) this.aggregate.countUnexecuted()
     return endedEarly || state.stopAtMs !== null
   }
 

@@ -23,7 +23,7 @@ import type { ActiveRun } from './active-run.ts'
 import { needsHome } from './home-node.ts'
 import { loweredGoals, placeHolders, replacementsFor } from './replacements.ts'
 import type { Round } from './round.ts'
-import { startOf } from '../../../shared/task/load/held-load.ts'
+import { startOf } from '../../../shared/task/load/waiting-load.ts'
 
 /**
  * How long a joining node may take to get ready, ms. If it reports that it is getting ready, `READY_IF_PREPARING_MS`

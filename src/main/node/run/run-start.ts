@@ -13,7 +13,7 @@ import {
   type ActiveRunState,
   type Participant,
 } from './active-run-state.ts'
-import type { MonitoredSeries } from '../../../shared/results/counting/monitored-series.ts'
+import type { MonitoredSeries } from '../../../shared/results/counting/series/monitored-series.ts'
 import type { ActiveRun } from './active-run.ts'
 import { isHome, needsHome } from './home-node.ts'
 import { lackOfRoom, notReady, reportedProblems, sentences } from './refusals.ts'

@@ -5,12 +5,12 @@ import { measure } from '../../../shared/cluster/split.ts'
 import { formatDuration } from '../../../shared/duration.ts'
 import { AppError, errorReason } from '../../../shared/errors.ts'
 import { hashesIn } from '../../../shared/task/stored/large-texts.ts'
-import { HELD_MS, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
+import { AWAITED_START_MS, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { NodeLimits } from '../common/driver.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { plannedCount } from '../../../shared/cluster/added-users.ts'
-import { isHeld } from '../../../shared/task/load/held-load.ts'
+import { awaitsStart } from '../../../shared/task/load/waiting-load.ts'
 import { onlyWorkload } from '../../../shared/task/workload.ts'
 import type { Workload } from '../../../shared/task/workload.ts'
 
@@ -48,7 +48,7 @@ export async function admitRun(
 function checkDuration({ maxDurationMs }: NodeLimits, load: LoadPlan): void {
   if (maxDurationMs === null) return
   const endMs = load.model === 'closed' ? load.durationMs : profileDuration(load.profile)
-  const plannedMs = endMs !== null && isHeld(load) ? endMs - HELD_MS : endMs
+  const plannedMs = endMs !== null && awaitsStart(load) ? endMs - AWAITED_START_MS : endMs
   if (plannedMs !== null && plannedMs <= maxDurationMs) return
   const asked =
     plannedMs === null ? msg('admission.endless') : msg('admission.lasts', { duration: formatDuration(plannedMs) })
@@ -75,7 +75,7 @@ const RETRY_MS = 250
 const ATTEMPTS = 80
 
 /** Adds the large parts that an assignment leaves out. Throws AppError if one of them cannot be read. */
-export async function wholeTask(spec: Workload, whole: (spec: TaskSpec) => Promise<TaskSpec>): Promise<Workload> {
+export async function fetchLargeTexts(spec: Workload, whole: (spec: TaskSpec) => Promise<TaskSpec>): Promise<Workload> {
   if (hashesIn(spec).length === 0) return spec
   const found = await (spec.script === undefined
     ? withRetries(() => whole(spec))

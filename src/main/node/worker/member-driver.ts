@@ -8,7 +8,7 @@ import type { Carried, CarriedHooks, Delivery, Vitals, WorkDeps, WorkNodeDriver 
 import { DuplicateIdDetector, PROTOCOL } from '../common/process.ts'
 import { rounds } from '../common/rounds.ts'
 import { MasterCandidate } from '../leadership/candidacy.ts'
-import { admitRun, wholeTask } from './admission.ts'
+import { admitRun, fetchLargeTexts } from './admission.ts'
 import { AssignedRuns } from './assigned-runs.ts'
 import { ClockOffset, Contact, UnbrokenContact } from './contact.ts'
 
@@ -478,7 +478,7 @@ export class StressWorkDriver extends MemberDriver {
           maxRate: () => limits.maxRate,
           maxInFlight: () => limits.maxInFlight,
           admit: (assignment) => admitRun({ name, limits, admit }, assignment),
-          whole: (spec) => wholeTask(spec, whole),
+          whole: (spec) => fetchLargeTexts(spec, whole),
           withFiles: deps.withFiles,
           takeTurns: (request) => cluster.takeTurns({ ...request, boot }),
         }),

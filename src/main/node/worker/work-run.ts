@@ -1,4 +1,4 @@
-import { sampleWithoutRepeats } from '../../../shared/results/counting/repeated-requests.ts'
+import { sampleWithoutRepeats } from '../../../shared/results/counting/totals/repeated-requests.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { messageOfField, texts } from '../../../shared/messages/message.ts'
 import type { Assignment, WorkReport } from '../../../shared/cluster/cluster.ts'
@@ -14,7 +14,7 @@ import {
 } from '../../../shared/task/load/load.ts'
 import type { Absence, Sample } from '../../../shared/results/sample.ts'
 import type { Applied } from '../../backend/cluster-state.ts'
-import type { Engine, EngineRun } from '../../engine/plan.ts'
+import type { Engine, EngineRun } from '../../engine/run/plan.ts'
 import type { TakeTurnsOf } from '../../../shared/cluster/limit-turns.ts'
 import { measure } from '../../../shared/cluster/split.ts'
 import { reportsProgress, userCount } from '../../../shared/cluster/user-progress.ts'
@@ -27,7 +27,7 @@ import { UserHandover } from './user-handover.ts'
 import { RunSleep } from './run-sleep.ts'
 import type { RateDemand } from './rates-of-runs.ts'
 import { defined } from '../../../shared/records.ts'
-import { isHeld, movedTo, startOf } from '../../../shared/task/load/held-load.ts'
+import { awaitsStart, movedTo, startOf } from '../../../shared/task/load/waiting-load.ts'
 import type { Workload } from '../../../shared/task/workload.ts'
 
 export interface WorkRunDeps {
@@ -179,7 +179,7 @@ export class WorkRun {
     const previous = this.#stamp
     const { load } = this.#assignment
     // A load that has begun cannot be moved, even if a cluster state from an older copy decides its start again.
-    const isMoved = !isHeld(load) && startOf(load) !== startOf(assignment.load)
+    const isMoved = !awaitsStart(load) && startOf(load) !== startOf(assignment.load)
     this.#assignment = isMoved ? { ...assignment, load: movedTo(assignment.load, startOf(load)) } : assignment
     this.#stamp = stamp
     if (this.#needsOtherUsers) this.#prepareAgain()

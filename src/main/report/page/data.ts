@@ -1,6 +1,6 @@
 import type { Catalog, Language } from '../../../shared/messages/message.ts'
 import type { Comparison } from '../../../shared/compare/compare.ts'
-import { errorKey } from '../../../shared/results/counting/error-groups.ts'
+import { errorKey } from '../../../shared/results/counting/totals/error-groups.ts'
 import type { RequestBody } from '../../../shared/results/views/sample-request.ts'
 import {
   handledIn,
@@ -8,7 +8,7 @@ import {
   type CountedPoint,
   type MeanCounts,
   type SecondCounts,
-} from '../../../shared/results/counting/second-counts.ts'
+} from '../../../shared/results/counting/series/second-counts.ts'
 import type { ErrorGroup, HeldPoint, Point, ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
 import { loadInResults, type ReachedLoad } from '../../../shared/overview/load.ts'
 import { asMonitored, metricCharts, metricsIn } from '../../../shared/charts/metric-charts.ts'
@@ -18,7 +18,7 @@ import { packStepSeries, type StepSeries } from './step-series.ts'
 import { seriesFigures, type SeriesFigures } from '../../../shared/results/views/series-figures.ts'
 import { packSeries, seriesValuesAt, type PackedSeries } from './monitored-data.ts'
 import { shortBody } from '../../../shared/results/error-bodies.ts'
-import { meanRateLines, type MeanRates } from '../../../shared/results/counting/mean-rates.ts'
+import { meanRateLines, type MeanRates } from '../../../shared/results/counting/series/mean-rates.ts'
 
 /** The input for a report of one run. */
 export interface ReportInput {

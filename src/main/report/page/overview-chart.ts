@@ -6,7 +6,7 @@ import {
   type OverviewChart,
   type OverviewLane,
 } from '../../../shared/charts/overview-chart.ts'
-import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
+import { unitOfSummary } from '../../../shared/results/counting/figures/iterations.ts'
 import { html, type Markup } from './markup.ts'
 import { areaPath, axes, hatching, hatchingLegend, linePath, plotOf, px, svg, type Plot } from './plot.ts'
 import { sceneOf, type ReportView } from './view.ts'

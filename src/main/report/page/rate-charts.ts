@@ -3,11 +3,11 @@ import { errorBars, type ErrorBar, ERROR_FAMILIES } from '../../../shared/charts
 import { RATE_INSET, TIME_INSET, pointsWithin } from '../../../shared/charts/plot-box.ts'
 import { linearTicks } from '../../../shared/ticks.ts'
 import { shortTick, type RatePeriod } from '../../../shared/format.ts'
-import { handledIn } from '../../../shared/results/counting/second-counts.ts'
+import { handledIn } from '../../../shared/results/counting/series/second-counts.ts'
 import { html, type Markup } from './markup.ts'
 import { areaPath, axes, dotPath, eventLines, hatching, linePath, plotOf, px, svg, type Plot } from './plot.ts'
 import { widened, type ChartScene } from './view.ts'
-import { rateAxis, type MeanRates } from '../../../shared/results/counting/mean-rates.ts'
+import { rateAxis, type MeanRates } from '../../../shared/results/counting/series/mean-rates.ts'
 
 const RATE_HEIGHT = 176
 /** A chart with at most this many points also marks each with a dot. */

@@ -11,7 +11,7 @@ import { hasEstimates } from '../../../shared/charts/wide-points.ts'
 import { sceneOf, widened, type ReportView } from './view.ts'
 import { metricSection } from './metric-charts.ts'
 import { monitoredSection } from './monitored.ts'
-import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
+import { unitOfSummary } from '../../../shared/results/counting/figures/iterations.ts'
 
 const EVENTS_IN_TITLE = 3
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { MAX_MODULE_CHARACTERS } from '../../../shared/task/schema/script-schema.ts'
+import { MAX_MODULE_CHARACTERS } from '../../../shared/task/schema/parts/script-schema.ts'
 
 const TIMEOUT_MS = 30_000
 

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { problem, type Problem, AppError } from '../../../shared/errors.ts'
-import { isVariableName } from '../../../shared/task/schema/names-schema.ts'
+import { isVariableName } from '../../../shared/task/schema/parts/names-schema.ts'
 import { hasHostCertificates } from '../../../shared/task/request/host-certificates.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { readBytes, readSecretFile, unreadableFileReason } from '../sources/named-files.ts'

@@ -5,8 +5,8 @@ import { changingResult, problem, type Problem } from '../../../shared/errors.ts
 import { msg } from '../../../shared/messages/en/monitors.ts'
 import type { MonitorSpec } from '../../../shared/task/monitor.ts'
 import { mergedMonitors } from '../../../shared/task/monitors/monitor-names.ts'
-import { monitorList } from '../../../shared/task/schema/monitor-schema.ts'
-import { toProblems } from '../../../shared/task/schema/task-problems.ts'
+import { monitorList } from '../../../shared/task/schema/parts/monitor-schema.ts'
+import { toProblems } from '../../../shared/task/schema/parts/task-problems.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import type { RawTask } from '../sources/task-source.ts'
 

@@ -1,7 +1,7 @@
 import { readFile, stat } from 'node:fs/promises'
 import { basename, resolve } from 'node:path'
 import { type Problem, AppError } from '../../../shared/errors.ts'
-import { MAX_BODY_BYTES } from '../../../shared/task/schema/body-schema.ts'
+import { MAX_BODY_BYTES } from '../../../shared/task/schema/parts/body-schema.ts'
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import { joinPath } from '../../../shared/plain-input.ts'

@@ -15,7 +15,7 @@ const INIT_LIMIT_MS = 20_000
 /**
  * Turns a script that a screen has sent, with its modules and files, into a task. The script is compiled and executed
  * in a restricted process that can read nothing else. Throws AppError `bad-input` with the locations of its errors.
- * @param process entry file of that process: `engine-process.ts`.
+ * @param process entry file of that process: `child-main.ts`.
  */
 export async function importScript(process: URL, given: ScriptSpec): Promise<Imported> {
   const read = await readGiven(process, given)

@@ -1,5 +1,5 @@
-import type { ScriptCommand, ScriptReport } from '../../engine/process-messages.ts'
-import type { CompiledMessage } from '../../engine/share-compiled.ts'
+import type { ScriptCommand, ScriptReport } from '../../engine/process/process-messages.ts'
+import type { CompiledMessage } from '../../engine/process/share-compiled.ts'
 import type { RestrictedProcess } from '../../system/restricted-process.ts'
 
 /** A process for the parts of a script outside of its run, which executes one of them at a time. */

@@ -22,7 +22,7 @@ import { fieldsOfFiles } from './script-files.ts'
 const INIT_LIMIT_MS = 60_000
 
 export interface ScriptReading {
-  /** Entry of the process that executes the init code: `engine-process.ts`. */
+  /** Entry of the process that executes the init code: `child-main.ts`. */
   process: URL
   /** The data folder, in which modules from the web and compiled scripts are cached. */
   dataDir: string

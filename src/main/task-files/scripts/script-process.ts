@@ -1,13 +1,13 @@
 import { AppError, type AppErrorCode } from '../../../shared/errors.ts'
 import { msg as processMsg } from '../../../shared/messages/en/engine.ts'
-import type { ScriptCommand, ScriptReport } from '../../engine/process-messages.ts'
+import type { ScriptCommand, ScriptReport } from '../../engine/process/process-messages.ts'
 import { restrictedProcess } from '../../system/restricted-process.ts'
 import { AwakeClock } from '../../system/awake-clock.ts'
 import type { TryListener } from '../../../shared/contract/try-event.ts'
 import { withLocalEnv } from './local-scripts.ts'
-import { initLimitMs, tookTooLong } from '../../engine/init-limit.ts'
+import { initLimitMs, tookTooLong } from '../../engine/process/init-limit.ts'
 import { limitWork } from '../../system/work-clock.ts'
-import { shareCompiled } from '../../engine/share-compiled.ts'
+import { shareCompiled } from '../../engine/process/share-compiled.ts'
 import type { KeptProcess, ScriptProcess } from './kept-process.ts'
 import type { LogLevel } from '../../../shared/contract/script-log.ts'
 import { visibleLines } from '../../../shared/control-characters.ts'
@@ -39,7 +39,7 @@ export interface ScriptProcessOptions {
 /**
  * Executes a part of a script outside of a run, in a restricted process. Throws AppError if it fails or takes
  * too long.
- * @param entry of the process: `engine-process.ts`.
+ * @param entry of the process: `child-main.ts`.
  * @param answer the report to wait for.
  */
 export async function inScriptProcess<T extends 'inspected' | 'read' | 'generated' | 'called'>(

@@ -2,7 +2,7 @@ import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { buffer } from 'node:stream/consumers'
 import { AppError } from '../../../shared/errors.ts'
-import { MAX_BODY_BYTES } from '../../../shared/task/schema/body-schema.ts'
+import { MAX_BODY_BYTES } from '../../../shared/task/schema/parts/body-schema.ts'
 import { decodeText } from '../../../shared/text-encoding.ts'
 
 /** Maximum size of a recording without its responses, in characters. That is about 50,000 requests. */

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { count, elapsed, latency } from '../../../shared/format.ts'
-import { handledIn, responsesIn } from '../../../shared/results/counting/second-counts.ts'
+import { handledIn, responsesIn } from '../../../shared/results/counting/series/second-counts.ts'
 import { useText } from '../locales/use-text.ts'
 import { useRunCharts } from './run-charts.ts'
 

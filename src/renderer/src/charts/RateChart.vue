@@ -9,7 +9,7 @@ import { planPoints } from '../../../shared/charts/plan-line.ts'
 import { RATE_INSET, type PlotBox } from '../../../shared/charts/plot-box.ts'
 import { MAX_COLUMNS, useRunCharts } from './run-charts.ts'
 import UsersLayer from './UsersLayer.vue'
-import { rateAxis } from '../../../shared/results/counting/mean-rates.ts'
+import { rateAxis } from '../../../shared/results/counting/series/mean-rates.ts'
 
 /** The achieved rate against the planned target rate (dashed), with failures at the bottom, and the virtual users. */
 const charts = useRunCharts()

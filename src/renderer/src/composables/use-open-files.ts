@@ -5,7 +5,7 @@ import { isRowsName, type FileBeside } from '../../../shared/imports/data-files.
 import { isScriptName } from '../../../shared/imports/k6-script.ts'
 import { checkRunSize, isStoredRunName } from '../../../shared/imports/openable-files.ts'
 import { isPostmanEnvironmentText } from '../../../shared/imports/postman-environment.ts'
-import { MAX_CONTENT_CHARACTERS } from '../../../shared/task/schema/data-schema.ts'
+import { MAX_CONTENT_CHARACTERS } from '../../../shared/task/schema/parts/data-schema.ts'
 import { chosenText, isEncodingProblem, roughText } from '../../../shared/text-encoding.ts'
 import { useText } from '../locales/use-text.ts'
 import { asAppError, useBridge } from '../stores/bridge.ts'

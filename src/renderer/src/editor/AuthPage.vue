@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import type { Draft } from './draft.ts'
+import type { Draft } from './draft/draft.ts'
 import AuthTab from './connection/AuthTab.vue'
 import ScopeChoice from './connection/ScopeChoice.vue'
 import { useAuthScope } from './scenarios/use-auth-scope.ts'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useText } from '../locales/use-text.ts'
-import type { Draft } from './draft.ts'
+import type { Draft } from './draft/draft.ts'
 import MoreFields from './fields/MoreFields.vue'
 import PairTable from './fields/PairTable.vue'
 

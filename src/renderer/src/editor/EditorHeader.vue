@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
-import { hasStages } from '../../../shared/task/steps/steps.ts'
+import { hasLifecycle } from '../../../shared/task/steps/steps.ts'
 import ActionMenu from '../components/ActionMenu.vue'
 import type { MenuItem } from '../composables/menu-item.ts'
 import AppButton from '../components/AppButton.vue'
@@ -13,7 +13,7 @@ import FolderDialog from '../tasks/FolderDialog.vue'
 import { folderOf, tagsIn } from '../tasks/folders.ts'
 import { useFolders } from '../tasks/use-folders.ts'
 import { waitingProblems } from './data/data-form.ts'
-import type { Draft } from './draft.ts'
+import type { Draft } from './draft/draft.ts'
 import { pairsOf } from './fields/pairs.ts'
 import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 
@@ -26,7 +26,7 @@ const tagged = computed(() => ({
   tags: Object.fromEntries(props.draft.form.tags.map(({ name, value }) => [name, value])),
 }))
 const folder = computed(() => folderOf(tagged.value))
-const isInSetup = computed(() => props.starting && props.draft.spec !== null && hasStages(props.draft.spec))
+const isInSetup = computed(() => props.starting && props.draft.spec !== null && hasLifecycle(props.draft.spec))
 const isMoving = ref(false)
 function moveTo(name: string): void {
   props.draft.form.tags = pairsOf(tagsIn(name, tagged.value))

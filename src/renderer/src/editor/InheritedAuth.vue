@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useText } from '../locales/use-text.ts'
-import type { Draft } from './draft.ts'
+import type { Draft } from './draft/draft.ts'
 
 /** Shows the header or query parameter that the task's authentication adds to the request. */
 const props = defineProps<{ draft: Draft; place: 'header' | 'query' }>()

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import SwitchField from '../components/SwitchField.vue'
 import { useText } from '../locales/use-text.ts'
-import type { Draft } from './draft.ts'
+import type { Draft } from './draft/draft.ts'
 import TextField from './fields/TextField.vue'
 import { addScenario } from './scenarios/scenario-form.ts'
 import AwaitedScenarios from './scenarios/AwaitedScenarios.vue'

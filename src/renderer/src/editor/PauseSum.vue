@@ -5,7 +5,7 @@ import { visitLength } from '../../../shared/task/workload/visit-length.ts'
 import AppButton from '../components/AppButton.vue'
 import FieldFrame from '../components/FieldFrame.vue'
 import { useText } from '../locales/use-text.ts'
-import type { Draft } from './draft.ts'
+import type { Draft } from './draft/draft.ts'
 import { pauseFactor, scalePauses } from './steps/pauses.ts'
 
 /** The sum of the pauses in a visit of the selected scenario. A new sum scales them all. */

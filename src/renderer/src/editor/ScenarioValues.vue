@@ -4,7 +4,7 @@ import { joinPath } from '../../../shared/plain-input.ts'
 import LabelledControl from '../components/LabelledControl.vue'
 import { useText } from '../locales/use-text.ts'
 import DrawTable from './data/DrawTable.vue'
-import type { Draft } from './draft.ts'
+import type { Draft } from './draft/draft.ts'
 import PairTable from './fields/PairTable.vue'
 import SectionTitle from './fields/SectionTitle.vue'
 

@@ -6,7 +6,7 @@ import { useText } from '../locales/use-text.ts'
 import MonitorsPage from './MonitorsPage.vue'
 import TransportPage from './TransportPage.vue'
 import ScenarioValues from './ScenarioValues.vue'
-import type { Draft } from './draft.ts'
+import type { Draft } from './draft/draft.ts'
 import FieldProblem from './fields/FieldProblem.vue'
 
 /** The settings of a script task that other tasks have on pages of their own. */

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import type { Draft } from './draft.ts'
+import type { Draft } from './draft/draft.ts'
 import ScopeChoice from './connection/ScopeChoice.vue'
 import TransportTab from './connection/TransportTab.vue'
 

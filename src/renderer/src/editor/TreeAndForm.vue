@@ -3,7 +3,7 @@ import { DropdownMenuItem } from 'reka-ui'
 import { computed, defineAsyncComponent, nextTick, ref, useTemplateRef } from 'vue'
 import { msg } from '../../../shared/messages/en/flow.ts'
 import { useText } from '../locales/use-text.ts'
-import type { Draft } from './draft.ts'
+import type { Draft } from './draft/draft.ts'
 import PaneDivider from './fields/PaneDivider.vue'
 import PauseSum from './PauseSum.vue'
 import { useRecordItems } from './use-record-items.ts'
@@ -14,7 +14,7 @@ import type { TreeState } from './tree/tree-state.ts'
 import type { TriedRow } from './tree/tried-path.ts'
 import { namesOfCode } from './step-code/code-names.ts'
 import type { FlowNode } from './steps/flow-form.ts'
-import LoginOffer from './LoginOffer.vue'
+import LoginOffer from './strips/LoginOffer.vue'
 
 /**
  * The tree beside the form of its selected row. The slot is the form of a step; a single request has no tree. The `jump`

@@ -2,7 +2,7 @@
 import IconButton from '../components/IconButton.vue'
 import { useCommands } from '../composables/use-commands.ts'
 import { useText } from '../locales/use-text.ts'
-import type { Undo } from './use-undo.ts'
+import type { Undo } from './draft/use-undo.ts'
 
 /** Undo and redo of the edits of a task. Inside a text field, the keys belong to that field. */
 const props = defineProps<{ history: Undo }>()

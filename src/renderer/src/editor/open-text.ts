@@ -1,5 +1,5 @@
 import type { Edit, TextEdit } from './code/text-edit.ts'
-import type { Draft } from './draft.ts'
+import type { Draft } from './draft/draft.ts'
 
 /** The part of the YAML view that the editor needs even while that view is not loaded. */
 

@@ -1,6 +1,6 @@
 import type { CodeError } from '../labels/code-error.ts'
 import { scriptText, type ScriptField, type Scripts } from './code/code-form.ts'
-import type { Draft } from './draft.ts'
+import type { Draft } from './draft/draft.ts'
 import { ownerOf } from './step-code/code-edits.ts'
 import { codePartAt, nameInPart } from './step-code/code-selection.ts'
 import { flowInput, stepName } from './steps/flow-form.ts'

@@ -4,7 +4,7 @@ import { useCommandItems } from '../composables/use-commands.ts'
 import { useBridge } from '../stores/bridge.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { useTaskMenu } from '../tasks/use-task-menu.ts'
-import type { Draft } from './draft.ts'
+import type { Draft } from './draft/draft.ts'
 
 /**
  * Lists the ways to copy or export the open task in the palette. They take the stored task, so they wait until it is saved.

@@ -1,6 +1,6 @@
 import { useCommandItems, useCommands } from '../composables/use-commands.ts'
 import { useText } from '../locales/use-text.ts'
-import type { Draft } from './draft.ts'
+import type { Draft } from './draft/draft.ts'
 import { TreeEdits, type Edit } from './tree/tree-edits.ts'
 import { prefixOf } from './tree/tree-rows.ts'
 import type { TreeState } from './tree/tree-state.ts'

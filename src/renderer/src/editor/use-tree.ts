@@ -1,6 +1,6 @@
 import { computed, shallowRef, watch, type Ref } from 'vue'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import type { Draft } from './draft.ts'
+import type { Draft } from './draft/draft.ts'
 import { prefixOf, rowFinder } from './tree/tree-rows.ts'
 import { createTreeState } from './tree/tree-state.ts'
 import { pathReader } from './tree/tried-path.ts'

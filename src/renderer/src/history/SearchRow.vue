@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useRouter } from 'vue-router'
 import { elapsed } from '../../../shared/format.ts'
 import type { CapacityView } from '../../../shared/results/capacity.ts'
-import { answerTone, heldLoadText } from '../../../shared/results/views/capacity-levels.ts'
+import { answerTone, passedLoadText } from '../../../shared/results/views/capacity-levels.ts'
 import type { SearchEntry } from '../../../shared/results/views/history-entries.ts'
 import { useCommandItems } from '../composables/use-commands.ts'
 import { useSearchReport } from '../composables/use-searches.ts'
@@ -64,7 +64,7 @@ useCommandItems(() => (props.hasCommands ? menu.value : []))
     </td>
     <td>{{ moment(startedAt, language) }}</td>
     <td class="number">{{ elapsed(isLive ? null : lengthMs) }}</td>
-    <td class="number"><b>{{ view ? heldLoadText(view, t) : '–' }}</b></td>
+    <td class="number"><b>{{ view ? passedLoadText(view, t) : '–' }}</b></td>
     <td colspan="2" />
     <td class="menu"><ActionMenu :label="t('history.moreOfSearch')" :items="() => menu" /></td>
   </tr>

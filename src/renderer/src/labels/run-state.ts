@@ -1,5 +1,5 @@
 import type { Change } from '../../../shared/compare/compare.ts'
-import { answersOf } from '../../../shared/results/counting/answers.ts'
+import { answersOf } from '../../../shared/results/counting/totals/answers.ts'
 
 import type { Run, RunView } from '../../../shared/results/run.ts'
 import type { TaskStatus } from '../../../shared/task/task.ts'

@@ -3,7 +3,7 @@ import { rate as rateText } from '../../../shared/format.ts'
 import { peakRate, plannedUserCount, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
 import { taskLoad } from '../../../shared/task/workload/task-load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { sumOfProfiles, wholeLoad } from '../../../shared/task/load/whole-load.ts'
+import { sumOfProfiles, parentLoad } from '../../../shared/task/load/parent-load.ts'
 import type { Text } from '../locales/use-text.ts'
 import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
 import { shownUnit } from '../../../shared/task/workload/visit-length.ts'
@@ -22,7 +22,7 @@ export interface JoinedLoad {
 export function joinedLoad(spec: TaskSpec): JoinedLoad {
   const scenarios = workloadsIn(enabledSpec(spec))
   const peaks = groupsAtOnce(scenarios).map((group) => peaksOf(loadsOf(group)))
-  const whole = wholeLoad(loadsOf(atPlannedStarts(scenarios)))
+  const whole = parentLoad(loadsOf(atPlannedStarts(scenarios)))
   return {
     rate: Math.max(...peaks.map(({ rate }) => rate)),
     users: Math.max(...peaks.map(({ users }) => users)),
@@ -39,7 +39,7 @@ function peaksOf(loads: readonly LoadPlan[]): Pick<JoinedLoad, 'rate' | 'users'>
   const users = loads.filter((load) => load.model === 'closed')
   return {
     rate: rates.length === 0 ? 0 : peakRate(sumOfProfiles(rates)),
-    users: users.length === 0 ? 0 : maxUsers(wholeLoad(users)),
+    users: users.length === 0 ? 0 : maxUsers(parentLoad(users)),
   }
 }
 

@@ -1,10 +1,10 @@
-import { errorKey } from '../../../shared/results/counting/error-groups.ts'
+import { errorKey } from '../../../shared/results/counting/totals/error-groups.ts'
 import type { HealthKind } from '../../../shared/results/sample.ts'
 import type { ChartPoint, HeldPoint, StepPoint } from '../../../shared/results/summary.ts'
 import type { MonitoredPoint } from '../../../shared/results/views/monitored.ts'
 import type { MeasuredPoint, MetricLine } from '../../../shared/charts/metric-charts.ts'
 import { PackedMetrics } from './packed-metrics.ts'
-import { responsesIn } from '../../../shared/results/counting/second-counts.ts'
+import { responsesIn } from '../../../shared/results/counting/series/second-counts.ts'
 
 /**
  * Stores the older seconds of a run in columns, because objects need six times as much memory. Values have three

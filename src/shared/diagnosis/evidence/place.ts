@@ -9,7 +9,7 @@ import {
   MOST_USUAL,
   labelledSeriesName,
   type Meaning,
-} from '../../results/counting/series-names.ts'
+} from '../../results/counting/series/series-names.ts'
 import { hasBacklog } from './constant-overload.ts'
 import { lastPart, type Slowdown } from './slowdown.ts'
 import { correlation, highest, known, mean, median, shareOf, smoothed, sum } from './statistics.ts'

@@ -46,7 +46,7 @@ function isBinding(overload: Overload, waiting: Watched, count: number): boolean
 }
 
 /** Whether the slots would be plenty if each request kept one only as long as it does when all is well. */
-export function areHeldLonger(overload: Overload, { count, used }: Slots): boolean {
+export function areKeptLonger(overload: Overload, { count, used }: Slots): boolean {
   if (count > 2.5 * overload.healthyConcurrency + 1) return true
   // A request may need its slot for only a part of its time. The slots in use show how many the healthy load needed.
   const { before, after } = overload.slowdown

@@ -5,7 +5,7 @@ import { MAX_STEPS_PER_POINT, type Point, type StepPoint, type Summary } from '.
 import { failureRate } from '../../results/failed-requests.ts'
 import { stepsIn } from '../../results/views/step-seconds.ts'
 import { lowest, median, sum } from './statistics.ts'
-import { meanTimeIn, timedIn, timesIn, unansweredIn } from '../../results/counting/second-times.ts'
+import { meanTimeIn, timedIn, timesIn, unansweredIn } from '../../results/counting/series/second-times.ts'
 
 /** All that a diagnosis reads of a run. */
 export interface Timeline {

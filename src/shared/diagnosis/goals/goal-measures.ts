@@ -1,9 +1,9 @@
 import type { StepPlace } from '../../results/more-steps.ts'
 import type { StepPoint, Summary } from '../../results/summary.ts'
-import type { JudgedThreshold } from '../../results/counting/evidence.ts'
+import type { JudgedThreshold } from '../../results/counting/figures/evidence.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION, formatThreshold, type Threshold } from '../../task/thresholds/threshold.ts'
-import { slowerThan, timedIn, timesIn } from '../../results/counting/second-times.ts'
+import { slowerThan, timedIn, timesIn } from '../../results/counting/series/second-times.ts'
 import { sum } from '../evidence/statistics.ts'
 
 /** Responses, and how much of a goal's budget they have used. Unlike percentiles, this can be added up. */

@@ -4,10 +4,10 @@ import type { Message } from '../../messages/message.ts'
 import { recognizedSignal } from '../../results/views/series-text.ts'
 import { seriesSource, type Overload, type Watched } from '../evidence/overload.ts'
 import type { Holder } from '../evidence/place.ts'
-import { areHeldLonger, fullSlots, IN_USE, SLOT_KINDS, type SlotKind } from '../evidence/slots.ts'
+import { areKeptLonger, fullSlots, IN_USE, SLOT_KINDS, type SlotKind } from '../evidence/slots.ts'
 import { lastPart } from '../evidence/slowdown.ts'
 import { mean } from '../evidence/statistics.ts'
-import { labelledSeriesName } from '../../results/counting/series-names.ts'
+import { labelledSeriesName } from '../../results/counting/series/series-names.ts'
 import { joined, type Cause, type Rule } from './rule.ts'
 
 /** A series shows where the requests waited, or who turned them away, but no rule says why. */
@@ -65,7 +65,7 @@ function withSurroundings(overload: Overload, holder: Holder): Cause {
   const more: Message[] = []
   if (kind !== undefined) {
     const slots = fullSlots(overload, kind).find(({ waiting }) => waiting.index === holder.index)
-    if (slots !== undefined && areHeldLonger(overload, slots)) more.push(msg(`finding.heldLonger.${kind}`))
+    if (slots !== undefined && areKeptLonger(overload, slots)) more.push(msg(`finding.heldLonger.${kind}`))
     if (kind === 'pool' && !watchesDatabase(overload)) more.push(msg('finding.watchDatabase'))
   }
   if (holder.meaning === 'queue') return { sentence: joined(sentence, ...more), evidence }

@@ -3,7 +3,7 @@ import { msg } from '../../messages/en/findings.ts'
 import { gotSlower } from '../evidence/overload.ts'
 import { watchesDatabase, withQueue } from './place.ts'
 import { joined, type Rule } from './rule.ts'
-import { areHeldLonger, fullSlots } from '../evidence/slots.ts'
+import { areKeptLonger, fullSlots } from '../evidence/slots.ts'
 
 /** A pool is too small only if its connections are given back as quickly as before. */
 export const pool: Rule = {
@@ -14,7 +14,7 @@ export const pool: Rule = {
     ...fullSlots(overload, 'pool').flatMap((slots) => {
       const { source, used, size, waiting } = slots
       const queries = overload.beside(waiting.index < 0 ? used : waiting, 'db.query_time')
-      if (gotSlower(queries) || areHeldLonger(overload, slots)) return []
+      if (gotSlower(queries) || areKeptLonger(overload, slots)) return []
       const full =
         slots.count > 0
           ? msg('finding.pool', { source, count: count(slots.count) })

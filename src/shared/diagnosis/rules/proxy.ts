@@ -1,6 +1,6 @@
 import { count } from '../../format.ts'
 import { msg } from '../../messages/en/findings.ts'
-import { areHeldLonger, fullSlots } from '../evidence/slots.ts'
+import { areKeptLonger, fullSlots } from '../evidence/slots.ts'
 import { withQueue } from './place.ts'
 import type { Rule } from './rule.ts'
 
@@ -12,7 +12,7 @@ export const proxy: Rule = {
   find: (overload) =>
     fullSlots(overload, 'proxy').flatMap((slots) => {
       const { source, used, size, waiting } = slots
-      if (!(slots.count > 0) || areHeldLonger(overload, slots)) return []
+      if (!(slots.count > 0) || areKeptLonger(overload, slots)) return []
       const state = withQueue(overload, msg('finding.proxy', { source, count: count(slots.count) }), waiting)
       return { sentence: msg('finding.fullStop', { state }), evidence: [waiting, used, size] }
     }),

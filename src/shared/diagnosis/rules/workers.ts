@@ -2,7 +2,7 @@ import { count } from '../../format.ts'
 import { msg } from '../../messages/en/findings.ts'
 import { withQueue } from './place.ts'
 import type { Rule } from './rule.ts'
-import { areHeldLonger, fullSlots, slowCalls } from '../evidence/slots.ts'
+import { areKeptLonger, fullSlots, slowCalls } from '../evidence/slots.ts'
 
 /** All workers of a server were busy, and not because each request kept them longer. */
 export const workers: Rule = {
@@ -15,7 +15,7 @@ export const workers: Rule = {
       const waitsForCalls = slowCalls(overload, 'downstream.time').some(
         ({ monitor }) => monitor === (used.monitor || waiting.monitor),
       )
-      if (waitsForCalls || areHeldLonger(overload, slots)) return []
+      if (waitsForCalls || areKeptLonger(overload, slots)) return []
       const full =
         slots.count > 0
           ? msg('finding.workers', { source, count: count(slots.count) })

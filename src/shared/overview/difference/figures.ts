@@ -2,7 +2,7 @@ import { comparedParts, mayHaveChanged, type ComparedPart } from '../../compare/
 import type { Change, ComparedMetric } from '../../compare/comparison.ts'
 import { partKey } from '../../compare/part-name.ts'
 import { latency } from '../../format.ts'
-import type { JudgedThreshold } from '../../results/counting/evidence.ts'
+import type { JudgedThreshold } from '../../results/counting/figures/evidence.ts'
 import { thresholdOf } from '../../task/thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION, formatStat, type Stat, type Threshold } from '../../task/thresholds/threshold.ts'
 import { kindOfMetric, mainChanges, type Changed } from '../change.ts'

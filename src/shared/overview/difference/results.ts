@@ -1,7 +1,7 @@
 import { obstaclesOf, warningsOf, type ComparableRun } from '../../compare/compare.ts'
 import type { ComparedResult, Comparison, FullComparison } from '../../compare/comparison.ts'
 import type { MessageData } from '../../messages/message.ts'
-import { rateUnitOf, unitOfSummary } from '../../results/counting/iterations.ts'
+import { rateUnitOf, unitOfSummary } from '../../results/counting/figures/iterations.ts'
 import { BY_THRESHOLDS, type Remark } from '../../results/ending.ts'
 import { allThresholds } from '../../results/scenarios/all-thresholds.ts'
 import type { Summary } from '../../results/summary.ts'

@@ -5,7 +5,7 @@ import { wordsIn } from '../../locales/words.ts'
 import type { Language } from '../../messages/message.ts'
 import type { BarPair, Headline } from './blocks.ts'
 import type { CapacityView } from '../../results/capacity.ts'
-import { heldLoadText, isNarrowedDown, levelName, type SearchWords } from '../../results/views/capacity-levels.ts'
+import { passedLoadText, isNarrowedDown, levelName, type SearchWords } from '../../results/views/capacity-levels.ts'
 
 /** Two capacity searches side by side. Each has only a range for its limit, so only ranges that lie apart show a change. */
 
@@ -107,8 +107,8 @@ export function searchChange(comparison: SearchComparison, language: Language): 
     headline: {
       tone: TONES[verdict],
       pair: '',
-      before: { mark: '', label: areLimits ? number : heldLoadText(before, words), tone: 'plain' },
-      after: { mark: '', label: heldLoadText(after, words), tone: isClear ? TONES[verdict] : 'plain' },
+      before: { mark: '', label: areLimits ? number : passedLoadText(before, words), tone: 'plain' },
+      after: { mark: '', label: passedLoadText(after, words), tone: isClear ? TONES[verdict] : 'plain' },
       context: amount,
       sentence: words(`searches.${verdict}`),
       detail: isClear ? '' : texts[0]!,
@@ -131,8 +131,8 @@ function heldBars({ verdict, before, after }: SearchComparison, amount: string, 
     key: 'held',
     name: words('searches.held'),
     figure: '',
-    before: heldLoadText(before, words),
-    after: heldLoadText(after, words),
+    before: passedLoadText(before, words),
+    after: passedLoadText(after, words),
     amount,
     tone: verdict === 'worse' || verdict === 'better' ? TONES[verdict] : 'plain',
     shares: [heldBy(before) / top, heldBy(after) / top],

@@ -1,8 +1,8 @@
 import { enclosingTransactions } from '../../task/steps/flow.ts'
 import { codePart } from '../../task/steps/steps.ts'
 import type { FoundStep } from '../sample.ts'
-import { namedInThresholds } from './found-names.ts'
-import type { MeasuredPart } from './measured-parts.ts'
+import { namedInThresholds } from './totals/found-names.ts'
+import type { MeasuredPart } from './totals/measured-parts.ts'
 import { flowCode } from '../../task/code.ts'
 import type { Workload } from '../../task/workload.ts'
 

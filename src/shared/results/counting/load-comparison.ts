@@ -8,7 +8,7 @@ import {
   type OpenLoad,
   plannedUserCount,
 } from '../../task/load/load.ts'
-import { isHeld } from '../../task/load/held-load.ts'
+import { awaitsStart } from '../../task/load/waiting-load.ts'
 import { sendingEndMs } from '../../task/load/run-rates.ts'
 import { limitingData, taskLoad } from '../../task/workload/task-load.ts'
 import { MissingUsers, type SavedMissingUsers } from './missing-users.ts'
@@ -153,7 +153,7 @@ export class LoadComparison {
   countRest(fromMs: number): void {
     const { load, stoppedAtMs } = this.#plan
     // A stop makes the rest unwanted, except for the one that keeps a waiting scenario from beginning.
-    if (load.isSearch === true || (stoppedAtMs !== null && !isHeld(load))) return
+    if (load.isSearch === true || (stoppedAtMs !== null && !awaitsStart(load))) return
     if (load.model === 'closed') {
       if (this.#missingUsers === null || plannedIterations(load) !== null) return
       this.#missingUsers.load = load

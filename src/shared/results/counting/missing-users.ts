@@ -1,5 +1,5 @@
 import { usersAt, type ClosedLoad } from '../../task/load/load.ts'
-import { startOf } from '../../task/load/held-load.ts'
+import { startOf } from '../../task/load/waiting-load.ts'
 import type { Sample } from '../sample.ts'
 
 export interface SavedMissingUsers {

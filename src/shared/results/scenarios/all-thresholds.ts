@@ -1,4 +1,4 @@
-import type { JudgedThreshold } from '../counting/evidence.ts'
+import type { JudgedThreshold } from '../counting/figures/evidence.ts'
 import type { ThresholdResult } from '../summary.ts'
 
 /** The thresholds of a run or its view, then those of its scenarios. */

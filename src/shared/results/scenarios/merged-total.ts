@@ -1,11 +1,11 @@
-import { GeneratorDelay } from '../counting/generator-delay.ts'
-import { ITERATION_DURATION } from '../counting/iterations.ts'
-import type { MeasuredPart } from '../counting/measured-parts.ts'
-import type { Sums } from '../counting/measurement.ts'
-import { stepAt } from '../counting/step-total.ts'
-import { StreamTotal } from '../counting/stream-total.ts'
-import { TallyTotal } from '../counting/tally-total.ts'
-import type { TimedCheck } from '../counting/without-delay.ts'
+import { GeneratorDelay } from '../counting/totals/generator-delay.ts'
+import { ITERATION_DURATION } from '../counting/figures/iterations.ts'
+import type { MeasuredPart } from '../counting/totals/measured-parts.ts'
+import type { Sums } from '../counting/figures/measurement.ts'
+import { stepAt } from '../counting/totals/step-total.ts'
+import { StreamTotal } from '../counting/totals/stream-total.ts'
+import { TallyTotal } from '../counting/totals/tally-total.ts'
+import type { TimedCheck } from '../counting/figures/without-delay.ts'
 
 /**
  * Adds up the measurements of all scenarios: counts are added, histograms merged. The result has the checks of all

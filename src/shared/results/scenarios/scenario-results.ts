@@ -3,17 +3,17 @@ import { msg } from '../../messages/en/results.ts'
 import { AppError } from '../../errors.ts'
 import type { LoadPlan } from '../../task/load/load.ts'
 import { sendingEndMs } from '../../task/load/run-rates.ts'
-import { wholeLoad } from '../../task/load/whole-load.ts'
+import { parentLoad } from '../../task/load/parent-load.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import type { RunAggregate } from '../counting/aggregate.ts'
-import { namedInThresholds } from '../counting/found-names.ts'
-import { isIdleSecond } from '../counting/idle-second.ts'
-import type { Sums } from '../counting/measurement.ts'
-import { OpenConnections, type SavedConnections } from '../counting/open-connections.ts'
-import type { MergedSecond } from '../counting/open-second.ts'
-import { RECENT_SECONDS } from '../counting/recent-totals.ts'
-import { RunFigures, type MeasuredRun } from '../counting/run-figures.ts'
-import { RunGauges, type SavedGauges } from '../counting/run-gauges.ts'
+import { namedInThresholds } from '../counting/totals/found-names.ts'
+import { isIdleSecond } from '../counting/series/idle-second.ts'
+import type { Sums } from '../counting/figures/measurement.ts'
+import { OpenConnections, type SavedConnections } from '../counting/totals/open-connections.ts'
+import type { MergedSecond } from '../counting/totals/open-second.ts'
+import { RECENT_SECONDS } from '../counting/figures/recent-totals.ts'
+import { RunFigures, type MeasuredRun } from '../counting/figures/run-figures.ts'
+import { RunGauges, type SavedGauges } from '../counting/series/run-gauges.ts'
 import type { Point, RunEvent } from '../summary.ts'
 import { mergeSeconds } from './merged-second.ts'
 import { mergeTotals } from './merged-total.ts'
@@ -23,7 +23,7 @@ import { expandedTask } from '../../task/scenarios/scenarios.ts'
  * How the master computes the results of the whole run from the scenario runs:
  *
  * - each second: `closeSeconds()` returns the points, `takeEvents()` the events about the task's own thresholds,
- *   `WholeEvents.add()` the events of the scenario runs, `viewOfScenarios()` the view;
+ *   `ParentEvents.add()` the events of the scenario runs, `viewOfScenarios()` the view;
  * - to save: `save()` as the field `aggregate` of a `ScenariosState`, with the saved states of the scenario runs;
  * - after a change of master: `restoreScenario()` for each scenario run that has ended, then the constructor;
  * - after the end of all scenario runs: `summarizeScenarios()`.
@@ -61,7 +61,7 @@ export class ScenarioResults implements MeasuredRun {
   /** Names of steps and metrics in the thresholds of the parent run. */
   readonly #named: ReadonlySet<string>
   readonly #events: RunEvent[]
-  readonly #load = unlessSame(wholeLoad)
+  readonly #load = unlessSame(parentLoad)
   readonly #sumsOfEnded = unlessSame((all: readonly Sums[]) => mergeTotals(all, this.#named))
   readonly #sums = unlessSame(() => this.#addUp())
 

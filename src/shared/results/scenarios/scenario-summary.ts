@@ -4,15 +4,15 @@ import type { TaskSpec } from '../../task/task.ts'
 import { summarize, type SummaryMeta } from '../verdict/summarize.ts'
 import type { ScenarioSummary, Summary } from '../summary.ts'
 import type { ScenarioResults } from './scenario-results.ts'
-import { decisiveThresholds, judgedScenario, judgeWhole, remarksOfWhole, warningsOfWhole } from './whole-verdict.ts'
+import { decisiveThresholds, judgedScenario, judgeParent, remarksOfParent, warningsOfParent } from './parent-verdict.ts'
 import { stoppedByThreshold, withStoppingThreshold } from '../run-length.ts'
 import { decideEnding, judgedBy, warning } from '../verdict/decide-ending.ts'
 import { joinLanes } from '../lane-names.ts'
 import { withoutLog } from '../run-log.ts'
-import { tracingOfScenarios, withoutTracing } from '../counting/tracing-total.ts'
+import { tracingOfScenarios, withoutTracing } from '../counting/totals/tracing-total.ts'
 import { slowPart } from '../verdict/name-warnings.ts'
 import { slowLogin } from '../verdict/slow-login.ts'
-import { shownThreshold } from '../counting/threshold-value.ts'
+import { shownThreshold } from '../counting/figures/threshold-value.ts'
 import { scenarioNamed } from '../../task/parts.ts'
 
 /** The result of a scenario run. */
@@ -46,9 +46,9 @@ export function summarizeScenarios(
   const own = judgedBy(whole)
   const ending = decideEnding({
     ...own,
-    ...judgeWhole(own, whole.thresholds, judged),
-    warnings: warningsOfWhole(own, whole.thresholds, judged, whole.status === 'failed' ? [] : separateStops(results)),
-    remarks: remarksOfWhole(own, judged),
+    ...judgeParent(own, whole.thresholds, judged),
+    warnings: warningsOfParent(own, whole.thresholds, judged, whole.status === 'failed' ? [] : separateStops(results)),
+    remarks: remarksOfParent(own, judged),
   })
   const tracing = tracingOfScenarios(scenarios.map(({ name, summary }) => [name, summary]))
   return { ...whole, ...ending, ...tracing, scenarios: summaries.map((one) => withSlowPart(one, whole)) }

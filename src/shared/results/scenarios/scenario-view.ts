@@ -5,13 +5,13 @@ import { judgeLive, resultsSoFar } from '../verdict/summarize.ts'
 import type { RunEvent } from '../summary.ts'
 import type { ScenarioResults } from './scenario-results.ts'
 import { sum } from '../../sum.ts'
-import { decisiveThresholds, judgeLiveWhole, messageOf } from './whole-verdict.ts'
+import { decisiveThresholds, judgeLiveParent, messageOf } from './parent-verdict.ts'
 import type { LiveVerdict } from '../verdict/verdict.ts'
 import { isSuccess } from '../verdict/decide-ending.ts'
 import { joinLanes } from '../lane-names.ts'
 import { slowestTransfer, startingSentence, sumOfUsers } from '../start-progress.ts'
 import { withoutLog } from '../run-log.ts'
-import { tracingOfScenarios, withoutTracing } from '../counting/tracing-total.ts'
+import { tracingOfScenarios, withoutTracing } from '../counting/totals/tracing-total.ts'
 import { amountAt } from '../../task/workload/changed-load.ts'
 
 /** The view of a scenario run, which may have ended. */
@@ -87,7 +87,7 @@ function judge(
     thresholds,
   }))
   const own = judgeLive(results, { ...meta, scenarioThresholds: decisiveThresholds(judged) }, results.figures.queued)
-  return judgeLiveWhole(own, results.figures.thresholds(), judged)
+  return judgeLiveParent(own, results.figures.thresholds(), judged)
 }
 
 function commonScale(views: readonly RunView[]): Pick<RunView, 'scale'> {

@@ -1,12 +1,12 @@
 import { latency, percent } from '../../format.ts'
 import { msg } from '../../messages/en/results.ts'
 import type { Message } from '../../messages/message.ts'
-import { fallsShort, type Evidence } from '../counting/evidence.ts'
+import { fallsShort, type Evidence } from '../counting/figures/evidence.ts'
 import { coveredMs, LASTING_MS, type HealthRange } from '../health-ranges.ts'
-import { shownThreshold } from '../counting/threshold-value.ts'
-import { firstDelayedPercentile } from '../counting/without-delay.ts'
+import { shownThreshold } from '../counting/figures/threshold-value.ts'
+import { firstDelayedPercentile } from '../counting/figures/without-delay.ts'
 import type { Cause } from '../ending.ts'
-import { missedInPause, pauseText } from '../counting/paused.ts'
+import { missedInPause, pauseText } from '../counting/figures/paused.ts'
 
 /** Problems count if they affect more than this share of the run. */
 const SIGNIFICANT_SHARE = 0.05

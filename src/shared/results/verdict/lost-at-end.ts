@@ -1,6 +1,6 @@
 import { msg } from '../../messages/en/interruptions.ts'
 import { sendingEndMs } from '../../task/load/run-rates.ts'
-import type { RunFigures } from '../counting/run-figures.ts'
+import type { RunFigures } from '../counting/figures/run-figures.ts'
 import type { Cause, Warning } from '../ending.ts'
 import { warning } from './decide-ending.ts'
 import { namesOf } from './verdict.ts'

@@ -2,12 +2,12 @@ import { msg as metricMsg } from '../../messages/en/own-metrics.ts'
 import { MAX_OWN_METRICS } from '../../task/metric-types.ts'
 import { msg } from '../../messages/en/results.ts'
 import type { Message } from '../../messages/message.ts'
-import { OTHER_NAMES } from '../counting/found-names.ts'
+import { OTHER_NAMES } from '../counting/totals/found-names.ts'
 import type { Summary } from '../summary.ts'
-import { partName } from '../counting/threshold-value.ts'
+import { partName } from '../counting/figures/threshold-value.ts'
 import { latency } from '../../format.ts'
 import { EACH_TRANSACTION, formatStepName } from '../../task/thresholds/threshold.ts'
-import type { JudgedThreshold } from '../counting/evidence.ts'
+import type { JudgedThreshold } from '../counting/figures/evidence.ts'
 
 /** No release groups names in a list up to this length. */
 const SHORT_LIST = 100

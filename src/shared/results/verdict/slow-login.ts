@@ -4,7 +4,7 @@ import type { Message } from '../../messages/message.ts'
 import type { ScenarioSpec } from '../../task/task.ts'
 import { thresholdOf } from '../../task/thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION } from '../../task/thresholds/threshold.ts'
-import { isTimeLimit } from '../counting/slow-parts.ts'
+import { isTimeLimit } from '../counting/figures/slow-parts.ts'
 import type { StepResult, ThresholdResult } from '../summary.ts'
 
 /**

@@ -3,27 +3,34 @@ import { interruptionText, otherCauses } from './first-cause.ts'
 import { MASK, maskUrl } from '../../task/masking.ts'
 import { msg } from '../../messages/en/results.ts'
 import { wasStopped, withStoppingThreshold } from '../run-length.ts'
-import { answersOf } from '../counting/answers.ts'
+import { answersOf } from '../counting/totals/answers.ts'
 import { isOfK6 } from '../../task/thresholds/k6-metrics.ts'
 import type { MetricResult } from '../summary.ts'
 import type { Run } from '../run.ts'
-import { distributionOf, statMs } from '../counting/figures.ts'
+import { distributionOf, statMs } from '../counting/totals/time-figures.ts'
 import { english, texts, type Text } from '../../messages/message.ts'
-import { arrivalsBetween, HELD_MS, levelsOf, peakRate, peakUsers, plannedIterations } from '../../task/load/load.ts'
+import {
+  arrivalsBetween,
+  AWAITED_START_MS,
+  levelsOf,
+  peakRate,
+  peakUsers,
+  plannedIterations,
+} from '../../task/load/load.ts'
 import { isSingleRequest } from '../../task/steps/steps.ts'
 import type { TaskSpec } from '../../task/task.ts'
-import { statusTimesOf } from '../counting/status-results.ts'
-import { imbalanceOf } from '../counting/node-total.ts'
+import { statusTimesOf } from '../counting/figures/status-results.ts'
+import { imbalanceOf } from '../counting/totals/node-total.ts'
 import type { Ledger, Point, RunEvent, Summary } from '../summary.ts'
 import { smallDelayOf, wereGeneratorsHealthy } from './doubt.ts'
-import type { Evidence, JudgedThreshold } from '../counting/evidence.ts'
-import type { MeasuredRun, RunFigures } from '../counting/run-figures.ts'
+import type { Evidence, JudgedThreshold } from '../counting/figures/evidence.ts'
+import type { MeasuredRun, RunFigures } from '../counting/figures/run-figures.ts'
 import { warningsOn, withLiveErrors, type WarningInput } from './warnings.ts'
 import type { RunView } from '../run.ts'
 import { liveVerdict, verdictOf, type LiveVerdict } from './verdict.ts'
 import { decideEnding, warning, type Judged } from './decide-ending.ts'
-import { requestMetricsOf } from '../counting/request-metrics.ts'
-import { namedInThresholds } from '../counting/found-names.ts'
+import { requestMetricsOf } from '../counting/figures/request-metrics.ts'
+import { namedInThresholds } from '../counting/totals/found-names.ts'
 import { mergeServers } from '../../environments/reached-servers.ts'
 import { withStartWarnings } from './start-warnings.ts'
 import { variantOf } from '../../task/load/load-variant.ts'
@@ -168,7 +175,7 @@ function describeRun(figures: RunFigures, { run, lane, events }: SummaryMeta): S
       users: figures.isPeriod ? peakUsers(load) : reachedUsers(run.spec, { events, ...figures.elapsed })?.amount,
     }),
     ...(!hasScenarios(run.spec) && { plan: levelsOf(load, Math.round(figures.atMs)) }),
-    ...(load.warmupMs > 0 && load.warmupMs < HELD_MS && { measuredFromMs: load.warmupMs }),
+    ...(load.warmupMs > 0 && load.warmupMs < AWAITED_START_MS && { measuredFromMs: load.warmupMs }),
     ...(run.environment === undefined ? {} : { environment: run.environment }),
     ...variant,
     ...mergeServers([run, figures.reached]),

@@ -10,7 +10,7 @@ import { loadAfterEvents } from '../../task/workload/changed-load.ts'
 import { lastingUsers, rowsOfUsers } from '../../task/users/user-rows.ts'
 import { SIGNIFICANT_SHARE } from './verdict.ts'
 import { taskLoad } from '../../task/workload/task-load.ts'
-import type { Evidence } from '../counting/evidence.ts'
+import type { Evidence } from '../counting/figures/evidence.ts'
 import type { Run } from '../run.ts'
 import type { Judged } from './decide-ending.ts'
 import type { Workload } from '../../task/workload.ts'
@@ -83,7 +83,7 @@ export function retriedRequests({ results: { requests } }: Ended): Message | nul
     : msg('retry.hidden', { n: count(retries), requests: count(sent) })
 }
 
-export function heldUsers({ spec, evidence }: Ended): Message | null {
+export function slowedUsers({ spec, evidence }: Ended): Message | null {
   const { maxRate } = evidence.limits
   // A load with a rate has the warning that it was not reached.
   if (maxRate === null || !isClosed(spec.load)) return null

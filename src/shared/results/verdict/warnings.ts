@@ -12,21 +12,21 @@ import { formatThreshold, holds, type Threshold } from '../../task/thresholds/th
 import { CAUSES, type Cause, type Warning, type WarningKind } from '../ending.ts'
 import type { Summary } from '../summary.ts'
 import { isSuccess, warning } from './decide-ending.ts'
-import { fallsShort, type Evidence, type JudgedThreshold } from '../counting/evidence.ts'
-import type { RunFigures } from '../counting/run-figures.ts'
+import { fallsShort, type Evidence, type JudgedThreshold } from '../counting/figures/evidence.ts'
+import type { RunFigures } from '../counting/figures/run-figures.ts'
 import { groupedNames, incompleteMetrics, slowPart } from './name-warnings.ts'
-import { shownErrors, shownThreshold } from '../counting/threshold-value.ts'
+import { shownErrors, shownThreshold } from '../counting/figures/threshold-value.ts'
 import { stoppedByThreshold } from '../run-length.ts'
 import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE, type LiveVerdict } from './verdict.ts'
 import { mostlyCutShort, outlastedStages } from './limit-warnings.ts'
 import { lostConnections, missingConnections, movedUsers, silentHolds } from './held-warnings.ts'
 import { slowLogin } from './slow-login.ts'
-import { pauseWarning } from '../counting/paused.ts'
-import { hasOnlyCode } from '../counting/unsent-run.ts'
+import { pauseWarning } from '../counting/figures/paused.ts'
+import { hasOnlyCode } from '../counting/figures/unsent-run.ts'
 import { failedShare } from '../failed-requests.ts'
 import {
   failedLogouts,
-  heldUsers,
+  slowedUsers,
   lateForMoment,
   raisedByFailures,
   refusedRefreshes,
@@ -81,7 +81,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['rate-not-reached', rateNotReached],
   ['pacing-missed', ofWorkload(missedPacing)],
   ['users-late', ofWorkload(lateForMoment)],
-  ['users-held-back', ofWorkload(heldUsers)],
+  ['users-held-back', ofWorkload(slowedUsers)],
   ['users-not-started', ofWorkload(unstartedUsers)],
   ['users-added', ofWorkload(unplannedUsers)],
   ['load-raised', ofWorkload(raisedByFailures)],

@@ -7,7 +7,7 @@ import type { Language } from '../../messages/message.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { formatMetric, type Threshold } from '../../task/thresholds/threshold.ts'
 import type { CapacityHold, CapacityProgress, CapacityView, LevelThreshold } from '../capacity.ts'
-import { shownResult } from '../counting/threshold-value.ts'
+import { shownResult } from '../counting/figures/threshold-value.ts'
 
 /** What the screen, the report and the terminal show of a search. Curve and table take their figures from here. */
 
@@ -62,7 +62,7 @@ export function timeLeft({ phase, levelLeftMs }: CapacityProgress, words: Search
 }
 
 /** The load that has passed: `52 users`, or `at least 52 users` if no limit of the target was found above it. */
-export function heldLoadText(view: CapacityView, words: SearchWords): string {
+export function passedLoadText(view: CapacityView, words: SearchWords): string {
   const { holds, limitedBy } = view.bounds
   if (holds === null) return words(limitedBy === 'target' ? 'capacity.noLoad' : 'capacity.unknownLoad')
   const load = levelName(view, holds, words)

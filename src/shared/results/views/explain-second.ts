@@ -1,6 +1,6 @@
-import { errorKey } from '../counting/error-groups.ts'
+import { errorKey } from '../counting/totals/error-groups.ts'
 import type { ChartPoint, Point } from '../summary.ts'
-import { answeredIn } from '../counting/answers.ts'
+import { answeredIn } from '../counting/totals/answers.ts'
 import type { StepPlace } from '../more-steps.ts'
 import type { SeriesUnit } from '../../task/signals.ts'
 import type { SeriesInfo } from '../monitoring.ts'

@@ -1,7 +1,7 @@
 import { latency, percent, count, rate, type RatePeriod } from '../../format.ts'
-import type { JudgedThreshold } from '../counting/evidence.ts'
+import type { JudgedThreshold } from '../counting/figures/evidence.ts'
 import type { ThresholdResult, RunEvent, ErrorGroup } from '../summary.ts'
-import { partName, shownResult } from '../counting/threshold-value.ts'
+import { partName, shownResult } from '../counting/figures/threshold-value.ts'
 import type { RunTextKey } from '../../locales/run.ts'
 import type { Words } from '../../locales/words.ts'
 import {

@@ -11,13 +11,15 @@ export function listedTime(summary: SummaryWithoutPoints): ListedTime {
   const times = [...summary.thresholds, ...ofScenarios].flatMap((result) => {
     const threshold = thresholdOf(result)
     if (threshold?.metric !== 'response' || typeof threshold.stat !== 'number') return []
-    const isWhole = !ofScenarios.includes(result) && (threshold.step ?? threshold.status) === undefined
+    const isIntegral = !ofScenarios.includes(result) && (threshold.step ?? threshold.status) === undefined
     const stored = STORED.find((one) => one === threshold.stat)
-    if (stored === undefined && !isWhole) return []
+    if (stored === undefined && !isIntegral) return []
     const ms = stored === undefined ? result.value : summary.responseTime[`p${stored}`]
-    return [{ isWhole, time: { percentile: threshold.stat, ms } }]
+    return [{ isIntegral, time: { percentile: threshold.stat, ms } }]
   })
-  return (times.find(({ isWhole }) => isWhole) ?? times[0])?.time ?? { percentile: 95, ms: summary.responseTime.p95 }
+  return (
+    (times.find(({ isIntegral }) => isIntegral) ?? times[0])?.time ?? { percentile: 95, ms: summary.responseTime.p95 }
+  )
 }
 
 /** `p95 630 ms` */

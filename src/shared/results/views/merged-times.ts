@@ -1,5 +1,5 @@
 import { latency, latencyAbout } from '../../format.ts'
-import { measuredTimes } from '../counting/second-times.ts'
+import { measuredTimes } from '../counting/series/second-times.ts'
 import { addHeat, BINS, binLowMs, rankOf } from '../heat.ts'
 import type { ChartPoint } from '../summary.ts'
 

@@ -1,5 +1,5 @@
-import { HELD_MS, profileDuration, type ClosedLoad } from '../../task/load/load.ts'
-import { wholeLoad } from '../../task/load/whole-load.ts'
+import { AWAITED_START_MS, profileDuration, type ClosedLoad } from '../../task/load/load.ts'
+import { parentLoad } from '../../task/load/parent-load.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { loadAfterEvents } from '../../task/workload/changed-load.ts'
 import type { RunEvent } from '../summary.ts'
@@ -28,7 +28,7 @@ export function plannedUsers(
       : []
   })
   if (loads.length === 0) return []
-  const { users, plannedMs } = planOf(loads.length === 1 ? loads[0]! : wholeLoad(loads.map(withOpenEnd)))
+  const { users, plannedMs } = planOf(loads.length === 1 ? loads[0]! : parentLoad(loads.map(withOpenEnd)))
   const corners = users ?? [[0, loads.reduce((sum, { connections }) => sum + connections, 0)]]
   if (!hasScenarios(spec)) return corners
   const [lastMs, last] = corners.at(-1)!
@@ -39,7 +39,7 @@ export function plannedUsers(
 
 /** Only loads with an end can be added up over time. */
 function withOpenEnd(load: ClosedLoad): ClosedLoad {
-  return { ...load, durationMs: load.durationMs ?? HELD_MS }
+  return { ...load, durationMs: load.durationMs ?? AWAITED_START_MS }
 }
 
 /** The scenarios of a live view that have ended. */

@@ -3,7 +3,7 @@ import type { LoadPlan } from '../../task/load/load.ts'
 import { fixedServers } from '../../task/preparation.ts'
 import { isSingleRequest, rateUnit } from '../../task/steps/steps.ts'
 import type { Task, TaskSpec } from '../../task/task.ts'
-import { wholeLoad } from '../../task/load/whole-load.ts'
+import { parentLoad } from '../../task/load/parent-load.ts'
 import type { Run, RunTotals, RunView, ScenarioView } from '../run.ts'
 import type { ScenarioSummary, Summary, SummaryWithoutPoints } from '../summary.ts'
 import { OUTCOME_MARKS } from '../ending.ts'
@@ -215,7 +215,7 @@ const NO_TOTALS: RunTotals = {
 /** The planned load, with every change made during the run. */
 function loadOf(spec: TaskSpec, summary?: Pick<Summary, 'run' | 'events' | 'scenarios'>): LoadPlan {
   if (hasScenarios(spec))
-    return wholeLoad(
+    return parentLoad(
       workloadsIn(spec).map((scenario) =>
         loadOf(
           scenario.spec,

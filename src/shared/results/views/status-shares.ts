@@ -1,4 +1,4 @@
-import { answersOf } from '../counting/answers.ts'
+import { answersOf } from '../counting/totals/answers.ts'
 import type { RunView } from '../run.ts'
 import type { Distribution, StepResult } from '../summary.ts'
 

@@ -1,4 +1,4 @@
-import { rateUnitOf } from '../counting/iterations.ts'
+import { rateUnitOf } from '../counting/figures/iterations.ts'
 import type { StepPlace } from '../more-steps.ts'
 import type { RunView } from '../run.ts'
 import type { Distribution, StepResult, SummaryWithoutPoints } from '../summary.ts'

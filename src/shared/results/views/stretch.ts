@@ -1,7 +1,7 @@
 import type { RatePeriod } from '../../format.ts'
-import { ErrorGroups } from '../counting/error-groups.ts'
-import { heldOfSeconds } from '../counting/held-points.ts'
-import { countsOfSeconds, type CountsOfSeconds } from '../counting/recent-totals.ts'
+import { ErrorGroups } from '../counting/totals/error-groups.ts'
+import { heldOfSeconds } from '../counting/totals/held-points.ts'
+import { countsOfSeconds, type CountsOfSeconds } from '../counting/figures/recent-totals.ts'
 import type { RunTotals } from '../run.ts'
 import type { ChartPoint, ErrorGroup } from '../summary.ts'
 import { failureRate } from '../failed-requests.ts'
@@ -44,16 +44,16 @@ export function stretchOf(
 ): Stretch | null {
   const [first, last] = [points[0], points.at(-1)]
   if (first === undefined || last === undefined) return null
-  const isWhole =
+  const isIntegral =
     first.atMs === run?.points.find(({ warmup }) => !warmup)?.atMs && last.atMs === run.points.at(-1)?.atMs
   const { serviceP99, lagP99, ...times } = mergedTimes(points)
   return {
     fromMs: first.atMs - SECOND_MS,
     toMs: last.atMs,
-    exact: isWhole || points.length === 1,
-    ...(isWhole ? figuresOfRun(run.totals) : figuresOfRange(points, times, period)),
-    maxServiceP99: isWhole ? run.totals.serviceP99 : serviceP99,
-    maxLagP99: isWhole ? run.totals.lagP99 : lagP99,
+    exact: isIntegral || points.length === 1,
+    ...(isIntegral ? figuresOfRun(run.totals) : figuresOfRange(points, times, period)),
+    maxServiceP99: isIntegral ? run.totals.serviceP99 : serviceP99,
+    maxLagP99: isIntegral ? run.totals.lagP99 : lagP99,
     maxInFlight: points.reduce((most, { inFlight }) => Math.max(most, inFlight), 0),
     errors: failuresOf(points),
   }

@@ -1,6 +1,6 @@
 import { roundedRate, type RateUnit } from '../../format.ts'
-import { heldOfRun } from '../counting/held-points.ts'
-import { rateUnitOf } from '../counting/iterations.ts'
+import { heldOfRun } from '../counting/totals/held-points.ts'
+import { rateUnitOf } from '../counting/figures/iterations.ts'
 import { failureRate, sumOfRequests, withHeld, type RequestCounts } from '../failed-requests.ts'
 import type { RunTotals } from '../run.ts'
 import type { ScenarioSummary, Summary, SummaryWithoutPoints } from '../summary.ts'

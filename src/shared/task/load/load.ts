@@ -318,11 +318,11 @@ export function planBorders(profile: LoadProfile): [ms: number, rate: number][] 
  * While a scenario waits for the end of others, its load begins at least this late, ms of the run: in more than a year.
  * So nodes and results treat it like any load that has not begun. See `held-load.ts`.
  */
-export const HELD_MS: number = 2 ** 35
+export const AWAITED_START_MS: number = 2 ** 35
 
 /** Like {@link planBorders}, but without a load whose start is not known yet. */
 export function knownBorders(profile: LoadProfile): [ms: number, rate: number][] {
-  return planBorders(profile).filter(([ms]) => ms < HELD_MS)
+  return planBorders(profile).filter(([ms]) => ms < AWAITED_START_MS)
 }
 
 /** The corners of the number of virtual users or of the target rate. @param endMs for users without a planned end. */

@@ -1,5 +1,5 @@
-import { startingAt } from './held-load.ts'
-import { compileLoad, durationInMs, HELD_MS } from './load.ts'
+import { startingAt } from './waiting-load.ts'
+import { compileLoad, durationInMs, AWAITED_START_MS } from './load.ts'
 import { sendingEndMs } from './run-rates.ts'
 import type { LoadSpec, TaskSpec } from '../task.ts'
 import { mapScenarios } from '../parts.ts'
@@ -72,7 +72,7 @@ function hasOrder(scenarios: readonly Scenario[]): boolean {
 /** A scenario with the start that the events of its run record. If they have none, its load is held. */
 export function asStarted<Spec extends { load: LoadSpec }>(spec: Spec, events: readonly LoadEvent[]): Spec {
   if (spec.load.after === undefined) return spec
-  const atMs = events.find(({ kind }) => kind === 'scenario-started')?.atMs ?? HELD_MS
+  const atMs = events.find(({ kind }) => kind === 'scenario-started')?.atMs ?? AWAITED_START_MS
   return startingAt(spec, atMs + durationInMs(spec.load.startAfter))
 }
 

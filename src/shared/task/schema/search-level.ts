@@ -4,7 +4,7 @@ import { count, type RatePeriod } from '../../format.ts'
 import { msg } from '../../messages/en/capacity.ts'
 import type { Text } from '../../messages/message.ts'
 import { parseDecimal } from '../../quantity.ts'
-import { MAX_USERS, parseRate } from './load-schema.ts'
+import { MAX_USERS, parseRate } from './parts/load-schema.ts'
 
 /**
  * Reads where a capacity search starts or ends: a number of users, or a rate. Throws AppError `bad-input`.

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { withShortCode } from './code-schema.ts'
-import { MONITOR_URL_META } from './monitor-schema.ts'
+import { withShortCode } from './parts/code-schema.ts'
+import { MONITOR_URL_META } from './parts/monitor-schema.ts'
 import { taskSchema } from './task-schema.ts'
 
 /**

@@ -1,23 +1,23 @@
 import { msg } from '../../messages/en/task.ts'
 import { messageOfField, type Text } from '../../messages/message.ts'
 import { z } from 'zod'
-import { authConflicts } from './auth-schema.ts'
-import { codeProblems, codeVariableProblems, idleCodeProblems } from './code-problems.ts'
-import { codeKeys } from './code-schema.ts'
-import { bodyConflicts } from './body-schema.ts'
+import { authConflicts } from './parts/auth-schema.ts'
+import { codeProblems, codeVariableProblems, idleCodeProblems } from './rules/code-problems.ts'
+import { codeKeys } from './parts/code-schema.ts'
+import { bodyConflicts } from './parts/body-schema.ts'
 import { AppError, problem } from '../../errors.ts'
-import { loadConflicts, loadInconsistencies, loadShape, stageKeys } from './load-schema.ts'
-import { canonicalData, dataObject, dataRecord } from './data-schema.ts'
-import { importField, importObject } from './import-schema.ts'
-import { monitorProblems } from './monitor-problems.ts'
-import { monitorKeys, monitorList, tracingField, tracingKeys } from './monitor-schema.ts'
-import { namedValues } from './names-schema.ts'
+import { loadConflicts, loadInconsistencies, loadShape, stageKeys } from './parts/load-schema.ts'
+import { canonicalData, dataObject, dataRecord } from './parts/data-schema.ts'
+import { importField, importObject } from './parts/import-schema.ts'
+import { monitorProblems } from './rules/monitor-problems.ts'
+import { monitorKeys, monitorList, tracingField, tracingKeys } from './parts/monitor-schema.ts'
+import { namedValues } from './parts/names-schema.ts'
 import { flowProblems } from '../steps/flow-problems.ts'
 import { isSame, plainInput } from '../../plain-input.ts'
 import { protocolOf } from '../protocol.ts'
-import { holdProblems } from './hold-schema.ts'
-import { protocolProblems } from './protocol-rules.ts'
-import { canonicalRequest, requestObject } from './request-schema.ts'
+import { holdProblems } from './parts/hold-schema.ts'
+import { protocolProblems } from './rules/protocol-rules.ts'
+import { canonicalRequest, requestObject } from './parts/request-schema.ts'
 import { poolProblems, userRowProblems, userRowWarnings, loopRowProblems } from '../users/row-problems.ts'
 import { withUserModes } from '../users/user-rows.ts'
 import { uniqueDataProblems } from '../scenarios/scenario-data.ts'
@@ -28,24 +28,30 @@ import {
   scenarioRecord,
   withoutFirstScenario,
   withSharedFields,
-} from './scenario-schema.ts'
+} from './parts/scenario-schema.ts'
 import { workloadsIn } from '../scenarios/scenarios.ts'
-import { canonicalSteps, embeddedObject, stepObject, stepProblems } from './step-schema.ts'
-import { scriptConflicts, scriptField, scriptPartObject, scriptRequest, withoutScriptRequest } from './script-schema.ts'
-import { withStepPrefixes } from './short-names.ts'
+import { canonicalSteps, embeddedObject, stepObject, stepProblems } from './parts/step-schema.ts'
+import {
+  scriptConflicts,
+  scriptField,
+  scriptPartObject,
+  scriptRequest,
+  withoutScriptRequest,
+} from './parts/script-schema.ts'
+import { withStepPrefixes } from './rules/short-names.ts'
 import { stepTasks } from '../steps/steps.ts'
-import { withK6Names } from './k6-names.ts'
-import { parseWithMetricLimits } from './metric-limits.ts'
-import { metricProblems, withLimitedValues } from './metric-schema.ts'
-import { thresholdProblems } from './threshold-problems.ts'
+import { withK6Names } from './rules/k6-names.ts'
+import { parseWithMetricLimits } from './rules/metric-limits.ts'
+import { metricProblems, withLimitedValues } from './parts/metric-schema.ts'
+import { thresholdProblems } from './rules/threshold-problems.ts'
 import { TASK_SCHEMA } from '../task.ts'
-import { field, readLine } from './task-fields.ts'
-import { toProblems } from './task-problems.ts'
-import { warningsOf } from './task-warnings.ts'
+import { field, readLine } from './parts/task-fields.ts'
+import { toProblems } from './parts/task-problems.ts'
+import { warningsOf } from './rules/task-warnings.ts'
 import { columnsAsUsed, templateProblems } from '../values/template-problems.ts'
-import { unreplacedProblems } from './unreplaced-braces.ts'
-import { transportObject, transportConflicts, withSeparateKey } from './transport-schema.ts'
-import { pacingProblems } from './pacing-schema.ts'
+import { unreplacedProblems } from './rules/unreplaced-braces.ts'
+import { transportObject, transportConflicts, withSeparateKey } from './parts/transport-schema.ts'
+import { pacingProblems } from './parts/pacing-schema.ts'
 import {
   canonicalLimits,
   limitObject,
@@ -53,16 +59,16 @@ import {
   limitRecord,
   limitUseProblems,
   limitWarnings,
-} from './rate-limit-schema.ts'
-import { reloginObject, reloginProblems } from './relogin-schema.ts'
-import { retryObject } from './retry-schema.ts'
-import { workloadShape } from './workload-schema.ts'
+} from './parts/rate-limit-schema.ts'
+import { reloginObject, reloginProblems } from './parts/relogin-schema.ts'
+import { retryObject } from './parts/retry-schema.ts'
+import { workloadShape } from './parts/workload-schema.ts'
 import type { Problem } from '../../errors.ts'
-import type { KnownKeys } from './task-problems.ts'
+import type { KnownKeys } from './parts/task-problems.ts'
 import type { LoadSpec, ParseResult, ReloginSpec, ScenarioSpec, TaskSpec } from '../task.ts'
 import { defined } from '../../records.ts'
-import { socketIoObject } from './socket-schema.ts'
-import { parseEnabledParts } from './disabled-problems.ts'
+import { socketIoObject } from './parts/socket-schema.ts'
+import { parseEnabledParts } from './rules/disabled-problems.ts'
 import { withCanonicalLoads } from '../load/written-load.ts'
 import {
   asObject,
@@ -71,14 +77,14 @@ import {
   writtenRequests,
   writtenUrls,
   type WrittenWorkload,
-} from './written-workloads.ts'
-import { awaitedProblems, awaitedWarnings } from './awaited-problems.ts'
+} from './rules/written-workloads.ts'
+import { awaitedProblems, awaitedWarnings } from './rules/awaited-problems.ts'
 import { sameNumberWarnings, userDrawProblems } from '../users/drawn-uses.ts'
 import { withCommonHeaders } from '../users/common-headers.ts'
 import { phaseOf } from '../load/script-load.ts'
 import { mainRequest, nameOfUrl } from '../steps/main-request.ts'
 import { pathInSingleRequest, withNeededSteps } from '../request/run-server.ts'
-import { typedLiteralProblems } from './typed-literals.ts'
+import { typedLiteralProblems } from './rules/typed-literals.ts'
 import type { Workload } from '../workload.ts'
 import { hasScenarios } from '../parts.ts'
 

@@ -4,7 +4,7 @@ import { exact, parseDecimal } from '../../quantity.ts'
 import { defined } from '../../records.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import { PROFILES, type LoadVariant } from '../load/load-variant.ts'
-import { readDuration, type Refuse } from './task-fields.ts'
+import { readDuration, type Refuse } from './parts/task-fields.ts'
 
 export const MIN_SCALE = 0.001
 export const MAX_SCALE = 10_000

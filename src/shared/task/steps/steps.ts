@@ -119,17 +119,17 @@ export function isLogin({ once }: Pick<StepSpec, 'once'>): boolean {
 }
 
 /** Whether a step is executed once per run, outside of all iterations. */
-export function isStage({ once }: { once?: unknown }): boolean {
+export function isLifecycleStep({ once }: { once?: unknown }): boolean {
   return once === 'setup' || once === 'teardown'
 }
 
 /** Whether the task may have a setup or teardown. Both run on the node where the task is started. */
-export function hasStages(spec: TaskSpec): boolean {
-  return hasScript(spec) || hasStageSteps(spec)
+export function hasLifecycle(spec: TaskSpec): boolean {
+  return hasScript(spec) || hasLifecycleSteps(spec)
 }
 
-export function hasStageSteps(task: TaskSpec): boolean {
-  return stepsInTask(task).some(isStage)
+export function hasLifecycleSteps(task: TaskSpec): boolean {
+  return stepsInTask(task).some(isLifecycleStep)
 }
 
 /** What the steps of the setup have extracted, or its code has set. The steps that use it need no code of their own. */
@@ -144,8 +144,8 @@ export function setupValues(spec: TaskSpec): Record<string, string | null> {
 
 /** The workload as iterations see it: setup and teardown steps are removed, and the values from the setup are added. */
 export function iterationSpec(spec: Workload): Workload {
-  return hasSteps(spec) && spec.steps.some(isStage)
-    ? { ...spec, steps: spec.steps.filter((step) => !isStage(step)), setupValues: setupValues(spec) }
+  return hasSteps(spec) && spec.steps.some(isLifecycleStep)
+    ? { ...spec, steps: spec.steps.filter((step) => !isLifecycleStep(step)), setupValues: setupValues(spec) }
     : spec
 }
 

@@ -85,7 +85,7 @@ export function lightSpec(spec: TaskSpec, keep: (text: string) => string): TaskS
 }
 
 /** Puts the parts back. Returns the task unchanged if one of them is not found. */
-export function wholeSpec(spec: TaskSpec, read: (hash: string) => string | null): TaskSpec {
+export function withLargeTexts(spec: TaskSpec, read: (hash: string) => string | null): TaskSpec {
   const missing = missingIn(spec)
   if (missing === null) return spec
   const found = Object.entries(missing.parts).map(([path, hash]) => ({

@@ -3,7 +3,7 @@ import { changedProfile, taskLoad, withinTotals, withProfile } from './task-load
 import { planBorders, profileDuration, rateAt, until, usersAt, usersUntil } from '../load/load.ts'
 import type { ClosedLoad, LoadPlan, LoadProfile, OpenLoad } from '../load/load.ts'
 import { scaledUsers } from '../load/scaled-load.ts'
-import { movedTo, startingAt, startOf } from '../load/held-load.ts'
+import { movedTo, startingAt, startOf } from '../load/waiting-load.ts'
 import { asStarted, type LoadEvent } from '../load/scenario-order.ts'
 
 /** Changes of the load during a run. The master applies them, and screens repeat them from the events of the run. */

@@ -3,7 +3,7 @@ import {
   defaultMaxInFlight,
   dueBefore,
   endAfter,
-  HELD_MS,
+  AWAITED_START_MS,
   plannedIterations,
   plannedTotal,
   profileDuration,
@@ -21,7 +21,7 @@ import type { TaskSpec } from '../task.ts'
 import { scenarioOptions } from '../script.ts'
 import { scaledLimit } from '../load/scaled-load.ts'
 import { rowsPerIteration } from '../steps/loop-rows.ts'
-import { movedTo, startingAt } from '../load/held-load.ts'
+import { movedTo, startingAt } from '../load/waiting-load.ts'
 
 /** The tag of the run that sends the load of a capacity search. Nodes of every release accept tags. */
 export const SEARCH_TAG = 'capacity_search'
@@ -85,9 +85,9 @@ export function taskLoad(
  * The load of a scenario with `after` until it is started.
  * @param plannedStartMs is added if it is known, so that a node can tell how long the run will take.
  */
-export function heldLoad(spec: TaskSpec, plannedStartMs: number): LoadPlan {
+export function waitingLoad(spec: TaskSpec, plannedStartMs: number): LoadPlan {
   const { load } = taskLoad(startingAt(spec, 1))
-  return movedTo(load, HELD_MS + (plannedStartMs === Infinity ? 0 : Math.round(plannedStartMs)))
+  return movedTo(load, AWAITED_START_MS + (plannedStartMs === Infinity ? 0 : Math.round(plannedStartMs)))
 }
 
 /** The load of a search before its first level. */

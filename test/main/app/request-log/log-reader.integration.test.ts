@@ -7,11 +7,11 @@ import { LogReader } from '../../../../src/main/app/request-log/log-reader.ts'
 import { LogSender } from '../../../../src/main/app/request-log/log-sender.ts'
 import { openRequestLog } from '../../../../src/main/app/request-log/node-log.ts'
 import type { LogMailbox, LogOrder, SenderReport } from '../../../../src/main/backend/log-mailbox.ts'
-import { connectRedis, type ConnectOptions } from '../../../../src/main/backend/redis/connection.ts'
-import { Envelopes, Vault } from '../../../../src/main/backend/redis/envelopes.ts'
-import { RedisSpace } from '../../../../src/main/backend/redis/space.ts'
-import { redisLogMailbox } from '../../../../src/main/backend/redis/log-mailbox.ts'
-import { MAX_HELD_BYTES } from '../../../../src/main/backend/redis/log-scripts.ts'
+import { connectRedis, type ConnectOptions } from '../../../../src/main/backend/redis/link/connection.ts'
+import { Envelopes, Vault } from '../../../../src/main/backend/redis/envelopes/envelopes.ts'
+import { RedisSpace } from '../../../../src/main/backend/redis/link/space.ts'
+import { redisLogMailbox } from '../../../../src/main/backend/redis/cluster/log-mailbox.ts'
+import { MAX_STORED_BYTES } from '../../../../src/main/backend/redis/cluster/log-scripts.ts'
 import { documentedUser } from '../../../support/documented-user.ts'
 import { temporaryFolder } from '../../../support/folder.ts'
 import { startRedis, startRedisCluster, type RedisServer } from '../../../support/redis.ts'
@@ -141,7 +141,7 @@ test('with the documented rights, Redis holds a bounded amount that expires, and
   await connection.send('b', REPORT, [])
   for (const sender of ['a', 'b'])
     expect(await connection.send(sender, REPORT, pieces(1, 30))).toMatchObject({ stored: 21, freeBytes: 0 })
-  expect(Number(await admin.hget(KEY, 'held'))).toBeLessThan(MAX_HELD_BYTES + 101_000)
+  expect(Number(await admin.hget(KEY, 'held'))).toBeLessThan(MAX_STORED_BYTES + 101_000)
   expect(await admin.pttl(KEY)).toBeGreaterThan(0)
   const taken = await connection.take(ORDER, new Map(), 150_000)
   expect(taken.pieces.map(([sender, { seq }]) => sender + seq).sort()).toEqual(['a1', 'b1'])

@@ -1,6 +1,6 @@
 import { Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
-import { connectRedis } from '../../../../src/main/backend/redis/connection.ts'
+import { connectRedis } from '../../../../src/main/backend/redis/link/connection.ts'
 import { startRedis, startRedisSentinel } from '../../../support/redis.ts'
 import { until } from '../../../support/until.ts'
 import { waitForSlowRedis } from '../../../support/redis-time.ts'

@@ -3,7 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { afterAll, describe, expect, test } from 'vitest'
-import { connectRedis, type ConnectOptions, type RedisLink } from '../../../../src/main/backend/redis/connection.ts'
+import {
+  connectRedis,
+  type ConnectOptions,
+  type RedisLink,
+} from '../../../../src/main/backend/redis/link/connection.ts'
 import { probeRedis } from '../../../../src/main/backend/redis/probe.ts'
 import { certificates } from '../../../support/certificates.ts'
 import { startRedis } from '../../../support/redis.ts'

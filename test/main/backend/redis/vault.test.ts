@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { Envelopes, Vault } from '../../../../src/main/backend/redis/envelopes.ts'
-import { nodeShape } from '../../../../src/main/backend/redis/shapes.ts'
+import { Envelopes, Vault } from '../../../../src/main/backend/redis/envelopes/envelopes.ts'
+import { nodeShape } from '../../../../src/main/backend/redis/envelopes/shapes.ts'
 import { faultOf, MutatedEnvelopes } from '../../../support/mutated-envelopes.ts'
 
 /** `test/fuzz/envelope.fuzz.ts` checks a million. */

@@ -5,7 +5,7 @@ import { codeOfCondition } from '../../../../src/main/imports/jmeter/code/condit
 import { codeOfElement } from '../../../../src/main/imports/jmeter/code/element-code.ts'
 import { codeOfText } from '../../../../src/main/imports/jmeter/code/text-code.ts'
 import { elementWith } from '../../../../src/main/imports/jmeter/document/plan.ts'
-import { expressionPieces } from '../../../../src/main/imports/jmeter/expressions.ts'
+import { expressionPieces } from '../../../../src/main/imports/jmeter/variables/expressions.ts'
 import { portOf } from '../../../support/closing.ts'
 import { runCode } from '../../../support/code-run.ts'
 

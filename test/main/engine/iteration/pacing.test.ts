@@ -2,8 +2,8 @@ import { expect, it } from 'vitest'
 import { runFlow } from '../../../support/flow-run.ts'
 import { manualExample } from '../../../support/manual-example.ts'
 import { startSite } from '../../../support/site.ts'
-import type { Iteration } from '../../../../src/main/engine/iteration/iteration.ts'
-import { compilePacing } from '../../../../src/main/engine/iteration/iteration-pauses.ts'
+import type { Iteration } from '../../../../src/main/engine/iteration/state/iteration.ts'
+import { compilePacing } from '../../../../src/main/engine/iteration/flow/iteration-pauses.ts'
 import { until } from '../../../support/until.ts'
 
 /** When one user starts iterations of these lengths, with timers that are 2 ms late. */

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { createRecordedLane } from '../../../../src/main/engine/iteration/iteration-recorder.ts'
+import { createRecordedLane } from '../../../../src/main/engine/iteration/recorders/iteration-recorder.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { startChatApp } from '../../../support/chat-app.ts'

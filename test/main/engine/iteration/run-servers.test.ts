@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { compileRunServer, NO_SERVER } from '../../../../src/main/engine/iteration/step-links.ts'
+import { compileRunServer, NO_SERVER } from '../../../../src/main/engine/iteration/targets/step-links.ts'
 import { compileRequest } from '../../../../src/main/engine/request/compile-request.ts'
 import { mayReachFor } from '../../../../src/main/engine/request/destination.ts'
 import { withServers } from '../../../../src/shared/environments/apply-environment.ts'

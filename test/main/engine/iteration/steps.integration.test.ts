@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest'
-import { imbalanceOf } from '../../../../src/shared/results/counting/node-total.ts'
+import { imbalanceOf } from '../../../../src/shared/results/counting/totals/node-total.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 import { holdRefusingPort } from '../../../support/refusing-port.ts'
 import { startShop } from '../../../support/shop.ts'

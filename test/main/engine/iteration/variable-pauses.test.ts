@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { ThinkQueue } from '../../../../src/main/engine/iteration/think-queue.ts'
+import { ThinkQueue } from '../../../../src/main/engine/iteration/flow/think-queue.ts'
 import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
 import { longestThinkMs } from '../../../../src/shared/task/steps/steps.ts'
 import { accepted, problemsOf } from '../../../shared/task/parse-spec.ts'

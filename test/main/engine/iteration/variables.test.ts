@@ -1,7 +1,7 @@
 import { createHash, createHmac } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { StepStages } from '../../../../src/main/app/stages/step-stages.ts'
+import { StepLifecycle } from '../../../../src/main/app/lifecycle/step-lifecycle.ts'
 import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { serve } from '../../../support/answering-server.ts'
@@ -84,7 +84,7 @@ it.each([undefined, 'user', 'setup'])('sends extracted values with their type an
     flow: [...(once === undefined ? ['get'] : []), { forEach: 'step.list', as: 'd', do: ['put'] }, 'end'],
   })
   await failuresOf(
-    await new StepStages(
+    await new StepLifecycle(
       () => Promise.resolve([]),
       () => {},
     ).setUp(spec, 'run'),

@@ -1,6 +1,6 @@
 import { createServer } from 'node:http'
 import { describe, expect, it } from 'vitest'
-import { MAX_NAMES } from '../../../../src/shared/results/counting/found-names.ts'
+import { MAX_NAMES } from '../../../../src/shared/results/counting/totals/found-names.ts'
 import { closing, portOf } from '../../../support/closing.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 import { get, runScript } from '../../../support/script-run.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { compileExtractors } from '../../../../src/main/engine/iteration/extractor.ts'
+import { compileExtractors } from '../../../../src/main/engine/iteration/extraction/extractor.ts'
 import { JsonReader } from '../../../../src/main/engine/json/json-reader.ts'
 import { Checks, type Exchange } from '../../../../src/main/engine/measure/checks.ts'
 import { NO_VALUES } from '../../../../src/main/engine/request/expression-values.ts'

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { RunFigures } from '../../../../src/shared/results/counting/run-figures.ts'
+import type { RunFigures } from '../../../../src/shared/results/counting/figures/run-figures.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 import { get, runScript } from '../../../support/script-run.ts'
 

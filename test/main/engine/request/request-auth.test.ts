@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { compileRequest } from '../../../../src/main/engine/request/compile-request.ts'
 import type { CompiledRequest } from '../../../../src/main/engine/transport/common/compiled-request.ts'
-import { redirectedRequest } from '../../../../src/main/engine/iteration/redirects.ts'
+import { redirectedRequest } from '../../../../src/main/engine/iteration/targets/redirects.ts'
 import type { AuthSpec, TaskSpec } from '../../../../src/shared/task/task.ts'
 import { specOf } from '../../../conformance/lane-driver.ts'
 

@@ -7,7 +7,7 @@ import {
   withShares,
 } from '../../../../src/main/engine/schedule/thread-parts.ts'
 import { UserIds } from '../../../../src/main/engine/schedule/virtual-users.ts'
-import { keepingUsers } from '../../../../src/main/engine/thread-plans.ts'
+import { keepingUsers } from '../../../../src/main/engine/run/thread-plans.ts'
 import { ActiveUsers } from '../../../../src/shared/cluster/active-users.ts'
 import { union } from '../../../../src/shared/cluster/share.ts'
 import { userCount } from '../../../../src/shared/cluster/user-progress.ts'

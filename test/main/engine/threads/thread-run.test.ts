@@ -7,7 +7,7 @@ import type { Share } from '../../../../src/shared/cluster/cluster.ts'
 import { WHOLE } from '../../../../src/shared/cluster/share.ts'
 import { checksOf } from '../../../../src/shared/task/expressions/check.ts'
 import { Histogram } from '../../../../src/shared/results/histogram.ts'
-import { compileLoad, HELD_MS, withRate } from '../../../../src/shared/task/load/load.ts'
+import { compileLoad, AWAITED_START_MS, withRate } from '../../../../src/shared/task/load/load.ts'
 import type { ClosedLoad, LoadPlan, OpenLoad } from '../../../../src/shared/task/load/load.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { FakeTimers } from '../../../support/fake-timers.ts'
@@ -15,7 +15,7 @@ import { constant } from '../../../support/profiles.ts'
 import { ScriptedLane } from '../../../support/scripted-lane.ts'
 import type { LaneScript } from '../../../support/scripted-lane.ts'
 import { RunPauses } from '../../../../src/main/engine/threads/run-pauses.ts'
-import { courseOf, movedTo } from '../../../../src/shared/task/load/held-load.ts'
+import { courseOf, movedTo } from '../../../../src/shared/task/load/waiting-load.ts'
 
 const START = 100
 const open = (perSecond: number, durationMs: number): OpenLoad => ({
@@ -266,7 +266,7 @@ describe('a run with a target rate', () => {
     [{ connections: 1, duration: '1s', warmup: '1s' }, 100],
     [{ connections: 5, requests: 20 }, 20],
   ])('moves the held load %j to its start, with its warm-up and its end', (spec, measured) => {
-    const held = movedTo(compileLoad({ ...spec, startAfter: '1s' }), HELD_MS)
+    const held = movedTo(compileLoad({ ...spec, startAfter: '1s' }), AWAITED_START_MS)
     const rig = new Rig(held).begin().to(3200)
     expect(rig.lane.dueAts).toEqual([])
     rig.run.setProfile(courseOf(movedTo(held, 3500))!)

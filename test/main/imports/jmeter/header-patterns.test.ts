@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { compileExtractors } from '../../../../src/main/engine/iteration/extractor.ts'
+import { compileExtractors } from '../../../../src/main/engine/iteration/extraction/extractor.ts'
 import { JsonReader } from '../../../../src/main/engine/json/json-reader.ts'
-import { rulesOf } from '../../../../src/main/imports/jmeter/extractor-rules.ts'
+import { rulesOf } from '../../../../src/main/imports/jmeter/elements/extractor-rules.ts'
 import { elementWith } from '../../../../src/main/imports/jmeter/document/plan.ts'
-import type { PlanValues } from '../../../../src/main/imports/jmeter/values.ts'
+import type { PlanValues } from '../../../../src/main/imports/jmeter/variables/values.ts'
 
 const HEAD = 'HTTP/1.1 200 OK\nX-Session: s1\nX-Auth-Token: a b\nSet-Cookie: id=7\nLocation: /a/42\n'
 const values = { fixed: (text: string) => text, number: () => 1 } as unknown as PlanValues

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { importText } from '../../../../src/main/imports/import-text.ts'
-import { heldRequests } from '../../../../src/shared/imports/open-ids.ts'
+import { blockedRequests } from '../../../../src/shared/imports/open-ids.ts'
 import { requestsOf, skippedOf } from '../imported.ts'
 
 const parameters = (place: string, fields: object = {}) => [
@@ -32,7 +32,7 @@ it('each resource gets a variable for its id, and the task remembers the request
 })
 
 const heldOf = ({ spec }: Awaited<ReturnType<typeof read>>, confirmed: string[] = []) =>
-  heldRequests(spec, confirmed).map(({ step }) => step)
+  blockedRequests(spec, confirmed).map(({ step }) => step)
 
 it('a value that the document fixes is no made-up id', async () => {
   const inPath = (schema: object) => ({ delete: { parameters: [{ name: 'kind', in: 'path', schema }] } })

@@ -11,7 +11,7 @@ import {
   thresholdRow,
   thresholdText,
 } from '../../../../src/renderer/src/editor/checks/threshold-form.ts'
-import { specInput, taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
+import { specInput, taskForm } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { dictionary } from '../../../../src/renderer/src/locales/index.ts'
 import { wordsIn } from '../../../../src/shared/locales/words.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { reactive } from 'vue'
 import { thresholdRow } from '../../../../src/renderer/src/editor/checks/threshold-form.ts'
-import { emptyForm, followMonitorNames } from '../../../../src/renderer/src/editor/task-form.ts'
+import { emptyForm, followMonitorNames } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { exampleLimit } from '../../../../src/renderer/src/editor/checks/series-row.ts'
-import { formWithoutSecrets, withSecrets } from '../../../../src/renderer/src/editor/draft-storage.ts'
+import { formWithoutSecrets, withSecrets } from '../../../../src/renderer/src/editor/draft/draft-storage.ts'
 import { monitorForm, setMonitorUrl } from '../../../../src/renderer/src/editor/monitors/monitor-form.ts'
 import { MASK, MASKED_KEY } from '../../../../src/shared/task/masking.ts'
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { nextTick, reactive } from 'vue'
 import { useAuthScope } from '../../../../src/renderer/src/editor/scenarios/use-auth-scope.ts'
-import { specInput, taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
+import { specInput, taskForm } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 test('a token from a login authenticates only the selected scenario', async () => {

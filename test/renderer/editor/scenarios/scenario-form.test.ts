@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft-storage.ts'
+import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft/draft-storage.ts'
 import {
   addScenario,
   awaitableBy,
@@ -7,8 +7,8 @@ import {
   removeScenario,
   renameScenario,
 } from '../../../../src/renderer/src/editor/scenarios/scenario-form.ts'
-import { createSelection } from '../../../../src/renderer/src/editor/tabs.ts'
-import { importInto, specInput, taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
+import { createSelection } from '../../../../src/renderer/src/editor/draft/tabs.ts'
+import { importInto, specInput, taskForm } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 

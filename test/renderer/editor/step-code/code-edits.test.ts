@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { createEditHistory } from '../../../../src/renderer/src/editor/form-history.ts'
+import { createEditHistory } from '../../../../src/renderer/src/editor/draft/form-history.ts'
 import {
   addGroup,
   followStepName,
@@ -11,7 +11,7 @@ import {
   setVariables,
 } from '../../../../src/renderer/src/editor/step-code/code-edits.ts'
 import { renameStep } from '../../../../src/renderer/src/editor/steps/step-form.ts'
-import { importInto } from '../../../../src/renderer/src/editor/task-form.ts'
+import { importInto } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { hasStepCode } from '../../../../src/shared/task/code.ts'
 import { editedTree, load, step } from '../tree/edited-tree.ts'
 

@@ -7,7 +7,7 @@ import {
   type StepsForm,
 } from '../../../../src/renderer/src/editor/steps/step-form.ts'
 import { addStep, namesKnownAt } from '../../../../src/renderer/src/editor/steps/step-order.ts'
-import { taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
+import { taskForm } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { defaultTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 const SINGLE = defaultTaskSpec('https://shop.test:8443/a?b')

@@ -1,5 +1,5 @@
 import { reactive } from 'vue'
-import { specInput, taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
+import { specInput, taskForm } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { TreeEdits } from '../../../../src/renderer/src/editor/tree/tree-edits.ts'
 import type { TreeRow } from '../../../../src/renderer/src/editor/tree/tree-rows.ts'
 import { createTreeState, type TreeDraft } from '../../../../src/renderer/src/editor/tree/tree-state.ts'

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { asMonitored, metricCharts, metricsIn } from '../../../../src/shared/charts/metric-charts.ts'
 import { compareOtherMetrics } from '../../../../src/shared/compare/other-metrics.ts'
-import { mergedMetrics } from '../../../../src/shared/results/counting/metric-points.ts'
-import { metricFigures, metricResult } from '../../../../src/shared/results/counting/metric-results.ts'
-import { kindOfMetric, MetricTotals } from '../../../../src/shared/results/counting/metric-totals.ts'
+import { mergedMetrics } from '../../../../src/shared/results/counting/totals/metric-points.ts'
+import { metricFigures, metricResult } from '../../../../src/shared/results/counting/totals/metric-results.ts'
+import { kindOfMetric, MetricTotals } from '../../../../src/shared/results/counting/totals/metric-totals.ts'
 import { incompleteMetrics } from '../../../../src/shared/results/verdict/name-warnings.ts'
 import type { OwnMetricType } from '../../../../src/shared/task/metric-types.ts'
 

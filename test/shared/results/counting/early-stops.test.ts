@@ -7,7 +7,7 @@ import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import type { LoadSpec } from '../../../../src/shared/task/task.ts'
 import { sample, spec } from '../../samples.ts'
 import { stepSpecs } from '../../stepped-run.ts'
-import { recentFailures } from '../../../../src/shared/results/counting/recent-failures.ts'
+import { recentFailures } from '../../../../src/shared/results/counting/figures/recent-failures.ts'
 
 type Fails = (visit: number, step: number, atMs: number) => boolean
 

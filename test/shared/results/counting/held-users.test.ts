@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest'
 import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
-import { movedTo } from '../../../../src/shared/task/load/held-load.ts'
-import { heldLoad } from '../../../../src/shared/task/workload/task-load.ts'
+import { movedTo } from '../../../../src/shared/task/load/waiting-load.ts'
+import { waitingLoad } from '../../../../src/shared/task/workload/task-load.ts'
 import { sampleOf, specOf } from '../../../contract/fixtures.ts'
 
 it.each([{ activeUsers: 2 }, { last: true }])(
   'misses no users of a load that begins within a second (%j)',
   (fields) => {
     const spec = { ...specOf(), load: { connections: 2, requests: 8, after: ['other'] } }
-    const held = heldLoad(spec, Infinity)
+    const held = waitingLoad(spec, Infinity)
     const aggregate = new RunAggregate(spec, held)
     aggregate.setLoad(movedTo(held, 300))
     aggregate.add('node', sampleOf('run', 0, fields))

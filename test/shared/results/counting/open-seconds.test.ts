@@ -5,7 +5,7 @@ import {
   type MergedSecond,
   type SavedSecond,
   OpenSeconds,
-} from '../../../../src/shared/results/counting/open-second.ts'
+} from '../../../../src/shared/results/counting/totals/open-second.ts'
 import type { Sample, StepTally } from '../../../../src/shared/results/sample.ts'
 import { MAX_NODES_PER_POINT, MAX_STEPS_PER_POINT } from '../../../../src/shared/results/summary.ts'
 import { cpu, sample, tally, times } from '../../samples.ts'

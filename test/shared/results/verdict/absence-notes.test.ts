@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
-import { remarksOfWhole } from '../../../../src/shared/results/scenarios/whole-verdict.ts'
+import { remarksOfParent } from '../../../../src/shared/results/scenarios/parent-verdict.ts'
 import { absenceNotes } from '../../../../src/shared/results/verdict/absence-notes.ts'
 import { summarize } from '../../../../src/shared/results/verdict/summarize.ts'
 import { ThreadMerger } from '../../../../src/main/engine/threads/thread-merger.ts'
@@ -78,7 +78,7 @@ describe('users that start late', () => {
   it('give a remark in a long run, also if it is a scenario', () => {
     const ending = endingOf(60, 900)
     expect(ending).toMatchObject({ outcome: 'passed', remarks: [{ text: expect.stringContaining('late') }] })
-    expect(remarksOfWhole({}, [{ name: 'buy', ...ending }])).toMatchObject([
+    expect(remarksOfParent({}, [{ name: 'buy', ...ending }])).toMatchObject([
       { text: expect.stringMatching(/buy.*late/) },
     ])
   })

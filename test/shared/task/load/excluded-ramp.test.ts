@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { compileLoad, rateAt } from '../../../../src/shared/task/load/load.ts'
-import { loadInconsistencies } from '../../../../src/shared/task/schema/load-schema.ts'
+import { loadInconsistencies } from '../../../../src/shared/task/schema/parts/load-schema.ts'
 import type { LoadSpec } from '../../../../src/shared/task/task.ts'
 
 const ramp = { ramp: '3s', duration: '4s' }

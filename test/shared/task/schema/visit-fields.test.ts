@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft-storage.ts'
-import { specInput, taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
+import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft/draft-storage.ts'
+import { specInput, taskForm } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { maskProblems, maskSpec, shareableSpec, unmasked } from '../../../../src/shared/task/secrets/mask-spec.ts'

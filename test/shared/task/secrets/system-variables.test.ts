@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { importEnvironment } from '../../../../src/main/imports/postman/import-environment.ts'
 import { splitSecrets } from '../../../../src/main/project/task-secrets.ts'
-import { systemSecrets } from '../../../../src/shared/task/schema/unreplaced-braces.ts'
+import { systemSecrets } from '../../../../src/shared/task/schema/rules/unreplaced-braces.ts'
 import { parseTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { secretVariableName } from '../../../../src/shared/task/secrets/system-variables.ts'
 import { imported } from '../../../main/imports/imported.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { hashesIn, lightSpec, wholeSpec } from '../../../../src/shared/task/stored/large-texts.ts'
+import { hashesIn, lightSpec, withLargeTexts } from '../../../../src/shared/task/stored/large-texts.ts'
 import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { taskLoad } from '../../../../src/shared/task/workload/task-load.ts'
 import type { TaskSpec } from '../../../../src/shared/task/task.ts'
@@ -18,7 +18,7 @@ test('a task with separately stored texts has the same load, and can be restored
   expect(taskLoad(reduced)).toEqual(taskLoad(spec))
   expect(taskLoad(reduced).endsWith).toEqual({ name: 'users', rows: 30, iterations: 30 })
   expect(lightSpec(reduced, () => 'another')).toEqual(reduced)
-  expect(wholeSpec(reduced, (hash) => texts[Number(hash.slice(5))] ?? null)).toEqual(spec)
+  expect(withLargeTexts(reduced, (hash) => texts[Number(hash.slice(5))] ?? null)).toEqual(spec)
 })
 
 test('the scenarios of a reduced task have the same load, and can be restored one by one', () => {
@@ -29,12 +29,10 @@ test('the scenarios of a reduced task have the same load, and can be restored on
   const reduced = lightSpec(whole, (text) => `hash-${texts.push(text) - 1}`)
   const read = (hash: string): string | null => texts[Number(hash.slice(5))] ?? null
   expect(JSON.stringify(reduced).length).toBeLessThan(4000)
-  expect(wholeSpec(reduced, read)).toEqual(whole)
+  expect(withLargeTexts(reduced, read)).toEqual(whole)
   const scenarios = workloadsIn(whole).map((scenario) => scenario.spec)
-  expect(workloadsIn(reduced).map((scenario) => wholeSpec(scenario.spec, read))).toEqual(scenarios)
-  expect(workloadsIn(reduced).map((scenario) => taskLoad(scenario.spec))).toEqual(
-    scenarios.map((one) => taskLoad(one)),
-  )
+  expect(workloadsIn(reduced).map((scenario) => withLargeTexts(scenario.spec, read))).toEqual(scenarios)
+  expect(workloadsIn(reduced).map((scenario) => taskLoad(scenario.spec))).toEqual(scenarios.map((one) => taskLoad(one)))
   expect(taskLoad(scenarios[1]!).endsWith).toBeNull()
   expect(lightSpec(reduced, () => 'another')).toEqual(reduced)
 })
@@ -45,16 +43,16 @@ test('the descriptor that gRPC steps share is stored once', () => {
   const reduced = lightSpec(whole, (text) => String(text.length))
   expect(JSON.stringify(reduced).length).toBeLessThan(4000)
   expect(hashesIn(reduced)).toHaveLength(1)
-  expect(wholeSpec(reduced, () => JSON.stringify(request.descriptor))).toEqual(whole)
+  expect(withLargeTexts(reduced, () => JSON.stringify(request.descriptor))).toEqual(whole)
 })
 
 test('a task is not restored if one of its texts is missing', () => {
   const reduced = lightSpec(spec, () => 'gone')
-  expect(wholeSpec(reduced, () => null)).toEqual(reduced)
+  expect(withLargeTexts(reduced, () => null)).toEqual(reduced)
   expect(hashesIn(reduced)).toEqual(['gone'])
 })
 
 test('a task without large texts stays unchanged', () => {
   const small = specOf()
-  expect([lightSpec(small, () => ''), wholeSpec(small, () => null)]).toEqual([small, small])
+  expect([lightSpec(small, () => ''), withLargeTexts(small, () => null)]).toEqual([small, small])
 })

@@ -11,7 +11,7 @@ import { newThreshold, thresholdRow, thresholdText } from '../../../../src/rende
 import { dictionary } from '../../../../src/renderer/src/locales/index.ts'
 import { translate } from '../../../../src/shared/locales/translate.ts'
 import { wordsIn } from '../../../../src/shared/locales/words.ts'
-import { shownThreshold } from '../../../../src/shared/results/counting/threshold-value.ts'
+import { shownThreshold } from '../../../../src/shared/results/counting/figures/threshold-value.ts'
 import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
 import type { Summary } from '../../../../src/shared/results/summary.ts'
 import { resultOf } from '../../../../src/shared/results/verdict/run-state.ts'

@@ -1,5 +1,5 @@
 import { MAX_LOOP_LIMIT } from '../../../../shared/task/steps/flow.ts'
-import { wholeOrNull } from './thread-objects.ts'
+import { integerOrNull } from './thread-objects.ts'
 import type { Thread } from './thread.ts'
 import type { ThreadVariables } from './vars.ts'
 
@@ -39,7 +39,12 @@ export const CONTROLLERS = {
     to: string,
     { perUser = false, restarts = false } = {},
   ): string {
-    const [name, start, step, end] = [`counter:${key}`, wholeOrNull(from) ?? 0n, wholeOrNull(by) ?? 0n, wholeOrNull(to)]
+    const [name, start, step, end] = [
+      `counter:${key}`,
+      integerOrNull(from) ?? 0n,
+      integerOrNull(by) ?? 0n,
+      integerOrNull(to),
+    ]
     const within = (count: bigint): bigint => (end !== null && count > end ? start : count)
     if (!perUser) {
       const next = user.pm.shared.update(name, (kept) =>

@@ -8,7 +8,7 @@ import { textOfVariable } from '../variable-texts.ts'
 import { CONTROLLERS } from './controllers.ts'
 import { latestSample, previousResult, resultObject } from './sample-objects.ts'
 import { Sample } from './sample.ts'
-import { wholeOrNull } from './thread-objects.ts'
+import { integerOrNull } from './thread-objects.ts'
 import type { ElementRun, Thread } from './thread.ts'
 
 /** Executes the scripts of elements and functions. An exception fails the step, but as in JMeter, all else goes on. */
@@ -97,7 +97,7 @@ function sampler(finish: (sample: Sample, value: unknown, run: ElementRun) => vo
 
 function timer(thread: Thread, label: string, body: Body): unknown {
   begin(thread, label)
-  return attempt(thread, body, (outcome) => Math.max(0, Number(wholeOrNull(javaText(valueOf(thread, outcome))) ?? 0)))
+  return attempt(thread, body, (outcome) => Math.max(0, Number(integerOrNull(javaText(valueOf(thread, outcome))) ?? 0)))
 }
 
 /** For `__groovy` and its kind. After an exception, the text is empty and the variable stays as it is. */

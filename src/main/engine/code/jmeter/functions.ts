@@ -12,7 +12,7 @@ import { PASTED } from '../../../java/runtime/pasted.ts'
 import { javaText } from '../../../java/runtime/text.ts'
 import { TEXT_FUNCTIONS } from '../../../java/jmeter-text-functions.ts'
 import { TIME_FUNCTIONS } from '../../../java/jmeter-time-functions.ts'
-import { environmentText, propertyText, wholeNumber, wholeOrNull, writeLog } from './thread-objects.ts'
+import { environmentText, propertyText, integerOf, integerOrNull, writeLog } from './thread-objects.ts'
 import type { Thread } from './thread.ts'
 import { loadCodec, formEncoded } from '../../../content/encode-text.ts'
 import type { Codec } from '../../../content/charset-codec.ts'
@@ -28,14 +28,14 @@ const PURE = {
   __intSum: (...given) => sum(given, 32),
   __longSum: (...given) => sum(given, 64),
   __Random(least, most) {
-    const [from, to] = [wholeNumber(least.trim()), wholeNumber(most.trim())]
+    const [from, to] = [integerOf(least.trim()), integerOf(most.trim())]
     if (from > to) throw new JavaError('IllegalArgumentException', 'bound must be greater than origin')
     return String(from + (BigInt(`0x${randomBytes(12).toString('hex')}`) % (to - from + 1n)))
   },
   __RandomString(length, characters = '') {
     // JMeter's default is all of Unicode, of which these are a part.
     const all = (characters.trim() || 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789').split('')
-    return Array.from({ length: Number(wholeNumber(length, 32)) }, () => anyOf(all)).join('')
+    return Array.from({ length: Number(integerOf(length, 32)) }, () => anyOf(all)).join('')
   },
   __chooseRandom: (...given) => anyOf(given.slice(0, -1)),
   __UUID: () => randomUUID(),
@@ -59,7 +59,7 @@ const OF_THREAD: Record<Exclude<FunctionName, keyof typeof PURE>, OfThread> = {
   __isPropDefined: (thread, name) => String(propertyText(thread, name) !== null),
   __RandomFromMultipleVars({ vars }, names) {
     const valuesOf = (name: string): string[] => {
-      const length = Number(wholeNumber(vars.get(`${name}_matchNr`) || '0'))
+      const length = Number(integerOf(vars.get(`${name}_matchNr`) || '0'))
       if (length <= 0) return [vars.get(name) ?? ''].filter(Boolean)
       return Array.from({ length }, (_, i) => String(vars.get(`${name}_${i + 1}`)))
     }
@@ -78,8 +78,8 @@ function anyOf(values: readonly string[]): string {
 
 /** The last argument is a number, or else the name of a variable. */
 function sum(given: readonly string[], bits: 32 | 64): string {
-  const last = wholeOrNull(given.at(-1)!.trim(), bits) ?? 0n
-  const total = given.slice(0, -1).reduce((all, text) => all + wholeNumber(text, bits), last)
+  const last = integerOrNull(given.at(-1)!.trim(), bits) ?? 0n
+  const total = given.slice(0, -1).reduce((all, text) => all + integerOf(text, bits), last)
   return String(BigInt.asIntN(bits, total))
 }
 

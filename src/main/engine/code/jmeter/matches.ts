@@ -3,7 +3,7 @@ import { inputError } from '../../../../shared/errors.ts'
 import { parseExtraction, type Extraction } from '../../../../shared/task/expressions/extraction.ts'
 import { compileSelector } from '../../../content/selectors.ts'
 import { withLooseFilters } from '../../../java/json-filters.ts'
-import { htmlValues } from '../../iteration/html-values.ts'
+import { htmlValues } from '../../iteration/extraction/html-values.ts'
 import { JsonReader } from '../../json/json-reader.ts'
 import { compileGroupFinder } from '../../transport/common/pattern.ts'
 

@@ -69,13 +69,13 @@ export const systemObject = jmeterClass<'System', Thread>('System', {
 })
 
 /** As `Integer.parseInt` and `Long.parseLong`. */
-export function wholeNumber(text: string, bits: 32 | 64 = 64): bigint {
-  const value = wholeOrNull(text, bits)
+export function integerOf(text: string, bits: 32 | 64 = 64): bigint {
+  const value = integerOrNull(text, bits)
   if (value === null) throw new JavaError('NumberFormatException', `For input string: "${text}"`)
   return value
 }
 
-export function wholeOrNull(text: string, bits: 32 | 64 = 64): bigint | null {
+export function integerOrNull(text: string, bits: 32 | 64 = 64): bigint | null {
   const value = /^[-+]?\d+$/.test(text) ? BigInt(text) : null
   return value !== null && BigInt.asIntN(bits, value) === value ? value : null
 }
@@ -87,8 +87,8 @@ export const utilsObject = jmeterClass<'JMeterUtils', Thread>('JMeterUtils', {
     const text = propertyText(thread, name)?.trim()
     if (typeof otherwise === 'string' || otherwise === null) return text ?? otherwise?.trim()
     if (text === undefined) return otherwise
-    if (typeof otherwise === 'number') return Number(wholeOrNull(text, 32) ?? otherwise)
-    if (typeof otherwise === 'bigint') return wholeOrNull(text) ?? otherwise
+    if (typeof otherwise === 'number') return Number(integerOrNull(text, 32) ?? otherwise)
+    if (typeof otherwise === 'bigint') return integerOrNull(text) ?? otherwise
     if (typeof otherwise !== 'boolean') throw new Unsupported('getPropDefault with a fraction')
     return /^(?:t|true|1)$/i.test(text) || (otherwise && !/^(?:f|false|[-+]?\d+)$/i.test(text))
   },

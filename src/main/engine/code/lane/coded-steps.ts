@@ -18,9 +18,9 @@ import type { Exchange } from '../../measure/checks.ts'
 import { splitRequest } from '../../transport/common/compiled-request.ts'
 import { statusText } from '../../transport/common/response-head.ts'
 import type { CompiledSteps } from '../../iteration/compile-steps.ts'
-import type { Iteration, StepFailure } from '../../iteration/iteration.ts'
+import type { Iteration, StepFailure } from '../../iteration/state/iteration.ts'
 import type { CodeOfLane, CreateCode, LaneOfCode } from '../../iteration/step-code.ts'
-import type { VirtualUser } from '../../iteration/virtual-user.ts'
+import type { VirtualUser } from '../../iteration/state/virtual-user.ts'
 import { CodeResponse, copiedExchange } from '../code-response.ts'
 import { codeConsole, CodeUser, type CodeLog, type CodeSurroundings } from '../code-user.ts'
 import { TaskCode, type CompiledCode } from '../compiled-code.ts'
@@ -59,9 +59,9 @@ type Adapter = (modules: LoadedModules, spec: Workload) => (user: CodeUser) => u
 
 /** A loader for each of `CODE_ADAPTERS`. */
 const ADAPTERS: Readonly<Record<string, () => Promise<Adapter>>> = {
-  [ARTILLERY_ADAPTER]: async () => (await import('../artillery.ts')).artilleryAdapter,
-  [BRUNO_ADAPTER]: async () => (await import('../bruno.ts')).brunoAdapter,
-  [DOT_HTTP_ADAPTER]: async () => (await import('../dot-http.ts')).dotHttpAdapter,
+  [ARTILLERY_ADAPTER]: async () => (await import('../artillery/artillery.ts')).artilleryAdapter,
+  [BRUNO_ADAPTER]: async () => (await import('../bruno/bruno.ts')).brunoAdapter,
+  [DOT_HTTP_ADAPTER]: async () => (await import('../dot-http/dot-http.ts')).dotHttpAdapter,
   [JMETER_ADAPTER]: async () => (await import('../jmeter/adapter.ts')).jmeterAdapter,
 }
 

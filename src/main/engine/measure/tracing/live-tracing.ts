@@ -1,5 +1,5 @@
-import { ServerTimings } from '../../../../shared/results/counting/server-timings.ts'
-import { keepSlowest, unlessEmpty } from '../../../../shared/results/counting/tracing-total.ts'
+import { ServerTimings } from '../../../../shared/results/counting/totals/server-timings.ts'
+import { keepSlowest, unlessEmpty } from '../../../../shared/results/counting/totals/tracing-total.ts'
 import type { Tally } from '../../../../shared/results/sample.ts'
 import { CUT_MARK, MAX_TIMING_ENTRIES, SLOWEST_PER_STEP } from '../../../../shared/results/tracing.ts'
 import type { Scrub } from '../../request/scrubber.ts'

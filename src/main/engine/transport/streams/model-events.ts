@@ -1,5 +1,5 @@
 import { isRecord } from '../../../../shared/records.ts'
-import type { ModelAnswer } from '../../../../shared/results/counting/stream-total.ts'
+import type { ModelAnswer } from '../../../../shared/results/counting/totals/stream-total.ts'
 
 /**
  * Understands the JSON events of language models: OpenAI (completions, chat and responses), Anthropic, Gemini and

@@ -19,7 +19,7 @@ import { BrunoTree, configOf, formatOf, type PlacedRequest } from './tree.ts'
 
 /**
  * Turns a Bruno collection into one of Postman. Each request gets what it inherits, and scripts that call the adapter
- * (`engine/code/bruno.ts`), which fills in Bruno's variables and executes its scripts.
+ * (`engine/code/bruno/bruno.ts`), which fills in Bruno's variables and executes its scripts.
  */
 
 interface Converted extends CalledRequest {

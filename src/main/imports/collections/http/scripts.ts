@@ -4,7 +4,7 @@ import { isExpression } from './document.ts'
 import type { HttpScript, Section } from './sections.ts'
 import type { HttpVariables, Needs } from './variables.ts'
 
-/** Makes the scripts and assertions of an .http file scripts for `pm`. `dotHttp` is `engine/code/dot-http.ts`. */
+/** Makes the scripts and assertions of an .http file scripts for `pm`. `dotHttp` is `engine/code/dot-http/dot-http.ts`. */
 
 /** What the adapter lacks. */
 const MISSING: Readonly<Record<HttpScript['kind'], RegExp>> = {

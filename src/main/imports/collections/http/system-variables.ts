@@ -75,8 +75,8 @@ export function systemValue(written: string): SystemValue | null {
   if (numbers.length === 1 || numbers.length > 2 || from >= to) return null
   if (name === 'float') return { code: `Math.random() * ${to - from} + ${from}` }
   if (name !== 'Int' && name !== 'integer') return null
-  const isWhole = numbers.every(Number.isSafeInteger)
-  return { code: `_.random(${from}, ${to - 1})`, template: isWhole ? `{{int ${from} ${to - 1}}}` : undefined }
+  const isIntegral = numbers.every(Number.isSafeInteger)
+  return { code: `_.random(${from}, ${to - 1})`, template: isIntegral ? `{{int ${from} ${to - 1}}}` : undefined }
 }
 
 function timeValue(written: string): SystemValue | null {

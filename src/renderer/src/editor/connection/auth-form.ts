@@ -1,5 +1,5 @@
 import { MASK } from '../../../../shared/task/masking.ts'
-import { AUTH_TYPES } from '../../../../shared/task/schema/auth-schema.ts'
+import { AUTH_TYPES } from '../../../../shared/task/schema/parts/auth-schema.ts'
 import { SECRET_FIELDS } from '../../../../shared/task/secrets/secret-fields.ts'
 import type { AuthSpec } from '../../../../shared/task/task.ts'
 

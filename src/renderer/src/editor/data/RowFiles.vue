@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, ref, useTemplateRef } from 'vue'
 import { bytes } from '../../../../shared/format.ts'
-import { MAX_BODY_BYTES } from '../../../../shared/task/schema/body-schema.ts'
-import { storedUploadBytes } from '../../../../shared/task/schema/data-schema.ts'
+import { MAX_BODY_BYTES } from '../../../../shared/task/schema/parts/body-schema.ts'
+import { storedUploadBytes } from '../../../../shared/task/schema/parts/data-schema.ts'
 import { baseNameOf } from '../../../../shared/task/data/uploads.ts'
 import FilePicker from '../../components/FilePicker.vue'
 import IconButton from '../../components/IconButton.vue'

@@ -1,7 +1,7 @@
 import { toRaw } from 'vue'
 import type { Problem } from '../../../../shared/errors.ts'
 import { fileNamed, type FileBeside } from '../../../../shared/imports/data-files.ts'
-import { MAX_CONTENT_CHARACTERS } from '../../../../shared/task/schema/data-schema.ts'
+import { MAX_CONTENT_CHARACTERS } from '../../../../shared/task/schema/parts/data-schema.ts'
 import { isEncodingProblem, markLength } from '../../../../shared/text-encoding.ts'
 import type { Text } from '../../locales/use-text.ts'
 import { isUnread, readFileRow, unreadRow, type Chosen, type DataRow } from './data-form.ts'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { reactive, shallowRef, useTemplateRef, watch } from 'vue'
 import { bytes } from '../../../../shared/format.ts'
-import { MAX_BODY_BYTES } from '../../../../shared/task/schema/body-schema.ts'
+import { MAX_BODY_BYTES } from '../../../../shared/task/schema/parts/body-schema.ts'
 import type { UploadSpec } from '../../../../shared/task/task.ts'
 import FilePicker from '../../components/FilePicker.vue'
 import IconButton from '../../components/IconButton.vue'

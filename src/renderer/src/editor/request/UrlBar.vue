@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, nextTick } from 'vue'
 import type { Protocol } from '../../../../shared/task/protocol.ts'
-import { METHODS } from '../../../../shared/task/schema/request-schema.ts'
+import { METHODS } from '../../../../shared/task/schema/parts/request-schema.ts'
 import { readTaskUrl } from '../../../../shared/task/request/target-url.ts'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import { isImportable } from '../../composables/use-paste.ts'

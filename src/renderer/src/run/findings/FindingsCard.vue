@@ -3,7 +3,7 @@ import { computed, ref, useId } from 'vue'
 import { translate } from '../../../../shared/locales/translate.ts'
 import type { BaselineChange } from '../../../../shared/overview/change.ts'
 import type { Diagnosis, Finding } from '../../../../shared/results/diagnosis.ts'
-import { heldText } from '../../../../shared/results/views/held-text.ts'
+import { withstoodText } from '../../../../shared/results/views/withstood-text.ts'
 import { useText } from '../../locales/use-text.ts'
 
 /**
@@ -17,7 +17,7 @@ const id = useId()
 const showsAll = ref(false)
 const all = computed(() => props.diagnosis?.findings ?? [])
 const findings = computed(() => all.value.slice(0, showsAll.value ? undefined : 1))
-const limit = computed(() => heldText(props.diagnosis, t))
+const limit = computed(() => withstoodText(props.diagnosis, t))
 const hasFindings = computed(() => findings.value.length > 0 || limit.value !== '')
 </script>
 

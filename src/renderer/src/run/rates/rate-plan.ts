@@ -1,7 +1,7 @@
 import { targetAt } from '../../../../shared/charts/plan-line.ts'
 import type { RunView } from '../../../../shared/results/run.ts'
 import { planBorders, type LoadProfile } from '../../../../shared/task/load/load.ts'
-import { sumOfProfiles } from '../../../../shared/task/load/whole-load.ts'
+import { sumOfProfiles } from '../../../../shared/task/load/parent-load.ts'
 import { PERIOD_SECONDS, type RatePeriod } from '../../../../shared/format.ts'
 
 /** Changes a rate by a fraction, such as -0.1, but by enough that the change is not lost in rounding. */

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { elapsed, rate } from '../../../../shared/format.ts'
-import { shareOfTarget, SHORT_OF_TARGET } from '../../../../shared/results/counting/iterations.ts'
+import { shareOfTarget, SHORT_OF_TARGET } from '../../../../shared/results/counting/figures/iterations.ts'
 import type { RunTotals, RunView, ScenarioView } from '../../../../shared/results/run.ts'
 import { usersText } from '../../../../shared/overview/load.ts'
 import { goalOf } from '../../../../shared/overview/overview.ts'

@@ -6,7 +6,7 @@ import { Tracer, traceIn } from '../../../../../src/main/engine/transport/common
 import { Http1Parser, type ParserHandler } from '../../../../../src/main/engine/transport/http1/http1-parser.ts'
 import { bytesToJson } from '../../../../../src/shared/bytes-json.ts'
 import { RunAggregate } from '../../../../../src/shared/results/counting/aggregate.ts'
-import { timingsIn, timingsOfPoint } from '../../../../../src/shared/results/counting/server-timings.ts'
+import { timingsIn, timingsOfPoint } from '../../../../../src/shared/results/counting/totals/server-timings.ts'
 import { traceUrl } from '../../../../../src/shared/tables/tracing-tables.ts'
 import { compileLoad } from '../../../../../src/shared/task/load/load.ts'
 import { sample, spec, tally } from '../../../../shared/samples.ts'

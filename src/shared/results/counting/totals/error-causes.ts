@@ -1,0 +1,16 @@
+import type { Translatable } from '../../../messages/message.ts'
+
+/** Whether the error is the loss of a held connection, whose request did get its response. */
+export function isLoss(error: Translatable): boolean {
+  return hasMessage(error, 'hold.lost')
+}
+
+/** Whether a response had begun, but did not end within the timeout. */
+export function isUnfinished(error: Translatable): boolean {
+  return hasMessage(error, 'failure.incomplete')
+}
+
+/** The text of an error may begin with the name of its step, so the message is searched in its parts too. */
+function hasMessage({ messages = {} }: Translatable, key: string): boolean {
+  return Object.values(messages).some((part) => part.key === key || hasMessage(part, key))
+}
