@@ -37,7 +37,7 @@ export function answer(view: CapacityView, data: string): Message {
       ? msg('capacity.noUsers', { miss: missText(view, failsAt!) })
       : msg('capacity.none', { rate: lowest })
   if (holds === null) return msg('capacity.untested', { why: limitText(limitedBy as OwnLimit, data) })
-  const load = heldText(view, holds)
+  const load = passedText(view, holds)
   if (limitedBy !== 'target') return msg('capacity.atLeast', { load, why: limitText(limitedBy!, data) })
   const miss = missText(view, failsAt!)
   const isCutShort = view.notes?.some(({ key }) => key === 'capacity.note.notRecovered') === true
@@ -83,7 +83,7 @@ export function stoppedText(view: CapacityView): Message {
   return holds === null ? msg('capacity.stopped.none') : msg('capacity.stopped', { holds: levelText(view, holds) })
 }
 
-function heldText(view: CapacityView, level: number): Text {
+function passedText(view: CapacityView, level: number): Text {
   const { by, planned, counted, unit, shownPer = 's' } = view
   const seconds = PERIOD_SECONDS[shownPer]
   const { throughput = 0, connections } = holdAt(view, level) ?? {}
@@ -91,10 +91,10 @@ function heldText(view: CapacityView, level: number): Text {
   const what =
     counted === undefined ? msg(`capacity.count.${unit}`, { n }) : msg('capacity.count.named', { n, counted })
   const plain = levelText(view, level)
-  const held =
+  const passed =
     connections === undefined ? plain : msg('capacity.withConnections', { load: plain, n: count(connections) })
   const hasVisits = (by === 'users' || counted !== undefined) && (throughput > 0 || connections === undefined)
-  const load = hasVisits ? msg(`capacity.per.${shownPer}`, { load: held, what }) : held
+  const load = hasVisits ? msg(`capacity.per.${shownPer}`, { load: passed, what }) : passed
   if (planned === undefined) return load
   if (level === planned) return msg('capacity.asPlanned', { load })
   // Rounded down, so that a load just below the planned one does not seem to reach it.
