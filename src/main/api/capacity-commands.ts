@@ -8,7 +8,7 @@ import { maskUrl } from '../../shared/task/masking.ts'
 import { searchPlan, withLoads, type SearchPlan } from '../../shared/task/running/search-plan.ts'
 import { isClosed } from '../../shared/task/load/load.ts'
 import { mayStay } from '../../shared/task/steps/hold.ts'
-import { goalsOf } from '../../shared/task/running/search-preview.ts'
+import { writtenThresholds } from '../../shared/task/scenarios/enabled-spec.ts'
 import { enabledSpec } from '../../shared/task/scenarios/enabled-spec.ts'
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
@@ -160,7 +160,7 @@ function describe(id: string, prepared: PreparedTask, plan: SearchPlan, input: C
     ...(!plan.isGuess && { planned: plan.level / scaleOf(spec) }),
     unit: rateUnit(spec),
     ...countedIn(spec),
-    thresholds: goalsOf(plan),
+    thresholds: writtenThresholds(plan.spec),
     holdMs: input.holdMs ?? DEFAULT_HOLD_MS,
     startedAt: Date.now(),
     ...(notes.length > 0 && { notes }),

@@ -24,7 +24,7 @@ import { requireChangeable } from '../../shared/task/running/transition.ts'
 import { previewOf, type PreparedTask, type Purpose } from '../../shared/task/running/prepared-task.ts'
 import { isOwnLoad, variantOf } from '../../shared/task/load/load-variant.ts'
 import { isLeftBySearch, isSearchTask } from '../../shared/task/running/search-task.ts'
-import { parentOf } from '../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../shared/task/scenarios/scenario-parts.ts'
 import { unreadScriptTask } from '../../shared/task/schema/unread-script.ts'
 import { mentions, type ScriptSpec } from '../../shared/task/script.ts'
 import { allAsStarted } from '../../shared/task/load/scenario-order.ts'
@@ -186,7 +186,7 @@ export async function elapsedOf(
   if (run === null) return null
   const byClock = Math.max(0, Date.now() - run.startedAt)
   const reported = ((await cluster?.nodes()) ?? [])
-    .flatMap(({ work }) => work.filter((one) => (parentOf(one.runId)?.id ?? one.runId) === runId))
+    .flatMap(({ work }) => work.filter((one) => (parentOfPart(one.runId)?.id ?? one.runId) === runId))
     .flatMap(({ elapsedMs }) => elapsedMs ?? [])
   const least = Math.max(0, ...reported)
   return reported.length === 0 ? byClock : Math.min(Math.max(byClock, least), least + NEXT_HEARTBEAT_MS)

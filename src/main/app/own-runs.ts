@@ -1,5 +1,5 @@
 import { decorated } from '../../shared/decorated.ts'
-import { parentOf } from '../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../shared/task/scenarios/scenario-parts.ts'
 import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import type { Text } from '../../shared/messages/message.ts'
@@ -53,7 +53,7 @@ export class OwnRuns {
 
   /** @param runId of a run, or of one of its scenarios. */
   has(runId: string): boolean {
-    return this.#starters.has(parentOf(runId)?.id ?? runId)
+    return this.#starters.has(parentOfPart(runId)?.id ?? runId)
   }
 
   /** Whether this process has stopped the latest run of a task, even if the store could not save that. */
@@ -63,7 +63,7 @@ export class OwnRuns {
 
   /** Whether the run was started here, but with code that someone else has saved in the cluster. */
   hasForeignCode(runId: string): boolean {
-    return this.#withForeignCode.has(parentOf(runId)?.id ?? runId)
+    return this.#withForeignCode.has(parentOfPart(runId)?.id ?? runId)
   }
 
   /** Undefined for the runs of others, and outside a cluster. */

@@ -2,7 +2,7 @@ import { steadyNow } from '../../shared/clock.ts'
 import { decorated } from '../../shared/decorated.ts'
 import { mergeLimits } from '../../shared/results/limit-counts.ts'
 import type { Sample } from '../../shared/results/sample.ts'
-import { parentOf } from '../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../shared/task/scenarios/scenario-parts.ts'
 import { sharedLimits } from '../../shared/task/steps/rate-limits.ts'
 import { queueUses } from '../../shared/task/steps/with-others.ts'
 import type { Engine, EnginePlan, EngineRun } from './run/plan.ts'
@@ -44,7 +44,7 @@ export function withQueues(engine: Engine, timers: Timers = SYSTEM_TIMERS, now: 
         )
       }
       const run: EngineRun = await engine.prepare({ ...plan, onQueueRequests }, onNote, signal)
-      const id = parentOf(plan.runId)?.id ?? plan.runId
+      const id = parentOfPart(plan.runId)?.id ?? plan.runId
       const kept = ofRuns.get(id) ?? { queues: new RunQueues(timers), limits: new RunLimits(timers), scenarios: 0 }
       ofRuns.set(id, kept)
       clearTimeout(kept.expiry)

@@ -122,10 +122,6 @@ function thresholdsIn(spec: TaskSpec): string[] {
   return taskAndScenarios(spec).flatMap((one) => one.thresholds ?? [])
 }
 
-export function hasTimeGoal(spec: TaskSpec): boolean {
-  return thresholdsIn(spec).some((expression) => 'stat' in (thresholdOf({ expression }) ?? {}))
-}
-
 /** How the search differs from the task in ways that change its answer. */
 export function notesOnPlan(task: TaskSpec, { by, spec }: SearchPlan): Message[] {
   const loads = namedScenarios(task).map(([, { load }]) => load)

@@ -37,7 +37,7 @@ const FEWEST_TIMES = 10
 
 /** Follows the response times of a search, second by second. */
 export class QueueWatch {
-  readonly #judgesUsers: boolean
+  readonly #hasLimit: (scenario: number, step: string) => boolean
   /** The lowest median of each step so far, ms. */
   readonly #idleMs = new Map<string, number>()
   /** The medians of earlier periods that had too few responses, and those including the present period. */
@@ -46,9 +46,9 @@ export class QueueWatch {
   /** Of the present period, by scenario. */
   #readings: Reading[][] = []
 
-  /** @param judgesUsers false if a threshold says how long users may wait. */
-  constructor(judgesUsers: boolean) {
-    this.#judgesUsers = judgesUsers
+  /** @param hasLimit whether a threshold says how long users may wait for a step. That threshold then decides. */
+  constructor(hasLimit: (scenario: number, step: string) => boolean) {
+    this.#hasLimit = hasLimit
   }
 
   beginPeriod(): void {
@@ -83,14 +83,15 @@ export class QueueWatch {
   }
 
   #heldUp(part: Part, index: number): Rise | undefined {
-    if (!this.#judgesUsers) return undefined
     const cycleMs = ((part.run.users ?? 0) * part.run.durationMs) / answersIn(part)
     return mediansOf(part, index)
       .filter(({ count }) => count >= FEWEST_TIMES)
-      .map(({ step, ms }) => ({ fromMs: Math.round(this.#idleMs.get(step) ?? ms), toMs: Math.round(ms) }))
-      .find(
-        ({ fromMs, toMs }) => toMs > HELD_UP.factor * fromMs + HELD_UP.ms && toMs - fromMs > HELD_UP.share * cycleMs,
-      )
+      .flatMap(({ step, name, ms }) => {
+        const [fromMs, toMs] = [Math.round(this.#idleMs.get(step) ?? ms), Math.round(ms)]
+        const isSlow = toMs > HELD_UP.factor * fromMs + HELD_UP.ms && toMs - fromMs > HELD_UP.share * cycleMs
+        return isSlow && !this.#hasLimit(index, name) ? { fromMs, toMs } : []
+      })
+      .at(0)
   }
 }
 
@@ -129,9 +130,9 @@ function partsOf(summary: Summary): Part[] {
   return summary.scenarios ?? [summary]
 }
 
-function mediansOf({ steps }: Part, index: number): Median[] {
+function mediansOf({ steps }: Part, index: number): (Median & { name: string })[] {
   return steps.flatMap(({ name, transaction, requests: count, failed, responseTime: { p50: ms } }) =>
     // Refusals are faster than the work of an idle target.
-    transaction || ms === null || failed > count / 10 ? [] : { step: `${index} ${name}`, count, ms },
+    transaction || ms === null || failed > count / 10 ? [] : { step: `${index} ${name}`, name, count, ms },
   )
 }

@@ -17,7 +17,8 @@ import { count, PERIOD_SECONDS, rate as rateText, type RatePeriod } from '../for
 import { dividedUsers } from '../task/scenarios/scenario-users.ts'
 import { missingAccounts } from '../task/scenarios/user-numbers.ts'
 import { connectedUsers, type ConnectedUsers } from './connected-users.ts'
-import { hasTimeGoal } from './answer.ts'
+import { scenarioNames, stepsInTask } from '../task/parts.ts'
+import { thresholdOf } from '../task/thresholds/threshold-parser.ts'
 import type { LevelRange } from './level-search.ts'
 import { peakOf, scaledLimit } from '../task/load/scaled-load.ts'
 import { scaledLimits } from '../task/variants/scale.ts'
@@ -36,8 +37,6 @@ const LOWEST_PART = 1 / 8
 export class LevelLoads {
   /** See `onlyStays`. */
   readonly onlyStays: boolean
-  /** Whether a threshold limits a time. */
-  readonly hasTimeGoal: boolean
   readonly #plan: SearchPlan
   readonly #workloads: { name: string; spec: TaskSpec }[]
   /** By scenario: the mean time from the start of a visit to that of the next one, and the length of long visits, ms. */
@@ -46,11 +45,23 @@ export class LevelLoads {
   constructor(plan: SearchPlan) {
     this.#plan = plan
     this.onlyStays = onlyStays(plan.spec)
-    this.hasTimeGoal = hasTimeGoal(plan.spec)
     this.#workloads = workloadsIn(plan.spec)
     this.#visits = this.#workloads.map(({ spec }) => {
       const { ms = 0, isGuess = true } = visitLength(spec) ?? {}
       return { meanMs: ms, longMs: ms, isKnown: !isGuess || mayStay(spec) }
+    })
+  }
+
+  /** Whether a threshold says how long the users of a scenario may wait for a step. @param index of the scenario. */
+  limitsTime(index: number, step: string): boolean {
+    const [task, { name, spec }] = [this.#plan.spec, this.#workloads[index]!]
+    const isOfOther = (part = step): boolean =>
+      part !== step &&
+      part !== name &&
+      [...scenarioNames(task), ...stepsInTask(task).map((one) => one.name)].includes(part)
+    return [...task.thresholds, ...spec.thresholds].some((expression) => {
+      const threshold = thresholdOf({ expression })
+      return threshold != null && 'stat' in threshold && !isOfOther(threshold.step)
     })
   }
 

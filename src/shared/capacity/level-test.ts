@@ -109,7 +109,7 @@ export class LevelTest {
     this.#load = load
     this.#loads = loads
     this.#holdMs = holdMs
-    this.#queue = new QueueWatch(!loads.hasTimeGoal)
+    this.#queue = new QueueWatch((index, step) => loads.limitsTime(index, step))
     this.#onProgress = onProgress
   }
 

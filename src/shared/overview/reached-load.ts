@@ -15,7 +15,7 @@ export function reachedLoad(spec: TaskSpec, progress: Progress, isLive = false):
   const target = reachedLevel(plannedRate(spec, progress), progress, isLive)
   return {
     users: reachedUsers(spec, progress, isLive),
-    rate: target && { ...target, amount: target.varies ? significant(target.amount) : target.amount },
+    rate: target && { ...target, amount: target.varies || isLive ? significant(target.amount) : target.amount },
   }
 }
 

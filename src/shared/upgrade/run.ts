@@ -1,7 +1,7 @@
 import { roundedRate } from '../format.ts'
 import type { Run } from '../results/run.ts'
 import type { ScenarioSummary, StepResult, Summary, SummaryWithoutPoints } from '../results/summary.ts'
-import { reachedUsers } from '../results/views/reached-level.ts'
+import { reachedLevel, reachedUsers } from '../results/views/reached-level.ts'
 import { levelsOf } from '../task/load/load.ts'
 import { enclosingTransactions } from '../task/steps/flow.ts'
 import { rateUnit } from '../task/steps/steps.ts'
@@ -84,8 +84,16 @@ function upgradeResults<T extends Results>(stored: StoredResults<T>, spec: TaskS
     ...rated,
     ending: upgradeEnding(results),
     ...(stream?.firstText && stream.answers === undefined && { stream: { ...stream, answers: answersIn(results) } }),
+    ...withReachedUsers(results),
     ...(run.plan === undefined && spec !== null && fromTask(rated, spec)),
   } as T
+}
+
+/** Up to 0.5.0, a run that was stopped during a ramp has the users that it had planned. */
+function withReachedUsers({ run, events }: StoredResults<Results>): Partial<Results> {
+  if (run.users === undefined || !events.some(({ kind }) => kind === 'stop-requested')) return {}
+  const reached = reachedLevel(run.plan ?? [], { events, elapsedMs: run.durationMs }, false)
+  return reached === null ? {} : { run: { ...run, users: Math.min(run.users, Math.round(reached.amount)) } }
 }
 
 /** Results before 0.3.0 have neither their planned load, nor the transaction that each step is in. */

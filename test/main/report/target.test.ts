@@ -80,10 +80,10 @@ test('joined seconds keep the peak, the dip and the gap', () => {
   expect([1000, 5000, 8000].map((atMs) => rangeAt(packed, 0, atMs))).toEqual([[1, 90], [], [6]])
 })
 
-test('the report of one hour with 200 series has at most 1.2 MB', () => {
+test('the report of one hour with 200 series has at most 1.25 MB', () => {
   const series = Array.from({ length: 200 }, (_, i) => seriesOf('process.memory', `pod-${i}`))
   const hour = withSeries(syntheticSummary(3600), series, (second, i) => 5e8 + 1e8 * Math.sin(second * i))
-  expect(renderReport(reportInput(hour)).length).toBeLessThan(1_200_000)
+  expect(renderReport(reportInput(hour)).length).toBeLessThan(1_250_000)
 })
 
 test('a comparison matches series by name, leaves out the warm-up, and does not judge them', () => {

@@ -32,6 +32,20 @@ test('reads the same values from a packed second', () => {
   expect(packSeconds(all).map(comparable)).toEqual(all.map(comparable))
 })
 
+test('each packed second keeps the counts of its own answers', () => {
+  const group = { kind: 'status', status: 500, message: '500' }
+  const errors = [
+    [{ ...group, count: 100, answers: { lock: 100 } }],
+    [
+      { ...group, count: 5, answers: { stock: 2, lock: 3 }, isEstimated: true },
+      { ...group, status: 503, count: 1 },
+    ],
+    [{ ...group, count: 7, answers: { lock: 7 } }],
+  ]
+  const seconds = points(3).map((point, i) => ({ ...point, errors: errors[i] }))
+  expect(packSeconds(seconds).map((second) => second.errors)).toEqual(errors)
+})
+
 test('keeps the results of each step in a packed second, and none for a second without results', () => {
   const seconds = withSteps(points(30))
   const all: ChartPoint[] = [{ ...seconds[0]!, steps: undefined }, ...seconds.slice(1)]

@@ -79,6 +79,19 @@ test('keeps the steps of the answer and of the lowest level that failed', async 
   expect(kept.toSorted((a, b) => a - b)).toEqual([bounds.holds, bounds.failsAt])
 })
 
+test('a threshold on the time of one scenario or step says nothing about the others', () => {
+  const scenario = (...thresholds) => ({ load: { users: 1, duration: '1m' }, steps: visit('1s', '1s'), thresholds })
+  const scenarios = { a: scenario('p95<1s'), b: scenario('step 1: p95<1s'), c: scenario(), d: scenario() }
+  const loads = new LevelLoads(searchPlan(requireTaskSpec({ scenarios, thresholds: ['d: p95<1s'] }), 'users'))
+  const limited = [0, 1, 2, 3].map((index) => ['step 0', 'step 1'].map((step) => loads.limitsTime(index, step)))
+  expect(limited).toEqual([
+    [true, true],
+    [false, true],
+    [false, false],
+    [true, true],
+  ])
+})
+
 test('refuses to start above its ceiling', () => {
   const loads = new LevelLoads(searchPlan(requireTaskSpec(users('1s')), 'users'))
   expect(() => loads.range(50, 20)).toThrow('cannot start at 50, because it ends at 20')

@@ -25,6 +25,21 @@ test('results of 0.5.0 need no conversion', () => {
   expect([upgradeRun(run), upgradeSummary(summary, run.spec)]).toEqual([run, summary])
 })
 
+test('a result of 0.5.0 that was stopped during its ramp has the users that it had reached', () => {
+  const { scenarios: _, ...summary } = exported('3575751').summary
+  const run = {
+    ...summary.run,
+    users: 100,
+    durationMs: 31_000,
+    plan: [
+      [0, 0],
+      [100_000, 100],
+    ],
+  }
+  const events = [{ atMs: 30_000, kind: 'stop-requested', detail: {} }]
+  expect(upgradeSummary({ ...summary, run, events }, null).run.users).toBe(30)
+})
+
 test('a result of the first build gets the rates of its requests and steps, and the plan of its task', () => {
   const { run, summary } = exported('00ce4e2')
   expect(summary).toMatchObject({ requests: { perSecond: 40 }, steps: [{}, {}] })

@@ -5,7 +5,7 @@ import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/data.ts'
 import { largeFilesOf } from '../../../shared/task/running/local-files.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
-import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { Task, TaskSpec, UploadSpec } from '../../../shared/task/task.ts'
 import type { ClusterState } from '../../backend/cluster-state.ts'
 import type { FileExchange, FileOffer, FileSource } from '../../backend/run-files.ts'
@@ -58,7 +58,7 @@ export class OfferedFiles {
       await setTimeout(CHECK_NODES_MS)
       const nodes = await cluster.nodes().catch(() => [])
       const reports = nodes.flatMap(({ work }) =>
-        work.filter((one) => (parentOf(one.runId)?.id ?? one.runId) === runId),
+        work.filter((one) => (parentOfPart(one.runId)?.id ?? one.runId) === runId),
       )
       if (reports.some(({ startAt }) => startAt !== undefined)) return
       const isPreparing = reports.some(({ phase }) => phase === 'prepare' || phase === 'armed')

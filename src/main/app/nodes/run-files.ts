@@ -6,7 +6,7 @@ import { msg } from '../../../shared/messages/en/data.ts'
 import { messageOfField } from '../../../shared/messages/message.ts'
 import type { FileProgress } from '../../../shared/results/run.ts'
 import { largeFilesOf, MAX_TRANSFER_BYTES, withFilesAt } from '../../../shared/task/running/local-files.ts'
-import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { UploadSpec } from '../../../shared/task/task.ts'
 import { baseNameOf } from '../../../shared/task/data/uploads.ts'
 import { iterationSpec } from '../../../shared/task/steps/steps.ts'
@@ -66,7 +66,7 @@ export class RunFiles {
 
   /** Resolves with a task whose files are all on this machine. Throws AppError if one cannot be had. */
   async provide({ runId: ofScenario, spec, over, follow }: FileRequest): Promise<Workload> {
-    const runId = parentOf(ofScenario)?.id ?? ofScenario
+    const runId = parentOfPart(ofScenario)?.id ?? ofScenario
     const hasScriptFiles = spec.script !== undefined && localPartsOf(spec.script)?.files !== undefined
     const bundle = hasScriptFiles ? null : bundleOf(spec.script)
     // Setup and teardown are executed where the run was started.

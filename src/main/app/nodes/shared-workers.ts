@@ -2,7 +2,7 @@ import { namesText } from '../../../shared/cluster/node-names.ts'
 import type { NodeRow } from '../../../shared/contract/contract.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 import type { Text } from '../../../shared/messages/message.ts'
-import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 
 export interface SharedWorkersParts {
   isOwn: (runId: string) => boolean
@@ -46,5 +46,5 @@ export class SharedWorkers {
 function runsSentBy({ info, state }: NodeRow): string[] {
   const sent =
     state === 'lost' ? [] : info.work.filter(({ phase, problem }) => phase === 'run' && problem === undefined)
-  return [...new Set(sent.map(({ runId }) => parentOf(runId)?.id ?? runId))]
+  return [...new Set(sent.map(({ runId }) => parentOfPart(runId)?.id ?? runId))]
 }

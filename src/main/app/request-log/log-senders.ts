@@ -1,6 +1,6 @@
 import { distinctNames } from '../../../shared/cluster/node-names.ts'
 import { decorated } from '../../../shared/decorated.ts'
-import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { ClusterState } from '../../backend/cluster-state.ts'
 import type { LogMailbox, LogOrder } from '../../backend/log-mailbox.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
@@ -46,7 +46,7 @@ export class LogSenders {
   sending(engine: Engine): Engine {
     return {
       prepare: async (plan, ...rest) => {
-        const sending = await this.#sendingOf(parentOf(plan.runId)?.id ?? plan.runId)
+        const sending = await this.#sendingOf(parentOfPart(plan.runId)?.id ?? plan.runId)
         if (sending === null) return engine.prepare(plan, ...rest)
         return asWriter(sending.sender, () => sending.logging(engine).prepare(plan, ...rest))
       },

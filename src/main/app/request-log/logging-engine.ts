@@ -1,6 +1,6 @@
 import { decorated } from '../../../shared/decorated.ts'
 import { plannedUserCount } from '../../../shared/task/load/load.ts'
-import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { scenarioOptions } from '../../../shared/task/script.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
 import { LOG_FORMATS, type LogFormatName } from '../../engine/measure/log/formats.ts'
@@ -56,7 +56,7 @@ async function runOf(
   { runId, spec }: EnginePlan,
   tasks: Pick<TaskStore, 'run'>,
 ): Promise<Pick<LogSettings, 'run' | 'scenario'>> {
-  const whole = parentOf(runId)
+  const whole = parentOfPart(runId)
   if (whole === null) return { run: runId, scenario: spec.script?.scenario ?? null }
   const run = await tasks.run(whole.id).catch(() => null)
   return { run: whole.id, scenario: scenarioNames(run?.spec ?? {})[whole.index] ?? spec.name }

@@ -1,7 +1,7 @@
 import { AppError } from '../../../shared/errors.ts'
 import type { WorkReport } from '../../../shared/cluster/cluster.ts'
 import { latency, rate } from '../../../shared/format.ts'
-import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { metricsText } from '../../api/http/metrics-text.ts'
 import type { Member } from '../../app/nodes/member.ts'
 import { dataDirOf } from '../../config/sources.ts'
@@ -82,7 +82,7 @@ async function answerProbes(
 
 /** Maps a scenario's ids to those of its run and task. Nodes execute scenarios separately, but users see one run. */
 function wholeWork({ runId, taskId, phase }: WorkReport): Pick<WorkReport, 'runId' | 'taskId' | 'phase'> {
-  return { runId: parentOf(runId)?.id ?? runId, taskId: parentOf(taskId)?.id ?? taskId, phase }
+  return { runId: parentOfPart(runId)?.id ?? runId, taskId: parentOfPart(taskId)?.id ?? taskId, phase }
 }
 
 /** The log lines of a worker. Reads only its own node: 1,000 workers reading each other would need a million reads. */

@@ -8,7 +8,7 @@ import { formatDuration } from '../../../shared/duration.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { bytes, latency, percent, rate } from '../../../shared/format.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
-import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { ClusterClient } from '../../app/cluster/cluster-client.ts'
 import { clusterRequired } from '../../app/cluster/cluster-config.ts'
 import { onlyOne, type StoreFlags } from '../input/stored.ts'
@@ -330,6 +330,6 @@ export async function waitForNode(
 
 function remainingWork({ info }: NodeRow): string {
   const work = info.work.filter(({ phase }) => phase !== 'stop')
-  const runs = new Set(work.map(({ runId }) => parentOf(runId)?.id ?? runId)).size
+  const runs = new Set(work.map(({ runId }) => parentOfPart(runId)?.id ?? runId)).size
   return runs === 0 ? 'has not confirmed the command' : `is still executing ${runs === 1 ? 'a run' : `${runs} runs`}`
 }

@@ -14,7 +14,7 @@ import {
   timeLeft,
 } from '../../../shared/results/views/capacity-levels.ts'
 import { searchPlan } from '../../../shared/task/running/search-plan.ts'
-import { goalsOf } from '../../../shared/task/running/search-preview.ts'
+import { writtenThresholds } from '../../../shared/task/scenarios/enabled-spec.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { ratePeriod } from '../../../shared/task/workload/visit-length.ts'
 import { rateUnit } from '../../../shared/task/steps/steps.ts'
@@ -45,7 +45,7 @@ export function searchPlanText(
   const lines = [
     msg(`capacity.plan.${plan.by}`, { load: load(Math.min(first, highest)) }),
     ...(hasEnd ? [msg('capacity.plan.end', { load: load(highest), why })] : []),
-    msg('capacity.plan.level', { time: formatDuration(input.holdMs), goals: goalsOf(plan).join(', ') }),
+    msg('capacity.plan.level', { time: formatDuration(input.holdMs), goals: writtenThresholds(plan.spec).join(', ') }),
     searchLengthText(plan, input),
     ...notesOnPlan(spec, plan),
   ]

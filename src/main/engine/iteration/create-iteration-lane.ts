@@ -1,4 +1,4 @@
-import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
+import type { FlowPart } from '../../../shared/task/task.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import type { CreateCode } from './step-code.ts'
 import { Checks } from '../measure/checks.ts'
@@ -28,12 +28,12 @@ import { holdsConnections } from '../../../shared/task/steps/hold.ts'
 import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import type { HoldParts, Holds } from './holds.ts'
 import type { SocketLaneParts, SocketLanes } from './socket-lane.ts'
+import { keepsUsers } from '../../../shared/task/users/user-rows.ts'
 import type { Workload, StepsWorkload } from '../../../shared/task/workload.ts'
 
 /** The compiled steps of a task, and the builder of their requests. */
 export interface PreparedSteps {
   spec: StepsWorkload
-  specs: readonly StepSpec[]
   compiled: CompiledSteps
   requests: StepRequests
   iterations: Iteration[]
@@ -80,7 +80,7 @@ export function prepareSteps(spec: StepsWorkload, sources: StepSources): Prepare
   }
   const compiled = compileSteps(spec, { ...sources, ...present }, (place) => requests.presentValue(place))
   requests.steps = compiled.steps
-  return { spec, specs: spec.steps, compiled, requests, iterations, data: present.data }
+  return { spec, compiled, requests, iterations, data: present.data }
 }
 
 /**
@@ -88,7 +88,7 @@ export function prepareSteps(spec: StepsWorkload, sources: StepSources): Prepare
  * certificate.
  */
 export async function createIterationLane(
-  { spec, specs, compiled: prepared, requests, iterations }: PreparedSteps,
+  { spec, compiled: prepared, requests, iterations }: PreparedSteps,
   {
     lanes,
     options,
@@ -116,7 +116,7 @@ export async function createIterationLane(
   if (code !== undefined) toSteps.executesCode = true
   const toRedirects = withGuard(toSteps, guardOfRedirects(spec, options, code))
   const holds = await holdsOf({ spec, steps: compiled.steps, iterations, sink, seed: 0, ...holding })
-  const sockets = lanes.includes('websocket') ? await socketsOf({ specs, requests, iterations, holds: holds! }) : null
+  const sockets = lanes.includes('websocket') ? await socketsOf(spec, { requests, iterations, holds: holds! }) : null
   const creators = await Promise.all(
     lanes.map(async (name) => (name === 'websocket' ? sockets!.create : loadLane(name))),
   )
@@ -149,8 +149,11 @@ export async function createIterationLane(
   })
 }
 
-async function socketsOf(parts: SocketLaneParts): Promise<SocketLanes> {
-  return (await import('./socket-lane.ts')).socketLanes(parts)
+async function socketsOf(
+  { steps, load }: StepsWorkload,
+  parts: Omit<SocketLaneParts, 'specs' | 'keepsUsers'>,
+): Promise<SocketLanes> {
+  return (await import('./socket-lane.ts')).socketLanes({ ...parts, specs: steps, keepsUsers: keepsUsers(load) })
 }
 
 /** Few tasks hold connections, so the code for it is loaded on demand. */

@@ -26,7 +26,7 @@ export interface HoldPlan {
 }
 
 /** By the index of the step, for those that have `hold` or use a WebSocket. */
-export function holdPlans(specs: readonly StepSpec[], seed: number): (HoldPlan | undefined)[] {
+export function holdPlans(specs: readonly StepSpec[], seed: number, keepsUsers: boolean): (HoldPlan | undefined)[] {
   const sockets = socketUses(specs)
   return specs.map(({ request: { hold, maxSilence, close } }, step) => {
     const socket = sockets.find((use) => use.step === step)
@@ -40,7 +40,7 @@ export function holdPlans(specs: readonly StepSpec[], seed: number): (HoldPlan |
       hasHold: hold !== undefined,
       isAlone,
       isListenedTo: isListenedTo(specs, sockets, opener),
-      lasts: specs[opener]!.once === 'user',
+      lasts: keepsUsers && specs[opener]!.once === 'user',
       waitMs,
       closesAfterWait: isAlone || close === true,
       silence:

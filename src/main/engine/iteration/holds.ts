@@ -8,6 +8,7 @@ import type { Failure } from '../transport/common/failure.ts'
 import type { CompiledStep } from './compile-steps.ts'
 import type { FlowProgram } from './flow/flow-program.ts'
 import { HeldConnection, type HeldOwner } from './held-connection.ts'
+import { keepsUsers } from '../../../shared/task/users/user-rows.ts'
 import { holdPlans, type HoldPlan } from './hold-plans.ts'
 import { endsIteration, Iteration, type IterationSink } from './state/iteration.ts'
 import type { VirtualUser } from './state/virtual-user.ts'
@@ -92,7 +93,7 @@ export class Holds implements HeldOwner {
   constructor(parts: HoldParts) {
     const { steps } = parts.spec
     this.#parts = parts
-    this.#plans = holdPlans(steps, parts.seed)
+    this.#plans = holdPlans(steps, parts.seed, keepsUsers(parts.spec.load))
     this.#firstOfLogin = steps.findIndex(({ once }) => once === 'user')
     this.openCounts = steps.map(() => 0)
     this.#hasHold = this.#plans.some((plan) => plan?.hasHold)

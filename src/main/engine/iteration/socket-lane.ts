@@ -17,6 +17,8 @@ import type { VirtualUser } from './state/virtual-user.ts'
 
 export interface SocketLaneParts {
   specs: readonly StepSpec[]
+  /** False if each iteration is a new user. */
+  keepsUsers: boolean
   requests: StepRequests
   iterations: readonly Iteration[]
   holds: Pick<Holds, 'holderFor'>
@@ -82,7 +84,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     this.#parts = parts
     this.#options = options
     this.#sink = sink
-    this.#plans = socketPlans(parts.specs, steps)
+    this.#plans = socketPlans(parts.specs, steps, parts.keepsUsers)
     const own = [...this.#plans.values()].filter(({ step }) => originKey(steps[step]!.request) === originKey(target))
     this.#kinds = new Set(own.map(({ kind }) => kind))
     this.#opener = new SocketOpener({ ...target, alpn: ['http/1.1'] }, options, (...phases) => (this.#phases = phases))

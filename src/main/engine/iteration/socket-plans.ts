@@ -38,16 +38,21 @@ export interface SocketPlan extends SocketUse {
 }
 
 /** The plans of the steps that use WebSockets, by the index of the step. */
-export function socketPlans(specs: readonly StepSpec[], steps: readonly CompiledStep[]): Map<number, SocketPlan> {
+export function socketPlans(
+  specs: readonly StepSpec[],
+  steps: readonly CompiledStep[],
+  keepsUsers: boolean,
+): Map<number, SocketPlan> {
   const plans = new Map<number, SocketPlan>()
   const uses = socketUses(specs)
   for (const use of uses) {
     const { request, once } = specs[use.step]!
     const message = steps[use.step]!.request.message!
     const { socketIo }: SocketRequest = steps[use.joiner]!.request
+    const lasts = keepsUsers && once === 'user'
     const kind = plans.get(use.opener)?.kind ?? {
-      lasts: once === 'user',
-      mayEnd: once !== 'user' && !isListenedTo(specs, uses, use.opener),
+      lasts,
+      mayEnd: !lasts && !isListenedTo(specs, uses, use.opener),
       keepsMessages: false,
     }
     const waits = expectationOf(request) !== 'none'

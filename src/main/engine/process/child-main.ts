@@ -20,7 +20,7 @@ import { CommonParts } from '../threads/common-parts.ts'
 import { SharedThreads, UNSHARED_THREADS } from '../threads/shared-threads.ts'
 import { threadHeapMb, USER_WITH_CODE_MB } from '../threads/thread-heaps.ts'
 import { initialThreads } from '../run/thread-count.ts'
-import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { OfRun } from '../threads/thread-messages.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { CompiledScript } from '../../script/compile/compiled-script.ts'
@@ -109,7 +109,7 @@ function engineOf(given: ProcessInput, first: EnginePlan): Engine {
   const cores = Math.ceil(given.cores)
   const threads = Math.max(
     initialThreads(first, given.cores),
-    parentOf(first.runId) === null ? 1 : Math.min(cores, UNSHARED_THREADS),
+    parentOfPart(first.runId) === null ? 1 : Math.min(cores, UNSHARED_THREADS),
   )
   const supply = new ThreadSupply(entries, {
     execArgv: threadRights(entries.thread, given.readable),

@@ -1,5 +1,5 @@
 import { AppError, errorReason } from '../../../shared/errors.ts'
-import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { processKindOf } from '../../../shared/task/running/local-files.ts'
 import { hasScript } from '../../../shared/task/steps/steps.ts'
 import { Container, memoryLimit } from '../../system/container.ts'
@@ -40,7 +40,7 @@ export function createProcessEngine(
     async prepare({ requestLog, onUsers, onQueueRequests, ...plan }, onNote = () => undefined, signal) {
       const hosts = await allowedHosts(plan.runId)
       signal?.throwIfAborted()
-      const runId = parentOf(plan.runId)?.id ?? plan.runId
+      const runId = parentOfPart(plan.runId)?.id ?? plan.runId
       const isScenario = runId !== plan.runId
       const clockAddon = isScenario || plan.load.model === 'open' ? findClockAddon(entries.ticker.href) : undefined
       const appPercent = appCpuMeter()

@@ -9,7 +9,7 @@ import { RunHandle } from './node-run-handle.ts'
 import { CommonParts } from '../threads/common-parts.ts'
 import type { OfRun } from '../threads/thread-messages.ts'
 import { shareCompiled, type CompiledMessage } from './share-compiled.ts'
-import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { RunValues } from '../shared-values/run-values.ts'
 import type { SharedChanges } from '../shared-values/shared-store.ts'
 import { sharedValuesIn } from '../../../shared/task/values/shared-values.ts'
@@ -67,7 +67,7 @@ export class ProcessHandle {
     const index = this.#runs.length
     if (index === 0 && plan.spec.script !== undefined) shareCompiled(this.#process, plan.spec.script)
     if (this.#values === undefined && plan.spec.steps !== undefined) {
-      this.#values = RunValues.of(parentOf(plan.runId)?.id ?? plan.runId, sharedValuesIn(plan.spec))
+      this.#values = RunValues.of(parentOfPart(plan.runId)?.id ?? plan.runId, sharedValuesIn(plan.spec))
       void this.#process.ended.then(this.#values.keep(this.#sendValues))
     }
     const send = (command: ProcessCommand): void => this.#process.send({ ...command, run: index })

@@ -1,6 +1,6 @@
 import type { TakeTurnsOf } from '../../../shared/cluster/limit-turns.ts'
 import { addToLimit, type LimitCounts } from '../../../shared/results/limit-counts.ts'
-import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { WHOLE_LIMIT, type LimitPart } from '../../../shared/task/steps/rate-limits.ts'
 import type { RateLimit } from '../../../shared/task/task.ts'
 import { SYSTEM_TIMERS, type Timers } from '../schedule/pacer.ts'
@@ -64,7 +64,7 @@ export class RunLimits {
       },
       begin: (inMs) => {
         for (const [name, gate] of gates) {
-          const key = `${limits[name]!.per === 'scenario' ? scenario : (parentOf(scenario)?.id ?? scenario)}:${name}`
+          const key = `${limits[name]!.per === 'scenario' ? scenario : (parentOfPart(scenario)?.id ?? scenario)}:${name}`
           gate.begin(this.#timers.now() + inMs, takeTurns && ((request) => takeTurns({ ...request, key })))
         }
       },

@@ -1,7 +1,7 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { measure } from '../../../shared/cluster/split.ts'
 import { userCount } from '../../../shared/cluster/user-progress.ts'
-import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { rpsOf } from '../../../shared/task/load/script-load.ts'
 import { plannedUserCount, type LoadPlan } from '../../../shared/task/load/load.ts'
 import type { Workload } from '../../../shared/task/workload.ts'
@@ -56,7 +56,7 @@ export function shareRequestLimit(
 ): SharedArrayBuffer | undefined {
   const rps = rpsOf(spec.script)
   if (rps === null) return undefined
-  const id = parentOf(runId)?.id ?? runId
+  const id = parentOfPart(runId)?.id ?? runId
   const { limit, rates } = limits.get(id) ?? { limit: new RequestLimit(), rates: new Map<string, number>() }
   limits.set(id, { limit, rates })
   const part = load.model === 'closed' ? userCount(load, share) / plannedUserCount(load) : measure(share)

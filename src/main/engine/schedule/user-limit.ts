@@ -1,4 +1,4 @@
-import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { RequestLimit } from './request-limit.ts'
 import type { RequestTurns } from './request-turns.ts'
 
@@ -47,7 +47,7 @@ const turnsOfRuns = new Map<string, WeakRef<RequestLimit>>()
 /** The turns that the scenarios of a run with virtual users share in this process, for as long as one of them refers to the result. */
 export function turnsOfRun(runId: string): RequestLimit {
   for (const [id, turns] of turnsOfRuns) if (turns.deref() === undefined) turnsOfRuns.delete(id)
-  const id = parentOf(runId)?.id ?? runId
+  const id = parentOfPart(runId)?.id ?? runId
   const turns = turnsOfRuns.get(id)?.deref() ?? new RequestLimit()
   turnsOfRuns.set(id, new WeakRef(turns))
   return turns

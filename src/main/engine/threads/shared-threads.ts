@@ -3,7 +3,7 @@ import type { Worker } from 'node:worker_threads'
 import { CommonParts } from './common-parts.ts'
 import type { OfRun, ThreadCommand, ThreadReport } from './thread-messages.ts'
 import type { EngineThread, RunThread, ThreadNeed, ThreadSource, ThreadSupply } from './thread-supply.ts'
-import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { Container } from '../../system/container.ts'
 
 /** Up to this many threads, only scenarios with a small load (`smallLoad`) share one. */
@@ -118,7 +118,7 @@ export function threadsOfTasks(supply: ThreadSupply): ThreadSource {
   return {
     provide(withTicker, need) {
       for (const [id, threads] of ofRuns) if (threads.hasEnded) ofRuns.delete(id)
-      const whole = parentOf(need.runId)
+      const whole = parentOfPart(need.runId)
       if (whole === null) return supply.provide(withTicker, need)
       const open = (): SharedThreads =>
         new SharedThreads(supply, Math.max(UNSHARED_THREADS, Math.ceil(new Container().cores)))

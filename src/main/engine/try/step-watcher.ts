@@ -62,7 +62,7 @@ export class StepWatcher implements IterationSink {
   readonly metrics: MetricValues
   /** Tells the place in the flow. */
   trace: { place?: string } | undefined
-  readonly #specs: PreparedSteps['specs']
+  readonly #specs: PreparedSteps['spec']['steps']
   readonly #compiled: CompiledSteps
   readonly #code: CodeWatcher | undefined
   readonly #decoder = new ContentDecoder(PAGE_BYTES)
@@ -70,8 +70,8 @@ export class StepWatcher implements IterationSink {
   readonly #underway: (Underway | undefined)[] = []
   #phases = NO_PHASES
 
-  constructor({ spec, specs, compiled, requests }: PreparedSteps, code: CodeWatcher | undefined) {
-    this.#specs = specs
+  constructor({ spec, compiled, requests }: PreparedSteps, code: CodeWatcher | undefined) {
+    this.#specs = spec.steps
     this.#compiled = compiled
     this.#code = code
     this.metrics = new MetricValues(spec, {

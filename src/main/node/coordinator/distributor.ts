@@ -5,7 +5,7 @@ import { msg } from '../../../shared/messages/en/cluster.ts'
 import { AppError, detailedReasonOf } from '../../../shared/errors.ts'
 import { newRun } from '../../../shared/results/views/run-view.ts'
 import type { Run } from '../../../shared/results/run.ts'
-import { executedParts, partIds, parentOf, type TaskPart } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { executedParts, partIds, parentOfPart, type TaskPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { Starter, Task, TaskReport } from '../../../shared/task/task.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
 import type { MasterDeps } from '../common/driver.ts'
@@ -312,7 +312,7 @@ function keepNewest(run: { task: Task | null }, task: Task): void {
 }
 
 function isRunOf({ taskId }: Run, { id }: Task): boolean {
-  return taskId === id || parentOf(taskId)?.id === id
+  return taskId === id || parentOfPart(taskId)?.id === id
 }
 
 /** Whether all nodes follow the command. */

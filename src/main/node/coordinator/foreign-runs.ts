@@ -3,7 +3,7 @@ import { resultSoFar } from '../../../shared/diagnosis/result-so-far.ts'
 import { interruptionOf } from '../../../shared/results/interruptions.ts'
 import { parseRunState } from '../../../shared/results/verdict/run-state.ts'
 import { endedRun, viewOfEnded } from '../../../shared/results/views/run-view.ts'
-import { partIds, parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { partIds, parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { Snapshot } from '../../backend/cluster-state.ts'
 import { latestEvents } from '../run/live-view.ts'
@@ -19,11 +19,11 @@ type Saved = NonNullable<Snapshot['foreign']>[number]
  */
 export async function endForeignRuns(snapshot: Snapshot, deps: Deps): Promise<Snapshot | null> {
   const { aggregates, manifests, foreign = [], ended = [] } = snapshot
-  const isIntegral = ({ runId }: Saved): boolean => parentOf(runId) === null
+  const isIntegral = ({ runId }: Saved): boolean => parentOfPart(runId) === null
   const cutOff = foreign.filter(isIntegral)
   // A master of another release has replaced the manifests with its own.
   const assigned = new Set(
-    manifests.flatMap(({ assignments }) => assignments.map(({ runId }) => parentOf(runId)?.id ?? runId)),
+    manifests.flatMap(({ assignments }) => assignments.map(({ runId }) => parentOfPart(runId)?.id ?? runId)),
   )
   const unassigned =
     manifests.length === 0 ? [] : aggregates.filter((own) => isIntegral(own) && !assigned.has(own.runId))
@@ -31,7 +31,7 @@ export async function endForeignRuns(snapshot: Snapshot, deps: Deps): Promise<Sn
     if (snapshot.wasLedBlindly === true || (await wasGivenUp(own.runId, deps))) cutOff.push(own)
   if (cutOff.length === 0) return snapshot
   for (const saved of cutOff) if (!(await end(saved, deps))) return null
-  const isCutOff = ({ runId }: Saved): boolean => cutOff.some((one) => one.runId === (parentOf(runId)?.id ?? runId))
+  const isCutOff = ({ runId }: Saved): boolean => cutOff.some((one) => one.runId === (parentOfPart(runId)?.id ?? runId))
   for (const part of [...foreign, ...aggregates])
     if (isCutOff(part) && !isIntegral(part)) await deps.cluster.forget(part.runId)
   // The first manifests of this term remove the stops, so their nodes get time to read them.

@@ -1,4 +1,4 @@
-import { partId, parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { partId, parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { Snapshot } from '../../backend/cluster-state.ts'
 import type { MasterDeps } from '../common/driver.ts'
 import { RunManager } from '../run/run-manager.ts'
@@ -37,7 +37,7 @@ export function inheritRuns(deps: MasterDeps, onChange: () => void): InheritedRu
 /** Marks the runs of scenarios as lost if their parent run is missing or cannot be continued. */
 function withoutOrphanedScenarios({ active, wholes, ended, lost }: InheritedRuns): InheritedRuns {
   const isOrphaned = (runId: string): boolean => {
-    const whole = parentOf(runId)
+    const whole = parentOfPart(runId)
     return whole !== null && !wholes.has(whole.id) && !ended.includes(whole.id)
   }
   return {

@@ -1,7 +1,7 @@
 import { decorated } from '../../../shared/decorated.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
-import { executedParts, parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { executedParts, parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
 
@@ -15,16 +15,16 @@ export function withScenarioTasks(store: TaskStore): TaskStore {
     const task = await store.task(whole.id)
     return task === null ? null : (executedParts(task)[whole.index]?.task ?? null)
   }
-  const isScenario = (id: string): boolean => parentOf(id) !== null
+  const isScenario = (id: string): boolean => parentOfPart(id) !== null
   return decorated(store, {
     task: async (id) => {
-      const whole = parentOf(id)
+      const whole = parentOfPart(id)
       return whole === null ? store.task(id) : scenarioTask(whole)
     },
     change: async (id, event) => {
-      const whole = parentOf(id)
+      const whole = parentOfPart(id)
       if (whole === null) return store.change(id, event)
-      const runId = parentOf(('runId' in event && event.runId) || '')?.id
+      const runId = parentOfPart(('runId' in event && event.runId) || '')?.id
       if (event.type === 'stop')
         return store.change(whole.id, { type: 'stop', ...(runId === undefined ? {} : { runId }) })
       const task = await scenarioTask(whole)

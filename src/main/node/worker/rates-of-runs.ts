@@ -1,7 +1,7 @@
 import type { Assignment } from '../../../shared/cluster/cluster.ts'
 import { peakRate } from '../../../shared/task/load/load.ts'
 import { measure } from '../../../shared/cluster/split.ts'
-import { parentOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { iterationRequests } from '../../../shared/task/workload/iteration-requests.ts'
 import { processKindOf } from '../../../shared/task/running/local-files.ts'
 
@@ -32,5 +32,5 @@ function knownRate({ spec, load, share, elapsedMs }: RateDemand): number {
 }
 
 function partOf({ runId, spec, load }: RateDemand): string {
-  return load.model === 'open' ? runId : (parentOf(runId)?.id ?? runId) + processKindOf(spec)
+  return load.model === 'open' ? runId : (parentOfPart(runId)?.id ?? runId) + processKindOf(spec)
 }

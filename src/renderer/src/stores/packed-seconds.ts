@@ -41,6 +41,7 @@ const STEP_FIGURES = [
   'inFlight',
 ] as const satisfies readonly (keyof StepPoint)[]
 type Errors = ChartPoint['errors']
+type Group = Omit<Errors[number], 'count' | 'answers'> & { answers: string[] }
 
 const NO_PROBLEMS: HealthKind[] = []
 
@@ -63,8 +64,9 @@ class Block {
   readonly monitored: SeriesBlock
   readonly metrics: PackedMetrics
   readonly held: HeldBlock
+  /** For each group of a second: its index in `#groups`, its count, and the count of each of its answers. */
   readonly #errors: NumberLists
-  readonly #groups: Omit<Errors[number], 'count'>[] = []
+  readonly #groups: Group[] = []
 
   constructor(points: readonly ChartPoint[]) {
     this.atMs = Uint32Array.from(points, ({ atMs }) => atMs)
@@ -86,20 +88,29 @@ class Block {
     this.held = new HeldBlock(points)
     const indexes = new Map<string, number>()
     this.#errors = new NumberLists(
-      points.map(({ errors }) => errors.flatMap(({ count, ...group }) => [this.#indexOf(group, indexes), count])),
+      points.map(({ errors }) =>
+        errors.flatMap(({ count, answers = {}, ...group }) => [
+          this.#indexOf({ ...group, answers: Object.keys(answers) }, indexes),
+          count,
+          ...Object.values(answers),
+        ]),
+      ),
     )
   }
 
   errorsOf(index: number): Errors {
-    const pairs = this.#errors.at(index)
+    const numbers = this.#errors.at(index)
     const errors: Errors = []
-    for (let i = 0; i < pairs.length; i += 2)
-      errors.push({ ...(this.#groups[pairs[i] ?? 0] as Errors[number]), count: pairs[i + 1] ?? 0 })
+    for (let i = 0; i < numbers.length;) {
+      const [{ answers, ...group }, count] = [this.#groups[numbers[i++]!]!, numbers[i++]!]
+      const counts = Object.fromEntries(answers.map((answer) => [answer, numbers[i++]!]))
+      errors.push({ ...group, count, ...(answers.length > 0 && { answers: counts }) })
+    }
     return errors
   }
 
-  #indexOf(group: Omit<Errors[number], 'count'>, indexes: Map<string, number>): number {
-    const key = errorKey(group)
+  #indexOf(group: Group, indexes: Map<string, number>): number {
+    const key = `${errorKey(group)} ${group.answers.join()} ${group.isEstimated}`
     const index = indexes.get(key) ?? this.#groups.push(group) - 1
     indexes.set(key, index)
     return index

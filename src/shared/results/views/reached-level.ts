@@ -1,4 +1,3 @@
-import { significant } from '../../format.ts'
 import { hasScenarios } from '../../task/parts.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import type { RunEvent, Summary } from '../summary.ts'
@@ -50,7 +49,7 @@ export function reachedLevel(
   const [toMs, to] = corners[passed.length]!
   const [fromMs, from] = passed.at(-1) ?? [toMs - 1, to]
   const last = from + ((to - from) * (endMs - fromMs)) / (toMs - fromMs)
-  if (isLive) return { amount: significant(last), varies: false }
+  if (isLive) return { amount: last, varies: false }
   const amounts = [...passed.map(([, amount]) => amount), last]
   const amount = Math.max(...amounts)
   return { amount, varies: amounts.some((one) => one < amount) }

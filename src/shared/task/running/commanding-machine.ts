@@ -1,4 +1,4 @@
-import { parentOf } from '../scenarios/scenario-parts.ts'
+import { parentOfPart } from '../scenarios/scenario-parts.ts'
 import type { Sender, Task } from '../task.ts'
 
 /**
@@ -29,5 +29,5 @@ function otherName(task: Task, from: Sender | undefined, findNode?: FindNode): s
 }
 
 function isOfRun<T extends { runId: string }>({ runId }: Task, field: T | undefined): field is T {
-  return field !== undefined && field.runId === (parentOf(runId ?? '')?.id ?? runId)
+  return field !== undefined && field.runId === (parentOfPart(runId ?? '')?.id ?? runId)
 }

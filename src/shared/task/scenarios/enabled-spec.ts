@@ -58,14 +58,14 @@ function afterEnabled({ after, ...load }: LoadSpec, task: TaskSpec): LoadSpec {
 /** Like {@link enabledSpec}, but names the thresholds that are left out, so that no run passes without them unnoticed. */
 export function withoutDisabled(spec: TaskSpec, warn?: (text: Message) => void): TaskSpec {
   const enabled = enabledSpec(spec)
-  const kept = new Set(allThresholds(enabled))
-  const skipped = allThresholds(spec).filter((threshold) => !kept.has(threshold))
+  const kept = new Set(writtenThresholds(enabled))
+  const skipped = writtenThresholds(spec).filter((threshold) => !kept.has(threshold))
   if (skipped.length > 0) warn?.(msg('disabled.thresholds', { thresholds: skipped.join(', ') }))
   return enabled
 }
 
 /** The thresholds of a task and its scenarios. Those of a scenario begin with its name. */
-export function allThresholds(task: TaskSpec): string[] {
+export function writtenThresholds(task: TaskSpec): string[] {
   const ofScenarios = namedScenarios(task).flatMap(([name, scenario]) =>
     (scenario.thresholds ?? []).map((threshold) => `${name}: ${threshold}`),
   )

@@ -33,7 +33,7 @@ export function partId(id: string, index: number): string {
 }
 
 /** The id of the whole task or run, and the index of the scenario; null for the id of an ordinary task or run. */
-export function parentOf(id: string): { id: string; index: number } | null {
+export function parentOfPart(id: string): { id: string; index: number } | null {
   const [, whole, number] = PART.exec(id) ?? []
   return whole === undefined ? null : { id: whole, index: Number(number) - 1 }
 }

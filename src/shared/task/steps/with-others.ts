@@ -98,7 +98,7 @@ export function giversOf(scenarios: readonly NamedWorkload[], name: string): Wor
 }
 
 function isAwaited({ name }: NamedWorkload, by: NamedWorkload): boolean {
-  return name !== undefined && by.spec.load.after?.includes(name) === true
+  return by.spec.load.after?.includes(name) === true
 }
 
 function fills(giver: { spec: TaskSpec }, taker: { spec: TaskSpec }): boolean {

@@ -16,7 +16,7 @@ test('a slow read of the settings does not bring back a limit that has been chan
   const earlier = limits.refresh()
   await expect.poll(() => delays).toEqual([])
   const changed = api['settings.set']({ limits: { maxInFlight: 8 } })
-  setImmediate(slow.resolve)
+  setImmediate(() => slow.resolve())
   await Promise.all([earlier, changed])
 
   expect(limits.maxInFlight).toBe(8)

@@ -102,6 +102,23 @@ describe.each(KINDS)('a held connection over %s', (kind) => {
     await closes(server)
   })
 
+  it('of a login ends with its iteration at a rate, where each iteration is a new user', async () => {
+    const server = await feedServer(kind)
+    const steps = [feed(server, { hold: 'background' }, { once: 'user' }), visit(server, 'page')]
+    const task = {
+      load: {
+        stages: [
+          { duration: '1s', target: 4 },
+          { duration: '0s', target: 0 },
+          { duration: '1h', target: 0 },
+        ],
+      },
+      steps,
+    }
+    const result = await run(server, task, () => opens(server, 1).then(() => closes(server)))
+    expect(result).toMatchObject({ failed: 0, held: { lost: 0 } })
+  })
+
   it('is closed after its time, before the next step', async () => {
     const server = await feedServer(kind)
     server.onVisit = () => closes(server)

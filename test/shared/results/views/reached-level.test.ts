@@ -8,10 +8,13 @@ const task = (load: object) => requireTaskSpec({ request, load: { duration: '1m'
 const changes = (...users: number[]) =>
   users.map((to, i) => ({ atMs: 10_000 * (i + 1), kind: 'users-changed' as const, detail: { to } }))
 
-test.each([[[12]], [[12, 1]], [[12, 1, 0]]])('a live run has the users of the last of the changes %j', (users) => {
-  const progress = { events: changes(...users), elapsedMs: 37_000 }
-  expect(reachedUsers(task({ users: 4 }), progress, true)?.amount).toBe(users.at(-1))
-})
+test.each([[[12]], [[12, 1]], [[12, 1, 0]], [[1234]]])(
+  'a live run has the users of the last of the changes %j',
+  (users) => {
+    const progress = { events: changes(...users), elapsedMs: 37_000 }
+    expect(reachedUsers(task({ users: 4 }), progress, true)?.amount).toBe(users.at(-1))
+  },
+)
 
 test.each([
   [{ users: 2 }, [20], 20],

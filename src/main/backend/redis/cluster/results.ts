@@ -3,7 +3,7 @@ import type { Run, RunView } from '../../../../shared/results/run.ts'
 import type { Sample } from '../../../../shared/results/sample.ts'
 import { archivedSpec } from '../../../../shared/task/secrets/mask-spec.ts'
 import { textOfState } from '../../../../shared/changes/edition.ts'
-import { parentOf } from '../../../../shared/task/scenarios/scenario-parts.ts'
+import { parentOfPart } from '../../../../shared/task/scenarios/scenario-parts.ts'
 import { VERSION } from '../../../../shared/version.ts'
 import type { AggregateCommit, Guarded, Poll, Snapshot } from '../../cluster-state.ts'
 import { isReadable, type Vault } from '../envelopes/envelopes.ts'
@@ -363,7 +363,7 @@ function samplePieces(reply: unknown, cut: unknown): Piece[] {
   const cutIds = new Set(replyList(cut).map(replyText))
   const streams = pairsOf(reply).map(([runId, entries]) => ({
     runId,
-    parentId: parentOf(runId)?.id ?? runId,
+    parentId: parentOfPart(runId)?.id ?? runId,
     all: streamEntries(entries),
   }))
   const cutStreams = streams.filter(({ runId }) => cutIds.has(runId))
