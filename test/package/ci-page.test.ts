@@ -30,9 +30,10 @@ test('the commands of docs/reference/ci.md pass for an equal version and fail fo
     ['npm pack git+https://github.com/OWNER/stampede.git', `cp ${tarball} .`],
     ['8080', String(port)],
     ['duration: 20s', 'duration: 7s'],
-    // For a busy machine: its delays do not count, and the slower version is slow enough.
+    // For a busy machine: its delays do not count, and are small beside both versions. Otherwise nothing could be judged.
     ['stampede run load.yaml', 'stampede run load.yaml --allow-saturated'],
-    ['DELAY=400', 'DELAY=3000'],
+    ['DELAY ?? 20', 'DELAY ?? 2000'],
+    ['DELAY=400', 'DELAY=7000'],
   ] as const
   const commands = [...page.matchAll(/```sh\n([^]*?)```/g)].map(([, block]) =>
     changes.reduce((text, [from, to]) => text.replaceAll(from, to), block!),
