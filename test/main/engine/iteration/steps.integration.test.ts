@@ -171,7 +171,7 @@ describe.concurrent('step failures', () => {
         status: 503,
         message: 's503: 503 Service Unavailable',
         count: 40,
-        samples: [{ method: 'GET', url: `${url}/status?of=503`, body: '{}' }, {}, {}, {}, {}],
+        samples: [{ method: 'GET', url: `${url}/status?of=503`, body: '{}' }],
       },
     ])
     expect(aggregate.steps().map(({ requests, failed }) => [requests, failed])).toEqual([
