@@ -99,6 +99,7 @@ async function commitStart(
     term,
     timings: TIMINGS,
     version: '0.1.0',
+    monotonic: () => 0,
     workDriver: { clusterNow: () => startAt },
   } as unknown as MasterDeps
   const managers = executedParts(task).map(({ scenario, task: part }, i) => {
