@@ -80,6 +80,16 @@ export function describeTaskStore(name: string, open: () => Promise<StoreUnderTe
         expect(await store.task(task.id)).toEqual({ ...task, spec: JSON.parse(JSON.stringify(spec)) })
       })
 
+      test('are read without the id of a capacity search, unless they send its load', async () => {
+        const capacity = '01KEJ0M8Z5T6W7X8Y9A0B1C2D3'
+        const read = async (tags) => (await store.task((await store.create(specOf({ tags }))).id))?.spec.tags
+        expect(await read({ capacity, team: 'a' })).toEqual({ team: 'a' })
+        for (const tags of [{ capacity: 'high' }, { capacity, capacity_search: 'levels' }])
+          expect(await read(tags)).toEqual(tags)
+        await store.openRun(openRunOf('level', 'search', { spec: specOf({ tags: { capacity } }) }))
+        expect((await store.run('level'))?.spec.tags).toEqual({ capacity })
+      })
+
       test('are listed with the last changed one first', async () => {
         const first = await store.create(specOf({ name: 'first' }))
         subject.pass(10)

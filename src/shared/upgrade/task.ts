@@ -1,5 +1,6 @@
 import { AppError } from '../errors.ts'
 import { msg } from '../messages/en/store.ts'
+import { isSearchTask, isSearchId } from '../task/running/search-task.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { withTextsForCode } from './code-texts.ts'
 import { withFormerCsvValues } from './csv-values.ts'
@@ -55,4 +56,15 @@ export function upgradeTask(
     })
   }
   return migrations.slice(format - 1).reduce((task, migrate) => migrate(task), spec)
+}
+
+/**
+ * The same for a task of its own, not that of a run. If 0.5.0 has restored it from a level of a capacity search, it has the
+ * tag that would make its runs levels of that search.
+ */
+export function upgradeSavedTask(stored: StoredTask): TaskSpec {
+  const spec = upgradeTask(stored)
+  if (!isSearchId(spec.tags?.['capacity'] ?? '') || isSearchTask({ spec })) return spec
+  const { capacity: _, ...tags } = spec.tags
+  return { ...spec, tags }
 }

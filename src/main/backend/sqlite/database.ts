@@ -8,7 +8,7 @@ import type { Run } from '../../../shared/results/run.ts'
 import type { Task, TaskStatus } from '../../../shared/task/task.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
 import { upgradeRun, type StoredRun } from '../../../shared/upgrade/run.ts'
-import { storedTask, upgradeTask, type StoredTask } from '../../../shared/upgrade/task.ts'
+import { storedTask, upgradeSavedTask, type StoredTask } from '../../../shared/upgrade/task.ts'
 import type { Records, SyncRecords, TaskSync } from '../sync-records.ts'
 
 /** How long a statement waits for another process to finish writing, ms. This thread is blocked meanwhile. */
@@ -303,13 +303,13 @@ export function taskOf(row: Row): Task {
   const task = savedTaskOf(row)
   if (typeof row['executed'] !== 'string' || !isLive(task.status)) return task
   const { spec, ...executed } = JSON.parse(row['executed']) as Partial<Task>
-  return { ...task, ...executed, ...(spec && { spec: upgradeTask(spec), savedSpec: task.spec }) }
+  return { ...task, ...executed, ...(spec && { spec: upgradeSavedTask(spec), savedSpec: task.spec }) }
 }
 
 function savedTaskOf(row: Row): Task {
   return {
     id: row['id'] as string,
-    spec: upgradeTask(JSON.parse(row['spec'] as string) as StoredTask),
+    spec: upgradeSavedTask(JSON.parse(row['spec'] as string) as StoredTask),
     status: row['status'] as TaskStatus,
     revision: row['revision'] as number,
     runId: row['run_id'] as string | null,

@@ -1,3 +1,4 @@
+import { isSearchId } from '../../task/running/search-task.ts'
 import { SEARCH_TAG } from '../../task/workload/task-load.ts'
 import type { Run } from '../run.ts'
 
@@ -14,12 +15,11 @@ export interface SearchEntry {
 }
 
 const SUFFIX = / · capacity.*$/
-const ULID = /^[0-9A-Z]{26}$/
 
 /** The id of the search that made a run. Users may have a tag of the same name, and may edit those of a run. */
 export function searchIdOf({ spec, taskName }: Run): string | undefined {
   const id = spec.tags['capacity']
-  return id !== undefined && (SUFFIX.test(taskName) || ULID.test(id)) ? id : undefined
+  return id !== undefined && (SUFFIX.test(taskName) || isSearchId(id)) ? id : undefined
 }
 
 /** @param runs newest first. A search takes the place of its newest run. */

@@ -4,7 +4,7 @@ import { AppError } from '../../../../shared/errors.ts'
 import { isSame } from '../../../../shared/plain-input.ts'
 import { hashesIn, lightSpec } from '../../../../shared/task/stored/large-texts.ts'
 import type { Task, TaskSpec } from '../../../../shared/task/task.ts'
-import { storedTask, upgradeTask } from '../../../../shared/upgrade/task.ts'
+import { storedTask, upgradeSavedTask } from '../../../../shared/upgrade/task.ts'
 import { VERSION } from '../../../../shared/version.ts'
 import { isReadable, type Vault } from '../envelopes/envelopes.ts'
 import { storedBytes } from '../envelopes/labels.ts'
@@ -175,7 +175,7 @@ export class StoredTasks {
 
   #open(id: string, sealed: string): Task | null {
     const task = this.#vault.open<Task>('task', `store/task/${id}`, sealed, taskShape, (found) => found.id === id)
-    return task && settled(converted(task, upgradeTask))
+    return task && settled(converted(task, upgradeSavedTask))
   }
 
   #openDeleted(id: string, sealed: string): Deleted | null {
@@ -186,7 +186,7 @@ export class StoredTasks {
       deletedShape,
       ({ task }) => task.id === id,
     )
-    return deleted && { ...deleted, task: converted(deleted.task, upgradeTask) }
+    return deleted && { ...deleted, task: converted(deleted.task, upgradeSavedTask) }
   }
 }
 
