@@ -219,6 +219,14 @@ describe('the diagnosis of a capacity search', () => {
     expect(findings[0].text).toContain('Requests fail from 120 req/s (30% at the highest load)')
   })
 
+  it.each([
+    [27, 'The target handled up to 50 req/s, but only 27 req/s at the highest load.'],
+    [48, 'The target handled 48 req/s.'],
+  ])('names the highest throughput of all levels if the highest load has far less: %i req/s', (completed, text) => {
+    const overloaded = { ...run(60, 900), ...ramp(() => ({ load: 60, p50: 900, completed }), {}, 5) }
+    expect(diagnoseSearch([run(25, 50), run(50, 50), overloaded]).findings[0].text).toContain(text)
+  })
+
   it('ignores a bad run whose repetition was good', () => {
     expect(diagnoseSearch([run(100, 50), run(150, 900), run(150, 50)])?.findings).toEqual([])
   })
