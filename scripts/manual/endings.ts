@@ -33,6 +33,8 @@ const CAUSE_MEANINGS: Record<Cause, string> = {
   'threshold-failed': 'a threshold is not met',
   'threshold-stopped-run': 'a threshold stopped the run (`abortOnFail`), and was met again at the end',
   'error-limit': 'too many errors stopped the run (`--stop-at-errors`)',
+  'fell-behind':
+    'a level of a capacity search has missed no threshold, but the target [fell behind](capacity.md#falling-behind), or left users without a connection',
   'worse-than-baseline':
     'see [`--fail-on worse`](comparisons.md#fail-a-run-that-is-worse). `verdict` stays that of the thresholds',
   'no-response':

@@ -3,6 +3,7 @@ import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { execute } from '../../src/main/kit/run.ts'
+import { QueueWatch } from '../../src/shared/capacity/falling-behind.ts'
 import { CAUSES } from '../../src/shared/results/ending.ts'
 import { startCli } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
@@ -88,11 +89,13 @@ async function expectStored(row: Row, ending, id) {
     ['json', 'md', 'html', 'junit'].map((format) => printed('report', id, '--format', format)),
   )
   expectOutputs(row, ending, { terminal: await printed('history', id), json, md, html, xml })
-  expect((await printed('history', '--limit', '1'))[0]).toBe(mark)
   const { outcome } = JSON.parse(json).ending
   expect(await api('run.summary', { id })).toMatchObject({ ending })
   expect(await api('run.get', { id })).toMatchObject({ tone, run: { ending } })
   expect(await api('run.list', { outcome, limit: 1 })).toMatchObject([{ id }])
+  // These lists have a search instead of its levels.
+  if (ending.cause === 'fell-behind') return
+  expect((await printed('history', '--limit', '1'))[0]).toBe(mark)
   expect((await api('task.list')).flatMap(({ recent }) => recent)).toContainEqual(
     expect.objectContaining({ runId: id, outcome }),
   )
@@ -117,9 +120,22 @@ async function expectEverywhere(row: Row, ending) {
   expect(result).toMatchObject(row.rejects === undefined ? { verdict: row.verdict, ending } : { code: row.rejects })
 }
 
-test.each(Object.keys(CAUSES))('a run that ends with %s is shown alike everywhere', (cause) =>
-  expectEverywhere(BY_CAUSE[cause], { cause }),
+test.each(Object.keys(CAUSES).filter((cause) => cause !== 'fell-behind'))(
+  'a run that ends with %s is shown alike everywhere',
+  (cause) => expectEverywhere(BY_CAUSE[cause], { cause }),
 )
+
+test('a level of a search that the target falls behind has failed everywhere, although its thresholds are met', async () => {
+  vi.spyOn(QueueWatch.prototype, 'behind').mockReturnValue({ fromMs: 20, toMs: 1500 })
+  const file = writeTask({ task: { load: { users: 1, duration: '1m' } } })
+  const flags = ['--ceiling', '1', '--hold', '1s', '--allow-saturated', '--json']
+  const { stdout } = await runCommand(['capacity', file, ...flags], { ...options, fromSource: true })
+  await expectStored(
+    { label: 'Failed', verdict: 'failed', junit: ['failure run'], says: /falls behind: response times rise from 20/ },
+    { outcome: 'failed', cause: 'fell-behind' },
+    JSON.parse(stdout).holds.at(-1).runId,
+  )
+})
 
 test.each(Object.keys(BY_WARNING))('a run with the warning %s is amber everywhere, and ends with 0', (kind) =>
   expectEverywhere(BY_WARNING[kind], {

@@ -32,6 +32,7 @@ const CASE_OF_CAUSE: Record<Cause, TestCase | null> = {
   'threshold-failed': RUN_FAILED,
   'threshold-stopped-run': RUN_FAILED,
   'error-limit': failure('few enough errors to go on', 'error limit'),
+  'fell-behind': RUN_FAILED,
   'no-response': error('no response'),
   'script-no-response': error('no response'),
   'script-marked-failed': RUN_FAILED,

@@ -48,14 +48,16 @@ export function limitText(limit: OwnLimit | 'ceiling', data: string): Message {
   return msg(`capacity.limit.${limit}`, { data })
 }
 
-export function unconnectedText(users: number): Message {
-  return msg('capacity.unconnected', { n: count(users) })
+/** How the target has fallen behind a level, if it has. @param missing the users without a connection. */
+export function behindText(behind: CapacityHold['behind'], missing: number): Message | undefined {
+  if (behind !== undefined) return msg('capacity.behind', riseFigures(behind))
+  return missing > 0 ? msg('capacity.unconnected', { n: count(missing) }) : undefined
 }
 
 /** Names all that a level has missed. Undefined if the headline of its result does that. */
 export function missesText(summary: Summary, behind: CapacityHold['behind']): { sentence: Message } | undefined {
   const missed = allThresholds(summary).filter(({ ok }) => !ok)
-  if (behind === undefined && (missed.length < 2 || endedWithoutResponse(summary))) return undefined
+  if (behind === undefined ? missed.length < 2 || endedWithoutResponse(summary) : missed.length === 0) return undefined
   const texts = missed.map((result) => {
     const { name, ...figures } = missFigures(result)
     return name === undefined

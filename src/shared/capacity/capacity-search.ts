@@ -15,18 +15,18 @@ import { timelineOf } from '../diagnosis/evidence/timeline.ts'
 import { diagnoseSearch, type TestedRate } from '../diagnosis/search.ts'
 import {
   answer,
+  behindText,
   levelText,
   limitText,
   missesText,
   notesOnAnswer,
   notesOnQuota,
   stoppedText,
-  unconnectedText,
 } from './answer.ts'
 import { connectedLevel } from './connected-users.ts'
 import { unmeasuredSeries } from './failed-hold.ts'
 import { LevelLoads } from './level-loads.ts'
-import { figuresOf, hasHitErrorLimit, isSlightMiss, reachedLimit, sentenceOf } from './level-result.ts'
+import { failedIfBehind, figuresOf, hasHitErrorLimit, isSlightMiss, reachedLimit, sentenceOf } from './level-result.ts'
 import { LevelSearch, type LevelRange } from './level-search.ts'
 import { LevelTest, SearchEnded, type SearchLoad } from './level-test.ts'
 import { unexplainedCpu, type CpuReading } from './other-programs.ts'
@@ -167,11 +167,13 @@ export class CapacitySearch {
     // Findings compare the overload with the first level, and need several readings of each monitor for that.
     const isReference = before.length === 0 && (plan.spec.monitors ?? []).length > 0
     const period = await this.#test.test(level, this.#levels.mayBeBrief && !isReference)
-    const summary = await load.keep(period, this.#loads.specAt(level, period.summary.run.durationMs))
-    const series = this.#levels.bounds.holds === null ? unmeasuredSeries(summary) : undefined
-    const { connected, missing } = this.#loads.connectedUsers(summary)
-    const reached = series === undefined ? this.#withRows(reachedLimit(period, plan.spec), level, summary) : 'target'
+    const measured = period.summary
+    const series = this.#levels.bounds.holds === null ? unmeasuredSeries(measured) : undefined
+    const { connected, missing } = this.#loads.connectedUsers(measured)
+    const reached = series === undefined ? this.#withRows(reachedLimit(period, plan.spec), level, measured) : 'target'
     const limit = reached ?? (missing > 0 ? 'target' : null)
+    const judged = limit === 'target' ? failedIfBehind(measured, behindText(period.behind, missing)) : measured
+    const summary = await load.keep({ ...period, summary: judged }, this.#loads.specAt(level, measured.run.durationMs))
     const runId = summary.run.id
     this.#summaries.set(level, summary)
     const behind = limit === 'target' ? period.behind : undefined
@@ -193,7 +195,6 @@ export class CapacitySearch {
       ...figuresOf(summary, this.#view),
       ...this.#outcomeOf(limit),
       ...(limit === 'target' && missing > 0 && { onlyConnected: connected }),
-      ...(reached === null && missing > 0 && { sentence: unconnectedText(missing) }),
       ...(behind && { behind }),
       ...(limit === 'target' && missesText(summary, behind)),
       ...(isBrief && { isBrief }),

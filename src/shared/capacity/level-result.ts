@@ -12,7 +12,7 @@ import { partNamedBy } from '../task/thresholds/group-duration.ts'
 import { metricNamed } from '../task/thresholds/metric-table.ts'
 import { thresholdOf } from '../task/thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION, failsOnlyAtEnd } from '../task/thresholds/threshold.ts'
-import { isSuccess } from '../results/verdict/decide-ending.ts'
+import { decideEnding, isSuccess, judgedBy } from '../results/verdict/decide-ending.ts'
 import { rpsOf } from '../task/load/script-load.ts'
 import { ratePeriod } from '../task/workload/visit-length.ts'
 import type { RunPeriodView } from '../results/run.ts'
@@ -49,6 +49,12 @@ export function reachedLimit({ summary, limits, behind }: Tested, spec: TaskSpec
   if (behind === undefined && unmet.every((about) => about === 'failures') && failsByItself(summary)) return 'script'
   const hasOwnCap = workloadsIn(spec).some(({ spec: { load } }) => load.rate !== undefined && 'connections' in load)
   return limits.includes('connections') && hasOwnCap ? 'connections' : 'target'
+}
+
+/** Fails a level although it has missed no threshold. @param sentence how the target has fallen behind it, if it has. */
+export function failedIfBehind(summary: Summary, sentence: Message | undefined): Summary {
+  if (sentence === undefined || !isSuccess(causeOfLoad(summary))) return summary
+  return { ...summary, ...decideEnding({ ...judgedBy(summary), cause: 'fell-behind', verdict: 'failed', sentence }) }
 }
 
 /** As a script does that has run out of accounts. */

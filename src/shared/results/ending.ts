@@ -39,6 +39,7 @@ export const CAUSES = {
   'threshold-failed': 'failed',
   'threshold-stopped-run': 'failed',
   'error-limit': 'failed',
+  'fell-behind': 'failed',
   'no-response': 'no-response',
   'script-no-response': 'no-response',
   'script-marked-failed': 'failed',

@@ -55,6 +55,7 @@ test.each([[[]], [['p95<1m', 'rate>=0%']]])(
     expect(bounds.holds).toBeGreaterThan(36)
     expect(bounds.holds).toBeLessThan(40)
     expect(text).toMatch(/At 4[\d.]+ iter\/s, the target falls behind: response times rise from .* to /)
+    expect(translate('en', holds.findLast(({ rate }) => rate === bounds.failsAt).sentence)).toMatch(/^The target falls/)
     expect(holds.findLast(({ rate }) => rate === bounds.holds).p95).toBeLessThan(50)
   },
 )

@@ -30,6 +30,7 @@ export const EXIT_OF_CAUSE: Record<Cause, number> = {
   'threshold-failed': EXIT.thresholdFailed,
   'threshold-stopped-run': EXIT.thresholdFailed,
   'error-limit': EXIT.thresholdFailed,
+  'fell-behind': EXIT.thresholdFailed,
   'no-response': EXIT.noResponse,
   // As in k6, where only thresholds and the script itself can fail a run.
   'script-no-response': EXIT.passed,
