@@ -4,6 +4,7 @@ import type { Run } from '../../src/shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../src/shared/results/summary.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../src/shared/task/task.ts'
 import { transition } from '../../src/shared/task/running/transition.ts'
+import { storedTask, upgradeSavedTask } from '../../src/shared/upgrade/task.ts'
 import { endedRun } from '../../src/shared/results/views/run-view.ts'
 import {
   existingTask,
@@ -74,7 +75,7 @@ export class MemoryTaskStore implements TaskStore {
   }
 
   async create(spec: TaskSpec): Promise<Task> {
-    return this.#put({ ...newTask(copyOf(spec), this.#now()), id: `task-${++this.#ids}` })
+    return this.#put({ ...newTask(upgradeSavedTask(storedTask(copyOf(spec))), this.#now()), id: `task-${++this.#ids}` })
   }
 
   async putBack(task: Task): Promise<void> {
