@@ -19,7 +19,7 @@ class TooDeep extends Error {}
  * The tree that a browser without JavaScript builds. It ends where the page is nested too deeply.
  * @param hasPlaces whether nodes say where they stand in the source.
  */
-export function pageTree(source: string, hasPlaces = false): { nodes: PageNode[]; isIntegral: boolean } {
+export function pageTree(source: string, hasPlaces = false): { nodes: PageNode[]; isWhole: boolean } {
   const document = defaultTreeAdapter.createDocument()
   let depth = 0
   const treeAdapter: typeof defaultTreeAdapter = {
@@ -32,10 +32,10 @@ export function pageTree(source: string, hasPlaces = false): { nodes: PageNode[]
   }
   try {
     parse(source, { treeAdapter, scriptingEnabled: false, sourceCodeLocationInfo: hasPlaces })
-    return { nodes: document.childNodes, isIntegral: true }
+    return { nodes: document.childNodes, isWhole: true }
   } catch (error) {
     if (!(error instanceof TooDeep)) throw error
-    return { nodes: document.childNodes, isIntegral: false }
+    return { nodes: document.childNodes, isWhole: false }
   }
 }
 

@@ -43,9 +43,8 @@ export function readRecord(dataDir: string, root: string): FolderRecord {
   const empty = { identity: '', secretScopes: [root], files: [], declined: [] }
   try {
     const read: unknown = JSON.parse(readFileSync(join(dataDir, recordPath(root)), 'utf8'))
-    const isIntegral =
-      isRecord(read) && ['secretScopes', 'files', 'declined'].every((name) => Array.isArray(read[name]))
-    return isIntegral ? { ...empty, ...read } : empty
+    const isWhole = isRecord(read) && ['secretScopes', 'files', 'declined'].every((name) => Array.isArray(read[name]))
+    return isWhole ? { ...empty, ...read } : empty
   } catch (error) {
     if (error instanceof SyntaxError || isMissing(error)) return empty
     throw error

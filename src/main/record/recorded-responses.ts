@@ -24,8 +24,8 @@ export function recordedResponses(
     if ([response, ...(isAsRecorded(step) ? [step.live!] : [])].some(passes)) return true
     if (expression.startsWith('header ')) return false
     // The browser has not kept every body, and a cookie may come from an earlier response.
-    const isIntegral = response.body !== '' && isShortened !== true && response.body.length <= MAX_BODY
-    return isIntegral && /^(?:\$|(?:body|css|xpath|input|meta) )/.test(expression) ? false : null
+    const isWhole = response.body !== '' && isShortened !== true && response.body.length <= MAX_BODY
+    return isWhole && /^(?:\$|(?:body|css|xpath|input|meta) )/.test(expression) ? false : null
   }
   return {
     holds: (step, check) => tried(step, check, (answer) => holds(check, answer)),

@@ -59,8 +59,8 @@ test('the copy of a page keeps its text and styles, and nothing that loads or ru
 })
 
 test('a page that is nested without end is read up to there', () => {
-  const { nodes, isIntegral } = pageTree(`<p>first</p>${'<div>'.repeat(200_000)}`)
-  expect([pageText(nodes).text, isIntegral]).toEqual(['first', false])
+  const { nodes, isWhole } = pageTree(`<p>first</p>${'<div>'.repeat(200_000)}`)
+  expect([pageText(nodes).text, isWhole]).toEqual(['first', false])
 })
 
 test.each([

@@ -57,7 +57,7 @@ async function compare(
     }))
     return { failed, failedIterations: failed, pauses }
   }
-  const inStampede = async (base: string, isIntegral = false): Promise<Report> => {
+  const inStampede = async (base: string, isWhole = false): Promise<Report> => {
     const { spec, skipped } = await importPlan(planFor(base, elements + added), {}, readerOf(files))
     assert(added === '' || hasStepCode(spec), 'The added script has not become code.')
     listed = skipped
@@ -65,7 +65,7 @@ async function compare(
       .map(({ sentence }) => sentence.key.split('.').at(-1))
     const task = plant(JSON.stringify(spec))
     writeFiles(folder, { 'task.json': task })
-    return isIntegral ? runWhole(join(folder, 'task.json')) : runInProcess(JSON.parse(task), files)
+    return isWhole ? runWhole(join(folder, 'task.json')) : runInProcess(JSON.parse(task), files)
   }
   const visits = async (send: typeof inJMeter): Promise<Visits> => {
     const { requests, result } = await record(send, answersPerUser())

@@ -36,8 +36,8 @@ function parsedWithMarks(template: string): unknown {
 
 /** An `Any` is not valid without its type and its value. */
 function isUnknown(value: unknown): boolean {
-  const isIntegral = typeof value !== 'object' || (isRecord(value) && '@type' in value)
-  return isIntegral && JSON.stringify(value).includes(MARK)
+  const isWhole = typeof value !== 'object' || (isRecord(value) && '@type' in value)
+  return isWhole && JSON.stringify(value).includes(MARK)
 }
 
 /** Replaces the values that have a variable. They are left out of lists, and everywhere if `instead` is undefined. */

@@ -20,8 +20,8 @@ export function pageReader(showsTokens: boolean): (event: TryEvent) => TryEvent 
     const long = left > 0 || !step.ok ? longBody : undefined
     left -= long?.body.length ?? 0
     const { body, truncated } = long ?? step
-    const { nodes, isIntegral } = pageTree(showsTokens ? body : maskResponseBody(body))
-    return { ...step, page: { ...pageText(nodes), html: inertPage(nodes), truncated: truncated || !isIntegral } }
+    const { nodes, isWhole } = pageTree(showsTokens ? body : maskResponseBody(body))
+    return { ...step, page: { ...pageText(nodes), html: inertPage(nodes), truncated: truncated || !isWhole } }
   }
   return (event) => (event.type === 'request' ? { ...event, step: withPage(event.step) } : event)
 }

@@ -19,21 +19,21 @@ type Saved = NonNullable<Snapshot['foreign']>[number]
  */
 export async function endForeignRuns(snapshot: Snapshot, deps: Deps): Promise<Snapshot | null> {
   const { aggregates, manifests, foreign = [], ended = [] } = snapshot
-  const isIntegral = ({ runId }: Saved): boolean => parentOfPart(runId) === null
-  const cutOff = foreign.filter(isIntegral)
+  const isNoScenario = ({ runId }: Saved): boolean => parentOfPart(runId) === null
+  const cutOff = foreign.filter(isNoScenario)
   // A master of another release has replaced the manifests with its own.
   const assigned = new Set(
     manifests.flatMap(({ assignments }) => assignments.map(({ runId }) => parentOfPart(runId)?.id ?? runId)),
   )
   const unassigned =
-    manifests.length === 0 ? [] : aggregates.filter((own) => isIntegral(own) && !assigned.has(own.runId))
+    manifests.length === 0 ? [] : aggregates.filter((own) => isNoScenario(own) && !assigned.has(own.runId))
   for (const own of unassigned)
     if (snapshot.wasLedBlindly === true || (await wasGivenUp(own.runId, deps))) cutOff.push(own)
   if (cutOff.length === 0) return snapshot
   for (const saved of cutOff) if (!(await end(saved, deps))) return null
   const isCutOff = ({ runId }: Saved): boolean => cutOff.some((one) => one.runId === (parentOfPart(runId)?.id ?? runId))
   for (const part of [...foreign, ...aggregates])
-    if (isCutOff(part) && !isIntegral(part)) await deps.cluster.forget(part.runId)
+    if (isCutOff(part) && !isNoScenario(part)) await deps.cluster.forget(part.runId)
   // The first manifests of this term remove the stops, so their nodes get time to read them.
   await new Promise((resolve) => setTimeout(resolve, NEXT_HEARTBEAT_MS))
   return {

@@ -22,8 +22,8 @@ function b64encode(input: unknown, encoding = 'std'): string {
 function b64decode(input: unknown = '', encoding = 'std', format?: string): string | ArrayBuffer {
   const text = String(input).replace(/[\r\n]/g, '')
   const kind = encoding in VALID ? encoding : 'std'
-  const isIntegral = kind.startsWith('raw') ? text.length % 4 !== 1 : text.length % 4 === 0
-  if (!isIntegral || !VALID[kind]!.test(text)) {
+  const isWhole = kind.startsWith('raw') ? text.length % 4 !== 1 : text.length % 4 === 0
+  if (!isWhole || !VALID[kind]!.test(text)) {
     throw new Error(`The text is not valid base64 in the encoding "${kind}": "${text.slice(0, 40)}".`)
   }
   const bytes = Buffer.from(text, 'base64')

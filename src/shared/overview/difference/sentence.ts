@@ -23,14 +23,14 @@ export function changeSentence(
   if (lead === undefined || bar === undefined) return unchangedSentence(pair, words)
   const kind = kindOfMetric(lead.judged)
   const verdict = lead.verdict === 'worse' ? 'worse' : 'better'
-  const isIntegral = pair.nameOf(lead.part) === ''
+  const isWhole = pair.nameOf(lead.part) === ''
   const text = barText(bar, words('diff.comma'))
   const change =
     bar.figure === '' || kind === 'errors' ? text : words('result.figureOf', { name: text, figure: bar.figure })
   const name = shortened(bar.name)
-  if (kind === 'time') return words(`diff.${isIntegral ? 'allTime' : 'time'}.${verdict}`, { name, change })
-  if (kind === 'errors') return words(`diff.${isIntegral ? 'allErrors' : 'errors'}.${verdict}`, { name, change })
-  return words(`diff.${isIntegral ? 'allOther' : 'other'}.${verdict}`, { name, change })
+  if (kind === 'time') return words(`diff.${isWhole ? 'allTime' : 'time'}.${verdict}`, { name, change })
+  if (kind === 'errors') return words(`diff.${isWhole ? 'allErrors' : 'errors'}.${verdict}`, { name, change })
+  return words(`diff.${isWhole ? 'allOther' : 'other'}.${verdict}`, { name, change })
 }
 
 function unchangedSentence(pair: Pair, words: DifferenceWords): string {

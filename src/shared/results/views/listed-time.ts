@@ -11,15 +11,13 @@ export function listedTime(summary: SummaryWithoutPoints): ListedTime {
   const times = [...summary.thresholds, ...ofScenarios].flatMap((result) => {
     const threshold = thresholdOf(result)
     if (threshold?.metric !== 'response' || typeof threshold.stat !== 'number') return []
-    const isIntegral = !ofScenarios.includes(result) && (threshold.step ?? threshold.status) === undefined
+    const isWhole = !ofScenarios.includes(result) && (threshold.step ?? threshold.status) === undefined
     const stored = STORED.find((one) => one === threshold.stat)
-    if (stored === undefined && !isIntegral) return []
+    if (stored === undefined && !isWhole) return []
     const ms = stored === undefined ? result.value : summary.responseTime[`p${stored}`]
-    return [{ isIntegral, time: { percentile: threshold.stat, ms } }]
+    return [{ isWhole, time: { percentile: threshold.stat, ms } }]
   })
-  return (
-    (times.find(({ isIntegral }) => isIntegral) ?? times[0])?.time ?? { percentile: 95, ms: summary.responseTime.p95 }
-  )
+  return (times.find(({ isWhole }) => isWhole) ?? times[0])?.time ?? { percentile: 95, ms: summary.responseTime.p95 }
 }
 
 /** `p95 630 ms` */

@@ -44,16 +44,16 @@ export function stretchOf(
 ): Stretch | null {
   const [first, last] = [points[0], points.at(-1)]
   if (first === undefined || last === undefined) return null
-  const isIntegral =
+  const isWhole =
     first.atMs === run?.points.find(({ warmup }) => !warmup)?.atMs && last.atMs === run.points.at(-1)?.atMs
   const { serviceP99, lagP99, ...times } = mergedTimes(points)
   return {
     fromMs: first.atMs - SECOND_MS,
     toMs: last.atMs,
-    exact: isIntegral || points.length === 1,
-    ...(isIntegral ? figuresOfRun(run.totals) : figuresOfRange(points, times, period)),
-    maxServiceP99: isIntegral ? run.totals.serviceP99 : serviceP99,
-    maxLagP99: isIntegral ? run.totals.lagP99 : lagP99,
+    exact: isWhole || points.length === 1,
+    ...(isWhole ? figuresOfRun(run.totals) : figuresOfRange(points, times, period)),
+    maxServiceP99: isWhole ? run.totals.serviceP99 : serviceP99,
+    maxLagP99: isWhole ? run.totals.lagP99 : lagP99,
     maxInFlight: points.reduce((most, { inFlight }) => Math.max(most, inFlight), 0),
     errors: failuresOf(points),
   }

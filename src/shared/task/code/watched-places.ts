@@ -122,11 +122,11 @@ class StatusFlow {
     return { kind: asserts && (use === 'passed' || use === 'returned') ? 'asserted' : use, reads, stores }
   }
 
-  /** @param isIntegral includes the functions, branches and messages within it. */
-  #scan(whole: AnyNode, isIntegral: boolean, around: readonly AnyNode[] = []) {
+  /** @param isWhole includes the functions, branches and messages within it. */
+  #scan(whole: AnyNode, isWhole: boolean, around: readonly AnyNode[] = []) {
     const found = { mayCarry: false, asserts: false, reads: [] as string[] }
     walk(whole, around.slice(-2), (node, path) => {
-      if (!isIntegral && (isFunction(node) || (node !== whole && useByPlace(node, path) === 'ignored'))) return false
+      if (!isWhole && (isFunction(node) || (node !== whole && useByPlace(node, path) === 'ignored'))) return false
       if (node.type === 'CallExpression') found.mayCarry ||= this.#isForeign(node.callee, node.arguments[0])
       found.mayCarry ||= this.#comparesParameters(node)
       if (node.type !== 'Identifier') return true

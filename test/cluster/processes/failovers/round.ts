@@ -44,13 +44,13 @@ export async function failoverRound(world: FailoverWorld, killAfterMs: number): 
     await wait(killAfterMs)
     const killed = shop.now()
     const outageMs = await world.killPrimary()
-    const isIntegral = async (): Promise<boolean> => (await absent(world)).length === 0
-    await until('all nodes', isIntegral, { withinMs: 30_000 }).catch(() => undefined)
+    const isWhole = async (): Promise<boolean> => (await absent(world)).length === 0
+    await until('all nodes', isWhole, { withinMs: 30_000 }).catch(() => undefined)
     await untilRunIs((Math.ceil(shop.now().visitor / RATE) + SECONDS_AFTER) * 1000, desk, runId)
     const stopped = shop.now()
     await desk.call('task.stop', { id: taskId })
     const [summary] = await Promise.all([resultOf(desk, runId), world.restoreReplica()])
-    await until('all nodes', isIntegral, { withinMs: 30_000 }).catch(() => undefined)
+    await until('all nodes', isWhole, { withinMs: 30_000 }).catch(() => undefined)
     const violations = [
       ...(await absent(world)).map((name) => `${name} is not connected`),
       ...wrongCounts(summary, shop),

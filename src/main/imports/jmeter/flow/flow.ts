@@ -314,8 +314,8 @@ function isPause(part: FlowPart | undefined): part is { pause: string } {
 function lifted(block: FlowBlock): FlowPart[] {
   const [first, ...others] = 'do' in block ? block.do : []
   if ('transaction' in block && isPause(first) && others.length > 0) return [first, ...lifted({ ...block, do: others })]
-  const isIntegral = typeof first === 'object' && 'repeat' in first && first.repeat === 1 && others.length === 0
-  if (!isIntegral || !('repeat' in block || isLoop(block))) return [block]
+  const isWhole = typeof first === 'object' && 'repeat' in first && first.repeat === 1 && others.length === 0
+  if (!isWhole || !('repeat' in block || isLoop(block))) return [block]
   const nextRow = [...nextRowsOf(block), ...nextRowsOf(first)]
   return new Set(nextRow).size < nextRow.length ? [block] : [{ ...block, nextRow, do: first.do }]
 }

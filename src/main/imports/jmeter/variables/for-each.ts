@@ -16,8 +16,8 @@ export function listOfLoop(element: PlanElement, values: PlanValues): string | n
     if (/^(?:SetupThreadGroup|PostThreadGroup)$/.test(at.type)) return null
   const input = inputOf(element)
   const end = element.properties.text('ForeachController.endIndex').trim()
-  const isIntegral = firstOfLoop(element, values) === `${input}_1` && (end === '' || end === `\${${input}_matchNr}`)
-  return isIntegral ? `${input} all` : null
+  const isWhole = firstOfLoop(element, values) === `${input}_1` && (end === '' || end === `\${${input}_matchNr}`)
+  return isWhole ? `${input} all` : null
 }
 
 /** The variable that has to be extracted for a ForEach controller; none for other elements. */

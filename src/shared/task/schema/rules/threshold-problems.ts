@@ -74,8 +74,8 @@ function missesRedirects(task: TaskSpec, { status = '', step }: Threshold): bool
   if (task.script !== undefined || !/^3(?:xx|0[12378])$/.test(status)) return false
   return workloadsIn(task).some(({ name, spec: { transport, steps, relogin } }) => {
     if (!transport.follow || [relogin?.status].flat().includes(Number(status))) return false
-    const isIntegral = step === undefined || step === name
-    return steps?.some((one) => one.follow !== false && (isIntegral || one.name === step)) ?? isIntegral
+    const isWhole = step === undefined || step === name
+    return steps?.some((one) => one.follow !== false && (isWhole || one.name === step)) ?? isWhole
   })
 }
 
