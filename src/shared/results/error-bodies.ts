@@ -32,8 +32,10 @@ export function bodyLine({ body, isCut }: Pick<ErrorSample, 'body' | 'isCut'>, m
 /** What differs between responses that mean the same. */
 const IDS_AND_TIMES = new RegExp(
   [
-    // The value of a field such as `requestId`, which need not have a digit.
-    /(?<=(?:["_-]id|Id|ID)": ?")[\w+/=-]+(?=")/,
+    // The value of a field such as `requestId` or `trace`, which need not have a digit.
+    /(?<=(?:["_-]id|Id|ID|"(?:uuid|guid|trace|span|session|nonce|ref))": ?")[\w+/=-]+(?=")/,
+    // An email address.
+    /(?<![\w.+-])[\w.+-]+@[\w-]+(?:\.[\w-]+)+/,
     // A word with a digit, or a masked one, and the numbers that follow it. The value of a field `code` is no id.
     /(?<![\w•-])(?=[\w•-]*[\d•])(?<!(?:[cC]ode|errno)"?: ?"?)[\w•-]+(?:[.:,+/ ]\d[\w-]*)*/,
     /\b(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun),/,

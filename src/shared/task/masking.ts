@@ -100,9 +100,15 @@ export function maskBody(body: string, spares = NOTHING): string {
 
 const NUMERIC_FIELD = /("([^"\\]{1,100})"\s*:\s*)\d+(?=\s*[,}])/g
 
-/** Masks tokens in the body of a response, which may be cut off. Messages such as `"password": "is too short"` stay. */
+/** One word: a long one, or one of at least four ASCII characters. A short text in another script is a message. */
+const SECRET_VALUE = /^(?:Bearer )?(?:\S{9,}|[!-~]{4,})$/
+/** What servers say about a field in one short word. */
+const MESSAGE_WORD =
+  /^(?:required|invalid|expired|missing|revoked|wrong|blank|empty|weak|none|null|true|false|bearer)$/i
+
+/** Masks secrets in the body of a response, which may be cut off. Messages such as `"password": "is too short"` stay. */
 export function maskResponseBody(body: string): string {
-  const masked = (value: string): string => (/^(?:Bearer )?\S{9,}$/.test(value) ? MASK : value)
+  const masked = (value: string): string => (SECRET_VALUE.test(value) && !MESSAGE_WORD.test(value) ? MASK : value)
   // The added quote closes a JSON string that was cut off.
   return mapFields(`${body}"`, isSecretName, masked).slice(0, -1)
 }

@@ -86,8 +86,14 @@ describe('secrets in GraphQL and in lists', () => {
     expect(maskResponseBody('{"tokens":["0123456789","abcdefghijk')).toBe('{"tokens":["•••","•••')
   })
 
+  it('are masked in a response, also if they are short', () => {
+    expect(maskResponseBody('{"password":"letmein","access_token":"abc123"}')).toBe(
+      '{"password":"•••","access_token":"•••"}',
+    )
+  })
+
   it('do not hide the messages about a field', () => {
-    const body = '{"password":["is too short","missing"],"hint":"enter the token: ","code":"x"}'
+    const body = '{"password":["is too short","missing","密码太短"],"hint":"enter the token: ","code":"x"}'
     expect(maskResponseBody(body)).toBe(body)
   })
 

@@ -11,24 +11,22 @@ import { ContentDecoder } from './content-decoder.ts'
 import { LogMasking } from './log/log-masking.ts'
 import { requestLineOf } from './tracing/slow-request.ts'
 
-/** Each answer is sampled once in this time, because the master may have dropped it, and a level of a search needs its own. */
+/** Each answer is sampled anew in this time, because the master may have dropped it, and a level of a search needs its own. */
 const WINDOW_MS = 10_000
-/** Limits for one window: groups, samples beside the first of each group, and unknown bodies of a group. */
+/** One of many answers is sampled again at these counts. The master keeps only samples of those that are frequent so far. */
+const SAMPLED_AGAIN_AT = [4, 16]
+/** Limits for one window: groups, and samples beside the first of each group. */
 const MAX_GROUPS = 200
 const MAX_FURTHER_SAMPLES = 200
-const MAX_UNKNOWN_BODIES = 20
 const MAX_KNOWN_BODIES = 2000
 
 /** Bodies of a group are read at this pace, and at most a second's worth at once. It costs about 0.3 % of a core. */
 const BYTES_PER_MS = 256
 const BURST_MS = 1000
-/** The work for any response, and for a compressed one, in bytes that would cost as much. */
-const COST = { plain: 512, compressed: 4096 }
+/** The work for any response, for a compressed one, and for masking a new one, in bytes that would cost as much. */
+const COST = { plain: 512, compressed: 4096, masking: 8192 }
 
 const MAX_CHARACTERS = 2048
-
-/** The answer of a body that was read, but not masked. */
-export const UNKNOWN_ANSWER = ''
 
 export interface FailedRequest {
   /** As the task or the script has them. Used if `details` does not tell what was sent. */
@@ -44,8 +42,8 @@ type Response = Pick<Exchange, 'head' | 'body' | 'unread' | 'encodedBytes'>
 interface GroupWork {
   /** When the bodies that were read so far are paid for, ms of the run. */
   paidAtMs: number
-  unknownBodies: number
-  sampled: Set<string | undefined>
+  /** How often each answer has come in this window. */
+  counts: Map<string | undefined, number>
 }
 
 /**
@@ -94,7 +92,7 @@ export class ErrorSampler {
     let answer = this.#answers.get(print)
     let shown: Shown | undefined
     if (answer === undefined) {
-      if (work.unknownBodies++ >= MAX_UNKNOWN_BODIES) return { answer: UNKNOWN_ANSWER }
+      work.paidAtMs += COST.masking / BYTES_PER_MS
       if (this.#answers.size >= MAX_KNOWN_BODIES) this.#answers.clear()
       shown = this.#masked(request, response)
       // The letter keeps it from being a number, which an object would not list in the order of insertion.
@@ -115,16 +113,16 @@ export class ErrorSampler {
     }
     let work = this.#groups.get(key)
     if (work === undefined && this.#groups.size < MAX_GROUPS)
-      this.#groups.set(key, (work = { paidAtMs: 0, unknownBodies: 0, sampled: new Set() }))
+      this.#groups.set(key, (work = { paidAtMs: 0, counts: new Map() }))
     return work !== undefined && work.paidAtMs <= this.#latestMs + BURST_MS ? work : null
   }
 
-  /** Whether this answer gets a sample now. It then gets no other in this window. */
-  #isDue({ sampled }: GroupWork, answer?: string): boolean {
-    if (sampled.has(answer) || sampled.size >= MAX_ANSWERS) return false
-    if (sampled.size > 0 && this.#furtherSamples++ >= MAX_FURTHER_SAMPLES) return false
-    sampled.add(answer)
-    return true
+  /** Counts this answer, and returns whether it gets a sample now. */
+  #isDue({ counts }: GroupWork, answer?: string): boolean {
+    const [isFirst, count] = [counts.size === 0, (counts.get(answer) ?? 0) + 1]
+    counts.set(answer, count)
+    const isWanted = count === 1 || (counts.size > MAX_ANSWERS && SAMPLED_AGAIN_AT.includes(count))
+    return isFirst || (isWanted && this.#furtherSamples++ < MAX_FURTHER_SAMPLES)
   }
 
   /** A body that a check has decoded stays as it is. */

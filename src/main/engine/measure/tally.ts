@@ -7,7 +7,7 @@ import type { FoundNames } from '../../../shared/results/counting/totals/found-n
 import { Histogram } from '../../../shared/results/histogram.ts'
 import { MetricTotals } from '../../../shared/results/counting/totals/metric-totals.ts'
 import { ResponseTimes } from '../../../shared/results/counting/totals/response-times.ts'
-import { errorKey, MAX_ANSWERS } from '../../../shared/results/counting/totals/error-groups.ts'
+import { errorKey, MAX_LATEST_ANSWERS } from '../../../shared/results/counting/totals/error-groups.ts'
 import type { ErrorTally, StepTally, Tally } from '../../../shared/results/sample.ts'
 import { noDurations, type DurationSums } from '../../../shared/task/load/duration-trend.ts'
 import { StreamTotal } from '../../../shared/results/counting/totals/stream-total.ts'
@@ -17,7 +17,6 @@ import { carriedOverField, noneCarriedOver, type CarriedOver } from '../../../sh
 import { clearSteps, encodedSteps, stepAt, type StepTotal } from '../../../shared/results/counting/totals/step-total.ts'
 import { mergeRedirects, type Redirect } from '../../../shared/results/redirects.ts'
 import { sum } from '../../../shared/sum.ts'
-import { UNKNOWN_ANSWER } from './error-sampler.ts'
 import { LogMasking } from './log/log-masking.ts'
 import { urlPattern } from './url-pattern.ts'
 
@@ -291,10 +290,10 @@ export class ErrorCounts {
 /** The most frequent answers of `count` failures. The responses that were read stand for all of them. */
 function answersAmong(count: number, read: ReadonlyMap<string, number>): Pick<ErrorTally, 'answers' | 'isEstimated'> {
   const total = sum([...read.values()])
-  const frequent = [...read].filter(([answer]) => answer !== UNKNOWN_ANSWER).sort((a, b) => b[1] - a[1])
+  const frequent = [...read].sort((a, b) => b[1] - a[1])
   // Rounding the running sum keeps the total.
   let [seen, given] = [0, 0]
-  const shares = frequent.slice(0, MAX_ANSWERS).map(([answer, times]): [string, number] => {
+  const shares = frequent.slice(0, MAX_LATEST_ANSWERS).map(([answer, times]): [string, number] => {
     const share = Math.round(((seen += times) * count) / total) - given
     given += share
     return [answer, share]

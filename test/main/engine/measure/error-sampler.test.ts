@@ -93,6 +93,7 @@ describe('the answers of a group of errors', () => {
     ['trace 0b1e7c52-9a1f-4d6e-8c3b-5f2a9d7e4c10', 'trace fedcbabc-1a1f-4d6e-bcde-aaaaaaaaaaaa', 1],
     ['{"requestId":"xKqPzRtw"}', '{"requestId":"a8Bc3dEf"}', 1],
     ['<html><input value="aaa">Locked', '<html><input value="bbb">Locked', 1],
+    ['{"trace":"xKqPzRtw","user":"ada@a.example"}', '{"trace":"LmNoPqRs","user":"bob@b.example"}', 1],
     ['{"code":1001}', '{"code":1002}', 2],
     ['{"error":"\\u5e93\\u5b58"}', '{"error":"\\u8d85\\u65f6"}', 2],
     ['NullPointerException at line 3', 'IllegalStateException at line 3', 2],
@@ -119,6 +120,15 @@ describe('the answers of a group of errors', () => {
     expect(counts[0] + counts[1]).toBe(60_000)
     expect(Math.abs(counts[0] - 30_000)).toBeLessThan(3000)
     expect(answersOf(errors)[0][1]).toMatch(/^about /)
+  })
+
+  it('are exact at a low rate, and the frequent ones have the samples, although many come only once', () => {
+    const seconds = Array.from({ length: 10 }, (_, second) => [
+      ...Array.from({ length: 3 }, (_one, i) => `rare ${word(second * 3 + i)}`),
+      ...Array.from({ length: second < 4 ? 0 : 10 }, (_one, i) => `often ${word(i)}`),
+    ])
+    const often = Array.from({ length: 10 }, (_, i) => [`often ${word(i)}`, '6'])
+    expect(answersOf(run(seconds).errors)).toEqual([...often, ['others', '30']])
   })
 
   it('stay few if every body differs, and still show a frequent one that begins late', () => {

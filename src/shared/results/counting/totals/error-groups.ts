@@ -3,10 +3,13 @@ import type { ErrorGroup } from '../../summary.ts'
 
 /** Limit for groups of failures, so that a target that returns a new message each time cannot exhaust the memory. */
 const MAX_GROUPS = 200
-/** The different answers of a group that have a sample, and that one thread reports for a second. */
+/** The different answers of a group that have a sample. */
 export const MAX_ANSWERS = 10
-/** Beside the most frequent answers, this many of the latest are counted, so that one that begins late can catch up. */
-const MAX_LATEST_ANSWERS = 50
+/**
+ * Beside the most frequent answers, this many of the latest are counted, so that one that begins late can catch up.
+ * A thread reports as many for a second.
+ */
+export const MAX_LATEST_ANSWERS = 50
 /** Samples of failures without a response. */
 const MAX_SAMPLES = 3
 
