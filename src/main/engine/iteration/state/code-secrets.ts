@@ -43,10 +43,21 @@ export function secretsOfNamed(name: string, text: string): string[] {
 /** The secrets in a value, or how to find them. Most are never asked for. */
 type Found = readonly string[] | (() => readonly string[])
 
+interface Kept {
+  value: string | null
+  present: Found
+  /** A response may still have the former value. */
+  former: Found
+  kind: string
+  /** The number of its last change, among those of the user. */
+  change: number
+}
+
 /** The secrets of one user: those that its code has put into variables, its tokens, and those in values from others. */
 export class CodeSecrets {
-  /** By the name of the variable, the one that was changed last at the end. A response may still have the former value. */
-  readonly #variables = new Map<string, { value: string | null; present: Found; former: Found; kind: string }>()
+  /** By the name of the variable. They are changed in place, because a user may get a new token in each iteration. */
+  readonly #variables = new Map<string, Kept>()
+  #changes = 0
   #all: string[] | null = null
 
   /**
@@ -57,19 +68,23 @@ export class CodeSecrets {
   set(name: string, value: string | null, secrets?: Found, kind = ''): void {
     const known = this.#variables.get(name)
     if (value !== null && known?.value === value) return
-    this.#variables.delete(name)
-    if (this.#variables.size >= MAX_NAMES) this.#makeRoom()
-    this.#variables.set(name, {
-      value,
-      present: secrets ?? secretsIn(value!.slice(0, MAX_CHARACTERS)),
-      former: known?.present ?? [],
-      kind,
-    })
+    const kept = known ?? this.#add(name)
+    kept.value = value
+    kept.former = kept.present
+    kept.present = secrets ?? secretsIn(value!.slice(0, MAX_CHARACTERS))
+    kept.kind = kind
+    kept.change = ++this.#changes
     this.#all = null
   }
 
+  #add(name: string): Kept {
+    if (this.#variables.size >= MAX_NAMES) this.#makeRoom()
+    return this.#variables.getOrInsert(name, { value: null, present: [], former: [], kind: '', change: 0 })
+  }
+
   #makeRoom(): void {
-    const kinds = Map.groupBy(this.#variables, ([, { kind }]) => kind)
+    const oldestFirst = [...this.#variables].sort(([, a], [, b]) => a.change - b.change)
+    const kinds = Map.groupBy(oldestFirst, ([, { kind }]) => kind)
     if ((kinds.get(SENT)?.length ?? 0) <= MAX_NAMES / 2) kinds.delete(SENT)
     const [oldest] = kinds.values().reduce((most, one) => (one.length > most.length ? one : most))
     this.#variables.delete(oldest![0])
