@@ -50,8 +50,9 @@ export class Checks {
   readonly #failures: ((exchange: Exchange) => CheckFailure)[]
   /** Index of the default check; −1: none. */
   readonly #default: number
-  /** By status: 1 if a check on the status fails. */
-  readonly #refused = new Uint8Array(1000)
+  readonly #ofStatus: Predicate[]
+  /** By status, once it has occurred: 1 if a check on it fails, otherwise −1. */
+  readonly #refused = new Int8Array(1000)
 
   /**
    * @param json may be shared with other code that reads the same bodies, if that code runs after {@link judge}.
@@ -77,8 +78,7 @@ export class Checks {
     })
     this.#failures = checks.map(failureOf)
     this.#default = checks.findIndex(isDefaultCheck)
-    const ofStatus = this.#predicates.filter((_, i) => checks[i]!.subject === 'status' && this.#variants[i] === null)
-    for (let status = 0; status < 1000; status++) this.#refused[status] = refuses(ofStatus, status) ? 1 : 0
+    this.#ofStatus = this.#predicates.filter((_, i) => checks[i]!.subject === 'status' && this.#variants[i] === null)
   }
 
   /** The checks with the values of iteration `n`; null for one that these make unusable. */
@@ -88,6 +88,7 @@ export class Checks {
 
   /** Whether this status fails a check; known before the response is complete. */
   refusesStatus(status: number): boolean {
+    if (this.#refused[status] === 0) this.#refused[status] = refuses(this.#ofStatus, status) ? 1 : -1
     return this.#refused[status] === 1
   }
 

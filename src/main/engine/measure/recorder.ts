@@ -83,7 +83,7 @@ export class Recorder implements LaneSink {
   /** Set when a script has marked the run as failed. */
   failure: ScriptFailure | undefined
   /** Delay with which arrivals were passed to the lane, µs: the generator's own part of the schedule lag. */
-  readonly lateness = new Histogram()
+  readonly lateness = new Histogram('growing')
   /** Removes secrets from the parts of an error sample. */
   readonly scrub: Scrub
   readonly #options: RecorderOptions

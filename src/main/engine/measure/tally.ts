@@ -22,7 +22,7 @@ import { urlPattern } from './url-pattern.ts'
 
 const STATUSES = 1000
 
-/** Counters and histograms of the current second. Recording allocates nothing. */
+/** Counters and histograms of the current second. Recording allocates nothing, once a histogram has many values. */
 export class LiveTally {
   planned = 0
   started = 0
@@ -64,14 +64,14 @@ export class LiveTally {
   readonly errors = new ErrorCounts()
   readonly checksPassed: Float64Array
   readonly checksFailed: Float64Array
-  readonly response = new ResponseTimes()
-  readonly service = new Histogram()
-  readonly lag = new Histogram()
-  readonly late = new Histogram()
-  readonly firstByte = new Histogram()
-  readonly connect = new Histogram()
-  readonly tls = new Histogram()
-  readonly dns = new Histogram()
+  readonly response = new ResponseTimes('growing')
+  readonly service = new Histogram('growing')
+  readonly lag = new Histogram('growing')
+  readonly late = new Histogram('growing')
+  readonly firstByte = new Histogram('growing')
+  readonly connect = new Histogram('growing')
+  readonly tls = new Histogram('growing')
+  readonly dns = new Histogram('growing')
   /** For responses that are streams; null for a task without any. */
   readonly pieces: StreamTotal | null
 
@@ -206,8 +206,8 @@ export class LiveStepTally {
   /** The counters of this step's checks. They share their memory with the counters of the whole tally. */
   readonly checksPassed: Float64Array
   readonly checksFailed: Float64Array
-  readonly response = new ResponseTimes()
-  readonly service = new Histogram()
+  readonly response = new ResponseTimes('growing')
+  readonly service = new Histogram('growing')
   /** Null until a response of the step is streamed. */
   pieces: StreamTotal | null = null
 
