@@ -9,6 +9,8 @@ const BASE64 = /^[A-Za-z\d+/]+={0,2}$/
 
 /** For the copy of an array: the elements that it was made from, by which they are recognised in other places. */
 const originals = new WeakMap<unknown[], unknown[]>()
+/** For a copy: how it differs from the one before. That is not searched again where the copy is part of a larger value. */
+const steps = new WeakMap<object, { before: WeakRef<object>; change: Change }>()
 
 /**
  * Copies a JSON value and finds how it differs from an earlier copy. `change` is undefined if it does not. Copies share
@@ -18,7 +20,10 @@ const originals = new WeakMap<unknown[], unknown[]>()
 export function copyWithChange(before: unknown, value: unknown): { copy: unknown; change: Change | undefined } {
   const finder = new Finder()
   const copy = finder.copy(before, value)
-  return { copy, change: finder.change }
+  const { change } = finder
+  if (change !== undefined && isFields(before) && isFields(copy))
+    steps.set(copy, { before: new WeakRef(before), change })
+  return { copy, change }
 }
 
 /** Each method returns the copy and leaves its change in a field, because a state has thousands of unchanged values. */
@@ -34,8 +39,16 @@ class Finder {
     if (Array.isArray(value))
       return Array.isArray(before) ? this.#list(before, value) : this.#replaced(this.#list([], value))
     const fields = value as Fields
-    const copy = isFields(before) ? this.#fields(before, fields) : this.#replaced(this.#fields({}, fields))
-    return this.change !== undefined && Object.isFrozen(fields) ? fields : copy
+    if (Object.isFrozen(fields)) return this.#frozen(before, fields)
+    return isFields(before) ? this.#fields(before, fields) : this.#replaced(this.#fields({}, fields))
+  }
+
+  #frozen(before: unknown, fields: Fields): Fields {
+    if (!isFields(before)) return this.#replaced(fields)
+    const step = steps.get(fields)
+    if (step?.before.deref() === before) return this.#changed(fields, step.change)
+    this.#fields(before, fields)
+    return this.change === undefined ? before : fields
   }
 
   #text(before: unknown, text: string): string {
@@ -82,6 +95,7 @@ class Finder {
   }
 
   #list(before: unknown[], list: unknown[]): unknown[] {
+    if (before.length === list.length && list.every((element, i) => element === before[i])) return this.#same(before)
     const places = new FormerPlaces(before)
     const changes: Record<string, Change> = before.length === list.length ? {} : { length: list.length }
     const copy: unknown[] = []

@@ -110,8 +110,7 @@ test('an edition inside another one is not compared again where it has not chang
   read.clear()
   const change = new Edition({ scenario: later.value }, outer).changeSince(outer.id)!
 
-  // Only the new second is compared, with the one that was in its place.
-  expect(read).toEqual(new Set([4, 5]))
+  expect(read).toEqual(new Set())
   expect(JSON.parse(textAfterChanges(textOfState(outer), [change]))).toEqual({ scenario: { recent: seconds.slice(1) } })
 })
 
@@ -130,4 +129,25 @@ test('the edits between any two byte arrays give the second, if there are any', 
     { numRuns: 1000 },
   )
   expect(edited).toBeGreaterThan(100)
+})
+
+test('an edition inside another one hands over the change that it has found', () => {
+  const inner = new Edition({ counts: { started: 1, failed: 0 } })
+  const outer = new Edition({ scenario: inner.value })
+  const later = new Edition({ counts: { started: 2, failed: 0 } }, inner)
+  let reads = 0
+  Object.defineProperty(later.value.counts, 'failed', { get: () => reads++ && 0 })
+  const change = new Edition({ scenario: later.value }, outer).changeSince(outer.id)!
+
+  expect(reads).toBe(0)
+  expect(JSON.parse(change)).toEqual({ scenario: { counts: { started: 2 } } })
+})
+
+test('an edition inside another one is compared if that has missed one of its changes', () => {
+  const inner = new Edition({ started: 1, failed: 0 })
+  const outer = new Edition({ scenario: inner.value })
+  const last = new Edition({ started: 2, failed: 1 }, new Edition({ started: 2, failed: 0 }, inner))
+  const change = new Edition({ scenario: last.value }, outer).changeSince(outer.id)!
+
+  expect(JSON.parse(change)).toEqual({ scenario: { started: 2, failed: 1 } })
 })

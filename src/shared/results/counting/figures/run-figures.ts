@@ -106,7 +106,7 @@ export class RunFigures {
   /** Judges the thresholds after a second was closed. Returns an event for each that began to fail or recovered. */
   judgeSecond(point: Point): RunEvent[] {
     this.#shown.add(point)
-    return point.warmup ? [] : this.#watch.judge(this.#values, point.atMs)
+    return point.warmup || this.#spec.thresholds.length === 0 ? [] : this.#watch.judge(this.#values, point.atMs)
   }
 
   /** Since when each threshold has been failing. */
@@ -337,6 +337,7 @@ export class RunFigures {
   // ── Thresholds ──
 
   thresholds(): ThresholdResult[] {
+    if (this.#spec.thresholds.length === 0) return []
     return this.#watch.results(this.#values, this.#valuesWithoutDelay, this.ended)
   }
 

@@ -13,7 +13,9 @@ export class TracingTotal {
     if (tally === undefined) return
     const rows = tally.serverTiming.map((row) => ({ ...row, cells: readCells(row.times) }))
     for (const { step, name, cells } of rows) this.#timings.timesOf(step, name).mergeCells(cells)
-    if (tally.slowest.length > 0) this.#slowest = keepSlowest([...this.#slowest, ...tally.slowest])
+    if (tally.slowest.length === 0) return
+    // An edition does not look for changes in what is frozen.
+    this.#slowest = keepSlowest([...this.#slowest, ...tally.slowest.map((request) => Object.freeze(request))])
   }
 
   encoded(): { tracing?: TracingTally } {
