@@ -38,8 +38,8 @@ const FEWEST_TIMES = 10
 /** Follows the response times of a search, second by second. */
 export class QueueWatch {
   readonly #hasLimit: (scenario: number, step: string) => boolean
-  /** The lowest median of each step so far, ms. */
-  readonly #idleMs = new Map<string, number>()
+  /** The lowest median of each step so far, see {@link upperMs}. */
+  readonly #idle = new Map<string, Median>()
   /** The medians of earlier periods that had too few responses, and those including the present period. */
   #few = new Map<string, Median>()
   #pooled = new Map<string, Median>()
@@ -72,7 +72,7 @@ export class QueueWatch {
     const all = count + earlier.count
     const pooled = { step, count: all, ms: (count * ms + earlier.count * earlier.ms) / all }
     this.#pooled.set(step, pooled)
-    if (all >= FEWEST_TIMES) this.#idleMs.set(step, Math.min(pooled.ms, this.#idleMs.get(step) ?? Infinity))
+    if (all >= FEWEST_TIMES && upperMs(pooled) <= upperMs(this.#idle.get(step) ?? pooled)) this.#idle.set(step, pooled)
   }
 
   /** How the times have risen if the target is behind in the present period, whose latest summary is given. */
@@ -87,7 +87,7 @@ export class QueueWatch {
     return mediansOf(part, index)
       .filter(({ count }) => count >= FEWEST_TIMES)
       .flatMap(({ step, name, ms }) => {
-        const [fromMs, toMs] = [Math.round(this.#idleMs.get(step) ?? ms), Math.round(ms)]
+        const [fromMs, toMs] = [Math.round(this.#idle.get(step)?.ms ?? ms), Math.round(ms)]
         const isSlow = toMs > HELD_UP.factor * fromMs + HELD_UP.ms && toMs - fromMs > HELD_UP.share * cycleMs
         return isSlow && !this.#hasLimit(index, name) ? { fromMs, toMs } : []
       })
@@ -124,6 +124,11 @@ function growth({ responseTime: { p50, p95 } }: Part, readings: readonly Reading
   return Math.min(middle - first, last - middle) > leastMs && Number.isFinite(first + last)
     ? { fromMs: Math.round(first), toMs: Math.round(last) }
     : undefined
+}
+
+/** A median of few responses can be low by chance. This is about as high as it may really be. */
+function upperMs({ ms, count }: Median): number {
+  return ms * (1 + 2 / Math.sqrt(count))
 }
 
 function partsOf(summary: Summary): Part[] {

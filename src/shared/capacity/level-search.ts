@@ -6,7 +6,8 @@ import type { CapacityBounds, OwnLimit } from '../results/capacity.ts'
  * limit, so it then tests just below and above that place. If predictions keep missing, its steps grow until it bisects.
  * The answer is always a level that was measured in full, and that keeps a margin from the limit.
  *
- * Any service has a bad moment, so the level that ends the search is repeated unless another one confirms it.
+ * Any service has a bad moment, so the level that ends the search is repeated unless another one confirms it. So is one
+ * that fails below a level that has passed in full.
  */
 
 export interface LevelRange {
@@ -25,6 +26,11 @@ export type Estimate = (held: number, failed: number | null) => number | undefin
 
 /** The factor by which the answer must stay below a limit between these levels. */
 export type Margin = (held: number, failed: number) => number
+
+interface Pass {
+  level: number
+  isBrief: boolean
+}
 
 interface Miss {
   level: number
@@ -60,10 +66,12 @@ export class LevelSearch {
   readonly #margin: Margin
   #answer: number | undefined
   /** The levels that passed, the highest first. */
-  #passes: { level: number; isBrief: boolean }[] = []
+  #passes: Pass[] = []
   /** The levels above `#holds` that did not pass: the lowest first, and of equal ones the latest. */
   #misses: Miss[] = []
   #estimated = 0
+  /** The full passes above a level that has just failed. They count again if its repetition passes. */
+  #doubted: Pass[] = []
 
   constructor(range: LevelRange, estimate: Estimate, margin: Margin = () => 1) {
     this.#margin = margin
@@ -107,9 +115,10 @@ export class LevelSearch {
     const level = this.next!
     const higher = this.#passes.filter((one) => one.level > level && !one.isBrief)
     const lower = this.#passes.filter((one) => one.level < level)
-    if (by !== 'rows') this.#passes = by === null ? [...higher, { level, isBrief }, ...lower] : lower
+    if (by !== 'rows') this.#passes = by === null ? [...this.#doubted, ...higher, { level, isBrief }, ...lower] : lower
     this.#misses = by === null ? this.#misses.filter((one) => one.level > level) : [{ by, level }, ...this.#misses]
-    this.next = this.#choose()
+    this.#doubted = by === 'target' ? higher : []
+    this.next = this.#doubted.length > 0 ? level : this.#choose()
   }
 
   #choose(): number | null {

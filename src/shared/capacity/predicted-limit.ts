@@ -19,8 +19,8 @@ const SATURATED = 0.92
 const STEEPNESS = 4
 /** An answer stays below the limit by `least`, and by up to `most` more: `standardErrors` of a measured throughput. */
 const MARGIN = { least: 0.035, standardErrors: 1.2, most: 0.15 }
-/** What the chance of arriving together adds to the spread. */
-const SPREAD_OF_ARRIVALS = 0.8
+/** What the chance of arriving together adds to the spread, if a target fails before it is saturated. */
+const SPREAD_OF_ARRIVALS = 2
 /** The speed of a target also drifts, so more responses than these make a measurement no more exact. */
 const MOST_RESPONSES = 600
 /** Up to this share of a level that has failed, queues add little to the spread of the times. */
@@ -38,7 +38,7 @@ export function predictedLimit(
   failed: number | null,
   isBehind = false,
 ): number | undefined {
-  const all = [...summaries].map(([level, summary]) => ({ level, summary })).sort((a, b) => b.level - a.level)
+  const all = highestFirst(summaries)
   const passed = all.filter(({ level }) => level <= held)
   const [low, lower] = passed
   const high = all.find(({ level }) => level === failed)
@@ -77,15 +77,21 @@ export function safetyMargin(
   failed: number,
   { holdMs, isBehind }: { holdMs: number; isBehind: boolean },
 ): number {
-  const highest = Math.max(Math.min(held, UNQUEUED * failed), Math.min(...summaries.keys()))
-  const passed = [...summaries].filter(([level]) => level <= highest).map(([, summary]) => summary)
-  const ofTimes = spreadOf(passed)
+  const all = highestFirst(summaries)
+  const upTo = (most: number): Measured[] => all.filter(({ level }) => level <= most)
+  const ofTimes = spreadOf(upTo(Math.max(Math.min(held, UNQUEUED * failed), all.at(-1)!.level)))
+  // If the target cannot handle that much anyway, no chance is needed to explain the failure.
+  const isTooMuch = saturatingLevel(upTo(held), all[0]!) <= Math.min(failed, SATURATED * all[0]!.level)
+  const ofArrivals = !isTooMuch && failsByChance(summaries.get(failed)!, isBehind) ? SPREAD_OF_ARRIVALS : 0
   // A queue grows with the square of the spread (Kingman's formula), which matters if that is large.
-  const spread =
-    Math.max(ofTimes, ofTimes ** 2 / 2) + (failsByChance(summaries.get(failed)!, isBehind) ? SPREAD_OF_ARRIVALS : 0)
+  const spread = Math.max(ofTimes, ofTimes ** 2 / 2) + ofArrivals
   const summary = summaries.get(held)!
   const responses = Math.min(MOST_RESPONSES, answersIn(summary) * Math.max(1, holdMs / summary.run.durationMs))
   return 1 + MARGIN.least + Math.min(MARGIN.most, (MARGIN.standardErrors * spread) / Math.sqrt(responses) || 0)
+}
+
+function highestFirst(summaries: ReadonlyMap<number, Summary>): Measured[] {
+  return [...summaries].map(([level, summary]) => ({ level, summary })).sort((a, b) => b.level - a.level)
 }
 
 /** Whether a level has failed by what hits the requests of those visits that happen to arrive together. */
@@ -95,8 +101,8 @@ function failsByChance(summary: Summary, isBehind: boolean): boolean {
 }
 
 /** How far the slow responses of a step are above its median, as a multiple of it. The mean of all requests. */
-function spreadOf(summaries: readonly Summary[]): number {
-  const steps = summaries.flatMap(stepsOf).filter(({ transaction }) => !transaction)
+function spreadOf(levels: readonly Measured[]): number {
+  const steps = levels.flatMap(({ summary }) => stepsOf(summary)).filter(({ transaction }) => !transaction)
   const sum = (of: (step: StepResult) => number): number => steps.reduce((all, one) => all + one.requests * of(one), 0)
   return sum(({ responseTime: { p50, p95 } }) => (p50 && p95 ? p95 / p50 - 1 : 0)) / sum(() => 1)
 }

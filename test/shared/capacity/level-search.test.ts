@@ -43,6 +43,23 @@ test('does not take one bad moment for the limit', () => {
   expect(result).toMatchObject({ holds: 500, failsAt: null, limitedBy: 'ceiling' })
 })
 
+test.each([null, 'target'])('repeats a level that fails below one that has passed in full: then %s', (again) => {
+  const range = { first: 100, lowest: 1, highest: 999, highestBy: 'ceiling', isIntegral: true }
+  const levels = new LevelSearch(
+    range,
+    () => 100,
+    () => 1.15,
+  )
+  levels.record(null)
+  levels.record('target')
+  const lower = levels.next
+  expect(lower).toBeLessThan(100)
+  levels.record('target')
+  expect([levels.next, levels.bounds.holds]).toEqual([lower, null])
+  levels.record(again)
+  expect(levels.bounds).toMatchObject(again === null ? { holds: 100, failsAt: 115 } : { holds: null, failsAt: lower })
+})
+
 test.each(['generator', 'pool', 'rows'])('does not blame the target for the limit of the %s', (by) => {
   expect(search({ first: 100 }, upTo(450, by))).toMatchObject({ holds: 400, failsAt: null, limitedBy: by })
 })

@@ -11,7 +11,8 @@ test(
     for (let seed = 0; seed < 200; seed++) searches.push(await setImmediate(await seededSearch(CapacitySearch, seed)))
     const figures = figuresOfSearches(searches)
     expect(figures.above).toBe(0)
-    expect(figures.mean).toBeGreaterThan(86)
+    expect(figures.mean).toBeGreaterThan(87)
+    expect(figures.from90).toBeGreaterThan(105)
     expect(figures.minutes).toBeLessThan(5)
     expect(figures.estimateError).toBeLessThan(30)
     for (const { bounds, holds } of searches) {
