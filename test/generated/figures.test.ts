@@ -14,6 +14,7 @@ import { viewOfEnded } from '../../src/shared/results/views/run-view.ts'
 import { secondsOfStep } from '../../src/shared/results/views/step-seconds.ts'
 import { stretchOf } from '../../src/shared/results/views/stretch.ts'
 import { sum } from '../../src/shared/sum.ts'
+import { sendingEndMs } from '../../src/shared/task/load/run-rates.ts'
 import { hasScope, METRICS, needsStatistic } from '../../src/shared/task/thresholds/metric-table.ts'
 import { asScenarios, asTask, generateRun } from './measured-runs.ts'
 
@@ -149,7 +150,14 @@ describe.each(SEEDS)('generated run %i', (seed) => {
         metricFigure('errors', summary)!,
       )
       same(4, ended.failed / ended.requests, failedRequests!, k6.http_req_failed.values.rate)
-      same(9, summary.rate.achieved, totals.achievedRate, run.headline!.achievedRate, metricFigure('rate', summary)!)
+      same(
+        9,
+        summary.rate.achieved,
+        k6.iterations.values.rate,
+        totals.achievedRate,
+        run.headline!.achievedRate,
+        metricFigure('rate', summary)!,
+      )
       same(2, requests.perSecond, perSecond!, totals.requestRate!, run.headline!.requestRate!, k6.http_reqs.values.rate)
       expect([k6.http_reqs.values.count, k6.iterations.values.count]).toEqual([requests.sent, ledger.completed])
       for (const text of [renderSummary(summary, 'en', false, null, run.spec), await exported('md', run, summary)])
@@ -191,13 +199,26 @@ describe.each(SEEDS)('generated run %i', (seed) => {
     const { scenarios = [], ledger, requests, rate } = parent.summary
     for (const name of Object.keys(ledger)) expect(sum(scenarios.map((one) => one.ledger[name]))).toBe(ledger[name])
     expect(sum(scenarios.map((one) => one.requests.sent))).toBe(requests.sent)
-    expect(sum(scenarios.map((one) => one.rate.achieved)) / rate.achieved).toBeCloseTo(1, 1.7)
+    const { workloads } = await generate()
+    const periods = workloads.map(({ load, stopAtMs }) => [load.warmupMs, sendingEndMs(load, stopAtMs)].join())
+    if (new Set(periods).size === 1) {
+      expect(sum(scenarios.map((one) => one.rate.achieved)) / rate.achieved).toBeCloseTo(1, 1.7)
+      expect(sum(scenarios.map((one) => one.requests.perSecond)) / requests.perSecond).toBeCloseTo(1, 1.7)
+    } else {
+      const sendingMs = Math.max(...workloads.map(({ load, stopAtMs }) => sendingEndMs(load, stopAtMs)))
+      const fromMs = Math.min(...workloads.map(({ load }) => load.warmupMs))
+      expect(rate.achieved).toBeLessThanOrEqual((1010 * ledger.completed) / (sendingMs - fromMs))
+    }
     for (const { summary } of [task, parent]) {
       const { nodes, ledger, requests, steps, scenarios } = summary
       const ofSteps = (scenarios?.flatMap((one) => one.steps) ?? steps).filter(({ transaction }) => !transaction)
       expect(sum(nodes.map(({ completed }) => completed))).toBe(ledger.completed)
       expect(sum(nodes.map((node) => node.requests!))).toBe(requests.sent)
       expect(sum(ofSteps.map((one) => one.requests))).toBe(requests.sent)
+      for (const one of scenarios ?? [summary]) {
+        const rates = one.steps.map(({ transaction, perSecond }) => (transaction ? 0 : perSecond!))
+        expect(sum(rates) / one.requests.perSecond).toBeCloseTo(1, 1.7)
+      }
     }
   })
 })

@@ -52,7 +52,8 @@ export async function generateRun(seed: number): Promise<GeneratedRun> {
       step('buy', { ...failure, thinkTime: pick('100ms', '1500ms') }),
     ]
     const flow = ['login', ...pick<unknown[]>(['list', 'buy'], [{ transaction: 'shop', do: ['list', 'buy'] }])]
-    const fields = { load: { ...load, duration: `${seconds}s`, ...warmup }, steps, flow }
+    const period = workloads.length === 0 ? {} : pick({}, { startAfter: '3s' }, { duration: `${seconds + 3}s` })
+    const fields = { load: { ...load, duration: `${seconds}s`, ...warmup, ...period }, steps, flow }
     const changes = [3200, 4300].slice(0, pick(0, 1, 2)).map((atMs) => ({ atMs, to: pick(2, 8, 12, 16) }))
     const recorded = await record(fields, { nodeIds, threads: pick(1, 2), changes, stopAtMs }, random)
     workloads.push({ ...recorded, users: 'users' in load ? Math.max(amount, ...changes.map(({ to }) => to)) : null })
@@ -68,7 +69,8 @@ async function record(
   const { nodeIds, threads, changes, stopAtMs } = course
   const [failing, streams] = [random() < 0.3 ? 0 : 0.2, random() < 0.3]
   const answer = () => (random() >= failing ? {} : random() < 0.5 ? null : { status: 500 })
-  const { addNode, timers, finish } = await simulateUsers(fields, answer, () => 5 + Math.floor(300 * random() ** 3))
+  const task = { scenarios: { only: fields } }
+  const { addNode, timers, finish } = await simulateUsers(task, answer, () => 5 + Math.floor(300 * random() ** 3))
   const samples: Recording['samples'] = []
   const runs = []
   const width = 1 / (nodeIds.length * threads)
@@ -83,7 +85,7 @@ async function record(
       runs.push(await addNode(share, { emit }))
     }
   }
-  const spec = requireTaskSpec(fields)
+  const { spec } = workloadsIn(requireTaskSpec(task))[0]!
   let { load } = taskLoad(spec)
   const events: RunEvent[] = []
   for (const { atMs, to } of changes) {

@@ -8,6 +8,7 @@ import * as http1 from '../../src/main/engine/transport/http1/http1-lane.ts'
 import type { Share } from '../../src/shared/cluster/cluster.ts'
 import { mergeLimits } from '../../src/shared/results/limit-counts.ts'
 import type { Sample } from '../../src/shared/results/sample.ts'
+import { workloadsIn } from '../../src/shared/task/scenarios/scenarios.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 import { longestIterationMs } from '../../src/shared/task/steps/steps.ts'
 import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
@@ -41,7 +42,7 @@ export const step = (name: string, more: object = {}, query = '') => ({
 })
 
 /**
- * Executes a task with steps on a simulated clock, against a target that answers after 10 ms. Its users keep rows.
+ * Executes a task with steps, or its only scenario, on a simulated clock, against a target that answers after 10 ms. Its users keep rows.
  * @param answer returns null to break the connection.
  * @param responseMs another time for each response.
  */
@@ -52,7 +53,8 @@ export async function simulateUsers(
 ) {
   const timers = new FakeTimers()
   const seen: Seen[] = []
-  const spec = requireTaskSpec(task)
+  const whole = requireTaskSpec(task)
+  const spec = whole.scenarios === undefined ? whole : workloadsIn(whole)[0]!.spec
   const { load } = taskLoad(spec)
   const aggregate = new RunAggregate(spec, load)
   const samples: Sample[] = []

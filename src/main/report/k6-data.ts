@@ -3,6 +3,7 @@ import { sum } from '../../shared/sum.ts'
 import { measuredMs } from '../../shared/results/run-length.ts'
 import type { Distribution, MetricResult, StepResult, Summary } from '../../shared/results/summary.ts'
 import { decisiveChecks } from '../../shared/results/counting/totals/check-share.ts'
+import { rateUnitOf } from '../../shared/results/counting/figures/iterations.ts'
 import { endedRequestsOf } from '../../shared/results/views/totals.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { scenarioName, SCRIPT_METHOD } from '../../shared/task/script.ts'
@@ -28,7 +29,7 @@ const NO_TIMES = { unit: 'ms', ...Object.fromEntries(PERCENTILES.map((name) => [
 /**
  * The data that k6 passes to `handleSummary` (k6 documentation, "Custom summary"), for tools that read results of k6.
  * Response times are measured from the due time, so they are stricter than in k6. Service times correspond to those of
- * k6.
+ * k6. A task has the rates of its result, and a script those of k6.
  */
 export function k6DataOf(summary: Summary, spec: TaskSpec | null = null): K6Data {
   const { summaryTrendStats, summaryTimeUnit = '', thresholds } = spec?.script?.options ?? {}
@@ -135,23 +136,20 @@ function withScenarios(valuesOf: (results: Results) => K6Data['metrics'], summar
 function metricsOf(summary: Results, named: ReadonlySet<string | undefined> = new Set()): K6Data['metrics'] {
   const { ledger, requests, bytes, run, checks } = summary
   const seconds = measuredMs(summary) / 1000
-  const counter = (count: number, contains = 'default'): object => ({
-    type: 'counter',
-    contains,
-    values: { count, rate: count / seconds },
-  })
   /** The metric of a threshold for a single step; k6 calls these submetrics. */
   const stepMetric = (metric: Threshold['metric'], step: StepResult): object => {
-    if (metric === 'requests') return counter(step.requests)
+    if (metric === 'requests') return counter(step.requests, step.perSecond ?? requests.perSecond)
     if (metric === 'errors') return share(step.failed, step.requests - step.failed)
     return trend(metric === 'service' ? step.serviceTime : step.responseTime, step.requests)
   }
   const { passed, failed } = decisiveChecks(checks)
   const ended = endedRequestsOf(summary)
+  const ofSetup = (summary.requestMetrics?.counts['http_reqs'] ?? 0) - requests.sent
   const metrics: Record<string, object> = {
-    http_reqs: counter(requests.sent),
-    iterations: counter(ledger.completed),
-    dropped_iterations: counter(ledger.dropped),
+    http_reqs: counter(requests.sent, requests.perSecond),
+    ...(ofSetup > 0 && { stampede_setup_teardown_reqs: counter(ofSetup, ofSetup / seconds) }),
+    iterations: counter(ledger.completed, summary.rate.achieved),
+    dropped_iterations: counter(ledger.dropped, ledger.dropped / seconds),
     http_req_duration: trend(summary.responseTime, requests.sent),
     stampede_service_time: trend(summary.serviceTime, requests.sent),
     stampede_schedule_lag: trend(summary.scheduleLag, requests.sent),
@@ -159,8 +157,8 @@ function metricsOf(summary: Results, named: ReadonlySet<string | undefined> = ne
     http_req_tls_handshaking: trend(summary.phases.tls, requests.sent),
     http_req_waiting: trend(summary.phases.firstByte, requests.sent),
     http_req_failed: share(ended.failed, ended.requests - ended.failed),
-    data_received: counter(bytes.received, 'data'),
-    data_sent: counter(bytes.sent, 'data'),
+    data_received: counter(bytes.received, bytes.received / seconds, 'data'),
+    data_sent: counter(bytes.sent, bytes.sent / seconds, 'data'),
     ...(checks.length === 0 ? {} : { checks: share(passed, failed) }),
     ...(hasSeparateHttp(summary.metrics) ? emptyHttpMetrics() : statusMetrics(summary)),
     ...Object.fromEntries((summary.metrics ?? []).map((metric) => [metric.name, ownMetric(metric)])),
@@ -179,7 +177,8 @@ function metricsOf(summary: Results, named: ReadonlySet<string | undefined> = ne
     }
     const isOfStep = summary.steps.some((one) => one.name === step)
     const ofRequest = `${base}{name:${step}}`
-    if (!isOfStep && named.has(ofRequest)) metrics[ofRequest] ??= base === 'http_reqs' ? counter(0) : trend(NO_TIMES, 0)
+    if (!isOfStep && named.has(ofRequest))
+      metrics[ofRequest] ??= base === 'http_reqs' ? counter(0, 0) : trend(NO_TIMES, 0)
     else if (run.method === SCRIPT_METHOD && !isOfStep && (step !== undefined || base === 'checks'))
       metrics[step ?? base] ??= emptyMetric(parsed.threshold)
     const scenario = summary.scenarios?.find((one) => one.name === step)
@@ -193,6 +192,10 @@ function metricsOf(summary: Results, named: ReadonlySet<string | undefined> = ne
     if (metric !== undefined) metric.thresholds = { ...metric.thresholds, [expression]: { ok } }
   }
   return withStatusThresholds(metrics as K6Data['metrics'], summary)
+}
+
+function counter(count: number, rate: number, contains = 'default'): object {
+  return { type: 'counter', contains, values: { count, rate } }
 }
 
 function emptyHttpMetrics(): Record<string, object> {
@@ -233,7 +236,15 @@ function statusMetric(metric: Threshold['metric'], filter: string, summary: Resu
   const results = step === undefined ? summary : summary.steps.find((one) => one.name === step && !one.transaction)
   const { count = 0, times = NO_TIMES } = results === undefined ? {} : responsesWithStatus(results, filter)
   if (metric !== 'requests') return trend(times, count)
-  return ownMetric({ name: '', type: 'counter', count, perSecond: (count * 1000) / measuredMs(summary) })
+  return ownMetric({ name: '', type: 'counter', count, perSecond: count * ratePerResponse(summary) })
+}
+
+/** What one response adds to a rate, as in thresholds by status. */
+function ratePerResponse(summary: Results): number {
+  const { ledger, rate, requests, unanswered = 0 } = summary
+  return rateUnitOf(summary) === 'req/s'
+    ? rate.achieved / Math.max(1, ledger.completed - unanswered)
+    : requests.perSecond / Math.max(1, requests.sent)
 }
 
 /** The responses with a status or class of statuses, for a submetric such as `http_req_duration{status:2xx}`. */

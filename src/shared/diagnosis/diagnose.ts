@@ -28,7 +28,7 @@ export function withDiagnosis(summary: Summary, spec: TaskSpec, points: Point[] 
   const diagnoseBy = (axis: LoadAxis): Diagnosis => {
     const timeline = timelineOf(whole, axis)
     const found = diagnose(timeline)
-    const held = found.curve && isPlainRamp(spec) && withstoodLoad(whole, risingPart(timeline.seconds), found)
+    const held = found.curve && isPlainRamp(spec) && withstoodLoad(whole, rampOf(timeline), found)
     return held ? { ...found, held } : found
   }
   const first = diagnoseBy(loadAxisOf(spec, summary))
@@ -52,7 +52,7 @@ function isPlainRamp(task: TaskSpec): boolean {
 
 /** Why the target got slow in a run: from a certain load on, at certain times, or throughout. */
 export function diagnose(timeline: Timeline): Diagnosis {
-  const rising = { ...timeline, seconds: risingPart(timeline.seconds) }
+  const rising = { ...timeline, seconds: rampOf(timeline) }
   const isRamp = atLowLoad(rising.seconds).length >= MIN_BASELINE
   const ofRamp = isRamp ? diagnoseRamp(timeline, rising.seconds) : { findings: [] }
   const ofTarget = ofRamp.findings.length > 0 ? ofRamp.findings : withoutKnee(timeline)
@@ -60,6 +60,14 @@ export function diagnose(timeline: Timeline): Diagnosis {
     finding(rule, sentence, seconds, [index]),
   )
   return { ...ofRamp, findings: [...ofTarget, ...growth].slice(0, MAX_FINDINGS) }
+}
+
+/** The rising load up to the peak, since the last handover before that. */
+function rampOf({ seconds, handoversMs = [] }: Timeline): Second[] {
+  const rising = risingPart(seconds)
+  const peakMs = rising.at(-1)?.atMs ?? 0
+  const fromMs = Math.max(0, ...handoversMs.filter((ms) => ms + 1000 < peakMs))
+  return fromMs === 0 ? rising : rising.filter(({ atMs }) => atMs - 1000 >= fromMs)
 }
 
 function diagnoseRamp(timeline: Timeline, seconds: Second[]): Diagnosis {

@@ -89,6 +89,8 @@ export const overviewText = {
   'result.time': { en: 'Response time, p95', 'zh-CN': '响应时间 p95' },
   'result.p95': { en: '95% of requests were faster', 'zh-CN': '95% 的请求快于此时间' },
   'result.ofRequests': { en: '{failed} of {count}', 'zh-CN': '{failed} / {count}' },
+  'result.includes.setup': { en: '{value} with setup and teardown', 'zh-CN': '{value}（含 setup 和 teardown）' },
+  'result.includes.unsent': { en: '{value} with unsent steps', 'zh-CN': '{value}（含未发出请求的步骤）' },
   'result.ofIterations': { en: '{share} of iterations', 'zh-CN': '占迭代的 {share}' },
 
   'result.slowest': { en: 'Slowest transactions', 'zh-CN': '最慢的事务' },

@@ -109,17 +109,20 @@ export function goalOf(result: JudgedThreshold, isLive: boolean, words: Overview
   return {
     key: `${scenario} ${expression}`,
     label: judgedLabel(result, words),
-    // The key figure beside it counts failed requests, which is another share.
-    value:
-      result.failedRequests === undefined
-        ? thresholdValue(result)
-        : words('result.ofIterations', { share: thresholdValue(result) }),
+    value: goalValue(result, words),
     state,
     ...GOAL_MARKS[state],
     stateText: words(`threshold.${state}`),
     since: failingSinceMs === null ? '' : words('run.failingSince', { time: elapsed(failingSinceMs) }),
     doubt: doubtOf(result, words),
   }
+}
+
+/** Says what the value counts, if the key figure beside it counts something else. */
+function goalValue(result: JudgedThreshold, words: OverviewWords): string {
+  const value = thresholdValue(result)
+  if (result.includes !== undefined) return words(`result.includes.${result.includes}`, { value })
+  return result.failedRequests === undefined ? value : words('result.ofIterations', { share: value })
 }
 
 /** `withoutDelay` is only the far end of what is possible. Shown alone, it would seem to clear the target. */

@@ -3,10 +3,15 @@ import type { HeldResult, Ledger, StepResult } from './summary.ts'
 /** Requests that have ended, and the failed ones among them. */
 export type RequestCounts = Pick<StepResult, 'requests' | 'failed'>
 
-/** Adds up steps or scenarios. Transactions are left out, because their requests are those of their steps. */
-export function sumOfRequests(parts: readonly (RequestCounts & Pick<StepResult, 'transaction'>)[]): RequestCounts {
+/**
+ * Adds up steps or scenarios. Transactions are left out, because their requests are those of their steps. So are steps
+ * that failed before they had a request.
+ */
+export function sumOfRequests(
+  parts: readonly (RequestCounts & Pick<StepResult, 'transaction' | 'unsent'>)[],
+): RequestCounts {
   const sum = (name: keyof RequestCounts): number =>
-    parts.reduce((all, part) => (part.transaction ? all : all + part[name]), 0)
+    parts.reduce((all, part) => (part.transaction ? all : all + part[name] - (part.unsent ?? 0)), 0)
   return { requests: sum('requests'), failed: sum('failed') }
 }
 

@@ -245,6 +245,10 @@ export interface StepTally {
   failed: number
   /** Requests that were refused, so that `retry` or `relogin` repeats them. They have neither failed nor succeeded. */
   retried?: number
+  /** The part of `requests` and `failed` that had no request, because code threw or a value was missing. */
+  unsent?: number
+  /** The part of `requests` that belongs to iterations of the warm-up. */
+  ofWarmup?: number
   /**
    * From the instant at which the step was due to the last byte. The first step is due with its iteration, the others
    * when the previous step and its pause have ended.

@@ -271,6 +271,8 @@ export interface ThresholdResult {
   pending?: true
   /** For a threshold on failed iterations with several requests: the share of failed requests, in %. */
   failedRequests?: number
+  /** What the value counts beyond the run's figure: requests of `setup()` and `teardown()`, or steps without one. */
+  includes?: 'setup' | 'unsent'
   /** For a threshold on each transaction: the one that has this value. */
   worst?: Part
   /** For a time that the run as a whole meets: the transactions and scenarios that miss it, the slowest first. */
@@ -296,12 +298,14 @@ export interface StepResult {
   within?: string
   /** Requests of the step that ended, including failed ones. */
   requests: number
-  /** `requests` per second of the run or scenario, without its warm-up. */
+  /** `requests` per second, divided by the same time as those of the run. For a scenario, its achieved rate. */
   perSecond?: number
   /** Includes lost connections, so it can exceed `requests` if they were opened in the warm-up. */
   failed: number
   /** Requests that were refused, so that `retry` or `relogin` repeats them. They have neither failed nor succeeded. */
   retried?: number
+  /** The part of `requests` and `failed` that had no request, because code threw or a value was missing. */
+  unsent?: number
   /** Measured from the instant at which the step was due. */
   responseTime: Distribution
   /** Measured from the actual send. */

@@ -1,3 +1,4 @@
+import { targetAt } from '../charts/plan-line.ts'
 import { count, elapsed, latency, rate, rateNumber } from '../format.ts'
 import { usersText } from '../overview/load.ts'
 import { rateUnitOf, unitOfSummary } from '../results/counting/figures/iterations.ts'
@@ -28,7 +29,10 @@ export function scenarioTable({ summary }: TableSource, reader: Reader): Table {
   })
   const load = (scenario: ScenarioSummary): Cell => {
     const { users } = scenario.run
-    return users === undefined ? rateCell(scenario, 'target') : { text: usersText(users, words), value: users }
+    if (users !== undefined) return { text: usersText(users, words), value: users }
+    const peak = peakOf(scenario)
+    if (peak <= 1.01 * (scenario.rate.target ?? 0)) return rateCell(scenario, 'target')
+    return { text: words('result.upTo', { load: rate(peak, unitOfSummary(scenario)) }), value: peak }
   }
   return {
     id: 'scenarios',
@@ -43,6 +47,12 @@ export function scenarioTable({ summary }: TableSource, reader: Reader): Table {
       ]),
     ]),
   }
+}
+
+/** The highest target rate that a scenario has reached. */
+function peakOf({ run: { plan = [], durationMs }, events }: ScenarioSummary): number {
+  const endMs = events.find(({ kind }) => kind === 'stop-requested')?.atMs ?? durationMs
+  return Math.max(targetAt(plan, endMs) ?? 0, ...plan.filter(([ms]) => ms <= endMs).map(([, target]) => target))
 }
 
 /** The columns that follow the load and the rate of a scenario, also on the screen. */

@@ -684,8 +684,14 @@ export type TaskEvent =
       environment?: string
       preparation?: Preparation
     }
-  /** `rates`: how the rate is divided among the scenarios of the task. Scenarios not listed keep their rate. */
-  | { type: 'change-rate'; rate: number; rates?: Record<string, number>; from?: Sender }
+  /** `rates`: how the rate is divided among the scenarios of the task. Others follow `loads`, or keep their rate. */
+  | {
+      type: 'change-rate'
+      rate: number
+      rates?: Record<string, number>
+      loads?: Record<string, LoadChange>
+      from?: Sender
+    }
   | { type: 'change-load'; loads: Record<string, LoadChange>; from?: Sender }
   | { type: 'stop'; runId?: string; from?: Sender }
   | TaskReport

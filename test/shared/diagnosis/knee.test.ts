@@ -231,3 +231,13 @@ describe('the diagnosis of a capacity search', () => {
     expect(diagnoseSearch([run(100, 50), run(150, 900), run(150, 50)])?.findings).toEqual([])
   })
 })
+
+it('says of a search that the share of refusals is that of its highest level', () => {
+  const level = (load: number, failed: number) => ({
+    ...ramp(() => ({ load, failed, statuses: { 200: load - failed, 429: failed } })),
+    runId: String(load),
+    rate: load,
+  })
+  const { findings } = diagnoseSearch([level(50, 0), level(125, 25), level(200, 100)])!
+  expect(JSON.stringify(findings)).toContain('At the highest load, the target refused 50% of the requests')
+})

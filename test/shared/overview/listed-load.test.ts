@@ -18,6 +18,11 @@ const HELPDESK = { scenarios: { writers: users(5), readers: users(15) } }
 
 test.each([
   [HELPDESK, '20 users', '20 users'],
+  [
+    { scenarios: { a: users(5), b: { request, load: { rate: 500, duration: '90s' } } } },
+    '5 users',
+    '5 users · 498 iter/s',
+  ],
   [{ request, load: { rate: 500, duration: '90s' } }, '498 req/s', '498 / 500 req/s'],
   [{ steps, load: { rate: 500, duration: '90s' } }, '498 iter/s', '498 / 500 iter/s'],
 ])('a run is listed with its users, or with a rate that says of what (%#)', (task, live, ended) => {

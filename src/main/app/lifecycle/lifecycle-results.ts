@@ -163,10 +163,14 @@ function judgedAgain(
   const judged = threshold === null ? null : judge(threshold)
   if (threshold === null || judged === null) return result
   const { value, unit, ok } = judged
+  // The tables of checks and of other metrics have the values of these functions too.
+  const isOfRequests =
+    ['requests', 'response', 'firstByte'].includes(threshold.metric) || threshold.step === FAILED_REQUESTS
   return {
     ...result,
     expression: withUnit(threshold, result.expression, unit),
     value: roundedFigure(value, unit),
+    ...(isOfRequests && roundedFigure(value, unit) !== result.value && { includes: 'setup' as const }),
     unit,
     ok,
     failingSinceMs: ok ? null : (result.failingSinceMs ?? atMs),

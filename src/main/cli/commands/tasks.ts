@@ -61,7 +61,8 @@ export async function list(flags: StoreFlags): Promise<number> {
 
 function loadOf({ spec }: Task): string {
   const { load } = spec
-  if (hasScenarios(spec)) return `${scenarioNames(spec).length} scenarios`
+  const scenarios = scenarioNames(spec).length
+  if (hasScenarios(spec)) return scenarios === 1 ? '1 scenario' : `${scenarios} scenarios`
   if (load.stages !== undefined) return `${load.stages.length} stages`
   const amount =
     load.rate === undefined ? `${writtenUsers(load) ?? 0} virtual users` : formatRate(load.rate, shownUnit(spec))

@@ -249,7 +249,7 @@ function errorShares({ errorRate, failed, endedRequests }: RunView['recent'], wo
 function subject({ run: { spec }, scenarios }: RunView, word: ReturnType<typeof words>): string {
   return scenarios === undefined
     ? `${mainRequest(spec).method} ${mainRequest(spec).url}`
-    : word('scenarioCount', { n: scenarios.length })
+    : word(scenarios.length === 1 ? 'oneScenario' : 'scenarioCount', { n: scenarios.length })
 }
 
 /** All thresholds of the run, but only the failing ones of scenarios, so that the view fits into the terminal. */

@@ -22,9 +22,8 @@ export function stepTable(
   language: Language,
   paint: ReturnType<typeof painter>,
 ): string[] {
-  // Scenarios with a single request are in the table of scenarios.
-  const all = stepRowsOf(summary).filter(({ step }) => step !== undefined)
-  if (all.length < 2) return []
+  const all = stepRowsOf(summary)
+  if (all.filter(({ step }) => step !== undefined).length < 2) return []
   const word = words(language)
   const shown = mostImportantSteps(all, summary)
   const service = new Map(shown.map((row) => [partKey(row), serviceP99(row, summary)]))

@@ -131,7 +131,9 @@ function countRows(summary: Summary, row: Row, word: Words<Word>, more: readonly
 
 /** The method and URL of the run, or its number of scenarios. */
 function subject({ run, scenarios }: Summary, word: Words<Word>): string {
-  return scenarios === undefined ? `${run.method} ${run.target}` : word('scenarioCount', { n: scenarios.length })
+  return scenarios === undefined
+    ? `${run.method} ${run.target}`
+    : word(scenarios.length === 1 ? 'oneScenario' : 'scenarioCount', { n: scenarios.length })
 }
 
 /** Returns a text such as `, target 400 req/s (50%)`. Empty if the load has no target rate. */

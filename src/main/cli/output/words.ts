@@ -47,6 +47,7 @@ const WORDS = {
   lost: { en: 'lost', 'zh-CN': '丢失' },
   nodeLost: { en: 'lost', 'zh-CN': '离线' },
   scenarios: { en: 'scenarios', 'zh-CN': '场景' },
+  oneScenario: { en: '1 scenario', 'zh-CN': '1 个场景' },
   scenarioCount: { en: '{n} scenarios', 'zh-CN': '{n} 个场景' },
   scenario: { en: 'scenario', 'zh-CN': '场景' },
   steps: { en: 'steps', 'zh-CN': '步骤' },

@@ -203,6 +203,8 @@ export class LiveStepTally {
   requests = 0
   failed = 0
   retried = 0
+  unsent = 0
+  ofWarmup = 0
   /** The counters of this step's checks. They share their memory with the counters of the whole tally. */
   readonly checksPassed: Float64Array
   readonly checksFailed: Float64Array
@@ -217,12 +219,14 @@ export class LiveStepTally {
   }
 
   drain(): StepTally {
-    const { requests, failed, retried } = this
-    this.requests = this.failed = this.retried = 0
+    const { requests, failed, retried, unsent, ofWarmup } = this
+    this.requests = this.failed = this.retried = this.unsent = this.ofWarmup = 0
     return {
       requests,
       failed,
       ...(retried > 0 && { retried }),
+      ...(unsent > 0 && { unsent }),
+      ...(ofWarmup > 0 && { ofWarmup }),
       ...drainResponses(this.response),
       service: drain(this.service),
       ...(this.pieces === null ? {} : { stream: this.pieces.drain() }),

@@ -3,6 +3,7 @@ import type { LoadCurve } from '../../results/diagnosis.ts'
 import type { SeriesInfo } from '../../results/monitoring.ts'
 import { MAX_STEPS_PER_POINT, type Point, type StepPoint, type Summary } from '../../results/summary.ts'
 import { failureRate } from '../../results/failed-requests.ts'
+import { handoversOf } from './handovers.ts'
 import { stepsIn } from '../../results/views/step-seconds.ts'
 import { lowest, median, sum } from './statistics.ts'
 import { meanTimeIn, timedIn, timesIn, unansweredIn } from '../../results/counting/series/second-times.ts'
@@ -22,6 +23,8 @@ export interface Timeline {
   intervalsMs?: Record<string, number>
   /** The monitors that have more series than were searched for waiting requests. */
   partlyWatched?: string[]
+  /** When scenarios ended, and others with different requests took over. Loads on both sides cannot be compared. */
+  handoversMs?: number[]
 }
 
 /** The responses of one second, of the whole task or of a step. */
@@ -80,6 +83,7 @@ export function timelineOf(summary: Summary, { loadOf, waitsInHolds = false, ...
     ...units,
     series,
     seconds: seconds.filter(({ load }) => load > 0),
+    ...(summary.scenarios && { handoversMs: handoversOf(summary.scenarios) }),
     fastestMs: fastestOf(summary),
     perIteration: perIterationOf(summary),
     intervalsMs: Object.fromEntries(monitors.map(({ name, intervalMs = 1000 }) => [name, intervalMs])),

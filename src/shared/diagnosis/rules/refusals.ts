@@ -14,7 +14,7 @@ export const refusals: Rule = {
 /** A limiter may delay requests before it refuses them. Other causes end like that too, so their rules come first. */
 export const lateRefusals: Rule = { name: 'refusals', find: refused }
 
-function refused({ slowdown: { before, after } }: Overload): Cause[] {
+function refused({ slowdown: { before, after, levels } }: Overload): Cause[] {
   const total = (seconds: readonly Second[], code: string): number => sum(seconds.map(({ statuses }) => statuses[code]))
   const share = (seconds: readonly Second[], code: string): number =>
     total(seconds, code) / sum(seconds.flatMap(({ statuses }) => Object.values(statuses)))
@@ -22,7 +22,10 @@ function refused({ slowdown: { before, after } }: Overload): Cause[] {
   return ['429', '503']
     .filter((code) => total(after, code) >= failures / 2 && share(after, code) > 3 * share(before, code) + 0.01)
     .map((status) => ({
-      sentence: msg('finding.refusals', { share: percent(share(after, status)), status }),
+      sentence: msg(levels === undefined ? 'finding.refusals' : 'finding.refusals.highest', {
+        share: percent(share(after, status)),
+        status,
+      }),
       evidence: [],
     }))
 }

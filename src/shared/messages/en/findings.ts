@@ -54,6 +54,7 @@ export const findings = {
   'finding.generator.dropped':
     'The load generator dropped iterations although the target did not get slower. Check maxInFlight and users in the load, and the CPU of the generator.',
   'finding.refusals': 'The target refused {share} of the requests from then on, with status {status}.',
+  'finding.refusals.highest': 'At the highest load, the target refused {share} of the requests, with status {status}.',
   'finding.throttled': '"{source}" was throttled by its CPU limit in {share} of the periods.',
   'finding.cpuLimit': '"{source}" was at its CPU limit: it used {used} cores of {limit}.',
   'finding.busiestCore':

@@ -52,6 +52,7 @@ export const findings: Record<keyof typeof english, string> = {
   'finding.generator.dropped':
     '被测服务并未变慢，但发压端丢弃了迭代。请检查负载中的 maxInFlight 和 users，以及发压端的 CPU。',
   'finding.refusals': '此后被测服务以状态码 {status} 拒绝了 {share} 的请求。',
+  'finding.refusals.highest': '在最高负载下，被测服务以状态码 {status} 拒绝了 {share} 的请求。',
   'finding.throttled': '“{source}”在 {share} 的周期内因 CPU 限额被节流。',
   'finding.cpuLimit': '“{source}”达到 CPU 上限：已用 {used} 核，上限 {limit} 核。',
   'finding.busiestCore': '“{source}”的一个 CPU 核心已用满（此前为 {before}），而整机使用率为 {whole}。',

@@ -34,6 +34,7 @@ export function pairOf(comparison: FullComparison, run: number): Pair {
       .map(narrowed)
       .filter(({ metrics }) => metrics.some(({ figures }) => figures.some(({ value }) => value !== null))),
   }
+  const nameOf = shortNames([...parts.steps, ...rows.flat()])
   return {
     ...parts,
     ...cannotTellOf(parts),
@@ -41,11 +42,18 @@ export function pairOf(comparison: FullComparison, run: number): Pair {
     results: both((place) => comparison.results[place]!),
     rows,
     planned,
-    nameOf: shortNames([...parts.steps, ...rows.flat()]),
+    nameOf: (part) => nameOf(onlyStepOf(part, planned.flat()) ?? part),
   }
 }
 
 export function rowOfPart(rows: readonly StepRow[], part: PartName): StepRow | undefined {
   const key = partKey(part)
   return rows.find((row) => partKey(row) === key)
+}
+
+/** The only step of a scenario is judged as that scenario, but is named as in the result of a run. */
+function onlyStepOf({ scenario, step }: PartName, rows: readonly StepRow[]): PartName | undefined {
+  if (scenario === undefined || step !== undefined) return undefined
+  const own = rows.filter((row) => row.scenario === scenario)
+  return new Set(own.map(partKey)).size === 1 ? own[0] : undefined
 }

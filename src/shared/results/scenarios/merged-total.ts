@@ -44,6 +44,8 @@ export function mergeTotals(runs: readonly Sums[], named: ReadonlySet<string>): 
       if (isCounted) to.failed += step.failed
       if (place === 0) return
       to.retried += step.retried
+      to.unsent += step.unsent
+      to.ofWarmup += step.ofWarmup
       to.response.merge(step.response)
       to.service.merge(step.service)
       if (step.stream !== undefined) (to.stream ??= new StreamTotal()).merge(step.stream)

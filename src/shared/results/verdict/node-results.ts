@@ -1,9 +1,8 @@
 import { count, percent, significant } from '../../format.ts'
 import { msg } from '../../messages/en/results.ts'
 import { texts } from '../../messages/message.ts'
-import { sum } from '../../sum.ts'
 import type { Evidence } from '../counting/figures/evidence.ts'
-import { newNodeTotal, type NodeTotal } from '../counting/totals/node-total.ts'
+import { ledgerOf, newNodeTotal, type NodeTotal } from '../counting/totals/node-total.ts'
 import type { Remark } from '../ending.ts'
 import type { RunEvent, Summary } from '../summary.ts'
 import { lostMachines } from './first-cause.ts'
@@ -20,12 +19,13 @@ export function nodeResults(
   totals: ReadonlyMap<string, Readonly<NodeTotal>>,
   events: readonly RunEvent[],
 ): Summary['nodes'] {
-  const allStarted = sum([...totals.values()].map(({ counts }) => counts.started))
+  const allStarted = ledgerOf(totals.values(), 0, true).started
   const moves = events.filter(({ kind }) => kind === 'node-drained' || kind === 'node-joined')
   const lastMoves = new Map(moves.map((event) => [event.detail['node'], event]))
   return nodes.map(({ id, name }) => {
-    const { counts, warmupRequests, repeats, queues, ...node } = totals.get(id) ?? newNodeTotal()
-    const { started, completed, requests } = counts
+    const node = totals.get(id) ?? newNodeTotal()
+    const { warmupRequests, repeats, queues } = node
+    const { started, completed } = ledgerOf([node], 0, true)
     const move = lastMoves.get(name)
     return {
       id,
@@ -33,7 +33,7 @@ export function nodeResults(
       share: started / Math.max(1, allStarted),
       started,
       completed,
-      requests,
+      requests: node.counts.requests,
       ...(warmupRequests ? { warmupRequests } : {}),
       ...(repeats ? { repeats } : {}),
       ...(queues && { queues }),

@@ -125,7 +125,11 @@ function noWantedRate({ wantedRates, wantedLoads }: Task): Partial<Task> {
 }
 
 function changeRate(task: Task, event: Extract<TaskEvent, { type: 'change-rate' }>): Partial<Task> | null {
-  const { rate } = event
+  const { rate, loads: ofOthers, ...rest } = event
+  if (ofOthers !== undefined) {
+    const scaled = changeLoad(task, ofOthers)
+    return { ...scaled, ...changeRate({ ...task, ...scaled }, { ...rest, rate }) }
+  }
   if (!hasScenarios(task.spec) && isClosed(task.spec.load)) throw conflict(task, 'task.noRate', msg('task.giveRate'))
   requireChangeable(task)
   const rates = hasScenarios(task.spec) ? (event.rates ?? dividedRate(task, rate)) : {}

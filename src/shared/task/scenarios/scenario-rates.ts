@@ -1,8 +1,10 @@
 import { msg } from '../../messages/en/task.ts'
 import { AppError } from '../../errors.ts'
-import { isClosed, peakRate, profileDuration, rateAt } from '../load/load.ts'
+import { sum } from '../../sum.ts'
+import { isClosed, peakRate, peakUsers, profileDuration, rateAt, totalIterations, type LoadPlan } from '../load/load.ts'
+import { startOf } from '../load/waiting-load.ts'
 import { taskLoad } from '../workload/task-load.ts'
-import type { Task, TaskEvent, TaskSpec } from '../task.ts'
+import type { LoadChange, Task, TaskEvent, TaskSpec } from '../task.ts'
 import { workloadsIn } from './scenarios.ts'
 import { hasScenarios, scenarioNamed, scenarioNames } from '../parts.ts'
 
@@ -25,15 +27,39 @@ export interface WantedRate {
 export function rateChangeOf(task: Pick<Task, 'spec' | 'wantedRates' | 'wantedLoads'>, wanted: WantedRate): RateChange {
   const { rate, scenario, elapsedMs } = wanted
   const { spec } = task
-  if (scenario === undefined)
-    return { type: 'change-rate', rate, ...(hasScenarios(spec) ? { rates: dividedRate(task, rate, elapsedMs) } : {}) }
+  if (scenario === undefined && !hasScenarios(spec)) return { type: 'change-rate', rate }
+  if (scenario === undefined) {
+    const rates = dividedRate(task, rate, elapsedMs)
+    const loads = elapsedMs === null ? {} : waitingChanges(spec, 'open', rates, elapsedMs)
+    return { type: 'change-rate', rate, rates, ...(Object.keys(loads).length > 0 && { loads }) }
+  }
   const load = scenarioNamed(spec, scenario)?.load
   if (load === undefined) throw unknownScenario(spec, scenario)
   if (isClosed(load))
     throw new AppError('conflict', msg('scenarioRate.noRate', { scenario }), { hint: msg('scenarioRate.giveRate') })
   const rates = { ...ratesNow(task, elapsedMs), [scenario]: rate }
-  const total = Object.values(rates).reduce((sum, each) => sum + each, 0)
+  const total = sum(Object.values(rates))
   return { type: 'change-rate', rate: total, rates: { [scenario]: rate } }
+}
+
+/**
+ * Lets the scenarios that have not begun follow a new total of the others. They keep their stages. The factor refers to
+ * the planned peaks, or a change at the foot of a ramp would multiply them many times.
+ * @param amounts the new rates, or numbers of users, of the others.
+ */
+export function waitingChanges(
+  task: TaskSpec,
+  model: LoadPlan['model'],
+  amounts: Record<string, number>,
+  atMs: number,
+): Record<string, LoadChange> {
+  const all = workloadsIn(task).map((one) => ({ ...one, load: taskLoad(one.spec).load }))
+  const [changed, others] = [true, false].map((is) => all.filter(({ name }) => Object.hasOwn(amounts, name) === is))
+  const peaks = changed!.map(({ load }) => (load.model === 'open' ? peakRate(load.profile) : peakUsers(load)))
+  const scale = sum(Object.values(amounts)) / sum(peaks)
+  const isCounted = ({ load }: TaskSpec): boolean => isClosed(load) && totalIterations(load) !== undefined
+  const waiting = others!.filter(({ spec, load }) => load.model === model && atMs < startOf(load) && !isCounted(spec))
+  return Number.isFinite(scale) ? Object.fromEntries(waiting.map(({ name }) => [name, { scale }])) : {}
 }
 
 /** The error for a name that none of the scenarios has. */
@@ -59,9 +85,9 @@ export function dividedRate(
     ratesNow({ spec: task.spec }, null),
   ]
   for (const rates of options) {
-    const sum = Object.values(rates).reduce((all, rate) => all + rate, 0)
+    const all = sum(Object.values(rates))
     const active = Object.entries(rates).filter(([, rate]) => rate > 0)
-    if (sum > 0) return Object.fromEntries(active.map(([name, rate]) => [name, (total * rate) / sum]))
+    if (all > 0) return Object.fromEntries(active.map(([name, rate]) => [name, (total * rate) / all]))
   }
   throw new AppError('conflict', msg('scenarioRate.noRates', { name: task.spec.name }), {
     hint: msg('scenarioRate.giveRate'),

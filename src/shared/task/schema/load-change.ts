@@ -9,7 +9,7 @@ import { workloadsIn } from '../scenarios/scenarios.ts'
 import type { LoadChange, Task, TaskEvent, TaskSpec } from '../task.ts'
 import { taskLoad } from '../workload/task-load.ts'
 import { sendingEndMs } from '../load/run-rates.ts'
-import { unknownScenario } from '../scenarios/scenario-rates.ts'
+import { unknownScenario, waitingChanges } from '../scenarios/scenario-rates.ts'
 import { dividedUsers } from '../scenarios/scenario-users.ts'
 import { missingAccounts, usersWithRows } from '../scenarios/user-numbers.ts'
 
@@ -53,11 +53,15 @@ export function loadChangeOf(
     users === undefined
       ? Object.fromEntries(running.map(({ name }) => [name, { scale: scale! / scaleOf(task.spec) }]))
       : usersByScenario(task, running, users, elapsedMs)
+  if (users !== undefined && scenario === undefined) {
+    const amounts = Object.entries(loads).map(([name, change]) => [name, change.users!] as const)
+    Object.assign(loads, waitingChanges(task.spec, 'closed', Object.fromEntries(amounts), elapsedMs))
+  }
   checkLimits(all, loads, elapsedMs)
   return { type: 'change-load', loads }
 }
 
-/** Divides users in the present proportion. Scenarios without users at the moment keep their plan, unless all are so. */
+/** Divides users in the present proportion. Scenarios without users at the moment are left out, unless all are so. */
 function usersByScenario(
   { wantedLoads = {} }: Pick<Task, 'wantedLoads'>,
   workloads: readonly LoadedWorkload[],

@@ -43,6 +43,7 @@ import { stepTasks } from '../steps/steps.ts'
 import { withK6Names } from './rules/k6-names.ts'
 import { parseWithMetricLimits } from './rules/metric-limits.ts'
 import { metricProblems, withLimitedValues } from './parts/metric-schema.ts'
+import { withThresholdsAtSteps } from './rules/step-owners.ts'
 import { thresholdProblems } from './rules/threshold-problems.ts'
 import { TASK_SCHEMA } from '../task.ts'
 import { field, readLine } from './parts/task-fields.ts'
@@ -165,7 +166,9 @@ export function parseTaskSpec(input: unknown): ParseResult<TaskSpec> {
     path: writtenPaths.get(found.path) ?? pathInSingleRequest(found.path, own),
   })
   const warnings = result.warnings.map(asWritten)
-  return result.ok ? { ...result, warnings } : { ...result, problems: result.problems.map(asWritten), warnings }
+  return result.ok
+    ? { ...result, value: withThresholdsAtSteps(result.value), warnings }
+    : { ...result, problems: result.problems.map(asWritten), warnings }
 }
 
 function parseFields(written: unknown): ParseResult<TaskSpec> {

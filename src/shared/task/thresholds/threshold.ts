@@ -100,6 +100,8 @@ export interface ThresholdFigures extends StepFigures {
   count(name: CountName): number
   /** Converts a number of iterations or requests to their mean rate. Null before the first iteration is completed. */
   perSecond(count: number, per: RateBasis): number | null
+  /** Whether steps have failed before they had a request. */
+  hasUnsentSteps?: boolean
   /** The values of the step or transaction with this name; null if there is none. */
   ofStep(name: string, onlyTransaction?: boolean): StepFigures | null
   /** All transactions, scenarios and logins. */

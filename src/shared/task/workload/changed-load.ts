@@ -1,6 +1,6 @@
 import type { LoadChange, TaskSpec } from '../task.ts'
 import { changedProfile, taskLoad, withinTotals, withProfile } from './task-load.ts'
-import { planBorders, profileDuration, rateAt, until, usersAt, usersUntil } from '../load/load.ts'
+import { peakFrom, planBorders, profileDuration, rateAt, until, usersAt, usersUntil } from '../load/load.ts'
 import type { ClosedLoad, LoadPlan, LoadProfile, OpenLoad } from '../load/load.ts'
 import { scaledUsers } from '../load/scaled-load.ts'
 import { movedTo, startingAt, startOf } from '../load/waiting-load.ts'
@@ -22,10 +22,12 @@ export function withUsers(load: ClosedLoad, users: LoadProfile): ClosedLoad {
   return { ...movedTo(load, users.waitMs), users, ...(load.isSearch && { durationMs: profileDuration(users) }) }
 }
 
-/** The event for the latest change of a load. Null if a search has only extended it. */
+/** The event for the latest change of a load, with the peaks of one that has not begun. Null if a search has only extended it. */
 export function changeEvent(before: LoadPlan, after: LoadPlan): LoadEvent<'users-changed' | 'rate-changed'> | null {
   const { atMs, scale, overMs, rate, users } = after.change!
-  const [from, to] = [amountAt(before, atMs), rate ?? users ?? amountAt(after, atMs)]
+  const amountOf = (load: LoadPlan): number =>
+    atMs < startOf(load) ? peakFrom(load, startOf(load)) : amountAt(load, atMs)
+  const [from, to] = [amountOf(before), rate ?? users ?? amountOf(after)]
   if (after.isSearch && from === to) return null
   return {
     atMs,

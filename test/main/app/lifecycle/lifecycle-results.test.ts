@@ -98,7 +98,7 @@ describe('metrics of setup() and teardown()', () => {
   it('include the share of failed requests only for a threshold', () => {
     const failed = stages({ metrics: [{ name: 'http_req_failed', type: 'rate', passed: 1, total: 1 }] })
     const after = withLifecycleResults(run([unmeasured('"http_req_failed": rate<=0')]), failed)
-    expect(after).toMatchObject({ verdict: 'failed', thresholds: [{ value: 0.25 }] })
+    expect(after).toMatchObject({ verdict: 'failed', thresholds: [{ value: 0.25, includes: 'setup' }] })
     expect(withLifecycleResults(run([]), failed).metrics).toBeUndefined()
   })
 

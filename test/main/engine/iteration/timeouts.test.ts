@@ -48,7 +48,7 @@ it('timeouts of a script are not handled, but count in the rates of k6', async (
   expect(aggregate.thresholds().map(({ ok }) => ok)).toEqual([true, true, false])
 })
 
-it('the rate of requests covers the time in which the last iterations finish', async () => {
+it('the rate of requests leaves out the time in which the last iterations finish', async () => {
   const request = { url: at('/ok') }
   const { aggregate } = await runFlow({
     load: { rate: 4, duration: '1s' },
@@ -58,6 +58,7 @@ it('the rate of requests covers the time in which the last iterations finish', a
     ],
     thresholds: ['requests>=7/s'],
   })
-  expect(aggregate.rates().requestRate).toBeCloseTo(8000 / aggregate.atMs, 1)
-  expect(aggregate.thresholds()[0]!.ok).toBe(false)
+  const { requestRate, achievedRate } = aggregate.rates()
+  expect(requestRate).toBeCloseTo(2 * achievedRate, 0)
+  expect(aggregate.thresholds()[0]!.value).toBeCloseTo(requestRate, 1)
 })

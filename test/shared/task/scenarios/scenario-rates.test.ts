@@ -36,6 +36,15 @@ describe('a change of rate of a task with scenarios', () => {
     expect(rateChangeOf(changed, { rate: 400, elapsedMs: 5000 })).toMatchObject({ rates: { browse: 400 } })
   })
 
+  it('changes a scenario that has not begun by the same factor', () => {
+    const task = runningTask({ ...shop, buy: { ...shop.buy, startAfter: '20s' } })
+    expect(transition(task, rateChangeOf(task, { rate: 600, elapsedMs: 5000 }), 9)).toMatchObject({
+      wantedRate: 600,
+      wantedRates: { browse: { rate: 600, revision: 4 } },
+      wantedLoads: { buy: { change: { scale: 2 }, revision: 4 } },
+    })
+  })
+
   it('divides the total in the present proportion, without virtual users', () => {
     const task = runningTask(shop)
     const event = rateChangeOf(task, { rate: 800, elapsedMs: 5000 })

@@ -11,6 +11,7 @@ import {
   changeEvent,
   loadAfterEvents,
 } from '../../../../src/shared/task/workload/changed-load.ts'
+import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { taskLoad } from '../../../../src/shared/task/workload/task-load.ts'
 
@@ -92,5 +93,30 @@ describe('a requested change', () => {
     [{ users: 5, scale: 2 }, 'either'],
   ])('%j is refused', (wanted, reason) => {
     expect(() => loadChangeOf({ spec }, wanted, now)).toThrow(reason)
+  })
+})
+
+describe('a scenario that has not begun', () => {
+  const later = { duration: '4s', startAfter: '8s' }
+  const spec = requireTaskSpec({
+    request,
+    scenarios: {
+      now: { load: { users: 4, duration: '8s' } },
+      users: { load: { users: 2, ...later } },
+      rate: { load: { rate: 5, ...later } },
+    },
+  })
+
+  test('has the amounts that it will reach in the event of a change', () => {
+    const details = workloadsIn(spec).map(({ spec: own }) => {
+      const { load } = taskLoad(own)
+      return changeEvent(load, changedLoad(own, load, 4000, { scale: 2 })).detail
+    })
+    expect(details.map(({ from, to }) => `${from} ${to}`)).toEqual(['4 8', '2 4', '5 10'])
+  })
+
+  test('follows a new total of users in proportion', () => {
+    const { loads } = loadChangeOf({ spec }, { users: 12 }, { elapsedMs: 4000, ended: [] })
+    expect(loads).toEqual({ now: { users: 12 }, users: { scale: 3 } })
   })
 })

@@ -121,12 +121,13 @@ class CodeRecorder {
     })
   }
 
-  #requestEnded({ step, stepStatus, received, failure, stepDueAt, stepSentAt }: Iteration, now: number): void {
+  #requestEnded({ step, stepStatus, received, failure, dueAt, stepDueAt, stepSentAt }: Iteration, now: number): void {
     const { recorder, names, steps } = this.#parts
     const tally = recorder.tallyFor(stepDueAt)
     const row = tally.found!.step(names.placeOfRequest(codePart(steps[step]!.name)))
     tally.bytesReceived += received
     row.requests++
+    if (recorder.tallyFor(dueAt) !== tally) row.ofWarmup++
     if (failure === null) tally.statuses[stepStatus]!++
     // As for the files of a page, the row shows a bad status even if the step does not fail for it.
     if (failure !== null || stepStatus >= 400) row.failed++

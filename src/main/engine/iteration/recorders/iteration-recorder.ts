@@ -1,6 +1,7 @@
 import { english, mapText, type Text } from '../../../../shared/messages/message.ts'
 import { tokensIn } from '../../../../shared/task/secrets/issued-tokens.ts'
 import { msg } from '../../../../shared/messages/en/engine.ts'
+import { lacksResponse } from '../../../../shared/results/counting/totals/answers.ts'
 import { FoundNames } from '../../../../shared/results/counting/totals/found-names.ts'
 import { addToLimit } from '../../../../shared/results/limit-counts.ts'
 import { hasStepCode } from '../../../../shared/task/code.ts'
@@ -242,6 +243,7 @@ class IterationRecorder implements IterationSink {
     this.#carryOver(iteration)
     tally.bytesReceived += received
     step.requests++
+    if (this.#recorder.tallyFor(iteration.dueAt) !== tally) step.ofWarmup++
     if ((iteration.attempts?.retries ?? 0) > 0) tally.retries++
     if (awaitsRetry(iteration)) tally.refusals++
     if (awaitsRetry(iteration) || iteration.isRefused) step.retried++
@@ -254,6 +256,8 @@ class IterationRecorder implements IterationSink {
     }
     if (failure === null) return
     step.failed++
+    // A request that could not connect was tried, so it is a failed one.
+    if (stepSentAt === 0 && failure.hasNoResponse && !lacksResponse(failure.kind)) step.unsent++
     if (failure.isUntested === true && failure.lacksValue !== true) tally.untested++
     tally.errors.count(failure.kind, failure.status, this.#messageOf(iteration, failure))
     if (failure.hasNoResponse) this.#sample(iteration, failure, now, now - stepDueAt, null, null)
@@ -290,11 +294,12 @@ class IterationRecorder implements IterationSink {
     this.#recorder.tallyFor(file.stepDueAt).statuses[status]!++
   }
 
-  fileEnded({ step, stepStatus, received, failure, stepDueAt, stepSentAt }: Iteration, now: number): void {
+  fileEnded({ step, stepStatus, received, failure, dueAt, stepDueAt, stepSentAt }: Iteration, now: number): void {
     const tally = this.#recorder.tallyFor(stepDueAt)
     const files = tally.steps[this.#filePlaces[step]!]!
     tally.bytesReceived += received
     files.requests++
+    if (this.#recorder.tallyFor(dueAt) !== tally) files.ofWarmup++
     if (failure !== null) files.failed++
     if (hasTime(failure)) recordTimes(files, stepDueAt, stepSentAt, now, stepStatus)
   }
@@ -520,7 +525,7 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
   }
 
   /** The think time of the last step follows the transaction, unless a `pause` in it comes even later. */
-  end({ slot, pausedAt, pauseMs, loopFailure }: Iteration, hasPaused = false): void {
+  end({ slot, dueAt, pausedAt, pauseMs, loopFailure }: Iteration, hasPaused = false): void {
     const open = this.#open[slot]!.pop()!
     const { block, tally: latest, serviceMs, hasTimeout } = open
     if (latest === null) return
@@ -530,6 +535,7 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
         latest.metrics.record(metric, endsAt - open.startsAt, this.#recorder.runMs(endsAt))
     const tally = latest.steps[this.#steps + open.transaction]!
     tally.requests++
+    if (this.#recorder.tallyFor(dueAt) !== latest) tally.ofWarmup++
     if (open.failed || loopFailure !== null) tally.failed++
     if (open.hasNoResponse && !hasTimeout) return
     if (!open.hasStep && block.includePauses !== true) return

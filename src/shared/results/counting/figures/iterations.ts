@@ -34,10 +34,7 @@ export function shareOfTarget({ achieved, target }: Summary['rate'], planned: nu
   return planned < FEW_ITERATIONS && Math.abs(share - 1) * planned <= 1 ? null : share
 }
 
-/**
- * The rate of requests of a run. Steps and scripts send requests until the last iteration ends, so theirs are divided
- * by the whole duration. For single requests it is the achieved rate, plus redirects.
- */
+/** The rate of requests of a run. For single requests it is the achieved rate, plus redirects. */
 export function requestsPerSecond(
   { achieved, seconds, hasSteps }: { achieved: number; seconds: number; hasSteps: boolean },
   { requests, started }: { requests: number; started: number },

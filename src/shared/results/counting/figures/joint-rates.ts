@@ -1,3 +1,4 @@
+import { sum } from '../../../sum.ts'
 import {
   achievedRate,
   begunRate,
@@ -8,6 +9,7 @@ import {
   targetRate,
   type RateBasis,
 } from '../../../task/load/run-rates.ts'
+import type { StepTotal } from '../totals/step-total.ts'
 import { isShortOfTarget } from './iterations.ts'
 import type { Measurement } from './measurement.ts'
 
@@ -50,15 +52,45 @@ export function jointRates(bases: readonly RateBasis[]): JointRates {
 }
 
 /**
- * The mean from the start of the first period to the end of the last. Workloads that send until the same instant count
- * until the last of them has finished its iterations, so the rates of those that run side by side add up.
+ * The mean from the start of the first period to the end of the last. If all workloads send side by side, their rates
+ * add up, although some take longer to finish their last iterations.
  */
 function jointMean(means: readonly Mean[]): number {
   const measured = means.filter(({ fromMs, toMs }) => toMs > fromMs)
-  const ends = new Map<number, number>()
-  for (const { sentUntilMs, toMs } of measured) ends.set(sentUntilMs, Math.max(toMs, ends.get(sentUntilMs) ?? 0))
-  const allMs = Math.max(...ends.values()) - Math.min(...measured.map(({ fromMs }) => fromMs))
-  return measured.reduce((sum, one) => sum + one.rate * ((ends.get(one.sentUntilMs)! - one.fromMs) / allMs), 0)
+  const [first] = measured
+  if (measured.every(({ fromMs, sentUntilMs }) => fromMs === first!.fromMs && sentUntilMs === first!.sentUntilMs))
+    return sum(measured.map(({ rate }) => rate))
+  const allMs = Math.max(...measured.map(({ toMs }) => toMs)) - Math.min(...measured.map(({ fromMs }) => fromMs))
+  return sum(measured.map(({ rate, fromMs, toMs }) => (rate * (toMs - fromMs)) / allMs))
+}
+
+/** What all requests of workloads with steps are divided by to get their rate, in seconds. Null if that is 0. */
+export function requestSeconds(measurements: readonly Measurement[]): number | null {
+  const rate = jointMean(measurements.map(meanOfRequests))
+  return rate > 0 ? sum(measurements.map(({ sums }) => sums.total.counts.requests)) / rate : null
+}
+
+function meanOfRequests({ basis, sums: { total, parts } }: Measurement): Mean {
+  const { achieved } = meansOf(basis)
+  const steps = total.steps.filter((_, place) => parts[place]?.transaction !== true)
+  const all = (name: keyof Executions): number => sum(steps.map((step) => step[name]))
+  const seconds = stepSeconds(basis, { requests: all('requests'), ofWarmup: all('ofWarmup') })
+  const toMs = seconds === null ? basis.atMs : achieved.toMs
+  return { ...achieved, toMs, rate: total.counts.requests / (seconds ?? (toMs - achieved.fromMs) / 1000) }
+}
+
+type Executions = Pick<StepTotal, 'requests' | 'ofWarmup'>
+
+/**
+ * What the counts of a step are divided by under a target rate, in seconds; null for the whole duration. As for the
+ * achieved rate, it is the time of sending plus that of a backlog, and iterations of the warm-up do not count.
+ */
+export function stepSeconds(basis: RateBasis, { requests, ofWarmup }: Executions): number | null {
+  const { load, atMs, answered } = basis
+  if (load.model === 'closed' || load.isSteady || sendingMsOf(basis) <= 0) return null
+  const withBacklogMs = answered > 0 ? (answered * 1000) / meansOf(basis).achieved.rate : 0
+  const seconds = Math.min(atMs - load.warmupMs, Math.max(sendingMsOf(basis), withBacklogMs)) / 1000
+  return ofWarmup === 0 ? seconds : (seconds * requests) / (requests - ofWarmup)
 }
 
 /** A basis stays the same while its workload does not change. */

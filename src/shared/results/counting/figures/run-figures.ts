@@ -27,7 +27,7 @@ import { distributionOf } from '../totals/time-figures.ts'
 import type { CodeDelays } from '../totals/generator-delay.ts'
 import { heldOfRun, noneHeldNow } from '../totals/held-points.ts'
 import { ITERATION_DURATION, requestsPerSecond } from './iterations.ts'
-import { hasKeptUp, jointRates, type JointRates } from './joint-rates.ts'
+import { hasKeptUp, jointRates, requestSeconds, stepSeconds, type JointRates } from './joint-rates.ts'
 import { NO_STEP } from '../totals/measured-parts.ts'
 import type { Measurement, Sums } from './measurement.ts'
 import { metricResult } from '../totals/metric-results.ts'
@@ -41,6 +41,7 @@ import { errorRateOf, RECENT_SECONDS, recentTotals } from './recent-totals.ts'
 import type { RunGauges } from '../series/run-gauges.ts'
 import { ShownRates, type RunRates } from './shown-rates.ts'
 import { figuresOfStep } from './status-results.ts'
+import type { StepTotal } from '../totals/step-total.ts'
 import type { TimeName } from '../totals/tally-total.ts'
 import { stoppingThreshold } from './threshold-stop.ts'
 import { endedRequestsIn, figuresOf, ThresholdWatch } from './threshold-watch.ts'
@@ -145,6 +146,16 @@ export class RunFigures {
     return Math.max(0, this.atMs - this.load.warmupMs) / 1000
   }
 
+  /** What the requests are divided by. As in k6, a script has the whole duration. */
+  get #requestSeconds(): number {
+    return (this.isScript ? null : requestSeconds(this.#run.measurements)) ?? this.#seconds
+  }
+
+  /** Null if the step has the rates of the run. */
+  #stepSeconds(step: StepTotal): number | null {
+    return this.isScript || this.#run.scenarios ? null : stepSeconds(this.#run.measurements[0]!.basis, step)
+  }
+
   get ended(): boolean {
     return this.#run.measurements.every(({ basis }) => basis.ended)
   }
@@ -234,7 +245,7 @@ export class RunFigures {
   /** Rounded for display. */
   rates(): RunRates {
     const { target, achieved } = this.#rates
-    const rate = { achieved, seconds: this.#seconds, hasSteps: this.#hasSteps }
+    const rate = { achieved, seconds: this.#requestSeconds, hasSteps: this.#hasSteps }
     return this.#shown.rounded(target, achieved, requestsPerSecond(rate, this.sums.total.counts))
   }
 
@@ -281,25 +292,27 @@ export class RunFigures {
 
   /** A row for each step and transaction, or for each scenario. Empty if the task is a single request. */
   steps(): StepResult[] {
-    const rows = this.#run.scenarios?.map(({ name, aggregate }) => aggregate.figures.#asRow(name)) ?? this.#stepRows()
-    const [seconds, period] = [this.#seconds, this.ratePeriod]
-    return rows.map((row) => ({ ...row, perSecond: seconds > 0 ? roundedRate(row.requests / seconds, period) : 0 }))
+    return this.#run.scenarios?.map(({ name, aggregate }) => aggregate.figures.#asRow(name)) ?? this.#stepRows()
   }
 
   #stepRows(): StepResult[] {
     const listed = this.sums.parts.slice(0, this.#run.measurements[0]!.listedParts)
+    const period = this.ratePeriod
     return listed.map(({ name, transaction, includesPauses, within }, place) => {
       const step = this.sums.total.steps[place] ?? NO_STEP
-      const { requests, failed, retried, response } = step
+      const { requests, failed, retried, unsent, response } = step
       const { times, statuses } = figuresOfStep(step)
+      const seconds = this.#stepSeconds(step) ?? this.#seconds
       return {
         name,
         ...(transaction === undefined ? {} : { transaction }),
         ...(includesPauses && { includesPauses }),
         ...(within === undefined ? {} : { within }),
         requests,
+        perSecond: seconds > 0 ? roundedRate(requests / seconds, period) : 0,
         ...(retried > 0 && { retried }),
         failed,
+        ...(unsent > 0 && { unsent }),
         ...times,
         ...(this.ended || this.load.isSteady ? { percentiles: percentileGrid(response) } : {}),
         ...statuses,
@@ -315,6 +328,7 @@ export class RunFigures {
     return (this.#derived.row ??= {
       name,
       requests: completed,
+      perSecond: this.rates().achievedRate,
       failed,
       responseTime: distributionOf(this.time('response')),
       serviceTime: distributionOf(this.time('service')),
@@ -353,8 +367,9 @@ export class RunFigures {
 
   #ownValues(): ThresholdFigures {
     const { isScript, inProgress, sums } = this
-    const rates = { ...this.#rates, seconds: this.#seconds, hasSteps: this.#hasSteps, isScript, inProgress }
-    return this.gauges.addTo(figuresOf(sums.total, rates, sums.parts))
+    const times = { seconds: this.#seconds, requestSeconds: this.#requestSeconds }
+    const rates = { ...this.#rates, ...times, hasSteps: this.#hasSteps, isScript, inProgress }
+    return this.gauges.addTo(figuresOf(sums.total, rates, sums.parts, (step) => this.#stepSeconds(step)))
   }
 
   get #valuesWithoutDelay(): ThresholdFigures {
@@ -379,7 +394,7 @@ export class RunFigures {
             .map(({ part, figures, ...rest }) => ({
               ...rest,
               part: { scenario, ...part },
-              figures: { ...figures, perSecond: own.perSecond.bind(own) },
+              figures: { perSecond: own.perSecond.bind(own), ...figures },
             }))
           return [...transactions, { part: { scenario }, figures: own }]
         }),

@@ -1,3 +1,4 @@
+import { sum } from '../../../sum.ts'
 import { countsOfChecks } from '../totals/check-share.ts'
 import { roundedFigure, statMs } from '../totals/time-figures.ts'
 import type { RunEvent, ThresholdResult } from '../../summary.ts'
@@ -94,6 +95,7 @@ export class ThresholdWatch {
         ok: holds,
         failingSinceMs: holds ? null : failingSinceMs,
         ...failedRequestsBeside(threshold, figures),
+        ...(threshold.step === FAILED_REQUESTS && figures.hasUnsentSteps && { includes: 'unsent' as const }),
         ...(worst && { worst }),
         ...(ok && this.#slowParts.of(threshold, figures, without)),
         ...(isPending ? { pending: true as const } : {}),
@@ -136,8 +138,10 @@ function watched(text: string, failingSinceMs: number | null): Watched {
 /**
  * The unrounded values that thresholds are compared with.
  * @param rates `ofTarget`: null without a target rate. `achieved`: iterations per second. `seconds`: run duration.
- * `inProgress`: iterations that have not ended yet. `begun`: answered iterations per second in which users began them.
+ * `requestSeconds`: what requests of steps are divided by. `inProgress`: iterations that have not ended yet.
+ * `begun`: answered iterations per second in which users began them.
  * @param parts the step or transaction for each element of `steps`.
+ * @param secondsOf see `stepSeconds`.
  */
 export function figuresOf(
   total: TallyTotal,
@@ -145,15 +149,17 @@ export function figuresOf(
     ofTarget: number | null
     achieved: number
     seconds?: number
+    requestSeconds?: number
     hasSteps?: boolean
     isScript?: boolean
     inProgress?: number
     begun?: number | undefined
   },
   parts: readonly MeasuredPart[] = [],
+  secondsOf: (step: StepTotal) => number | null = () => null,
 ): ThresholdFigures {
   const { counts, rare, carriedOver, times, steps, metrics, statuses, unanswered, stream } = total
-  const { achieved, seconds = 0, hasSteps = false, isScript = false, inProgress = 0 } = rates
+  const { achieved, seconds = 0, requestSeconds = seconds, hasSteps = false, isScript = false, inProgress = 0 } = rates
   const [completed, failed] = [counts.completed + carriedOver.completed, counts.failed + carriedOver.failed]
   const endedRequests = endedRequestsIn(total, parts)
   const empty = rare.emptyIterations ?? 0
@@ -164,6 +170,7 @@ export function figuresOf(
     lagMs: (stat) => statMs(times.lag, stat),
     errorRate: errorRateOf({ completed: completed - empty, failed }, inProgress).errorRate,
     requestErrorRate: hasSteps ? failedShare(endedRequests) : null,
+    hasUnsentSteps: steps.some(({ unsent }) => unsent > 0),
     rateOfTarget: rates.ofTarget,
     count: countReader(total, inProgress),
     succeeded: completed - failed,
@@ -176,18 +183,21 @@ export function figuresOf(
       // The time in which the last visits finish must not make a load of 600/h miss a goal of 600/h.
       if (per === 'succeeded') return ((rates.begun ?? achieved) * count) / answered
       // As in k6, the rates of a script include failures and refer to the whole run.
-      const isOfWholeRun = isScript || per === 'run' || (per !== 'iterations' && hasSteps)
-      if (isOfWholeRun) return seconds > 0 ? count / seconds : null
+      if (isScript || per === 'run') return seconds > 0 ? count / seconds : null
+      if (hasSteps && per !== 'iterations') return requestSeconds > 0 ? count / requestSeconds : null
       return (achieved * count) / (per === 'responses' ? answered : completed)
     },
     ofStatus(filter) {
       const ended = parts.length === 0 ? counts.completed : requestsIn(steps, parts).requests
       return statusFigures(filter, times.response, ended, statuses)
     },
-    ...figuresOfParts(parts, (part, place) => stepFigures(steps[place] ?? NO_STEP, part, inProgress)),
+    ...figuresOfParts(parts, (part, place) => {
+      const step = steps[place] ?? NO_STEP
+      return { ...stepFigures(step, part, inProgress), ...(completed > 0 && ratesOver(secondsOf(step), seconds)) }
+    }),
     ofMetric(name) {
       if (name === FAILED_REQUESTS && !hasSeparateHttp(metrics.all()))
-        return failedRequests(hasSteps || parts.length > 0 ? endedRequests : { requests: completed, failed })
+        return failedRequests(hasSteps || parts.length > 0 ? endedRequests : { requests: completed, failed }, steps)
       const metric = metrics.get(name)
       if (metric !== null) return metricFigures(metric, seconds)
       // If every iteration is a single request, its duration is the response time.
@@ -196,6 +206,10 @@ export function figuresOf(
     },
   }
   return figures
+}
+
+function ratesOver(seconds: number | null, ofRun: number): Pick<StepFigures, 'perSecond'> {
+  return seconds === null ? {} : { perSecond: (count, per) => count / (per === 'run' ? ofRun : seconds) }
 }
 
 /** Reads the counts of a tally by name, and those that follow from them. */
@@ -225,7 +239,10 @@ function requestsIn(steps: readonly StepTotal[], parts: readonly MeasuredPart[])
   return sumOfRequests(steps.filter((_, place) => parts[place]?.transaction !== true))
 }
 
-function failedRequests({ requests: all, failed }: RequestCounts): MetricFigures | null {
+/** Steps that failed before their request count too, or a task that cannot send would pass. */
+function failedRequests(ended: RequestCounts, steps: readonly StepTotal[]): MetricFigures | null {
+  const unsent = sum(steps.map((step) => step.unsent))
+  const [all, failed] = [ended.requests + unsent, ended.failed + unsent]
   if (all === 0) return null
   return { unit: '', stat: () => null, figure: (name) => (name === 'rate' ? failed / all : null) }
 }

@@ -106,9 +106,9 @@ export function withoutDelay(
     ...figuresOfParts(parts, (part, place) => {
       const within = part.transaction === true ? timed : timed.filter(({ step }) => step === place)
       const failed = within.reduce((sum, check) => sum + (checks[check.place]?.failed ?? 0), 0)
-      const result = steps[place] ?? NO_STEP
-      const ofStep = shown.ofStep(part.name, part.transaction)
+      const [result, ofStep] = [steps[place] ?? NO_STEP, shown.ofStep(part.name, part.transaction)]
       return {
+        ...(ofStep?.perSecond && { perSecond: ofStep.perSecond.bind(ofStep) }),
         ...stepWithoutDelay(result, ofStep, part.maxRequests, failed, delay, withHeldBack),
         ...statusesWithoutDelay(ofStep, result.response, delay.delays, fastestMs, withHeldBack),
       }

@@ -8,6 +8,8 @@ export interface StepTotal {
   requests: number
   failed: number
   retried: number
+  unsent: number
+  ofWarmup: number
   readonly response: ResponseTimes
   readonly service: Histogram
   stream?: StreamTotal | undefined
@@ -16,6 +18,8 @@ export interface StepTotal {
 /** A step tally with decoded histograms. */
 export type ReadStep = Pick<StepTally, 'requests' | 'failed'> & {
   retried: number
+  unsent: number
+  ofWarmup: number
   response: Cells
   statuses: StatusCells
   service: Cells
@@ -24,15 +28,19 @@ export type ReadStep = Pick<StepTally, 'requests' | 'failed'> & {
 
 /** Throws AppError `bad-input` for a damaged histogram. */
 export function readSteps(steps: readonly StepTally[] | undefined): ReadStep[] {
-  return (steps ?? []).map(({ requests, failed, retried = 0, response, statusTimes, service, stream }) => ({
-    requests,
-    failed,
-    retried,
-    response: readCells(response),
-    statuses: readStatuses(statusTimes),
-    service: readCells(service),
-    ...(stream === undefined ? {} : { stream: readStream(stream) }),
-  }))
+  return (steps ?? []).map(
+    ({ requests, failed, retried = 0, unsent = 0, ofWarmup = 0, response, statusTimes, service, stream }) => ({
+      requests,
+      failed,
+      retried,
+      unsent,
+      ofWarmup,
+      response: readCells(response),
+      statuses: readStatuses(statusTimes),
+      service: readCells(service),
+      ...(stream === undefined ? {} : { stream: readStream(stream) }),
+    }),
+  )
 }
 
 /**
@@ -40,11 +48,13 @@ export function readSteps(steps: readonly StepTally[] | undefined): ReadStep[] {
  * @param places indexes of the totals. Default: the order of the steps.
  */
 export function addSteps(to: StepTotal[], steps: readonly ReadStep[], places?: readonly number[]): void {
-  steps.forEach(({ requests, failed, retried, response, statuses, service, stream }, i) => {
+  steps.forEach(({ requests, failed, retried, unsent, ofWarmup, response, statuses, service, stream }, i) => {
     const total = stepAt(to, places?.[i] ?? i)
     total.requests += requests
     total.failed += failed
     total.retried += retried
+    total.unsent += unsent
+    total.ofWarmup += ofWarmup
     total.response.mergeCells(response, statuses)
     total.service.mergeCells(service)
     if (stream !== undefined) (total.stream ??= new StreamTotal()).add(stream)
@@ -52,7 +62,15 @@ export function addSteps(to: StepTotal[], steps: readonly ReadStep[], places?: r
 }
 
 export function newStepTotal(): StepTotal {
-  return { requests: 0, failed: 0, retried: 0, response: new ResponseTimes('sparse'), service: new Histogram('sparse') }
+  return {
+    requests: 0,
+    failed: 0,
+    retried: 0,
+    unsent: 0,
+    ofWarmup: 0,
+    response: new ResponseTimes('sparse'),
+    service: new Histogram('sparse'),
+  }
 }
 
 /** Returns the total at an index, and creates it and those before it if they are missing. */
@@ -66,10 +84,12 @@ export function encodedSteps(steps: readonly StepTotal[]): Pick<Tally, 'steps'> 
   return steps.length === 0
     ? {}
     : {
-        steps: steps.map(({ requests, failed, retried, response, service, stream }) => ({
+        steps: steps.map(({ requests, failed, retried, unsent, ofWarmup, response, service, stream }) => ({
           requests,
           failed,
           ...(retried > 0 && { retried }),
+          ...(unsent > 0 && { unsent }),
+          ...(ofWarmup > 0 && { ofWarmup }),
           response: response.encode(),
           statusTimes: response.encodeStatuses(),
           service: service.encode(),
@@ -81,7 +101,7 @@ export function encodedSteps(steps: readonly StepTotal[]): Pick<Tally, 'steps'> 
 /** Resets the totals. The histograms are reused, because creating them takes longer than filling them. */
 export function clearSteps(steps: readonly StepTotal[]): void {
   for (const step of steps) {
-    step.requests = step.failed = step.retried = 0
+    step.requests = step.failed = step.retried = step.unsent = step.ofWarmup = 0
     if (step.response.count > 0) step.response.clear()
     if (step.service.count > 0) step.service.clear()
     step.stream = undefined

@@ -18,6 +18,7 @@ import { groupPathIn } from '../../thresholds/group-duration.ts'
 import { hasScope, metricOfThreshold } from '../../thresholds/metric-table.ts'
 import { parseThreshold } from '../../thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION, formatThreshold, type Threshold } from '../../thresholds/threshold.ts'
+import { scenarioOfStep } from './step-owners.ts'
 import { stepsInTask } from '../../parts.ts'
 
 /** Checks the thresholds of a task against its steps or scenarios, and its load. */
@@ -39,6 +40,11 @@ export function thresholdProblems(spec: TaskSpec): Problem[] {
     const isOfGroup = isGroupDuration(parsed.threshold, spec)
     const step = isOfRun || isOfGroup ? undefined : parsed.threshold.step
     const path = `thresholds[${index}]`
+    const owner = scenarioOfStep(spec, expression)
+    if (owner !== undefined) {
+      const own = workloadsIn(spec).find(({ name }) => name === owner)!.spec
+      return thresholdProblems({ ...own, thresholds: [expression] }).map((found) => ({ ...found, path }))
+    }
     if (missesRedirects(spec, parsed.threshold))
       return [problem(path, msg('threshold.missesRedirects', { threshold: expression }), msg('threshold.doNotFollow'))]
     if (step === EACH_TRANSACTION && !names.includes(step)) return eachProblems(path, parsed.threshold, spec)

@@ -31,3 +31,8 @@ test('a scenario that ends earlier counts with its iterations, not with its rate
   ])
   expect([achieved, begun]).toEqual([3, 3])
 })
+
+test('a scenario that begins later counts with its iterations, also if a stop ends all at once', () => {
+  const stopped = [users({ duration: '30s' }, 12, 6200), users({ duration: '30s', startAfter: '4s' }, 14, 5400)]
+  expect(jointRates(stopped.map((one) => ({ ...one, stopAtMs: 5400 }))).achieved).toBeCloseTo(26 / 6.2)
+})

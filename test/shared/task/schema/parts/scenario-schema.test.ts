@@ -175,6 +175,15 @@ describe('parseTaskSpec with scenarios', () => {
     })
   })
 
+  it('gives a threshold on a step to the only scenario that has that step', () => {
+    const pays = { load: plain.load, steps: [{ name: 'pay', request }] }
+    const thresholds = ['p95<1s', 'pay: requests>1/s']
+    expect(parseTaskSpec({ thresholds, scenarios: { a: plain, b: pays } })).toMatchObject({
+      value: { thresholds: ['p95<1s'], scenarios: { b: { thresholds: ['pay: requests>1/s'] } } },
+    })
+    expect(problemsOf({ thresholds, scenarios: { a: pays, b: pays } })).toHaveProperty(['thresholds[1]'])
+  })
+
   it('checks that the thresholds of the task name a scenario, and that one of them has a rate', () => {
     const closed = { load: { connections: 1, duration: '1s' }, request }
     expect(problemsOf({ thresholds: ['p95(brows) < 1s'], scenarios: { browse: plain } })).toEqual({
