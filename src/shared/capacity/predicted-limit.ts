@@ -52,7 +52,7 @@ export function predictedLimit(
   // What a target handles when it is exhausted is all that it can keep up. A higher level has passed on its reserves.
   const overloads = hasErrors ? all.filter(({ level }) => level >= high.level) : [high]
   const lasting = Math.min(
-    ...overloads.map((one) => saturatingLevel(passed, one)).filter((level) => level > COLLAPSED * low.level),
+    ...overloads.map((one) => levelAfterBurst(passed, one)).filter((level) => level > COLLAPSED * low.level),
   )
   if (isExhausted && lasting < low.level) return lasting
   const isSaturated = (one: Measured): boolean => saturatingLevel(passed, one) <= SATURATED * one.level
@@ -123,6 +123,14 @@ function saturatingLevel(passed: readonly Measured[], { summary }: Measured): nu
   const sum = (of: (one: Measured) => number): number => passed.reduce((total, one) => total + of(one), 0)
   const perLevel = sum((one) => successesOf(one.summary)) / sum((one) => one.level * one.summary.run.durationMs)
   return successesOf(summary) / summary.run.durationMs / perLevel
+}
+
+/** The same from the first error on. Until then, a rate limit may have passed the whole level as a burst. */
+function levelAfterBurst(passed: readonly Measured[], overload: Measured): number {
+  const { level, summary } = overload
+  const saturating = saturatingLevel(passed, overload)
+  const before = Math.min(...summary.errors.map(({ firstAtMs }) => firstAtMs)) / summary.run.durationMs
+  return before < 1 && !failsByChance(summary, false) ? (saturating - before * level) / (1 - before) : saturating
 }
 
 /** Where the first threshold is missed, on straight lines through the values of two levels. */

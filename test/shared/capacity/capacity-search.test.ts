@@ -38,7 +38,7 @@ function bucket(rate, burst) {
 const visit = (...pauses) => pauses.map((thinkTime, i) => ({ name: `step ${i}`, request, thinkTime }))
 const users = (pause) => ({ load: { users: 20, duration: '1m' }, steps: visit(pause), thresholds: ['p95<1s'] })
 
-test.each([0, 7, 10, 25, 32, 35])('seeded search %i answers a little below the true limit', async (seed) => {
+test.each([0, 7, 10, 25, 32, 35, 1155])('seeded search %i answers a little below the true limit', async (seed) => {
   const { bounds, limit } = await seededSearch(CapacitySearch, seed)
   expect(bounds.holds).toBeLessThanOrEqual(limit)
   expect(bounds.holds).toBeGreaterThan(0.8 * limit)
