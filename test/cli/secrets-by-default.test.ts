@@ -295,6 +295,38 @@ steps:
     expect(seen.map(({ path }) => path)).toEqual(['/ok/from-code', '/ok/stage', '/ok/page'])
   }, 120_000)
 
+  test.each([
+    ['--host', '0.0.0.0'],
+    ['--public-url', 'https://load.example.com'],
+  ])(
+    'includes all code of a console that others can open (%s)',
+    async (...flags) => {
+      const [{ url, seen }, { env }] = await Promise.all([shop(), cluster()])
+      const console = await machine({}, env).console(...flags)
+      const OPEN = 'Other machines can open this console'
+      const load = { users: 1, iterations: 1 }
+      const step = { name: 'page', request: { url: `${url}ok/page` } }
+      const coded = { ...step, name: 'coded', before: `await pm.sendRequest('${url}ok/from-code')` }
+      const saved = (...steps) => console.call('task.create', { spec: { load, steps } })
+      const { id, spec } = await saved(coded)
+      await expect(console.call('task.tryOnce', { spec })).rejects.toThrow(OPEN)
+      await expect(console.call('task.start', { id, onThisMachine: true })).rejects.toThrow(OPEN)
+      const withSetup = await saved({ ...coded, once: 'setup' }, step)
+      await expect(console.call('task.start', { id: withSetup.id })).rejects.toThrow(OPEN)
+      const { runId } = await console.call('task.start', { id })
+      await expect
+        .poll(async () => JSON.stringify((await console.call('run.get', { id: runId })).run), { timeout: 60_000 })
+        .toContain(OPEN)
+      expect(seen).toEqual([])
+
+      await hasRun(console, await console.call('task.start', { id: (await saved(step)).id, onThisMachine: true }))
+      const allowing = await machine({}, env).console(...flags, '--allow-scripts')
+      expect(await allowing.call('task.tryOnce', { spec })).toMatchObject({ ok: true })
+      expect(seen.map(({ path }) => path)).toEqual(['/ok/page', '/ok/from-code', '/ok/page'])
+    },
+    120_000,
+  )
+
   test('is executed with the permission, and on its own machine without', async () => {
     const [{ url, seen }, { env }] = await Promise.all([shop(), cluster()])
     const theirs = machine(tasks(url), env)

@@ -6,6 +6,7 @@ import type { ElectionRecord } from '../backend/cluster-state.ts'
 import type { ClusterWatch } from './cluster-watch.ts'
 import { measuredRates } from './measured-rates.ts'
 import type { ApiParts } from './parts.ts'
+import { noteRemoved, removedAmong } from './removed-nodes.ts'
 import type { Stops } from './stops.ts'
 
 type Parts = Pick<
@@ -45,7 +46,7 @@ export function clusterCommands(
 
 /** Node commands. Commands that change a node are sent to the master. */
 export function nodeCommands(
-  parts: Pick<Parts, 'newId'> & { cluster: Pick<Parts['cluster'], 'request'> },
+  parts: Pick<Parts, 'newId' | 'tasks'> & { cluster: Pick<Parts['cluster'], 'request'> },
   watch: ClusterWatch,
 ): Pick<Api, NodeCommand> {
   const request = async (intent: Omit<Intent, 'id'>): Promise<Record<string, never>> => {
@@ -55,6 +56,10 @@ export function nodeCommands(
   return {
     'node.list': async () => {
       await watch.refreshPatiently()
+      const rows = watch.rows()
+      const lost = rows.filter(({ state }) => state === 'lost').map(({ info }) => info)
+      if (lost.length === 0 || !watch.view().connected) return rows
+      for (const { id } of await removedAmong(parts.tasks, lost).catch(() => [])) watch.forget(id)
       return watch.rows()
     },
     'node.drain': async ({ id }) => request({ op: 'drain', nodeId: loadNode(await existingNode(watch, id)).info.id }),
@@ -68,8 +73,8 @@ export function nodeCommands(
         ...(reason === undefined || reason === '' ? {} : { reason }),
       }),
     'node.markLost': async ({ id }) => {
-      const { state } = await existingNode(watch, id)
-      if (state === 'lost') watch.forget(id)
+      const { info, state } = await existingNode(watch, id)
+      if (state === 'lost') await noteRemoved(parts.tasks, info)
       return request({ op: 'mark-lost', nodeId: id })
     },
   }

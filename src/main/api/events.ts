@@ -8,9 +8,15 @@ export type On = <E extends EventName>(event: E, listener: (fact: Events[E]) => 
 /** How many notices are kept for later listeners. */
 const MAX_KEPT_NOTICES = 20
 
-/** Whether clients that connect later, as after a reload, get the notice too. */
-export function isKept({ isBrief, isOnce }: Notice): boolean {
-  return isBrief !== true && isOnce !== true
+/**
+ * Updates the notices for clients that connect later, as after a reload. They get only what still holds: an `info` with
+ * the id of a kept notice says that its trouble is over, so neither of them is kept.
+ */
+export function keepNotice<T>(kept: Map<string, T>, { id, level, isBrief, isOnce }: Notice, value: T): void {
+  const isOver = kept.delete(id) && level === 'info'
+  if (isOver || isBrief === true || isOnce === true) return
+  kept.set(id, value)
+  if (kept.size > MAX_KEPT_NOTICES) kept.delete(kept.keys().next().value!)
 }
 
 /**
@@ -36,7 +42,7 @@ export class EventHub {
   }
 
   emit<E extends EventName>(event: E, fact: Events[E]): void {
-    if (event === 'notice') this.#remember(fact as Events['notice'])
+    if (event === 'notice') keepNotice(this.#notices, fact as Notice, fact as Notice)
     for (const listener of [...(this.#listeners.get(event) ?? [])] as ((fact: Events[E]) => void)[]) {
       try {
         listener(fact)
@@ -44,13 +50,6 @@ export class EventHub {
         this.#onError(error)
       }
     }
-  }
-
-  #remember(notice: Events['notice']): void {
-    if (!isKept(notice)) return
-    this.#notices.set(notice.id, notice)
-    const oldest = this.#notices.keys().next().value
-    if (this.#notices.size > MAX_KEPT_NOTICES && oldest !== undefined) this.#notices.delete(oldest)
   }
 
   /** Whether the event has listeners. Lets callers skip events that are expensive to produce. */
@@ -73,7 +72,7 @@ export class NoticeSender {
   notify(
     level: Notice['level'],
     text: Text,
-    more: Partial<Pick<Notice, 'id' | 'isBrief' | 'isNews' | 'isLog'>> = {},
+    more: Partial<Pick<Notice, 'id' | 'isBrief' | 'isOnce' | 'isNews' | 'isLog'>> = {},
   ): void {
     const words = english(text)
     const key = more.id ?? words

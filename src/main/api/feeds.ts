@@ -198,16 +198,17 @@ export class LostNodes {
     const back = workers.filter((row) => row.state !== 'lost' && this.#lost.has(row.info.id))
     for (const { info } of lost) this.#lost.add(info.id)
     for (const { info } of back) this.#lost.delete(info.id)
+    const key = lost.some(({ info }) => info.work.length > 0) ? 'node.lostTakenOver' : 'node.lostIdle'
     return [
-      ...(lost.length === 0 ? [] : [noticeOf(lost, 'warn', msg('node.lostTakenOver', { names: namesOf(lost) }))]),
+      ...(lost.length === 0 ? [] : [noticeOf(lost, 'warn', msg(key, { names: namesOf(lost) }))]),
       ...(back.length === 0 ? [] : [noticeOf(back, 'info', msg('node.back', { names: namesOf(back) }))]),
     ]
   }
 }
 
-/** The notice's id is based on the first node, so that a later notice about that node replaces this one. */
+/** It is brief, because the list of nodes shows how they are now. A later notice about its first node replaces it. */
 function noticeOf(rows: readonly NodeRow[], level: Notice['level'], text: Text): Notice {
-  return { id: `node-${rows[0]!.info.id}`, level, sentence: msg('notice.text', { text }) }
+  return { id: `node-${rows[0]!.info.id}`, level, sentence: msg('notice.text', { text }), isBrief: true }
 }
 
 function namesOf(rows: readonly NodeRow[]): Text {

@@ -112,6 +112,8 @@ export interface ApiParts {
   startAfterSetup: (task: Task, runId: string, start: (spec: TaskSpec) => Promise<void>) => Promise<void>
   /** Whether a stored task has code of another machine, which this one has no permission to execute. */
   barsCode?: ((task: Task) => Promise<boolean>) | undefined
+  /** Whether this machine executes no code, not even that of its own tasks. */
+  barsOwnCode?: boolean
   /** Whether starting a task certainly executes its code on this machine. */
   executesCode?: (task: PreparedTask) => boolean
   /** Whether this process gathers the request log of the runs that it starts. */

@@ -27,7 +27,7 @@ const MEDIA: Record<ExportFormat, [ending: string, type: string]> = {
   junit: ['xml', 'application/xml'],
   csv: ['csv', 'text/csv'],
   json: ['json', 'application/json'],
-  k6: ['json', 'application/json'],
+  k6: ['k6.json', 'application/json'],
   hgrm: ['hgrm', 'text/plain'],
   stampede: ['stampede', 'application/x-stampede'],
 }

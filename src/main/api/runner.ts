@@ -3,9 +3,9 @@ import { msg } from '../../shared/messages/en/api.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
 import { withThrownPath } from '../../shared/contract/thrown-paths.ts'
 import { hasLifecycle } from '../../shared/task/steps/steps.ts'
-import { preparationOf } from '../../shared/task/running/prepared-task.ts'
+import { preparationOf, type PreparedTask } from '../../shared/task/running/prepared-task.ts'
 import { needsScriptRights } from '../../shared/task/code.ts'
-import { foreignCodeError } from '../../shared/task/running/foreign-code.ts'
+import { foreignCodeError, openConsoleError } from '../../shared/task/running/foreign-code.ts'
 import { transition } from '../../shared/task/running/transition.ts'
 import { unknownScenario } from '../../shared/task/scenarios/scenario-rates.ts'
 import { requireOwnRelease } from './own-release.ts'
@@ -27,6 +27,7 @@ export type RunnerParts = Pick<
   | 'tryOnce'
   | 'startProblems'
   | 'startAfterSetup'
+  | 'barsOwnCode'
   | 'executesCode'
   | 'gathersLog'
   | 'newId'
@@ -54,7 +55,7 @@ export function taskRunner(
       const prepared = await place(given)
       const { spec, environment, starter, hasForeignCode } = prepared
       const task = await existing(tasks, id)
-      if (hasForeignCode && parts.executesCode?.(prepared) === true) throw foreignCodeError()
+      if (parts.executesCode?.(prepared) === true) requireCodeRights(parts, prepared, [spec])
       await admit(spec)
       const problems = await parts.startProblems(spec)
       if (problems.length > 0) throw invalidTask(problems)
@@ -77,7 +78,7 @@ export function taskRunner(
       const { monitors: _, ...spec } = workloadOf(prepared.spec, scenario)
       const scenarios = workloadsIn(prepared.spec)
       const givers = giversOf(scenarios, scenario ?? scenarios[0]!.name)
-      if (prepared.hasForeignCode && [...givers, spec].some(needsScriptRights)) throw foreignCodeError()
+      requireCodeRights(parts, prepared, [...givers, spec])
       for (const one of [...givers, spec]) await admit(one, allow)
       const result = await parts.tryOnce({ ...prepared, spec }, allow, givers)
       const written = prepared.writtenSteps?.[scenario ?? scenarios[0]!.name]
@@ -85,6 +86,12 @@ export function taskRunner(
       return { ...result, ...(steps && { steps }), preparation: preparationOf(prepared) }
     },
   }
+}
+
+/** Throws AppError `conflict` if the parts of a task that this machine would execute have code that it must not. */
+function requireCodeRights({ barsOwnCode }: RunnerParts, task: PreparedTask, executed: readonly TaskSpec[]): void {
+  if ((barsOwnCode !== true && task.hasForeignCode !== true) || !executed.some(needsScriptRights)) return
+  throw barsOwnCode === true ? openConsoleError() : foreignCodeError()
 }
 
 /** Throws AppError `conflict` if the task is stopped or changed during its setup. Its teardown is still executed. */

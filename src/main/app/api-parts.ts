@@ -7,6 +7,7 @@ import type { ApiParts, SecretStore } from '../api/parts.ts'
 import { currentRecording } from '../api/record-commands.ts'
 import { guardTargets, requireListed } from '../api/target-guard.ts'
 import { hasForeignCode } from '../backend/code-origin.ts'
+import { barsOwnCode } from './nodes/run-rights.ts'
 import type { Task } from '../../shared/task/task.ts'
 import { dataDirOf } from '../config/sources.ts'
 import { VERSION } from '../../shared/version.ts'
@@ -82,6 +83,7 @@ export function apiParts(
     startProblems,
     gathersLog: options.requestLog !== undefined && backend.logs !== null,
     startAfterSetup: (...args) => stages.startAfterSetup(...args),
+    barsOwnCode: barsOwnCode({ options, backend }),
     executesCode: ({ spec, onThisMachine }) => mode === 'local' || onThisMachine === true || stages.executesCode(spec),
     publishNotes: (run) => hub.emit('run:noted', run),
     publishCapacity: (view) => hub.emit('capacity:changed', view),

@@ -55,6 +55,8 @@ export interface AppOptions extends OwnNodeOptions {
   /** While it has an open folder, the files in that folder are the tasks. */
   project?: Project | undefined
   host?: Capabilities['host']
+  /** Other machines can reach the console, directly or through a proxy. */
+  isOpenToOthers?: boolean
   /** Opens a window in which a visit is recorded. By default a browser of this machine. */
   openRecordedWindow?: OpenRecordedWindow
   /** Holds the recording, if that must outlive this instance of the app. Its owner then discards it. */

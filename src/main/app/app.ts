@@ -19,7 +19,7 @@ import { dataDirOf } from '../config/sources.ts'
 import type { NodeNotice } from '../node/common/driver.ts'
 import { DemoTargets } from './demo-targets.ts'
 import { endRuns, endSearches } from './ending.ts'
-import { requiringRights } from './nodes/run-rights.ts'
+import { barsOwnCode, requiringRights } from './nodes/run-rights.ts'
 import { SharedWorkers } from './nodes/shared-workers.ts'
 import type { ScriptLifecycle } from './lifecycle/script-lifecycle.ts'
 import type { OtherProcesses } from './other-processes.ts'
@@ -156,6 +156,9 @@ function clusterOfRuns({ options, backend, results, stages }: Context, lost: Abo
   }
 }
 
+/** Notices of a node in a cluster about a moment. No later notice says that they are outdated. */
+const PASSING: ReadonlySet<string> = new Set(['cluster', 'master', 'lock', 'node-command'])
+
 function startNodeOf(context: Context): Promise<OwnNode> {
   const { limits, options, hub, board, backend, allowedHosts, ownRuns } = context
   const config = options.cluster?.node
@@ -166,11 +169,18 @@ function startNodeOf(context: Context): Promise<OwnNode> {
     limits,
     dataDir: dataDirOf(options.dataDir),
     isTemporary: options.memoryStore === true,
-    admit: requiringRights({ allowScripts: config?.allowScripts === true, allowedHosts, limits, ownRuns }),
+    admit: requiringRights({
+      allowScripts: config?.allowScripts === true,
+      barsOwnCode: barsOwnCode(context),
+      allowedHosts,
+      limits,
+      ownRuns,
+    }),
     allowedHosts,
     files: context.files,
     isOwn: (runId) => ownRuns.has(runId),
-    onNotice: ({ level, text, ...rest }) => board.notify(level, text, rest),
+    onNotice: ({ level, text, ...rest }) =>
+      board.notify(level, text, { ...rest, ...(backend.mode === 'redis' && PASSING.has(rest.id) && { isOnce: true }) }),
   })
 }
 

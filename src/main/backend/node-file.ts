@@ -1,6 +1,7 @@
 import { linkSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ulid } from 'ulid'
+import type { NodeOrders } from '../../shared/cluster/cluster.ts'
 import { jsonIfValid } from '../../shared/if-valid.ts'
 import { isAlive, thisProcess, type Owner } from './owner.ts'
 
@@ -11,6 +12,17 @@ export interface NodeId {
   release(): void
   /** Replaces the id permanently with a new one. Needed when another machine uses the same id. */
   renew(): string
+  /**
+   * The drain and the priority that are stored with the id. The drain is that of a node of this name. The priority holds
+   * until the node is started with another one.
+   */
+  orders(start: Start): { atStart: NodeOrders; save(orders: NodeOrders): void }
+}
+
+/** The settings with which a process was started. */
+interface Start {
+  name: string
+  priority: number
 }
 
 interface NodeFileOptions {
@@ -42,12 +54,18 @@ export function claimNodeId(dataDir: string, kind: 'node' | 'sentinel', options:
           id: storedId(path) ?? newIdIn(path, now()),
           release: () => rmSync(lock, { force: true }),
           renew: () => renewed(path, now()),
+          orders: (start) => ({ atStart: storedOrders(path, start), save: (given) => saveOrders(path, start, given) }),
         }
     }
   } catch {
     // The folder is full or not writable, so the node gets a new id at its next start.
   }
-  return { id: ulid(now()), release: () => undefined, renew: () => ulid(now()) }
+  return {
+    id: ulid(now()),
+    release: () => undefined,
+    renew: () => ulid(now()),
+    orders: () => ({ atStart: { drained: null, priority: null }, save: () => undefined }),
+  }
 }
 
 /** The ids under which processes with this data folder have joined clusters. */
@@ -62,6 +80,22 @@ function slotsIn(dataDir: string, kind: string): string[] {
 function storedId(path: string): string | null {
   const known = read(path) as { id?: unknown } | null
   return typeof known?.id === 'string' && /^[0-9A-Z]{26}$/.test(known.id) ? known.id : null
+}
+
+function storedOrders(path: string, { name, priority }: Start): NodeOrders {
+  const stored = read(path) as { start?: Partial<Start>; orders?: Record<string, unknown> } | null
+  const orders = stored?.start?.name === name ? stored.orders : undefined
+  const given = stored?.start?.priority === priority ? orders?.['priority'] : null
+  return { drained: orders?.['drained'] === true, priority: typeof given === 'number' ? given : null }
+}
+
+function saveOrders(path: string, start: Start, orders: NodeOrders): void {
+  try {
+    writeFileSync(`${path}.new`, JSON.stringify({ id: storedId(path), start, orders }))
+    renameSync(`${path}.new`, path)
+  } catch {
+    // The folder is full or not writable, so the orders end with this process.
+  }
 }
 
 /** Even if the new id cannot be saved, the node can join. At its next start it has to replace its id again. */

@@ -57,6 +57,8 @@ export interface NodeOptions {
   limits?: NodeLimits
   /** False: the node takes part in the cluster and may become master, but gets no load. Default: true. */
   carriesLoad?: boolean
+  /** Without it, a drain or a new priority ends with the process. */
+  keptOrders?: WorkDeps['keptOrders']
   timings?: Partial<Timings>
   /** Steady clock, ms since the epoch (`clock.ts`). Timers always use the system's clock. */
   now?: () => number
@@ -130,6 +132,7 @@ export function startNode(options: NodeOptions): RunningNode {
     withFiles: options.withFiles,
     limits,
     carriesLoad: options.carriesLoad ?? true,
+    keptOrders: options.keptOrders,
     ...common,
     ...machine,
     onIdTaken,

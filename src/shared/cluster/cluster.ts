@@ -197,10 +197,9 @@ export interface JobPart {
   share: Share
 }
 
-/** Settings that the master gives a node. They apply until the node stops; the current values are in its NodeInfo. */
+/** Settings that the master gives a node. Null leaves one as it is. The current values are in the node's NodeInfo. */
 export interface NodeOrders {
-  drained: boolean
-  /** Null: keep the priority from the start of the node. */
+  drained: boolean | null
   priority: number | null
 }
 

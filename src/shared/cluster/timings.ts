@@ -86,6 +86,8 @@ export const SHOWN_AS_LOST_MS = 5000
  * because dead nodes look alive at first, and lets the master count the last samples of its run.
  */
 export const CHANGE_RELEASE_MS = 6000
+/** A run that no node can send fails after this long under the same master, ms. Until then nodes may come back or join. */
+export const NO_NODE_MS = 15_000
 /** How long a node keeps results that it cannot deliver, and a run waits for them while Redis is full, ms. */
 export const RESULTS_KEPT_MS = 300_000
 /** After this long a lost node is removed from all lists, ms. */

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { clusterCommands } from '../../../src/main/api/cluster-commands.ts'
+import { clusterCommands, nodeCommands } from '../../../src/main/api/cluster-commands.ts'
 import { ClusterWatch } from '../../../src/main/api/cluster-watch.ts'
 import type { ApiParts } from '../../../src/main/api/parts.ts'
 import { Stops } from '../../../src/main/api/stops.ts'
@@ -71,6 +71,33 @@ describe('node commands', () => {
     ['node.makeMaster', 'w3', 'conflict', 'priority 0'],
   ] as const)('%s refuses %s when the node cannot do it', async (command, id, code, words) => {
     await expect(commands[command]({ id })).rejects.toMatchObject({ code, message: expect.stringContaining(words) })
+  })
+
+  test('a lost node that one console removes is gone from the others, until it is lost anew', async () => {
+    let now = 0
+    const settings = new Map<string, string>()
+    const tasks = {
+      setting: async (key) => settings.get(key) ?? null,
+      setSetting: async (key, value) => void settings.set(key, value),
+    }
+    const here = { id: 'desk', mode: 'redis', address: null, namespace: null, secured: true } as const
+    const consoles = [1, 2].map(() =>
+      nodeCommands(
+        { cluster, tasks, newId: () => 'id' },
+        new ClusterWatch(cluster, here, { now: () => now, monotonic: () => now }),
+      ),
+    )
+    const states = () =>
+      Promise.all(consoles.map(async (one) => (await one['node.list']({})).find(({ info }) => info.id === 'w1')?.state))
+    const afterSilence = async () => {
+      for (const end = now + 7000; now < end; now += 1000) await states()
+      return states()
+    }
+    expect(await afterSilence()).toEqual(['lost', 'lost'])
+    await consoles[0]['node.markLost']({ id: 'w1' })
+    expect(await states()).toEqual([undefined, undefined])
+    await cluster.heartbeat(nodeOf('w1', { beat: 99 }), { epoch: 0, revision: 0 })
+    expect(await afterSilence()).toEqual(['lost', 'lost'])
   })
 
   test('node.makeMaster refuses the current master', async () => {

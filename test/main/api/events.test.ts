@@ -31,6 +31,17 @@ describe('notices', () => {
     expect(notices.map(({ level }) => level)).toEqual(['bad', 'info', 'bad', 'info'])
   })
 
+  test('reach a later listener only while their trouble lasts', () => {
+    const hub = new EventHub()
+    const board = new NoticeSender(hub)
+    board.notify('bad', text('disk full'), { id: 'disk' })
+    board.notify('bad', text('cut off'), { id: 'contact' })
+    board.notify('info', text('reconnected'), { id: 'contact' })
+    const ids: string[] = []
+    hub.on('notice', ({ id }) => ids.push(id))
+    expect(ids).toEqual(['disk'])
+  })
+
   test('report each outage of Redis, and replace its warning when it is over', () => {
     const { board, notices } = watchedBoard()
     const outage = new Outage('Redis', (words, level = 'warn', id) => board.notify(level, words, id ? { id } : {}))

@@ -60,11 +60,18 @@ test('LostNodes reports a lost worker once, and its return once', () => {
   const nodes = new LostNodes()
   expect(textsOf(nodes, [row('w1', 1), row('w2', 1)])).toEqual([])
   expect(textsOf(nodes, [row('w1', 2), row('w2', 2)])).toEqual([])
-  expect(textsOf(nodes, [row('w1', 2, lost), row('w2', 7)])).toEqual([
-    'warn: w1 stopped sending heartbeats. Other nodes are taking over the load.',
-  ])
+  expect(textsOf(nodes, [row('w1', 2, lost), row('w2', 7)])).toEqual(['warn: w1 stopped sending heartbeats.'])
   expect(textsOf(nodes, [row('w1', 2, lost), row('w2', 8)])).toEqual([])
   expect(textsOf(nodes, [row('w1', 3), row('w2', 9)])).toEqual(['info: Heartbeats from w1 are arriving again.'])
+})
+
+test('LostNodes speaks of the load only if the node had some, and only to those who listen at the time', () => {
+  const nodes = new LostNodes()
+  for (const beat of [1, 2]) nodes.news([row('w1', beat)])
+  const info = nodeOf('w1', { beat: 2, work: [{ taskId: 't', runId: 'r', epoch: 1, revision: 1, phase: 'run' }] })
+  expect(nodes.news([row('w1', 2, { ...lost, info })])).toMatchObject([
+    { isBrief: true, sentence: { text: 'w1 stopped sending heartbeats. Other nodes are taking over the load.' } },
+  ])
 })
 
 test('LostNodes does not report sentinels, this node, or nodes that were dead from the start', () => {
@@ -91,5 +98,5 @@ test('LostNodes reports several nodes that are lost at the same time in one noti
       nodes,
       names.map((id) => row(id, 2, lost)),
     ),
-  ).toEqual(['warn: a, b, c and 2 more stopped sending heartbeats. Other nodes are taking over the load.'])
+  ).toEqual(['warn: a, b, c and 2 more stopped sending heartbeats.'])
 })

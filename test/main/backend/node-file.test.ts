@@ -18,6 +18,18 @@ test('a node keeps its id after a restart', () => {
   expect(claimNodeId(folder, 'node').id).toBe(first.id)
 })
 
+test.each([
+  ['as before keeps its drain and priority', { name: 'w1', priority: 5 }, { drained: true, priority: 70 }],
+  ['with another priority has that one', { name: 'w1', priority: 0 }, { drained: true, priority: null }],
+  ['under another name has no orders', { name: 'w2', priority: 5 }, { drained: false, priority: null }],
+])('a node that is restarted %s', (_, start, orders) => {
+  const first = claimNodeId(folder, 'node')
+  first.orders({ name: 'w1', priority: 5 }).save({ drained: true, priority: 70 })
+  first.release()
+  const second = claimNodeId(folder, 'node')
+  expect([second.id, second.orders(start).atStart]).toEqual([first.id, orders])
+})
+
 test('a second process in the same folder gets another id, and keeps that one too', () => {
   const first = claimNodeId(folder, 'node')
   const second = claimNodeId(folder, 'node')

@@ -1,6 +1,6 @@
 import { english } from '../../../src/shared/messages/message.ts'
 import { describe, expect } from 'vitest'
-import { TIMINGS } from '../../../src/shared/cluster/timings.ts'
+import { NO_NODE_MS, TIMINGS } from '../../../src/shared/cluster/timings.ts'
 import { AppError } from '../../../src/shared/errors.ts'
 import { NO_LIMITS } from '../../../src/main/node/node.ts'
 import { requiringRights } from '../../../src/main/app/nodes/run-rights.ts'
@@ -339,7 +339,64 @@ describe('during a run', () => {
   })
 })
 
+describe('a run that is started while all nodes are drained', () => {
+  async function waiting(world: World) {
+    const [a] = await fleet(world, {})
+    await world.cluster.request({ id: '1', op: 'drain', nodeId: 'a' })
+    await world.until(async () => (await world.cluster.node('a'))?.drained)
+    const { taskId } = await world.start()
+    await world.pass(NO_NODE_MS - 2000)
+    expect((await world.store.task(taskId))?.status).toBe('pending-run')
+    return { a: a!, taskId }
+  }
+
+  test('begins if one is resumed in time', async ({ world }) => {
+    const { taskId } = await waiting(world)
+    await world.cluster.request({ id: '2', op: 'resume', nodeId: 'a' })
+    await world.isIn(taskId, 'running')
+  })
+
+  test('fails with their names, and sends nothing when one is resumed later', async ({ world }) => {
+    const { a, taskId } = await waiting(world)
+    await world.pass(4000)
+    await world.cluster.request({ id: '2', op: 'resume', nodeId: 'a' })
+    await world.pass(5000)
+    expect(await world.store.task(taskId)).toMatchObject({
+      status: 'failed',
+      reason: expect.stringContaining('No node could take the load within 15 s. Drained: a-name.'),
+    })
+    expect(a.runs).toEqual([])
+  })
+})
+
 describe('commands for nodes', () => {
+  test('drain and priority hold over a restart of the node, which gets no load until it is resumed', async ({
+    world,
+  }) => {
+    const keptOrders = { atStart: { drained: null, priority: null }, save: (orders) => (keptOrders.atStart = orders) }
+    await fleet(world, {}, { keptOrders })
+    await world.cluster.request({ id: '1', op: 'drain', nodeId: 'b' })
+    await world.cluster.request({ id: '2', op: 'set-priority', nodeId: 'b', value: 70 })
+    await world.until(async () => (await world.cluster.node('b'))?.priority === 70)
+    world.kill('b')
+    const again = world.node('b', { role: 'worker', boot: 'b-again', keptOrders })
+    await world.until(async () => (await world.cluster.node('b'))?.boot === 'b-again')
+    await running(world)
+    expect([await world.cluster.node('b'), again.runs]).toMatchObject([{ drained: true, priority: 70 }, []])
+    await world.cluster.request({ id: '3', op: 'resume', nodeId: 'b' })
+    await world.until(async () => (await world.cluster.node('b'))?.drained === false)
+    expect(keptOrders.atStart).toEqual({ drained: false, priority: 70 })
+  })
+
+  test('mark-lost removes an idle node from the cluster', async ({ world }) => {
+    await fleet(world, {}, {})
+    world.kill('b')
+    await world.pass(TIMINGS.lostAfterMs + 1000)
+    expect(await world.cluster.node('b')).not.toBeNull()
+    await world.cluster.request({ id: '1', op: 'mark-lost', nodeId: 'b' })
+    await world.until(async () => (await world.cluster.node('b')) === null)
+  })
+
   test('drain, resume and priority reach the node, and the next master knows them', async ({ world }) => {
     world.node('a')
     world.node('b')

@@ -61,6 +61,7 @@ const EXCEPTIONS: Record<string, string[]> = {
   ],
   'it is done on another machine, which may have no screen': [
     'admission.allowScripts',
+    'admission.restartConsole',
     'admission.noCode',
     'admission.noScripts',
     'files.freeDisk',

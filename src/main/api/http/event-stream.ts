@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { EventName, Notice } from '../../../shared/contract/contract.ts'
 import { EVENT_NAMES } from '../event-names.ts'
-import { isKept, type On } from '../events.ts'
+import { keepNotice, type On } from '../events.ts'
 
 /** Number of events kept for clients that reconnect. A client that missed more must reload the state. */
 const KEPT = 256
@@ -60,7 +60,7 @@ export class EventStream {
   #publish(name: EventName, fact: unknown): void {
     const number = ++this.#number
     const text = `id: ${this.#start}-${number}\nevent: ${name}\ndata: ${JSON.stringify(fact)}\n\n`
-    if (name === 'notice' && isKept(fact as Notice)) this.#notices.set((fact as Notice).id, text)
+    if (name === 'notice') keepNotice(this.#notices, fact as Notice, text)
     this.#ring.push({ number, text })
     if (this.#ring.length > KEPT) this.#ring.shift()
     this.#send(text)

@@ -104,9 +104,14 @@ function reachableName(host: string): string {
   return isIP(address) === 6 ? `[${address}]` : address
 }
 
+/** Whether a server that listens on `host` accepts only connections from its own machine. */
+export function isOnlyLocal(host: string): boolean {
+  return host === 'localhost' || host === '::1' || (isIP(host) === 4 && host.startsWith('127.'))
+}
+
 /** The URL at which other machines reach the server. Null if it accepts only local connections. */
 function addressFor(scheme: string, host: string, port: number): string | null {
-  if (host === 'localhost' || host === '::1' || host.startsWith('127.')) return null
+  if (isOnlyLocal(host)) return null
   if (host !== '0.0.0.0' && host !== '::') return `${scheme}://${reachableName(host)}:${port}`
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? [])
   const own = all.find(({ internal, family }) => !internal && family === 'IPv4')

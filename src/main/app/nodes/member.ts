@@ -3,7 +3,7 @@ import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { createEngine } from '../../engine/engine.ts'
 import type { EngineEntries } from '../../engine/threads/thread-supply.ts'
 import type { MetricFamily } from '../../api/http/metrics-text.ts'
-import { claimNodeId } from '../../backend/node-file.ts'
+import { claimNodeId, type NodeId } from '../../backend/node-file.ts'
 import { awaitRedisBackend, type RedisParts } from '../../backend/redis/backend.ts'
 import type { Notify } from '../../backend/cluster-state.ts'
 import type { NodeConfig } from '../../config/cluster.ts'
@@ -69,7 +69,7 @@ export function joinAsWorker(options: WorkerOptions): Promise<Member> {
   const { node: config, priority, onNotice } = options
   useLocalIps(config.localIps)
   usePrivateHosts(config.privateHosts)
-  return join(options, 'node', ({ parts, identity, vitals, onIdTaken }) => {
+  return join(options, 'node', ({ parts, identity, nodeId, vitals, onIdTaken }) => {
     const results = new DeliveredResults(parts.cluster)
     const engine = createEngine(options.entries, undefined, async () => config.allowHosts)
     const files = new RunFiles(parts.files, options.dataDir, options.redis.fromJoinCode === true)
@@ -87,6 +87,7 @@ export function joinAsWorker(options: WorkerOptions): Promise<Member> {
         role: priority > 0 ? 'auto' : 'worker',
         priority,
       },
+      keptOrders: nodeId.orders({ name: identity.name, priority }),
       threads: options.threads,
       admit: requiringRights({ allowScripts: config.allowScripts, allowedHosts: async () => config.allowHosts }),
       watchMonitors: monitorWatcher(options.entries.monitor, async () => config.allowHosts),
@@ -128,6 +129,7 @@ export function joinAsSentinel(options: SentinelOptions): Promise<Member> {
 interface Joined {
   parts: RedisParts
   identity: Pick<NodeIdentity, 'id' | 'name' | 'boot' | 'version' | 'runtime' | 'machine'>
+  nodeId: NodeId
   vitals: ReturnType<typeof createVitals>['read']
   onIdTaken: () => void
 }
@@ -146,6 +148,7 @@ async function join(
   const { info, delivery, metrics, close } = start({
     parts,
     identity: { id, name, boot, version: VERSION, runtime: process.versions.node, machine: machineId() },
+    nodeId,
     vitals: vitals.read,
     onIdTaken: taken.resolve,
   })

@@ -81,6 +81,8 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
   const isListed = options.stays === true || backend.mode !== 'local'
   const vitals = isListed ? createVitals(options.stays === true ? {} : { detailAfterMs: Infinity }) : firstVitals()
   const name = config?.name ?? hostname()
+  // Without a cluster, no other node could lead if this one had priority 0.
+  const priority = (backend.mode === 'local' ? null : config?.priority) ?? options.priority ?? PRIORITY
   const { engine, senders } = await engineOf(options, parts, { id: nodeId.id, name })
   const node = startNode({
     cluster: backend.cluster,
@@ -91,8 +93,7 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
       boot,
       startedAt: Date.now(),
       role: 'auto',
-      // Without a cluster, no other node could lead if this one had priority 0.
-      priority: (backend.mode === 'local' ? null : config?.priority) ?? options.priority ?? PRIORITY,
+      priority,
       version: VERSION,
       runtime: process.versions.node,
       ...(config && { strategy: config.strategy }),
@@ -108,6 +109,8 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
     limits,
     withFiles: files?.provide.bind(files),
     carriesLoad: options.carriesLoad !== false,
+    // A command can get the id of an app that was drained.
+    keptOrders: options.stays === true ? nodeId.orders?.({ name, priority }) : undefined,
     // On a single machine, permission for the target is checked before the run is started.
     ...(backend.mode === 'local' ? { timings: ALONE } : { admit }),
     watchMonitors: monitorWatcher(options.entries.monitor, async (runId) =>
@@ -145,7 +148,7 @@ async function engineOf(
 async function idOf(
   { backend, dataDir, isTemporary, onNotice }: OwnNodeParts,
   boot: string,
-): Promise<Pick<NodeId, 'id' | 'release'>> {
+): Promise<Pick<NodeId, 'id' | 'release'> & Partial<Pick<NodeId, 'orders'>>> {
   if (backend.mode === 'local' || isTemporary) return { id: ulid(), release: () => undefined }
   const [{ claimNodeId }, { resolveNodeId }] = await Promise.all([
     import('../../backend/node-file.ts'),
@@ -158,7 +161,7 @@ async function idOf(
     boot,
     onNotice: (notice) => onNotice({ id: 'node-id', ...notice }),
   })
-  return { id, release: () => nodeId.release() }
+  return { ...nodeId, id }
 }
 
 /** Gives the scripts that this process has read the variables that are not part of their tasks. */

@@ -1,7 +1,7 @@
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { needsScriptRights } from '../../../shared/task/code.ts'
-import { foreignCodeError } from '../../../shared/task/running/foreign-code.ts'
+import { foreignCodeError, openConsoleError } from '../../../shared/task/running/foreign-code.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { nodeGuard } from '../../api/target-guard.ts'
 import type { NodeLimits } from '../../node/common/driver.ts'
@@ -9,10 +9,22 @@ import type { NodeLimits } from '../../node/common/driver.ts'
 export interface NodeRights {
   /** Whether the node executes the code of runs that others have started. */
   allowScripts: boolean
+  /** See {@link barsOwnCode}. */
+  barsOwnCode?: boolean
   allowedHosts: (runId: string) => Promise<readonly string[]>
   limits?: Pick<NodeLimits, 'ownRunsOnly'>
   /** The runs that this process has started. A worker has none. */
   ownRuns?: { has(runId: string): boolean; hasForeignCode(runId: string): boolean }
+}
+
+interface Process {
+  options: { isOpenToOthers?: boolean; cluster?: { node: { allowScripts: boolean } } | undefined }
+  backend: { mode: 'local' | 'redis' }
+}
+
+/** Whether even the code of its own tasks needs `--allow-scripts`: in a cluster, if other machines can open its console. */
+export function barsOwnCode({ options, backend }: Process): boolean {
+  return options.isOpenToOthers === true && backend.mode === 'redis' && options.cluster?.node.allowScripts !== true
 }
 
 /**
@@ -23,6 +35,7 @@ export function requiringRights(rights: NodeRights): (spec: TaskSpec, runId: str
   const { allowScripts, allowedHosts, limits, ownRuns } = rights
   return async (spec, runId) => {
     if (ownRuns?.has(runId) === true) {
+      if (rights.barsOwnCode === true && needsScriptRights(spec)) throw openConsoleError()
       if (ownRuns.hasForeignCode(runId) && needsScriptRights(spec)) throw foreignCodeError()
     } else if (limits?.ownRunsOnly === true) throw new AppError('conflict', msg('admission.ownRunsOnly'))
     else if (!allowScripts && needsScriptRights(spec)) {

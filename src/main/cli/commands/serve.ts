@@ -47,7 +47,7 @@ async function serveUntilSignal(flags: ServeFlags, entries: Entries, requestLog:
   // The app reads a stored join code itself, and starts even if that is damaged.
   const { joined: _, ...sources } = await sourcesOf(flags)
   const { node } = await checkedCluster(sources)
-  const [{ createChangeableApp }, { startHttp }, { keptSession }] = await Promise.all([
+  const [{ createChangeableApp }, { isOnlyLocal, startHttp }, { keptSession }] = await Promise.all([
     import('../../app/changeable.ts'),
     import('../../api/http/server.ts'),
     import('../../api/http/sign-in.ts'),
@@ -67,6 +67,7 @@ async function serveUntilSignal(flags: ServeFlags, entries: Entries, requestLog:
       project,
       patience: { until, notify: (text, level = 'warn') => printNotice({ level, text }) },
       stays: true,
+      isOpenToOthers: access.publicUrl !== undefined || !isOnlyLocal(flags.host),
       sources,
       mayStartAlone: false,
       priority: PRIORITY,

@@ -1,6 +1,6 @@
 import type { Outage } from '../../../shared/results/sample.ts'
 import type { Text } from '../../../shared/messages/message.ts'
-import type { Lease, Manifest, NodeInfo, WorkReport } from '../../../shared/cluster/cluster.ts'
+import type { Lease, Manifest, NodeInfo, NodeOrders, WorkReport } from '../../../shared/cluster/cluster.ts'
 import type { Timings } from '../../../shared/cluster/timings.ts'
 import type { FileProgress, Run } from '../../../shared/results/run.ts'
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
@@ -162,6 +162,12 @@ export interface CarriedHooks {
   onTrouble: (error: unknown) => void
 }
 
+/** Keeps the drain and the priority that users have given a node over its restarts. */
+export interface KeptOrders {
+  readonly atStart: NodeOrders
+  save(orders: NodeOrders): void
+}
+
 export interface NodeIdentity {
   id: string
   name: string
@@ -243,6 +249,7 @@ export interface WorkDeps {
   limits: NodeLimits
   /** False: the node takes part in the cluster and may become master, but gets no load. Default: true. */
   carriesLoad?: boolean
+  keptOrders?: KeptOrders | undefined
   timings: Timings
   /** Steady clock, ms since the epoch. */
   now: () => number

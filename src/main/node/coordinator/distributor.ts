@@ -1,4 +1,5 @@
-import { distinctNames } from '../../../shared/cluster/node-names.ts'
+import { distinctNames, namesText } from '../../../shared/cluster/node-names.ts'
+import { NO_NODE_MS } from '../../../shared/cluster/timings.ts'
 import { isMeantFor } from '../../../shared/cluster/load-nodes.ts'
 import { texts, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
@@ -65,6 +66,8 @@ export class Distributor {
   readonly #seenRunIds: Set<string>
   /** For each task, the revision of the last command that was reported as done, and when (monotonic ms). */
   readonly #reported = new Map<string, { revision: number; at: number }>()
+  /** For each task whose start waits for a node, its run and since when (monotonic ms). */
+  readonly #waiting = new Map<string, { runId: string; since: number }>()
   /** A pending task is looked at in each round, but divided into its scenarios only once. */
   readonly #parts = new WeakMap<Task, TaskPart[]>()
 
@@ -193,7 +196,9 @@ export class Distributor {
     )
       return
     if (task.isOfOtherRelease) return this.#fail(task, msg('release.otherStarter', { release: PROTOCOL.release }))
-    if (!round.usable().some((node) => isMeantFor(node, starterOf(task, task.runId)))) return
+    if (!round.usable().some((node) => isMeantFor(node, starterOf(task, task.runId))))
+      return this.#waitForNode(task, task.runId, round)
+    this.#waiting.delete(task.id)
     for (const other of active.values()) if (isRunOf(other.run.state.run, task)) other.task = task
     this.#seenRunIds.add(task.runId)
     try {
@@ -211,6 +216,22 @@ export class Distributor {
       }
       await this.#fail(task, detailedReasonOf(error))
     }
+  }
+
+  /** Fails a start for which no node comes in time. Otherwise its load would begin when nobody expects it any more. */
+  async #waitForNode(task: Task, runId: string, round: Round): Promise<void> {
+    const now = this.#deps.monotonic()
+    if (this.#waiting.get(task.id)?.runId !== runId) this.#waiting.set(task.id, { runId, since: now })
+    if (now - this.#waiting.get(task.id)!.since < NO_NODE_MS) return
+    const drained = this.#nodes
+      .known()
+      .filter(
+        (node) => isMeantFor(node, starterOf(task, runId)) && round.isDrained({ nodeId: node.id, boot: node.boot }),
+      )
+    const first = msg('run.noNodeInTime', { seconds: NO_NODE_MS / 1000 })
+    const second = drained.length === 0 ? msg('run.addWorker') : msg('node.namedDrained', { names: namesText(drained) })
+    await this.#fail(task, msg('text.sentences', { first, second }))
+    this.#waiting.delete(task.id)
   }
 
   async #fail(task: Task, reason: Text): Promise<void> {
@@ -247,19 +268,24 @@ export class Distributor {
   }
 
   /**
-   * Removes lost nodes from the cluster, except those that turn out to be alive. Only then may others get their work.
+   * Removes lost nodes from the cluster if they have work or a user has asked for it, except those that turn out to be
+   * alive. Only then may others get their work.
    */
   async #giveUpLost(round: Round): Promise<'done' | 'fenced'> {
+    const dismissed = this.#nodes.takeDismissed()
     for (;;) {
       const executing = new Set(
         this.#changeableRuns().flatMap(({ run }) => executingParticipants(run.state).map(bootKey)),
       )
-      const lost = this.#nodes.lost().filter((node) => executing.has(bootKey(node)))
+      const lost = this.#nodes.lost().filter((node) => executing.has(bootKey(node)) || dismissed.has(node.nodeId))
       if (lost.length === 0) return 'done'
       const outcome = await this.#manifests.write(this.#all(), round.now, lost)
       if (outcome === 'fenced') return outcome
       if (typeof outcome === 'object') this.#nodes.markAlive(outcome.alive)
-      else this.#markLost(lost, round)
+      else {
+        this.#markLost(lost, round)
+        dismissed.clear()
+      }
     }
   }
 

@@ -34,18 +34,18 @@ const REQUIREMENTS: readonly Requirement[] = [
   ({ silentMs }) => (silentMs < DOWN_MS ? null : silentFor(silentMs)),
 ]
 
+const RECENT: Preference = ({ silentMs }, despite = '') => (silentMs <= RECENT_MS ? null : silentFor(silentMs, despite))
+const LOW_CPU: Preference = ({ info }, despite = '') =>
+  info.cpuPercent <= MAX_CPU_PERCENT
+    ? null
+    : msg(`succession.cpu${despite}`, { cpu: Math.round(info.cpuPercent), most: MAX_CPU_PERCENT })
+const LOW_MEMORY: Preference = ({ info }, despite = '') =>
+  info.memoryPercent <= MAX_MEMORY_PERCENT
+    ? null
+    : msg(`succession.memory${despite}`, { memory: Math.round(info.memoryPercent), most: MAX_MEMORY_PERCENT })
+
 /** If no node meets all of these, they are dropped one by one, starting with the last, until a node qualifies. */
-const PREFERENCES: readonly Preference[] = [
-  ({ silentMs }, despite = '') => (silentMs <= RECENT_MS ? null : silentFor(silentMs, despite)),
-  ({ info }, despite = '') =>
-    info.cpuPercent <= MAX_CPU_PERCENT
-      ? null
-      : msg(`succession.cpu${despite}`, { cpu: Math.round(info.cpuPercent), most: MAX_CPU_PERCENT }),
-  ({ info }, despite = '') =>
-    info.memoryPercent <= MAX_MEMORY_PERCENT
-      ? null
-      : msg(`succession.memory${despite}`, { memory: Math.round(info.memoryPercent), most: MAX_MEMORY_PERCENT }),
-]
+const PREFERENCES: readonly Preference[] = [RECENT, LOW_CPU, LOW_MEMORY]
 
 /**
  * Ranks the nodes that could be the next master: by higher priority, then lower CPU usage (in steps of 10 %), then
@@ -110,7 +110,8 @@ function cpuClass(info: Scored): number {
 
 function placeOf(sighting: Sighting, index: number): Message[] {
   const key = index === 0 ? 'succession.first' : index < SUCCESSORS ? 'succession.deputy' : 'succession.place'
-  const despite = PREFERENCES.map((rule) => rule(sighting, '.despite')).filter((reason) => reason !== null)
+  // The remark on the CPU refers to the figure with which the score ends.
+  const despite = [LOW_CPU, RECENT, LOW_MEMORY].flatMap((rule) => rule(sighting, '.despite') ?? [])
   const score = {
     n: index < SUCCESSORS ? index : index + 1,
     priority: sighting.info.priority,

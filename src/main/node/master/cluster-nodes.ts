@@ -39,6 +39,7 @@ export class ClusterNodes {
   /** Boots that this master knew and that are no longer listed. */
   readonly #gone = new Set<string>()
   readonly #losses = new Map<string, number[]>()
+  #dismissed = new Set<string>()
   /** Rises when nodes come, leave, or change how much load they accept. */
   version = 0
   #watchedSince: number | null = null
@@ -141,7 +142,15 @@ export class ClusterNodes {
     const listed = this.#listed.get(id)
     if (listed === undefined || this.#membership.silentMs(id) < this.#timings.goneAfterMs) return false
     listed.isDeclaredDead = true
+    this.#dismissed.add(id)
     return true
+  }
+
+  /** The ids of the nodes that were declared dead since the last call. */
+  takeDismissed(): Set<string> {
+    const ids = this.#dismissed
+    this.#dismissed = new Set()
+    return ids
   }
 
   /** Records a loss of this node: its work had to be given to others. See `FLAPPING`. */

@@ -35,7 +35,7 @@ export class NodeCommands {
 
   async #carryOut({ op, nodeId = '', value, reason }: Intent): Promise<void> {
     const node = this.#nodes.named(nodeId)
-    if (node === null) return this.#notify(msg('node.gone', { nodeId }))
+    if (node === null) return op === 'mark-lost' ? undefined : this.#notify(msg('node.gone', { nodeId }))
     switch (op) {
       case 'look':
         return
@@ -80,11 +80,11 @@ export class NodeCommands {
   }
 }
 
-const NONE: NodeOrders = { drained: false, priority: null }
+const NONE: NodeOrders = { drained: null, priority: null }
 
 /**
  * Users' settings for single nodes (drained, priority). They are saved in the manifests, so that the next master knows
- * them, and end with the node's process.
+ * them. Over a restart, the node itself keeps them.
  */
 export class NodeSettings {
   readonly #settings: Map<string, NodeOrders>

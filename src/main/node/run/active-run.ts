@@ -1,3 +1,4 @@
+import { NO_NODE_MS } from '../../../shared/cluster/timings.ts'
 import { texts, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { Assignment, Share, WorkReport } from '../../../shared/cluster/cluster.ts'
@@ -84,10 +85,6 @@ const KEPT_CHANGES = 8
 const PREPARE_LIMIT_MS = 30_000
 /** A trouble with Redis is reported again only if no node has had it for this long, ms. */
 const AGAIN_AFTER_MS = 60_000
-/**
- * A run that no node executes ends after this long under the same master, ms. Until then nodes may come back or join.
- */
-const ABANDONED_AFTER_MS = 15_000
 /** A change that a node has reported reaches its engine threads within this time, ms. */
 const REACHES_THREADS_MS = 200
 /** Tolerance when a share is compared with its goal, as shares have a limited resolution. */
@@ -700,7 +697,7 @@ export class ActiveRun {
       return true
     // A node that has left may be restarting, like one that was lost.
     const lastLossMs = Math.max(state.masterSinceMs, ...participants.map((one) => one.lostAtMs ?? latestFromMs(one)))
-    return !participants.some(({ status }) => status === 'joining') && elapsedMs - lastLossMs >= ABANDONED_AFTER_MS
+    return !participants.some(({ status }) => status === 'joining') && elapsedMs - lastLossMs >= NO_NODE_MS
   }
 
   outcome(): Outcome {

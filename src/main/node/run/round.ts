@@ -118,7 +118,7 @@ export class Round {
 
   /** Whether a node has to hand its share over. */
   isDrained({ nodeId, boot }: Boot): boolean {
-    return this.#view.settings.of(nodeId, boot).drained || this.nodes.find(nodeId, boot)?.drained === true
+    return this.#view.settings.of(nodeId, boot).drained === true || this.nodes.find(nodeId, boot)?.drained === true
   }
 
   weights(nodes: readonly NodeInfo[]): number[] {

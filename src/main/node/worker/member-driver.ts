@@ -1,6 +1,7 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { availableParallelism, totalmem } from 'node:os'
 import type { Manifest, NodeInfo, NodeOrders, WorkReport } from '../../../shared/cluster/cluster.ts'
+import { isSame } from '../../../shared/plain-input.ts'
 import type { Outage } from '../../../shared/results/sample.ts'
 import { AppError, type Problem, explanationOf, errorReason } from '../../../shared/errors.ts'
 import type { Acquired, HeartbeatReply } from '../../backend/cluster-state.ts'
@@ -25,7 +26,6 @@ const TRIES = 3
  * pause between two, in which their reports and samples gather.
  */
 const REST = { fewRuns: 8, msPerRun: 0.5, mostMs: 50 }
-const NO_SETTINGS: NodeOrders = { drained: false, priority: null }
 
 /**
  * The worker side of a node, for any kind of work. It sends a heartbeat each second, applies the newest manifest and
@@ -67,7 +67,7 @@ export class MemberDriver implements WorkNodeDriver {
    * there was no jump.
    */
   #offsetBefore: number | null = null
-  #settings = NO_SETTINGS
+  #settings: NodeOrders
   /** The last time at which this node had no work, or had both a master and a confirmed manifest, monotonic ms. */
   #confirmedAt: number
   #parked = false
@@ -88,6 +88,7 @@ export class MemberDriver implements WorkNodeDriver {
   constructor(deps: WorkDeps, createWork: (hooks: CarriedHooks) => Carried) {
     const { cluster, timings, monotonic } = deps
     this.#deps = deps
+    this.#settings = deps.keptOrders?.atStart ?? { drained: null, priority: null }
     this.#contact = new Contact(deps, timings)
     this.#unbrokenContact = new UnbrokenContact(timings)
     this.#duplicateId = new DuplicateIdDetector(deps.identity.boot)
@@ -121,7 +122,7 @@ export class MemberDriver implements WorkNodeDriver {
       rttMs: 2 * errorMs,
       clockOffsetMs: offsetMs,
       clockErrorMs: errorMs,
-      drained: this.#settings.drained || this.#leaving || this.#deps.carriesLoad === false,
+      drained: this.#settings.drained === true || this.#leaving || this.#deps.carriesLoad === false,
       ...(limits.ownRunsOnly === true && { ownRunsOnly: true }),
       parked: this.#parked,
       maxEpoch: this.#candidate.maxEpoch,
@@ -296,12 +297,18 @@ export class MemberDriver implements WorkNodeDriver {
     if (epoch === this.#applied.epoch && (revision <= this.#applied.revision || token !== this.#token)) return false
     this.#applied = { epoch, revision }
     this.#token = token
-    this.#settings = orders
+    this.#followOrders(orders)
     this.#restMs = Math.min(REST.mostMs, (manifest.assignments.length - REST.fewRuns) * REST.msPerRun)
     this.#candidate.noteEpoch(epoch)
     this.#work.obey(manifest, this.#applied)
     this.#heartbeatNow()
     return true
+  }
+
+  #followOrders({ drained, priority }: NodeOrders): void {
+    const before = this.#settings
+    this.#settings = { drained: drained ?? before.drained, priority: priority ?? before.priority }
+    if (!isSame(before, this.#settings)) this.#deps.keptOrders?.save(this.#settings)
   }
 
   /** A paused node continues only with a confirmed manifest, because its work may belong to another node by now. */

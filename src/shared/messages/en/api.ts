@@ -56,6 +56,7 @@ export const api = {
   'api.makeSmaller': 'Make it smaller.',
   'api.notJson': 'The body is not valid JSON.',
   'node.lostTakenOver': '{names} stopped sending heartbeats. Other nodes are taking over the load.',
+  'node.lostIdle': '{names} stopped sending heartbeats.',
   'node.back': 'Heartbeats from {names} are arriving again.',
   'run.noBaseline': 'This run got no response, so later runs cannot be compared with it.',
   'run.noBaseline.cure': 'Set a run with responses as the baseline.',

@@ -54,6 +54,7 @@ export const api: Record<keyof typeof english, string> = {
   'api.makeSmaller': '请减小内容。',
   'api.notJson': '请求体不是有效的 JSON。',
   'node.lostTakenOver': '已收不到 {names} 的消息。其负载由其他节点接管。',
+  'node.lostIdle': '已收不到 {names} 的消息。',
   'node.back': '已重新收到 {names} 的消息。',
   'run.noBaseline': '此运行没有收到任何响应，之后的运行无法与它比较。',
   'run.noBaseline.cure': '请将收到了响应的运行设为基线。',

@@ -69,6 +69,7 @@ describe('succession', () => {
     expect(why([tight, busy, quiet], 'tight')).toBe(
       'first choice: priority 1, CPU 10 %, although its memory is at 95 %, above 90 %',
     )
+    expect(why([busy], 'busy')).toBe('first choice: priority 1, CPU 90 %, which is above the preferred 80 %')
   })
 
   const sightings = fc

@@ -317,7 +317,7 @@ describe('a worker', () => {
     await rig.writeManifest([], { drained: true, priority: 9 })
     expect(rig.driver.info).toMatchObject({ drained: true, priority: 9 })
     await rig.writeManifest([], { drained: false, priority: null })
-    expect(rig.driver.info).toMatchObject({ drained: false, priority: 5 })
+    expect(rig.driver.info).toMatchObject({ drained: false, priority: 9 })
     await rig.writeManifest([], { drained: false, priority: 0 })
     await rig.pass(20_000)
     expect(await rig.driver.tryBeMaster(0)).toBeNull()

@@ -60,7 +60,7 @@ export const manifestShape = z.looseObject({
   epoch: whole,
   token: text,
   revision: whole,
-  orders: z.looseObject({ drained: z.boolean(), priority: finite.nullable() }),
+  orders: z.looseObject({ drained: z.boolean().nullable(), priority: finite.nullable() }),
   assignments: z.array(
     z.looseObject({
       taskId: text,
