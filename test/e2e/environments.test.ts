@@ -44,12 +44,24 @@ test('a variable sets the server in the editor, and a new environment switches T
   await page.getByTestId('run-button').click()
   await page.getByTestId('rerun-button').waitFor()
   expect([await own.count(), await staging.count('correct-horse')]).toEqual([1, 3])
+  const result = page.url()
 
   await page.getByRole('link', { name: 'History' }).click()
   await page.getByRole('row').getByText('Environment: staging').waitFor()
   await page.getByTestId('filter-environment').click()
   await page.getByRole('option', { name: 'No environment' }).click()
   await page.getByRole('table').waitFor({ state: 'detached' })
+
+  // Rerun keeps the environment of its run, whichever was chosen last.
+  await page.getByRole('navigation').getByRole('link', { name: 'Tasks' }).click()
+  await page.getByTestId('task-row').click()
+  await page.getByTestId('environment-select').click()
+  await page.getByRole('option', { name: 'No environment' }).click()
+  await page.goto(result)
+  await page.getByTestId('environment-select').getByText('staging').waitFor()
+  await page.getByTestId('rerun-button').click()
+  await expect.poll(() => staging.count('correct-horse'), TIMEOUT).toBe(5)
+  expect(await own.count()).toBe(1)
 })
 
 test('the user can leave the page or go on typing while an environment is being saved', async () => {

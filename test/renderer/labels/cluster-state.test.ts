@@ -5,6 +5,7 @@ import {
   roleOf,
   shortAddress,
   troubleOf,
+  unelectedMaster,
 } from '../../../src/renderer/src/labels/cluster-state.ts'
 import { scriptedNode } from '../cluster-scenes.ts'
 import { ALONE } from '../scripted-bridge.ts'
@@ -46,4 +47,14 @@ test('names the current and the possible role of a node', () => {
     'nodes.sentinel',
   ])
   expect(roles.map(roleOf)).toEqual(['master', 'worker', 'worker', 'worker', 'sentinel'])
+})
+
+test('the log of elections names the present master, unless its newest entry has made it master', () => {
+  const view = (name: string, epoch: number) => ({ ...REDIS, master: { nodeId: name, name, epoch, renewedMs: 0 } })
+  const log = [{ at: 100_000, deputies: ['w2', 'w3'] }]
+  expect(unelectedMaster(view('w3', 5000), [])?.name).toBe('w3')
+  expect(unelectedMaster(view('w2', 100_020), log)).toBeNull()
+  expect(unelectedMaster(view('w3', 102_020), log)?.name).toBe('w3')
+  expect(unelectedMaster(view('w2', 900_000), log)?.name).toBe('w2')
+  expect(unelectedMaster({ ...REDIS, master: null }, log)).toBeNull()
 })

@@ -4,16 +4,25 @@ import ChoiceSelect from './ChoiceSelect.vue'
 import { useText } from '../locales/use-text.ts'
 import { useEnvironments } from '../stores/environments.ts'
 
-/** Chooses the environment for runs and for *Try once*. It is hidden while there is none to choose. */
+/**
+ * Chooses the environment for runs and for *Try once*. It is hidden while there is none to choose. With a model, it shows
+ * that environment instead of the one that was chosen last.
+ */
+const props = defineProps<{ modelValue?: string }>()
+const emit = defineEmits<{ 'update:modelValue': [name: string] }>()
 const store = useEnvironments()
 const { t } = useText()
+const shown = computed(() => props.modelValue ?? store.selected)
 /** Values begin with `=`, because a select cannot have an empty value. */
-const chosen = computed({ get: () => `=${store.selected}`, set: (value) => (store.selected = value.slice(1)) })
-const isMissing = computed(() => store.selected !== '' && !store.all.some(({ name }) => name === store.selected))
+const chosen = computed({
+  get: () => `=${shown.value}`,
+  set: (value) => emit('update:modelValue', (store.selected = value.slice(1))),
+})
+const isMissing = computed(() => shown.value !== '' && !store.all.some(({ name }) => name === shown.value))
 const options = computed(() => [
   { value: '=', label: t('environments.none') },
   ...store.all.map(({ name }) => ({ value: `=${name}`, label: name })),
-  ...(isMissing.value ? [{ value: chosen.value, label: t('environments.missing', { name: store.selected }) }] : []),
+  ...(isMissing.value ? [{ value: chosen.value, label: t('environments.missing', { name: shown.value }) }] : []),
 ])
 </script>
 

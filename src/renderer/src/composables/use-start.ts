@@ -7,7 +7,6 @@ import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { refusedHost, useAllowHost } from './use-allow-host.ts'
 import type { Run } from '../../../shared/results/run.ts'
-import { useEnvironments } from '../stores/environments.ts'
 import { variantOf } from '../../../shared/task/load/load-variant.ts'
 import type { RunChoice } from '../../../shared/contract/contract.ts'
 import { wasKeptHere } from '../../../shared/results/views/run-placement.ts'
@@ -80,21 +79,19 @@ export function useStart() {
 }
 
 /**
- * Returns the function that repeats a run. A command can have run the file of a project with `--target`, which the file
+ * Returns the function that repeats a run, by default in its own environment; an empty name is none. A command can have run the file of a project with `--target`, which the file
  * does not remember. So if the load would now go elsewhere in the same environment, a notification asks first.
  */
-export function useRerun(): (run: Run, onThisMachine?: boolean) => Promise<void> {
-  const [{ start }, tasks, notices, environments, bridge] = [
-    useStart(),
-    useTasks(),
-    useNotices(),
-    useEnvironments(),
-    useBridge(),
-  ]
+export function useRerun(): (run: Run, changes?: { environment?: string; onThisMachine?: true }) => Promise<void> {
+  const [{ start }, tasks, notices, bridge] = [useStart(), useTasks(), useNotices(), useBridge()]
   const [{ t }, hasChanged] = [useText(), useHasChanged()]
-  return async (earlier, onThisMachine = wasKeptHere(earlier)) => {
+  return async (earlier, { environment: name = earlier.environment, onThisMachine = wasKeptHere(earlier) } = {}) => {
     const { taskId: id, spec, servers: before = [], environment } = earlier
-    const choice = { ...environments.choice, ...variantOf(spec), ...(onThisMachine && { onThisMachine }) }
+    const choice = {
+      ...(name ? { environment: name } : {}),
+      ...variantOf(spec),
+      ...(onThisMachine && { onThisMachine }),
+    }
     const run = async (): Promise<void> => {
       // If the task cannot be read, the start says why.
       const isChanged = await hasChanged(earlier).catch(() => false)

@@ -1,4 +1,5 @@
-import type { ClusterView, NodeRow } from '../../../shared/contract/contract.ts'
+import type { ClusterView, ElectionView, NodeRow } from '../../../shared/contract/contract.ts'
+import { SENTINEL_TIMES } from '../../../shared/cluster/timings.ts'
 import { rate } from '../../../shared/format.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import { epochText } from './time-text.ts'
@@ -13,6 +14,17 @@ export function troubleOf(view: ClusterView | null): ClusterTrouble | null {
   if (view === null || view.mode === 'local') return null
   if (!view.connected) return 'disconnected'
   return view.masterlessMs === null ? null : 'masterless'
+}
+
+/**
+ * The present master, if no entry of the log has made it master, because it took a free lease. An epoch is the time at
+ * which it began, in whole ms.
+ */
+export function unelectedMaster(view: ClusterView | null, [newest]: readonly ElectionView[]): ClusterView['master'] {
+  const master = view?.master ?? null
+  if (master === null || newest === undefined) return master
+  const isElected = newest.deputies[0] === master.name && master.epoch <= newest.at + SENTINEL_TIMES.election
+  return isElected ? null : master
 }
 
 /** Symbol, colour and label of each node state. */

@@ -51,6 +51,10 @@ export const nodeText = {
     en: '0 to 100. Higher values are preferred as master; 0 is never master.',
     'zh-CN': '0 到 100。数值越大越优先担任主节点；0 从不担任。',
   },
+  'nodes.priorityWrong': {
+    en: '“{text}” is not a priority. Write a whole number from 0 to 100.',
+    'zh-CN': '“{text}”不是有效的优先级。请填写 0 到 100 的整数。',
+  },
   'nodes.version': { en: 'Version', 'zh-CN': '版本' },
   'nodes.this': { en: 'this machine', 'zh-CN': '本机' },
   'nodes.masterWorker': { en: 'master + worker', 'zh-CN': '主节点 + 工作节点' },
@@ -115,6 +119,19 @@ export const nodeText = {
     'zh-CN': '当前显示 {time} 的状态，正在重新连接。',
   },
   'banner.lastContact': { en: 'last contact {time}', 'zh-CN': '上次联系 {time}' },
+  'wait.master': { en: 'The run waits for a master.', 'zh-CN': '运行正在等待主节点。' },
+  'wait.masterCourse': {
+    en: 'Its load begins as soon as there is one, unless you stop it.',
+    'zh-CN': '一旦有主节点，负载就会开始，除非你停止运行。',
+  },
+  'wait.node': { en: 'The run waits for a node.', 'zh-CN': '运行正在等待节点。' },
+  'wait.noWorker': { en: 'No worker is connected.', 'zh-CN': '没有已连接的工作节点。' },
+  'wait.drained': { en: 'Drained: {names}.', 'zh-CN': '已排空：{names}。' },
+  'wait.nodeCourse': {
+    en: 'Unless a node joins or is resumed within {seconds} s of the start, the run ends without sending anything.',
+    'zh-CN': '若启动后 {seconds} 秒内没有节点加入或恢复，运行将结束，不会发送任何请求。',
+  },
+  'wait.showNodes': { en: 'Show nodes', 'zh-CN': '查看节点' },
   'remedy.lead': {
     en: '{nodes} has not kept up since {time}. | {nodes} have not kept up since {time}.',
     'zh-CN': '自 {time} 起，{nodes} 跟不上发送节奏。',
@@ -142,7 +159,12 @@ export const nodeText = {
 
   'election.title': { en: 'Master elections', 'zh-CN': '主节点选举' },
   'election.sub': { en: 'who became master, and why', 'zh-CN': '选出的主节点与原因' },
-  'election.none': { en: 'The master has not changed yet.', 'zh-CN': '主节点尚未更替过。' },
+  'election.none': { en: 'No election or handover so far.', 'zh-CN': '尚无选举或移交。' },
+  'election.present': { en: '{name} is master.', 'zh-CN': '主节点为 {name}。' },
+  'election.unopposed': {
+    en: 'It took over because the cluster had no master.',
+    'zh-CN': '当时集群没有主节点，由它接任。',
+  },
   'election.chosen': { en: '{name} was chosen as master', 'zh-CN': '选定 {name}，' },
   'election.by': { en: 'by {by}, after {epoch}.', 'zh-CN': '由哨兵 {by} 主持选举，接替{epoch}。' },
   'election.handedOver': { en: 'by {by}, in a handover.', 'zh-CN': '由 {by} 移交。' },

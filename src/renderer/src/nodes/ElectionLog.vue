@@ -2,6 +2,7 @@
 import { computed, ref } from 'vue'
 import type { ElectionView } from '../../../shared/contract/contract.ts'
 import CardBox from '../components/CardBox.vue'
+import { unelectedMaster } from '../labels/cluster-state.ts'
 import { formerEpochText, moment } from '../labels/time-text.ts'
 import { useText } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
@@ -13,6 +14,7 @@ const SHOWN = 5
 const NEVER: ReadonlySet<string> = new Set(['succession.sentinel', 'succession.worker', 'succession.priority-0'])
 const all = ref(false)
 const shown = computed(() => (all.value ? cluster.elections : cluster.elections.slice(0, SHOWN)))
+const present = computed(() => unelectedMaster(cluster.view, cluster.elections))
 const chosenOf = ({ considered, deputies }: ElectionView): string =>
   considered.find(({ chosen }) => chosen)?.name ?? deputies[0] ?? '–'
 const wordsOf = ({ said, why }: ElectionView['considered'][number]): string =>
@@ -34,8 +36,15 @@ const how = (election: ElectionView): string =>
         {{ all ? t('election.fewer') : t('election.all', { count: cluster.elections.length }) }}
       </button>
     </template>
-    <p v-if="cluster.elections.length === 0" class="none">{{ t('election.none') }}</p>
+    <p v-if="cluster.elections.length === 0 && !present" class="none">{{ t('election.none') }}</p>
     <ol v-else>
+      <li v-if="present" data-testid="present-master">
+        <time>{{ moment(present.epoch, language) }}</time>
+        <p>
+          <b>{{ t('election.present', { name: present.name }) }}</b>{{ ' ' }}
+          <span>{{ t('election.unopposed') }}</span>
+        </p>
+      </li>
       <li
         v-for="election in shown"
         :key="`${election.at} ${election.term}`"

@@ -3,9 +3,9 @@ import { ref, useTemplateRef, watch } from 'vue'
 import type { NodeRow } from '../../../shared/contract/contract.ts'
 import { useText } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
-import { useNotices } from '../stores/notices.ts'
+import { UNDO_MS, useNotices } from '../stores/notices.ts'
 
-/** The priority of a node. Enter applies it, Escape reverts it. A node with priority 0 never becomes master. */
+/** The priority of a node. Enter or leaving the field applies it, Escape reverts it. A node with priority 0 never becomes master. */
 const props = defineProps<{ row: NodeRow; disabled: boolean }>()
 const MAX = 100
 const [cluster, notices] = [useCluster(), useNotices()]
@@ -15,6 +15,9 @@ const text = ref('')
 /** The new value, until the node confirms it. */
 const sent = ref<number | null>(null)
 const editing = ref(false)
+/** Only what was typed is applied. An untouched field may show a value that somebody else has changed since. */
+let isTyped = false
+const shown = (): number => sent.value ?? props.row.info.priority
 
 watch(
   () => props.row.info.priority,
@@ -26,11 +29,14 @@ watch(
 )
 
 async function apply(): Promise<void> {
-  const priority = text.value.trim() === '' ? NaN : Number(text.value)
-  field.value?.blur()
-  if (!Number.isInteger(priority) || priority < 0 || priority > MAX || priority === props.row.info.priority) return
-  sent.value = priority
-  text.value = String(priority)
+  const typed = text.value.trim()
+  const priority = /^\d+$/.test(typed) ? Number(typed) : NaN
+  const isChanged = isTyped && typed !== '' && priority !== shown()
+  if (isChanged && !(priority <= MAX))
+    notices.show({ level: 'warn', text: t('nodes.priorityWrong', { text: typed }) }, UNDO_MS)
+  else if (isChanged) sent.value = priority === props.row.info.priority ? null : priority
+  revert()
+  if (!isChanged || !(priority <= MAX)) return
   try {
     await cluster.setPriority(props.row.info.id, priority)
   } catch (error) {
@@ -39,9 +45,16 @@ async function apply(): Promise<void> {
     notices.showError(error)
   }
 }
+function cancel(): void {
+  revert()
+  field.value?.blur()
+}
 function revert(): void {
-  editing.value = false
-  text.value = String(sent.value ?? props.row.info.priority)
+  editing.value = isTyped = false
+  text.value = String(shown())
+}
+function noteTyping(): void {
+  isTyped = true
 }
 function edit(): void {
   editing.value = true
@@ -62,9 +75,10 @@ defineExpose({ focus: () => field.value?.focus() })
       :title="t('nodes.priorityTitle')"
       data-testid="node-priority"
       @focus="edit"
-      @blur="revert"
-      @keydown.enter.prevent="apply"
-      @keydown.esc.stop="field?.blur()"
+      @input="noteTyping"
+      @blur="apply"
+      @keydown.enter.prevent="field?.blur()"
+      @keydown.esc.stop="cancel"
     />
   </span>
 </template>

@@ -16,7 +16,9 @@ const { t } = useText()
 <template>
   <EmptyState :title="t('run.notStarted')" :text="t('run.notStartedAdvice')">
     <template v-if="cluster.view?.mode === 'redis' && mayTryHere(run)" #default>
-      <AppButton data-testid="run-here" @click="repeat(run, true)">{{ t('runAs.runHere') }}</AppButton>
+      <AppButton data-testid="run-here" @click="repeat(run, { onThisMachine: true })">{{
+        t('runAs.runHere')
+      }}</AppButton>
     </template>
   </EmptyState>
 </template>

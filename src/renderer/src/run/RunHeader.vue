@@ -62,9 +62,11 @@ const when = computed(() => {
   return `${start} · ${elapsed(headline?.durationMs ?? props.view.elapsedMs)}`
 })
 const sharing = ref(false)
+/** For *Rerun*: that of this run, whichever was chosen last on other screens. */
+const environment = ref(run.value.environment ?? '')
 
 async function rerun(): Promise<void> {
-  if (!isTaskGone.value) await repeat(run.value)
+  if (!isTaskGone.value) await repeat(run.value, { environment: environment.value })
 }
 async function compare(): Promise<void> {
   try {
@@ -141,7 +143,7 @@ useCommands({
       >
         {{ t('restore.command') }}
       </AppButton>
-      <EnvironmentSelect v-if="!isTaskGone" />
+      <EnvironmentSelect v-if="!isTaskGone" v-model="environment" />
       <AppButton v-bind="forTask" kind="go" :keys="commandKeys('run')" data-testid="rerun-button" @click="rerun">
         {{ t('run.rerun') }}
       </AppButton>

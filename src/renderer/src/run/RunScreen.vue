@@ -8,7 +8,7 @@ import { provideRunCharts } from '../charts/run-charts.ts'
 import ClusterBanner from '../components/ClusterBanner.vue'
 import { useCommands } from '../composables/use-commands.ts'
 import { useShortcuts } from '../composables/use-keys.ts'
-import { failedToStart, gotNoResponse } from '../labels/run-state.ts'
+import { failedToStart, gotNoResponse, isUnopened } from '../labels/run-state.ts'
 import { viewOfScenario } from '../labels/scenario-view.ts'
 import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
@@ -33,6 +33,7 @@ import RunBanners from './RunBanners.vue'
 import RunHeader from './RunHeader.vue'
 import RunHints from './RunHints.vue'
 import SecondCard from './SecondCard.vue'
+import WaitBanner from './WaitBanner.vue'
 
 /**
  * The run screen. Its first screen says whether the run held, what was slow, and why; the rest is folded below. Key
@@ -110,7 +111,8 @@ useShortcuts({
   <div ref="screen" class="screen">
     <div class="first" data-testid="first-screen">
       <RunHeader :view="view" />
-      <ClusterBanner v-if="live" live />
+      <ClusterBanner v-if="live" :live="!isUnopened(view)" />
+      <WaitBanner v-if="isUnopened(view)" :run="view.run" />
       <VerdictCard :view="view" :overview="overview" :label="t('run.verdict')" />
       <template v-if="failedToStart(view)">
         <NotStarted :run="view.run" />

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, shallowRef, watch } from 'vue'
-import type { Share } from '../../../shared/contract/contract.ts'
+import { EXPORT_FORMATS, type Share } from '../../../shared/contract/contract.ts'
 import AppButton from '../components/AppButton.vue'
 import CopyField from '../components/CopyField.vue'
 import DialogBox from '../components/DialogBox.vue'
@@ -27,6 +27,8 @@ const sharing = computed(() => settings.capabilities?.sharing)
 /** Links use this page's origin. If that is a loopback address, the server's network address is preferred. */
 const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname)
 const origin = computed(() => (isLocal ? sharing.value?.address : null) ?? location.origin)
+/** The report and the run have sections of their own. */
+const FOR_TOOLS = EXPORT_FORMATS.filter((format) => format !== 'html' && format !== 'stampede')
 const ids = computed(() => [...props.ids])
 
 watch(
@@ -74,6 +76,20 @@ async function write(work: () => Promise<void>): Promise<void> {
       <p>{{ t('share.runNote') }}</p>
       <AppButton data-testid="run-file-button" @click="save(ids, 'stampede')">{{ t('share.saveRun') }}</AppButton>
     </section>
+    <section v-if="ids.length === 1">
+      <h3>{{ t('share.tools') }}</h3>
+      <div class="formats">
+        <AppButton
+          v-for="format in FOR_TOOLS"
+          :key="format"
+          :title="t(`format.${format}.use`)"
+          :data-testid="`export-${format}`"
+          @click="save(ids, format)"
+        >
+          {{ t(`format.${format}`) }}
+        </AppButton>
+      </div>
+    </section>
     <section v-if="sharing">
       <h3>{{ t('share.link') }}</h3>
       <p>{{ t('share.linkNote') }}</p>
@@ -107,6 +123,11 @@ h3 {
 p {
   color: var(--text-2);
   text-wrap: pretty;
+}
+.formats {
+  display: flex;
+  flex-wrap: wrap;
+  gap: 6px;
 }
 .warn {
   color: var(--warn);

@@ -5,6 +5,7 @@ import type { AppError } from '../../../shared/errors.ts'
 import type { Run, RunNotes, RunView } from '../../../shared/results/run.ts'
 import type { Point } from '../../../shared/results/summary.ts'
 import { asAppError, useBridge, type ScreenBridge } from './bridge.ts'
+import { isUnopened } from '../labels/run-state.ts'
 import { useCluster } from './cluster.ts'
 import { counterpartOf } from './comparable-run.ts'
 import { reuseEqual } from './reuse-equal.ts'
@@ -53,8 +54,14 @@ export const useRuns = defineStore('runs', () => {
       bridge.on('run:point', addPoint),
       bridge.on('run:changed', onChanged),
       bridge.on('run:noted', replace),
+      bridge.on('task:changed', followStart),
     ]
     return () => stops.forEach((stop) => stop())
+  }
+
+  /** A run that fails or is stopped before a master has opened it has no events of its own. */
+  function followStart({ id }: Events['task:changed']): void {
+    for (const live of open.values()) if (live.view?.run.taskId === id && isUnopened(live.view)) void refresh(live)
   }
 
   function onChanged(view: RunView): void {
