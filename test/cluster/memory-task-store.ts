@@ -13,8 +13,10 @@ import {
   UNDO_MS,
   unfinishedRun,
   unknownRun,
+  updatedTask,
   type TaskStore,
   type PointPage,
+  type Versions,
 } from '../../src/main/backend/task-store.ts'
 
 interface StoredRun {
@@ -83,9 +85,8 @@ export class MemoryTaskStore implements TaskStore {
     if (known === undefined || (known.deletedAt === null && known.revision < task.revision)) this.#put(task)
   }
 
-  async update(id: string, spec: TaskSpec): Promise<Task> {
-    const task = idleTask(this.#existing(id), 'changed')
-    return this.#put({ ...task, spec: copyOf(spec), revision: task.revision + 1, updatedAt: this.#now() })
+  async update(id: string, spec: TaskSpec, versions?: Versions): Promise<Task> {
+    return this.#put(updatedTask(this.#existing(id), copyOf(spec), this.#now(), versions))
   }
 
   async delete(id: string): Promise<void> {

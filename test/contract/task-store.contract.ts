@@ -105,6 +105,26 @@ export function describeTaskStore(name: string, open: () => Promise<StoreUnderTe
         expect((await store.change(id, { type: 'start', runId: 'run' })).revision).toBe(3)
       })
 
+      test('get a new version when they are saved, and keep it during a run and after a deletion', async () => {
+        const first = await store.create(specOf())
+        const { id, version } = await store.update(first.id, specOf({ name: 'second' }))
+        expect(version).not.toBe(first.version)
+        const executed = specOf({ name: 'in an environment' })
+        expect(await store.change(id, { type: 'start', runId: 'run', spec: executed })).toMatchObject({ version })
+        await store.change(id, { type: 'finished' })
+        await store.delete(id)
+        expect(await store.restore(id)).toMatchObject({ version })
+        expect(await store.tasks()).toMatchObject([{ version }])
+      })
+
+      test('take only one of two edits of the same version', async () => {
+        const { id, version: over } = await store.create(specOf())
+        const edits = await Promise.allSettled(['a', 'b'].map((name) => store.update(id, specOf({ name }), { over })))
+        const [saved, refused] = edits.toSorted((one, other) => one.status.localeCompare(other.status))
+        expect(refused).toEqual({ status: 'rejected', reason: conflict })
+        expect(saved).toEqual({ status: 'fulfilled', value: await store.task(id) })
+      })
+
       test('change their status with each event and keep its data', async () => {
         const { id } = await store.create(specOf())
         expect(await store.change(id, { type: 'start', runId: 'run' })).toMatchObject({

@@ -122,6 +122,7 @@ export function scriptedTask(id: string, spec: TaskSpec, now: number, part: Part
     status: 'draft',
     revision: 1,
     runId: null,
+    version: 'v1',
     wantedRate: null,
     reason: null,
     createdAt: now,

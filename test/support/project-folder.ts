@@ -59,8 +59,8 @@ export async function openFolder(root: string, dataDir: string, files: Record<st
         .sort(),
     scan: () => project.use(({ index }) => index.scan()),
     get: async (path: string) => api['task.get']({ id: (await list()).find(({ file }) => file?.path === path)!.id }),
-    save: ({ id, file, spec }: Task, change: Partial<TaskSpec>) =>
-      api['project.save']({ id, version: file!.version, spec: { ...spec, ...change } }),
+    save: ({ id, version, spec }: Task, change: Partial<TaskSpec>) =>
+      api['task.update']({ id, version, spec: { ...spec, ...change } }),
     async run({ id }: Task): Promise<string> {
       const { runId } = await api['task.start']({ id })
       await until(

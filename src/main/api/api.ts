@@ -43,6 +43,9 @@ export function createApi(parts: ApiParts): { api: Api; runner: Runner } {
     ...importCommands(parts),
     ...recordCommands(parts, admit, (): Api => all),
     ...WITHOUT_PROJECT,
+    'project.save': (input) => all['task.update'](input),
+    'project.saveText': (input) => all['task.update'](input),
+    'project.resolve': ({ keep, ...edit }) => all['task.resolve']({ ...edit, keep: keep === 'file' ? 'saved' : keep }),
     'handover.plan': async (input) => (await parts.handOver())['handover.plan'](input),
     'handover.files': async (input) => (await parts.handOver())['handover.files'](input),
     'handover.write': async (input) => (await parts.handOver())['handover.write'](input),
@@ -50,7 +53,7 @@ export function createApi(parts: ApiParts): { api: Api; runner: Runner } {
     'proto.read': ({ files }) => parts.readProto(files),
     'demo.target': ({ forExamples = false }) => parts.demoTarget(forExamples),
   }
-  const all = { ...commands, ...parts.projectCommands?.(commands, runner) }
+  const all: Api = { ...commands, ...parts.projectCommands?.(commands, runner) }
   const guarded = Object.entries(all).map(([name, command]) => [name, withValidInput(name as CommandName, command)])
   return { api: Object.fromEntries(guarded) as Api, runner }
 }
@@ -99,16 +102,13 @@ const fixed = (): Promise<never> => Promise.reject(new AppError('conflict', msg(
 const notOpen = (): Promise<never> => Promise.reject(new AppError('not-found', msg('project.notOpen')))
 
 /** The answers of a host without a project folder. */
-export const WITHOUT_PROJECT: ProjectApi<never> = {
+export const WITHOUT_PROJECT: Omit<ProjectApi<never, never>, `project.${'save' | 'saveText' | 'resolve'}`> = {
   'project.get': async () => ({ folder: null, canChoose: false, broken: [] }),
   'project.preview': async () => [],
   'project.open': fixed,
   'project.close': fixed,
-  'project.save': notOpen,
   'project.describeUpload': notOpen,
-  'project.saveText': notOpen,
   'project.planRestore': async () => null,
-  'project.resolve': notOpen,
   'project.move': notOpen,
   'project.link': notOpen,
 }

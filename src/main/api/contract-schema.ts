@@ -110,13 +110,24 @@ const recordingInput = z.strictObject({
 const variantOfRuns = variant.meta({ description: "Empty: runs with the task's own load." }).optional()
 const handOver = z.strictObject({ id: idText, environment, language: z.enum(['en', 'zh-CN']).optional() })
 
+function taskEdit(more: Record<string, z.ZodType>): z.ZodObject {
+  const [text, secretsOf] = [z.string().max(MAX_IMPORT).optional(), z.string().max(MAX_NAME).optional()]
+  return z
+    .strictObject({ id: idText, spec: z.unknown().optional(), text, ...more, secretsOf })
+    .refine((edit) => (edit.spec === undefined) !== (edit.text === undefined), {
+      path: ['spec'],
+      params: { message: msg('input.specOrText'), hint: msg('input.taskExample') },
+    })
+}
+
 /** Functions, because a run needs few of these schemas, and building all of them would slow every start. */
 export const inputSchemas = {
   'app.capabilities': () => empty,
   'task.list': () => empty,
   'task.get': () => byId,
   'task.create': () => z.strictObject({ spec }),
-  'task.update': () => z.strictObject({ id: idText, spec }),
+  'task.update': () => taskEdit({ version: z.string().max(MAX_NAME).optional() }),
+  'task.resolve': () => taskEdit({ keep: z.enum(['saved', 'edit']) }),
   'task.clone': () => byId,
   'task.delete': () => byId,
   'task.restore': () => byId,
@@ -412,7 +423,8 @@ function jsonSchema(schema: z.ZodType): Record<string, unknown> {
 function withTaskSpec(document: Record<string, unknown>): Record<string, unknown> {
   const properties = document['properties'] as Record<string, unknown> | undefined
   if (properties?.['spec'] === undefined) return document
-  const required = new Set([...((document['required'] as string[] | undefined) ?? []), 'spec'])
+  const required = new Set((document['required'] as string[] | undefined) ?? [])
+  if (properties['text'] === undefined) required.add('spec')
   return {
     ...document,
     properties: { ...properties, spec: { $ref: '#/components/schemas/TaskSpec' } },

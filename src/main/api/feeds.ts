@@ -81,7 +81,7 @@ export function withChangeListener(store: TaskStore, changed: (taskId: string) =
   }
   return decorated(store, {
     create: (spec) => announced(store.create(spec)),
-    update: (id, spec) => announced(store.update(id, spec)),
+    update: (id, spec, versions) => announced(store.update(id, spec, versions)),
     restore: (id) => announced(store.restore(id)),
     change: (id, event) => announced(store.change(id, event)),
     putBack: (task) => store.putBack(task).then(() => changed(task.id)),

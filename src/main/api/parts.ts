@@ -114,6 +114,8 @@ export interface ApiParts {
   barsCode?: ((task: Task) => Promise<boolean>) | undefined
   /** Whether this machine executes no code, not even that of its own tasks. */
   barsOwnCode?: boolean
+  /** Notes that a new task has the code of `original`, so that a conflict does not make foreign code this machine's own. */
+  markCopy?: ((id: string, original: Task) => Promise<void>) | undefined
   /** Whether starting a task certainly executes its code on this machine. */
   executesCode?: (task: PreparedTask) => boolean
   /** Whether this process gathers the request log of the runs that it starts. */

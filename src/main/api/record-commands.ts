@@ -22,7 +22,7 @@ const EVENT_EVERY_MS = 250
 export function recordCommands(
   { recordings, tasks, recording, knownEnvironments }: Parts,
   admit: (spec: TaskSpec) => Promise<void>,
-  api: () => Pick<Api, 'task.get' | 'task.update' | 'project.save'>,
+  api: () => Pick<Api, 'task.get' | 'task.update'>,
 ): Pick<Api, RecordCommand> {
   const { begin, discard, existing, changed, view } = recording
   const edit = (change: (visit: Visit) => void): RecordingView => {
@@ -33,8 +33,7 @@ export function recordCommands(
     into === undefined ? null : (await api()['task.get']({ id: into.id })).spec
   const save = async (spec: TaskSpec, { into }: RecordingInput): Promise<Task> => {
     if (into === undefined) return masked(await tasks.create(spec))
-    const { id, version } = into
-    return version === undefined ? api()['task.update']({ id, spec }) : api()['project.save']({ id, version, spec })
+    return api()['task.update']({ id: into.id, version: into.version, spec })
   }
   return {
     'record.start': async ({ url, insecure = false }) => {

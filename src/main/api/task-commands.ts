@@ -1,6 +1,6 @@
 import { endedScenarios } from '../../shared/results/views/planned-users.ts'
 import { msg } from '../../shared/messages/en/api.ts'
-import type { Api, Input, Output, TaskRow } from '../../shared/contract/contract.ts'
+import type { Api, Input, Output, TaskEdit, TaskRow } from '../../shared/contract/contract.ts'
 import { scriptVariables } from '../../shared/environments/variables.ts'
 import { NEXT_HEARTBEAT_MS } from '../../shared/cluster/timings.ts'
 import { foreignCodeError } from '../../shared/task/running/foreign-code.ts'
@@ -11,10 +11,12 @@ import { parseWrittenTask } from '../../shared/environments/written-task.ts'
 import { rateChangeOf } from '../../shared/task/scenarios/scenario-rates.ts'
 import { nextName } from '../../shared/task/next-name.ts'
 import type { Task, TaskSpec } from '../../shared/task/task.ts'
+import { nullIf } from '../../shared/null-if.ts'
+import { readYaml } from '../../shared/task-text/read-yaml.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
-import type { TaskStore } from '../backend/task-store.ts'
+import { idleTask, requireVersion, type TaskStore } from '../backend/task-store.ts'
 import type { ApiParts, TaskRunner } from './parts.ts'
-import { RemovedSecrets } from './removed-secrets.ts'
+import { EarlierSecrets } from './earlier-secrets.ts'
 import type { Stops } from './stops.ts'
 import { withWriter } from './written-json.ts'
 import { savedTask } from '../../shared/task/running/saved-task.ts'
@@ -32,35 +34,27 @@ import { hasScenarios, namedScenarios, scenarioNamed } from '../../shared/task/p
 
 /** Number of recent runs in a row of the task list. */
 const RECENT_RUNS = 8
+/** How much of its name a conflict copy keeps, so that the name stays valid with its suffix. */
+const MAX_NAME_OF_COPY = 180
 
 type TaskCommand = Extract<keyof Api, `task.${string}`>
-type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'newId' | 'barsCode'> &
+type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'newId' | 'barsCode' | 'markCopy'> &
   Partial<Pick<ApiParts, 'knownEnvironments'>> & { live: Pick<ApiParts['live'], 'view'> }
 
 /**
  * Task commands. A command changes the desired state in the store and notifies the master. Events report the outcome
  * later.
  */
-export function taskCommands(
-  { tasks, cluster, live, newId, knownEnvironments, barsCode }: Parts,
-  stops: Stops,
-  runner: TaskRunner,
-): Pick<Api, TaskCommand> {
-  const secrets = new RemovedSecrets()
+export function taskCommands(parts: Parts, stops: Stops, runner: TaskRunner): Pick<Api, TaskCommand> {
+  const { tasks, cluster, live, newId, knownEnvironments, barsCode } = parts
+  const secrets = new EarlierSecrets()
   return {
     'task.list': async () => {
       const listed = (await tasks.tasks()).filter((task) => !isLeftBySearch(task))
       const rows = await Promise.all(listed.map((task) => rowOf(tasks, task)))
       return withWriter(rows, () => `[${rows.map(rowJson).join()}]`)
     },
-    'task.get': async ({ id }) => masked(await existing(tasks, id)),
-    'task.create': async ({ spec }) => masked(await tasks.create(await parsed(knownEnvironments, spec))),
-    'task.update': async ({ id, spec }) => {
-      const before = (await existing(tasks, id)).spec
-      const task = await tasks.update(id, await parsed(knownEnvironments, secrets.unmasked(id, spec, before)))
-      secrets.noteEdit(id, before, savedTask(task).spec)
-      return masked(task)
-    },
+    ...editCommands(parts, secrets),
     'task.clone': async ({ id }) => masked(await clone(tasks, id)),
     'task.delete': async ({ id }) => {
       await tasks.delete(id)
@@ -98,6 +92,48 @@ export function taskCommands(
       const stored = id === undefined ? null : await existing(tasks, id)
       const fields = await parsed(knownEnvironments, stored ? secrets.unmasked(stored.id, spec, stored.spec) : spec)
       return tryWritten(runner, { fields, hasForeignCode: !!stored && (await barsCode?.(stored)) === true }, choice)
+    },
+  }
+}
+
+function editCommands(
+  { tasks, markCopy, knownEnvironments }: Parts,
+  secrets: EarlierSecrets,
+): Pick<Api, `task.${'get' | 'create' | 'update' | 'resolve'}`> {
+  const noted = (task: Task): Task => (secrets.note(task), task)
+  const specOf = async (id: string, { spec, text, secretsOf }: TaskEdit, saved: Task | null): Promise<TaskSpec> => {
+    const input = text === undefined ? spec : await readYaml(text, saved?.spec.name ?? id)
+    return parsed(knownEnvironments, secrets.unmasked(id, input, saved?.spec ?? null, secretsOf))
+  }
+  const replace = async (saved: Task, spec: TaskSpec, over?: string): Promise<Task> => {
+    const task = noted(await tasks.update(saved.id, spec, { over }))
+    secrets.noteEdit(saved.id, saved.version, spec)
+    return masked(task)
+  }
+  const keepCopy = async (spec: TaskSpec, original: Task | null): Promise<Task> => {
+    const wanted = `${spec.name.slice(0, MAX_NAME_OF_COPY)} (conflict)`
+    const taken = (await tasks.tasks()).map((task) => task.spec.name)
+    const name = taken.includes(wanted) ? nextName(wanted, taken) : wanted
+    const copy = noted(await tasks.create({ ...spec, name }))
+    if (original !== null) await markCopy?.(copy.id, original)
+    return copy
+  }
+  return {
+    'task.get': async ({ id }) => masked(noted(await existing(tasks, id))),
+    'task.create': async ({ spec }) => masked(noted(await tasks.create(await parsed(knownEnvironments, spec)))),
+    'task.update': async ({ id, version, ...edit }) => {
+      const saved = noted(await existing(tasks, id))
+      // The masks of an outdated edit may have no values any more, which is not what is wrong with it.
+      requireVersion(saved, version)
+      return replace(saved, await specOf(id, edit, saved), version)
+    },
+    'task.resolve': async ({ id, keep, ...edit }) => {
+      const saved = await existing(tasks, id).then(noted, nullIf('not-found'))
+      const spec = await specOf(id, edit, saved)
+      const isReplaced = keep === 'edit' && saved !== null
+      const copy = await keepCopy(isReplaced ? idleTask(saved, 'changed').spec : spec, saved)
+      const task = isReplaced ? await replace(saved, spec, saved.version) : masked(saved ?? copy)
+      return { task, copies: [copy.spec.name], copyId: copy.id }
     },
   }
 }

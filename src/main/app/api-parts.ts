@@ -6,8 +6,8 @@ import { urlHost } from '../../shared/task/request/url-host.ts'
 import type { ApiParts, SecretStore } from '../api/parts.ts'
 import { currentRecording } from '../api/record-commands.ts'
 import { guardTargets, requireListed } from '../api/target-guard.ts'
-import { hasForeignCode } from '../backend/code-origin.ts'
 import { barsOwnCode } from './nodes/run-rights.ts'
+import { hasForeignCode, markCopy } from '../backend/code-origin.ts'
 import type { Task } from '../../shared/task/task.ts'
 import { dataDirOf } from '../config/sources.ts'
 import { VERSION } from '../../shared/version.ts'
@@ -121,7 +121,7 @@ function environmentParts({
   tasks,
 }: Pick<Context, 'options' | 'hub' | 'backend' | 'secrets' | 'tasks'>): Pick<
   ApiParts,
-  'environmentStore' | 'knownEnvironments' | 'barsCode' | 'prepare' | 'projectCommands' | 'handOver'
+  'environmentStore' | 'knownEnvironments' | 'barsCode' | 'markCopy' | 'prepare' | 'projectCommands' | 'handOver'
 > {
   const environmentStore = new Environments({
     settings: backend.local,
@@ -138,6 +138,7 @@ function environmentParts({
   return {
     environmentStore,
     barsCode,
+    markCopy: (id, original) => markCopy(backend.local, id, original),
     projectCommands: (commands, runner) =>
       options.project?.commands(commands, runner, { tasks, environmentStore, barsCode }, hub),
     handOver: async () =>

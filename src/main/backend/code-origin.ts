@@ -17,6 +17,11 @@ export async function hasForeignCode(local: LocalTaskStore, { id, spec }: Task):
   return local.sync.ofTask(id).some(({ onlyOwnCode }) => onlyOwnCode !== true)
 }
 
+/** Notes that the task with this id is a copy of `original`, whose code stays foreign if it is. */
+export async function markCopy(local: LocalTaskStore, id: string, original: Task): Promise<void> {
+  if (await hasForeignCode(local, original)) local.sync.origins.set(id, { isForeign: true })
+}
+
 /** Notes that a command has created a task in a cluster, of which this machine keeps no copy. */
 export async function noteCreated(local: LocalTaskStore, { id, spec }: Task): Promise<void> {
   if (needsScriptRights(spec))

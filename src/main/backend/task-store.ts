@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { ulid } from 'ulid'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/common.ts'
@@ -23,8 +24,8 @@ export interface TaskStore {
   tasks(hint?: TaskHint): Promise<Task[]>
   task(id: string): Promise<Task | null>
   create(spec: TaskSpec): Promise<Task>
-  /** Replaces the spec. Throws `conflict` while the task runs, `not-found` for an unknown id. */
-  update(id: string, spec: TaskSpec): Promise<Task>
+  /** Replaces the spec. Throws `conflict` while the task runs or for an outdated version, `not-found` for an unknown id. */
+  update(id: string, spec: TaskSpec, versions?: Versions): Promise<Task>
   /** Throws `conflict` while the task runs. Its runs stay. */
   delete(id: string): Promise<void>
   /** Restores a deleted task (undo). Throws `not-found` if it was removed for good. */
@@ -84,6 +85,13 @@ export interface TaskStore {
   close(): Promise<void>
 }
 
+export interface Versions {
+  /** The version that the task must have. Default: any. */
+  over?: string | undefined
+  /** The version that it gets, if it has that in another store. Default: a new one. */
+  as?: string
+}
+
 /** The tasks that are running or have a pending command, or the task whose last run has this id. */
 export type TaskHint = 'live' | { runId: string }
 
@@ -128,6 +136,7 @@ export function newTask(spec: TaskSpec, now: number): Task {
   return {
     id: ulid(now),
     spec,
+    version: randomUUID(),
     status: 'draft',
     revision: 1,
     runId: null,
@@ -136,6 +145,18 @@ export function newTask(spec: TaskSpec, now: number): Task {
     createdAt: now,
     updatedAt: now,
   }
+}
+
+/** The task after {@link TaskStore.update}. */
+export function updatedTask(task: Task, spec: TaskSpec, now: number, { over, as = randomUUID() }: Versions = {}): Task {
+  requireVersion(idleTask(task, 'changed'), over)
+  return { ...task, spec, version: as, revision: task.revision + 1, updatedAt: now }
+}
+
+/** Throws AppError `conflict` if a version is given, and the task has another. */
+export function requireVersion(task: Task, version: string | undefined): void {
+  if (version !== undefined && version !== task.version)
+    throw new AppError('conflict', msg('task.changedMeanwhile', { name: task.spec.name }))
 }
 
 /** Throws AppError `not-found` for null. */

@@ -18,7 +18,7 @@ export function guardedStore<Store extends TaskStore>(store: Store, secret: stri
   const checked = (spec: TaskSpec): TaskSpec => (requireNoSecret(spec), spec)
   return decorated<TaskStore>(store, {
     create: async (spec) => store.create(checked(spec)),
-    update: async (id, spec) => store.update(id, checked(spec)),
+    update: async (id, spec, versions) => store.update(id, checked(spec), versions),
     putBack: async (task) => store.putBack({ ...task, spec: checked(task.spec) }),
   }) as Store
 }

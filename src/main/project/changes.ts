@@ -60,12 +60,14 @@ export class Changes {
     return this.#replaced.has(path) ? decodeText(this.#replaced.get(path)!, path) : undefined
   }
 
-  /** Copies the files that are about to be replaced. Returns the paths of the copies. */
-  keepCopies(): string[] {
-    return [...this.#replaced.keys()].flatMap((path) => {
+  /** Copies the files that are about to be replaced, and `further` ones. Returns the path of the copy of each. */
+  keepCopies(further: readonly string[]): Map<string, string> {
+    const copies = new Map<string, string>()
+    for (const path of new Set([...this.#replaced.keys(), ...further])) {
       const content = readInside(this.root, path)
-      return content === null ? [] : this.add(conflictPath(path), content, isPrivate(this.root, path))
-    })
+      if (content !== null) copies.set(path, this.add(conflictPath(path), content, isPrivate(this.root, path)))
+    }
+    return copies
   }
 
   commit(): void {

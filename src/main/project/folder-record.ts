@@ -12,6 +12,8 @@ export interface FolderRecord {
   files: SeenFile[]
   /** Missing folders of which the user has said that they are other projects. */
   declined: string[]
+  /** The key of the versions of its tasks, so that nobody can test a guessed secret against them. */
+  versionKey?: string
 }
 
 export interface FileMarks {

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path'
 import { ulid } from 'ulid'
-import type { Api, Input, TaskRow } from '../../shared/contract/contract.ts'
-import type { MovedTask, ResolvedConflict } from '../../shared/contract/project.ts'
+import type { Api, Input, ResolvedConflict, TaskRow } from '../../shared/contract/contract.ts'
+import type { MovedTask } from '../../shared/contract/project.ts'
 import { AppError } from '../../shared/errors.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { foreignCodeError } from '../../shared/task/running/foreign-code.ts'
@@ -13,7 +13,7 @@ import { existing, shownPreview } from '../api/task-commands.ts'
 import { idleTask, type TaskStore } from '../backend/task-store.ts'
 import type { Entry } from './folder-index.ts'
 import type { ProjectMemory } from './project-memory.ts'
-import type { FileTask, TaskFolder } from './task-folder.ts'
+import type { Copies, FileTask, TaskFolder } from './task-folder.ts'
 import { objectFields } from '../../shared/environments/task-urls.ts'
 import { msg } from '../../shared/messages/en/project.ts'
 import { nextName } from '../../shared/task/next-name.ts'
@@ -76,7 +76,11 @@ export class ProjectCommands {
         project.root === null
           ? stored['task.create']({ spec })
           : this.#task((folder) => folder.create(folder.parsed(spec), ulid())),
-      'task.update': ofFile(stored['task.update'], (folder, { id, spec }) => folder.save(id, { spec })),
+      'task.update': ofFile(stored['task.update'], (folder, { id, version, ...edit }) =>
+        folder.save(id, edit, version),
+      ),
+      'task.resolve': (input) =>
+        project.memory.isOfFile(input.id) ? this.#resolve(input) : stored['task.resolve'](input),
       'task.clone': async (input) => this.#intoFolder(await ofFile(stored['task.clone'], clone)(input)),
       'task.delete': ({ id }) => (project.memory.isOfFile(id) ? this.#delete(id) : stored['task.delete']({ id })),
       'task.restore': ofFile(stored['task.restore'], (folder, { id }) => folder.restore(id)),
@@ -99,14 +103,11 @@ export class ProjectCommands {
         const task = await stored['record.save'](input)
         return input.into === undefined ? this.#intoFolder(task) : task
       },
-      'project.save': ({ id, version, ...edit }) => this.#task((folder) => folder.save(id, edit, version)),
-      'project.saveText': ({ id, version, ...edit }) => this.#task((folder) => folder.save(id, edit, version)),
       'project.describeUpload': ({ path }) => uploadInside(project.root, path),
       'project.planRestore': async ({ id, spec }) =>
         (id === undefined ? project.root !== null : project.memory.isOfFile(id))
           ? project.use((folder) => folder.planRestore(id, spec))
           : stored['project.planRestore']({ spec }),
-      'project.resolve': (input) => this.#resolve(input),
       'project.move': (input) => this.#moveWithEnvironments(input),
     }
   }
@@ -120,7 +121,9 @@ export class ProjectCommands {
       if (listed instanceof AppError) return []
       stored.delete(entry.id)
       const spec = row !== undefined && isLive(row.task.status) ? row.task.spec : listed
-      return [{ task: taskOf(entry, spec, row?.task), recent: row?.recent ?? [] }]
+      return [
+        { task: taskOf(entry, this.#project.memory.versionOf(entry), spec, row?.task), recent: row?.recent ?? [] },
+      ]
     })
     // A running task can always be seen and stopped, whatever has happened to its file.
     const others = [...stored.values()].filter(
@@ -131,12 +134,12 @@ export class ProjectCommands {
 
   #task(work: (folder: TaskFolder) => Promise<FileTask>): Promise<Task> {
     return this.#project.use(async (folder) => {
-      const { entry, file } = await work(folder)
-      const stored = await this.#stored['task.get']({ id: entry.id }).catch(() => undefined)
+      const { entry, file, version } = await work(folder)
+      const stored = await existing(this.#tasks, entry.id).catch(() => undefined)
       const unset = Object.entries(file.spec.env ?? {}).filter(([, value]) => value === '')
       const shown = maskSpec(file.spec)
       if (unset.length > 0) shown.env = { ...shown.env, ...Object.fromEntries(unset) }
-      const task = taskOf(entry, shown, stored)
+      const task = taskOf(entry, version, shown, stored)
       return { ...task, file: { ...task.file!, ...folder.shownText(file) } }
     })
   }
@@ -175,15 +178,15 @@ export class ProjectCommands {
     return { ...task, ...ofMachine, needs: needsOf(root, file, memory.secretsOf(id), environments, environment) }
   }
 
-  async #resolve({ id, spec, keep }: Input<'project.resolve'>): Promise<ResolvedConflict> {
-    let copies: string[] = []
+  async #resolve({ id, keep, ...edit }: Input<'task.resolve'>): Promise<ResolvedConflict> {
+    let kept: Copies = { copies: [] }
     const task = await this.#task(async (folder) => {
-      if (keep === 'edit') return ({ copies } = await folder.overwrite(id, spec))
-      const copy = await folder.setAside(id, spec, ulid())
-      copies = [copy.entry.path]
+      if (keep === 'edit') return ({ kept } = await folder.overwrite(id, edit))
+      const copy = await folder.setAside(id, edit, ulid())
+      kept = { copies: [copy.entry.path], copyId: copy.entry.id }
       return folder.open(id).catch(() => copy)
     })
-    return { task, copies }
+    return { task, ...kept }
   }
 
   async #tryOnce({ id, ...input }: Input<'task.tryOnce'>): ReturnType<Api['task.tryOnce']> {
@@ -192,7 +195,7 @@ export class ProjectCommands {
       return this.#stored['task.tryOnce']({ ...input, ...(id !== undefined && { id }) })
     const task = await project.use(async (folder) => {
       const file = id === undefined ? null : (await folder.current(id)).file
-      const spec = folder.parsed(input.spec, file)
+      const spec = folder.parsed(id === undefined ? input.spec : folder.unmasked(id, input, file), file?.path)
       requireEnabled(spec, input.scenario)
       const { root } = folder.reading
       const uploads = { root, folder: file === null ? root : dirname(join(root, file.path)) }
@@ -288,7 +291,7 @@ function withoutUnset({ env = {}, ...spec }: TaskSpec, written: Record<string, u
   return set.length === 0 ? spec : { ...spec, env: Object.fromEntries(set) }
 }
 
-function taskOf({ id, path, version, changedAt }: Entry, spec: TaskSpec, stored?: Task): Task {
+function taskOf({ id, path, changedAt }: Entry, version: string, spec: TaskSpec, stored?: Task): Task {
   const unused = {
     status: 'draft',
     revision: 1,
@@ -297,7 +300,7 @@ function taskOf({ id, path, version, changedAt }: Entry, spec: TaskSpec, stored?
     reason: null,
     createdAt: changedAt,
   } as const
-  return { id, ...(stored ?? unused), spec, updatedAt: changedAt, file: { path, version } }
+  return { id, ...(stored ?? unused), spec, version, updatedAt: changedAt, file: { path, version } }
 }
 
 /** Describes a large file of the folder, so that a task can send it. Throws AppError `bad-input` for any other path. */

@@ -1,8 +1,8 @@
-import { randomUUID } from 'node:crypto'
+import { createHmac, randomUUID } from 'node:crypto'
 import { mkdirSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { isSame } from '../../shared/plain-input.ts'
+import { isSame, sortedJson } from '../../shared/plain-input.ts'
 import type { SecretStore } from '../api/parts.ts'
 import { FILE_ID_PREFIX, fileIds, PROJECTS_FILE, readKnownProjects, type KnownProjects } from './file-ids.ts'
 import { writeAtomically } from './folder-files.ts'
@@ -29,6 +29,7 @@ export class ProjectMemory {
   #idOf = fileIds({})
   #secrets: Record<string, TaskSecrets> = {}
   #root = ''
+  #versionKey: string = randomUUID()
 
   constructor(dataDir: string, store: SecretStore) {
     this.#dataDir = dataDir
@@ -68,6 +69,7 @@ export class ProjectMemory {
   /** Adds the folder to {@link folders}. */
   register(): void {
     if (!this.folders.includes(this.#root)) this.#change(() => this.#known.folders.push(this.#root))
+    this.#versionKey = this.changeRecord(({ versionKey = this.#versionKey }) => ({ versionKey })).versionKey!
   }
 
   recordOf(folder: string): FolderRecord {
@@ -137,6 +139,12 @@ export class ProjectMemory {
 
   secretsOf(id: string): TaskSecrets {
     return this.#secrets[id] ?? NO_SECRETS
+  }
+
+  /** The version of a task, which follows from that of its files and from its secrets. */
+  versionOf({ id, version }: Pick<SeenFile, 'id' | 'version'>): string {
+    const state = version + sortedJson(this.secretsOf(id))
+    return createHmac('sha256', this.#versionKey).update(state).digest('base64url').slice(0, 22)
   }
 
   async keepSecrets(id: string, secrets: TaskSecrets): Promise<void> {

@@ -19,9 +19,23 @@ import type { ProjectMemory } from './project-memory.ts'
 import { openFile, pathFrom, requireInside, type OpenedFile, type Reading } from './read-file.ts'
 import { planRestore } from './restored-files.ts'
 import { writeEditedScript, writeNewScript } from './write-script.ts'
-import { shownText, writeEditedTask, writeNewTask, writeText, type Writing, type Written } from './write-task.ts'
+import {
+  shownText,
+  writeEditedTask,
+  writeNewTask,
+  writeText,
+  type Hidden,
+  type Writing,
+  type Written,
+} from './write-task.ts'
 import { decodeText } from '../../shared/text-encoding.ts'
 import { MAX_FILE_BYTES, type ScriptSpec } from '../../shared/task/script.ts'
+import type { ResolvedConflict, TaskEdit } from '../../shared/contract/contract.ts'
+import { nullIf } from '../../shared/null-if.ts'
+import { isSame } from '../../shared/plain-input.ts'
+import { readYaml } from '../../shared/task-text/read-yaml.ts'
+import { EarlierSecrets } from '../api/earlier-secrets.ts'
+import type { TaskSecrets } from './task-secrets.ts'
 import { invalidTask } from '../api/task-commands.ts'
 import { filesNamedBy } from './find-files.ts'
 import { defaultTaskSpec } from '../../shared/task/schema/task-schema.ts'
@@ -33,7 +47,10 @@ import { mainRequest } from '../../shared/task/steps/main-request.ts'
 export interface FileTask {
   entry: Entry
   file: OpenedFile
+  version: string
 }
+
+export type Copies = Omit<ResolvedConflict, 'task'>
 
 /** How many opened tasks are kept in memory. */
 const MAX_OPENED = 20
@@ -45,17 +62,20 @@ export class TaskFolder {
   readonly index: FolderIndex
   readonly reading: Reading
   readonly #memory: ProjectMemory
+  readonly #changed: (id: string) => void
   readonly #warn: (text: Message) => void
   /** The last valid state of recent tasks. It has the values behind an editor's masks, even if the file is gone. */
   readonly #opened = new Map<string, FileTask>()
   /** New tasks that were saved before they had a name. Until their first run, the file is named after the task. */
   readonly unnamed = new Set<string>()
   readonly #earlier = new EarlierTexts()
+  readonly #secrets = new EarlierSecrets<Hidden>()
   /** By task, the files that a restore has promised to leave alone, until a save has detached the task from them. */
   readonly #kept = new Map<string, string[]>()
   readonly #deleted = new Map<string, { path: string; content: Buffer }>()
 
   constructor(reading: Reading, memory: ProjectMemory, changed: (id: string) => void, warn: (text: Message) => void) {
+    this.#changed = changed
     this.#warn = warn
     this.reading = reading
     this.#memory = memory
@@ -75,12 +95,17 @@ export class TaskFolder {
     return known !== undefined && this.index.isCurrent(known.entry) ? known : this.open(id)
   }
 
-  /** Validates a task from a screen. @param stored has the values of its masks. */
-  parsed(input: unknown, stored: OpenedFile | null = null): TaskSpec {
-    const result = this.reading.parse(unmasked(input, stored?.spec ?? null))
+  /** Gives the masks of an edit their values. */
+  unmasked(id: string, { spec, secretsOf }: TaskEdit, file: OpenedFile | null): unknown {
+    return this.#secrets.unmasked(id, spec, file?.spec ?? null, secretsOf)
+  }
+
+  /** Validates a task from a screen. @param path of its file. */
+  parsed(input: unknown, path = 'task.yaml'): TaskSpec {
+    const result = this.reading.parse(input)
     const problems = result.ok ? maskProblems(result.value) : result.problems
     if (!result.ok || problems.length > 0) throw invalidTask(problems)
-    requireInside(this.reading.root, stored?.path ?? 'task.yaml', { ...result.value })
+    requireInside(this.reading.root, path, { ...result.value })
     return result.value
   }
 
@@ -131,35 +156,38 @@ export class TaskFolder {
     })
   }
 
-  /** @param version if the files have another one, nothing is written, and AppError `conflict` is thrown. */
-  async save(id: string, edit: { spec?: unknown; text?: string | undefined }, version?: string): Promise<FileTask> {
-    const now = await this.#entry(id).catch((error: unknown) => {
-      if (error instanceof AppError && error.code === 'not-found') return null
-      throw error
-    })
-    if (version !== undefined && now?.version !== version) throw conflict(now)
-    const { entry, file } = await this.current(id)
-    const { text } = edit
-    if (text !== undefined && !isScriptName(file.path))
-      return this.#write(
-        id,
-        null,
-        (writing) => writeText(writing, file, text, this.#memory.secretsOf(id)),
-        now ?? entry,
-      )
-    const saved = await this.#saveTask({ entry: now ?? entry, file }, edit.spec)
+  /** @param version if the task has another one, nothing is written, and AppError `conflict` is thrown. */
+  async save(id: string, edit: TaskEdit, version?: string): Promise<FileTask> {
+    const now = await this.#entry(id).catch(nullIf('not-found'))
+    if (version !== undefined && (now && this.#memory.versionOf(now)) !== version) throw conflict(now)
+    const before = await this.current(id)
+    const { file, entry } = { ...before, ...(now && { entry: now }) }
+    const saved =
+      edit.text === undefined
+        ? await this.#saveTask(entry, file, this.unmasked(id, edit, file))
+        : await this.#write(id, null, this.#textWriter(id, edit.text, file, edit.secretsOf), entry)
     const { spec } = saved.file
-    return this.unnamed.has(id) && !hasScript(spec) && spec.name !== file.spec.name ? this.#rename(saved) : saved
+    this.#secrets.noteEdit(id, before.version, spec)
+    const isNamed = edit.text === undefined && !hasScript(spec) && spec.name !== file.spec.name
+    return this.unnamed.has(id) && isNamed ? this.#rename(saved) : saved
   }
 
-  async #saveTask({ entry, file }: FileTask, masked: unknown): Promise<FileTask> {
+  /** Throws AppError `bad-input` for a script, which is edited as a part of its task. */
+  #textWriter(
+    id: string,
+    text: string,
+    file: OpenedFile,
+    secretsOf?: string,
+  ): (to: Writing, path?: string) => Promise<Written> {
+    if (isScriptName(file.path)) throw new AppError('bad-input', msg('project.noText', { path: file.path }))
+    const hidden = this.#secrets.find(id, secretsOf)?.more ?? { ...file, secrets: this.#memory.secretsOf(id) }
+    return (writing, path = file.path) => writeText(writing, { ...file, path }, text, hidden)
+  }
+
+  async #saveTask(entry: Entry, file: OpenedFile, input: unknown): Promise<FileTask> {
     const [{ id, path }, { reading }] = [entry, this]
-    const input = unmasked(masked, file.spec)
-    const wanted = reading.parse(input)
-    if (!wanted.ok) throw invalidTask(wanted.problems)
-    const earlier = await this.#earlier.find(reading, id, file, wanted.value, this.#memory.secretsOf(id))
-    // The earlier text also has the secrets of a step that comes back.
-    const spec = this.parsed(input, earlier ?? file)
+    const spec = this.parsed(input, path)
+    const earlier = await this.#earlier.find(reading, id, file, spec, this.#memory.secretsOf(id))
     const content = readInside(reading.root, path)
     const write = async (writing: Writing): Promise<Written> => {
       const written = await writeEdited(writing, earlier ?? file, spec)
@@ -202,25 +230,36 @@ export class TaskFolder {
     return this.open(id)
   }
 
-  /** Saves an edit over the changes of others, after copying their files. */
-  async overwrite(id: string, input: unknown): Promise<FileTask & { copies: string[] }> {
-    const spec = this.parsed(input, (this.#opened.get(id) ?? (await this.open(id))).file)
+  /** Saves an edit over the changes of others, after copying their files and their secrets. */
+  async overwrite(id: string, edit: TaskEdit): Promise<FileTask & { kept: Copies }> {
+    const { file: known } = this.#opened.get(id) ?? (await this.open(id))
     const { entry, file } = await this.open(id)
-    let copies: string[] = []
+    const spec = edit.text === undefined ? this.parsed(this.unmasked(id, edit, known), file.path) : null
+    const secrets = this.#memory.secretsOf(id)
+    let copies = new Map<string, string>()
     const write = async (writing: Writing): Promise<Written> => {
-      const written = await writeEdited(writing, file, spec)
-      copies = writing.changes.keepCopies()
+      const written = await (spec === null
+        ? this.#textWriter(id, edit.text!, file, edit.secretsOf)(writing)
+        : writeEdited(writing, file, spec))
+      copies = writing.changes.keepCopies(isSame(this.#own(written.secrets), secrets) ? [] : [file.path])
       return written
     }
     const saved = await this.#write(id, spec, write, entry)
+    const copyId = copies.has(file.path) ? this.#memory.idOf(copies.get(file.path)!) : undefined
+    if (copyId !== undefined) await this.#memory.keepSecrets(copyId, secrets)
     await this.index.scan()
-    return { ...saved, copies }
+    return { ...saved, kept: { copies: [...copies.values()], ...(copyId !== undefined && { copyId }) } }
   }
 
   /** Saves an edit as a new task, and leaves the file as it is. */
-  async setAside(id: string, input: unknown, newId: string): Promise<FileTask> {
+  async setAside(id: string, edit: TaskEdit, newId: string): Promise<FileTask> {
     const known = this.#opened.get(id) ?? (await this.open(id).catch(() => null))
-    const spec = this.parsed(input, known?.file)
+    if (edit.text !== undefined && known !== null) {
+      const write = this.#textWriter(id, edit.text, known.file, edit.secretsOf)
+      return this.#write(newId, null, (to) => write(to, to.changes.freePath(conflictPath(known.file.path))))
+    }
+    const input = edit.text === undefined ? edit : { ...edit, spec: await readYaml(edit.text, id) }
+    const spec = this.parsed(this.unmasked(id, input, known?.file ?? null), known?.file.path)
     return known === null ? this.create(spec, newId) : this.copy(known, spec, newId, conflictPath)
   }
 
@@ -246,11 +285,11 @@ export class TaskFolder {
   }
 
   /** Throws AppError `not-found` unless this move is offered. */
-  async link({ from, to }: PossibleMove, isSame: boolean): Promise<void> {
+  async link({ from, to }: PossibleMove, isSameTask: boolean): Promise<void> {
     const { moves } = this.index
     if (!moves.offers.some((one) => one.from === from && one.to === to))
       throw new AppError('not-found', msg('project.notOffered', { path: from }))
-    await moves.answer({ from, to }, isSame)
+    await moves.answer({ from, to }, isSameTask)
     this.index.invalidate()
     await this.index.scan()
   }
@@ -274,13 +313,7 @@ export class TaskFolder {
     const changes = new Changes(this.reading.root)
     try {
       const { path, secrets } = await write({ ...this.reading, changes, kept: this.#kept.get(id) })
-      // Values of the machine's own variables are not stored, so that they can change.
-      const env = Object.entries(secrets.env).filter(
-        ([name, value]) => value !== '' && value !== this.reading.variables[name],
-      )
-      await this.#memory.keepSecrets(id, { ...secrets, env: Object.fromEntries(env) })
-      if (former !== undefined && !this.index.isCurrent(former)) throw conflict(former)
-      changes.commit()
+      await this.#commit(id, changes, this.#own(secrets), former)
       if (this.#memory.idOf(path) !== id) this.#memory.assign(path, id)
       if (former !== undefined && former.path !== path) await this.index.read(former.path)
       const entry = await this.index.read(path)
@@ -299,6 +332,27 @@ export class TaskFolder {
     }
   }
 
+  /** Values of the machine's own variables are not stored, so that they can change. */
+  #own(secrets: TaskSecrets): TaskSecrets {
+    const { variables } = this.reading
+    const env = Object.entries(secrets.env).filter(([name, value]) => value !== '' && value !== variables[name])
+    return { ...secrets, env: Object.fromEntries(env) }
+  }
+
+  /** Writes the secrets and the files of a task, or neither. */
+  async #commit(id: string, changes: Changes, secrets: TaskSecrets, former?: Entry): Promise<void> {
+    const before = this.#memory.secretsOf(id)
+    await this.#memory.keepSecrets(id, secrets)
+    try {
+      if (former !== undefined && !this.index.isCurrent(former)) throw conflict(former)
+      changes.commit()
+    } catch (error) {
+      await this.#memory.keepSecrets(id, before)
+      throw error
+    }
+    if (former !== undefined && !isSame(before, secrets)) this.#changed(id)
+  }
+
   #warnOfNewSecrets({ path, spec }: OpenedFile, before?: OpenedFile): void {
     const { root } = this.reading
     const isIgnored = ({ file }: Fields): boolean =>
@@ -313,10 +367,12 @@ export class TaskFolder {
   }
 
   #keep(entry: Entry, file: OpenedFile): FileTask {
-    this.#opened.delete(entry.id)
-    this.#opened.set(entry.id, { entry, file })
+    const [{ id }, version] = [entry, this.#memory.versionOf(entry)]
+    this.#secrets.note({ id, version, spec: file.spec }, { written: file.written, secrets: this.#memory.secretsOf(id) })
+    this.#opened.delete(id)
+    this.#opened.set(id, { entry, file, version })
     if (this.#opened.size > MAX_OPENED) this.#opened.delete(this.#opened.keys().next().value!)
-    return { entry, file }
+    return { entry, file, version }
   }
 }
 

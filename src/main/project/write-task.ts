@@ -31,6 +31,12 @@ export interface Written {
   secrets: TaskSecrets
 }
 
+/** What the text of a version does not show: the fields behind its masks, and the values of its references. */
+export interface Hidden {
+  written: Fields
+  secrets: TaskSecrets
+}
+
 export function formatOf(path: string): 'yaml' | 'json' {
   return /\.json$/i.test(path) ? 'json' : 'yaml'
 }
@@ -80,21 +86,21 @@ export async function writeText(
   writing: Writing,
   file: OpenedFile,
   typed: string,
-  stored: TaskSecrets,
+  { written: former, secrets: stored }: Hidden,
 ): Promise<Written> {
   const { path } = file
-  if (typed === shownText(file)) return { path, secrets: stored }
+  if (typed === shownText(file) && isSame(former, file.written)) return write(writing, path, file.text, stored)
   const { written } = await projectFileSource(writing.root, path, typed)
   const read = async (fields: Fields): Promise<{ text: string; secrets: TaskSecrets; spec: TaskSpec }> => {
-    const { task, secrets: added } = splitSecrets(fields, file.written)
+    const { task, secrets: added } = splitSecrets(fields, former)
     const secrets = { env: { ...stored.env, ...added.env }, transport: { ...stored.transport, ...added.transport } }
     const text = editedText(typed, formatOf(path), written, task)
     return { text, secrets, spec: (await readAgain(writing, path, text, secrets)).spec }
   }
-  const fields = withoutMasks(written, file.written)
+  const fields = withoutMasks(written, former)
   // Only the whole task shows whether code reads a variable.
   const first = await read(fields)
-  const moved = withoutSecretVars(fields, first.spec, file.written)
+  const moved = withoutSecretVars(fields, first.spec, former)
   const { text, secrets, spec } = moved === fields ? first : await read(moved)
   const problems = maskProblems(spec)
   if (problems.length > 0) throw invalid(path, problems)

@@ -33,7 +33,7 @@ import type { SearchBy } from '../task/running/search-plan.ts'
  * Every command takes one JSON object and returns one JSON value. Errors are AppErrors. The input is validated by the
  * schemas in `contract-schema.ts`, from which the OpenAPI document is generated.
  */
-export interface Api extends ReviewApi, ProjectApi<TaskRow>, HandOverApi, EnvironmentApi, MonitorApi {
+export interface Api extends ReviewApi, ProjectApi<TaskRow, ResolvedConflict>, HandOverApi, EnvironmentApi, MonitorApi {
   /** The version, the data folder, and what this installation can do. */
   'app.capabilities'(input: Empty): Promise<Capabilities>
 
@@ -43,8 +43,13 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, HandOverApi, Enviro
   'task.get'(input: { id: string }): Promise<Task>
   /** Stores a task. If it is invalid, the error lists all its problems. */
   'task.create'(input: { spec: unknown }): Promise<Task>
-  /** Replaces a task. Secrets that are still masked keep their values. */
-  'task.update'(input: { id: string; spec: unknown }): Promise<Task>
+  /**
+   * Replaces a task by `spec`, or by the `text` of a task file. Throws `conflict` while it runs, and if `version` is not
+   * the present one. Secrets that are still masked keep their values, or get those of the earlier version `secretsOf`.
+   */
+  'task.update'(input: TaskEdit & { id: string; version?: string | undefined }): Promise<Task>
+  /** Ends a conflict between an edit and the saved task. The side to `keep` becomes the task, and the other a copy. */
+  'task.resolve'(input: TaskEdit & { id: string; keep: 'saved' | 'edit' }): Promise<ResolvedConflict>
   /** Stores a copy of a task. */
   'task.clone'(input: { id: string }): Promise<Task>
   /** Deletes a task. Its runs stay. */
@@ -324,6 +329,23 @@ export interface Capabilities {
 export interface RunChoice extends LoadVariant {
   /** In a cluster, the other machines send nothing. */
   onThisMachine?: boolean
+}
+
+/** An edited task: either `spec` or `text`. */
+export interface TaskEdit {
+  spec?: unknown
+  text?: string | undefined
+  /** The version from which its masks come. Default: the present one. */
+  secretsOf?: string | undefined
+}
+
+export interface ResolvedConflict {
+  /** The task to continue with. It is the copy if the saved task is broken or gone. */
+  task: Task
+  /** The name of the copy, or the paths of its files. Empty if nothing was displaced. */
+  copies: string[]
+  /** The id of the copy, if it is a task. */
+  copyId?: string
 }
 
 export interface TaskRow {

@@ -5,7 +5,7 @@ import type { Task, TaskSpec, UploadSpec } from '../task/task.ts'
 type Empty = Record<string, never>
 
 /** Commands of the project folder. While one is open, the `task` commands read and write its files. */
-export interface ProjectApi<Row> {
+export interface ProjectApi<Row, Resolved> {
   /** The open folder and its broken files. Changes are announced by the event `task:changed`. */
   'project.get'(input: Empty): Promise<ProjectView>
   /** The tasks that are known so far. `task.list` waits until a large folder has been read completely. */
@@ -14,14 +14,14 @@ export interface ProjectApi<Row> {
   'project.open'(input: { recent?: string }): Promise<ProjectView>
   /** Closes the folder. */
   'project.close'(input: Empty): Promise<ProjectView>
-  /** Like `task.update`, but throws `conflict` unless the files of the task still have this `version`. */
+  /** The same as `task.update` with a `version`. */
   'project.save'(input: { id: string; version: string; spec: unknown }): Promise<Task>
-  /** Like `project.save`, with the whole text of a task file. */
+  /** The same as `task.update` with a `version` and a `text`. */
   'project.saveText'(input: { id: string; version: string; text: string }): Promise<Task>
   /** Adapts the task of a run, so that saving it as the task `id`, or as a new one, spares other files. Null without files. */
   'project.planRestore'(input: { id?: string; spec: TaskSpec }): Promise<RestorePlan | null>
-  /** Ends a conflict. One side stays in the file, and the other is written to the files named in `copies`. */
-  'project.resolve'(input: { id: string; spec: unknown; keep: 'file' | 'edit' }): Promise<ResolvedConflict>
+  /** The same as `task.resolve`; `file` is the saved side. */
+  'project.resolve'(input: { id: string; spec: unknown; keep: 'file' | 'edit' }): Promise<Resolved>
   /** Describes a file over 4 MiB as the `upload` of a request. `path` is relative to the folder, and cannot leave it. */
   'project.describeUpload'(input: { path: string }): Promise<UploadSpec>
   /** Moves a stored task to the folder, and copies the environments of this machine. It keeps its id, and so its runs. */
@@ -71,10 +71,4 @@ export interface RestorePlan {
   left: string[]
   /** Files of a k6 script that the save overwrites, because the script names them in its code. */
   replaced: string[]
-}
-
-export interface ResolvedConflict {
-  /** The task to continue with: that of the file, or the copy if the file is broken or gone. */
-  task: Task
-  copies: string[]
 }

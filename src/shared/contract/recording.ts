@@ -133,7 +133,7 @@ export interface ReviewApi {
 
 export interface RecordingInput {
   plan?: TestPlan
-  /** The task that takes the recording, instead of a new one. `version` is as in `project.save`. */
+  /** The task that takes the recording, instead of a new one. `version` is as in `task.update`. */
   into?: { id: string; version?: string; destination: Destination }
 }
 

@@ -606,6 +606,8 @@ export interface Task {
   environment?: string
   /** Applies only to the run with this id. Removed at its end. */
   preparation?: Preparation & { runId: string }
+  /** Opaque. Changes when the task is saved, or its files or secrets change, but not by a run. */
+  version: string
   status: TaskStatus
   /** Increases by one with every change of spec, status or requested rate. */
   revision: number
@@ -638,7 +640,7 @@ export interface Task {
   updatedAt: number
   /** Another release than that of this process has written the pending command. Only `pending` sets it; never stored. */
   isOfOtherRelease?: true
-  /** For a task of the project folder; never stored. Lists and scripts have no `text`. */
+  /** For a task of the project folder; never stored. `version` is that of the task. Lists and scripts have no `text`. */
   file?: { path: string; version: string; text?: string }
 }
 

@@ -37,7 +37,7 @@ export function combineStores({ local, cluster, clusterKey, onNotice }: Combined
     tasks: () => tasks.list(),
     task: (id) => tasks.one(id),
     create: (spec) => tasks.create(spec),
-    update: (id, spec) => tasks.update(id, spec),
+    update: (id, spec, versions) => tasks.update(id, spec, versions?.over),
     delete: (id) => tasks.delete(id),
     restore: (id) => tasks.restore(id),
     putBack: (task) => local.putBack(task),

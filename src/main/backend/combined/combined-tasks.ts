@@ -2,8 +2,8 @@ import { SerialQueue } from '../../../shared/serial-queue.ts'
 import { needsScriptRights } from '../../../shared/task/code.ts'
 import { isLive, transition } from '../../../shared/task/running/transition.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../../shared/task/task.ts'
-import { hasForeignCode } from '../code-origin.ts'
-import { existingTask, idleTask } from '../task-store.ts'
+import { hasForeignCode, specHashOf } from '../code-origin.ts'
+import { existingTask, idleTask, requireVersion } from '../task-store.ts'
 import { nullIf, nullIfUnavailable } from '../../../shared/null-if.ts'
 import { keepTask, needsSync, publishTask, syncTask, type TaskSides } from './task-sync.ts'
 
@@ -52,15 +52,15 @@ export class CombinedTasks {
     })
   }
 
-  update(id: string, spec: TaskSpec): Promise<Task> {
+  update(id: string, spec: TaskSpec, over?: string): Promise<Task> {
     const { local, cluster } = this.#sides
     return this.#changes.run(async () => {
       const own = await local.task(id)
-      if (own !== null && !(await this.#isShared(idleTask(own, 'changed')))) return local.update(id, spec)
+      if (own !== null && !(await this.#isShared(idleTask(own, 'changed')))) return local.update(id, spec, { over })
       const former = own ?? (await cluster.task(id))
       const hadNoCode = former !== null && !needsScriptRights(former.spec)
       const wasOwn = own === null && former !== null && !(await hasForeignCode(local, former))
-      const shared = await cluster.update(id, spec)
+      const shared = await cluster.update(id, spec, { over: await this.#versionInCluster(own, over) })
       // Without a copy here, a record may be left from an earlier version, and says nothing about this code.
       if (own === null) await keepTask(this.#sides, shared, 'other', wasOwn)
       else await keepTask(this.#sides, shared, 'alone', hadNoCode || undefined)
@@ -134,6 +134,17 @@ export class CombinedTasks {
     await this.keepEndings()
     if ((await this.#sides.local.task(id)) === null || isLive(this.#seen.get(id)?.status ?? 'draft')) throw error
     return nullIfUnavailable(error)
+  }
+
+  /** The version that the cluster must have for an edit of `over`. It is another one if the cluster lacks an edit of this machine. */
+  async #versionInCluster(own: Task | null, over: string | undefined): Promise<string | undefined> {
+    const { cluster, records } = this.#sides
+    if (own === null || over === undefined) return over
+    const record = records.get(own.id)
+    if (record?.specHash === specHashOf(own.spec)) return over
+    requireVersion(own, over)
+    const shared = existingTask(own.id, await cluster.task(own.id))
+    return record === null || record.specHash === specHashOf(shared.spec) ? shared.version : over
   }
 
   /** A private task can be changed while Redis is down. */

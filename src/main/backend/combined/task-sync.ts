@@ -5,9 +5,9 @@ import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
 import type { Task } from '../../../shared/task/task.ts'
-import { hasForeignCode, specHashOf } from '../code-origin.ts'
+import { markCopy, specHashOf } from '../code-origin.ts'
 import type { Records, TaskSync } from '../sync-records.ts'
-import { existingTask, type ClusterTaskStore, type LocalTaskStore } from '../task-store.ts'
+import { existingTask, type ClusterTaskStore, type LocalTaskStore, type TaskStore } from '../task-store.ts'
 import { nullIf } from '../../../shared/null-if.ts'
 
 export interface TaskSides {
@@ -22,7 +22,8 @@ export function needsSync(own: Task | null, shared: Task, record: TaskSync | nul
   if (record === null || isLive(shared.status)) return false
   if (own === null) return record.deleted !== true
   if (isLive(own.status)) return false
-  return record.deleted === true || own.revision !== record.localRevision || shared.revision !== record.clusterRevision
+  if (record.deleted === true || own.version !== shared.version) return true
+  return own.revision !== record.localRevision || shared.revision !== record.clusterRevision
 }
 
 /**
@@ -42,7 +43,7 @@ export async function syncTask(sides: TaskSides, id: string): Promise<void> {
     return records.set(id, { ...record, deleted: true })
   }
   const ours = specHashOf(own.spec)
-  if (ours !== theirs && !isEditedThere) return keepTask(sides, await cluster.update(id, own.spec), record.origin)
+  if (ours !== theirs && !isEditedThere) return keepTask(sides, await replace(cluster, shared, own), record.origin)
   if (ours !== theirs && ours !== record.specHash) await setAside(sides, own)
   if (ours !== theirs) records.set(id, { ...record, onlyOwnCode: !needsScriptRights(shared.spec) })
   await keepTask(sides, shared, record.origin)
@@ -55,7 +56,7 @@ export async function publishTask(sides: TaskSides, own: Task): Promise<void> {
   let shared = (await cluster.task(id)) ?? (await cluster.restore(id).catch(nullIf('not-found')))
   if (shared === null) await cluster.putBack(own)
   else if (isLive(shared.status)) return
-  else if (specHashOf(shared.spec) !== specHashOf(spec)) shared = await cluster.update(id, spec)
+  else if (specHashOf(shared.spec) !== specHashOf(spec)) shared = await replace(cluster, shared, own)
   await keepTask(sides, shared ?? own, 'alone')
 }
 
@@ -77,7 +78,8 @@ export async function keepTask(
   try {
     const record = records.get(id)
     let own = (await local.task(id)) ?? (await local.restore(id).catch(nullIf('not-found')))
-    if (own !== null && specHashOf(own.spec) !== specHash) own = await local.update(id, spec)
+    if (own !== null && (own.version !== shared.version || specHashOf(own.spec) !== specHash))
+      own = await replace(local, own, shared)
     if (own === null) await local.putBack(shared)
     else if (runId !== null && runId !== record?.runId && (runId !== own.runId || shared.status !== own.status))
       await local.putBack({ ...shared, revision: Math.max(shared.revision, own.revision + 1) })
@@ -95,6 +97,11 @@ export async function keepTask(
   }
 }
 
+/** Gives one side the version of the other, unless someone has changed it since it was read. */
+function replace(store: TaskStore, former: Task, { id, spec, version }: Task): Promise<Task> {
+  return store.update(id, spec, { over: former.version, as: version })
+}
+
 async function setAside({ local, onNotice }: TaskSides, own: Task): Promise<void> {
   const { spec } = own
   const copy = nextName(
@@ -102,6 +109,6 @@ async function setAside({ local, onNotice }: TaskSides, own: Task): Promise<void
     (await local.tasks()).map((task) => task.spec.name),
   )
   const { id } = await local.create({ ...spec, name: copy })
-  if (await hasForeignCode(local, own)) local.sync.origins.set(id, { isForeign: true })
+  await markCopy(local, id, own)
   onNotice(msg('store.taskEditedTwice', { name: spec.name, copy }))
 }

@@ -294,6 +294,12 @@ const MIGRATIONS: readonly ((database: DatabaseSync) => void)[] = [
       "UPDATE tasks SET executed = NULL WHERE executed ->> '$.runId' IS NOT run_id AND executed IS NOT NULL",
     )
   },
+
+  (database) =>
+    database.exec(`
+      ALTER TABLE tasks ADD COLUMN version TEXT NOT NULL DEFAULT '';
+      UPDATE tasks SET version = lower(hex(randomblob(16)));
+    `),
 ]
 
 /** A row. The tables are STRICT, so columns have the declared types. */
@@ -310,6 +316,7 @@ function savedTaskOf(row: Row): Task {
   return {
     id: row['id'] as string,
     spec: upgradeSavedTask(JSON.parse(row['spec'] as string) as StoredTask),
+    version: row['version'] as string,
     status: row['status'] as TaskStatus,
     revision: row['revision'] as number,
     runId: row['run_id'] as string | null,
@@ -331,6 +338,7 @@ export function runOf(row: Row): Run {
 export function columnsOf(task: Task): Record<string, SQLInputValue> {
   return {
     spec: JSON.stringify(storedTask(task.savedSpec ?? task.spec)),
+    version: task.version,
     status: task.status,
     revision: task.revision,
     run_id: task.runId,

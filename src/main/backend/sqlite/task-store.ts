@@ -17,8 +17,10 @@ import {
   UNDO_MS,
   unfinishedRun,
   unknownRun,
+  updatedTask,
   type LocalTaskStore,
   type PointPage,
+  type Versions,
 } from '../task-store.ts'
 import { needsTask, storedRun, upgradeSummary } from '../../../shared/upgrade/run.ts'
 import { columnsOf, runOf, SqliteDatabase, syncRecordsIn, taskOf } from './database.ts'
@@ -83,11 +85,11 @@ class SqliteTaskStore implements LocalTaskStore {
     return task
   }
 
-  async update(id: string, spec: TaskSpec): Promise<Task> {
+  async update(id: string, spec: TaskSpec, versions?: Versions): Promise<Task> {
     return this.#database.transaction(() => {
-      const task = idleTask(this.#existing(id), 'changed')
+      const task = updatedTask(this.#existing(id), spec, this.#now(), versions)
       this.#texts.release(id)
-      const written = this.#write({ ...task, spec, revision: task.revision + 1, updatedAt: this.#now() })
+      const written = this.#write(task)
       this.#texts.tidy()
       return { ...written, spec }
     })

@@ -5,6 +5,7 @@ import { common } from './common.ts'
 export const api = {
   'input.tooManyTags': 'At most 50 tags are allowed.',
   'input.idExample': 'Write the id as `task list` or `history` shows it.',
+  'input.specOrText': 'Give the task either as spec or as text.',
   'input.taskMissing': 'The task is missing.',
   'input.taskExample': 'Send it as spec: { load, request, … }.',
   'input.commandUnknown': 'There is no command {command}.',

@@ -69,6 +69,7 @@ export const common = {
   'text.notEditable': 'This change cannot be written without changing other parts of the file.',
   'text.editDirectly': 'Make the change in the text of the file.',
   'text.placed': '{place}: {problem}',
+  'task.changedMeanwhile': '"{name}" was changed elsewhere in the meantime.',
   'task.isRunning.changed': '"{name}" is running and cannot be changed.',
   'task.isRunning.deleted': '"{name}" is running and cannot be deleted.',
 

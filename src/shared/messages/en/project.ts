@@ -14,6 +14,7 @@ export const project = {
   'project.fixed': 'The console cannot change its folder. Start it with stampede serve FOLDER.',
   'project.invalid': '{path} is not a valid task.',
   'project.changed': '{path} was changed outside of this editor.',
+  'project.noText': '{path} is a script. Send it as a part of the task.',
   'project.gone': 'The file of this task is not in the open folder.',
   'project.oneScenario':
     'This task executes only the scenario {scenario} of its script. As a file, it would execute all of them.',

@@ -3,6 +3,7 @@ import type { api as english } from '../en/api.ts'
 export const api: Record<keyof typeof english, string> = {
   'input.tooManyTags': '最多 50 个标签。',
   'input.idExample': '请填写 `task list` 或 `history` 显示的 ID。',
+  'input.specOrText': '请通过 spec 或 text 之一提供任务。',
   'input.taskMissing': '缺少任务。',
   'input.taskExample': '请以 spec: { load, request, … } 提供。',
   'input.commandUnknown': '没有命令{command}。',

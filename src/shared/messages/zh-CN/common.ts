@@ -67,6 +67,7 @@ export const common: Record<keyof typeof english, string> = {
   'text.notEditable': '无法在不改动文件其他部分的情况下写入此更改。',
   'text.editDirectly': '请直接在文件文本中修改。',
   'text.placed': '{place}: {problem}',
+  'task.changedMeanwhile': '“{name}”已在别处被修改。',
   'task.isRunning.changed': '“{name}”正在运行，不能更改。',
   'task.isRunning.deleted': '“{name}”正在运行，不能删除。',
 

@@ -42,6 +42,7 @@ export function unmaskedMonitor(given: unknown, values: Plain, stored: TaskSpec)
   }
 }
 
-function serverOf(url: string, values: MonitorValues): string {
+/** The scheme, host and port of a URL, which can come from variables. */
+export function serverOf(url: string, values: MonitorValues): string {
   return hostPart(monitorUrl(hostPart(url.trim()), values))
 }

@@ -147,6 +147,7 @@ export const taskShape = z.looseObject({
   savedSpec: specShape.optional(),
   environment: text.optional(),
   preparation: z.looseObject({ servers: z.array(text), warnings: z.array(z.looseObject({ text })) }).optional(),
+  version: text.optional(),
   status: taskStatus,
   revision: whole,
   runId: text.nullable(),

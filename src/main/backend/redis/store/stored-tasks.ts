@@ -175,7 +175,7 @@ export class StoredTasks {
 
   #open(id: string, sealed: string): Task | null {
     const task = this.#vault.open<Task>('task', `store/task/${id}`, sealed, taskShape, (found) => found.id === id)
-    return task && settled(converted(task, upgradeSavedTask))
+    return task && settled(upgraded(task))
   }
 
   #openDeleted(id: string, sealed: string): Deleted | null {
@@ -186,7 +186,7 @@ export class StoredTasks {
       deletedShape,
       ({ task }) => task.id === id,
     )
-    return deleted && { ...deleted, task: converted(deleted.task, upgradeSavedTask) }
+    return deleted && { ...deleted, task: upgraded(deleted.task) }
   }
 }
 
@@ -194,6 +194,11 @@ export class StoredTasks {
 function isOfSameRun(before: Task | null, after: Task | null): boolean {
   if (before === null || after === null) return false
   return isLive(before.status) || (before.runId === after.runId && isSame(before.spec, after.spec))
+}
+
+/** Up to release 0.5.0, tasks were stored without a version. */
+function upgraded(task: Omit<Task, 'version'> & Partial<Task>): Task {
+  return converted({ version: 'first', ...task }, upgradeSavedTask)
 }
 
 function converted(task: Task, convert: (spec: TaskSpec) => TaskSpec): Task {

@@ -10,10 +10,12 @@ import {
   idleTask,
   newTask,
   UNDO_MS,
+  updatedTask,
   type ClusterTaskStore,
   type PointPage,
   type TaskHint,
   type TaskStore,
+  type Versions,
 } from '../../task-store.ts'
 import type { RedisLink } from '../link/connection.ts'
 import { Envelopes, Vault } from '../envelopes/envelopes.ts'
@@ -81,11 +83,8 @@ class RedisTaskStore implements ClusterTaskStore {
     return task
   }
 
-  async update(id: string, spec: TaskSpec): Promise<Task> {
-    const task = await this.#write(id, (slot) => {
-      const former = idle(id, slot, 'changed')
-      return { ...former, spec, revision: former.revision + 1, updatedAt: this.#now() }
-    })
+  async update(id: string, spec: TaskSpec, versions?: Versions): Promise<Task> {
+    const task = await this.#write(id, (slot) => updatedTask(existingTask(id, slot.task), spec, this.#now(), versions))
     return { ...task, spec }
   }
 
@@ -93,7 +92,7 @@ class RedisTaskStore implements ClusterTaskStore {
     const now = this.#now()
     await this.#tasks.change(id, (slot) => ({
       task: null,
-      deleted: { task: idle(id, slot, 'deleted'), deletedAt: now },
+      deleted: { task: idleTask(existingTask(id, slot.task), 'deleted'), deletedAt: now },
     }))
     await this.#tasks.purge(now - UNDO_MS)
   }
@@ -224,8 +223,4 @@ class RedisTaskStore implements ClusterTaskStore {
   #note(text: Text): void {
     if (this.#notices.length < KEPT_NOTICES) this.#notices.push(text)
   }
-}
-
-function idle(id: string, { task }: TaskSlot, what: 'changed' | 'deleted'): Task {
-  return idleTask(existingTask(id, task), what)
 }
