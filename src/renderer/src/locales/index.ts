@@ -6,6 +6,7 @@ import { chartText } from '../../../shared/locales/charts.ts'
 import { runText } from '../../../shared/locales/run.ts'
 import { overviewText } from '../../../shared/locales/overview.ts'
 import { differenceText } from '../../../shared/locales/difference.ts'
+import { documentText } from './documents.ts'
 import { editorText } from './editor.ts'
 import { environmentText } from './environments.ts'
 import { handOverText } from './hand-over.ts'
@@ -31,6 +32,7 @@ export const dictionary = {
   ...environmentText,
   ...monitorFormText,
   ...nodeText,
+  ...documentText,
   ...editorText,
   ...codeText,
   ...requestText,
