@@ -212,7 +212,7 @@ function scriptedApi(script: Script, send: ScriptedBridge['send']): Api {
       script.shares = [share, ...script.shares]
       return share
     },
-    'environment.list': async () => ({ environments: [], setSecrets: {}, file: null, error: null }),
+    'environment.list': async () => ({ environments: [], setSecrets: {}, secretIds: {}, file: null, error: null }),
     'share.revoke': async ({ ids }) => {
       script.shares = script.shares.filter((share) => share.ids.join() !== ids.join())
       return {}

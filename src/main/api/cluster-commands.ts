@@ -35,8 +35,8 @@ export function clusterCommands(
       await watch.refresh()
       return { ...watch.view(), queuedStops: stops.queued }
     },
-    'cluster.changeOver': async () => {
-      await parts.changeOver()
+    'cluster.changeOver': async ({ secret }) => {
+      await parts.changeOver(secret)
       return {}
     },
     'cluster.elections': async () =>

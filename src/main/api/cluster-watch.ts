@@ -26,6 +26,8 @@ export interface ThisNode {
   secured: boolean
   /** Whether this node has joined with a join code. New nodes then do so too. */
   hasJoinCode?: boolean
+  /** The variables in which a new node needs the login of Redis. */
+  loginVariables?: string[]
 }
 
 /** Number of former nodes whose names are remembered. */
@@ -221,8 +223,8 @@ export class ClusterWatch {
     }
   }
 
-  #commands(): Pick<ClusterView, 'joinCommand' | 'sentinelCommand'> {
-    const { mode, address, namespace, secured } = this.#here
+  #commands(): Pick<ClusterView, 'joinCommand' | 'sentinelCommand' | 'joinVariables'> {
+    const { mode, address, namespace, secured, loginVariables = [] } = this.#here
     if (mode === 'local' || address === null) return { joinCommand: null, sentinelCommand: null }
     if (this.#here.hasJoinCode === true) return { joinCommand: JOIN_WORKER, sentinelCommand: null }
     const where = [
@@ -233,6 +235,7 @@ export class ClusterWatch {
     return {
       joinCommand: `stampede worker --may-lead ${where}`,
       sentinelCommand: `stampede sentinel ${where} --sentinels 3`,
+      ...(loginVariables.length > 0 && { joinVariables: loginVariables }),
     }
   }
 }

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { AppError, inputError } from '../../shared/errors.ts'
 import { MAX_OF_DATA_FILE, MAX_BASE64_OF_DATA_FILE } from '../../shared/imports/data-files.ts'
 import { plainInput } from '../../shared/plain-input.ts'
-import { priority, redisTest, settingsChange } from './settings-schema.ts'
+import { clusterSecret, priority, redisTest, settingsChange } from './settings-schema.ts'
 import { field, readRate } from '../../shared/task/schema/parts/task-fields.ts'
 import { toProblems } from '../../shared/task/schema/parts/task-problems.ts'
 import { taskSchema } from '../../shared/task/schema/task-schema.ts'
@@ -226,6 +226,8 @@ export const inputSchemas = {
     z.strictObject({
       environment: environmentSchema,
       replaces: environmentSchema.optional(),
+      replacesSecrets: z.record(z.string(), idText).optional(),
+      secretIds: z.record(z.string(), idText).optional(),
       secretValues: z.record(z.string(), z.string().max(65_536)).optional(),
     }),
   'environment.delete': () => z.strictObject({ name: environmentName }),
@@ -240,7 +242,7 @@ export const inputSchemas = {
   'node.makeMaster': () => z.strictObject({ id: idText, reason: z.string().max(200).optional() }),
   'node.markLost': () => byId,
   'cluster.get': () => empty,
-  'cluster.changeOver': () => empty,
+  'cluster.changeOver': () => z.strictObject({ secret: clusterSecret.optional() }),
   'cluster.membership': () => empty,
   'cluster.join': () => z.strictObject({ code: z.string() }),
   'cluster.leave': () => empty,

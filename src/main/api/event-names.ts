@@ -3,6 +3,7 @@ import type { EventName } from '../../shared/contract/contract.ts'
 const names = {
   'task:changed': true,
   'environment:changed': true,
+  'settings:changed': true,
   'run:changed': true,
   'run:noted': true,
   'run:point': true,

@@ -13,6 +13,7 @@ import type {
   TryResult,
   ExportFormat,
   RecordCorrelateInput,
+  Settings,
 } from '../../shared/contract/contract.ts'
 import type { HandOverApi } from '../../shared/contract/hand-over.ts'
 import type { RecordingView, ValueChoice } from '../../shared/contract/recording.ts'
@@ -53,6 +54,9 @@ export interface ApiParts {
   /** The settings of this machine. They are not shared with a cluster. */
   settings: Pick<TaskStore, 'setting' | 'setSetting'>
   secrets: SecretStore
+  givenSettings?: Settings['given']
+  /** Tells all screens that the settings have changed. */
+  publishSettings?: () => void
   /** Returns the commands of the project folder, which replace some of the given ones. */
   projectCommands?: (commands: Api, runner: Runner) => Partial<Api> | undefined
   /** Loads the commands that hand a task over. */
@@ -90,7 +94,7 @@ export interface ApiParts {
    * Joins the cluster that is configured in the settings. Throws `conflict` if that is not possible at the moment, and
    * `cannot-start` if joining fails.
    */
-  changeOver: () => Promise<void>
+  changeOver: (secret?: string) => Promise<void>
   membership: MembershipCommands
   /** Adds an imported run to the history of this machine; returns false if it is there already. */
   keepRun: (run: Run, summary: Summary) => Promise<boolean>

@@ -1,5 +1,5 @@
 import { msg } from '../../shared/messages/en/api.ts'
-import { MAX_THREADS } from '../../shared/contract/default-settings.ts'
+import { MIN_DURATION_MS, MOST } from '../../shared/contract/default-settings.ts'
 import type { Text } from '../../shared/messages/message.ts'
 import { z } from 'zod'
 import { NAMESPACE, holdsPassword } from '../../shared/cluster/redis-address.ts'
@@ -10,7 +10,6 @@ import { field, readCount, readRate, type Refuse } from '../../shared/task/schem
 const MAX_LINES = 1000
 /** Shorter secrets could be found by brute force. */
 const MIN_SECRET = 16
-const MIN_DURATION_MS = 1000
 const lines = z.array(z.string().max(500)).max(MAX_LINES)
 
 /** From 0 (never master) to 100. */
@@ -28,9 +27,9 @@ const maxRate = field((value, refuse) => readRate(value, refuse), {
 const limits = z.strictObject({
   maxRate: maxRate.nullable().optional(),
   maxDurationMs: z.int().min(MIN_DURATION_MS).nullable().optional(),
-  maxInFlight: z.int().min(1).max(10_000_000).nullable().optional(),
+  maxInFlight: z.int().min(1).max(MOST.maxInFlight).nullable().optional(),
   stopAtErrors: z.number().min(0).max(1).nullable().optional(),
-  threads: z.int().min(1).max(MAX_THREADS).nullable().optional(),
+  threads: z.int().min(1).max(MOST.threads).nullable().optional(),
 })
 
 const address = field(readAddress, { type: 'string', description: 'Address of Redis, without user and password.' })
@@ -38,7 +37,7 @@ const namespace = field(
   readMatching(NAMESPACE, (value) => msg('settings.namespaceInvalid', { value }), msg('namespace.example')),
   { type: 'string' },
 )
-const username = z.string().max(128)
+const username = z.string().max(MOST.username)
 const ca = field(
   readMatching(
     /^$|-----BEGIN CERTIFICATE-----/,
@@ -56,8 +55,8 @@ const nodeName = field(
   ),
   { type: 'string' },
 )
-const password = z.string().min(1).max(1024)
-const secret = field(
+const password = z.string().min(1).max(MOST.password)
+export const clusterSecret = field(
   readMatching(
     new RegExp(`^.{${MIN_SECRET},1024}$`, 's'),
     () => msg('settings.secretInvalid'),
@@ -75,7 +74,7 @@ const redis = {
 }
 
 export const redisTest = (): z.ZodObject =>
-  z.strictObject({ ...redis, password: password.optional(), secret: secret.optional() })
+  z.strictObject({ ...redis, password: password.optional(), secret: clusterSecret.optional() })
 
 export const settingsChange = (): z.ZodObject =>
   z.strictObject({
@@ -89,9 +88,9 @@ export const settingsChange = (): z.ZodObject =>
     limits: limits.optional(),
     retention: z
       .strictObject({
-        runs: z.int().min(1).max(100_000).nullable().optional(),
-        days: z.int().min(1).max(3650).nullable().optional(),
-        megabytes: z.int().min(1).max(10_000_000).nullable().optional(),
+        runs: z.int().min(1).max(MOST.runs).nullable().optional(),
+        days: z.int().min(1).max(MOST.days).nullable().optional(),
+        megabytes: z.int().min(1).max(MOST.megabytes).nullable().optional(),
       })
       .optional(),
     cluster: z
@@ -101,7 +100,7 @@ export const settingsChange = (): z.ZodObject =>
         nodeName: nodeName.optional(),
         priority: priority.optional(),
         password: password.nullable().optional(),
-        secret: secret.nullable().optional(),
+        secret: clusterSecret.nullable().optional(),
       })
       .optional(),
   })

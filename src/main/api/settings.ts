@@ -9,7 +9,7 @@ import type { ApiParts } from './parts.ts'
 
 const KEY = 'settings'
 
-type Parts = Pick<ApiParts, 'settings' | 'secrets' | 'testRedis'>
+type Parts = Pick<ApiParts, 'settings' | 'secrets' | 'testRedis' | 'givenSettings' | 'publishSettings'>
 
 /** Settings of this machine. The password and the secret are stored separately, and are never returned. */
 export function settingsCommands(parts: Parts): Pick<Api, 'settings.get' | 'settings.set' | 'settings.testRedis'> {
@@ -18,7 +18,7 @@ export function settingsCommands(parts: Parts): Pick<Api, 'settings.get' | 'sett
   // Applying the cluster settings creates these commands again, which resets this flag.
   let hasClusterChanges = false
   const read = async (): Promise<Settings> => {
-    const settings = await readSettings(parts)
+    const settings = { ...(await readSettings(parts)), ...(parts.givenSettings && { given: parts.givenSettings }) }
     return hasClusterChanges ? { ...settings, cluster: { ...settings.cluster, hasChanges: true } } : settings
   }
   return {
@@ -27,6 +27,7 @@ export function settingsCommands(parts: Parts): Pick<Api, 'settings.get' | 'sett
       changes.run(async () => {
         await save(parts, change)
         hasClusterChanges ||= change.cluster !== undefined
+        parts.publishSettings?.()
         return read()
       }),
     'settings.testRedis': async (asked) => parts.testRedis(await connectionOf(parts, asked)),
@@ -37,9 +38,10 @@ async function save(
   parts: Parts,
   { cluster, limits, retention, ...wanted }: Parameters<Api['settings.set']>[0],
 ): Promise<void> {
-  const stored = await readStored(parts)
   const { password, secret, ...plain } = cluster ?? {}
   await keep(parts, { password, secret })
+  // Only now, because another process may change the settings while the keychain waits.
+  const stored = await readStored(parts)
   await parts.settings.setSetting(
     KEY,
     JSON.stringify({

@@ -18,6 +18,7 @@ import type { OtherProcesses } from './other-processes.ts'
 import { storedIn, storePathOf } from './files/stored-data.ts'
 import { requireFiles } from '../task-files/scripts/local-scripts.ts'
 import { Environments } from './files/environments.ts'
+import { givenSettings, loginOfNodes } from './cluster/given-settings.ts'
 import { prepareRun } from '../task-files/prepare-run.ts'
 import { redisOf, type AppOptions, type Context } from './app-context.ts'
 
@@ -39,8 +40,6 @@ export function apiParts(
 ): Omit<ApiParts, 'place'> {
   const { cluster, live, local, mode, address, namespace } = backend
   const guard = options.targetConsent === true ? null : guardTargets()
-  const { redis } = redisOf(options)
-  const secured = (redis?.secret ?? '') !== ''
   return {
     tasks,
     secrets,
@@ -50,7 +49,9 @@ export function apiParts(
     ...environmentParts({ options, hub, backend, secrets, tasks }),
     settings: local,
     tell: (text) => board.notify('warn', text),
-    thisNode: { id: nodeId, mode, address, namespace, secured, hasJoinCode: redis?.fromJoinCode === true },
+    givenSettings: givenSettings(options),
+    publishSettings: () => hub.emit('settings:changed', {}),
+    thisNode: { id: nodeId, mode, address, namespace, ...loginOfNodes(redisOf(options).redis) },
     capabilities: capabilitiesOf(options.host ?? 'console', secrets),
     data: () =>
       options.memoryStore === true ? null : storedIn(dataDirOf(options.dataDir), storePathOf(options.dataDir)),

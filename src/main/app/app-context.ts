@@ -49,7 +49,7 @@ export interface AppOptions extends OwnNodeOptions {
   /** Where events and notices go, if they must outlive this instance of the app. */
   events?: { hub: EventHub; board: NoticeSender }
   /** Joins the cluster of the settings while the app runs. */
-  changeOver?: () => Promise<void>
+  changeOver?: (secret?: string) => Promise<void>
   /** Joins and leaves the cluster of a join code while the app runs. */
   membership?: MembershipCommands
   /** While it has an open folder, the files in that folder are the tasks. */

@@ -20,6 +20,7 @@ import type { NodeNotice } from '../node/common/driver.ts'
 import { DemoTargets } from './demo-targets.ts'
 import { endRuns, endSearches } from './ending.ts'
 import { barsOwnCode, requiringRights } from './nodes/run-rights.ts'
+import { ENVIRONMENTS_SETTING } from './files/environments.ts'
 import { SharedWorkers } from './nodes/shared-workers.ts'
 import type { ScriptLifecycle } from './lifecycle/script-lifecycle.ts'
 import type { OtherProcesses } from './other-processes.ts'
@@ -293,9 +294,13 @@ function watchSharedWorkers({ hub, board, backend, ownRuns, stages }: Context): 
   return hub.on('node:changed', (rows) => shared.read(rows))
 }
 
-async function followOtherProcesses({ hub, backend, limits }: Context): Promise<OtherProcesses> {
+async function followOtherProcesses({ hub, backend, limits, settings }: Context): Promise<OtherProcesses> {
   const { OtherProcesses } = await import('./other-processes.ts')
-  return new OtherProcesses({ store: backend.local, hub, onChange: () => limits.refresh() })
+  const subjects = {
+    'settings:changed': settings,
+    'environment:changed': () => backend.local.setting(ENVIRONMENTS_SETTING),
+  }
+  return new OtherProcesses({ store: backend.local, hub, subjects, onChange: () => limits.refresh() })
 }
 
 export type { AppOptions, Cipher, NodeNotice, TaskStore }

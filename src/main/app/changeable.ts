@@ -1,6 +1,7 @@
 import type { Text } from '../../shared/messages/message.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import { setTimeout } from 'node:timers/promises'
+import type { RedisAccess } from '../../shared/cluster/redis-access.ts'
 import type { Api, CommandName, Membership } from '../../shared/contract/contract.ts'
 import { AppError, explanationOf } from '../../shared/errors.ts'
 import { SerialQueue } from '../../shared/serial-queue.ts'
@@ -12,7 +13,7 @@ import { clusterChoice, resolveCluster, type ClusterConfig } from '../config/clu
 import { joinCodePath } from '../config/node-flags.ts'
 import type { ValueSources } from '../config/sources.ts'
 import { createApp, type App, type AppOptions } from './app.ts'
-import { testCluster } from './cluster/cluster-client.ts'
+import { changeClusterSecret, testCluster } from './cluster/cluster-client.ts'
 import { Joining } from './cluster/joining.ts'
 import { hasUnreadableSecrets, readStoredCluster, secretsIn, storePathOf } from './files/stored-data.ts'
 
@@ -55,7 +56,7 @@ export async function createChangeableApp(options: ChangeableOptions): Promise<A
       cluster,
       events,
       recording,
-      changeOver: () => product.changeOver(),
+      changeOver: (secret) => product.changeOver(secret),
       membership: joining.commands,
       ...(waits === undefined ? {} : { patience: waits }),
     })
@@ -66,6 +67,11 @@ export async function createChangeableApp(options: ChangeableOptions): Promise<A
     open,
     configure,
     onClose: () => joining.close(),
+    hasGivenSecret: Boolean(options.sources.env['STAMPEDE_SECRET']),
+    keepSecret: async (secret) => {
+      await secretsIn(options).set('cluster-secret', secret)
+      hub.emit('settings:changed', {})
+    },
   })
   joining.follow(code)
   if (patience !== undefined && product.address === null) void joinLater(product, configure, patience)
@@ -142,6 +148,9 @@ interface ChangeableParts {
   open: (config: ClusterConfig) => Promise<App>
   configure: () => Promise<Configured>
   onClose: () => void
+  /** Whether a variable has the secret of the cluster. It comes before the stored one. */
+  hasGivenSecret: boolean
+  keepSecret: (secret: string | null) => Promise<void>
 }
 
 class ChangeableApp implements App {
@@ -230,8 +239,9 @@ class ChangeableApp implements App {
     await this.#app.close(hurry)
   }
 
-  changeOver(): Promise<void> {
-    return this.#changes.run(() => this.#checkAndChange())
+  /** @param secret a new secret for the cluster of the settings. */
+  changeOver(secret?: string): Promise<void> {
+    return this.#changes.run(() => this.#checkAndChange(secret))
   }
 
   /** Applies a join code or its removal. The runs of others do not prevent it, nor does a cluster that is down. */
@@ -246,15 +256,30 @@ class ChangeableApp implements App {
   }
 
   /** Connects to the new cluster before it leaves the old one, so that a failure changes nothing. */
-  async #checkAndChange(): Promise<void> {
+  async #checkAndChange(secret: string | undefined): Promise<void> {
     const wanted = await this.#parts.configure()
     if (wanted.source === 'outside')
       throw new AppError('conflict', msg('cluster.setOutside'), { hint: msg('cluster.startWithout') })
     if (wanted.source === 'code')
       throw new AppError('conflict', msg('cluster.joinedByCode'), { hint: msg('cluster.leaveFirst') })
     await this.#refuseDuringRun()
-    if (wanted.config.redis !== null) await testCluster(wanted.config.redis)
-    await this.#change(wanted)
+    const { redis } = wanted.config
+    if (secret !== undefined && this.#parts.hasGivenSecret)
+      throw new AppError('conflict', msg('cluster.secretSetOutside'))
+    if (redis !== null) await testCluster(redis)
+    if (secret === undefined) return this.#change(wanted)
+    await this.#change(wanted, () => this.#replaceSecret(redis, secret))
+  }
+
+  /** The secret is stored first, because a cluster whose secret cannot be stored would be lost. */
+  async #replaceSecret(redis: RedisAccess | null, secret: string): Promise<void> {
+    await this.#parts.keepSecret(secret)
+    try {
+      if (redis !== null) await changeClusterSecret({ ...redis, secret }, redis.secret)
+    } catch (error) {
+      await this.#parts.keepSecret(redis?.secret || null)
+      throw error
+    }
   }
 
   async #refuseDuringRun(counts: (runId: string) => boolean = () => true): Promise<void> {
@@ -263,14 +288,20 @@ class ChangeableApp implements App {
       throw new AppError('conflict', msg('cluster.runActive'), { hint: msg('cluster.waitForRun') })
   }
 
-  #change(wanted: Configured): Promise<void> {
-    const change = this.#reopen(wanted)
+  /** @param meanwhile is called while no app is open, and may change the settings. If it fails, the app still opens. */
+  #change(wanted: Configured, meanwhile?: () => Promise<void>): Promise<void> {
+    const change = this.#app.close().then(async () => {
+      try {
+        await meanwhile?.()
+      } finally {
+        await this.#open(meanwhile === undefined ? wanted : await this.#parts.configure())
+      }
+    })
     this.#changing = change.catch(() => undefined)
     return change
   }
 
-  async #reopen({ config, source }: Configured): Promise<void> {
-    await this.#app.close()
+  async #open({ config, source }: Configured): Promise<void> {
     try {
       this.#app = await this.#parts.open(config)
       this.#source = source

@@ -12,28 +12,37 @@ const READ_EVERY_MS = 500
 /** Limits the points of one read, for a long run that began before the app was opened. */
 const MAX_POINTS = 60
 
+const SETTING_EVENTS = ['settings:changed', 'environment:changed'] as const
+type SettingEvent = (typeof SETTING_EVENTS)[number]
+
 interface OtherProcessesParts {
   store: LocalTaskStore
   hub: EventHub
   /** Called after another process has written to the store. */
   onChange: () => Promise<void>
+  /** Reads what each of these events is about. */
+  subjects: Record<SettingEvent, () => Promise<unknown>>
 }
 
 /**
  * Follows what other processes write to the same data folder, such as `stampede run` while the app is open. Emits
- * events for their tasks and runs, and closes the runs of a process that was killed.
+ * events for their tasks, runs, settings and environments, and closes the runs of a process that was killed.
  */
 export class OtherProcesses {
   readonly #parts: OtherProcessesParts
   readonly #timer: NodeJS.Timeout
   /** The time of the last point that was emitted, by run. */
   readonly #announcedMs = new Map<string, number>()
+  readonly #announced = new Map<SettingEvent, string>()
+  readonly #stops: (() => void)[]
   #changes: number | null = null
   #revisions: ReadonlyMap<string, number> | null = null
   #views = new Map<string, RunView>()
 
   constructor(parts: OtherProcessesParts) {
     this.#parts = parts
+    // Another process may take back a change of this one, which then looks like no change.
+    this.#stops = SETTING_EVENTS.map((event) => parts.hub.on(event, () => this.#announced.set(event, '')))
     // If a read fails, the next one tries again.
     const read = (): void => void this.#read().catch(() => undefined)
     this.#timer = setInterval(read, READ_EVERY_MS).unref()
@@ -47,6 +56,7 @@ export class OtherProcesses {
 
   close(): void {
     clearInterval(this.#timer)
+    for (const stop of this.#stops) stop()
   }
 
   async #read(): Promise<void> {
@@ -55,9 +65,18 @@ export class OtherProcesses {
     const killed = this.#views.size === 0 ? [] : await store.closeOrphans()
     if (changes === this.#changes && killed.length === 0) return
     await onChange()
+    await this.#announceSettings(hub)
     await this.#announceRuns(hub)
     await this.#announceTasks(hub)
     this.#changes = changes
+  }
+
+  async #announceSettings(hub: EventHub): Promise<void> {
+    for (const event of SETTING_EVENTS) {
+      const now = JSON.stringify(await this.#parts.subjects[event]())
+      if (now !== (this.#announced.get(event) ?? now)) hub.emit(event, {})
+      this.#announced.set(event, now)
+    }
   }
 
   async #announceTasks(hub: EventHub): Promise<void> {

@@ -2,6 +2,10 @@ import { msg } from '../../shared/messages/en/store.ts'
 import { chmod, mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { AppError } from '../../shared/errors.ts'
+import { SerialQueue } from '../../shared/serial-queue.ts'
+
+/** Each change rewrites its file, so it waits for the previous one. */
+const changes = new SerialQueue()
 
 /**
  * Keeps secrets in a file that only this user may read, for systems without a keychain. Throws AppError
@@ -20,9 +24,11 @@ export class SecretFile {
   }
 
   /** Null deletes the secret. */
-  async set(name: string, value: string | null): Promise<void> {
-    const { [name]: _, ...others } = await this.#read()
-    await this.#write(value === null ? others : { ...others, [name]: value })
+  set(name: string, value: string | null): Promise<void> {
+    return changes.run(async () => {
+      const { [name]: _, ...others } = await this.#read()
+      await this.#write(value === null ? others : { ...others, [name]: value })
+    })
   }
 
   /** An unreadable file counts as empty, so the user is asked again. */

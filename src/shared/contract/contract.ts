@@ -164,8 +164,11 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow, ResolvedConflict>, H
   'node.markLost'(input: { id: string }): Promise<Empty>
   /** The master, and the state of the connection to the cluster. */
   'cluster.get'(input: Empty): Promise<ClusterView>
-  /** Joins the cluster in the settings without a restart. If that fails, nothing changes. Not possible during a run. */
-  'cluster.changeOver'(input: Empty): Promise<Empty>
+  /**
+   * Joins the cluster in the settings without a restart. If that fails, nothing changes. Not possible during a run. With
+   * `secret`, that cluster and the settings get this new secret; its other nodes must be stopped.
+   */
+  'cluster.changeOver'(input: { secret?: string }): Promise<Empty>
   /** How this machine came to its cluster, and the state of its stored join code. */
   'cluster.membership'(input: Empty): Promise<Membership>
   /** Tests a join code, stores it for the app and the commands of this user, and joins its cluster. */
@@ -250,8 +253,10 @@ export type Output<C extends CommandName> = Awaited<ReturnType<Api[C]>>
 export interface Events {
   /** A task was created, changed or deleted, or its status changed. */
   'task:changed': { id: string }
-  /** An environment was saved or deleted. */
+  /** An environment was saved or deleted, also by another process. */
   'environment:changed': Empty
+  /** The settings were changed, also by another process. */
+  'settings:changed': Empty
   /** A run was started, or its status, explanation or thresholds changed. */
   'run:changed': RunView
   /** The note, tags or pin of a run were changed, or whether it is the baseline. */
@@ -431,6 +436,8 @@ export interface ClusterView {
   /** Commands to add another machine; null without a cluster. */
   joinCommand: string | null
   sentinelCommand: string | null
+  /** The variables in which these commands need the login of Redis. Missing if there are none. */
+  joinVariables?: string[]
 }
 
 /** It never contains the join code or one of its secrets. */
@@ -589,7 +596,17 @@ export interface Settings {
    */
   retention: { runs: number | null; days: number | null; megabytes: number | null }
   cluster: ClusterSettings
+  /** What was set when the process was started. It comes before the settings; hosts are allowed besides theirs. */
+  given?: GivenSettings
 }
+
+/** `by` is the name of the flag, the variable or the key of the configuration file. */
+export type GivenSettings = Partial<
+  Record<Exclude<keyof Settings['limits'], 'threads'> | 'priority', { value: number; by: string }> & {
+    nodeName: { value: string; by: string }
+    allowedHosts: { value: string[]; by: string }
+  }
+>
 
 /**
  * How this node takes part in a cluster. Changes take effect at the next start or with `cluster.changeOver`. Password
@@ -621,7 +638,7 @@ export interface ClusterSettings {
 export type ClusterSettingsChange = Partial<
   Omit<ClusterSettings, 'hasPassword' | 'hasSecret' | 'keptIn' | 'hasChanges'>
 > & { password?: string | null; secret?: string | null }
-export type SettingsChange = Partial<Omit<Settings, 'cluster' | 'limits' | 'retention'>> & {
+export type SettingsChange = Partial<Omit<Settings, 'cluster' | 'limits' | 'retention' | 'given'>> & {
   cluster?: ClusterSettingsChange
   limits?: Partial<Settings['limits']>
   retention?: Partial<Settings['retention']>

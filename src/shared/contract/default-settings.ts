@@ -26,3 +26,18 @@ export const DEFAULT_SETTINGS: Settings = {
 
 /** The most engine threads that a user can ask for. */
 export const MAX_THREADS = 256
+
+/** The highest value of each setting that is a count, and the length of texts. */
+export const MOST = {
+  maxInFlight: 10_000_000,
+  threads: MAX_THREADS,
+  runs: 100_000,
+  days: 3650,
+  megabytes: 10_000_000,
+  priority: 100,
+  username: 128,
+  password: 1024,
+} as const
+
+/** The lowest limit for the duration of runs. */
+export const MIN_DURATION_MS = 1000

@@ -17,6 +17,8 @@ export interface EnvironmentList {
   environments: Environment[]
   /** For each environment, the names of the secrets that have a value on this machine. */
   setSecrets: Record<string, string[]>
+  /** For each environment, an id for the stored value of each secret. It changes with the value, and tells nothing of it. */
+  secretIds: Record<string, Record<string, string>>
   /** Name of the project's file; null without a project. */
   file: string | null
   /** Why the file cannot be read. Then there are no environments. */
@@ -27,6 +29,13 @@ export interface EnvironmentChange {
   environment: Environment
   /** The environment to replace, as it was listed. If it has changed since, nothing is saved. */
   replaces?: Environment
+  /** Its `secretIds`, as they were listed. If they have changed since, nothing is saved. */
+  replacesSecrets?: Record<string, string>
+  /**
+   * Which stored value each secret gets, by its id: that of a renamed secret, of another environment, or one that was
+   * replaced since Stampede was started. Secrets without an id have no value. By default, each keeps that of its name.
+   */
+  secretIds?: Record<string, string>
   /** New values of its secrets. They can never be read back. */
   secretValues?: Record<string, string>
 }

@@ -3,7 +3,7 @@ import type { ClusterSettings, Settings } from './contract.ts'
 import { DEFAULT_SETTINGS } from './default-settings.ts'
 
 /** The settings as the store has them. The password and the secret of the cluster are kept elsewhere. */
-export type StoredSettings = Omit<Settings, 'cluster'> & {
+export type StoredSettings = Omit<Settings, 'cluster' | 'given'> & {
   cluster: Omit<ClusterSettings, 'hasPassword' | 'hasSecret' | 'keptIn' | 'hasChanges'>
 }
 

@@ -423,6 +423,29 @@ describe.concurrent('cluster settings', () => {
     expect(second.address).toBeNull()
   })
 
+  test('get a new secret together with their cluster, which keeps its tasks, unless another node runs', async ({
+    place,
+  }) => {
+    const [dataDir, secret] = [await place.newFolder(), 'a new secret of the cluster']
+    const app = await place.openChangeable(dataDir)
+    await app.api['settings.set'](place.settings(redis.url))
+    await app.api['cluster.changeOver']({})
+    const other = await place.joined('other')
+    const { id } = await other.api['task.create']({ spec: place.spec({ rate: 1, duration: '1s' }) })
+    await expect(app.api['cluster.changeOver']({ secret })).rejects.toThrow('These nodes are running: other')
+    expect(await app.api['cluster.get']({})).toMatchObject({ mode: 'redis', connected: true })
+    await place.leave(other)
+    await app.api['cluster.changeOver']({ secret })
+    await place.leave(app)
+
+    const { api } = await place.openChangeable(dataDir)
+    expect([(await api['cluster.get']({})).mode, (await api['task.get']({ id })).id]).toEqual(['redis', id])
+    expect(await api['settings.testRedis']({ secret })).toContainEqual(
+      expect.objectContaining({ step: 'secret', state: 'ok' }),
+    )
+    await expect(place.joined('old')).rejects.toThrow('another secret')
+  })
+
   test('keep tasks, history, baselines and share links on joining and leaving, with another master', async ({
     place,
   }) => {
@@ -573,6 +596,18 @@ describe.concurrent('cluster settings', () => {
     })
     await expect(app.api['cluster.changeOver']({})).rejects.toMatchObject({ code: 'conflict' })
     expect((await app.api['cluster.get']({})).namespace).toBe(place.namespace)
+  })
+
+  test('name the limits and hosts that flags have set, and the login that a worker needs', async ({ place }) => {
+    const flags = { maxRate: '5', allowHosts: ['a.example'], redis: redis.url, namespace: place.namespace }
+    const env = { STAMPEDE_MAX_DURATION: '1m', STAMPEDE_REDIS_USERNAME: 'default' }
+    const { api } = await place.openChangeable(await place.newFolder(), { sources: { flags, env, file: {} } })
+    expect((await api['settings.set']({ limits: { maxRate: 40 } })).given).toEqual({
+      maxRate: { value: 5, by: '--max-rate' },
+      maxDurationMs: { value: 60_000, by: 'STAMPEDE_MAX_DURATION' },
+      allowedHosts: { value: ['a.example'], by: '--allow-host' },
+    })
+    expect((await api['cluster.get']({})).joinVariables).toEqual(['STAMPEDE_REDIS_USERNAME'])
   })
 
   test('change the limits of this node at once', async ({ place }) => {

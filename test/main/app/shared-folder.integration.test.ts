@@ -88,6 +88,16 @@ describe('a run of the command line', () => {
   })
 })
 
+test('settings and environments that another console has changed are announced', async () => {
+  const { app, dataDir } = await openApp()
+  const other = await createApp({ entries, dataDir })
+  const events = ['settings:changed', 'environment:changed'] as const
+  const noticed = events.map((event) => new Promise((resolve) => app.on(event, resolve)))
+  await other.api['settings.set']({ theme: 'dark' })
+  await other.api['environment.save']({ environment: { name: 'qa' } })
+  expect(await Promise.all(noticed).finally(() => other.close())).toEqual([{}, {}])
+})
+
 test('a limit that another console has set applies', async () => {
   const { app, api, dataDir, url, paths } = await openApp()
   const other = await createApp({ entries, dataDir })

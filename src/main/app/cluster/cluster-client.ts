@@ -5,6 +5,7 @@ import { checkHeartbeats } from '../../../shared/cluster/membership.ts'
 import { QUIET_MS } from '../../../shared/cluster/timings.ts'
 import { AppError, errorReason } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
+import { msg as clusterMsg } from '../../../shared/messages/en/cluster.ts'
 import { msg as taskMsg } from '../../../shared/messages/en/task.ts'
 import { mentions } from '../../../shared/task/script.ts'
 import { withPlannedUsers } from '../lifecycle/planned-users.ts'
@@ -171,9 +172,11 @@ export async function changeClusterSecret(access: RedisAccess, former: string): 
     })
     const { alive } = await checkHeartbeats(() => cluster.nodes(), QUIET_MS).finally(() => cluster.close())
     if (alive.length > 0)
-      throw new AppError('conflict', `These nodes are running: ${alive.map(({ name }) => name).join(', ')}.`, {
-        hint: 'Stop them, and repeat the command.',
-      })
+      throw new AppError(
+        'conflict',
+        clusterMsg('cluster.nodesRunning', { names: alive.map(({ name }) => name).join(', ') }),
+        { hint: clusterMsg('cluster.stopNodes') },
+      )
     await changeSecret(link, { namespace, from: former, to: secret })
   } finally {
     link.close()

@@ -15,7 +15,8 @@ import { encodedLike } from '../../project/file-encoding.ts'
 /** Environments as they were read, and the way to store changes to them. */
 export interface EnvironmentSource {
   environments: Environment[]
-  write(changed: readonly Environment[]): Promise<void>
+  /** Throws AppError `conflict` if they were changed since. */
+  write: (changed: readonly Environment[]) => Promise<void>
 }
 
 const MAX_BYTES = 4_000_000
@@ -29,7 +30,12 @@ export async function readEnvironmentsFile(folder: string): Promise<EnvironmentS
     document === null
       ? `${text.replace(/[^\n]$/, '$&\n')}${stringify(documentOf(changed))}`
       : editedText(text, 'yaml', documentOf(environments), documentOf(changed))
-  return { environments, write: async (changed) => writeAtomically(folder, file, encodedLike(bytes, textOf(changed))) }
+  const write: EnvironmentSource['write'] = async (changed) => {
+    const content = encodedLike(bytes, textOf(changed))
+    if ((await readYaml(path)).text !== text) throw new AppError('conflict', msg('environment.changedMeanwhile'))
+    writeAtomically(folder, file, content)
+  }
+  return { environments, write }
 }
 
 async function readYaml(path: string): Promise<{ bytes: Buffer | null; text: string; document: unknown }> {

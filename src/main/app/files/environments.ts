@@ -6,14 +6,15 @@ import {
   type Environment,
   type ResolvedEnvironment,
 } from '../../../shared/environments/environment.ts'
-import { AppError } from '../../../shared/errors.ts'
+import { AppError, inputError, problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/project.ts'
 import { isSame } from '../../../shared/plain-input.ts'
 import { SerialQueue } from '../../../shared/serial-queue.ts'
 import type { EnvironmentStore } from '../../api/environment-commands.ts'
-import type { ApiParts, SecretName } from '../../api/parts.ts'
+import type { ApiParts } from '../../api/parts.ts'
 import { dataDirOf } from '../../config/sources.ts'
 import { readRecord } from '../../project/folder-record.ts'
+import { EnvironmentSecrets, newValue, type KeptValue, type KeptValues } from './environment-secrets.ts'
 import type { EnvironmentSource } from './environments-file.ts'
 
 interface Parts extends Pick<ApiParts, 'settings' | 'secrets'> {
@@ -24,7 +25,9 @@ interface Parts extends Pick<ApiParts, 'settings' | 'secrets'> {
   changed?: () => void
 }
 
-const SETTING = 'environments'
+export const ENVIRONMENTS_SETTING = 'environments'
+/** How many replaced and removed values are remembered. */
+const MAX_DISPLACED = 1000
 /** Users of a console can name any secret, so they reach only those variables of the process that are meant for them. */
 const VARIABLE_PREFIX = 'STAMPEDE_VAR_'
 
@@ -32,6 +35,8 @@ const VARIABLE_PREFIX = 'STAMPEDE_VAR_'
 export class Environments implements EnvironmentStore {
   readonly #parts: Parts
   readonly #changes = new SerialQueue()
+  /** Values that were replaced or removed, for Undo. They are only in memory, so that they leave the disk at once. */
+  #displaced: (KeptValue & { folder: string | null; environment: string })[] = []
 
   constructor(parts: Parts) {
     this.#parts = parts
@@ -42,56 +47,82 @@ export class Environments implements EnvironmentStore {
     return (await this.#read()).environments
   }
 
-  async list(): Promise<EnvironmentList> {
+  list(): Promise<EnvironmentList> {
     const file = this.#parts.folder() === null ? null : ENVIRONMENTS_FILE
-    try {
-      const environments = await this.all()
-      const setSecrets: EnvironmentList['setSecrets'] = {}
-      for (const one of environments) setSecrets[one.name] = Object.keys(await this.#secretValues(one))
-      return { environments, setSecrets, file, error: null }
-    } catch (error) {
-      if (!(error instanceof AppError)) throw error
-      return { environments: [], setSecrets: {}, file, error: error.toJSON() }
-    }
+    const list: EnvironmentList = { environments: [], setSecrets: {}, secretIds: {}, file, error: null }
+    return this.#changes.run(async () => {
+      try {
+        const { environments, secrets, values } = await this.#readWithSecrets()
+        // If this fails, the values are still found, and the next change reports the cause.
+        await secrets.write(environments, values).catch(() => undefined)
+        for (const one of environments) {
+          list.setSecrets[one.name] = Object.keys(secretValuesOf(one, values.get(one.name)))
+          list.secretIds[one.name] = idsOf(one, values.get(one.name))
+        }
+        return { ...list, environments }
+      } catch (error) {
+        if (!(error instanceof AppError)) throw error
+        return { ...list, error: error.toJSON() }
+      }
+    })
   }
 
   /** Throws AppError `not-found` and `bad-input`. */
-  async resolve(name: string): Promise<ResolvedEnvironment> {
-    const environment = named(await this.all(), name)
-    return { ...environment, secretValues: await this.#secretValues(environment) }
+  resolve(name: string): Promise<ResolvedEnvironment> {
+    return this.#changes.run(async () => {
+      const { environments, values } = await this.#readWithSecrets()
+      const environment = named(environments, name)
+      return { ...environment, secretValues: secretValuesOf(environment, values.get(name)) }
+    })
   }
 
   /** In a project, a new variable such as a password becomes a secret, because the file is shared. */
-  save({ environment: given, replaces, secretValues }: EnvironmentChange): Promise<void> {
-    return this.#change(async (source) => {
-      const former = source.environments.find((one) => one.name === replaces?.name)
+  save(change: EnvironmentChange): Promise<void> {
+    const { replaces, replacesSecrets } = change
+    return this.#change(async ({ environments, write, secrets, values, folder }) => {
+      const former = environments.find((one) => one.name === replaces?.name)
+      const before: KeptValues = values.get(former?.name ?? '') ?? new Map()
       const { environment, secretValues: moved } =
-        this.#parts.folder() === null
-          ? { environment: given, secretValues: {} }
-          : (await import('../../project/plain-secrets.ts')).withoutPlainSecrets(given, former)
-      const { name, secrets = [] } = environment
-      if (replaces !== undefined && !isSame(former, replaces))
+        folder === null
+          ? { environment: change.environment, secretValues: {} }
+          : (await import('../../project/plain-secrets.ts')).withoutPlainSecrets(change.environment, former)
+      const { name } = environment
+      const hasOtherSecrets = replacesSecrets !== undefined && !isSame(replacesSecrets, idsOf(former, before))
+      if (replaces !== undefined && (!isSame(former, replaces) || hasOtherSecrets))
         throw new AppError('conflict', msg('environment.changed', { name: replaces.name }))
-      if (source.environments.some((one) => one !== former && one.name === name))
+      if (environments.some((one) => one !== former && one.name === name))
         throw new AppError('conflict', msg('environment.nameTaken', { name }))
-      const values = Object.entries({ ...(former && (await this.#stored(former.name))), ...secretValues, ...moved })
-      await this.#store(
-        name,
-        values.filter(([secret]) => secrets.includes(secret)),
+      const known = [
+        ...values.values().flatMap((one) => one.values()),
+        ...this.#displaced.filter((one) => one.folder === folder),
+      ]
+      const after = valuesAfter(
+        { ...change, environment, secretValues: { ...change.secretValues, ...moved } },
+        before,
+        known,
       )
-      const others = source.environments
-      await source.write(
-        former === undefined ? [...others, environment] : others.with(others.indexOf(former), environment),
-      )
-      if (former !== undefined && former.name !== name) await this.#store(former.name, [])
+      const all = former ? environments.with(environments.indexOf(former), environment) : [...environments, environment]
+      // A value that is taken out of the file is stored first, so that a crash cannot lose it.
+      if (Object.keys(moved).length > 0) await secrets.set(name, new Map([...after, ...before]))
+      await write(all)
+      this.#displace(folder, former?.name ?? name, name, [...before.values()])
+      await secrets.set(name, after)
+      if (former !== undefined && former.name !== name) {
+        await secrets.set(former.name, new Map())
+        values.delete(former.name)
+      }
+      await secrets.write(all, values.set(name, after))
     })
   }
 
   delete(name: string): Promise<void> {
-    return this.#change(async (source) => {
-      const deleted = named(source.environments, name)
-      await source.write(source.environments.filter((one) => one !== deleted))
-      await this.#store(name, [])
+    return this.#change(async ({ environments, write, secrets, values, folder }) => {
+      const deleted = named(environments, name)
+      const others = environments.filter((one) => one !== deleted)
+      await write(others)
+      await secrets.write(others, values.set(name, new Map()))
+      await secrets.set(name, new Map())
+      this.#displaced = this.#displaced.filter((one) => one.folder !== folder || one.environment !== name)
     })
   }
 
@@ -107,61 +138,95 @@ export class Environments implements EnvironmentStore {
     const { withoutPlainSecrets } = await import('../../project/plain-secrets.ts')
     const machine = new Environments({ ...this.#parts, folder: () => null })
     const result: CopiedEnvironments = { copiedEnvironments: [], keptEnvironments: [] }
-    for (const own of await machine.all()) {
+    const { environments, values } = await machine.#readWithSecrets()
+    for (const own of environments) {
       const { environment, secretValues } = withoutPlainSecrets(own)
       const former = (await this.all()).find(({ name }) => name === own.name)
       if (former === undefined) {
-        await this.save({ environment, secretValues: { ...(await machine.#stored(own.name)), ...secretValues } })
+        const stored = [...(values.get(own.name) ?? [])].map(([name, { value }]) => [name, value] as const)
+        await this.save({ environment, secretValues: { ...Object.fromEntries(stored), ...secretValues } })
         result.copiedEnvironments.push(own.name)
       } else if (!isSame(former, environment)) result.keptEnvironments.push(own.name)
     }
     return result
   }
 
-  async #change(change: (source: EnvironmentSource) => Promise<void>): Promise<void> {
-    await this.#changes.run(async () => change(await this.#read()))
+  async #change(change: (stored: Stored) => Promise<void>): Promise<void> {
+    await this.#changes.run(async () => change(await this.#readWithSecrets()))
     this.#parts.changed?.()
   }
 
-  async #read(): Promise<EnvironmentSource> {
-    const [{ settings }, folder] = [this.#parts, this.#parts.folder()]
+  async #read(folder = this.#parts.folder()): Promise<EnvironmentSource> {
+    const { settings } = this.#parts
     if (folder !== null) return (await import('./environments-file.ts')).readEnvironmentsFile(folder)
-    const text = await settings.setting(SETTING)
+    const text = await settings.setting(ENVIRONMENTS_SETTING)
     return {
-      environments: text === null ? [] : parseEnvironments(JSON.parse(text), SETTING),
-      write: (changed) => settings.setSetting(SETTING, JSON.stringify(documentOf(changed))),
+      environments: text === null ? [] : parseEnvironments(JSON.parse(text), ENVIRONMENTS_SETTING),
+      async write(changed) {
+        if ((await settings.setting(ENVIRONMENTS_SETTING)) !== text)
+          throw new AppError('conflict', msg('environment.changedMeanwhile'))
+        await settings.setSetting(ENVIRONMENTS_SETTING, JSON.stringify(documentOf(changed)))
+      },
     }
   }
 
-  /** A stored value comes first, because it belongs to this one environment. */
-  async #secretValues({ name, secrets = [] }: Environment): Promise<Record<string, string>> {
-    const stored = new Map(Object.entries(secrets.length === 0 ? {} : await this.#stored(name)))
-    const values = secrets.map((one) => [one, stored.get(one) || process.env[VARIABLE_PREFIX + one] || ''] as const)
-    return Object.fromEntries(values.filter(([, value]) => value !== ''))
-  }
-
-  async #stored(name: string): Promise<Record<string, string>> {
-    const values: Record<string, string> = {}
-    for (const key of this.#keysOf(name).toReversed())
-      Object.assign(values, JSON.parse((await this.#parts.secrets.get(key)) ?? '{}'))
-    return values
-  }
-
-  async #store(name: string, values: readonly [string, string][]): Promise<void> {
-    const text = values.length === 0 ? null : JSON.stringify(Object.fromEntries(values))
-    const { secrets } = this.#parts
-    for (const [i, key] of this.#keysOf(name).entries()) {
-      const value = i === 0 ? text : null
-      if (value !== (await secrets.get(key))) await secrets.set(key, value)
-    }
-  }
-
-  /** They include the folder, so that no project gets the secrets of another. All but the first are from before a move. */
-  #keysOf(name: string): SecretName[] {
+  async #readWithSecrets(): Promise<Stored> {
     const folder = this.#parts.folder()
+    const source = await this.#read(folder)
     const scopes = folder === null ? [null] : readRecord(dataDirOf(this.#parts.dataDir), folder).secretScopes
-    return scopes.map((scope): SecretName => `environment:${JSON.stringify([scope, name])}`)
+    const secrets = new EnvironmentSecrets(this.#parts.secrets, scopes)
+    return { ...source, folder, secrets, values: await secrets.read(source.environments) }
   }
+
+  /** Remembers the values that an environment had before it was saved, perhaps under another name. */
+  #displace(folder: string | null, from: string, environment: string, values: readonly KeptValue[]): void {
+    const earlier = this.#displaced
+      .filter((one) => !values.some(({ id }) => id === one.id))
+      .map((one) => (one.folder === folder && one.environment === from ? { ...one, environment } : one))
+    this.#displaced = [...earlier, ...values.map((one) => ({ ...one, folder, environment }))].slice(-MAX_DISPLACED)
+  }
+}
+
+interface Stored extends EnvironmentSource {
+  folder: string | null
+  secrets: EnvironmentSecrets
+  values: Map<string, KeptValues>
+}
+
+/** Throws AppError `bad-input` for an id that none of the `known` values has. */
+function valuesAfter(
+  { environment: { secrets = [] }, secretIds, secretValues = {} }: EnvironmentChange,
+  before: KeptValues,
+  known: readonly KeptValue[],
+): KeptValues {
+  const [typed, ids] = [new Map(Object.entries(secretValues)), new Map(Object.entries(secretIds ?? {}))]
+  const valueOf = (name: string, index: number): KeptValue | undefined => {
+    const [value, own] = [typed.get(name), before.get(name)]
+    if (value !== undefined) return value === own?.value ? own : newValue(value)
+    if (secretIds === undefined) return own
+    const found = known.find(({ id }) => id === ids.get(name))
+    if (found !== undefined || !ids.has(name)) return found
+    throw inputError([problem(`environment.secrets[${index}]`, msg('environment.valueGone', { name }), '')])
+  }
+  return new Map(
+    secrets.flatMap((name, index) => {
+      const kept = valueOf(name, index)
+      return kept === undefined || kept.value === '' ? [] : [[name, kept] as const]
+    }),
+  )
+}
+
+function idsOf(environment: Environment | undefined, values: KeptValues | undefined): Record<string, string> {
+  const ids = (environment?.secrets ?? []).map((name) => [name, values?.get(name)?.id ?? ''] as const)
+  return Object.fromEntries(ids.filter(([, id]) => id !== ''))
+}
+
+/** A stored value comes first, because it belongs to this one environment. */
+function secretValuesOf({ secrets = [] }: Environment, stored: KeptValues | undefined): Record<string, string> {
+  const values = secrets.map(
+    (one) => [one, stored?.get(one)?.value || process.env[VARIABLE_PREFIX + one] || ''] as const,
+  )
+  return Object.fromEntries(values.filter(([, value]) => value !== ''))
 }
 
 function named(environments: readonly Environment[], name: string): Environment {

@@ -13,7 +13,7 @@ const RELOAD_MS = 300
 /** The environments, and the one in which this window runs and tries tasks. */
 export const useEnvironments = defineStore('environments', () => {
   const bridge = useBridge()
-  const list = shallowRef<EnvironmentList>({ environments: [], setSecrets: {}, file: null, error: null })
+  const list = shallowRef<EnvironmentList>({ environments: [], setSecrets: {}, secretIds: {}, file: null, error: null })
   const all = computed(() => list.value.environments)
   /** Empty for none. A name stays if its environment disappears, so that a run fails instead of going elsewhere. */
   const selected = ref(remembered(KEY) ?? '')

@@ -110,6 +110,9 @@ export const cluster = {
   'cluster.setOutside': 'The cluster of this process was set when it was started.',
   'cluster.startWithout':
     'Start it without --redis, STAMPEDE_REDIS_URL and STAMPEDE_JOIN_CODE, and remove redis from its configuration file.',
+  'cluster.nodesRunning': 'These nodes are running: {names}.',
+  'cluster.stopNodes': 'Stop them, change the secret, and start them with the new one.',
+  'cluster.secretSetOutside': 'The secret of the cluster was set when this process was started.',
   'cluster.joinedByCode': 'This machine has joined a cluster with a join code.',
   'cluster.leaveFirst': 'Leave that cluster first.',
   'cluster.runActive': 'A run has not ended yet.',

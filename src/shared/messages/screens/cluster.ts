@@ -91,6 +91,14 @@ export const clusterWording: Wording = {
     'zh-CN': ['不使用集群运行：--local', '“离开”集群'],
   }),
   ...withAdvice(['start.redisHere'], { en: [': stampede cluster init', ''], 'zh-CN': ['：stampede cluster init', ''] }),
+  'redis.no-password.cure': {
+    en: 'Enter it as the “Password” in “Settings”. An address that was given at the start needs it there.',
+    'zh-CN': '请在“设置”的“密码”中输入。若地址是在启动时指定的，密码也需在启动时提供。',
+  },
+  'redis.wrong-password.cure': {
+    en: 'Correct “Username” and “Password” in “Settings”, or where the address was given at the start.',
+    'zh-CN': '请在“设置”中更正“用户名”和“密码”；若地址是在启动时指定的，请在那里更正。',
+  },
   'redis.no-permission.cure': {
     en: 'Give the ACL user the commands and keys that the manual lists on its page about Redis.',
     'zh-CN': '请为该 ACL 用户授予手册的 Redis 页面中列出的命令与键权限。',

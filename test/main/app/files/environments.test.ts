@@ -78,6 +78,7 @@ test('secrets follow a renamed environment, stay in their project, and are delet
   expect(await store.list()).toEqual({
     environments: [renamed],
     setSecrets: { staging: ['TOKEN'] },
+    secretIds: { staging: { TOKEN: expect.any(String) } },
     file: ENVIRONMENTS_FILE,
     error: null,
   })
@@ -85,6 +86,49 @@ test('secrets follow a renamed environment, stay in their project, and are delet
   await store.delete('staging')
   await store.save({ environment: renamed })
   expect((await store.resolve('staging')).secretValues).toEqual({})
+})
+
+async function withToken(content = FILE) {
+  const opened = project(content)
+  const replaces = (await opened.store.all())[0]!
+  await opened.store.save({ environment: replaces, replaces, secretValues: { TOKEN: 'correct-horse' } })
+  const ids = async (name = 'staging') => (await opened.store.list()).secretIds[name]!
+  const values = async (name = 'staging') => (await opened.store.resolve(name)).secretValues
+  return { ...opened, replaces, ids, values }
+}
+
+test('the id of a value renames its secret, and brings it back after it was replaced or removed', async () => {
+  const { store, replaces, ids, values } = await withToken()
+  const [{ TOKEN: id }, renamed] = [await ids(), { ...replaces, secrets: ['KEY'] }]
+  await store.save({ environment: renamed, replaces, secretIds: { KEY: id! } })
+  expect([await values(), await ids()]).toEqual([{ KEY: 'correct-horse' }, { KEY: id }])
+  await store.save({ environment: renamed, replaces: renamed, secretValues: { KEY: 'other' } })
+  const stale = { environment: renamed, replaces: renamed, replacesSecrets: { KEY: id! } }
+  await expect(store.save(stale)).rejects.toMatchObject({ code: 'conflict' })
+  await store.save({ environment: { name: 'staging' }, replaces: renamed })
+  await store.save({ environment: replaces, replaces: { name: 'staging' }, secretIds: { TOKEN: id! } })
+  expect(await values()).toEqual({ TOKEN: 'correct-horse' })
+  await store.delete('staging')
+  await expect(store.save({ environment: replaces, secretIds: { TOKEN: id! } })).rejects.toThrow('Type it again')
+})
+
+test('values follow an environment and a secret that are renamed in the file, again and again', async () => {
+  const { path, ids, values } = await withToken()
+  const { TOKEN: id } = await ids()
+  writeFileSync(path, FILE.replace('staging:', 'qa:'))
+  expect([await values('qa'), await ids('qa')]).toEqual([{ TOKEN: 'correct-horse' }, { TOKEN: id }])
+  writeFileSync(path, FILE.replace('staging:', 'test:').replace('TOKEN', 'KEY').replace(': eu', ': us'))
+  expect([await values('test'), await ids('test')]).toEqual([{ KEY: 'correct-horse' }, { KEY: id }])
+  writeFileSync(path, FILE)
+  expect(await values()).toEqual({ TOKEN: 'correct-horse' })
+})
+
+test('another environment that takes the place of one in the file gets none of its values', async () => {
+  const { path, ids, values } = await withToken()
+  writeFileSync(path, FILE.replaceAll('staging', 'prod'))
+  expect([await ids('prod'), await values('prod')]).toEqual([{}, {}])
+  writeFileSync(path, FILE)
+  expect(await values()).toEqual({ TOKEN: 'correct-horse' })
 })
 
 test('the app reads only those variables of its process that are meant for environments', async () => {
