@@ -10,7 +10,7 @@ import {
   existingTask,
   idleTask,
   newTask,
-  UNDO_MS,
+  BIN_MS,
   unfinishedRun,
   unknownRun,
   updatedTask,
@@ -93,8 +93,21 @@ export class MemoryTaskStore implements TaskStore {
     const task = idleTask(this.#existing(id), 'deleted')
     const now = this.#now()
     for (const [old, { deletedAt }] of this.#contents.tasks)
-      if (deletedAt !== null && deletedAt < now - UNDO_MS) this.#contents.tasks.delete(old)
+      if (deletedAt !== null && deletedAt < now - BIN_MS) this.#contents.tasks.delete(old)
     this.#contents.tasks.set(id, { ...task, deletedAt: now })
+  }
+
+  async deleted() {
+    const all = [...this.#contents.tasks.values()]
+    for (const { id, deletedAt } of all)
+      if (deletedAt !== null && deletedAt < this.#now() - BIN_MS) await this.erase(id)
+    return [...this.#contents.tasks.values()].flatMap(({ deletedAt, ...task }) =>
+      deletedAt === null ? [] : { task, deletedAt },
+    )
+  }
+
+  async erase(id: string): Promise<void> {
+    if (this.#contents.tasks.get(id)?.deletedAt != null) this.#contents.tasks.delete(id)
   }
 
   async restore(id: string): Promise<Task> {

@@ -104,7 +104,7 @@ export function describeLargeTexts(name: string, open: () => Promise<TextsUnderT
       await store.delete(task.id)
       expect((await store.restore(task.id)).spec).toEqual({ ...LARGE, data: undefined })
       await store.delete(task.id)
-      subject.pass(25 * 3_600_000)
+      subject.pass(31 * 24 * 3_600_000)
       await store.delete((await store.create(specOf())).id)
       expect(await subject.count()).toBe(0)
     })

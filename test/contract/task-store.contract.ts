@@ -196,6 +196,21 @@ export function describeTaskStore(name: string, open: () => Promise<StoreUnderTe
         expect(await store.tasks()).toHaveLength(1)
       })
 
+      test('stay in the bin for 30 days, unless they are erased', async () => {
+        const [old, erased, recent, alive] = await Promise.all([1, 2, 3, 4].map(() => store.create(specOf())))
+        const inBin = async () => (await store.deleted()).map(({ task }) => task.id).sort()
+        await store.delete(old.id)
+        subject.pass(30 * 24 * 3_600_000)
+        for (const { id } of [erased, recent]) await store.delete(id)
+        for (const { id } of [erased, alive]) await store.erase(id)
+        expect(await inBin()).toEqual([old.id, recent.id].sort())
+        subject.pass(1)
+        expect(await store.deleted()).toEqual([{ task: recent, deletedAt: expect.any(Number) }])
+        for (const { id } of [old, erased]) await expect(store.restore(id)).rejects.toEqual(notFound)
+        await store.restore(recent.id)
+        expect([await inBin(), (await store.tasks()).length]).toEqual([[], 2])
+      })
+
       test('are restored by putBack() if the store has lost them or a later change', async () => {
         const elsewhere = await store.create(specOf())
         const task = {

@@ -48,7 +48,9 @@ describe.each(RELEASES)('release $release', ({ release, copySample }) => {
     expect(tasks).toHaveLength(
       { '00ce4e2': 4, c9ef0b4: 3, f02daeb: 2, '51327f2': 2, '7dbc405': 2, '3575751': 2 }[release],
     )
-    expect((await parts.tasks.tasks()).sort(byId)).toEqual(tasks.sort(byId))
+    expect((await parts.tasks.tasks()).sort(byId)).toEqual(
+      tasks.sort(byId).map((task) => ({ ...task, version: 'first' })),
+    )
     const runs = await parts.tasks.runs({})
     expect(runs).toHaveLength(2)
     for (const run of runs) {

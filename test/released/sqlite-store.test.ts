@@ -5,6 +5,7 @@ import { openSqliteTaskStore } from '../../src/main/backend/sqlite/task-store.ts
 import type { LocalTaskStore } from '../../src/main/backend/task-store.ts'
 import type { Run } from '../../src/shared/results/run.ts'
 import type { Summary } from '../../src/shared/results/summary.ts'
+import { isLive } from '../../src/shared/task/running/transition.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 import { keptOf, parseWritten, RELEASES } from './samples.ts'
@@ -38,6 +39,17 @@ describe.each(RELEASES)('release $release', ({ release, summaries, copySample, s
     expect(found).toHaveLength(
       { '00ce4e2': 6, c9ef0b4: 8, f02daeb: 6, '51327f2': 6, '7dbc405': 6, '3575751': 6 }[release],
     )
+  })
+
+  test('each task gets a version, by which an outdated edit is refused', async () => {
+    copySample('stampede.db', join(folder.path, 'edited.db'))
+    const edited = openSqliteTaskStore(join(folder.path, 'edited.db'))
+    const tasks = await edited.tasks()
+    expect(new Set(tasks.map(({ version }) => version)).size).toBe(tasks.length)
+    const { id, spec, version: over } = await edited.task(tasks.find(({ status }) => !isLive(status)).id)
+    await edited.update(id, spec, { over })
+    await expect(edited.update(id, spec, { over })).rejects.toMatchObject({ code: 'conflict' })
+    await edited.close()
   })
 
   test('all runs can be read with their summary, seconds and events', async () => {

@@ -185,6 +185,7 @@ function scriptedApi(script: Script, send: ScriptedBridge['send']): Api {
       send('task:changed', { id })
       return {}
     },
+    'task.bin': async () => [],
     'task.restore': async ({ id }) => rowOf(id).task,
     'task.start': async ({ id }) => ({ runId: change(id, { status: 'pending-run', runId: 'r1' }).runId ?? '' }),
     'task.stop': async ({ id }) => stop(id),

@@ -109,6 +109,7 @@ export const WITHOUT_PROJECT: Omit<ProjectApi<never, never>, `project.${'save' |
   'project.close': fixed,
   'project.describeUpload': notOpen,
   'project.planRestore': async () => null,
+  'project.planMove': notOpen,
   'project.move': notOpen,
   'project.link': notOpen,
 }

@@ -130,7 +130,9 @@ export const inputSchemas = {
   'task.resolve': () => taskEdit({ keep: z.enum(['saved', 'edit']) }),
   'task.clone': () => byId,
   'task.delete': () => byId,
+  'task.bin': () => empty,
   'task.restore': () => byId,
+  'task.erase': () => z.strictObject({ ids: z.array(idText) }),
   'task.prepare': () =>
     z.strictObject({ id: idText, environment, ...variant.shape, onThisMachine, withSpec: z.boolean().optional() }),
   'task.start': () => z.strictObject({ id: idText, environment, ...variant.shape, onThisMachine }),
@@ -340,6 +342,7 @@ export const inputSchemas = {
     })
   },
   'project.resolve': () => z.strictObject({ id: idText, spec, keep: z.enum(['file', 'edit']) }),
+  'project.planMove': () => z.strictObject({ ids: z.array(idText) }),
   'project.move': () => z.strictObject({ id: idText, environment }),
   'project.link': () => z.strictObject({ from: z.string(), to: z.string(), isSame: z.boolean() }),
   'handover.plan': () => handOver,

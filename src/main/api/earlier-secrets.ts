@@ -65,7 +65,7 @@ export class EarlierSecrets<More = never> {
       (given, spec) => withReturned(given, unmasked(given, spec), base ?? {}, spec),
       input,
     )
-    return [base, ...earlier].reduce<unknown>((filled, spec) => unmasked(filled, spec), returned)
+    return [...new Set([base, stored]), ...earlier].reduce<unknown>((filled, spec) => unmasked(filled, spec), returned)
   }
 }
 

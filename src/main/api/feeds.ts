@@ -85,6 +85,7 @@ export function withChangeListener(store: TaskStore, changed: (taskId: string) =
     restore: (id) => announced(store.restore(id)),
     change: (id, event) => announced(store.change(id, event)),
     putBack: (task) => store.putBack(task).then(() => changed(task.id)),
+    erase: (id) => store.erase(id).then(() => changed(id)),
     delete: (id) => store.delete(id).then(() => changed(id)),
   })
 }
@@ -103,10 +104,10 @@ export function feedTasks(
   hub: EventHub,
   hint?: TaskHint,
 ): () => void {
-  let known: ReadonlyMap<string, number> | null = null
+  let known: ReadonlyMap<string, string> | null = null
   let looking = false
   const look = async (): Promise<void> => {
-    if (looking || !hub.hasListeners('task:changed')) return
+    if (looking || (!hub.hasListeners('task:changed') && (known !== null || hint !== undefined))) return
     looking = true
     const now = revisionsOf(await tasks.tasks(hint).finally(() => (looking = false)))
     for (const id of known === null ? [] : changedTasks(known, now)) hub.emit('task:changed', { id })
@@ -116,18 +117,21 @@ export function feedTasks(
   const attempt = (): void => void look().catch(() => undefined)
   const timer = setInterval(attempt, READ_TASKS_EVERY_MS).unref()
   const unwatch = cluster.watch('intents', attempt)
+  // An app reads them before a screen connects, or it would miss the changes that follow the screen's first read.
+  if (hint === undefined) attempt()
   return () => {
     clearInterval(timer)
     unwatch()
   }
 }
 
-export function revisionsOf(tasks: readonly Task[]): ReadonlyMap<string, number> {
-  return new Map(tasks.map(({ id, revision }) => [id, revision]))
+/** With the versions, because the two sides of a combined store count their revisions separately. */
+export function revisionsOf(tasks: readonly Task[]): ReadonlyMap<string, string> {
+  return new Map(tasks.map(({ id, revision, version }) => [id, `${revision} ${version}`]))
 }
 
 /** Ids of the tasks that were changed, added or removed. */
-export function changedTasks(before: ReadonlyMap<string, number>, now: ReadonlyMap<string, number>): string[] {
+export function changedTasks(before: ReadonlyMap<string, string>, now: ReadonlyMap<string, string>): string[] {
   return [...new Set([...before.keys(), ...now.keys()])].filter((id) => before.get(id) !== now.get(id))
 }
 

@@ -116,7 +116,7 @@ export class SearchRun implements SearchLoad {
     const { tasks } = this.#parts
     if (!(await this.#finishVisits())) await this.stop()
     const summary = this.runId === '' ? null : await this.#result(this.#taskId)
-    await tasks.delete(this.#taskId).catch(() => undefined)
+    await this.#remove(this.#taskId)
     if (summary?.status !== 'finished') return null
     if (summary.ending.causeOfLoad !== undefined) return summary
     await tasks.deleteRun(this.runId).catch(() => undefined)
@@ -136,8 +136,16 @@ export class SearchRun implements SearchLoad {
   async #removeLeftTasks(): Promise<void> {
     const { tasks } = this.#parts
     for (const task of await tasks.tasks())
-      if (isLeftBySearch(task) && Date.now() - task.updatedAt > LEFT_AFTER_MS)
-        await tasks.delete(task.id).catch(() => undefined)
+      if (isLeftBySearch(task) && Date.now() - task.updatedAt > LEFT_AFTER_MS) await this.#remove(task.id)
+  }
+
+  /** The bin does not show such a task, so it must not keep its secrets. */
+  async #remove(id: string): Promise<void> {
+    const { tasks } = this.#parts
+    await tasks
+      .delete(id)
+      .then(() => tasks.erase(id))
+      .catch(() => undefined)
   }
 
   /** Null if the run never began, or its end cannot be seen. */

@@ -14,6 +14,7 @@ import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import { nullIf } from '../../shared/null-if.ts'
 import { readYaml } from '../../shared/task-text/read-yaml.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
+import { createConflictCopy } from '../backend/conflict-copy.ts'
 import { idleTask, requireVersion, type TaskStore } from '../backend/task-store.ts'
 import type { ApiParts, TaskRunner } from './parts.ts'
 import { EarlierSecrets } from './earlier-secrets.ts'
@@ -34,8 +35,6 @@ import { hasScenarios, namedScenarios, scenarioNamed } from '../../shared/task/p
 
 /** Number of recent runs in a row of the task list. */
 const RECENT_RUNS = 8
-/** How much of its name a conflict copy keeps, so that the name stays valid with its suffix. */
-const MAX_NAME_OF_COPY = 180
 
 type TaskCommand = Extract<keyof Api, `task.${string}`>
 type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'newId' | 'barsCode' | 'markCopy'> &
@@ -56,11 +55,7 @@ export function taskCommands(parts: Parts, stops: Stops, runner: TaskRunner): Pi
     },
     ...editCommands(parts, secrets),
     'task.clone': async ({ id }) => masked(await clone(tasks, id)),
-    'task.delete': async ({ id }) => {
-      await tasks.delete(id)
-      return {}
-    },
-    'task.restore': async ({ id }) => masked(await tasks.restore(id)),
+    ...binCommands(tasks),
     'task.prepare': async (input) =>
       shownPreview(await runner.place(await prepareStored({ tasks, barsCode }, runner, input, 'explain')), input),
     'task.start': async (input) => runner.start(input.id, await prepareStored({ tasks, barsCode }, runner, input)),
@@ -111,10 +106,7 @@ function editCommands(
     return masked(task)
   }
   const keepCopy = async (spec: TaskSpec, original: Task | null): Promise<Task> => {
-    const wanted = `${spec.name.slice(0, MAX_NAME_OF_COPY)} (conflict)`
-    const taken = (await tasks.tasks()).map((task) => task.spec.name)
-    const name = taken.includes(wanted) ? nextName(wanted, taken) : wanted
-    const copy = noted(await tasks.create({ ...spec, name }))
+    const copy = noted(await createConflictCopy(tasks, spec))
     if (original !== null) await markCopy?.(copy.id, original)
     return copy
   }
@@ -134,6 +126,25 @@ function editCommands(
       const copy = await keepCopy(isReplaced ? idleTask(saved, 'changed').spec : spec, saved)
       const task = isReplaced ? await replace(saved, spec, saved.version) : masked(saved ?? copy)
       return { task, copies: [copy.spec.name], copyId: copy.id }
+    },
+  }
+}
+
+function binCommands(tasks: TaskStore): Pick<Api, `task.${'delete' | 'bin' | 'restore' | 'erase'}`> {
+  return {
+    'task.delete': async ({ id }) => {
+      await tasks.delete(id)
+      return {}
+    },
+    'task.bin': async () =>
+      (await tasks.deleted())
+        .filter(({ task }) => !isSearchTask(task))
+        .map(({ task, deletedAt }) => ({ id: task.id, name: task.spec.name, deletedAt }))
+        .sort((one, other) => other.deletedAt - one.deletedAt),
+    'task.restore': async ({ id }) => masked(await tasks.restore(id)),
+    'task.erase': async ({ ids }) => {
+      for (const id of ids) await tasks.erase(id)
+      return {}
     },
   }
 }

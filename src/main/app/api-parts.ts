@@ -7,7 +7,7 @@ import type { ApiParts, SecretStore } from '../api/parts.ts'
 import { currentRecording } from '../api/record-commands.ts'
 import { guardTargets, requireListed } from '../api/target-guard.ts'
 import { barsOwnCode } from './nodes/run-rights.ts'
-import { hasForeignCode, markCopy } from '../backend/code-origin.ts'
+import { hasForeignCode, isOfOthers, markCopy } from '../backend/code-origin.ts'
 import type { Task } from '../../shared/task/task.ts'
 import { dataDirOf } from '../config/sources.ts'
 import { VERSION } from '../../shared/version.ts'
@@ -136,12 +136,16 @@ function environmentParts({
     options.cluster?.node.allowScripts !== true &&
     options.project?.memory.isOfFile(task.id) !== true &&
     hasForeignCode(backend.local, task)
+  const origins = {
+    barsCode,
+    markCopy: (id: string, original: Task) => markCopy(backend.local, id, original),
+    isOfOthers: (id: string) => isOfOthers(backend.local, id),
+  }
   return {
     environmentStore,
-    barsCode,
-    markCopy: (id, original) => markCopy(backend.local, id, original),
+    ...origins,
     projectCommands: (commands, runner) =>
-      options.project?.commands(commands, runner, { tasks, environmentStore, barsCode }, hub),
+      options.project?.commands(commands, runner, { tasks, environmentStore, ...origins }, hub),
     handOver: async () =>
       (await import('./hand-overs.ts')).handOverCommands(options, tasks, () => environmentStore.all()),
     knownEnvironments: () => environmentStore.all().catch(() => []),

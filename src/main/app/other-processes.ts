@@ -36,7 +36,7 @@ export class OtherProcesses {
   readonly #announced = new Map<SettingEvent, string>()
   readonly #stops: (() => void)[]
   #changes: number | null = null
-  #revisions: ReadonlyMap<string, number> | null = null
+  #revisions: ReadonlyMap<string, string> | null = null
   #views = new Map<string, RunView>()
 
   constructor(parts: OtherProcessesParts) {

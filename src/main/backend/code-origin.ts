@@ -17,6 +17,11 @@ export async function hasForeignCode(local: LocalTaskStore, { id, spec }: Task):
   return local.sync.ofTask(id).some(({ onlyOwnCode }) => onlyOwnCode !== true)
 }
 
+/** Whether a task was created by another machine or by a command in a cluster, rather than in this app. */
+export async function isOfOthers(local: LocalTaskStore, id: string): Promise<boolean> {
+  return (await local.task(id)) === null || local.sync.ofTask(id).some(({ origin }) => origin === 'other')
+}
+
 /** Notes that the task with this id is a copy of `original`, whose code stays foreign if it is. */
 export async function markCopy(local: LocalTaskStore, id: string, original: Task): Promise<void> {
   if (await hasForeignCode(local, original)) local.sync.origins.set(id, { isForeign: true })

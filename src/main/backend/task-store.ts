@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { ulid } from 'ulid'
+import { BIN_DAYS } from '../../shared/contract/bin.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/common.ts'
 import type { Text } from '../../shared/messages/message.ts'
@@ -26,10 +27,14 @@ export interface TaskStore {
   create(spec: TaskSpec): Promise<Task>
   /** Replaces the spec. Throws `conflict` while the task runs or for an outdated version, `not-found` for an unknown id. */
   update(id: string, spec: TaskSpec, versions?: Versions): Promise<Task>
-  /** Throws `conflict` while the task runs. Its runs stay. */
+  /** Moves a task to the bin. Throws `conflict` while the task runs. Its runs stay. */
   delete(id: string): Promise<void>
-  /** Restores a deleted task (undo). Throws `not-found` if it was removed for good. */
+  /** The bin, in no order and without large parts. Erases the tasks that have been in it for too long. */
+  deleted(): Promise<Deleted[]>
+  /** Takes a task out of the bin. Throws `not-found` if it was erased. */
   restore(id: string): Promise<Task>
+  /** Removes a task from the bin for good. Does nothing if it is not there. */
+  erase(id: string): Promise<void>
   /**
    * Writes a task as the caller remembers it, if the store has lost it or its last changes. A newer version in the
    * store stays.
@@ -85,10 +90,17 @@ export interface TaskStore {
   close(): Promise<void>
 }
 
+/** A task in the bin. */
+export interface Deleted {
+  task: Task
+  /** ms since the epoch. */
+  deletedAt: number
+}
+
 export interface Versions {
   /** The version that the task must have. Default: any. */
   over?: string | undefined
-  /** The version that it gets, if it has that in another store. Default: a new one. */
+  /** The version that it gets, such as the one that it has in another store. Default: a new one. */
   as?: string
 }
 
@@ -127,16 +139,23 @@ export interface ClusterTaskStore extends TaskStore {
 }
 
 /** How long a deleted task can be restored, ms. */
-export const UNDO_MS: number = 24 * 3_600_000
+export const BIN_MS: number = BIN_DAYS * 24 * 3_600_000
 /** The id of the notices that tell the progress while a large task is sent to a cluster. */
 export const SENDING_TASK = 'sending-task'
+
+/** Begins the versions that users have saved, unlike those of earlier releases and those of the copies of files. */
+const EDITED = 'edit-'
+
+export function isEdited({ version }: Task): boolean {
+  return version.startsWith(EDITED)
+}
 
 /** A task that was never started. */
 export function newTask(spec: TaskSpec, now: number): Task {
   return {
     id: ulid(now),
     spec,
-    version: randomUUID(),
+    version: EDITED + randomUUID(),
     status: 'draft',
     revision: 1,
     runId: null,
@@ -148,7 +167,12 @@ export function newTask(spec: TaskSpec, now: number): Task {
 }
 
 /** The task after {@link TaskStore.update}. */
-export function updatedTask(task: Task, spec: TaskSpec, now: number, { over, as = randomUUID() }: Versions = {}): Task {
+export function updatedTask(
+  task: Task,
+  spec: TaskSpec,
+  now: number,
+  { over, as = EDITED + randomUUID() }: Versions = {},
+): Task {
   requireVersion(idleTask(task, 'changed'), over)
   return { ...task, spec, version: as, revision: task.revision + 1, updatedAt: now }
 }

@@ -15,6 +15,16 @@ export function inside(root: string, path: string): string {
   throw new AppError('bad-input', msg('project.outside', { path }), { hint: msg('project.copyInside') })
 }
 
+/** Throws AppError `store-unavailable` if the folder is gone. It would look empty, and a write would create it again. */
+export function requireFolder(root: string): void {
+  if (!isFolder(root))
+    throw new AppError('store-unavailable', msg('project.missing', { path: root }), { hint: msg('project.bringBack') })
+}
+
+export function isFolder(path: string): boolean {
+  return statOf(path)?.isDirectory() === true
+}
+
 /** Null if there is no regular file. */
 export function readInside(root: string, path: string): Buffer | null {
   const absolute = inside(root, path)

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import { readFileSync, realpathSync, statSync } from 'node:fs'
 import { join, posix } from 'node:path'
+import type { DeletedTask } from '../../shared/contract/bin.ts'
 import { isRecord } from '../../shared/records.ts'
 
 /** What a project folder looked like when it was last open. By this, it and its files are recognized after a move. */
@@ -12,8 +13,15 @@ export interface FolderRecord {
   files: SeenFile[]
   /** Missing folders of which the user has said that they are other projects. */
   declined: string[]
+  /** Its deleted task files. */
+  bin: BinnedFile[]
   /** The key of the versions of its tasks, so that nobody can test a guessed secret against them. */
   versionKey?: string
+}
+
+export interface BinnedFile extends Required<DeletedTask> {
+  /** Names the file with its content in the data folder, and its secrets. */
+  key: string
 }
 
 export interface FileMarks {
@@ -42,7 +50,7 @@ export function recordPath(root: string): string {
 
 /** A missing or damaged record is empty. Other errors are thrown, so that a locked one is not overwritten. */
 export function readRecord(dataDir: string, root: string): FolderRecord {
-  const empty = { identity: '', secretScopes: [root], files: [], declined: [] }
+  const empty = { identity: '', secretScopes: [root], files: [], declined: [], bin: [] }
   try {
     const read: unknown = JSON.parse(readFileSync(join(dataDir, recordPath(root)), 'utf8'))
     const isWhole = isRecord(read) && ['secretScopes', 'files', 'declined'].every((name) => Array.isArray(read[name]))

@@ -2,6 +2,10 @@ import { dirname, join } from 'node:path'
 import { ulid } from 'ulid'
 import type { Api, Input, ResolvedConflict, TaskRow } from '../../shared/contract/contract.ts'
 import type { MovedTask } from '../../shared/contract/project.ts'
+import type { DeletedTask } from '../../shared/contract/bin.ts'
+import { msg as storeMsg } from '../../shared/messages/en/store.ts'
+import type { Message } from '../../shared/messages/message.ts'
+import { nullIf } from '../../shared/null-if.ts'
 import { AppError } from '../../shared/errors.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { foreignCodeError } from '../../shared/task/running/foreign-code.ts'
@@ -10,7 +14,8 @@ import { maskSpec } from '../../shared/task/secrets/mask-spec.ts'
 import type { Task, TaskSpec, UploadSpec } from '../../shared/task/task.ts'
 import { withStoredSecrets } from '../api/monitor-commands.ts'
 import { existing, shownPreview } from '../api/task-commands.ts'
-import { idleTask, type TaskStore } from '../backend/task-store.ts'
+import { createConflictCopy } from '../backend/conflict-copy.ts'
+import { BIN_MS, idleTask, type TaskStore } from '../backend/task-store.ts'
 import type { Entry } from './folder-index.ts'
 import type { ProjectMemory } from './project-memory.ts'
 import type { Copies, FileTask, TaskFolder } from './task-folder.ts'
@@ -20,7 +25,7 @@ import { nextName } from '../../shared/task/next-name.ts'
 import type { PreparedTask, Purpose, WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import type { EnvironmentStore } from '../api/environment-commands.ts'
 import type { ApiParts, Runner } from '../api/parts.ts'
-import { storeCopy } from './stored-copy.ts'
+import { eraseCopy, replaceCopy, storeCopy } from './stored-copy.ts'
 import { requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
 import { MAX_BODY_BYTES } from '../../shared/task/schema/parts/body-schema.ts'
 import { unreadScriptTask } from '../../shared/task/schema/unread-script.ts'
@@ -35,11 +40,14 @@ export interface Folders {
   entries(): Entry[]
   /** Resolves once all files of the open folder are known. */
   scanned(): Promise<void>
-  /** Works on the open folder after all earlier work. Throws AppError `not-found` if there is none. */
+  warn(text: Message): void
+  /** Works on the open folder after all earlier work. Throws AppError `not-found` if there is none, or `store-unavailable`. */
   use<T>(work: (folder: TaskFolder) => Promise<T>): Promise<T>
 }
 
-export type ProjectParts = Pick<ApiParts, 'tasks' | 'environmentStore' | 'barsCode'>
+export type ProjectParts = Pick<ApiParts, 'tasks' | 'environmentStore' | 'barsCode' | 'markCopy'> & {
+  isOfOthers: (id: string) => Promise<boolean>
+}
 
 /** The task commands for files. */
 export class ProjectCommands {
@@ -48,10 +56,10 @@ export class ProjectCommands {
   readonly #runner: Runner
   readonly #tasks: TaskStore
   readonly #environments: EnvironmentStore
-  readonly #barsCode: ProjectParts['barsCode']
+  readonly #origins: Omit<ProjectParts, 'tasks' | 'environmentStore'>
 
-  constructor(project: Folders, stored: Api, runner: Runner, { tasks, environmentStore, barsCode }: ProjectParts) {
-    this.#barsCode = barsCode
+  constructor(project: Folders, stored: Api, runner: Runner, { tasks, environmentStore, ...origins }: ProjectParts) {
+    this.#origins = origins
     this.#environments = environmentStore
     this.#project = project
     this.#stored = stored
@@ -82,7 +90,7 @@ export class ProjectCommands {
       'task.resolve': (input) =>
         project.memory.isOfFile(input.id) ? this.#resolve(input) : stored['task.resolve'](input),
       'task.clone': async (input) => this.#intoFolder(await ofFile(stored['task.clone'], clone)(input)),
-      'task.delete': ({ id }) => (project.memory.isOfFile(id) ? this.#delete(id) : stored['task.delete']({ id })),
+      ...this.#binCommands(),
       'task.restore': ofFile(stored['task.restore'], (folder, { id }) => folder.restore(id)),
       'task.prepare': async (input) =>
         project.memory.isOfFile(input.id)
@@ -108,6 +116,10 @@ export class ProjectCommands {
         (id === undefined ? project.root !== null : project.memory.isOfFile(id))
           ? project.use((folder) => folder.planRestore(id, spec))
           : stored['project.planRestore']({ spec }),
+      'project.planMove': async ({ ids }) => {
+        const ofOthers = await Promise.all(ids.map(this.#origins.isOfOthers))
+        return { ofOthers: ids.filter((_, index) => ofOthers[index]) }
+      },
       'project.move': (input) => this.#moveWithEnvironments(input),
     }
   }
@@ -144,6 +156,34 @@ export class ProjectCommands {
     })
   }
 
+  #binCommands(): Pick<Api, `task.${'delete' | 'bin' | 'erase'}`> {
+    const [{ memory }, stored] = [this.#project, this.#stored]
+    return {
+      'task.delete': ({ id }) => (memory.isOfFile(id) ? this.#delete(id) : stored['task.delete']({ id })),
+      'task.bin': async () => {
+        const due = Date.now() - BIN_MS
+        const files = await this.#erase(({ deletedAt }) => deletedAt < due).catch(nullIf('store-unavailable'))
+        const others = (await stored['task.bin']({})).filter(({ id }) => !memory.isOfFile(id))
+        return [...(files ?? []), ...others].sort((one, other) => other.deletedAt - one.deletedAt)
+      },
+      'task.erase': async ({ ids }) => {
+        if (ids.some((id) => memory.isOfFile(id))) await this.#erase(({ id }) => ids.includes(id))
+        return stored['task.erase']({ ids })
+      },
+    }
+  }
+
+  /** Erases some files of the bin, and returns the others. */
+  async #erase(isErased: (task: DeletedTask) => boolean): Promise<DeletedTask[]> {
+    if (this.#project.root === null) return []
+    await this.#project.scanned()
+    return this.#project.use(async (folder) => {
+      for (const binned of folder.bin.list().filter(isErased))
+        if (await folder.erase(binned)) await eraseCopy(this.#tasks, binned.id)
+      return folder.bin.list().map(({ key: _, ...task }) => task)
+    })
+  }
+
   async #delete(id: string): Promise<Record<string, never>> {
     const stored = await this.#tasks.task(id)
     if (stored !== null) idleTask(stored, 'deleted')
@@ -158,8 +198,11 @@ export class ProjectCommands {
   #move(id: string): Promise<Task> {
     return this.#task(async (folder) => {
       if (this.#project.memory.isOfFile(id)) return folder.open(id)
-      const { spec } = idleTask(await existing(this.#tasks, id), 'changed')
-      return folder.adopt(spec, id)
+      const stored = idleTask(await existing(this.#tasks, id), 'changed')
+      const moved = await folder.adopt(stored.spec, id)
+      // If this fails, the stored task still counts as edited, and the first run keeps it.
+      await replaceCopy(this.#tasks, stored, stored.spec).catch(nullIf('conflict', 'not-found', 'store-unavailable'))
+      return moved
     })
   }
 
@@ -169,7 +212,7 @@ export class ProjectCommands {
     if (root === null) throw new AppError('not-found', msg('project.notOpen'))
     const stored = memory.isOfFile(id) ? null : idleTask(await existing(this.#tasks, id), 'changed')
     // The code of a file is executed, and the init code of a script even when it is opened.
-    if (stored !== null && (await this.#barsCode?.(stored)) === true) throw foreignCodeError()
+    if (stored !== null && (await this.#origins.barsCode?.(stored)) === true) throw foreignCodeError()
     const ofMachine = await this.#environments.copyToFolder()
     const task = await this.#move(id)
     const { needsOf } = await import('./task-needs.ts')
@@ -261,7 +304,11 @@ export class ProjectCommands {
     if (id === undefined || !this.#project.memory.isOfFile(id)) return
     await this.#project.use(async (folder) => {
       const { file } = await read(folder, id)
-      await storeCopy(this.#tasks, id, withoutUnset(file.spec, file.written))
+      await storeCopy(this.#tasks, id, withoutUnset(file.spec, file.written), async (edited) => {
+        const copy = await createConflictCopy(this.#tasks, edited.spec)
+        await this.#origins.markCopy?.(copy.id, edited)
+        this.#project.warn(storeMsg('store.otherVersionKept', { name: file.spec.name, copy: copy.spec.name }))
+      })
     })
   }
 }

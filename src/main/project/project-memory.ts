@@ -7,7 +7,7 @@ import type { SecretStore } from '../api/parts.ts'
 import { FILE_ID_PREFIX, fileIds, PROJECTS_FILE, readKnownProjects, type KnownProjects } from './file-ids.ts'
 import { writeAtomically } from './folder-files.ts'
 import { readRecord, recordPath, type FolderRecord, type SeenFile } from './folder-record.ts'
-import { NO_SECRETS, type TaskSecrets } from './task-secrets.ts'
+import { joinedSecrets, NO_SECRETS, type TaskSecrets } from './task-secrets.ts'
 
 const secretsById = z.record(
   z.string(),
@@ -90,28 +90,23 @@ export class ProjectMemory {
    * @param paths further files that have come along.
    */
   async takeOver(former: string, paths: readonly string[] = []): Promise<void> {
-    const { files, secretScopes } = this.recordOf(former)
+    const { files, secretScopes, bin } = this.recordOf(former)
     this.changeRecord((own) => ({ secretScopes: [...new Set([...own.secretScopes, ...secretScopes])] }))
     const known = new Set(files.map(({ path }) => path))
     const further = paths.filter((path) => !known.has(path) && this.idOf(path).startsWith(FILE_ID_PREFIX))
     // Of two records with the same path, the first is the newer.
     await this.link([...further.map((path) => ({ path, id: this.#idOf(join(former, path)) })), ...files.toReversed()])
-    this.changeRecord(() => ({ files }))
+    this.changeRecord((own) => ({ files, bin: [...own.bin, ...bin] }))
     // Another project may be put at the former path.
-    this.changeRecord(() => ({ identity: '', files: [], secretScopes: [randomUUID()] }), former)
+    this.changeRecord(() => ({ identity: '', files: [], bin: [], secretScopes: [randomUUID()] }), former)
     this.#change(() => (this.#known.folders = this.folders.filter((path) => path !== former)))
   }
 
   /** Gives files their former ids. Secrets that were entered in the meantime stay. */
   async link(files: readonly FileId[]): Promise<void> {
     await this.#loadSecrets()
-    for (const { path, id } of files) {
-      const [old, recent] = [this.secretsOf(id), this.secretsOf(this.idOf(path))]
-      await this.keepSecrets(id, {
-        env: { ...old.env, ...recent.env },
-        transport: { ...old.transport, ...recent.transport },
-      })
-    }
+    for (const { path, id } of files)
+      await this.keepSecrets(id, joinedSecrets(this.secretsOf(id), this.secretsOf(this.idOf(path))))
     this.assignAll(files)
   }
 
@@ -150,7 +145,8 @@ export class ProjectMemory {
   async keepSecrets(id: string, secrets: TaskSecrets): Promise<void> {
     if (isSame(secrets, this.secretsOf(id))) return
     await this.#loadSecrets()
-    const all = { ...this.#secrets, [id]: secrets }
+    const { [id]: _, ...others } = this.#secrets
+    const all = isSame(secrets, NO_SECRETS) ? others : { ...others, [id]: secrets }
     const [own, ...former] = this.recordOf(this.#root).secretScopes
     await this.#store.set(`project:${own}`, JSON.stringify(all))
     this.#secrets = all

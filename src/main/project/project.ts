@@ -5,10 +5,11 @@ import type { Environment } from '../../shared/environments/environment.ts'
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/project.ts'
+import type { Message } from '../../shared/messages/message.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { SerialQueue } from '../../shared/serial-queue.ts'
 import type { Runner, SecretStore } from '../api/parts.ts'
-import { statOf } from './folder-files.ts'
+import { isFolder, requireFolder } from './folder-files.ts'
 import { ProjectCommands, type Folders, type ProjectParts } from './project-commands.ts'
 import { ProjectMemory } from './project-memory.ts'
 import type { TaskFolder } from './task-folder.ts'
@@ -43,6 +44,7 @@ export class Project implements Folders {
   #environments: readonly Environment[] = []
   #commands: Api | null = null
   #hub: EventHub | null = null
+  #wasMissing = false
 
   constructor(options: ProjectOptions) {
     this.#options = options
@@ -64,7 +66,7 @@ export class Project implements Folders {
 
   /** Throws AppError `bad-input` unless the path is a folder. */
   async open(path: string): Promise<void> {
-    if (statOf(path)?.isDirectory() !== true) throw new AppError('bad-input', msg('project.notFolder', { path }))
+    if (!isFolder(path)) throw new AppError('bad-input', msg('project.notFolder', { path }))
     const { TaskFolder } = await import('./task-folder.ts')
     const root = realpathSync.native(path)
     const own = Object.entries(process.env).filter(([name]) => name.startsWith(VARIABLE_PREFIX))
@@ -77,7 +79,7 @@ export class Project implements Folders {
         this.memory,
         // The first scan finds all tasks; one event is enough for that.
         (id) => this.#timer !== undefined && this.#hub?.emit('task:changed', { id }),
-        (sentence) => this.#hub?.emit('notice', { id: sentence.text, level: 'warn', sentence, isOnce: true }),
+        (sentence) => this.warn(sentence),
       )
       await folder.index.enter()
       this.#folder = folder
@@ -87,12 +89,16 @@ export class Project implements Folders {
   /** Opens the folder that the user chose last, if it is still there. */
   async reopen(): Promise<void> {
     const { lastFolder } = this.memory
-    if (lastFolder !== null && statOf(lastFolder)?.isDirectory() === true) await this.open(lastFolder)
+    if (lastFolder !== null && isFolder(lastFolder)) await this.open(lastFolder)
   }
 
   close(): void {
     clearTimeout(this.#timer)
     ;[this.#folder, this.#firstScan, this.#timer] = [null, null, undefined]
+  }
+
+  warn(sentence: Message): void {
+    this.#hub?.emit('notice', { id: sentence.text, level: 'warn', sentence, isOnce: true })
   }
 
   entries(): Entry[] {
@@ -107,6 +113,7 @@ export class Project implements Folders {
     return this.#queue.run(async () => {
       const folder = this.#folder
       if (folder === null) throw new AppError('not-found', msg('project.notOpen'))
+      requireFolder(folder.reading.root)
       // Whether a task is valid depends on the variables of the environments.
       const { environments } = await this.#commands!['environment.list']({})
       if (!isSame(environments, this.#environments)) {
@@ -124,12 +131,24 @@ export class Project implements Folders {
     // A scan that fails, as during a change of the cluster, is made up for by the next one.
     await this.use(({ index }) => index.scan()).catch(() => undefined)
     if (folder !== this.#folder) return
+    const isMissing = this.#isMissing()
+    if (isMissing !== this.#wasMissing) this.#announce()
+    this.#wasMissing = isMissing
     const pauseMs = Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, (performance.now() - start) * pausePerScan))
     this.#timer = setTimeout(() => void this.#scan(), pauseMs).unref()
   }
 
+  #isMissing(): boolean {
+    return this.root !== null && !isFolder(this.root)
+  }
+
+  #announce(): void {
+    this.#hub?.emit('task:changed', { id: 'project' })
+    this.#hub?.emit('environment:changed', {})
+  }
+
   #recentFolders(): string[] {
-    return this.memory.recentFolders.filter((path) => path !== this.root && statOf(path)?.isDirectory() === true)
+    return this.memory.recentFolders.filter((path) => path !== this.root && isFolder(path))
   }
 
   #folderCommands(): Partial<Api> {
@@ -143,6 +162,7 @@ export class Project implements Folders {
       const recent = choose === undefined ? [] : this.#recentFolders()
       return {
         folder: this.root,
+        ...(this.#isMissing() && { isMissing: true }),
         canChoose: choose !== undefined,
         broken,
         ...(moves.length > 0 && { moves }),
@@ -150,8 +170,7 @@ export class Project implements Folders {
       }
     }
     const announce = (): Promise<ProjectView> => {
-      this.#hub?.emit('task:changed', { id: 'project' })
-      this.#hub?.emit('environment:changed', {})
+      this.#announce()
       return view()
     }
     const change = async (path: string | null): Promise<ProjectView> => {

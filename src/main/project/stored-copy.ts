@@ -1,15 +1,44 @@
+import { randomUUID } from 'node:crypto'
 import { readFileSync, realpathSync, statSync } from 'node:fs'
 import { isSame } from '../../shared/plain-input.ts'
 import { roughText } from '../../shared/text-encoding.ts'
 import type { Task, TaskSpec } from '../../shared/task/task.ts'
-import { newTask, type TaskStore } from '../backend/task-store.ts'
+import { isEdited, newTask, type TaskStore } from '../backend/task-store.ts'
 import { isLive } from '../../shared/task/running/transition.ts'
 import { taskIdOfFile } from './file-ids.ts'
 
-/** Before the task of a file is executed, the store gets a copy, which holds its status. */
-export async function storeCopy(tasks: TaskStore, id: string, spec: TaskSpec): Promise<void> {
+/**
+ * Before the task of a file is executed, the store gets a copy, which holds its status. In a cluster, colleagues see it as
+ * a task and can edit it.
+ * @param keep is called with their version before that is replaced.
+ */
+export async function storeCopy(
+  tasks: TaskStore,
+  id: string,
+  spec: TaskSpec,
+  keep: (edited: Task) => Promise<void>,
+): Promise<void> {
   const stored = await copyIn(tasks, id, spec)
-  if (!isLive(stored.status) && !isSame(stored.spec, spec)) await tasks.update(id, spec)
+  if (isLive(stored.status) || isSame(stored.spec, spec)) return
+  if (isEdited(stored)) await keep(stored)
+  await replaceCopy(tasks, stored, spec)
+}
+
+/** Throws AppError `conflict` if the stored task has changed since it was read. */
+export async function replaceCopy(tasks: TaskStore, { id, version }: Task, spec: TaskSpec): Promise<void> {
+  await tasks.update(id, spec, { over: version, as: versionOfCopy() })
+}
+
+/** Removes the copy of a file that is gone for good, because it has the secrets of the task. */
+export async function eraseCopy(tasks: TaskStore, id: string): Promise<void> {
+  const stored = await tasks.task(id)
+  if (stored !== null && (isEdited(stored) || isLive(stored.status))) return
+  if (stored !== null) await tasks.delete(id)
+  await tasks.erase(id)
+}
+
+function versionOfCopy(): string {
+  return `file-${randomUUID()}`
 }
 
 /**
@@ -24,7 +53,7 @@ export async function requireCopy(tasks: TaskStore, id: string, { env: _, ...spe
 async function copyIn(tasks: TaskStore, id: string, spec: TaskSpec): Promise<Task> {
   const stored = (await tasks.task(id)) ?? (await tasks.restore(id).catch(() => null))
   if (stored !== null) return stored
-  const task = { ...newTask(spec, Date.now()), id }
+  const task = { ...newTask(spec, Date.now()), id, version: versionOfCopy() }
   await tasks.putBack(task)
   return task
 }

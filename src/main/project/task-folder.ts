@@ -14,6 +14,8 @@ import { isReallyWithin } from '../system/real-paths.ts'
 import { Changes, conflictPath } from './changes.ts'
 import { EarlierTexts } from './earlier-texts.ts'
 import { inside, isFree, isPrivate, numberedPath, readInside, statOf } from './folder-files.ts'
+import type { BinnedFile } from './folder-record.ts'
+import { FileBin, newFileId } from './file-bin.ts'
 import { FolderIndex, type Entry } from './folder-index.ts'
 import type { ProjectMemory } from './project-memory.ts'
 import { openFile, pathFrom, requireInside, type OpenedFile, type Reading } from './read-file.ts'
@@ -35,7 +37,7 @@ import { nullIf } from '../../shared/null-if.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { readYaml } from '../../shared/task-text/read-yaml.ts'
 import { EarlierSecrets } from '../api/earlier-secrets.ts'
-import type { TaskSecrets } from './task-secrets.ts'
+import { joinedSecrets, NO_SECRETS, type TaskSecrets } from './task-secrets.ts'
 import { invalidTask } from '../api/task-commands.ts'
 import { filesNamedBy } from './find-files.ts'
 import { defaultTaskSpec } from '../../shared/task/schema/task-schema.ts'
@@ -61,6 +63,7 @@ const MAX_NAMED = 10
 export class TaskFolder {
   readonly index: FolderIndex
   readonly reading: Reading
+  readonly bin: FileBin
   readonly #memory: ProjectMemory
   readonly #changed: (id: string) => void
   readonly #warn: (text: Message) => void
@@ -72,13 +75,13 @@ export class TaskFolder {
   readonly #secrets = new EarlierSecrets<Hidden>()
   /** By task, the files that a restore has promised to leave alone, until a save has detached the task from them. */
   readonly #kept = new Map<string, string[]>()
-  readonly #deleted = new Map<string, { path: string; content: Buffer }>()
 
   constructor(reading: Reading, memory: ProjectMemory, changed: (id: string) => void, warn: (text: Message) => void) {
     this.#changed = changed
     this.#warn = warn
     this.reading = reading
     this.#memory = memory
+    this.bin = new FileBin(reading, memory)
     this.index = new FolderIndex(reading, memory, changed)
   }
 
@@ -263,25 +266,46 @@ export class TaskFolder {
     return known === null ? this.create(spec, newId) : this.copy(known, spec, newId, conflictPath)
   }
 
-  /** Removes only the task's own file, because other tasks may use its data and modules. */
+  /** Moves only the task's own file to the bin, because other tasks may use its data and modules. */
   async delete(id: string): Promise<void> {
     const { root } = this.reading
-    const { path } = await this.#entry(id)
-    this.#deleted.set(id, { path, content: readInside(root, path)! })
-    rmSync(inside(root, path))
+    const { path, listed } = await this.#entry(id)
+    const name = listed instanceof AppError ? path : listed.name
+    const binned = await this.bin.add({ id, name, path }, readInside(root, path)!)
+    try {
+      rmSync(inside(root, path))
+    } catch (error) {
+      await this.bin.remove(binned)
+      throw error
+    }
     await this.index.read(path)
   }
 
+  /** If another file has its path or its id by now, the task gets a new one. */
   async restore(id: string): Promise<FileTask> {
-    const deleted = this.#deleted.get(id)
-    if (deleted !== undefined) {
-      const path = new Changes(this.reading.root).add(deleted.path, deleted.content)
-      this.#deleted.delete(id)
-      this.#memory.assign(path, id)
-      await this.index.read(deleted.path)
-      await this.index.read(path)
-    }
-    return this.open(id)
+    const binned = this.bin.find(id)
+    if (binned === undefined) return this.open(id)
+    await this.index.scan()
+    const path = new Changes(this.reading.root).add(binned.path, this.bin.contentOf(binned))
+    const isTaken = this.index.find(id) !== undefined
+    // A file with the same content can be back already, for example with another branch.
+    const present = this.index.entries().find((one) => one.path === path)?.id
+    const own = present ?? (isTaken ? newFileId() : id)
+    const recent = present === undefined ? NO_SECRETS : this.#memory.secretsOf(own)
+    await this.#memory.keepSecrets(own, joinedSecrets(this.#memory.secretsOf(binned.key), recent))
+    this.#memory.assign(path, own)
+    await this.bin.remove(binned)
+    await this.index.read(path)
+    return this.open(own)
+  }
+
+  /** Removes a task from the bin for good. Resolves with whether no file has its id any more. */
+  async erase(binned: BinnedFile): Promise<boolean> {
+    const isGone = this.index.find(binned.id) === undefined
+    if (isGone) await this.#memory.keepSecrets(binned.id, NO_SECRETS)
+    await this.bin.remove(binned)
+    this.#changed(binned.id)
+    return isGone
   }
 
   /** Throws AppError `not-found` unless this move is offered. */

@@ -23,6 +23,11 @@ export interface TaskSecrets {
 
 export const NO_SECRETS: TaskSecrets = { env: {}, transport: {} }
 
+/** Where both have a value, that of `recent` counts. */
+export function joinedSecrets(old: TaskSecrets, recent: TaskSecrets): TaskSecrets {
+  return { env: { ...old.env, ...recent.env }, transport: { ...old.transport, ...recent.transport } }
+}
+
 type Replace = (value: unknown, name: string) => unknown
 type ChangeAt = (value: unknown, place: string, name: string) => unknown
 

@@ -14,7 +14,7 @@ import { LinkedFiles } from './linked-files.ts'
 import { invalid, openFile, pathFrom, projectFileSource, type OpenedFile, type Reading } from './read-file.ts'
 import { withoutSecretVars, withSecretVars } from './secret-vars.ts'
 import { without } from './task-parts.ts'
-import { withMasks, withoutMasks, splitSecrets, type TaskSecrets } from './task-secrets.ts'
+import { joinedSecrets, withMasks, withoutMasks, splitSecrets, type TaskSecrets } from './task-secrets.ts'
 import { objectFields } from '../../shared/environments/task-urls.ts'
 import { mapRequests } from '../../shared/task/parts.ts'
 
@@ -93,7 +93,7 @@ export async function writeText(
   const { written } = await projectFileSource(writing.root, path, typed)
   const read = async (fields: Fields): Promise<{ text: string; secrets: TaskSecrets; spec: TaskSpec }> => {
     const { task, secrets: added } = splitSecrets(fields, former)
-    const secrets = { env: { ...stored.env, ...added.env }, transport: { ...stored.transport, ...added.transport } }
+    const secrets = joinedSecrets(stored, added)
     const text = editedText(typed, formatOf(path), written, task)
     return { text, secrets, spec: (await readAgain(writing, path, text, secrets)).spec }
   }

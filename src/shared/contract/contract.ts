@@ -19,6 +19,7 @@ import type { Outcome } from '../results/ending.ts'
 import type { EnvironmentApi } from './environments.ts'
 import type { MonitorApi } from './monitors.ts'
 import type { HandOverApi } from './hand-over.ts'
+import type { DeletedTask } from './bin.ts'
 import type { ProjectApi } from './project.ts'
 import type { SentRequest, TryResult, TryStep } from './try-event.ts'
 import type { Preview } from '../task/preparation.ts'
@@ -52,10 +53,14 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow, ResolvedConflict>, H
   'task.resolve'(input: TaskEdit & { id: string; keep: 'saved' | 'edit' }): Promise<ResolvedConflict>
   /** Stores a copy of a task. */
   'task.clone'(input: { id: string }): Promise<Task>
-  /** Deletes a task. Its runs stay. */
+  /** Moves a task to the bin, with its secrets. Its runs stay. */
   'task.delete'(input: { id: string }): Promise<Empty>
+  /** The tasks that were deleted in the last 30 days, the latest first. */
+  'task.bin'(input: Empty): Promise<DeletedTask[]>
   /** Brings a deleted task back. */
   'task.restore'(input: { id: string }): Promise<Task>
+  /** Removes tasks from the bin for good, with their secrets. Their runs stay. */
+  'task.erase'(input: { ids: string[] }): Promise<Empty>
   /** The servers, load and warnings that a start would have. Sends nothing. `withSpec` adds the task as it would be executed. */
   'task.prepare'(
     input: { id: string; environment?: string; withSpec?: boolean } & RunChoice,

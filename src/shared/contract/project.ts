@@ -24,6 +24,8 @@ export interface ProjectApi<Row, Resolved> {
   'project.resolve'(input: { id: string; spec: unknown; keep: 'file' | 'edit' }): Promise<Resolved>
   /** Describes a file over 4 MiB as the `upload` of a request. `path` is relative to the folder, and cannot leave it. */
   'project.describeUpload'(input: { path: string }): Promise<UploadSpec>
+  /** Those of these stored tasks that others have created in the cluster. */
+  'project.planMove'(input: { ids: string[] }): Promise<{ ofOthers: string[] }>
   /** Moves a stored task to the folder, and copies the environments of this machine. It keeps its id, and so its runs. */
   'project.move'(input: { id: string; environment?: string }): Promise<MovedTask>
   /** Answers one of the `moves` of the view. With `isSame`, the runs and secrets of `from` go to `to`. */
@@ -39,6 +41,8 @@ export interface PossibleMove {
 export interface ProjectView {
   /** Absolute path; null if no folder is open. */
   folder: string | null
+  /** The folder was moved or deleted while it was open. Its tasks stay listed, and nothing is read or written. */
+  isMissing?: true
   /** Whether the user can open and close folders. */
   canChoose: boolean
   /** Task files that cannot be read. They are not in `task.list`. */

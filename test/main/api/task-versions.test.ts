@@ -1,5 +1,6 @@
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { createApp } from '../../../src/main/app/app.ts'
 import { MASK } from '../../../src/shared/task/masking.ts'
 import { serve } from '../../support/answering-server.ts'
@@ -37,6 +38,8 @@ describe.each(Object.entries(KINDS))('%s', (_, openIn) => {
       get api() {
         return app.api
       },
+      path: folder.path,
+      stop: () => app.stop(),
       on: app.on,
       edit: ({ id, version, spec }, change, more = {}) =>
         app.api['task.update']({ id, version, spec: { ...spec, ...change }, ...more }),
@@ -125,6 +128,31 @@ describe.each(Object.entries(KINDS))('%s', (_, openIn) => {
     const { task } = await api['task.resolve']({ id: first.id, text, keep })
     expect(task.spec.name).toBe(keep === 'edit' ? 'mine' : 'theirs')
     expect(await names()).toEqual([expect.stringMatching(/^mine/), expect.stringMatching(/^theirs/)])
+  })
+
+  test('comes back from the bin after a restart, with its secret', async () => {
+    const app = await open()
+    const { id } = app.first
+    await app.api['task.delete']({ id })
+    await app.restart()
+    expect(await app.api['task.bin']({})).toMatchObject([{ id, name: 'shop' }])
+    await app.api['task.restore']({ id })
+    expect([await app.api['task.bin']({}), await app.sentToken(id)]).toEqual([[], 'first'])
+  })
+
+  test.each(['it is erased', '30 days have passed'])('leaves the bin, and no secret on disk, when %s', async (when) => {
+    const [realNow, clock] = [Date.now, vi.spyOn(Date, 'now')]
+    onTestFinished(() => clock.mockRestore())
+    const app = await open()
+    const { id } = await app.edit(app.first, { auth: bearer('hunter2') })
+    await app.api['task.delete']({ id })
+    if (when === 'it is erased') await app.api['task.erase']({ ids: [id] })
+    else clock.mockImplementation(() => realNow() + 30 * 24 * 3_600_000 + 1000)
+    expect(await app.api['task.bin']({})).toEqual([])
+    await expect(app.api['task.restore']({ id })).rejects.toMatchObject({ code: 'not-found' })
+    await app.stop()
+    const files = readdirSync(app.path, { recursive: true, withFileTypes: true }).filter((one) => one.isFile())
+    expect(files.filter((one) => readFileSync(join(one.parentPath, one.name)).includes('hunter2'))).toEqual([])
   })
 
   test('keeps the edit of a deleted task as a task, with its secret', async () => {

@@ -8,7 +8,7 @@ import { msg } from '../../../shared/messages/en/project.ts'
 import { messageOfField } from '../../../shared/messages/message.ts'
 import { isStackOverflow, tooDeep } from '../../../shared/plain-input.ts'
 import { editedText } from '../../project/edit-text.ts'
-import { writeAtomically } from '../../project/folder-files.ts'
+import { requireFolder, writeAtomically } from '../../project/folder-files.ts'
 import { decodeText, isEncodingProblem } from '../../../shared/text-encoding.ts'
 import { encodedLike } from '../../project/file-encoding.ts'
 
@@ -23,6 +23,7 @@ const MAX_BYTES = 4_000_000
 
 /** Reads the environments of a project. Throws AppError `bad-input` for a broken file, so that it is never written. */
 export async function readEnvironmentsFile(folder: string): Promise<EnvironmentSource> {
+  requireFolder(folder)
   const path = join(folder, file)
   const { bytes, text, document } = await readYaml(path)
   const environments = document === null ? [] : parseEnvironments(document, file)

@@ -37,8 +37,10 @@ export function combineStores({ local, cluster, clusterKey, onNotice }: Combined
     tasks: () => tasks.list(),
     task: (id) => tasks.one(id),
     create: (spec) => tasks.create(spec),
-    update: (id, spec, versions) => tasks.update(id, spec, versions?.over),
+    update: (id, spec, versions) => tasks.update(id, spec, versions),
     delete: (id) => tasks.delete(id),
+    deleted: () => tasks.deleted(),
+    erase: (id) => tasks.erase(id),
     restore: (id) => tasks.restore(id),
     putBack: (task) => local.putBack(task),
     change: async (id, event) => {

@@ -3,7 +3,7 @@ import { needsScriptRights } from '../../../shared/task/code.ts'
 import { isLive, transition } from '../../../shared/task/running/transition.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../../shared/task/task.ts'
 import { hasForeignCode, specHashOf } from '../code-origin.ts'
-import { existingTask, idleTask, requireVersion } from '../task-store.ts'
+import { existingTask, idleTask, requireVersion, type Deleted, type Versions } from '../task-store.ts'
 import { nullIf, nullIfUnavailable } from '../../../shared/null-if.ts'
 import { keepTask, needsSync, publishTask, syncTask, type TaskSides } from './task-sync.ts'
 
@@ -52,15 +52,16 @@ export class CombinedTasks {
     })
   }
 
-  update(id: string, spec: TaskSpec, over?: string): Promise<Task> {
+  update(id: string, spec: TaskSpec, versions: Versions = {}): Promise<Task> {
     const { local, cluster } = this.#sides
     return this.#changes.run(async () => {
       const own = await local.task(id)
-      if (own !== null && !(await this.#isShared(idleTask(own, 'changed')))) return local.update(id, spec, { over })
+      if (own !== null && !(await this.#isShared(idleTask(own, 'changed')))) return local.update(id, spec, versions)
       const former = own ?? (await cluster.task(id))
       const hadNoCode = former !== null && !needsScriptRights(former.spec)
       const wasOwn = own === null && former !== null && !(await hasForeignCode(local, former))
-      const shared = await cluster.update(id, spec, { over: await this.#versionInCluster(own, over) })
+      const over = await this.#versionInCluster(own, versions.over)
+      const shared = await cluster.update(id, spec, { ...versions, over })
       // Without a copy here, a record may be left from an earlier version, and says nothing about this code.
       if (own === null) await keepTask(this.#sides, shared, 'other', wasOwn)
       else await keepTask(this.#sides, shared, 'alone', hadNoCode || undefined)
@@ -75,6 +76,23 @@ export class CombinedTasks {
       if (own === null || (await this.#isShared(idleTask(own, 'deleted')))) await cluster.delete(id)
       this.#seen.delete(id)
       if (own !== null) await this.#deleteCopy(id)
+    })
+  }
+
+  /** A task that one side still has is listed there, and so not in the bin. */
+  async deleted(): Promise<Deleted[]> {
+    const { local, cluster } = this.#sides
+    const listed = new Set((await this.list()).map(({ id }) => id))
+    const both = [...(await local.deleted()), ...((await cluster.deleted().catch(nullIfUnavailable)) ?? [])]
+    return [...new Map(both.map((one) => [one.task.id, one])).values()].filter(({ task }) => !listed.has(task.id))
+  }
+
+  /** A private task can be erased while Redis is down. */
+  erase(id: string): Promise<void> {
+    const { local, cluster, records } = this.#sides
+    return this.#changes.run(async () => {
+      await (records.get(id) === null ? cluster.erase(id).catch(nullIfUnavailable) : cluster.erase(id))
+      await local.erase(id)
     })
   }
 

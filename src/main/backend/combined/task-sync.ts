@@ -1,13 +1,13 @@
 import { errorReason } from '../../../shared/errors.ts'
 import { needsScriptRights } from '../../../shared/task/code.ts'
-import { nextName } from '../../../shared/task/next-name.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import { markCopy, specHashOf } from '../code-origin.ts'
+import { createConflictCopy } from '../conflict-copy.ts'
 import type { Records, TaskSync } from '../sync-records.ts'
-import { existingTask, type ClusterTaskStore, type LocalTaskStore, type TaskStore } from '../task-store.ts'
+import { existingTask, isEdited, type ClusterTaskStore, type LocalTaskStore, type TaskStore } from '../task-store.ts'
 import { nullIf } from '../../../shared/null-if.ts'
 
 export interface TaskSides {
@@ -49,14 +49,23 @@ export async function syncTask(sides: TaskSides, id: string): Promise<void> {
   await keepTask(sides, shared, record.origin)
 }
 
-/** Writes this machine's version of a task to the cluster, under the same id. Leaves a running task as it is. */
+/**
+ * Writes this machine's version of a task to the cluster, under the same id. Leaves a running task as it is, and keeps a
+ * version that this machine has never seen as a copy.
+ */
 export async function publishTask(sides: TaskSides, own: Task): Promise<void> {
-  const { cluster } = sides
+  const { cluster, records, onNotice } = sides
   const { id, spec } = own
   let shared = (await cluster.task(id)) ?? (await cluster.restore(id).catch(nullIf('not-found')))
   if (shared === null) await cluster.putBack(own)
   else if (isLive(shared.status)) return
-  else if (specHashOf(shared.spec) !== specHashOf(spec)) shared = await replace(cluster, shared, own)
+  else if (specHashOf(shared.spec) !== specHashOf(spec)) {
+    if (isEdited(shared) && specHashOf(shared.spec) !== records.get(id)?.specHash) {
+      const copy = await createConflictCopy(cluster, shared.spec)
+      onNotice(msg('store.otherVersionKept', { name: spec.name, copy: copy.spec.name }))
+    }
+    shared = await replace(cluster, shared, own)
+  }
   await keepTask(sides, shared ?? own, 'alone')
 }
 
@@ -103,12 +112,7 @@ function replace(store: TaskStore, former: Task, { id, spec, version }: Task): P
 }
 
 async function setAside({ local, onNotice }: TaskSides, own: Task): Promise<void> {
-  const { spec } = own
-  const copy = nextName(
-    spec.name,
-    (await local.tasks()).map((task) => task.spec.name),
-  )
-  const { id } = await local.create({ ...spec, name: copy })
-  await markCopy(local, id, own)
-  onNotice(msg('store.taskEditedTwice', { name: spec.name, copy }))
+  const copy = await createConflictCopy(local, own.spec)
+  await markCopy(local, copy.id, own)
+  onNotice(msg('store.taskEditedTwice', { name: own.spec.name, copy: copy.spec.name }))
 }

@@ -14,10 +14,11 @@ import {
   filteredRuns,
   idleTask,
   newTask,
-  UNDO_MS,
+  BIN_MS,
   unfinishedRun,
   unknownRun,
   updatedTask,
+  type Deleted,
   type LocalTaskStore,
   type PointPage,
   type Versions,
@@ -98,8 +99,25 @@ class SqliteTaskStore implements LocalTaskStore {
   async delete(id: string): Promise<void> {
     this.#database.transaction(() => {
       idleTask(this.#existing(id), 'deleted')
-      this.#database.run('DELETE FROM tasks WHERE deleted_at < ?', this.#now() - UNDO_MS)
+      this.#database.run('DELETE FROM tasks WHERE deleted_at < ?', this.#now() - BIN_MS)
       this.#database.run('UPDATE tasks SET deleted_at = ? WHERE id = ?', this.#now(), id)
+      this.#texts.tidy()
+    })
+  }
+
+  async deleted(): Promise<Deleted[]> {
+    const all = this.#database.map('SELECT * FROM tasks WHERE deleted_at IS NOT NULL', (row) => ({
+      task: light(taskOf(row)),
+      deletedAt: row['deleted_at'] as number,
+    }))
+    const isDue = ({ deletedAt }: Deleted): boolean => deletedAt < this.#now() - BIN_MS
+    for (const { task } of all.filter(isDue)) await this.erase(task.id)
+    return all.filter((one) => !isDue(one))
+  }
+
+  async erase(id: string): Promise<void> {
+    this.#database.transaction(() => {
+      this.#database.run('DELETE FROM tasks WHERE id = ? AND deleted_at IS NOT NULL', id)
       this.#texts.tidy()
     })
   }
@@ -407,7 +425,7 @@ class SqliteTaskStore implements LocalTaskStore {
   }
 }
 
-/** A run without its large parts, for lists. They are not always stored apart. */
-function light(run: Run): Run {
-  return { ...run, spec: lightSpec(run.spec, () => '') }
+/** A run or task without its large parts, for lists. They are not always stored apart. */
+function light<T extends Run | Task>(holder: T): T {
+  return { ...holder, spec: lightSpec(holder.spec, () => '') }
 }

@@ -15,6 +15,8 @@ export const project = {
   'project.invalid': '{path} is not a valid task.',
   'project.changed': '{path} was changed outside of this editor.',
   'project.noText': '{path} is a script. Send it as a part of the task.',
+  'project.missing': 'The project folder {path} was moved, renamed or deleted.',
+  'project.bringBack': 'Move it back, or open it at its new place. A console must be restarted for that.',
   'project.gone': 'The file of this task is not in the open folder.',
   'project.oneScenario':
     'This task executes only the scenario {scenario} of its script. As a file, it would execute all of them.',

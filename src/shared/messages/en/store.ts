@@ -10,6 +10,8 @@ export const store = {
   'store.taskNotCopied': 'The task "{name}" is stored in the cluster, but not on this machine: {reason}',
   'store.taskEditedTwice':
     'The task "{name}" was edited both here and in the cluster. Your version is saved as "{copy}".',
+  'store.otherVersionKept':
+    'Someone else has edited "{name}". The run uses the version of this machine; theirs is saved as "{copy}".',
   'store.notSynced': 'The tasks and runs of this machine could not be synchronized with the cluster: {reason}',
   'secret.keychainFailed': 'The keychain of this system cannot store the secret.',
   'secret.unlockKeychain': 'Unlock it and try again.',

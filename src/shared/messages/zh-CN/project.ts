@@ -12,6 +12,8 @@ export const project: Record<keyof typeof english, string> = {
   'project.invalid': '{path}不是有效的任务。',
   'project.changed': '{path}已在此编辑器之外被修改。',
   'project.noText': '{path} 是脚本，请将它作为任务的一部分发送。',
+  'project.missing': '项目文件夹 {path} 已被移动、重命名或删除。',
+  'project.bringBack': '请将它移回原处，或在新位置打开它（控制台需要重启）。',
   'project.gone': '此任务的文件不在打开的文件夹中。',
   'project.oneScenario': '此任务只执行脚本中的场景 {scenario}，保存为文件后会执行全部场景。',
   'project.allScenarios': '请改为导入整个脚本。',

@@ -7,6 +7,7 @@ export const store: Record<keyof typeof english, string> = {
   'store.runsNotCopied': '集群的运行未保存在本机：{reason}',
   'store.taskNotCopied': '任务“{name}”已保存在集群中，但未保存在本机：{reason}',
   'store.taskEditedTwice': '任务“{name}”在本机和集群中均被修改。你的版本已另存为“{copy}”。',
+  'store.otherVersionKept': '其他人修改过“{name}”。本次运行使用本机的版本；对方的版本已另存为“{copy}”。',
   'store.notSynced': '无法将本机的任务和运行与集群同步：{reason}',
   'secret.keychainFailed': '系统钥匙串无法保存该密钥。',
   'secret.unlockKeychain': '请解锁后重试。',

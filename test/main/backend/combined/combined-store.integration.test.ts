@@ -178,9 +178,47 @@ describe('tasks', () => {
     await alone.update(c!.id, specOf({ name: 'c here' }))
     await cluster.update(c!.id, specOf({ name: 'c there' }))
     await join()
-    expect(await names(alone)).toEqual(['a here', 'b there', 'c here 2', 'c there'])
+    expect(await names(alone)).toEqual(['a here', 'b there', 'c here (conflict)', 'c there'])
     expect(await names(cluster)).toEqual(['a here', 'b there', 'c there'])
-    expect(notices).toEqual([expect.stringContaining('"c here 2"')])
+    expect(notices).toEqual([expect.stringContaining('"c here (conflict)"')])
+  })
+
+  test('have the same version on both sides, also during a run', async () => {
+    const { id, version } = await alone.create(specOf())
+    const { store } = await join()
+    expect(await store.change(id, { type: 'start', runId: 'r1' })).toMatchObject({ version })
+    await cluster.change(id, { type: 'finished' })
+    const offline = await alone.update(id, specOf({ name: 'offline' }))
+    await store.tasks()
+    for (const side of [store, alone, cluster]) expect(await side.task(id)).toMatchObject({ version: offline.version })
+  })
+
+  test.each(['a colleague', 'another process'])('refuse an edit of a version that %s has replaced', async (who) => {
+    const { store } = await join()
+    const { id, version } = await store.create(specOf())
+    const other = await (who === 'a colleague' ? cluster : alone).update(id, specOf({ name: 'other' }))
+    await expect(store.update(id, specOf(), { over: version })).rejects.toMatchObject({ code: 'conflict' })
+    await store.update(id, specOf({ name: 'merged' }), { over: other.version })
+    for (const side of [store, alone, cluster]) expect(await names(side)).toEqual(['merged'])
+  })
+
+  test('keep a version of the cluster that this machine has never seen, when it starts its own', async () => {
+    const own = await alone.create(specOf({ name: 'mine' }))
+    await cluster.putBack(own)
+    await cluster.update(own.id, specOf({ name: 'theirs' }))
+    await execute((await join()).store, own.id, 'r1')
+    expect(await names(cluster)).toEqual(['mine', 'theirs (conflict)'])
+    expect(notices).toEqual([expect.stringContaining('"theirs (conflict)"')])
+  })
+
+  test('of both sides have one bin, and are erased from both', async () => {
+    const ids = [(await alone.create(specOf())).id, (await cluster.create(specOf())).id]
+    const { store } = await join()
+    ids.push((await store.create(specOf())).id)
+    for (const id of ids) await store.delete(id)
+    expect((await store.deleted()).map(({ task }) => task.id).sort()).toEqual(ids.toSorted())
+    for (const id of ids) await store.erase(id)
+    for (const side of [alone, cluster]) expect(await side.deleted()).toEqual([])
   })
 
   test('count another order of fields as an edit, but not the separate storage of large parts', async () => {

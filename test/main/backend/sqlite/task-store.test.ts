@@ -119,18 +119,6 @@ describe('a SQLite file with tasks and runs', () => {
     await store.close()
   })
 
-  test('restores a deleted task within a day', async () => {
-    let now = 0
-    const store = openSqliteTaskStore(path, { now: () => now })
-    const [first, second] = [await store.create(specOf()), await store.create(specOf())]
-    await store.delete(first.id)
-    now += 24 * 3_600_000 + 1
-    await store.delete(second.id)
-    await expect(store.restore(first.id)).rejects.toMatchObject({ code: 'not-found' })
-    expect(await store.restore(second.id)).toMatchObject({ id: second.id })
-    await store.close()
-  })
-
   test('returns pending tasks only to the process that started them', async () => {
     const here = openSqliteTaskStore(path, { owner: { pid: 1, ticks: 1, at: 1 } })
     const there = openSqliteTaskStore(path, { owner: { pid: 2, ticks: 2, at: 2 } })

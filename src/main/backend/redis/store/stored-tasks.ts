@@ -13,7 +13,7 @@ import { script } from '../link/script.ts'
 import { deletedShape, taskShape } from '../envelopes/shapes.ts'
 import { pairsOf, replyList, replyText, type RedisSpace } from '../link/space.ts'
 import type { Offered, StoredValues } from './stored-values.ts'
-import type { TaskHint } from '../../task-store.ts'
+import type { Deleted, TaskHint } from '../../task-store.ts'
 import { SerialQueue } from '../../../../shared/serial-queue.ts'
 import { mapSpecs } from '../../../../shared/task/running/saved-task.ts'
 import { isLive, settled } from '../../../../shared/task/running/transition.ts'
@@ -26,12 +26,6 @@ const ATTEMPTS = 100
 const TASKS = 'store:tasks'
 const DELETED = 'store:deleted'
 const PENDING: ReadonlySet<Task['status']> = new Set(['pending-run', 'pending-rate-change', 'pending-stop'])
-
-/** A deleted task that can still be restored. */
-interface Deleted {
-  task: Task
-  deletedAt: number
-}
 
 /** The current state of a task id: a task, a deleted task, or neither. */
 export interface TaskSlot {
@@ -112,16 +106,25 @@ export class StoredTasks {
 
   /** Permanently removes the tasks that were deleted before this time. Stops after those that have `maxBytes`. */
   async purge(before: number, maxBytes: number = Number.MAX_SAFE_INTEGER): Promise<void> {
-    const fields = fieldsOf(
-      DELETED,
-      await this.#space.aside.run(dueTasks, [Math.min(before, Number.MAX_SAFE_INTEGER), maxBytes]),
+    const due = (await this.#deletedBefore(before, maxBytes)).filter(
+      ({ deleted }) => (deleted?.deletedAt ?? 0) < before,
     )
-    const due = (await this.#values.listed(fields))
-      .map((sealed, index) => ({ id: fields[index]!.name, deleted: this.#openDeleted(fields[index]!.name, sealed) }))
-      .filter(({ deleted }) => (deleted?.deletedAt ?? 0) < before)
     if (due.length > 0)
       await this.#space.aside.ask((redis) => redis.hdel(this.#space.prefix + DELETED, ...due.map(({ id }) => id)))
     for (const { id, deleted } of due) await this.#texts.release(textsOf({ task: null, deleted }), id)
+  }
+
+  /** Without large texts. */
+  async deleted(): Promise<Deleted[]> {
+    const all = await this.#deletedBefore(Infinity, Number.MAX_SAFE_INTEGER)
+    return all.flatMap(({ deleted }) => (deleted === null ? [] : { ...deleted, task: withoutTexts(deleted.task) }))
+  }
+
+  async #deletedBefore(before: number, maxBytes: number): Promise<{ id: string; deleted: Deleted | null }[]> {
+    const reply = await this.#space.aside.run(dueTasks, [Math.min(before, Number.MAX_SAFE_INTEGER), maxBytes])
+    const fields = fieldsOf(DELETED, reply)
+    const sealed = await this.#values.listed(fields)
+    return fields.map(({ name }, index) => ({ id: name, deleted: this.#openDeleted(name, sealed[index]!) }))
   }
 
   /** Stores large texts separately. */

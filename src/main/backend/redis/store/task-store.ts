@@ -9,9 +9,10 @@ import {
   existingTask,
   idleTask,
   newTask,
-  UNDO_MS,
+  BIN_MS,
   updatedTask,
   type ClusterTaskStore,
+  type Deleted,
   type PointPage,
   type TaskHint,
   type TaskStore,
@@ -76,9 +77,9 @@ class RedisTaskStore implements ClusterTaskStore {
 
   async create(spec: TaskSpec): Promise<Task> {
     const task = newTask(spec, this.#now())
-    // Remove some tasks that were deleted over a day ago. If Redis is nearly full, remove all deleted tasks.
+    // Remove some tasks that have been too long in the bin. If Redis is nearly full, remove all deleted tasks.
     if (await this.#runs.isNearlyFull()) await this.#tasks.purge(Infinity)
-    else await this.#tasks.purge(task.createdAt - UNDO_MS, MAX_SHARED_BYTES)
+    else await this.#tasks.purge(task.createdAt - BIN_MS, MAX_SHARED_BYTES)
     await this.#tasks.change(task.id, () => ({ task, deleted: null }))
     return task
   }
@@ -94,7 +95,7 @@ class RedisTaskStore implements ClusterTaskStore {
       task: null,
       deleted: { task: idleTask(existingTask(id, slot.task), 'deleted'), deletedAt: now },
     }))
-    await this.#tasks.purge(now - UNDO_MS)
+    await this.#tasks.purge(now - BIN_MS)
   }
 
   async discard(id: string): Promise<void> {
@@ -103,6 +104,15 @@ class RedisTaskStore implements ClusterTaskStore {
       return { task: null, deleted: null }
     })
     for (const run of await this.#runs.list({ taskId: id })) await this.#runs.archive(run.id)
+  }
+
+  async deleted(): Promise<Deleted[]> {
+    await this.#tasks.purge(this.#now() - BIN_MS)
+    return this.#tasks.deleted()
+  }
+
+  async erase(id: string): Promise<void> {
+    if (await this.isDeleted(id)) await this.#tasks.change(id, ({ task }) => ({ task, deleted: null }))
   }
 
   isDeleted(id: string): Promise<boolean> {

@@ -110,16 +110,6 @@ describe('tasks and runs in RedisTaskStore', () => {
     expect((await opened().task(id))?.revision).toBe(2)
   })
 
-  test('can be restored for a day after they were deleted', async () => {
-    const store = opened()
-    const [first, second] = [await store.create(specOf()), await store.create(specOf())]
-    await store.delete(first.id)
-    now += 24 * 3_600_000 + 1
-    await store.delete(second.id)
-    await expect(store.restore(first.id)).rejects.toMatchObject({ code: 'not-found' })
-    expect(await store.restore(second.id)).toMatchObject({ id: second.id })
-  })
-
   test('keep the points of a long run in order', async () => {
     const store = opened()
     await store.openRun(openRunOf('run', 'task'))
