@@ -36,6 +36,16 @@ test('a dropped HAR file becomes a task that runs as several users, by keyboard 
     await expect.poll(() => title.innerText(), TIMEOUT).toBe('As recorded')
     expect(await page.content()).not.toMatch(/lovelace|builder/)
 
+    // A reload keeps the fields, the dropped steps, and the task that the recording replaces.
+    const plan = { name: 'Notes', users: '3', duration: '7' }
+    for (const [field, text] of Object.entries(plan)) await page.getByTestId(`record-plan-${field}`).fill(text)
+    await page.getByRole('checkbox', { name: /GET \/api\/notes/ }).press('Space')
+    await page.getByText('Dropped with step 7, whose value it needs.').waitFor(TIMEOUT)
+    await page.reload()
+    await page.getByText('Dropped with step 7, whose value it needs.').waitFor(TIMEOUT)
+    for (const [field, text] of Object.entries(plan))
+      expect(await page.getByTestId(`record-plan-${field}`).inputValue()).toBe(text)
+
     await page.getByTestId('record-open').press('Enter')
     await page.getByText('The task that was imported without dynamic values was deleted.').waitFor(TIMEOUT)
     await page.getByRole('tab', { name: /Data/ }).click()

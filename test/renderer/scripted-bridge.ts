@@ -303,6 +303,8 @@ function scriptedRecording(script: Script, send: ScriptedBridge['send']): Pick<A
       return set({ ...current(), result: { ...result, review } })
     },
     'record.check': async () => current(),
+    'record.step': async () => current(),
+    'record.draft': async () => ({}),
     'record.accounts': async () => current(),
     'record.preview': async () => ({ notes: [] }),
     'record.save': async () => {

@@ -12,7 +12,7 @@ import { EXPORT_FORMATS } from '../../shared/contract/contract.ts'
 import { IMPORT_FORMATS } from '../../shared/task/import-record.ts'
 import type { CommandName, Input } from '../../shared/contract/contract.ts'
 import { TRANSACTION_CHOICES } from '../../shared/task/upkeep/merge-types.ts'
-import { VALUE_CHOICES } from '../../shared/contract/recording.ts'
+import { TARGET_KINDS, VALUE_CHOICES } from '../../shared/contract/recording.ts'
 import { OUTCOMES } from '../../shared/results/ending.ts'
 import { environmentName, environmentSchema } from '../../shared/environments/environment-schema.ts'
 import { MAX_USERS } from '../../shared/task/schema/parts/load-schema.ts'
@@ -319,6 +319,20 @@ export const inputSchemas = {
     }),
   'record.choose': () => z.strictObject({ id: idText, as: z.enum(VALUE_CHOICES) }),
   'record.check': () => z.strictObject({ id: idText, isOn: z.boolean() }),
+  'record.step': () => z.strictObject({ step: z.int().min(1), isOn: z.boolean() }),
+  'record.draft': () => {
+    const typed = z.string().max(MAX_URL)
+    const names = { name: typed, scenarioName: typed, firstName: typed }
+    const load = { users: typed, ramp: typed, duration: typed, limit: typed, loginOnce: z.boolean() }
+    return z
+      .strictObject({
+        plan: z.strictObject({ ...names, ...load }).partial(),
+        target: z.strictObject({ as: z.enum(TARGET_KINDS), task: typed, scenario: typed, after: typed }),
+        transactionChoices: z.record(typed, z.enum(TRANSACTION_CHOICES)),
+        replaced: idText.nullable(),
+      })
+      .partial()
+  },
   'record.accounts': () => z.strictObject({ text: z.string().max(2 ** 20) }),
   'record.preview': () => recordingInput,
   'record.save': () => recordingInput,

@@ -16,7 +16,7 @@ import type {
   Settings,
 } from '../../shared/contract/contract.ts'
 import type { HandOverApi } from '../../shared/contract/hand-over.ts'
-import type { RecordingView, ValueChoice } from '../../shared/contract/recording.ts'
+import type { RecordingView, ReviewDraft, ValueChoice } from '../../shared/contract/recording.ts'
 import type { Run, RunView } from '../../shared/results/run.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import type { MonitorSpec } from '../../shared/task/monitor.ts'
@@ -193,6 +193,10 @@ export interface Visit {
   choose(id: string, as: ValueChoice): void
   /** Switches a proposed check on or off. Throws `not-found`. */
   switchCheck(id: string, isOn: boolean): void
+  /** Drops a step, counted from 1, or brings it back. Throws `not-found` and `bad-input`. */
+  switchStep(step: number, isOn: boolean): void
+  /** Keeps fields of the review in the view. */
+  keepDraft(change: ReviewDraft): void
   /** Sets the users of the task from CSV. Throws `bad-input` and `conflict`. */
   setAccounts(text: string): void
   /** The task with its data. Throws `conflict` before it is ready. */

@@ -59,6 +59,11 @@ export function recordCommands(
     },
     'record.choose': async ({ id, as }) => edit((visit) => visit.choose(id, as)),
     'record.check': async ({ id, isOn }) => edit((visit) => visit.switchCheck(id, isOn)),
+    'record.step': async ({ step, isOn }) => edit((visit) => visit.switchStep(step, isOn)),
+    'record.draft': async (change) => {
+      existing().keepDraft(change)
+      return {}
+    },
     'record.accounts': async ({ text }) => edit((visit) => visit.setAccounts(text)),
     'record.preview': async (input) => {
       const [{ previewOfRecording }, stored] = await Promise.all([import('./recording-outcome.ts'), targetOf(input)])
@@ -70,10 +75,7 @@ export function recordCommands(
       await discard()
       return task
     },
-    'record.close': async () => {
-      await discard()
-      return {}
-    },
+    'record.close': () => discard().then(() => ({})),
   }
 }
 

@@ -151,6 +151,7 @@ export function loginOutcome(recorded: TaskSpec, replay: FinishedReplay): LoginO
   const once = logInOnce(recorded, undefined, replay)
   if (once === null) return undefined
   const { repeatedPages, reusedValues } = once
-  const { failure, problem } = replay
+  const { problem } = replay
+  const failure = recorded.steps!.some(({ name }) => name === replay.failure?.step) && replay.failure
   return { repeatedPages, reusedValues, ...(failure && { failure }), ...(problem && { problem }) }
 }

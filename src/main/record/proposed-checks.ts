@@ -4,7 +4,7 @@ import { Checks } from '../engine/measure/checks.ts'
 import type { HideEntered } from './traffic/entered-texts.ts'
 import { flagChecks, noErrorChecks } from './traffic/json-results.ts'
 import { headerOf, type Answer } from './traffic/recorded-request.ts'
-import { isAsRecorded, redirectOf, redirectQueryOf, type Step } from './traffic/recorded-step.ts'
+import { isAsRecorded, redirectOf, redirectQueryOf, sendsLogin, type Step } from './traffic/recorded-step.ts'
 import { acceptedChecks } from './traffic/refusals.ts'
 
 /** Proposes checks of success beyond the status, because many sites report a failure with status 200. */
@@ -16,9 +16,7 @@ type Candidates = [kind: Proposal['kind'], checks: string[]]
 
 /** The checks for each step. @param user the name of the recorded user. */
 export function proposedChecks(steps: readonly Step[], user: string | undefined, hide: HideEntered): Proposal[][] {
-  const login = steps.findIndex(({ values }) =>
-    values.some(({ origin, place }) => origin === 'password' && place.where !== 'header'),
-  )
+  const login = steps.findIndex(sendsLogin)
   return steps.map((step, i) => {
     const { method, response, isShortened } = step.request
     // With a status such as 201, `Location` names the new object, which is another one each time.
@@ -78,7 +76,7 @@ function pageCandidates(steps: readonly Step[], i: number, login: number, hide: 
 const LOGOUT = /(?:log|sign)[-_]?(?:out|off)/i
 
 /** The index of the step that sent the form whose result this step shows, also after redirects; -1 if there is none. */
-function formAnsweredBy(steps: readonly Step[], i: number): number {
+export function formAnsweredBy(steps: readonly Step[], i: number): number {
   if (steps[i]!.request.method !== 'GET') return i
   const status = steps[i - 1]?.request.response.status ?? 0
   return status >= 300 && status < 400 ? formAnsweredBy(steps, i - 1) : -1

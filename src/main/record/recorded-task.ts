@@ -39,7 +39,9 @@ import { chosenChecks, type CheckChoices } from './step-checks.ts'
 import { OwnObjects, requireSavedValues } from './writes.ts'
 import { socketMessages } from './traffic/socket-messages.ts'
 import { triggersOf } from './triggers.ts'
-import { typedValues, type TypedValues } from './traffic/typed-values.ts'
+import { withoutFailedLogins } from './failed-logins.ts'
+import { flowOf, needsOf, sentItems, tiesOf, withDependents, type Needs } from './dropped-steps.ts'
+import { inputsOf, typedValues, type TypedValues } from './traffic/typed-values.ts'
 
 /** What the user has sent and entered. */
 export interface Recording {
@@ -61,7 +63,9 @@ export interface Recording {
 /** Throws AppError `bad-input` for a recording (HAR) without requests or without responses. */
 export function readRecording(document: unknown): Recording {
   const entries = recordedEntries(document)
-  const requests = recordedRequests(entries)
+  const inputs = inputsOf(document)
+  const passwords = inputs.filter(({ isPassword }) => isPassword)
+  const { requests, failed, mistyped } = withoutFailedLogins(recordedRequests(entries), passwords)
   if (requests.length === 0) throw new AppError('bad-input', msg('record.noRequests'), { hint: msg('record.useSite') })
   if (requests.every(({ response }) => response.body === ''))
     throw new AppError('bad-input', msg('record.noResponses'), { hint: msg('record.saveWithContent') })
@@ -70,10 +74,11 @@ export function readRecording(document: unknown): Recording {
     sent.map((request) => ({ request })),
     MAX_SENT,
   ).map(({ request }) => request)
-  const typed = typedValues(document, requests)
+  const typed = typedValues(inputs, requests, mistyped)
   const hide = enteredHider(document, typed)
   const polls = requests.filter((request) => !sent.includes(request)).map((request) => leftOutAs('repeated', request))
-  const unsent = [...unsentRequests(entries, requests), ...polls]
+  const logins = failed.map((request) => leftOutAs('failedLogin', request))
+  const unsent = [...logins, ...unsentRequests(entries, requests), ...polls]
   return {
     requests: needed,
     hide,
@@ -119,6 +124,7 @@ export interface Correlated {
   proposals: Proposal[][]
   saved: Saved
   listed: ListedItem[]
+  objects: OwnObjects
   lost: Step[]
   /** Requests for further elements of a list. */
   rows: RecordedRequest[]
@@ -155,6 +161,7 @@ export async function correlateRecording(
     proposals: proposedChecks(steps, typed.user?.value, recording.hide),
     saved: savedChecks(replay, found.drawn, found.texts.keys()),
     listed: listedItems(rounds, objects),
+    objects,
     lost: [...found.lost, ...useless],
     rows: working.flatMap((step) => (useful.includes(step) ? [] : [step.request])),
     late: [...late, ...recording.late],
@@ -169,6 +176,8 @@ export interface TaskOptions {
   checksOff?: ReadonlySet<string>
   /** Ids of checks that are off by default, and switched on. */
   checksOn?: ReadonlySet<string>
+  /** The indexes of the steps to leave out, with all that need them. */
+  dropped?: ReadonlySet<number>
   /** The users of the load test. If there are none, those of the recording and the replay are used. */
   accounts?: readonly Credentials[]
   /** False leaves out the pauses of the user. */
@@ -199,56 +208,102 @@ const OWN_ACCOUNTS = { mode: 'user', reuse: true } as const
 
 /** Builds a task that repeats the visit with many users. */
 export function taskOf(correlated: Correlated, options: TaskOptions = {}): RecordedTask {
-  const { choices = new Map(), accounts = [], thinkTime = true, insecure = false } = options
+  const { accounts = [], thinkTime = true, insecure = false } = options
   const { checksOff = new Set<string>(), checksOn = new Set<string>() } = options
   const { recording, steps, drawn } = correlated
   const { requests, hide } = recording
   const labels = stepLabels(steps, hide)
-  const reviewed = reviewOf(steps, labels, choices, correlated.users, correlated.listed)
+  const { reviewed, needs, dropped } = chosenIn(correlated, labels, options)
+  const isKept = (_: unknown, i: number): boolean => !dropped.has(i)
+  const kept = steps.filter(isKept)
   const users = accounts.length === 0 ? correlated.users : accounts
   const leftOut = leftOutOf(correlated)
-  const data = dataOf(users, reviewed.columns)
-  const used = usedVariables(steps, reviewed)
-  const { outline, flow } = outlineOf(correlated, labels, { checksOff, checksOn, used, anyItems: reviewed.anyItems })
-  const pauses = thinkTime ? stepPauses(correlated.rounds, recording.triggers) : []
+  const used = usedVariables(kept, reviewed)
+  const data = dataOf(
+    users,
+    reviewed.columns.filter(([name]) => used.has(`users.${name}`)),
+  )
+  const { outline, flow } = outlineOf(correlated, labels, needs, {
+    checksOff,
+    checksOn,
+    used,
+    anyItems: reviewed.anyItems,
+    dropped,
+  })
+  const pauses = thinkTime ? pausesOf(correlated, kept) : new Map<Step, number>()
   return {
     spec: requireTaskSpec({
       name: requests[0]!.url.host,
       load: { rate: 1, duration: '30s' },
       thresholds: ['errors < 1%'],
-      ...(data === null
-        ? {}
-        : {
-            data: {
-              users: { csv: USERS, ...OWN_ACCOUNTS, ...(data.secret.length === 0 ? {} : { secret: data.secret }) },
-            },
-          }),
+      ...(data && {
+        data: { users: { csv: USERS, ...OWN_ACCOUNTS, ...(data.secret.length > 0 && { secret: data.secret }) } },
+      }),
       ...variablesOf(correlated, used, outline),
       ...(insecure ? { transport: { insecure } } : {}),
-      ...(hasBasic(steps)
+      ...(hasBasic(kept)
         ? { auth: { type: 'basic', username: '{{users.name}}', password: '{{users.password}}' } }
         : {}),
-      steps: stepsOf(steps, { used, reviewed, pauses, outline, drawn }),
+      steps: stepsOf(steps, { used, reviewed, pauses, outline, drawn }).filter(isKept),
       flow,
     }),
     users,
     data: data?.text ?? null,
-    review: reviewed.items,
+    review: sentItems(reviewed.items, dropped),
     outline,
     responses: recordedResponses(
       correlated,
       outline.map(({ name }) => name),
     ),
-    different: steps.flatMap((step, i) => {
-      if (isAsRecorded(step) || isOtherWay(steps, i)) return []
-      return [`${labels[i]}: ${refusalOf(step) ?? step.live?.status ?? '–'} / ${step.request.response.status}`]
-    }),
-    replacing: [...new Set(labels.filter((_, i) => sendsWholeDocument(steps, i)))],
+    ...warningsOf(steps, labels, dropped),
     leftOut: leftOut.length,
     leftOutRequests: leftOut,
     socketMessages: recording.socketMessages,
-    shortened: [...new Set(labels.filter((_, i) => steps[i]!.request.isShortened))],
   }
+}
+
+function warningsOf(
+  steps: readonly Step[],
+  labels: readonly string[],
+  dropped: ReadonlySet<number>,
+): Pick<RecordedTask, 'different' | 'replacing' | 'shortened'> {
+  const labelsWhere = (holds: (i: number) => boolean): string[] => [
+    ...new Set(labels.filter((_, i) => !dropped.has(i) && holds(i))),
+  ]
+  return {
+    different: steps.flatMap((step, i) => {
+      if (dropped.has(i) || isAsRecorded(step) || isOtherWay(steps, i)) return []
+      return [`${labels[i]}: ${refusalOf(step) ?? step.live?.status ?? '–'} / ${step.request.response.status}`]
+    }),
+    replacing: labelsWhere((i) => sendsWholeDocument(steps, i)),
+    shortened: labelsWhere((i) => steps[i]!.request.isShortened === true),
+  }
+}
+
+/** What each step needs of earlier ones, if the values are written in this way. */
+export function stepNeeds(correlated: Correlated, choices: ReadonlyMap<string, ValueChoice>): Needs {
+  return chosenIn(correlated, stepLabels(correlated.steps, correlated.recording.hide), { choices }).needs
+}
+
+function chosenIn(
+  { steps, users, listed, objects }: Correlated,
+  labels: readonly string[],
+  { choices = new Map(), dropped = new Set() }: TaskOptions,
+): { reviewed: Reviewed; needs: Needs; dropped: Set<number> } {
+  const reviewed = reviewOf(steps, labels, choices, users, listed)
+  const needs = needsOf(steps, objects, reviewed)
+  const all = withDependents(dropped, needs)
+  const sent = new Set(steps.flatMap(({ values }, i) => (all.has(i) ? [] : values)))
+  const anyItems = reviewed.anyItems.filter(({ variables }) => !sent.isDisjointFrom(variables))
+  return { reviewed: { ...reviewed, anyItems }, needs, dropped: all }
+}
+
+/** The pause after each step that remains, ms. */
+function pausesOf({ rounds, recording }: Correlated, kept: readonly Step[]): Map<Step, number> {
+  const remaining = rounds
+    .map((round) => round.filter((step) => kept.includes(step)))
+    .filter(({ length }) => length > 0)
+  return new Map(stepPauses(remaining, recording.triggers).map((ms, i) => [kept[i]!, ms]))
 }
 
 function variablesOf(
@@ -279,6 +334,7 @@ function leftOutOf({ lost, late, rows, recording }: Correlated): LeftOutRequest[
 function outlineOf(
   correlated: Correlated,
   labels: readonly string[],
+  needs: Needs,
   choices: CheckChoices,
 ): { outline: ReviewStep[]; flow: FlowPart[] } {
   const { steps, rounds, recording } = correlated
@@ -289,8 +345,9 @@ function outlineOf(
   const flow = transactionFlow(names, triggers, numbers)
   const transactions = flow.flatMap((part) => stepsIn([part]).map(() => transactionsIn([part])[0] ?? ''))
   const checks = chosenChecks(correlated, choices)
-  const outline = names.map((name, i) => ({ name, transaction: transactions[i]!, ...checks[i]! }))
-  return { outline, flow }
+  const ties = tiesOf(steps, needs, choices.dropped)
+  const outline = names.map((name, i) => ({ name, transaction: transactions[i]!, ...checks[i]!, ...ties[i]! }))
+  return { outline, flow: flowOf(new Set(names.filter((_, i) => !choices.dropped.has(i))), flow) }
 }
 
 /** Whether the page has sent the name and the password in a header. */
@@ -337,7 +394,7 @@ function stepsOf(
     used: ReadonlySet<string>
     reviewed: Reviewed
     /** After each step, ms. */
-    pauses: readonly number[]
+    pauses: ReadonlyMap<Step, number>
     outline: readonly ReviewStep[]
     drawn: DrawnValues
   },
@@ -356,7 +413,7 @@ function stepsOf(
       ),
       ...reviewed.anyItems.flatMap((item) => (item.list === step ? item.extract : [])),
     ]
-    const pause = pauseOf(pauses[i] ?? 0)
+    const pause = pauseOf(pauses.get(step) ?? 0)
     const status = live !== null && isAsRecorded(step) ? live.status : request.response.status
     return {
       name: outline[i]!.name,

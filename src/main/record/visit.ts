@@ -1,5 +1,5 @@
 import type { RecordCorrelateInput } from '../../shared/contract/contract.ts'
-import type { RecordingView, ValueChoice } from '../../shared/contract/recording.ts'
+import type { RecordingView, ReviewDraft, ValueChoice } from '../../shared/contract/recording.ts'
 import { AppError } from '../../shared/errors.ts'
 import { withDataFiles } from '../../shared/imports/data-files.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
@@ -10,13 +10,22 @@ import { NO_REPLAY, type Reloads } from '../../shared/task/upkeep/login-values.t
 import { proposedTimes } from '../../shared/task/upkeep/test-plan.ts'
 import { readAccounts, type Credentials } from './traffic/credentials.ts'
 import type { Recorder } from './browser/recorder.ts'
+import { withDependents, withSources } from './dropped-steps.ts'
 import { MAX_SENT } from './fewer-steps.ts'
 import { loginOutcome, replayFinished, type FinishedReplay } from './finished-replay.ts'
 import { createPlayer } from './traffic/player.ts'
 import { problemOf } from './problem.ts'
 import { recordSite, type RecordedBrowser } from './record-site.ts'
 import { recordedEntries, sentEntries } from './traffic/recorded-request.ts'
-import { correlateRecording, readRecording, taskOf, USERS, type Correlated, type Recording } from './recorded-task.ts'
+import {
+  correlateRecording,
+  readRecording,
+  stepNeeds,
+  taskOf,
+  USERS,
+  type Correlated,
+  type Recording,
+} from './recorded-task.ts'
 import { siteName } from './site-name.ts'
 
 /** How often the view shows new requests, ms. */
@@ -42,6 +51,8 @@ export class Visit {
   readonly #choices = new Map<string, ValueChoice>()
   readonly #checksOff = new Set<string>()
   readonly #checksOn = new Set<string>()
+  /** The indexes of the steps that the user has dropped, without those that go with them. */
+  #dropped = new Set<number>()
   #accounts: Credentials[] = []
   readonly #closing = new AbortController()
   readonly #stop = Promise.withResolvers<void>()
@@ -147,6 +158,7 @@ export class Visit {
     this.#checksOff.clear()
     this.#checksOn.clear()
     this.#choices.clear()
+    this.#dropped.clear()
     this.#correlating = this.#send(recording, user ?? null)
   }
 
@@ -185,7 +197,39 @@ export class Visit {
         hint: msg('record.choicesOf', { choices: item.choices.join(', ') }),
       })
     this.#choices.set(id, as)
+    // A choice neither drops a step nor brings one back, except for the step that the value now comes from.
+    const outline = this.#view.result!.outline!
+    const needs = stepNeeds(this.#correlated!, this.#choices)
+    const kept = withSources(
+      outline.keys().filter((i) => !outline[i]!.isDropped),
+      needs,
+    )
+    const dropped = this.#dropped.difference(kept)
+    this.#dropped = dropped.union(new Set(outline.keys()).difference(kept).difference(withDependents(dropped, needs)))
     this.#showResult()
+  }
+
+  /**
+   * Drops a step with those that need it, or brings it back with those that it needs. Throws AppError `not-found` for
+   * an unknown step, and `bad-input` if no step would remain.
+   * @param step counted from 1.
+   */
+  switchStep(step: number, isOn: boolean): void {
+    if (this.#view.result?.outline?.[step - 1] === undefined)
+      throw new AppError('not-found', msg('record.stepUnknown', { step }))
+    const needs = stepNeeds(this.#correlated!, this.#choices)
+    const dropped = isOn
+      ? this.#dropped.difference(withSources([step - 1], needs))
+      : new Set([...this.#dropped, step - 1])
+    if (withDependents(dropped, needs).size === needs.length) throw new AppError('bad-input', msg('record.lastStep'))
+    this.#dropped = dropped
+    this.#showResult()
+  }
+
+  /** Keeps fields of the review for the next screen that opens it. Those that are open are not told. */
+  keepDraft(change: ReviewDraft): void {
+    const { draft } = this.#view
+    this.#view = { ...this.#view, draft: { ...draft, ...change, plan: { ...draft?.plan, ...change.plan } } }
   }
 
   /** Throws AppError `not-found` for an unknown check. */
@@ -231,6 +275,7 @@ export class Visit {
       choices: this.#choices,
       checksOff: this.#checksOff,
       checksOn: this.#checksOn,
+      dropped: this.#dropped,
       accounts: this.#accounts,
       thinkTime: this.#thinkTime,
       insecure: this.#insecure,

@@ -1,7 +1,7 @@
 import { canSave } from '../../shared/contract/recording.ts'
 import { formatExtraction, parseExtraction } from '../../shared/task/expressions/extraction.ts'
 import { namesLogout } from '../../shared/task/users/logout.ts'
-import type { PlaceValue, Step } from './traffic/recorded-step.ts'
+import { sendsLogin, type PlaceValue, type Step } from './traffic/recorded-step.ts'
 import type { Place } from './traffic/request-places.ts'
 
 /** Which steps of a recording save something, and which ask for an object that only their own visit uses. */
@@ -39,10 +39,6 @@ export function isOfSession(step: Step): boolean {
   return sendsLogin(step) || namesLogout(pathname + search) || OF_SESSION.test(pathname)
 }
 
-function sendsLogin({ values }: Step): boolean {
-  return values.some(({ origin, place }) => origin === 'password' && place.where !== 'header')
-}
-
 /** The names in `draw` that a value contains. */
 export function drawnNames({ pieces = [] }: PlaceValue): string[] {
   return pieces.flatMap((piece) =>
@@ -68,7 +64,7 @@ export class OwnObjects {
     }
     for (const step of steps) {
       for (const value of step.values) {
-        const creator = this.#creatorOf(value, step, writerOf)
+        const creator = this.#findCreator(value, step, writerOf)
         if (creator !== undefined) this.#ofValues.set(value, creator)
       }
       this.#creators.set(
@@ -87,12 +83,12 @@ export class OwnObjects {
     return this.#creators.get(step) ?? []
   }
 
-  /** Whether a value identifies such an object. */
-  names(value: PlaceValue): boolean {
-    return this.#ofValues.has(value)
+  /** The write that has created the object, if a value identifies one. */
+  creatorOf(value: PlaceValue): Step | undefined {
+    return this.#ofValues.get(value)
   }
 
-  #creatorOf(value: PlaceValue, step: Step, writerOf: (name: string) => Step | undefined): Step | undefined {
+  #findCreator(value: PlaceValue, step: Step, writerOf: (name: string) => Step | undefined): Step | undefined {
     const { place, origin, from, live, isAssigned = false } = value
     const isSearched = origin === 'typed' && place.where !== 'header' && !isWrite(step)
     if (from === undefined) {

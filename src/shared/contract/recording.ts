@@ -1,5 +1,5 @@
 import type { Translatable } from '../messages/message.ts'
-import type { Destination, MergeNote, TransactionChange } from '../task/upkeep/merge-types.ts'
+import type { Destination, MergeNote, TransactionChange, TransactionChoices } from '../task/upkeep/merge-types.ts'
 import type { ReusedValue } from '../task/upkeep/login-values.ts'
 import type { AccountUse } from '../task/upkeep/scenario-accounts.ts'
 import type { TestPlan } from '../task/upkeep/test-plan.ts'
@@ -33,6 +33,45 @@ export interface RecordingView {
   /** Why the recording or the last `record.correlate` has failed. */
   problem?: { message: string; hint?: string } & Translatable
   result?: RecordingResult
+  /** What `record.draft` has kept. */
+  draft?: ReviewDraft
+}
+
+/** The fields of the review that the user has changed, valid or not. They have no secrets. */
+export interface ReviewDraft {
+  plan?: Partial<PlanForm>
+  target?: RecordTarget
+  transactionChoices?: TransactionChoices
+  /** The id of a task that was imported from the same HAR file. The screen deletes it when the recording is saved. */
+  replaced?: string | null
+}
+
+/** Where a recording goes. The editor and the list of tasks preset it through the address of the recording screen. */
+export interface RecordTarget {
+  as: TargetKind
+  /** The id of the task; empty if none is chosen yet. */
+  task: string
+  /** Empty for the first scenario, and for a task without any. */
+  scenario: string
+  /** For further steps: the transaction or step that they follow, or a blank for the start. Empty: at the end. */
+  after: string
+}
+
+export const TARGET_KINDS = ['task', 'scenario', 'steps', 'version'] as const
+export type TargetKind = (typeof TARGET_KINDS)[number]
+
+/** The fields at the end of the review, as typed. */
+export interface PlanForm {
+  name: string
+  scenarioName: string
+  /** For the steps of a task that has no scenarios yet. */
+  firstName: string
+  users: string
+  ramp: string
+  duration: string
+  /** Of the response time. Empty for no threshold. */
+  limit: string
+  loginOnce: boolean
 }
 
 export interface RecordingResult {
@@ -70,7 +109,7 @@ export interface RecordingResult {
   proposedTimes?: { ramp: string; duration: string }
   /** What the site calls itself in the titles of its pages. */
   siteName?: string
-  /** The steps of the task, in order. */
+  /** The steps in order, also the dropped ones. Their numbers count from 1. */
   outline?: ReviewStep[]
 }
 
@@ -95,6 +134,14 @@ export interface ReviewStep {
   unproven?: Unproven
   /** The recording lacks the body of the response, so no check could be proposed for it. */
   lacksBody?: true
+  /** The task does not have the step. */
+  isDropped?: true
+  /** The number of a dropped step whose value this one needs. */
+  droppedWith?: number
+  /** The numbers of the steps of the task that need this one, and the names of the values. They are dropped with it. */
+  neededBy?: { steps: number[]; values: string[] }
+  /** It logs in or gets a new cookie, so later steps may fail without it. */
+  beginsSession?: true
 }
 
 /**
@@ -125,6 +172,10 @@ export interface ProposedCheck {
 export interface ReviewApi {
   /** Switches a proposed check on or off. */
   'record.check'(input: { id: string; isOn: boolean }): Promise<RecordingView>
+  /** Drops a step with those that need its values, or brings it back with those that it needs. `step` counts from 1. */
+  'record.step'(input: { step: number; isOn: boolean }): Promise<RecordingView>
+  /** Keeps fields of the review with the recording, so that they survive a reload. Fields that are left out stay. */
+  'record.draft'(input: ReviewDraft): Promise<Record<string, never>>
   /** Sets the users of the task from CSV with names and passwords. An empty text restores the recorded users. */
   'record.accounts'(input: { text: string }): Promise<RecordingView>
   /** What `record.save` would do with the same input. Throws what that would throw. */
@@ -157,8 +208,9 @@ export interface LeftOutRequest {
    * - `otherSite`: it went to another site.
    * - `repeated`: the task has the first requests of its kind: polls with the same response, or elements of a list.
    * - `file`: a script has fetched it, but it is a static file.
+   * - `failedLogin`: it is a login that failed before a good one, or the page to which that has redirected.
    */
-  reason: 'lost' | 'gone' | 'waits' | 'limit' | 'unanswered' | 'otherSite' | 'repeated' | 'file'
+  reason: 'lost' | 'gone' | 'waits' | 'limit' | 'unanswered' | 'otherSite' | 'repeated' | 'file' | 'failedLogin'
   /** For `lost`: the name of the field whose value no response contained, and the recorded value. */
   value?: { name: string; recorded: string }
 }

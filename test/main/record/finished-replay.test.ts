@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expect, test, vi } from 'vitest'
+import { afterAll, expect, test, vi } from 'vitest'
 import { outcomeOfRecording } from '../../../src/main/api/recording-outcome.ts'
 import { executeIterations } from '../../../src/main/engine/try/try-once.ts'
 import { Visit } from '../../../src/main/record/visit.ts'
@@ -10,6 +10,9 @@ import { startSite } from '../../support/site.ts'
 import { TIMEOUT } from '../../support/until.ts'
 import { Visitor } from '../../support/visitor.ts'
 
+// Files share their modules, and an earlier one may have loaded them without the spy.
+vi.hoisted(() => vi.resetModules())
+afterAll(() => void vi.resetModules())
 vi.mock('../../../src/main/engine/try/try-once.ts', { spy: true })
 
 type Place = 'form' | 'json' | 'url' | 'header' | 'cookie'

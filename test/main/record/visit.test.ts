@@ -1,6 +1,9 @@
-import { expect, test, vi } from 'vitest'
+import * as fc from 'fast-check'
+import { describe, expect, test, vi } from 'vitest'
 import { Visit } from '../../../src/main/record/visit.ts'
 import { executeOnce } from '../../../src/main/engine/try/try-once.ts'
+import { stepsIn } from '../../../src/shared/task/steps/flow.ts'
+import { plannedTask } from '../../../src/shared/task/upkeep/test-plan.ts'
 import { closing } from '../../support/closing.ts'
 import { startNotesApp } from '../../support/notes-app.ts'
 import { visitNotes } from '../../support/notes-visit.ts'
@@ -117,4 +120,79 @@ test('the review sets the accounts and switches checks off', async () => {
   expect(() => visit.switchCheck('99-0', false)).toThrow('no check')
   visit.setAccounts('')
   expect(visit.view.result!.users).toEqual(['ada'])
+})
+
+describe('dropping steps', () => {
+  const droppedIn = (visit) => visit.view.result.outline.flatMap(({ isDropped }, i) => (isDropped ? [i + 1] : []))
+  async function reviewed() {
+    const recorded = await recordedVisit()
+    await correlated(recorded.visit)
+    return recorded
+  }
+
+  test('a step goes with those that need it, and comes back with those that it needs', async () => {
+    const { app, visit } = await reviewed()
+    const whole = visit.task()
+    expect(visit.view.result.outline[1].beginsSession).toBe(true)
+    expect(visit.view.result.outline[4].neededBy).toEqual({ steps: [6, 7, 8], values: ['note_id'] })
+    visit.switchStep(5, false)
+    expect(droppedIn(visit)).toEqual([5, 6, 7, 8])
+    expect(visit.view.result.outline[5].droppedWith).toBe(5)
+    expect(visit.view.result.review.map(({ name }) => name)).toEqual(['token', 'user', 'pass'])
+    const saved = app.notes().length
+    expect((await executeOnce(visit.task(), [])).steps.map(({ ok }) => ok)).toEqual([true, true, true, true])
+    expect(app.notes()).toHaveLength(saved)
+    visit.switchStep(8, true)
+    expect(visit.task()).toEqual(whole)
+  })
+
+  test('a value that is sent as recorded needs no step, and choosing its source brings that back', async () => {
+    const { visit } = await reviewed()
+    const { id } = visit.view.result.review.find(({ name }) => name === 'version')
+    visit.choose(id, 'fixed')
+    visit.switchStep(7, false)
+    expect(droppedIn(visit)).toEqual([7])
+    visit.choose(id, 'found')
+    expect(droppedIn(visit)).toEqual([])
+  })
+
+  test('whichever steps are dropped, the task is valid and has the steps and checks of the review', async () => {
+    const { visit } = await reviewed()
+    const switches = fc.array(fc.tuple(fc.integer({ min: 1, max: 8 }), fc.boolean()), { maxLength: 4 })
+    await fc.assert(
+      fc.asyncProperty(switches, async (all) => {
+        for (const [step, isOn] of all)
+          try {
+            visit.switchStep(step, isOn)
+          } catch (error) {
+            expect(error.message).toContain('no step would remain')
+          }
+        const shown = visit.view.result.outline.filter(({ isDropped }) => !isDropped)
+        const { steps, flow } = visit.task()
+        expect(steps.map(({ name, checks }) => [name, checks.slice(1)])).toEqual(
+          shown.map(({ name, checks }) => [name, checks.flatMap(({ check, isOn }) => (isOn ? [check] : []))]),
+        )
+        expect(stepsIn(flow)).toEqual(shown.map(({ name }) => name))
+        expect(() =>
+          plannedTask(visit.task(), { users: 3, duration: '1m', loginOnce: true }, visit.reloads),
+        ).not.toThrow()
+      }),
+      { numRuns: 8, seed: 1 },
+    )
+  })
+
+  test('the last step stays', async () => {
+    const { visit } = await reviewed()
+    for (const step of [8, 7, 6, 5, 4, 3, 2]) visit.switchStep(step, false)
+    expect(() => visit.switchStep(1, false)).toThrow('no step would remain')
+    expect(() => visit.switchStep(9, false)).toThrow('The recording has no step 9.')
+    expect(visit.task().steps).toHaveLength(1)
+  })
+})
+
+test('keeps the fields of the review one by one', async () => {
+  const { visit } = await recordedVisit()
+  visit.keepDraft({ plan: { name: 'Notes', users: '3' }, replaced: 'old' })
+  visit.keepDraft({ plan: { users: 'many' } })
+  expect((await correlated(visit)).draft).toEqual({ plan: { name: 'Notes', users: 'many' }, replaced: 'old' })
 })

@@ -1,5 +1,5 @@
 import { createPinia, setActivePinia } from 'pinia'
-import { beforeEach, expect, test } from 'vitest'
+import { beforeEach, expect, test, vi } from 'vitest'
 import { createApp } from 'vue'
 import { BRIDGE } from '../../../src/renderer/src/stores/bridge.ts'
 import { useRecording } from '../../../src/renderer/src/stores/recording.ts'
@@ -40,4 +40,16 @@ test('keeps the state of an event that arrives before an older reply', async () 
   await loading
   expect(recording.view?.requests).toHaveLength(3)
   stop()
+})
+
+test('takes the fields of the review from the node, and sends it those that change', async () => {
+  const target = { as: 'scenario', task: 'shop', scenario: '', after: '' }
+  const draft = { plan: { name: 'Notes', users: '3' }, target, transactionChoices: {}, replaced: 'old' }
+  bridge.script.recording = recordingView({ state: 'ready', draft })
+  const invoke = vi.spyOn(bridge, 'invoke')
+  const recording = useRecording()
+  await recording.load()
+  expect(recording).toMatchObject(draft)
+  recording.plan.users = '4'
+  await vi.waitFor(() => expect(invoke.mock.calls.slice(1)).toEqual([['record.draft', { plan: { users: '4' } }]]))
 })

@@ -274,14 +274,18 @@ function printReview(recorded: RecordedTask): void {
   printList('The recording is very large. Only the beginning of these responses was searched for values:', shortened)
   printList(
     'Not in the task, although they can change data:',
-    leftOutRequests.filter(canSave).map((one) => `${one.request}: ${reasonFor(one)}`),
+    leftOutRequests.filter(isMissed).map((one) => `${one.request}: ${reasonFor(one)}`),
   )
   printList(
     'Left out:',
     leftOutRequests
-      .filter((one) => !canSave(one))
+      .filter((one) => !isMissed(one))
       .map((one) => `${one.reason === 'limit' ? 'some GET requests' : one.request}: ${reasonFor(one)}`),
   )
+}
+
+function isMissed(leftOut: LeftOutRequest): boolean {
+  return canSave(leftOut) && leftOut.reason !== 'failedLogin'
 }
 
 function printLogin({ repeatedPages, reusedValues, failure, problem }: LoginOutcome): void {
@@ -380,6 +384,8 @@ function reasonFor({ reason, value }: LeftOutRequest): string {
       return 'it goes to another site'
     case 'repeated':
       return 'the task has the first requests of this kind'
+    case 'failedLogin':
+      return 'it belongs to a failed login that was followed by a good one'
     case 'file':
       return 'it is a static file'
   }

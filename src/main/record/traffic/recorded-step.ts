@@ -76,6 +76,11 @@ function joined(
   return [...written, place.value.slice(end)].filter((piece) => piece !== '')
 }
 
+/** Any request can have the password in a header, so that does not count. */
+export function sendsLogin({ values }: Step): boolean {
+  return values.some(({ origin, place }) => origin === 'password' && place.where !== 'header')
+}
+
 /** A variable name for a place: its field name, or for example `order_id` for a number after `orders/`. */
 export function placeName({ name, before }: Place): string {
   return variableName(name === '' ? `${singular(before.replace(/\W$/, ''))}_id` : name)
@@ -94,13 +99,9 @@ export function refusalOf(step: Step): string | null {
 const refusals = new WeakMap<Answer, string | null>()
 
 function refusalNow(step: Step, live: Answer): string | null {
-  const {
-    request: { method, response },
-    values,
-  } = step
+  const { method, response } = step.request
   // A login is not searched for error texts: its response can mention earlier failed logins, or greet the user.
-  const isLogin = values.some(({ origin, place }) => origin === 'password' && place.where !== 'header')
-  const saves = method !== 'GET' && !isLogin
+  const saves = method !== 'GET' && !sendsLogin(step)
   const [recorded, now] = redirectsOf(step)
   if (recorded !== undefined && now !== undefined) return otherRedirect(recorded, now, saves)
   return live.status >= 300 || response.status >= 300 ? null : refusalIn(response, live, saves)

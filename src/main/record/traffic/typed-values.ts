@@ -22,7 +22,7 @@ export interface TypedValues {
   texts: TypedValue[]
 }
 
-const PASSWORD = /pass_?(?:wor[dt]|wd|phrase|code)|(?<!by|com)pass(?![a-z])|^pwd$|^pw$/i
+export const PASSWORD: RegExp = /pass_?(?:wor[dt]|wd|phrase|code)|(?<!by|com)pass(?![a-z])|^pwd$|^pw$/i
 /** Fields that can have the same value as a simple password, such as `admin` or `password`. */
 export const NOT_PASSWORD = /^(?:user(?:_?name)?|e?mail|login|name|role|db|database|grant_?type|type)$/i
 /**
@@ -31,25 +31,42 @@ export const NOT_PASSWORD = /^(?:user(?:_?name)?|e?mail|login|name|role|db|datab
  */
 const ONE_TEXT_MS = 20_000
 
+/** A field's content after a keystroke. */
+export interface Input extends TypedValue {
+  type: string
+  /** Tells the field from others. */
+  field: string
+}
+
+/** Reads the recording's `_typed` field. Recordings from other programs lack it. */
+export function inputsOf(document: unknown): Input[] {
+  return list(member(record(document)['log'], '_typed'))
+    .map(record)
+    .map((one) => ({
+      at: number(one['at']) ?? 0,
+      name: text(one['name']) ?? '',
+      isPassword: one['type'] === 'password',
+      value: text(one['value']) ?? '',
+      type: text(one['type']) ?? '',
+      // Many pages have fields without a name.
+      field: text(one['name']) || `${text(one['type'])} ${text(one['field'])}`,
+    }))
+}
+
 /**
- * Reads what the user typed from the recording's `_typed` field. Recordings from other programs lack it, so the
- * credentials are then taken from the first form with a password.
+ * What the user has entered. Without inputs, the credentials are taken from the first form with a password.
+ * @param mistyped the names and passwords of logins that failed.
  */
-export function typedValues(document: unknown, requests: readonly RecordedRequest[]): TypedValues {
-  const entered = list(member(record(document)['log'], '_typed')).map(record)
-  if (entered.length === 0) return credentialsIn(requests)
-  const inputs = entered.map((one): TypedValue & { type: string; field: string } => ({
-    at: number(one['at']) ?? 0,
-    name: text(one['name']) ?? '',
-    isPassword: one['type'] === 'password',
-    value: text(one['value']) ?? '',
-    type: text(one['type']) ?? '',
-    // Many pages have fields without a name.
-    field: text(one['name']) || `${text(one['type'])} ${text(one['field'])}`,
-  }))
+export function typedValues(
+  inputs: readonly Input[],
+  requests: readonly RecordedRequest[],
+  mistyped: ReadonlySet<string>,
+): TypedValues {
+  if (inputs.length === 0) return credentialsIn(requests)
   const last = inputs.filter(
     (one, i) =>
       one.value !== '' &&
+      !mistyped.has(one.value) &&
       !inputs
         .slice(i + 1)
         .some(
@@ -66,13 +83,25 @@ export function typedValues(document: unknown, requests: readonly RecordedReques
     passwords.filter(({ field }) => field === passwords[0]?.field),
     requests,
   )
-  const user =
-    password === null || isSignUp(password, requests)
-      ? null
-      : (last.findLast(({ at, type }) => at < password.at && /^(?:text|email|tel|)$/.test(type)) ?? null)
+  const user = password === null || isSignUp(password, requests) ? null : nameFor(password, inputs, last, mistyped)
   const texts = last.filter((one) => one !== user && !one.isPassword)
   // No password was typed in a page. It may have been typed in the browser's own dialog for HTTP Basic.
   return password === null ? { ...basicIn(requests), texts } : { user, password, texts }
+}
+
+/** The text that was typed before the password, or its correction after a failed login. @param last the finished inputs. */
+function nameFor(
+  password: TypedValue,
+  inputs: readonly Input[],
+  last: readonly Input[],
+  mistyped: ReadonlySet<string>,
+): TypedValue | null {
+  const isBefore = ({ at, type }: Input): boolean => at < password.at && /^(?:text|email|tel|)$/.test(type)
+  const first = inputs.findLast(isBefore)
+  const isWrong = first !== undefined && mistyped.has(first.value)
+  return (
+    (isWrong ? last.find(({ field, at }) => field === first.field && at > first.at) : last.findLast(isBefore)) ?? null
+  )
 }
 
 /** Whether the password was sent twice in one request, as in a sign-up. Each iteration then needs a new name. */

@@ -12,6 +12,7 @@ import {
   isAsRecorded,
   recordedRequest,
   refusalOf,
+  sendsLogin,
   showsPageInstead,
   type PlaceValue,
   type Step,
@@ -29,6 +30,8 @@ import type { TypedValues } from '../traffic/typed-values.ts'
 const LONG_POLL_MS = 10_000
 /** When a request fails, `#tryOthers` tries alternatives for at most this many of its values. */
 const MAX_TRIES = 8
+/** Statuses that say nothing about a name and a password. */
+const IS_DOWN = /^(?:5\d\d|405|408|429)$/
 
 export interface Correlation {
   steps: Step[]
@@ -101,7 +104,8 @@ class Playing {
     const values = step.places.places.flatMap((place) => this.#valuesOf(place, step))
     step.values = values.map((value) => this.#idOfAddress(value.place, values, step) ?? value)
     // Leave out a request that needs a value which the site did not return in the replay, unless it loads a page.
-    step.isLeftOut = !step.request.isPage && step.values.some(({ origin }) => origin === 'lost')
+    step.isLeftOut = !step.request.isPage && step.values.some(isLost)
+    if (step.isLeftOut && sendsLogin(step)) requireWorkingSite(this.steps)
     if (step.isLeftOut) return
     step.namesPage = this.#checksPage && step.request.method !== 'GET'
     const start = Date.now()
@@ -122,10 +126,12 @@ class Playing {
       return
     }
     if (step.live === null && (isLogin || step.request.isPage)) throw noAnswer(step.request)
-    if (isLogin)
+    if (isLogin) {
+      requireWorkingSite(step.values.some(isLost) ? this.steps : [step])
       throw new AppError('bad-input', msg('record.loginFailed', { user: this.entered.credentials.name }), {
         hint: msg('record.otherUser'),
       })
+    }
     await this.#tryOthers(step)
   }
 
@@ -263,9 +269,28 @@ function overlap(one: Place, other: Place): boolean {
   return one.at! < other.at! + other.raw.length && other.at! < one.at! + one.raw.length
 }
 
-function noAnswer({ method, url }: RecordedRequest): AppError {
-  const request = `${method} ${url.origin}${url.pathname}`
+function isLost({ origin }: PlaceValue): boolean {
+  return origin === 'lost'
+}
+
+/**
+ * Throws AppError `cannot-start` if the site is to blame for a login that failed, and not the password.
+ * @param steps the login, and those that should have given it a value.
+ */
+function requireWorkingSite(steps: readonly Step[]): void {
+  const down = steps.findLast((step) => IS_DOWN.test(String(step.live?.status)) && !isAsRecorded(step))
+  if (down === undefined) return
+  const message = msg('record.siteDown', { request: addressOf(down.request), status: String(down.live!.status) })
+  throw new AppError('cannot-start', message, { hint: msg('record.checkSite') })
+}
+
+function noAnswer(sent: RecordedRequest): AppError {
+  const request = addressOf(sent)
   return new AppError('cannot-start', msg('record.noAnswer', { request }), { hint: msg('record.checkAddress') })
+}
+
+function addressOf({ method, url }: RecordedRequest): string {
+  return `${method} ${url.origin}${url.pathname}`
 }
 
 /** Text in Base64. Cookies can contain the padding as `%3D`. */

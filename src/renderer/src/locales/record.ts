@@ -221,8 +221,21 @@ export const recordText = {
   'review.chooseAccounts': { en: 'Choose a CSV file…', 'zh-CN': '选择 CSV 文件…' },
   'review.outline': { en: 'Transactions and checks', 'zh-CN': '事务与检查' },
   'review.outlineHow': {
-    en: 'Every step checks its status. These checks also find failures that come with a good status. Switch off those that do not fit.',
-    'zh-CN': '每个步骤都会检查状态码。以下检查还能发现状态码正常的失败。不合适的检查可以关闭。',
+    en: 'Every step checks its status. These checks also find failures that come with a good status. Switch off the steps and checks that do not fit.',
+    'zh-CN': '每个步骤都会检查状态码。以下检查还能发现状态码正常的失败。不合适的步骤和检查可以关闭。',
+  },
+  'review.neededBy': {
+    en: 'Step {steps} needs its {values}, and is dropped with it. | Steps {steps} need its {values}, and are dropped with it.',
+    'zh-CN': '第 {steps} 步需要它的 {values}，会随它一起去掉。',
+  },
+  'review.beginsSession': {
+    en: 'Later steps may need its login or cookie.',
+    'zh-CN': '后续步骤可能需要它的登录状态或 Cookie。',
+  },
+  'review.dropped': { en: 'Dropped. The task does not send it.', 'zh-CN': '已去掉，任务不会发送它。' },
+  'review.droppedWith': {
+    en: 'Dropped with step {step}, whose value it needs.',
+    'zh-CN': '它需要第 {step} 步的值，已随该步骤一起去掉。',
   },
   'again.title': { en: 'What has changed', 'zh-CN': '有哪些变化' },
   'again.how': {
@@ -335,6 +348,10 @@ export const recordText = {
   'review.leftOut.repeated': {
     en: 'the task has the first requests of this kind',
     'zh-CN': '任务中已有最先的几个同类请求',
+  },
+  'review.leftOut.failedLogin': {
+    en: 'it belongs to a failed login that was followed by a good one',
+    'zh-CN': '属于一次失败的登录，之后已登录成功',
   },
   'review.leftOut.file': { en: 'it is a static file', 'zh-CN': '这是静态文件' },
   'review.leftOut.otherSite': { en: 'it goes to another site', 'zh-CN': '发往其他网站' },

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import type { PlanForm } from '../../../shared/contract/recording.ts'
 import FieldFrame from '../components/FieldFrame.vue'
 import SwitchField from '../components/SwitchField.vue'
 import { useText } from '../locales/use-text.ts'
-import type { PlanForm } from '../stores/record-target.ts'
 import { useRecording } from '../stores/recording.ts'
 import { isBareNumber, PLAN_UNITS, planFieldAt, sharedThreshold } from './plan-form.ts'
 import type { Outcome } from './use-outcome.ts'

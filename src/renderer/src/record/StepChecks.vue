@@ -7,7 +7,7 @@ import { useRecording } from '../stores/recording.ts'
 import FoldedExpression from './FoldedExpression.vue'
 import { useRecordingCommands } from './use-recording-commands.ts'
 
-/** The recorded steps by transaction, with the proposed checks. Each check can be switched off. */
+/** The recorded steps by transaction, with the proposed checks. Each step and each check can be switched off. */
 const props = defineProps<{ outline: ReviewStep[] }>()
 const recording = useRecording()
 const { attempt } = useRecordingCommands()
@@ -27,6 +27,25 @@ function wordsFor({ kind }: ProposedCheck): string {
 function toggle({ id }: ProposedCheck, event: Event): Promise<void> {
   return attempt(() => recording.switchCheck(id, (event.target as HTMLInputElement).checked))
 }
+
+/** The box shows the state of the node, so it stays as it is if the node refuses. */
+async function toggleStep(step: number, { target }: Event): Promise<void> {
+  const box = target as HTMLInputElement
+  await attempt(() => recording.switchStep(step, box.checked))
+  box.checked = recording.view?.result?.outline?.[step - 1]?.isDropped !== true
+}
+
+/** How many steps and values a note names. */
+const MAX_NAMED = 5
+const some = (all: readonly (string | number)[]): string =>
+  [...all.slice(0, MAX_NAMED), ...(all.length > MAX_NAMED ? ['…'] : [])].join(t('review.comma'))
+
+/** What dropping a step does to the others. */
+function tieOf({ neededBy, beginsSession }: ReviewStep): string {
+  const { steps = [], values = [] } = neededBy ?? {}
+  const needed = steps.length > 0 && t('review.neededBy', { n: steps.length, steps: some(steps), values: some(values) })
+  return [needed, beginsSession && t('review.beginsSession')].filter(Boolean).join(' ')
+}
 </script>
 
 <template>
@@ -41,12 +60,25 @@ function toggle({ id }: ProposedCheck, event: Event): Promise<void> {
         </tr>
       </thead>
       <tbody v-for="[transaction, steps] in transactions" :key="transaction">
-        <tr v-for="({ name, number, checks, unproven, lacksBody }, i) in steps" :key="name">
+        <tr v-for="({ name, number, checks, unproven, lacksBody, isDropped, droppedWith }, i) in steps" :key="name">
           <th v-if="i === 0" scope="rowgroup" :rowspan="steps.length" data-testid="record-transaction">
             {{ transaction || '–' }}
           </th>
           <td>
-            <div class="line"><span class="position">{{ number }}</span><span class="mono">{{ name }}</span></div>
+            <label class="line">
+              <input
+                type="checkbox"
+                :checked="!isDropped"
+                :aria-describedby="`record-tie-${number}`"
+                data-testid="record-step"
+                @change="toggleStep(number, $event)"
+              />
+              <span class="position">{{ number }}</span>
+              <span class="mono" :class="{ dropped: isDropped }">{{ name }}</span>
+            </label>
+            <div :id="`record-tie-${number}`" class="tie" :class="{ warn: isDropped }" data-testid="record-tie">
+              {{ tieOf(steps[i]!) }}
+            </div>
           </td>
           <td>
             <div v-for="check in checks" :key="check.id" class="line">
@@ -66,7 +98,10 @@ function toggle({ id }: ProposedCheck, event: Event): Promise<void> {
                 <span v-if="check.canFailUnderLoad" class="caution">{{ t('review.canFailUnderLoad') }}</span>
               </div>
             </div>
-            <span v-if="checks.length === 0" class="line none">{{
+            <span v-if="isDropped" class="line none" data-testid="record-dropped">
+              {{ droppedWith ? t('review.droppedWith', { step: droppedWith }) : t('review.dropped') }}
+            </span>
+            <span v-else-if="checks.length === 0" class="line none">{{
               t(lacksBody ? 'review.lacksBody' : 'review.statusOnly')
             }}</span>
             <span
@@ -92,6 +127,8 @@ p,
 code,
 .how,
 .none,
+.dropped,
+.tie:not(.warn),
 .position {
   color: var(--text-2);
 }
@@ -102,7 +139,7 @@ code,
   width: 17%;
 }
 .step {
-  width: 31%;
+  width: 36%;
 }
 .list-table tbody :is(th, td) {
   padding-block: 3px;
@@ -130,6 +167,14 @@ input {
 }
 .position {
   flex: 0 0 24px;
+}
+.dropped {
+  text-decoration: line-through;
+}
+.tie {
+  padding-left: 53px;
+  font-size: 12px;
+  line-height: 16px;
 }
 .kind {
   display: flex;

@@ -1,11 +1,12 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { TARGET_KINDS, type RecordTarget } from '../../../shared/contract/recording.ts'
 import { takesRecording } from '../../../shared/task/upkeep/merge-recording.ts'
 import ChoiceSelect from '../components/ChoiceSelect.vue'
 import { useText } from '../locales/use-text.ts'
 import { useRecording } from '../stores/recording.ts'
 import { useTasks } from '../stores/tasks.ts'
-import { AT_START, TARGET_KINDS, type RecordTarget } from '../stores/record-target.ts'
+import { AT_START } from '../stores/record-target.ts'
 import type { Outcome } from './use-outcome.ts'
 
 /** Chooses whether the recording becomes a new task, or where in a task it goes. */

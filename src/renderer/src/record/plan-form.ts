@@ -1,11 +1,10 @@
-import type { RecordingResult } from '../../../shared/contract/recording.ts'
+import type { PlanForm, RecordingResult } from '../../../shared/contract/recording.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { thresholdOf } from '../../../shared/task/thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION } from '../../../shared/task/thresholds/threshold.ts'
 import type { TestPlan } from '../../../shared/task/upkeep/test-plan.ts'
 import { freeName } from '../editor/fields/free-name.ts'
-import type { PlanForm } from '../stores/record-target.ts'
 import { hasScenarios, scenarioNames } from '../../../shared/task/parts.ts'
 
 /** The units of numbers that are typed without one. */
@@ -42,7 +41,9 @@ export function planOfForm(form: PlanForm, { outline = [] }: RecordingResult, ta
     return text !== '' && isBareNumber(text) ? text + PLAN_UNITS[field] : text
   }
   const limit = time('limit')
-  const scope = outline.some(({ transaction }) => transaction !== '') ? `${EACH_TRANSACTION}: ` : ''
+  const scope = outline.some(({ transaction, isDropped }) => transaction !== '' && !isDropped)
+    ? `${EACH_TRANSACTION}: `
+    : ''
   const threshold = sharedThreshold(task) ?? (limit === '' ? undefined : `${scope}p95<${limit}`)
   return {
     ...(form.name.trim() !== '' && { name: form.name.trim() }),

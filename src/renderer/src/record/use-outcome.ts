@@ -1,5 +1,5 @@
 import { computed, reactive, shallowRef, watch, type Ref } from 'vue'
-import type { RecordingInput, RecordingPreview, RecordingResult } from '../../../shared/contract/recording.ts'
+import type { PlanForm, RecordingInput, RecordingPreview, RecordingResult } from '../../../shared/contract/recording.ts'
 import type { AppError } from '../../../shared/errors.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import { placesIn, recordableScenarios } from '../../../shared/task/upkeep/merge-recording.ts'
@@ -10,7 +10,7 @@ import { createReads } from '../stores/reads.ts'
 import { useRecording } from '../stores/recording.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { planOfForm, proposedPlan } from './plan-form.ts'
-import { AT_START, type PlanForm } from '../stores/record-target.ts'
+import { AT_START } from '../stores/record-target.ts'
 import { useTargetTask } from './use-target-task.ts'
 
 export type Outcome = ReturnType<typeof useOutcome>

@@ -1,11 +1,18 @@
 import { defineStore } from 'pinia'
-import { ref, shallowRef } from 'vue'
+import { ref, shallowRef, watch, type Ref } from 'vue'
 import type { Input } from '../../../shared/contract/contract.ts'
-import type { RecordingView, ValueChoice } from '../../../shared/contract/recording.ts'
+import type {
+  PlanForm,
+  RecordingView,
+  RecordTarget,
+  ReviewDraft,
+  ValueChoice,
+} from '../../../shared/contract/recording.ts'
 import type { AppError } from '../../../shared/errors.ts'
+import { isSame } from '../../../shared/plain-input.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { TransactionChoices } from '../../../shared/task/upkeep/merge-types.ts'
-import { targetInQuery, type PlanForm, type RecordTarget } from './record-target.ts'
+import { targetInQuery } from './record-target.ts'
 import { asAppError, useBridge } from './bridge.ts'
 import { createReads } from './reads.ts'
 
@@ -14,14 +21,12 @@ export const useRecording = defineStore('recording', () => {
   const bridge = useBridge()
   const view = shallowRef<RecordingView | null>(null)
   const loaded = ref(false)
-  /** The id of a task that was imported earlier from the same HAR file. It is deleted when the recording is saved. */
-  const replaced = ref<string | null>(null)
   /** The last address, to record the same site again. */
   const address = ref('')
   /** A HAR file is being read, which can take seconds. */
   const reading = ref(false)
   const { forgetAccounts, ...accounts } = createAccounts((text) => show(bridge.invoke('record.accounts', { text })))
-  const { forgetChoices, ...choices } = createChoices()
+  const { forgetChoices, ...choices } = createChoices(view, (change) => bridge.invoke('record.draft', change))
   const reads = createReads()
 
   function listen(): () => void {
@@ -57,7 +62,6 @@ export const useRecording = defineStore('recording', () => {
   function forget(): void {
     reads.outdate()
     view.value = null
-    replaced.value = null
     forgetAccounts()
     forgetChoices()
   }
@@ -65,7 +69,6 @@ export const useRecording = defineStore('recording', () => {
   return {
     view,
     loaded,
-    replaced,
     address,
     reading,
     ...accounts,
@@ -79,16 +82,49 @@ export const useRecording = defineStore('recording', () => {
     correlate: (input: Input<'record.correlate'>) => show(bridge.invoke('record.correlate', input)),
     choose: (id: string, as: ValueChoice) => show(bridge.invoke('record.choose', { id, as })),
     switchCheck: (id: string, isOn: boolean) => show(bridge.invoke('record.check', { id, isOn })),
+    switchStep: (step: number, isOn: boolean) => show(bridge.invoke('record.step', { step, isOn })),
     save,
   }
 })
 
-/** What the user has chosen at the end of the review. */
-function createChoices() {
+/** What the user has chosen at the end of the review. The node keeps it with the recording, for a reload. */
+function createChoices(view: Ref<RecordingView | null>, send: (change: ReviewDraft) => Promise<unknown>) {
   const target = shallowRef(targetInQuery({}))
   /** The fields that the user has changed. The others show proposals. */
   const plan = ref<Partial<PlanForm>>({})
   const transactionChoices = shallowRef<TransactionChoices>({})
+  /** The id of a task that was imported earlier from the same HAR file. It is deleted when the recording is saved. */
+  const replaced = ref<string | null>(null)
+  /** What the node has, as far as this screen knows. */
+  let kept: ReviewDraft = {}
+  let sending = Promise.resolve()
+
+  const draft = (): ReviewDraft => ({
+    plan: { ...plan.value },
+    target: target.value,
+    transactionChoices: transactionChoices.value,
+    replaced: replaced.value,
+  })
+
+  /** Sends only what has changed, so that the fields of another tab stay. */
+  async function sendChanges(): Promise<void> {
+    const now = draft()
+    if (view.value === null || isSame(now, kept)) return
+    await send({ ...changesOf(now, kept), plan: changesOf(now.plan!, kept.plan ?? {}) })
+    kept = now
+  }
+
+  function adopt(): void {
+    kept = view.value?.draft ?? {}
+    plan.value = { ...plan.value, ...kept.plan }
+    target.value = kept.target ?? target.value
+    transactionChoices.value = kept.transactionChoices ?? transactionChoices.value
+    replaced.value = kept.replaced ?? replaced.value
+  }
+
+  watch(() => view.value === null, adopt, { flush: 'sync' })
+  // One at a time, so that the last keystroke arrives last. What could not be sent goes with the next change.
+  watch([draft, () => view.value === null], () => (sending = sending.then(sendChanges).catch(() => undefined)))
 
   function aimAt(wanted: RecordTarget): void {
     target.value = wanted
@@ -97,10 +133,17 @@ function createChoices() {
 
   function forgetChoices(): void {
     plan.value = {}
+    replaced.value = null
     transactionChoices.value = {}
   }
 
-  return { target, plan, transactionChoices, aimAt, forgetChoices }
+  return { target, plan, transactionChoices, replaced, aimAt, forgetChoices }
+}
+
+function changesOf<T extends object>(now: T, before: T): Partial<T> {
+  return Object.fromEntries(
+    Object.entries(now).filter(([key, value]) => !isSame(value, before[key as keyof T])),
+  ) as Partial<T>
 }
 
 function createAccounts(send: (text: string) => Promise<void>) {

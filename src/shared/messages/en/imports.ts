@@ -541,6 +541,8 @@ export const imports = {
   'record.checkAddress': 'Check the address, and whether the site is running.',
   'record.anyCertificate': 'If you trust the site, accept any certificate (-k).',
   'record.noAnswer': 'There was no response when {request} was sent again.',
+  'record.siteDown': 'The site answered {request} with status {status}, so the login could not be repeated.',
+  'record.checkSite': 'See whether the site works in a browser, and then send the requests again.',
   'record.loginFailed': 'The login as {user} did not work a second time. Nothing else was sent.',
   'record.otherUser': 'Check the name and the password, or use another user with --user.',
   'record.another': 'Another recording is already open.',
@@ -554,6 +556,8 @@ export const imports = {
   'record.choiceInvalid': 'The value of "{name}" cannot be written in this way.',
   'record.choicesOf': 'Use one of: {choices}.',
   'record.checkUnknown': 'The recording has no check "{id}".',
+  'record.stepUnknown': 'The recording has no step {step}.',
+  'record.lastStep': 'This step cannot be dropped, because no step would remain.',
   'record.noLogin': 'The recording has no login, so it needs no accounts.',
   'record.accountInvalid': 'Line {line} does not consist of a name and a password.',
   'record.accountExample':
